@@ -32,6 +32,7 @@ Redirects.Run(Check);
 TimelineTests.Run(Check);
 PredictionTests.Run(args[0], Check);
 await VersionTests.Run(Check);
+await RegionTests.Run(Check);
 TreeTests.Run(Path.Combine(args[0], "trees"), Check);
 
 static IEnumerable<Object> Items(Object parent, string name) => ((List<object?>)parent[name]!).Cast<Object>();

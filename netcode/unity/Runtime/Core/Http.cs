@@ -61,6 +61,8 @@ namespace Overtime
         /// <summary>Uses the given client, or a new one for each request: a game makes only a few.</summary>
         public DotNetHttp(HttpClient? client = null) => shared = client;
 
+        internal bool KeepsConnections => shared != null;
+
         /// <inheritdoc/>
         public async Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
         {

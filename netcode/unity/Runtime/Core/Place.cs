@@ -43,6 +43,9 @@ namespace Overtime
         /// <summary>The player's <see cref="Profile.StableId"/>, if a <see cref="Server"/> has issued it.</summary>
         public string StableId { get; internal set; } = "";
 
+        /// <summary>The match's region, if a <see cref="Server"/> has named it; otherwise empty.</summary>
+        public string Region { get; internal set; } = "";
+
         /// <summary>The player's role, from a queue that has roles; otherwise empty.</summary>
         public string Role { get; internal set; } = "";
 

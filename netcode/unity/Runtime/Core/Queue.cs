@@ -14,7 +14,7 @@ namespace Overtime
         /// <summary>The code of a room that the player is in. Each of its players must queue with it.</summary>
         public string Party { get; set; } = "";
 
-        /// <summary>The round-trip time to each region. If it is empty, any region will do.</summary>
+        /// <summary>The round-trip time to each region. If it is empty, see <see cref="Server.Region"/>.</summary>
         public IDictionary<string, TimeSpan> Latency { get; } = new Dictionary<string, TimeSpan>();
 
         /// <summary>The roles that the player will take, the preferred one first. If it is empty, any.</summary>
@@ -102,6 +102,7 @@ namespace Overtime
         private readonly Session session;
         private readonly QueueOptions options;
         private readonly string body;
+        private readonly bool hasLatency; // from the caller
         private readonly TaskCompletionSource<JsonObject> refused = new(); // fails if the player does not accept
         private string id = "";
         private string seen = ""; // id of the ready check
@@ -113,8 +114,9 @@ namespace Overtime
             (this.session, this.options) = (session, options);
             var latency = options.Latency.ToDictionary(r => r.Key, r => (object?)r.Value.TotalMilliseconds);
             var choices = options.Choices.ToDictionary(c => c.Key, c => (object?)c.Value.ToList<object?>());
+            hasLatency = latency.Count > 0;
             body = session.Body(
-                ("queue", queue), ("party", options.Party), ("latency_ms", latency),
+                ("queue", queue), ("party", options.Party), ("latency_ms", hasLatency ? latency : null),
                 ("roles", options.Roles.Count > 0 ? options.Roles.ToList<object?>() : null),
                 ("choices", choices.Count > 0 ? choices : null), ("can_accept", options.Accept != null));
         }
@@ -189,7 +191,9 @@ namespace Overtime
             if (id.Length == 0)
             {
                 // This request is not cancelled, because only its answer names the ticket to give up.
-                JsonObject ticket = await session.AsPlayerAsync("POST", "v1/queue", body, once: true);
+                JsonObject ticket = await (hasLatency
+                    ? session.AsPlayerAsync("POST", "v1/queue", body, once: true)
+                    : session.Regions.PostAsync("v1/queue", body, once: true, cancel: cancel));
                 id = Uri.EscapeDataString(ticket.Text("ticket_id"));
                 return ticket;
             }

@@ -32,6 +32,7 @@ namespace Overtime
             Players = (int)o.Number("players");
             Seats = (int)o.Number("seats");
             Settings = o.Raw("settings");
+            Region = o.Text("region");
         }
 
         /// <summary>The code for <see cref="Server.JoinCodeAsync"/>.</summary>
@@ -51,6 +52,9 @@ namespace Overtime
 
         /// <summary>The public settings as JSON; empty if there are none, or more than 256 bytes.</summary>
         public string Settings { get; }
+
+        /// <summary>The region of the room's node; empty if it has none.</summary>
+        public string Region { get; }
     }
 
     /// <summary>A page of the list of public rooms.</summary>

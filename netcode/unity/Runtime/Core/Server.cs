@@ -49,6 +49,15 @@ namespace Overtime
         /// </summary>
         public uint ClientVersion { get => session.VersionFor(""); set => session.ClientVersion = value; }
 
+        /// <summary>
+        /// The player's choice among <see cref="ListRegionsAsync"/>, for quickplay, rooms, named matches and queues. If
+        /// it is empty, those calls measure the regions when the server has several, and remember the result for ten
+        /// minutes.
+        /// </summary>
+        public string Region { get => Regions.Chosen; set => Regions.Chosen = value; }
+
+        internal RegionMeter Regions => session.Regions;
+
         /// <summary>The version that the program has set; 0 if the generated types decide.</summary>
         internal uint ChosenVersion => session.ClientVersion;
 
@@ -138,6 +147,12 @@ namespace Overtime
         /// <param name="limit">The size of the page, 1 to 100.</param>
         public async Task<RoomPage> ListRoomsAsync(string game = "", string after = "", int limit = 20) =>
             new(await session.ReadAsync($"v1/rooms?game={Escape(game)}&{Page(after, limit)}"));
+
+        /// <summary>
+        /// Measures the latency to each region, for a menu that sets <see cref="Region"/>. It takes up to two seconds.
+        /// The nearest is first, and the list is empty if the server has nothing to choose from.
+        /// </summary>
+        public async Task<IReadOnlyList<RegionLatency>> ListRegionsAsync() => (await Regions.MeasureAsync()).ToArray();
 
         /// <summary>Returns the matches in which the player has a seat.</summary>
         public async Task<IReadOnlyList<OwnMatch>> ListMatchesAsync() =>
@@ -296,7 +311,9 @@ namespace Overtime
         }
 
         private async Task<Place> AskAsync(string path, string body, string game) =>
-            ToPlace(await session.AsPlayerAsync("POST", path, body, game: game));
+            ToPlace(await (path is "v1/quickplay" or "v1/rooms" or "v1/enter"
+                ? Regions.PostAsync(path, body, game: game)
+                : session.AsPlayerAsync("POST", path, body, game: game)));
 
         private Place ToPlace(JsonObject answer)
         {
@@ -307,6 +324,7 @@ namespace Overtime
                     MatchId = answer.Text("match_id"),
                     Game = answer.Text("game"),
                     Code = answer.Text("code"),
+                    Region = answer.Text("region"),
                     StableId = Profile.StableIdOf(answer),
                     IsSpectator = answer.Flag("spectator"),
                     Issuer = this,

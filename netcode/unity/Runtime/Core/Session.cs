@@ -20,9 +20,11 @@ namespace Overtime
         private Task<JsonObject>? creating;
 
         public Session(Uri address, IHttp http, Action tokensChanged) =>
-            (this.address, Http, this.tokensChanged) = (address, http, tokensChanged);
+            (this.address, Http, this.tokensChanged, Regions) = (address, http, tokensChanged, new RegionMeter(this));
 
         public IHttp Http { get; }
+
+        public RegionMeter Regions { get; }
 
         public string Name { get; set; } = "";
 

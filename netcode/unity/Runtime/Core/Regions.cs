@@ -1,0 +1,160 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Net.Http;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Overtime
+{
+    /// <summary>A region, and the player's distance to it.</summary>
+    public sealed class RegionLatency
+    {
+        internal RegionLatency(string name, TimeSpan latency) => (Name, Latency) = (name, latency);
+
+        /// <summary>The name for <see cref="Server.Region"/>.</summary>
+        public string Name { get; }
+
+        /// <summary>The round-trip time; a minute if the region did not answer.</summary>
+        public TimeSpan Latency { get; }
+    }
+
+    /// <summary>Measures the regions, and adds the result to the requests that the server places by latency.</summary>
+    internal sealed class RegionMeter
+    {
+        private const int Ok = 200, BadRequest = 400, NotFound = 404;
+        private const int Probes = 3; // for each region; the first includes the handshakes
+        private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(2); // for all of them
+        private static readonly TimeSpan Unreachable = TimeSpan.FromMinutes(1);
+
+        private readonly Session session;
+        private readonly object gate = new();
+        private Task<RegionLatency[]>? measuring;
+        private RegionLatency[] measured = Array.Empty<RegionLatency>();
+        private DateTime expires;
+
+        public RegionMeter(Session session) => this.session = session;
+
+        public string Chosen { get; set; } = "";
+
+        /// <summary>The wall clock, which also runs while the device sleeps.</summary>
+        public Func<DateTime> Now { get; set; } = () => DateTime.UtcNow;
+
+        /// <summary>Measures anew, or joins the measurement that is under way. The nearest region is first.</summary>
+        public Task<RegionLatency[]> MeasureAsync()
+        {
+            lock (gate) return measuring is { IsCompleted: false } ? measuring : measuring = MeasureAllAsync();
+        }
+
+        /// <summary>
+        /// Posts a JSON object as the player, with the latencies, and measures them if the server asks for that. Once
+        /// cancelled, it makes no further request.
+        /// </summary>
+        public async Task<JsonObject> PostAsync(
+            string path, string body, bool once = false, string game = "", CancellationToken cancel = default)
+        {
+            if (Chosen is { Length: > 0 } chosen)
+            {
+                RegionLatency only = Remembered().FirstOrDefault(r => r.Name == chosen) ?? new(chosen, TimeSpan.Zero);
+                return await TellAsync(new[] { only }, canMeasure: false);
+            }
+            try
+            {
+                return await TellAsync(Remembered(), canMeasure: true);
+            }
+            catch (ServerException e) when (e.Type == "regions-unmeasured")
+            {
+                // Measure, and ask again.
+            }
+            RegionLatency[] all;
+            try
+            {
+                all = await MeasureAsync();
+            }
+            catch (ServerException)
+            {
+                all = Array.Empty<RegionLatency>();
+            }
+            return await TellAsync(all, canMeasure: false);
+
+            async Task<JsonObject> TellAsync(RegionLatency[] regions, bool canMeasure)
+            {
+                try
+                {
+                    return await SendAsync(Extend(body, regions, canMeasure));
+                }
+                catch (ServerException e) when (PredatesRegions(e))
+                {
+                    return await SendAsync(body);
+                }
+            }
+
+            Task<JsonObject> SendAsync(string json)
+            {
+                cancel.ThrowIfCancellationRequested();
+                return session.AsPlayerAsync("POST", path, json, once, game);
+            }
+        }
+
+        /// <summary>Appends to the text, so that a room's settings stay exactly as the game wrote them.</summary>
+        private static string Extend(string body, RegionLatency[] regions, bool canMeasure)
+        {
+            var added = new Dictionary<string, object?>();
+            if (regions.Length > 0)
+                added["latency_ms"] = regions.ToDictionary(r => r.Name, r => (object?)r.Latency.TotalMilliseconds);
+            if (canMeasure) added["can_measure"] = true;
+            if (added.Count == 0) return body;
+            return body[..^1] + (body == "{}" ? "" : ",") + Json.Format(added)[1..];
+        }
+
+        /// <summary>Nodes up to v0.5.0 refuse fields that they do not know.</summary>
+        private static bool PredatesRegions(ServerException e) => e.Status == BadRequest &&
+            (e.Message.Contains("field \"can_measure\"") || e.Message.Contains("field \"latency_ms\""));
+
+        private static async Task<RegionLatency> ProbeAsync(IHttp http, JsonObject region, Task deadline)
+        {
+            TimeSpan best = Unreachable;
+            for (int i = 0; i < Probes && !deadline.IsCompleted; i++)
+            {
+                // A header against caches would cost a WebGL build a preflight request.
+                string url = region.Text("url");
+                url += $"{(url.Contains('?') ? '&' : '?')}t={Guid.NewGuid():N}";
+                if (!Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("http" or "https")) break;
+                var watch = Stopwatch.StartNew();
+                Task<(int Status, string Body)> request = http.SendAsync("GET", uri, null, "");
+                if (await Task.WhenAny(request, deadline) != request) break;
+                TimeSpan took = TimeSpan.FromMilliseconds(watch.ElapsedMilliseconds);
+                if ((await request).Status == Ok && took < best) best = took;
+            }
+            return new RegionLatency(region.Text("name"), best);
+        }
+
+        private RegionLatency[] Remembered()
+        {
+            lock (gate) return Now() < expires ? measured : Array.Empty<RegionLatency>();
+        }
+
+        private async Task<RegionLatency[]> MeasureAllAsync()
+        {
+            JsonObject[] listed;
+            try
+            {
+                listed = (await session.SendAsync("GET", "v1/regions")).List("regions", region => region);
+            }
+            catch (ServerException e) when (e.Status == NotFound) // up to v0.5.0
+            {
+                listed = Array.Empty<JsonObject>();
+            }
+            using HttpClient? kept = session.Http is DotNetHttp { KeepsConnections: false } ? new HttpClient() : null;
+            IHttp http = kept != null ? new DotNetHttp(kept) : session.Http;
+            Task deadline = listed.Length > 0 ? http.DelayAsync(ProbeTime) : Task.CompletedTask;
+            RegionLatency[] all = await Task.WhenAll(listed.Select(region => ProbeAsync(http, region, deadline)));
+            if (deadline.IsCompleted) await deadline; // throws if the application has quit
+            all = all.OrderBy(r => r.Latency).ToArray();
+            lock (gate) (measured, expires) = (all, Now().AddMinutes(all.Any(r => r.Latency == Unreachable) ? 1 : 10));
+            return all;
+        }
+    }
+}

@@ -10,6 +10,8 @@ var game: String
 var code: String
 ## See [member OvertimeProfile.stable_id].
 var stable_id: String
+## The region of the match's node when the place was issued; empty if it has none.
+var region: String
 ## The player's role, from a queue that has roles; otherwise empty.
 var role: String
 ## The value of each choice, from a queue that has choices.
@@ -32,6 +34,7 @@ func _init(answer: _Answer, issuer: OvertimeServer) -> void:
 	game = answer.text("game")
 	code = answer.text("code")
 	stable_id = answer.stable_id()
+	region = answer.text("region")
 	url = answer.text("url")
 	token = answer.text("token")
 	_is_spectator = answer.flag("spectator")

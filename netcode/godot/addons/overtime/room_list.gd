@@ -29,6 +29,8 @@ class Room:
 	var seats: int
 	## The public settings, parsed from JSON; null if there are none, or more than 256 bytes.
 	var settings: Variant
+	## The region of the room's node; empty if it has none.
+	var region: String
 
 	func _init(answer: _Answer) -> void:
 		code = answer.text("code")
@@ -37,3 +39,4 @@ class Room:
 		players = answer.integer("players")
 		seats = answer.integer("seats")
 		settings = answer.fields.get("settings")
+		region = answer.text("region")

@@ -26,6 +26,7 @@ const _Ticket := preload("internal/ticket.gd")
 
 const _LISTINGS := 4 # of the player's seats, a second apart, while a node does not respond
 const _GONE: Array[int] = [403, 404, 409] # a match is over, or no longer has a seat for the player
+const _BY_LATENCY: Array[String] = ["v1/quickplay", "v1/rooms", "v1/enter"] # how the server places them
 
 ## The name that other players see. If it is empty, the player keeps their last name.
 var player_name: String:
@@ -45,6 +46,11 @@ var guest_token: String:
 var account_token: String:
 	get: return _session.account
 	set(value): _session.account = value
+## The player's choice among [method list_regions], for quickplay, rooms, named matches and queues. If it is empty,
+## those calls measure the regions when the server has several, and remember the result for ten minutes.
+var region: String:
+	get: return _session.region
+	set(value): _session.region = value
 ## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
 var tls_options: TLSOptions:
 	get: return _session.tls
@@ -120,6 +126,11 @@ func list_rooms(game := "", after := "", limit := 20) -> OvertimeRoomList:
 	return OvertimeRoomList.new(await _session.read(path))
 
 
+## Measures the latency to each region, for a menu that sets [member region]. It takes up to two seconds.
+func list_regions() -> OvertimeRegionList:
+	return OvertimeRegionList.new(await _session.measure())
+
+
 ## Returns the matches in which the player has a seat.
 func list_matches() -> OvertimeMatchList:
 	return OvertimeMatchList.new(await _session.as_player(_Session.GET, "v1/me/matches"))
@@ -133,7 +144,7 @@ func list_results() -> OvertimeResultList:
 ## Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. It ends an earlier
 ## wait. If no match is found in time, the error has the type ticket-expired.
 ## [br][param party] is the code of a room that the player is in; each of its players must queue with it.
-## [param latency_ms] has the round-trip time to each region; by default any region will do.
+## [param latency_ms] has the round-trip time to each region; by default it is measured, see [member region].
 ## [param roles] are those that the player will take, the preferred one first. [param choices] has the values that they
 ## agree to, such as [code]{"map": ["dust", "mill"]}[/code]. By default any will do.
 func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float] = {},
@@ -292,4 +303,6 @@ func _renew(match_id: String, game := "", is_spectator := false) -> OvertimePlac
 
 
 func _ask(path: String, fields: Dictionary, game: String) -> OvertimePlace:
+	if path in _BY_LATENCY:
+		return OvertimePlace.new(await _session.post_nearby(path, fields, false, game), self)
 	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields), false, game), self)

@@ -3,17 +3,22 @@ extends RefCounted
 
 signal tokens_changed(new_guest: String, new_account: String)
 signal _guest_answered(answer: Answer)
+signal _measured(answer: Answer)
 
 const Answer := preload("answer.gd")
 const Code := preload("close_code.gd")
 const GameTypes := preload("game_types.gd")
 const Json := preload("exact_json.gd")
+const Probe := preload("probe.gd")
 const Request := preload("request.gd")
 
 const GET := HTTPClient.METHOD_GET
 const POST := HTTPClient.METHOD_POST
 const DELETE := HTTPClient.METHOD_DELETE
 const PATIENCE := 60.0 # seconds, with rate limits
+const PROBE_TIME := 2.0 # seconds, as the next two
+const MEASURED_FOR := 600.0
+const INCOMPLETE_FOR := 60.0 # if a region did not answer
 const MAX_ERROR_TEXT := 300
 const FAILURES: Dictionary[int, String] = {
 	HTTPRequest.RESULT_CANT_RESOLVE: "its name is unknown",
@@ -25,12 +30,16 @@ var url := ""
 var tls: TLSOptions
 var player_name := ""
 var client_version := 0 # that the program has set; 0 if the generated types decide
+var region := "" # that the player has chosen
 var guest := ""
 var account := ""
 var token: String:
 	get: return account if account else guest
 
 var _creating_guest := false
+var _measuring := false
+var _latency_ms := {} # by region
+var _measured_until := 0.0 # Unix time, which also passes while the device sleeps
 
 
 static func tree() -> SceneTree:
@@ -98,6 +107,39 @@ func as_player(method: HTTPClient.Method, path: String, json := "", once := fals
 	return _renew(used, await send(method, path, json, used, once))
 
 
+## Posts as the player with the latencies, unless [param fields] has some, and measures them if the server asks for
+## that. It does not ask again after measuring if [param is_cancelled] returns true.
+func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_cancelled := Callable()) -> Answer:
+	if fields.get("latency_ms"):
+		return await as_player(POST, path, body(fields), once, game)
+	var known := _latency_ms if Time.get_unix_time_from_system() < _measured_until else {}
+	if region:
+		return await _post_with({"latency_ms": {region: known.get(region, 0.0)}}, path, fields, once, game)
+	var answer := await _post_with({"latency_ms": known, "can_measure": true}, path, fields, once, game)
+	if not answer.error or answer.error.type != "regions-unmeasured":
+		return answer
+	var measured := await measure()
+	if is_cancelled.is_valid() and is_cancelled.call():
+		return answer
+	return await _post_with({"latency_ms": measured.fields}, path, fields, once, game)
+
+
+## Returns the latency to each region in ms, as the answer's fields. Concurrent calls share one measurement.
+func measure() -> Answer:
+	if _measuring:
+		return await _measured
+	_measuring = true
+	var answer := await send(GET, "v1/regions")
+	if not answer.error or answer.error.status == HTTPClient.RESPONSE_NOT_FOUND: # as up to v0.5.0
+		_latency_ms = await _probe(answer.list("regions"))
+		var lasts := INCOMPLETE_FOR if Probe.UNREACHABLE_MS in _latency_ms.values() else MEASURED_FOR
+		_measured_until = Time.get_unix_time_from_system() + lasts
+		answer = Answer.new(_latency_ms)
+	_measuring = false
+	_measured.emit(answer)
+	return answer
+
+
 ## Makes a request. Unless [param once] is set, it repeats it after status 429.
 func send(method: HTTPClient.Method, path: String, json := "", bearer := "", once := false) -> Answer:
 	var answer := await _attempt(method, path, json, bearer)
@@ -110,6 +152,33 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "", onc
 		await tree().create_timer(pause, true, false, true).timeout
 		answer = await _attempt(method, path, json, bearer)
 	return answer
+
+
+func _post_with(added: Dictionary, path: String, fields: Dictionary, once: bool, game: String) -> Answer:
+	var answer := await as_player(POST, path, body(added.merged(fields)), once, game)
+	if answer.error and answer.error.status == HTTPClient.RESPONSE_BAD_REQUEST:
+		for key: String in added:
+			if 'field "%s"' % key in answer.error.text: # nodes up to v0.5.0 refuse fields that they do not know
+				return await as_player(POST, path, body(fields), once, game)
+	return answer
+
+
+func _probe(listed: Array) -> Dictionary:
+	var probes: Dictionary[String, Probe] = {}
+	for item: Variant in listed:
+		var entry := Answer.new(item)
+		probes[entry.text("name")] = Probe.new(entry.text("url"), tls)
+	var running := probes.values()
+	var waited := 0.0
+	while running and waited < PROBE_TIME:
+		var began := Time.get_ticks_usec()
+		await tree().process_frame
+		running = running.filter(func(probe: Probe) -> bool: return probe.poll())
+		waited += minf((Time.get_ticks_usec() - began) / 1e6, Request.LONGEST_FRAME) # the game may be loading
+	var latency_ms := {}
+	for name: String in probes:
+		latency_ms[name] = probes[name].latency_ms
+	return latency_ms
 
 
 func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: String) -> Answer:

@@ -15,7 +15,7 @@ const PATIENCE_MS := 60_000 # with a server that fails
 
 var _session: Session
 var _party: String
-var _body: String
+var _fields: Dictionary
 var _id := ""
 var _seen := "" # id of the ready check
 var _is_prompting := false
@@ -26,7 +26,7 @@ var _cancelled := false
 func _init(session: Session, fields: Dictionary) -> void:
 	_session = session
 	_party = fields["party"]
-	_body = session.body(fields)
+	_fields = fields.duplicate(true)
 
 
 ## Enters the queue and returns the assigned ticket. It leaves the queue before it returns an error.
@@ -97,7 +97,7 @@ func _next() -> Answer:
 		_poll()
 		return await _polled
 	# This request is not cancelled, because only its answer names the ticket to give up.
-	var ticket := await _session.as_player(Session.POST, "v1/queue", _body, true)
+	var ticket := await _session.post_nearby("v1/queue", _fields, true, "", func() -> bool: return _cancelled)
 	_id = ticket.text("ticket_id").uri_encode()
 	return ticket
 

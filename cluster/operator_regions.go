@@ -16,6 +16,9 @@ import (
 
 const regionMethod = "region_report"
 
+// maxRoundTrip is a little less than the time in which a probe of package member must be answered.
+const maxRoundTrip = 450 * time.Millisecond
+
 // regionInfo is the sum of a region's nodes.
 type regionInfo struct {
 	Name        string  `json:"name" doc:"empty for the nodes that have no region"`
@@ -118,6 +121,11 @@ func (n *Node) regionProblems(add func(kind, format string, args ...any)) {
 	if count := n.host.Count(); len(here) == 1 && count > 0 {
 		add("matches", "matches without a standby, because region %q has only this node: %d (add a node there)",
 			n.cfg.Region, count)
+	}
+	for region, trip := range n.peers.RoundTrips() {
+		if trip > maxRoundTrip {
+			add("matches", "region %q is more than %v away: its nodes may be taken for dead", region, maxRoundTrip)
+		}
 	}
 	if len(alive) > 0 && alive[0].ID == n.id && n.players.Unmeasurable() { // once for the cluster
 		add("players", "players cannot measure the regions, and play near the node that they ask: "+

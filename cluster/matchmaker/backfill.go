@@ -224,7 +224,7 @@ func (v *vacancies) seat(b *backfill, f *facts, team int) party {
 	return p
 }
 
-// fillRunning sends tickets to running matches, the oldest first, each to the one that is nearest in skill.
+// fillRunning sends tickets to running matches, the oldest first, each to the best one.
 func (q *Queue) fillRunning(now time.Time, m moment, all []facts) []Proposal {
 	offers := make(map[*group]*vacancies)
 	for _, b := range q.offers() {
@@ -244,7 +244,7 @@ func (q *Queue) fillRunning(now time.Time, m moment, all []facts) []Proposal {
 		if v == nil || m.rules.EvenParties && f.size > 1 {
 			continue
 		}
-		b, team := m.nearest(v.of(f.t.roles), f)
+		b, team := m.best(v.of(f.t.roles), f)
 		if b == nil {
 			continue
 		}
@@ -258,6 +258,22 @@ func (q *Queue) fillRunning(now time.Time, m moment, all []facts) []Proposal {
 		out = append(out, q.propose(now, b.Match, found{region: b.Region, choices: b.Choices, parties: sent[b]}))
 	}
 	return out
+}
+
+// best is nearest, within the first of a ticket's regions that has a match for it.
+func (m moment) best(offers []*backfill, f *facts) (*backfill, int) {
+	if f.t.open || f.mask&(f.mask-1) == 0 {
+		return m.nearest(offers, f)
+	}
+	within := *f
+	for _, l := range f.t.reach {
+		if within.mask = f.mask & (1 << l.region); within.mask != 0 {
+			if b, team := m.nearest(offers, &within); b != nil {
+				return b, team
+			}
+		}
+	}
+	return nil, 0
 }
 
 // nearest returns the match of the group's offers, which are sorted by skill, that takes a ticket and is nearest in skill.

@@ -2,6 +2,7 @@ package matchmaker
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -218,5 +219,33 @@ func TestBackfill(t *testing.T) {
 	q.SetRules(start, rules)
 	if err := q.SetBackfill(start, b); !errors.Is(err, ErrBackfill) {
 		t.Fatal(err)
+	}
+}
+
+func TestRegionsInOrderOfLatency(t *testing.T) {
+	rules := DefaultRules()
+	rules.Size, rules.Game = 2, "arena"
+	q := New("q", rules, "n1")
+	at := func(id string, eu, us, asia int) Request {
+		r := solo(id, 1000)
+		r.Players[0].Latency = map[string]int{"eu": eu, "us": us, "asia": asia}
+		return r
+	}
+	for region, skill := range map[string]float64{"eu": 1100, "us": 1000} {
+		must(t, q.SetBackfill(start, Backfill{
+			Match: region, Game: "arena", Layout: []int{2}, Open: []int{1}, Skill: skill, Region: region}))
+	}
+	for _, want := range []string{"eu", "us"} {
+		add(t, q, start, at("for-"+want, 20, 90, 250))
+		if p := cycle(q, start); len(p) != 1 || p[0].Match != want {
+			t.Fatalf("backfill %+v, want the match in %s", p, want)
+		}
+	}
+	add(t, q, start, at("a", 20, 70, 250), at("b", 95, 30, 150))
+	p := cycle(q, start)[0]
+	for wait, want := range map[time.Duration]string{0: "[us eu]", 15 * time.Second: "[us eu asia]"} {
+		if got := fmt.Sprint(q.Acceptable(start.Add(wait), p.ID)); got != want {
+			t.Errorf("after %v the match may be in %s, want %s", wait, got, want)
+		}
 	}
 }

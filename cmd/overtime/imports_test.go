@@ -289,6 +289,7 @@ var rules = map[string]rule{
 
 	"cluster/internal/names": {own: []string{"cluster/directory", "game"}, modules: []string{"golang.org/x/text"}},
 	"cluster/internal/worlds": {own: []string{
+		"cluster/member",
 		"cluster/internal/backoff", "cluster/internal/durable/history", "cluster/internal/matchfile",
 		"cluster/internal/lockout",
 		"cluster/admin", "cluster/directory", "cluster/internal/durable", "cluster/internal/failover",

@@ -64,9 +64,10 @@ func (h *Host) AwaitAnswers(ctx context.Context, def game.Def, player string) bo
 	if !slices.ContainsFunc(h.cfg.Games, calls) {
 		return true
 	}
-	waited := false
+	// It is short, since the save has yet to be loaded, and covers two calls: the player's home is asked first.
+	limit, waited := h.cfg.Peers.Limit(h.cfg.Peers.Limit(500*time.Millisecond)), false
 	for range backoff.Attempts(ctx, 20*time.Millisecond, 200*time.Millisecond) {
-		asking, cancel := context.WithTimeout(ctx, 500*time.Millisecond) // the save has yet to be loaded
+		asking, cancel := context.WithTimeout(ctx, limit)
 		waits := h.Whereabouts(asking, q).Awaiting
 		cancel()
 		if !waits {

@@ -111,8 +111,6 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 		e.Reason, e.Text = CauseAbsent, "One of the players is not polling the ticket."
 	case slices.ContainsFunc(t.Members, func(x Member) bool { return m.Away(now, t.Queue, x.ID) }):
 		e.Reason, e.Text = CauseInMatch, "Another match still holds a seat for one of the players."
-	case now.Before(m.unplaced[t.ID]):
-		e.Reason, e.Text = CauseCapacity, "No region that all players of its match accept by now has room for it."
 	case limited && !m.maySearch(now, m.queues[t.Queue].Len()):
 		e.Reason = CauseSearching
 	default:
@@ -124,9 +122,12 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 // explainSearch adds to the matchmaker's explanation what only the lobby knows.
 func (m *Matcher) explainSearch(now time.Time, t *Ticket) matchmaker.Explanation {
 	q := m.queues[t.Queue]
-	e, _ := q.Explain(now, t.ID)
+	e, blocked := m.explainWithFull(now, q, t.ID)
 	found := e.Reason == "ready" || e.State == matchmaker.Proposed.String()
 	switch {
+	case blocked:
+		e.Reason, e.EstimateS = CauseCapacity, nil
+		e.Text += " The regions in which it could be matched have no room."
 	case e.Reason == "ready": // nobody has checked yet that the players are free, or that a running match takes them
 		e.Reason, e.EstimateS = CauseSearching, nil
 	case found:

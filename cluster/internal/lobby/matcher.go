@@ -20,7 +20,6 @@ const (
 	maxProblem = 256
 
 	busyFor = 3 * time.Second  // until a ticket whose player is in another match is tried again
-	fullFor = 2 * time.Second  // until one whose regions have had no room is
 	idleFor = 15 * time.Minute // an empty queue is kept after its last match, for its estimates
 )
 
@@ -43,7 +42,6 @@ type Matcher struct {
 	checks   map[string]*readyCheck // by proposal
 	settled  time.Time              // the last call of Settle
 	accepted map[string]time.Time   // when each ticket last passed a ready check
-	unplaced map[string]time.Time   // until when tickets rest whose regions have had no room
 
 	searched time.Time // up to which the budget of Reason is spent
 }
@@ -56,6 +54,8 @@ type queue struct {
 	fills   map[string]*fill // by match
 	matched time.Time        // when its last match was assigned
 	idle    bool             // it was empty at its last cycle
+
+	full map[string]time.Time // regions that have had no room, and until when they are left out
 }
 
 // NewMatcher returns a Matcher without tickets. origin must be unique to it.
@@ -63,7 +63,7 @@ func NewMatcher(origin string) *Matcher {
 	return &Matcher{
 		origin: origin, queues: map[string]*queue{}, tickets: map[string]*Ticket{},
 		attendance: map[string]*attendance{}, standings: map[string]Standing{}, checks: map[string]*readyCheck{},
-		accepted: map[string]time.Time{}, unplaced: map[string]time.Time{},
+		accepted: map[string]time.Time{},
 	}
 }
 
@@ -72,7 +72,7 @@ func (m *Matcher) queue(name string) *queue {
 	if q == nil {
 		m.made++
 		q = &queue{Queue: matchmaker.New(name, m.rules.For(name), m.origin+"-"+strconv.Itoa(m.made))}
-		q.fills = map[string]*fill{}
+		q.fills, q.full = map[string]*fill{}, map[string]time.Time{}
 		q.SetRegions(m.regions)
 		m.queues[name] = q
 	}
@@ -123,7 +123,6 @@ func (m *Matcher) forget(q *queue, id string) {
 	q.Forget(id)
 	delete(m.standings, id)
 	delete(m.accepted, id)
-	delete(m.unplaced, id)
 	delete(m.tickets, id)
 	delete(m.attendance, id)
 }
@@ -237,6 +236,7 @@ func (m *Matcher) Cycle(now time.Time, name string) (list []Proposal) {
 		return nil
 	}
 	q.skip = min(q.Len()/cycleSize, maxSkip)
+	m.openRegions(now, q)
 	made, expired := q.Cycle(now)
 	for _, id := range expired {
 		m.expire(q, id, "")
@@ -291,30 +291,11 @@ func (m *Matcher) Defer(now time.Time, p *Proposal, busy []string) {
 	}
 }
 
-// RegionsFor returns the regions that all tickets of a proposal accept by now, the best first. It is nil if they have
-// named none, or the cluster has only one.
-func (m *Matcher) RegionsFor(now time.Time, p *Proposal) []string {
-	if q := m.queues[p.Queue]; q != nil && len(m.regions) > 1 {
-		return q.Acceptable(now, p.ID)
-	}
-	return nil
-}
-
-// Reject dissolves a proposal whose match could not be created. If it was for some regions, only its own tickets rest.
-// Otherwise the whole queue does.
-func (m *Matcher) Reject(now time.Time, p *Proposal, why string) {
-	q := m.queues[p.Queue]
-	if q == nil || q.Reject(p.ID) != nil {
-		return
-	}
-	if q.problem = why[:min(len(why), maxProblem)]; p.Regions == nil {
+// Reject dissolves a proposal whose match could not be created.
+func (m *Matcher) Reject(p *Proposal, why string) {
+	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
 		q.backoff = min(max(2*q.backoff, 1), maxBackoff)
-		q.skip = q.backoff - 1
-		return
-	}
-	q.Defer(now.Add(fullFor), p.Tickets...)
-	for _, id := range p.Tickets {
-		m.unplaced[id] = now.Add(fullFor)
+		q.skip, q.problem = q.backoff-1, why[:min(len(why), maxProblem)]
 	}
 }
 

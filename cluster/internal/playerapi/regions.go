@@ -66,10 +66,13 @@ func (a *API) ticketLatencies(in location, rules matchmaker.QueueRules) (map[str
 	if err != nil || len(latency) > 0 {
 		return latency, err
 	}
-	most := min(rules.Latency.At(rules.Timeout/2), matchmaker.MaxLatency)
-	for name, trip := range a.peers.RoundTrips() {
+	trips, perMS := a.peers.RoundTrips(), float64(time.Millisecond)
+	for _, trip := range trips { // all shrink alike, which keeps their order
+		perMS = max(perMS, float64(trip)/max(1, min(rules.Latency.At(rules.Timeout/2), matchmaker.MaxLatency)))
+	}
+	for name, trip := range trips {
 		if token.ValidID(name) && len(latency) < matchmaker.MaxRegions {
-			latency[name] = int(min(float64(trip/time.Millisecond), most))
+			latency[name] = int(float64(trip) / perMS)
 		}
 	}
 	return latency, nil

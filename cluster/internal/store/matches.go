@@ -190,6 +190,13 @@ func (s *Store) SetMatchRegion(ctx context.Context, id, region string) (found bo
 	return found, err
 }
 
+// AssignRegion gives a region to all matches that have none.
+func (s *Store) AssignRegion(ctx context.Context, region string) error {
+	return s.autocommit(ctx, func(c *conn) {
+		c.exec(`UPDATE overtime_matches SET region = $1 WHERE region = '' AND status <> 'ended'`, region)
+	})
+}
+
 // ClaimMatch gives a match a new fencing token and term. It returns 0 if the row has been claimed, written or renewed
 // since it was read.
 func (s *Store) ClaimMatch(ctx context.Context, x *Match, term uint32) (token int64, err error) {

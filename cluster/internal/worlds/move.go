@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/member"
 )
 
 func (s *Service) moveRoute() admin.Route {
@@ -24,18 +25,26 @@ type moveIn struct {
 	Body worldMove `body:"required"`
 }
 
+// hasRegion reports whether a region has a node.
+func (s *Service) hasRegion(region string) bool {
+	return slices.ContainsFunc(s.cfg.Peers.Nodes(), func(x member.Node) bool { return x.Meta.Region == region })
+}
+
 // move runs on the world's owner, if it has one. A migration would need a standby in the other region, for which every
 // tick would wait. So the world goes through the store, and wakes in its new region.
 func (s *Service) move(c *admin.Call, in moveIn) (out admin.Nothing, err error) {
 	region := in.Body.Region
-	here := region == s.cfg.Peers.Meta().Region
-	if !here && !slices.Contains(s.cfg.Peers.Regions(), region) {
+	if !s.hasRegion(region) {
 		return out, fmt.Errorf("%w: %q", admin.ErrRegion, region)
 	}
 	if err = s.cfg.Durable.SetRegion(c, in.ID, region); err != nil {
 		return out, err
 	}
-	if m := s.cfg.Host.Get(in.ID); m != nil && !here {
+	m, here := s.cfg.Host.Get(in.ID), region == s.cfg.Peers.Meta().Region
+	if rec, live := s.cfg.Router.Live(c, in.ID); m == nil && live && rec.Owner != s.cfg.Peers.ID() {
+		return out, admin.ErrMoved // it has woken or failed over meanwhile, so the API asks that node
+	}
+	if m != nil && !here {
 		m.Leave(host.Relocated)
 		select {
 		case <-m.Gone():

@@ -169,7 +169,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	if err != nil {
 		return out, err
 	}
-	spec := old.Spec
+	spec, region := old.Spec, cmp.Or(old.Match.Region, old.Spec.Region) // it may have been moved
 	var def game.Def
 	if def, err = s.cfg.Host.Games().Find(old.Match.Game); err == nil {
 		var named admin.MatchSpec
@@ -186,7 +186,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	defer cancel()
 	err = retry(ctx, transient, func() error {
 		// It takes the place of the old one, so the limit does not apply.
-		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt, s.cfg.Durable.AddWorld)
+		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt, s.cfg.Durable.AddWorld, region)
 		if out.ID = rec.Match; err == nil && out.ID == in.ID {
 			return admin.ErrBusy
 		}

@@ -262,6 +262,8 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		}
 		if len(regions) > 0 {
 			spec.Region = regions[0]
+		} else if spec.Region != "" && !s.hasRegion(spec.Region) {
+			return rec, fmt.Errorf("%w: %q", admin.ErrRegion, spec.Region)
 		}
 		if err = add(ctx, names.NewID(prefix), spec); err != nil {
 			return rec, err

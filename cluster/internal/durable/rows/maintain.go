@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -45,6 +46,24 @@ func (s *Store) Start() {
 	every(pollEvery, func() { s.flush(s.life) })
 	every(upgradeEvery, s.upgrader())
 	every(6*countEvery, s.countSleepers)
+	every(renewEvery, s.regionAssigner())
+}
+
+// regionAssigner returns a function that gives the matches without a region that of the cluster, once all nodes have
+// the same. Otherwise each would keep that of whichever node next wakes it, after the cluster has grown.
+func (s *Store) regionAssigner() func() {
+	p := s.cfg.Peers
+	done := false
+	return func() {
+		region := p.Meta().Region
+		elsewhere := func(x member.Node) bool { return x.State == member.Alive && x.Meta.Region != region }
+		if done || region == "" || s.unused.Load() || p.Isolated() || slices.ContainsFunc(p.Nodes(), elsewhere) {
+			return
+		}
+		done = s.query(s.life, func(ctx context.Context, db *store.Store) error {
+			return db.AssignRegion(ctx, region)
+		}) == nil
+	}
 }
 
 // renew protects the rows of the running matches from being revived. It has them written whole if a node has joined

@@ -233,7 +233,13 @@ func (t *term) play(p *lobby.Proposal) {
 		return
 	}
 	if err != nil {
-		t.match(func(m *lobby.Matcher) { m.Reject(t.now(), p, err.Error()) })
+		t.match(func(m *lobby.Matcher) {
+			if lacksRoom(err) {
+				m.RejectRegions(t.now(), p, err.Error())
+			} else {
+				m.Reject(p, err.Error())
+			}
+		})
 		return
 	}
 	refusal, err := t.commit(lobby.Command{Assign: a})

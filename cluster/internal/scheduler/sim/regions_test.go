@@ -275,6 +275,12 @@ func TestSimWorldsKeepTheirRegions(t *testing.T) {
 			w.Fail("the moved world is shown as %v", got)
 		}
 
+		again := w.Operate(201, "POST", "/v1/worlds/"+ids["us"]+"/reset", nil)["match_id"].(string)
+		w.Operate(204, "POST", "/v1/worlds/"+again+"/move", object{"region": "asia"})
+		w.Operate(201, "POST", "/v1/worlds/"+again+"/reset", nil)
+		enter("us", "us", "us", "asia")
+		w.Operate(422, "POST", "/v1/matches", object{"game": "realm", "name": "typo", "region": "mars"})
+
 		// A world whose region is lost continues in the nearest one, and keeps its own.
 		for _, n := range nodes["eu"] {
 			w.LoseHost(n)
@@ -292,5 +298,32 @@ func TestSimWorldsKeepTheirRegions(t *testing.T) {
 			w.Fail("the world has lost its region: %v", got)
 		}
 		w.Net.Heal()
+	})
+}
+
+// Worlds from the time before a cluster had regions stay where its nodes were.
+func TestSimRegionsComeLater(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := sim.OpenRealm(false, false)
+		w.Grow(3)
+		old := w.Alive()
+		for _, name := range simtest.RealmNames {
+			w.Found(name, 7)
+		}
+		w.UntilAllSleep()
+		for i, n := range old {
+			named := w.AddIn("eu", nil)
+			w.Grow(0)
+			w.StopAll(n)
+			if status, got := w.Ask(named, "ann", "POST", "/v1/quickplay", object{"can_measure": true}); status != 200 {
+				w.Fail("quickplay with %d named nodes: %d %v", i+1, status, got)
+			}
+		}
+		time.Sleep(10 * time.Second)
+		far := w.AddIn("asia", nil)
+		time.Sleep(10 * time.Second)
+		for _, name := range simtest.RealmNames {
+			wantPlace(sim, far, "bob", "/v1/enter", object{"match_name": name, "latency_ms": near("asia")}, "eu")
+		}
 	})
 }

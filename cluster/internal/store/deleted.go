@@ -114,8 +114,11 @@ func (s *Store) updateWithoutDeleted(ctx context.Context, r *Result,
 		var deleted []string
 		err := s.update(ctx, func(c *conn) {
 			writes, active := write(c, r)
+			for _, w := range writes {
+				c.insert(w.head, w.rows, w.tail)
+			}
 			counts := func(id string) bool { return slices.Contains(active, id) }
-			if deleted = slices.DeleteFunc(c.deletedPlayers(r, writes), counts); len(deleted) > 0 {
+			if deleted = slices.DeleteFunc(c.deletedPlayers(r), counts); len(deleted) > 0 {
 				c.fail(ErrDeleted)
 			}
 			for _, id := range standIns {
@@ -134,8 +137,8 @@ func (s *Store) updateWithoutDeleted(ctx context.Context, r *Result,
 	}
 }
 
-// deletedPlayers returns those for whom a result does not count. The result's writes go along with the query.
-func (c *conn) deletedPlayers(r *Result, writes []insertion) (deleted []string) {
+// deletedPlayers returns those for whom a result does not count.
+func (c *conn) deletedPlayers(r *Result) (deleted []string) {
 	byHash := map[string]string{}
 	for _, id := range r.players() {
 		byHash[hash([]byte(*id))] = *id
@@ -145,9 +148,8 @@ func (c *conn) deletedPlayers(r *Result, writes []insertion) (deleted []string) 
 	}
 	for hashes := range slices.Chunk(slices.Collect(maps.Keys(byHash)), insertBatch) {
 		var found string
-		with, args := c.with(writes, append([]any{r.Match, r.Round}, values(hashes)...))
-		writes = nil
-		c.each(with+`SELECT hash FROM overtime_deleted d WHERE match_id = '' AND hash IN (`+parameters(3, len(hashes))+`)
+		args := append([]any{r.Match, r.Round}, values(hashes)...)
+		c.each(`SELECT hash FROM overtime_deleted d WHERE match_id = '' AND hash IN (`+parameters(3, len(hashes))+`)
 			AND NOT EXISTS (SELECT 1 FROM overtime_deleted WHERE hash = d.hash AND match_id = $1 AND round <= $2)`,
 			args, []any{&found}, func() { deleted = append(deleted, byHash[found]) })
 	}

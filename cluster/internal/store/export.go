@@ -97,7 +97,7 @@ func hasColumn(list, name string) bool {
 }
 
 func (c *conn) columnsOf(table string) (columns []string) {
-	if c.err != nil {
+	if c.flush(); c.err != nil {
 		return nil
 	}
 	rows, err := c.db.QueryContext(c.ctx, `SELECT * FROM `+table+` LIMIT 0`)
@@ -123,6 +123,7 @@ func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
 		if c.err == nil {
 			rows, err = readExport(r, func(table string, columns []string, batch [][]any) error {
 				c.insert(`INSERT INTO `+table+` (`+strings.Join(columns, ", ")+`)`, batch, "")
+				c.flush() // a batch can be large
 				return c.err
 			})
 			c.fail(err)

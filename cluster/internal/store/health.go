@@ -14,6 +14,7 @@ import (
 
 // SQLSTATE codes.
 const (
+	divisionByZero        = "22012"
 	readOnlyTransaction   = "25006"
 	invalidSchemaName     = "3F000" // also for a schema that the role may not use
 	insufficientPrivilege = "42501"

@@ -132,6 +132,12 @@ const keepsName = `excluded.name = '' OR p.name <> '' AND (excluded.private_name
 // lockFor is lock for a match. The name that a private match has for a guest or an account is stored only while there
 // is no public one, and shown only with private entries.
 func (c *conn) lockFor(names map[string]string, private bool) (owners map[string]string) {
+	defer c.flush()
+	return c.queueLock(names, private)
+}
+
+// queueLock is lockFor without its flush. Until that, it has every player as their own owner.
+func (c *conn) queueLock(names map[string]string, private bool) (owners map[string]string) {
 	var id, to string
 	all := maps.Clone(names)
 	if !c.optimistic {
@@ -149,25 +155,24 @@ func (c *conn) lockFor(names map[string]string, private bool) (owners map[string
 		rows = append(rows, []any{id, all[id], now(), privateName})
 	}
 	owners = map[string]string{} // read again under the lock, when no move can be in progress
+	for id := range names {
+		owners[id] = id
+	}
 	for batch := range slices.Chunk(rows, insertBatch) {
 		query, args := insertion{`INSERT INTO overtime_players AS p (id, name, seen, private_name)`, batch,
 			`ON CONFLICT (id) DO UPDATE SET seen = excluded.seen,
 				name = CASE WHEN ` + keepsName + ` THEN p.name ELSE excluded.name END,
 				private_name = CASE WHEN ` + keepsName + ` THEN p.private_name ELSE excluded.private_name END
-			RETURNING id, moved_to`}.statement(nil)
-		c.each(query, args, []any{&id, &to}, func() {
-			if _, asked := names[id]; asked {
-				owners[id] = to
+			RETURNING id, moved_to`}.statement()
+		c.queueEach(query, args, []any{&id, &to}, func() {
+			if _, asked := names[id]; !asked || to == "" {
+				return
+			}
+			owners[id] = to
+			if _, locked := all[to]; !locked && c.optimistic {
+				c.fail(errMoved) // locking the account now would break the order of ids
 			}
 		})
-	}
-	for id := range names {
-		if owners[id] == "" {
-			owners[id] = id
-		}
-		if _, locked := all[owners[id]]; !locked && c.optimistic {
-			c.fail(errMoved) // locking the account now would break the order of ids
-		}
 	}
 	return owners
 }

@@ -314,10 +314,10 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 		outdated = row.Lease.Lease
 	}
 	next := []any{row.owner, row.game, match, lease, version, newest, row.newest}
-	writes := []insertion{{insertSave, [][]any{next}, onSave}}
-	with, args := c.with(writes, []any{row.owner, row.game, lease, outdated, current, offered})
-	c.exec(with+`DELETE FROM overtime_leases WHERE player = $1 AND game = $2
-		AND (lease IN ($3, $4) OR base <> '' AND base <> $5 OR base = '' AND offered < $6)`, args...)
+	c.insert(insertSave, [][]any{next}, onSave)
+	c.queue(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2
+		AND (lease IN ($3, $4) OR base <> '' AND base <> $5 OR base = '' AND offered < $6)`,
+		row.owner, row.game, lease, outdated, current, offered)
 	if row.Lease.Lease == lease {
 		return true
 	}

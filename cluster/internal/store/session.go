@@ -6,7 +6,6 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"reflect"
 	"strings"
 	"time"
 )
@@ -15,12 +14,15 @@ import (
 // pooler, and preparing one costs a round trip. So a connection uses them only if it leads straight to the server, and
 // prepares at most one statement each time that it is taken from the pool. SQLite's connection for writes gains as
 // much.
+//
+// pgx pings a connection that has been idle for a second, before it is used again. To a distant server that would
+// double the time of a query, so such a connection only looks whether the server has closed it.
 
 const (
 	prepareAfter  = 3   // uses of a statement on one connection
 	maxStatements = 256 // that a connection keeps track of; others are never prepared
 
-	nearby = 20 * time.Millisecond // if no statement is faster, preparing costs more than it saves
+	nearby = 20 * time.Millisecond // if no statement is faster, preparing and pinging cost more than they save
 )
 
 // connector opens sessions with PostgreSQL.
@@ -61,34 +63,23 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, hideURL(err)
 	}
 	full, ok := opened.(driverConn)
-	if !ok || !c.prepare {
-		return opened, nil
+	s := &session{driverConn: full, pg: unwrap(opened)}
+	if !ok || s.pg == nil {
+		return nil, errors.Join(fmt.Errorf("the driver is not that of %s", imports[postgres]), opened.Close())
+	}
+	if !c.prepare {
+		return s, nil
 	}
 	// A pooler announces a process id of its own making, because it has to route cancellations.
-	result, err := full.ExecContext(ctx, fmt.Sprintf(`SELECT 1 WHERE pg_backend_pid() = %d`, announcedPID(opened)), nil)
+	result, err := s.ExecContext(ctx, fmt.Sprintf(`SELECT 1 WHERE pg_backend_pid() = %d`, s.pg.PID()), nil)
 	if err != nil {
 		_ = opened.Close() // the first error counts
 		return nil, err
 	}
-	if direct, _ := result.RowsAffected(); direct == 0 {
-		return opened, nil
+	if direct, _ := result.RowsAffected(); direct == 1 {
+		s.statements = map[string]*statement{}
 	}
-	return &session{driverConn: full, statements: map[string]*statement{}}, nil
-}
-
-// announcedPID returns c.Conn().PgConn().PID(), or 0. Importing pgx would link it into every game.
-func announcedPID(c driver.Conn) uint32 {
-	call := func(method reflect.Value) reflect.Value {
-		if !method.IsValid() || method.Type().NumIn() != 0 || method.Type().NumOut() != 1 {
-			return reflect.ValueOf(struct{}{})
-		}
-		return method.Call(nil)[0]
-	}
-	pg := call(call(reflect.ValueOf(c).MethodByName("Conn")).MethodByName("PgConn"))
-	if pg, ok := pg.Interface().(interface{ PID() uint32 }); ok {
-		return pg.PID()
-	}
-	return 0
+	return s, nil
 }
 
 type driverConn interface {
@@ -110,18 +101,18 @@ func (c fileConnector) Driver() driver.Driver { return c.driver }
 func (c fileConnector) Connect(context.Context) (driver.Conn, error) {
 	opened, err := c.driver.Open(c.source)
 	if full, ok := opened.(driverConn); ok && err == nil {
-		return &session{driverConn: full, statements: map[string]*statement{}, file: true}, nil
+		return &session{driverConn: full, statements: map[string]*statement{}}, nil
 	}
 	return opened, err
 }
 
-// session is a direct connection. Package sql uses it from one goroutine at a time.
+// session is a connection. Package sql uses it from one goroutine at a time.
 type session struct {
 	driverConn
-	statements map[string]*statement // by their text
+	pg         *pgxConn              // nil for SQLite
+	statements map[string]*statement // by their text; nil if none may be prepared
 	mayPrepare bool
 	near       bool // a statement has taken less than nearby
-	file       bool // of SQLite
 }
 
 type statement struct {
@@ -136,7 +127,7 @@ type preparedStatement interface {
 }
 
 func (s *session) Close() error {
-	if s.file { // SQLite keeps its file open for its statements; those of PostgreSQL end with the connection
+	if s.pg == nil { // SQLite keeps its file open for its statements; those of PostgreSQL end with the connection
 		for _, x := range s.statements {
 			if x.prepared != nil {
 				_ = x.prepared.Close() // it repeats the error of its last use
@@ -153,19 +144,25 @@ func (s *session) IsValid() bool {
 
 func (s *session) ResetSession(ctx context.Context) error {
 	s.mayPrepare = true
-	return s.driverConn.ResetSession(ctx)
+	if s.near || s.pg == nil {
+		return s.driverConn.ResetSession(ctx)
+	}
+	if s.pg.IsClosed() || s.pg.TxStatus() != 'I' || s.pg.CheckConn() != nil {
+		return driver.ErrBadConn
+	}
+	return nil
 }
 
 // prepared returns nil for a statement that is to be sent as text.
-func (s *session) prepared(ctx context.Context, query string, args []driver.NamedValue) (preparedStatement, error) {
+func (s *session) prepared(ctx context.Context, query string, args int) (preparedStatement, error) {
 	x := s.statements[query]
 	if x == nil {
-		if len(args) > 0 && len(s.statements) < maxStatements {
+		if args > 0 && s.statements != nil && len(s.statements) < maxStatements {
 			s.statements[query] = &statement{uses: 1}
 		}
 		return nil, nil
 	}
-	if x.uses++; x.prepared == nil && x.uses > prepareAfter && s.mayPrepare && (s.near || s.file) {
+	if x.uses++; x.prepared == nil && x.uses > prepareAfter && s.mayPrepare && (s.near || s.pg == nil) {
 		stmt, err := s.PrepareContext(ctx, query)
 		if err != nil {
 			return nil, err
@@ -177,7 +174,7 @@ func (s *session) prepared(ctx context.Context, query string, args []driver.Name
 }
 
 func (s *session) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
-	switch stmt, err := s.prepared(ctx, query, args); {
+	switch stmt, err := s.prepared(ctx, query, len(args)); {
 	case err != nil:
 		return nil, err
 	case stmt != nil:
@@ -190,7 +187,7 @@ func (s *session) ExecContext(ctx context.Context, query string, args []driver.N
 }
 
 func (s *session) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
-	switch stmt, err := s.prepared(ctx, query, args); {
+	switch stmt, err := s.prepared(ctx, query, len(args)); {
 	case err != nil:
 		return nil, err
 	case stmt != nil:
@@ -200,4 +197,17 @@ func (s *session) QueryContext(ctx context.Context, query string, args []driver.
 	rows, err := s.driverConn.QueryContext(ctx, query, args)
 	s.near = s.near || err == nil && time.Since(began) < nearby
 	return rows, err
+}
+
+// pipeline is that of pgxConn, which finds a prepared statement by its text.
+func (s *session) pipeline(ctx context.Context, list []request) (changed int64, err error) {
+	for _, r := range list {
+		if _, err := s.prepared(ctx, r.query, len(r.args)); err != nil {
+			return 0, err
+		}
+	}
+	began := time.Now()
+	changed, err = s.pg.pipeline(ctx, list)
+	s.near = s.near || err == nil && time.Since(began) < nearby
+	return changed, err
 }

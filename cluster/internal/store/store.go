@@ -141,12 +141,14 @@ func (s *Store) Connections() int {
 // Close closes all connections.
 func (s *Store) Close() error { return errors.Join(s.read.Close(), s.write.Close(), s.probe.Close()) }
 
-// conn runs statements until the first error, which it keeps.
+// conn runs statements in order until the first error, which it keeps. A statement whose result is not needed yet can
+// be queued, and then shares the round trip of the next one that is not. SQLite runs it at once.
 type conn struct {
 	ctx      context.Context
 	db       *sql.Conn
 	postgres bool
 	logged   *receiptLog
+	queued   []request // for PostgreSQL; at most maxQueued
 	err      error
 
 	optimistic bool // lock assumes that no guest has moved to an account, which saves a round trip
@@ -161,46 +163,109 @@ func (c *conn) fail(err error) {
 	}
 }
 
-// exec returns the number of rows that a statement changed.
-func (c *conn) exec(query string, args ...any) (changed int64) {
-	if c.err != nil {
+// maxQueued is the number of statements at which a queue is sent.
+const maxQueued = 16
+
+// request is a statement. Each of its rows is scanned into dest, and then f is called. Without f they are ignored.
+type request struct {
+	query      string
+	args, dest []any
+	f          func()
+}
+
+// rowReader is what the rows of package sql and of pgx have in common.
+type rowReader interface {
+	Next() bool
+	Scan(dest ...any) error
+	Err() error
+}
+
+func (r request) read(rows rowReader) error {
+	for r.f != nil && rows.Next() {
+		if err := rows.Scan(r.dest...); err != nil {
+			return err
+		}
+		r.f()
+	}
+	return rows.Err()
+}
+
+// do runs a request after the queued ones. Without f, it returns the number of rows that the request changed.
+func (c *conn) do(r request) (changed int64) {
+	list := c.queued
+	if c.queued = nil; c.err != nil {
 		return 0
 	}
-	var result sql.Result
-	if result, c.err = c.db.ExecContext(c.ctx, query, args...); c.err == nil {
-		changed, c.err = result.RowsAffected()
+	var err error
+	switch {
+	case len(list) > 0:
+		err = c.db.Raw(func(s any) (err error) {
+			changed, err = s.(*session).pipeline(c.ctx, append(list, r))
+			return err
+		})
+	case r.f == nil:
+		var result sql.Result
+		if result, err = c.db.ExecContext(c.ctx, r.query, r.args...); err == nil {
+			changed, err = result.RowsAffected()
+		}
+	default:
+		var rows *sql.Rows
+		if rows, err = c.db.QueryContext(c.ctx, r.query, r.args...); err == nil {
+			defer rows.Close()
+			err = r.read(rows)
+		}
+	}
+	if sqlState(err) == divisionByZero { // see mustChange
+		err = errIgnored
+	}
+	if c.fail(err); c.err != nil {
+		return 0
 	}
 	return changed
+}
+
+// queueEach is each for a query whose rows are not needed before the next flush, or the next statement that is not
+// queued. f must not run statements.
+func (c *conn) queueEach(query string, args, dest []any, f func()) {
+	if r := (request{query, args, dest, f}); c.postgres && len(c.queued) < maxQueued {
+		c.queued = append(c.queued, r)
+	} else {
+		c.do(r)
+	}
+}
+
+// queue is exec for a statement whose result is not needed.
+func (c *conn) queue(query string, args ...any) { c.queueEach(query, args, nil, nil) }
+
+// flush runs the queued statements.
+func (c *conn) flush() {
+	if last := len(c.queued) - 1; last >= 0 {
+		r := c.queued[last]
+		c.queued = c.queued[:last]
+		c.do(r)
+	}
+}
+
+// exec returns the number of rows that a statement changed.
+func (c *conn) exec(query string, args ...any) (changed int64) {
+	return c.do(request{query: query, args: args})
 }
 
 // errIgnored means that a trigger, a rule or a policy has swallowed a write.
 var errIgnored = errors.New("the database has ignored a write: check the triggers and row security of its tables")
 
-// mustChange is exec for a statement whose row is known to exist, and is locked.
+// mustChange is queue for a statement whose row is known to exist, and is locked. PostgreSQL has to fail it itself,
+// because the commit may be on its way too.
 func (c *conn) mustChange(query string, args ...any) {
-	if c.exec(query, args...) == 0 {
+	if c.postgres {
+		c.queue(`WITH changed AS (`+query+` RETURNING 1) SELECT 1 / COUNT(*) FROM changed`, args...)
+	} else if c.exec(query, args...) == 0 {
 		c.fail(errIgnored)
 	}
 }
 
 // each scans every row of a query into dest, and then calls f.
-func (c *conn) each(query string, args, dest []any, f func()) {
-	if c.err != nil {
-		return
-	}
-	var rows *sql.Rows
-	if rows, c.err = c.db.QueryContext(c.ctx, query, args...); c.err != nil {
-		return
-	}
-	defer rows.Close()
-	for c.err == nil && rows.Next() {
-		if c.err = rows.Scan(dest...); c.err != nil {
-			return
-		}
-		f()
-	}
-	c.fail(rows.Err())
-}
+func (c *conn) each(query string, args, dest []any, f func()) { c.do(request{query, args, dest, f}) }
 
 // row scans the only row of a query, and reports whether there was one.
 func (c *conn) row(query string, args []any, dest ...any) (found bool) {
@@ -218,8 +283,8 @@ type insertion struct {
 	tail string
 }
 
-// statement returns the text of an insertion, and appends its arguments to args.
-func (x insertion) statement(args []any) (string, []any) {
+// statement returns the text of an insertion, and its arguments.
+func (x insertion) statement() (query string, args []any) {
 	tuples := make([]string, len(x.rows))
 	for i, row := range x.rows {
 		tuples[i] = "(" + parameters(len(args)+1, len(row)) + ")"
@@ -228,38 +293,12 @@ func (x insertion) statement(args []any) (string, []any) {
 	return x.head + " VALUES " + strings.Join(tuples, ",") + " " + x.tail, args
 }
 
+// insert queues an insertion. PostgreSQL refuses one that would update a row twice.
 func (c *conn) insert(head string, rows [][]any, tail string) {
 	for batch := range slices.Chunk(rows, insertBatch) {
-		query, args := insertion{head, batch, tail}.statement(nil)
-		c.exec(query, args...)
+		query, args := insertion{head, batch, tail}.statement()
+		c.queue(query, args...)
 	}
-}
-
-// with saves round trips. It returns a WITH clause that makes the insertions part of a query with the given arguments,
-// which must not depend on them. If the database cannot do that, it runs them in order and returns no clause. The
-// first two values of a row must be its key.
-func (c *conn) with(list []insertion, args []any) (clause string, all []any) {
-	rows, keys := 0, map[[3]any]bool{}
-	for _, x := range list {
-		for i := 0; i < len(x.rows) && c.postgres; i++ {
-			rows, keys[[3]any{x.head, x.rows[i][0], x.rows[i][1]}] = rows+1, true
-		}
-	}
-	if rows == 0 || rows > 5*insertBatch || rows > len(keys) { // a statement may touch a row only once
-		for _, x := range list {
-			c.insert(x.head, x.rows, x.tail)
-		}
-		return "", args
-	}
-	var parts []string
-	for _, x := range list {
-		if len(x.rows) > 0 {
-			var text string
-			text, args = x.statement(args)
-			parts = append(parts, "w"+strconv.Itoa(len(parts))+" AS ("+text+")")
-		}
-	}
-	return "WITH " + strings.Join(parts, ", ") + " ", args
 }
 
 // parameters returns a list such as "$3,$4".
@@ -309,7 +348,8 @@ func (s *Store) run(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 	}
 	defer db.Close()
 	c := &conn{ctx: ctx, db: db, postgres: s.driver == postgres, logged: &s.receipts}
-	if f(c); errors.Is(c.err, errReadOnly) || sqlState(c.err) == readOnlyTransaction {
+	f(c)
+	if c.flush(); errors.Is(c.err, errReadOnly) || sqlState(c.err) == readOnlyTransaction {
 		c.discard() // its server has become a standby, and the address may lead to the new primary by now
 		s.closeIdle()
 	}
@@ -319,13 +359,14 @@ func (s *Store) run(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 // discard closes the connection instead of returning it to the pool.
 func (c *conn) discard() { _ = c.db.Raw(func(any) error { return driver.ErrBadConn }) }
 
-// beginWrite begins a transaction in one round trip. A node that freezes or loses its network must not keep its locks.
+// beginWrite begins a transaction. A node that freezes or loses its network must not keep its locks.
 var beginWrite = map[string]string{
 	sqlite:   `BEGIN IMMEDIATE`,
 	postgres: `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = '10s'`,
 }
 
-// transact runs f between begin and a commit, or a rollback if it fails.
+// transact runs f between the statements of begin and a commit, or a rollback if it fails. begin shares the first round
+// trip of f, and the commit that of the writes which f leaves queued.
 func (c *conn) transact(begin string, f func(*conn)) {
 	if c.err != nil {
 		return
@@ -338,8 +379,14 @@ func (c *conn) transact(begin string, f func(*conn)) {
 			}
 		}
 	}()
-	if c.exec(begin); c.err == nil {
+	for statement := range strings.SplitSeq(begin, "; ") {
+		c.queue(statement)
+	}
+	if c.err == nil {
 		f(c)
+	}
+	if slices.ContainsFunc(c.queued, func(r request) bool { return r.f != nil }) { // which may yet fail the transaction
+		c.flush()
 	}
 	c.exec(`COMMIT`)
 	committed = c.err == nil

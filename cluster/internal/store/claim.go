@@ -76,7 +76,7 @@ func (s *Store) Saved(ctx context.Context, player, game string) (Stored, error) 
 // if the save is not old, or if the player has entered a match, moved to an account or been deleted since the claim.
 func (s *Store) Replace(ctx context.Context, x *Claim, old []byte, next Stored) (replaced bool, err error) {
 	err = s.update(ctx, func(c *conn) {
-		row := c.readSave(c.touch(x.player), x.game)
+		row := c.touchSave(x.player, x.game)
 		lease, _ := c.openClaim(x)
 		if replaced = row.owner == x.owner && lease != 0 && lease == x.lease && bytes.Equal(row.data, old); !replaced {
 			return

@@ -96,9 +96,14 @@ func (s *Store) Return(ctx context.Context, v Visit) error {
 		if c.lock(map[string]string{v.Player: ""}); !c.row(`SELECT deleted`+tombstone, args, &deleted) {
 			c.fail(ErrDeleted) // again, and the caller's next attempt will see that
 		}
-		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, $2, $3, $4)
-			ON CONFLICT DO NOTHING`, args[0], v.Match, v.Round, deleted)
+		c.noteReturn(v, deleted)
 	})
+}
+
+// noteReturn needs the lock of the player's row, and the time in their tombstone.
+func (c *conn) noteReturn(v Visit, deleted int64) {
+	c.queue(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, $2, $3, $4)
+		ON CONFLICT DO NOTHING`, hash([]byte(v.Player)), v.Match, v.Round, deleted)
 }
 
 // ErrDeleted is the error of Enter and Hold for a transferred player who has been deleted.

@@ -121,3 +121,23 @@ func TestNothingOfADeletedPlayerIsInTheFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEntryIsAReturn(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		ctx, before := t.Context(), time.Now().Add(-time.Second)
+		check(t, s.Delete(ctx, "u"))
+		world := newWorld("w").ID
+		_, _, err := s.Enter(ctx, Entrant{Player: "u", Game: "g", Match: "early", Time: before})
+		check(t, err)
+		_, _, err = s.Enter(ctx, Entrant{Player: "u", Game: "g", Match: "sent", Time: time.Now(), Transferred: true})
+		if err != ErrDeleted {
+			t.Errorf("a transfer returns %v", err)
+		}
+		_, _, err = s.Hold(ctx, Entrant{Player: "u", Game: "g", Match: world, Time: time.Now()})
+		check(t, err)
+		found, err := s.Tombstones(ctx, []string{"u"})
+		if got := found["u"].Returned; err != nil || len(got) != 1 || got[0] != world {
+			t.Errorf("returned to %v, %v", got, err)
+		}
+	})
+}

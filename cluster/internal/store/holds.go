@@ -17,24 +17,20 @@ func (e HeldError) Error() string { return "the save is held by world " + e.Matc
 // Hold is Enter for a world. The new lease is current at once, and all others end for good.
 func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
-		owner, receipts := c.admit(x)
-		row := c.readSave(owner, x.Game)
-		if names.IsWorld(row.Match) {
-			c.fail(HeldError(row.Lease))
-		}
-		save, lease = row.stored(), s.leases.next(row.latest(), c.deletedAt(x.Player))
-		save.Receipts = s.receipts.begin(lease, receipts)
-		c.assign(row, Lease{x.Match, lease})
+		e := c.admit(x)
+		save, lease = e.stored(), s.leases.next(e.latest(), e.deleted)
+		save.Receipts = s.receipts.begin(lease, e.receipts)
+		c.assign(e.saveRow, Lease{x.Match, lease})
 	})
 	return save, lease, err
 }
 
 // assign makes a lease that is later than all others of a save the current one, and ends those for good.
 func (c *conn) assign(row saveRow, x Lease) {
-	c.exec(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, row.owner, row.game)
+	c.queue(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, row.owner, row.game)
 	if row.Match != "" && !names.IsWorld(row.Match) { // no save has this base; the version tells a repeat from a loss
-		c.exec(insertLease+`VALUES ($1, $2, $3, $4, $5, 0, 'ended')`, row.owner, row.game, row.Lease.Lease, row.Match,
-			row.version)
+		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, 0, 'ended')`, row.owner, row.game, row.Lease.Lease,
+			row.Match, row.version)
 	}
 	c.mustChange(insertSave+` VALUES ($1, $2, $3, $4, 0, $4, $5) `+onSave, row.owner, row.game, x.Match, x.Lease,
 		row.newest)

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 )
@@ -39,6 +40,8 @@ func TestBehindAPooler(t *testing.T) {
 	}
 	s := open(t, address)
 	check(t, s.Ping(t.Context()))
+	x := &saver{T: t, s: s}
+	x.save(x.seat(x.offer("m")), "saved", false, true)
 	if wins, prepared := profile(t, s, "a").Scores["wins"], preparedStatements(t, s); wins != 20 || prepared != 0 {
 		t.Errorf("%d wins, %d prepared statements", wins, prepared)
 	}
@@ -189,22 +192,24 @@ func TestPingNoticesLostTablesAndPrivileges(t *testing.T) {
 
 func TestRoundTripsOfAnEntry(t *testing.T) {
 	network := storetest.NewProxy(t, storetest.Postgres(t))
+	network.SetRoundTrip(nearby)
 	ctx, s := t.Context(), open(t, network.URL)
 	check(t, s.TryWrite(ctx))
+	time.Sleep(1100 * time.Millisecond) // after which pgx would ping the connection
 	takes := func(what string, want int, f func() error) {
 		t.Helper()
 		before := network.Requests()
 		check(t, f())
-		if trips := network.Requests() - before; trips > want+1 { // pgx pings a connection that was idle for a second
+		if trips := network.Requests() - before; trips > want {
 			t.Errorf("%s took %d round trips, want %d", what, trips, want)
 		}
 	}
 	x := &Save{Player: "a", Game: "g", Version: 1, Data: []byte("x")}
-	takes("Enter", 5, func() (err error) {
-		_, x.Lease, err = s.Enter(ctx, Entrant{Player: "a", Name: "Ada", Game: "g", Match: "m"})
+	takes("Enter", 2, func() (err error) {
+		_, x.Lease, err = s.Enter(ctx, Entrant{Player: "a", Name: "Ada", Game: "g", Match: "m", Grants: true})
 		return err
 	})
-	takes("Seat", 6, func() error { return s.Seat(ctx, "a", "g", x.Lease) })
+	takes("Seat", 3, func() error { return s.Seat(ctx, "a", "g", x.Lease) })
 	for _, what := range []string{"Save", "a repeated Save"} {
 		takes(what, 1, func() error {
 			_, err := s.Save(ctx, x, false)
@@ -213,5 +218,74 @@ func TestRoundTripsOfAnEntry(t *testing.T) {
 	}
 	if got := profile(t, s, "a").Saves["g"]; string(got) != "x" {
 		t.Errorf("the save is %q", got)
+	}
+	world := Lease{Match: newWorld("w").ID}
+	takes("Hold", 2, func() (err error) {
+		_, world.Lease, err = s.Hold(ctx, Entrant{Player: "a", Game: "g", Match: world.Match, Transferred: true})
+		return err
+	})
+	takes("HasEnded", 1, func() error {
+		_, err := s.HasEnded(ctx, "a", "g", world)
+		return err
+	})
+	takes("a release", 2, func() error {
+		_, err := s.Save(ctx, &Save{Player: "a", Game: "g", Lease: world.Lease, Version: 1, Held: true, Release: true},
+			false)
+		return err
+	})
+}
+
+func TestDistantConnectionThatWasClosedIsNotUsed(t *testing.T) {
+	network := storetest.NewProxy(t, storetest.Postgres(t))
+	network.SetRoundTrip(nearby)
+	s := open(t, network.URL)
+	var err error
+	for range 5 { // on a busy machine, the millisecond of pgx's check can pass before it reads
+		check(t, s.TryWrite(t.Context()))
+		network.SetDown(true)
+		network.SetDown(false)
+		if err = s.TryWrite(t.Context()); err == nil {
+			return
+		}
+	}
+	t.Error(err)
+}
+
+// The commit is sent together with the write that fails.
+func TestAnIgnoredWriteCommitsNothing(t *testing.T) {
+	ctx, address, world := t.Context(), storetest.Postgres(t), newWorld("w").ID
+	s := open(t, address)
+	_, lease, err := s.Enter(ctx, Entrant{Player: "a", Game: "g", Match: "m"})
+	check(t, err)
+	storetest.Exec(t, address, `CREATE FUNCTION lose() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+		CREATE TRIGGER lose BEFORE INSERT ON overtime_saves FOR EACH ROW EXECUTE FUNCTION lose()`)
+	if _, _, err = s.Hold(ctx, Entrant{Player: "a", Game: "g", Match: world}); !errors.Is(err, errIgnored) {
+		t.Errorf("Hold returns %v", err)
+	}
+	if list, _, err := s.Holders(ctx, "a", "g"); err != nil || len(list) != 1 || list[0].Lease != lease {
+		t.Errorf("holders %v, %v; want the offer", list, err)
+	}
+}
+
+// The read is sent together with the statement that waits for the lock.
+func TestAnEntrySeesWhatWasCommittedWhileItWaited(t *testing.T) {
+	ctx, s := t.Context(), open(t, storetest.Postgres(t))
+	x := Entrant{Player: "a", Game: "g", Match: "m"}
+	_, _, err := s.Enter(ctx, x)
+	check(t, err)
+	entered, held := make(chan error, 1), Lease{newWorld("w").ID, 1}
+	check(t, s.update(ctx, func(c *conn) {
+		c.assign(c.touchSave("a", "g"), held)
+		go func() {
+			_, _, err := s.Enter(ctx, x)
+			entered <- err
+		}()
+		const blocks = `SELECT 1 FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))`
+		for !c.row(blocks, nil, new(int)) && c.err == nil && len(entered) == 0 {
+			time.Sleep(time.Millisecond)
+		}
+	}))
+	if err := <-entered; err != HeldError(held) {
+		t.Errorf("Enter returns %v", err)
 	}
 }

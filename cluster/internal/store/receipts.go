@@ -39,14 +39,12 @@ func parseReceipts(text string) (r Receipts) {
 	return r
 }
 
-// receipts returns those of the grants that a save has got lately.
-func (c *conn) receipts(owner, game string) (r Receipts) {
+// queueReceipts reads those of the grants that a save has got lately, the newest first.
+func (c *conn) queueReceipts(owner, game string, r *Receipts) {
 	var id int64
-	c.each(`SELECT id FROM overtime_grants WHERE player = $1 AND game = $2 AND settled > $3
+	c.queueEach(`SELECT id FROM overtime_grants WHERE player = $1 AND game = $2 AND settled > $3
 		ORDER BY settled DESC, sent DESC LIMIT $4`, []any{owner, game, now() - receiptLife.Milliseconds(), maxLogged},
-		[]any{&id}, func() { r = append(r, id) })
-	slices.Reverse(r)
-	return r
+		[]any{&id}, func() { *r = append(*r, id) })
 }
 
 // settle follows the write of a save.

@@ -87,7 +87,7 @@ func (s *Store) Retake(ctx context.Context, player, game string, x Lease) (retak
 		return false, err
 	}
 	err = s.update(ctx, func(c *conn) {
-		row := c.readSave(c.touch(player), game)
+		row := c.touchSave(player, game)
 		retaken = c.retake(player, &row, x)
 	})
 	return retaken && err == nil, err

@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/names"
@@ -107,7 +109,7 @@ func (s *Store) Deferred(ctx context.Context, settled time.Duration) (list []Def
 // the deferred one.
 func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 	return s.update(ctx, func(c *conn) {
-		row := c.readSave(c.touch(player), game)
+		row := c.touchSave(player, game)
 		var lease int64
 		if row.Lease.Lease != 0 && c.row(`SELECT lease FROM overtime_leases WHERE player = $1 AND game = $2
 			AND deferred > 0 ORDER BY offered DESC`, []any{row.owner, game}, &lease) {
@@ -153,21 +155,29 @@ func (c *conn) discardDeferred(row saveRow, except int64) {
 // match has had the save since.
 func (s *Store) HasEnded(ctx context.Context, player, game string, x Lease) (ended bool, err error) {
 	err = s.view(ctx, func(c *conn) {
-		if ended = c.isDeleted(player, x.Lease); !ended && x.Lease != 0 && names.IsWorld(x.Match) {
-			var owner string
-			c.row(`SELECT `+ownerOfFirst, []any{player}, &owner)
-			row := c.readSave(owner, game)
-			ended = row.Lease.Lease != x.Lease && !row.misses(x.Lease)
+		var deleted int64
+		var row saveRow
+		c.queueDeletedAt(player, &deleted)
+		held := x.Lease != 0 && names.IsWorld(x.Match)
+		if held {
+			c.queueSave(ownerOfFirst, player, game, &row)
 		}
+		c.flush()
+		ended = isBefore(x.Lease, deleted) || held && row.Lease.Lease != x.Lease && !row.misses(x.Lease)
 	})
 	return ended, err
 }
 
 // deletedAt returns when a player was last deleted, or 0.
 func (c *conn) deletedAt(player string) (deleted int64) {
-	c.row(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`, []any{hash([]byte(player))},
-		&deleted)
+	c.queueDeletedAt(player, &deleted)
+	c.flush()
 	return deleted
+}
+
+func (c *conn) queueDeletedAt(player string, deleted *int64) {
+	c.queueRow(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`, []any{hash([]byte(player))},
+		deleted)
 }
 
 // isDeleted reports whether a lease is from before the deletion of its player.
@@ -198,11 +208,18 @@ const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = 
 
 func (c *conn) readSave(owner, game string) saveRow {
 	row := saveRow{owner: owner, game: game}
-	c.row(`SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), data, COALESCE(newest, 0),
-		COALESCE(prior, 0), COALESCE(versions, ''), COALESCE(rival, 0), `+newestOffer+fromSave, []any{owner, game},
+	c.queueSave(`$1`, owner, game, &row)
+	c.flush()
+	return row
+}
+
+// queueSave reads the columns of a row other than its key. owner is an expression of the player $1.
+func (c *conn) queueSave(owner, player, game string, row *saveRow) {
+	query := `SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), data, COALESCE(newest, 0),
+		COALESCE(prior, 0), COALESCE(versions, ''), COALESCE(rival, 0), ` + newestOffer + fromSave
+	c.queueRow(strings.ReplaceAll(query, `$1`, owner), []any{player, game},
 		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.versions, &row.rival,
 		&row.offer)
-	return row
 }
 
 // Entrant is a player whose save a match loads.
@@ -212,52 +229,74 @@ type Entrant struct {
 	Private     bool // see Result
 	Transferred bool // they have not asked to enter, so a deleted player stays so
 	Grants      bool // a game with this save accepts grants, so the save comes with its receipts
+
+	// The entry includes a Return, with these fields of its Visit.
+	Round uint32
+	Time  time.Time
 }
 
-// admit locks an entrant's row, and returns their owner and the receipts of their save.
-func (c *conn) admit(x Entrant) (owner string, receipts Receipts) {
-	owner = c.lockFor(map[string]string{x.Player: x.Name}, x.Private)[x.Player]
-	if x.Transferred && c.isGone(x.Player) {
+// entry is what a transaction has read of an Entrant.
+type entry struct {
+	saveRow
+	receipts Receipts
+	deleted  int64 // see deletedAt
+
+	// Of the save's rows in overtime_leases:
+	offered     int64 // the newest offer to the entrant's match, or 0
+	last, count int64 // the latest time of an offer, and their number
+}
+
+// admit locks an entrant's row, reads their save and notes their visit. It fails while a world holds the save. That
+// takes one round trip, unless they have signed in as a guest or were once deleted.
+func (c *conn) admit(x Entrant) (e entry) {
+	owners := c.queueLock(map[string]string{x.Player: x.Name}, x.Private)
+	if !c.optimistic { // or else the flush fails if they have another owner
+		c.flush()
+	}
+	e.owner, e.game = owners[x.Player], x.Game
+	c.queueSave(`$1`, e.owner, e.game, &e.saveRow)
+	c.queueDeletedAt(x.Player, &e.deleted)
+	c.queueRow(`SELECT COALESCE(MAX(CASE WHEN match_id = $3 AND base = '' THEN lease END), 0),
+		COALESCE(MAX(offered), 0), COUNT(*) FROM overtime_leases WHERE player = $1 AND game = $2`,
+		[]any{e.owner, e.game, x.Match}, &e.offered, &e.last, &e.count)
+	if x.Grants {
+		c.queueReceipts(e.owner, e.game, &e.receipts)
+	}
+	c.flush()
+	slices.Reverse(e.receipts)
+	if x.Transferred && e.deleted != 0 && c.isGone(x.Player) {
 		c.fail(ErrDeleted)
 	}
-	if x.Grants {
-		receipts = c.receipts(owner, x.Game)
+	if names.IsWorld(e.Match) {
+		c.fail(HeldError(e.Lease))
 	}
-	return owner, receipts
+	if e.deleted != 0 && e.deleted <= x.Time.UnixMilli() {
+		c.noteReturn(Visit{Player: x.Player, Match: x.Match, Round: x.Round}, e.deleted)
+	}
+	return e
 }
 
 // Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save. The
 // error is a HeldError while a world holds the save, and ErrDeleted.
 func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
-	player, game, match := x.Player, x.Game, x.Match
 	err = s.update(ctx, func(c *conn) {
-		owner, receipts := c.admit(x)
-		var last, count, deleted int64 // offers are ordered, whatever the clocks of the nodes say
-		const where = ` WHERE player = $1 AND game = $2`
-		var row saveRow
-		c.row(`SELECT s.data, COALESCE(s.versions, ''), COALESCE(s.match_id, ''), COALESCE(s.lease, 0),
-			COALESCE(s.newest, 0), COALESCE(s.rival, 0), `+newestOffer+`,
-			(SELECT COALESCE(MAX(lease), 0) FROM overtime_leases`+where+` AND match_id = $3 AND base = ''),
-			COALESCE((SELECT deleted FROM overtime_deleted WHERE hash = $4 AND match_id = ''), 0),
-			(SELECT COALESCE(MAX(offered), 0) FROM overtime_leases`+where+`),
-			(SELECT COUNT(*) FROM overtime_leases`+where+`)`+fromSave, []any{owner, game, match, hash([]byte(player))},
-			&row.data, &row.versions, &row.Match, &row.Lease.Lease, &row.newest, &row.rival, &row.offer,
-			&lease, &deleted, &last, &count)
+		e := c.admit(x)
 		switch {
-		case names.IsWorld(row.Match):
-			c.fail(HeldError(row.Lease))
-		case row.Match == match && row.Lease.Lease > row.rival:
-			lease = row.Lease.Lease
-		case lease <= row.rival: // there is none, or it stands for a save without the latest grants
-			lease = s.leases.next(row.latest(), deleted)
+		case e.Match == x.Match && e.Lease.Lease > e.rival:
+			lease = e.Lease.Lease
+		case e.offered > e.rival:
+			lease = e.offered
+		default: // there is none, or it stands for a save without the latest grants
+			lease = s.leases.next(e.latest(), e.deleted)
 		}
-		save = row.stored()
-		save.Receipts = s.receipts.begin(lease, receipts)
-		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
-			owner, game, lease, match, max(now(), last+1))
-		if count >= maxLeases {
-			c.exec(`DELETE FROM overtime_leases`+where+` AND lease NOT IN (SELECT lease FROM overtime_leases`+where+`
-				ORDER BY offered DESC LIMIT $3)`, owner, game, maxLeases)
+		save = e.stored()
+		save.Receipts = s.receipts.begin(lease, e.receipts)
+		c.queue(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
+			e.owner, e.game, lease, x.Match, max(now(), e.last+1)) // in order, whatever the clocks of the nodes say
+		if e.count >= maxLeases {
+			const where = ` WHERE player = $1 AND game = $2`
+			c.queue(`DELETE FROM overtime_leases`+where+` AND lease NOT IN (SELECT lease FROM overtime_leases`+where+`
+				ORDER BY offered DESC LIMIT $3)`, e.owner, e.game, maxLeases)
 		}
 	})
 	return save, lease, err
@@ -272,11 +311,28 @@ const (
 		version = excluded.version, newest = excluded.newest, prior = excluded.prior`
 )
 
+// touchUnmoved locks the row of the player $1, if they are their own owner.
+const touchUnmoved = `UPDATE overtime_players SET seen = $2 WHERE id = $1 AND moved_to = ''`
+
 // touch locks the row of a player's owner and returns the owner. It creates no row: a deleted player stays deleted.
 func (c *conn) touch(player string) (owner string) {
-	if c.exec(`UPDATE overtime_players SET seen = $2 WHERE id = $1 AND moved_to = ''`, player, now()) == 1 {
+	if c.exec(touchUnmoved, player, now()) == 1 {
 		return player
 	}
+	return c.touchOwner(player)
+}
+
+// touchSave is touch followed by readSave, usually in one round trip.
+func (c *conn) touchSave(player, game string) saveRow {
+	touched := 0
+	c.queueRow(touchUnmoved+` RETURNING 1`, []any{player, now()}, &touched)
+	if row := c.readSave(player, game); touched == 1 {
+		return row
+	}
+	return c.readSave(c.touchOwner(player), game)
+}
+
+func (c *conn) touchOwner(player string) (owner string) {
 	for next := player; next != owner && c.err == nil; { // again if the guest has moved meanwhile
 		owner = next
 		c.row(`SELECT `+ownerOfFirst, []any{player}, &owner)
@@ -289,7 +345,7 @@ func (c *conn) touch(player string) (owner string) {
 // Seat makes an offered lease the current one, because its match has seated the player. It does nothing if a later
 // offer has been taken.
 func (s *Store) Seat(ctx context.Context, player, game string, lease int64) error {
-	return s.update(ctx, func(c *conn) { c.take(c.readSave(c.touch(player), game), lease, "") })
+	return s.update(ctx, func(c *conn) { c.take(c.touchSave(player, game), lease, "") })
 }
 
 // take makes a lease with the given base the current one, and reports whether there is such a lease. It writes the
@@ -322,7 +378,7 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 		return true
 	}
 	if row.Lease.Lease != 0 {
-		c.exec(insertLease+`VALUES ($1, $2, $3, $4, $5, $6, $7)`+onLease+`version = excluded.version`,
+		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, $6, $7)`+onLease+`version = excluded.version`,
 			row.owner, row.game, row.Lease.Lease, row.Match, row.version, offered, current)
 	}
 	if deferred > 0 {
@@ -355,7 +411,7 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 	}
 	var movesFirst bool
 	err = s.update(ctx, func(c *conn) {
-		row := c.readSave(c.touch(x.Player), x.Game)
+		row := c.touchSave(x.Player, x.Game)
 		if movesFirst = len(x.Accounts) > 0 && row.misses(x.Lease); movesFirst {
 			return
 		}

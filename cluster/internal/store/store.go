@@ -234,6 +234,11 @@ func (c *conn) queueEach(query string, args, dest []any, f func()) {
 	}
 }
 
+// queueRow is queueEach for a query with at most one row.
+func (c *conn) queueRow(query string, args []any, dest ...any) {
+	c.queueEach(query, args, dest, func() {})
+}
+
 // queue is exec for a statement whose result is not needed.
 func (c *conn) queue(query string, args ...any) { c.queueEach(query, args, nil, nil) }
 

@@ -52,8 +52,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 	}
 	err := s.enter(ctx, func(ctx context.Context) error {
 		i, id := m.Info(), a.Who.ID
-		s.noteVisit(ctx, s.visit(i, id))
-		seated := i.Seated(id)
+		visit, seated := s.visit(i, id), i.Seated(id)
 		if seated {
 			if err := s.replaceStaleSeat(ctx, i, a); err != nil {
 				return err
@@ -61,10 +60,10 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 			seated = a.Replace == 0
 		}
 		arrived := slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id })
-		if a.Seated = seated && arrived; a.Seated { // a transfer has loaded the save
+		if a.Seated = seated && arrived; a.Seated { // a transfer has loaded the save, and noted the visit
 			return nil
 		}
-		return s.loadSave(ctx, m, &a.Who, entry{seated: seated}, ask)
+		return s.loadSave(ctx, m, &a.Who, entry{visit: visit, seated: seated}, ask)
 	})
 	if err != nil {
 		return err
@@ -123,14 +122,11 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 			loads.Go(func() {
 				found := s.survey(ctx, who.ID)
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {
-					visit := s.visit(i, who.ID)
-					err := s.loadSave(ctx, m, who, entry{transferred: true}, func() survey { return found })
+					how := entry{visit: s.visit(i, who.ID), transferred: true}
+					err := s.loadSave(ctx, m, who, how, func() survey { return found })
 					if errors.Is(err, store.ErrDeleted) {
 						deleted[k] = who.ID
 						return nil
-					}
-					if err == nil {
-						s.noteVisit(ctx, visit)
 					}
 					return err
 				})
@@ -160,20 +156,25 @@ func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 }
 
 // entry says how a player comes to a match.
-type entry struct{ seated, transferred bool }
+type entry struct {
+	visit               store.Visit
+	seated, transferred bool
+}
 
-// loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only
-// if the seat expires in this instant. A world then makes the player enter again.
+// loadSave notes a player's visit, and fills in their save and lease. A seat keeps those that it has, so for a seated
+// player they matter only if the seat expires in this instant. A world then makes the player enter again.
 func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, how entry,
 	ask func() survey) error {
 	i, world, seated := m.Info(), m.Config().World, how.seated
 	var err error
 	switch {
 	case world && seated:
+		s.noteVisit(ctx, how.visit)
 		return nil
 	case world:
 		var here bool
 		if here, err = s.evictHolders(ctx, who.ID, i, ask()); here {
+			s.noteVisit(ctx, how.visit)
 			return nil
 		}
 	case seated:
@@ -201,6 +202,7 @@ func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join
 	m, take := s.host.Get(i.ID), s.db.Store.Enter
 	x := store.Entrant{Player: who.ID, Name: who.Name, Game: s.saveName(i), Match: i.ID, Transferred: how.transferred}
 	x.Private, x.Grants = m == nil || s.cfg.Private(i.ID, m.Labels), s.getsGrants(x.Game)
+	x.Round, x.Time = how.visit.Round, how.visit.Time
 	if how.seated { // the token, and so the name, may be of another id than the seat
 		x.Name = ""
 	}

@@ -44,6 +44,7 @@ type flushRequest struct {
 	Evict  bool   `json:"evict,omitempty"` // see reclaim
 
 	nodes []string // that are asked, besides the match's owner; see survey.nodes
+	awake bool     // the presence in a match that sleeps is not needed, which saves a query
 }
 
 type flushResponse struct {
@@ -54,7 +55,8 @@ type flushResponse struct {
 
 // flushHolders has all matches that may write a save do so now, except with the caller's own lease. It returns the
 // player's greatest presence in those other than the caller's match, and whether a save is deferred. Without a lease,
-// the caller speaks for the match whose save is deferred. save has no lease.
+// the caller speaks for the match whose save is deferred, and the presence counts only if there is one. save has no
+// lease.
 func (s *Service) flushHolders(ctx context.Context, save flushRequest,
 	own store.Lease) (there presence, deferred bool, err error) {
 	var holders []store.Lease
@@ -67,6 +69,7 @@ func (s *Service) flushHolders(ctx context.Context, save flushRequest,
 		return online, false, err
 	}
 	own.Match = cmp.Or(own.Match, waiting)
+	save.awake = own.Match == ""
 	// A lease without a match is that of UpdateSave.
 	holders = slices.DeleteFunc(holders, func(x store.Lease) bool { return x.Lease == own.Lease || x.Match == "" })
 	found, err := s.flushAll(ctx, save, holders)
@@ -151,7 +154,7 @@ func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) 
 		return s.reclaim(ctx, in)
 	}
 	found, err := s.flushNodes(ctx, in)
-	if err != nil || found > absent {
+	if err != nil || found > absent || in.awake {
 		return found, err
 	}
 	return s.presenceAsleep(ctx, host.Anywhere, in.Match, in.Player) // its record may still be live

@@ -100,7 +100,7 @@ func (n *Node) openIdentities() (err error) {
 		Enabled: func() bool { return len(n.playerSettings.Load().Providers) > 0 },
 	}
 	if n.progress != nil {
-		cfg.Stored, cfg.Deleted = n.progress.Guests, n.progress.DeletedAt
+		cfg.Stored, cfg.Deleted, cfg.Allowance = n.progress.Guests, n.progress.DeletedAt, n.progress.DB.Allowance
 	}
 	n.identities, err = identity.Open(cfg)
 	return err

@@ -38,6 +38,8 @@ type Config struct {
 	Stored func(ctx context.Context, player string) (account string, guests []string, err error)
 	// Deleted returns when an account was last deleted, or the zero time. It is nil without a store.
 	Deleted func(ctx context.Context, account string) (time.Time, error)
+	// Allowance returns what the timeouts of those two add for the distance to the store. It may be nil.
+	Allowance func() time.Duration
 }
 
 // Registry knows the ids of players. Its methods may be called from any goroutine. In a nil Registry, every player has
@@ -210,6 +212,9 @@ func (r *Registry) load(ctx context.Context, player string, limit time.Duration)
 	}
 	if limit == loadTimeout && r.hasTimedOut(player) {
 		return context.DeadlineExceeded
+	}
+	if r.cfg.Allowance != nil {
+		limit += r.cfg.Allowance()
 	}
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

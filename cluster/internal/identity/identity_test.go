@@ -151,6 +151,19 @@ func TestARequestWaitsOnceForASlowStore(t *testing.T) {
 	})
 }
 
+func TestADistantStoreGetsMoreTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := open(t, Config{Allowance: func() time.Duration { return time.Second },
+			Stored: func(ctx context.Context, _ string) (string, []string, error) {
+				time.Sleep(time.Second)
+				return "u", []string{"g"}, ctx.Err()
+			}})
+		if id := r.StableIfKnown(t.Context(), "u"); id != "g" {
+			t.Errorf("stable id %q", id)
+		}
+	})
+}
+
 // A node that returns still has links that the others have dropped. They must not push out newer ones.
 func TestOldLinksDoNotPushOutNewOnes(t *testing.T) {
 	const missed = 10

@@ -10,6 +10,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"time"
 )
 
 // SQLSTATE codes.
@@ -61,8 +62,11 @@ func (s *Store) Ping(ctx context.Context) error {
 	err := s.run(ctx, s.probe, func(c *conn) {
 		if s.migrate(c); s.driver == sqlite {
 			c.row(`SELECT 1`, nil, new(int))
-		} else {
-			c.checkAccess("")
+			return
+		}
+		began := time.Now()
+		if c.checkAccess(""); c.err == nil {
+			s.roundTrip.Store(int64(time.Since(began)))
 		}
 	})
 	if err != nil {
@@ -70,6 +74,9 @@ func (s *Store) Ping(ctx context.Context) error {
 	}
 	return err
 }
+
+// RoundTrip returns how long PostgreSQL took to answer the last successful Ping. It is 0 for SQLite.
+func (s *Store) RoundTrip() time.Duration { return time.Duration(s.roundTrip.Load()) }
 
 // checkFile fails if SQLite would write to a file that the next process does not find.
 func (s *Store) checkFile() error {

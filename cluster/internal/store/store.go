@@ -44,10 +44,11 @@ type Store struct {
 	probe  *sql.DB // for Ping
 	pooled int     // connections of read
 
-	file     os.FileInfo // of SQLite, when it was opened
-	migrated atomic.Bool
-	leases   leaseSource // locks itself
-	receipts receiptLog  // likewise
+	file      os.FileInfo // of SQLite, when it was opened
+	migrated  atomic.Bool
+	roundTrip atomic.Int64 // nanoseconds
+	leases    leaseSource  // locks itself
+	receipts  receiptLog   // likewise
 }
 
 // HasSQLite reports whether the program links the driver for SQLite.

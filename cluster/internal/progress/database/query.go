@@ -137,6 +137,10 @@ func Explain(err error, what string, began time.Time) error {
 	return err
 }
 
+// Allowance returns what a short timeout must add for the distance to the database: the round trips of a query that has
+// to open its connection. The limit keeps players from waiting for a database that is merely overloaded.
+func (db *DB) Allowance() time.Duration { return min(10*db.Store.RoundTrip(), 3*time.Second) }
+
 // Briefly is Read for a caller whose deadline may be too short for a distant database. A query that has begun goes on
 // without the caller, who may therefore read its results only after a success.
 func (db *DB) Briefly(ctx context.Context, query func(context.Context) error) error {

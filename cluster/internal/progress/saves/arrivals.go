@@ -15,7 +15,7 @@ import (
 const (
 	settleEvery  = 100 * time.Millisecond
 	seatTimeout  = 5 * time.Second        // after which a match is assumed to have refused a player
-	visitTimeout = 500 * time.Millisecond // that a player waits for the database, in a game without saves
+	visitTimeout = 500 * time.Millisecond // that a player waits for a nearby database, in a game without saves
 	maxArrivals  = 100_000                // beyond, new ones are dropped and counted
 )
 
@@ -56,7 +56,7 @@ func (q *arrivals) take() (list []arrival, dropped int) {
 
 // noteVisit tells the store of a visit, or queues it during an outage.
 func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
-	ctx, cancel := context.WithTimeout(ctx, visitTimeout)
+	ctx, cancel := context.WithTimeout(ctx, visitTimeout+s.db.Allowance())
 	defer cancel()
 	if s.db.Briefly(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, v) }) != nil {
 		s.arrivals.add(arrival{visit: &v})

@@ -113,6 +113,9 @@ func (s *Service) Start() {
 	s.DB.Every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself
 	s.DB.Every(database.RetryEvery, s.newcomers())
 	s.cfg.Peers.Go(s.followDeletions)
+	if s.cfg.Deleted != nil { // so that no entry finds the list outdated
+		s.DB.Every(deletionsEvery/2, func(ctx context.Context) { s.reloadDeleting(ctx, s.deleting.Load()) })
+	}
 }
 
 // Admit is netcode.Config.Admit: it keeps banned players out, and loads the save of everybody else.

@@ -66,7 +66,7 @@ func TestRoundTripsOfARatedRound(t *testing.T) {
 		r.Scores = append(r.Scores, Score{"total", "p1", 1, false})
 		before := network.Requests()
 		check(t, s.Apply(t.Context(), r))
-		if trips := network.Requests() - before; trips > 8 {
+		if trips := network.Requests() - before; trips > 7 {
 			t.Errorf("round %d took %d round trips", i, trips)
 		}
 	}

@@ -247,7 +247,7 @@ type entry struct {
 }
 
 // admit locks an entrant's row, reads their save and notes their visit. It fails while a world holds the save. That
-// takes one round trip, unless they have signed in as a guest or were once deleted.
+// takes one round trip, unless they are a guest who has moved, or were once deleted.
 func (c *conn) admit(x Entrant) (e entry) {
 	owners := c.queueLock(map[string]string{x.Player: x.Name}, x.Private)
 	if !c.optimistic { // or else the flush fails if they have another owner

@@ -18,6 +18,9 @@ func (e HeldError) Error() string { return "the save is held by world " + e.Matc
 func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
 		e := c.admit(x)
+		if c.err != nil {
+			return
+		}
 		save, lease = e.stored(), s.leases.next(e.latest(), e.deleted)
 		save.Receipts = s.receipts.begin(lease, e.receipts)
 		c.assign(e.saveRow, Lease{x.Match, lease})

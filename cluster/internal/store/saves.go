@@ -281,6 +281,9 @@ func (c *conn) admit(x Entrant) (e entry) {
 func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
 		e := c.admit(x)
+		if c.err != nil {
+			return
+		}
 		switch {
 		case e.Match == x.Match && e.Lease.Lease > e.rival:
 			lease = e.Lease.Lease

@@ -63,7 +63,7 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, hideURL(err)
 	}
 	full, ok := opened.(driverConn)
-	s := &session{driverConn: full, pg: unwrap(opened)}
+	s := &session{driverConn: full, pg: unwrap(opened), reset: time.Now()}
 	if !ok || s.pg == nil {
 		return nil, errors.Join(fmt.Errorf("the driver is not that of %s", imports[postgres]), opened.Close())
 	}
@@ -112,7 +112,8 @@ type session struct {
 	pg         *pgxConn              // nil for SQLite
 	statements map[string]*statement // by their text; nil if none may be prepared
 	mayPrepare bool
-	near       bool // a statement has taken less than nearby
+	near       bool      // a statement has taken less than nearby
+	reset      time.Time // when it was opened, or last taken from the pool
 }
 
 type statement struct {
@@ -142,9 +143,14 @@ func (s *session) IsValid() bool {
 	return !ok || v.IsValid()
 }
 
+// pingAfter is the idle time from which a distant connection is worth the round trip of the driver's ping. Only that
+// finds a server that has vanished.
+const pingAfter = 30 * time.Second
+
 func (s *session) ResetSession(ctx context.Context) error {
-	s.mayPrepare = true
-	if s.near || s.pg == nil {
+	idle := time.Since(s.reset)
+	s.mayPrepare, s.reset = true, time.Now()
+	if s.near || s.pg == nil || idle > pingAfter {
 		return s.driverConn.ResetSession(ctx)
 	}
 	if s.pg.IsClosed() || s.pg.TxStatus() != 'I' || s.pg.CheckConn() != nil {

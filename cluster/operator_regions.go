@@ -113,10 +113,16 @@ func (n *Node) reportRegion(context.Context, string, peers.Nothing) (regionRepor
 
 // regionProblems reports what is wrong with the way in which the nodes are spread over regions.
 func (n *Node) regionProblems(add func(kind, format string, args ...any)) {
+	alive := slices.DeleteFunc(n.peers.Nodes(), func(x member.Node) bool { return x.State != member.Alive })
+	first := len(alive) > 0 && alive[0].ID == n.id // which reports what concerns the whole cluster
+	for _, region := range n.peers.LostRegions() {
+		if first {
+			add("matches", "region %q has had no reachable node lately: its players play in other regions", region)
+		}
+	}
 	if n.peers.Regions() == nil {
 		return
 	}
-	alive := slices.DeleteFunc(n.peers.Nodes(), func(x member.Node) bool { return x.State != member.Alive })
 	here := slices.DeleteFunc(slices.Clone(alive), func(x member.Node) bool { return x.Meta.Region != n.cfg.Region })
 	if count := n.host.Count(); len(here) == 1 && count > 0 {
 		add("matches", "matches without a standby, because region %q has only this node: %d (add a node there)",
@@ -127,7 +133,7 @@ func (n *Node) regionProblems(add func(kind, format string, args ...any)) {
 			add("matches", "region %q is more than %v away: its nodes may be taken for dead", region, maxRoundTrip)
 		}
 	}
-	if len(alive) > 0 && alive[0].ID == n.id && n.players.Unmeasurable() { // once for the cluster
+	if first && n.players.Unmeasurable() {
 		add("players", "players cannot measure the regions, and play near the node that they ask: "+
 			"give each region a --public-url of its own, and a name without spaces")
 	}

@@ -94,7 +94,7 @@ func New(cfg Config) *Peers {
 		broken:   map[string]bool{}, suspects: map[string]bool{}, probing: map[string]bool{}, silenced: map[string]bool{}, exited: map[string]bool{}, answers: map[string]answer{},
 	}
 	p.clock.viewed, p.clock.settled = make(chan struct{}, 1), make(chan struct{})
-	p.regions.from = map[string]trips{}
+	p.regions.from, p.regions.lost = map[string]trips{}, map[string]time.Time{}
 	p.methods = map[string]Method{"here": Handle(p.here)}
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
@@ -183,7 +183,7 @@ func (p *Peers) Observe(v member.View) {
 	p.mu.Lock()
 	changed := !slices.Equal(living(p.view), living(v))
 	p.view = v
-	p.regions.observe(v)
+	p.regions.observe(time.Now(), v)
 	p.mu.Unlock()
 	if changed {
 		select {

@@ -28,15 +28,16 @@ type trips map[string]time.Duration
 
 // regions is what a node knows of the cluster's regions. It is pure; its owner locks.
 type regions struct {
-	names   []string         // of the nodes that are alive, sorted; nil if there are fewer than two; never modified
-	unnamed bool             // some of those nodes have none
-	from    map[string]trips // by region
+	names   []string             // of the nodes that are alive, sorted; nil if there are fewer than two; never modified
+	unnamed bool                 // some of those nodes have none
+	from    map[string]trips     // by region
+	lost    map[string]time.Time // regions whose last nodes have died, and when that was last seen
 
 	due       time.Time // of the next measurement
 	measuring bool
 }
 
-func (r *regions) observe(v member.View) {
+func (r *regions) observe(now time.Time, v member.View) {
 	var names []string
 	r.unnamed = false
 	for _, x := range v.Nodes {
@@ -48,6 +49,12 @@ func (r *regions) observe(v member.View) {
 			names = append(names, x.Meta.Region)
 		}
 	}
+	for _, x := range v.Nodes {
+		if x.State == member.Dead && x.Meta.Region != "" {
+			r.lost[x.Meta.Region] = now
+		}
+	}
+	maps.DeleteFunc(r.lost, func(name string, _ time.Time) bool { return slices.Contains(names, name) })
 	if slices.Sort(names); len(names) < 2 {
 		names = nil
 	}
@@ -80,6 +87,14 @@ func (p *Peers) Regions() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.regions.names
+}
+
+// LostRegions returns the regions whose last nodes have died without leaving, until one is back or for about an hour.
+func (p *Peers) LostRegions() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.regions.lost, func(_ string, at time.Time) bool { return time.Since(at) > time.Hour })
+	return slices.Sorted(maps.Keys(p.regions.lost))
 }
 
 // RegionOf returns the region of a node if that is one of Regions, and else "".

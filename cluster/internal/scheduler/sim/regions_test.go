@@ -200,6 +200,9 @@ func TestSimRegionIsLost(t *testing.T) {
 				if got := n.Lobby.Status(); got.Generation != lobby.Generation {
 					w.Fail("the lobby had to be recovered: %+v", got)
 				}
+				if got := w.Operate(200, "GET", "/v1/problems", nil); !strings.Contains(fmt.Sprint(got), "no reachable") {
+					w.Fail("the problems lack the lost region: %v", got)
+				}
 				next := map[string]string{"eu": "us", "us": "eu", "asia": "us"}[lost]
 				wantPlace(w, n, "refugee", "/v1/quickplay", object{"latency_ms": near(lost)}, next)
 				w.Net.Heal()
@@ -236,6 +239,9 @@ func TestSimRegionsStartSmall(t *testing.T) {
 			w.Fail("two nodes in a region do not protect its match")
 		}
 		time.Sleep(5 * time.Second)
+		if p, _ := alone.Host.Get(id).Protection(); p.Witness != nodes["us"][0].ID {
+			w.Fail("the witness is not the nearest node")
+		}
 		w.LoseHost(alone)
 		if !w.Eventually(3*time.Second, func() bool { return second.Host.Get(id) != nil }) {
 			w.Fail("the standby does not take over with a distant witness")

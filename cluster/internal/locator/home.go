@@ -54,7 +54,7 @@ func (h *home) arrange(l layout) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for node, s := range h.sources {
-		if l.small() || !slices.Contains(l.nodes, node) {
+		if !l.announces(node) {
 			h.forgetLocked(node)
 		} else if s.layout == h.layout.id || !s.doubted.IsZero() { // its layout may come back
 			s.doubted = time.Now()
@@ -100,6 +100,8 @@ func (h *home) handleUpdate(_ context.Context, from string, in update) (bool, er
 	defer h.mu.Unlock()
 	s := h.sources[from]
 	switch {
+	case !h.layout.announces(from): // the next layout might drop its keys too, and it would not repeat them
+		return false, nil
 	case in.After == 0 && (s == nil || in.Number > s.last):
 		if h.sources == nil {
 			h.sources, h.nodes = map[string]*source{}, map[string][]string{}

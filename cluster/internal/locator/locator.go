@@ -48,6 +48,9 @@ func newLayout(nodes []string) layout { return layout{nodes, hash(strings.Join(n
 
 func (l layout) small() bool { return len(l.nodes) <= smallCluster }
 
+// announces reports whether homes keep the keys of a node.
+func (l layout) announces(node string) bool { return !l.small() && slices.Contains(l.nodes, node) }
+
 // homeOf returns the index of a key's home.
 func (l layout) homeOf(key string) int { return int(hash(key) % uint64(len(l.nodes))) }
 

@@ -246,6 +246,7 @@ func TestMuteNodesAreAlwaysAsked(t *testing.T) {
 
 func TestLateUpdatesAreRefused(t *testing.T) {
 	var h home
+	h.arrange(newLayout(strings.Fields("a b c d e f g h n")))
 	for i, step := range []struct {
 		update
 		taken bool
@@ -289,5 +290,18 @@ func TestAHomeForgetsALateUpdateOfANodeThatIsGone(t *testing.T) {
 	_, _ = h.handleUpdate(t.Context(), "gone", update{Number: 1, Add: []string{"ann"}})
 	if h.arrange(newLayout(nodes[1:])); len(h.sources)+len(h.nodes) > 0 {
 		t.Errorf("the home keeps %v", h.nodes)
+	}
+}
+
+// A new node may announce its keys before its home has heard of it, and the home may hear of another node first.
+func TestAHomeTakesNoUpdateThatItWouldForget(t *testing.T) {
+	var h home
+	nodes := strings.Fields("a b c d e f g h i j k")
+	early := update{Layout: newLayout(nodes).id, Number: 1}
+	for _, known := range []int{8, 9, 11} {
+		h.arrange(newLayout(nodes[:known]))
+		if taken, _ := h.handleUpdate(t.Context(), "k", early); taken != (known == 11) {
+			t.Errorf("a home that knows %d nodes: taken %v", known, taken)
+		}
 	}
 }

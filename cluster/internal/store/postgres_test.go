@@ -1,6 +1,9 @@
 package store
 
 import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"net/url"
@@ -16,6 +19,37 @@ import (
 func preparedStatements(t *testing.T, s *Store) (count int) {
 	check(t, s.view(t.Context(), func(c *conn) { c.row(`SELECT COUNT(*) FROM pg_prepared_statements`, nil, &count) }))
 	return count
+}
+
+// tracer wraps the driver, as libraries for tracing do.
+type tracer struct{ driver.Connector }
+
+func (c tracer) Connect(ctx context.Context) (driver.Conn, error) {
+	opened, err := c.Connector.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return struct{ driverConn }{opened.(driverConn)}, nil
+}
+
+func TestWrappedDriver(t *testing.T) {
+	s := open(t, storetest.Postgres(t))
+	c, err := newConnector(s.target)
+	check(t, errors.Join(err, s.Close()))
+	c.Connector = tracer{c.Connector}
+	db := sql.OpenDB(c)
+	s.read, s.write, s.probe = db, db, db
+
+	check(t, s.Ping(t.Context()))
+	check(t, s.Apply(t.Context(), duel("m", "a", "b")))
+	if err := s.Apply(t.Context(), duel("m", "a", "b")); !errors.Is(err, ErrRepeat) {
+		t.Errorf("a repeated write: %v", err)
+	}
+	x := &saver{T: t, s: s}
+	x.save(x.seat(x.offer("n")), "saved", false, true)
+	if wins := profile(t, s, "a").Scores["wins"]; wins != 1 {
+		t.Errorf("%d wins", wins)
+	}
 }
 
 func TestBehindAPooler(t *testing.T) {

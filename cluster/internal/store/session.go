@@ -65,7 +65,7 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 	full, ok := opened.(driverConn)
 	s := &session{driverConn: full, pg: unwrap(opened), reset: time.Now()}
 	if !ok || s.pg == nil {
-		return nil, errors.Join(fmt.Errorf("the driver is not that of %s", imports[postgres]), opened.Close())
+		return opened, nil // a wrapper hides pgx, so there are no prepared statements and no pipelines
 	}
 	if !c.prepare {
 		return s, nil

@@ -148,8 +148,9 @@ type conn struct {
 	ctx      context.Context
 	db       *sql.Conn
 	postgres bool
+	pipes    bool // the driver can send several statements at once
 	logged   *receiptLog
-	queued   []request // for PostgreSQL; at most maxQueued
+	queued   []request // only with pipes; at most maxQueued
 	err      error
 
 	optimistic bool // lock assumes that no guest has moved to an account, which saves a round trip
@@ -228,7 +229,7 @@ func (c *conn) do(r request) (changed int64) {
 // queueEach is each for a query whose rows are not needed before the next flush, or the next statement that is not
 // queued. f must not run statements.
 func (c *conn) queueEach(query string, args, dest []any, f func()) {
-	if r := (request{query, args, dest, f}); c.postgres && len(c.queued) < maxQueued {
+	if r := (request{query, args, dest, f}); c.pipes && len(c.queued) < maxQueued {
 		c.queued = append(c.queued, r)
 	} else {
 		c.do(r)
@@ -354,6 +355,9 @@ func (s *Store) run(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 	}
 	defer db.Close()
 	c := &conn{ctx: ctx, db: db, postgres: s.driver == postgres, logged: &s.receipts}
+	if c.postgres {
+		c.fail(db.Raw(func(opened any) error { _, c.pipes = opened.(*session); return nil }))
+	}
 	f(c)
 	if c.flush(); errors.Is(c.err, errReadOnly) || sqlState(c.err) == readOnlyTransaction {
 		c.discard() // its server has become a standby, and the address may lead to the new primary by now

@@ -49,12 +49,12 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		return nil, err
 	}
 	m.plan.adopt(core.tick + ticks(grace, core.head.Hz))
+	m.plan.allowRollback()
 	m.quietness.spare = ticks(MaxQuiet, core.head.Hz)
 	m.emitted = core.tick - min(core.tick, ticks(grace, core.head.Hz))
 	if cfg.Restored {
 		m.plan.grace, m.emitted = core.tick+ticks(restoreGrace, core.head.Hz), core.tick
 		m.quietness.spare = 0
-		m.plan.restore()
 	}
 	m.visited, m.size = core.visited(), unknownSize
 	m.core.PrintLog(m.cfg.Log) // of a migration

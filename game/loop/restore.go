@@ -53,25 +53,26 @@ func (m *Match) replicateState(rec *journal.Record) {
 	}
 }
 
-// rollback is what a seat of a restored match still tolerates. After a power loss the state is older than what the
-// client has seen, so the client's sequence numbers are ahead. Each of them may jump once.
+// rollback is what a seat of a continued match still tolerates. A state that comes from a disk can be older than what
+// the client has seen, so the client's sequence numbers are ahead. The match may have changed nodes again before that
+// client returns. Each number may jump once.
 type rollback struct {
 	attach, command, sample bool
 	message                 uint32 // newest message in the restored state
 }
 
-// restore marks all seats as possibly behind their clients.
-func (p *planner) restore() {
-	p.restored = true
+// allowRollback marks all seats as possibly behind their clients.
+func (p *planner) allowRollback() {
+	p.continued = true
 	for _, s := range p.seats {
 		s.behind = rollback{attach: true, command: true, sample: true, message: p.core.find(s.number).out.next}
 	}
 }
 
-// catchUp adopts the numbers that a client of a restored match presents. s is nil if the player has no seat.
+// catchUp adopts the numbers that a client of a continued match presents. s is nil if the player has no seat.
 func (p *planner) catchUp(s *seatOf, a *Attach) {
 	switch {
-	case !p.restored || !a.Resume || !p.core.head.Format.Allows(journal.EventAdvance):
+	case !p.continued || !a.Resume || !p.core.head.Format.Allows(journal.EventAdvance):
 	case s == nil && a.Player > p.lastNo: // their join was lost; another number tells the client to start over
 		p.lastNo = a.Player
 		p.event(journal.Event{Kind: journal.EventAdvance, Number: a.Player})

@@ -88,6 +88,10 @@ type database struct {
 
 func (d database) Down() bool { return d.down != nil && d.down.Load() }
 
+func (d database) QueryBriefly(ctx context.Context, f func(context.Context, *store.Store) error) error {
+	return d.Query(ctx, false, 0, f)
+}
+
 func (d database) Query(ctx context.Context, _ bool, _ time.Duration,
 	f func(context.Context, *store.Store) error) error {
 	if err := f(ctx, d.Store); err != nil {

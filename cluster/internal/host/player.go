@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
@@ -37,6 +38,8 @@ type PlayerQuery struct {
 	Awaiting string `json:"awaiting,omitempty"` // a save name; see Host.AwaitAnswers
 
 	Moving string `json:"moving,omitempty"` // the node fails with admin.ErrMoved until this match has come to it
+
+	StoreTimeout time.Duration `json:"-"` // after which Seats does without the store's sleeping matches; 0: its own
 }
 
 // EndingsQuery selects a player's results: of one match, of one room, or all.
@@ -99,6 +102,11 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 		parts = append(parts, h.askNewOwner(ctx, match, q))
 	}
 	if q.Seats {
+		if q.StoreTimeout > 0 {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, q.StoreTimeout)
+			defer cancel()
+		}
 		asleep, err := h.seatsAsleep(ctx, Anywhere, q.Player)
 		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})
 	}

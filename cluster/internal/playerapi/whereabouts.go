@@ -20,6 +20,9 @@ func (a *API) whereabouts(r *http.Request, q host.PlayerQuery) whereabouts {
 			return &host.Whereabouts{}
 		}
 		q.Inbound = a.cfg.Worlds.Transfers()
+		if a.cfg.Progress != nil {
+			q.StoreTimeout = a.cfg.Progress.DB.BriefTimeout()
+		}
 		return new(a.host.Whereabouts(r.Context(), q))
 	})
 }

@@ -85,7 +85,7 @@ func (l *deletingList) has(ids []string) bool {
 
 // reloadDeleting returns an empty list if the store does not respond.
 func (s *Service) reloadDeleting(ctx context.Context, old *deletingList) *deletingList {
-	ctx, cancel := context.WithTimeout(ctx, time.Second+s.DB.Allowance())
+	ctx, cancel := context.WithTimeout(ctx, s.DB.BriefTimeout())
 	defer cancel()
 	list := &deletingList{read: time.Now()}
 	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {

@@ -25,6 +25,7 @@ type RealmWorld struct {
 	dbMu    sync.Mutex // guards the following
 	dbRand  *rand.Rand
 	Outage  bool
+	Silent  bool            // queries get no answer
 	Latency time.Duration   // of every query
 	CutOff  map[string]bool // nodes that cannot reach the database
 	Flaky   bool            // queries are slow, and some fail before or after their commit
@@ -57,8 +58,12 @@ func (w *RealmWorld) route(ctx context.Context, node string, query func(context.
 	if w.Flaky {
 		delay, fate = delay*200, w.dbRand.IntN(8)
 	}
-	latency := w.Latency
+	latency, silent := w.Latency, w.Silent
 	w.dbMu.Unlock()
+	if silent {
+		<-ctx.Done()
+		return ctx.Err()
+	}
 	time.Sleep(latency + delay)
 	for ; !w.Runs(node); time.Sleep(50 * time.Millisecond) {
 		if ctx.Err() != nil {

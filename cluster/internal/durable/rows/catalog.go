@@ -105,14 +105,17 @@ func (s *Store) Seated(ctx context.Context, ids []string) (seated []admin.Match,
 		return nil, nil
 	}
 	var list []store.Match
-	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
+	err = s.cfg.Database.QueryBriefly(ctx, func(ctx context.Context, db *store.Store) (err error) {
 		list, err = db.SeatedAsleep(ctx, ids, maxSeated)
 		return err
 	})
+	if err != nil {
+		return nil, err
+	}
 	for i := range list {
 		seated = append(seated, summaryOf(&list[i]))
 	}
-	return seated, err
+	return seated, nil
 }
 
 // CountWorlds implements storage.Store.

@@ -29,6 +29,7 @@ import (
 // Database is a node's access to the store; see database.DB.
 type Database interface {
 	Query(ctx context.Context, urgent bool, extra time.Duration, f func(context.Context, *store.Store) error) error
+	QueryBriefly(ctx context.Context, f func(context.Context, *store.Store) error) error
 	Down() bool
 }
 

@@ -141,6 +141,9 @@ func Explain(err error, what string, began time.Time) error {
 // to open its connection. The limit keeps players from waiting for a database that is merely overloaded.
 func (db *DB) Allowance() time.Duration { return min(10*db.Store.RoundTrip(), 3*time.Second) }
 
+// BriefTimeout is how long a request waits for a query that it can do without.
+func (db *DB) BriefTimeout() time.Duration { return time.Second + db.Allowance() }
+
 // Briefly is Read for a caller whose deadline may be too short for a distant database. A query that has begun goes on
 // without the caller, who may therefore read its results only after a success.
 func (db *DB) Briefly(ctx context.Context, query func(context.Context) error) error {
@@ -171,4 +174,9 @@ func (db *DB) Query(ctx context.Context, urgent bool, extra time.Duration,
 		ctx = Urgently(ctx)
 	}
 	return db.Attempt(ctx, Timeout+extra, func(ctx context.Context) error { return f(ctx, db.Store) })
+}
+
+// QueryBriefly is Briefly with the arguments of Query.
+func (db *DB) QueryBriefly(ctx context.Context, f func(context.Context, *store.Store) error) error {
+	return db.Briefly(ctx, func(ctx context.Context) error { return f(ctx, db.Store) })
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/arena"
 )
 
 type object = map[string]any
@@ -209,6 +211,31 @@ func TestSimRegionIsLost(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Quickplay does not wait for the timeouts of a database that is lost with its region.
+func TestSimRegionOfTheDatabaseIsLost(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := sim.OpenRealm(false, false)
+		w.Games = append([]game.Def{arena.Game()}, w.Games...)
+		nodes := w.GrowContinents(1, nil)
+		w.SetDatabase(func() { w.Silent = true })
+		w.LoseHost(nodes["us"][0])
+		var players sync.WaitGroup
+		for i := range 20 {
+			players.Go(func() {
+				began := time.Now()
+				wantPlace(sim, nodes["eu"][0], fmt.Sprint("p", i), "/v1/quickplay", nil, "eu")
+				if took := time.Since(began); took > 4*time.Second {
+					w.Fail("quickplay has taken %v", took)
+				}
+			})
+			time.Sleep(400 * time.Millisecond)
+		}
+		players.Wait()
+		w.SetDatabase(func() { w.Silent = false })
+		w.Net.Heal()
+	})
 }
 
 // A match has a standby only in its own region, and a witness anywhere.

@@ -369,7 +369,7 @@ var rules = map[string]rule{
 	"cluster/internal/hugepages": {modules: []string{syscalls}, not: []string{"net", "log"}},
 
 	"cmd/overtime/internal/conformance": {
-		own: []string{"bots/relay", "cluster", "cmd/overtime/internal/conformance/tavern",
+		own: []string{"bots/relay", "cluster", "cluster/admin", "cmd/overtime/internal/conformance/tavern",
 			"cmd/overtime/internal/launch", "game", "game/loop", "netcode/delta", "schema", "schema/wire"},
 		modules: []string{gws, flatbuffers},
 	},

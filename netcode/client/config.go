@@ -32,7 +32,8 @@ type Config struct {
 	// Locate, if not nil, looks up the match's URL. It is called with attempt 0 for the first connection if URL is
 	// empty, and with attempts from 1 after a connection loss. If the server has named a standby, the first
 	// reconnection tries only the last URL and the standby, and later ones also try the result of Locate. If Locate
-	// fails, the client continues with the addresses that it knows.
+	// fails, the client continues with the addresses that it knows. After a [ServerError] of the type "not-found", it
+	// takes the match for over if none of them responds.
 	Locate func(ctx context.Context, attempt int) (url string, err error)
 
 	// Roam calls Locate for every attempt, and tries its result before the addresses that the client knows. It requires

@@ -18,13 +18,24 @@ import (
 
 const readBuffer = 1024 // bytes; a usual state frame with its company fits, larger ones pass it by
 
-// connect makes one connection and serves it to its end; where several nodes may have the match, they race for it.
+// connect makes one connection and serves it to its end.
 func (c *Client) connect(ctx context.Context, attempt int) ending {
-	to, err := c.targets(ctx, attempt)
+	to, unknown, err := c.targets(ctx, attempt)
 	if err != nil {
 		return c.failed(ending{err: err})
 	}
 	c.move = schema.Move{}
+	e := c.connectTo(ctx, to)
+	if unknown && !e.welcomed && (e.code == 0 || e.code == 1006) { // the match's nodes are gone, and cannot say so
+		e.code, e.reason, e.doubt = schema.CloseMatchOver, lostMatch, true
+	}
+	return e
+}
+
+const lostMatch = "this match has ended or does not exist"
+
+// connectTo is connect for known addresses. Several race for the match.
+func (c *Client) connectTo(ctx context.Context, to []target) ending {
 	if len(to) > 1 {
 		return c.race(ctx, to)
 	}
@@ -100,12 +111,12 @@ const lockedMatch = "the match takes nobody new"
 // headStart is what the address that a server named, or that a roaming player chose, has before the others.
 const headStart = 300 * time.Millisecond
 
-// targets returns where to connect: one address, or several to race for the match.
-func (c *Client) targets(ctx context.Context, attempt int) ([]target, error) {
+// targets returns where to connect: one address, or several to race for the match. unknown is true if the cluster has
+// said that the match does not run.
+func (c *Client) targets(ctx context.Context, attempt int) (to []target, unknown bool, err error) {
 	if attempt == 0 && c.cfg.URL != "" {
-		return []target{{addr: c.cfg.URL}}, nil
+		return []target{{addr: c.cfg.URL}}, false, nil
 	}
-	var to []target
 	add := func(addr string, after time.Duration) {
 		if addr != "" && !slices.ContainsFunc(to, func(t target) bool { return t.addr == addr }) {
 			to = append(to, target{addr, after})
@@ -128,7 +139,10 @@ func (c *Client) targets(ctx context.Context, attempt int) ([]target, error) {
 		defer cancel()
 		u, err := c.cfg.Locate(ctx, attempt)
 		if err != nil && last == "" {
-			return nil, fmt.Errorf("locate: %w", err)
+			return nil, false, fmt.Errorf("locate: %w", err)
+		}
+		if refusal, ok := errors.AsType[*ServerError](err); ok {
+			unknown = refusal.Type == "not-found"
 		}
 		if err == nil {
 			if add(u, 0); c.cfg.Roam {
@@ -140,7 +154,7 @@ func (c *Client) targets(ctx context.Context, attempt int) ([]target, error) {
 		add(last, after)
 		add(other, after)
 	}
-	return to, nil
+	return to, unknown, nil
 }
 
 // dial connects and shakes hands. status is the HTTP status of a refusal.

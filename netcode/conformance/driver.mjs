@@ -10,7 +10,7 @@ const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
-const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots'];
+const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost'];
 emit('ready', { features: [...drawing, ...others] });
 
 const clientVersion = task.client_version;

@@ -110,7 +110,8 @@ func run(ctx context.Context) error {
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
-	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots"}
+	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
+		"lost"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}

@@ -2,12 +2,17 @@ package conformance
 
 import (
 	"encoding/json"
+	"net"
 	"net/http"
+	"net/http/httputil"
+	"net/url"
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/schema"
 )
 
 // lastingScenarios check what lasting games need of a client: the match's time, and the way back to a seat.
@@ -15,11 +20,13 @@ var lastingScenarios = []Scenario{
 	{Name: "clock-idle", About: "has the time of a real node, also while it is idle", run: clockIdle, timed: true},
 	{Name: "clock", About: "follows the match's clock, and gives it to step functions", run: clock, timed: true},
 	{Name: "rejoin", About: "returns to a held seat after a crash, if it is asked to", run: rejoin},
+	{Name: "lost", About: "stops if its node is gone and the cluster does not know the match", run: lostMatch},
 }
 
 const (
 	featureClock  = "clock"
 	featureRejoin = "rejoin"
+	featureLost   = "lost"
 
 	// scriptDate is far from any device's date, and its lower half has the highest bit set.
 	scriptDate game.Time = 600<<32 | 0xfff00000
@@ -112,6 +119,26 @@ func rejoin(t *trial) {
 			t.fail("with a seat in %s, rejoining %q leads to %s, want %s", r.match, c.games, got.Match, c.want)
 		}
 	}
+}
+
+// lostMatch gets its place through another address, which answers for the rest of a cluster when the node is gone.
+func lostMatch(t *trial) {
+	n := t.startNode(nodeConfig{})
+	target, err := url.Parse(n.Players)
+	t.must(err)
+	ln, err := net.Listen("tcp", anyPort)
+	t.must(err)
+	front := &http.Server{ReadHeaderTimeout: setUpTimeout, Handler: &httputil.ReverseProxy{
+		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(target) },
+		Transport:    &http.Transport{DisableKeepAlives: true},
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { admin.Fail(w, admin.ErrNotFound) },
+	}}
+	t.cleanup(func() { front.Close() })
+	t.background.Go(func() { _ = front.Serve(ln) }) // until it is closed
+	d := t.start(task{Feature: featureLost, Server: "http://" + ln.Addr().String()})
+	d.awaitPlaying("the client did not enter a match")
+	_ = n.Kill()
+	d.awaitEnd(int(schema.CloseMatchOver), "its node was gone, and GET /v1/route said not-found")
 }
 
 // guest returns the token of a new guest.

@@ -253,9 +253,8 @@ func fetch(path: String, body: Variant = null) -> OvertimeResponse:
 
 
 ## Returns the WebSocket address at which a match is played now, or an empty string.
-func _route(match_id: String) -> String:
-	var answer := await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())
-	return answer.text("url")
+func _route(match_id: String) -> _Answer:
+	return await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())
 
 
 func _on_tokens_changed(guest: String, account: String) -> void:

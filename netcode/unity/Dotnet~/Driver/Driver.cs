@@ -16,7 +16,7 @@ string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
-    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\"]");
+    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")

@@ -50,6 +50,7 @@ namespace Overtime
         private readonly List<Link> candidates = new();
         private Link? active;
         private Task<string>? locating;
+        private bool unlocated; // the issuer has last said that the match does not run
         private Task<Place>? renewing;
         private string standby = "";
         private bool raced, renewed, ended;
@@ -199,7 +200,7 @@ namespace Overtime
             if (link.Url == standby) standby = Place.Url; // every node knows the way to the new match too
             onward.StableId = Place.StableId;
             (onward.Issuer, Place, Epoch, lostAt) = (Place.Issuer, onward, 0, now);
-            (locating, renewed, setbacks, transfers) = (null, false, 0, transfers + 1);
+            (locating, unlocated, renewed, setbacks, transfers) = (null, false, false, 0, transfers + 1);
             Try(link.Url, now);
             Try(standby, now + HeadStart);
             owner.Moved(Place);
@@ -262,6 +263,7 @@ namespace Overtime
             if (locating is { IsCompleted: true })
             {
                 if (locating.Exception == null && !locating.IsCanceled && renewing == null) Try(locating.Result, now);
+                unlocated = locating.Exception?.InnerException is ServerException { Type: "not-found" };
                 locating = null;
             }
             for (int i = 0; i < candidates.Count; i++) PollCandidate(candidates[i]);
@@ -303,7 +305,7 @@ namespace Overtime
 
         private void Activate(Link link, Welcome welcome)
         {
-            (raced, echoes) = (candidates.Count > 1, 0);
+            (raced, echoes, locating, unlocated) = (candidates.Count > 1, 0, null, false);
             candidates.Remove(link);
             CloseAll();
             (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
@@ -324,6 +326,7 @@ namespace Overtime
             (int code, string text) = link.Close();
             link.Due = now + Backoff(++link.Failures + (code == CloseCode.Moved ? 4 : 0));
             link.DeniesMatch = code == CloseCode.MatchOver;
+            link.IsGone = unlocated && code == CloseCode.None;
             if (code == CloseCode.Replaced && ++echoes <= MaxEchoes) code = CloseCode.None;
             if (code == CloseCode.Token && text == NoHelloReason) code = CloseCode.None;
             if (code == CloseCode.Moved)
@@ -341,6 +344,10 @@ namespace Overtime
             else if (CloseCode.IsFinal(code))
             {
                 End(code, text);
+            }
+            else if (candidates.TrueForAll(c => c.IsGone) && now - lostAt > DoubtUnknown)
+            {
+                End(CloseCode.MatchOver, CloseCode.Describe(CloseCode.MatchOver));
             }
             else
             {

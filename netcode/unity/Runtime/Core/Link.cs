@@ -12,6 +12,7 @@ namespace Overtime
         public int Failures;
         public bool Greeted;     // the hello is sent
         public bool DeniesMatch; // its last answer was that the match is unknown
+        public bool IsGone; // it has not responded, after the cluster said that the match does not run
 
         /// <summary>The seat in another match that the server has named in its bye.</summary>
         public Place? Onward;

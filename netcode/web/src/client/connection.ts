@@ -92,6 +92,8 @@ export class Connection {
   private everIn: boolean; // a server has let us in, on this page or the one before
   private standby = ''; // named last
   private located = '';
+  /** Whether locate has last said that the match does not run. */
+  private unlocated = false;
   private over = false;
   private reachable = false; // fetch gets an answer from where we play
   private raced = false; // the present connection, or the last one, has won against others
@@ -254,7 +256,7 @@ export class Connection {
     this.dropAll();
     if (to.url === this.standby) this.standby = this.url; // every node knows the way to the new match too
     this.url = to.url;
-    this.located = '';
+    [this.located, this.unlocated] = ['', false];
     this.epoch = this.rounds = this.slow = 0;
     this.lostAt = this.now();
     this.everIn = true;
@@ -435,7 +437,7 @@ export class Connection {
     this.redundancy?.stop();
     this.active = undefined;
     this.watchdog.stop();
-    this.lostAt = this.now();
+    [this.lostAt, this.unlocated] = [this.now(), false];
     this.events.lost(code, text);
   }
 
@@ -476,11 +478,18 @@ export class Connection {
       this.finish(1006, 'stop', text);
       return;
     }
+    if (why && !code && this.unlocated && away > BELIEVE_MS) { // the match's nodes are gone, and cannot say so
+      this.finish(UNKNOWN, 'stop', closeText(UNKNOWN));
+      return;
+    }
     let ms = 0;
     if (why) {
       const { locate } = this.entry;
       const found = locate && guarded(locate);
-      found?.then((url) => (this.located = namedAddress(this.url, url)), () => (this.located = ''));
+      found?.then(
+        (url) => ([this.located, this.unlocated] = [namedAddress(this.url, url), false]),
+        (err) => ([this.located, this.unlocated] = ['', err instanceof ServerError && err.type === 'not-found']),
+      );
       ms = Math.min(this.backoff.next(), SHORT_MS + away / 8);
       this.events.trouble(trouble(text, code, 'connect', Math.round(ms)));
     }

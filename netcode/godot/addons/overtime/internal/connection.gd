@@ -76,6 +76,7 @@ var _heard_at := 0.0
 var _frame_at := 0.0
 var _transfer_until := 0.0 # by when the announced bytes must have arrived
 var _locate_at := 0.0
+var _unlocated := "" # the id of the match, if the server has last said that it does not run
 var _frame_interval := 0.0
 var _ticks_per_frame := 1
 
@@ -376,6 +377,7 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	_active = link.socket
 	url = link.url
 	_epoch = welcome.epoch
+	_unlocated = ""
 	_welcomed_at = _now
 	_heard_at = _now
 	_frame_at = _now
@@ -401,6 +403,7 @@ func _fail(link: Link, why: String) -> void:
 	link.failures += 1
 	link.due = _now + _backoff(link.failures + (4 if code == Code.MOVED else 0))
 	link.denies_match = code == Code.MATCH_OVER
+	link.is_gone = code == Code.NONE and _unlocated != "" and _unlocated == match_id
 	_echoes += int(code == Code.REPLACED)
 	if (code == Code.REPLACED and _echoes <= MAX_ECHOES) or (code == Code.TOKEN and text == "no hello"):
 		code = Code.NONE
@@ -413,6 +416,8 @@ func _fail(link: Link, why: String) -> void:
 			end(code, text)
 	elif Code.is_final(code):
 		end(code, text)
+	elif _candidates.all(func(c: Link) -> bool: return c.is_gone) and _now - _lost_at > DOUBT_UNKNOWN:
+		end(Code.MATCH_OVER, Code.describe(Code.MATCH_OVER))
 	else:
 		_locate()
 		_trouble(code, text, why)
@@ -423,10 +428,12 @@ func _locate() -> void:
 	if server == null or _now < _locate_at:
 		return
 	_locate_at = INF
-	var found := await server._route(match_id)
+	var asked := match_id
+	var found := await server._route(asked)
 	_locate_at = _now + LOCATE_INTERVAL
 	if not _candidates.is_empty():
-		_try(found, _now)
+		_unlocated = asked if found.error and found.error.type == "not-found" else ""
+		_try(found.text("url"), _now)
 
 
 ## Falls back from the resume token to the player token, and from that to a new one.
@@ -482,3 +489,4 @@ class Link:
 	var failures := 0
 	var greeted := false
 	var denies_match := false # its last answer was that the match is unknown
+	var is_gone := false # it has not responded, after the server said that the match does not run

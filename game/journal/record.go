@@ -99,7 +99,7 @@ const (
 	EventSay                           // by an operator: all players are told the text in Data
 	EventExclude                       // first in its record, from Format2 on: the rules panicked over what Player did in this tick, and do not see it
 
-	// EventAdvance occurs only in a match that was restored from a disk, when a client is ahead of the restored state.
+	// EventAdvance occurs when a client is ahead of the match, which has been restored from a disk at some time.
 	// Player has processed the messages up to Number, of which the state had those up to Data (uint32, little-endian).
 	// With Player 0, the player numbers up to Number are used up.
 	EventAdvance

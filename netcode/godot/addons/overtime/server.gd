@@ -252,7 +252,7 @@ func fetch(path: String, body: Variant = null) -> OvertimeResponse:
 	return OvertimeResponse.new(await _session.as_player(method, path.lstrip("/"), json))
 
 
-## Returns the WebSocket address at which a match is played now, or an empty string.
+## Asks where a match is played now. The answer's url is the WebSocket address.
 func _route(match_id: String) -> _Answer:
 	return await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())
 

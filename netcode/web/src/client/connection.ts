@@ -486,10 +486,11 @@ export class Connection {
     if (why) {
       const { locate } = this.entry;
       const found = locate && guarded(locate);
-      found?.then(
-        (url) => ([this.located, this.unlocated] = [namedAddress(this.url, url), false]),
-        (err) => ([this.located, this.unlocated] = ['', err instanceof ServerError && err.type === 'not-found']),
-      );
+      const note = (url: string, err?: unknown) => {
+        if (this.entry.locate !== locate) return; // it was for the match before a transfer
+        [this.located, this.unlocated] = [url, err instanceof ServerError && err.type === 'not-found'];
+      };
+      found?.then((url) => note(namedAddress(this.url, url)), (err) => note('', err));
       ms = Math.min(this.backoff.next(), SHORT_MS + away / 8);
       this.events.trouble(trouble(text, code, 'connect', Math.round(ms)));
     }

@@ -74,9 +74,9 @@ var rules = map[string]rule{
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
 			"game/internal/binding", "game/internal/heapsort", "game/internal/jsonscan",
-			"game/internal/hosting", "game/structs/internal/mapindex"},
+			"game/internal/hosting", "game/structs/internal/maporder"},
 		not: append([]string{"time"}, remote...)},
-	"game/structs/internal/mapindex": {not: append([]string{"time"}, remote...)},
+	"game/structs/internal/maporder": {not: append([]string{"time"}, remote...)},
 
 	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
 	"game/structs/internal/sketchrows": {own: []string{"game"}, not: impure},

@@ -99,10 +99,8 @@ type (
 	mapEntry   = entry
 )
 
-func (*table) open(e entry) entry                { return e }
-func (t *table) store(p unsafe.Pointer, e entry) { t.of.put(p, e.key, e.value) }
+func (*table) open(e entry) entry { return e }
 
-func (*mapVisitor) Begin()                                      {}
 func (*mapVisitor) unsorted(t *table, p unsafe.Pointer) []entry { return t.of.entries(p) }
 
 func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {

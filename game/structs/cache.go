@@ -9,7 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
+	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
 // The rows of long lists and maps are kept from tick to tick, in chunks of elements. A chunk remembers the bytes that
@@ -51,7 +51,7 @@ func (m *match) RowsWriter() func(*game.Rows) {
 
 // cacheLayout is how the elements of a table are found again, and cut into chunks.
 type cacheLayout struct {
-	order *mapindex.Order // of a map, also if its rows are not kept
+	order *maporder.Order // of a map, also if its rows are not kept
 	save  []step          // of one slot, or of a map's entry
 	unit  int             // slots that are never separated
 	chunk int             // slots of a new chunk; it takes up a rest of less than a quarter of that

@@ -159,4 +159,12 @@ func (c *column) set(elem unsafe.Pointer, v int32) {
 	}
 }
 
+// round sets a float to the value that players are sent, and reports whether its bits have changed.
+func (c *column) round(elem unsafe.Pointer) bool {
+	p := unsafe.Add(elem, c.offset)
+	before := loadBits(c.kind, p)
+	storeFloat(c.kind, p, float64(c.get(elem))/c.scale)
+	return loadBits(c.kind, p) != before
+}
+
 func (c *column) text(elem unsafe.Pointer) *string { return (*string)(unsafe.Add(elem, c.offset)) }

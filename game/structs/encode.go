@@ -8,7 +8,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
+	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
 // step saves one value, or a run of memory whose bytes are already in the saved form.
@@ -18,10 +18,10 @@ type step struct {
 	raw    uintptr // bytes of such a run; 0 for a value
 	node   *node
 	elem   []step          // in a map, of a key and its value
-	order  *mapindex.Order // of a map
+	order  *maporder.Order // of a map
 }
 
-// op selects how a step is run. All but opOther and opBoxed end in a copy of bytes from the state.
+// op selects how a step is run. All but opOther end in a copy of bytes from the state.
 type op uint8
 
 const (
@@ -30,7 +30,6 @@ const (
 	opString
 	opRawSlice   // a slice whose elements are one run
 	opRawPointer // a pointer to one run
-	opBoxed      // a value that a map keeps behind a pointer
 )
 
 // plan appends the steps for a value at an offset. Structs dissolve into their fields, and adjacent runs merge.
@@ -76,7 +75,7 @@ const viaPointers = ^uintptr(0)
 
 // run appends count values, which start at first and are stride bytes apart. Most of a large state is short runs and
 // short strings in the elements of slices, so this loop saves those without a function call.
-func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr, maps *mapindex.Visitor) []byte {
+func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr, maps *maporder.Visitor) []byte {
 	for k := range uintptr(count) {
 		var base unsafe.Pointer
 		if stride == viaPointers {
@@ -179,10 +178,8 @@ func copyEnds[Block any](to, from unsafe.Pointer, n int) {
 	*(*Block)(unsafe.Add(to, last)) = *(*Block)(unsafe.Add(from, last))
 }
 
-func (s *step) appendOther(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) []byte {
+func (s *step) appendOther(b []byte, p unsafe.Pointer, maps *maporder.Visitor) []byte {
 	switch n := s.node; {
-	case s.op == opBoxed:
-		return run(b, s.elem, *(*unsafe.Pointer)(p), 1, 0, maps)
 	case n.kind == reflect.Array && n.length > 0:
 		return s.appendElements(b, p, n.length, maps)
 	case n.kind == reflect.Struct || n.kind == reflect.Array:
@@ -202,7 +199,7 @@ func (s *step) appendOther(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) [
 }
 
 // appendElements appends those of a slice or array.
-func (s *step) appendElements(b []byte, first unsafe.Pointer, length int, maps *mapindex.Visitor) []byte {
+func (s *step) appendElements(b []byte, first unsafe.Pointer, length int, maps *maporder.Visitor) []byte {
 	if size := rawSize(s.elem); size > 0 && length > 16 {
 		return gather(b, s.elem, size, first, length, s.node.elem.size)
 	}

@@ -5,23 +5,28 @@ package structs
 import (
 	"bytes"
 	"encoding/binary"
+	"math/bits"
 	"reflect"
 	"slices"
 	"unsafe"
 
-	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
+	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
 // savedOrder returns the order in which the entries of a map are saved: that of their bytes.
-func savedOrder(n *node) (order *mapindex.Order, entry []step) {
+func savedOrder(n *node) (order *maporder.Order, entry []step) {
 	// No saved key is the beginning of another, so the values matter only if keys are saved as the same bytes.
 	sortBy, byKey := plan(nil, n.key, 0), n.key.isSavedDistinctly()
-	order = mapindex.New(n.typ, func(b []byte, entry unsafe.Pointer) []byte {
+	by := maporder.SortKey{Append: func(b []byte, entry unsafe.Pointer) []byte {
 		if byKey {
 			return run(b, sortBy, entry, 1, 0, nil) // a key has no maps
 		}
-		return run(b, sortBy, entry, 1, 0, new(mapindex.Visitor))
-	}, byKey)
+		return run(b, sortBy, entry, 1, 0, new(maporder.Visitor))
+	}}
+	if kind := n.key.kind; n.key.isInteger() {
+		by.Number = func(key unsafe.Pointer) uint64 { return bits.ReverseBytes64(uint64(loadBits(kind, key))) }
+	}
+	order = maporder.New(n.typ, by)
 	if entry = planEntry(n, order); !byKey {
 		sortBy = entry
 	}
@@ -42,20 +47,16 @@ func (n *node) isSavedDistinctly() bool {
 }
 
 // planEntry returns the steps for a key and its value.
-func planEntry(n *node, order *mapindex.Order) []step {
-	steps := plan(nil, n.key, 0)
-	if order.Boxed {
-		return append(steps, step{op: opBoxed, offset: order.ValueOffset, elem: plan(nil, n.elem, 0)})
-	}
-	return plan(steps, n.elem, order.ValueOffset)
+func planEntry(n *node, order *maporder.Order) []step {
+	return plan(plan(nil, n.key, 0), n.elem, order.ValueOffset)
 }
 
-func (s *step) appendMap(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) []byte {
+func (s *step) appendMap(b []byte, p unsafe.Pointer, maps *maporder.Visitor) []byte {
 	entries := maps.Sorted(s.order, p)
 	return appendEntries(binary.AppendUvarint(b, uint64(len(entries))+1), s.elem, entries, maps)
 }
 
-func appendEntries(b []byte, steps []step, entries []unsafe.Pointer, maps *mapindex.Visitor) []byte {
+func appendEntries(b []byte, steps []step, entries []unsafe.Pointer, maps *maporder.Visitor) []byte {
 	size := rawSize(steps)
 	if size == 0 {
 		return run(b, steps, unsafe.Pointer(unsafe.SliceData(entries)), len(entries), viaPointers, maps)

@@ -179,33 +179,37 @@ func (t *table) slots(parent unsafe.Pointer) (first unsafe.Pointer, length int, 
 }
 
 // round rounds the floats of a table to what players are sent, so that prediction starts from the server's exact state.
-func (t *table) round(parent unsafe.Pointer, maps *mapVisitor) {
+// It reports whether that has changed any.
+func (t *table) round(parent unsafe.Pointer, maps *mapVisitor) (changed bool) {
 	if !t.rounding {
-		return
+		return false
 	}
 	if t.of.kind == reflect.Map {
 		p := unsafe.Add(parent, t.offset)
-		for _, e := range maps.unsorted(t, p) {
-			t.roundElement(t.follow(t.open(e).value), maps)
-			t.store(p, e)
+		for _, copied := range maps.unsorted(t, p) {
+			if e := t.open(copied); t.roundElement(t.follow(e.value), maps) {
+				t.of.put(p, e.key, e.value)
+				changed = true
+			}
 		}
-		return
+		return changed
 	}
 	first, length, stride := t.slots(parent)
 	for i := range uintptr(length) {
-		t.roundElement(t.follow(unsafe.Add(first, i*stride)), maps)
+		changed = t.roundElement(t.follow(unsafe.Add(first, i*stride)), maps) || changed
 	}
+	return changed
 }
 
-func (t *table) roundElement(p unsafe.Pointer, maps *mapVisitor) {
+func (t *table) roundElement(p unsafe.Pointer, maps *mapVisitor) (changed bool) {
 	if p == nil {
-		return
+		return false
 	}
 	for i := range t.rounded {
-		c := &t.rounded[i]
-		c.set(p, c.get(p))
+		changed = t.rounded[i].round(p) || changed
 	}
 	for _, child := range t.children {
-		child.round(p, maps)
+		changed = child.round(p, maps) || changed
 	}
+	return changed
 }

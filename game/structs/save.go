@@ -9,7 +9,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
+	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
 // A saved state is magic, a schema and a value. Numbers called n are unsigned varints; all others are little-endian.
@@ -64,7 +64,7 @@ func Save(b []byte, state any) []byte {
 	if err != nil {
 		panic(err)
 	}
-	maps := f.visitors.Get().(*mapindex.Visitor)
+	maps := f.visitors.Get().(*maporder.Visitor)
 	b = f.save(b, p, maps)
 	f.visitors.Put(maps)
 	return b
@@ -101,12 +101,12 @@ type format struct {
 	steps  []step
 	schema *schema // of the header, bound to root
 
-	visitors sync.Pool // *mapindex.Visitor, for Save. A match has its own.
+	visitors sync.Pool // *maporder.Visitor, for Save. A match has its own.
 }
 
 func newFormat(root *node, name string) (*format, error) {
 	f := &format{name: name, root: root, header: appendSchema([]byte(magic), root), steps: plan(nil, root, 0)}
-	f.visitors.New = func() any { return new(mapindex.Visitor) }
+	f.visitors.New = func() any { return new(maporder.Visitor) }
 	d := decoder{data: f.header[len(magic):]}
 	if f.schema = d.schema(0); d.err != nil {
 		return nil, mistake(name, "the state is nested too deeply")
@@ -114,8 +114,7 @@ func newFormat(root *node, name string) (*format, error) {
 	return f, f.schema.bind(root, name)
 }
 
-func (f *format) save(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) []byte {
-	maps.Begin()
+func (f *format) save(b []byte, p unsafe.Pointer, maps *maporder.Visitor) []byte {
 	return run(append(b, f.header...), f.steps, p, 1, 0, maps)
 }
 

@@ -57,7 +57,6 @@ func (w *writer) writeAll(l *layout, state unsafe.Pointer) {
 		w.eyes[i] = w.eyes[i][:0]
 	}
 	w.visits = 0
-	w.maps.Begin()
 	w.table(l.root, state, 0)
 }
 

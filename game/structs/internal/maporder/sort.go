@@ -1,4 +1,4 @@
-package mapindex
+package maporder
 
 import (
 	"bytes"
@@ -20,11 +20,15 @@ type span struct {
 }
 
 // sort returns a span for each entry, in order. They are valid until the next call.
-func (x *sorter) sort(entries []unsafe.Pointer, sortKey func([]byte, unsafe.Pointer) []byte) []span {
+func (x *sorter) sort(entries []unsafe.Pointer, by SortKey) []span {
 	keys, spans := x.keys[:0], x.spans[:0]
 	for i, e := range entries {
+		if by.Number != nil {
+			spans = append(spans, span{prefix: by.Number(e), index: uint32(i)})
+			continue
+		}
 		from := len(keys)
-		keys = sortKey(keys, e)
+		keys = by.Append(keys, e)
 		spans = append(spans, span{prefixOf(keys[from:]), uint32(from), uint32(len(keys)), uint32(i)})
 	}
 	x.keys, x.spans = keys, spans

@@ -15,7 +15,7 @@ import (
 type Block struct {
 	serial  uint64
 	channel Channel
-	rows    Rows    // sorted
+	rows    Rows    // sorted; a group has only blocks
 	texts   []int32 // the values of the rows' text fields
 	owner   *texts
 	touched uint32 // texts.now when the texts were last marked as used
@@ -33,12 +33,14 @@ func (b *Block) Channel() Channel { return b.channel }
 // Rows returns the block's rows, sorted. The caller must not modify them.
 func (b *Block) Rows() *Rows { return &b.rows }
 
-// Texts returns the nonzero values of the block's text fields, in no particular order.
+// Texts returns the nonzero values of the block's text fields, in no particular order. Those of a group are in its
+// [Block.Parts].
 func (b *Block) Texts() []int32 { return b.texts }
 
 // Release releases the reference that [Rows.Seal] returned.
 func (b *Block) Release() {
 	if b.refs--; b.refs == 0 {
+		b.rows.Rewind(Mark{})
 		b.owner.spare = append(b.owner.spare, b)
 	}
 }
@@ -83,7 +85,7 @@ func (r *Rows) Mark() Mark { return Mark{len(r.rows), len(r.vals), len(r.blocks)
 // Rewind removes the rows and blocks that were added after m.
 func (r *Rows) Rewind(m Mark) {
 	for _, b := range r.blocks[m.blocks:] {
-		r.held -= len(b.rows.rows)
+		r.held -= b.rows.Len()
 		b.Release()
 	}
 	r.rows, r.vals, r.blocks, r.merged = r.rows[:m.rows], r.vals[:m.vals], r.blocks[:m.blocks], r.merged[:0]
@@ -96,25 +98,46 @@ func (r *Rows) Rewind(m Mark) {
 // channel ([All], [Near] or a [Team]), and have no kind with Past set.
 func (r *Rows) Seal(from Mark) *Block {
 	rows := r.rows[from.rows:]
-	if !r.AcceptsBlocks() || len(rows) == 0 || len(r.blocks) != from.blocks || r.texts.cut > 0 {
+	if slices.ContainsFunc(rows, func(row Row) bool { return row.Channel != rows[0].Channel || row.isOwn() }) {
 		return nil
 	}
+	var one [1]*Block
+	r.SealEach(one[:0], from)
+	return one[0]
+}
+
+// SealEach is like [Rows.Seal] for rows of any number of channels, also [Own]. It appends one block for each channel to
+// list, or changes nothing and reports false.
+func (r *Rows) SealEach(list []*Block, from Mark) (_ []*Block, ok bool) {
+	rows, first, mixed := r.rows[from.rows:], len(list), false
+	if !r.AcceptsBlocks() || len(r.blocks) != from.blocks || r.texts.cut > 0 {
+		return list, false
+	}
 	for _, row := range rows {
-		if row.Channel != rows[0].Channel || !r.fitsBlock(row) {
-			return nil
+		if mixed = mixed || row.Channel != rows[0].Channel; !r.fitsBlock(row) {
+			return list, false
 		}
 	}
-	b := r.seal(rows)
-	r.Rewind(from)
-	r.hold(b)
-	return b
+	if mixed {
+		slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Compare(a.Channel, b.Channel) })
+	}
+	for len(rows) > 0 {
+		same := inChannel(rows, rows[0].Channel, func(x Row) Channel { return x.Channel })
+		list, rows = append(list, r.seal(same)), rows[len(same):]
+	}
+	r.replace(from, list[first:])
+	return list, true
+}
+
+func (r *Row) isOwn() bool {
+	_, own := r.Channel.IsOwn()
+	return own
 }
 
 // fitsBlock reports whether a row may be in a block. The ids 0 and above 2^31 are the loop's.
 func (r *Rows) fitsBlock(row Row) bool {
 	kind := &r.kinds[row.Kind]
-	if _, own := row.Channel.IsOwn(); own || row.Channel.IsNear() && row.Channel != Near ||
-		kind.Past || row.ID == 0 || row.ID > math.MaxInt32 {
+	if row.Channel.IsNear() && row.Channel != Near || kind.Past || row.ID == 0 || row.ID > math.MaxInt32 {
 		return false
 	}
 	for i, v := range r.Values(row) {
@@ -127,9 +150,9 @@ func (r *Rows) fitsBlock(row Row) bool {
 
 // seal returns a block with copies of some rows of one channel.
 func (r *Rows) seal(rows []Row) *Block {
-	b := r.texts.newBlock(len(rows))
-	b.channel, b.rows.kinds, b.rows.texts = rows[0].Channel, r.kinds, r.texts
-	b.rows.rows, b.rows.vals = append(b.rows.rows[:0], rows...), b.rows.vals[:0]
+	b := r.newBlock(rows[0].Channel, len(rows))
+	b.rows.rows = append(b.rows.rows, rows...)
+	b.rows.vals = slices.Grow(b.rows.vals, len(rows)*len(numbers(r.vals, &rows[0])))
 	for i := range rows {
 		row, values := &b.rows.rows[i], r.Values(rows[i])
 		row.at, b.rows.vals = uint32(len(b.rows.vals)), append(b.rows.vals, numbers(r.vals, &rows[i])...)
@@ -147,7 +170,8 @@ func (r *Rows) seal(rows []Row) *Block {
 
 // newBlock returns an empty block with one reference, for so many rows. It reuses no memory that is far too large, or
 // else every block would grow to the size of the largest.
-func (t *texts) newBlock(rows int) (b *Block) {
+func (r *Rows) newBlock(c Channel, rows int) (b *Block) {
+	t := r.texts
 	if n := len(t.spare); n > 0 {
 		b = t.spare[n-1]
 		t.spare = slices.Delete(t.spare, n-1, n)
@@ -156,7 +180,8 @@ func (t *texts) newBlock(rows int) (b *Block) {
 		b = new(Block)
 	}
 	t.blocks++
-	*b = Block{serial: t.blocks, rows: b.rows, texts: b.texts[:0], owner: t, touched: t.now, refs: 1}
+	*b = Block{serial: t.blocks, channel: c, rows: b.rows, texts: b.texts[:0], owner: t, touched: t.now, refs: 1}
+	b.rows.kinds, b.rows.texts = r.kinds, t
 	return b
 }
 
@@ -164,28 +189,60 @@ func (t *texts) newBlock(rows int) (b *Block) {
 // an unrelated Rows, or if b has been unused for so long that its texts may have been renumbered. A block may be
 // repeated at most once between two calls of Reset.
 func (r *Rows) Repeat(b *Block) bool {
-	age := r.texts.now - b.touched
-	if !r.AcceptsBlocks() || b.owner != r.texts || age > textLife {
+	if !r.AcceptsBlocks() || b.owner != r.texts || b.age() > textLife {
 		return false
 	}
-	if age > textLife/2 {
-		b.touched = r.texts.now
-		for _, n := range b.texts {
-			r.texts.known[n].used = b.touched
-		}
+	if b.age() > textLife/2 {
+		b.touch()
 	}
 	r.hold(b)
 	return true
 }
 
+// age returns how often the rows were reset since the block's texts were marked as used.
+func (b *Block) age() uint32 { return b.owner.now - b.touched }
+
+// touch marks them as used.
+func (b *Block) touch() {
+	b.touched = b.owner.now
+	for _, n := range b.texts {
+		b.owner.known[n].used = b.touched
+	}
+	for _, part := range b.Parts() {
+		part.touch()
+	}
+}
+
 func (r *Rows) hold(b *Block) {
 	b.refs++
-	r.blocks, r.held, r.merged = append(r.blocks, b), r.held+len(b.rows.rows), r.merged[:0]
+	r.blocks, r.held, r.merged = append(r.blocks, b), r.held+b.rows.Len(), r.merged[:0]
 	r.placed = r.placed || b.channel == Near
 }
 
 // Len returns the number of rows, including those in blocks.
 func (r *Rows) Len() int { return len(r.rows) + r.held }
+
+// Largest returns the channel that has the most rows, and their number. Call Sort first.
+func (r *Rows) Largest() (largest Channel, most int) {
+	count := func(c Channel) (loose, blocks int) {
+		rows, held := r.Split(c)
+		n := len(rows)
+		for _, b := range held {
+			n += b.rows.Len()
+		}
+		if n > most {
+			largest, most = c, n
+		}
+		return max(1, len(rows)), max(1, len(held))
+	}
+	for i, n := 0, 0; i < len(r.rows); i += n {
+		n, _ = count(r.rows[i].Channel)
+	}
+	for i, n := 0, 0; i < len(r.blocks); i += n {
+		_, n = count(r.blocks[i].channel)
+	}
+	return largest, most
+}
 
 // Loose returns the rows that are not in a block. They are in order after Sort. The slice is valid until Reset.
 func (r *Rows) Loose() []Row { return r.rows }
@@ -211,27 +268,26 @@ func inChannel[T any](list []T, c Channel, of func(T) Channel) []T {
 	return list[from : from+count]
 }
 
-func (r *Rows) sortBlocks() {
-	slices.SortFunc(r.blocks, func(a, b *Block) int {
-		return cmp.Or(cmp.Compare(a.channel, b.channel), cmp.Compare(a.serial, b.serial))
-	})
-}
-
 // whole returns all rows in order. It copies those of the blocks at the first call after a change.
 func (r *Rows) whole() []Row {
 	if r.read = true; len(r.merged) > 0 {
 		return r.merged
 	}
 	r.merged = append(r.merged, r.rows...)
-	for _, b := range r.blocks {
+	r.mergeBlocks(r.blocks)
+	r.merged = r.sorted(r.merged)
+	return r.merged
+}
+
+func (r *Rows) mergeBlocks(blocks []*Block) {
+	for _, b := range blocks {
 		for _, row := range b.rows.rows {
 			row.at += uint32(len(r.vals))
 			r.merged = append(r.merged, row)
 		}
 		r.vals = append(r.vals, b.rows.vals...)
+		r.mergeBlocks(b.Parts())
 	}
-	r.merged = r.sorted(r.merged)
-	return r.merged
 }
 
 // Digest returns a hash of all rows and their values, for detecting changes. The hash does not depend on the order of

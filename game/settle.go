@@ -164,7 +164,7 @@ func (r *Rows) resting() []Row {
 		}
 		if len(sample) > 0 && sample[0].key() == row.key() && sample[0].Kind == row.Kind &&
 			slices.Equal(numbers(s.values, &sample[0]), numbers(r.vals, row)) &&
-			!repeatsID(r.rows, i) && (i == 0 || !repeatsID(r.rows, i-1)) && r.fitsBlock(*row) {
+			!repeatsID(r.rows, i) && (i == 0 || !repeatsID(r.rows, i-1)) && !row.isOwn() && r.fitsBlock(*row) {
 			s.picked = append(s.picked, *row)
 		}
 	}

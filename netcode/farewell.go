@@ -118,7 +118,7 @@ func (m *Match) Ending(f *loop.Frame) {
 	f.Seats(func(seat loop.Seat) { f.Messages(seat.Player.Number, 0, w.add(seat, counted)) })
 	if f.State {
 		w.state = m.finalState(f.Tick, f.Rows)
-		w.size += rowBytes * len(f.Rows.All())
+		w.size += rowBytes * f.Rows.Len()
 	}
 	var told []*session
 	for _, x := range m.members {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode/internal/blockdiff"
 	"github.com/overtime-server/overtime/netcode/internal/fanout"
 	"github.com/overtime-server/overtime/schema"
 )
@@ -25,14 +26,19 @@ type textUsage struct {
 	numbers, next []int32 // ascending; next is being collected
 	version       uint32  // of numbers, unlike that of any other channel
 	frame         uint32
-	blocks        uint64 // in resting: identifies the blocks that numbers are from
+
+	// In resting, numbers has only the texts of the blocks that have come since the previous version, in any order.
+	blocks   blockdiff.Tracker
+	previous uint32
+	changed  uint32 // the frame of version; afterwards, some of those blocks may be gone
 }
 
 // textsSent is what a member has.
 type textsSent struct {
 	bits     []uint64       // by number
 	hashed   map[int32]bool // numbers of game.Rows.PrivateText, which are too large for bits
-	versions [6]uint32      // of the usages in missing, when they were looked at
+	versions [4]uint32      // of the usages in missing, when they were looked at
+	resting  [4]uint32      // likewise
 }
 
 const (
@@ -98,20 +104,16 @@ func (t *texts) next(rows *game.Rows) {
 	}
 }
 
-// nextResting takes in the blocks of one channel. It looks at their texts only if those blocks are others than before.
+// nextResting takes in the blocks of one channel. It looks only at the texts of new blocks.
 func (t *texts) nextResting(blocks []*game.Block) {
-	u, identity := t.of(t.resting, blocks[0].Channel()), uint64(0)
-	for _, b := range blocks {
-		if len(b.Texts()) > 0 {
-			identity = (identity ^ b.Serial()) * 0x9e3779b97f4a7c15
-		}
+	u := t.of(t.resting, blocks[0].Channel())
+	added, _ := u.blocks.Next(blocks)
+	for _, b := range added {
+		u.next = append(u.next, b.Texts()...)
 	}
-	if identity != u.blocks {
-		u.blocks = identity
-		for _, b := range blocks {
-			u.next = append(u.next, b.Texts()...)
-		}
-		t.collected(u)
+	if len(u.next) > 0 {
+		t.versions++
+		u.previous, u.version, u.numbers, u.next, u.changed = u.version, t.versions, u.next, u.numbers, t.frame
 	}
 }
 
@@ -157,29 +159,43 @@ func (t *texts) missing(sent *textsSent, seat *game.Player, fan *fanout.Fanout, 
 		return nil
 	}
 	t.batch = t.batch[:0]
-	team := game.Team(seat.Team)
-	for i, u := range [...]*textUsage{
-		t.channels[game.All], t.channels[team], t.channels[game.Own(seat.Number)], t.channels[loop.Beside(seat.Number)],
-		t.resting[game.All], t.resting[team],
-	} {
-		if u == nil || u.version == sent.versions[i] {
-			continue
+	for i, c := range [...]game.Channel{game.All, game.Team(seat.Team), game.Own(seat.Number), loop.Beside(seat.Number)} {
+		if u := t.channels[c]; u != nil && u.version != sent.versions[i] {
+			sent.versions[i] = u.version
+			t.add(sent, rows, u.numbers...)
 		}
-		sent.versions[i] = u.version
-		for _, n := range u.numbers {
-			if sent.mark(n) {
-				t.batch = append(t.batch, schema.Text{ID: uint32(n), Text: rows.TextOf(n)})
+		if u := t.resting[c]; u != nil && u.version != sent.resting[i] {
+			if u.previous == sent.resting[i] && u.changed == t.frame {
+				t.add(sent, rows, u.numbers...)
+			} else {
+				_, blocks := rows.Split(c)
+				t.addBlocks(sent, rows, blocks)
 			}
+			sent.resting[i] = u.version
 		}
 	}
 	fan.EachNewInSight(p, func(kind uint8, row []int32) {
 		for _, f := range t.fields[kind] {
-			if row[f] != 0 && sent.mark(row[f]) {
-				t.batch = append(t.batch, schema.Text{ID: uint32(row[f]), Text: rows.TextOf(row[f])})
-			}
+			t.add(sent, rows, row[f])
 		}
 	})
 	return t.batch
+}
+
+// add adds the texts that a member lacks to the batch.
+func (t *texts) add(sent *textsSent, rows *game.Rows, numbers ...int32) {
+	for _, n := range numbers {
+		if n != 0 && sent.mark(n) {
+			t.batch = append(t.batch, schema.Text{ID: uint32(n), Text: rows.TextOf(n)})
+		}
+	}
+}
+
+func (t *texts) addBlocks(sent *textsSent, rows *game.Rows, blocks []*game.Block) {
+	for _, b := range blocks {
+		t.add(sent, rows, b.Texts()...)
+		t.addBlocks(sent, rows, b.Parts())
+	}
 }
 
 // mark notes that a text is sent; false if it was before.

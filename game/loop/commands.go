@@ -198,7 +198,7 @@ func (p *planner) hideAnswers(tick uint32, rows *game.Rows) {
 		if tick >= s.resent.until || s.message >= s.resent.message {
 			continue
 		}
-		if own := rows.Channel(game.Own(s.number)); len(own) > 0 && own[0].ID == AckID {
+		if own, _ := rows.Split(game.Own(s.number)); len(own) > 0 && own[0].ID == AckID {
 			rows.Values(own[0])[ackCommand] = 0
 		}
 	}

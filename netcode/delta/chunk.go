@@ -11,12 +11,14 @@ import (
 // share. Building and encoding skip the chunks that two snapshots have in common, so they cost what has changed.
 // All other readers see the rows through whole.
 
-// chunk is the rows of one block, or of a run of slots. Its rows do not change while a snapshot refers to it.
+// chunk is the rows of one block, or of a run of slots. Its rows do not change while a snapshot refers to it. The
+// chunk of a group of blocks has no rows of its own, but a chunk for each part.
 type chunk struct {
 	Snapshot
 	serial uint64  // of the block, or the first id of the run
 	slots  []int32 // of the run; frame is the last one for which they were checked
 	moving bool    // some rows have a displacement, so the next snapshot cannot share the chunk
+	marked bool    // during pick
 	refs   int
 }
 
@@ -24,6 +26,8 @@ type chunk struct {
 type chunkStore struct {
 	spare     []*chunk
 	picked    []*chunk
+	opened    []*chunk
+	unfilled  []unfilled
 	sorted    []row
 	base, now Snapshot // results of apart
 	flat      Snapshot // result of whole
@@ -32,6 +36,28 @@ type chunkStore struct {
 	slots      []slot
 	slotsSet   uint32  // the last state frame in which one was set
 	loose, run []int32 // memory of shareSlots
+}
+
+// unfilled is a new chunk, and the block whose rows it will have.
+type unfilled struct {
+	*chunk
+	block *game.Block
+}
+
+// BuildAll is Build for all rows of the snapshot's channel. The rows of a game.Block cost nothing while it stays the
+// same; see Ring.AddAll. Snapshots that are built from each other share memory, so they must have the same owner.
+func (s *Snapshot) BuildAll(tick, frame uint32, prev *Snapshot, all *game.Rows) {
+	loose, blocks := all.Split(s.channel)
+	if all.Len() > MaxRows && len(loose)+countRows(blocks) > MaxRows {
+		loose, blocks = all.Channel(s.channel), nil
+	}
+	if s.store == nil && prev != nil {
+		s.store = prev.store
+	}
+	if s.store == nil && len(blocks) > 0 {
+		s.store = new(chunkStore)
+	}
+	s.build(tick, frame, prev, loose, all, blocks)
 }
 
 // build is Build with a chunk for each block. prev must have the same store.
@@ -49,29 +75,67 @@ func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, loose []game.Row, a
 	} else {
 		before = prev.chunks
 	}
+	st := s.store
+	if s.findChunks(before, blocks); prev != nil {
+		prev = prev.without(s, &st.base)
+	}
+	s.add(prev, loose, all)
+	for _, c := range st.unfilled { // parts come before their groups
+		rows := c.block.Rows()
+		c.add(prev, rows.Loose(), rows)
+		c.countChunks()
+		c.moving = slices.ContainsFunc(c.rows, func(r row) bool { return r.rest == restless }) ||
+			slices.ContainsFunc(c.chunks, func(part *chunk) bool { return part.moving })
+		s.fresh += c.size()
+	}
+	clear(st.unfilled)
+	s.countChunks()
+}
+
+// findChunks gives the snapshot a chunk for each block: one from before, or else one that it lists in store.unfilled.
+func (s *Snapshot) findChunks(before []*chunk, blocks []*game.Block) {
+	st := s.store
+	st.opened, st.unfilled = st.opened[:0], st.unfilled[:0]
 	for _, b := range blocks {
-		for len(before) > 0 && before[0].serial < b.Serial() {
-			before = before[1:]
+		for ; len(before) > 0 && before[0].serial < b.Serial(); before = before[1:] {
+			st.opened = appendParts(st.opened, before[0])
 		}
 		var c *chunk
 		if len(before) > 0 && before[0].serial == b.Serial() && !before[0].moving {
-			c = before[0]
-		} else {
-			c = s.store.newChunk(s, b.Serial(), b.Rows().Len())
+			c, before = before[0], before[1:]
+			c.refs++
 		}
-		c.refs++
 		s.chunks = append(s.chunks, c)
 	}
-	if prev != nil {
-		prev = prev.without(s, &s.store.base)
-	}
-	s.add(prev, loose, all)
+	st.opened = appendParts(st.opened, before...)
+	sortChunks(st.opened)
 	for i, c := range s.chunks {
-		if len(c.rows) == 0 { // it is new
-			c.add(prev, blocks[i].Rows().All(), blocks[i].Rows())
-			c.moving = slices.ContainsFunc(c.rows, func(r row) bool { return r.rest == restless })
+		if c == nil {
+			s.chunks[i] = s.chunkFor(blocks[i])
 		}
-		s.hash, s.dropped, s.shared = s.hash+c.hash, s.dropped+c.dropped, s.shared+len(c.rows)
+	}
+	clear(st.opened)
+}
+
+// chunkFor returns a reference to the chunk of a block that is new, or has entered or left a group.
+func (s *Snapshot) chunkFor(b *game.Block) *chunk {
+	st := s.store
+	c := findChunk(st.opened, b.Serial())
+	if c == nil || c.moving {
+		c = st.newChunk(s, b.Serial(), len(b.Rows().Loose()))
+		for _, part := range b.Parts() {
+			c.chunks = append(c.chunks, s.chunkFor(part))
+		}
+		st.unfilled = append(st.unfilled, unfilled{c, b})
+	}
+	c.refs++
+	return c
+}
+
+// countChunks adds the hashes and counts of the snapshot's chunks to its own.
+func (s *Snapshot) countChunks() {
+	for _, c := range s.chunks {
+		s.hash, s.dropped, s.shared = s.hash+c.hash, s.dropped+c.dropped, s.shared+c.Len()
 	}
 }
 
@@ -92,7 +156,7 @@ func (st *chunkStore) newChunk(of *Snapshot, serial uint64, rows int) (c *chunk)
 	if c == nil || cap(c.rows) > 4*rows+128 {
 		c = new(chunk)
 	}
-	c.tables, c.serial = of.tables, serial
+	c.tables, c.store, c.serial, c.moving = of.tables, st, serial, false
 	c.reset(of.tick, of.frame)
 	return c
 }
@@ -100,15 +164,14 @@ func (st *chunkStore) newChunk(of *Snapshot, serial uint64, rows int) (c *chunk)
 // share adds a chunk that is complete, behind those that the snapshot has.
 func (s *Snapshot) share(c *chunk) {
 	c.refs++
-	s.chunks, s.hash, s.shared = append(s.chunks, c), s.hash+c.hash, s.shared+len(c.rows)
+	s.chunks, s.hash, s.shared = append(s.chunks, c), s.hash+c.hash, s.shared+c.Len()
 }
 
 // lookup is find that also looks into chunks. It returns the snapshot that has the row's numbers too.
 func (s *Snapshot) lookup(id uint32) (*Snapshot, *row) {
 	in, r := s, s.find(id)
 	for i := 0; r == nil && i < len(s.chunks); i++ {
-		in = &s.chunks[i].Snapshot
-		r = in.find(id)
+		in, r = s.chunks[i].lookup(id)
 	}
 	return in, r
 }
@@ -117,7 +180,7 @@ func (s *Snapshot) lookup(id uint32) (*Snapshot, *row) {
 func (s *Snapshot) index(id uint32) int {
 	n := search(s.rows, id)
 	for _, c := range s.chunks {
-		n += search(c.rows, id)
+		n += c.index(id)
 	}
 	return n
 }
@@ -126,6 +189,7 @@ func (s *Snapshot) index(id uint32) int {
 func (s *Snapshot) releaseChunks() {
 	for _, c := range s.chunks {
 		if c.refs--; c.refs == 0 {
+			c.releaseChunks()
 			s.store.spare = append(s.store.spare, c)
 		}
 	}
@@ -173,17 +237,7 @@ func (s *Snapshot) without(other, to *Snapshot) *Snapshot {
 	if other != nil {
 		common = other.chunks
 	}
-	st.picked = st.picked[:0]
-	for _, c := range s.chunks {
-		for len(common) > 0 && common[0] != c && common[0].serial < c.serial {
-			common = common[1:]
-		}
-		if len(common) > 0 && common[0] == c {
-			common = common[1:]
-		} else if len(c.rows) > 0 {
-			st.picked = append(st.picked, c)
-		}
-	}
+	st.pick(s.chunks, common)
 	if len(st.picked) == 0 && other != nil {
 		return s
 	}

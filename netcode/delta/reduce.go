@@ -178,12 +178,19 @@ func (r *Reduced) shareRight(now *Snapshot) {
 		}
 		if len(had) > 0 && had[0] == c || !c.moving && !r.owesIn(c) {
 			r.next.share(c)
+			continue
+		}
+		for _, part := range c.chunks {
+			if !part.moving && !r.owesIn(part) {
+				r.next.share(part)
+			}
 		}
 	}
+	sortChunks(r.next.chunks)
 }
 
 func (r *Reduced) owesIn(c *chunk) bool {
-	return slices.ContainsFunc(c.rows, func(x row) bool {
+	return slices.ContainsFunc(c.chunks, r.owesIn) || slices.ContainsFunc(c.rows, func(x row) bool {
 		_, owed := slices.BinarySearchFunc(r.debts, x.id, func(d debt, id uint32) int { return cmp.Compare(d.id, id) })
 		return owed
 	})

@@ -33,11 +33,10 @@ func (r *Ring) Add(tick, frame uint32, rows []game.Row, all *game.Rows) *Snapsho
 // AddAll is Add for all rows of the ring's channel. The rows of a game.Block cost nothing while it stays the same.
 // Blocks are told apart by their serials, so all must be the same game.Rows in every call, or a copy of it.
 func (r *Ring) AddAll(tick, frame uint32, all *game.Rows) *Snapshot {
-	loose, blocks := all.Split(r.channel)
-	if all.Len() > MaxRows && len(loose)+countRows(blocks) > MaxRows {
-		loose, blocks = all.Channel(r.channel), nil
-	}
-	return r.AddBlocks(tick, frame, loose, all, blocks)
+	s := r.slot(frame)
+	s.BuildAll(tick, frame, r.last, all)
+	r.last = s
+	return s
 }
 
 // slot returns the snapshot in which a state frame is built.
@@ -84,8 +83,7 @@ func (r *Ring) Trim(bytes int, needed func(frame uint32) bool) {
 	if r.last == nil {
 		return
 	}
-	size := 1 + len(r.last.rows)*int(unsafe.Sizeof(row{})) + 4*len(r.last.vals)
-	keep := max(2, bytes/size)
+	keep := max(2, bytes/(1+r.last.size()))
 	if keep >= len(r.slots) {
 		return
 	}
@@ -96,3 +94,6 @@ func (r *Ring) Trim(bytes int, needed func(frame uint32) bool) {
 		}
 	}
 }
+
+// size returns the bytes that a snapshot takes besides what it shares with the one before.
+func (s *Snapshot) size() int { return len(s.rows)*int(unsafe.Sizeof(row{})) + 4*len(s.vals) + s.fresh }

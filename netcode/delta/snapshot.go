@@ -22,6 +22,7 @@ type Snapshot struct {
 	store  *chunkStore // of its ring; nil if it is in none
 	chunks []*chunk    // with further rows, ascending by serial; see chunk.go
 	shared int         // rows in them
+	fresh  int         // bytes of those that were built for this snapshot
 }
 
 // row is one row of a snapshot.
@@ -101,7 +102,7 @@ func search(rows []row, id uint32) int {
 }
 
 func (s *Snapshot) reset(tick, frame uint32) {
-	s.tick, s.frame, s.hash, s.dropped = tick, frame, 0, 0
+	s.tick, s.frame, s.hash, s.dropped, s.fresh = tick, frame, 0, 0, 0
 	s.rows, s.vals = s.rows[:0], s.vals[:0]
 	if len(s.chunks) > 0 {
 		s.releaseChunks()

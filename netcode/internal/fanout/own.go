@@ -42,7 +42,7 @@ func (f *Fanout) take(o *ownRows, channel game.Channel) {
 	if o.snapshots[i] == nil {
 		o.snapshots[i] = delta.NewSnapshot(f.Tables, channel)
 	}
-	o.snapshots[i].Build(f.now.tick, f.now.number, o.snapshots[o.now], f.now.rows.Channel(channel), f.now.rows)
+	o.snapshots[i].BuildAll(f.now.tick, f.now.number, o.snapshots[o.now], f.now.rows)
 	o.now = i
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/delta"
+	"github.com/overtime-server/overtime/netcode/internal/blockdiff"
 	"github.com/overtime-server/overtime/netcode/internal/interest"
 )
 
@@ -14,19 +15,17 @@ import (
 //
 // In its first frame a block counts as loose rows, because its rows may still have a displacement.
 type resting struct {
-	known, next []knownBlock // of the last frame, ascending by serial
-	settled     []*game.Block
-	young       *game.Rows // the loose rows and those of new blocks
+	tracker  blockdiff.Tracker
+	first    map[uint64]int32 // the first slot of each block that has slots, by serial
+	fresh    []uint64         // the serials of the blocks that are new in this frame, ascending
+	settling []uint64         // and of those that were new in the frame before
+	settled  []*game.Block    // all blocks but the new ones; those that are settling are in no group here
+	young    *game.Rows       // the loose rows and those of new blocks
 
 	slots       []slot
 	free        []int32
 	added, gone []int32 // slots, in this frame
 	merged      []int32
-}
-
-type knownBlock struct {
-	serial uint64
-	first  int32 // slot; noSlot in its first frame
 }
 
 type slot struct {
@@ -47,16 +46,18 @@ type seenRow struct {
 func (l *layer) next(f *Fanout) {
 	r, all := &l.resting, f.now.rows
 	loose, blocks := all.Split(l.channel)
-	if len(blocks) > 0 && all.Len() > delta.MaxRows { // which rows are left out depends on all ids
-		loose, blocks = all.Channel(l.channel), nil
+	if len(blocks) > 0 && all.Len() > delta.MaxRows {
+		if _, most := all.Largest(); most > delta.MaxRows { // which rows are left out depends on all ids
+			loose, blocks = all.Channel(l.channel), nil
+		}
 	}
-	if r.match(blocks, l.now != nil && l.now.Frame()+1 == f.now.number); len(r.settled) < len(blocks) {
-		loose, all = r.withYoung(f, loose, blocks)
+	if young := r.match(blocks, l.now != nil && l.now.Frame()+1 == f.now.number); len(young) > 0 {
+		loose, all = r.withYoung(f, loose, young)
 	}
 	l.now = l.ring.AddBlocks(f.now.tick, f.now.number, loose, all, r.settled)
 	count(f.Stats.RowsDropped, l.now.Dropped())
 	l.places = l.places[:len(r.slots)]
-	l.assignSlots(blocks)
+	l.assignSlots()
 	for i, row := range loose {
 		if (i == 0 || loose[i-1].ID != row.ID) && len(l.places)-len(r.slots) < delta.MaxRows { // else it was dropped
 			x, y := all.Place(row)
@@ -65,35 +66,56 @@ func (l *layer) next(f *Fanout) {
 	}
 }
 
-// match finds the blocks that the frame before had too, and frees the slots of those that are gone.
-func (r *resting) match(blocks []*game.Block, follows bool) {
+// match finds the blocks that the frame before had too, and returns the others. It frees the slots of those that are
+// gone.
+func (r *resting) match(blocks []*game.Block, follows bool) (young []*game.Block) {
 	r.free = append(r.free, r.gone...) // no square has them any more
-	r.settled, r.next, r.added, r.gone = r.settled[:0], r.next[:0], r.added[:0], r.gone[:0]
-	old := r.known
+	r.settled, r.added, r.gone = r.settled[:0], r.added[:0], r.gone[:0]
+	if !follows {
+		r.track(nil)
+	}
+	young = r.track(blocks)
 	for _, b := range blocks {
-		for len(old) > 0 && (!follows || old[0].serial < b.Serial()) {
-			r.release(old[0])
-			old = old[1:]
+		if mayHaveAny(b, r.fresh) || mayHaveAny(b, r.settling) {
+			r.settled = blockdiff.AppendParts(r.settled, b)
+		} else {
+			r.settled = append(r.settled, b)
 		}
-		k := knownBlock{b.Serial(), noSlot}
-		if len(old) > 0 && old[0].serial == k.serial {
-			k, old, r.settled = old[0], old[1:], append(r.settled, b)
-		}
-		r.next = append(r.next, k)
 	}
-	for _, k := range old {
-		r.release(k)
+	if len(r.fresh)+len(r.settling) > 0 {
+		r.settled = slices.DeleteFunc(r.settled, func(b *game.Block) bool { return isAmong(b, r.fresh) })
+		blockdiff.Sort(r.settled)
 	}
-	r.known, r.next = r.next, r.known
+	return young
 }
 
-func (r *resting) release(k knownBlock) {
-	for i := k.first; i != noSlot; i = r.slots[i].next {
-		r.slots[i].used, r.gone = false, append(r.gone, i)
+// track passes the blocks of a frame to the tracker, and returns the new ones.
+func (r *resting) track(blocks []*game.Block) []*game.Block {
+	young, gone := r.tracker.Next(blocks)
+	r.settling, r.fresh = r.fresh, r.settling[:0]
+	for _, b := range young {
+		r.fresh = append(r.fresh, b.Serial())
 	}
+	for _, serial := range gone {
+		for i, ok := r.first[serial]; ok && i != noSlot; i = r.slots[i].next {
+			r.slots[i].used, r.gone = false, append(r.gone, i)
+		}
+		delete(r.first, serial)
+	}
+	return young
 }
 
-// withYoung returns the loose rows and those of the blocks that are not settled, and the Rows that has their values.
+// mayHaveAny reports whether a block may have a part with one of some ascending serials. Parts are older than it.
+func mayHaveAny(b *game.Block, serials []uint64) bool {
+	return len(serials) > 0 && serials[0] < b.Serial()
+}
+
+func isAmong(b *game.Block, serials []uint64) bool {
+	_, found := slices.BinarySearch(serials, b.Serial())
+	return found
+}
+
+// withYoung returns the loose rows and those of the new blocks, and the Rows that has their values.
 func (r *resting) withYoung(f *Fanout, loose []game.Row, blocks []*game.Block) ([]game.Row, *game.Rows) {
 	if r.young == nil {
 		r.young = game.NewRows(f.Tables.Kinds())
@@ -106,34 +128,31 @@ func (r *resting) withYoung(f *Fanout, loose []game.Row, blocks []*game.Block) (
 	}
 	r.young.Reset()
 	add(f.now.rows, loose)
-	settled := r.settled
 	for _, b := range blocks {
-		if len(settled) > 0 && settled[0] == b {
-			settled = settled[1:]
-		} else {
-			add(b.Rows(), b.Rows().All())
-		}
+		add(b.Rows(), b.Rows().All())
 	}
 	r.young.Sort()
 	return r.young.All(), r.young
 }
 
 // assignSlots gives slots to the rows of the blocks that have just settled.
-func (l *layer) assignSlots(blocks []*game.Block) {
-	r, n := &l.resting, 0
-	for i, b := range blocks {
-		if n == len(r.settled) || r.settled[n] != b {
+func (l *layer) assignSlots() {
+	r := &l.resting
+	for n := 0; n < len(r.settled) && len(r.settling) > 0; n++ {
+		b, first := r.settled[n], int32(noSlot)
+		if !isAmong(b, r.settling) {
 			continue
 		}
-		if k := &r.known[i]; k.first == noSlot {
-			for j, row := range b.Rows().All() {
-				at := l.freeSlot()
-				r.slots[at], k.first, r.added = slot{row.ID, k.first, true}, at, append(r.added, at)
-				l.places[at].X, l.places[at].Y = b.Rows().Place(row)
-				l.ring.SetSlot(at, n, j)
-			}
+		for j, row := range b.Rows().All() {
+			at := l.freeSlot()
+			r.slots[at], first, r.added = slot{row.ID, first, true}, at, append(r.added, at)
+			l.places[at].X, l.places[at].Y = b.Rows().Place(row)
+			l.ring.SetSlot(at, n, j)
 		}
-		n++
+		if r.first == nil {
+			r.first = map[uint64]int32{}
+		}
+		r.first[b.Serial()] = first
 	}
 }
 

@@ -45,6 +45,15 @@ type Revisions struct {
 	// Texts is the revision of the texts. If two states have the same one, every text value that is defined in both
 	// stands for the same string.
 	Texts uint64
+
+	// Changes holds what has led to each revision in Kinds; it may be shorter.
+	Changes []RowChanges
+}
+
+// RowChanges lists the rows of one kind that differ from those of an earlier revision.
+type RowChanges struct {
+	Since uint64   // that revision; 0 means unknown
+	IDs   []uint32 // of the rows that were added, changed or removed, possibly more than once
 }
 
 // Text returns the string for the value of a text field, or "" if the client does not have it.

@@ -15,7 +15,8 @@ func (s *Standby) ReceiveBatch(dst []byte, records []Message) ([]byte, bool) {
 		s.core = nil // it is made of state again
 		return dst, false
 	}
-	s.state, s.inexact = s.core.TakeSaved(s.state), false
+	s.core.TakeState(&s.state)
+	s.inexact = false
 	for i := range records {
 		s.proven(&records[i])
 	}

@@ -19,7 +19,7 @@
 // # The receiver
 //
 // A [Standby] applies each record to its own loop.Core, and acknowledges it only if the state hash matches. It keeps
-// the last verified state as bytes, so a record that diverges or makes the game logic panic loses nothing that was
+// a copy of the last verified state, so a record that diverges or makes the game logic panic loses nothing that was
 // acknowledged. For a batch of records, only the last hash is compared; see [Standby.ReceiveBatch]. [Standby.Promote]
 // returns the core, with which the node continues the match as its owner.
 //

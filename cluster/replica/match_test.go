@@ -2,7 +2,9 @@ package replica
 
 import (
 	"log/slog"
+	"math"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // frames notes the last tick that a match has shown.
@@ -93,13 +96,33 @@ func (w *wire) deliver(t *testing.T, src *Source, s *Standby, m *loop.Match) {
 // A real match with its clock: frames leave when the standby has their tick, also while a game that is not exact changes over to
 // differences; and the match continues from the standby's core.
 func TestRealMatch(t *testing.T) {
-	for name, def := range map[string]game.Def{"arena": arena.Game(), "drift": drift(40, true, false), "inexact": drift(40, false, false)} {
+	for name, def := range map[string]game.Def{
+		"arena": arena.Game(), "drift": drift(40, true, false), "inexact": drift(40, false, false),
+		"collection": ledger("ledger", math.MaxUint32), "drifting collection": ledger("drift", 70),
+	} {
 		t.Run(name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { realMatch(t, def) }) })
 	}
 }
 
+// ledger writes to a collection in every tick. From a tick on, its claim to be exact is wrong.
+func ledger(name string, driftsAt uint32) game.Def {
+	type state struct {
+		Entries structs.Collection[int, uint32] `show:"all"`
+	}
+	var outside atomic.Uint32
+	return structs.Rules[state]{
+		Def: game.Def{Name: name, Version: 1, Exact: true},
+		Step: func(s *state, t *structs.Tick) {
+			if s.Entries.Set(t.Rand.IntN(1000), t.N); t.N >= driftsAt {
+				s.Entries.Set(0, outside.Add(1))
+			}
+		},
+	}.Game()
+}
+
 func realMatch(t *testing.T, def game.Def) {
 	head := testHeader(def, 4)
+	head.Format = loop.MinFormat(def)
 	var w wire
 	src, err := NewSource(SourceConfig{Match: testMatch, Header: head, Epoch: 1, Since: 1, Exact: def.Exact, Out: w.out, Bulk: w.bulk})
 	if err != nil {
@@ -132,6 +155,9 @@ func realMatch(t *testing.T, def game.Def) {
 	}
 	if pos.Inexact != (def.Name == "drift") {
 		t.Fatalf("%+v", pos)
+	}
+	if _, state, _ := s.State(nil); loop.StateHash(state) != pos.Hash {
+		t.Fatal("the standby holds another state than it has acknowledged")
 	}
 	s.Freeze(1)
 	m.Retire(loop.OverMoved, "moved")

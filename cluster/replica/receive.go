@@ -111,7 +111,7 @@ func (s *Standby) fork(dst []byte, m *Message) ([]byte, error) {
 
 // diff takes a state difference.
 func (s *Standby) diff(dst []byte, m *Message) ([]byte, error) {
-	state, err := statediff.Apply(s.spare[:0], s.state, m.Body, s.cfg.MaxState)
+	state, err := statediff.Apply(s.spare[:0], s.state.Bytes(), m.Body, s.cfg.MaxState)
 	s.spare = state
 	if err == nil && loop.StateHash(state) != m.Hash {
 		err = statediff.ErrMalformed
@@ -120,7 +120,7 @@ func (s *Standby) diff(dst []byte, m *Message) ([]byte, error) {
 		s.cfg.Stats.Malformed.Add(1)
 		return s.need(dst, WantSnapshot, 0, 0), fmt.Errorf("%w: tick %d: %w", ErrMessage, m.Tick, err)
 	}
-	s.state, s.spare = state, s.state
+	s.spare = s.state.Swap(state)
 	s.core, s.inexact, s.diverged = nil, true, false
 	s.proven(m)
 	if err := s.tryLoad(m.From); err != nil {
@@ -140,7 +140,7 @@ func (s *Standby) record(dst []byte, m *Message) ([]byte, error) {
 		s.core, s.diverged = nil, true
 		return s.need(dst, WantDiff, m.Tick, hash), err
 	}
-	s.state = s.core.TakeSaved(s.state)
+	s.core.TakeState(&s.state)
 	s.inexact = false
 	s.proven(m)
 	return s.ack(dst), nil
@@ -170,7 +170,7 @@ func (s *Standby) step(m *Message) (err error) {
 		s.rec.Events[i].Data = slices.Clone(s.rec.Events[i].Data)
 	}
 	if s.core == nil {
-		if s.core, err = build(s.def, s.header, s.state); err != nil {
+		if s.core, err = build(s.def, s.header, s.state.Bytes()); err != nil {
 			return err
 		}
 	}

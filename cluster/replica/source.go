@@ -49,7 +49,7 @@ type saved struct {
 	ok    bool
 	tick  uint32
 	hash  uint64
-	state []byte
+	state loop.State
 }
 
 var _ loop.DeferringReplica = (*Source)(nil)
@@ -177,33 +177,40 @@ func (s *Source) cut() {
 
 // Checkpoint takes the state after the last tick. Implements loop.Replica.
 func (s *Source) Checkpoint(tick uint32, state []byte) {
+	var borrowed loop.State
+	borrowed.Swap(state)
+	s.CheckpointState(tick, &borrowed)
+}
+
+// CheckpointState is Checkpoint. It encodes the state only for a snapshot or a difference. Implements loop.LazyReplica.
+func (s *Source) CheckpointState(tick uint32, state *loop.State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.addDeferred()
 	if !s.started {
-		s.started, s.tick, s.hash, s.end = true, tick, loop.StateHash(state), tick
+		s.started, s.tick, s.hash, s.end = true, tick, loop.StateHash(state.Bytes()), tick
 		s.history.Put(tick, s.hash)
 	}
-	if tick != s.tick || len(state) > journal.MaxState {
+	if tick != s.tick || state.Len() > journal.MaxState {
 		return
 	}
 	s.asked = false
 	s.addDiff(state)
 	s.based = s.inexact
 	s.save.ok, s.save.tick, s.save.hash = true, tick, s.hash
-	s.save.state = loop.CopyState(s.save.state, state)
+	s.save.state.Set(state)
 	s.trim()
 	s.pumpAll()
 }
 
 // addDiff puts the way from the last checkpoint to a state into the tail, unless records lead there.
-func (s *Source) addDiff(state []byte) {
+func (s *Source) addDiff(state *loop.State) {
 	switch {
 	case s.end == s.tick:
 	case !s.save.ok || s.save.tick != s.end:
 		s.cut()
 	default:
-		body := s.differ.Append(s.tail.buffer(), s.save.state, state)
+		body := s.differ.Append(s.tail.buffer(), s.save.state.Bytes(), state.Bytes())
 		if !s.fits(body) {
 			s.cut()
 			return

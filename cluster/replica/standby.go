@@ -36,9 +36,9 @@ type Standby struct {
 	tick     uint32         // last tick proven
 	hash     uint64
 	history  History
-	inexact  bool   // the last tick came as a state difference
-	diverged bool   // records lead to other hashes here: only differences and snapshots are taken
-	state    []byte // saved bytes after tick
+	inexact  bool       // the last tick came as a state difference
+	diverged bool       // records lead to other hashes here: only differences and snapshots are taken
+	state    loop.State // after tick
 	spare    []byte
 	core     *loop.Core     // the same state as state, of the version that head names; nil: made of it when needed
 	rec      journal.Record // memory used again
@@ -98,7 +98,7 @@ func (s *Standby) Version() uint32 {
 func (s *Standby) StateSize() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.state)
+	return s.state.Len()
 }
 
 // State appends the saved state after the last proven tick to b.
@@ -108,7 +108,7 @@ func (s *Standby) State(b []byte) (tick uint32, state []byte, err error) {
 	if !s.loaded {
 		return 0, b, ErrEmpty
 	}
-	return s.tick, append(b, s.state...), nil
+	return s.tick, append(b, s.state.Bytes()...), nil
 }
 
 // Look calls f with the last proven tick and the world after it, which f must neither change nor keep. Errors: ErrSpent, ErrEmpty, and ErrRules when
@@ -131,7 +131,7 @@ func (s *Standby) makeCore() (err error) {
 	case !s.loaded:
 		return ErrEmpty
 	case s.core == nil:
-		s.core, err = build(s.rules, s.head, s.state)
+		s.core, err = build(s.rules, s.head, s.state.Bytes())
 	}
 	return err
 }

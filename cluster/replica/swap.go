@@ -38,7 +38,8 @@ func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 		return s.unproven(dst, snap, proof)
 	}
 	s.cfg.Stats.Swaps.Add(1)
-	s.core, s.state = core, append(s.state[:0], snap.State...)
+	s.core = core
+	s.state.Swap(bytes.Clone(snap.State))
 	s.loaded, s.since, s.tick, s.hash = true, snap.Since, snap.Tick, snap.Hash
 	s.inexact, s.diverged = snap.Diff, false
 	s.history = History{}

@@ -52,7 +52,7 @@ func (s *Standby) tryLoad(from uint32) error {
 	if every := uint32(rehearsals * s.header.Hz); !s.upgrades() || s.tick/every == from/every {
 		return nil
 	}
-	core, err := build(s.def, s.header, s.state)
+	core, err := build(s.def, s.header, s.state.Bytes())
 	if err == nil {
 		_, err = save(core)
 	}

@@ -61,7 +61,7 @@ var rules = map[string]rule{
 	"game/tag":     {own: []string{"game"}, not: impure},
 	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
-		"game/internal/past", "game/journal"}, modules: []string{xxhash},
+		"game/internal/past", "game/internal/rope", "game/journal"}, modules: []string{xxhash},
 		not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, not: impure},
 	"game/predict": {own: []string{"game", "game/internal/binding", "game/internal/heapsort", "game/internal/hosting",
@@ -74,8 +74,10 @@ var rules = map[string]rule{
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
 			"game/internal/binding", "game/internal/heapsort", "game/internal/jsonscan",
-			"game/internal/hosting", "game/structs/internal/maporder"},
+			"game/internal/hosting", "game/internal/rope", "game/structs/internal/btree",
+			"game/structs/internal/maporder"},
 		not: append([]string{"time"}, remote...)},
+	"game/structs/internal/btree":    {own: []string{"game/internal/heapsort"}, not: remote},
 	"game/structs/internal/maporder": {not: append([]string{"time"}, remote...)},
 
 	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
@@ -85,6 +87,7 @@ var rules = map[string]rule{
 	"game/internal/calls":   {own: []string{"game"}, not: impure},
 	"game/internal/cause":   {own: []string{"game", "game/internal/hosting"}, not: impure},
 	"game/internal/hosting": {own: []string{"game"}, not: impure},
+	"game/internal/rope":    {own: []string{"game"}, not: impure},
 	"game/internal/past":    {own: []string{"game", "game/internal/hosting"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
@@ -96,7 +99,9 @@ var rules = map[string]rule{
 	"netcode/client": {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
 	"netcode/web":    {own: []string{"game", "netcode/internal/static"}},
 
-	"netcode/internal/fanout":    {own: []string{"game", "game/loop", "netcode/cohort", "netcode/delta", "netcode/internal/interest", "netcode/internal/pace", "schema"}, not: remote},
+	"netcode/internal/fanout": {own: []string{"game", "game/loop", "netcode/cohort", "netcode/delta",
+		"netcode/internal/blockdiff", "netcode/internal/interest", "netcode/internal/pace", "schema"}, not: remote},
+	"netcode/internal/blockdiff": {own: []string{"game"}, not: impure},
 	"netcode/internal/interest":  {own: []string{"game"}, not: impure},
 	"netcode/internal/machine":   {},
 	"netcode/internal/fixedcode": {not: impure},
@@ -107,6 +112,7 @@ var rules = map[string]rule{
 
 	"netcode": {
 		own: []string{"game", "game/journal", "game/loop", "netcode/cohort", "netcode/delta", "netcode/internal/fanout", "netcode/internal/inflate",
+			"netcode/internal/blockdiff",
 			"netcode/internal/machine", "netcode/internal/pace", "netcode/internal/socket", "netcode/token", "schema", "schema/wire"},
 		modules: []string{gws, flatbuffers},
 	},

@@ -89,7 +89,14 @@ const largeJSON = 10_000
 // set Def.Exact.
 func Check(t testing.TB, def game.Def, o Options) {
 	t.Helper()
-	if err := Verify(def, o); err != nil {
+	var field string
+	var entries int
+	err := verify(def, o, func(m game.Match) {
+		if m, ok := m.(interface{ LargeMap() (string, int) }); ok && field == "" {
+			field, entries = m.LargeMap()
+		}
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
 	if !def.Exact {
@@ -101,6 +108,10 @@ func Check(t testing.TB, def game.Def, o Options) {
 			t.Logf("game %s saves %d kB of JSON in every tick: structs.Save and structs.Load are many times faster "+
 				"(see game/ROWS.md)", def.Name, len(s.State)/1000)
 		}
+	}
+	if field != "" {
+		t.Logf("game %s: the map %s has %d entries, which are sorted in every tick: a structs.Collection costs only "+
+			"what changes (see game/COLLECTIONS.md)", def.Name, field, entries)
 	}
 	if o.Lines {
 		if err := logUnreached(t); err != nil {
@@ -125,7 +136,10 @@ func Check(t testing.TB, def game.Def, o Options) {
 //     tolerated.
 //   - If the match is a [game.Sleeper], nothing happens before NextDeadline while no player is connected.
 //   - Matches can continue from the saved states of every version in Def.Loads.
-func Verify(def game.Def, o Options) error {
+func Verify(def game.Def, o Options) error { return verify(def, o, func(game.Match) {}) }
+
+// verify calls played with the match at the end of each run.
+func verify(def game.Def, o Options, played func(game.Match)) error {
 	o, err := o.forGame(def)
 	if err != nil {
 		return err
@@ -135,7 +149,7 @@ func Verify(def game.Def, o Options) error {
 		if !def.Intermission { // else the runs reach later rounds by themselves
 			setup.Round = uint32(i + 1)
 		}
-		err := verifyRun(def, setup, o)
+		err := verifyRun(def, setup, o, played)
 		if err == nil {
 			err = verifySleep(def, setup, o)
 		}
@@ -160,7 +174,7 @@ type trace struct {
 	rows  [][]byte
 }
 
-func verifyRun(def game.Def, setup game.Setup, o Options) error {
+func verifyRun(def game.Def, setup game.Setup, o Options, played func(game.Match)) error {
 	if def.Static != nil && !bytes.Equal(def.Static(setup), def.Static(setup)) {
 		return errors.New("Def.Static returns different bytes for the same setup")
 	}
@@ -182,6 +196,7 @@ func verifyRun(def game.Def, setup game.Setup, o Options) error {
 		tr.rows = append(tr.rows, encodeRows(first.Rows, nil))
 		placed, looked = placed || first.Rows.Placed(), looked || first.Rows.Looked()
 	}
+	played(first.Match)
 	if placed && !looked && def.TypeInfo != "" { // a game on structs
 		return errors.New("near lists are sent to nobody: add an element with a position for each player")
 	}

@@ -1,12 +1,46 @@
 package loop
 
-import "github.com/cespare/xxhash/v2"
+import (
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/overtime-server/overtime/game/internal/rope"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// flagHashByParts is a bit of the flag byte in a state of saveVersionSections. It says that the state hash is a
+// rope.Hash instead of XXH64.
+const flagHashByParts = 32
+
+func (c *Core) hashesByParts() bool { return c.def.Collections && c.has(journal.Format7) }
+
+// Hash returns the 64-bit state hash of the saved bytes, without the table of large saves. It is XXH64, or two CRCs for
+// a game with game.Def.Collections.
+func (c *Core) Hash() uint64 {
+	state := c.state()
+	return c.hash(state, c.large.size)
+}
+
+// GameHash returns a hash of the game's own part of the state, which does not change merely because ticks pass.
+func (c *Core) GameHash() uint64 {
+	state := c.state()
+	return c.hash(state, c.worldAt)
+}
+
+func (c *Core) hash(s *State, from int) uint64 {
+	if c.hashesByParts() {
+		return uint64(s.rope.Hash(from))
+	}
+	return xxhash.Sum64(s.Bytes()[from:])
+}
 
 // StateHash is the 64-bit state hash of saved bytes: what [Core.Hash] returns for those of [Core.Save]. It lets a holder of
 // bytes alone prove them.
 func StateHash(state []byte) uint64 {
 	if r := (reader{b: state}); hasSaveTable(state) && readSaveTable(&r, func(digest, []byte) {}) {
 		state = r.b
+	}
+	if len(state) > 2 && state[0] == saveVersionSections && state[2]&flagHashByParts != 0 {
+		return uint64(rope.Hash(0).Update(state))
 	}
 	return xxhash.Sum64(state)
 }

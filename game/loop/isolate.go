@@ -85,7 +85,8 @@ func (e *panicError) where() string {
 // apply applies a record, to which it adds the events that the game must be spared. It reports false if the match
 // cannot continue.
 func (m *Match) apply(rec *journal.Record) bool {
-	m.before, m.lineup = m.core.TakeSaved(m.before), m.core.lineup.Entries()
+	m.core.TakeState(&m.before)
+	m.lineup = m.core.lineup.Entries()
 	if m.failure.halted {
 		return m.applyHalted(rec)
 	}

@@ -39,10 +39,8 @@ type largeSaves struct {
 	hashed, copied int // bytes of saves so far; tests read them
 }
 
-// saveLarge is Save for a match with large saves.
-func (c *Core) saveLarge() {
-	old := c.saved
-	c.saved = nil // the game may panic, and only a whole state can be used again
+// saveTable returns the table of saves, in the memory of old, which is empty or an earlier state.
+func (c *Core) saveTable(old []byte) []byte {
 	c.large.collect(c)
 	w := newTableWriter(old, len(c.large.table))
 	for i := range c.large.table {
@@ -52,7 +50,7 @@ func (c *Core) saveLarge() {
 		}
 	}
 	c.large.size = len(w.b)
-	c.saved = c.append(w.b)
+	return w.b
 }
 
 // collect brings refs and table up to date. Comparing two strings that share their memory takes constant time.

@@ -32,10 +32,10 @@ func (m *Match) StateSize() int { return int(m.saveSize.Load()) }
 
 // checkLimits is called after a tick was applied. collected says that m.rows are those of this tick.
 func (m *Match) checkLimits(collected bool) error {
-	saved := len(m.core.Save())
+	saved := m.core.state().Len()
 	m.saveSize.Store(int64(saved))
 	size := stateSize{bytes: saved - m.core.worldAt}
-	if saved > journal.MaxState && saved > len(m.before) {
+	if saved > journal.MaxState && saved > m.before.Len() {
 		return fmt.Errorf("%w: the saved state has %d bytes, the maximum is %d; bound the lists that grow",
 			errStateLimit, saved, journal.MaxState)
 	}
@@ -51,16 +51,15 @@ func (m *Match) checkLimits(collected bool) error {
 		}
 		m.core.Rows(m.rows)
 	}
-	var largest []game.Row
+	var largest game.Channel
 	size.rows = m.rows.Len()
 	if size.rows > game.MaxRows {
-		largest = largestChannel(m.rows)
-		size.rows = len(largest)
+		largest, size.rows = m.rows.Largest()
 	}
 	if size.rows > game.MaxRows && size.rows > m.size.rows {
-		kind, count := commonestKind(largest)
+		kind, count := commonestKind(m.rows.Channel(largest))
 		return fmt.Errorf("%w: channel %s has %d rows, the maximum is %d; %d are of kind %s, so bound that list",
-			errStateLimit, largest[0].Channel, size.rows, game.MaxRows, count, Kinds(m.cfg.Game)[kind].Name)
+			errStateLimit, largest, size.rows, game.MaxRows, count, Kinds(m.cfg.Game)[kind].Name)
 	}
 	m.size = size
 	return nil
@@ -73,16 +72,6 @@ func (m *Match) limitLog() *slog.Logger {
 	}
 	m.faults.limited = time.Now()
 	return m.cfg.Log
-}
-
-func largestChannel(rows *game.Rows) (largest []game.Row) {
-	for rest := rows.All(); len(rest) > 0; {
-		channel := rows.Channel(rest[0].Channel)
-		if rest = rest[len(channel):]; len(channel) > len(largest) {
-			largest = channel
-		}
-	}
-	return largest
 }
 
 func commonestKind(rows []game.Row) (kind uint8, count int) {

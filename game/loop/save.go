@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/rope"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -37,7 +38,8 @@ func (c *Core) saveVersion() byte {
 	return saveVersion
 }
 
-// append writes the whole state. Fixed-width little-endian numbers, so that the size is steady from tick to tick.
+// append writes the state up to the game's own part. Fixed-width little-endian numbers, so that the size is steady from
+// tick to tick.
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
 	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
@@ -82,8 +84,10 @@ func (c *Core) append(b []byte) []byte {
 	} else {
 		b = c.appendFlagged(b, flagsAt)
 	}
-	c.worldAt = len(b)
-	return c.world.Save(b)
+	if c.hashesByParts() {
+		b[flagsAt] |= flagHashByParts
+	}
+	return b
 }
 
 func (p *player) append(b []byte) []byte {
@@ -115,10 +119,16 @@ func flags(bits ...bool) (f byte) {
 	return f
 }
 
-var errState = errors.New("saved state is malformed")
+var (
+	errState      = errors.New("saved state is malformed")
+	errNeedsBytes = errors.New("the game cannot load a state with pieces")
+)
 
 // Load replaces the state by one that Save returned.
-func (c *Core) Load(b []byte) error {
+func (c *Core) Load(b []byte) error { return c.load(b, nil) }
+
+// load is Load for the bytes and pieces of a rope.
+func (c *Core) load(b []byte, pieces []rope.Piece) error {
 	r := reader{b: b}
 	if c.head.LargeSaves && !c.large.load(&r) {
 		return errState
@@ -180,20 +190,37 @@ func (c *Core) Load(b []byte) error {
 	if c.savedBy != 0 && !c.def.CanLoad(0) { // the builds of overtime dev, which load every version, have no order
 		c.remarkSaves(c.savedBy, c.def.Version)
 	}
-	if err := c.begin(c.round, nil); err != nil {
+	if err := c.loadWorld(r.b, pieces); err != nil {
 		return err
 	}
 	c.stopped, c.fresh, c.paused, c.rand, c.savedFor = stopped, fresh, paused, rnd, 0
 	if !c.loadPast(seen) {
 		return errState
 	}
-	if err := c.world.Load(r.b); err != nil {
-		return fmt.Errorf("game %s: load: %w", c.def.Name, err)
-	}
 	if !c.inferLineup() {
 		return errState
 	}
 	return nil
+}
+
+// loadWorld replaces the game's match.
+func (c *Core) loadWorld(b []byte, pieces []rope.Piece) error {
+	if len(pieces) == 0 {
+		if err := c.begin(c.round, nil); err != nil {
+			return err
+		}
+		if err := c.world.Load(b); err != nil {
+			return fmt.Errorf("game %s: load: %w", c.def.Name, err)
+		}
+		return nil
+	}
+	if old, ok := c.world.(rope.Saver); ok {
+		if w := old.Restore(c.def.New, c.setup(c.round), b, pieces); w != nil {
+			c.setWorld(w)
+			return nil
+		}
+	}
+	return errNeedsBytes
 }
 
 // reader takes values off the front of a buffer; after the first short read everything is zero and bad is set.

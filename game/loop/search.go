@@ -53,7 +53,7 @@ func (m *Match) newSearch(rec *journal.Record) *search {
 		untested: map[cause.ID]bool{}, runs: minRuns,
 		canWait: map[cause.ID]bool{}, unsaved: map[cause.ID]cause.SaveFault{}}
 	if m.faults.runs < windowRuns {
-		s.runs = min(max(searchBytes/max(1, len(m.before)), minRuns), maxRuns)
+		s.runs = min(max(searchBytes/max(1, m.before.Len()), minRuns), maxRuns)
 	}
 	return s
 }

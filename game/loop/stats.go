@@ -41,6 +41,7 @@ type Stats struct {
 	Gate     Histogram // from the end of a tick's step until its output left; with a Replica only
 
 	sawLarge atomic.Bool  // a large state was checked for being JSON
+	sawMap   atomic.Bool  // a large map was reported
 	running  atomic.Int32 // matches
 }
 

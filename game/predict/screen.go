@@ -135,7 +135,7 @@ func (s *Screen) open(def *game.Def) error {
 	}
 	prediction := description.Get("prediction")
 	s.kinds = describeKinds(kinds, prediction.Get("kinds"), s.logic.binding)
-	s.world.Revisions.Kinds = make([]uint64, len(kinds))
+	s.world.startRevisions(len(kinds))
 	if ms := int(min(prediction.Get("inputDelay").Number(), 1000)); ms > 0 {
 		s.inputDelay = hosting.DelayTicks(ms, m.Setup.Hz)
 	}

@@ -164,9 +164,22 @@ func (w *world) replace(to, old []game.SightRow) []game.SightRow {
 	return to
 }
 
+// startRevisions gives all kinds a known revision, also those that will never have a row.
+func (w *world) startRevisions(kinds int) {
+	w.revision++
+	w.Revisions.Kinds, w.Revisions.Changes = make([]uint64, kinds), make([]game.RowChanges, kinds)
+	for i := range kinds {
+		w.Revisions.Kinds[i] = w.revision
+	}
+}
+
 // note records that a row changes, and its values until now.
 func (w *world) note(r *game.SightRow, was []int32) {
-	w.Revisions.Kinds[r.Kind] = w.revision
+	revision, changes := &w.Revisions.Kinds[r.Kind], &w.Revisions.Changes[r.Kind]
+	if *revision != w.revision {
+		*revision, *changes = w.revision, game.RowChanges{Since: *revision, IDs: changes.IDs[:0]}
+	}
+	changes.IDs = append(changes.IDs, r.ID)
 	w.remember(r, was)
 }
 

@@ -32,6 +32,7 @@ func (b *brain) Think(v game.View, me uint32) game.Input {
 	}
 	b.reader.reset(l, revisions)
 	b.reader.text = func(value int32) string { return game.TextOf(v, value) }
+	b.reader.updateCollections(l)
 	b.values = b.values[:0]
 	for kind := range uint8(len(l.kinds)) {
 		if b.reader.remembers(kind) {

@@ -20,6 +20,7 @@ type (
 	server    struct{ wire wireTypes }
 	isolation struct{}
 	liveSaves struct{}
+	encoder   struct{}
 )
 
 func (m *match) input(player uint32, in game.Input) {
@@ -90,6 +91,7 @@ func (*compiler) planCache()                        {}
 func (*cache) take(uint64)                          {}
 func (*cache) contest(uint64)                       {}
 func (*cache) usesCache(*table, int) bool           { return false }
+func (*writer) omits(game.Channel) bool             { return false }
 func (*writer) writeCached(*layout, unsafe.Pointer) {}
 func (*writer) cachedList(*container, int)          {}
 

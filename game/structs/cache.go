@@ -60,11 +60,17 @@ type cacheLayout struct {
 // planCache finds the tables whose rows can be kept.
 func (c *compiler) planCache() {
 	for _, t := range c.tables {
+		if t.of.collection != nil {
+			t.cached, t.chunk = t.dependsOnElements(), min(t.of.collection.leafSize, chunkElements)
+			c.cached = c.cached || t.cached
+			continue
+		}
 		if t.of.kind == reflect.Map {
 			t.order = shownOrder(t.of)
 		}
 		g := t.parts[0].guard
-		t.cached = t.of.kind != reflect.Pointer && t.of.kind != reflect.Struct && t.isUniform(g, t.near)
+		t.cached = t.of.kind != reflect.Pointer && t.of.kind != reflect.Struct && t.isUniform(g, t.near) &&
+			!t.elem.hasCollection() // comparing would read it all
 		for ; g != nil; g = g.outer {
 			t.cached = t.cached && g.ref.depth < t.depth
 		}
@@ -103,13 +109,19 @@ type cache struct {
 	contested keySet            // keys that more than one element has asked for in this tick
 	contests  int               // counts those requests
 	visited   int               // counts the lists that were long enough for chunks
-	sealed    []*chunk          // in this tick
+	sealed    []*keptRows       // in this tick
 	spare     []*chunk
 	saved     []byte
-	tick      uint32 // counts the calls of writeCached
-	active    bool   // the cache is in use
-	sealing   *chunk // the elements at hand, with the lists in them, become its block
-	unsure    bool   // the last call has panicked
+	tick      uint32    // counts the calls of writeCached
+	active    bool      // the cache is in use
+	sealing   *keptRows // the elements at hand, with the lists in them, become its block
+	unsure    bool      // the last call has panicked
+	encoder   encoder
+
+	// For collections.
+	paging  bool // one is being written from its kept pages
+	seating seating
+	context []uint32
 }
 
 type listID struct {
@@ -127,14 +139,20 @@ type list struct {
 	pause        int    // ticks for which it is still written without chunks
 	paused       int    // length of the last pause
 	resumed      uint32 // tick in which it ends
+	keptPages
 }
 
 type chunk struct {
-	anchor  uint32 // see container.anchor
-	count   int    // slots
-	saved   []byte
-	in, out ranking     // before and after its elements
-	block   *game.Block // nil until it is found unchanged
+	anchor uint32 // see container.anchor
+	count  int    // slots
+	saved  []byte
+	block  *game.Block // nil until it is found unchanged
+	keptRows
+}
+
+// keptRows is how the rows of some elements depend on other rows.
+type keptRows struct {
+	in, out ranking // before and after its elements
 	keys    []keyWord
 	kept    bool // its keys are in cache.held
 }
@@ -146,7 +164,7 @@ func (c *cache) take(key uint64) {
 	}
 }
 
-func (x *chunk) addKey(w keyWord) {
+func (x *keptRows) addKey(w keyWord) {
 	if n := len(x.keys); n > 0 && x.keys[n-1].high == w.high {
 		x.keys[n-1].bits |= w.bits
 	} else {
@@ -173,7 +191,7 @@ func (w *writer) writeCached(l *layout, state unsafe.Pointer) {
 	w.tick++
 	w.contested.reset()
 	w.sealed, w.active, w.unsure = w.sealed[:0], true, true
-	defer func() { w.active, w.sealing = false, nil }()
+	defer func() { w.active, w.sealing, w.paging = false, nil, false }()
 	w.writeAll(l, state)
 	w.dropLists(w.tick)
 	if w.takesHeldKey() {
@@ -185,6 +203,7 @@ func (w *writer) writeCached(l *layout, state unsafe.Pointer) {
 	for _, c := range w.sealed {
 		w.keep(c)
 	}
+	clear(w.sealed)
 	w.rows.Vouch(start)
 	w.unsure = false
 }
@@ -194,6 +213,7 @@ func (c *cache) dropLists(tick uint32) {
 	for id, l := range c.lists {
 		if l.tick != tick {
 			c.drop(l.chunks...)
+			c.dropPages(&l.keptPages, l.used, c.tick+1)
 			delete(c.lists, id)
 		}
 	}
@@ -209,10 +229,9 @@ func (w *writer) takesHeldKey() bool {
 }
 
 // keep holds the keys of a chunk that was just sealed. If one is contested, the chunk will match nothing.
-func (c *cache) keep(x *chunk) {
+func (c *cache) keep(x *keptRows) {
 	for _, key := range x.keys {
 		if c.contested.hasAny(key) {
-			x.saved = x.saved[:0]
 			return
 		}
 	}
@@ -222,18 +241,22 @@ func (c *cache) keep(x *chunk) {
 	x.kept = true
 }
 
+func (c *cache) releaseKeys(x *keptRows) {
+	for i := 0; x.kept && i < len(x.keys); i++ {
+		key := x.keys[i]
+		if c.held[key.high] &^= key.bits; c.held[key.high] == 0 {
+			delete(c.held, key.high)
+		}
+	}
+	x.kept = false
+}
+
 func (c *cache) drop(chunks ...*chunk) {
 	for _, x := range chunks {
-		for i := 0; x.kept && i < len(x.keys); i++ {
-			key := x.keys[i]
-			if c.held[key.high] &^= key.bits; c.held[key.high] == 0 {
-				delete(c.held, key.high)
-			}
-		}
-		if x.block != nil {
+		if c.releaseKeys(&x.keptRows); x.block != nil {
 			x.block.Release()
 		}
-		x.block, x.kept = nil, false
+		x.block = nil
 		c.spare = append(c.spare, x)
 	}
 }
@@ -256,13 +279,13 @@ func (c *container) anchor(bits keyBits, i int) uint32 {
 // until the state changes.
 func (w *writer) bytesOf(c *container, from, count int) []byte {
 	if c.entries != nil {
-		w.saved = appendEntries(w.saved[:0], c.save, c.entries[from:from+count], &w.maps.Visitor)
+		w.saved = appendEntries(w.saved[:0], c.save, c.entries[from:from+count], &w.encoder)
 		return w.saved
 	}
 	if rawSize(c.save) > 0 {
 		return unsafe.Slice((*byte)(c.slot(from)), uintptr(count)*c.stride)
 	}
-	w.saved = run(w.saved[:0], c.save, c.slot(from), count, c.stride, &w.maps.Visitor)
+	w.saved = run(w.saved[:0], c.save, c.slot(from), count, c.stride, &w.encoder)
 	return w.saved
 }
 
@@ -276,7 +299,10 @@ func (w *writer) isAt(x *chunk, c *container, from int) bool {
 
 // cachedList writes a container with the help of its chunks.
 func (w *writer) cachedList(c *container, length int) {
-	w.visited++
+	if w.visited++; c.root != nil {
+		w.cachedCollection(c)
+		return
+	}
 	l := w.listOf(c)
 	if l == nil || w.pauses(l, length) {
 		w.span(c, 0, length)
@@ -296,7 +322,7 @@ func (w *writer) cachedList(c *container, length int) {
 		w.drop(old[:n]...)
 		old = old[n+1:]
 		sliver := w.tick%sampleEvery == 0 && i > written && i-written < c.chunk/4 // it merges with this chunk
-		if sliver || i+x.count > end || !w.isAt(x, c, i) {
+		if sliver || x.block != nil && !x.kept || i+x.count > end || !w.isAt(x, c, i) {
 			w.drop(x)
 			i += c.unit
 			continue
@@ -339,20 +365,25 @@ func (w *writer) listOf(c *container) *list {
 	if _, own := to.IsOwn(); !ok || own || c.near && to != game.All {
 		return nil
 	}
-	id := listID{c.table, c.parent, to}
-	l := w.lists[id]
-	switch {
-	case l == nil:
-		l = new(list)
-		w.lists[id] = l
-	case l.tick == w.tick: // parents in different channels can have the same key
-		return nil
-	}
-	if c.near && c.x == nil && (l.x != w.x || l.y != w.y) {
+	l := w.claim(listID{c.table, c.parent, to})
+	if l != nil && c.near && c.x == nil && (l.x != w.x || l.y != w.y) {
 		w.drop(l.chunks...)
 		l.chunks, l.x, l.y = l.chunks[:0], w.x, w.y
 	}
-	l.tick = w.tick
+	return l
+}
+
+// claim returns a list for this tick, or nil if another container has it.
+func (c *cache) claim(id listID) *list {
+	l := c.lists[id]
+	switch {
+	case l == nil:
+		l = new(list)
+		c.lists[id] = l
+	case l.tick == c.tick: // parents in different channels can have the same key
+		return nil
+	}
+	l.tick = c.tick
 	return l
 }
 
@@ -400,7 +431,7 @@ func (w *writer) unchanged(c *container, l *list, x *chunk, from int) bool {
 		return true
 	}
 	mark, contested := w.rows.Mark(), w.contests
-	w.sealing, x.keys, l.debt = x, x.keys[:0], l.debt+sealCost*x.count
+	w.sealing, x.keys, l.debt = &x.keptRows, x.keys[:0], l.debt+sealCost*x.count
 	w.span(c, from, from+x.count)
 	if w.sealing = nil; w.contests != contested {
 		return false
@@ -409,6 +440,6 @@ func (w *writer) unchanged(c *container, l *list, x *chunk, from int) bool {
 		return false
 	}
 	x.out = c.ranking
-	w.sealed = append(w.sealed, x)
+	w.sealed = append(w.sealed, &x.keptRows)
 	return true
 }

@@ -60,7 +60,7 @@ func (l typeList) addShown(path string, s *shown, prefix string) {
 	case s.table != nil && s.kind == reflect.Struct:
 		l.addShown(path, s.table.shown, prefix)
 	case s.table != nil:
-		l.add(path, prefix+containerName(s.typ), s.typ)
+		l.add(path, prefix+containerName(s.plainType()), s.plainType())
 		l.addShown(path+"[]", s.table.shown, "")
 	case s.kind == reflect.Array:
 		l[path] = prefix + containerName(s.typ)

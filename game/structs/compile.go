@@ -42,7 +42,7 @@ func (at location) member(name, path string, offset uintptr) location {
 // compile builds the layout of a state. input is the name of the root's column that describes the game's input.
 func compile(state reflect.Type, input string) (*layout, error) {
 	path := state.Name()
-	if state.Kind() != reflect.Struct {
+	if state.Kind() != reflect.Struct || markerOf(state) != nil {
 		return nil, mistake(state.String(), "the state must be a struct")
 	}
 	n, err := describe(state, path, nil)

@@ -58,7 +58,7 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 		inner.viewer = c.addViewpoint(tb.elem, at.viewer, inner, ownPointer)
 	}
 	// A rank within the whole slice would tell players about elements that they do not see.
-	tb.filtered = n.kind == reflect.Slice && perElement && !t.has(wordNear)
+	tb.filtered = n.kind == reflect.Slice && perElement && !t.has(wordNear) && n.collection == nil
 	if err := tb.addMeta(inner, perElement || t.has(wordNear)); err != nil {
 		return nil, err
 	}

@@ -48,10 +48,11 @@
 // value from one round to the next.
 //
 // The state must have at least one shown field. It must be a tree of bools, numbers, strings, structs, slices, arrays,
-// maps and pointers. Interfaces, functions, channels, recursive types and [time.Time] cannot be saved.
+// maps, pointers and collections. Interfaces, functions, channels, recursive types and [time.Time] cannot be saved.
 //
 // # Performance
 //
-// Reflection runs once, in [Rules.Game]. Ticks then allocate nothing in this package, except for commands and
-// messages.
+// Reflection runs once, in [Rules.Game]. Ticks then allocate nothing in this package, except for commands,
+// messages and writes to a [Collection]. Slices and maps are read in every tick, and a Collection only where it was
+// written.
 package structs

@@ -8,8 +8,19 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/overtime-server/overtime/game/internal/rope"
 	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
+
+// encoder is the memory with which one goroutine saves states.
+type encoder struct {
+	maps   maporder.Visitor
+	rope   *rope.Rope // gets the collections as pieces; nil if they are encoded
+	leaves *encoder   // for the sums of their leaves
+
+	largestMap *node // so far
+	largestLen int
+}
 
 // step saves one value, or a run of memory whose bytes are already in the saved form.
 type step struct {
@@ -17,7 +28,7 @@ type step struct {
 	offset uintptr
 	raw    uintptr // bytes of such a run; 0 for a value
 	node   *node
-	elem   []step          // in a map, of a key and its value
+	elem   []step          // in a map or a Collection, of a key and its value
 	order  *maporder.Order // of a map
 }
 
@@ -47,6 +58,8 @@ func plan(steps []step, n *node, offset uintptr) []step {
 		if littleEndian && int(n.size) == savedSize(n.kind) {
 			s.op, s.raw = opRaw, n.size
 		}
+	case n.collection != nil:
+		s.elem = plan(plan(nil, n.key, 0), n.elem, n.collection.value)
 	case n.kind == reflect.Map:
 		s.order, s.elem = savedOrder(n)
 	case n.elem != nil:
@@ -75,7 +88,7 @@ const viaPointers = ^uintptr(0)
 
 // run appends count values, which start at first and are stride bytes apart. Most of a large state is short runs and
 // short strings in the elements of slices, so this loop saves those without a function call.
-func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr, maps *maporder.Visitor) []byte {
+func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr, e *encoder) []byte {
 	for k := range uintptr(count) {
 		var base unsafe.Pointer
 		if stride == viaPointers {
@@ -107,7 +120,7 @@ func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr
 				}
 				p, n, b = unsafe.Add(p, s.elem[0].offset), int(s.elem[0].raw), append(b, 1)
 			default:
-				b = s.appendOther(b, p, maps)
+				b = s.appendOther(b, p, e)
 				continue
 			}
 			at := len(b)
@@ -178,10 +191,12 @@ func copyEnds[Block any](to, from unsafe.Pointer, n int) {
 	*(*Block)(unsafe.Add(to, last)) = *(*Block)(unsafe.Add(from, last))
 }
 
-func (s *step) appendOther(b []byte, p unsafe.Pointer, maps *maporder.Visitor) []byte {
+func (s *step) appendOther(b []byte, p unsafe.Pointer, e *encoder) []byte {
 	switch n := s.node; {
+	case n.collection != nil:
+		return s.appendCollection(b, p, e)
 	case n.kind == reflect.Array && n.length > 0:
-		return s.appendElements(b, p, n.length, maps)
+		return s.appendElements(b, p, n.length, n.elem.size, e)
 	case n.kind == reflect.Struct || n.kind == reflect.Array:
 		return append(b, 0) // empty
 	case n.elem == nil:
@@ -191,17 +206,17 @@ func (s *step) appendOther(b []byte, p unsafe.Pointer, maps *maporder.Visitor) [
 		return append(b, 0) // a nil slice, map or pointer
 	case n.kind == reflect.Slice:
 		first, length := n.elements(p)
-		return s.appendElements(binary.AppendUvarint(b, uint64(length)+1), first, length, maps)
+		return s.appendElements(binary.AppendUvarint(b, uint64(length)+1), first, length, n.elem.size, e)
 	case n.kind == reflect.Pointer:
-		return run(append(b, 1), s.elem, *(*unsafe.Pointer)(p), 1, 0, maps)
+		return run(append(b, 1), s.elem, *(*unsafe.Pointer)(p), 1, 0, e)
 	}
-	return s.appendMap(b, p, maps)
+	return s.appendMap(b, p, e)
 }
 
-// appendElements appends those of a slice or array.
-func (s *step) appendElements(b []byte, first unsafe.Pointer, length int, maps *maporder.Visitor) []byte {
+// appendElements appends those of a slice, an array or a leaf.
+func (s *step) appendElements(b []byte, first unsafe.Pointer, length int, stride uintptr, e *encoder) []byte {
 	if size := rawSize(s.elem); size > 0 && length > 16 {
-		return gather(b, s.elem, size, first, length, s.node.elem.size)
+		return gather(b, s.elem, size, first, length, stride)
 	}
-	return run(b, s.elem, first, length, s.node.elem.size, maps)
+	return run(b, s.elem, first, length, stride, e)
 }

@@ -21,7 +21,7 @@ func savedOrder(n *node) (order *maporder.Order, entry []step) {
 		if byKey {
 			return run(b, sortBy, entry, 1, 0, nil) // a key has no maps
 		}
-		return run(b, sortBy, entry, 1, 0, new(maporder.Visitor))
+		return run(b, sortBy, entry, 1, 0, new(encoder))
 	}}
 	if kind := n.key.kind; n.key.isInteger() {
 		by.Number = func(key unsafe.Pointer) uint64 { return bits.ReverseBytes64(uint64(loadBits(kind, key))) }
@@ -51,15 +51,29 @@ func planEntry(n *node, order *maporder.Order) []step {
 	return plan(plan(nil, n.key, 0), n.elem, order.ValueOffset)
 }
 
-func (s *step) appendMap(b []byte, p unsafe.Pointer, maps *maporder.Visitor) []byte {
-	entries := maps.Sorted(s.order, p)
-	return appendEntries(binary.AppendUvarint(b, uint64(len(entries))+1), s.elem, entries, maps)
+func (s *step) appendMap(b []byte, p unsafe.Pointer, e *encoder) []byte {
+	entries := e.maps.Sorted(s.order, p)
+	if len(entries) > e.largestLen {
+		e.largestMap, e.largestLen = s.node, len(entries)
+	}
+	return appendEntries(binary.AppendUvarint(b, uint64(len(entries))+1), s.elem, entries, e)
 }
 
-func appendEntries(b []byte, steps []step, entries []unsafe.Pointer, maps *maporder.Visitor) []byte {
+// largeMap is the number of entries from which a map costs more than the rest of a small match's tick.
+const largeMap = 1000
+
+// LargeMap tells packages loop and gametest about the largest map that Save has seen. field is "" if it was not large.
+func (m *match) LargeMap() (field string, entries int) {
+	if e := &m.encoder; e.largestLen >= largeMap {
+		return e.largestMap.path, e.largestLen
+	}
+	return "", 0
+}
+
+func appendEntries(b []byte, steps []step, entries []unsafe.Pointer, e *encoder) []byte {
 	size := rawSize(steps)
 	if size == 0 {
-		return run(b, steps, unsafe.Pointer(unsafe.SliceData(entries)), len(entries), viaPointers, maps)
+		return run(b, steps, unsafe.Pointer(unsafe.SliceData(entries)), len(entries), viaPointers, e)
 	}
 	const batch = 128 // entries that stay in the CPU's cache from one step to the next
 	at := len(b)

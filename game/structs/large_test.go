@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/rope"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -37,8 +38,8 @@ func newLarge[C any](b *testing.B) (largeState, *C) {
 }
 
 // largeShapes returns the same objects in a slice and in a map. box makes an element of an object.
-func largeShapes[ID comparable, E any](id func(int) ID, box func(object[ID]) E) [2]func(*testing.B) largeState {
-	return [...]func(*testing.B) largeState{
+func largeShapes[ID comparable, E any](id func(int) ID, box func(object[ID]) E) []func(*testing.B) largeState {
+	return []func(*testing.B) largeState{
 		func(b *testing.B) largeState {
 			s, list := newLarge[[]E](b)
 			first := 0
@@ -63,26 +64,37 @@ func largeShapes[ID comparable, E any](id func(int) ID, box func(object[ID]) E) 
 	}
 }
 
+// largeCollection returns the objects of largeShapes in a Collection.
+func largeCollection[ID structs.Key](id func(int) ID) func(*testing.B) largeState {
+	return func(b *testing.B) largeState {
+		s, c := newLarge[structs.Collection[ID, object[ID]]](b)
+		first := 0
+		s.put = func(n int, hp uint8) { c.Set(id(n), object[ID]{ID: id(n), HP: hp}) }
+		s.remove = func() { c.Delete(id(first)); first++ }
+		return s
+	}
+}
+
 func byValue[T any](v T) T    { return v }
 func byPointer[T any](v T) *T { return &v }
 
-// BenchmarkLargeState compares maps with slices. "save" is Save alone. The others also collect the rows, as a tick
+// BenchmarkLargeState compares the containers. "save" is Save alone. The others also collect the rows, as a tick
 // does, while nothing changes, the 20 oldest objects change, 20 scattered ones do, or one leaves and one enters.
 func BenchmarkLargeState(b *testing.B) {
 	number := func(n int) uint32 { return uint32(n + 1) }
 	text := func(n int) string { return "o" + strconv.Itoa(n) }
 	for _, shape := range []struct {
 		name  string
-		build [2]func(*testing.B) largeState
+		build []func(*testing.B) largeState
 	}{
-		{"int/struct", largeShapes(number, byValue[object[uint32]])},
+		{"int/struct", append(largeShapes(number, byValue[object[uint32]]), largeCollection(number))},
 		{"int/pointer", largeShapes(number, byPointer[object[uint32]])},
-		{"string/struct", largeShapes(text, byValue[object[string]])},
+		{"string/struct", append(largeShapes(text, byValue[object[string]]), largeCollection(text))},
 		{"string/pointer", largeShapes(text, byPointer[object[string]])},
 	} {
 		for _, size := range []int{2000, 20_000} {
 			for _, work := range []string{"save", "rest", "change", "scatter", "churn"} {
-				for i, container := range []string{"slice", "map"} {
+				for i, container := range []string{"slice", "map", "collection"}[:len(shape.build)] {
 					b.Run(fmt.Sprintf("%d/%s/%s/%s", size, shape.name, work, container), func(b *testing.B) {
 						benchmarkLarge(b, shape.build[i](b), size, work)
 					})
@@ -96,7 +108,7 @@ func benchmarkLarge(b *testing.B, s largeState, size int, work string) {
 	for n := range size {
 		s.put(n, 100)
 	}
-	var saved []byte
+	var saved rope.Rope
 	ticks := 0
 	tick := func() {
 		switch ticks++; work {
@@ -112,7 +124,8 @@ func benchmarkLarge(b *testing.B, s largeState, size int, work string) {
 			s.remove()
 			s.put(size+ticks-1, 100)
 		}
-		if saved = s.match.Save(saved[:0]); work != "save" {
+		saved.Bytes, saved.Pieces = saved.Bytes[:0], saved.Pieces[:0]
+		if s.match.(rope.Saver).SaveRope(&saved); work != "save" {
 			collect(s.match, s.rows)
 		}
 	}

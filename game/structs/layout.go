@@ -168,7 +168,7 @@ func (t *table) follow(slot unsafe.Pointer) unsafe.Pointer {
 	return slot
 }
 
-// slots returns the first slot and the length of a container that is not a map.
+// slots returns the first slot and the length of a container that is neither a map nor a Collection.
 func (t *table) slots(parent unsafe.Pointer) (first unsafe.Pointer, length int, stride uintptr) {
 	p := unsafe.Add(parent, t.offset)
 	if t.of.kind != reflect.Slice && t.of.kind != reflect.Array {
@@ -183,6 +183,12 @@ func (t *table) slots(parent unsafe.Pointer) (first unsafe.Pointer, length int, 
 func (t *table) round(parent unsafe.Pointer, maps *mapVisitor) (changed bool) {
 	if !t.rounding {
 		return false
+	}
+	if t.of.collection != nil {
+		c := (*pages)(unsafe.Add(parent, t.offset))
+		before := c.root
+		c.root = t.roundPage(before, maps)
+		return c.root != before
 	}
 	if t.of.kind == reflect.Map {
 		p := unsafe.Add(parent, t.offset)

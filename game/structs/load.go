@@ -15,6 +15,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/rope"
 )
 
 // Load decodes a state that [Save] or [game.SaveJSON] produced into the struct that state points to. The state may come
@@ -23,6 +24,8 @@ import (
 //   - a field that was removed is skipped;
 //   - a field that was added keeps its current value, which is zero in the elements of slices and maps;
 //   - a number may change its type if its value fits, and a slice may become an array or the reverse;
+//   - a slice, array or map may become a [Collection] or the reverse; the key in a list is an element's id, or else its
+//     index;
 //   - any other change of type is an error that names the field.
 //
 // A state in JSON is read as by [game.LoadJSON], except that unexported fields keep their values.
@@ -108,18 +111,20 @@ func open(b []byte) (*schema, decoder) {
 
 // schema is the type of a saved value, and after bind also where the value goes.
 type schema struct {
-	kind      reflect.Kind
-	name      string // of a field
-	fields    []*schema
-	key, elem *schema
-	length    int
-	encoded   []byte // of a field: its schema, as it was saved
+	kind       reflect.Kind
+	name       string // of a field
+	fields     []*schema
+	key, elem  *schema
+	length     int
+	encoded    []byte // of a field: its schema, as it was saved
+	collection bool   // a Collection, whose kind is Map
 
 	target  *node // nil: the value is skipped
 	offset  uintptr
 	path    string
 	role    int      // of a field; see field.identityRole
 	missing []*field // of a struct: the target's fields that were not saved
+	listKey *field   // of a container that is or becomes a collection: the identity of the target's elements
 }
 
 // bind connects a saved type with the type that it is loaded into.
@@ -130,6 +135,8 @@ func (s *schema) bind(n *node, path string) error {
 	switch {
 	case (saved.isInteger() || saved.isFloat()) && (n.isInteger() || n.isFloat()):
 		return nil
+	case (s.collection || n.collection != nil) && hasElements(s.kind) && hasElements(n.kind):
+		return s.bindCollection(n, path)
 	case s.kind != n.kind && !(isList(s.kind) && isList(n.kind)):
 		return mistake(path, fmt.Sprintf("it was saved as a %s and is now a %s; rename the field to drop the old value",
 			s.kind, n.kind))
@@ -179,7 +186,8 @@ func (s *schema) bindFields(n *node, path string) error {
 type decoder struct {
 	data     []byte
 	err      error
-	exchange *exchange // may be nil
+	exchange *exchange    // may be nil
+	pieces   []rope.Piece // of a rope that this program has saved; they stand for the entries of its collections
 }
 
 func (d *decoder) fail(err error) {
@@ -274,6 +282,13 @@ func (d *decoder) schema(depth int) *schema {
 		s.kind = reflect.Slice
 	case 'm':
 		s.kind, s.key = reflect.Map, d.schema(depth+1)
+	case 'c':
+		s.kind, s.collection, s.key, s.elem = reflect.Map, true, d.schema(depth+1), d.schema(depth+1)
+		if key := (node{kind: s.key.kind}); !key.isInteger() && key.kind != reflect.String ||
+			s.elem.kind == reflect.Pointer {
+			d.fail(errDamaged)
+		}
+		return s
 	case '*':
 		s.kind = reflect.Pointer
 	default:
@@ -336,6 +351,8 @@ func (d *decoder) value(s *schema, p unsafe.Pointer) {
 		if !convert(s.kind, d.bits(s.kind), n.kind, p) {
 			d.fail(mistake(s.path, "the saved "+s.kind.String()+" does not fit a "+n.kind.String()))
 		}
+	case s.collection && len(d.pieces) > 0:
+		d.piece(n, p)
 	default:
 		d.container(s, p)
 	}
@@ -347,7 +364,11 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 	defer leave()
 	switch {
 	case length < 0:
-		n.value(p).SetZero()
+		if n.value(p).SetZero(); s.collection && n.typ.Kind() == reflect.Map {
+			n.makeMap(p) // an empty Collection can be written to
+		}
+	case n.collection != nil:
+		d.intoCollection(s, p, length, enter)
 	case n.kind == reflect.Pointer:
 		*(*unsafe.Pointer)(p) = n.elem.alloc()
 		d.value(s.elem, *(*unsafe.Pointer)(p))
@@ -357,7 +378,7 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 			key, value := n.key.alloc(), n.elem.alloc()
 			enter(*d, 0)
 			d.value(s.key, key)
-			d.value(s.elem, value)
+			d.plainElement(s, value)
 			n.put(p, key, value)
 		}
 	case n.kind == reflect.Array && length > n.length:
@@ -367,8 +388,11 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 			p = n.makeSlice(p, length)
 		}
 		for i := 0; i < length && d.err == nil; i++ {
-			enter(*d, i)
-			d.value(s.elem, n.index(p, i))
+			if enter(*d, i); s.collection {
+				d.dropKey(s, n.index(p, i), i)
+			} else {
+				d.value(s.elem, n.index(p, i))
+			}
 		}
 	}
 }

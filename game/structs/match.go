@@ -102,34 +102,40 @@ type match struct {
 	*extras                // of that world
 	*program
 	isolation
-	setup     game.Setup // without Previous
-	tick      Tick
-	writer    writer
-	saves     liveSaves
-	savedMaps mapVisitor // for Save
-	loaded    bool       // Rules.Loaded has yet to run
-	foreign   []byte     // the state that was just loaded, if it has other fields than this version's
+	setup   game.Setup // without Previous
+	tick    Tick
+	writer  writer
+	saves   liveSaves
+	encoder encoder // for Save
+	loaded  bool    // Rules.Loaded has yet to run
+	foreign []byte  // the state that was just loaded, if it has other fields than this version's
 }
 
 // typesOnly is the name of a match that never runs: a server asks it whether a corrected save fits the game's types.
 const typesOnly = "\x00types"
 
-func (p *program) newMatch(setup game.Setup) (game.Match, error) {
+// blankMatch returns a match with the zero state.
+func (p *program) blankMatch(setup game.Setup) *match {
 	m := &match{program: p}
 	m.typed, m.state, m.extras = p.rules.newWorld()
 	m.seats, m.release.Highest = []seat{}, p.lastMigration()
+	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
+	m.tick.match = m
+	if !inBrowser {
+		m.setup = setup
+		m.setup.Previous = nil
+	}
+	return m
+}
+
+func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	if setup.Hz == 0 {
 		setup.Hz = p.rules.Def.WithDefaults().Hz
 	}
-	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
-	m.tick.match = m
 	setup.Round = max(setup.Round, 1)
-	if !inBrowser {
-		m.setup = setup
-		if setup.Name == typesOnly {
-			return m, nil
-		}
-		m.setup.Previous = nil
+	m := p.blankMatch(setup)
+	if !inBrowser && setup.Name == typesOnly {
+		return m, nil
 	}
 	if apply := p.rules.Settings.apply; apply != nil {
 		if err := apply(m.state, setup.Settings); err != nil {
@@ -145,13 +151,18 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 		}
 	}
 	p.layout.root.round(m.state, &m.writer.maps)
-	if p.layout.predict {
-		if p.layout.predictsNearby {
-			m.writer.lags = map[uint32]float32{}
-		}
-		return &seer{match: m, reader: reader{made: map[uint32]uint32{}}}, nil
+	return m.withPrediction(), nil
+}
+
+// withPrediction returns the match as a game.Seer if it has predicted tables.
+func (m *match) withPrediction() game.Match {
+	if !m.layout.predict {
+		return m
 	}
-	return m, nil
+	if m.layout.predictsNearby {
+		m.writer.lags = map[uint32]float32{}
+	}
+	return &seer{match: m, reader: reader{made: map[uint32]uint32{}}}
 }
 
 // Step implements game.Match.
@@ -265,6 +276,7 @@ func (m *seer) See(s *game.Sight) {
 	clear(m.reader.made)
 	m.reader.reset(m.layout, s.Revisions)
 	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
+	m.reader.updateCollections(m.layout)
 	for i := 0; i < len(s.Rows); i++ {
 		switch r := &s.Rows[i]; {
 		case int(r.Kind) >= len(m.layout.kinds):

@@ -15,6 +15,8 @@ type memo struct {
 	lent     unsafe.Pointer // to the slice that the last state got, if the reader reuses lists
 
 	revision, texts uint64 // of the kind and the texts that it was read from; 0 if unknown
+
+	collectionMemo
 }
 
 // decoded is a list with the rows that it was decoded from.
@@ -69,14 +71,12 @@ func (r *reader) memorize(t *table, rows []row) bool {
 	}
 	part, perRow := t.parts[0], max(1, t.packed)
 	m, width := &r.memos[part.kind], len(part.columns)
-	var texts []int // the columns
+	hasTexts := false
 	for i := range part.columns {
-		if part.columns[i].encoding == asText {
-			texts = append(texts, i)
-		}
+		hasTexts = hasTexts || part.columns[i].encoding == asText
 	}
 	old := m.decoded
-	if len(texts) > 0 && (m.texts == 0 || m.texts != r.revisions.Texts) { // texts may have other numbers
+	if hasTexts && (m.texts == 0 || m.texts != r.revisions.Texts) { // texts may have other numbers
 		old.keys = nil
 	}
 	m.decoded, m.spare = m.spare, m.decoded
@@ -97,12 +97,9 @@ func (r *reader) memorize(t *table, rows []row) bool {
 		from := old.find(rows[i].key, i, &next)
 		switch {
 		case from < 0 || !equalValues(old.values[from*width:][:width], values):
-			elem := t.of.index(first, i*perRow)
-			r.fill(elem, part.columns, values)
-			for _, c := range texts {
-				if values[c] != 0 && *part.columns[c].text(elem) == "" {
-					m.texts = 0 // the text may still arrive
-				}
+			r.lacksText = false
+			if r.fill(t.of.index(first, i*perRow), part.columns, values); r.lacksText {
+				m.texts = 0
 			}
 		case from == run.from+run.rows && i == run.to+run.rows:
 			run.rows++

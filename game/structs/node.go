@@ -12,10 +12,13 @@ type node struct {
 	kind   reflect.Kind
 	size   uintptr
 	fields []field // of a struct, without those that are not saved
-	key    *node   // of a map
+	key    *node   // of a map or a Collection
 	elem   *node   // of a slice, array, map or pointer
 	length int     // of an array
 	shares bool    // a shallow copy would share memory with the original
+
+	path       string          // of a map, for messages
+	collection *collectionType // nil for anything but a Collection
 }
 
 // field is a saved field of a struct.
@@ -44,6 +47,9 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 	n = &node{typ: t, kind: t.Kind(), size: t.Size()}
 	switch n.kind {
 	case reflect.Struct:
+		if marker := markerOf(t); marker != nil {
+			return n, marker.describe(n, path, outer)
+		}
 		if t.PkgPath() == "time" {
 			return nil, mistake(path, "the clock differs between nodes; store a game.Time or a tick number (Tick.N)")
 		}
@@ -52,6 +58,7 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 		}
 		return n, n.describeFields(path, outer)
 	case reflect.Map:
+		n.path = path
 		if n.key, err = describe(t.Key(), path, outer); err != nil {
 			return nil, err
 		}

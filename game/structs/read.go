@@ -24,6 +24,7 @@ type reader struct {
 	revisions game.Revisions
 	// reusesLists says that a state is not used after the next one is read, so that its long lists can be overwritten.
 	reusesLists bool
+	lacksText   bool // fill has met a text that may still arrive
 }
 
 type row struct {
@@ -106,6 +107,8 @@ func (r *reader) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	}
 	p := unsafe.Add(parent, t.offset)
 	switch {
+	case t.of.collection != nil:
+		*(*pages)(p) = pages{r.collection(t, rows), t.of}
 	case r.remembers(t.parts[0].kind), len(rows) >= memoRows && t.fitsMemo() && r.memorize(t, rows):
 		r.recall(t, p)
 	case t.packed > 0:
@@ -196,6 +199,7 @@ func (r *reader) fill(elem unsafe.Pointer, columns []column, values []int32) {
 	for i := range columns {
 		if c := &columns[i]; c.encoding == asText {
 			*c.text(elem) = r.text(values[i])
+			r.lacksText = r.lacksText || values[i] != 0 && *c.text(elem) == ""
 		} else {
 			c.set(elem, values[i])
 		}

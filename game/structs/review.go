@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -50,7 +51,7 @@ func (m *match) Losses(stored []byte) (lines []string) {
 func (m *match) looseFields() (lines []string) {
 	for _, id := range m.release.IDs {
 		list, _, _ := strings.Cut(id.List, "[")
-		if n := m.full.root.fieldAt(list[1:]); id.Field != "" || n == nil || n.kind != reflect.Slice {
+		if n := m.full.root.fieldAt(list[1:]); id.Field != "" || n == nil || n.typ.Kind() != reflect.Slice {
 			continue
 		}
 		for _, f := range m.release.Fields {
@@ -141,7 +142,7 @@ func (m *match) RollbackLosses(stored []byte) (lines []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	earlier.rename()
+	earlier.rename(s)
 	f, err := newFormat(earlier, m.full.name)
 	if err == nil {
 		err = f.load(m.Save(nil), earlier.alloc())
@@ -159,9 +160,11 @@ func (s *schema) goType() reflect.Type {
 	case reflect.Struct:
 		var fields []reflect.StructField
 		for i, f := range s.fields {
-			fields = append(fields, reflect.StructField{
-				Name: "F" + strconv.Itoa(i), Type: f.goType(), Tag: reflect.StructTag("save:" + strconv.Quote(f.name)),
-			})
+			tag := reflect.StructTag("save:" + strconv.Quote(f.name))
+			if _, id := s.identity(); f == id {
+				tag += ` show:"id"`
+			}
+			fields = append(fields, reflect.StructField{Name: "F" + strconv.Itoa(i), Type: f.goType(), Tag: tag})
 		}
 		return reflect.StructOf(fields)
 	case reflect.Array:
@@ -169,7 +172,16 @@ func (s *schema) goType() reflect.Type {
 	case reflect.Slice:
 		return reflect.SliceOf(s.elem.goType())
 	case reflect.Map:
-		return reflect.MapOf(s.key.goType(), s.elem.goType())
+		elem := s.elem.goType()
+		if n := s.target; s.collection && n != nil && n.collection == nil { // reflection cannot make a Collection
+			if n.elem.kind == reflect.Pointer {
+				elem = reflect.PointerTo(elem)
+			}
+			if n.key == nil {
+				return reflect.SliceOf(elem)
+			}
+		}
+		return reflect.MapOf(s.key.goType(), elem)
 	case reflect.Pointer:
 		return reflect.PointerTo(s.elem.goType())
 	}
@@ -182,14 +194,17 @@ func (s *schema) goType() reflect.Type {
 	return reflect.TypeFor[string]()
 }
 
-// rename gives fields their saved names, for errors.
-func (n *node) rename() {
+// rename gives the fields of a schema's goType their saved names, for errors, and embeds those that are embedded now.
+func (n *node) rename(s *schema) {
 	for i := range n.fields {
-		n.fields[i].name = n.fields[i].savedName()
-		n.fields[i].rename()
+		f := &n.fields[i]
+		f.name = f.savedName()
+		f.embedded = s.target != nil &&
+			slices.ContainsFunc(s.target.fields, func(g field) bool { return g.embedded && g.savedName() == f.name })
+		f.rename(s.fields[i])
 	}
 	if n.elem != nil {
-		n.elem.rename()
+		n.elem.rename(cmp.Or(s.elem, s))
 	}
 }
 

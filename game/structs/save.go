@@ -8,8 +8,6 @@ import (
 	"reflect"
 	"sync"
 	"unsafe"
-
-	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
 // A saved state is magic, a schema and a value. Numbers called n are unsigned varints; all others are little-endian.
@@ -22,6 +20,8 @@ import (
 //	slice    '[', the element's schema                n, and n-1 elements; n is 0 for nil
 //	map      'm', the schemas of key and element      n, and n-1 keys and elements, sorted by their bytes; 0 for nil
 //	pointer  '*', the element's schema                0 for nil, or 1 and the element
+//
+// A Collection is saved like a map, but has the code 'c', is sorted by key, and is 0 if it is empty.
 //
 // Every value has at least one byte, which bounds what a damaged state can make the reader allocate.
 const magic = "OTS\x01" // the last byte is the version of the format
@@ -58,15 +58,15 @@ func savedSize(kind reflect.Kind) int {
 // or MarshalText. It does not allocate once b is large enough. It panics, with the name of the field, for a type that
 // cannot be saved. Any goroutine may call it.
 //
-// Slices of structs are the fastest. A map takes about ten times as long, because its entries are sorted.
+// Slices of structs are the fastest. A map takes 10 to 30 times as long, because its entries are sorted.
 func Save(b []byte, state any) []byte {
 	f, p, err := formatOf(state)
 	if err != nil {
 		panic(err)
 	}
-	maps := f.visitors.Get().(*maporder.Visitor)
-	b = f.save(b, p, maps)
-	f.visitors.Put(maps)
+	e := f.encoders.Get().(*encoder)
+	b = f.save(b, p, e)
+	f.encoders.Put(e)
 	return b
 }
 
@@ -101,12 +101,12 @@ type format struct {
 	steps  []step
 	schema *schema // of the header, bound to root
 
-	visitors sync.Pool // *maporder.Visitor, for Save. A match has its own.
+	encoders sync.Pool // *encoder, for Save. A match has its own.
 }
 
 func newFormat(root *node, name string) (*format, error) {
 	f := &format{name: name, root: root, header: appendSchema([]byte(magic), root), steps: plan(nil, root, 0)}
-	f.visitors.New = func() any { return new(maporder.Visitor) }
+	f.encoders.New = func() any { return new(encoder) }
 	d := decoder{data: f.header[len(magic):]}
 	if f.schema = d.schema(0); d.err != nil {
 		return nil, mistake(name, "the state is nested too deeply")
@@ -114,8 +114,8 @@ func newFormat(root *node, name string) (*format, error) {
 	return f, f.schema.bind(root, name)
 }
 
-func (f *format) save(b []byte, p unsafe.Pointer, maps *maporder.Visitor) []byte {
-	return run(append(b, f.header...), f.steps, p, 1, 0, maps)
+func (f *format) save(b []byte, p unsafe.Pointer, e *encoder) []byte {
+	return run(append(b, f.header...), f.steps, p, 1, 0, e)
 }
 
 // savedName is the name under which a field is saved.
@@ -127,6 +127,9 @@ func (f *field) savedName() string {
 }
 
 func appendSchema(b []byte, n *node) []byte {
+	if n.collection != nil {
+		return appendSchema(appendSchema(append(b, 'c'), n.key), n.elem)
+	}
 	switch n.kind {
 	case reflect.Struct:
 		b = binary.AppendUvarint(append(b, '{'), uint64(len(n.fields)))

@@ -85,14 +85,15 @@ func (t *table) hasNear() bool {
 
 // spanSeen writes a container once for each player, into that player's own channel.
 func (w *writer) spanSeen(c *container, length int) {
+	span := func(count int) { w.spanFor(c, count) }
 	if w.viewer != 0 { // inside another such container
-		w.spanFor(c, length)
+		c.eachRun(length, span)
 		return
 	}
 	for _, s := range w.seats {
 		w.visits++
 		w.viewer, c.ranking = s.Number, ranking{visit: w.visits}
-		w.spanFor(c, length)
+		c.eachRun(length, span)
 	}
 	w.viewer = 0
 }

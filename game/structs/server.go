@@ -70,7 +70,7 @@ func (p *program) prepareServer(def *game.Def) error {
 		def.Brain = p.newBrain
 	}
 	def.TypeScript, def.TypeInfo = p.typeScript, p.typeInfo()
-	def.ClientTypes = p.clientTypes
+	def.ClientTypes, def.Collections = p.clientTypes, p.layout.state.hasCollection()
 	return nil
 }
 
@@ -318,15 +318,14 @@ func (t *Tick) encodeResult(result any) []byte {
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
 	if m.release.Highest != 0 {
-		return m.full.save(b, m.state, &m.savedMaps.Visitor)
+		return m.full.save(b, m.state, &m.encoder)
 	}
-	return m.format.save(b, m.state, &m.savedMaps.Visitor)
+	return m.format.save(b, m.state, &m.encoder)
 }
 
 // Load implements game.Match.
 func (m *match) Load(b []byte) error {
-	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
-	m.saves, m.isolation = liveSaves{}, isolation{}
+	m.beginLoad()
 	switch {
 	case isJSON(b):
 		return Load(b, m.typed)
@@ -334,6 +333,11 @@ func (m *match) Load(b []byte) error {
 		m.foreign = bytes.Clone(b)
 	}
 	return m.formatFor(b).load(b, m.state)
+}
+
+func (m *match) beginLoad() {
+	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
+	m.saves, m.isolation = liveSaves{}, isolation{}
 }
 
 // formatFor returns the format that loads a saved state.

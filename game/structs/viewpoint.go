@@ -142,6 +142,10 @@ func (t *table) each(at cursor, visit func()) {
 	}
 	t.outer.each(at, func() {
 		parent := at[t.depth-1].value
+		if c := t.of.collection; c != nil {
+			c.each((*pages)(unsafe.Add(parent, t.offset)).root, one)
+			return
+		}
 		if t.of.kind == reflect.Map {
 			for _, e := range t.of.entries(unsafe.Add(parent, t.offset)) {
 				one(e)

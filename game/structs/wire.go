@@ -78,6 +78,8 @@ func (w wireTypes) declare(t reflect.Type, path string, outer []reflect.Type) er
 	outer = append(outer, t)
 	n := node{kind: t.Kind()}
 	switch {
+	case hasMarker(t):
+		return mistake(path, onlyInState)
 	case n.isScalar() || n.kind == reflect.Interface || encodesItself(t):
 		return nil
 	case n.kind == reflect.Struct:

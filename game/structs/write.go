@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs/internal/btree"
 )
 
 // writer turns a state into rows. It belongs to one match and keeps its memory from tick to tick.
@@ -103,7 +104,10 @@ func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	w.visits++
 	c := &container{table: t, siblings: siblings{parentKey, ranking{visit: w.visits}}}
 	var length int
-	if t.of.kind == reflect.Map {
+	if t.of.collection != nil {
+		p := (*pages)(unsafe.Add(parent, t.offset))
+		c.root, length = p.root, p.len()
+	} else if t.of.kind == reflect.Map {
 		c.entries = w.maps.sorted(t, unsafe.Add(parent, t.offset))
 		length = len(c.entries)
 	} else {
@@ -115,21 +119,37 @@ func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	case t.cached && w.viewer == 0 && w.usesCache(t, length):
 		w.cachedList(c, length)
 	default:
-		w.span(c, 0, length)
+		c.eachRun(length, func(count int) { w.span(c, 0, count) })
 	}
 }
 
-// container is a slice, array, map, pointer or struct that is being visited.
+// container is a slice, array, map, Collection, pointer or struct that is being visited.
 type container struct {
 	*table
 	siblings
 	first   unsafe.Pointer
 	stride  uintptr
-	entries []mapEntry // of a map, by key; it has no slots
+	entries []mapEntry  // of a map, by key; it has no slots
+	root    *btree.Page // of a Collection; first is that of the leaf at hand
+}
+
+// eachRun makes all elements reachable by index, one run after another. Only a Collection has more than one.
+func (c *container) eachRun(length int, visit func(count int)) {
+	if c.root == nil {
+		visit(length)
+		return
+	}
+	c.root.EachLeaf(func(leaf *btree.Page) {
+		c.first = leaf.First
+		visit(leaf.Len)
+	})
 }
 
 // entry returns the element at an index, and its key in a map.
 func (c *container) entry(i int) entry {
+	if c.root != nil {
+		return c.of.collection.at(c.first, i)
+	}
 	if c.entries != nil {
 		e := c.open(c.entries[i])
 		return entry{e.key, c.follow(e.value)}
@@ -263,7 +283,7 @@ func (w *writer) audience(g *guard) (to game.Channel, ok bool) {
 	if to, ok = w.guarded(g); ok && !inBrowser && w.viewer != 0 {
 		return w.narrow(to)
 	}
-	return to, ok
+	return to, ok && (g == nil || !w.omits(to))
 }
 
 func (w *writer) guarded(g *guard) (to game.Channel, ok bool) {

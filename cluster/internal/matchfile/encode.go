@@ -96,8 +96,9 @@ func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick 
 	return AppendState(b, d, h, tick, state)
 }
 
-// AppendTick appends a tick. With diff, reading it back does not depend on the game's code.
-func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state []byte, diff bool) []byte {
+// AppendTick appends a tick. With diff, reading it back does not depend on the game's code. It calls state only if
+// it needs the state after the tick.
+func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state func() []byte, diff bool) []byte {
 	start, age := len(b), rec.Tick-e.tick
 	diff = diff || rec.Skips() // its list of events may not fit another version of the game
 	diff = diff || rec.Postpones()
@@ -105,7 +106,7 @@ func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state []byte, diff b
 		b = appendRecord(b, rec)
 		e.since += len(b) - start
 	} else {
-		b = e.AppendDiff(b, rec.Tick, state)
+		b = e.AppendDiff(b, rec.Tick, state())
 	}
 	return b
 }

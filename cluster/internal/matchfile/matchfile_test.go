@@ -83,7 +83,7 @@ func sampleFile(t testing.TB, as Status, records bool) (file []byte, ends []int,
 			t.Fatal(err)
 		}
 		rec.Hash = core.Hash()
-		file = e.AppendTick(file, rec, core.Save(), false)
+		file = e.AppendTick(file, rec, core.Save, false)
 		ends, hashes = append(ends, len(file)), append(hashes, rec.Hash)
 	}
 	file = appendJSON(file, kindEvent, results.Event{ID: "spooled", Tick: 49})
@@ -187,7 +187,7 @@ func TestTickThatSkipsEventsIsADifference(t *testing.T) {
 	e, header := Encoder{Records: true}, journal.Header{Game: "adder", Hz: 10, Every: 1, Seats: 2}
 	file := e.AppendStart(nil, &Description{Status: Running}, &header, 0, []byte("before"))
 	rec := journal.Record{Tick: 1, Events: []journal.Event{{Kind: journal.EventSkip}}}
-	f, err := Decode(e.AppendTick(file, &rec, []byte("after"), false))
+	f, err := Decode(e.AppendTick(file, &rec, func() []byte { return []byte("after") }, false))
 	if err != nil || len(f.Records) > 0 || string(f.State) != "after" {
 		t.Errorf("state %q, %d records: %v", f.State, len(f.Records), err)
 	}

@@ -143,3 +143,11 @@ func (m Match) AwaitedBy(c game.Call) uint32 {
 	}
 	return 0
 }
+
+// LargeMap passes on which map of the state is slow, or "".
+func (m Match) LargeMap() (field string, entries int) {
+	if x, ok := m.Match.(interface{ LargeMap() (string, int) }); ok {
+		return x.LargeMap()
+	}
+	return "", 0
+}

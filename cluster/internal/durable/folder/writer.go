@@ -70,6 +70,9 @@ var (
 func (w *writer) Record(*journal.Record) { w.defers = false }
 func (w *writer) Defer(*journal.Record)  { w.defers = true }
 
+// CheckpointState implements loop.LazyReplica.
+func (w *writer) CheckpointState(tick uint32, _ *loop.State) { w.Checkpoint(tick, nil) }
+
 // Checkpoint implements loop.Replica. It writes the deferred ticks.
 func (w *writer) Checkpoint(tick uint32, _ []byte) {
 	if len(w.buf) == 0 {
@@ -86,7 +89,7 @@ func (w *writer) Checkpoint(tick uint32, _ []byte) {
 
 // State implements loop.StateReplica.
 func (w *writer) State(c *loop.Core, rec *journal.Record) {
-	now, tick, state, sleeps := time.Now(), c.Tick(), c.Save(), c.CanSleep()
+	now, tick, sleeps := time.Now(), c.Tick(), c.CanSleep()
 	var emitted []results.Event
 	if rec != nil && w.store.cfg.Events {
 		for _, e := range c.EmittedAfter(tick - 1) {
@@ -102,13 +105,13 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		header := c.Header()
 		w.hz = uint32(header.Hz)
 		w.described.Time, w.encoder.Records = now, w.exact && !storage.TurnBased(c)
-		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, state)
+		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, c.Save())
 		w.buf = matchfile.AppendEvents(w.buf, w.events)
 		w.awaitLocked(waitingTick{tick, w.stream.Start(w.buf), sync, now})
 	} else {
 		w.buf = matchfile.AppendEvents(w.buf, emitted) // first, so that no file has the tick without them
 		// A replay under changed game logic could leave out calls and events, or give the calls each other's keys.
-		w.buf = w.encoder.AppendTick(w.buf, rec, state, c.RoundEnded() || effects && c.Header().Outbox)
+		w.buf = w.encoder.AppendTick(w.buf, rec, c.Save, c.RoundEnded() || effects && c.Header().Outbox)
 		if tick%w.hz == 0 {
 			w.buf = matchfile.AppendClock(w.buf, now)
 		}

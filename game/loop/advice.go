@@ -7,11 +7,23 @@ const largeJSON = 10_000
 
 // reportLargeJSON points to the binary encoder, once for all matches that share a Stats.
 func (m *Match) reportLargeJSON() {
-	state := m.core.Save()
+	state := m.core.state().rope.Bytes // JSON has no pieces
 	state = state[m.core.worldAt:]
 	if len(state) < largeJSON || m.cfg.Stats.sawLarge.Load() || m.cfg.Stats.sawLarge.Swap(true) || !json.Valid(state) {
 		return
 	}
 	m.cfg.Log.Warn("large state is saved as JSON in every tick: structs.Save and structs.Load are many times faster",
 		"match", m.cfg.ID, "game", m.cfg.Game.Name, "bytes", len(state))
+}
+
+// reportLargeMap points to structs.Collection, likewise.
+func (m *Match) reportLargeMap() {
+	w, ok := m.core.world.(interface{ LargeMap() (string, int) })
+	if !ok {
+		return
+	}
+	if field, entries := w.LargeMap(); field != "" && !m.cfg.Stats.sawMap.Load() && !m.cfg.Stats.sawMap.Swap(true) {
+		m.cfg.Log.Warn("large map is sorted in every tick: a structs.Collection costs only what changes",
+			"match", m.cfg.ID, "game", m.cfg.Game.Name, "field", field, "entries", entries)
+	}
 }

@@ -1,0 +1,70 @@
+// Package rope holds a saved state whose large, unchanged parts are neither encoded nor hashed again in every tick.
+package rope
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// A Rope stands for Bytes with the encodings of some immutable values inserted.
+type Rope struct {
+	Bytes  []byte
+	Pieces []Piece // in order
+}
+
+// A Piece is an immutable value in a Rope.
+type Piece struct {
+	At      int // where its encoding belongs in Rope.Bytes
+	Sum     Sum // of its encoding
+	Value   any
+	Encoder Encoder
+}
+
+// An Encoder encodes the values of pieces. Any goroutine may use it.
+type Encoder interface {
+	AppendPiece(b []byte, value any) []byte
+}
+
+// A Saver is a game.Match that can leave parts of its state unencoded.
+type Saver interface {
+	// SaveRope appends what Save would.
+	SaveRope(r *Rope)
+	// Restore returns a match in the state of an earlier SaveRope, which appended these bytes and pieces. It may take
+	// memory from the receiver, which must not be used again. create is the game's Def.New. The result is nil if that
+	// fails, or returns a match that cannot load a rope.
+	Restore(create func(game.Setup) (game.Match, error), setup game.Setup, b []byte, pieces []Piece) game.Match
+}
+
+// Len returns the number of bytes that the rope stands for.
+func (r *Rope) Len() int {
+	n := len(r.Bytes)
+	for i := range r.Pieces {
+		n += r.Pieces[i].Sum.Len
+	}
+	return n
+}
+
+// DropPieces removes all pieces, and lets go of their values.
+func (r *Rope) DropPieces() {
+	clear(r.Pieces)
+	r.Pieces = r.Pieces[:0]
+}
+
+// Append appends the bytes that the rope stands for.
+func (r *Rope) Append(b []byte) []byte {
+	b, from := slices.Grow(b, r.Len()), 0
+	for _, p := range r.Pieces {
+		b, from = p.Encoder.AppendPiece(append(b, r.Bytes[from:p.At]...), p.Value), p.At
+	}
+	return append(b, r.Bytes[from:]...)
+}
+
+// Hash returns the hash of those bytes from an index on, which must not be behind the first piece.
+func (r *Rope) Hash(from int) (h Hash) {
+	for i := range r.Pieces {
+		p := &r.Pieces[i]
+		h, from = h.Update(r.Bytes[from:p.At]).Join(p.Sum), p.At
+	}
+	return h.Update(r.Bytes[from:])
+}

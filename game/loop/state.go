@@ -1,0 +1,102 @@
+package loop
+
+import "github.com/overtime-server/overtime/game/internal/rope"
+
+// A State is the saved state of a [Core]. It refers to the game's collections, which are immutable, and encodes them
+// only when its bytes are needed. So keeping the state of every tick costs only what is outside of collections. The
+// zero State has no bytes. It is used by one goroutine at a time, which need not be the core's.
+type State struct {
+	rope rope.Rope
+	flat []byte // all bytes of a rope with pieces; empty until they are needed
+}
+
+// Len returns the length of Bytes, without encoding them.
+func (s *State) Len() int { return s.rope.Len() }
+
+// Bytes returns the state as [Core.Save] does. The result is valid until s changes.
+func (s *State) Bytes() []byte {
+	if len(s.rope.Pieces) == 0 {
+		return s.rope.Bytes
+	}
+	if len(s.flat) == 0 {
+		s.flat = s.rope.Append(s.flat)
+	}
+	return s.flat
+}
+
+// Swap makes s the state in b, and takes ownership of b. It returns memory that s no longer needs.
+func (s *State) Swap(b []byte) (spare []byte) {
+	if len(s.flat) == 0 { // the last state did without it
+		s.flat = nil
+	}
+	s.rope.DropPieces()
+	spare, s.rope.Bytes, s.flat = s.rope.Bytes, b, s.flat[:0]
+	return spare
+}
+
+// Set makes s a copy of another state.
+func (s *State) Set(from *State) {
+	if len(from.flat) > 0 { // whoever needed those bytes will need these
+		s.Swap(CopyState(s.rope.Bytes, from.flat))
+		return
+	}
+	s.Swap(CopyState(s.rope.Bytes, from.rope.Bytes))
+	s.rope.Pieces = append(s.rope.Pieces, from.rope.Pieces...)
+}
+
+// state returns the saved state, which is valid until the next Apply or Load.
+func (c *Core) state() *State {
+	if c.savedFor == c.tick && c.tick != 0 {
+		return &c.saved
+	}
+	old := c.saved.Swap(nil) // the game may panic, and only a whole state can be used again
+	b := old[:0]
+	if c.head.LargeSaves {
+		b = c.saveTable(old)
+	}
+	b = c.append(b)
+	c.worldAt = len(b)
+	if w, ok := c.world.(rope.Saver); ok && c.hashesByParts() {
+		c.saved.rope.Bytes = b
+		w.SaveRope(&c.saved.rope)
+	} else {
+		c.saved.rope.Bytes = c.world.Save(b)
+	}
+	c.savedFor = c.tick
+	return &c.saved
+}
+
+// Save returns the whole state as bytes, valid until the next Apply or Load.
+func (c *Core) Save() []byte { return c.state().Bytes() }
+
+// TakeState puts the saved state into s, for the caller to keep. The core reuses the memory that s had.
+func (c *Core) TakeState(s *State) {
+	c.state()
+	*s, c.saved, c.savedFor = c.saved, *s, 0
+}
+
+// TakeSaved returns the saved state for the caller to keep, in exchange for an earlier one or nil, whose memory the
+// core reuses. [Core.TakeState] is faster for a game with collections.
+func (c *Core) TakeSaved(spare []byte) []byte {
+	var s State
+	s.Swap(spare)
+	c.TakeState(&s)
+	return s.Bytes()
+}
+
+// restore is Load for a state of this core.
+func (c *Core) restore(s *State) error {
+	if len(s.rope.Pieces) > 0 {
+		if err := c.load(s.rope.Bytes, s.rope.Pieces); err != errNeedsBytes {
+			return err
+		}
+	}
+	return c.Load(s.Bytes())
+}
+
+// LazyReplica is a Replica that does not need the bytes of most checkpoints.
+type LazyReplica interface {
+	Replica
+	// CheckpointState is called instead of Checkpoint. The state is valid only during the call; see [State.Set].
+	CheckpointState(tick uint32, state *State)
+}

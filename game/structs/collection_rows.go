@@ -1,0 +1,172 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs/internal/btree"
+)
+
+// The rows of a Collection are kept as cache.go describes, with a chunk for each leaf. Pages are immutable, so a chunk
+// is found by the address of its page, and nothing is compared. The blocks of leaves with one parent become a group
+// once they have all been repeated. So a tick costs one step for every thousand unchanged elements.
+//
+// The elements may have different audiences, and then a page has a block for each channel.
+
+// keptPages is the part of a list that belongs to a Collection.
+type keptPages struct {
+	byPage     map[*btree.Page]*keptPage
+	used, last []*keptPage // in this tick and the one before, without the parts of groups
+	context    []uint32    // what the rows depend on besides the elements; see appendContext
+}
+
+// keptPage is the rows of a leaf, or of a parent of leaves. Its ranking "in" is that after its first element.
+type keptPage struct {
+	keptRows
+	page   *btree.Page
+	blocks []*game.Block
+	parts  []*keptPage // of a parent
+	tick   uint32      // in which it was last used by itself
+}
+
+// seating follows the seats of a match, on which audiences depend.
+type seating struct {
+	now, before []seat
+	changes     uint32
+}
+
+func (s *seating) update(seats []seat) {
+	if !slices.Equal(s.now, seats) {
+		s.now, s.before = append(s.before[:0], seats...), s.now
+		s.changes++
+	}
+}
+
+// omits reports whether the rows of a channel are left out of the page at hand, because its player is long gone. Those
+// who have just left still get a last frame.
+func (w *writer) omits(to game.Channel) bool {
+	player, own := to.IsOwn()
+	if !own || !w.paging || w.seats == nil {
+		return false
+	}
+	_, is := findSeat(w.seating.now, player)
+	_, was := findSeat(w.seating.before, player)
+	return !is && !was
+}
+
+// dependsOnElements reports whether the rows of a table and of those in it are all that it yields, and depend only on
+// its elements and its context.
+func (t *table) dependsOnElements() bool {
+	ok := !t.past && len(t.viewpoints) == 0
+	for _, child := range t.children {
+		ok = ok && child.dependsOnElements()
+	}
+	return ok
+}
+
+// appendContext appends what the audiences in a table depend on, apart from the elements at a depth or below.
+func (w *writer) appendContext(context []uint32, t *table, depth int) []uint32 {
+	for _, p := range t.parts {
+		for g := p.guard; g != nil; g = g.outer {
+			if context = append(context, w.seating.changes); g.ref.depth < depth {
+				context = append(context, w.at.number(&g.ref))
+			}
+		}
+	}
+	for _, child := range t.children {
+		context = w.appendContext(context, child, depth)
+	}
+	return context
+}
+
+// cachedCollection writes a Collection with the help of its kept pages.
+func (w *writer) cachedCollection(c *container) {
+	l := w.claim(listID{table: c.table, parent: c.parent})
+	if l == nil {
+		c.eachRun(0, func(count int) { w.span(c, 0, count) })
+		return
+	}
+	w.seating.update(w.seats)
+	w.context = w.appendContext(append(w.context[:0], uint32(w.x), uint32(w.y)), c.table, c.depth)
+	if l.byPage == nil || !slices.Equal(l.context, w.context) {
+		l.byPage, l.context = map[*btree.Page]*keptPage{}, append(l.context[:0], w.context...)
+	}
+	l.used, l.last, w.paging = l.last[:0], l.used, true
+	w.page(c, &l.keptPages, c.root)
+	w.paging = false
+	w.dropPages(&l.keptPages, l.last, w.tick)
+	clear(l.last)
+}
+
+// page writes a page, and reports whether its rows had been kept.
+func (w *writer) page(c *container, l *keptPages, p *btree.Page) (repeated bool) {
+	if x := l.byPage[p]; x != nil && w.repeatPage(c, x) {
+		x.tick, l.used = w.tick, append(l.used, x)
+		return true
+	}
+	if p.Children == nil {
+		w.sealLeaf(c, l, p)
+		return false
+	}
+	mark, first, groups := w.rows.Mark(), len(l.used), p.Children[0].Children == nil
+	for _, child := range p.Children {
+		groups = w.page(c, l, child) && groups
+	}
+	if groups {
+		x := &keptPage{page: p, blocks: w.rows.Group(nil, mark), parts: slices.Clone(l.used[first:]), tick: w.tick}
+		x.in, x.out, x.kept = x.parts[0].in, c.ranking, true
+		l.byPage[p], l.used = x, append(slices.Delete(l.used, first, len(l.used)), x)
+	}
+	return false
+}
+
+func (w *writer) repeatPage(c *container, x *keptPage) bool {
+	// Of the key before the page, only its effect on the first rank matters.
+	before, ranked := c.ranking, x.in.lastKey != 0
+	if !x.kept || ranked && before.next(x.in.lastKey) != x.in.rank {
+		return false
+	}
+	mark := w.rows.Mark()
+	for _, b := range x.blocks {
+		if !w.rows.Repeat(b) {
+			w.rows.Rewind(mark)
+			return false
+		}
+	}
+	c.lastKey, c.rank = x.out.lastKey, x.out.rank
+	return true
+}
+
+// sealLeaf writes a leaf, and keeps its rows if it can.
+func (w *writer) sealLeaf(c *container, l *keptPages, leaf *btree.Page) {
+	x, mark, contests := &keptPage{page: leaf, tick: w.tick}, w.rows.Mark(), w.contests
+	w.sealing, c.first = &x.keptRows, leaf.First
+	w.span(c, 0, 1)
+	x.in = c.ranking
+	w.span(c, 1, leaf.Len)
+	if w.sealing, x.out = nil, c.ranking; w.contests != contests {
+		return
+	}
+	var ok bool
+	if x.blocks, ok = w.rows.SealEach(nil, mark); ok {
+		l.byPage[leaf], l.used, w.sealed = x, append(l.used, x), append(w.sealed, &x.keptRows)
+	}
+}
+
+// dropPages forgets those of some pages that were not last used in a tick.
+func (c *cache) dropPages(l *keptPages, pages []*keptPage, tick uint32) {
+	for _, x := range pages {
+		if x.tick == tick {
+			continue
+		}
+		c.releaseKeys(&x.keptRows)
+		for _, b := range x.blocks {
+			b.Release()
+		}
+		if c.dropPages(l, x.parts, tick); l.byPage[x.page] == x {
+			delete(l.byPage, x.page)
+		}
+	}
+}

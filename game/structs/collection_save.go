@@ -1,0 +1,113 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"encoding/binary"
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/rope"
+	"github.com/overtime-server/overtime/game/structs/internal/btree"
+)
+
+// appendCollection appends the Collection at p. In a rope, its entries become a piece.
+func (s *step) appendCollection(b []byte, p unsafe.Pointer, e *encoder) []byte {
+	root := (*pages)(p).root
+	if root == nil {
+		return append(b, 0)
+	}
+	b = binary.AppendUvarint(b, uint64(root.Len)+1)
+	if e.rope == nil {
+		return s.appendPage(b, root, e)
+	}
+	e.rope.Pieces = append(e.rope.Pieces, rope.Piece{At: len(b), Sum: s.sum(root, e), Value: root, Encoder: s})
+	return b
+}
+
+// AppendPiece implements rope.Encoder.
+func (s *step) AppendPiece(b []byte, root any) []byte {
+	return s.appendPage(b, root.(*btree.Page), new(encoder))
+}
+
+func (s *step) appendPage(b []byte, p *btree.Page, e *encoder) []byte {
+	p.EachLeaf(func(leaf *btree.Page) { b = s.appendElements(b, leaf.First, leaf.Len, s.node.collection.stride, e) })
+	return b
+}
+
+// sum returns the sum of a page's saved entries, which it computes once.
+func (s *step) sum(p *btree.Page, e *encoder) rope.Sum {
+	if sum, ok := p.Sum.Load().(rope.Sum); ok {
+		return sum
+	}
+	hash, length := rope.Hash(0), 0
+	for _, child := range p.Children {
+		sum := s.sum(child, e)
+		hash, length = hash.Join(sum), length+sum.Len
+	}
+	if p.Children == nil {
+		if e.leaves == nil {
+			e.leaves = &encoder{rope: new(rope.Rope)}
+		}
+		r := e.leaves.rope
+		r.DropPieces()
+		r.Bytes = s.appendPage(r.Bytes[:0], p, e.leaves)
+		hash, length = r.Hash(0), r.Len()
+	}
+	sum := rope.NewSum(hash, length)
+	p.Sum.Store(sum)
+	return sum
+}
+
+var _ rope.Saver = (*match)(nil)
+
+// SaveRope implements rope.Saver.
+func (m *match) SaveRope(r *rope.Rope) {
+	m.encoder.rope = r
+	defer func() { m.encoder.rope = nil }()
+	r.Bytes = m.Save(r.Bytes)
+}
+
+// Restore implements rope.Saver. Start, which may fill the collections, runs only if loading leaves any of its work.
+func (m *match) Restore(create func(game.Setup) (game.Match, error), setup game.Setup, b []byte,
+	pieces []rope.Piece) game.Match {
+	var restored game.Match
+	if m.layout.state.isSavedWhole() {
+		restored = m.program.blankMatch(setup).withPrediction()
+	} else if created, err := create(setup); err == nil {
+		restored = created
+	}
+	if to, ok := restored.(interface {
+		succeed(*match, []byte, []rope.Piece) bool
+	}); ok && to.succeed(m, b, pieces) {
+		return restored
+	}
+	return nil
+}
+
+// succeed loads a rope that another match has saved, and takes the rows that it has kept.
+func (m *match) succeed(old *match, b []byte, pieces []rope.Piece) bool {
+	if m.program != old.program {
+		return false
+	}
+	m.beginLoad()
+	m.writer.cache, old.writer.cache = old.writer.cache, cache{}
+	f := m.formatFor(b)
+	d := decoder{data: b[len(f.header):], pieces: pieces}
+	d.value(f.schema, m.state)
+	return d.finish() == nil
+}
+
+// isSavedWhole reports whether loading a value overwrites all of it.
+func (n *node) isSavedWhole() bool {
+	for _, f := range n.fields {
+		if !f.isSavedWhole() {
+			return false
+		}
+	}
+	if n.kind == reflect.Array {
+		return n.elem.isSavedWhole()
+	}
+	return n.kind != reflect.Struct || len(n.fields) == n.typ.NumField()
+}

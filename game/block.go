@@ -77,10 +77,10 @@ func (r *Rows) Collect(m Match) {
 }
 
 // A Mark is a position in a [Rows] that is being filled. The zero Mark is the beginning.
-type Mark struct{ rows, vals, blocks int }
+type Mark struct{ rows, vals, blocks, cuts int }
 
 // Mark returns the current position. It is valid until Sort or Reset.
-func (r *Rows) Mark() Mark { return Mark{len(r.rows), len(r.vals), len(r.blocks)} }
+func (r *Rows) Mark() Mark { return Mark{len(r.rows), len(r.vals), len(r.blocks), r.texts.cuts} }
 
 // Rewind removes the rows and blocks that were added after m.
 func (r *Rows) Rewind(m Mark) {
@@ -110,7 +110,7 @@ func (r *Rows) Seal(from Mark) *Block {
 // list, or changes nothing and reports false.
 func (r *Rows) SealEach(list []*Block, from Mark) (_ []*Block, ok bool) {
 	rows, first, mixed := r.rows[from.rows:], len(list), false
-	if !r.AcceptsBlocks() || len(r.blocks) != from.blocks || r.texts.cut > 0 {
+	if !r.AcceptsBlocks() || len(r.blocks) != from.blocks || r.texts.cuts != from.cuts {
 		return list, false
 	}
 	for _, row := range rows {

@@ -42,6 +42,7 @@ type texts struct {
 	last    int32  // number given
 	now     uint32 // counts Reset
 	cut     int    // bytes of the longest one since Reset that was cut
+	cuts    int    // their number
 
 	blocks uint64   // serials given; blocks belong here because they refer to the numbers
 	spare  []*Block // that nobody refers to
@@ -75,7 +76,7 @@ func (t *texts) number(s string, private bool) int32 {
 		return 0
 	}
 	if len(s) > MaxText {
-		t.cut = max(t.cut, len(s))
+		t.cut, t.cuts = max(t.cut, len(s)), t.cuts+1
 		s = CutText(s, MaxText)
 	}
 	if t.known == nil {
@@ -124,7 +125,7 @@ func (r *Rows) TextOf(value int32) string {
 
 // reset forgets now and then what rows do not refer to any more.
 func (t *texts) reset() {
-	t.cut = 0
+	t.cut, t.cuts = 0, 0
 	if t.now++; t.now%textLife != 0 {
 		return
 	}

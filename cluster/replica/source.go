@@ -177,9 +177,7 @@ func (s *Source) cut() {
 
 // Checkpoint takes the state after the last tick. Implements loop.Replica.
 func (s *Source) Checkpoint(tick uint32, state []byte) {
-	var borrowed loop.State
-	borrowed.Swap(state)
-	s.CheckpointState(tick, &borrowed)
+	s.CheckpointState(tick, loop.StateOf(state))
 }
 
 // CheckpointState is Checkpoint. It encodes the state only for a snapshot or a difference. Implements loop.LazyReplica.

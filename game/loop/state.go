@@ -10,6 +10,9 @@ type State struct {
 	flat []byte // all bytes of a rope with pieces; empty until they are needed
 }
 
+// StateOf returns a State that refers to saved bytes, for reading only.
+func StateOf(b []byte) *State { return &State{rope: rope.Rope{Bytes: b}} }
+
 // Len returns the length of Bytes, without encoding them.
 func (s *State) Len() int { return s.rope.Len() }
 

@@ -68,6 +68,7 @@ func (*Tick) startTimer(float64, any) uint32       { return 0 }
 func (*Tick) startDateTimer(game.Time, any) uint32 { return 0 }
 func (*Tick) grant(game.Grant, any, bool)          {}
 func (*Tick) cancelTimer(uint32) bool              { return false }
+func (*node) differ(_, _ unsafe.Pointer) bool      { return false }
 func (*Bot) setInput(any)                          {}
 func (*Bot) send(string, any)                      {}
 

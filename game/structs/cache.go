@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs/internal/btree"
 	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
@@ -61,7 +62,7 @@ type cacheLayout struct {
 func (c *compiler) planCache() {
 	for _, t := range c.tables {
 		if t.of.collection != nil {
-			t.cached, t.chunk = t.dependsOnElements(), min(t.of.collection.leafSize, chunkElements)
+			t.cached, t.chunk = t.dependsOnElements(), 2*t.of.collection.leafSize
 			c.cached = c.cached || t.cached
 			continue
 		}
@@ -69,8 +70,7 @@ func (c *compiler) planCache() {
 			t.order = shownOrder(t.of)
 		}
 		g := t.parts[0].guard
-		t.cached = t.of.kind != reflect.Pointer && t.of.kind != reflect.Struct && t.isUniform(g, t.near) &&
-			!t.elem.hasCollection() // comparing would read it all
+		t.cached = t.of.kind != reflect.Pointer && t.of.kind != reflect.Struct && t.isUniform(g, t.near)
 		for ; g != nil; g = g.outer {
 			t.cached = t.cached && g.ref.depth < t.depth
 		}
@@ -146,7 +146,8 @@ type chunk struct {
 	anchor uint32 // see container.anchor
 	count  int    // slots
 	saved  []byte
-	block  *game.Block // nil until it is found unchanged
+	roots  []*btree.Page // of the collections in saved
+	block  *game.Block   // nil until it is found unchanged
 	keptRows
 }
 
@@ -257,6 +258,7 @@ func (c *cache) drop(chunks ...*chunk) {
 			x.block.Release()
 		}
 		x.block = nil
+		clear(x.roots)
 		c.spare = append(c.spare, x)
 	}
 }
@@ -278,6 +280,8 @@ func (c *container) anchor(bits keyBits, i int) uint32 {
 // bytesOf returns the saved form of some slots, or their memory if that is all. It is valid until the next call, and
 // until the state changes.
 func (w *writer) bytesOf(c *container, from, count int) []byte {
+	clear(w.encoder.roots)
+	w.encoder.byAddress, w.encoder.roots = true, w.encoder.roots[:0]
 	if c.entries != nil {
 		w.saved = appendEntries(w.saved[:0], c.save, c.entries[from:from+count], &w.encoder)
 		return w.saved
@@ -405,8 +409,8 @@ func (w *writer) changed(c *container, l *list, from, to int) {
 	w.span(c, from, to)
 }
 
-// newChunk returns a chunk with a copy of saved. It reuses no memory that is far too large, or else every chunk would
-// grow to the size of the largest.
+// newChunk returns a chunk with a copy of what bytesOf has returned. It reuses no memory that is far too large, or else
+// every chunk would grow to the size of the largest.
 func (c *cache) newChunk(saved []byte) (x *chunk) {
 	if n := len(c.spare); n > 0 {
 		x = c.spare[n-1]
@@ -415,7 +419,7 @@ func (c *cache) newChunk(saved []byte) (x *chunk) {
 	if x == nil || cap(x.saved) > 4*len(saved)+4096 {
 		x = new(chunk)
 	}
-	x.saved = append(x.saved[:0], saved...)
+	x.saved, x.roots = append(x.saved[:0], saved...), append(x.roots[:0], c.encoder.roots...)
 	return x
 }
 

@@ -22,8 +22,10 @@ type Key interface {
 // the element's key. Otherwise they see it as a map.
 //
 // Elements are copied on their way in and out, together with their slices, maps and pointers, so only Set, Update,
-// Delete and Clear change a Collection. V must not itself be a pointer. A Collection is a value, like an array:
-// assigning it makes an independent copy, in constant time. Different goroutines may use different copies.
+// Delete and Clear change a Collection. V must not itself be a pointer, and all its fields must be saved.
+//
+// A Collection is a value, like an array: assigning it makes an independent copy, in constant time. Different
+// goroutines may use different copies.
 //
 // Reading and writing an element take logarithmic time. A write allocates about 1 kB.
 type Collection[K Key, V any] struct {
@@ -124,8 +126,9 @@ func (c *Collection[K, V]) Update(key K, change func(*V)) bool {
 		if now == nil {
 			return true
 		}
-		if memoryOf(now) != memoryOf(t.Find(before, key)) {
-			panic("structs: an element of a Collection was written during its own Update; change it through the pointer")
+		was := t.Find(before, key)
+		if memoryOf(now) != memoryOf(was) && c.pages.node.elem.differ(unsafe.Pointer(now), unsafe.Pointer(was)) {
+			panic("structs: an element of a Collection was written during its own Update; use the pointer instead")
 		}
 	}
 	c.Set(key, value)

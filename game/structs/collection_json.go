@@ -8,7 +8,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"unsafe"
 )
 
 // MarshalJSON encodes the Collection as package json encodes a map. A prediction module does not have it.
@@ -30,17 +29,19 @@ func (c *Collection[K, V]) UnmarshalJSON(data []byte) error {
 	for _, key := range keys {
 		list = append(list, byKey[key])
 	}
-	c.tree()
-	n, fits := c.pages.node, true
-	id := n.elem.identity()
-	err := n.build(unsafe.Pointer(&c.pages), len(list), func(i int, e entry) bool {
+	f, p, err := formatOf(c)
+	if err != nil {
+		return err
+	}
+	n, fits := f.root, true
+	err = n.build(p, len(list), func(i int, e entry) bool {
 		if list[i] == nil {
 			return false
 		}
 		if *(*V)(e.value) = *list[i]; byKey != nil {
 			*(*K)(e.key) = keys[i]
 		} else {
-			fits = fits && n.setKey(e, id, i)
+			fits = fits && n.setKey(e, f.schema.listKey, i)
 		}
 		return true
 	})

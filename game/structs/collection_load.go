@@ -31,8 +31,9 @@ func (s *schema) bindCollection(n *node, path string) error {
 		to = to.elem
 	}
 	s.elem.target = to // also of a pointer, for the exchange
-	s.listKey = to.identity()
-	return saved.bind(to, path+"[]")
+	err := saved.bind(to, path+"[]")
+	s.listKey = saved.findKey()
+	return err
 }
 
 // piece reads a collection of a rope.
@@ -64,17 +65,14 @@ func (d *decoder) intoCollection(s *schema, p unsafe.Pointer, length int, enter 
 
 const misfitKey = "the id or index of a saved element does not fit the key of the Collection"
 
-// setKey sets the key of an entry to a field of its value, or to an index if id is nil. It reports whether that fits.
-func (n *node) setKey(e entry, id *field, index int) bool {
-	if id == nil {
-		return n.key.isInteger() && convert(reflect.Int64, int64(index), n.key.kind, e.key)
-	}
-	from := unsafe.Add(e.value, id.offset)
-	if id.kind == reflect.String && n.key.kind == reflect.String {
+// setKey gives an entry the key that its element has at an index of a list. It reports whether that fits.
+func (n *node) setKey(e entry, path keyPath, index int) bool {
+	kind, from := path.in(e.value, index)
+	if kind == reflect.String && n.key.kind == reflect.String {
 		*(*string)(e.key) = *(*string)(from)
 		return true
 	}
-	return id.isInteger() && n.key.isInteger() && convert(id.kind, loadBits(id.kind, from), n.key.kind, e.key)
+	return kind != reflect.String && n.key.isInteger() && convert(kind, loadBits(kind, from), n.key.kind, e.key)
 }
 
 // build replaces the Collection at p by up to count entries, which fill sets. The error is about their keys.
@@ -114,29 +112,40 @@ func (d *decoder) dropKey(s *schema, slot unsafe.Pointer, index int) {
 	} else {
 		number = d.bits(s.key.kind)
 	}
-	elem := d.plainElement(s, slot)
-	kept := s.key.kind != reflect.String && number == int64(index)
-	if id := s.listKey; id != nil && id.kind == reflect.String {
-		kept = s.key.kind == reflect.String && text == *(*string)(unsafe.Add(elem, id.offset))
-	} else if id != nil {
-		kept = s.key.kind != reflect.String && number == loadBits(id.kind, unsafe.Add(elem, id.offset))
-	}
-	if !kept {
+	kind, key := s.listKey.in(d.plainElement(s, slot), index)
+	if isText := kind == reflect.String; isText != (s.key.kind == reflect.String) ||
+		isText && text != *(*string)(key) || !isText && number != loadBits(kind, key) {
 		d.fail(mistake(s.path, "a list would lose the keys of the saved Collection, which are not the elements' ids or "+
 			"indexes; use a map"))
 	}
 }
 
-// identity returns the field that identifies a struct, also in an embedded one, or nil.
-func (n *node) identity() (id *field) {
-	for _, f := range n.fields {
-		candidate := &f
-		if inner := f.identity(); f.embedded && inner != nil {
-			candidate, inner.offset = inner, f.offset+inner.offset
+// A keyPath leads through embedded structs to the identity of an element. It is nil if there is none.
+type keyPath []*schema
+
+// findKey is schema.identity, but also looks into embedded structs.
+func (s *schema) findKey() (path keyPath) {
+	if _, id := s.identity(); id != nil {
+		path = keyPath{id}
+	}
+	for _, f := range s.fields {
+		if !f.embedded || f.kind != reflect.Struct {
+			continue
 		}
-		if role := candidate.identityRole(); role != 0 && (id == nil || role > id.identityRole()) {
-			id = candidate
+		if inner := f.findKey(); inner != nil && (path == nil || inner[len(inner)-1].role > path[len(path)-1].role) {
+			path = append(keyPath{f}, inner...)
 		}
 	}
-	return id
+	return path
+}
+
+// in returns the identity of a loaded element, or else an index.
+func (path keyPath) in(elem unsafe.Pointer, index int) (reflect.Kind, unsafe.Pointer) {
+	if path == nil {
+		return reflect.Int, unsafe.Pointer(new(index))
+	}
+	for _, f := range path {
+		elem = unsafe.Add(elem, f.offset)
+	}
+	return path[len(path)-1].target.kind, elem
 }

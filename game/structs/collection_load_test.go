@@ -99,6 +99,19 @@ func orchardDef[C any](version uint32, crops C) game.Def {
 
 // The release that brings or removes the Collection also adds a field, whose values outlast a rollback.
 func TestRollbackBetweenACollectionAndAPlainContainer(t *testing.T) {
+	type (
+		plot1 struct {
+			Kind int8 `show:"all"`
+		}
+		plot2 struct {
+			Kind, Water int8 `show:"all"`
+		}
+		bed1 struct{ crop1 }
+		bed2 struct {
+			Water int8
+			crop1
+		}
+	)
 	a, b := crop2{Water: 5, Number: 3}, crop2{Water: 6, Number: 8}
 	collection := orchardDef(2, collectionOf(map[uint32]crop2{3: a, 8: b}))
 	for i, v := range [][2]game.Def{
@@ -106,6 +119,9 @@ func TestRollbackBetweenACollectionAndAPlainContainer(t *testing.T) {
 		{orchardDef(1, []*crop1{}), collection},
 		{orchardDef(1, map[uint32]*crop1{}), collection},
 		{orchardDef(1, structs.Collection[uint32, crop1]{}), orchardDef(2, []*crop2{&a, &b})},
+		{orchardDef(1, [1]plot1{}), orchardDef(2, collectionOf(map[int]plot2{0: {1, 2}}))},
+		{orchardDef(1, structs.Collection[int, plot1]{}), orchardDef(2, []plot2{{1, 2}})},
+		{orchardDef(1, []bed1{}), orchardDef(2, collectionOf(map[uint32]bed2{7: {1, crop1{Number: 7}}}))},
 	} {
 		core, err := loop.NewCore(v[1], journal.Header{Game: "farm", Version: 2, Hz: 10, Format: journal.Latest()})
 		var states [][]byte
@@ -117,11 +133,25 @@ func TestRollbackBetweenACollectionAndAPlainContainer(t *testing.T) {
 		if err != nil || !bytes.Equal(states[0], states[2]) {
 			t.Fatalf("case %d: %v, %q", i, err, states)
 		}
-		losses, err := last.(interface {
-			RollbackLosses([]byte) ([]string, error)
-		}).RollbackLosses(states[1])
+		losses, err := last.(rehearser).RollbackLosses(states[1])
 		if err != nil || len(losses) > 0 {
 			t.Errorf("case %d: the rehearsal says %v, %v", i, losses, err)
+		}
+	}
+}
+
+type rehearser interface {
+	RollbackLosses([]byte) ([]string, error)
+}
+
+func TestRehearsalFindsKeysThatARollbackWouldLose(t *testing.T) {
+	for want, v := range map[string][2]game.Def{
+		"two saved elements": {orchardDef(1, stones{}), orchardDef(2, []stone{{ID: 1}, {ID: 1}})},
+		"lose the keys":      {orchardDef(1, []int{}), orchardDef(2, collectionOf(map[int]int{5: 1}))},
+	} {
+		_, err := play(t, v[1]).Match.(rehearser).RollbackLosses(play(t, v[0]).Match.Save(nil))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
 		}
 	}
 }

@@ -21,7 +21,7 @@ type collectionType struct {
 
 // A leaf is the unit in which a write is copied, saved and turned into rows.
 const (
-	leafEntries = 32 // half as many if they have lists
+	leafEntries = 32 // half as many if they have lists, and one if they have collections
 	leafBytes   = 4096
 )
 
@@ -68,6 +68,9 @@ func (n *node) describeCollection(c *collectionType, path string, outer []reflec
 	if n.elem, err = describe(value.Type, path+"[]", outer); err != nil {
 		return err
 	}
+	if name := n.elem.unsavedField(); name != "" {
+		return mistake(path+"[]."+name, `a Collection saves all of its elements; remove the tag "-", or move the field`)
+	}
 	list, _ := members(n.elem, path) // errors are reported where the members are laid out
 	for i := range list {
 		if m := &list[i]; m.show.has(wordID|wordPlayer) && m.typ == n.key.typ && m.isInteger() {
@@ -75,7 +78,9 @@ func (n *node) describeCollection(c *collectionType, path string, outer []reflec
 		}
 	}
 	n.collection, c.stride, c.value, c.leafSize = c, c.entry.Size(), value.Offset, leafEntries
-	if n.elem.shares || n.elem.hasCollection() {
+	if n.elem.hasCollection() {
+		c.leafSize = 1
+	} else if n.elem.shares {
 		c.leafSize /= 2
 	}
 	c.leafSize = max(1, min(c.leafSize, leafBytes/int(c.stride)))
@@ -90,6 +95,24 @@ func (n *node) hasCollection() bool {
 		}
 	}
 	return n.collection != nil || n.elem != nil && n.elem.hasCollection()
+}
+
+// unsavedField returns the name of a field within a value that is not saved, or "".
+func (n *node) unsavedField() string {
+	if n.elem != nil {
+		return n.elem.unsavedField()
+	}
+	for _, f := range n.fields {
+		if name := f.unsavedField(); name != "" {
+			return f.name + "." + name
+		}
+	}
+	for i := 0; n.kind == reflect.Struct && i < n.typ.NumField(); i++ {
+		if f := n.typ.Field(i); f.Name != "_" && skipsSave(f.Tag) {
+			return f.Name
+		}
+	}
+	return ""
 }
 
 // plainType returns the type that a value has for clients.

@@ -49,8 +49,8 @@ func (r *reader) updateCollections(l *layout) {
 		case !t.sharesCollection() || t.allKinds(r.remembers) || r.revisions.Kinds == nil:
 		case r.sight != nil && len(t.children) == 0 && t.allKinds(r.knowsChanges):
 			r.lacksText = false
-			r.applyChanges(t)
-			r.setRevisions(t, !r.lacksText)
+			ok := r.applyChanges(t)
+			r.setRevisions(t, ok && !r.lacksText)
 		default:
 			r.setRevisions(t, false)
 		}
@@ -76,8 +76,8 @@ func (r *reader) setRevisions(t *table, current bool) {
 }
 
 // applyChanges reads the elements again whose rows have changed. It removes them all first, because an element can move
-// to other rows.
-func (r *reader) applyChanges(t *table) {
+// to other rows. It reports false if two sets of rows have or had the same element.
+func (r *reader) applyChanges(t *table) bool {
 	c, m := t.of.collection, &r.memos[t.parts[0].kind].collectionMemo
 	var keys []uint32
 	for _, p := range t.parts {
@@ -99,6 +99,7 @@ func (r *reader) applyChanges(t *table) {
 			m.root, m.entries[key] = c.SetEntry(m.root, e), e
 		}
 	}
+	return (&pages{root: m.root}).len() == len(m.entries)
 }
 
 // findEntry returns a new btree.Entry for the element whose rows have a key, or nil if there is none.

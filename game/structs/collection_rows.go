@@ -4,6 +4,7 @@ package structs
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs/internal/btree"
@@ -93,9 +94,10 @@ func (w *writer) cachedCollection(c *container) {
 	if l.byPage == nil || !slices.Equal(l.context, w.context) {
 		l.byPage, l.context = map[*btree.Page]*keptPage{}, append(l.context[:0], w.context...)
 	}
+	outer := w.paging
 	l.used, l.last, w.paging = l.last[:0], l.used, true
 	w.page(c, &l.keptPages, c.root)
-	w.paging = false
+	w.paging = outer
 	w.dropPages(&l.keptPages, l.last, w.tick)
 	clear(l.last)
 }
@@ -139,10 +141,31 @@ func (w *writer) repeatPage(c *container, x *keptPage) bool {
 	return true
 }
 
+// maxNested is how many elements the collections within an element may have for their rows to be kept with its own.
+// Larger ones keep their own pages.
+const maxNested = 256
+
+// countNested adds the lengths of the shown collections within an element to n. It may stop beyond maxNested.
+func (t *table) countNested(elem unsafe.Pointer, n int) int {
+	for _, child := range t.children {
+		if child.of.collection != nil {
+			n += (*pages)(unsafe.Add(elem, child.offset)).len()
+		}
+		if n <= maxNested && child.elem.hasCollection() {
+			child.eachIn(elem, func(e entry) { n = child.countNested(e.value, n) })
+		}
+	}
+	return n
+}
+
 // sealLeaf writes a leaf, and keeps its rows if it can.
 func (w *writer) sealLeaf(c *container, l *keptPages, leaf *btree.Page) {
+	if c.first = leaf.First; c.countNested(c.entry(0).value, 0) > maxNested { // such a leaf has one element
+		w.span(c, 0, leaf.Len)
+		return
+	}
 	x, mark, contests := &keptPage{page: leaf, tick: w.tick}, w.rows.Mark(), w.contests
-	w.sealing, c.first = &x.keptRows, leaf.First
+	w.sealing = &x.keptRows
 	w.span(c, 0, 1)
 	x.in = c.ranking
 	w.span(c, 1, leaf.Len)

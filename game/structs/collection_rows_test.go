@@ -2,6 +2,7 @@ package structs_test
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -94,5 +95,36 @@ func TestRowsOfACollectionCostWhatWasWritten(t *testing.T) {
 	}
 	if team := rows.Channel(game.Team(1)); len(team) != 80 || rows.TextOf(rows.Values(team[79])[0]) != "motto" {
 		t.Errorf("the team has %d rows, or their text is forgotten", len(team))
+	}
+}
+
+func TestNestedCollectionsCostWhatWasWritten(t *testing.T) {
+	type zone = holder[stones]
+	type world struct {
+		Sign   string                        `show:"all"` // too long, which must not affect other rows
+		Layers []zone                        `show:"all"`
+		Zones  structs.Collection[int, zone] `show:"all"`
+	}
+	def := define(t, structs.Rules[world]{})
+	for _, zones := range []int{4, 20, 1000} {
+		m, rows, serial := play(t, def).Match, game.NewRows(def.Kinds), uint64(0)
+		w, z := structs.State[world](m), zone{}
+		for id := range uint32(10_000 / zones) {
+			z.Objects.Set(id+1, stone{ID: id + 1})
+		}
+		for i := range zones {
+			w.Zones.Set(i+1, z)
+			w.Layers = append(w.Layers, z)
+		}
+		w.Sign = strings.Repeat("x", game.MaxText+1)
+		rows.AcceptBlocks()
+		for tick := range 12 {
+			w.Layers[2].Objects.Update(3, func(s *stone) { s.X++ })
+			w.Zones.Set(2, w.Layers[2])
+			collect(m, rows)
+			if n := newRows(rows, &serial); tick > 8 && n > 250 {
+				t.Fatalf("%d zones: %d rows were written", zones, n)
+			}
+		}
 	}
 }

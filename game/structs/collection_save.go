@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"bytes"
 	"encoding/binary"
 	"reflect"
 	"unsafe"
@@ -19,6 +20,10 @@ func (s *step) appendCollection(b []byte, p unsafe.Pointer, e *encoder) []byte {
 		return append(b, 0)
 	}
 	b = binary.AppendUvarint(b, uint64(root.Len)+1)
+	if e.byAddress {
+		e.roots = append(e.roots, root)
+		return binary.LittleEndian.AppendUint64(b, uint64(uintptr(unsafe.Pointer(root))))
+	}
 	if e.rope == nil {
 		return s.appendPage(b, root, e)
 	}
@@ -58,6 +63,12 @@ func (s *step) sum(p *btree.Page, e *encoder) rope.Sum {
 	sum := rope.NewSum(hash, length)
 	p.Sum.Store(sum)
 	return sum
+}
+
+// differ reports whether two values are saved as different bytes, which is the same on all nodes.
+func (n *node) differ(a, b unsafe.Pointer) bool {
+	steps, e := plan(nil, n, 0), new(encoder)
+	return !bytes.Equal(run(nil, steps, a, 1, 0, e), run(nil, steps, b, 1, 0, e))
 }
 
 var _ rope.Saver = (*match)(nil)

@@ -60,6 +60,10 @@ type quarry[Extra any] struct {
 
 type blast struct{}
 
+type unsaved struct {
+	Index []int `save:"-"`
+}
+
 // startsAfterPanics runs a game whose timers write and then panic. It returns how often Start has run.
 func startsAfterPanics[Extra any](t *testing.T, wrap func(game.Match) game.Match) (starts int) {
 	var last stones
@@ -101,9 +105,6 @@ func startsAfterPanics[Extra any](t *testing.T, wrap func(game.Match) game.Match
 }
 
 func TestPanicUndoesWritesToACollection(t *testing.T) {
-	type unsaved struct {
-		Index []int `save:"-"`
-	}
 	if starts := startsAfterPanics[int](t, byValue); starts != 1 {
 		t.Errorf("Start has run %d times for a state that is saved whole", starts)
 	}

@@ -26,6 +26,7 @@ type realm struct {
 	Heights structs.Collection[string, float32] `show:"scale=10"`
 	Wagons  structs.Collection[int8, wagon]     `show:"all"`
 	Keeps   map[uint8]keep                      `show:"all"`
+	Yards   [40]holder[stones]                  `show:"all"`
 	Hidden  stones
 }
 
@@ -75,10 +76,13 @@ func (m *realm) write(r *game.Rand) {
 	case 3:
 		rewrite(r, &m.Heights, strconv.Itoa(n), float32(s.X)/7)
 	case 4:
-		w, _ := m.Wagons.Get(int8(n % 40))
+		key := int8(max(0, n%70-35)) // the first is about as large as is kept whole
+		w, _ := m.Wagons.Get(key)
 		w.Speeds = append(w.Speeds, float64(s.X)/7)
 		rewrite(r, &w.Load, s.ID, s)
-		rewrite(r, &m.Wagons, int8(n%40), w)
+		if rewrite(r, &m.Wagons, key, w); key == 0 {
+			m.Wagons.Set(key, w)
+		}
 	case 5:
 		k := m.Keeps[uint8(n%3)]
 		if rewrite(r, &k.Walls, s.ID, s); r.Chance(1, 3) {
@@ -91,6 +95,8 @@ func (m *realm) write(r *game.Rand) {
 		} else if r.Chance(1, 5) {
 			m.Hidden = m.Stones
 		}
+	case 7:
+		rewrite(r, &m.Yards[n%40].Objects, s.ID, s)
 	default:
 		rewrite(r, &m.Stones, s.ID, s)
 	}
@@ -147,6 +153,17 @@ func TestCollectionIsOrderedAndAValue(t *testing.T) {
 	}
 }
 
+func TestUpdateAllowsAnInnerWriteOfTheSameValue(t *testing.T) {
+	c := collectionOf(map[int][]string{1: {"idle"}})
+	c.Update(1, func(s *[]string) {
+		c.Set(1, []string{strings.Clone("idle")})
+		*s = nil
+	})
+	if s, _ := c.Get(1); s != nil {
+		t.Errorf("got %v", s)
+	}
+}
+
 func TestNoReferenceLeadsIntoACollection(t *testing.T) {
 	type sack struct {
 		List  []int
@@ -188,6 +205,8 @@ func TestMistakesWithCollections(t *testing.T) {
 		{"during its own Update", panics(func(c *stones) { c.Update(1, func(*stone) { c.Set(1, stone{ID: 1, X: 1}) }) })},
 		{"Objects: a Collection copies its elements", stateError[holder[structs.Collection[int, *stone]]]()},
 		{"Objects[]: an interface cannot be saved", stateError[holder[structs.Collection[int, any]]]()},
+		{"Objects[].Index: a Collection saves all", stateError[holder[structs.Collection[int, []unsaved]]]()},
+		{"cannot be embedded", stateError[holder[struct{ stones }]]()},
 		{"the state must be a struct", stateError[stones]()},
 		{"only be part of a match's state", commandError[holder[*stones]]("a")},
 		{"only be part of a match's state", rulesError(structs.Rules[cell]{Handlers: []structs.Handler[cell]{timer}})},

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game/internal/rope"
+	"github.com/overtime-server/overtime/game/structs/internal/btree"
 	"github.com/overtime-server/overtime/game/structs/internal/maporder"
 )
 
@@ -17,6 +18,11 @@ type encoder struct {
 	maps   maporder.Visitor
 	rope   *rope.Rope // gets the collections as pieces; nil if they are encoded
 	leaves *encoder   // for the sums of their leaves
+
+	// byAddress replaces each collection by the address of its root, for bytes that are only compared. Whoever keeps
+	// the bytes must keep the roots alive.
+	byAddress bool
+	roots     []*btree.Page
 
 	largestMap *node // so far
 	largestLen int

@@ -190,18 +190,27 @@ func (d *decoder) elementKey(s, id *schema, index int) string {
 		return string(d.appendJSON(nil, s.key))
 	}
 	elem, _ := s.elem.identity()
+	var path []*schema
+	if s.target.collection != nil { // then it is the key that the element gets there
+		path = s.listKey
+	} else if id != nil {
+		path = []*schema{id}
+	}
 	switch {
-	case id == nil && s.kind == reflect.Array && s.target.kind == reflect.Array:
+	case path == nil && (s.target.collection != nil || s.kind == reflect.Array && s.target.kind == reflect.Array):
 		return strconv.Itoa(index)
-	case id == nil:
+	case path == nil:
 		return strconv.Itoa(index) + ":" + strconv.FormatUint(d.digest(s.elem), 36)
 	case elem != s.elem && d.length(s.elem) < 0:
 		return ""
 	}
-	for _, f := range elem.fields[:slices.Index(elem.fields, id)] {
-		d.skip(f)
+	for _, next := range path {
+		for _, f := range elem.fields[:slices.Index(elem.fields, next)] {
+			d.skip(f)
+		}
+		elem = next
 	}
-	return string(d.appendJSON(nil, id))
+	return string(d.appendJSON(nil, elem))
 }
 
 // identity returns the struct that s is or points to, and the field that identifies it in both versions: the one that
@@ -218,6 +227,13 @@ func (s *schema) identity() (elem, id *schema) {
 	return s, id
 }
 
+// The results of identityRole.
+const (
+	roleNamed = 1 + iota
+	rolePlayer
+	roleID
+)
+
 // identityRole ranks a field as the identity of its struct; 0 means that it is none.
 func (f *field) identityRole() int {
 	t, _ := parseTag(f.tag, "") // a wrong tag is reported where it has an effect
@@ -225,11 +241,11 @@ func (f *field) identityRole() int {
 	case !f.isScalar():
 		return 0
 	case t.has(wordID):
-		return 3
+		return roleID
 	case t.has(wordPlayer):
-		return 2
+		return rolePlayer
 	case strings.EqualFold(f.name, "id"):
-		return 1
+		return roleNamed
 	}
 	return 0
 }

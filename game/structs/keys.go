@@ -67,7 +67,11 @@ func (w *writer) key(t *table, parent uint32, index int, to game.Channel) uint32
 			made = madeBit
 		}
 	}
-	if t.hasIn && !t.past { // Saw does not know the parent
+	switch {
+	case !t.hasIn || t.past: // Saw does not know the parent
+	case t.of.collection != nil: // it may be long, so the parents are as far apart as possible
+		local += uint32(uint64(parent) * goldenRatio >> (64 - w.bits))
+	default:
 		local += parent * childStride
 	}
 	// Duplicate ids, and keys that are equal by chance, move to a free key. 0 is never used. The step grows with the

@@ -119,12 +119,13 @@ type schema struct {
 	encoded    []byte // of a field: its schema, as it was saved
 	collection bool   // a Collection, whose kind is Map
 
-	target  *node // nil: the value is skipped
-	offset  uintptr
-	path    string
-	role    int      // of a field; see field.identityRole
-	missing []*field // of a struct: the target's fields that were not saved
-	listKey *field   // of a container that is or becomes a collection: the identity of the target's elements
+	target   *node // nil: the value is skipped
+	offset   uintptr
+	path     string
+	role     int      // of a field; see field.identityRole
+	missing  []*field // of a struct: the target's fields that were not saved
+	listKey  keyPath  // of a container that is or becomes a collection
+	embedded bool     // of a field, in the target
 }
 
 // bind connects a saved type with the type that it is loaded into.
@@ -168,7 +169,7 @@ func (s *schema) bindFields(n *node, path string) error {
 	for _, saved := range s.fields {
 		if f := byName[saved.name]; f != nil {
 			delete(byName, saved.name)
-			saved.offset, saved.role = f.offset, f.identityRole()
+			saved.offset, saved.role, saved.embedded = f.offset, f.identityRole(), f.embedded
 			if err := saved.bind(f.node, path+"."+f.name); err != nil {
 				return err
 			}

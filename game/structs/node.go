@@ -91,11 +91,14 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 func (n *node) describeFields(path string, outer []reflect.Type) error {
 	for i := range n.typ.NumField() {
 		f := n.typ.Field(i)
-		if f.Name == "_" || tagValue(f.Tag, "save") == "-" || tagValue(f.Tag, "json") == "-" {
+		if f.Name == "_" || skipsSave(f.Tag) {
 			if _, shown := lookup(f.Tag, "show"); shown {
 				return mistake(path+"."+f.Name, `a shown field must be saved; remove the tag "-" or the show tag`)
 			}
 			continue
+		}
+		if f.Anonymous && hasMarker(f.Type) { // its JSON would replace that of the struct
+			return mistake(path+"."+f.Name, "a Collection cannot be embedded; give the field a name")
 		}
 		child, err := describe(f.Type, path+"."+f.Name, outer)
 		if err != nil {
@@ -105,6 +108,10 @@ func (n *node) describeFields(path string, outer []reflect.Type) error {
 		n.shares = n.shares || child.shares
 	}
 	return nil
+}
+
+func skipsSave(tags reflect.StructTag) bool {
+	return tagValue(tags, "save") == "-" || tagValue(tags, "json") == "-"
 }
 
 func (n *node) isInteger() bool { return n.kind >= reflect.Int && n.kind <= reflect.Uint64 }

@@ -3,7 +3,6 @@
 package structs
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -142,7 +141,7 @@ func (m *match) RollbackLosses(stored []byte) (lines []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	earlier.rename(s)
+	earlier.complete(s)
 	f, err := newFormat(earlier, m.full.name)
 	if err == nil {
 		err = f.load(m.Save(nil), earlier.alloc())
@@ -160,11 +159,9 @@ func (s *schema) goType() reflect.Type {
 	case reflect.Struct:
 		var fields []reflect.StructField
 		for i, f := range s.fields {
-			tag := reflect.StructTag("save:" + strconv.Quote(f.name))
-			if _, id := s.identity(); f == id {
-				tag += ` show:"id"`
-			}
-			fields = append(fields, reflect.StructField{Name: "F" + strconv.Itoa(i), Type: f.goType(), Tag: tag})
+			fields = append(fields, reflect.StructField{
+				Name: "F" + strconv.Itoa(i), Type: f.goType(), Tag: reflect.StructTag("save:" + strconv.Quote(f.name)),
+			})
 		}
 		return reflect.StructOf(fields)
 	case reflect.Array:
@@ -172,16 +169,10 @@ func (s *schema) goType() reflect.Type {
 	case reflect.Slice:
 		return reflect.SliceOf(s.elem.goType())
 	case reflect.Map:
-		elem := s.elem.goType()
-		if n := s.target; s.collection && n != nil && n.collection == nil { // reflection cannot make a Collection
-			if n.elem.kind == reflect.Pointer {
-				elem = reflect.PointerTo(elem)
-			}
-			if n.key == nil {
-				return reflect.SliceOf(elem)
-			}
+		if s.collection {
+			return s.standInType()
 		}
-		return reflect.MapOf(s.key.goType(), elem)
+		return reflect.MapOf(s.key.goType(), s.elem.goType())
 	case reflect.Pointer:
 		return reflect.PointerTo(s.elem.goType())
 	}
@@ -194,17 +185,20 @@ func (s *schema) goType() reflect.Type {
 	return reflect.TypeFor[string]()
 }
 
-// rename gives the fields of a schema's goType their saved names, for errors, and embeds those that are embedded now.
-func (n *node) rename(s *schema) {
-	for i := range n.fields {
+// complete gives the node of a schema's goType what that type cannot express: its collections, the saved names of its
+// fields for errors, and the roles that those fields have now.
+func (n *node) complete(s *schema) {
+	if s.collection {
+		n.standIn()
+	}
+	for i, saved := range s.fields {
 		f := &n.fields[i]
-		f.name = f.savedName()
-		f.embedded = s.target != nil &&
-			slices.ContainsFunc(s.target.fields, func(g field) bool { return g.embedded && g.savedName() == f.name })
-		f.rename(s.fields[i])
+		f.name, f.embedded = saved.name, saved.embedded
+		f.tag += map[int]reflect.StructTag{roleID: ` show:"id"`, rolePlayer: ` show:"player"`}[saved.role]
+		f.complete(saved)
 	}
 	if n.elem != nil {
-		n.elem.rename(cmp.Or(s.elem, s))
+		n.elem.complete(s.elem)
 	}
 }
 
@@ -215,7 +209,7 @@ func (s *schema) unmatched(path, list string, visit func(list, field string)) {
 		return
 	}
 	if s.elem != nil {
-		if _, id := s.elem.identity(); id == nil && s.kind == reflect.Slice {
+		if _, id := s.elem.identity(); id == nil && s.listKey == nil && s.kind == reflect.Slice {
 			list = path
 		}
 		s.elem.unmatched(path, list, visit)

@@ -30,7 +30,7 @@ func (p *program) declareRounds(def *game.Def) error {
 	}
 	for f := range state.typ.Fields() {
 		_, tagged := lookup(f.Tag, "round")
-		if tagged && (tagValue(f.Tag, "save") == "-" || tagValue(f.Tag, "json") == "-") {
+		if tagged && skipsSave(f.Tag) {
 			return mistake(state.typ.Name()+"."+f.Name, `a kept field must be saved; remove the tag "-"`)
 		}
 	}

@@ -135,28 +135,34 @@ func (t *table) each(at cursor, visit func()) {
 		visit()
 		return
 	}
-	one := func(e entry) {
-		if at[t.depth] = (entry{e.key, t.follow(e.value)}); at[t.depth].value != nil {
+	t.outer.each(at, func() {
+		t.eachIn(at[t.depth-1].value, func(e entry) {
+			at[t.depth] = e
 			visit()
+		})
+	})
+}
+
+// eachIn visits the elements that a table has in one parent.
+func (t *table) eachIn(parent unsafe.Pointer, visit func(entry)) {
+	one := func(e entry) {
+		if e.value = t.follow(e.value); e.value != nil {
+			visit(e)
 		}
 	}
-	t.outer.each(at, func() {
-		parent := at[t.depth-1].value
-		if c := t.of.collection; c != nil {
-			c.each((*pages)(unsafe.Add(parent, t.offset)).root, one)
-			return
+	switch p := unsafe.Add(parent, t.offset); {
+	case t.of.collection != nil:
+		t.of.collection.each((*pages)(p).root, one)
+	case t.of.kind == reflect.Map:
+		for _, e := range t.of.entries(p) {
+			one(e)
 		}
-		if t.of.kind == reflect.Map {
-			for _, e := range t.of.entries(unsafe.Add(parent, t.offset)) {
-				one(e)
-			}
-			return
-		}
+	default:
 		first, length, stride := t.slots(parent)
 		for i := range uintptr(length) {
 			one(entry{value: unsafe.Add(first, i*stride)})
 		}
-	})
+	}
 }
 
 func (c cursor) float(r *ref) float64 { return loadFloat(r.kind, c.pointer(r)) }

@@ -260,6 +260,9 @@ func (g *guarded) load(b []byte) (err error) {
 	return g.Match.Load(b)
 }
 
+// maxDifferences bounds the list of changed fields, in which the string keys of a map look like fields.
+const maxDifferences = 12
+
 // difference says which fields came and went between two states; "" where their fields have no names.
 func difference(before, after []byte) string {
 	before, _ = structs.JSON(before)
@@ -282,7 +285,9 @@ func difference(before, after []byte) string {
 			list = append(list, p+" was removed")
 		}
 	}
-	slices.Sort(list)
+	if slices.Sort(list); len(list) > maxDifferences {
+		list = append(list[:maxDifferences], fmt.Sprint("and ", len(list)-maxDifferences, " more"))
+	}
 	return strings.Join(list, "; ")
 }
 
@@ -291,6 +296,10 @@ func paths(v any, at string, into map[string]bool) {
 	switch v := v.(type) {
 	case map[string]any:
 		for k, x := range v {
+			if strings.Trim(k, "-0123456789") == "" { // the key of an element
+				paths(x, at+"[]", into)
+				continue
+			}
 			into[strings.TrimPrefix(at+"."+k, ".")] = true
 			paths(x, at+"."+k, into)
 		}

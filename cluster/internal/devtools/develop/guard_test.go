@@ -291,3 +291,23 @@ func TestAFailedMigrationSendsNoGrant(t *testing.T) {
 		}
 	}
 }
+
+func TestANewFieldOfManyElementsIsOneDifference(t *testing.T) {
+	got := difference([]byte(`{"Trees":[{"X":1}]}`), []byte(`{"Trees":{"-1":{"X":1,"Age":0},"7":{"X":1,"Age":0}}}`))
+	if got != "Trees[].Age is new and starts at zero" {
+		t.Error(got)
+	}
+}
+
+func TestASlowRehearsalIsNoInfiniteLoop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		def := definition(func(*rules, *game.Tick) { time.Sleep(stuck / 10) })
+		k, err := gametest.Snapshot(def, gametest.Options{Ticks: 1})
+		if err == nil {
+			err = rehearse(def, k)
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
@@ -57,8 +58,13 @@ func Rehearse(def game.Def, o Order) error {
 	return nil
 }
 
+// rehearse first plays one tick, to learn how long a state of this size may take on this machine.
 func rehearse(def game.Def, k gametest.Saved) error {
-	err := sandbox.Run(2*stuck, func() error { return gametest.Rehearse(def, k, rehearsal) })
+	start := time.Now()
+	err := sandbox.Run(2*stuck, func() error { return gametest.Rehearse(def, k, 1) })
+	if limit := 2*stuck + rehearsal*time.Since(start); err == nil {
+		err = sandbox.Run(limit, func() error { return gametest.Rehearse(def, k, rehearsal) })
+	}
 	if errors.Is(err, gametest.ErrLoad) {
 		return nil
 	}

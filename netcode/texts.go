@@ -159,7 +159,8 @@ func (t *texts) missing(sent *textsSent, seat *game.Player, fan *fanout.Fanout, 
 		return nil
 	}
 	t.batch = t.batch[:0]
-	for i, c := range [...]game.Channel{game.All, game.Team(seat.Team), game.Own(seat.Number), loop.Beside(seat.Number)} {
+	channels := [...]game.Channel{game.All, game.Team(seat.Team), game.Own(seat.Number), loop.Beside(seat.Number)}
+	for i, c := range channels {
 		if u := t.channels[c]; u != nil && u.version != sent.versions[i] {
 			sent.versions[i] = u.version
 			t.add(sent, rows, u.numbers...)

@@ -7,7 +7,8 @@ import (
 )
 
 // checkLoads gives Load what nobody saved: prefixes, additions, noise, and saved bytes with bits flipped.
-func checkLoads(s *Sim, save []byte, rnd *game.Rand) error {
+func checkLoads(sim *Sim, save []byte, rnd *game.Rand) error {
+	s := &loadTarget{sim: sim}
 	step := max(1, len(save)/200)
 	for n := 0; n < len(save); n += step {
 		if err := mustRefuse(s, save[:n], fmt.Sprintf("the first %d of %d bytes", n, len(save))); err != nil {
@@ -22,7 +23,7 @@ func checkLoads(s *Sim, save []byte, rnd *game.Rand) error {
 		for i := range noise {
 			noise[i] = byte(rnd.Uint64())
 		}
-		if _, err := loadFresh(s, noise); err != nil {
+		if _, err := s.load(noise); err != nil {
 			return fmt.Errorf("loading %d random bytes: %w", len(noise), err)
 		}
 		flipped := append([]byte(nil), save...)
@@ -31,15 +32,15 @@ func checkLoads(s *Sim, save []byte, rnd *game.Rand) error {
 				flipped[rnd.IntN(len(flipped))] ^= 1 << rnd.IntN(8)
 			}
 		}
-		if _, err := loadFresh(s, flipped); err != nil {
+		if _, err := s.load(flipped); err != nil {
 			return fmt.Errorf("loading a state with flipped bits: %w", err)
 		}
 	}
 	return nil
 }
 
-func mustRefuse(s *Sim, b []byte, what string) error {
-	refused, err := loadFresh(s, b)
+func mustRefuse(s *loadTarget, b []byte, what string) error {
+	refused, err := s.load(b)
 	if err != nil {
 		return fmt.Errorf("loading %s: %w", what, err)
 	}
@@ -49,13 +50,21 @@ func mustRefuse(s *Sim, b []byte, what string) error {
 	return nil
 }
 
-// loadFresh loads b into a fresh match.
-func loadFresh(s *Sim, b []byte) (refused, err error) {
-	m, err := s.Def.New(s.Setup)
-	if err != nil {
-		return nil, err
+// loadTarget has the match that damaged states are loaded into.
+type loadTarget struct {
+	sim   *Sim
+	match game.Match
+}
+
+// load uses a new match each time, except in a game with collections: its Start may take long, and what the Load of
+// package structs returns does not depend on the state that it overwrites.
+func (t *loadTarget) load(b []byte) (refused, err error) {
+	if t.match == nil || !t.sim.Def.Collections {
+		if t.match, err = t.sim.Def.New(t.sim.Setup); err != nil {
+			return nil, err
+		}
 	}
-	return load(m, b)
+	return load(t.match, b)
 }
 
 // load loads b: refused is what Load returned, err says that it panicked.

@@ -99,8 +99,8 @@ func (c Collection[K, V]) From(key K) iter.Seq2[K, V] {
 func (c *Collection[K, V]) Set(key K, value V) {
 	t, e := c.tree(), btree.Entry[K, V]{Key: key, Value: value}
 	n := c.pages.node
-	if id := n.collection.id; id != nil && *(*K)(unsafe.Add(unsafe.Pointer(&e.Value), id.offset)) != key {
-		panic("structs: " + n.wrongKey())
+	if wrong := n.wrongKey(n.collection.at(unsafe.Pointer(&e), 0)); wrong != "" {
+		panic("structs: " + wrong)
 	}
 	if old := t.Find(c.pages.root, key); old != nil && memoryOf(old) == memoryOf(&e.Value) {
 		return

@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"reflect"
@@ -81,8 +82,8 @@ func (n *node) build(p unsafe.Pointer, count int, fill func(i int, e entry) bool
 	root, duplicate := c.Build(count, func(i int, at unsafe.Pointer) bool {
 		e := c.at(at, 0)
 		ok := fill(i, e)
-		if ok && c.id != nil && c.idOf(e) != loadBits(n.key.kind, e.key) && err == nil {
-			err = fmt.Errorf("at %v, %s", n.key.value(e.key), n.wrongKey())
+		if wrong := n.wrongKey(e); ok && wrong != "" && err == nil {
+			err = errors.New(wrong)
 		}
 		return ok
 	})
@@ -115,8 +116,8 @@ func (d *decoder) dropKey(s *schema, slot unsafe.Pointer, index int) {
 	kind, key := s.listKey.in(d.plainElement(s, slot), index)
 	if isText := kind == reflect.String; isText != (s.key.kind == reflect.String) ||
 		isText && text != *(*string)(key) || !isText && number != loadBits(kind, key) {
-		d.fail(mistake(s.path, "a list would lose the keys of the saved Collection, which are not the elements' ids or "+
-			"indexes; use a map"))
+		d.fail(mistake(s.path, "a list would lose the keys of the saved Collection, which are not the elements' "+
+			"ids or indexes; use a map"))
 	}
 }
 

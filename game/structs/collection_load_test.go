@@ -65,7 +65,7 @@ func TestLoadingACollectionLosesNothing(t *testing.T) {
 	second := func(_ any, err error) error { return err }
 	for want, err := range map[string]error{
 		"two saved elements have the key 4": second(loadAs[stones]([]stone{{ID: 4}, {ID: 4}})),
-		"at 5, a key of the Collection":     second(loadAs[stones](map[int]stone{5: {ID: 4}})),
+		"the key 5 of a Collection":         second(loadAs[stones](map[int]stone{5: {ID: 4}})),
 		"does not fit the key":              second(loadAs[structs.Collection[uint8, stone]]([]stone{{ID: 300}})),
 		"the id or index":                   second(loadAs[structs.Collection[string, int]]([]int{1})),
 		"a list would lose the keys":        second(loadAs[[]int](collectionOf(map[int]int{0: 1, 2: 1}))),

@@ -2,6 +2,7 @@ package structs
 
 import (
 	"reflect"
+	"strconv"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game/structs/internal/btree"
@@ -123,10 +124,19 @@ func (n *node) plainType() reflect.Type {
 	return n.typ
 }
 
-const onlyInState = "a Collection can only be part of a match's state; use a slice or a map here"
+// outsideState is the error for a Collection in a value that travels as JSON.
+func outsideState(path string, t reflect.Type) error {
+	return mistake(path, t.String()+" can only be part of a match's state; use a slice or a map here")
+}
 
-func (n *node) wrongKey() string {
-	return "a key of the Collection differs from " + n.elem.typ.Name() + "." + n.collection.id.name +
+// wrongKey describes an entry whose id has to equal its key, and does not. For any other, it returns "".
+func (n *node) wrongKey(e entry) string {
+	c := n.collection
+	if c.id == nil || c.idOf(e) == loadBits(n.key.kind, e.key) {
+		return ""
+	}
+	return "the key " + strconv.FormatInt(loadBits(n.key.kind, e.key), 10) + " of a Collection differs from " +
+		n.elem.typ.Name() + "." + c.id.name + ", which is " + strconv.FormatInt(c.idOf(e), 10) +
 		"; use that field as the key, or give the key a type of its own"
 }
 

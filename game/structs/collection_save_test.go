@@ -130,7 +130,8 @@ func TestLargeMapIsLoggedOnce(t *testing.T) {
 	for range 5 {
 		m.Step()
 	}
-	if s := log.String(); strings.Count(s, "structs.Collection") != 1 || !strings.Contains(s, "yard.Boxes entries=1200") {
+	s := log.String()
+	if strings.Count(s, "structs.Collection") != 1 || !strings.Contains(s, "yard.Boxes entries=1200") {
 		t.Error(s)
 	}
 }

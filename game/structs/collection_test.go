@@ -145,6 +145,9 @@ func TestCollectionIsOrderedAndAValue(t *testing.T) {
 	if got := maps.Collect(before.From(1)); !maps.Equal(got, map[int]string{3: "3", 9: "9"}) {
 		t.Errorf("from 1 on: %v", got)
 	}
+	if got := fmt.Sprint(before); got != "map[-5:-5 0:0 3:3 9:9]" {
+		t.Errorf("it prints as %s", got)
+	}
 	if c.Delete(9) || c.Update(9, nil) || !c.Update(3, func(*string) { c.Delete(3) }) || c.Has(3) {
 		t.Error("a deleted element is there")
 	}
@@ -202,7 +205,9 @@ func TestMistakesWithCollections(t *testing.T) {
 	}{
 		{"differs from stone.ID", panics(func(c *stones) { c.Set(2, stone{}) })},
 		{"differs from stone.ID", panics(func(c *stones) { c.Update(1, func(s *stone) { s.ID++ }) })},
-		{"during its own Update", panics(func(c *stones) { c.Update(1, func(*stone) { c.Set(1, stone{ID: 1, X: 1}) }) })},
+		{"during its own Update", panics(func(c *stones) {
+			c.Update(1, func(*stone) { c.Set(1, stone{ID: 1, X: 1}) })
+		})},
 		{"Objects: a Collection copies its elements", stateError[holder[structs.Collection[int, *stone]]]()},
 		{"Objects[]: an interface cannot be saved", stateError[holder[structs.Collection[int, any]]]()},
 		{"Objects[].Index: a Collection saves all", stateError[holder[structs.Collection[int, []unsaved]]]()},

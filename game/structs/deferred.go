@@ -76,7 +76,7 @@ func (p *program) declareHandlers(def *game.Def) error {
 // checkJSON reports a part of a type that does not survive its way through JSON. t may be nil.
 func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
 	if t != nil && hasMarker(t) {
-		return mistake(path, onlyInState)
+		return outsideState(path, t)
 	}
 	if t == nil || encodesItself(t) || slices.Contains(outer, t) {
 		return nil

@@ -79,7 +79,7 @@ func (w wireTypes) declare(t reflect.Type, path string, outer []reflect.Type) er
 	n := node{kind: t.Kind()}
 	switch {
 	case hasMarker(t):
-		return mistake(path, onlyInState)
+		return outsideState(path, t)
 	case n.isScalar() || n.kind == reflect.Interface || encodesItself(t):
 		return nil
 	case n.kind == reflect.Struct:

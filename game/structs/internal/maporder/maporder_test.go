@@ -105,7 +105,8 @@ func check[K, V comparable](v *Visitor, o *Order, m *map[K]V) error {
 }
 
 func TestEntriesAreSortedByNumber(t *testing.T) {
-	o := New(reflect.TypeFor[map[uint64]bool](), SortKey{Number: func(e unsafe.Pointer) uint64 { return *(*uint64)(e) }})
+	by := SortKey{Number: func(e unsafe.Pointer) uint64 { return *(*uint64)(e) }}
+	o := New(reflect.TypeFor[map[uint64]bool](), by)
 	r, m := rand.New(rand.NewPCG(1, 2)), map[uint64]bool{}
 	var v Visitor
 	for range 3 * radixFrom {

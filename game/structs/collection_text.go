@@ -6,9 +6,15 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 )
+
+// Format makes package fmt print the Collection as it prints a map. A prediction module does not have it.
+func (c Collection[K, V]) Format(f fmt.State, verb rune) {
+	fmt.Fprintf(f, fmt.FormatString(f, verb), maps.Collect(c.All()))
+}
 
 // MarshalJSON encodes the Collection as package json encodes a map. A prediction module does not have it.
 func (c Collection[K, V]) MarshalJSON() ([]byte, error) { return json.Marshal(maps.Collect(c.All())) }

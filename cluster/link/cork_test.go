@@ -112,6 +112,20 @@ func TestCorkAllocatesNothing(t *testing.T) {
 	}
 }
 
+func TestOutboxKeepsItsBuffers(t *testing.T) {
+	o := newOutbox(1 << 20)
+	allocs := testing.AllocsPerRun(100, func() {
+		putMessage(o)
+		b, _, _ := o.take()
+		o.wrote(len(b))
+		o.back(b)
+		o.take() // the writer looks again before it waits
+	})
+	if allocs > 0 {
+		t.Errorf("%v allocations per write", allocs)
+	}
+}
+
 // Only the first and the last holds of a batch need what all cores share.
 func TestCorkIsNotLockedWithinBatch(t *testing.T) {
 	var c Cork

@@ -108,7 +108,9 @@ func (o *outbox) signal() {
 func (o *outbox) take() (b []byte, t tally, last bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	b, o.buf, o.spare = o.buf, o.spare, nil
+	if len(o.buf) > 0 { // an empty buffer would not come back
+		b, o.buf, o.spare = o.buf, o.spare, nil
+	}
 	o.taken, t, o.tally = len(b), o.tally, tally{}
 	return b, t, o.ending || o.closed
 }

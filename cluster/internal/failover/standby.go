@@ -155,9 +155,8 @@ func (g *group) answer(to string, msg []byte, err error) {
 
 // logDivergence says once that a game's ticks are not the same on two nodes. Other errors are usual, and counted where they arise.
 func (g *group) logDivergence(err error) {
-	var diverged *loop.DivergedError
-	switch {
-	case errors.As(err, &diverged):
+	switch _, diverged := errors.AsType[*loop.DivergedError](err); {
+	case diverged:
 		g.f.log.Warn("standby diverged: the game is not deterministic, replicating state differences instead",
 			"match", g.match, "err", err)
 	case errors.Is(err, replica.ErrRules):

@@ -29,9 +29,10 @@ type Cork struct {
 // corkShard counts some of a Cork's holds. Only the first and the last of a batch touch the Cork itself.
 type corkShard struct {
 	mu    sync.Mutex // guards the following
-	batch uint64     // changes when a batch times out
+	batch uint64     // counts timeouts
 	holds int        // on the current batch
-	_     [40]byte   // fills a cache line
+	late  int        // those of them from before the last timeout
+	_     [32]byte   // fills a cache line
 }
 
 // A Hold is one goroutine's part in the batches of a Cork. Safe for concurrent use.
@@ -89,7 +90,10 @@ func (h *Hold) release(worked time.Duration) (last bool) {
 	if worked > corkTimeout/2 {
 		h.skip = corkPenalty
 	}
-	if h.held && h.batch == s.batch {
+	if h.held && s.batch-h.batch <= 1 {
+		if h.batch != s.batch {
+			s.late--
+		}
 		s.holds--
 		last = s.holds == 0 && h.cork.held.Add(-1) == 0
 	}
@@ -116,14 +120,17 @@ func (c *Cork) delay(writer chan<- struct{}) bool {
 	return true
 }
 
-// timeOut ends the current batch without the holds that are left.
+// timeOut lets the waiting messages leave. A hold outlasts one timeout, or the rest of a long batch would need a write
+// for each message. After the second, its goroutine counts as hanging.
 func (c *Cork) timeOut() {
 	for i := range c.shards {
 		s := &c.shards[i]
 		s.mu.Lock()
 		if s.holds > 0 {
-			s.batch, s.holds = s.batch+1, 0
-			c.held.Add(-1)
+			s.holds -= s.late
+			if s.batch, s.late = s.batch+1, s.holds; s.holds == 0 {
+				c.held.Add(-1)
+			}
 		}
 		s.mu.Unlock()
 	}

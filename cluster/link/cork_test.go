@@ -63,7 +63,30 @@ func TestCorkDelaysOnlyMessages(t *testing.T) {
 	})
 }
 
-// A goroutine that hangs or is slow delays one batch by the timeout, and no later one.
+func TestCorkGathersTheRestOfALongBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var c Cork
+		o, holds := corkedOutbox(&c), []*Hold{c.NewHold(), c.NewHold(), c.NewHold()}
+		for range 3 {
+			for _, h := range holds {
+				h.Acquire()
+			}
+			putMessage(o)
+			if time.Sleep(corkTimeout); !signaled(o) {
+				t.Fatal("a message still waits after the timeout")
+			}
+			for i, h := range holds {
+				putMessage(o)
+				h.Release(0)
+				if last := i == len(holds)-1; signaled(o) != last {
+					t.Fatalf("after hold %d the writer is woken: %v", i, !last)
+				}
+			}
+		}
+	})
+}
+
+// A goroutine that hangs or is slow delays two batches by the timeout, and no later one.
 func TestCorkDoesNotWaitForSlowHold(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var c Cork
@@ -75,11 +98,13 @@ func TestCorkDoesNotWaitForSlowHold(t *testing.T) {
 			quick.Release(0)
 			return signaled(o)
 		}
-		if batch() {
-			t.Fatal("the first batch did not wait")
-		}
-		if time.Sleep(corkTimeout); !signaled(o) {
-			t.Fatal("the batch still waits after the timeout")
+		for i := range 2 {
+			if batch() {
+				t.Fatalf("batch %d did not wait", i)
+			}
+			if time.Sleep(corkTimeout); !signaled(o) {
+				t.Fatalf("batch %d still waits after the timeout", i)
+			}
 		}
 		if !batch() {
 			t.Fatal("a batch waits for a goroutine that hangs")

@@ -241,9 +241,9 @@ picture: build
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-# Measure everything and fill bots/BENCHMARKS.md (Linux, about 18 minutes); ROWS= selects rows, BASE=COMMIT compares
+# Measure everything and fill bots/BENCHMARKS.md (Linux, about an hour); ROWS= or TABLES= select, BASE=COMMIT compares
 benchmarks:
-	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) \
+	go run -C .ci ./bench -rows "$(ROWS)" -tables "$(TABLES)" -base "$(BASE)" $(if $(LOSS),-loss) \
 		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
 
 # Measure play under real packet loss between network namespaces (Linux, as root; about three minutes)

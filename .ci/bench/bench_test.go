@@ -55,11 +55,12 @@ func readPage(t *testing.T, root, name string) string {
 
 func TestSelectRows(t *testing.T) {
 	for rows, want := range map[string]string{
-		"idle":                      "idle/1 idle/3",
-		"arena/75x2, idle/3,idle/3": "arena/75x2/1 floor/75x2 arena/75x2/3 idle/3",
-		"state/10kB/json":           "state/10kB/json/1 state/10kB/json/3",
-		"cores/1":                   "cores/1/1 cores/1/3",
-		"arena/6x64/2":              "arena/6x64/2 floor/6x64",
+		"idle":                       "idle/1 idle/3",
+		"arena/150x2, idle/3,idle/3": "arena/150x2/1 floor/150x2 arena/150x2/3 idle/3",
+		"tick/2k":                    "tick/2k/1 tick/2k/3",
+		"state/10kB/json":            "state/10kB/json/1 state/10kB/json/3",
+		"cores/1":                    "cores/1/1 cores/1/3",
+		"arena/6x64/2":               "arena/6x64/2 floor/6x64",
 	} {
 		if got := strings.Join(names(mustSelect(t, options{rows: rows})), " "); got != want {
 			t.Errorf("%s selects %s, want %s", rows, got, want)
@@ -169,6 +170,33 @@ func TestPagesKeepTheirText(t *testing.T) {
 	}
 }
 
+func TestFillOneTable(t *testing.T) {
+	if got := names(mustSelect(t, options{tables: "tick"})); !slices.Equal(got, tickRows()) {
+		t.Errorf("the table selects %v", got)
+	}
+	for _, o := range []options{{tables: "run"}, {tables: "tick", rows: "idle"}} {
+		if _, err := selectRows(o); err == nil {
+			t.Errorf("%+v is accepted", o)
+		}
+	}
+	got := sample{"cpu": 900, "cores": 0.27, "allocs": 2}
+	addCounts(got, map[string]float64{wakeupsSeries: 10}, map[string]float64{wakeupsSeries: 60}, 100)
+	root, all := copyPages(t), results{"tick/duels/1": {samples: []sample{got}}}
+	if err := fillPages(root, sections("today", "", all), "tick"); err != nil {
+		t.Fatal(err)
+	}
+	page := readPage(t, root, benchmarksPage)
+	if !strings.Contains(page, "| 150 × 2 | none | 1 | 27% | 60.0 | - | 0.50 | 2.00 | 0 |") ||
+		!strings.Contains(page, "|\n\ntoday\n") {
+		t.Error(page)
+	}
+	for _, part := range generated.FindAllStringSubmatch(readPage(t, "../..", benchmarksPage), -1) {
+		if part[1] != "tick" && !strings.Contains(page, part[0]) {
+			t.Errorf("the section %s has changed", part[1])
+		}
+	}
+}
+
 func TestFreezesWithoutLossDiscardTheRun(t *testing.T) {
 	const valid = "client\tloss\tkbit\tfreezes\ngo\t0\t0\t0.0\ngo\t2\t64\t9.5\n"
 	if err := checkLoss(valid); err != nil {
@@ -194,9 +222,16 @@ func TestRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, r := range rows {
+		r.matches = min(r.matches, 4) // the machine may be busy with other tests
+		if r.role != "" {
+			r.measure = r.workload.measure
+		}
 		got, err := r.measure(t.Context(), l, sides[0])
 		if err != nil || got["cpu"] <= 0 || got["bots"] <= 0 || got["frames"] <= 0 && got["bots"] < saturated {
 			t.Errorf("%s: %v, %v", r.name, got, err)
+		}
+		if r.role == "bots" && min(got["wakeups"], got["read"]) <= 0 && got["bots"] < saturated {
+			t.Errorf("%s: the counts are %v", r.name, got)
 		}
 		if _, profiled := got["mutex"]; err == nil && profiled != (r.cores > 0) {
 			t.Errorf("%s: the profiles have %v", r.name, got)

@@ -21,6 +21,7 @@ import (
 type options struct {
 	root           string // of the checkout
 	rows, base     string
+	tables         string
 	rounds         int
 	warmup, window time.Duration
 	loss           bool
@@ -30,10 +31,11 @@ func main() {
 	var o options
 	flag.StringVar(&o.root, "root", "..", "the checkout to measure")
 	flag.StringVar(&o.rows, "rows", "", "comma-separated rows or groups to measure; the pages are then left alone")
+	flag.StringVar(&o.tables, "tables", "", "comma-separated tables to measure and fill; the others are left alone")
 	flag.StringVar(&o.base, "base", "", "a commit or the folder of a checkout to compare with")
 	flag.IntVar(&o.rounds, "rounds", 3, "how often to measure each row")
-	flag.DurationVar(&o.warmup, "warmup", 1500*time.Millisecond, "time from the last join to the measurement")
-	flag.DurationVar(&o.window, "window", 3*time.Second, "length of one measurement")
+	flag.DurationVar(&o.warmup, "warmup", 15*time.Second, "time from the last join to the measurement")
+	flag.DurationVar(&o.window, "window", 5*time.Second, "length of one measurement")
 	flag.BoolVar(&o.loss, "loss", false, "also measure packet loss, which needs root")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -81,7 +83,7 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 		fmt.Fprintf(out, "\n%s\n%s", l.lossOutput, lossTable(l.lossOutput, sides[0].results["loss"]))
 	}
 	if o.base == "" && o.rows == "" {
-		if err := fillPages(o.root, sections(about, l.lossOutput, sides[0].results)); err != nil {
+		if err := fillPages(o.root, sections(about, l.lossOutput, sides[0].results), words(o.tables)...); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "\nwrote %s and %s\n", benchmarksPage, readmePage)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 )
 
 const (
@@ -18,7 +19,8 @@ const (
 var generated = regexp.MustCompile(`(?s)<!-- make benchmarks: (\w+) -->.*?<!-- end -->`)
 
 // fillPages replaces the generated parts of both pages. It writes nothing unless pages and sections fit together.
-func fillPages(root string, sections map[string]string) error {
+// If only some tables are named, each gets the description of the run, since the one at the top is about the others.
+func fillPages(root string, sections map[string]string, only ...string) error {
 	filled, used := map[string]string{}, map[string]bool{}
 	for _, name := range []string{benchmarksPage, readmePage} {
 		text, err := os.ReadFile(filepath.Join(root, name))
@@ -30,7 +32,13 @@ func fillPages(root string, sections map[string]string) error {
 			if used[section] = true; sections[section] == "" {
 				err = fmt.Errorf("%s has a marker for %q, which is no section", name, section)
 			}
-			return fmt.Sprintf("<!-- make benchmarks: %s -->\n\n%s\n<!-- end -->", section, sections[section])
+			content := sections[section]
+			if len(only) > 0 && !slices.Contains(only, section) {
+				return part
+			} else if len(only) > 0 && name == benchmarksPage {
+				content += "\n" + sections["run"]
+			}
+			return fmt.Sprintf("<!-- make benchmarks: %s -->\n\n%s\n<!-- end -->", section, content)
 		})
 		if err != nil {
 			return err

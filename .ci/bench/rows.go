@@ -4,7 +4,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"runtime"
 	"slices"
@@ -23,23 +25,52 @@ type row struct {
 }
 
 // standardRows are what the page shows, besides the baselines that the arena's rows bring along.
-var standardRows = append([]string{
-	"arena/30x16/1", "arena/30x16/3", "arena/30x16/tls", "arena/75x2/1", "arena/75x2/3", "arena/150x2/1",
+var standardRows = slices.Concat(tickRows(), []string{
+	"arena/30x16/1", "arena/30x16/3", "arena/30x16/tls", "arena/50x16/1", "arena/150x2/1", "arena/150x2/3",
 	"arena/1x1000/1",
 	"state/1kB/json/1", "state/1kB/json/3", "state/1kB/binary/1", "state/1kB/binary/3",
 	"state/10kB/json/1", "state/10kB/json/3", "state/10kB/binary/1", "state/10kB/binary/3",
 	"state/100kB/json/1", "state/100kB/json/3", "state/100kB/binary/1", "state/100kB/binary/3",
-	"world/empty/1", "world/empty/3", "world/2k/1", "world/2k/3", "world/20k/1", "world/20k/3",
+	"world/20k/1", "world/20k/3",
 	"world/tiles/1", "world/tiles/3", "world/near/1", "world/near/3", "world/churn/1", "world/churn/3",
 	"world/map/1", "world/map/3", "world/rows/1", "world/rows/3",
 	webClientRow, goClientRow,
 	"idle/1", "idle/3",
 	"failover/kill", "failover/stop", "matchmaking/3",
 	"micro/tick", "micro/connection", "micro/interest", "micro/hits", "micro/structs",
-}, coresRows()...)
+}, coresRows())
+
+// lightFrom is the number of arena players whose bots would cause gaps of their own if all decoded their frames.
+const lightFrom = 800
 
 // keyRows are compared with a base by default: those where the fixed cost of a match matters most.
-const keyRows = "arena/75x2/3,arena/30x16/3,arena/75x2/1,arena/150x2/1,state/100kB/binary/3,idle/3"
+const keyRows = "tick/duels,tick/20k/3,arena/30x16/3,idle/3"
+
+// tableRows are the rows of the tables that can be filled on their own.
+var tableRows = map[string]string{
+	"tick": "tick", "arena": "arena", "cores": "cores", "state": "state", "world": "world", "idle": "idle",
+	"headline": "arena/30x16/1,arena/30x16/3,arena/1x1000/1,failover/kill",
+}
+
+// tickLoad is the workload of the rows tick/NAME/NODES. Its game is world-WORLD of subject/world.go.
+type tickLoad struct {
+	name, world, objects string
+	matches, players     int
+}
+
+var tickLoads = []tickLoad{
+	{"teams", "empty", "none", 30, 16},
+	{"duels", "empty", "none", 150, 2},
+	{"2k", "2k", "2,000 in a slice", 45, 4},
+	{"20k", "20k", "20,000 in a slice", 20, 4},
+}
+
+func tickRows() (names []string) {
+	for _, t := range tickLoads {
+		names = append(names, "tick/"+t.name+"/1", "tick/"+t.name+"/3")
+	}
+	return names
+}
 
 // world is a game with a large visible state; see subject/world.go.
 type world struct {
@@ -48,17 +79,16 @@ type world struct {
 }
 
 var worlds = []world{
-	{"empty", "only players", 30, 16},
-	{"2k", "2,000 objects", 15, 4},
-	{"20k", "20,000 objects", 4, 4},
-	{"tiles", "256 × 256 tiles", 4, 4},
-	{"near", "20,000 objects, `near`", 4, 16},
-	{"churn", "20,000 objects that come and go", 4, 4},
-	{"map", "2,000 objects in a Go map", 4, 4},
-	{"rows", "20,000 objects, on rows", 4, 4},
+	{"20k", "20,000 objects", 20, 4},
+	{"tiles", "256 × 256 tiles", 30, 4},
+	{"near", "20,000 objects, `near`", 10, 16},
+	{"churn", "20,000 objects that come and go", 12, 4},
+	{"map", "2,000 objects in a Go map", 12, 4},
+	{"rows", "20,000 objects, on rows", 7, 4},
 }
 
 var (
+	tickRow  = regexp.MustCompile(`^tick/([\w-]+)/([1-9])$`)
 	worldRow = regexp.MustCompile(`^world/(\w+)/([1-9])$`)
 	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9]|tls)$`)
 	stateRow = regexp.MustCompile(`^state/(1|10|100)kB/(json|binary)/([1-9])$`)
@@ -77,14 +107,20 @@ func parseRow(name string) (r row, ok bool) {
 		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]),
 			nodes: count(m[3])}
 		r.tls = m[3] == "tls"
+		r.light = r.players > 255 || r.matches*r.players >= lightFrom
 	} else if m := coresRow.FindStringSubmatch(name); m != nil && count(m[1]) <= runtime.NumCPU() {
 		r.workload = workload{role: "bots", game: "arena", matches: duelsPerCore * count(m[1]), players: 2,
 			nodes: count(m[2]), cores: count(m[1])}
 	} else if m := stateRow.FindStringSubmatch(name); m != nil {
-		r.workload = workload{role: "bots", game: m[2] + "-" + m[1], matches: 30, players: 2, nodes: count(m[3])}
-		if m[1] == "100" {
-			r.matches = 10 // more would fill the core with JSON
+		r.workload = workload{role: "bots", game: m[2] + "-" + m[1], players: 2, nodes: count(m[3])}
+		r.matches = map[string]int{"1": 120, "10": 60, "100": 14}[m[1]] // more would fill the core with JSON
+	} else if m := tickRow.FindStringSubmatch(name); m != nil {
+		i := slices.IndexFunc(tickLoads, func(t tickLoad) bool { return t.name == m[1] })
+		if i < 0 {
+			return row{}, false
 		}
+		r.workload = workload{role: "bots", game: "world-" + tickLoads[i].world, matches: tickLoads[i].matches,
+			players: tickLoads[i].players, nodes: count(m[2])}
 	} else if m := worldRow.FindStringSubmatch(name); m != nil {
 		i := slices.IndexFunc(worlds, func(w world) bool { return w.name == m[1] })
 		if i < 0 {
@@ -122,15 +158,28 @@ func (r row) floorName() string {
 	return fmt.Sprintf("floor/%dx%d", r.matches, r.players)
 }
 
+// words splits a list at commas and spaces.
+func words(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+
 // selectRows returns the rows that the options ask for, each baseline right after the first row that needs it.
 func selectRows(o options) (rows []row, err error) {
+	if o.tables != "" && (o.rows != "" || o.base != "") {
+		return nil, errors.New("tables cannot be combined with rows or a base, which leave the pages alone")
+	}
+	for _, table := range words(o.tables) {
+		if tableRows[table] == "" {
+			return nil, fmt.Errorf("table %q cannot be filled on its own; use one of %v",
+				table, slices.Sorted(maps.Keys(tableRows)))
+		}
+		o.rows += tableRows[table] + ","
+	}
 	names := standardRows
 	if o.base != "" && o.rows == "" {
 		o.rows = keyRows
 	}
 	if o.rows != "" && o.rows != "all" {
 		names = nil
-		for word := range strings.FieldsFuncSeq(o.rows, func(r rune) bool { return r == ',' || r == ' ' }) {
+		for _, word := range words(o.rows) {
 			group := slices.DeleteFunc(slices.Clone(standardRows), func(name string) bool {
 				return !strings.HasPrefix(name, strings.TrimSuffix(word, "/")+"/")
 			})

@@ -98,7 +98,8 @@ func summary(rows []row, all results) string {
 // comparison shows the ratio of the medians of CPU time, and other figures as base → current.
 func comparison(rows []row, current, base results) string {
 	t := newTable("row", "CPU, current ÷ base", "base µs", "range", "current µs", "range", "× baseline", "frames/s",
-		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs", "join ms", "join bytes", "join gap ms")
+		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs", "join ms", "join bytes", "join gap ms",
+		"system calls", "wake-ups", "allocations", "bytes read")
 	for _, r := range rows {
 		if !r.compared || r.role == "" {
 			continue
@@ -109,7 +110,7 @@ func comparison(rows []row, current, base results) string {
 			was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
 			number(was.median("cpu")/floor) + " → " + number(now.median("cpu")/floor),
 		}
-		for _, figure := range strings.Fields("frames bytes gap ack late client join joinbytes joingap") {
+		for _, figure := range append(words("frames bytes gap ack late client join joinbytes joingap"), counts...) {
 			cells = append(cells, number(was.median(figure))+" → "+number(now.median(figure)))
 		}
 		t.add(cells...)
@@ -121,6 +122,7 @@ func comparison(rows []row, current, base results) string {
 func sections(about, loss string, all results) map[string]string {
 	return map[string]string{
 		"run":         about + "\n",
+		"tick":        tickTable(all),
 		"arena":       arenaTable(all),
 		"cores":       coresTable(all),
 		"state":       stateTable(all),
@@ -135,6 +137,25 @@ func sections(about, loss string, all results) map[string]string {
 		"structs":     structsTable(all["micro/structs"]),
 		"headline":    headlineTable(all),
 	}
+}
+
+func tickTable(all results) string {
+	t := newTable("matches × players", "resting objects", "nodes", "server core", "CPU, µs", "system calls", "wake-ups",
+		"allocations", "bytes read")
+	for _, load := range tickLoads {
+		for _, nodes := range []string{"1", "3"} {
+			got := all["tick/"+load.name+"/"+nodes]
+			cells := []string{
+				fmt.Sprintf("%d × %d", load.matches, load.players), load.objects, nodes,
+				whole(100*got.median("cores"), "%"), got.cpu(float64(load.players) / arenaHz),
+			}
+			for _, count := range counts {
+				cells = append(cells, number(got.median(count)))
+			}
+			t.add(cells...)
+		}
+	}
+	return t.String()
 }
 
 func arenaTable(all results) string {

@@ -27,6 +27,7 @@ type workload struct {
 	matches, players, nodes int
 	cores                   int // of the nodes, which are then also profiled; 0: one
 	tls, tickets            bool
+	light                   bool // most bots do not decode
 	joins                   bool // they are measured after the window
 }
 
@@ -63,7 +64,16 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	if err != nil {
 		return nil, fmt.Errorf("waiting for the standbys of new matches: %w", err)
 	}
+	scraped := time.Now()
+	allocsBefore, err := allocations(nodes)
+	if err != nil {
+		return nil, err
+	}
 	got, err := w.watch(ctx, l, servers, players)
+	if err != nil {
+		return nil, err
+	}
+	allocsAfter, err := allocations(nodes)
 	if err != nil {
 		return nil, err
 	}
@@ -81,6 +91,15 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 		name := "overtime_tick_" + histogram + "_seconds"
 		if count := after[name+"_count"] - before[name+"_count"]; count > 0 {
 			got[figure] = 1000 * (after[name+"_sum"] - before[name+"_sum"]) / count
+		}
+	}
+	if w.role == "bots" { // idle matches leave ticks out
+		tickRate := float64(w.matches * arenaHz) // the nodes' own counter lags by up to a second
+		ticks := tickRate * time.Since(scraped).Seconds()
+		got["allocs"] = (allocsAfter - allocsBefore) / ticks
+		addCounts(got, before, after, ticks)
+		if rate, ok := l.syscallRate(ctx, servers); ok {
+			got["syscalls"] = rate / tickRate
 		}
 	}
 	if w.cores > 0 {
@@ -138,7 +157,10 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 
 // times returns the warm-up and the window. Idle matches have so few events that they need longer ones.
 func (w workload) times(l *lab) (warmup, window time.Duration) {
-	if w.role == "idle" {
+	switch w.role {
+	case "floor": // it has nothing that settles
+		return min(l.warmup, time.Second), l.window
+	case "idle":
 		return max(l.warmup, 3*time.Second), max(l.window, 6*time.Second) // two heartbeats
 	}
 	return l.warmup, l.window
@@ -149,7 +171,7 @@ func (w workload) startPlayers(ctx context.Context, l *lab, program, target, adm
 	warmup, _ := w.times(l)
 	return l.start(ctx, w.botsCores(l), program, w.role, toJSON(map[string]any{
 		"Target": target, "Admin": admin, "Game": w.game, "Matches": w.matches, "Players": w.players,
-		"Light": w.players > 255, "Matchmake": w.tickets, "Warmup": warmup,
+		"Light": w.light, "Matchmake": w.tickets, "Warmup": warmup,
 	}))
 }
 
@@ -231,6 +253,7 @@ func floor(like row) func(context.Context, *lab, *side) (sample, error) {
 func scrape(ctx context.Context, nodes []node) (map[string]float64, error) {
 	sums := map[string]float64{}
 	for _, n := range nodes {
+		sums[wakeupsSeries] += n.wakeups()
 		req, err := http.NewRequestWithContext(ctx, "GET", n.admin+"/metrics", nil)
 		if err != nil {
 			return nil, err

@@ -15,10 +15,18 @@ import (
 type profileOrder struct {
 	Prefix string // of the files
 	Length time.Duration
+
+	Allocations bool // print the number of heap objects allocated so far instead
 }
 
 // run writes the mutex and block profiles, and prints for how many seconds goroutines have waited for mutexes.
 func (o profileOrder) run() (err error) {
+	if o.Allocations {
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		fmt.Println(m.Mallocs)
+		return nil
+	}
 	waited := func() float64 {
 		sample := []metrics.Sample{{Name: "/sync/mutex/wait/total:seconds"}}
 		metrics.Read(sample)

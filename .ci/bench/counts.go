@@ -1,0 +1,78 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// counts are the figures per match tick that depend little on the speed of the machine.
+var counts = []string{"syscalls", "wakeups", "allocs", "read"}
+
+// addCounts adds the counts that follow from two scrapes of the nodes, which are so many match ticks apart.
+func addCounts(to sample, before, after map[string]float64, ticks float64) {
+	rise := func(series string) float64 { return after[series] - before[series] }
+	to["wakeups"] = rise(wakeupsSeries) / ticks
+	to["read"] = (rise(`overtime_bytes_total{direction="in"}`) +
+		rise(`overtime_cluster_events_total{what="link_bytes_in"}`)) / ticks
+}
+
+// allocations returns how many objects the nodes have allocated. A scrape would add thousands of its own.
+func allocations(nodes []node) (sum float64, err error) {
+	for _, n := range nodes {
+		if _, err := fmt.Fprintln(n.stdin, `{"Allocations": true}`); err != nil {
+			return 0, err
+		}
+		line, err := n.line()
+		if err != nil {
+			return 0, err
+		}
+		count, err := strconv.ParseFloat(line, 64)
+		if err != nil {
+			return 0, err
+		}
+		sum += count
+	}
+	return sum, nil
+}
+
+// wakeupsSeries is the name under which scrape adds wakeups to the nodes' own metrics.
+const wakeupsSeries = "wakeups"
+
+// wakeups returns the voluntary context switches of all threads of a process.
+func (p *process) wakeups() (sum float64) {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", p.cmd.Process.Pid)) // the pattern is valid
+	for _, thread := range threads {
+		status, _ := os.ReadFile(thread) // a thread that has just ended counts as 0
+		_, rest, _ := strings.Cut(string(status), "\nvoluntary_ctxt_switches:")
+		var n float64
+		if _, err := fmt.Sscan(rest, &n); err == nil {
+			sum += n
+		}
+	}
+	return sum
+}
+
+// syscallRate returns the system calls per second of some processes. It reports false if perf is missing, or may not
+// read tracepoints. Counting slows the calls down, so it has a window of its own.
+func (l *lab) syscallRate(ctx context.Context, all []*process) (rate float64, ok bool) {
+	var pids []string
+	for _, p := range all {
+		pids = append(pids, strconv.Itoa(p.cmd.Process.Pid))
+	}
+	seconds := min(l.window, 2*time.Second).Seconds()
+	out, err := output(ctx, l.dir, nil, "perf", "stat", "-x", " ", "--log-fd", "1", "-e", "raw_syscalls:sys_enter",
+		"-p", strings.Join(pids, ","), "sleep", fmt.Sprint(seconds))
+	if err != nil {
+		return 0, false
+	}
+	var calls float64
+	_, err = fmt.Sscan(out, &calls)
+	return calls / seconds, err == nil
+}

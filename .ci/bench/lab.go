@@ -87,6 +87,9 @@ func (l *lab) build(ctx context.Context, name, checkout string) (*side, error) {
 	if _, err := os.Stat(filepath.Join(checkout, "game/structs")); err == nil {
 		tags += ",structs"
 	}
+	if _, err := os.Stat(filepath.Join(checkout, "game/structs/collection.go")); err == nil {
+		tags += ",collections"
+	}
 	workspace := []string{"GOWORK=" + l.path(name+".work")}
 	if _, err := output(ctx, l.dir, workspace, "go", "work", "init", source, checkout); err != nil {
 		return nil, err

@@ -33,6 +33,7 @@ var standardRows = slices.Concat(tickRows(), []string{
 	"state/100kB/json/1", "state/100kB/json/3", "state/100kB/binary/1", "state/100kB/binary/3",
 	"world/20k/1", "world/20k/3",
 	"world/tiles/1", "world/tiles/3", "world/near/1", "world/near/3", "world/churn/1", "world/churn/3",
+	"world/near-collection/1", "world/near-collection/3", "world/churn-collection/1", "world/churn-collection/3",
 	"world/map/1", "world/map/3", "world/rows/1", "world/rows/3",
 	webClientRow, goClientRow,
 	"idle/1", "idle/3",
@@ -62,7 +63,9 @@ var tickLoads = []tickLoad{
 	{"teams", "empty", "none", 30, 16},
 	{"duels", "empty", "none", 150, 2},
 	{"2k", "2k", "2,000 in a slice", 45, 4},
+	{"2k-collection", "2k-collection", "2,000 in a collection", 45, 4},
 	{"20k", "20k", "20,000 in a slice", 20, 4},
+	{"20k-collection", "20k-collection", "20,000 in a collection", 20, 4},
 }
 
 func tickRows() (names []string) {
@@ -82,14 +85,16 @@ var worlds = []world{
 	{"20k", "20,000 objects", 20, 4},
 	{"tiles", "256 × 256 tiles", 30, 4},
 	{"near", "20,000 objects, `near`", 10, 16},
+	{"near-collection", "20,000 in a collection, `near`", 10, 16},
 	{"churn", "20,000 objects that come and go", 12, 4},
+	{"churn-collection", "20,000 in a collection that come and go", 12, 4},
 	{"map", "2,000 objects in a Go map", 12, 4},
 	{"rows", "20,000 objects, on rows", 7, 4},
 }
 
 var (
 	tickRow  = regexp.MustCompile(`^tick/([\w-]+)/([1-9])$`)
-	worldRow = regexp.MustCompile(`^world/(\w+)/([1-9])$`)
+	worldRow = regexp.MustCompile(`^world/([\w-]+)/([1-9])$`)
 	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9]|tls)$`)
 	stateRow = regexp.MustCompile(`^state/(1|10|100)kB/(json|binary)/([1-9])$`)
 	coresRow = regexp.MustCompile(`^cores/([1-9]\d{0,3})/([1-9])$`)
@@ -147,6 +152,7 @@ func parseRow(name string) (r row, ok bool) {
 		return row{}, false
 	}
 	r.measure = r.workload.measure
+	r.compared = !strings.HasSuffix(r.game, "-collection") // a base may not have collections
 	return r, true
 }
 

@@ -17,6 +17,8 @@ const (
 	hz        = game.DefaultHz
 )
 
+var nearby = game.Interest{Cell: 4096, Reach: 3072}
+
 // actors is what moves in a world.
 type actors struct {
 	Players  []hero    `show:"all"`
@@ -69,11 +71,11 @@ func init() {
 	list := func(n int) func(*listWorld, *structs.Tick) {
 		return func(w *listWorld, t *structs.Tick) { w.Objects = rest(w.Objects, n, t) }
 	}
-	worlds = []game.Def{
+	worlds = append(worlds,
 		world("empty", 0, game.Interest{}, list(0)),
 		world("2k", 100, game.Interest{}, list(2000)),
 		world("20k", 100, game.Interest{}, list(20000)),
-		world("near", 100, game.Interest{Cell: 4096, Reach: 3072}, func(w *nearWorld, t *structs.Tick) {
+		world("near", 100, nearby, func(w *nearWorld, t *structs.Tick) {
 			w.Objects = rest(w.Objects, 20000, t)
 		}),
 		world("churn", 100, game.Interest{}, func(w *listWorld, t *structs.Tick) {
@@ -105,8 +107,7 @@ func init() {
 				o.HP--
 				w.Objects[key] = o
 			}
-		}),
-	}
+		}))
 }
 
 // rest fills a list up to n objects, and changes one of them every second.

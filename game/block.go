@@ -22,6 +22,7 @@ type Block struct {
 	bytes   int    // in a keyframe
 	digest  uint64
 	refs    int
+	depth   int
 }
 
 // Serial returns a number that identifies the block and its content among all blocks of a [Rows] and its copies.

@@ -9,9 +9,12 @@ import (
 // The caller must not modify the slice.
 func (b *Block) Parts() []*Block { return b.rows.blocks }
 
+// Depth returns 0 for a block without parts, and otherwise one more than the depth of its deepest part.
+func (b *Block) Depth() int { return b.depth }
+
 // Group replaces the blocks that were added after from with one block for each of their channels, and appends those to
 // list. Repeating such a group costs as much as repeating one of its parts. The caller must release the groups. Nothing
-// but blocks of [Rows.Seal] and [Rows.SealEach] may have been added after from.
+// but blocks, which may be groups, may have been added after from.
 func (r *Rows) Group(list []*Block, from Mark) []*Block {
 	parts, first := r.blocks[from.blocks:], len(list)
 	sortBlocks(parts)
@@ -22,7 +25,7 @@ func (r *Rows) Group(list []*Block, from Mark) []*Block {
 			list = append(list, g)
 		}
 		g.rows.hold(part)
-		g.bytes, g.digest = g.bytes+part.bytes, g.digest+part.digest
+		g.bytes, g.digest, g.depth = g.bytes+part.bytes, g.digest+part.digest, max(g.depth, part.depth+1)
 		if part.age() > g.age() {
 			g.touched = part.touched
 		}

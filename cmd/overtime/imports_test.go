@@ -93,8 +93,9 @@ var rules = map[string]rule{
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
 	"schema":      {own: []string{"schema/wire"}, modules: []string{flatbuffers}, not: remote},
 
-	"netcode/token":  {modules: []string{uniseg}, not: []string{"net", "log", "math/rand"}},
-	"netcode/delta":  {own: []string{"game", "schema", "schema/wire"}, modules: []string{flatbuffers}, not: remote},
+	"netcode/token": {modules: []string{uniseg}, not: []string{"net", "log", "math/rand"}},
+	"netcode/delta": {own: []string{"game", "netcode/internal/blockdiff",
+		"schema", "schema/wire"}, modules: []string{flatbuffers}, not: remote},
 	"netcode/cohort": {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: []string{"os", "log", "math/rand"}},
 	"netcode/client": {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
 	"netcode/web":    {own: []string{"game", "netcode/internal/static"}},

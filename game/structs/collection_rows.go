@@ -11,8 +11,8 @@ import (
 )
 
 // The rows of a Collection are kept as cache.go describes, with a chunk for each leaf. Pages are immutable, so a chunk
-// is found by the address of its page, and nothing is compared. The blocks of leaves with one parent become a group
-// once they have all been repeated. So a tick costs one step for every thousand unchanged elements.
+// is found by the address of its page, and nothing is compared. The blocks of the children of a page become a group
+// once they have all been repeated. So a tick visits only the paths to the leaves that were written.
 //
 // The elements may have different audiences, and then a page has a block for each channel.
 
@@ -23,12 +23,12 @@ type keptPages struct {
 	context    []uint32    // what the rows depend on besides the elements; see appendContext
 }
 
-// keptPage is the rows of a leaf, or of a parent of leaves. Its ranking "in" is that after its first element.
+// keptPage is the rows of a page. Its ranking "in" is that after its first element.
 type keptPage struct {
 	keptRows
 	page   *btree.Page
 	blocks []*game.Block
-	parts  []*keptPage // of a parent
+	parts  []*keptPage // of an inner page
 	tick   uint32      // in which it was last used by itself
 }
 
@@ -112,7 +112,7 @@ func (w *writer) page(c *container, l *keptPages, p *btree.Page) (repeated bool)
 		w.sealLeaf(c, l, p)
 		return false
 	}
-	mark, first, groups := w.rows.Mark(), len(l.used), p.Children[0].Children == nil
+	mark, first, groups := w.rows.Mark(), len(l.used), true
 	for _, child := range p.Children {
 		groups = w.page(c, l, child) && groups
 	}
@@ -121,7 +121,7 @@ func (w *writer) page(c *container, l *keptPages, p *btree.Page) (repeated bool)
 		x.in, x.out, x.kept = x.parts[0].in, c.ranking, true
 		l.byPage[p], l.used = x, append(slices.Delete(l.used, first, len(l.used)), x)
 	}
-	return false
+	return groups
 }
 
 func (w *writer) repeatPage(c *container, x *keptPage) bool {

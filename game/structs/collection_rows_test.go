@@ -90,8 +90,8 @@ func TestRowsOfACollectionCostWhatWasWritten(t *testing.T) {
 			t.Fatalf("tick %d: %d rows were written, and there are %d blocks", tick, n, len(rows.Blocks()))
 		}
 	}
-	if allocs := testing.AllocsPerRun(100, func() { collect(m, rows) }); allocs > 0 {
-		t.Errorf("%v allocations at rest", allocs)
+	if allocs := testing.AllocsPerRun(100, func() { collect(m, rows) }); allocs > 0 || len(rows.Blocks()) != 4 {
+		t.Errorf("%v allocations at rest, and %d blocks for four channels", allocs, len(rows.Blocks()))
 	}
 	if team := rows.Channel(game.Team(1)); len(team) != 80 || rows.TextOf(rows.Values(team[79])[0]) != "motto" {
 		t.Errorf("the team has %d rows, or their text is forgotten", len(team))

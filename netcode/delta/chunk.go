@@ -18,7 +18,7 @@ type chunk struct {
 	serial uint64  // of the block, or the first id of the run
 	slots  []int32 // of the run; frame is the last one for which they were checked
 	moving bool    // some rows have a displacement, so the next snapshot cannot share the chunk
-	marked bool    // during pick
+	depth  int     // of the block
 	refs   int
 }
 
@@ -26,12 +26,15 @@ type chunk struct {
 type chunkStore struct {
 	spare     []*chunk
 	picked    []*chunk
-	opened    []*chunk
-	unfilled  []unfilled
 	sorted    []row
 	base, now Snapshot // results of apart
 	flat      Snapshot // result of whole
 	flatOf    *Snapshot
+
+	// Memory of findChunks and pick.
+	others, moved []*chunk
+	unmatched     []*game.Block
+	unfilled      []unfilled
 
 	slots      []slot
 	slotsSet   uint32  // the last state frame in which one was set
@@ -82,6 +85,7 @@ func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, loose []game.Row, a
 	s.add(prev, loose, all)
 	for _, c := range st.unfilled { // parts come before their groups
 		rows := c.block.Rows()
+		c.reserve(rows.Loose())
 		c.add(prev, rows.Loose(), rows)
 		c.countChunks()
 		c.moving = slices.ContainsFunc(c.rows, func(r row) bool { return r.rest == restless }) ||
@@ -92,44 +96,11 @@ func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, loose []game.Row, a
 	s.countChunks()
 }
 
-// findChunks gives the snapshot a chunk for each block: one from before, or else one that it lists in store.unfilled.
-func (s *Snapshot) findChunks(before []*chunk, blocks []*game.Block) {
-	st := s.store
-	st.opened, st.unfilled = st.opened[:0], st.unfilled[:0]
-	for _, b := range blocks {
-		for ; len(before) > 0 && before[0].serial < b.Serial(); before = before[1:] {
-			st.opened = appendParts(st.opened, before[0])
-		}
-		var c *chunk
-		if len(before) > 0 && before[0].serial == b.Serial() && !before[0].moving {
-			c, before = before[0], before[1:]
-			c.refs++
-		}
-		s.chunks = append(s.chunks, c)
+// reserve makes room for the rows of a block. Growing by the row would waste up to half.
+func (c *chunk) reserve(rows []game.Row) {
+	if len(rows) > 0 && int(rows[0].Kind) < len(c.tables.kinds) {
+		c.vals = slices.Grow(c.vals, len(rows)*len(c.tables.kinds[rows[0].Kind].fields))
 	}
-	st.opened = appendParts(st.opened, before...)
-	sortChunks(st.opened)
-	for i, c := range s.chunks {
-		if c == nil {
-			s.chunks[i] = s.chunkFor(blocks[i])
-		}
-	}
-	clear(st.opened)
-}
-
-// chunkFor returns a reference to the chunk of a block that is new, or has entered or left a group.
-func (s *Snapshot) chunkFor(b *game.Block) *chunk {
-	st := s.store
-	c := findChunk(st.opened, b.Serial())
-	if c == nil || c.moving {
-		c = st.newChunk(s, b.Serial(), len(b.Rows().Loose()))
-		for _, part := range b.Parts() {
-			c.chunks = append(c.chunks, s.chunkFor(part))
-		}
-		st.unfilled = append(st.unfilled, unfilled{c, b})
-	}
-	c.refs++
-	return c
 }
 
 // countChunks adds the hashes and counts of the snapshot's chunks to its own.
@@ -156,7 +127,7 @@ func (st *chunkStore) newChunk(of *Snapshot, serial uint64, rows int) (c *chunk)
 	if c == nil || cap(c.rows) > 4*rows+128 {
 		c = new(chunk)
 	}
-	c.tables, c.store, c.serial, c.moving = of.tables, st, serial, false
+	c.tables, c.store, c.serial, c.moving, c.depth = of.tables, st, serial, false, 0
 	c.reset(of.tick, of.frame)
 	return c
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"math/bits"
 	"slices"
+
+	"github.com/overtime-server/overtime/netcode/internal/blockdiff"
 )
 
 // Reduced is what one receiver has of a channel whose line has no room for all of it: rows that are right, and rows that were left out
@@ -57,10 +59,9 @@ func (r *Reduced) Restart(from *Snapshot) {
 	r.has.reset(from.tick, from.frame)
 	r.has.store = from.store
 	for _, c := range from.chunks {
-		if !c.moving {
-			r.has.share(c)
-		}
+		r.has.shareResting(c, func(*chunk) bool { return true })
 	}
+	blockdiff.Sort(r.has.chunks)
 	from = from.without(r.has, &r.flatNow)
 	r.right = r.right[:0]
 	for i := range from.rows {
@@ -176,24 +177,26 @@ func (r *Reduced) shareRight(now *Snapshot) {
 		for len(had) > 0 && had[0].serial < c.serial {
 			had = had[1:]
 		}
-		if len(had) > 0 && had[0] == c || !c.moving && !r.owesIn(c) {
+		if len(had) > 0 && had[0] == c {
 			r.next.share(c)
-			continue
-		}
-		for _, part := range c.chunks {
-			if !part.moving && !r.owesIn(part) {
-				r.next.share(part)
-			}
+		} else {
+			r.next.shareResting(c, func(c *chunk) bool { return !r.owesIn(c) })
 		}
 	}
-	sortChunks(r.next.chunks)
+	blockdiff.Sort(r.next.chunks)
 }
 
 func (r *Reduced) owesIn(c *chunk) bool {
-	return slices.ContainsFunc(c.chunks, r.owesIn) || slices.ContainsFunc(c.rows, func(x row) bool {
-		_, owed := slices.BinarySearchFunc(r.debts, x.id, func(d debt, id uint32) int { return cmp.Compare(d.id, id) })
-		return owed
-	})
+	if len(c.rows) == 0 {
+		return slices.ContainsFunc(c.chunks, r.owesIn)
+	}
+	i, _ := slices.BinarySearchFunc(r.debts, c.rows[0].id, func(d debt, id uint32) int { return cmp.Compare(d.id, id) })
+	for ; i < len(r.debts) && r.debts[i].id <= c.rows[len(c.rows)-1].id; i++ {
+		if c.find(r.debts[i].id) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // Sent notes that the receiver has been sent what Next returned last.

@@ -5,86 +5,78 @@ package blockdiff
 import (
 	"cmp"
 	"slices"
-
-	"github.com/overtime-server/overtime/game"
 )
 
-// A Tracker follows the blocks of one channel. The zero Tracker has seen none. It is used by one goroutine.
-type Tracker struct {
-	known, next []known
-	added       []*game.Block
-	gone        []uint64
+// A Node is a game.Block, or what somebody keeps for one.
+type Node[T any] interface {
+	Serial() uint64
+	Depth() int
+	Parts() []T
 }
 
-type known struct {
-	serial uint64
-	parts  []uint64 // of a group
-}
-
-// Next takes the blocks of a frame, in the order of their serials. It returns those that the last frame lacked, and the
-// serials of those that this one lacks. Both lists ascend, have the parts of groups instead of the groups, and are
-// valid until the next call.
-func (t *Tracker) Next(blocks []*game.Block) (added []*game.Block, gone []uint64) {
-	old := t.known
-	t.next, t.added, t.gone = t.next[:0], t.added[:0], t.gone[:0]
-	for _, b := range blocks {
-		for ; len(old) > 0 && old[0].serial < b.Serial(); old = old[1:] {
-			t.remove(old[0])
+// Diff takes two lists that ascend by serial. It returns the nodes of each that the other lacks, ascending, and with
+// the parts of groups instead of the groups. Two nodes are equal if their serials are, and same returns true. Diff
+// overwrites the lists, and clears what it leaves unused.
+func Diff[A Node[A], B Node[B]](a []A, b []B, same func(A, B) bool) ([]A, []B) {
+	for {
+		a, b = cancel(a, b, same)
+		depth := max(deepest(a), deepest(b))
+		if depth == 0 {
+			return a, b
 		}
-		if len(old) > 0 && old[0].serial == b.Serial() {
-			t.next, old = append(t.next, old[0]), old[1:]
+		a, b = open(a, depth), open(b, depth) // no other group can contain these
+	}
+}
+
+// cancel removes the nodes that both lists have.
+func cancel[A Node[A], B Node[B]](a []A, b []B, same func(A, B) bool) ([]A, []B) {
+	onlyA, onlyB, rest := a[:0], b[:0], a
+	for _, x := range b {
+		for ; len(rest) > 0 && rest[0].Serial() < x.Serial(); rest = rest[1:] {
+			onlyA = append(onlyA, rest[0])
+		}
+		if len(rest) > 0 && rest[0].Serial() == x.Serial() && same(rest[0], x) {
+			rest = rest[1:]
 		} else {
-			t.add(b)
+			onlyB = append(onlyB, x)
 		}
 	}
-	for _, k := range old {
-		t.remove(k)
-	}
-	t.known, t.next = t.next, t.known
-	return t.withoutMoved()
+	onlyA = append(onlyA, rest...)
+	clear(a[len(onlyA):])
+	clear(b[len(onlyB):])
+	return onlyA, onlyB
 }
 
-func (t *Tracker) add(b *game.Block) {
-	k := known{b.Serial(), make([]uint64, len(b.Parts()))}
-	for i, part := range b.Parts() {
-		k.parts[i] = part.Serial()
+func deepest[T Node[T]](list []T) (depth int) {
+	for _, x := range list {
+		depth = max(depth, x.Depth())
 	}
-	t.next, t.added = append(t.next, k), AppendParts(t.added, b)
+	return depth
 }
 
-func (t *Tracker) remove(k known) {
-	if t.gone = append(t.gone, k.parts...); len(k.parts) == 0 {
-		t.gone = append(t.gone, k.serial)
-	}
-}
-
-// withoutMoved leaves out the blocks that have only entered or left a group.
-func (t *Tracker) withoutMoved() (added []*game.Block, gone []uint64) {
-	Sort(t.added)
-	slices.Sort(t.gone)
-	added, gone, old := t.added[:0], t.gone[:0], t.gone
-	for _, b := range t.added {
-		for ; len(old) > 0 && old[0] < b.Serial(); old = old[1:] {
-			gone = append(gone, old[0])
-		}
-		if len(old) > 0 && old[0] == b.Serial() {
-			old = old[1:]
-		} else {
-			added = append(added, b)
+// open replaces the groups of a depth by their parts.
+func open[T Node[T]](list []T, depth int) []T {
+	for i := range len(list) {
+		if list[i].Depth() == depth {
+			parts := list[i].Parts()
+			list[i] = parts[0]
+			list = append(list, parts[1:]...)
 		}
 	}
-	return added, append(gone, old...)
+	Sort(list)
+	return list
 }
 
-// AppendParts appends the parts of a group, or else the block itself.
-func AppendParts(list []*game.Block, b *game.Block) []*game.Block {
-	if len(b.Parts()) == 0 {
-		return append(list, b)
+// Sort orders nodes by their serials.
+func Sort[T Node[T]](list []T) {
+	slices.SortFunc(list, func(a, b T) int { return cmp.Compare(a.Serial(), b.Serial()) })
+}
+
+// Find returns the node with a serial in a sorted list, or the zero T.
+func Find[T Node[T]](list []T, serial uint64) (node T) {
+	i, ok := slices.BinarySearchFunc(list, serial, func(x T, n uint64) int { return cmp.Compare(x.Serial(), n) })
+	if ok {
+		return list[i]
 	}
-	return append(list, b.Parts()...)
-}
-
-// Sort orders blocks by their serials.
-func Sort(blocks []*game.Block) {
-	slices.SortFunc(blocks, func(a, b *game.Block) int { return cmp.Compare(a.Serial(), b.Serial()) })
+	return node
 }

@@ -75,18 +75,20 @@ func (r *resting) match(blocks []*game.Block, follows bool) (young []*game.Block
 		r.track(nil)
 	}
 	young = r.track(blocks)
-	for _, b := range blocks {
-		if mayHaveAny(b, r.fresh) || mayHaveAny(b, r.settling) {
-			r.settled = blockdiff.AppendParts(r.settled, b)
-		} else {
-			r.settled = append(r.settled, b)
-		}
-	}
-	if len(r.fresh)+len(r.settling) > 0 {
-		r.settled = slices.DeleteFunc(r.settled, func(b *game.Block) bool { return isAmong(b, r.fresh) })
+	if r.addSettled(blocks); len(r.fresh)+len(r.settling) > 0 {
 		blockdiff.Sort(r.settled)
 	}
 	return young
+}
+
+func (r *resting) addSettled(blocks []*game.Block) {
+	for _, b := range blocks {
+		if b.Depth() > 0 && (mayHaveAny(b, r.fresh) || mayHaveAny(b, r.settling)) {
+			r.addSettled(b.Parts())
+		} else if !isAmong(b, r.fresh) {
+			r.settled = append(r.settled, b)
+		}
+	}
 }
 
 // track passes the blocks of a frame to the tracker, and returns the new ones.

@@ -32,6 +32,9 @@ func TestOnlyBlocksThatComeOrGoAreReported(t *testing.T) {
 				group = rows.Mark()
 			}
 		}
+		if r.Chance(1, 3) {
+			rows.Group(nil, game.Mark{})
+		}
 		rows.Sort()
 		slices.Sort(gone)
 		if a, g := tracker.Next(rows.Blocks()); !slices.Equal(a, added) || !slices.Equal(g, gone) {

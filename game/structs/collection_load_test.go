@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -88,24 +89,23 @@ func TestSavedCollectionIsStable(t *testing.T) {
 }
 
 func orchardDef[C any](version uint32, crops C) game.Def {
-	type orchard struct {
-		Crops C `show:"all"`
-	}
-	return structs.Rules[orchard]{
+	return structs.Rules[holder[C]]{
 		Def:   farmDef(version, 3-version),
-		Start: func(o *orchard, _ game.Setup) error { o.Crops = crops; return nil },
+		Start: func(o *holder[C], _ game.Setup) error { o.Objects = crops; return nil },
 	}.Game()
+}
+
+type plot1 struct {
+	Kind int8 `show:"all"`
+}
+
+type plot2 struct {
+	Kind, Water int8 `show:"all"`
 }
 
 // The release that brings or removes the Collection also adds a field, whose values outlast a rollback.
 func TestRollbackBetweenACollectionAndAPlainContainer(t *testing.T) {
 	type (
-		plot1 struct {
-			Kind int8 `show:"all"`
-		}
-		plot2 struct {
-			Kind, Water int8 `show:"all"`
-		}
 		bed1 struct{ crop1 }
 		bed2 struct {
 			Water int8
@@ -120,7 +120,6 @@ func TestRollbackBetweenACollectionAndAPlainContainer(t *testing.T) {
 		{orchardDef(1, map[uint32]*crop1{}), collection},
 		{orchardDef(1, structs.Collection[uint32, crop1]{}), orchardDef(2, []*crop2{&a, &b})},
 		{orchardDef(1, [1]plot1{}), orchardDef(2, collectionOf(map[int]plot2{0: {1, 2}}))},
-		{orchardDef(1, structs.Collection[int, plot1]{}), orchardDef(2, []plot2{{1, 2}})},
 		{orchardDef(1, []bed1{}), orchardDef(2, collectionOf(map[uint32]bed2{7: {1, crop1{Number: 7}}}))},
 	} {
 		core, err := loop.NewCore(v[1], journal.Header{Game: "farm", Version: 2, Hz: 10, Format: journal.Latest()})
@@ -140,6 +139,36 @@ func TestRollbackBetweenACollectionAndAPlainContainer(t *testing.T) {
 	}
 }
 
+// rollBack takes a container to an earlier version, which edits it, and returns it after the next upgrade.
+func rollBack[Old, New any](t *testing.T, objects New, edit func(*Old)) New {
+	v1, v2 := orchardDef(1, *new(Old)), orchardDef(2, objects)
+	core, err := loop.NewCore(v2, journal.Header{Game: "farm", Version: 2, Hz: 10, Format: journal.Latest()})
+	if err == nil {
+		core, err = loop.Upgrade(v1, core.Header(), core.Save())
+	}
+	if err == nil {
+		core.Look(func(_ uint32, m game.Match) { edit(&structs.State[holder[Old]](m).Objects) })
+		core, err = loop.Upgrade(v2, core.Header(), core.Save())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	core.Look(func(_ uint32, m game.Match) { objects = structs.State[holder[New]](m).Objects })
+	return objects
+}
+
+func TestLaterFieldsReturnToNoOtherElementWithoutID(t *testing.T) {
+	c := rollBack(t, collectionOf(map[int]plot2{0: {1, 10}, 1: {2, 20}, 2: {3, 30}}),
+		func(list *[]plot1) { *list = slices.Delete(*list, 1, 2) })
+	if !maps.Equal(maps.Collect(c.All()), map[int]plot2{0: {1, 10}, 1: {3, 0}}) {
+		t.Errorf("got %v", c)
+	}
+	list := rollBack(t, []plot2{{1, 10}, {2, 20}}, func(c *structs.Collection[int, plot1]) { c.Set(1, plot1{3}) })
+	if !slices.Equal(list, []plot2{{1, 10}, {3, 0}}) {
+		t.Errorf("got %v", list)
+	}
+}
+
 type rehearser interface {
 	RollbackLosses([]byte) ([]string, error)
 }
@@ -147,6 +176,7 @@ type rehearser interface {
 func TestRehearsalFindsKeysThatARollbackWouldLose(t *testing.T) {
 	for want, v := range map[string][2]game.Def{
 		"two saved elements": {orchardDef(1, stones{}), orchardDef(2, []stone{{ID: 1}, {ID: 1}})},
+		"differs from":       {orchardDef(1, stones{}), orchardDef(2, map[uint32]stone{5: {ID: 4}})},
 		"lose the keys":      {orchardDef(1, []int{}), orchardDef(2, collectionOf(map[int]int{5: 1}))},
 	} {
 		_, err := play(t, v[1]).Match.(rehearser).RollbackLosses(play(t, v[0]).Match.Save(nil))

@@ -72,12 +72,7 @@ func (n *node) describeCollection(c *collectionType, path string, outer []reflec
 	if name := n.elem.unsavedField(); name != "" {
 		return mistake(path+"[]."+name, `a Collection saves all of its elements; remove the tag "-", or move the field`)
 	}
-	list, _ := members(n.elem, path) // errors are reported where the members are laid out
-	for i := range list {
-		if m := &list[i]; m.show.has(wordID|wordPlayer) && m.typ == n.key.typ && m.isInteger() {
-			c.id = &m.field
-		}
-	}
+	c.id = n.idField()
 	n.collection, c.stride, c.value, c.leafSize = c, c.entry.Size(), value.Offset, leafEntries
 	if n.elem.hasCollection() {
 		c.leafSize = 1
@@ -85,6 +80,17 @@ func (n *node) describeCollection(c *collectionType, path string, outer []reflec
 		c.leafSize /= 2
 	}
 	c.leafSize = max(1, min(c.leafSize, leafBytes/int(c.stride)))
+	return nil
+}
+
+// idField returns the field of a Collection's elements that must equal their key, or nil.
+func (n *node) idField() *field {
+	list, _ := members(n.elem, "") // errors are reported where the members are laid out
+	for i := range list {
+		if m := &list[i]; m.show.has(wordID|wordPlayer) && m.typ == n.key.typ && m.isInteger() {
+			return &m.field
+		}
+	}
 	return nil
 }
 

@@ -145,11 +145,12 @@ func (w *writer) repeatPage(c *container, x *keptPage) bool {
 // Larger ones keep their own pages.
 const maxNested = 256
 
-// countNested adds the lengths of the shown collections within an element to n. It may stop beyond maxNested.
+// countNested adds the lengths of the shown collections within an element to n, if they are long enough to keep their
+// own pages. It may stop beyond maxNested.
 func (t *table) countNested(elem unsafe.Pointer, n int) int {
 	for _, child := range t.children {
-		if child.of.collection != nil {
-			n += (*pages)(unsafe.Add(elem, child.offset)).len()
+		if p := unsafe.Add(elem, child.offset); child.of.collection != nil && (*pages)(p).len() >= child.chunk {
+			n += (*pages)(p).len()
 		}
 		if n <= maxNested && child.elem.hasCollection() {
 			child.eachIn(elem, func(e entry) { n = child.countNested(e.value, n) })

@@ -186,18 +186,20 @@ func (s *schema) hasStruct() bool {
 
 // elementKey reads as much of the next element of a container as it needs to identify it.
 func (d *decoder) elementKey(s, id *schema, index int) string {
-	if s.kind == reflect.Map {
+	if s.becomesUnkeyed() {
+		d.skip(s.key) // which is the index
+	} else if s.kind == reflect.Map {
 		return string(d.appendJSON(nil, s.key))
 	}
 	elem, _ := s.elem.identity()
 	var path []*schema
-	if s.target.collection != nil { // then it is the key that the element gets there
+	if s.collection || s.target.collection != nil { // then it is the key that the element has there
 		path = s.listKey
 	} else if id != nil {
 		path = []*schema{id}
 	}
 	switch {
-	case path == nil && (s.target.collection != nil || s.kind == reflect.Array && s.target.kind == reflect.Array):
+	case path == nil && s.kind == reflect.Array && (s.target.collection != nil || s.target.kind == reflect.Array):
 		return strconv.Itoa(index)
 	case path == nil:
 		return strconv.Itoa(index) + ":" + strconv.FormatUint(d.digest(s.elem), 36)
@@ -211,6 +213,11 @@ func (d *decoder) elementKey(s, id *schema, index int) string {
 		elem = next
 	}
 	return string(d.appendJSON(nil, elem))
+}
+
+// becomesUnkeyed reports whether a saved collection is loaded into a slice without ids.
+func (s *schema) becomesUnkeyed() bool {
+	return s.collection && s.listKey == nil && s.target.typ.Kind() == reflect.Slice
 }
 
 // identity returns the struct that s is or points to, and the field that identifies it in both versions: the one that

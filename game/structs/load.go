@@ -118,6 +118,7 @@ type schema struct {
 	length     int
 	encoded    []byte // of a field: its schema, as it was saved
 	collection bool   // a Collection, whose kind is Map
+	keyIsID    bool   // of a Collection: its keys had to equal its elements' ids
 
 	target   *node // nil: the value is skipped
 	offset   uintptr
@@ -283,7 +284,8 @@ func (d *decoder) schema(depth int) *schema {
 		s.kind = reflect.Slice
 	case 'm':
 		s.kind, s.key = reflect.Map, d.schema(depth+1)
-	case 'c':
+	case 'c', 'C':
+		s.keyIsID = code[0] == 'C'
 		s.kind, s.collection, s.key, s.elem = reflect.Map, true, d.schema(depth+1), d.schema(depth+1)
 		if key := (node{kind: s.key.kind}); !key.isInteger() && key.kind != reflect.String ||
 			s.elem.kind == reflect.Pointer {

@@ -200,6 +200,9 @@ func (n *node) complete(s *schema) {
 	if n.elem != nil {
 		n.elem.complete(s.elem)
 	}
+	if s.keyIsID {
+		n.collection.id = n.idField()
+	}
 }
 
 // unmatched visits the new fields that lie within a slice whose elements have no identity. s has been bound. list is
@@ -209,7 +212,7 @@ func (s *schema) unmatched(path, list string, visit func(list, field string)) {
 		return
 	}
 	if s.elem != nil {
-		if _, id := s.elem.identity(); id == nil && s.listKey == nil && s.kind == reflect.Slice {
+		if _, id := s.elem.identity(); id == nil && s.listKey == nil && s.kind == reflect.Slice || s.becomesUnkeyed() {
 			list = path
 		}
 		s.elem.unmatched(path, list, visit)

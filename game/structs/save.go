@@ -21,7 +21,8 @@ import (
 //	map      'm', the schemas of key and element      n, and n-1 keys and elements, sorted by their bytes; 0 for nil
 //	pointer  '*', the element's schema                0 for nil, or 1 and the element
 //
-// A Collection is saved like a map, but has the code 'c', is sorted by key, and is 0 if it is empty.
+// A Collection is saved like a map, but is sorted by key, and is 0 if it is empty. Its code is 'C' if its keys must
+// equal the elements' ids, and otherwise 'c'.
 //
 // Every value has at least one byte, which bounds what a damaged state can make the reader allocate.
 const magic = "OTS\x01" // the last byte is the version of the format
@@ -128,7 +129,11 @@ func (f *field) savedName() string {
 
 func appendSchema(b []byte, n *node) []byte {
 	if n.collection != nil {
-		return appendSchema(appendSchema(append(b, 'c'), n.key), n.elem)
+		code := byte('c')
+		if n.collection.id != nil {
+			code = 'C'
+		}
+		return appendSchema(appendSchema(append(b, code), n.key), n.elem)
 	}
 	switch n.kind {
 	case reflect.Struct:

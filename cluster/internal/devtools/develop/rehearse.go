@@ -18,6 +18,8 @@ const (
 	keepEvery = 10      // ticks between two states that a match leaves for the next build
 	rehearsal = 60      // ticks that the next build plays with each, before it may take the match
 	lastID    = 1 << 24 // row ids from here on are free in a rehearsal
+
+	maxRehearsal = 15 * time.Second // overtime dev waits twice as long for a build to start
 )
 
 // keeper returns what writes a match's state down from time to time.
@@ -62,7 +64,7 @@ func Rehearse(def game.Def, o Order) error {
 func rehearse(def game.Def, k gametest.Saved) error {
 	start := time.Now()
 	err := sandbox.Run(2*stuck, func() error { return gametest.Rehearse(def, k, 1) })
-	if limit := 2*stuck + rehearsal*time.Since(start); err == nil {
+	if limit := min(2*stuck+rehearsal*time.Since(start), maxRehearsal); err == nil {
 		err = sandbox.Run(limit, func() error { return gametest.Rehearse(def, k, rehearsal) })
 	}
 	if errors.Is(err, gametest.ErrLoad) {

@@ -87,7 +87,7 @@ func optional(t *testing.T, dir, field string) (names []string) {
 			if from, ok := a.X.(*ast.SelectorExpr); !ok || from.Sel.Name != field {
 				return true
 			}
-			if x, ok := a.Type.(*ast.SelectorExpr); ok {
+			if x, ok := a.Type.(*ast.SelectorExpr); ok && x.X.(*ast.Ident).Name == "game" {
 				names = append(names, x.Sel.Name)
 			}
 			return true

@@ -62,6 +62,8 @@ async function open(width: number, height: number): Promise<{ page: Page; proble
   const context = await browser.newContext({ viewport: { width, height } });
   const page = await context.newPage();
   page.setDefaultTimeout(120_000); // the machine may be busy
+  // In a loaded page, the first route can miss a request that follows at once. So interception is on from the start.
+  await page.route('**/never-requested', (r) => r.abort());
   const problems: string[] = [];
   page.on('pageerror', (e) => problems.push(String(e)));
   page.on('console', (m) => m.type() === 'error' && !/a status of 4\d\d/.test(m.text()) && problems.push(m.text()));

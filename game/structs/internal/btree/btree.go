@@ -11,8 +11,9 @@ import (
 	"unsafe"
 )
 
-// fanout is the maximum number of children of a page.
-const fanout = 32
+// fanout is the maximum number of children of a page. It is low because a tick visits the siblings of all pages on the
+// path to a write.
+const fanout = 8
 
 // A Page is a leaf with entries, or an inner page. It is never empty, and all leaves have the same depth.
 type Page struct {

@@ -2,6 +2,7 @@ package btree
 
 import (
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -26,6 +27,9 @@ func depth(t *testing.T, p *Page) (height int) {
 	return height
 }
 
+// maxLeaves is what the largest tree of these tests may have. Pages that are half full give the bound for the depth.
+const maxLeaves = 3000
+
 func check(t *testing.T, root *Page, want map[int]int) {
 	t.Helper()
 	var keys []int
@@ -41,7 +45,7 @@ func check(t *testing.T, root *Page, want map[int]int) {
 	if !slices.Equal(keys, slices.Sorted(maps.Keys(want))) {
 		t.Fatalf("%d keys, want %d, or another order", len(keys), len(want))
 	}
-	if root != nil && depth(t, root) > 3 || leaves > 2+len(keys)*2/3 {
+	if root != nil && math.Pow(fanout/2, float64(depth(t, root)-1)) > maxLeaves || leaves > 2+len(keys)*2/3 {
 		t.Fatalf("%d entries take %d leaves, or too many levels", len(keys), leaves)
 	}
 }

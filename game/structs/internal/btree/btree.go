@@ -58,8 +58,14 @@ func (p *Page) EachLeaf(visit func(*Page)) {
 
 // With returns a copy of an inner page with another child at an index.
 func (p *Page) With(i int, child *Page) *Page {
-	children := splice(p.Children, i, i+1, child)
-	return &Page{Children: children, First: children[0].First, Len: p.Len - p.Children[i].Len + child.Len}
+	c := new(struct { // one allocation, because each write copies a page of every level
+		Page
+		children [fanout]*Page
+	})
+	c.Children = append(c.children[:0], p.Children...)
+	c.Children[i] = child
+	c.First, c.Len = c.Children[0].First, p.Len-p.Children[i].Len+child.Len
+	return &c.Page
 }
 
 // splice returns a new list, in which some values replace list[from:to].

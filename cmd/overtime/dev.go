@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"net"
@@ -11,7 +12,9 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/overtime-server/overtime/bots/relay"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
@@ -27,6 +30,8 @@ func dev(c *server.Call) error {
 		"`URL` of a development server that proxies to this command, which then ends when standard input closes")
 	admin := f.String("admin", "",
 		"`ADDRESS` of the admin API and console; by default the program's, or 127.0.0.1:8081")
+	latency := f.Duration("latency", 0, "round-trip `TIME` to simulate for every client, such as 100ms")
+	loss := f.Float64("loss", 0, "`PERCENT` of every client's packets to treat as lost and sent again")
 	level := f.Lookup("log-level")
 	level.Usage += "; unless it is given, the node's routine events are left out"
 	var programArgs []string
@@ -39,6 +44,9 @@ func dev(c *server.Call) error {
 	}
 	if _, err := c.Logger(); err != nil {
 		return err
+	}
+	if *latency < 0 || *latency > 2*time.Second || !(*loss >= 0 && *loss <= 50) {
+		return errors.New("--latency must be from 0 to 2s, and --loss from 0 to 50")
 	}
 	var logLevel string
 	f.Visit(func(given *flag.Flag) {
@@ -81,5 +89,6 @@ func dev(c *server.Call) error {
 	return develop.Run(ctx, develop.Config{
 		Project: p, Args: programArgs, Listen: *listen, Hosts: strings.Fields(strings.ReplaceAll(*hosts, ",", " ")),
 		Admin: *admin, LogLevel: logLevel, Lines: lines, Log: c.Stderr, Now: c.Force, Behind: front, Phones: *phones,
+		Network: relay.Profile{RTT: *latency, Loss: *loss / 100},
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/bots/relay"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -31,6 +32,8 @@ type Config struct {
 	Log     io.Writer       // what the author reads
 	Now     context.Context // done: end at once
 
+	// Network is simulated on all connections to Listen.
+	Network relay.Profile
 	// Behind is the URL of a development server that serves the page and passes other requests to Listen; may be nil.
 	Behind *url.URL
 	Phones bool // Behind listens on all addresses
@@ -92,6 +95,10 @@ func Run(ctx context.Context, c Config) error {
 	page := &http.Server{
 		Handler: d.routes(), ReadHeaderTimeout: 10 * time.Second,
 		BaseContext: func(net.Listener) context.Context { return ctx }, // ends the WebSockets of /_dev/news
+	}
+	if c.Network != (relay.Profile{}) {
+		l = impairedListener{l, c.Network}
+		d.say("", "every client gets a round trip of %v, and %.3g%% packet loss", c.Network.RTT, 100*c.Network.Loss)
 	}
 	served := make(chan struct{})
 	go func() { defer close(served); _ = page.Serve(l) }() // ends with Close

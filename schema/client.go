@@ -2,6 +2,7 @@ package schema
 
 import (
 	"errors"
+	"slices"
 
 	flatbuffers "github.com/google/flatbuffers/go"
 
@@ -39,7 +40,14 @@ func (w *ClientWriter) Hello(h *Hello) []byte {
 // last reliable message processed. Without samples it is an acknowledgement only.
 func (w *ClientWriter) Samples(s []Sample, ackTick, ackMessage uint32) []byte {
 	b := start(&w.b)
-	var vec flatbuffers.UOffsetT
+	var vec, extra flatbuffers.UOffsetT
+	if slices.ContainsFunc(s, func(x Sample) bool { return x.Extra != [extraAxes]int16{} }) {
+		wire.ClientMessageStartExtraAxesVector(b, len(s)*extraAxes)
+		for i := len(s)*extraAxes - 1; i >= 0; i-- {
+			b.PrependInt16(s[i/extraAxes].Extra[i%extraAxes])
+		}
+		extra = b.EndVector(len(s) * extraAxes)
+	}
 	if len(s) > 0 {
 		wire.ClientMessageStartSamplesVector(b, len(s))
 		for i := len(s) - 1; i >= 0; i-- {
@@ -50,6 +58,7 @@ func (w *ClientWriter) Samples(s []Sample, ackTick, ackMessage uint32) []byte {
 	}
 	wire.ClientMessageStart(b)
 	wire.ClientMessageAddSamples(b, vec)
+	wire.ClientMessageAddExtraAxes(b, extra)
 	wire.ClientMessageAddAckTick(b, ackTick)
 	wire.ClientMessageAddAckMessage(b, ackMessage)
 	return w.finish()
@@ -111,13 +120,16 @@ var ErrOrder = errors.New("samples out of order")
 // messages and lie near the match's tick is for the match to judge.
 func AppendSamples(dst []Sample, m *wire.ClientMessage) ([]Sample, error) {
 	var w wire.Sample
-	last := uint32(0)
+	last, extra := uint32(0), m.ExtraAxesLength()
 	for i := range m.SamplesLength() {
 		m.Samples(&w, i)
 		s := Sample{
 			Seq: w.Seq(), Tick: w.Tick(), Shown: w.Shown(),
 			Axes:    [4]int16{w.Axis0(), w.Axis1(), w.Axis2(), w.Axis3()},
 			Buttons: w.Buttons(), Frac: w.Frac(),
+		}
+		for n := range min(extraAxes, extra-i*extraAxes) {
+			s.Extra[n] = m.ExtraAxes(i*extraAxes + n)
 		}
 		if s.Seq <= last {
 			return dst, ErrOrder

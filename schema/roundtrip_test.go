@@ -204,3 +204,17 @@ func TestUpdateRoster(t *testing.T) {
 		t.Error("a message without a roster changes it")
 	}
 }
+
+func TestExtraAxesStayWithTheirSamples(t *testing.T) {
+	want := make([]Sample, MaxSamples)
+	for i := range want {
+		want[i].Seq, want[i].Extra[i%extraAxes] = uint32(i+1), int16(-i)
+	}
+	m, err := VerifyClient(new(ClientWriter).Samples(want, 1, 2))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := AppendSamples(nil, &m); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, %v", got, err)
+	}
+}

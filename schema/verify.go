@@ -35,6 +35,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 	v.inline(t, 7, 1)             // leave
 	v.vector(t, 9, 1, MaxMoreCommandBytes)
 	v.inline(t, 10, 4) // repeat
+	v.vector(t, 11, 2, MaxSamples*extraAxes)
 	if h := v.table(t, 8); h.pos != 0 {
 		v.inline(h, 0, 2)           // version
 		v.vector(h, 1, 1, MaxToken) // token

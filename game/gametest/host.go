@@ -75,10 +75,10 @@ func (s *Sim) SaveIsEarlier(player uint32) bool { return s.EarlierSaves[player] 
 // RevisedInput returns true, as in every new tick. Package structs calls it.
 func (s *Sim) RevisedInput() bool { return true }
 
-// LastAxes returns the axes of a player's last sample. Package structs calls it.
-func (s *Sim) LastAxes(player uint32) (none [game.NumAxes]int16) {
+// LastInput returns a player's last sample. Package structs calls it.
+func (s *Sim) LastInput(player uint32) (none game.Input) {
 	if i := s.index(player); i >= 0 {
-		return s.seats[i].axes
+		return s.seats[i].last
 	}
 	return none
 }

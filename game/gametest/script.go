@@ -207,6 +207,9 @@ func (d *driver) play(s *Sim, number uint32) {
 		for i := range in.Axes {
 			in.Axes[i] = int16(bits >> (16 * i))
 		}
+		for i := game.NumAxes; i < s.axes(); i++ {
+			*in.Axis(i) = int16(d.rand.Uint64())
+		}
 		d.do(s, act{kind: actInput, player: number, input: in})
 	}
 }

@@ -153,7 +153,8 @@ func (f *foresight) begin(setup game.Setup, players int) (err error) {
 		if f.def.Brain != nil && !f.alone {
 			f.sim.Bot(50, 0)
 		} else {
-			f.sim.Drive(f.sim.Join(game.Player{Name: "player"}), &presser{rand: game.NewRand(setup.Seed + uint64(i))})
+			f.sim.Drive(f.sim.Join(game.Player{Name: "player"}),
+				&presser{rand: game.NewRand(setup.Seed + uint64(i)), axes: f.sim.axes()})
 		}
 	}
 	return nil
@@ -273,7 +274,8 @@ func (f *foresight) play(p *predict.Player, me uint32) (rows []predict.Row, own 
 	rows = p.Play(&state, f.sim.Tick, now)
 	for _, last := range state.Inputs {
 		f.repeats = true
-		f.stores = f.stores || last.Input.Buttons != 0 || last.Input.Axes != [game.NumAxes]int16{}
+		f.stores = f.stores || last.Input.Buttons != 0 || last.Input.Axes != [game.NumAxes]int16{} ||
+			last.Input.Extra != game.Input{}.Extra
 	}
 	return rows, state.Own
 }
@@ -406,14 +408,15 @@ func rowWith(rows []predict.Row, id uint32) *predict.Row {
 // presser holds random controls for a while.
 type presser struct {
 	rand *game.Rand
+	axes int
 	in   game.Input
 }
 
 func (p *presser) Think(game.View, uint32) game.Input {
 	if p.rand.Chance(1, 10) {
 		p.in = game.Input{Buttons: uint16(p.rand.IntN(1 << 16))}
-		for i := range p.in.Axes {
-			p.in.Axes[i] = int16(p.rand.Range(-32768, 32767))
+		for i := range p.axes {
+			*p.in.Axis(i) = int16(p.rand.Range(-32768, 32767))
 		}
 		if p.rand.Chance(1, 4) {
 			p.in.Buttons = 0

@@ -116,7 +116,7 @@ type seat struct {
 	inputs []game.Input // for the next tick
 	spent  []game.Input // handed to the rules in this tick
 	seq    uint32
-	axes   [game.NumAxes]int16 // of the last sample
+	last   game.Input
 
 	connects bool // after this tick, in which they arrive
 }
@@ -251,7 +251,10 @@ func (s *Sim) Input(player uint32, in game.Input) {
 	if len(seat.inputs) == game.MaxInputsTick {
 		seat.inputs = append(seat.inputs[:0], seat.inputs[1:]...)
 	}
-	seat.inputs, seat.axes = append(seat.inputs, in), in.Axes
+	if !s.Def.ExtraAxes {
+		clear(in.Extra[:])
+	}
+	seat.inputs, seat.last = append(seat.inputs, in), in
 }
 
 func (s *Sim) event(kind game.EventKind, player uint32, data []byte) {
@@ -390,4 +393,12 @@ func (s *Sim) Pending(player uint32) []game.Input {
 		return s.seats[i].inputs
 	}
 	return nil
+}
+
+// axes returns how many axes the game's input has.
+func (s *Sim) axes() int {
+	if s.Def.ExtraAxes {
+		return game.MaxAxes
+	}
+	return game.NumAxes
 }

@@ -14,7 +14,7 @@ import (
 type step struct {
 	Before []int32 `json:"before"` // one tick earlier
 	Row    []int32 `json:"row"`
-	Input  []int   `json:"input"` // the four axes and the buttons
+	Input  []int   `json:"input"` // four axes, the buttons, and any extra axes
 	After  []int32 `json:"after"`
 }
 
@@ -71,8 +71,8 @@ func recordSteps(sim *Sim, parts []uint8) (steps []step) {
 	var before, row []int32
 	for tick := 0; tick < ticks && len(steps) < maxSteps && !sim.Ended; tick++ {
 		if tick == 0 || random.Chance(1, meanHold) {
-			for i := range in.Axes {
-				in.Axes[i] = []int16{0, math.MaxInt16, -math.MaxInt16, int16(random.Uint64())}[random.IntN(4)]
+			for i := range sim.axes() {
+				*in.Axis(i) = []int16{0, math.MaxInt16, -math.MaxInt16, int16(random.Uint64())}[random.IntN(4)]
 			}
 			in.Buttons = uint16(random.Uint64())
 		}
@@ -82,6 +82,9 @@ func recordSteps(sim *Sim, parts []uint8) (steps []step) {
 		after := joinFirstRows(sim.ViewOf(player), sim.Def.Kinds, parts)
 		if before != nil && row != nil && after != nil && (tick%sampling == 0 || !steady(before, row, after)) {
 			input := []int{int(in.Axes[0]), int(in.Axes[1]), int(in.Axes[2]), int(in.Axes[3]), int(in.Buttons)}
+			for _, axis := range in.Extra[:sim.axes()-game.NumAxes] {
+				input = append(input, int(axis))
+			}
 			steps = append(steps, step{before, row, input, after})
 		}
 		before, row = row, after

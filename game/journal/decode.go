@@ -208,7 +208,7 @@ func (r *recordReader) inputs(d *decoder, tick, before uint32) Inputs {
 }
 
 func decodeSample(d *decoder, ack, tick uint32) (s game.Input) {
-	flags := d.flags(flagRepeated | flagButtons | (1<<game.NumAxes-1)*flagAxis)
+	flags := d.flags(flagRepeated | flagButtons | (1<<game.NumAxes-1)*flagAxis | flagExtra)
 	s.Repeated = flags&flagRepeated != 0
 	s.Frac = d.byte()
 	s.Seq = ack - uint32(d.int32())
@@ -220,6 +220,9 @@ func decodeSample(d *decoder, ack, tick uint32) (s game.Input) {
 		if flags&(flagAxis<<i) != 0 {
 			s.Axes[i] = int16(d.int(math.MinInt16, math.MaxInt16))
 		}
+	}
+	for i := 0; i < len(s.Extra) && flags&flagExtra != 0; i++ {
+		s.Extra[i] = int16(d.int(math.MinInt16, math.MaxInt16))
 	}
 	return s
 }

@@ -22,6 +22,7 @@ const (
 	flagRepeated = 1 << 0 // sample
 	flagButtons  = 1 << 1
 	flagAxis     = 1 << 2 // shifted by the axis
+	flagExtra    = 1 << 6 // from Format7 on: all extra axes follow
 )
 
 // minSample is the least number of bytes that a sample takes: flags, fraction and two distances.
@@ -187,6 +188,9 @@ func appendSample(b []byte, s *game.Input, ack, tick uint32) []byte {
 			flags |= flagAxis << i
 		}
 	}
+	if s.Extra != (game.Input{}).Extra {
+		flags |= flagExtra
+	}
 	b = append(b, flags, s.Frac)
 	b = binary.AppendVarint(b, int64(int32(ack-s.Seq)))
 	b = binary.AppendVarint(b, int64(int32(tick-s.Seen)))
@@ -197,6 +201,9 @@ func appendSample(b []byte, s *game.Input, ack, tick uint32) []byte {
 		if v != 0 {
 			b = binary.AppendVarint(b, int64(v))
 		}
+	}
+	for i := 0; i < len(s.Extra) && flags&flagExtra != 0; i++ {
+		b = binary.AppendVarint(b, int64(s.Extra[i]))
 	}
 	return b
 }

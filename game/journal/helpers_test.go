@@ -31,8 +31,8 @@ func drawInputs(t *rapid.T, tick uint32) []Inputs {
 				Seq: rapid.Uint32().Draw(t, "seq"), Seen: rapid.Uint32().Draw(t, "seen"), Frac: rapid.Byte().Draw(t, "frac"),
 				Buttons: u16.Draw(t, "buttons"), Repeated: rapid.Bool().Draw(t, "repeated"),
 			}
-			for i := range s.Axes {
-				s.Axes[i] = rapid.Int16().Draw(t, "axis")
+			for i := range rapid.IntRange(game.NumAxes, game.MaxAxes).Draw(t, "axes") {
+				*s.Axis(i) = rapid.Int16().Draw(t, "axis")
 			}
 			in.Samples = append(in.Samples, s)
 		}

@@ -150,7 +150,7 @@ func (c *Core) loadAnchor(r *reader) { c.anchor = anchor{r.u32(), game.Time(r.u6
 
 // neededFormat returns the lowest format that has all that a game uses.
 func neededFormat(def *game.Def) journal.Format {
-	if def.Lineup || def.Collections {
+	if def.Lineup || def.Collections || def.ExtraAxes {
 		return journal.Format7
 	}
 	if def.Clock || len(def.Grants) > 0 {

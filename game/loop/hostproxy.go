@@ -81,9 +81,9 @@ func (h HostProxy) SawAt(player, row, tick uint32) []int32 {
 // RevisedInput is for package structs.
 func (h HostProxy) RevisedInput() bool { return hosting.Of(h.To()).RevisedInput() }
 
-// LastAxes is for package structs.
-func (h HostProxy) LastAxes(player uint32) [game.NumAxes]int16 {
-	return hosting.Of(h.To()).LastAxes(player)
+// LastInput is for package structs.
+func (h HostProxy) LastInput(player uint32) game.Input {
+	return hosting.Of(h.To()).LastInput(player)
 }
 
 // SawByKeyOnly is for package structs.

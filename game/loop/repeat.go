@@ -1,6 +1,9 @@
 package loop
 
 import (
+	"encoding/binary"
+	"slices"
+
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
@@ -45,14 +48,35 @@ func (c *Core) seenBy(p *player) uint32 {
 	return p.last.Seen + uint32(p.repeats)
 }
 
-// LastAxes implements hosting.Extras.
-func (h host) LastAxes(player uint32) (none [game.NumAxes]int16) {
+// LastInput implements hosting.Extras.
+func (h host) LastInput(player uint32) (none game.Input) {
 	p := h.c.find(player)
-	if p == nil || p.last.Axes == none || !h.RevisedInput() {
+	if p == nil || p.last.Axes == none.Axes && p.last.Extra == none.Extra || !h.RevisedInput() {
 		return none
 	}
 	if h.c.causes.Skips(cause.ID{Kind: cause.Input, Player: player}) { // or the game would panic in every tick
-		p.last.Axes = none
+		p.last.Axes, p.last.Extra = none.Axes, none.Extra
 	}
-	return p.last.Axes
+	return p.last
+}
+
+// appendExtraAxes saves Extra of every player's last sample, unless all are zero.
+func (c *Core) appendExtraAxes(b []byte) []byte {
+	if !slices.ContainsFunc(c.players, func(p *player) bool { return p.last.Extra != game.Input{}.Extra }) {
+		return b
+	}
+	for _, p := range c.players {
+		for _, axis := range p.last.Extra {
+			b = binary.LittleEndian.AppendUint16(b, uint16(axis))
+		}
+	}
+	return b
+}
+
+func (c *Core) loadExtraAxes(r *reader) {
+	for _, p := range c.players {
+		for i := range p.last.Extra {
+			p.last.Extra[i] = int16(r.u16())
+		}
+	}
 }

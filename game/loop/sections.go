@@ -31,6 +31,7 @@ var sections = []section{
 	{tag: 2, flag: 64, append: (*Core).appendAnchor, load: (*Core).loadAnchor},
 	{tag: 3, flag: 128, append: (*Core).appendReceipts, load: (*Core).loadReceipts},
 	{tag: 4, append: (*Core).appendLineup, load: (*Core).loadLineup},
+	{tag: 5, append: (*Core).appendExtraAxes, load: (*Core).loadExtraAxes},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

@@ -17,7 +17,7 @@
 //	float        two words, the low one first
 //	bytes, text  the length in bytes, and the bytes, padded to words
 //	list(X)      a count, and the items
-//	input        the buttons and four axes
+//	input        the buttons and four axes, or the buttons plus 2^16 and twelve axes
 //	time         the three floats of predict.Time
 //
 // An answer begins with 0, or is 1 and the text of an error. After an error the module has forgotten everything: the

@@ -33,7 +33,7 @@ type module struct {
 // exchange returns the answer to a request. It is valid until the next call.
 func (m *module) exchange(def *game.Def, request []int32) []int32 {
 	m.out = append(m.out[:0], 0)
-	if err := m.handle(def, &words{b: request}); err != nil {
+	if err := m.handle(def, &words{b: request, extraAxes: true}); err != nil {
 		*m = module{out: answer{1}}
 		m.out.bytes([]byte(err.Error()))
 	}

@@ -15,6 +15,8 @@ type malformed string
 type words struct {
 	b  []int32
 	at int
+
+	extraAxes bool // an input may have them; earlier web clients leave any bits above the buttons
 }
 
 func (w *words) more() bool { return w.at < len(w.b) }
@@ -61,9 +63,12 @@ func (w *words) time() predict.Time {
 }
 
 func (w *words) input() (in game.Input) {
-	in.Buttons = uint16(w.next())
-	for i := range in.Axes {
-		in.Axes[i] = int16(w.next())
+	buttons, axes := w.next(), game.NumAxes
+	if in.Buttons = uint16(buttons); w.extraAxes && buttons>>16 == 1 {
+		axes = game.MaxAxes
+	}
+	for i := range axes {
+		*in.Axis(i) = int16(w.next())
 	}
 	return in
 }

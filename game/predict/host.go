@@ -39,20 +39,20 @@ func (h host) NewID() uint32 {
 	return p.ids.next(p.idTick())
 }
 
-func (h host) LastAxes(player uint32) (axes [game.NumAxes]int16) {
+func (h host) LastInput(player uint32) (in game.Input) {
 	if player != h.p.me {
 		for i := range h.p.others {
 			if other := &h.p.others[i]; other.Player == player {
-				return other.Input.Axes
+				return other.Input
 			}
 		}
-		return axes
+		return in
 	}
-	axes = h.p.answered.Axes
+	in = h.p.answered
 	for i := 0; i < len(h.p.plan) && h.p.plan[i].Tick <= h.p.tick.N; i++ {
-		axes = h.p.plan[i].Axes
+		in = h.p.plan[i].Input
 	}
-	return axes
+	return in
 }
 
 // Everything else is up to the server.

@@ -20,7 +20,7 @@ func (*recorder) See(s *game.Sight) { s.Repeat(2, game.Input{Axes: [game.NumAxes
 
 func (m *recorder) Step(t *game.Tick) {
 	in, _ := t.Input(1)
-	m.samples, m.aim = append(m.samples, in.Seq), hosting.Of(t.Host).LastAxes(2)[0]
+	m.samples, m.aim = append(m.samples, in.Seq), hosting.Of(t.Host).LastInput(2).Axes[0]
 }
 
 func record(t *testing.T, from, to uint32, waiting []Sample) *recorder {

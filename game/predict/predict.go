@@ -205,7 +205,8 @@ func (p *Player) continues(to uint32) bool {
 		return false
 	}
 	for i, a := range p.played {
-		if b := p.plan[i]; a.Tick != b.Tick || a.Buttons != b.Buttons || a.Axes != b.Axes || a.Repeated != b.Repeated {
+		if b := p.plan[i]; a.Tick != b.Tick || a.Buttons != b.Buttons || a.Axes != b.Axes || a.Extra != b.Extra ||
+			a.Repeated != b.Repeated {
 			return false
 		}
 	}

@@ -148,6 +148,9 @@ func (s *Screen) open(def *game.Def) error {
 // InputDelay returns the game's input delay in ticks.
 func (s *Screen) InputDelay() int { return s.inputDelay }
 
+// Predicted returns the tick, with a fraction, at which the last frame has its predicted rows, and whether it has any.
+func (s *Screen) Predicted() (tick float64, ok bool) { return s.last.ahead, s.last.predicted }
+
 // ahead returns the tick that prediction draws, and whether there is anything to predict.
 func (s *Screen) ahead(t Time) (tick float64, ok bool) {
 	return t.Input - min(float64(s.inputDelay), t.Trip+1), t.Input > 0 && s.world.Tick > 0 && !s.world.paused

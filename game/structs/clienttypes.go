@@ -20,7 +20,10 @@ func (p *program) clientTypes() map[string]string {
 		if f.code == "a" {
 			name = "angle"
 		}
-		types.add("input."+jsonName(f.name, f.tag), name, f.typ)
+		if outer, _, ok := cut(f.path, '.'); ok {
+			types["input."+outer] = "struct"
+		}
+		types.add("input."+f.path, name, f.typ)
 	}
 	for _, h := range p.rules.Commands {
 		types.addSent(p.wire, "commands."+h.name, h.argument, tag{})

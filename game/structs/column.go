@@ -19,6 +19,7 @@ const (
 	asScaled                 // a float, rounded to a scale
 	asAngle                  // radians, rounded to angleBits
 	asText
+	asRotation // one of its fields; see rotation.go
 )
 
 const (
@@ -31,11 +32,13 @@ type column struct {
 	offset   uintptr
 	kind     reflect.Kind
 	encoding encoding
+	index    uint8 // among the fields of a rotation
+	rotation *rotation
 	scale    float64 // steps per unit
 	path     string  // of the Go field, for errors
 }
 
-// scalar is the one or two columns of a shown value, with their descriptions for clients.
+// scalar is the columns of a shown value, with their descriptions for clients.
 type scalar struct {
 	columns []column
 	fields  []game.Field
@@ -119,7 +122,9 @@ func checkNumberWords(n *node, t tag, path string) error {
 }
 
 // rounds reports whether the column holds less than its value does.
-func (c *column) rounds() bool { return c.encoding == asScaled || c.encoding == asAngle }
+func (c *column) rounds() bool {
+	return c.encoding == asScaled || c.encoding == asAngle || c.encoding == asRotation && c.index == 0
+}
 
 // get returns the column's value in an element. It is not for texts.
 func (c *column) get(elem unsafe.Pointer) int32 {
@@ -132,6 +137,8 @@ func (c *column) get(elem unsafe.Pointer) int32 {
 	case asHigh:
 		v := loadBits(c.kind, p)
 		return int32((v - int64(int32(v))) >> 32)
+	case asRotation:
+		return c.rotation.load(p, c.path).basis()[c.index]
 	}
 	steps := math.RoundToEven(loadFloat(c.kind, p) * c.scale)
 	if !(math.Abs(steps) <= math.MaxInt32) {
@@ -144,7 +151,7 @@ func (c *column) get(elem unsafe.Pointer) int32 {
 	return int32(steps)
 }
 
-// set is the inverse of get. The high column of a value must be set after its low one.
+// set is the inverse of get. The high column of a value must be set after its low one. For rotations, see turn.
 func (c *column) set(elem unsafe.Pointer, v int32) {
 	p := unsafe.Add(elem, c.offset)
 	switch c.encoding {
@@ -162,6 +169,9 @@ func (c *column) set(elem unsafe.Pointer, v int32) {
 // round sets a float to the value that players are sent, and reports whether its bits have changed.
 func (c *column) round(elem unsafe.Pointer) bool {
 	p := unsafe.Add(elem, c.offset)
+	if c.encoding == asRotation {
+		return c.rotation.store(p, c.rotation.load(p, c.path))
+	}
 	before := loadBits(c.kind, p)
 	storeFloat(c.kind, p, float64(c.get(elem))/c.scale)
 	return loadBits(c.kind, p) != before

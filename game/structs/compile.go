@@ -112,7 +112,7 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 	}
 	if len(list) == 0 {
 		return nil, mistake(at.path,
-			"no field of "+n.typ.String()+` is shown; tag those that players see with show:"all"`)
+			"no field of "+n.typ.String()+` is shown; tag those that players see with show:"all"`+spatialHint(n))
 	}
 	owner, team, err := roles(list, at)
 	if err != nil {
@@ -153,6 +153,9 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 		}
 		at.input = true
 	}
+	if isSpatial(n, t) {
+		return c.spatial(n, t, at)
+	}
 	inline := n.kind == reflect.Array && n.elem.isScalar() && n.length > 0 && n.length <= maxInlineArray
 	switch {
 	case n.isScalar() || inline:
@@ -172,7 +175,7 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 		if t.has(numberWords) {
 			return nil, mistake(at.path,
 				t.only(numberWords).words.first()+" applies to numbers; move it to the fields of "+
-					n.typ.String())
+					n.typ.String()+spatialHint(n))
 		}
 		owner, team, err := elementRoles(n, at)
 		if err != nil {
@@ -199,12 +202,17 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 	return s, err
 }
 
-// scalar adds the columns of a value to a part of its table that has the same audience and enough room.
+// scalar lays out a bool, a number or a string.
 func (c *compiler) scalar(n *node, t tag, at location) error {
 	s, err := newScalar(n, t, at)
-	if err != nil {
-		return err
+	if err == nil {
+		at.addColumns(s)
 	}
+	return err
+}
+
+// addColumns adds the columns of a value to a part of its table that has the same audience and enough room.
+func (at location) addColumns(s scalar) {
 	i := at.table.partFor(at.guard, len(s.fields))
 	if key := at.table.key; key != nil && key.offset == at.offset {
 		at.table.keyPart = i
@@ -212,10 +220,11 @@ func (c *compiler) scalar(n *node, t tag, at location) error {
 	to := at.table.parts[i]
 	to.columns = append(to.columns, s.columns...)
 	to.fields = append(to.fields, s.fields...)
-	if s.columns[0].rounds() && (at.table.packed == 0 || at.offset == 0) {
-		at.table.rounded = append(at.table.rounded, s.columns[0])
+	for _, c := range s.columns {
+		if c.rounds() && (at.table.packed == 0 || at.offset == 0) {
+			at.table.rounded = append(at.table.rounded, c)
+		}
 	}
-	return nil
 }
 
 // partFor returns the index of the first part that has an audience and room for so many fields. It may add one.

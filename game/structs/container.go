@@ -40,7 +40,8 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 	if t.has(wordNear) {
 		tb.x, tb.y = coordinate(tb.elem, wordX, "X", inner), coordinate(tb.elem, wordY, "Y", inner)
 		if tb.x == nil || tb.y == nil {
-			return nil, mistake(at.path, "near needs a position; show numbers named X and Y, or tag two with x and y")
+			return nil, mistake(at.path,
+				"near needs a position; show numbers named X and Y or a vector, or tag two with x and y")
 		}
 	}
 	if err := c.planPrediction(tb, t, inner); err != nil {

@@ -41,6 +41,8 @@
 //	scale=N   the float is rounded to 1/N after every tick; linear implies scale=1000
 //	jump=N    a change of more than N in one state frame is a teleport and is not interpolated
 //	angle     the float is in radians; it is rounded to 1/4096 of a turn and wraps into [-π, π)
+//	vector    the struct or array of two or three floats is a vector; it implies scale=1000. Y is the height
+//	rotation  the struct or array of four floats is a quaternion; it is normalized and rounded after every tick
 //	bigint    the 64-bit integer is a bigint in TypeScript
 //
 // Every field is saved, exported or not, unless it has the tag save:"-" or json:"-". The tag save:"Name" saves a field

@@ -23,12 +23,14 @@ import (
 //	pos.x:1000                     the path in the element, and its encoding: a scale, a (angle), b (bool), s (string),
 //	                               f, d (bits of a float32, float64), l, u (64-bit integers), L, U (the same as bigint)
 //	$high pos.x                    the upper half of the 64-bit value before it
+//	turn:q                         a rotation, which goes on in $basis1 turn to $basis5 turn; see rotation.go
 //	$in                            the key of the parent element
 //	$at                            slices are sorted by this, then by key; in arrays it is the index. It may
 //	                               be in a further part
 //	$end                           the row packs scalars of a list, and these end before this index
 //	$key:s                         the key of a map's entry
-//	$input x:f fire:b              the fields of the game's input; the column holds nothing
+//	$input x:f fire:b              the fields of the game's input; the column holds nothing. Vectors and rotations are
+//	                               floats such as aim.x:f
 type layout struct {
 	state   *node
 	root    *table

@@ -124,7 +124,7 @@ func TestMistakesNameTheFieldAndTheFix(t *testing.T) {
 		"tree.Children[]: type structs_test.tree contain": stateError[tree](),
 		"the state must be a struct":                      stateError[*cell](),
 		".A: an input field is a bool, a float":           inputError[struct{ A int }](),
-		".E: an input has at most 16 bools and 4 numbers": inputError[struct{ A, B, C, D, E float32 }](),
+		".M: an input has at most 16 bools and 12":        inputError[struct{ A, B, C, D, E, F, G, H, I, J, K, L, M int8 }](),
 		`command "go": it is declared twice`:              commandError[cell]("go", "go"),
 		`command "go on": a command's name has only`:      commandError[cell]("go on"),
 		".C: type chan int cannot be sent":                commandError[struct{ C chan int }]("go"),

@@ -105,7 +105,9 @@ func inputMembers(n *node, tagged []member) []member {
 		list = append(list, member{n.fields[i], tag{words: wordAll}})
 	}
 	for i := range list {
-		if m := &list[i]; m.isFloat() && !m.show.has(numberWords) {
+		m := &list[i]
+		m.show.words |= spatialInput(m.field)
+		if (m.isFloat() || m.show.has(wordVector)) && !m.show.has(numberWords&^wordVector) {
 			m.show.words, m.show.scale = m.show.words|wordScale, axisSteps
 		}
 	}

@@ -81,11 +81,12 @@ func (info *predictionInfo) add(t *table, path []string) {
 }
 
 // axes returns the linear fields of a part that are X, Y and Z. For elements without a position, it returns all linear
-// fields but angles.
+// fields but angles and rotations.
 func (t *table) axes(p *part) (list []axis) {
 	add := func(offset uintptr, anywhere bool) {
 		for i, c := range p.columns {
-			if p.fields[p.meta+i].Linear && c.encoding != asAngle && (anywhere || c.offset == offset) {
+			if p.fields[p.meta+i].Linear && c.encoding != asAngle && c.encoding != asRotation &&
+				(anywhere || c.offset == offset) {
 				list = append(list, axis{p.meta + i, c.scale})
 			}
 		}
@@ -94,7 +95,11 @@ func (t *table) axes(p *part) (list []axis) {
 		add(0, true)
 		return list
 	}
-	for _, r := range []*ref{t.center[0], t.center[1], coordinate(t.elem, 0, "Z", location{table: t})} {
+	height := coordinate(t.elem, 0, "Z", location{table: t})
+	if height != nil && *height == *t.center[1] { // Z is tagged y
+		height = coordinate(t.elem, 0, "Y", location{table: t})
+	}
+	for _, r := range []*ref{t.center[0], t.center[1], height} {
 		if r != nil {
 			add(r.offset, false)
 		}

@@ -200,6 +200,8 @@ func (r *reader) fill(elem unsafe.Pointer, columns []column, values []int32) {
 		if c := &columns[i]; c.encoding == asText {
 			*c.text(elem) = r.text(values[i])
 			r.lacksText = r.lacksText || values[i] != 0 && *c.text(elem) == ""
+		} else if c.encoding == asRotation {
+			c.turn(elem, values[i:], 1)
 		} else {
 			c.set(elem, values[i])
 		}

@@ -30,6 +30,16 @@ func Saw[T any](t *Tick, player uint32, element T) T {
 	return element
 }
 
+// Lag returns how many seconds the interpolated elements on a player's screen were behind this tick, when the player
+// produced its input. The player's predicted element is that far ahead of them, so a [Sees] function has to look that
+// far ahead. A client can claim any lag up to Def.Rewind, or 250 ms if that is more. Without input, Lag returns 0.
+func (t *Tick) Lag(player uint32) float64 {
+	if in, ok := t.Input(player); ok && !t.Predicting {
+		return float64(t.N-min(t.N, in.Seen)) / float64(t.Hz)
+	}
+	return 0
+}
+
 func (t *Tick) rewind(typ reflect.Type, player uint32, elem unsafe.Pointer) {
 	known := false
 	for _, table := range t.layout.past {
@@ -128,6 +138,10 @@ func (p *part) rewind(elem unsafe.Pointer, row []int32, part float64) {
 	for i := 0; i < len(p.columns) && row != nil; i++ {
 		c, f, v := &p.columns[i], &p.fields[p.meta+i], row[p.meta+i]
 		switch {
+		case c.encoding == asRotation && f.Linear:
+			c.turn(elem, row[p.meta+i:], part)
+		case c.encoding == asRotation && part > 0.5:
+			c.turn(elem, row[p.meta+i:], 1)
 		case part < 1 && f.Linear:
 			c.move(elem, f, v, part)
 		case part > 0.5 && (c.encoding != asHigh || part == 1 || !p.fields[p.meta+i-1].Linear):

@@ -69,6 +69,7 @@ func (p *program) prepareServer(def *game.Def) error {
 	if r.Bot != nil {
 		def.Brain = p.newBrain
 	}
+	def.ExtraAxes = def.ExtraAxes || len(r.Input.controls.fields)-r.Input.controls.buttons > game.NumAxes
 	def.TypeScript, def.TypeInfo = p.typeScript, p.typeInfo()
 	def.ClientTypes, def.Collections = p.clientTypes, p.layout.state.hasCollection()
 	return nil

@@ -18,6 +18,7 @@ type shape struct {
 	ID       bool // the member identifies its element
 	Player   bool // the member, or the key of the map, is a player's number
 	Predict  bool
+	Spatial  bool // a vector or a rotation, whose Members are its components
 	Members  []*shape
 	Key      *shape
 	Elem     *shape
@@ -37,6 +38,7 @@ func typeShape(n *node) *shape {
 func shapeOf(s *shown, seen *guard) *shape {
 	out, t := typeShape(s.node), s.table
 	out.Linear, out.Player = s.tag.has(wordLinear), s.tag.has(wordPlayer)
+	out.Spatial = t == nil && s.tag.has(spatialWords)
 	switch {
 	case t != nil:
 		out.Elem, out.Predict = shapeOf(t.shown, s.guard), t.predict

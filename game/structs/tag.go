@@ -29,17 +29,20 @@ const (
 	wordInput
 	wordFade
 	wordSnap
+	wordVector
+	wordRotation
 
-	lastWord = wordSnap
+	lastWord = wordRotation
 
-	numberWords = wordLinear | wordScale | wordJump | wordAngle | wordBigint // pass through lists to their numbers
+	// numberWords pass through lists to their numbers.
+	numberWords = wordLinear | wordScale | wordJump | wordAngle | wordBigint | spatialWords
 	roleWords   = wordPlayer | wordID | wordOwner | wordTeamID | wordX | wordY
 	tableWords  = wordNear | wordPredict | wordPast
 )
 
 // wordNames lists the words in the order of their bits.
 const wordNames = "all own team near player id owner teamid x y predict past linear scale jump angle bigint " +
-	"input fade snap"
+	"input fade snap vector rotation"
 
 // first returns the name of the lowest word of a set that is not empty.
 func (w words) first() string {

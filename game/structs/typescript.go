@@ -36,8 +36,12 @@ func (p *program) typeScript() []byte {
 	input, result := "never", "unknown"
 	if c := r.Input.controls; c.node != nil {
 		var fields []string
-		for _, f := range c.fields {
-			fields = append(fields, jsonName(f.name, f.tag)+"?: "+plainType(f.kind)+";")
+		for _, f := range c.node.fields {
+			typ := plainType(f.kind)
+			if n, err := components(f.node, spatialInput(f), ""); err == nil {
+				typ = ts.spatialType(n)
+			}
+			fields = append(fields, jsonName(f.name, f.tag)+"?: "+typ+";")
 		}
 		input = ts.named(c.node.typ, fields)
 	}
@@ -146,6 +150,15 @@ func (ts *tsModule) stateType(s *shown, seen *guard) string {
 		}
 	}
 	return "readonly " + parenthesize(elem) + "[]"
+}
+
+// spatialType declares the components of a vector or a rotation, as members does in the state.
+func (ts *tsModule) spatialType(n *node) string {
+	var list []string
+	for _, f := range n.fields {
+		list = append(list, "readonly "+lowerCamel(f.name)+": number;")
+	}
+	return ts.named(n.typ, list)
 }
 
 func parenthesize(t string) string {

@@ -57,6 +57,7 @@ func (c *compiler) orderViewpoints() {
 }
 
 // coordinate finds a shown number in a struct or the structs in it: the one with a word, or else with a name.
+// Of a vector in three dimensions, the map's Y is its Z, and the third coordinate is the height.
 func coordinate(n *node, word words, name string, at location) *ref {
 	list, _ := members(n, at.path) // errors are reported where the members are laid out
 	var found *ref
@@ -65,8 +66,12 @@ func coordinate(n *node, word words, name string, at location) *ref {
 			found = &ref{depth: at.table.depth, offset: at.offset + m.offset, kind: m.kind}
 		}
 	}
+	if axes, i := positionVector(list), int(name[0]-'X'); found == nil && i < len(axes) {
+		axis := axes[(len(axes)-i)%len(axes)]
+		return &ref{depth: at.table.depth, offset: at.offset + axis.offset, kind: axis.kind}
+	}
 	for _, m := range list {
-		if found == nil && m.kind == reflect.Struct && !m.show.has(wordInput) {
+		if found == nil && m.kind == reflect.Struct && !m.show.has(wordInput|spatialWords) {
 			found = coordinate(m.node, word, name, at.member("", "", m.offset))
 		}
 	}

@@ -65,7 +65,9 @@ func (c *Client) appendWaiting(to []predict.Sample) []predict.Sample {
 }
 
 func sampleOf(s *schema.Sample) predict.Sample {
-	return predict.Sample{Tick: s.Tick, Input: game.Input{Seq: s.Seq, Seen: s.Shown, Frac: s.Frac, Buttons: s.Buttons, Axes: s.Axes}}
+	return predict.Sample{Tick: s.Tick, Input: game.Input{
+		Seq: s.Seq, Seen: s.Shown, Frac: s.Frac, Buttons: s.Buttons, Axes: s.Axes, Extra: s.Extra,
+	}}
 }
 
 // ViewAhead is like [Client.View], but the player's own rows are predicted up to the tick in which input sent now takes

@@ -180,7 +180,7 @@ func (l *link) expectFrame() {
 // repeats takes the controls of a call of Send, and reports whether the server repeats them, so that no sample is made.
 func (l *link) repeats(in game.Input) bool {
 	q := &l.quiet
-	controls := game.Input{Axes: in.Axes, Buttons: in.Buttons}
+	controls := game.Input{Axes: in.Axes, Extra: in.Extra, Buttons: in.Buttons}
 	if controls != q.controls {
 		q.controls, q.streak = controls, 0
 	}

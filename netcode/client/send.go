@@ -36,7 +36,7 @@ func (c *Client) Send(in game.Input) {
 		in.Seen = c.state.Tick()
 	}
 	s, dropped := c.pending.add(schema.Sample{
-		Tick: c.clock.target(now), Shown: in.Seen, Axes: in.Axes, Buttons: in.Buttons, Frac: in.Frac,
+		Tick: c.clock.target(now), Shown: in.Seen, Axes: in.Axes, Extra: in.Extra, Buttons: in.Buttons, Frac: in.Frac,
 	}, now)
 	if dropped {
 		c.count.abandoned.Add(1)

@@ -228,6 +228,24 @@ func (s *Session) Command(data []byte) error {
 // Tick returns the tick of the newest state frame, 0 before the first.
 func (s *Session) Tick() uint32 { return s.latest }
 
+// DrawnTick returns the tick, with a fraction, of the interpolated rows of the last Update.
+func (s *Session) DrawnTick() float64 {
+	if s.picture.frozen {
+		return float64(s.latest)
+	}
+	return s.picture.at
+}
+
+// PredictedTick is the same for predicted rows. It is DrawnTick while nothing is predicted.
+func (s *Session) PredictedTick() float64 {
+	if p := s.prediction; p != nil && p.screen != nil {
+		if tick, ok := p.screen.Predicted(); ok {
+			return tick
+		}
+	}
+	return s.DrawnTick()
+}
+
 // Moved reports whether the last Update found that the player was transferred to another match, and returns the new
 // place. The session follows the transfer automatically, and discards the old match's rows, input and unacknowledged
 // commands. Earlier calls of Update have delivered the old match's messages.

@@ -228,8 +228,34 @@ func (rcv *ClientMessage) MutateRepeat(n uint32) bool {
 	return rcv._tab.MutateUint32Slot(24, n)
 }
 
+func (rcv *ClientMessage) ExtraAxes(j int) int16 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(26))
+	if o != 0 {
+		a := rcv._tab.Vector(o)
+		return rcv._tab.GetInt16(a + flatbuffers.UOffsetT(j*2))
+	}
+	return 0
+}
+
+func (rcv *ClientMessage) ExtraAxesLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(26))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
+func (rcv *ClientMessage) MutateExtraAxes(j int, n int16) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(26))
+	if o != 0 {
+		a := rcv._tab.Vector(o)
+		return rcv._tab.MutateInt16(a+flatbuffers.UOffsetT(j*2), n)
+	}
+	return false
+}
+
 func ClientMessageStart(builder *flatbuffers.Builder) {
-	builder.StartObject(11)
+	builder.StartObject(12)
 }
 func ClientMessageAddSamples(builder *flatbuffers.Builder, samples flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(samples), 0)
@@ -272,6 +298,12 @@ func ClientMessageStartMoreCommandsVector(builder *flatbuffers.Builder, numElems
 }
 func ClientMessageAddRepeat(builder *flatbuffers.Builder, repeat uint32) {
 	builder.PrependUint32Slot(10, repeat, 0)
+}
+func ClientMessageAddExtraAxes(builder *flatbuffers.Builder, extraAxes flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(11, flatbuffers.UOffsetT(extraAxes), 0)
+}
+func ClientMessageStartExtraAxesVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(2, numElems, 2)
 }
 func ClientMessageEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -29,6 +29,7 @@ func CSharp(def game.Def) []byte {
 		owner = "__Game"
 		s.line("#if UNITY_5_3_OR_NEWER\nusing %[1]s = %s;\n#else\nusing %[1]s = %[3]s;\n#endif\n", owner, inUnity, name)
 	}
+	csharpSpatialAliases(&s, m)
 	csharpAliases(&s, m.tree, name, inUnity)
 	s.line("/// <summary>The types of the game %s.</summary>", m.game)
 	if inUnity != name {
@@ -42,6 +43,7 @@ func CSharp(def game.Def) []byte {
 	s.line("\n    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>")
 	s.line("    public const uint %s = %d;", m.versionName, m.version)
 	csharpRegistration(&s, m)
+	csharpSpatial(&s, m)
 	if len(m.input) > 0 {
 		csharpInput(&s, m.input)
 	}
@@ -73,14 +75,20 @@ func csharpInput(s *source, input []control) {
 	for _, c := range input {
 		name := "@" + taken.unique(identifier(snake(c.words), "value")) // the @ escapes keywords
 		typ := map[string]string{"b": "bool", "i": "short", "f": "double", "a": "double"}[c.code]
+		if c.components > 0 {
+			typ = "__" + spatialTypes[c.components]
+		}
 		list, parameters = append(list, name), append(parameters, typ+" "+name+" = default")
 	}
-	axes, buttons := inputArguments(input, list, func(code, name string) string {
+	axes, extra, buttons := inputArguments(input, list, "__At(%[1]s, %[2]d)", func(code, name string) string {
 		return map[string]string{"f": "Overtime.Controls.Axis", "a": "Overtime.Controls.Angle"}[code] + "(" + name + ")"
 	}, func(name string, bit int) string { return fmt.Sprintf("(%s ? %d : 0)", name, bit) })
 	s.line("\n    /// <summary>Encodes the game's input, for Match.Controls.</summary>")
 	s.line("    public static Overtime.Controls Input(%s) =>", strings.Join(parameters, ", "))
-	s.line("        new Overtime.Controls(%s, (ushort)(%s));", axes, buttons)
+	if extra != "" {
+		extra = ".WithExtra(stackalloc short[] { " + extra + " })"
+	}
+	s.line("        new Overtime.Controls(%s, (ushort)(%s))%s;", axes, buttons, extra)
 }
 
 func csharpRow(s *source, r rowType, types string) {

@@ -89,11 +89,15 @@ func csharpDecodedInput(s *source, name string, input []control) {
 	s.line("\n    /// <summary>The input of one tick, as the game receives it.</summary>")
 	s.line("    public readonly partial struct %s\n    {", name)
 	taken := reserve(name, "Overtime System Equals GetHashCode GetType ToString MemberwiseClone ReferenceEquals")
-	terms := inputTerms(input, func(i int) string { return fmt.Sprint("controls.Axis", i) }, "controls.Buttons")
+	axis := func(i int) string { return fmt.Sprintf("controls[%d]", i) }
+	terms := inputTerms(input, axis, "controls.Buttons", "__New")
 	var assignments source
 	for i, c := range input {
 		field := taken.unique(identifier(pascal(c.words), "Value"))
 		typ := map[string]string{"b": "bool", "i": "int", "f": "double", "a": "double"}[c.code]
+		if c.components > 0 {
+			typ = "__" + spatialTypes[c.components]
+		}
 		s.line("        /// <summary>A field of the Go struct.</summary>\n        public readonly %s %s;\n", typ, field)
 		assignments.line("            %s = %s;", field, terms[i])
 	}
@@ -134,6 +138,10 @@ func csharpMembers(s *source, c *class, members []*node, owner string, taken nam
 func csharpState(n *node, owner string) (typ, descriptor string) {
 	isReference := true
 	switch {
+	case n.Spatial:
+		name := spatialTypes[len(n.Members)]
+		typ, isReference = "__"+name, false
+		descriptor = fmt.Sprintf("__Type.%s<%s>(__New%[1]s, __At)", name, typ)
 	case n.class != nil:
 		typ = owner + "." + n.class.name
 		descriptor = typ + ".Descriptor"

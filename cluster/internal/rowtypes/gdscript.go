@@ -58,14 +58,20 @@ func gdInput(s *source, input []control) {
 	for _, c := range input {
 		name := taken.unique(identifier(snake(c.words), "value"))
 		zero := map[string]string{"b": "false", "i": "0", "f": "0.0", "a": "0.0"}[c.code]
+		if c.components > 0 {
+			zero = spatialTypes[c.components] + "()"
+		}
 		list, parameters = append(list, name), append(parameters, name+" := "+zero)
 	}
-	axes, buttons := inputArguments(input, list, func(code, name string) string {
+	axes, extra, buttons := inputArguments(input, list, "%[1]s.%[3]c", func(code, name string) string {
 		return map[string]string{"f": "OvertimeControls.axis", "a": "OvertimeControls.angle"}[code] + "(" + name + ")"
 	}, func(name string, bit int) string { return fmt.Sprintf("(%d if %s else 0)", bit, name) })
 	s.line("\n\n## Encodes the game's input, for [member OvertimeMatch.controls].")
 	s.line("static func input(%s) -> OvertimeControls:", strings.Join(parameters, ", "))
-	s.line("\treturn OvertimeControls.new(Vector4i(%s), %s)", axes, buttons)
+	if extra != "" {
+		extra = ", [" + extra + "]"
+	}
+	s.line("\treturn OvertimeControls.new(Vector4i(%s), %s%s)", axes, buttons, extra)
 }
 
 func gdRow(s *source, r rowType) {

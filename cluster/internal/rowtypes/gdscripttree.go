@@ -1,6 +1,7 @@
 package rowtypes
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -66,11 +67,13 @@ func gdTree(s *source, m model) {
 func gdDecodedInput(s *source, name string, input []control) {
 	s.line("\n\nconst %s := _%[1]s\n\n\n## The input of one tick, as the game receives it.\nclass _%[1]s:", name)
 	taken := reserve(gdKeywords, gdObjectMembers)
-	terms := inputTerms(input, func(i int) string { return fmt.Sprintf("_controls.axes[%d]", i) }, "_controls.buttons")
+	axis := func(i int) string { return fmt.Sprintf("_controls.get_axis(%d)", i) }
+	terms := inputTerms(input, axis, "_controls.buttons", "")
 	var assignments source
 	for i, c := range input {
 		field := taken.unique(identifier(snake(c.words), "value"))
-		s.line("\tvar %s: %s", field, map[string]string{"b": "bool", "i": "int", "f": "float", "a": "float"}[c.code])
+		typ := map[string]string{"b": "bool", "i": "int", "f": "float", "a": "float"}[c.code]
+		s.line("\tvar %s: %s", field, cmp.Or(spatialTypes[c.components], typ))
 		assignments.line("\t\t%s = %s", field, terms[i])
 	}
 	s.line("\n\tfunc _init(_controls := OvertimeControls.new()) -> void:")
@@ -148,7 +151,9 @@ func gdState(n *node, outermost bool) string {
 }
 
 func gdScalar(n *node) (typ, constant string) {
-	if typ = gdType(&value{kind: n.Kind}, false); n.isFloat() {
+	if typ = gdType(&value{kind: n.Kind}, false); n.Spatial {
+		typ = spatialTypes[len(n.Members)]
+	} else if n.isFloat() {
 		typ = "float"
 	}
 	return typ, "TYPE_" + strings.ToUpper(typ)

@@ -54,6 +54,22 @@ type rowType struct {
 type control struct {
 	words []string
 	code  string // b button, f float, a angle, i integer
+
+	components int // of a vector or a rotation, which are floats; otherwise 0
+}
+
+func parseInput(fields string) (input []control) {
+	for _, field := range strings.Fields(fields) {
+		path, code, _ := strings.Cut(field, ":")
+		name, component, isSpatial := strings.Cut(path, ".")
+		if !isSpatial || component == "x" {
+			input = append(input, control{words: words(name), code: code})
+		}
+		if isSpatial {
+			input[len(input)-1].components++
+		}
+	}
+	return input
 }
 
 type model struct {
@@ -110,10 +126,7 @@ func newModel(def game.Def, reserved string) model {
 				r.properties = append(r.properties, plainProperty(f, j))
 			case isInput:
 				m.inputNames = strings.TrimSpace(input)
-				for _, c := range strings.Fields(input) {
-					name, code, _ := strings.Cut(c, ":")
-					m.input = append(m.input, control{words(name), code})
-				}
+				m.input = parseInput(input)
 			case strings.HasPrefix(f.Name, "$high "):
 				r.properties[len(r.properties)-1].high = f.Name
 			default:
@@ -251,22 +264,28 @@ func quote(s string) string {
 	return `"` + b.String() + `"`
 }
 
-// inputArguments sorts the fields of the input into expressions for the four axes and terms for the buttons.
-func inputArguments(input []control, names []string, axis func(code, name string) string,
+// inputArguments sorts the fields of the input into expressions for the first four axes and any others, and terms for
+// the buttons. component is the format that takes a vector's name, an index and its letter.
+func inputArguments(input []control, names []string, component string, axis func(code, name string) string,
 	button func(name string, bit int) string,
-) (axes, buttons string) {
-	axisList, buttonList := slices.Repeat([]string{"0"}, game.NumAxes), []string(nil)
+) (axes, extra, buttons string) {
+	var axisList, buttonList []string
 	for i, c := range input {
 		if c.code == "b" {
 			buttonList = append(buttonList, button(names[i], 1<<len(buttonList)))
-		} else {
-			axisList[i-len(buttonList)] = axis(c.code, names[i])
+		} else if c.components == 0 {
+			axisList = append(axisList, axis(c.code, names[i]))
+		}
+		for n := range c.components {
+			axisList = append(axisList, axis(c.code, fmt.Sprintf(component, names[i], n, "xyzw"[n])))
 		}
 	}
+	axisList = append(axisList, slices.Repeat([]string{"0"}, max(0, game.NumAxes-len(axisList)))...)
 	if len(buttonList) == 0 {
 		buttonList = []string{"0"}
 	}
-	return strings.Join(axisList, ", "), strings.Join(buttonList, " | ")
+	return strings.Join(axisList[:game.NumAxes], ", "), strings.Join(axisList[game.NumAxes:], ", "),
+		strings.Join(buttonList, " | ")
 }
 
 // source collects lines of generated code.

@@ -96,6 +96,35 @@ func fleet() game.Def {
 	}.Game()
 }
 
+// drones has vectors and rotations, and more than four numbers in its input.
+func drones() game.Def {
+	type drone struct {
+		Number   uint32       `show:"player"`
+		Position [3]float64   `show:"vector,linear,scale=100"`
+		Rotation [4]float64   `show:"rotation,linear"`
+		Goal     [2]float32   `show:"own,vector"`
+		Route    [][3]float64 `show:"vector"`
+	}
+	type swarm struct {
+		Drones []drone `show:"predict"`
+	}
+	type stick struct {
+		Drift [3]float64 `input:"vector"`
+		Look  [4]float64 `input:"rotation"`
+		Goal  [2]float32 `input:"vector"`
+	}
+	return structs.Rules[swarm]{
+		Def:  game.Def{Name: "drones", Version: 1},
+		Join: func(s *swarm, _ *structs.Tick, p game.Player) { s.Drones = []drone{{Number: p.Number}} },
+		Input: structs.Input(func(s *swarm, _ *structs.Tick, _ uint32, in stick) {
+			d := &s.Drones[0]
+			// The squares make this depend on how a client reads the rotation, but not on its sign.
+			d.Position = [3]float64{d.Position[2] + in.Drift[0], d.Rotation[1] * d.Rotation[1], in.Drift[2]}
+			d.Rotation, d.Goal = in.Look, in.Goal
+		}),
+	}.Game()
+}
+
 func TestNamesOfGodotAreAvoidedOnlyThere(t *testing.T) {
 	type noise int32
 	type scene struct {
@@ -139,12 +168,11 @@ func wantIn(t *testing.T, source []byte, texts ...string) {
 	}
 }
 
-// The tests of the C# and Godot clients compile these files, and check the types of fleet against its steps.
-func TestGolden(t *testing.T) {
-	if err := fleet().WithDefaults().Validate(); err != nil {
+func fewSteps(t *testing.T, def game.Def, kind string) []byte {
+	if err := def.WithDefaults().Validate(); err != nil {
 		t.Fatal(err)
 	}
-	steps, err := gametest.Steps(fleet(), "state/ships[]")
+	steps, err := gametest.Steps(def, kind)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,10 +182,17 @@ func TestGolden(t *testing.T) {
 	}
 	few["steps"] = few["steps"].([]any)[:8]
 	steps, _ = json.Marshal(few)
+	return append(steps, '\n')
+}
+
+// The tests of the C# and Godot clients compile these files, and check the types against the steps.
+func TestGolden(t *testing.T) {
 	for name, got := range map[string][]byte{
 		"Time.cs": CSharp(awkward()), "time.gd": GDScript(awkward()),
 		"Physics.cs": CSharp(physics()),
-		"Fleet.cs":   CSharp(fleet()), "fleet.gd": GDScript(fleet()), "fleet.json": append(steps, '\n'),
+		"Fleet.cs":   CSharp(fleet()), "fleet.gd": GDScript(fleet()),
+		"Drones.cs": CSharp(drones()), "drones.gd": GDScript(drones()),
+		"fleet.json": fewSteps(t, fleet(), "state/ships[]"), "drones.json": fewSteps(t, drones(), "state/drones[]"),
 	} {
 		if *update {
 			if err := os.WriteFile("testdata/"+name, got, 0o644); err != nil {

@@ -16,6 +16,7 @@ type node struct {
 	Kind                 reflect.Kind
 	Optional, Linear     bool
 	ID, Player, Predict  bool
+	Spatial              bool
 	Members              []*node
 	Key, Elem            *node
 
@@ -24,6 +25,9 @@ type node struct {
 	mine  string // on the elements among which the player has their own: "id" or "key" says where their number is
 	rank  int    // of such elements: State.me is taken from those with the highest that have the player
 }
+
+// spatialTypes names the engines' types by their number of components.
+var spatialTypes = [...]string{2: "Vector2", 3: "Vector3", 4: "Quaternion"}
 
 // class is one form in which clients see a struct.
 type class struct {
@@ -45,6 +49,8 @@ type tree struct {
 	enums   []*enum
 	me      *node  // the player's own element, or nil
 	input   string // the name of the decoded input
+
+	hasSpatial bool // the state has a vector or a rotation
 
 	known map[string]*class
 	byGo  map[string]*enum
@@ -84,6 +90,8 @@ func (t *tree) resolve(n *node, hint string) *node {
 		t.resolve(n.Key, hint)
 	}
 	switch {
+	case n.Spatial:
+		t.hasSpatial = true
 	case n.Elem != nil:
 		if n.Elem.Kind == reflect.Pointer || t.resolve(n.Elem, hint) == nil {
 			return nil
@@ -188,8 +196,8 @@ func (n *node) form() string {
 	if n == nil {
 		return ""
 	}
-	return fmt.Sprintf("(%s %d %t %t %t %p %p %d %s %s)", n.Field, n.Kind, n.Optional, n.Linear, n.ID, n.class, n.enum,
-		n.rank, n.Key.form(), n.Elem.form())
+	return fmt.Sprintf("(%s %d %t %t %t %p %p %d %d %s %s)", n.Field, n.Kind, n.Optional, n.Linear, n.ID, n.class,
+		n.enum, n.rank, len(n.Members), n.Key.form(), n.Elem.form())
 }
 
 // timeType is no enum, whatever constants of it a game has.
@@ -233,7 +241,8 @@ func memberDoc(m *node) string {
 }
 
 // inputTerms returns the expression that decodes each field of the input.
-func inputTerms(input []control, axis func(index int) string, buttons string) (terms []string) {
+// create precedes the name of a vector's type.
+func inputTerms(input []control, axis func(index int) string, buttons, create string) (terms []string) {
 	axes, bit := 0, 1
 	for _, c := range input {
 		if c.code == "b" {
@@ -241,7 +250,15 @@ func inputTerms(input []control, axis func(index int) string, buttons string) (t
 			continue
 		}
 		divisor := map[string]string{"f": " / 32767.0", "a": " / 10430.378350470453"}[c.code]
-		terms, axes = append(terms, axis(axes)+divisor), axes+1
+		term := axis(axes) + divisor
+		if c.components > 0 {
+			var list []string
+			for i := range c.components {
+				list = append(list, axis(axes+i)+divisor)
+			}
+			term = fmt.Sprintf("%s%s(%s)", create, spatialTypes[c.components], strings.Join(list, ", "))
+		}
+		terms, axes = append(terms, term), axes+max(1, c.components)
 	}
 	return terms
 }

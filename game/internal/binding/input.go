@@ -26,7 +26,7 @@ func parseInput(column string) (controls []control) {
 		} else {
 			c.index, axes = axes, axes+1
 		}
-		if axes <= game.NumAxes {
+		if axes <= game.MaxAxes {
 			controls = append(controls, c)
 		}
 	}
@@ -56,13 +56,12 @@ func (b *Binding) Input(in game.Input) game.Input {
 	if b.controls == nil {
 		return in
 	}
-	out := in
-	out.Buttons, out.Axes = 0, [game.NumAxes]int16{}
+	out := game.Input{Seq: in.Seq, Seen: in.Seen, Frac: in.Frac, Repeated: in.Repeated}
 	for _, c := range b.controls {
 		if c.button {
 			out.Buttons |= in.Buttons >> c.server & 1 << c.index
 		} else {
-			out.Axes[c.index] = in.Axes[c.server]
+			*out.Axis(c.index) = *in.Axis(c.server)
 		}
 	}
 	return out

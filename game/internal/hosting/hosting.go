@@ -30,8 +30,8 @@ type Extras interface {
 	// RevisedInput reports whether the tick follows the rules of journal.Record.RevisedInput. Asking marks a new
 	// record, so ask only where they make a difference.
 	RevisedInput() bool
-	// LastAxes returns the axes of a player's last sample, however old it is.
-	LastAxes(player uint32) [game.NumAxes]int16
+	// LastInput returns a player's last sample, however old it is.
+	LastInput(player uint32) game.Input
 	// SaveIsLater reports whether a later version of the game has written a player's save.
 	SaveIsLater(player uint32) bool
 	// SaveIsEarlier reports whether an earlier one has, so that the fields which it lacks are new.
@@ -62,11 +62,11 @@ func (p partial) SawAt(player, row, tick uint32) []int32 {
 	return nil
 }
 
-func (partial) SawByKeyOnly() bool                         { return false }
-func (partial) RevisedInput() bool                         { return true }
-func (partial) LastAxes(uint32) (none [game.NumAxes]int16) { return none }
-func (partial) SaveIsEarlier(uint32) bool                  { return false }
-func (partial) SaveIsLater(uint32) bool                    { return false }
-func (partial) Leaver(uint32) game.Player                  { return game.Player{} }
-func (partial) NotePredicted(game.Channel, []byte)         {}
-func (partial) Causes() any                                { return nil }
+func (partial) SawByKeyOnly() bool                 { return false }
+func (partial) RevisedInput() bool                 { return true }
+func (partial) LastInput(uint32) game.Input        { return game.Input{} }
+func (partial) SaveIsEarlier(uint32) bool          { return false }
+func (partial) SaveIsLater(uint32) bool            { return false }
+func (partial) Leaver(uint32) game.Player          { return game.Player{} }
+func (partial) NotePredicted(game.Channel, []byte) {}
+func (partial) Causes() any                        { return nil }

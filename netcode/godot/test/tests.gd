@@ -240,6 +240,18 @@ static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
 	_check(input.axes == Vector4i(-32767, 16384, 3, 0) and input.buttons == 2, "generated input is encoded")
 	fleet = _compile(_read(FOLDER + "fleet.gd") + TreeTests.FLEET_STEP)
 	TreeTests.test_types(fleet, _read(FOLDER + "fleet.json"), _check)
+	const DRONE_STEP := """
+static func check(json: String) -> String:
+	return _State.check_steps(json, func(d: _DroneState, _before: _DroneState, stick: _PlayerInput) -> void:
+		d.position = Vector3(d.position.z + stick.drift.x, d.rotation.y * d.rotation.y, stick.drift.z)
+		d.rotation = stick.look
+		d.goal = stick.goal)
+"""
+	var drones := _compile(_read(FOLDER + "drones.gd") + DRONE_STEP)
+	mistake = drones.call(&"check", _read(FOLDER + "drones.json"))
+	_check(mistake == "", "an element reads and writes vectors and rotations " + mistake)
+	input = drones.call(&"input", Vector3.ZERO, Quaternion.IDENTITY, Vector2.UP)
+	_check(Array(input.extra) == [0, 0, 32767, 0, -32767], "vectors and rotations are input")
 
 
 func _test_reserved_names() -> void:

@@ -304,7 +304,7 @@ declare class Kind {
 }
 /** The controls for one tick; the game says what axes and buttons mean. */
 interface Controls {
-    /** Up to four values, -32768 to 32767. */
+    /** Up to twelve values, -32768 to 32767. */
     axes?: readonly number[];
     /** A bit per button, 16 of them. */
     buttons?: number;
@@ -757,6 +757,10 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     get state(): View;
     /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
     moment(): number;
+    /** The tick, with a fraction, at which interpolated rows were last drawn. */
+    get drawnTick(): number;
+    /** The same for predicted rows. It is drawnTick while nothing is predicted. */
+    get predictedTick(): number;
     /** What a field of a row says that holds a text: text(row.question). */
     text(value: number): string;
     /**

@@ -26,3 +26,10 @@ test('as many samples as a message carries', () => {
     }
   }
 });
+
+test('axes beyond the fourth follow the samples', () => {
+  const sample = (seq: number, axes: number[]) => ({ seq, tick: 9, shown: 1, frac: 0, axes, buttons: 0 });
+  const m = read(encode({ samples: [sample(1, [1]), sample(2, [1, 2, 3, 4, 5, -6])] }));
+  assert.deepEqual([m.extraAxesLength(), m.extraAxes(0), m.extraAxes(8), m.extraAxes(9)], [16, 0, 5, -6]);
+  assert.equal(read(encode({ samples: [sample(1, [1, 2, 3, 4])] })).extraAxesLength(), 0);
+});

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { parseLayout } from '../src/structs/layout.js';
 import type { TypedMatch } from '../src/structs/match.js';
 import { FakeClient, type Rows } from './fakeclient.js';
 import { repo } from './repo.js';
@@ -112,6 +113,19 @@ test('encodes the input as the server decodes it', () => {
   const client = fixtureClient();
   client.bind().input(() => ({ x: 3, y: NaN, aim: 1.5 * Math.PI, fire: true }));
   assert.deepEqual(client.read(), { axes: [32767, 0, -16384], buttons: 1 });
+});
+
+test('reads the rotations that the server has been given, and sends vectors and rotations', () => {
+  const { fields, steps } = JSON.parse(readFileSync(repo('cluster/internal/rowtypes/testdata/drones.json'), 'utf8'));
+  const names: string[] = ['$input drift.x:f drift.y:f fire:b look.x:f look.y:f look.z:f look.w:f', ...fields];
+  const layout = parseLayout([{ name: 'state', fields: names.map((name) => ({ name, bits: 32 })) }])!;
+  const column = layout.root.parts[0]!.columns.find((c) => c.path[0] === 'rotation')!;
+  for (const { input, after } of steps) {
+    const q: any = column.decode(Object.fromEntries(names.map((name, i) => [name, after[i - 1]])) as any, () => '');
+    const [x, y, z, w] = [input[3], ...input.slice(5, 8)];
+    assert.ok(Math.abs(q.x * x + q.y * y + q.z * z + q.w * w) / Math.hypot(x, y, z, w) > 1 - 1e-7);
+  }
+  assert.deepEqual(layout.encodeInput({ look: { x: 0, y: -1, z: 0, w: 0 } }).axes, [0, 0, 0, -32767, 0, 0]);
 });
 
 test('a call gets its reply or its error, and never hangs', async () => {

@@ -106,8 +106,23 @@ repeat():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+extraAxes(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? this.bb!.readInt16(this.bb!.__vector(this.bb_pos + offset) + index * 2) : 0;
+}
+
+extraAxesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+extraAxesArray():Int16Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? new Int16Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startClientMessage(builder:flatbuffers.Builder) {
-  builder.startObject(11);
+  builder.startObject(12);
 }
 
 static addSamples(builder:flatbuffers.Builder, samplesOffset:flatbuffers.Offset) {
@@ -180,6 +195,27 @@ static startMoreCommandsVector(builder:flatbuffers.Builder, numElems:number) {
 
 static addRepeat(builder:flatbuffers.Builder, repeat:number) {
   builder.addFieldInt32(10, repeat, 0);
+}
+
+static addExtraAxes(builder:flatbuffers.Builder, extraAxesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(11, extraAxesOffset, 0);
+}
+
+static createExtraAxesVector(builder:flatbuffers.Builder, data:number[]|Int16Array):flatbuffers.Offset;
+/**
+ * @deprecated This Uint8Array overload will be removed in the future.
+ */
+static createExtraAxesVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset;
+static createExtraAxesVector(builder:flatbuffers.Builder, data:number[]|Int16Array|Uint8Array):flatbuffers.Offset {
+  builder.startVector(2, data.length, 2);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt16(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startExtraAxesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(2, numElems, 2);
 }
 
 static endClientMessage(builder:flatbuffers.Builder):flatbuffers.Offset {

@@ -29,7 +29,7 @@ match.Controls = () =>
 {
     (string p, press) = (press, "");
     sincePress = p == "" ? sincePress + 1 : 0;
-    return Gallery.Input(runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win");
+    return Gallery.Input(runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win", pace: new(0, -1));
 };
 match.MessageReceived += message =>
 {

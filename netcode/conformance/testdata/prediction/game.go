@@ -56,6 +56,9 @@ type Spark struct {
 type Input struct {
 	//later Wave bool
 	Run, Fire, Dud, Slip, Trap, Win bool
+
+	Look [4]float64 `input:"rotation"`
+	Pace [2]float64 `input:"vector"` // beyond the first four axes
 }
 
 type Settings struct {
@@ -127,7 +130,7 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	if i < 0 {
 		return
 	}
-	if in.Run || in.Slip && t.Predicting {
+	if in.Run && in.Look[3] == 1 && in.Pace[1] == -1 || in.Slip && t.Predicting {
 		m.Players[i].X += m.Speed
 	}
 	if !t.Predicting {

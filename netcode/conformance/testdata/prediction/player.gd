@@ -82,7 +82,8 @@ func _read_input() -> OvertimeControls:
 	var p := _press
 	_press = ""
 	_since_press = 0 if p else _since_press + 1
-	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win")
+	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win",
+			Quaternion.IDENTITY, Vector2(0, -1))
 
 
 func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:

@@ -1,18 +1,36 @@
 class_name OvertimeControls
 extends RefCounted
-## The player's input for one tick: four axes and sixteen buttons, whose meaning the game defines.
+## The player's input for one tick: twelve axes and sixteen buttons, whose meaning the game defines.
 
 const MAX_AXIS := 32767
+const EXTRA_AXES := 8
 
 ## The exact values that the game logic receives, from -32768 to 32767.
 var axes: Vector4i
 ## One bit per button.
 var buttons: int
+## Up to eight axes that follow [member axes]. Those that are missing are 0.
+var extra: PackedInt32Array
 
 
-func _init(exact_axes := Vector4i.ZERO, pressed := 0) -> void:
+func _init(exact_axes := Vector4i.ZERO, pressed := 0, extra_axes := PackedInt32Array()) -> void:
 	axes = exact_axes.clampi(-MAX_AXIS - 1, MAX_AXIS)
 	buttons = pressed & 0xffff
+	for i: int in mini(extra_axes.size(), EXTRA_AXES):
+		extra.append(clampi(extra_axes[i], -MAX_AXIS - 1, MAX_AXIS))
+
+
+## Returns an axis from 0 to 11.
+func get_axis(index: int) -> int:
+	return axes[index] if index < 4 else extra[index - 4] if index - 4 < extra.size() else 0
+
+
+func _equals(other: OvertimeControls) -> bool:
+	return axes == other.axes and buttons == other.buttons and extra == other.extra
+
+
+func _with_buttons(pressed: int) -> OvertimeControls:
+	return OvertimeControls.new(axes, pressed, extra)
 
 
 ## Creates input from a stick whose axes go from -1 to 1, as [method Input.get_vector] returns it.

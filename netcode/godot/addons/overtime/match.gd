@@ -111,6 +111,16 @@ var player: int:
 ## The tick of the newest state. It goes on while a quiet match sends nothing.
 var tick: int:
 	get: return maxi(_history.newest.tick, _quiet.tick) if _history and _history.scenes else 0
+## The tick, with a fraction, at which interpolated elements are drawn in this frame.
+var drawn_tick: float:
+	get: return _timeline.tick if _timeline and _timeline.from else float(tick)
+## The same for predicted elements. It is [member drawn_tick] while nothing is predicted.
+var predicted_tick: float:
+	get:
+		if not (_running and _clock.input_tick > 0 and (prediction.is_active or prediction._has_step_function())):
+			return drawn_tick
+		var time := _clock.for_prediction(_now)
+		return time[1] - minf(_clock.input_delay, time[2] + 1) if prediction.is_active else _clock.input_tick
 ## The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
 ## date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
 ## game without Def.Clock.
@@ -543,7 +553,7 @@ func _show() -> void:
 		list._show(_timeline)
 		if _is_resting():
 			list._rest(_quiet.tick)
-		list._show_prediction(_predicted_tick(), _outbox, _input, _now, _time)
+		list._show_prediction(_step_target(), _outbox, _input, _now, _time)
 	for tree: _StateTree in trees:
 		tree.show()
 	for tree: _StateTree in trees:
@@ -553,7 +563,7 @@ func _show() -> void:
 	prediction._messages.emit()
 
 
-func _predicted_tick() -> float:
+func _step_target() -> float:
 	var base := _quiet.tick if _is_resting() else _history.newest.tick
 	var limit := maxi(_PREDICTED_TICKS, welcome.ticks_per_second) # a server that is further behind stands still
 	return _clock.input_tick if _running and _clock.input_tick - base <= limit else -INF

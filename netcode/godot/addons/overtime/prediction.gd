@@ -153,13 +153,17 @@ func _is_shipped() -> bool:
 
 
 func _is_off() -> bool:
+	return not enabled or _has_step_function()
+
+
+func _has_step_function() -> bool:
 	for tree: _StateTree in _game._trees.values():
 		if tree.has_step_function():
 			return true
 	for list: OvertimeRows in _game._rows.values():
 		if list._store and list._is_predicting():
 			return true
-	return not enabled
+	return false
 
 
 ## Sets the module up for this connection, as soon as all that it needs is there.

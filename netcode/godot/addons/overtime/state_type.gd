@@ -61,6 +61,11 @@ func _is_plain() -> bool:
 	return _class == null and _element == null
 
 
+## Names the components of a vector.
+func _components() -> String:
+	return "xy" if _builtin == TYPE_VECTOR2 else "xyz" if _builtin == TYPE_VECTOR3 else ""
+
+
 ## Returns the value before the server has sent one.
 func _zero() -> Variant:
 	return null if _is_optional else _create()
@@ -70,7 +75,7 @@ func _create() -> Variant:
 	if _class:
 		return _class.new()
 	if _element == null:
-		return "" if _builtin == TYPE_STRING else type_convert(0, _builtin)
+		return "" if _builtin == TYPE_STRING else type_convert(null, _builtin)
 	var builtin := TYPE_NIL if _element._is_optional and _element._class == null else _element._builtin
 	var base := &"RefCounted" if _element._class else &""
 	if _key:

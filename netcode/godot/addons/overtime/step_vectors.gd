@@ -23,7 +23,8 @@ static func check(json: String, step: Callable, type: GDScript = null) -> String
 			rows[-1].kind = kind
 			rows[-1].values = vector[key]
 		var input: PackedInt32Array = vector.input
-		step.call(rows[0], rows[1], OvertimeControls.new(Vector4i(input[0], input[1], input[2], input[3]), input[4]))
+		var axes := Vector4i(input[0], input[1], input[2], input[3])
+		step.call(rows[0], rows[1], OvertimeControls.new(axes, input[4], PackedInt32Array(Array(input).slice(5))))
 		for field: String in file.compare:
 			if rows[0].get_number(field) != rows[2].get_number(field):
 				return "step %d: %s is %s, but the game has %s (row %s, input %s)" % [

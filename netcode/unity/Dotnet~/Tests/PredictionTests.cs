@@ -30,7 +30,7 @@ internal static class PredictionTests
             trace.Match.Poll();
             _ = things.Count; // rows are drawn only once the game reads them
         }
-        double first = trace.Match.PredictedTick!.Value;
+        double first = trace.Match.InputTick!.Value;
         steps = 0;
         const int Frames = 20;
         for (int i = 0; i < Frames; i++)
@@ -38,7 +38,7 @@ internal static class PredictionTests
             trace.Now += 0.01;
             trace.Match.Poll();
         }
-        int ticks = (int)trace.Match.PredictedTick!.Value - (int)first;
+        int ticks = (int)trace.Match.InputTick!.Value - (int)first;
         check(ticks > 2 && steps == Frames + ticks, $"{Frames} frames with {ticks} new ticks take {steps} steps");
     }
 

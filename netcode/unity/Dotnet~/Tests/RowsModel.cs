@@ -144,7 +144,7 @@ internal sealed class RowsModel
 
     private void CompareScreen(List<(uint Tick, Trace.Result[] Rows)> states)
     {
-        double tick = match.ShownTick, every = match.Welcome!.TicksPerFrame;
+        double tick = match.DrawnTick, every = match.Welcome!.TicksPerFrame;
         int at = Math.Max(0, states.FindLastIndex(s => s.Tick <= tick));
         double passed = Math.Max(0, tick - states[at].Tick) / every;
         Trace.Result[] from = states[at].Rows.Where(r => r.Kind == kind && known.ContainsKey(r.Key)).ToArray();
@@ -157,7 +157,7 @@ internal sealed class RowsModel
         Trace.Result? own = latest.FirstOrDefault(r => r.Values[0].GetDouble() == match.Player);
         uint? mine = own?.Id;
         bool ahead = reconciled && own != null && shown.Contains(own.Key) &&
-            match.PredictedTick - states[^1].Tick <= 30;
+            match.InputTick - states[^1].Tick <= 30;
         if (stepped != (ahead ? mine : null) && (stepped != mine || stepped == null))
             throw new InvalidDataException($"at tick {match.Tick}, row {stepped} is predicted, want {mine}");
         bool IsPlain(string row) => !row.StartsWith($"{stepped}:", StringComparison.Ordinal);

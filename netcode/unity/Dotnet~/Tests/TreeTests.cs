@@ -26,6 +26,15 @@ internal static class TreeTests
         });
         check(mistake == null, $"an element reads and writes every encoding {mistake}");
         check(Fleet.State.CheckSteps(fleet, (_, _, _) => { }) != null, "a wrong step for an element is found out");
+        string drones = File.ReadAllText("cluster/internal/rowtypes/testdata/drones.json");
+        mistake = Drones.State.CheckSteps(drones, (d, _, input) =>
+        {
+            d.Position = new(d.Position.Z + input.Drift.X, d.Rotation.Y * d.Rotation.Y, input.Drift.Z);
+            (d.Rotation, d.Goal) = (input.Look, input.Goal);
+        });
+        check(mistake == null, $"an element reads and writes vectors and rotations {mistake}");
+        Controls wide = Drones.Input(look: System.Numerics.Quaternion.Identity, goal: new(0, -1));
+        check((wide[5], wide[6], wide[8]) == (0, 32767, -32767), "vectors and rotations are input");
         var state = new Tavern.State { Phase = Tavern.Phase.Over, Mood = Tavern.Mood.Rowdy };
         check((int)state.Phase == 2 && state.Mood == "rowdy", "constants of the game become enums");
     }

@@ -10,7 +10,11 @@ namespace UnityEngine
     public class MonoBehaviour : Component { }
     public class Transform : Component { public Vector3 position, localScale; public void SetParent(Transform p) { } }
     public class AsyncOperation { public event Action<AsyncOperation> completed { add { } remove { } } }
-    public struct Vector3 { public Vector3(float x, float y, float z) { } }
+    public struct Vector3 { public Vector3(float x, float y, float z) { } public float this[int i] => 0; }
+
+    public struct Vector2 { public Vector2(float x, float y) { } public float this[int i] => 0; }
+
+    public struct Quaternion { public Quaternion(float x, float y, float z, float w) { } public float this[int i] => 0; }
     public enum PrimitiveType { Sphere, Cube }
     public sealed class SerializeField : Attribute { }
     public sealed class AddComponentMenu : Attribute { public AddComponentMenu(string menuName) { } }

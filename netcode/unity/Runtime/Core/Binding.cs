@@ -98,6 +98,10 @@ namespace Overtime
 
         private static string Join(string path, string name) => path == "" ? name : path + "." + name;
 
+        /// <summary>Names the columns of a plain value.</summary>
+        private static string[] Paths(string path, StateType type) =>
+            type.Shape == Shape.Vector ? type.Components.Select(c => Join(path, $"{c}")).ToArray() : new[] { path };
+
         /// <summary>scope collects the parts of the optional struct around the member, if there is one.</summary>
         private void BindMember(string path, StateType type, Cell cell, List<int>? scope)
         {
@@ -109,7 +113,7 @@ namespace Overtime
                 Children.Add((cell, new Binding(single, type)));
             }
             else if (type.Create != null) BindNode(path, type, cell, scope);
-            else if (!isPartial || Layout.Columns.ContainsKey(path))
+            else if (!isPartial || Layout.Columns.ContainsKey(Paths(path, type)[0]))
             {
                 BoundValue value = Find(path, type, cell);
                 Values[value.Part].Add(value);
@@ -156,9 +160,12 @@ namespace Overtime
 
         private BoundValue Find(string path, StateType type, Cell cell)
         {
-            if (!Layout.Columns.TryGetValue(path, out var found)) throw Misfit(path, "is missing");
-            if (!found.Column.IsKnown || found.Column.Shape != type.Shape) throw Misfit(path, "has another type");
-            return new BoundValue(found.Part, found.Column, type, cell);
+            var found = Array.ConvertAll(Paths(path, type),
+                name => Layout.Columns.TryGetValue(name, out var c) ? c : throw Misfit(name, "is missing"));
+            Shape shape = type.Shape == Shape.Vector ? Shape.Number : type.Shape;
+            if (found.Any(c => !c.Column.IsKnown || c.Column.Shape != shape || c.Part != found[0].Part))
+                throw Misfit(path, "has another type");
+            return new BoundValue(found[0].Part, Array.ConvertAll(found, c => c.Column), type, cell);
         }
 
         private MisfitException Misfit(string path, string problem) =>
@@ -179,18 +186,25 @@ namespace Overtime
     internal sealed class BoundValue
     {
         public readonly int Part;
-        public readonly Column Column;
+        public readonly Column Column; // the first
+        public readonly Column[] Columns; // a vector has several
         public readonly StateType Type;
         public readonly Cell Cell;
 
-        public BoundValue(int part, Column column, StateType type, Cell cell) =>
-            (Part, Column, Type, Cell) = (part, column, type, cell);
+        public BoundValue(int part, Column[] columns, StateType type, Cell cell) =>
+            (Part, Column, Columns, Type, Cell) = (part, columns[0], columns, type, cell);
 
         /// <exception cref="MisfitException">The number is beyond the range of the build's type.</exception>
         public StateValue Read(RowList rows, int row)
         {
             if (Type.Shape == Shape.Text) return new StateValue(rows.Texts[row + Column.Index] ?? "");
+            if (Type.Shape == Shape.Rotation) return Rotation.Read(rows.Values.AsSpan(row + Column.Index));
             double number = Column.Number(rows.Values, row);
+            if (Type.Shape == Shape.Vector)
+            {
+                double z = Columns.Length > 2 ? Columns[2].Number(rows.Values, row) : 0;
+                return new StateValue(number, Columns[1].Number(rows.Values, row), z, 0);
+            }
             if (Type.Shape == Shape.Bool) return new StateValue(number != 0 ? 1 : 0);
             if (!Type.IsInteger) return StateValue.Of(number);
             return number >= Type.Min && number <= Type.Max
@@ -202,8 +216,18 @@ namespace Overtime
         public void Write(RowList rows, int row, StateValue value)
         {
             if (value.IsNone || Type.Shape == Shape.Text || value.Equals(Read(rows, row))) return;
+            if (Type.Shape == Shape.Rotation)
+            {
+                Rotation.Write(rows.Values.AsSpan(row + Column.Index), value);
+                return;
+            }
             bool isInteger = Type.IsInteger || Type.Shape == Shape.Bool;
-            Column.Store(rows.Values, row, isInteger ? Column.Encode(value.Bits) : Column.Encode(value.Number));
+            for (int i = 0; i < Columns.Length; i++)
+            {
+                Column c = Columns[i];
+                double number = Type.Shape == Shape.Vector ? value[i] : value.Number;
+                c.Store(rows.Values, row, isInteger ? c.Encode(value.Bits) : c.Encode(number));
+            }
         }
     }
 }

@@ -25,7 +25,7 @@ namespace Overtime
             if (code == 'a') scale = AngleSteps / (2 * Math.PI);
             if (int.TryParse(rest, NumberStyles.None, CultureInfo.InvariantCulture, out int n))
                 (code, scale) = ('x', n);
-            IsKnown = code == 'x' ? scale > 0 : rest.Length <= 1 && "iabsfdlLuU".Contains(code);
+            IsKnown = code == 'x' ? scale > 0 : rest.Length <= 1 && "iabsfdlLuUq".Contains(code);
         }
 
         /// <summary>The names from the element to the value, joined by dots.</summary>
@@ -36,9 +36,13 @@ namespace Overtime
         /// <summary>False for an encoding of a later release.</summary>
         public bool IsKnown { get; }
 
-        public Shape Shape => code switch { 's' => Shape.Text, 'b' => Shape.Bool, _ => Shape.Number };
+        public Shape Shape =>
+            code switch { 's' => Shape.Text, 'b' => Shape.Bool, 'q' => Shape.Rotation, _ => Shape.Number };
 
         public bool IsWide => code is 'd' or 'l' or 'L' or 'u' or 'U';
+
+        /// <summary>The number of its fields.</summary>
+        public int Width => code == 'q' ? Rotation.Fields : IsWide ? 2 : 1;
 
         public bool IsInteger => code is 'i' or 'l' or 'L' or 'u' or 'U';
 

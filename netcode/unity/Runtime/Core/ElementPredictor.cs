@@ -120,9 +120,11 @@ namespace Overtime
             foreach (BoundValue v in table.Binding.Values[part])
             {
                 if (v == table.Binding.Id || v.Type.Shape == Shape.Text) continue;
-                int from = predicted.Start + step.Offsets[part] + v.Column.Index;
-                int to = (slot * shown.Width) + v.Column.Index;
-                Array.Copy(predicted.List.Values, from, shown.Values, to, v.Column.IsWide ? 2 : 1);
+                foreach (Column c in v.Columns)
+                {
+                    int from = predicted.Start + step.Offsets[part] + c.Index;
+                    Array.Copy(predicted.List.Values, from, shown.Values, (slot * shown.Width) + c.Index, c.Width);
+                }
             }
         }
     }

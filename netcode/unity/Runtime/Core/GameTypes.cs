@@ -63,7 +63,7 @@ namespace Overtime
     /// <summary>Moves axes and buttons from where a build has them to where the server expects them.</summary>
     internal sealed class InputMap
     {
-        private const int Axes = 4;
+        private const int Axes = Controls.MaxAxes;
 
         private readonly int[] axes, buttons; // the server's indexes by the build's
 
@@ -89,13 +89,12 @@ namespace Overtime
 
         public Controls Apply(Controls c)
         {
-            Span<short> from = stackalloc short[] { c.Axis0, c.Axis1, c.Axis2, c.Axis3 };
             Span<short> to = stackalloc short[Axes];
             to.Clear();
             int pressed = 0;
-            for (int i = 0; i < axes.Length; i++) to[axes[i]] = from[i];
+            for (int i = 0; i < axes.Length; i++) to[axes[i]] = c[i];
             for (int i = 0; i < buttons.Length; i++) pressed |= ((c.Buttons >> i) & 1) << buttons[i];
-            return new Controls(to[0], to[1], to[2], to[3], unchecked((ushort)pressed));
+            return new Controls(to[0], to[1], to[2], to[3], unchecked((ushort)pressed)).WithExtra(to[Controls.Axes..]);
         }
     }
 }

@@ -56,8 +56,7 @@ namespace Overtime
 
         private static Sample WithButtons(Sample sample, int buttons)
         {
-            Controls c = sample.Input;
-            sample.Input = new Controls(c.Axis0, c.Axis1, c.Axis2, c.Axis3, (ushort)buttons);
+            sample.Input = sample.Input.WithButtons(buttons);
             return sample;
         }
     }

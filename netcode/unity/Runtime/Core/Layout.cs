@@ -88,7 +88,7 @@ namespace Overtime
             for (int f = 0; f < kind.Columns.Length; f++)
             {
                 var column = new Column(kind.Columns[f].Name, f);
-                if (!column.IsWide || f + 1 < kind.Columns.Length) Columns[column.Path] = (Parts.Count, column);
+                if (f + column.Width <= kind.Columns.Length) Columns[column.Path] = (Parts.Count, column);
             }
             Parts.Add(kind);
         }

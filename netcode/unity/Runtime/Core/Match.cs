@@ -147,10 +147,11 @@ namespace Overtime
         /// <summary>The input that the next sample would have.</summary>
         internal Controls Input => latch.Peek().Input;
 
-        internal double ShownTick => Status.Phase == Phase.Ended || timeline == null ? ReceivedTick : timeline.Tick;
+        /// <summary>The tick, with a fraction, at which interpolated elements are drawn in this frame.</summary>
+        public double DrawnTick => Status.Phase == Phase.Ended || timeline == null ? ReceivedTick : timeline.Tick;
 
         /// <summary>The tick that prediction runs to; null while the game logic does not run.</summary>
-        internal double? PredictedTick => IsRunning && Status.Phase != Phase.Ended ? clock?.InputTick : null;
+        internal double? InputTick => IsRunning && Status.Phase != Phase.Ended ? clock?.InputTick : null;
 
         /// <summary>The tick up to which the newest state is known to hold in a quiet match; otherwise 0.</summary>
         internal uint RestingTick => IsResting ? quiet.Tick : 0;
@@ -473,8 +474,8 @@ namespace Overtime
 
         private void Observe(Controls input)
         {
-            (Scene from, Scene? to) = History!.Around(ShownTick);
-            double frames = Math.Max(0, ShownTick - from.Tick) / Welcome!.TicksPerFrame; // some may be left out
+            (Scene from, Scene? to) = History!.Around(DrawnTick);
+            double frames = Math.Max(0, DrawnTick - from.Tick) / Welcome!.TicksPerFrame; // some may be left out
             if (to == null) frames = Math.Min(frames, Interpolator.MaxExtrapolation);
             uint shown = from.Tick + ((uint)frames * (uint)Welcome.TicksPerFrame);
             latch.Observe(new Sample { Shown = shown, Fraction = (byte)(frames % 1 * 256), Input = input });

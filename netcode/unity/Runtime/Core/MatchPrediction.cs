@@ -10,6 +10,14 @@ namespace Overtime
         /// <summary>Client-side prediction with the game's module. It needs no setup.</summary>
         public ModulePrediction Prediction { get; }
 
+        /// <summary>
+        /// The tick, with a fraction, at which predicted elements are drawn. It is DrawnTick while nothing is
+        /// predicted.
+        /// </summary>
+        public double PredictedTick => InputTick is not double tick ? DrawnTick
+            : !Prediction.IsActive ? HasStepFunction ? tick : DrawnTick
+            : PredictionClock.Tick - Math.Min(Prediction.InputDelay, (clock!.RoundTrip * Welcome!.TicksPerSecond) + 1);
+
         internal State? Received => state;
 
         internal (double Time, double Tick) PredictionClock => clock!.ForPrediction(Now, Prediction.InputDelay);

@@ -75,7 +75,7 @@ namespace Overtime
             Begin(Operation.Samples).Put(sample.Tick).Put(sample.Number).Input(sample.Controls);
 
         public ModuleRequest Frame(Match match, bool isOff) =>
-            Begin(Operation.Frame).Time(match).Double(match.ShownTick).Put(match.RestingTick).Put(isOff ? 1 : 0)
+            Begin(Operation.Frame).Time(match).Double(match.DrawnTick).Put(match.RestingTick).Put(isOff ? 1 : 0)
                 .Input(match.Outbox.ForServer(match.Input));
 
         public ModuleRequest Message(byte[] data) => Begin(Operation.Message).Bytes(data);
@@ -117,7 +117,12 @@ namespace Overtime
 
         private ModuleRequest Text(string text) => Bytes(Encoding.UTF8.GetBytes(text));
 
-        private ModuleRequest Input(Controls c) => Put(c.Buttons).Put(c.Axis0).Put(c.Axis1).Put(c.Axis2).Put(c.Axis3);
+        private ModuleRequest Input(Controls c)
+        {
+            Put(c.Buttons | (c.HasExtra ? 1 << 16 : 0));
+            for (int i = 0; i < (c.HasExtra ? Controls.MaxAxes : Controls.Axes); i++) Put(c[i]);
+            return this;
+        }
 
         private ModuleRequest Time(Match match)
         {

@@ -78,7 +78,7 @@ namespace Overtime
         public Controls ForServer(Controls input)
         {
             Controls c = inputMap?.Apply(input) ?? input;
-            return new Controls(c.Axis0, c.Axis1, c.Axis2, c.Axis3, (ushort)(c.Buttons | Buttons));
+            return c.WithButtons(c.Buttons | Buttons);
         }
 
         public bool TryAdd(ReadOnlySpan<byte> command)

@@ -71,7 +71,7 @@ namespace Overtime
         public Row? Predict()
         {
             if (match.RestingTick > serverTick) (serverTick, replayedTick) = (match.RestingTick, -1);
-            if (match.PredictedTick is not double tick ||
+            if (match.InputTick is not double tick ||
                 tick - serverTick > Math.Max(MaxTicks, match.Welcome!.TicksPerSecond))
             {
                 displayed = false;

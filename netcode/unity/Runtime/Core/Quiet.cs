@@ -73,8 +73,8 @@ namespace Overtime
         /// <summary>Notes the input of a tick; see <see cref="IsRepeating"/>.</summary>
         public void Sampled(Controls c)
         {
-            bool same = (c.Axis0, c.Axis1, c.Axis2, c.Axis3, c.Buttons) ==
-                (last.Axis0, last.Axis1, last.Axis2, last.Axis3, last.Buttons);
+            bool same = (c.Axis0, c.Axis1, c.Axis2, c.Axis3, c.Extra, c.Buttons) ==
+                (last.Axis0, last.Axis1, last.Axis2, last.Axis3, last.Extra, last.Buttons);
             (last, streak) = (c, same ? Math.Min(streak + 1, heartbeat > 0 ? RepeatAfter + 1 : RepeatAfter) : 1);
         }
     }

@@ -1,11 +1,12 @@
 #nullable enable
 using System;
+using System.Linq;
 
 namespace Overtime
 {
-    internal enum Shape { Bool, Number, Text, Struct, List, Map }
+    internal enum Shape { Bool, Number, Text, Vector, Rotation, Struct, List, Map }
 
-    /// <summary>A value in a tree: the bits of a bool or a number, a string, or a node. Its type says which.</summary>
+    /// <summary>A value in a tree: the bits of a bool or of numbers, a string, or a node. Its type says which.</summary>
     internal readonly struct StateValue : IEquatable<StateValue>
     {
         public static readonly StateValue None = new(new object());
@@ -13,9 +14,18 @@ namespace Overtime
         public readonly long Bits;
         public readonly object? Reference;
 
-        public StateValue(long bits) => (Bits, Reference) = (bits, null);
+        private readonly long high; // the third and fourth component
 
-        public StateValue(object reference) => (Bits, Reference) = (0, reference);
+        public StateValue(long bits) => (Bits, high, Reference) = (bits, 0, null);
+
+        public StateValue(object reference) => (Bits, high, Reference) = (0, 0, reference);
+
+        /// <summary>A vector or a quaternion, with the precision of floats.</summary>
+        public StateValue(double x, double y, double z, double w) =>
+            (Bits, high, Reference) = (Pair(x, y), Pair(z, w), null);
+
+        public float this[int component] =>
+            BitConverter.Int32BitsToSingle(unchecked((int)((component < 2 ? Bits : high) >> (component % 2 * 32))));
 
         public bool IsNone => Reference == None.Reference;
 
@@ -25,11 +35,16 @@ namespace Overtime
 
         public static StateValue Of(double number) => new(BitConverter.DoubleToInt64Bits(number));
 
-        public bool Equals(StateValue other) => Bits == other.Bits && Equals(Reference, other.Reference);
+        public bool Equals(StateValue other) =>
+            Bits == other.Bits && high == other.high && Equals(Reference, other.Reference);
 
         public override bool Equals(object? other) => other is StateValue value && Equals(value);
 
         public override int GetHashCode() => Bits.GetHashCode() ^ (Reference?.GetHashCode() ?? 0);
+
+        private static long Pair(double low, double high) =>
+            unchecked((uint)BitConverter.SingleToInt32Bits((float)low)) |
+            ((long)BitConverter.SingleToInt32Bits((float)high) << 32);
     }
 
     /// <summary>Describes a value of the state as a build expects it. It is for generated code.</summary>
@@ -63,6 +78,7 @@ namespace Overtime
         internal Shape Shape;
         internal bool IsOptional, IsInteger, IsMine, IsMineByKey;
         internal int MineRank;
+        internal string Components = ""; // the names of those of a vector or a rotation
         internal double Min, Max; // of an integer
         internal StateType? Key, Element;
         internal (string Name, StateType Type)[] Members = Array.Empty<(string, StateType)>();
@@ -97,6 +113,21 @@ namespace Overtime
             return type;
         }
 
+        /// <summary>A vector of an engine. at returns a component.</summary>
+        public static StateType<T> Vector2<T>(Func<double, double, T> create, Func<T, int, double> at) =>
+            new(Shape.Vector, v => create(v[0], v[1]), v => new(at(v, 0), at(v, 1), 0, 0)) { Components = "xy" };
+
+        /// <inheritdoc cref="Vector2"/>
+        public static StateType<T> Vector3<T>(Func<double, double, double, T> create, Func<T, int, double> at) =>
+            new(Shape.Vector, v => create(v[0], v[1], v[2]), v => new(at(v, 0), at(v, 1), at(v, 2), 0))
+            { Components = "xyz" };
+
+        /// <summary>A quaternion of an engine. at returns a component.</summary>
+        public static StateType<T> Quaternion<T>(
+            Func<double, double, double, double, T> create, Func<T, int, double> at) =>
+            new(Shape.Rotation, v => create(v[0], v[1], v[2], v[3]), v => new(at(v, 0), at(v, 1), at(v, 2), at(v, 3)))
+            { Components = "xyzw" };
+
         /// <summary>An enum.</summary>
         public static StateType<T> Named<TPlain, T>(
             StateType<TPlain> plain, Func<TPlain, T> to, Func<T, TPlain> from) =>
@@ -124,8 +155,12 @@ namespace Overtime
         }
 
         /// <summary>The value before the server has sent one.</summary>
-        internal StateValue Zero() =>
-            IsOptional ? StateValue.None : Create != null ? new(Create()) : Shape == Shape.Text ? new("") : default;
+        internal StateValue Zero() => IsOptional ? StateValue.None : Create != null ? new(Create()) : Shape switch
+        {
+            Shape.Text => new(""),
+            Shape.Rotation => new(0, 0, 0, 1),
+            _ => default,
+        };
 
         /// <summary>Calls a handler of the type Action&lt;T, T&gt;.</summary>
         internal abstract void Call(Delegate handler, StateValue value, StateValue old);
@@ -138,6 +173,8 @@ namespace Overtime
             Shape.Number when !IsInteger => FormattableString.Invariant($"{value.Number:R}"),
             Shape.Number when Min == 0 => FormattableString.Invariant($"{unchecked((ulong)value.Bits)}"),
             Shape.Number => FormattableString.Invariant($"{value.Bits}"),
+            Shape.Vector or Shape.Rotation => "{" + string.Join(",",
+                Components.Select((name, i) => FormattableString.Invariant($"\"{name}\":{value[i]:R}"))) + "}",
             _ => value.Reference!.ToString()!,
         };
 
@@ -153,7 +190,7 @@ namespace Overtime
             {
                 IsOptional = optional, IsInteger = IsInteger, IsMine = IsMine, IsMineByKey = IsMineByKey, Min = Min,
                 Max = Max, Key = Key, Element = Element, Members = Members, Id = Id, Create = Create,
-                MineRank = MineRank,
+                MineRank = MineRank, Components = Components,
             };
     }
 

@@ -37,7 +37,8 @@ namespace Overtime
                 Items<double>(vector, "after").CopyTo(rows.Values, 2 * rows.Width);
                 double[] input = Items<double>(vector, "input");
                 step(row, before, new Controls(
-                    (short)input[0], (short)input[1], (short)input[2], (short)input[3], (ushort)input[4]));
+                    (short)input[0], (short)input[1], (short)input[2], (short)input[3], (ushort)input[4])
+                    .WithExtra(input.Skip(5).Select(axis => (short)axis).ToArray()));
                 if (compared.FirstOrDefault(name => row[name] != after[name]) is string field)
                 {
                     return $"step {number}: {field} is {row[field]}, but the game has {after[field]} " +

@@ -61,8 +61,9 @@ namespace Overtime
         /// <summary>Acknowledgements, with count samples from the index first on.</summary>
         public ReadOnlySpan<byte> Samples(List<Sample> samples, int first, int count, uint ackTick, uint ackMessage)
         {
-            BeginRoot(3);
-            int vector = count > 0 ? Field(0, 0) : 0;
+            bool hasExtra = samples.FindIndex(first, count, s => s.Controls.HasExtra) >= 0;
+            BeginRoot(hasExtra ? 12 : 3);
+            int vector = count > 0 ? Field(0, 0) : 0, extra = hasExtra ? Field(11, 0) : 0;
             Field(1, ackTick);
             if (ackMessage != 0) Field(2, ackMessage);
             EndTable();
@@ -78,6 +79,14 @@ namespace Overtime
                 Append(Pair(s.Controls.Axis0, s.Controls.Axis1));
                 Append(Pair(s.Controls.Axis2, s.Controls.Axis3));
                 Append(Pair(s.Controls.Buttons, s.Fraction));
+            }
+            if (!hasExtra) return Result;
+            Link(extra);
+            Append((uint)(count * (Controls.MaxAxes - Controls.Axes)));
+            for (int i = first; i < first + count; i++)
+            {
+                Controls c = samples[i].Controls;
+                for (int axis = Controls.Axes; axis < Controls.MaxAxes; axis += 2) Append(Pair(c[axis], c[axis + 1]));
             }
             return Result;
         }

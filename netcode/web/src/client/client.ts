@@ -185,6 +185,17 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     return this.picture.draw(this.ms);
   }
 
+  /** The tick, with a fraction, at which interpolated rows were last drawn. */
+  get drawnTick(): number {
+    return this.picture.onScreen(this.ms);
+  }
+
+  /** The same for predicted rows. It is drawnTick while nothing is predicted. */
+  get predictedTick(): number {
+    const f = this.foresight;
+    return (this.runs && f && !f.off && this.clock.drawnTick(this.ms, f.inputDelay)) || this.drawnTick;
+  }
+
   /** What a field of a row says that holds a text: text(row.question). */
   text(value: number): string {
     return this.picture.texts.lookUp(value);

@@ -1,6 +1,6 @@
 // Requests to the prediction module, and its answers. The documentation of package game/page defines them.
 
-import { axis, type Controls } from './messages.js';
+import { axesOf, type Controls } from './messages.js';
 import type { Exports } from './module.js';
 
 /** The first word of a request. */
@@ -45,8 +45,9 @@ export class ModuleRequest {
     return this.bytes(new TextEncoder().encode(text));
   }
 
-  input({ buttons = 0, axes = [] }: Controls): this {
-    return this.put(buttons, axis(axes[0]), axis(axes[1]), axis(axes[2]), axis(axes[3]));
+  input(c: Controls): this {
+    const axes = axesOf(c);
+    return this.put(((c.buttons ?? 0) & 0xffff) | (+(axes.length > 4) << 16), ...axes);
   }
 
   /** Returns the answer, which is valid until the next request. Throws the module's error. */

@@ -27,7 +27,7 @@ export interface HelloData {
 
 /** The controls for one tick; the game says what axes and buttons mean. */
 export interface Controls {
-  /** Up to four values, -32768 to 32767. */
+  /** Up to twelve values, -32768 to 32767. */
   axes?: readonly number[];
   /** A bit per button, 16 of them. */
   buttons?: number;
@@ -75,11 +75,26 @@ export function encode(o: Outgoing): Uint8Array<ArrayBuffer> {
     o.hello && helloOf(o.hello),
     o.moreCommands?.length && bytesOf(Uint8Array.from(o.moreCommands.flatMap((c) => [c.length, c.length >> 8, ...c]))),
     o.repeat,
+    o.samples?.some((s) => s.axes.length > 4) && extraAxesOf(o.samples),
   ]);
 }
 
 /** An axis as the server gets it. */
 export const axis = (v = 0): number => clamp(Math.round(v), -32768, 32767);
+
+/** All axes as the server gets them: four, or twelve if there are more. */
+export const axesOf = ({ axes = [] }: Controls): number[] =>
+  Array.from({ length: axes.length > 4 ? 12 : 4 }, (_, i) => axis(axes[i]));
+
+function extraAxesOf(samples: readonly SampleData[]): Slot {
+  return (w) => {
+    const count = 8 * samples.length;
+    const start = w.room(4 + 2 * count);
+    w.put(start, count);
+    for (let i = 0; i < count; i++) w.put(start + 4 + 2 * i, axis(samples[i >> 3]!.axes[4 + (i & 7)]), 2);
+    return start;
+  };
+}
 
 /** Structs of the sort Sample, 24 bytes each. */
 function samplesOf(samples: readonly SampleData[]): Slot {

@@ -60,7 +60,7 @@ export class Samples extends Unanswered<SampleData> {
   /** Adds the controls of a moment; undefined when too many samples are unanswered. */
   add(c: Controls, at: Moment): SampleData | undefined {
     if (this.pending.length >= MAX_PENDING_SAMPLES) return undefined;
-    const s = { seq: this.next++, ...at, axes: c.axes?.slice(0, 4) ?? [], buttons: c.buttons ?? 0 };
+    const s = { seq: this.next++, ...at, axes: c.axes?.slice(0, 12) ?? [], buttons: c.buttons ?? 0 };
     this.pending.push(s);
     return s;
   }

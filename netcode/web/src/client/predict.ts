@@ -4,7 +4,7 @@ import type { Row } from './channel.js';
 import { type Entity, entity, replaced, sharedEntity, withId } from './entity.js';
 import type { Foresight } from './foresight.js';
 import { toDiff } from './kinds.js';
-import type { Controls } from './messages.js';
+import { axesOf, type Controls } from './messages.js';
 import type { Samples } from './outbox.js';
 import { tableOf } from './table.js';
 import type { Texts } from './texts.js';
@@ -132,6 +132,5 @@ export class Predictor implements Foresight {
 
 /** Controls as the server gets them. */
 function whole(c: Controls): Required<Controls> {
-  const axis = (i: number) => Math.max(-32768, Math.min(32767, Math.round(c.axes?.[i] ?? 0)));
-  return { axes: [axis(0), axis(1), axis(2), axis(3)], buttons: (c.buttons ?? 0) & 0xffff };
+  return { axes: axesOf(c), buttons: (c.buttons ?? 0) & 0xffff };
 }

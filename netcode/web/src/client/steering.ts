@@ -4,7 +4,7 @@ import type { Clock } from './clock.js';
 import { guarded } from './emitter.js';
 import { InputLatch, type Reading } from './latch.js';
 import { clamp } from './lead.js';
-import { axis, type Controls } from './messages.js';
+import { axesOf, type Controls } from './messages.js';
 import type { Moment, Samples } from './outbox.js';
 
 /** A timer that is so much too late, ms, has waited for the program: a page that loads, or a hidden one. */
@@ -168,7 +168,7 @@ export class Steering {
 
   /** Makes a sample, unless the server repeats these controls. */
   private send({ shown, frac, ...controls }: Reading, tick: number): void {
-    const key = [controls.buttons, ...[0, 1, 2, 3].map((i) => axis(controls.axes[i]))].join();
+    const key = [controls.buttons, axesOf(controls)].join();
     if (key !== this.last) this.streak = 0;
     this.last = key;
     const repeat = this.streak >= REPEAT_AFTER && this.events.quiet?.() === true;

@@ -4,6 +4,7 @@
 import type { Bigints } from '../client/json.js';
 import type { Controls } from '../client/messages.js';
 import type { Entity } from '../client/view.js';
+import { rotationDecoder } from './rotation.js';
 
 /** What the layout needs to know of a kind. */
 export interface KindNames {
@@ -126,7 +127,9 @@ function addPart(c: Container, index: number, kind: KindNames, idField: string |
     const [path = '', code = ''] = name.split(':');
     const column = (as: string) => ({
       path: splitPath(path),
-      decode: decoder(name, as, bits, kind.fields[i + 1]?.name ?? ''),
+      decode: as === 'q'
+        ? rotationDecoder(kind.fields.slice(i, i + 6).map((f) => f.name))
+        : decoder(name, as, bits, kind.fields[i + 1]?.name ?? ''),
     });
     const exact = EXACT[code] ?? code;
     if (path === '$key') c.mapKey = column(exact);
@@ -179,13 +182,15 @@ function decoder(name: string, code: string, bits: number, high: string): Column
 const AXIS_STEPS = 32767;
 
 function inputEncoder(fields: readonly string[]): Layout['encodeInput'] {
-  const parsed = fields.map((f) => f.split(':') as [name: string, code: string]);
+  const parsed = fields.map((f) => f.split(/[.:]/) as [name: string, codeOrComponent: string, code?: string]);
   return (input) => {
     const axes: number[] = [];
     let buttons = 0;
     let bit = 1;
-    for (const [name, code] of parsed) {
-      const value = Number(input[name] ?? 0) || 0;
+    for (const [name, second, third] of parsed) {
+      const code = third ?? second;
+      const field = input[name] as Readonly<Record<string, unknown>> | undefined;
+      const value = Number(third ? field?.[second] : field) || 0;
       if (code === 'b') {
         if (value !== 0) buttons |= bit;
         bit <<= 1;

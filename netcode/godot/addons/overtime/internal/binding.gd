@@ -6,6 +6,7 @@ extends RefCounted
 const Binding := preload("binding.gd")
 const BoundValue := preload("bound_value.gd")
 const Collection := preload("collection.gd")
+const Column := preload("column.gd")
 const Events := preload("state_events.gd")
 const Layout := preload("layout.gd")
 
@@ -131,6 +132,14 @@ static func _join(path: String, name: String) -> String:
 	return path + "." + name if path else name
 
 
+## Names the columns of a plain value.
+static func _paths(path: String, of_type: OvertimeStateType) -> PackedStringArray:
+	var paths := PackedStringArray()
+	for component: String in of_type._components():
+		paths.append(_join(path, component))
+	return paths if paths else PackedStringArray([path])
+
+
 ## [param scope] is an array that collects the parts of the optional struct around the member; it is null without one.
 func _bind_member(path: String, cell: BoundValue, scope: Variant) -> void:
 	var child: Layout = layout.children.get(path)
@@ -141,7 +150,7 @@ func _bind_member(path: String, cell: BoundValue, scope: Variant) -> void:
 		_add_child(cell, Binding.new(child, cell.type, null, _misfits))
 	elif not cell.type._is_plain():
 		_bind_node(path, cell, scope)
-	elif not _is_partial or path in layout.columns:
+	elif not _is_partial or _paths(path, cell.type)[0] in layout.columns:
 		_add_value(path, cell, null if cell.type._is_optional else scope)
 		if scope == null and not cell.type._is_optional and cell.part in layout.restricted:
 			_misfit(path, "has become hidden")
@@ -199,12 +208,18 @@ func _add_value(path: String, cell: BoundValue, scope: Variant) -> void:
 
 
 func _find(path: String, cell: BoundValue) -> BoundValue:
-	if path not in layout.columns:
-		_misfit(path, "is missing")
-	elif layout.columns[path].builtin != (TYPE_FLOAT if cell.type._builtin == TYPE_INT else cell.type._builtin):
-		_misfit(path, "has another type")
-	else:
-		cell.bind(layout.part_of[path], layout.columns[path])
+	var paths := _paths(path, cell.type)
+	var builtin: int = TYPE_FLOAT if cell.type._builtin == TYPE_INT or paths.size() > 1 else cell.type._builtin
+	var columns: Array[Column] = []
+	for name: String in paths:
+		if name not in layout.columns:
+			_misfit(name, "is missing")
+			return cell
+		if layout.columns[name].builtin != builtin or layout.part_of[name] != layout.part_of[paths[0]]:
+			_misfit(path, "has another type")
+			return cell
+		columns.append(layout.columns[name])
+	cell.bind(layout.part_of[paths[0]], columns)
 	return cell
 
 

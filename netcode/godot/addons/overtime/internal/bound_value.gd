@@ -10,7 +10,9 @@ var property: StringName
 var index := 0
 var type: OvertimeStateType
 var part := 0
+## The first of the columns. Only a vector has more.
 var column: Column
+var columns: Array[Column]
 ## The column's index.
 var field := 0
 ## If it is not 0, the value is the field divided by this.
@@ -24,9 +26,10 @@ func _init(of_type: OvertimeStateType, in_node: int, at_property := &"", at_inde
 	index = at_index
 
 
-func bind(in_part: int, to_column: Column) -> void:
+func bind(in_part: int, to_columns: Array[Column]) -> void:
 	part = in_part
-	column = to_column
+	columns = to_columns
+	column = columns[0]
 	field = column.index
 	divisor = column.scale if type._builtin == TYPE_FLOAT else 0.0
 
@@ -40,6 +43,13 @@ func read(row: OvertimeRow, offset := 0) -> Variant:
 			return column.number(row.values, offset)
 		TYPE_BOOL:
 			return row.values[offset + field] != 0
+		TYPE_VECTOR2:
+			return Vector2(column.number(row.values, offset), columns[1].number(row.values, offset))
+		TYPE_VECTOR3:
+			var all := row.values
+			return Vector3(column.number(all, offset), columns[1].number(all, offset), columns[2].number(all, offset))
+		TYPE_QUATERNION:
+			return column.rotation(row.values, offset)
 	return row.texts.get(offset + field, "")
 
 
@@ -50,6 +60,13 @@ func write(row: OvertimeRow, offset: int, value: Variant) -> void:
 	if value is float:
 		var number: float = value
 		column.store(row.values, offset, number)
+	elif value is Quaternion:
+		var rotation: Quaternion = value
+		column.store_rotation(row.values, offset, rotation)
+	elif columns.size() > 1:
+		for i: int in columns.size():
+			var component: float = value[i]
+			columns[i].store(row.values, offset, component)
 	else:
 		var integer: int = type_convert(value, TYPE_INT)
 		column.store_integer(row.values, offset, integer)

@@ -3,15 +3,18 @@ extends RefCounted
 ## game/structs/layout.go defines the notation.
 
 const ANGLE_STEPS := 4096
+const ROTATION_STEPS := 8192
 
 ## The names from the element to the value, joined by dots.
 var path: String
 var index: int
-## TYPE_BOOL, TYPE_STRING, TYPE_FLOAT for any number, or TYPE_NIL for an encoding of a later release.
+## TYPE_BOOL, TYPE_STRING, TYPE_QUATERNION, TYPE_FLOAT for any number, or TYPE_NIL for an encoding of a later release.
 var builtin := TYPE_FLOAT
 ## Of a number that is in one field and not as its bits; otherwise 0.
 var scale := 0.0
 var is_wide := false
+## The number of its fields.
+var width := 1
 ## As in the name; "i" for an integer and "x" for a scaled number.
 var code: String
 
@@ -38,6 +41,10 @@ func _init(name: String, field_index: int) -> void:
 			builtin = TYPE_STRING
 		"d", "l", "L", "u", "U":
 			is_wide = true
+			width = 2
+		"q":
+			builtin = TYPE_QUATERNION
+			width = 6
 		_:
 			builtin = TYPE_FLOAT if code == "f" else TYPE_NIL
 
@@ -84,6 +91,32 @@ func store_integer(values: PackedFloat64Array, row: int, value: int) -> void:
 		_split(values, row, value)
 	else:
 		store(values, row, value)
+
+
+## Decodes a rotation; see game/structs/rotation.go.
+func rotation(values: PackedFloat64Array, row: int) -> Quaternion:
+	var at := row + index
+	var x := Vector3(values[at], values[at + 1], values[at + 2]).normalized()
+	var z := x.cross(Vector3(values[at + 3], values[at + 4], values[at + 5])).normalized()
+	var q := Basis(x, z.cross(x), z).get_rotation_quaternion() if z else Quaternion.IDENTITY
+	return -q if q.w < 0 else q
+
+
+func store_rotation(values: PackedFloat64Array, row: int, value: Quaternion) -> void:
+	var q := Vector4i()
+	var given := Vector4(value.x, value.y, value.z, value.w)
+	for candidate: Vector4 in [given, given.normalized(), Vector4(0, 0, 0, 1)]:
+		for i: int in 4:
+			q[i] = _round_to_even(candidate[i] * ROTATION_STEPS)
+		if absf(q.length() - ROTATION_STEPS) < 1.01:
+			break
+	var square := q * q
+	var basis := PackedFloat64Array([
+		square.w + square.x - square.y - square.z, 2 * (q.x * q.y + q.z * q.w), 2 * (q.x * q.z - q.y * q.w),
+		2 * (q.x * q.y - q.z * q.w), square.w - square.x + square.y - square.z, 2 * (q.y * q.z + q.x * q.w),
+	])
+	for i: int in width:
+		values[row + index + i] = int(basis[i] * 8 / ROTATION_STEPS)
 
 
 static func _round_to_even(x: float) -> int:

@@ -37,7 +37,7 @@ func show(game: OvertimeMatch) -> void:
 	if game._is_resting():
 		_predictor.rest(game.tick)
 	step.borrow(mine.nodes)
-	if not _predictor.show(_shown, game._predicted_tick(), game._outbox, game._input, game._now, game._time):
+	if not _predictor.show(_shown, game._step_target(), game._outbox, game._input, game._now, game._time):
 		return
 	for part: int in step.offsets.size():
 		if step.has_part[part] and _is_current(mine, part):
@@ -75,7 +75,7 @@ func _overwrite(part: int, row: OvertimeRow) -> void:
 	var values := row.values
 	for v: BoundValue in _table.binding.values[part]:
 		if v != _table.binding.id:
-			for f: int in range(v.column.index, v.column.index + 1 + int(v.column.is_wide)):
+			for f: int in range(v.column.index, v.columns[-1].index + v.columns[-1].width):
 				values[f] = _shown.values[step.offsets[part] + f]
 	_table.parts[part]._screen.invalid[row._key] = true
 	_table.parts[part]._touched[row._key] = true

@@ -3,7 +3,7 @@ extends RefCounted
 
 const Contract := preload("contract.gd")
 
-const AXES := 4
+const AXES := 12
 
 static var _versions: Dictionary[String, int] = {} # by game
 static var _inputs: Dictionary[String, String] = {} # fields, as in "x:f fire:b"
@@ -53,6 +53,10 @@ static func has(game: String) -> bool:
 	return game in _inputs
 
 
+static func has_several() -> bool:
+	return _inputs.size() > 1
+
+
 ## Returns the index of the kind that a generated row type stands for, or -1.
 static func find_kind(welcome: OvertimeWelcome, name: String, fields: PackedStringArray) -> int:
 	var exact := welcome.find_kind(name)
@@ -82,14 +86,29 @@ static func check_fields(kind: OvertimeKind, fields: PackedStringArray) -> Strin
 	return ""
 
 
+## Returns the generated class of a game's state, or null. A program's only types also serve its variants.
+static func state_class(game: String) -> GDScript:
+	for types: GDScript in _scripts():
+		var constants := types.get_script_constant_map()
+		if constants.get("GAME_NAME") == game or not has_several():
+			return constants.get("State")
+	return null
+
+
 ## Has the project's generated types register themselves, also those that no scene has needed yet.
 static func _load_all() -> void:
 	if _is_complete:
 		return
 	_is_complete = true
+	_scripts()
+
+
+static func _scripts() -> Array[GDScript]:
+	var all: Array[GDScript] = []
 	for global: Dictionary in ProjectSettings.get_global_class_list():
 		if global.base == &"OvertimeTypes":
-			load(str(global.path))
+			all.append(load(str(global.path)))
+	return all
 
 
 static func _count_values(fields: PackedStringArray) -> int:
@@ -118,7 +137,11 @@ class InputBinding:
 	func apply(controls: OvertimeControls) -> OvertimeControls:
 		var mapped := OvertimeControls.new()
 		for i: int in _axes.size():
-			mapped.axes[_axes[i]] = controls.axes[i]
+			if _axes[i] < 4:
+				mapped.axes[_axes[i]] = controls.get_axis(i)
+			else:
+				mapped.extra.resize(OvertimeControls.EXTRA_AXES)
+				mapped.extra[_axes[i] - 4] = controls.get_axis(i)
 		for i: int in _buttons.size():
 			mapped.buttons |= (controls.buttons >> i & 1) << _buttons[i]
 		return mapped

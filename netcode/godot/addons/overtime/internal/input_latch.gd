@@ -12,17 +12,17 @@ var _sampled := 0 # the buttons of the last sample
 ## Notes the input of a frame, and the moment that was on screen when the player gave it.
 func observe(input: OvertimeControls, shown: int, fraction: float) -> void:
 	var pressed := input.buttons & ~_current.controls.buttons
-	if input.axes == _current.controls.axes and input.buttons == _current.controls.buttons:
+	if input._equals(_current.controls):
 		_current.shown = shown # which saves two objects in most frames
 		_current.fraction = fraction
 		return
-	_current = Reading.new(input.axes, input.buttons, shown, fraction)
+	_current = Reading.new(input, input.buttons, shown, fraction)
 	if pressed == 0:
 		return
 	if _presses.size() == MAX_PRESSES or (_presses and _presses[-1].controls.buttons & pressed == 0):
 		pressed |= _presses[-1].controls.buttons
 		_presses.pop_back()
-	_presses.append(Reading.new(input.axes, pressed, shown, fraction))
+	_presses.append(Reading.new(input, pressed, shown, fraction))
 
 
 ## What a sample made now would have. A button that was released and pressed again is up for one sample.
@@ -32,7 +32,7 @@ func peek() -> Reading:
 	var due := _presses[0].controls.buttons & ~_sampled
 	var held := _current.controls.buttons & ~(_presses[0].controls.buttons | _presses[-1].controls.buttons)
 	var source := _presses[0] if due else _current
-	return Reading.new(source.controls.axes, held | due, source.shown, source.fraction)
+	return Reading.new(source.controls, held | due, source.shown, source.fraction)
 
 
 ## Returns the next sample.
@@ -56,7 +56,7 @@ class Reading:
 	var shown: int
 	var fraction: float
 
-	func _init(axes := Vector4i.ZERO, buttons := 0, shown_tick := 0, shown_fraction := 0.0) -> void:
-		controls = OvertimeControls.new(axes, buttons)
+	func _init(input := OvertimeControls.new(), buttons := 0, shown_tick := 0, shown_fraction := 0.0) -> void:
+		controls = input._with_buttons(buttons)
 		shown = shown_tick
 		fraction = shown_fraction

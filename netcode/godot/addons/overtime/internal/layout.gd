@@ -54,7 +54,7 @@ static func of(welcome: OvertimeWelcome) -> Layout:
 func add(kind: OvertimeKind) -> void:
 	for f: int in kind.fields.size():
 		var column := Column.new(kind.fields[f], f)
-		if not column.is_wide or f + 1 < kind.fields.size():
+		if f + column.width <= kind.fields.size():
 			columns[column.path] = column
 			part_of[column.path] = parts.size()
 	parts.append(kind)

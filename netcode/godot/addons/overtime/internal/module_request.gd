@@ -59,24 +59,31 @@ static func state(
 
 
 static func sample(tick: int, number: int, input: OvertimeControls) -> PackedInt32Array:
-	var axes := input.axes
-	return [SAMPLES, tick, number, input.buttons, axes.x, axes.y, axes.z, axes.w]
+	return PackedInt32Array([SAMPLES, tick, number]) + _input(input)
 
 
 static func frame(game: OvertimeMatch, is_off: bool) -> PackedInt32Array:
 	var times := game._clock.for_prediction(game._now)
 	times.append(game._timeline.tick)
 	var words := times.to_byte_array().to_int32_array()
-	var input := game._outbox.for_server(game._input)
-	var axes := input.axes
 	var resting := game._quiet.tick if game._is_resting() else 0
 	words.insert(0, FRAME)
-	words.append_array([resting, int(is_off), input.buttons, axes.x, axes.y, axes.z, axes.w])
-	return words
+	words.append_array([resting, int(is_off)])
+	return words + _input(game._outbox.for_server(game._input))
 
 
 static func message(data: PackedByteArray) -> PackedInt32Array:
 	return PackedInt32Array([MESSAGE]) + _bytes(data)
+
+
+static func _input(input: OvertimeControls) -> PackedInt32Array:
+	var axes := input.axes
+	var words := PackedInt32Array([input.buttons, axes.x, axes.y, axes.z, axes.w])
+	if input.extra:
+		words[0] |= 1 << 16
+		words.append_array(input.extra)
+		words.resize(5 + OvertimeControls.EXTRA_AXES)
+	return words
 
 
 static func _bytes(data: PackedByteArray) -> PackedInt32Array:

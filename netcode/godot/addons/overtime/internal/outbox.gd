@@ -41,7 +41,7 @@ func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeContro
 	var sample := Sample.new()
 	sample.number = newest_sample() + 1
 	sample.tick = tick
-	sample.controls = OvertimeControls.new(controls.axes, controls.buttons)
+	sample.controls = controls._with_buttons(controls.buttons)
 	# The axes and the buttons, which _encode_controls sets, take two words and a half.
 	var part := mini(int(fraction * 256), 255)
 	sample.encoded = PackedInt32Array([sample.number, tick, shown, 0, 0, part << 16]).to_byte_array()
@@ -60,7 +60,7 @@ func bind(map: GameTypes.InputBinding) -> void:
 ## Returns input as the server gets it.
 func for_server(input: OvertimeControls) -> OvertimeControls:
 	var mapped := _input_map.apply(input) if _input_map else input
-	return OvertimeControls.new(mapped.axes, mapped.buttons | buttons) if buttons else mapped
+	return mapped._with_buttons(mapped.buttons | buttons) if buttons else mapped
 
 
 func add_command(content: PackedByteArray) -> bool:
@@ -128,10 +128,16 @@ func is_command_due(now: float) -> bool:
 func take_samples(ack_tick: int, ack_message: int) -> PackedByteArray:
 	var count := mini(samples.size() - _sent_samples, SAMPLES_PER_MESSAGE)
 	var encoded := PackedByteArray()
+	var extra := PackedByteArray()
 	for i: int in count:
-		encoded.append_array(samples[_sent_samples + i].encoded)
+		var sample := samples[_sent_samples + i]
+		encoded.append_array(sample.encoded)
+		if sample.extra:
+			extra.resize(2 * (i * OvertimeControls.EXTRA_AXES + sample.extra.size()))
+		for axis: int in sample.extra.size():
+			extra.encode_s16(2 * (i * OvertimeControls.EXTRA_AXES + axis), sample.extra[axis])
 	_sent_samples += count
-	return Writer.samples(count, encoded, ack_tick, ack_message)
+	return Writer.samples(count, encoded, ack_tick, ack_message, extra)
 
 
 func take_command(now: float) -> PackedByteArray:
@@ -147,6 +153,7 @@ func _encode_controls(sample: Sample) -> void:
 	for axis: int in 4:
 		sample.encoded.encode_s16(CONTROLS_AT + 2 * axis, controls.axes[axis])
 	sample.encoded.encode_u16(CONTROLS_AT + 8, controls.buttons)
+	sample.extra = controls.extra
 
 
 class Sample:
@@ -154,3 +161,4 @@ class Sample:
 	var tick := 0
 	var controls: OvertimeControls
 	var encoded: PackedByteArray
+	var extra: PackedInt32Array # as the server gets them

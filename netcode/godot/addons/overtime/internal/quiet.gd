@@ -62,7 +62,7 @@ func advance(now: float) -> bool:
 
 ## Notes the input of a tick; see [method is_repeating].
 func sampled(input: OvertimeControls) -> void:
-	var same := input.axes == _last.axes and input.buttons == _last.buttons
+	var same := input._equals(_last)
 	_streak = mini(_streak + 1, REPEAT_AFTER + 1 if heartbeat > 0 else REPEAT_AFTER) if same else 1
 	_last = input
 

@@ -36,8 +36,16 @@ static func redundant_hello(token: String) -> PackedByteArray:
 	return w._out.data_array
 
 
-## Acknowledgements, with [param count] encoded samples.
-static func samples(count: int, encoded: PackedByteArray, ack_tick: int, ack_message: int) -> PackedByteArray:
+## Acknowledgements, with [param count] encoded samples and their extra axes.
+static func samples(
+		count: int, encoded: PackedByteArray, ack_tick: int, ack_message: int,
+		extra := PackedByteArray()) -> PackedByteArray:
+	if extra:
+		var w := Writer.new()
+		var last := w._root({1: ack_tick, 2: ack_message, 0: 0, 11: 0})
+		w._vector(last - 4, count, encoded)
+		w._vector(last, extra.size() >> 1, extra)
+		return w._out.data_array
 	if count == 0:
 		var w := Writer.new()
 		w._root({1: ack_tick, 2: ack_message})

@@ -1,0 +1,170 @@
+class_name OvertimeSpawner
+extends Node
+## Keeps one instance of a scene, as its child, for each element of a list or map of the state, and moves it.
+##
+## A [Node2D] or [Node3D] follows the element's vector [code]position[/code] or [code]pos[/code], or else its numbers
+## [code]x[/code], [code]y[/code] and [code]z[/code], and its [code]rotation[/code]. If the scene's script has a
+## variable [code]element[/code], it gets the element before [method Node._ready]. The project needs the game's
+## generated types.
+
+## An instance has entered the tree.
+signal spawned(node: Node, element: OvertimeState)
+## An instance is about to be freed.
+signal despawned(node: Node, element: OvertimeState)
+
+const _GameTypes := preload("internal/game_types.gd")
+
+## The match. By default it is the first one among this node's ancestors and their children, which includes autoloads.
+@export var game: OvertimeMatch
+## The list or map, as the generated types name it: [code]players[/code], or [code]world.trees[/code] in a struct.
+@export var list := ""
+## The scene for each element.
+@export var scene: PackedScene
+## Replaces [member scene] for the player's own element, such as with one that has a camera.
+@export var own_scene: PackedScene
+## Further fields to follow, each with a property of the instance: [code]yaw[/code] and [code]:rotation:y[/code], or
+## [code]stats.name[/code] and [code]Label:text[/code]. An empty property turns off the default for that field.
+@export var properties: Dictionary[String, String] = {}
+
+var _state: OvertimeStateRoot
+var _instances: Dictionary[OvertimeState, _Instance] = {}
+var _reported := PackedStringArray()
+
+
+func _ready() -> void:
+	var ancestor := get_parent()
+	while game == null and ancestor:
+		for node: Node in ancestor.get_children():
+			game = node as OvertimeMatch if game == null else game
+		ancestor = ancestor.get_parent()
+	if game == null or (scene == null and own_scene == null):
+		_report("it needs a scene, and an OvertimeMatch in its property game")
+		return
+	game.welcomed.connect(_bind)
+	if game.welcome:
+		_bind(game.welcome)
+
+
+## Returns the instance of an element, or null.
+func node_of(element: OvertimeState) -> Node:
+	var instance: _Instance = _instances.get(element)
+	return instance.node if instance and is_instance_valid(instance.node) else null
+
+
+## Binds the first game that has the list. A player may be transferred to that one later.
+func _bind(welcome: OvertimeWelcome) -> void:
+	if _state:
+		return
+	var type := _GameTypes.state_class(welcome.game)
+	if type == null:
+		_report("the project has no types for the game %s; run overtime client godot" % welcome.game)
+		return
+	var state: OvertimeStateRoot = type.call(&"of", game)
+	var names := list.split(".")
+	var holder: Variant = _read(state, names.slice(0, -1))
+	var elements: Variant = _read(state, names)
+	if elements is Array or elements is Dictionary:
+		var object: OvertimeState = holder
+		_state = state
+		object.on_add(elements, _spawn)
+	elif not _GameTypes.has_several():
+		_report("the state has no list \"%s\"; its fields are %s" % [list, state._fields().keys()])
+
+
+func _spawn(value: Variant) -> void:
+	if value is not OvertimeState:
+		_report("the elements of %s must be structs" % list)
+		return
+	var element: OvertimeState = value
+	var source := own_scene if own_scene and _state._me and _state.get(_state._me) == element else scene
+	if source == null or element.is_removed:
+		return
+	var instance := _Instance.new()
+	instance.node = source.instantiate()
+	instance.node.set(&"element", element)
+	var wanted := _defaults(instance.node, element).merged(properties, true)
+	for field: String in wanted:
+		_link(instance, element, field, str(wanted[field]), source == scene)
+	_instances[element] = instance
+	element.changed.connect(_move.bind(element))
+	element.removed.connect(_despawn.bind(element))
+	_move(element)
+	add_child(instance.node)
+	spawned.emit(instance.node, element)
+
+
+func _despawn(element: OvertimeState) -> void:
+	var node := node_of(element)
+	_instances.erase(element)
+	if node:
+		despawned.emit(node, element)
+		node.queue_free()
+
+
+func _move(element: OvertimeState) -> void:
+	for link: _Link in _instances[element].links if element in _instances else []:
+		var value: Variant = _read(element, link.field)
+		if value != null and is_instance_valid(link.target):
+			link.target.set_indexed(link.property, type_convert(value, link.type) if link.type else value)
+
+
+static func _defaults(node: Node, element: OvertimeState) -> Dictionary:
+	var found := {}
+	if node is not Node2D and node is not Node3D:
+		return found
+	for field: String in ["position", "pos"]:
+		if typeof(element.get(field)) == typeof(node.get(&"position")):
+			found[field] = ":position"
+	for axis: String in "" if found else "xyz" if node is Node3D else "xy":
+		if axis in element:
+			found[axis] = ":position:" + axis
+	if element.get(&"rotation") is Quaternion and node is Node3D:
+		found["rotation"] = ":quaternion"
+	elif element.get(&"rotation") is float:
+		found["rotation"] = ":rotation:y" if node is Node3D else ":rotation"
+	return found
+
+
+## The player's own scene may lack the nodes and properties of the other.
+func _link(instance: _Instance, element: OvertimeState, field: String, to: String, is_required: bool) -> void:
+	if not to:
+		return
+	var path := NodePath(to if ":" in to else ":" + to)
+	var link := _Link.new()
+	link.field = field.split(".")
+	link.property = NodePath(path.get_concatenated_subnames())
+	link.target = instance.node.get_node_or_null(path) if path.get_name_count() else instance.node
+	if link.field[0] not in element:
+		_report("the elements of %s have no field \"%s\", but %s" % [list, field, element._fields().keys()])
+	elif link.target and path.get_subname_count() and path.get_subname(0) in link.target:
+		link.type = typeof(link.target.get_indexed(link.property))
+		instance.links.append(link)
+	elif is_required:
+		_report("the scene has no property \"%s\"; write it like :rotation:y or Label:text" % to)
+
+
+static func _read(value: Variant, names: PackedStringArray) -> Variant:
+	for member: String in names:
+		if value is not OvertimeState:
+			return null
+		var object: OvertimeState = value
+		value = object.get(member)
+	return value
+
+
+func _report(problem: String) -> void:
+	if problem not in _reported:
+		_reported.append(problem)
+		push_error("overtime: the spawner %s: %s" % [name, problem])
+
+
+class _Instance:
+	var node: Node
+	var links: Array[_Link] = []
+
+
+class _Link:
+	var field: PackedStringArray
+	var target: Node
+	var property: NodePath
+	var type: int # of the property

@@ -17,7 +17,7 @@ FAULT    ?= kill
 BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
-PURE     := game|structs|dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
+PURE     := game|structs|dungeon|shooter|collision|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
 # Under the race detector, these tests of package cluster have more nodes than a share of one core can keep connected.
@@ -311,7 +311,8 @@ cached-site: INPUTS = files
 cached-race-rest: INPUTS = packages $(filter $(TOUCHED),$(RACE_PACKAGES))
 cached-test-sim: INPUTS = packages $(LONG_SIMS)
 cached-failover: INPUTS = packages ./cmd/overtime
-cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker
+cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker \
+	./cmd/overtime/internal/starter/shooter/collision
 cached-test-rest: INPUTS = packages $(filter $(TOUCHED),$(LONG_PACKAGES))
 cached-fuzz: INPUTS = packages $(filter $(TOUCHED),$(FUZZ_PACKAGES))
 

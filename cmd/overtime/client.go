@@ -44,21 +44,8 @@ func setUpClient(c *server.Call) error {
 	if err != nil {
 		return err
 	}
-	p, err := openToBuild(c, *program)
+	p, done, err := installClient(c, *program, *name, &target)
 	if err != nil {
-		return err
-	}
-	if target.Types, err = develop.Types(c.Context, p, "", *name, target.Lang); err != nil {
-		return err
-	}
-	if target.Overtime, err = dependedOn(c, p); err != nil {
-		return err
-	}
-	done, err := target.Install()
-	if err != nil {
-		return err
-	}
-	if err := listIfOutside(p, target.Dir); err != nil {
 		return err
 	}
 	var rules string
@@ -84,6 +71,24 @@ func setUpClient(c *server.Call) error {
 		fmt.Fprintln(c.Stdout, "While it runs, open the folder in the editor and press Play.")
 	}
 	return nil
+}
+
+// installClient writes the client, and the types of a game of the program in a folder, into an engine project.
+func installClient(c *server.Call, program, game string, target *engines.Project,
+) (p *project.Project, done engines.Installed, err error) {
+	if p, err = openToBuild(c, program); err != nil {
+		return nil, done, err
+	}
+	if target.Types, err = develop.Types(c.Context, p, "", game, target.Lang); err != nil {
+		return nil, done, err
+	}
+	if target.Overtime, err = dependedOn(c, p); err != nil {
+		return nil, done, err
+	}
+	if done, err = target.Install(); err != nil {
+		return nil, done, err
+	}
+	return p, done, listIfOutside(p, target.Dir)
 }
 
 // setUpPackage installs the client into an npm project, and rewrites the generated types that the project has. The Vite

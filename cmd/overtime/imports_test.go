@@ -17,6 +17,7 @@ import (
 const ownModule = "github.com/overtime-server/overtime/"
 
 const dungeon = "cmd/overtime/internal/starter/dungeon"
+const shooter = "cmd/overtime/internal/starter/shooter"
 
 // rule says what a package may import.
 type rule struct {
@@ -418,6 +419,11 @@ var rules = map[string]rule{
 	dungeon + "/town":  {own: []string{"game", "game/structs", dungeon + "/hero", dungeon + "/level"}, not: impure},
 	dungeon + "/hero":  {own: []string{"game", "game/structs"}, not: impure},
 	dungeon + "/level": {not: impure},
+
+	shooter: {own: []string{"cluster", "cluster/server", "game", "game/structs", shooter + "/collision",
+		shooter + "/level"}, modules: []string{sqlite, pgx}},
+	shooter + "/collision": {not: impure},
+	shooter + "/level":     {own: []string{shooter + "/collision"}, not: remote},
 
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},

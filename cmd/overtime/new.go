@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/enginerules"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
@@ -53,6 +56,9 @@ func newGame(c *server.Call) error {
 			err = fmt.Errorf("cannot download the game's dependencies:\n%w", err)
 		}
 	}
+	if err == nil && g.UsesGodot() {
+		err = completeGodotProject(c, dir)
+	}
 	if err != nil {
 		removeCreated(dir, existed)
 		return err
@@ -65,6 +71,11 @@ func newGame(c *server.Call) error {
 	if strings.ContainsAny(cd, " \t") {
 		cd = `"` + cd + `"`
 	}
+	if g.UsesGodot() {
+		_, err = fmt.Fprintf(c.Stdout, "Created %s. To serve it while you edit it, run:\n\n  cd %s\n  %s dev\n\n"+
+			"Then open its folder %s in Godot, and press Play.\n", g.Name, cd, invocation(), starter.GodotDir)
+		return err
+	}
 	if g.UsesVite() {
 		_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://localhost:5173 while you edit it, run:\n\n"+
 			"  cd %s\n  cd web\n  npm install\n  npm run dev\n", g.Name, cd)
@@ -73,6 +84,22 @@ func newGame(c *server.Call) error {
 	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://127.0.0.1:8080 while you edit it, run:\n\n"+
 		"  cd %s\n  %s dev\n", g.Name, cd, invocation())
 	return err
+}
+
+// completeGodotProject does what overtime client does for the project of a new game. overtime dev optimizes its logic.
+func completeGodotProject(c *server.Call, dir string) error {
+	fmt.Fprintln(c.Stderr, "compiling the game for its Godot project")
+	c.Env = append(slices.Clip(c.Env), "GOWORK=off") // a workspace around it does not list the new module
+	target := engines.Project{Engine: engines.Godot, Dir: filepath.Join(dir, starter.GodotDir)}
+	p, done, err := installClient(c, dir, "", &target)
+	if err != nil {
+		return err
+	}
+	if _, err := installRules(c, p, &target, done, enginerules.Build{Quick: true}); err != nil {
+		fmt.Fprintf(c.Stderr, "\nwarning: the client will not predict until you run \"%s client godot %s\" in the "+
+			"game's folder: %v\n\n", invocation(), starter.GodotDir, err)
+	}
+	return c.Context.Err()
 }
 
 // removeCreated undoes a failed run. A folder that existed was empty, and stays.

@@ -45,7 +45,8 @@ export class Cluster {
     if (this.nodes.length === 0) await this.plan();
     for (const n of this.nodes) {
       if (n.child) continue;
-      const child = spawn(this.binary, n.args, { stdio: 'ignore' });
+      const cwd = mkdtempSync(path.join(this.dir, 'node-')); // a program may have a data folder by default
+      const child = spawn(path.resolve(this.binary), n.args, { cwd, stdio: 'ignore' });
       child.once('exit', () => (n.child = undefined));
       n.child = child;
     }

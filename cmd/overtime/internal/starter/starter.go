@@ -17,7 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-//go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon
+//go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon all:shooter
 var files embed.FS
 
 // Template is a game to start from.
@@ -27,7 +27,11 @@ type Template struct {
 	Dir     string // folder of this package
 	Example string // package below game/ that is copied into the module, from the Overtime that it uses; optional
 	Vite    bool   // the web client is a Vite project in the folder web; it gets a copy of the npm package
+	Godot   bool   // the client is a Godot project in the folder GodotDir, which "overtime client" completes
 }
+
+// GodotDir is the folder of a game's module that holds its Godot project.
+const GodotDir = "godot"
 
 // Templates lists the templates. The first is the default.
 var Templates = []Template{
@@ -35,6 +39,7 @@ var Templates = []Template{
 	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
 	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
 	{Name: "dungeon", Summary: "a whole game: a lasting town, parties and saves", Dir: "dungeon", Vite: true},
+	{Name: "shooter", Summary: "3D, teams and ranked, with Godot", Dir: "shooter", Godot: true},
 	{Name: "cards", Summary: "turn-based, on rows", Dir: "cards", Example: "cards"},
 	{Name: "arena", Summary: "the built-in shooter", Dir: "arena", Example: "arena"},
 }
@@ -110,11 +115,16 @@ func (g *Game) template() *Template {
 // UsesVite reports whether the game's web client needs npm. The game must have passed Check.
 func (g *Game) UsesVite() bool { return g.template().Vite }
 
+// UsesGodot reports whether the game has a project in GodotDir. The game must have passed Check.
+func (g *Game) UsesGodot() bool { return g.template().Godot }
+
 // SourceIsTooOld reports whether Source lacks what the template needs. The game must have passed Check.
 func (g *Game) SourceIsTooOld() bool {
 	needed := "cluster/server"
 	if g.UsesVite() {
 		needed = "netcode/web/dist/overtime-vite.js"
+	} else if g.UsesGodot() {
+		needed = "netcode/godot/addons/overtime/spawner.gd"
 	}
 	_, err := os.Stat(filepath.Join(g.Source, filepath.FromSlash(needed)))
 	return err != nil

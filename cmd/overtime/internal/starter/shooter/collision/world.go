@@ -1,0 +1,108 @@
+package collision
+
+// A World is all that blocks in one tick, such as the level and its lifts.
+type World []Solid
+
+// A Solid is a mesh that is moved by an offset.
+type Solid struct {
+	Mesh   *Mesh
+	Offset Vec
+}
+
+// A Hit is the first contact on a way.
+type Hit struct {
+	Fraction float64 // of the way that is free; 1 without a contact
+	Point    Vec     // on the surface
+	Normal   Vec     // of length 1, away from the surface
+	Back     bool    // a ray has hit the back of a triangle, so it comes from inside something
+}
+
+// Raycast returns the first contact between two points. Without one, its Point is to.
+func (w World) Raycast(from, to Vec) (hit Hit, ok bool) {
+	hit.Fraction = 1
+	way := to.Sub(from)
+	for _, s := range w {
+		start := from.Sub(s.Offset)
+		s.Mesh.trace(box{start, start}, 1e-7, way, hit.Fraction, func(t *Triangle) float64 {
+			if f := t.pierce(start, way); f >= 0 && f < hit.Fraction {
+				hit.Fraction, hit.Normal = f, t.normal()
+			}
+			return hit.Fraction
+		})
+	}
+	hit.Point, hit.Normal = from.Lerp(to, hit.Fraction), hit.Normal.Unit()
+	if hit.Back = hit.Normal.Dot(way) > 0; hit.Back {
+		hit.Normal = hit.Normal.Scale(-1)
+	}
+	return hit, hit.Fraction < 1
+}
+
+// Clear reports whether nothing is between two points.
+func (w World) Clear(from, to Vec) bool {
+	_, blocked := w.Raycast(from, to)
+	return !blocked
+}
+
+// A Capsule stands upright on its position. It is a sphere if its height is twice its radius.
+type Capsule struct{ Radius, Height float64 }
+
+func (c Capsule) axis(at Vec) (bottom, top Vec) { return at.Up(c.Radius), at.Up(c.Height - c.Radius) }
+
+// Raycast reports whether the segment between two points touches the capsule, and where it is nearest to its axis.
+func (c Capsule) Raycast(at, from, to Vec) (point Vec, ok bool) {
+	bottom, top := c.axis(at)
+	point, onAxis := nearestPair(from, to, bottom, top)
+	return point, point.Sub(onAxis).Len() <= c.Radius
+}
+
+// skin is the distance at which a capsule stops. It is larger than the rounding of positions to millimetres.
+const skin = 0.01
+
+// Sweep moves a capsule along a way, however long, and returns its first contact. What the capsule touches already
+// blocks it only from coming nearer.
+func (w World) Sweep(c Capsule, at, way Vec) (hit Hit, ok bool) {
+	hit.Fraction = 1
+	reach := c.Radius + skin
+	for _, s := range w {
+		bottom, top := c.axis(at.Sub(s.Offset))
+		s.Mesh.trace(box{bottom, top}, reach, way, hit.Fraction, func(t *Triangle) float64 {
+			rest, bounds := way.Scale(hit.Fraction), boxOf(t[:]...)
+			if swept := boxOf(bottom, top, bottom.Add(rest), top.Add(rest)); swept.distance(&bounds) > reach {
+				return hit.Fraction
+			}
+			// Both shapes are convex, so the capsule can always advance to the plane through the nearest point.
+			for f := 0.0; f < hit.Fraction; {
+				point, gap := t.nearest(bottom.Add(way.Scale(f)), top.Add(way.Scale(f)))
+				room, approach := gap.Len()-reach, -gap.Unit().Dot(way)
+				if approach < 1e-9 {
+					break
+				}
+				if room < 1e-4 {
+					hit = Hit{Fraction: f, Point: point.Add(s.Offset), Normal: gap.Unit()}
+					break
+				}
+				f += room / approach
+			}
+			return hit.Fraction
+		})
+	}
+	return hit, hit.Fraction < 1
+}
+
+// Overlap returns the shortest way out of the triangle that reaches deepest into a capsule, or zero.
+func (w World) Overlap(c Capsule, at Vec) (out Vec) {
+	nearest := c.Radius
+	for _, s := range w {
+		bottom, top := c.axis(at.Sub(s.Offset))
+		s.Mesh.trace(box{bottom, top}, c.Radius, Vec{}, 1, func(t *Triangle) float64 {
+			if _, gap := t.nearest(bottom, top); gap.Len() < nearest {
+				if nearest = gap.Len(); nearest == 0 {
+					gap = t.normal()
+				}
+				out = gap.Unit().Scale(c.Radius - nearest)
+			}
+			return 1
+		})
+	}
+	return out
+}

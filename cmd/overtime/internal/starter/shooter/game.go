@@ -1,0 +1,235 @@
+package main
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/level"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// Vec is in metres. As in Godot, Y is up, and a yaw of 0 looks along -Z.
+type Vec = collision.Vec
+
+//overtime:show
+const red, blue = 1, 2
+
+// spawnGroups names the markers at which each team appears.
+var spawnGroups = [...]string{red: "red_spawn", blue: "blue_spawn"}
+
+// Match is the state of one round of team deathmatch.
+type Match struct {
+	Players  []Player  `show:"all"`
+	Soldiers []Soldier `show:"predict,past"` // of the players who are alive; see sight.go
+	Grenades []Grenade `show:"predict=all"`  // everybody sees them in the present, and can dodge
+	Lifts    []Lift    `show:"predict"`
+	Points   [2]int32  `show:"all"` // of red and blue
+	Begun    bool      `show:"all"` // all players of a ranked match have come
+	Seconds  int32     `show:"all"` // that are left
+
+	Played   int // ticks
+	Settings Settings
+	Checksum uint32       // of the level
+	level    *level.Level `save:"-"`
+}
+
+// Player is a line of the scoreboard.
+type Player struct {
+	Number        uint32  `show:"player"`
+	Name          string  `show:"all"`
+	Team          uint32  `show:"all"`
+	Kills, Deaths int32   `show:"all"`
+	Facing        float64 `show:"own,angle"` // the yaw at the last spawn
+	Wait          int32   // ticks until the next one
+}
+
+// Settings say when a round ends.
+type Settings struct {
+	Points, Seconds int32
+	Ranked          bool // it also ends when a team has left
+}
+
+// Result names the winning team, or 0 for a draw or a match that was called off.
+type Result struct{ Winner uint32 }
+
+// Game returns the definition of the game.
+func Game() game.Def {
+	return structs.Rules[Match]{
+		Def: game.Def{
+			Name: "mygame", Version: 1, Hz: 60, Seats: 10, Exact: true, Lineup: true,
+			Static: func(game.Setup) []byte { return level.File },
+		},
+		Settings: structs.Settings(Settings{Points: 50, Seconds: 480}, (*Match).configure),
+		Start:    (*Match).start,
+		Loaded:   (*Match).fitLevel,
+		Join:     (*Match).join,
+		Leave:    (*Match).leave,
+		Input:    structs.Input((*Match).control),
+		Step:     (*Match).step,
+		Handlers: []structs.Handler[Match]{structs.Sees((*Match).seesSoldier), structs.Sees((*Match).seesGrenade)},
+		Messages: []any{Shot{}, Hurt{}, Kill{}, Blast{}},
+		Result:   Result{},
+		Bot:      think,
+	}.Game()
+}
+
+func (m *Match) configure(s Settings) error {
+	if m.Settings, m.Seconds = s, s.Seconds; s.Points < 1 || s.Seconds < 1 {
+		return errors.New("points and seconds must be at least 1")
+	}
+	return nil
+}
+
+func (m *Match) start(setup game.Setup) (err error) {
+	if m.level, err = level.Load(setup.Static); err != nil {
+		return err
+	}
+	for _, group := range spawnGroups[red:] {
+		if len(m.level.Markers[group]) == 0 {
+			return errors.New("the level needs a Marker3D in the group " + group)
+		}
+	}
+	m.fitLevel()
+	return nil
+}
+
+// fitLevel brings the state up to date if the level has changed. Whoever is now inside a wall spawns again.
+func (m *Match) fitLevel() {
+	if m.Checksum == m.level.Checksum {
+		return
+	}
+	m.Checksum, m.Lifts = m.level.Checksum, nil
+	for i, l := range m.level.Lifts {
+		m.Lifts = append(m.Lifts, Lift{ID: uint32(i + 1), Position: l.Start, Size: l.Size})
+	}
+	world := m.world()
+	m.Soldiers = slices.DeleteFunc(m.Soldiers, func(s Soldier) bool {
+		above, _ := world.Raycast(s.eye(), s.eye().Up(1000))
+		return above.Back || s.isCrushed(world)
+	})
+}
+
+func (m *Match) join(t *structs.Tick, p game.Player) {
+	if p.Team != red && p.Team != blue { // no queue has chosen one
+		if p.Team = red; m.count(blue) < m.count(red) {
+			p.Team = blue
+		}
+		t.SetTeam(p.Number, p.Team)
+	}
+	m.Players = append(m.Players, Player{Number: p.Number, Name: p.Name, Team: p.Team})
+}
+
+func (m *Match) leave(_ *structs.Tick, number uint32) {
+	m.Players = slices.DeleteFunc(m.Players, func(p Player) bool { return p.Number == number })
+	m.Soldiers = slices.DeleteFunc(m.Soldiers, func(s Soldier) bool { return s.Number == number })
+}
+
+func (m *Match) step(t *structs.Tick) {
+	m.moveLifts(t)
+	m.moveGrenades(t)
+	if t.Predicting { // the rest is up to the server
+		return
+	}
+	m.updateHealth(t)
+	for i := range m.Players {
+		p := &m.Players[i]
+		if p.Wait = max(0, p.Wait-1); p.Wait == 0 && m.soldier(p.Number) == nil && t.Player(p.Number).Online {
+			m.spawn(t, p)
+		}
+	}
+	m.updateSight(t)
+	m.referee(t)
+}
+
+// spawn puts a player on a free marker of their team, away from enemies.
+func (m *Match) spawn(t *structs.Tick, p *Player) {
+	var best level.Marker
+	bestScore := -1.0
+	for _, marker := range m.level.Markers[spawnGroups[p.Team]] {
+		score := float64(t.Rand.Range(15, 25)) // metres that are safe enough
+		for _, s := range m.Soldiers {
+			if distance := s.Position.Sub(marker.Position).Len(); s.Team != p.Team || distance < 1 {
+				score = min(score, distance)
+			}
+		}
+		if score > bestScore {
+			best, bestScore = marker, score
+		}
+	}
+	p.Facing = best.Yaw
+	m.Soldiers = append(m.Soldiers, Soldier{
+		Number: p.Number, Team: p.Team, Position: best.Position.Up(0.1), Yaw: best.Yaw, Health: maxHealth,
+		Grenades: grenadesPerLife,
+	})
+}
+
+// referee begins and ends the round.
+func (m *Match) referee(t *structs.Tick) {
+	if !m.Begun {
+		lineup := t.Lineup()
+		if m.Settings.Ranked && lineup.Count(game.StatusAbsent) > 0 {
+			t.CallOffMatch(Result{})
+		}
+		m.Begun = !m.Settings.Ranked || lineup.Count(game.StatusExpected) == 0
+		return
+	}
+	m.Played++
+	m.Seconds = m.Settings.Seconds - int32(m.Played/t.Hz)
+	switch {
+	case m.Settings.Ranked && min(m.count(red), m.count(blue)) == 0:
+		t.End(Result{leader(m.count(red), m.count(blue))})
+	case m.Seconds <= 0 || max(m.Points[0], m.Points[1]) >= m.Settings.Points:
+		t.End(Result{leader(m.Points[0], m.Points[1])})
+	}
+}
+
+func leader(ofRed, ofBlue int32) uint32 {
+	switch {
+	case ofRed > ofBlue:
+		return red
+	case ofBlue > ofRed:
+		return blue
+	}
+	return 0
+}
+
+// Scores is for ratings, which go by the teams' points, and for leaderboards.
+func (m *Match) Scores(all []game.Score) []game.Score {
+	all = append(all, game.Score{Team: red, Points: m.Points[0]}, game.Score{Team: blue, Points: m.Points[1]})
+	for _, p := range m.Players {
+		all = append(all, game.Score{Player: p.Number, Team: p.Team, Points: p.Kills})
+	}
+	return all
+}
+
+func (m *Match) count(team uint32) (n int32) {
+	for _, p := range m.Players {
+		if p.Team == team {
+			n++
+		}
+	}
+	return n
+}
+
+func (m *Match) player(number uint32) *Player {
+	for i := range m.Players {
+		if m.Players[i].Number == number {
+			return &m.Players[i]
+		}
+	}
+	return nil
+}
+
+func (m *Match) soldier(number uint32) *Soldier {
+	for i := range m.Soldiers {
+		if m.Soldiers[i].Number == number {
+			return &m.Soldiers[i]
+		}
+	}
+	return nil
+}
+
+func ticks(t *structs.Tick, seconds float64) int32 { return int32(math.Ceil(seconds * float64(t.Hz))) }

@@ -1,0 +1,207 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/level"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// Simulated players join, play, drop and leave. The check fails if the game is not deterministic, or if prediction
+// needs a field that players are not sent.
+func TestGame(t *testing.T) {
+	gametest.Check(t, Game(), gametest.Options{Runs: 1})
+}
+
+func play(t testing.TB, file []byte) (*gametest.Sim, *Match) {
+	def := Game()
+	def.Static = func(game.Setup) []byte { return file }
+	sim, err := gametest.New(def, game.Setup{Seed: 1, Settings: []byte(`{"points": 9999, "seconds": 9999}`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sim, structs.State[Match](sim.Match)
+}
+
+// duel starts a red and a blue player on a floor. Red looks at a lift on the way to blue, and a wall is to their right.
+func duel(t *testing.T) (*gametest.Sim, *Match) {
+	file := "v 0 0 10000\nv 0 0 -10000\nv 0 -900 0\nv 2000 2000 2000\nv 0 3000 0\n" +
+		"marker 0 0 red_spawn\nmarker 1 0 blue_spawn\nlift 2 3 4 8000\n"
+	floor, wall := collision.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60}), collision.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
+	sim, m := play(t, appendSolids([]byte(file), 5, append(floor, wall...)))
+	sim.Join(game.Player{})
+	sim.Join(game.Player{})
+	sim.Run(20)
+	return sim, m
+}
+
+// appendSolids adds triangles to a level that has some vertices.
+func appendSolids(file []byte, vertices int, triangles []collision.Triangle) []byte {
+	for _, triangle := range triangles {
+		for _, v := range triangle {
+			file = fmt.Appendf(file, "v %.0f %.0f %.0f\n", v.X*1000, v.Y*1000, v.Z*1000)
+		}
+		file, vertices = fmt.Appendf(file, "solid %d %d %d\n", vertices, vertices+1, vertices+2), vertices+3
+	}
+	return file
+}
+
+func TestShotsOfOneTickKillBothAndBothReturn(t *testing.T) {
+	sim, m := duel(t)
+	sim.Input(1, structs.Sample(Input{Weapon: railgun, Fire: true}))
+	sim.Input(2, structs.Sample(Input{Weapon: railgun, Fire: true, Yaw: math.Pi}))
+	if sim.Run(2); len(m.Soldiers) != 0 || m.Points != [2]int32{1, 1} {
+		t.Fatalf("%d are alive, and the points are %v", len(m.Soldiers), m.Points)
+	}
+	if sim.Run(respawnSeconds * sim.Setup.Hz); len(m.Soldiers) != 2 {
+		t.Errorf("%d have spawned again", len(m.Soldiers))
+	}
+}
+
+func TestLiftCarriesUpAndDown(t *testing.T) {
+	sim, m := duel(t)
+	m.soldier(1).Position = Vec{Y: 0.11}
+	top := 0.0
+	for range 8 * sim.Setup.Hz {
+		sim.Run(1)
+		s := m.soldier(1)
+		if top = max(top, s.Position.Y); !s.Grounded || math.Abs(s.Position.Y-m.Lifts[0].Position.Y-1) > 0.02 {
+			t.Fatalf("the soldier is at %v, and the lift at %v", s.Position, m.Lifts[0].Position)
+		}
+	}
+	if top < 3 {
+		t.Errorf("the soldier has risen to %v", top)
+	}
+}
+
+func TestEnemiesWellBehindAWallAreNotSent(t *testing.T) {
+	for x, want := range map[float64]bool{5.2: true, 7: false} {
+		sim, m := duel(t)
+		m.soldier(1).Position, m.soldier(2).Position = Vec{X: x, Z: 3}, Vec{X: x, Z: -3}
+		if sim.Run(60); m.seesSoldier(1, m.soldier(2)) != want {
+			t.Errorf("%.1f m from the corner, the enemy is sent: %t", x-5, !want)
+		}
+	}
+}
+
+// lagTicks is how far a screen is behind at a round trip of about 100 ms.
+const lagTicks = 12
+
+// A player sees the others as they were some ticks ago, so they must have been sent by then.
+func TestEnemiesAreThereWhenTheCornerIsTurned(t *testing.T) {
+	sim, m := play(t, level.File)
+	sim.Bots(10, 50)
+	var past []Match
+	var encounters, late, pairs, sent int
+	wasClear := map[[2]uint32]bool{}
+	for tick := range 60 * sim.Setup.Hz {
+		sim.Collect()
+		sim.Think()
+		for _, p := range m.Players {
+			for i := range sim.Pending(p.Number) {
+				sim.Pending(p.Number)[i].Seen = uint32(max(0, int(sim.Tick)+1-lagTicks))
+			}
+		}
+		sim.Step()
+		past = append(past, Match{Soldiers: slices.Clone(m.Soldiers)})
+		drawn := &past[max(0, tick-lagTicks)]
+		for i, s := range m.Soldiers {
+			past[tick].Soldiers[i].Spotted = slices.Clone(s.Spotted)
+			for _, enemy := range drawn.Soldiers {
+				if enemy.Team == s.Team || drawn.soldier(s.Number) == nil {
+					continue
+				}
+				pair, isSent := [2]uint32{s.Number, enemy.Number}, drawn.seesSoldier(s.Number, &enemy)
+				isClear := m.world().Clear(s.eye(), enemy.eye())
+				if pairs++; isSent {
+					sent++
+				}
+				if isClear && !wasClear[pair] {
+					if encounters++; !isSent {
+						late++
+					}
+				}
+				wasClear[pair] = isClear
+			}
+		}
+	}
+	t.Logf("%d of %d enemies came late; %d%% were sent; points %v", late, encounters, 100*sent/pairs, m.Points)
+	if encounters == 0 || late*50 > encounters {
+		t.Error("the bots have not met, or enemies come late")
+	}
+}
+
+func TestBotsFindTheWayFromEverySpawn(t *testing.T) {
+	_, m := play(t, level.File)
+	for _, from := range m.level.Markers[spawnGroups[red]] {
+		for _, to := range m.level.Markers[spawnGroups[blue]] {
+			if m.level.Navigation.Route(from.Position, to.Position) == nil {
+				t.Errorf("no way leads from %v to %v", from.Position, to.Position)
+			}
+		}
+	}
+}
+
+func TestMovementNeedsNoCorrections(t *testing.T) {
+	report, err := gametest.Corrections(Game(), 100*time.Millisecond, gametest.Options{Players: 10, Runs: 1})
+	if err != nil || report.List("soldiers").Own.Count > 0 {
+		t.Error(report, err)
+	}
+}
+
+// BenchmarkTick plays five against five on the level, whose triangles are cut into smaller ones. It times the game
+// logic, the rows and the saved state, but not the bots.
+func BenchmarkTick(b *testing.B) {
+	for _, count := range []int{1000, 100_000} {
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			sim, _ := play(b, subdivided(count))
+			sim.Bots(10, 50)
+			var spent time.Duration
+			var saved []byte
+			for b.Loop() {
+				start := time.Now()
+				sim.Step()
+				sim.Collect()
+				saved = sim.Match.Save(saved[:0])
+				spent += time.Since(start)
+				sim.Think()
+			}
+			b.ReportMetric(float64(spent)/float64(b.N), "ns/op")
+		})
+	}
+}
+
+// subdivided returns the level with its longest edges halved until it has so many triangles.
+func subdivided(count int) (file []byte) {
+	var vertices []Vec
+	var all []collision.Triangle
+	for line := range strings.Lines(string(level.File)) {
+		var word string
+		var x, y, z int
+		switch _, _ = fmt.Sscan(line, &word, &x, &y, &z); word {
+		case "solid":
+			all = append(all, collision.Triangle{vertices[x], vertices[y], vertices[z]})
+			continue
+		case "v":
+			vertices = append(vertices, Vec{X: float64(x), Y: float64(y), Z: float64(z)}.Scale(0.001))
+		}
+		file = append(file, line...)
+	}
+	for longest := 1000.0; len(all) < count; longest *= 0.95 {
+		for i := 0; i < 3*len(all) && len(all) < count; i++ {
+			if a, b, c := all[i/3][i%3], all[i/3][(i+1)%3], all[i/3][(i+2)%3]; a.Sub(b).Len() > longest {
+				all[i/3] = collision.Triangle{a, a.Lerp(b, 0.5), c}
+				all = append(all, collision.Triangle{a.Lerp(b, 0.5), b, c})
+			}
+		}
+	}
+	return appendSolids(file, len(vertices), all)
+}

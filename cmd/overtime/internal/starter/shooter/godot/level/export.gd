@@ -1,0 +1,116 @@
+@tool
+extends RefCounted
+## Writes a level's colliders, markers, lifts and navigation mesh into the file that the Go package level reads.
+
+const Types := preload("res://mygame.gd")
+
+const FILE := "../level/level.txt" # from the project's folder
+const SHAPES: PackedStringArray = [
+	"BoxShape3D", "SphereShape3D", "CapsuleShape3D", "CylinderShape3D", "ConvexPolygonShape3D",
+	"ConcavePolygonShape3D", "HeightMapShape3D",
+]
+const CELL := Vector2(0.25, 0.05) # of the navigation mesh: its width and height in metres
+
+var _lines := PackedStringArray(["# Generated from godot/level/level.tscn. Save that scene to change it."])
+var _vertices: Dictionary[Vector3i, int] = {}
+
+
+## Returns and prints what keeps the level from being exported. The file then stays as it is.
+func write(level: Node3D) -> PackedStringArray:
+	var problems := PackedStringArray()
+	for node: Node in level.find_children("*", "Node3D", true, false):
+		var problem := _check(node)
+		if problem:
+			problems.append("%s: %s" % [level.get_path_to(node), problem])
+		else:
+			_add(node as Node3D)
+	if not level.transform.is_equal_approx(Transform3D.IDENTITY):
+		problems.append("%s: reset the root's transform, and move its children instead" % level.name)
+	if problems.is_empty():
+		_add_geometry(level)
+		var error := _store(ProjectSettings.globalize_path("res://").path_join(FILE))
+		if error:
+			problems.append("cannot write %s: %s" % [FILE, error_string(error)])
+	for problem: String in problems:
+		push_error("The level was not exported. " + problem)
+	return problems
+
+
+static func _check(node: Node) -> String:
+	var collider := node as CollisionShape3D
+	var lift := node as LevelLift
+	if node is AnimatableBody3D or (node is PhysicsBody3D and node is not StaticBody3D) or node is SoftBody3D:
+		return "the server cannot move a %s; use a StaticBody3D or a LevelLift" % node.get_class()
+	if (node is StaticBody3D or node is CSGShape3D or node is GridMap) and node.get_parent() is LevelLift:
+		return "it would not move with the lift; a lift is one box"
+	if collider and not collider.disabled and node.get_parent() is not Area3D:
+		if node.get_parent() is not CollisionObject3D or collider.shape == null:
+			return "it needs a shape, and a StaticBody3D as its parent"
+		if collider.shape.get_class() not in SHAPES:
+			return "a %s has no triangles; use one of %s" % [collider.shape.get_class(), ", ".join(SHAPES)]
+	if lift and (lift.mesh is not BoxMesh or not lift.global_basis.orthonormalized().is_equal_approx(Basis())):
+		return "a lift needs a BoxMesh, and cannot be rotated"
+	var csg := node as CSGShape3D
+	if csg and csg.is_root_shape() and not csg.use_collision:
+		push_warning("Players walk through %s, because its Use Collision is off." % node.name)
+	return ""
+
+
+func _add(node: Node3D) -> void:
+	var lift := node as LevelLift
+	if lift:
+		var size := lift.get_aabb().size * lift.global_basis.get_scale()
+		_add_line("lift", [node.global_position, size, lift.travel], " %d" % roundi(lift.seconds * 1000))
+	for group: StringName in node.get_groups():
+		if node is Marker3D and not group.begins_with("_"):
+			_add_line("marker", [node.global_position], " %d %s" % [roundi(node.global_rotation.y * 1000), group])
+
+
+## Godot turns every static collider into triangles for the navigation mesh, also those of CSG nodes and grid maps.
+func _add_geometry(level: Node3D) -> void:
+	var mesh := NavigationMesh.new()
+	mesh.geometry_parsed_geometry_type = NavigationMesh.PARSED_GEOMETRY_STATIC_COLLIDERS
+	mesh.cell_size = CELL.x
+	mesh.cell_height = CELL.y
+	mesh.agent_radius = ceilf(Types.Constants.BODY_RADIUS / CELL.x) * CELL.x
+	mesh.agent_height = snappedf(Types.Constants.BODY_HEIGHT, CELL.y)
+	mesh.agent_max_climb = snappedf(Types.Constants.STEP_HEIGHT, CELL.y)
+	mesh.agent_max_slope = rad_to_deg(Types.Constants.MAX_SLOPE)
+	mesh.edge_max_length = 4
+	var source := NavigationMeshSourceGeometryData3D.new()
+	NavigationServer3D.parse_source_geometry_data(mesh, source, level)
+	var numbers := source.get_vertices()
+	var indexes := source.get_indices()
+	for first: int in range(0, indexes.size(), 3):
+		var corners := PackedVector3Array()
+		for i: int in indexes.slice(first, first + 3):
+			corners.append(Vector3(numbers[3 * i], numbers[3 * i + 1], numbers[3 * i + 2]))
+		_add_line("solid", corners)
+	NavigationServer3D.bake_from_source_geometry_data(mesh, source)
+	var points := mesh.get_vertices()
+	for index: int in mesh.get_polygon_count():
+		var polygon := mesh.get_polygon(index)
+		for i: int in range(2, polygon.size()):
+			_add_line("walk", [points[polygon[0]], points[polygon[i]], points[polygon[i - 1]]])
+
+
+func _add_line(line: String, points: PackedVector3Array, rest := "") -> void:
+	for point: Vector3 in points:
+		var v := Vector3i((point * 1000).round())
+		if v not in _vertices:
+			_vertices[v] = _vertices.size()
+			_lines.append("v %d %d %d" % [v.x, v.y, v.z])
+		line += " %d" % _vertices[v]
+	_lines.append(line + rest)
+
+
+## Replaces the file in one step, because overtime dev may read it at any time.
+func _store(path: String) -> Error:
+	var text := "\n".join(_lines) + "\n"
+	if FileAccess.get_file_as_string(path) == text:
+		return OK
+	var file := FileAccess.open(path + "~", FileAccess.WRITE)
+	if file == null or not file.store_string(text):
+		return file.get_error() if file else FileAccess.get_open_error()
+	file.close()
+	return DirAccess.rename_absolute(path + "~", path)

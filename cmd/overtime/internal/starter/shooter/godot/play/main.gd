@@ -1,0 +1,90 @@
+extends Node
+## The menu, and the way into and out of a match. After "--", the command line may have the server's address.
+
+const Types := preload("res://mygame.gd")
+
+var _ranked: OvertimePlace # of the match that is played, if a queue has made it
+var _queueing: OvertimeServer
+var _map_hash := ""
+
+@onready var _game: OvertimeMatch = $Match
+@onready var _level: Node = $Level
+@onready var _menu: Control = %Menu
+@onready var _notice: Label = %Notice
+@onready var _address: LineEdit = %Address
+@onready var _name: LineEdit = %Name
+
+
+func _ready() -> void:
+	if OS.get_cmdline_user_args():
+		_address.text = OS.get_cmdline_user_args()[0]
+	_game.welcomed.connect(_on_welcomed)
+	_game.status_changed.connect(_on_status_changed)
+
+
+func _input(event: InputEvent) -> void:
+	if event.is_action_pressed(&"ui_cancel") and _game.status.phase != OvertimeStatus.Phase.ENDED:
+		_show_menu(not _menu.visible)
+
+
+func play_now() -> void:
+	leave()
+	await _game.enter(_address.text, Types.GAME_NAME, [Types.GAME_NAME])
+
+
+func play_ranked() -> void:
+	if _queueing:
+		return
+	leave()
+	var server := _game.server_at(_address.text)
+	_queueing = server
+	_notice.text = "Searching"
+	server.queue_status_changed.connect(_on_queue_status_changed)
+	var place := await server.queue("ranked")
+	server.queue_status_changed.disconnect(_on_queue_status_changed)
+	_queueing = null
+	if place.error:
+		_notice.text = place.error.text
+	elif _game.play_at(place):
+		_ranked = place
+
+
+## Leaves the match or the queue.
+func leave() -> void:
+	_ranked = null
+	_game.player_name = _name.text
+	if _queueing:
+		_queueing.leave_queue()
+	_game.leave()
+
+
+func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
+	_notice.text = status.text + (" (about %d s)" % status.estimate if status.estimate > 0 else "")
+
+
+func _on_welcomed(welcome: OvertimeWelcome) -> void:
+	if _game.status.phase == OvertimeStatus.Phase.CONNECTING:
+		_show_menu(false)
+	if _map_hash != welcome.map_hash: # the level may have been saved since it was loaded
+		_map_hash = welcome.map_hash
+		var scene: PackedScene = ResourceLoader.load(_level.scene_file_path, "", ResourceLoader.CACHE_MODE_IGNORE)
+		_level.free()
+		_level = scene.instantiate()
+		add_child(_level)
+
+
+func _on_status_changed(status: OvertimeStatus) -> void:
+	_notice.text = status.text
+	if status.phase != OvertimeStatus.Phase.ENDED:
+		return
+	_show_menu(true)
+	if _ranked:
+		var change := await _ranked.server.get_rating(_ranked.match_id)
+		_notice.text = change.error.text if change.error else change.text
+		if change.is_rated:
+			_notice.text = "Your rating went from %.0f to %.0f" % [change.before, change.after]
+
+
+func _show_menu(is_shown: bool) -> void:
+	_menu.visible = is_shown
+	Input.mouse_mode = Input.MOUSE_MODE_VISIBLE if is_shown else Input.MOUSE_MODE_CAPTURED

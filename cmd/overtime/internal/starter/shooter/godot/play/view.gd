@@ -1,0 +1,69 @@
+extends Camera3D
+## The player's eyes and hands. The mouse turns the view at once; its position is the predicted one.
+
+const Types := preload("res://mygame.gd")
+
+## Radians per pixel.
+@export var sensitivity := 0.0022
+
+var weapon := Types.Constants.RIFLE
+
+@onready var _game: OvertimeMatch = %Match
+@onready var _state := Types.State.of(_game)
+@onready var _menu: Control = %Menu
+@onready var _gun: Node3D = $Gun
+
+
+func _ready() -> void:
+	_game.controls = _read_input
+	_state.on_me_changed(_on_me_changed)
+
+
+func _process(delta: float) -> void:
+	if _state.me:
+		position = _state.me.position + Vector3.UP * Types.Constants.EYE_HEIGHT
+	var follow := 1 - exp(-16 * delta)
+	fov = lerpf(fov, 35 if _state.me and Input.is_action_pressed(&"zoom") else 75, follow)
+	_gun.position = _gun.position.lerp(Vector3.ZERO, follow)
+	_gun.scale.z = lerpf(_gun.scale.z, 1.4 if weapon == Types.Constants.RAILGUN else 1.0, follow)
+
+
+func _unhandled_input(event: InputEvent) -> void:
+	var motion := event as InputEventMouseMotion
+	if _menu.visible:
+		return
+	if motion:
+		var turn := motion.screen_relative * sensitivity * fov / 75
+		rotation.y = wrapf(rotation.y - turn.x, -PI, PI)
+		rotation.x = clampf(rotation.x - turn.y, -Types.Constants.MAX_PITCH, Types.Constants.MAX_PITCH)
+	elif event.is_action_pressed(&"rifle"):
+		weapon = Types.Constants.RIFLE
+	elif event.is_action_pressed(&"railgun"):
+		weapon = Types.Constants.RAILGUN
+
+
+## Kicks the gun back, and returns where its muzzle is.
+func recoil() -> Vector3:
+	_gun.position.z = 0.04
+	return _gun.to_global(Vector3(0.13, -0.11, -0.5))
+
+
+func _read_input() -> OvertimeControls:
+	if _menu.visible:
+		return Types.input(Vector2.ZERO, rotation.y, rotation.x)
+	var move := Input.get_vector(&"left", &"right", &"forward", &"back")
+	return Types.input(move, rotation.y, rotation.x, weapon, _is_down(&"jump"), _is_down(&"fire"),
+			Input.is_action_just_pressed(&"throw"))
+
+
+## A click can begin and end within one frame.
+static func _is_down(action: StringName) -> bool:
+	return Input.is_action_pressed(action) or Input.is_action_just_pressed(action)
+
+
+func _on_me_changed(me: Types.SoldierState, before: Types.SoldierState) -> void:
+	_gun.visible = me != null
+	for player: Types.PlayerState in Types.State.latest(_game).players:
+		if me and before == null and player.facing != null:
+			var facing: float = player.facing
+			rotation = Vector3(0, facing, 0)

@@ -1,0 +1,89 @@
+extends SceneTree
+## Plays the shooter template through its own scene and input actions, and reports twice a second. The arguments are
+## the server's address, the menu's method, the frame rate, and any of "runs" and "shoots".
+
+var _args := OS.get_cmdline_user_args()
+var _main: Node
+var _game: OvertimeMatch
+var _view: Camera3D
+var _state: Mygame.State
+var _counts := {"shots": 0, "heads": 0, "blasts": 0, "early": 0, "misplaced": 0}
+var _reported := 0
+
+
+func _initialize() -> void:
+	Engine.max_fps = _args[2].to_int()
+	var scene: PackedScene = load("res://play/main.tscn")
+	_main = scene.instantiate()
+	_game = _main.get_node("Match")
+	_view = _main.get_node("View")
+	_game.profile = ""
+	root.add_child(_main)
+	await process_frame
+	_state = Mygame.State.of(_game)
+	_game.message_received.connect(_on_message)
+	var grenades: OvertimeSpawner = _main.get_node("Grenades")
+	grenades.spawned.connect(func(_node: Node, _grenade: OvertimeState) -> void:
+		_counts.early += int(Mygame.State.latest(_game).grenades.is_empty()))
+	process_frame.connect(_on_frame) # before any node, as input events are
+	_main.call(_args[1])
+
+
+func _on_message(_kind: int, data: PackedByteArray, _missed: int) -> void:
+	var message: Dictionary = JSON.parse_string(data.get_string_from_utf8())
+	_counts.shots += int(message.get("type") == "shot" and message.value.player == _game.player)
+	_counts.heads += int(message.get("type") == "hurt" and message.value.attacker == _game.player and message.value.head)
+	_counts.blasts += int(message.get("type") == "blast")
+
+
+func _on_frame() -> void:
+	var now := Time.get_ticks_msec()
+	_hold(&"left", "runs" in _args and now % 1400 < 700)
+	_hold(&"right", "runs" in _args and now % 1400 >= 700)
+	_hold(&"jump", "runs" in _args and now % 3000 < 100)
+	_hold(&"throw", "shoots" not in _args and _game.prediction.is_active and now % 2500 < 200)
+	_hold(&"fire", "shoots" in _args and _state.me != null and _aim())
+	if now > _reported + 500:
+		_reported = now
+		_report()
+
+
+## Aims at the nearest head as it was drawn, and returns whether that is in the open.
+func _aim() -> bool:
+	var spawner: OvertimeSpawner = _main.get_node("Soldiers")
+	var target := Vector3.INF
+	for soldier: Mygame.SoldierState in _state.soldiers:
+		if soldier.team == _state.me.team:
+			continue
+		var head: Node3D = spawner.node_of(soldier).get_node("Head")
+		var at := head.global_position
+		_counts.misplaced += int(at.distance_to(soldier.position + Vector3.UP * Mygame.Constants.EYE_HEIGHT) > 0.001)
+		if at.distance_to(_view.position) < target.distance_to(_view.position):
+			target = at
+	if not target.is_finite() or target.distance_to(_view.position) < 2:
+		return false
+	_view.look_at(target)
+	for lift: Mygame.LiftState in _state.lifts:
+		if AABB(lift.position - lift.size / 2, lift.size).intersects_segment(_view.position, target):
+			return false
+	var ray := PhysicsRayQueryParameters3D.create(_view.position, target)
+	return _view.get_world_3d().direct_space_state.intersect_ray(ray).is_empty()
+
+
+static func _hold(action: StringName, is_down: bool) -> void:
+	if is_down:
+		Input.action_press(action)
+	else:
+		Input.action_release(action)
+
+
+func _report() -> void:
+	var corrections := 0
+	for list: OvertimeCorrections in _game.prediction.get_corrections():
+		corrections += list.count if list.list == "soldiers" else 0
+	print(JSON.stringify(_counts.merged({
+		"match": _game.welcome.match_id if _game.welcome else "", "epoch": _game.welcome.epoch if _game.welcome else 0,
+		"points": _state.points.max(), "corrections": corrections, "fps": Engine.get_frames_per_second(),
+		"lead": _game.predicted_tick - _game.drawn_tick, "notice": _main.get_node("%Notice").get(&"text"),
+		"bots": _game.roster.filter(func(member: OvertimeMember) -> bool: return member.is_bot).size(),
+	})))

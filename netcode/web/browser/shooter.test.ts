@@ -1,0 +1,101 @@
+// The shooter template, from its level in the editor to the ratings. ".ci/engines shooter" runs it, with PostgreSQL.
+// Each test continues the one before it.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { after, test } from 'node:test';
+import { repo } from '../test/repo.js';
+import { Cluster } from './cluster.js';
+import { importGodot, run, source, tool } from './engines.js';
+import { Network } from './network.js';
+import { freePort, until } from './rig.js';
+import { createShooter, Shooter } from './shooter.js';
+
+const game = createShooter();
+const project = path.join(game, 'godot');
+const network = new Network();
+const cluster = new Cluster(network, 0, path.join(game, 'server'));
+const players: Shooter[] = [];
+const balancer = await freePort(); // leads to a node that runs
+let command: string[];
+
+after(async () => {
+  for (const p of players) p.child.kill('SIGKILL');
+  await cluster.stop();
+  network.close();
+  rmSync(path.dirname(game), { recursive: true, force: true });
+});
+
+function godot(...args: string[]): string {
+  const { stdout, stderr } = spawnSync('godot', ['--headless', ...args], { cwd: project, timeout: 180_000 });
+  return `${stdout}${stderr}`;
+}
+
+function queue(...roles: string[]): Shooter {
+  players.push(new Shooter([...command, `http://127.0.0.1:${balancer}`, 'play_ranked', '30', ...roles]));
+  return players.at(-1)!;
+}
+
+const admin = async (route: string): Promise<any> => (await fetch(`${cluster.admin}/v1/${route}`)).json();
+const level = () => readFileSync(path.join(game, 'level/level.txt'), 'utf8');
+const count = (word: string) => level().split(`\n${word} `).length - 1;
+
+test('its scripts compile with the warnings of the addon as errors', () => {
+  const strict = readFileSync(repo('netcode/godot/project.godot'), 'utf8').match(/^gdscript.*=2$/gm)!;
+  writeFileSync(path.join(project, 'override.cfg'), ['[debug]', ...strict].join('\n'));
+  cpSync(repo('netcode/godot/test/check.gd'), path.join(project, 'check.gd'));
+  godot('--import');
+  assert.doesNotMatch(godot('-s', 'check.gd'), /ERROR/);
+  rmSync(path.join(project, 'override.cfg'));
+});
+
+test('saving the level exports it, or names the node that is in the way', () => {
+  const [solids, markers] = [count('solid'), count('marker')];
+  cpSync(source('shooter_editor.gd'), path.join(project, 'edit.gd'));
+  assert.match(godot('--editor', '-s', 'edit.gd'), /not exported. Platform\/Shape: a WorldBoundaryShape3D/);
+  assert.deepEqual([count('solid'), count('marker'), count('lift')], [solids + 12, markers, 2]);
+  const saved = level();
+  rmSync(path.join(game, 'level/level.txt'));
+  godot('-s', 'level/save.gd');
+  assert.ok(level() === saved, 'the export without the editor differs');
+});
+
+test('two players queue, play through a killed node, and are rated', async (t) => {
+  t.after(() => t.diagnostic(JSON.stringify(players.map((p) => [p.report, p.errors.slice(0, 5)]))));
+  const file = path.join(game, 'queues.json');
+  const config = JSON.parse(readFileSync(file, 'utf8'));
+  Object.assign(config.queues.ranked, { size: 2, settings: { ranked: true, points: 6 } });
+  writeFileSync(file, JSON.stringify(config));
+  run(game, tool, 'build', '--out', 'server');
+  command = importGodot(project, 'shooter.gd');
+  process.env['OVERTIME_STORE'] = process.env['TEST_POSTGRES_URL'];
+  network.delayMs = 50;
+  await cluster.start();
+  await network.link(balancer, () => +new URL(cluster.url).port);
+  await until('three nodes', async () => (await admin('nodes')).nodes.length === 3);
+
+  const [hunter, runner] = [queue('shoots'), queue('runs')];
+  const { match } = await until('a kill', () => hunter.report!.points > 0 && hunter.report);
+  await until('prediction', () => runner.report!.lead > 6);
+  const { owner } = await until('a standby', () => admin(`matches/${match}`).then((m) => m.protected && m));
+  const { epoch } = hunter.report!;
+  await cluster.kill((await admin('nodes')).nodes.find((n: any) => n.id === owner).public_url);
+
+  for (const [player, sign] of [[hunter, 1], [runner, -1]] as const) {
+    const rating = await until('a rating', () => /from (\d+) to (\d+)/.exec(player.report!.notice), 180_000);
+    const { report, errors } = player;
+    assert.deepEqual([report!.match, report!.points, report!.misplaced, errors], [match, 6, 0, []]);
+    assert.ok(report!.epoch > epoch && Math.sign(+rating[2]! - +rating[1]!) === sign, JSON.stringify(report));
+    player.child.kill('SIGKILL');
+  }
+  assert.ok(hunter.report!.heads > 0);
+});
+
+test('a player who is alone in the queue gets a bot, and sees their grenade before the server does', async () => {
+  const player = queue('runs');
+  await until('a bot', () => player.report!.bots === 1, 120_000);
+  await until('a grenade', () => player.report!.early > 0 && player.report!.blasts > 0);
+  assert.deepEqual(player.errors, []);
+});

@@ -23,20 +23,23 @@ type mind struct {
 	ahead bool            // it is to see itself as people at a browser do, ahead of the server; that costs as much as the rules
 	setup game.Setup      // of the match, but for its settings
 	rules *predict.Player // once the server has said these
+
+	mapHash string // that the brain was made for
 }
 
-// Welcome makes the brain, once.
+// Welcome makes the brain, once for each map.
 func (m *mind) Welcome(_ *client.Client, w *schema.Welcome, _ bool) {
-	if m.brain != nil {
+	if m.brain != nil && m.mapHash == w.MapHash {
 		return
 	}
+	m.mapHash, m.rules = w.MapHash, nil
 	s := game.BrainSetup{Seed: m.seed, Hz: int(w.Hz), Skill: m.skill}
 	if w.MapHash != "" {
 		s.Static = m.static(w.MapHash)
 	}
 	m.setup = game.Setup{Seed: 1, Round: 1, Hz: int(w.Hz), Seats: int(w.Seats), Static: s.Static}
 	if m.def.Brain == nil {
-		m.brain = &fidget{rand: game.NewRand(m.seed)}
+		m.brain = &fidget{rand: game.NewRand(m.seed), extraAxes: m.def.ExtraAxes}
 		return
 	}
 	m.brain = m.def.Brain(s)
@@ -84,6 +87,8 @@ type fidget struct {
 	rand *game.Rand
 	in   game.Input
 	hold int
+
+	extraAxes bool
 }
 
 // Think implements game.Brain.
@@ -91,8 +96,8 @@ func (f *fidget) Think(game.View, uint32) game.Input {
 	if f.hold--; f.hold < 0 {
 		f.hold = f.rand.Range(5, 60)
 		f.in = game.Input{Buttons: 1 << f.rand.IntN(16)}
-		for i := range f.in.Axes {
-			f.in.Axes[i] = int16(f.rand.Range(-32767, 32767))
+		for i := 0; i < game.NumAxes || f.extraAxes && i < game.MaxAxes; i++ {
+			*f.in.Axis(i) = int16(f.rand.Range(-32767, 32767))
 		}
 	}
 	return f.in

@@ -275,9 +275,7 @@ func (l *light) other(m *wire.ServerMessage) {
 func (l *light) act(conn net.Conn) error {
 	l.in = l.fidget.Think(nil, 0)
 	l.seq++
-	s := [1]schema.Sample{{
-		Seq: l.seq, Tick: l.tick + 2, Shown: l.tick, Axes: l.in.Axes, Extra: l.in.Extra, Buttons: l.in.Buttons,
-	}}
+	s := [1]schema.Sample{{Seq: l.seq, Tick: l.tick + 2, Shown: l.tick, Axes: l.in.Axes, Buttons: l.in.Buttons}}
 	l.sent.Add(1)
 	return l.write(conn, 2, l.writer.Samples(s[:], l.tick, l.message))
 }

@@ -50,7 +50,9 @@ export class Cluster {
       child.once('exit', () => (n.child = undefined));
       n.child = child;
     }
-    for (const n of this.nodes) await until('a node', async () => (await fetch(`${n.url}/readyz`)).ok);
+    for (const n of this.nodes) { // until a node listens, its link closes connections, which can leave fetch pending
+      await until('a node', async () => (await fetch(`${n.url}/readyz`, { signal: AbortSignal.timeout(5000) })).ok);
+    }
   }
 
   /** Kills the node at an address without warning. */

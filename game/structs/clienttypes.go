@@ -65,6 +65,8 @@ func (l typeList) addShown(path string, s *shown, prefix string) {
 	case s.table != nil:
 		l.add(path, prefix+containerName(s.plainType()), s.plainType())
 		l.addShown(path+"[]", s.table.shown, "")
+	case s.tag.has(wordRotation): // its row has other fields than that of a struct
+		l[path] = prefix + "rotation"
 	case s.kind == reflect.Array:
 		l[path] = prefix + containerName(s.typ)
 		l.add(path+"[]", scalarName(s.elem.typ, s.tag), s.elem.typ)

@@ -3,6 +3,7 @@ package structs
 import (
 	"math"
 	"math/rand/v2"
+	"reflect"
 	"testing"
 )
 
@@ -22,6 +23,22 @@ func TestFieldsDetermineTheRoundedRotation(t *testing.T) {
 		}
 		if q != (quaternion{}) && math.Abs(q.unit().dot(want.unit())) < 1-1e-8 {
 			t.Fatalf("%v is too far from %v", want, q)
+		}
+	}
+}
+
+func TestNestedPositionComesBeforeOtherVectors(t *testing.T) {
+	type body struct {
+		Pos [3]float32 `show:"vector"`
+	}
+	type ship struct {
+		Aim  [2]float32 `show:"vector"`
+		Body body       `show:"all"`
+	}
+	n, _ := describe(reflect.TypeFor[ship](), "", nil)
+	for name, want := range map[string]uintptr{"X": 8, "Y": 16, "Z": 12} {
+		if got := coordinate(n, 0, name, location{table: &table{}}); got == nil || got.offset != want {
+			t.Errorf("%s is at %v, want offset %d", name, got, want)
 		}
 	}
 }

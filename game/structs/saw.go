@@ -1,6 +1,7 @@
 package structs
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"unsafe"
@@ -32,10 +33,12 @@ func Saw[T any](t *Tick, player uint32, element T) T {
 
 // Lag returns how many seconds the interpolated elements on a player's screen were behind this tick, when the player
 // produced its input. The player's predicted element is that far ahead of them, so a [Sees] function has to look that
-// far ahead. A client can claim any lag up to Def.Rewind, or 250 ms if that is more. Without input, Lag returns 0.
+// far ahead. Clients can claim any lag, so it is limited to Def.Rewind, and in a game without a list tagged past to
+// about 250 ms. Without input, Lag returns 0.
 func (t *Tick) Lag(player uint32) float64 {
 	if in, ok := t.Input(player); ok && !t.Predicting {
-		return float64(t.N-min(t.N, in.Seen)) / float64(t.Hz)
+		limit := cmp.Or(t.match.rules.Def.Rewind, game.MaxRewind)
+		return min(float64(t.N-min(t.N, in.Seen))/float64(t.Hz), float64(limit)/1000)
 	}
 	return 0
 }

@@ -82,18 +82,14 @@ func (c *compiler) spatial(n *node, t tag, at location) (s *shown, err error) {
 	return s, nil
 }
 
-// positionVector returns the components of the member that says where a struct is: the vector named Position or Pos,
-// or else the first. It returns nothing if there is no vector.
-func positionVector(list []member) (axes []field) {
+// positionVector returns the components of the first vector that is named Position or Pos, or that has any name.
+func positionVector(list []member, anyName bool) []field {
 	for _, m := range list {
-		if !m.show.has(wordVector) || axes != nil && m.name != "Position" && m.name != "Pos" {
-			continue
-		}
-		if leaves := appendLeaves(nil, m.field); isSpatial(m.node, m.show) && len(leaves) >= 2 {
-			axes = leaves
+		if m.show.has(wordVector) && isSpatial(m.node, m.show) && (anyName || m.name == "Position" || m.name == "Pos") {
+			return appendLeaves(nil, m.field)
 		}
 	}
-	return axes
+	return nil
 }
 
 // spatialHint completes an error about a struct that could be a vector or a rotation.

@@ -56,9 +56,14 @@ func (c *compiler) orderViewpoints() {
 	}
 }
 
-// coordinate finds a shown number in a struct or the structs in it: the one with a word, or else with a name.
-// Of a vector in three dimensions, the map's Y is its Z, and the third coordinate is the height.
+// coordinate finds X, Y or Z of a position in a struct or the structs in it: the shown number with a word or that name,
+// or a component of a vector. Of a vector in three dimensions, the map's Y is its Z, and the height comes last.
 func coordinate(n *node, word words, name string, at location) *ref {
+	anyVector := findCoordinate(n, wordX, "X", at, false) == nil
+	return findCoordinate(n, word, name, at, anyVector)
+}
+
+func findCoordinate(n *node, word words, name string, at location, anyVector bool) *ref {
 	list, _ := members(n, at.path) // errors are reported where the members are laid out
 	var found *ref
 	for _, m := range list {
@@ -66,13 +71,13 @@ func coordinate(n *node, word words, name string, at location) *ref {
 			found = &ref{depth: at.table.depth, offset: at.offset + m.offset, kind: m.kind}
 		}
 	}
-	if axes, i := positionVector(list), int(name[0]-'X'); found == nil && i < len(axes) {
+	if axes, i := positionVector(list, anyVector), int(name[0]-'X'); found == nil && i < len(axes) {
 		axis := axes[(len(axes)-i)%len(axes)]
 		return &ref{depth: at.table.depth, offset: at.offset + axis.offset, kind: axis.kind}
 	}
 	for _, m := range list {
 		if found == nil && m.kind == reflect.Struct && !m.show.has(wordInput|spatialWords) {
-			found = coordinate(m.node, word, name, at.member("", "", m.offset))
+			found = findCoordinate(m.node, word, name, at.member("", "", m.offset), anyVector)
 		}
 	}
 	return found

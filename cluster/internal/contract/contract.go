@@ -26,9 +26,9 @@ type Contract struct {
 	// Types has the type of each value by its path, such as state.players[].name. A path begins with state, input,
 	// commands, replies, messages or result; in a game on rows, with rows. [] stands for any element of a list or map.
 	//
-	// A type is bool, string, float, angle, int8 to uint64, bigint, biguint, struct, list, "map by string", "map by
-	// number" or any; on rows, it is kind, number or text. It may begin with "optional ", and end with ", shown to own"
-	// or ", shown to team".
+	// A type is bool, string, float, angle, rotation, int8 to uint64, bigint, biguint, struct, list, "map by string",
+	// "map by number" or any; on rows, it is kind, number or text. It may begin with "optional ", and end with
+	// ", shown to own" or ", shown to team".
 	Types map[string]string `json:"types"`
 
 	// Named has the values whose Go type is a named integer or string, by path. {} stands for the keys of a map.

@@ -387,7 +387,8 @@ func TestPageServeFlags(t *testing.T) {
 }
 
 // otherFlags are flags of other programs that pages show.
-var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "experimental-websocket"}
+var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "experimental-websocket", "headless",
+	"import"}
 
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}

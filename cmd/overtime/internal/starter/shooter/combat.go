@@ -24,7 +24,7 @@ const (
 	gunRange                    = 200.0
 	grenadesPerLife             = 2
 	throwSpeed, blastDamage     = 15.0, 130
-	throwSeconds, fuseSeconds   = 0.6, 1.8
+	throwSeconds, fuseSeconds   = 0.3, 1.8
 	respawnSeconds, healSeconds = 3, 5
 )
 
@@ -68,10 +68,10 @@ type Kill struct {
 type Blast struct{ At Vec }
 
 func (m *Match) useWeapons(t *structs.Tick, s *Soldier, in Input) {
-	switch s.Cooldown = max(0, s.Cooldown-1); {
-	case s.Cooldown > ticks(t, weapons[rifle].seconds): // a throw can interrupt the rifle
+	switch s.Cooldown, s.Throwing = max(0, s.Cooldown-1), max(0, s.Throwing-1); {
+	case s.Throwing > 0:
 	case in.Throw && s.Grenades > 0:
-		s.Grenades, s.Cooldown = s.Grenades-1, ticks(t, throwSeconds)
+		s.Grenades, s.Throwing = s.Grenades-1, ticks(t, throwSeconds)
 		m.Grenades = append(m.Grenades, Grenade{
 			ID: t.NewID(), Owner: s.Number, Team: s.Team, Position: s.eye().Up(-0.3), Fuse: ticks(t, fuseSeconds),
 			Velocity: direction(s.Yaw, s.Pitch).Scale(throwSpeed).Up(3),

@@ -32,11 +32,11 @@ func play(t testing.TB, file []byte) (*gametest.Sim, *Match) {
 }
 
 // duel starts a red and a blue player on a floor. Red looks at a lift on the way to blue, and a wall is to their right.
-func duel(t *testing.T) (*gametest.Sim, *Match) {
+func duel(t *testing.T, more ...collision.Triangle) (*gametest.Sim, *Match) {
 	file := "v 0 0 10000\nv 0 0 -10000\nv 0 -900 0\nv 2000 2000 2000\nv 0 3000 0\n" +
 		"marker 0 0 red_spawn\nmarker 1 0 blue_spawn\nlift 2 3 4 8000\n"
 	floor, wall := collision.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60}), collision.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
-	sim, m := play(t, appendSolids([]byte(file), 5, append(floor, wall...)))
+	sim, m := play(t, appendSolids([]byte(file), 5, slices.Concat(floor, wall, more)))
 	sim.Join(game.Player{})
 	sim.Join(game.Player{})
 	sim.Run(20)
@@ -89,6 +89,17 @@ func TestEnemiesWellBehindAWallAreNotSent(t *testing.T) {
 		if sim.Run(60); m.seesSoldier(1, m.soldier(2)) != want {
 			t.Errorf("%.1f m from the corner, the enemy is sent: %t", x-5, !want)
 		}
+	}
+}
+
+func TestEnemiesInAWindowAreSent(t *testing.T) {
+	var frame []collision.Triangle
+	for _, center := range []Vec{{X: -5.6}, {X: 5.6}, {Y: -4}, {Y: 6.85}} {
+		frame = append(frame, collision.Box(center.Add(Vec{Z: -9}), Vec{X: 10, Y: 10, Z: 0.2})...)
+	}
+	sim, m := duel(t, frame...)
+	if sim.Run(60); !m.seesSoldier(1, m.soldier(2)) || !m.seesSoldier(2, m.soldier(1)) {
+		t.Error("one of them can shoot the other unseen")
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 const (
 	sightEvery   = 4   // ticks between two tests of a player's sight
 	sightMargin  = 0.1 // seconds to look ahead beyond the player's lag: for those ticks, and for jitter
-	sightSeconds = 0.7 // for which an enemy is still sent, so that they do not flicker behind a post
+	sightSeconds = 0.5 // for which an enemy is still sent, so that they do not flicker behind a post
 )
 
 // Sighting says that an enemy is sent to a player.
@@ -26,11 +26,14 @@ func (m *Match) seesSoldier(number uint32, other *Soldier) bool {
 	return s != nil && slices.ContainsFunc(s.Spotted, func(x Sighting) bool { return x.Enemy == other.Number })
 }
 
-// seesGrenade hides a grenade that would give its thrower away.
+// seesGrenade hides a grenade that would give its thrower away, until it is about to come into sight.
 func (m *Match) seesGrenade(number uint32, g *Grenade) bool {
 	s := m.soldier(number)
-	return s != nil && (s.Team == g.Team || s.Position.Sub(g.Position).Len() < blastRadius ||
-		m.world().Clear(s.eye(), g.Position.Up(2*grenadeRadius)))
+	if s == nil || s.Team == g.Team {
+		return s != nil || g.Owner == number
+	}
+	walls, at := m.world()[:1], g.Position.Up(2*grenadeRadius)
+	return walls.Clear(s.eye(), at) || walls.Clear(s.eye(), reach(walls, at, g.Velocity.Scale(2*sightMargin)))
 }
 
 func (m *Match) updateSight(t *structs.Tick) {
@@ -65,10 +68,12 @@ func futureEyes(walls collision.World, s *Soldier, seconds float64) []Vec {
 	return eyes
 }
 
-// couldSee tests the outline of an enemy. It is wider by what they can run between two tests.
+// couldSee tests the head, chest and outline of an enemy. That is wider by what they can run between two tests.
 func couldSee(walls collision.World, eyes []Vec, enemy *Soldier) bool {
 	side := enemy.Position.Sub(eyes[0]).Cross(Vec{Y: 1}).Unit().Scale(bodyRadius + runSpeed*sightMargin)
-	for _, way := range [...]Vec{{Y: 2 * headRadius}, side, side.Scale(-1), {Y: stepHeight - eyeHeight}} {
+	for _, way := range [...]Vec{
+		{}, {Y: 2 * headRadius}, side, side.Scale(-1), {Y: -bodyHeight / 3}, {Y: stepHeight - eyeHeight},
+	} {
 		point := reach(walls, enemy.eye(), way)
 		if slices.ContainsFunc(eyes, func(eye Vec) bool { return walls.Clear(eye, point) }) {
 			return true

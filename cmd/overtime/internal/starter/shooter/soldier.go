@@ -49,7 +49,8 @@ type Soldier struct {
 	Grounded   bool    `show:"own"`
 	Health     int32   `show:"own"`
 	Grenades   int32   `show:"own"`
-	Cooldown   int32   `show:"own"` // ticks until the next shot or throw
+	Cooldown   int32   `show:"own"` // ticks until the next shot
+	Throwing   int32   `show:"own"` // ticks until the hands are free again
 
 	Unhurt  int32 // ticks since the last damage
 	Spotted []Sighting

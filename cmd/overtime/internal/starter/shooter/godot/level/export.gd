@@ -41,7 +41,7 @@ static func _check(node: Node) -> String:
 	var lift := node as LevelLift
 	if node is AnimatableBody3D or (node is PhysicsBody3D and node is not StaticBody3D) or node is SoftBody3D:
 		return "the server cannot move a %s; use a StaticBody3D or a LevelLift" % node.get_class()
-	if (node is StaticBody3D or node is CSGShape3D or node is GridMap) and node.get_parent() is LevelLift:
+	if (node is StaticBody3D or node is CSGShape3D or node is GridMap) and _is_on_lift(node):
 		return "it would not move with the lift; a lift is one box"
 	if collider and not collider.disabled and node.get_parent() is not Area3D:
 		if node.get_parent() is not CollisionObject3D or collider.shape == null:
@@ -54,6 +54,10 @@ static func _check(node: Node) -> String:
 	if csg and csg.is_root_shape() and not csg.use_collision:
 		push_warning("Players walk through %s, because its Use Collision is off." % node.name)
 	return ""
+
+
+static func _is_on_lift(node: Node) -> bool:
+	return node != null and (node is LevelLift or _is_on_lift(node.get_parent()))
 
 
 func _add(node: Node3D) -> void:

@@ -89,8 +89,10 @@ func csharpDecodedInput(s *source, name string, input []control) {
 	s.line("\n    /// <summary>The input of one tick, as the game receives it.</summary>")
 	s.line("    public readonly partial struct %s\n    {", name)
 	taken := reserve(name, "Overtime System Equals GetHashCode GetType ToString MemberwiseClone ReferenceEquals")
-	axis := func(i int) string { return fmt.Sprintf("controls[%d]", i) }
-	terms := inputTerms(input, axis, "controls.Buttons", "__New")
+	terms := inputTerms(input, inputSyntax{
+		axis: "controls.Axis%d", extra: "controls[%d]", buttons: "controls.Buttons", create: "__New",
+		rotation: "controls.GetRotation(%d, (x, y, z, w) => __NewQuaternion(x, y, z, w))",
+	})
 	var assignments source
 	for i, c := range input {
 		field := taken.unique(identifier(pascal(c.words), "Value"))

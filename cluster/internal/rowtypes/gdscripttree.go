@@ -67,8 +67,10 @@ func gdTree(s *source, m model) {
 func gdDecodedInput(s *source, name string, input []control) {
 	s.line("\n\nconst %s := _%[1]s\n\n\n## The input of one tick, as the game receives it.\nclass _%[1]s:", name)
 	taken := reserve(gdKeywords, gdObjectMembers)
-	axis := func(i int) string { return fmt.Sprintf("_controls.get_axis(%d)", i) }
-	terms := inputTerms(input, axis, "_controls.buttons", "")
+	terms := inputTerms(input, inputSyntax{
+		axis: "_controls.axes[%d]", extra: "_controls.get_axis(%d)", buttons: "_controls.buttons",
+		rotation: "_controls._rotation(%d)",
+	})
 	var assignments source
 	for i, c := range input {
 		field := taken.unique(identifier(snake(c.words), "value"))

@@ -119,7 +119,7 @@ func drones() game.Def {
 		Input: structs.Input(func(s *swarm, _ *structs.Tick, _ uint32, in stick) {
 			d := &s.Drones[0]
 			// The squares make this depend on how a client reads the rotation, but not on its sign.
-			d.Position = [3]float64{d.Position[2] + in.Drift[0], d.Rotation[1] * d.Rotation[1], in.Drift[2]}
+			d.Position = [3]float64{d.Position[2] + in.Drift[0], d.Rotation[1] * d.Rotation[1], in.Look[2]}
 			d.Rotation, d.Goal = in.Look, in.Goal
 		}),
 	}.Game()

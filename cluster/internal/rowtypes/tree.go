@@ -240,25 +240,37 @@ func memberDoc(m *node) string {
 	return "The field " + m.Field + "."
 }
 
+// inputSyntax has the expressions that read controls. The first three are formats that take the index of an axis.
+type inputSyntax struct {
+	axis, extra, rotation string // released clients know only the first
+	buttons               string
+	create                string // precedes the name of a vector's type
+}
+
 // inputTerms returns the expression that decodes each field of the input.
-// create precedes the name of a vector's type.
-func inputTerms(input []control, axis func(index int) string, buttons, create string) (terms []string) {
+func inputTerms(input []control, s inputSyntax) (terms []string) {
 	axes, bit := 0, 1
 	for _, c := range input {
 		if c.code == "b" {
-			terms, bit = append(terms, fmt.Sprintf("(%s & %d) != 0", buttons, bit)), bit<<1
+			terms, bit = append(terms, fmt.Sprintf("(%s & %d) != 0", s.buttons, bit)), bit<<1
 			continue
 		}
 		divisor := map[string]string{"f": " / 32767.0", "a": " / 10430.378350470453"}[c.code]
-		term := axis(axes) + divisor
-		if c.components > 0 {
-			var list []string
-			for i := range c.components {
-				list = append(list, axis(axes+i)+divisor)
+		var list []string
+		for range max(1, c.components) {
+			if axes >= game.NumAxes {
+				s.axis = s.extra
 			}
-			term = fmt.Sprintf("%s%s(%s)", create, spatialTypes[c.components], strings.Join(list, ", "))
+			list, axes = append(list, fmt.Sprintf(s.axis, axes)+divisor), axes+1
 		}
-		terms, axes = append(terms, term), axes+max(1, c.components)
+		switch typ := spatialTypes[c.components]; typ {
+		case "":
+			terms = append(terms, list[0])
+		case "Quaternion":
+			terms = append(terms, fmt.Sprintf(s.rotation, axes-c.components))
+		default:
+			terms = append(terms, s.create+typ+"("+strings.Join(list, ", ")+")")
+		}
 	}
 	return terms
 }

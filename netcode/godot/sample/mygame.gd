@@ -151,8 +151,8 @@ class _PlayerInput:
 	var y: float
 
 	func _init(_controls := OvertimeControls.new()) -> void:
-		x = _controls.get_axis(0) / 32767.0
-		y = _controls.get_axis(1) / 32767.0
+		x = _controls.axes[0] / 32767.0
+		y = _controls.axes[1] / 32767.0
 
 
 ## A row of the kind "state/players[]".

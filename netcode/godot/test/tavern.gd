@@ -466,8 +466,8 @@ class _PlayerInput:
 	var run: bool
 
 	func _init(_controls := OvertimeControls.new()) -> void:
-		x = _controls.get_axis(0) / 32767.0
-		y = _controls.get_axis(1) / 32767.0
+		x = _controls.axes[0] / 32767.0
+		y = _controls.axes[1] / 32767.0
 		run = (_controls.buttons & 1) != 0
 
 

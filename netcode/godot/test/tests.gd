@@ -243,7 +243,7 @@ static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
 	const DRONE_STEP := """
 static func check(json: String) -> String:
 	return _State.check_steps(json, func(d: _DroneState, _before: _DroneState, stick: _PlayerInput) -> void:
-		d.position = Vector3(d.position.z + stick.drift.x, d.rotation.y * d.rotation.y, stick.drift.z)
+		d.position = Vector3(d.position.z + stick.drift.x, d.rotation.y * d.rotation.y, stick.look.z)
 		d.rotation = stick.look
 		d.goal = stick.goal)
 """

@@ -40,11 +40,7 @@ public static partial class Drones
         ("state.drones[].position.x", "float"),
         ("state.drones[].position.y", "float"),
         ("state.drones[].position.z", "float"),
-        ("state.drones[].rotation", "struct"),
-        ("state.drones[].rotation.w", "float"),
-        ("state.drones[].rotation.x", "float"),
-        ("state.drones[].rotation.y", "float"),
-        ("state.drones[].rotation.z", "float"),
+        ("state.drones[].rotation", "rotation"),
         ("state.drones[].route", "list"),
         ("state.drones[].route[]", "struct"),
         ("state.drones[].route[].x", "float"),
@@ -199,8 +195,8 @@ public static partial class Drones
         /// <summary>Decodes input.</summary>
         public PlayerInput(Overtime.Controls controls)
         {
-            Drift = __NewVector3(controls[0] / 32767.0, controls[1] / 32767.0, controls[2] / 32767.0);
-            Look = __NewQuaternion(controls[3] / 32767.0, controls[4] / 32767.0, controls[5] / 32767.0, controls[6] / 32767.0);
+            Drift = __NewVector3(controls.Axis0 / 32767.0, controls.Axis1 / 32767.0, controls.Axis2 / 32767.0);
+            Look = controls.GetRotation(3, (x, y, z, w) => __NewQuaternion(x, y, z, w));
             Goal = __NewVector2(controls[7] / 32767.0, controls[8] / 32767.0);
         }
     }

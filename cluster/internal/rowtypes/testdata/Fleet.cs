@@ -213,10 +213,10 @@ public static partial class Fleet
         public PlayerInput(Overtime.Controls controls)
         {
             Fire = (controls.Buttons & 1) != 0;
-            Thrust = controls[0] / 32767.0;
-            Aim = controls[1] / 10430.378350470453;
+            Thrust = controls.Axis0 / 32767.0;
+            Aim = controls.Axis1 / 10430.378350470453;
             Lock = (controls.Buttons & 2) != 0;
-            Slot = controls[2];
+            Slot = controls.Axis2;
         }
     }
 

@@ -27,11 +27,7 @@ static func _static_init() -> void:
 		"state.drones[].position.x": "float",
 		"state.drones[].position.y": "float",
 		"state.drones[].position.z": "float",
-		"state.drones[].rotation": "struct",
-		"state.drones[].rotation.w": "float",
-		"state.drones[].rotation.x": "float",
-		"state.drones[].rotation.y": "float",
-		"state.drones[].rotation.z": "float",
+		"state.drones[].rotation": "rotation",
 		"state.drones[].route": "list",
 		"state.drones[].route[]": "struct",
 		"state.drones[].route[].x": "float",
@@ -128,8 +124,8 @@ class _PlayerInput:
 	var goal: Vector2
 
 	func _init(_controls := OvertimeControls.new()) -> void:
-		drift = Vector3(_controls.get_axis(0) / 32767.0, _controls.get_axis(1) / 32767.0, _controls.get_axis(2) / 32767.0)
-		look = Quaternion(_controls.get_axis(3) / 32767.0, _controls.get_axis(4) / 32767.0, _controls.get_axis(5) / 32767.0, _controls.get_axis(6) / 32767.0)
+		drift = Vector3(_controls.axes[0] / 32767.0, _controls.axes[1] / 32767.0, _controls.axes[2] / 32767.0)
+		look = _controls._rotation(3)
 		goal = Vector2(_controls.get_axis(7) / 32767.0, _controls.get_axis(8) / 32767.0)
 
 

@@ -174,10 +174,10 @@ class _PlayerInput:
 
 	func _init(_controls := OvertimeControls.new()) -> void:
 		fire = (_controls.buttons & 1) != 0
-		thrust = _controls.get_axis(0) / 32767.0
-		aim = _controls.get_axis(1) / 10430.378350470453
+		thrust = _controls.axes[0] / 32767.0
+		aim = _controls.axes[1] / 10430.378350470453
 		lock = (_controls.buttons & 2) != 0
-		slot = _controls.get_axis(2)
+		slot = _controls.axes[2]
 
 
 ## A row of the kind "state/ships[]".

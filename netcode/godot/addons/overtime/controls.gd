@@ -5,6 +5,8 @@ extends RefCounted
 const MAX_AXIS := 32767
 const EXTRA_AXES := 8
 
+const _Column := preload("internal/column.gd")
+
 ## The exact values that the game logic receives, from -32768 to 32767.
 var axes: Vector4i
 ## One bit per button.
@@ -23,6 +25,13 @@ func _init(exact_axes := Vector4i.ZERO, pressed := 0, extra_axes := PackedInt32A
 ## Returns an axis from 0 to 11.
 func get_axis(index: int) -> int:
 	return axes[index] if index < 4 else extra[index - 4] if index - 4 < extra.size() else 0
+
+
+## Reads four axes as the game logic reads a rotation.
+func _rotation(first: int) -> Quaternion:
+	var given := Vector4(get_axis(first), get_axis(first + 1), get_axis(first + 2), get_axis(first + 3))
+	var q := _Column.rotation_steps(given / MAX_AXIS)
+	return Quaternion(q.x, q.y, q.z, q.w) / _Column.ROTATION_STEPS
 
 
 func _equals(other: OvertimeControls) -> bool:

@@ -108,20 +108,21 @@ func _move(element: OvertimeState) -> void:
 			link.target.set_indexed(link.property, type_convert(value, link.type) if link.type else value)
 
 
+## It goes by the declared types, because a hidden field is null.
 static func _defaults(node: Node, element: OvertimeState) -> Dictionary:
 	var found := {}
-	if node is not Node2D and node is not Node3D:
-		return found
-	for field: String in ["position", "pos"]:
-		if typeof(element.get(field)) == typeof(node.get(&"position")):
+	var type: OvertimeStateType = element.call(&"_describe")
+	for member: Array in type._members if node is Node2D or node is Node3D else []:
+		var field := str(member[1])
+		var member_type: OvertimeStateType = member[2]
+		if field in ["position", "pos"] and member_type._components():
 			found[field] = ":position"
-	for axis: String in "" if found else "xyz" if node is Node3D else "xy":
-		if axis in element:
-			found[axis] = ":position:" + axis
-	if element.get(&"rotation") is Quaternion and node is Node3D:
-		found["rotation"] = ":quaternion"
-	elif element.get(&"rotation") is float:
-		found["rotation"] = ":rotation:y" if node is Node3D else ":rotation"
+		elif field in ["x", "y"] or (field == "z" and node is Node3D):
+			found[field] = ":position:" + field
+		elif field == "rotation" and member_type._builtin == TYPE_QUATERNION:
+			found[field] = ":quaternion"
+		elif field == "rotation" and member_type._builtin == TYPE_FLOAT:
+			found[field] = ":rotation:y" if node is Node3D else ":rotation"
 	return found
 
 

@@ -562,8 +562,8 @@ public static partial class Tavern
         /// <summary>Decodes input.</summary>
         public PlayerInput(Overtime.Controls controls)
         {
-            X = controls[0] / 32767.0;
-            Y = controls[1] / 32767.0;
+            X = controls.Axis0 / 32767.0;
+            Y = controls.Axis1 / 32767.0;
             Run = (controls.Buttons & 1) != 0;
         }
     }

@@ -29,7 +29,7 @@ internal static class TreeTests
         string drones = File.ReadAllText("cluster/internal/rowtypes/testdata/drones.json");
         mistake = Drones.State.CheckSteps(drones, (d, _, input) =>
         {
-            d.Position = new(d.Position.Z + input.Drift.X, d.Rotation.Y * d.Rotation.Y, input.Drift.Z);
+            d.Position = new(d.Position.Z + input.Drift.X, d.Rotation.Y * d.Rotation.Y, input.Look.Z);
             (d.Rotation, d.Goal) = (input.Look, input.Goal);
         });
         check(mistake == null, $"an element reads and writes vectors and rotations {mistake}");

@@ -56,6 +56,14 @@ namespace Overtime
             return new Controls(this, Buttons, (extra[0], extra[1]));
         }
 
+        /// <summary>Reads four axes as the game logic reads a rotation. It is for generated code.</summary>
+        public T GetRotation<T>(int first, Func<double, double, double, double, T> create)
+        {
+            var axes = new System.Numerics.Vector4(this[first], this[first + 1], this[first + 2], this[first + 3]);
+            var q = Rotation.Quantize(axes / short.MaxValue);
+            return create(q.X, q.Y, q.Z, q.W);
+        }
+
         internal Controls WithButtons(int buttons) => new(this, unchecked((ushort)buttons), Extra);
 
         /// <summary>Creates input from a stick whose axes go from -1 to 1.</summary>

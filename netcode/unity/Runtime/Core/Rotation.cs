@@ -22,13 +22,19 @@ namespace Overtime
             return new StateValue(q.X, q.Y, q.Z, q.W);
         }
 
-        /// <summary>Rounds as the server does.</summary>
-        public static void Write(Span<double> f, StateValue value)
+        /// <summary>Normalizes and rounds a quaternion as the server does.</summary>
+        public static Vector4 Quantize(Vector4 q)
         {
-            var q = new Vector4(value[0], value[1], value[2], value[3]);
             Vector4 r = Round(q);
             if (!IsUnit(r)) r = Round(Vector4.Normalize(q));
-            (int x, int y, int z, int w) = IsUnit(r) ? ((int)r.X, (int)r.Y, (int)r.Z, (int)r.W) : (0, 0, 0, Steps);
+            if (!IsUnit(r)) return Vector4.UnitW;
+            return r / Steps * Math.Sign(r.W != 0 ? r.W : r.Z != 0 ? r.Z : r.Y != 0 ? r.Y : r.X);
+        }
+
+        public static void Write(Span<double> f, StateValue value)
+        {
+            Vector4 r = Quantize(new(value[0], value[1], value[2], value[3])) * Steps;
+            (int x, int y, int z, int w) = ((int)r.X, (int)r.Y, (int)r.Z, (int)r.W);
             ReadOnlySpan<int> basis = stackalloc int[]
             {
                 (w * w) + (x * x) - (y * y) - (z * z), 2 * ((x * y) + (z * w)), 2 * ((x * z) - (y * w)),

@@ -181,8 +181,8 @@ public static partial class Mygame
         /// <summary>Decodes input.</summary>
         public PlayerInput(Overtime.Controls controls)
         {
-            X = controls[0] / 32767.0;
-            Y = controls[1] / 32767.0;
+            X = controls.Axis0 / 32767.0;
+            Y = controls.Axis1 / 32767.0;
         }
     }
 

@@ -102,14 +102,21 @@ func rotation(values: PackedFloat64Array, row: int) -> Quaternion:
 	return -q if q.w < 0 else q
 
 
-func store_rotation(values: PackedFloat64Array, row: int, value: Quaternion) -> void:
-	var q := Vector4i()
-	var given := Vector4(value.x, value.y, value.z, value.w)
-	for candidate: Vector4 in [given, given.normalized(), Vector4(0, 0, 0, 1)]:
+## Normalizes a quaternion, and rounds it to whole steps as the server does.
+static func rotation_steps(value: Vector4) -> Vector4i:
+	for candidate: Vector4 in [value, value.normalized()]:
+		var q := Vector4i()
+		var last_sign := 0
 		for i: int in 4:
 			q[i] = _round_to_even(candidate[i] * ROTATION_STEPS)
+			last_sign = signi(q[i]) if q[i] else last_sign
 		if absf(q.length() - ROTATION_STEPS) < 1.01:
-			break
+			return q * last_sign
+	return Vector4i(0, 0, 0, ROTATION_STEPS)
+
+
+func store_rotation(values: PackedFloat64Array, row: int, value: Quaternion) -> void:
+	var q := rotation_steps(Vector4(value.x, value.y, value.z, value.w))
 	var square := q * q
 	var basis := PackedFloat64Array([
 		square.w + square.x - square.y - square.z, 2 * (q.x * q.y + q.z * q.w), 2 * (q.x * q.z - q.y * q.w),

@@ -57,6 +57,7 @@ test('saving the level exports it, or names the node that is in the way', () => 
   assert.match(godot('--editor', '-s', 'edit.gd'), /not exported. Platform\/Shape: a WorldBoundaryShape3D/);
   assert.deepEqual([count('solid'), count('marker'), count('lift')], [solids + 12, markers, 2]);
   const saved = level();
+  assert.match(saved, /^v \S+ 20[5-9]\d\d \S+\nwalk /m, 'bots cannot walk on the platform');
   rmSync(path.join(game, 'level/level.txt'));
   godot('-s', 'level/save.gd');
   assert.ok(level() === saved, 'the export without the editor differs');

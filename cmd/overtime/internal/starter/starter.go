@@ -4,6 +4,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"go/format"
 	"io/fs"
 	"os"
 	"path"
@@ -146,7 +147,13 @@ func (g *Game) Write() error {
 			if isText(content) {
 				content = []byte(rename.Replace(string(content)))
 			}
-			return g.write(strings.TrimSuffix(name, ".tmpl"), content)
+			if name = strings.TrimSuffix(name, ".tmpl"); path.Ext(name) == ".go" {
+				var err error
+				if content, err = format.Source(content); err != nil { // the module's name changes the order of imports
+					return err
+				}
+			}
+			return g.write(name, content)
 		})
 		if err != nil {
 			return err

@@ -1,6 +1,6 @@
 extends SceneTree
-## Changes the shooter's level in the editor, and saves it twice: with a shape that cannot be exported, and then with
-## all players on a new platform of that node.
+## Changes the shooter's level in the editor, and saves it twice: with a shape that cannot be exported, and then from
+## another tab, with all players on a new, mirrored platform.
 
 
 func _initialize() -> void:
@@ -15,6 +15,7 @@ func _initialize() -> void:
 	var collider := CollisionShape3D.new()
 	body.name = "Platform"
 	body.position.y = 20
+	body.scale.x = -1
 	collider.name = "Shape"
 	collider.shape = WorldBoundaryShape3D.new()
 	body.add_child(collider)
@@ -29,5 +30,8 @@ func _initialize() -> void:
 	for marker: Marker3D in level.find_children("*", "Marker3D"):
 		marker.position = Vector3(marker.position.x / 2, 20.5, 5)
 		marker.rotation.y = PI # so that grenades fly away from the other team
-	EditorInterface.save_scene_as(level.scene_file_path, false)
+	EditorInterface.mark_scene_as_unsaved()
+	EditorInterface.open_scene_from_path("res://play/lift.tscn")
+	await create_timer(1).timeout
+	EditorInterface.save_all_scenes()
 	quit()

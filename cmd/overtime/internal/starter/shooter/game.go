@@ -29,27 +29,26 @@ type Match struct {
 	Points   [2]int32  `show:"all"` // of red and blue
 	Begun    bool      `show:"all"` // all players of a ranked match have come
 	Seconds  int32     `show:"all"` // that are left
+	Settings Settings  `show:"all"`
 
-	Played   int // ticks
-	Settings Settings
+	Played   int          // ticks
 	Checksum uint32       // of the level
 	level    *level.Level `save:"-"`
 }
 
 // Player is a line of the scoreboard.
 type Player struct {
-	Number        uint32  `show:"player"`
-	Name          string  `show:"all"`
-	Team          uint32  `show:"all"`
-	Kills, Deaths int32   `show:"all"`
-	Facing        float64 `show:"own,angle"` // the yaw at the last spawn
-	Wait          int32   // ticks until the next one
+	Number        uint32 `show:"player"`
+	Name          string `show:"all"`
+	Team          uint32 `show:"all"`
+	Kills, Deaths int32  `show:"all"`
+	Wait          int32  // ticks until the next spawn
 }
 
 // Settings say when a round ends.
 type Settings struct {
 	Points, Seconds int32
-	Ranked          bool // it also ends when a team has left
+	Ranked          bool `show:"all"` // it also ends when a team has left
 }
 
 // Result names the winning team, or 0 for a draw or a match that was called off.
@@ -88,8 +87,8 @@ func (m *Match) start(setup game.Setup) (err error) {
 		return err
 	}
 	for _, group := range spawnGroups[red:] {
-		if len(m.level.Markers[group]) == 0 {
-			return errors.New("the level needs a Marker3D in the group " + group)
+		if len(m.spawns(group)) == 0 {
+			return errors.New("the level needs a Marker3D in the group " + group + " that is not inside a wall")
 		}
 	}
 	m.fitLevel()
@@ -107,8 +106,7 @@ func (m *Match) fitLevel() {
 	}
 	world := m.world()
 	m.Soldiers = slices.DeleteFunc(m.Soldiers, func(s Soldier) bool {
-		above, _ := world.Raycast(s.eye(), s.eye().Up(1000))
-		return above.Back || s.isCrushed(world)
+		return world.Encloses(s.eye()) || s.isCrushed(world)
 	})
 }
 
@@ -144,11 +142,18 @@ func (m *Match) step(t *structs.Tick) {
 	m.referee(t)
 }
 
+// spawns returns the markers of a group that are not inside a wall.
+func (m *Match) spawns(group string) []level.Marker {
+	return slices.DeleteFunc(slices.Clone(m.level.Markers[group]), func(marker level.Marker) bool {
+		return m.world()[:1].Encloses(marker.Position.Up(bodyRadius))
+	})
+}
+
 // spawn puts a player on a free marker of their team, away from enemies.
 func (m *Match) spawn(t *structs.Tick, p *Player) {
 	var best level.Marker
 	bestScore := -1.0
-	for _, marker := range m.level.Markers[spawnGroups[p.Team]] {
+	for _, marker := range m.spawns(spawnGroups[p.Team]) {
 		score := float64(t.Rand.Range(15, 25)) // metres that are safe enough
 		for _, s := range m.Soldiers {
 			if distance := s.Position.Sub(marker.Position).Len(); s.Team != p.Team || distance < 1 {
@@ -159,10 +164,9 @@ func (m *Match) spawn(t *structs.Tick, p *Player) {
 			best, bestScore = marker, score
 		}
 	}
-	p.Facing = best.Yaw
 	m.Soldiers = append(m.Soldiers, Soldier{
 		Number: p.Number, Team: p.Team, Position: best.Position.Up(0.1), Yaw: best.Yaw, Health: maxHealth,
-		Grenades: grenadesPerLife,
+		Grenades: grenadesPerLife, Born: t.N, Facing: best.Yaw,
 	})
 }
 

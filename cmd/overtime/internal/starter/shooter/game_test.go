@@ -103,6 +103,15 @@ func TestEnemiesInAWindowAreSent(t *testing.T) {
 	}
 }
 
+func TestNobodyStaysOrSpawnsInsideANewWall(t *testing.T) {
+	_, m := duel(t)
+	file := appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, collision.Box(Vec{Z: 10}, Vec{X: 5, Y: 5, Z: 5}))
+	m.level, _ = level.Load(file)
+	if m.fitLevel(); m.soldier(1) != nil || m.soldier(2) == nil || len(m.spawns("red_spawn")) > 0 {
+		t.Errorf("the soldiers are %v, and the spawns %v", m.Soldiers, m.spawns("red_spawn"))
+	}
+}
+
 // lagTicks is how far a screen is behind at a round trip of about 100 ms.
 const lagTicks = 12
 

@@ -49,8 +49,10 @@ type Soldier struct {
 	Grounded   bool    `show:"own"`
 	Health     int32   `show:"own"`
 	Grenades   int32   `show:"own"`
-	Cooldown   int32   `show:"own"` // ticks until the next shot
-	Throwing   int32   `show:"own"` // ticks until the hands are free again
+	Cooldown   int32   `show:"own"`       // ticks until the next shot
+	Throwing   int32   `show:"own"`       // ticks until the hands are free again
+	Born       uint32  `show:"own"`       // the tick of its spawn
+	Facing     float64 `show:"own,angle"` // the yaw at that spawn, to which the client turns its camera
 
 	Unhurt  int32 // ticks since the last damage
 	Spotted []Sighting

@@ -43,6 +43,17 @@ func (w World) Clear(from, to Vec) bool {
 	return !blocked
 }
 
+// Encloses reports whether a point is inside something. Levels have open and overlapping meshes, so several rays vote.
+func (w World) Encloses(p Vec) bool {
+	votes := 0
+	for _, way := range [...]Vec{{Y: 1}, {X: 1}, {X: -1}, {Z: 1}, {Z: -1}} {
+		if hit, _ := w.Raycast(p, p.Add(way.Scale(1000))); hit.Back {
+			votes++
+		}
+	}
+	return votes >= 3
+}
+
 // A Capsule stands upright on its position. It is a sphere if its height is twice its radius.
 type Capsule struct{ Radius, Height float64 }
 

@@ -8,7 +8,7 @@ var _problems := PackedStringArray()
 
 
 func _notification(what: int) -> void:
-	if what == NOTIFICATION_EDITOR_POST_SAVE and is_inside_tree() and get_tree().edited_scene_root == self:
+	if what == NOTIFICATION_EDITOR_POST_SAVE and owner == null: # not as an instance in another scene
 		_problems = Export.new().write(self)
 		update_configuration_warnings()
 

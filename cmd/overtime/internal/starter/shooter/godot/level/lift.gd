@@ -3,7 +3,7 @@ class_name LevelLift
 extends MeshInstance3D
 ## A box that moves back and forth, and carries players. Its mesh sets the size. In a match, play/lift.tscn replaces it.
 
-## From here to its other stop, in metres.
+## From here to its other stop, in metres along its own axes.
 @export var travel := Vector3(0, 3, 0)
 ## There and back, with the stops.
 @export_range(1, 60, 0.1, "or_greater", "suffix:s") var seconds := 8.0

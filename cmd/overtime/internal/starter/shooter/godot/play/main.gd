@@ -3,7 +3,7 @@ extends Node
 
 const Types := preload("res://mygame.gd")
 
-var _ranked: OvertimePlace # of the match that is played, if a queue has made it
+var _is_seated := false
 var _queueing: OvertimeServer
 var _map_hash := ""
 
@@ -20,6 +20,7 @@ func _ready() -> void:
 		_address.text = OS.get_cmdline_user_args()[0]
 	_game.welcomed.connect(_on_welcomed)
 	_game.status_changed.connect(_on_status_changed)
+	_return_to_match()
 
 
 func _input(event: InputEvent) -> void:
@@ -29,7 +30,7 @@ func _input(event: InputEvent) -> void:
 
 func play_now() -> void:
 	leave()
-	await _game.enter(_address.text, Types.GAME_NAME, [Types.GAME_NAME])
+	await _game.enter(_address.text, Types.GAME_NAME)
 
 
 func play_ranked() -> void:
@@ -45,17 +46,26 @@ func play_ranked() -> void:
 	_queueing = null
 	if place.error:
 		_notice.text = place.error.text
-	elif _game.play_at(place):
-		_ranked = place
+	else:
+		_game.play_at(place)
 
 
 ## Leaves the match or the queue.
 func leave() -> void:
-	_ranked = null
+	_is_seated = false
 	_game.player_name = _name.text
 	if _queueing:
 		_queueing.leave_queue()
 	_game.leave()
+
+
+## After a crash or a restart, the player may still have a seat.
+func _return_to_match() -> void:
+	var server := _game.server_at(_address.text)
+	if server.guest_token:
+		var seats := await server.list_matches()
+		if seats.matches and not _queueing and _game.status.phase == OvertimeStatus.Phase.ENDED:
+			await _game.join(_address.text, seats.matches[0].match_id)
 
 
 func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
@@ -63,7 +73,8 @@ func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
 
 
 func _on_welcomed(welcome: OvertimeWelcome) -> void:
-	if _game.status.phase == OvertimeStatus.Phase.CONNECTING:
+	if not _is_seated:
+		_is_seated = true
 		_show_menu(false)
 	if _map_hash != welcome.map_hash: # the level may have been saved since it was loaded
 		_map_hash = welcome.map_hash
@@ -78,8 +89,8 @@ func _on_status_changed(status: OvertimeStatus) -> void:
 	if status.phase != OvertimeStatus.Phase.ENDED:
 		return
 	_show_menu(true)
-	if _ranked:
-		var change := await _ranked.server.get_rating(_ranked.match_id)
+	if _is_seated and Types.State.of(_game).settings.ranked:
+		var change := await _game.server_at(_address.text).get_rating(_game.welcome.match_id)
 		_notice.text = change.error.text if change.error else change.text
 		if change.is_rated:
 			_notice.text = "Your rating went from %.0f to %.0f" % [change.before, change.after]

@@ -8,6 +8,8 @@ const Types := preload("res://mygame.gd")
 
 var weapon := Types.Constants.RIFLE
 
+var _life := [] # the match and the tick of the last spawn
+
 @onready var _game: OvertimeMatch = %Match
 @onready var _state := Types.State.of(_game)
 @onready var _menu: Control = %Menu
@@ -16,14 +18,19 @@ var weapon := Types.Constants.RIFLE
 
 func _ready() -> void:
 	_game.controls = _read_input
-	_state.on_me_changed(_on_me_changed)
 
 
 func _process(delta: float) -> void:
-	if _state.me:
-		position = _state.me.position + Vector3.UP * Types.Constants.EYE_HEIGHT
+	var me := _state.me
+	_gun.visible = me != null
+	if me:
+		position = me.position + Vector3.UP * Types.Constants.EYE_HEIGHT
+	if me and me.born != null and _life != [_game.welcome.match_id, me.born]:
+		var facing: float = me.facing
+		rotation = Vector3(0, facing, 0)
+		_life = [_game.welcome.match_id, me.born]
 	var follow := 1 - exp(-16 * delta)
-	fov = lerpf(fov, 35 if _state.me and Input.is_action_pressed(&"zoom") else 75, follow)
+	fov = lerpf(fov, 35 if me and Input.is_action_pressed(&"zoom") else 75, follow)
 	_gun.position = _gun.position.lerp(Vector3.ZERO, follow)
 	_gun.scale.z = lerpf(_gun.scale.z, 1.4 if weapon == Types.Constants.RAILGUN else 1.0, follow)
 
@@ -59,11 +66,3 @@ func _read_input() -> OvertimeControls:
 ## A click can begin and end within one frame.
 static func _is_down(action: StringName) -> bool:
 	return Input.is_action_pressed(action) or Input.is_action_just_pressed(action)
-
-
-func _on_me_changed(me: Types.SoldierState, before: Types.SoldierState) -> void:
-	_gun.visible = me != null
-	for player: Types.PlayerState in Types.State.latest(_game).players:
-		if me and before == null and player.facing != null:
-			var facing: float = player.facing
-			rotation = Vector3(0, facing, 0)

@@ -1,6 +1,9 @@
 package host
 
 import (
+	"errors"
+	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,6 +36,22 @@ func TestGate(t *testing.T) {
 		m.TakeOrders()
 		if err := m.Submit(t.Context(), func() error { return loop.ErrBusy }); err == nil {
 			t.Error("an error is lost")
+		}
+	})
+}
+
+func TestFailedStartsAreLoggedOnceAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		h := &Host{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil))}}
+		for range 90 {
+			for _, err := range []error{nil, loop.ErrConfig, errors.New("no level")} {
+				_ = h.creationError(err)
+			}
+			time.Sleep(time.Second)
+		}
+		if strings.Count(log.String(), "no level") != 2 {
+			t.Errorf("the log has:\n%s", &log)
 		}
 	})
 }

@@ -101,6 +101,9 @@ func TestASessionPredicts(t *testing.T) {
 			if slices.Min(steps[1:]) < 4.9 || slices.Max(steps[1:]) > 5.1 || runner.Text("name:s") != "Ada" {
 				t.Fatalf("round %d: %q moves by %.1f", round, runner.Text("name:s"), steps)
 			}
+			if newest := float64(s.Tick()); s.DrawnTick() >= newest || s.PredictedTick() <= newest {
+				t.Fatalf("tick %v is not between %v and %v", newest, s.DrawnTick(), s.PredictedTick())
+			}
 			_, early := play(1, sprintInput{Shout: true})
 			events := s.PredictionEvents()
 			if _, late := play(60, sprintInput{}); early != 1 || late != 0 || events[0].Type != predict.Sent {

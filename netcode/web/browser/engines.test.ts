@@ -36,6 +36,7 @@ interface Frame {
   reports: boolean;
   /** The leads of a near and a distant drone, and of buoys with a small and a large correction. */
   drones: [number, number];
+  ticks: [predicted: number, drawn: number];
   buoys: [number, number];
 }
 
@@ -292,6 +293,7 @@ test('so does a server that lacks a field of the module', async () => {
 test('predict=N predicts only what is near', async () => {
   join(await serve('first', { FAST: '1' }));
   await expect('one drone ahead and one behind', (f) => f.drones[0] > 5 && f.drones[1] < 0);
+  await expect('their ticks', (f) => f.ticks.every((tick, i) => Math.abs(tick - f.drones[i]!) < 0.05));
 });
 
 test('input shows at once at 128 ticks and 30 frames a second', () => expectResponse(0));

@@ -73,6 +73,7 @@ for (; match.Status.Phase != Phase.Ended; Thread.Sleep(33))
         drawn = me.X,
         hasShot = state.Shots.Any(shot => shot.Owner == match.Player),
         reports = newest.Reports,
+        ticks = new[] { match.PredictedTick - match.Tick, match.DrawnTick - match.Tick },
         drones = state.Drones.Zip(latest.Drones, (a, b) => a.Age - b.Age),
         buoys = state.Buoys.Zip(latest.Buoys, (a, b) => a.X - b.X),
         title = me.Title,

@@ -44,6 +44,7 @@ func _process(_delta: float) -> bool:
 		print(JSON.stringify({
 			"active": _game.prediction.is_active, "lead": me.x - newest.x, "title": me.title,
 			"sincePress": _since_press, "drawn": me.x, "hasShot": _has_shot(_state), "reports": newest.reports,
+			"ticks": [_game.predicted_tick - _game.tick, _game.drawn_tick - _game.tick],
 			"drones": _leads(_state.drones, _latest.drones, "age"), "buoys": _leads(_state.buoys, _latest.buoys, "x"),
 			"x": newest.x, "quiet": _game._quiet.is_repeating(),
 			"shots": _state.shots.size() + _rows.all().size(), "corrections": corrections,

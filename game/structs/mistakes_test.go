@@ -124,12 +124,14 @@ func TestMistakesNameTheFieldAndTheFix(t *testing.T) {
 		"tree.Children[]: type structs_test.tree contain": stateError[tree](),
 		"the state must be a struct":                      stateError[*cell](),
 		".A: an input field is a bool, a float":           inputError[struct{ A int }](),
-		".M: an input has at most 16 bools and 12":        inputError[struct{ A, B, C, D, E, F, G, H, I, J, K, L, M int8 }](),
-		`command "go": it is declared twice`:              commandError[cell]("go", "go"),
-		`command "go on": a command's name has only`:      commandError[cell]("go on"),
-		".C: type chan int cannot be sent":                commandError[struct{ C chan int }]("go"),
-		"start their names with a capital letter":         commandError[struct{ text string }]("go"),
-		"Messages[0]: a message is a value of a named":    rulesError(structs.Rules[cell]{Messages: []any{"hello"}}),
+		".M: an input has at most 16 bools and 12": inputError[struct {
+			A, B, C, D, E, F, G, H, I, J, K, L, M int8
+		}](),
+		`command "go": it is declared twice`:           commandError[cell]("go", "go"),
+		`command "go on": a command's name has only`:   commandError[cell]("go on"),
+		".C: type chan int cannot be sent":             commandError[struct{ C chan int }]("go"),
+		"start their names with a capital letter":      commandError[struct{ text string }]("go"),
+		"Messages[0]: a message is a value of a named": rulesError(structs.Rules[cell]{Messages: []any{"hello"}}),
 		"players have no viewpoint; show a struct": rulesError(structs.Rules[struct {
 			A []bullet `show:"near"`
 		}]{Def: game.Def{Near: game.Interest{Cell: 1}}}),

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, test } from 'node:test';
@@ -29,16 +30,19 @@ after(async () => {
 });
 
 function godot(...args: string[]): string {
-  const { stdout, stderr } = spawnSync('godot', ['--headless', ...args], { cwd: project, timeout: 180_000 });
+  const { stdout, stderr, error } = spawnSync('godot', ['--headless', ...args], { cwd: project, timeout: 180_000 });
+  assert.ifError(error);
   return `${stdout}${stderr}`;
 }
 
-function queue(...roles: string[]): Shooter {
-  players.push(new Shooter([...command, `http://127.0.0.1:${balancer}`, 'play_ranked', '30', ...roles]));
+function start(button: string, ...roles: string[]): Shooter {
+  players.push(new Shooter([...command, `http://127.0.0.1:${balancer}`, button, '30', ...roles]));
   return players.at(-1)!;
 }
 
-const admin = async (route: string): Promise<any> => (await fetch(`${cluster.admin}/v1/${route}`)).json();
+const queue = (...roles: string[]) => start('play_ranked', ...roles);
+const admin = async (route: string): Promise<any> =>
+  (await fetch(`${cluster.admin}/v1/${route}`, { signal: AbortSignal.timeout(20_000) })).json();
 const level = () => readFileSync(path.join(game, 'level/level.txt'), 'utf8');
 const count = (word: string) => level().split(`\n${word} `).length - 1;
 
@@ -77,9 +81,9 @@ test('two players queue, play through a killed node, and are rated', async (t) =
   await network.link(balancer, () => +new URL(cluster.url).port);
   await until('three nodes', async () => (await admin('nodes')).nodes.length === 3);
 
-  const [hunter, runner] = [queue('shoots'), queue('runs')];
+  const [hunter, runner] = [queue('shoots', 'waits'), queue('runs')];
   const { match } = await until('a kill', () => hunter.report!.points > 0 && hunter.report);
-  await until('prediction', () => runner.report!.lead > 6);
+  await until('prediction', () => runner.report!.lead > 6 && runner.report!.blasts > 0);
   const { owner } = await until('a standby', () => admin(`matches/${match}`).then((m) => m.protected && m));
   const { epoch } = hunter.report!;
   await cluster.kill((await admin('nodes')).nodes.find((n: any) => n.id === owner).public_url);
@@ -94,9 +98,14 @@ test('two players queue, play through a killed node, and are rated', async (t) =
   assert.ok(hunter.report!.heads > 0);
 });
 
-test('a player who is alone in the queue gets a bot, and sees their grenade before the server does', async () => {
-  const player = queue('runs');
+test('a player who is alone in the queue gets a bot, predicts a grenade, and returns after a crash', async () => {
+  process.env['XDG_DATA_HOME'] = path.dirname(game); // for the profile
+  const player = queue('runs', 'returns');
   await until('a bot', () => player.report!.bots === 1, 120_000);
-  await until('a grenade', () => player.report!.early > 0 && player.report!.blasts > 0);
-  assert.deepEqual(player.errors, []);
+  await until('a grenade', () => player.report!.early > 0);
+  player.child.kill('SIGKILL');
+  await once(player.child, 'exit');
+  const again = start('none', 'returns');
+  await until('the same match', () => again.report!.match === player.report!.match);
+  assert.deepEqual([...player.errors, ...again.errors], []);
 });

@@ -1,6 +1,7 @@
 extends SceneTree
 ## Plays the shooter template through its own scene and input actions, and reports twice a second. The arguments are
-## the server's address, the menu's method, the frame rate, and any of "runs" and "shoots".
+## the server's address, the menu's method, the frame rate, and any of these: "runs", "shoots", "waits" for a failover
+## after the first point, and "returns" as the player of the last run.
 
 var _args := OS.get_cmdline_user_args()
 var _main: Node
@@ -9,6 +10,7 @@ var _view: Camera3D
 var _state: Mygame.State
 var _counts := {"shots": 0, "heads": 0, "blasts": 0, "early": 0, "misplaced": 0}
 var _reported := 0
+var _first_epoch := 0
 
 
 func _initialize() -> void:
@@ -17,22 +19,24 @@ func _initialize() -> void:
 	_main = scene.instantiate()
 	_game = _main.get_node("Match")
 	_view = _main.get_node("View")
-	_game.profile = ""
+	_game.profile = "test" if "returns" in _args else ""
 	root.add_child(_main)
 	await process_frame
 	_state = Mygame.State.of(_game)
 	_game.message_received.connect(_on_message)
 	var grenades: OvertimeSpawner = _main.get_node("Grenades")
-	grenades.spawned.connect(func(_node: Node, _grenade: OvertimeState) -> void:
-		_counts.early += int(Mygame.State.latest(_game).grenades.is_empty()))
+	grenades.spawned.connect(func(_node: Node, grenade: Mygame.GrenadeState) -> void:
+		_counts.early += int(grenade.owner == _game.player and Mygame.State.latest(_game).grenades.is_empty()))
 	process_frame.connect(_on_frame) # before any node, as input events are
-	_main.call(_args[1])
+	if _args[1] != "none":
+		_main.call(_args[1])
 
 
 func _on_message(_kind: int, data: PackedByteArray, _missed: int) -> void:
 	var message: Dictionary = JSON.parse_string(data.get_string_from_utf8())
 	_counts.shots += int(message.get("type") == "shot" and message.value.player == _game.player)
-	_counts.heads += int(message.get("type") == "hurt" and message.value.attacker == _game.player and message.value.head)
+	if message.get("type") == "hurt" and message.value.attacker == _game.player:
+		_counts.heads += int(message.value.head)
 	_counts.blasts += int(message.get("type") == "blast")
 
 
@@ -41,8 +45,10 @@ func _on_frame() -> void:
 	_hold(&"left", "runs" in _args and now % 1400 < 700)
 	_hold(&"right", "runs" in _args and now % 1400 >= 700)
 	_hold(&"jump", "runs" in _args and now % 3000 < 100)
-	_hold(&"throw", "shoots" not in _args and _game.prediction.is_active and now % 2500 < 200)
-	_hold(&"fire", "shoots" in _args and _state.me != null and _aim())
+	_hold(&"throw", "shoots" not in _args and _game.prediction.is_active and now % 800 < 200)
+	_first_epoch = _first_epoch if _state.points.max() or not _game.welcome else _game.welcome.epoch
+	var waits: bool = "waits" in _args and _state.points.max() and _game.welcome.epoch == _first_epoch
+	_hold(&"fire", "shoots" in _args and not waits and _state.me != null and _aim())
 	if now > _reported + 500:
 		_reported = now
 		_report()

@@ -48,6 +48,13 @@ func _ready() -> void:
 		_bind.call_deferred(game.welcome) # an ancestor cannot get children while it is set up
 
 
+func _notification(what: int) -> void:
+	if what == NOTIFICATION_PREDELETE: # those in a container would stay
+		for instance: _Instance in _instances.values():
+			if is_instance_valid(instance.node):
+				instance.node.queue_free()
+
+
 ## Returns the instance of an element, or null.
 func node_of(element: OvertimeState) -> Node:
 	var instance: _Instance = _instances.get(element)
@@ -126,10 +133,12 @@ func _defaults(node: Node) -> Dictionary:
 			found[field] = ":position"
 		elif field in ["x", "y"] or (field == "z" and node is Node3D):
 			found[field] = ":position:" + field
-		elif field == "rotation" and member_type._builtin == TYPE_QUATERNION:
+		elif field == "rotation" and member_type._builtin == TYPE_QUATERNION and node is Node3D:
 			found[field] = ":quaternion"
 		elif field == "rotation" and member_type._builtin == TYPE_FLOAT:
 			found[field] = ":rotation:y" if node is Node3D else ":rotation"
+	for axis: String in "xyz" if ":position" in found.values() else "":
+		found.erase(axis)
 	return found
 
 

@@ -14,7 +14,8 @@ namespace UnityEngine
 
     public struct Vector2 { public Vector2(float x, float y) { } public float this[int i] => 0; }
 
-    public struct Quaternion { public Quaternion(float x, float y, float z, float w) { } public float this[int i] => 0; }
+    public struct Quaternion
+    { public Quaternion(float x, float y, float z, float w) { } public float this[int i] => 0; }
     public enum PrimitiveType { Sphere, Cube }
     public sealed class SerializeField : Attribute { }
     public sealed class AddComponentMenu : Attribute { public AddComponentMenu(string menuName) { } }

@@ -6,7 +6,7 @@ namespace Overtime
 {
     internal enum Shape { Bool, Number, Text, Vector, Rotation, Struct, List, Map }
 
-    /// <summary>A value in a tree: the bits of a bool or of numbers, a string, or a node. Its type says which.</summary>
+    /// <summary>A value in a tree: the bits of a bool or numbers, a string, or a node. Its type says which.</summary>
     internal readonly struct StateValue : IEquatable<StateValue>
     {
         public static readonly StateValue None = new(new object());

@@ -88,7 +88,7 @@ func (m *Match) start(setup game.Setup) (err error) {
 	}
 	for _, group := range spawnGroups[red:] {
 		if len(m.spawns(group)) == 0 {
-			return errors.New("the level needs a Marker3D in the group " + group + " that is not inside a wall")
+			return errors.New("the level needs a Marker3D in the group " + group + ", above ground and outside walls")
 		}
 	}
 	m.fitLevel()
@@ -134,7 +134,8 @@ func (m *Match) step(t *structs.Tick) {
 	m.updateHealth(t)
 	for i := range m.Players {
 		p := &m.Players[i]
-		if p.Wait = max(0, p.Wait-1); p.Wait == 0 && m.soldier(p.Number) == nil && t.Player(p.Number).Online {
+		plays := t.Player(p.Number).Online || m.Settings.Ranked // or a team could keep its lead by disconnecting
+		if p.Wait = max(0, p.Wait-1); p.Wait == 0 && m.soldier(p.Number) == nil && plays {
 			m.spawn(t, p)
 		}
 	}
@@ -142,10 +143,11 @@ func (m *Match) step(t *structs.Tick) {
 	m.referee(t)
 }
 
-// spawns returns the markers of a group that are not inside a wall.
+// spawns returns the markers of a group that are above ground, and not inside a wall.
 func (m *Match) spawns(group string) []level.Marker {
 	return slices.DeleteFunc(slices.Clone(m.level.Markers[group]), func(marker level.Marker) bool {
-		return m.world()[:1].Encloses(marker.Position.Up(bodyRadius))
+		walls, at := m.world()[:1], marker.Position.Up(bodyRadius)
+		return walls.Encloses(at) || walls.Clear(at, at.Up(-1000))
 	})
 }
 
@@ -159,6 +161,9 @@ func (m *Match) spawn(t *structs.Tick, p *Player) {
 			if distance := s.Position.Sub(marker.Position).Len(); s.Team != p.Team || distance < 1 {
 				score = min(score, distance)
 			}
+		}
+		if m.world()[1:].Encloses(marker.Position.Up(bodyRadius)) { // a lift is there now
+			score = 0
 		}
 		if score > bestScore {
 			best, bestScore = marker, score
@@ -174,10 +179,11 @@ func (m *Match) spawn(t *structs.Tick, p *Player) {
 func (m *Match) referee(t *structs.Tick) {
 	if !m.Begun {
 		lineup := t.Lineup()
-		if m.Settings.Ranked && lineup.Count(game.StatusAbsent) > 0 {
+		m.Begun = !m.Settings.Ranked || lineup.Count(game.StatusExpected) == 0
+		seated := lineup.Count(game.StatusPlaying) + lineup.Count(game.StatusAway)
+		if m.Begun && m.Settings.Ranked && seated < len(lineup) {
 			t.CallOffMatch(Result{})
 		}
-		m.Begun = !m.Settings.Ranked || lineup.Count(game.StatusExpected) == 0
 		return
 	}
 	m.Played++

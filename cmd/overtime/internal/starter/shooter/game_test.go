@@ -35,7 +35,8 @@ func play(t testing.TB, file []byte) (*gametest.Sim, *Match) {
 func duel(t *testing.T, more ...collision.Triangle) (*gametest.Sim, *Match) {
 	file := "v 0 0 10000\nv 0 0 -10000\nv 0 -900 0\nv 2000 2000 2000\nv 0 3000 0\n" +
 		"marker 0 0 red_spawn\nmarker 1 0 blue_spawn\nlift 2 3 4 8000\n"
-	floor, wall := collision.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60}), collision.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
+	floor := collision.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60})
+	wall := collision.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
 	sim, m := play(t, appendSolids([]byte(file), 5, slices.Concat(floor, wall, more)))
 	sim.Join(game.Player{})
 	sim.Join(game.Player{})
@@ -105,10 +106,43 @@ func TestEnemiesInAWindowAreSent(t *testing.T) {
 
 func TestNobodyStaysOrSpawnsInsideANewWall(t *testing.T) {
 	_, m := duel(t)
-	file := appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, collision.Box(Vec{Z: 10}, Vec{X: 5, Y: 5, Z: 5}))
-	m.level, _ = level.Load(file)
+	wall := collision.Box(Vec{Z: 10}, Vec{X: 5, Y: 5, Z: 5})
+	m.level, _ = level.Load(appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, wall))
 	if m.fitLevel(); m.soldier(1) != nil || m.soldier(2) == nil || len(m.spawns("red_spawn")) > 0 {
 		t.Errorf("the soldiers are %v, and the spawns %v", m.Soldiers, m.spawns("red_spawn"))
+	}
+}
+
+func TestHowHighPlayersJump(t *testing.T) {
+	for height, want := range map[float64]bool{1.1: true, 1.6: false} {
+		sim, m := duel(t, collision.Box(Vec{Z: 7}, Vec{X: 9, Y: 2 * height, Z: 2})...)
+		for range 180 {
+			sim.Input(1, structs.Sample(Input{Move: [2]float64{0, -1}, Jump: true}))
+			sim.Run(1)
+		}
+		if z := m.soldier(1).Position.Z; (z < 7) != want {
+			t.Errorf("with a barrier of %v m at 7 m, the soldier has come to %v", height, z)
+		}
+	}
+}
+
+func TestRankedBeginsOnlyWithEverybody(t *testing.T) {
+	for _, leaves := range []bool{false, true} {
+		sim, m := play(t, level.File)
+		m.Settings.Ranked = true
+		sim.Expect(game.Entry{ID: "a", Team: red}, game.Entry{ID: "b", Team: red}, game.Entry{ID: "c", Team: blue})
+		sim.Join(game.Player{ID: "a", Team: red})
+		second := sim.Join(game.Player{ID: "b", Team: red})
+		if sim.Run(5); m.Begun {
+			t.Fatal("the match has not waited")
+		}
+		if leaves {
+			sim.Leave(second)
+		}
+		sim.Join(game.Player{ID: "c", Team: blue})
+		if sim.Run(5); sim.Ended != leaves {
+			t.Errorf("a player has left: %t; the match has ended: %t", leaves, sim.Ended)
+		}
 	}
 }
 

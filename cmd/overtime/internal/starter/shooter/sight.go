@@ -33,7 +33,9 @@ func (m *Match) seesGrenade(number uint32, g *Grenade) bool {
 		return s != nil || g.Owner == number
 	}
 	walls, at := m.world()[:1], g.Position.Up(2*grenadeRadius)
-	return walls.Clear(s.eye(), at) || walls.Clear(s.eye(), reach(walls, at, g.Velocity.Scale(2*sightMargin)))
+	const soon = 0.2 // seconds
+	return walls.Clear(s.eye(), at) ||
+		walls.Clear(reach(walls, s.eye(), s.Velocity.Scale(soon)), reach(walls, at, g.Velocity.Scale(soon)))
 }
 
 func (m *Match) updateSight(t *structs.Tick) {

@@ -122,7 +122,8 @@ func (m *Match) moveLifts(t *structs.Tick) {
 		l.Position = plan.Start.Add(plan.Travel.Scale(min(max(part, 0), 1)))
 		for j := range m.Soldiers {
 			s := &m.Soldiers[j]
-			if _, rides := (collision.World{solid}).Sweep(walker.Capsule, s.Position, Vec{Y: -0.05}); rides && s.Grounded {
+			_, rides := collision.World{solid}.Sweep(walker.Capsule, s.Position, Vec{Y: -0.05})
+			if rides && s.Grounded {
 				s.Position = world[:1].Slide(walker.Capsule, s.Position, l.Position.Sub(solid.Offset))
 			}
 		}

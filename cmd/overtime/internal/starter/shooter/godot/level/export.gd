@@ -4,6 +4,7 @@ extends RefCounted
 
 const Types := preload("res://mygame.gd")
 
+const SCENE := "res://level/level.tscn"
 const FILE := "../level/level.txt" # from the project's folder
 const SHAPES: PackedStringArray = [
 	"BoxShape3D", "SphereShape3D", "CapsuleShape3D", "CylinderShape3D", "ConvexPolygonShape3D",
@@ -36,6 +37,8 @@ func _write(level: Node3D) -> PackedStringArray:
 			problems.append("%s: %s" % [level.get_path_to(node), problem])
 		else:
 			_add(node as Node3D)
+	if level.scene_file_path != SCENE:
+		problems.append("%s: the game plays only %s" % [level.scene_file_path, SCENE])
 	if not level.transform.is_equal_approx(Transform3D.IDENTITY):
 		problems.append("%s: reset the root's transform, and move its children instead" % level.name)
 	if problems.is_empty():

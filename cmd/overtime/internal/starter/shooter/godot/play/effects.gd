@@ -30,7 +30,8 @@ func _on_shot(shot: Types.ShotValue) -> void:
 	var is_rail := shot.weapon == Types.Constants.RAILGUN
 	var color := Color.CYAN if is_rail else Color.GOLD
 	if way.length() > 0.1:
-		var shape := Basis(Quaternion(Vector3.BACK, way.normalized())) * Basis.from_scale(Vector3(0.02, 0.02, way.length()))
+		var turn := Quaternion(Vector3.BACK, way.normalized())
+		var shape := Basis(turn) * Basis.from_scale(Vector3(0.02, 0.02, way.length()))
 		_flash(_beam, Transform3D(shape, from + way / 2), color, 0.5 if is_rail else 0.09)
 	_flash(_ball, Transform3D(Basis() * 0.15, from + way), color, 0.25)
 	_play(_railgun if is_rail else _rifle, from)

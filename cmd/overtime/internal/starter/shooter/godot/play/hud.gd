@@ -107,7 +107,8 @@ func _draw_scoreboard() -> void:
 		for p: Types.PlayerState in players:
 			if p.team == team:
 				at.y += 26
-				_draw_row(at, p.name, str(p.kills), str(p.deaths), Color.GOLD if p.number == _game.player else Color.WHITE)
+				var color := Color.GOLD if p.number == _game.player else Color.WHITE
+				_draw_row(at, p.name, str(p.kills), str(p.deaths), color)
 
 
 func _draw_row(at: Vector2, who: String, kills: String, deaths: String, color: Color) -> void:

@@ -13,6 +13,8 @@ var _map_hash := ""
 @onready var _notice: Label = %Notice
 @onready var _address: LineEdit = %Address
 @onready var _name: LineEdit = %Name
+@onready var _play: Button = $Menu/Items/Play
+@onready var _ranked: Button = $Menu/Items/Ranked
 
 
 func _ready() -> void:
@@ -24,17 +26,23 @@ func _ready() -> void:
 
 
 func _input(event: InputEvent) -> void:
-	if event.is_action_pressed(&"ui_cancel") and _game.status.phase != OvertimeStatus.Phase.ENDED:
+	if event.is_action_pressed(&"ui_cancel") and _is_seated:
 		_show_menu(not _menu.visible)
 
 
+func _unhandled_input(event: InputEvent) -> void:
+	if event is InputEventMouseButton and event.is_pressed() and _is_seated:
+		_show_menu(false)
+
+
 func play_now() -> void:
-	leave()
-	await _game.enter(_address.text, Types.GAME_NAME)
+	if not await _return_to_match():
+		leave()
+		await _game.enter(_address.text)
 
 
 func play_ranked() -> void:
-	if _queueing:
+	if await _return_to_match() or _queueing:
 		return
 	leave()
 	var server := _game.server_at(_address.text)
@@ -52,20 +60,21 @@ func play_ranked() -> void:
 
 ## Leaves the match or the queue.
 func leave() -> void:
-	_is_seated = false
 	_game.player_name = _name.text
 	if _queueing:
 		_queueing.leave_queue()
 	_game.leave()
 
 
-## After a crash or a restart, the player may still have a seat.
-func _return_to_match() -> void:
+## Returns whether the player has a seat, as they may also have after a crash or a restart.
+func _return_to_match() -> bool:
 	var server := _game.server_at(_address.text)
-	if server.guest_token:
+	if server.guest_token and not _is_seated:
 		var seats := await server.list_matches()
 		if seats.matches and not _queueing and _game.status.phase == OvertimeStatus.Phase.ENDED:
 			await _game.join(_address.text, seats.matches[0].match_id)
+	_show_menu(not _is_seated)
+	return _game.status.phase != OvertimeStatus.Phase.ENDED
 
 
 func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
@@ -78,8 +87,9 @@ func _on_welcomed(welcome: OvertimeWelcome) -> void:
 		_show_menu(false)
 	if _map_hash != welcome.map_hash: # the level may have been saved since it was loaded
 		_map_hash = welcome.map_hash
-		var scene: PackedScene = ResourceLoader.load(_level.scene_file_path, "", ResourceLoader.CACHE_MODE_IGNORE)
-		_level.free()
+		var path := _level.scene_file_path
+		_level.free() # first, so that its meshes leave the cache
+		var scene: PackedScene = ResourceLoader.load(path, "", ResourceLoader.CACHE_MODE_IGNORE)
 		_level = scene.instantiate()
 		add_child(_level)
 
@@ -88,14 +98,25 @@ func _on_status_changed(status: OvertimeStatus) -> void:
 	_notice.text = status.text
 	if status.phase != OvertimeStatus.Phase.ENDED:
 		return
+	var was_ranked := _is_seated and Types.State.of(_game).settings.ranked
+	_is_seated = false
 	_show_menu(true)
-	if _is_seated and Types.State.of(_game).settings.ranked:
-		var change := await _game.server_at(_address.text).get_rating(_game.welcome.match_id)
-		_notice.text = change.error.text if change.error else change.text
-		if change.is_rated:
-			_notice.text = "Your rating went from %.0f to %.0f" % [change.before, change.after]
+	if was_ranked:
+		_show_rating(status)
+
+
+func _show_rating(ending: OvertimeStatus) -> void:
+	var change := await _game.server_at(_address.text).get_rating(_game.welcome.match_id)
+	if _game.status != ending or _queueing: # the player has gone on
+		return
+	_notice.text = change.error.text if change.error else change.text
+	if change.is_rated:
+		_notice.text = "Your rating went from %.0f to %.0f" % [change.before, change.after]
 
 
 func _show_menu(is_shown: bool) -> void:
 	_menu.visible = is_shown
+	_play.text = "Resume" if _is_seated else "Play now"
+	_ranked.disabled = _is_seated
+	_address.editable = not _is_seated
 	Input.mouse_mode = Input.MOUSE_MODE_VISIBLE if is_shown else Input.MOUSE_MODE_CAPTURED

@@ -78,14 +78,14 @@ func (m *Match) useWeapons(t *structs.Tick, s *Soldier, in Input) {
 		})
 	case in.Fire && s.Cooldown == 0 && int(in.Weapon) < len(weapons):
 		s.Cooldown = ticks(t, weapons[in.Weapon].seconds)
-		m.shoot(t, s, in.Weapon)
+		m.shoot(t, s, s.eyeAt(t, m.world(), in.Moment), in.Weapon)
 	}
 }
 
 // shoot tests a ray against the enemies where the shooter has seen them.
-func (m *Match) shoot(t *structs.Tick, s *Soldier, weapon uint8) {
-	wall, _ := m.world().Raycast(s.eye(), s.eye().Add(direction(s.Yaw, s.Pitch).Scale(gunRange)))
-	shot, hurt := Shot{s.Number, weapon, s.eye(), wall.Point}, Hurt{Attacker: s.Number, From: s.eye()}
+func (m *Match) shoot(t *structs.Tick, s *Soldier, eye Vec, weapon uint8) {
+	wall, _ := m.world().Raycast(eye, eye.Add(direction(s.Yaw, s.Pitch).Scale(gunRange)))
+	shot, hurt := Shot{s.Number, weapon, eye, wall.Point}, Hurt{Attacker: s.Number, From: eye}
 	var damage int32
 	for _, enemy := range m.Soldiers {
 		if enemy.Team == s.Team {

@@ -67,6 +67,16 @@ func TestShotsOfOneTickKillBothAndBothReturn(t *testing.T) {
 	}
 }
 
+func TestShotsStartWhereTheCameraWas(t *testing.T) {
+	sim, m := duel(t)
+	s := m.soldier(1)
+	s.Position.X, s.Velocity.X = 3*runSpeed/float64(sim.Setup.Hz), runSpeed
+	sim.Input(1, structs.Sample(Input{Weapon: railgun, Fire: true, Moment: int16(sim.Tick-3) * momentSteps}))
+	if sim.Run(1); m.soldier(2) != nil {
+		t.Error("a shot that was aimed three ticks ago has missed")
+	}
+}
+
 func TestLiftCarriesUpAndDown(t *testing.T) {
 	sim, m := duel(t)
 	m.soldier(1).Position = Vec{Y: 0.11}

@@ -17,6 +17,7 @@ const (
 	stepHeight             = 0.35
 	maxSlope               = 0.8  // radians
 	maxPitch               = 1.55 // radians
+	momentSteps            = 16   // per tick; see Input
 )
 
 const (
@@ -36,7 +37,8 @@ type Input struct {
 	Yaw, Pitch float64    `input:"angle"`
 	Weapon     uint8
 	Jump, Fire bool
-	Throw      bool `input:"press"`
+	Throw      bool  `input:"press"`
+	Moment     int16 // the predicted tick on screen, in momentSteps, modulo 2¹⁶; 0 if unknown
 }
 
 // Soldier is a player's body. Everything that its movement depends on is shown to that player, who predicts it.
@@ -60,6 +62,16 @@ type Soldier struct {
 
 func (s *Soldier) eye() Vec { return s.Position.Up(eyeHeight) }
 
+// eyeAt returns where the player's camera was when they aimed. At a low frame rate, that is some ticks ago.
+func (s *Soldier) eyeAt(t *structs.Tick, world collision.World, moment int16) Vec {
+	const longest = 0.07 // seconds; a client can claim any moment
+	age := float64(int16((t.N-1)*momentSteps)-moment) / float64(momentSteps*t.Hz)
+	if moment == 0 {
+		age = 0
+	}
+	return reach(world, s.eye(), s.Velocity.Scale(-min(max(age, -t.Dt), longest)))
+}
+
 func (s *Soldier) isCrushed(world collision.World) bool {
 	return world.Overlap(walker.Capsule, s.Position).Len() > bodyRadius*3/4
 }
@@ -78,7 +90,7 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	if !m.Begun {
 		in = Input{}
 	}
-	m.useWeapons(t, s, in) // before the move: from where the player has aimed
+	m.useWeapons(t, s, in) // before the move
 
 	forward := direction(s.Yaw, 0)
 	wish := forward.Cross(Vec{Y: 1}).Scale(in.Move[0]).Sub(forward.Scale(in.Move[1])).Limit(1).Scale(runSpeed)

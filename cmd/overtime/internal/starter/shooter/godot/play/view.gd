@@ -9,6 +9,7 @@ const Types := preload("res://mygame.gd")
 var weapon := Types.Constants.RIFLE
 
 var _life := [] # the match and the tick of the last spawn
+var _moment := 0 # of the picture that the player aims in
 
 @onready var _game: OvertimeMatch = %Match
 @onready var _state := Types.State.of(_game)
@@ -22,6 +23,7 @@ func _ready() -> void:
 
 func _process(delta: float) -> void:
 	var me := _state.me
+	_moment = wrapi(roundi(_game.predicted_tick * Types.Constants.MOMENT_STEPS), -32768, 32768)
 	_gun.visible = me != null
 	if me:
 		position = me.position + Vector3.UP * Types.Constants.EYE_HEIGHT
@@ -60,7 +62,7 @@ func _read_input() -> OvertimeControls:
 		return Types.input(Vector2.ZERO, rotation.y, rotation.x)
 	var move := Input.get_vector(&"left", &"right", &"forward", &"back")
 	return Types.input(move, rotation.y, rotation.x, weapon, _is_down(&"jump"), _is_down(&"fire"),
-			Input.is_action_just_pressed(&"throw"))
+			Input.is_action_just_pressed(&"throw"), _moment)
 
 
 ## A click can begin and end within one frame.

@@ -37,7 +37,7 @@ type Marker struct {
 type Lift struct {
 	Mesh                *collision.Mesh // around the origin
 	Start, Size, Travel collision.Vec
-	Seconds             float64 // there and back, with the stops
+	Seconds             float64 // for a round trip, including the stops
 }
 
 // loaded has the levels by their files. Every round, failover and bot asks for one.

@@ -5,7 +5,7 @@ extends MeshInstance3D
 
 ## From here to its other stop, in metres along its own axes.
 @export var travel := Vector3(0, 3, 0)
-## There and back, with the stops.
+## For a round trip, including the stops.
 @export_range(1, 60, 0.1, "or_greater", "suffix:s") var seconds := 8.0
 
 

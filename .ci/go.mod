@@ -11,11 +11,11 @@ tool (
 )
 
 require (
-	github.com/coder/websocket v1.8.15
+	github.com/coder/websocket v1.8.17
 	github.com/evanw/esbuild v0.28.2
 	github.com/gorilla/websocket v1.5.3
 	github.com/letsencrypt/pebble/v2 v2.10.3
-	github.com/miekg/dns v1.1.62
+	github.com/miekg/dns v1.1.74
 	go.yaml.in/yaml/v3 v3.0.6
 	golang.org/x/tools v0.54.0
 )

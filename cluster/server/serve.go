@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"os/signal"
 	"strings"
-	"sync"
 	"syscall"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/hugepages"
 )
 
 func serve(c *Call) error {
@@ -45,12 +43,7 @@ func serve(c *Call) error {
 	if strings.EqualFold(c.flagValue("log-format"), "text") { // in JSON, the log line "serving" has the address
 		fmt.Fprintf(c.Stderr, "playable at %s/\n", node.URL())
 	}
-	serving, served := context.WithCancel(c.Context)
-	var background sync.WaitGroup
-	background.Go(func() { hugepages.Run(serving) })
 	err = c.supervise(node, &cfg)
-	served()
-	background.Wait()
 	stop, cancel := context.WithTimeout(c.Force, cfg.StopWithin)
 	defer cancel()
 	if err = errors.Join(err, node.Stop(stop)); err != nil {

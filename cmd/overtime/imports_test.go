@@ -371,10 +371,9 @@ var rules = map[string]rule{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
 		"cluster/internal/contract", "cluster/internal/durable", "cluster/internal/rehearsal",
 		"cluster/admin", "cluster/internal/durable/history", "cluster/internal/names",
-		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
+		"cluster/internal/rowtypes", "cluster/internal/text", "game",
 		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store", "netcode",
 	}, not: []string{"os/exec"}},
-	"cluster/internal/hugepages": {modules: []string{syscalls}, not: []string{"net", "log"}},
 
 	"cmd/overtime/internal/conformance": {
 		own: []string{"bots/relay", "cluster", "cluster/admin", "cmd/overtime/internal/conformance/tavern",

@@ -68,9 +68,12 @@ const (
 	// either always gets it.
 	Format6 Format = 6
 
-	// Format7 takes every change to stored matches since v0.5.0, which cannot read it. The optional parts of its state
-	// are tagged sections.
+	// Format7 is the highest format of v0.6.0. The optional parts of its state are tagged sections.
 	Format7 Format = 7
+
+	// Format8 takes every change to stored matches since v0.6.0, which cannot read it. Its records have tagged sections
+	// too, and it has fields for all that earlier formats keep inside other data, such as Marks.
+	Format8 Format = 8
 
 	// FormatNewest is the highest format of v0.2.0.
 	FormatNewest = Format3
@@ -80,11 +83,11 @@ const (
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format7 }
+func Latest() Format { return Format8 }
 
 // Default returns the highest format that the previous release reads. A match gets a later one only if its game uses a
 // feature that needs it, or an operator has confirmed the upgrade: until then they can go back to that release.
-func Default() Format { return Format6 }
+func Default() Format { return Format7 }
 
 // EventKind extends game.EventKind by what only the loop sees.
 type EventKind = game.EventKind

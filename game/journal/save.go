@@ -10,7 +10,7 @@ import (
 
 // A save that a later version of the game has written has a mark while it is in a match: in Join.Save, and in the
 // state. The mark names that version, and tells a typed write to keep the members that its type lacks. Neither the game
-// nor the store sees it. Only JSON is marked, and the mark is white space, so a node of v0.4.0 reads the same value.
+// nor the store sees it. Only JSON is marked, and the mark is white space. Format8 stores it as Marks.
 //
 //	save, markEdge, the version in binary with a space for 0 and a tab for 1, markEdge
 const markEdge = "\r\r"
@@ -24,7 +24,11 @@ func MarkSave(data string, later uint32) string {
 	if len(plain) == len(data) && (later == 0 || !isComposite(data) || !json.Valid([]byte(data))) {
 		return data
 	}
-	return data + markEdge + toMark.Replace(strconv.FormatUint(uint64(later), 2)) + markEdge
+	return data + versionMark(later)
+}
+
+func versionMark(version uint32) string {
+	return markEdge + toMark.Replace(strconv.FormatUint(uint64(version), 2)) + markEdge
 }
 
 // SplitSave undoes MarkSave.
@@ -50,7 +54,7 @@ func RemarkSave(save string, from, to uint32) string {
 	return MarkSave(data, later)
 }
 
-// earlierMark has a version of 0 in two digits, which MarkSave never writes. To v0.5.0 it means nothing.
+// earlierMark has a version of 0 in two digits, which MarkSave never writes.
 const earlierMark = markEdge + "  " + markEdge
 
 // MarkEarlier notes in a save without a mark that an earlier version has written it, so that the fields which it lacks

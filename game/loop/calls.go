@@ -23,6 +23,10 @@ type Call struct {
 	// Inherited is set in Info.Pending if an earlier owner made the call, so that the service may have run already.
 	Inherited bool
 
+	// Payers are the ids of the players whose saves may have paid for a grant without a game.Grant.From. The grant must
+	// fail unless what its tick has changed in those saves is stored. From journal.Format8 on.
+	Payers []string
+
 	status callStatus
 	reply  []byte // or the text of an error
 }

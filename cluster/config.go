@@ -227,9 +227,11 @@ type Config struct {
 	// resume matchmaking after 10 minutes, so each side of a longer network partition has its own lobby.
 	NoForcedRecovery bool
 
-	// ConfirmFormat confirms an upgrade of Overtime: it lets matches be stored in formats up to this one, which the
-	// previous release cannot read. By default, a match gets such a format only if its game uses a feature that needs
-	// it.
+	// ConfirmFormat confirms an upgrade of Overtime if it is the newest match format. Once no node of the previous
+	// release is left, the whole cluster uses that format and the newest SQL schema, for good. Until then, a match gets
+	// the newest format only if its game uses a feature that needs it.
+	//
+	// A new cluster needs no confirmation. A lower value makes it start as one that was upgraded.
 	ConfirmFormat int
 
 	// History is how far back each world keeps earlier states, which an operator can restore. The default is 7

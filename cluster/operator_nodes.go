@@ -84,6 +84,9 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProb
 			add("certificate", "the certificate for %s expires on %s", name, c.Expires.UTC().Format(time.DateOnly))
 		}
 	}
+	if text := n.upgrade.Problem(); text != "" {
+		add("store", "%s", text)
+	}
 	for _, text := range n.progress.Problems() {
 		add("store", "%s", text)
 	}

@@ -19,6 +19,8 @@ type StoreCounters struct {
 
 	Grants         GrantCounters
 	OnDeleteFailed uint64 // runs of Config.OnDelete
+
+	Schema int // version of the tables; 0 until the store has answered
 }
 
 // GrantCounters are the grants that a node has sent to the store, and its offers of grants to matches.
@@ -30,6 +32,7 @@ type GrantCounters struct {
 
 var (
 	mStoreAvailable = gauge("store_available", "1 while the store answers and takes writes.")
+	mStoreSchema    = gauge("store_schema", "Version of the store's tables, or 0 until it has answered.")
 	mStoreSpooled   = gauge("store_spooled", "Results and saves that wait for the store.")
 	mStoreLimit     = gauge("store_spool_limit", "Results and saves that can wait for the store.")
 	mStoreOldest    = gauge("store_spool_oldest_seconds", "Age of the oldest write that waits for the store.")
@@ -56,6 +59,7 @@ func (p putter) store(s *StoreCounters) {
 		available = 1
 	}
 	p.value(mStoreAvailable, available)
+	p.value(mStoreSchema, float64(s.Schema))
 	p.value(mStoreSpooled, float64(s.Spooled))
 	p.value(mStoreLimit, float64(s.SpoolLimit))
 	p.value(mStoreOldest, s.Oldest.Seconds())

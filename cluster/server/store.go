@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // storeOf returns the address of a node's store, or "" if it has none.
@@ -24,12 +25,20 @@ func migrate(c *Call) error {
 	if store.HasPassword(*role) {
 		return errors.New("--grant takes the name of a role, not a URL")
 	}
+	newest := int(journal.Latest())
+	if cfg.ConfirmFormat < 0 || cfg.ConfirmFormat > newest {
+		return fmt.Errorf("--confirm-format %d: the newest match format of this release is %d", cfg.ConfirmFormat,
+			newest)
+	}
 	db, err := store.Open(storeOf(cfg))
 	if err != nil {
 		return fmt.Errorf("--store: %w", err)
 	}
 	defer db.Close()
-	from, to, err := db.Migrate(c.Context, *role)
+	if cfg.ConfirmFormat != 0 && cfg.ConfirmFormat < newest {
+		db.StayCompatible()
+	}
+	from, to, err := db.Migrate(c.Context, *role, cfg.ConfirmFormat == newest)
 	switch {
 	case err != nil:
 		return Failure(err)
@@ -37,6 +46,10 @@ func migrate(c *Call) error {
 		fmt.Fprintf(c.Stdout, "the schema is up to date at version %d\n", to)
 	default:
 		fmt.Fprintf(c.Stdout, "migrated the schema from version %d to %d\n", from, to)
+	}
+	if to == store.PreviousSchema {
+		fmt.Fprintf(c.Stdout, "the previous release can still use it: --confirm-format %d confirms the upgrade\n",
+			newest)
 	}
 	if *role != "" {
 		fmt.Fprintf(c.Stdout, "role %q may read and write the tables\n", *role)

@@ -324,7 +324,11 @@ var rules = map[string]rule{
 		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/internal/worlds", "cluster/member", "game/loop", "netcode", "netcode/token",
 	}},
+	"cluster/internal/upgrade": {own: []string{
+		"cluster/internal/disk", "cluster/internal/peers", "cluster/member", "game/journal",
+	}},
 	"cluster": {own: []string{
+		"cluster/internal/upgrade",
 		"cluster/internal/memory",
 		"cluster/internal/inside",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
@@ -371,7 +375,7 @@ var rules = map[string]rule{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
 		"cluster/internal/contract", "cluster/internal/durable", "cluster/internal/rehearsal",
 		"cluster/admin", "cluster/internal/durable/history", "cluster/internal/names",
-		"cluster/internal/rowtypes", "cluster/internal/text", "game",
+		"cluster/internal/rowtypes", "cluster/internal/text", "game", "game/journal",
 		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store", "netcode",
 	}, not: []string{"os/exec"}},
 

@@ -42,7 +42,7 @@ func (o Outbox) Write(ctx context.Context, m *host.Match, c loop.Call, key strin
 	key = fmt.Sprintf("call %s %d %s", key, tick, c.Request)
 	attempt := func() error { return fmt.Errorf("%w: malformed request", game.ErrCallRefused) }
 	if g, ok := c.Grant(); ok {
-		attempt = func() error { return s.Grants.Send(ctx, m, c.Tick, g, key) }
+		attempt = func() error { return s.Grants.Send(ctx, m, c, g, key) }
 	} else if w, ok := c.BoardWrite(); ok {
 		attempt = func() error {
 			return s.DB.AsCall(ctx, func() error { return s.score(ctx, w, key, s.cfg.Private(m.ID(), m.Labels)) })

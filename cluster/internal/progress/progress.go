@@ -42,6 +42,9 @@ type Config struct {
 	// ReleaseWorld is that of saves.Config.
 	ReleaseWorld func(ctx context.Context, world string) error
 
+	Compatible bool        // see store.Store.StayCompatible
+	Confirmed  func() bool // see saves.Config
+
 	Route   database.Route // may be nil
 	Barrier *disk.Barrier  // at which the writes of matches wait during a backup; may be nil
 }
@@ -74,12 +77,13 @@ func Open(cfg Config) (s *Service, err error) {
 	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1)}
 	s.bans.Store(&banList{})
 	s.deleting.Store(&deletingList{})
-	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route}
+	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route,
+		Compatible: cfg.Compatible}
 	if s.DB, err = database.Open(access, s.loadBans); err != nil {
 		return nil, fmt.Errorf("store: %w", err)
 	}
 	s.Saves, err = saves.Open(s.DB, saves.Config{Data: cfg.Data, Peers: cfg.Peers, Log: cfg.Log, Barrier: cfg.Barrier,
-		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld})
+		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld, Confirmed: cfg.Confirmed})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("store: %w", err), s.DB.Store.Close())
 	}

@@ -9,6 +9,7 @@ import (
 
 type storeStatus struct {
 	Available      bool    `json:"available" doc:"the store answers and takes writes"`
+	Schema         int     `json:"schema" doc:"version of the tables; 0 until the store has answered"`
 	Problem        string  `json:"problem,omitempty" doc:"why it is not available"`
 	Spooled        int     `json:"spooled" doc:"results and saves that wait for the store"`
 	Oldest         float64 `json:"oldest_s" doc:"how long the oldest of them has waited"`
@@ -18,7 +19,7 @@ type storeStatus struct {
 
 func (s *Service) getStatus(*admin.Call, struct{}) (storeStatus, error) {
 	c := s.Saves.Counters()
-	out := storeStatus{true, "", c.Spooled, c.Oldest.Seconds(), c.RefusedSaves, c.RefusedEntries}
+	out := storeStatus{true, s.DB.Store.Schema(), "", c.Spooled, c.Oldest.Seconds(), c.RefusedSaves, c.RefusedEntries}
 	if err := s.DB.Problem(); err != nil {
 		out.Available, out.Problem = false, err.Error()
 	}
@@ -53,5 +54,6 @@ func (s *Service) Counters() *admin.StoreCounters {
 	c.Available, c.Failed = s.DB.Problem() == nil, s.DB.Failures()
 	c.Written, c.Repeated = c.Written+s.scored.Load(), c.Repeated+s.rescored.Load()
 	c.Grants, c.OnDeleteFailed = s.Grants.Counters(), s.hookFailures.Load()
+	c.Schema = s.DB.Store.Schema()
 	return &c
 }

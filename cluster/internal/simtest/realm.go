@@ -14,13 +14,15 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // RealmWorld is a simulation whose nodes share a database that can fail.
 type RealmWorld struct {
 	*DiskWorld
-	Games []game.Def // of the nodes that start from now on
-	Store string
+	Games  []game.Def     // of the nodes that start from now on
+	Format journal.Format // their cluster.Config.ConfirmFormat
+	Store  string
 
 	dbMu    sync.Mutex // guards the following
 	dbRand  *rand.Rand
@@ -34,16 +36,21 @@ type RealmWorld struct {
 var errNoDatabase = errors.New("no route to the database")
 
 // OpenRealm gives the nodes that start from now on the realm and a database. With busy, players move gold.
+// With an even seed, they have the match format and the SQL schema of an upgrade that is not confirmed.
 func (sim *World) OpenRealm(single, busy bool) *RealmWorld {
 	w := &RealmWorld{DiskWorld: sim.UseDisks(false), Games: []game.Def{RealmRules(busy).Game()}, dbRand: sim.Fork(),
 		Store: filepath.Join(sim.T.TempDir(), "players.db"), CutOff: map[string]bool{}}
 	w.Single = single
+	if sim.Seed%2 == 0 {
+		w.Format = journal.Default()
+	}
 	if busy {
 		w.Games[0] = Varied(sim, RealmRules(true)).Game()
 	}
 	w.Adjust = func(c *cluster.Config) {
 		name := fmt.Sprint("n", w.Started)
 		c.Games, c.Store, nodetest.Env(c).SharedFile, c.Durable = w.Games, w.Store, true, false
+		c.ConfirmFormat = int(w.Format)
 		c.EmptyAfter, nodetest.Env(c).SleepAfter = 5*time.Second, 3*time.Second
 		nodetest.Env(c).Store = func(ctx context.Context, query func(context.Context) error) error {
 			return w.route(ctx, name, query)

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -11,7 +12,9 @@ func (x *saver) queue(first, count int64) {
 	check(x, x.s.autocommit(x.Context(), func(c *conn) {
 		c.exec(`WITH RECURSIVE n (id) AS (SELECT CAST($1 AS BIGINT) UNION ALL SELECT id + 1 FROM n WHERE id + 1 < $2)
 			INSERT INTO overtime_grants (id, player, game, kind, sent, settled)
-			SELECT id, 'p', 'g', 'gold', id, -id FROM n`, first, first+count)
+			SELECT id, 'p', 'g', 'gold', id, 0 FROM n`, first, first+count)
+		c.exec(`UPDATE overtime_grants SET `+strings.Replace(c.sql().setPosition, `$1`, `id`, 1)+`
+			WHERE id >= $1 AND id < $2`, first, first+count)
 	}))
 }
 

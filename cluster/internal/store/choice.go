@@ -97,7 +97,7 @@ func oldestPlayers(ctx context.Context, address string, among []string) (ids []s
 		where = `WHERE id IN (` + parameters(1, len(among)) + `)`
 	}
 	err = s.view(ctx, func(c *conn) {
-		if s.schemaVersion(c) > 0 {
+		if c.schema > 0 {
 			c.each(`SELECT id FROM overtime_players `+where+` ORDER BY seen LIMIT 20`, values(among), []any{&id},
 				func() { ids = append(ids, id) })
 		}

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"time"
 )
@@ -31,7 +30,7 @@ func (s *Store) Claim(ctx context.Context, player, game string, settled time.Dur
 		}
 		var l Lease
 		c.each(`SELECT match_id, lease FROM overtime_leases WHERE player = $1 AND game = $2 AND match_id <> ''
-			AND base IN ('', $3) ORDER BY offered DESC`, []any{x.owner, game, hash(row.data)},
+			AND base IN ('', $3) ORDER BY offered DESC`, []any{x.owner, game, row.hash()},
 			[]any{&l.Match, &l.Lease}, func() { x.Matches = append(x.Matches, l) })
 		if x.lease, x.Entering = c.openClaim(&x); x.lease != 0 || x.Entering {
 			return
@@ -64,10 +63,11 @@ func (c *conn) openClaim(x *Claim) (lease int64, entering bool) {
 
 // Saved returns a player's stored save.
 func (s *Store) Saved(ctx context.Context, player, game string) (Stored, error) {
-	var row saveRow
+	var row saveColumns
 	err := s.view(ctx, func(c *conn) {
-		c.row(`SELECT data, versions FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst,
-			[]any{player, game}, &row.data, &row.versions)
+		c.holdSchema()
+		c.row(`SELECT `+c.sql().save+` FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst,
+			[]any{player, game}, row.after()...)
 	})
 	return row.stored(), err
 }
@@ -78,13 +78,14 @@ func (s *Store) Replace(ctx context.Context, x *Claim, old []byte, next Stored) 
 	err = s.update(ctx, func(c *conn) {
 		row := c.touchSave(x.player, x.game)
 		lease, _ := c.openClaim(x)
-		if replaced = row.owner == x.owner && lease != 0 && lease == x.lease && bytes.Equal(row.data, old); !replaced {
+		replaced = row.owner == x.owner && lease != 0 && lease == x.lease && row.hash() == hash(old)
+		if !replaced {
 			return
 		}
 		lease = s.leases.next(row.latest(), 0)
 		c.assign(row, Lease{Lease: lease})
-		c.mustChange(`UPDATE overtime_saves SET data = $3, versions = $4 WHERE player = $1 AND game = $2`,
-			x.owner, x.game, next.Data, next.Versions.text())
+		set, args := c.layout().setSave([]any{x.owner, x.game}, next)
+		c.mustChange(`UPDATE overtime_saves SET `+set+` WHERE player = $1 AND game = $2`, args...)
 	})
 	return replaced && err == nil, err
 }

@@ -45,16 +45,13 @@ func (s *Store) Export(ctx context.Context, w io.Writer) (rows int, err error) {
 	err = s.run(ctx, s.read, func(c *conn) {
 		c.transact(beginSnapshot[s.driver], func(c *conn) {
 			c.liftTimeouts(workTimeouts, idleTimeout) // the reader may be slow
-			version := s.schemaVersion(c)
-			if version == 0 {
+			s.readSchema(c)
+			if c.schema == 0 {
 				c.fail(errors.New("the database has no Overtime tables"))
 			}
-			c.fail(checkVersion(version))
-			c.fail(out.Encode(exportLine{Schema: version}))
-			for _, t := range tables {
-				if version == len(migrations) || s.hasTable(c, t.name) {
-					rows += c.exportTable(t.name, t.columns, out)
-				}
+			c.fail(out.Encode(exportLine{Schema: c.schema}))
+			for _, t := range tablesOf(c.schema) {
+				rows += c.exportTable(t.name, t.columns, out)
 			}
 		})
 	})
@@ -111,22 +108,40 @@ func (c *conn) columnsOf(table string) (columns []string) {
 // ErrNotEmpty is returned by Import for a store that has data.
 var ErrNotEmpty = errors.New("the target is not empty: use a new database, before any node does")
 
-// Import reads an export into an empty store, all or nothing, and returns the number of rows.
+// Import reads an export into an empty store, all or nothing, and returns the number of rows. A database without tables
+// gets PreviousSchema unless the export has a later one, so that a restore or a copy confirms no upgrade. No other call
+// may run meanwhile.
 func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
+	in, schema, err := openExport(r)
+	if err != nil {
+		return 0, err
+	}
+	s.compatible = true
 	err = s.update(ctx, func(c *conn) {
 		c.liftTimeouts(workTimeouts, idleTimeout) // the source may be slow
-		for _, t := range tables {
+		for _, t := range tablesOf(c.schema) {
 			if c.row(`SELECT 1 FROM `+t.name+` LIMIT 1`, nil, new(int)) {
 				c.fail(ErrNotEmpty)
 			}
 		}
-		if c.err == nil {
-			rows, err = readExport(r, func(table string, columns []string, batch [][]any) error {
-				c.insert(`INSERT INTO `+table+` (`+strings.Join(columns, ", ")+`)`, batch, "")
-				c.flush() // a batch can be large
-				return c.err
-			})
-			c.fail(err)
+		if c.err == nil && schema > c.schema {
+			s.migrate(c, true)
+		}
+		if c.err != nil {
+			return
+		}
+		convert := schema < 6 && c.schema >= 6
+		rows, err = readExport(in, func(table string, columns []string, batch [][]any) error {
+			if convert {
+				columns = renameSchema5(table, columns)
+			}
+			c.insert(`INSERT INTO `+table+` (`+strings.Join(columns, ", ")+`)`, batch, "")
+			c.flush() // a batch can be large
+			return c.err
+		})
+		c.fail(err)
+		if convert {
+			c.convertSchema5()
 		}
 	})
 	return rows, err
@@ -134,23 +149,44 @@ func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
 
 // CheckExport reads an export as Import does, and returns the number of rows.
 func CheckExport(r io.Reader) (rows int, err error) {
-	return readExport(r, func(string, []string, [][]any) error { return nil })
+	in, _, err := openExport(r)
+	if err != nil {
+		return 0, err
+	}
+	return readExport(in, func(string, []string, [][]any) error { return nil })
+}
+
+var errEndsEarly = errors.New("the store's data ends early")
+
+// openExport reads the first line of an export.
+func openExport(r io.Reader) (in *json.Decoder, schema int, err error) {
+	in = json.NewDecoder(r)
+	in.UseNumber()
+	var l exportLine
+	switch err := in.Decode(&l); {
+	case err == io.EOF:
+		return nil, 0, errEndsEarly
+	case err != nil:
+		return nil, 0, err
+	case l.Schema <= 0:
+		return nil, 0, errors.New("line 1 of the store's data is invalid")
+	}
+	return in, l.Schema, checkVersion(l.Schema)
 }
 
 // maxBatchBytes keeps a statement with the states or histories of worlds well below PostgreSQL's limit of 1 GB.
 const maxBatchBytes = 32 << 20
 
 // readExport passes the rows of an export to insert, in batches. Tables and columns are among the known ones.
-func readExport(r io.Reader, insert func(table string, columns []string, batch [][]any) error) (rows int, err error) {
-	in := json.NewDecoder(r)
-	in.UseNumber()
+func readExport(in *json.Decoder,
+	insert func(table string, columns []string, batch [][]any) error) (rows int, err error) {
 	var table exportLine
 	var batch [][]any
 	var start int64 // of the batch in the input
-	for number := 1; ; number++ {
+	for number := 2; ; number++ {
 		var l exportLine
 		if err := in.Decode(&l); err == io.EOF {
-			return 0, errors.New("the store's data ends early")
+			return 0, errEndsEarly
 		} else if err != nil {
 			return 0, err
 		}
@@ -161,13 +197,9 @@ func readExport(r io.Reader, insert func(table string, columns []string, batch [
 			rows, batch, start = rows+len(batch), nil, in.InputOffset()
 		}
 		switch {
-		case number == 1 && l.Schema > 0:
-			if err := checkVersion(l.Schema); err != nil {
-				return 0, err
-			}
-		case number > 1 && l.End:
+		case l.End:
 			return rows, nil
-		case number > 1 && knownColumns(l.Table, l.Columns):
+		case knownColumns(l.Table, l.Columns):
 			table = l
 		case len(l.Row) > 0 && len(l.Row) == len(table.Columns) && decodeRow(l.Row):
 			batch = append(batch, l.Row)

@@ -33,3 +33,23 @@ func TestAGrantRemembersItsRelease(t *testing.T) {
 		x.send(from(2, "p", "gold", `{"Coins":5}`), false, "")
 	})
 }
+
+// v0.5.0 has stored no versions with its grants.
+func TestAKeyOfTheFifthReleaseTakesNoOtherData(t *testing.T) {
+	s := open(t, copySQLite(t, fifthRelease+"worlds/players.db"))
+	x := &saver{T: t, s: s}
+	for range 2 {
+		var waiting []Grant
+		check(t, s.view(t.Context(), func(c *conn) { waiting = c.grants(`settled = 0`) }))
+		if len(waiting) == 0 {
+			t.Fatal("the sample has no grant")
+		}
+		for _, g := range waiting {
+			g.Release = map[uint32]uint32{7: 1}
+			x.send(&Sending{Grant: g}, false, "")
+			g.Data = []byte(`{"Gold":999}`)
+			x.send(&Sending{Grant: g}, false, KeyReused)
+		}
+		check(t, confirm(t, s))
+	}
+}

@@ -5,9 +5,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/bits"
+	"reflect"
 	"slices"
 	"time"
 
@@ -15,7 +18,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// The table overtime_grants has a row for each grant. It is on offer while its column settled is 0; see receipts.go and
+// The table overtime_grants has a row for each grant. It waits while its column settled is 0; see receipts.go and
 // backlog.go. The row then stays for appliedLife, so that a repeat of its key is recognized.
 
 // deliveredLife is how long a settled grant keeps its kind and data, for support.
@@ -40,17 +43,6 @@ func shortHash(data []byte) int64 {
 	return max(1, int64(binary.LittleEndian.Uint64(sum[:])>>1))
 }
 
-// Refusal is why a grant or a write to a board has had no effect. It is "" if there is none.
-type Refusal string
-
-// These are stored.
-const (
-	NoPlayer  Refusal = "the player is unknown, or has been deleted"
-	NoKind    Refusal = "no game accepts grants of this kind"
-	TooMany   Refusal = "too many grants wait for the player"
-	KeyReused Refusal = "the idempotency key was already used for something else"
-)
-
 // Sending is a request to add a grant. Game is "" if no game accepts its kind.
 type Sending struct {
 	Grant
@@ -62,8 +54,17 @@ type Sending struct {
 }
 
 func (g *Grant) digest() string {
-	data, _ := journal.SplitNote(g.Data) // v0.5.0 repeats the grant without it
+	data, _ := journal.SplitNote(g.Data)
 	return hash(fmt.Appendf(nil, "%s\n%s", g.Kind, data))
+}
+
+// grantRow is a new row of overtime_grants.
+type grantRow struct {
+	Grant
+	digest        string
+	sent, settled int64
+	position      int64 // in the backlog, or 0
+	refusal       Refusal
 }
 
 // errRaced rolls back an attempt whose id another transaction has just taken.
@@ -82,19 +83,19 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 		c.lock(map[string]string{x.Player: ""})
 	}
 	owner := c.touch(x.Player)
-	var player, digest string
-	if c.row(`SELECT player, digest, refusal FROM overtime_grants WHERE id = $1`, []any{x.ID}, &player, &digest,
-		&refusal) {
+	var player, digest, refused string
+	if c.row(`SELECT player, digest, `+c.sql().refusal+` FROM overtime_grants WHERE id = $1`, []any{x.ID},
+		&player, &digest, &refused) {
 		differs := digest != "" && digest != x.digest() && !c.isRepeat(&x.Grant)
 		if differs || player != "" && player != owner && player != x.Player {
 			return false, KeyReused
 		}
-		return false, refusal
+		return false, parseRefusal(refused)
 	}
 	var known, waiting, last, end int64
 	c.row(`SELECT (SELECT COUNT(*) FROM overtime_players WHERE id = $1), COUNT(*), COALESCE(MAX(sent), 0),
-			COALESCE((`+queueEnd+`), 0)
-		FROM overtime_grants WHERE player = $1 AND game = $2 AND settled = 0`, []any{owner, x.Game},
+			COALESCE((`+c.queueEnd()+`), 0)
+		FROM overtime_grants WHERE player = $1 AND game = $2 AND `+c.sql().offered, []any{owner, x.Game},
 		&known, &waiting, &last, &end)
 	switch {
 	case x.Game == "":
@@ -102,25 +103,49 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 	case known == 0 || c.isGone(x.Player) && c.isGone(owner):
 		refusal = NoPlayer
 	}
-	sent, settled := max(now(), last+1, end+1), int64(0)
+	row := grantRow{Grant: x.Grant, digest: x.digest(), sent: max(now(), last+1, end+1)}
+	row.Player = owner
 	if waiting >= game.MaxWaitingGrants || x.Yields && (waiting >= game.MaxWaitingGifts || end > 0) {
-		if settled = -sent; refusal == "" && c.isBacklogFull(owner, x.Gift) {
+		row.position = row.sent
+		if refusal == "" && c.isBacklogFull(owner, x.Gift) {
 			refusal = TooMany
 		}
 	}
-	row := []any{x.ID, owner, x.Game, x.Kind, x.Data, x.digest(), sent, settled, ""}
 	if refusal = cmp.Or(x.Refusal, refusal); refusal != "" {
 		if !x.Final {
 			return false, refusal
 		}
-		row = []any{x.ID, "", "", "", nil, x.digest(), now(), now(), string(refusal)}
+		row = grantRow{Grant: Grant{ID: x.ID, Release: x.Release}, digest: row.digest, sent: now(), settled: now(),
+			refusal: refusal}
 	}
-	if c.exec(`INSERT INTO overtime_grants (id, player, game, kind, data, digest, sent, settled, refusal)
-		VALUES (`+parameters(1, len(row))+`) ON CONFLICT DO NOTHING`, row...) == 0 {
+	if !c.layout().insertGrant(c, &row) {
 		c.fail(errRaced)
 	}
-	c.addRelease(&x.Grant)
 	return refusal == "", refusal
+}
+
+// isRepeat reports whether a grant repeats the stored one with its id, although their digests differ. Another version
+// of the game may encode the same purchase in any way. If the version that sent the first is not known, as for grants
+// of v0.5.0, nothing says that it was another.
+func (c *conn) isRepeat(g *Grant) bool {
+	return slices.ContainsFunc(c.grants(`id = $1`, g.ID), func(first Grant) bool {
+		otherVersion := len(first.Release) > 0 && !maps.Equal(first.Release, g.Release)
+		return (first.Kind == "" || first.Kind == g.Kind) && (otherVersion || sameValue(first.Data, g.Data))
+	})
+}
+
+// sameValue reports whether two JSON objects differ only in the order of their members, and in empty ones.
+func sameValue(a, b []byte) bool {
+	var objects [2]map[string]json.RawMessage
+	for i, data := range [][]byte{a, b} {
+		if json.Unmarshal(data, &objects[i]) != nil {
+			return false
+		}
+		maps.DeleteFunc(objects[i], func(_ string, value json.RawMessage) bool {
+			return slices.Contains([]string{"null", "false", "0", `""`}, string(value))
+		})
+	}
+	return reflect.DeepEqual(objects[0], objects[1])
 }
 
 // padded repeats the last of some arguments up to a power of two. Statements then have few texts, and can be prepared.
@@ -142,13 +167,15 @@ type Waiting struct {
 // Player, also if that is of a guest who has signed in.
 func (s *Store) WaitingFor(ctx context.Context, players []string) (list []Waiting, err error) {
 	err = s.view(ctx, func(c *conn) {
+		list = nil
 		for batch := range slices.Chunk(players, insertBatch) {
 			var x Waiting
 			ids := padded(batch)
+			c.holdSchema()
 			c.each(`SELECT g.id, p.id, g.game, g.kind,
 					COALESCE((SELECT lease FROM overtime_saves WHERE player = g.player AND game = g.game), 0)
 				FROM overtime_players p JOIN overtime_grants g ON g.player = COALESCE(NULLIF(p.moved_to, ''), p.id)
-				WHERE p.id IN (`+parameters(1, len(ids))+`) AND g.settled = 0 ORDER BY g.sent, g.id`, ids,
+				WHERE p.id IN (`+parameters(1, len(ids))+`) AND `+c.sql().offered+` ORDER BY g.sent, g.id`, ids,
 				[]any{&x.ID, &x.Player, &x.Game, &x.Kind, &x.Lease}, func() { list = append(list, x) })
 		}
 	})
@@ -157,12 +184,16 @@ func (s *Store) WaitingFor(ctx context.Context, players []string) (list []Waitin
 
 // Grants returns those of some grants that may be offered to the seat with a lease, the oldest first. There must be 1
 // to 256 ids.
-func (s *Store) Grants(ctx context.Context, lease int64, ids []int64) ([]Grant, error) {
+func (s *Store) Grants(ctx context.Context, lease int64, ids []int64) (list []Grant, err error) {
 	if ids = s.receipts.withoutOld(lease, ids); len(ids) == 0 {
 		return nil, nil
 	}
 	args := padded(ids)
-	return s.grants(ctx, `settled + 0 = 0 AND id IN (`+parameters(1, len(args))+`) ORDER BY sent, id`, args)
+	err = s.view(ctx, func(c *conn) {
+		list = c.grants(unindexed(c.sql().offered)+` AND id IN (`+parameters(1, len(args))+`) ORDER BY sent, id`,
+			args...)
+	})
+	return list, err
 }
 
 // GrantsOf returns up to 1,000 grants that wait for a player, the oldest first.
@@ -177,20 +208,28 @@ func (s *Store) DeliveredTo(ctx context.Context, player string) ([]Grant, error)
 }
 
 func (s *Store) grants(ctx context.Context, condition string, args []any) (list []Grant, err error) {
-	err = s.view(ctx, func(c *conn) {
-		var x Grant
-		var sent, settled int64
-		c.each(`SELECT id, player, game, kind, data, sent, settled FROM overtime_grants WHERE `+condition, args,
-			[]any{&x.ID, &x.Player, &x.Game, &x.Kind, &x.Data, &sent, &settled}, func() {
-				x.Sent, x.Delivered = time.UnixMilli(sent).UTC(), time.Time{}
-				if settled > 0 {
-					x.Delivered = time.UnixMilli(settled).UTC()
-				}
-				list = append(list, x)
-			})
-		c.readReleases(list)
-	})
+	err = s.view(ctx, func(c *conn) { list = c.grants(condition, args...) })
 	return list, err
+}
+
+func (c *conn) grants(condition string, args ...any) (list []Grant) {
+	var row Grant
+	var note, release string
+	var sent, settled int64
+	c.holdSchema()
+	c.each(`SELECT id, player, game, kind, data, `+c.sql().note+`, `+c.sql().release+`, sent, settled
+		FROM overtime_grants WHERE `+condition, args,
+		[]any{&row.ID, &row.Player, &row.Game, &row.Kind, &row.Data, &note, &release, &sent, &settled}, func() {
+			x := row
+			x.Data, x.Sent = journal.AddNote(x.Data, note), time.UnixMilli(sent).UTC()
+			if settled > 0 {
+				x.Delivered = time.UnixMilli(settled).UTC()
+			}
+			_ = json.Unmarshal([]byte(release), &x.Release) // else it is not known
+			list = append(list, x)
+		})
+	c.layout().completeGrants(c, list)
+	return list
 }
 
 // CancelGrant settles a grant without an effect, and returns its kind and data. It returns nil unless the grant was
@@ -216,10 +255,4 @@ func (c *conn) pruneGrants() {
 	c.exec(`DELETE FROM overtime_grants WHERE settled > 0 AND settled < $1`, now()-appliedLife.Milliseconds())
 	c.exec(`UPDATE overtime_grants SET kind = '', data = NULL WHERE kind <> '' AND settled > 0 AND settled < $1
 		AND rival = 0`, now()-deliveredLife.Milliseconds())
-
-	// v0.4.0 moves and deletes players without their grants.
-	const row = ` FROM overtime_players WHERE id = overtime_grants.player`
-	c.exec(`UPDATE overtime_grants SET player = (SELECT moved_to` + row + `)
-		WHERE kind <> '' AND EXISTS (SELECT 1` + row + ` AND moved_to <> '')`)
-	c.exec(dropGrants+`player <> '' AND NOT EXISTS (SELECT 1`+row+`)`, now())
 }

@@ -244,12 +244,15 @@ func TestPruneGrants(t *testing.T) {
 		age(appliedLife)
 		x.send(sending(3, "p"), true, "")
 
+		if x.s.Schema() > PreviousSchema { // which v0.4.0 cannot use
+			return
+		}
 		check(x, x.s.SetName(ctx, "account", "A")) // a sign-in and a deletion, as v0.4.0 makes them
 		run(`UPDATE overtime_players SET moved_to = 'account' WHERE id = 'p'`)
 		age(0)
 		x.wantWaiting("account", 2, 3)
 		run(`DELETE FROM overtime_players`)
-		age(0)
+		check(x, confirm(x, x.s))
 		x.wantWaiting("account")
 	})
 }
@@ -324,7 +327,7 @@ func TestMigratesTheFourthSchema(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
 		all := migrations
 		migrations = all[:4]
-		_, _, err := open(t, address).Migrate(t.Context(), "")
+		_, _, err := open(t, address).Migrate(t.Context(), "", false)
 		migrations = all
 		check(t, err)
 		x, a := seatWithGrants(t, open(t, address))

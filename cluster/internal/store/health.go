@@ -16,6 +16,7 @@ import (
 // SQLSTATE codes.
 const (
 	divisionByZero        = "22012"
+	invalidText           = "22P02"
 	readOnlyTransaction   = "25006"
 	invalidSchemaName     = "3F000" // also for a schema that the role may not use
 	insufficientPrivilege = "42501"
@@ -59,9 +60,9 @@ func (s *Store) Ping(ctx context.Context) error {
 	if err := s.checkFile(); err != nil {
 		return err
 	}
-	err := s.run(ctx, s.probe, func(c *conn) {
-		if s.migrate(c); s.driver == sqlite {
-			c.row(`SELECT 1`, nil, new(int))
+	err := s.use(ctx, s.probe, func(c *conn) {
+		c.checkSchema()
+		if s.driver == sqlite {
 			return
 		}
 		began := time.Now()
@@ -95,9 +96,9 @@ func (c *conn) checkAccess(role string) {
 	if c.err != nil {
 		return
 	}
-	names := make([]string, len(tables))
-	for i, t := range tables {
-		names[i] = t.name
+	var names []string
+	for _, t := range tablesOf(c.schema) {
+		names = append(names, t.name)
 	}
 	var readOnly, lacking string
 	c.row(`SELECT current_setting('transaction_read_only'), COALESCE((SELECT p || ' on ' || t

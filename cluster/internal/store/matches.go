@@ -236,7 +236,7 @@ func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended boo
 }
 
 func (c *conn) pruneMatches() {
-	for _, table := range []string{"overtime_changes", "overtime_history"} { // which v0.4.0 leaves when it ends a match
+	for _, table := range []string{"overtime_changes", "overtime_history"} { // of matches that have ended meanwhile
 		c.exec(`DELETE FROM ` + table + ` WHERE NOT EXISTS (
 			SELECT 1 FROM overtime_matches WHERE id = match_id AND status <> 'ended')`)
 	}

@@ -29,7 +29,7 @@ func (s *Store) Profile(ctx context.Context, player string) (Profile, error) {
 			key    string
 			number int64
 			mu     float64
-			data   []byte
+			save   saveColumns
 		)
 		if c.row(`SELECT name, seen FROM overtime_players WHERE id = $1`, id, &p.Name, &number) {
 			p.Seen = time.UnixMilli(number).UTC()
@@ -38,8 +38,9 @@ func (s *Store) Profile(ctx context.Context, player string) (Profile, error) {
 			func() { p.Scores[key] = number })
 		c.each(`SELECT queue, mu FROM overtime_ratings WHERE player = $1`, id, []any{&key, &mu},
 			func() { p.Ratings[key] = mu })
-		c.each(`SELECT game, data FROM overtime_saves WHERE player = $1 AND length(data) > 0`, id, []any{&key, &data},
-			func() { p.Saves[key] = data })
+		c.holdSchema()
+		c.each(`SELECT game, `+c.sql().save+` FROM overtime_saves WHERE player = $1 AND length(data) > 0`, id,
+			save.after(&key), func() { p.Saves[key] = save.stored().Data })
 	})
 	return p, err
 }
@@ -100,7 +101,7 @@ func (s *Store) Move(ctx context.Context, guest, account, name string) (moved bo
 			c.exec(`UPDATE `+table+` SET player = $2 WHERE player = $1`, guest, account)
 		}
 		c.exec(linkGuest+`, name = '' WHERE id = $1`, guest, account)
-		moved = true
+		moved = c.err == nil
 	})
 	return moved, err
 }

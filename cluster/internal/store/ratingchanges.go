@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"math"
 	"time"
 )
 
@@ -37,21 +36,20 @@ type RatingChange struct {
 	Before, After int // if Rated
 }
 
-// A RatingChange is kept as a row of overtime_applied, which needs no new schema, so that v0.5.0 shares the database
-// and restores its backups. The key is a hash of the match and the player, and the column round has 22 bits of the
-// round, 8 of the reason and 16 of each rating. The row is dated so that Prune removes it after changeLife.
+// changeLife is how long a RatingChange is kept.
 const changeLife = 24 * time.Hour
 
-func changeKey(match, player string) string { return "rating " + hash([]byte(match+" "+player)) }
-
-func (x RatingChange) row(match, player string) []any {
-	short := func(rating int) int64 { return int64(uint16(max(math.MinInt16, min(rating, math.MaxInt16)))) }
-	packed := int64(min(x.Round, 1<<22-1))<<40 | int64(x.Reason)<<32 | short(x.Before)<<16 | short(x.After)
-	return []any{changeKey(match, player), packed, now() - (appliedLife - changeLife).Milliseconds()}
+// playerChange is a RatingChange with its changeKey.
+type playerChange struct {
+	key string
+	RatingChange
 }
 
-func insertChanges(rows [][]any) insertion {
-	return insertion{`INSERT INTO overtime_applied (match_id, round, applied)`, rows, `ON CONFLICT DO NOTHING`}
+// changeKey is a hash, so that no row names a player who has been deleted.
+func changeKey(match, player string) string { return hash([]byte(match + " " + player)) }
+
+func (x RatingChange) of(match, player string) playerChange {
+	return playerChange{changeKey(match, player), x}
 }
 
 // RatingChanges returns what the rounds of a match have done to a player within the last day, in their order. ids are
@@ -62,12 +60,8 @@ func (s *Store) RatingChanges(ctx context.Context, match string, ids []string) (
 		keys = append(keys, changeKey(match, id))
 	}
 	err = s.view(ctx, func(c *conn) {
-		var x int64
-		args := padded(keys)
-		c.each(`SELECT round FROM overtime_applied WHERE match_id IN (`+parameters(1, len(args))+`) ORDER BY round`,
-			args, []any{&x}, func() {
-				list = append(list, RatingChange{uint32(x >> 40), Reason(x >> 32), int(int16(x >> 16)), int(int16(x))})
-			})
+		c.holdSchema()
+		list = c.layout().ratingChanges(c, keys)
 	})
 	return list, err
 }

@@ -31,14 +31,25 @@ func TestReleasedRefusalLasts(t *testing.T) {
 	wantChoice(t, address, data, false, ErrLeftBehind)
 }
 
+func copySQLite(t *testing.T, sample string) (address string) {
+	file, err := os.ReadFile(sample)
+	check(t, err)
+	address = storetest.SQLite(t)
+	check(t, os.WriteFile(address, file, 0o600))
+	return address
+}
+
 func TestOpensReleasedSQLite(t *testing.T) {
 	for _, release := range []string{thirdRelease, fourthRelease, fifthRelease} {
 		t.Run(path.Base(release), func(t *testing.T) {
-			file, err := os.ReadFile(release + "data/players.db")
-			check(t, err)
-			address := storetest.SQLite(t)
-			check(t, os.WriteFile(address, file, 0o600))
-			checkRelease(t, open(t, address), release)
+			for _, confirmed := range []bool{false, true} {
+				s := open(t, copySQLite(t, release+"data/players.db"))
+				_, to, err := s.Migrate(t.Context(), "", confirmed)
+				if err != nil || (to > PreviousSchema) != confirmed {
+					t.Fatalf("confirmed %t: schema %d, %v", confirmed, to, err)
+				}
+				checkRelease(t, s, release)
+			}
 		})
 	}
 }
@@ -67,7 +78,7 @@ func TestOpensPostgresOfThirdRelease(t *testing.T) {
 	_, err = dumping.Exec("LOCK TABLE overtime_scores IN ACCESS SHARE MODE")
 	check(t, err)
 	s := open(t, address)
-	if _, _, err := s.Migrate(t.Context(), ""); sqlState(err) != "55P03" || !Transient(err) {
+	if _, _, err := s.Migrate(t.Context(), "", false); sqlState(err) != "55P03" || !Transient(err) {
 		t.Errorf("a migration during a dump should give way, and be retried: %v", err)
 	}
 	check(t, dumping.Rollback())

@@ -80,8 +80,8 @@ func (s *Store) Apply(ctx context.Context, r *Result) error {
 	})
 }
 
-// ScoreKey returns what stands for an idempotency key in overtime_applied. No match's id has a space.
-func ScoreKey(key string) string { return "board " + hash([]byte(key)) }
+// ScoreKey returns what stands for an idempotency key in the database.
+func ScoreKey(key string) string { return hash([]byte(key)) }
 
 // Score makes the one write to a board that a result has, once for the ScoreKey in its Match. written is false for a
 // repeat and for a refusal.
@@ -90,11 +90,11 @@ func (s *Store) Score(ctx context.Context, r *Result) (written bool, refusal Ref
 	digest := func(player string) int64 {
 		return shortHash(fmt.Appendf(nil, "%s %d %t %s", player, x.Points, x.Best, x.Board))
 	}
-	err = s.update(ctx, func(c *conn) {
+	write := func(c *conn) {
 		owners := c.lockFor(map[string]string{x.Player: r.Names[x.Player]}, r.Private)
-		var known int64
-		switch {
-		case c.row(`SELECT round FROM overtime_applied WHERE match_id = $1`, []any{r.Match}, &known):
+		written, refusal = false, ""
+		switch known := c.layout().boardWrite(c, r.Match); {
+		case known != 0:
 			owner, guests := c.guests(x.Player) // the player may have signed in since
 			if !slices.ContainsFunc(append(guests, owner), func(id string) bool { return digest(id) == known }) {
 				refusal = KeyReused
@@ -102,8 +102,10 @@ func (s *Store) Score(ctx context.Context, r *Result) (written bool, refusal Ref
 		case c.isGone(x.Player) && c.isGone(owners[x.Player]):
 			refusal = NoPlayer
 		default:
-			written = c.exec(`INSERT INTO overtime_applied (match_id, round, applied) VALUES ($1, $2, $3)
-				ON CONFLICT DO NOTHING`, r.Match, digest(x.Player), now()) == 1
+			written = c.layout().claimBoardWrite(c, r.Match, digest(x.Player))
+			if !written {
+				c.fail(errRaced)
+			}
 		}
 		if !written {
 			c.fail(ErrRepeat) // which takes back the player's row
@@ -111,7 +113,10 @@ func (s *Store) Score(ctx context.Context, r *Result) (written bool, refusal Ref
 		for _, w := range r.scoreWrites(owners) {
 			c.insert(w.head, w.rows, w.tail)
 		}
-	})
+	}
+	for err = errRaced; errors.Is(err, errRaced); {
+		err = s.update(ctx, write)
+	}
 	if errors.Is(err, ErrRepeat) {
 		return false, refusal, nil
 	}
@@ -243,12 +248,12 @@ func (r *Result) scoreWrites(owners map[string]string) (writes []insertion) {
 // ratingWrites also returns the owners who have a rating in the queue already.
 func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []insertion, rated map[string]bool) {
 	sides, ratings := r.sides(owners)
-	var changes [][]any
+	var changes []playerChange
 	for _, x := range r.Unrated {
-		changes = append(changes, RatingChange{Round: r.Round, Reason: x.Reason}.row(r.Match, x.Player))
+		changes = append(changes, RatingChange{Round: r.Round, Reason: x.Reason}.of(r.Match, x.Player))
 	}
 	if len(sides) < 2 {
-		return []insertion{insertChanges(changes)}, nil
+		return []insertion{c.layout().insertRatingChanges(changes)}, nil
 	}
 	rated = map[string]bool{}
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(ratings)), insertBatch) {
@@ -269,7 +274,7 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 	}
 	for id, owner := range owners {
 		if x := ratings[owner]; x != nil {
-			changes = append(changes, RatingChange{r.Round, Rated, before[owner], x.points()}.row(r.Match, id))
+			changes = append(changes, RatingChange{r.Round, Rated, before[owner], x.points()}.of(r.Match, id))
 		}
 	}
 	var rows, scores [][]any
@@ -282,7 +287,7 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 		{`INSERT INTO overtime_ratings AS r (player, queue, mu, sigma, rounds)`, rows,
 			`ON CONFLICT (player, queue) DO UPDATE SET mu = excluded.mu, sigma = excluded.sigma, rounds = r.rounds + 1`},
 		{insertScores, scores, setScore},
-		insertChanges(changes),
+		c.layout().insertRatingChanges(changes),
 	}, rated
 }
 
@@ -298,7 +303,7 @@ func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64,
 // Prune deletes old records of applied results, grants and deletions.
 func (s *Store) Prune(ctx context.Context) error {
 	return s.update(ctx, func(c *conn) {
-		c.keepReleases()
+		c.layout().prune(c)
 		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())
 		c.exec(`DELETE FROM overtime_deleted WHERE deleted < $1`, now()-deletedLife.Milliseconds())
 		c.pruneMatches()

@@ -1,9 +1,6 @@
 package store
 
-import (
-	"context"
-	"slices"
-)
+import "context"
 
 // Sample is a player's save, which may be empty, and some of the grants that wait for it.
 type Sample struct {
@@ -17,22 +14,22 @@ type Sample struct {
 func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample map[string]Sample, err error) {
 	sample = map[string]Sample{}
 	err = s.view(ctx, func(c *conn) {
-		if !s.hasTable(c, "overtime_saves") {
+		if c.schema == 0 {
 			return
 		}
-		column := `''`
-		if slices.Contains(c.columnsOf("overtime_saves"), "versions") {
-			column = `versions`
+		columns := c.sql().save
+		if c.schema < 4 {
+			columns = `data, '', '', 0`
 		}
-		var player, versions string
-		var data []byte
+		var player string
+		var save saveColumns
 		read := func(rest string, arg any) {
-			c.each(`SELECT player, data, `+column+` FROM overtime_saves WHERE game = $1 AND length(data) > 0 `+rest,
-				[]any{name, arg}, []any{&player, &data, &versions},
-				func() { sample[player] = Sample{Stored: parseStored(data, versions)} })
+			c.holdSchema()
+			c.each(`SELECT player, `+columns+` FROM overtime_saves WHERE game = $1 AND length(data) > 0 `+rest,
+				[]any{name, arg}, save.after(&player), func() { sample[player] = Sample{Stored: save.stored()} })
 		}
 		read(`ORDER BY player LIMIT $2`, limit)
-		if !s.hasTable(c, "overtime_grants") {
+		if c.schema < 5 {
 			return
 		}
 		for _, g := range c.sampleGrants(name, max(1, limit/10)) {
@@ -45,13 +42,9 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 	return sample, err
 }
 
-func (c *conn) sampleGrants(name string, ofEachKind int) (list []Grant) {
-	g := Grant{Game: name}
-	c.each(`SELECT id, player, kind, data FROM overtime_grants WHERE id IN (SELECT id FROM (
+func (c *conn) sampleGrants(name string, ofEachKind int) []Grant {
+	return c.grants(`id IN (SELECT id FROM (
 			SELECT MIN(id) AS id, ROW_NUMBER() OVER (PARTITION BY kind ORDER BY digest) AS n
 			FROM overtime_grants WHERE settled <= 0 AND game = $1 GROUP BY kind, digest) AS different WHERE n <= $2)
-		ORDER BY sent, id`, []any{name, ofEachKind}, []any{&g.ID, &g.Player, &g.Kind, &g.Data},
-		func() { list = append(list, g) })
-	c.readReleases(list)
-	return list
+		ORDER BY sent, id`, name, ofEachKind)
 }

@@ -28,6 +28,8 @@ type Save struct {
 	Accounts map[string]string `json:"-"` // for RepeatMoves, if the database has lost the lease
 }
 
+func (x *Save) stored() Stored { return Stored{Data: x.Data, Versions: x.Versions} }
+
 // Outcome is what has become of a Save.
 type Outcome int
 
@@ -113,7 +115,7 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 		var lease int64
 		if row.Lease.Lease != 0 && c.row(`SELECT lease FROM overtime_leases WHERE player = $1 AND game = $2
 			AND deferred > 0 ORDER BY offered DESC`, []any{row.owner, game}, &lease) {
-			c.take(row, lease, hash(row.data))
+			c.take(row, lease, row.hash())
 		}
 		c.discardDeferred(row, 0)
 	})
@@ -125,13 +127,14 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome
 	var l fencing.Lease
 	l.Listed = c.row(`SELECT base, version, deferred FROM overtime_leases`+where, []any{row.owner, row.game, x.Lease},
 		&l.Base, &l.Version, &l.Deferred)
-	switch fencing.Decide(l, fencing.Request{Version: x.Version, Stored: hash(row.data), Reclaim: reclaim}) {
+	switch fencing.Decide(l, fencing.Request{Version: x.Version, Stored: row.hash(), Reclaim: reclaim}) {
 	case fencing.Take:
 		c.take(row, x.Lease, l.Base)
 		return c.writeSave(c.readSave(row.owner, row.game), x), true
 	case fencing.Defer:
-		c.exec(`UPDATE overtime_leases SET deferred = $4, data = $5, versions = $6, receipts = $7`+where,
-			row.owner, row.game, x.Lease, x.Version, x.Data, x.Versions.text(), x.Receipts.text())
+		set, args := c.layout().setDeferred([]any{row.owner, row.game, x.Lease, x.Version, x.Receipts.text()},
+			x.stored())
+		c.exec(`UPDATE overtime_leases SET deferred = $4, receipts = $5, `+set+where, args...)
 		c.discardDeferred(row, x.Lease)
 		return SaveDeferred, false
 	case fencing.Wait:
@@ -160,6 +163,7 @@ func (s *Store) HasEnded(ctx context.Context, player, game string, x Lease) (end
 		c.queueDeletedAt(player, &deleted)
 		held := x.Lease != 0 && names.IsWorld(x.Match)
 		if held {
+			c.holdSchema()
 			c.queueSave(ownerOfFirst, player, game, &row)
 		}
 		c.flush()
@@ -191,17 +195,14 @@ func isBefore(lease, deleted int64) bool { return deleted != 0 && (lease^deleted
 type saveRow struct {
 	owner, game string
 	Lease
-	version  int64
-	data     []byte
-	versions string
+	version int64
+	saveColumns
 
 	newest int64 // of the leases that had been issued when the current one became so; see rewind.go
 	prior  int64 // what newest was before
 	offer  int64 // see newestOffer
 	rival  int64 // see receipts.go
 }
-
-func (r *saveRow) stored() Stored { return parseStored(r.data, r.versions) }
 
 // fromSave has one row, also for a save that has none. Its player and game are $1 and $2.
 const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = $1 AND s.game = $2`
@@ -215,11 +216,10 @@ func (c *conn) readSave(owner, game string) saveRow {
 
 // queueSave reads the columns of a row other than its key. owner is an expression of the player $1.
 func (c *conn) queueSave(owner, player, game string, row *saveRow) {
-	query := `SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), data, COALESCE(newest, 0),
-		COALESCE(prior, 0), COALESCE(versions, ''), COALESCE(rival, 0), ` + newestOffer + fromSave
+	query := `SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), COALESCE(newest, 0),
+		COALESCE(prior, 0), COALESCE(rival, 0), ` + newestOffer + `, ` + c.sql().save + fromSave
 	c.queueRow(strings.ReplaceAll(query, `$1`, owner), []any{player, game},
-		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.versions, &row.rival,
-		&row.offer)
+		row.after(&row.Match, &row.Lease.Lease, &row.version, &row.newest, &row.prior, &row.rival, &row.offer)...)
 }
 
 // Entrant is a player whose save a match loads.
@@ -354,15 +354,16 @@ func (s *Store) Seat(ctx context.Context, player, game string, lease int64) erro
 // take makes a lease with the given base the current one, and reports whether there is such a lease. It writes the
 // lease's deferred save.
 func (c *conn) take(row saveRow, lease int64, base string) bool {
-	var match, versions, receipts string
+	var match, receipts string
 	var version, offered, deferred int64
-	var data []byte
-	if !c.row(`SELECT match_id, version, offered, deferred, data, versions, receipts FROM overtime_leases
-		WHERE player = $1 AND game = $2 AND lease = $3 AND base = $4`, []any{row.owner, row.game, lease, base},
-		&match, &version, &offered, &deferred, &data, &versions, &receipts) {
+	var waiting saveColumns
+	if !c.row(`SELECT match_id, version, offered, deferred, data, `+c.sql().note+`, versions, receipts
+		FROM overtime_leases WHERE player = $1 AND game = $2 AND lease = $3 AND base = $4`,
+		[]any{row.owner, row.game, lease, base},
+		&match, &version, &offered, &deferred, &waiting.data, &waiting.note, &waiting.versions, &receipts) {
 		return false
 	}
-	current := hash(row.data)
+	current := row.hash()
 	outdated, newest := lease, row.latest()
 	if row.misses(lease) {
 		newest = lease
@@ -386,7 +387,8 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 	}
 	if deferred > 0 {
 		row.Lease.Lease, row.version = lease, version
-		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data, Versions: parseVersions(versions),
+		x := waiting.stored()
+		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: x.Data, Versions: x.Versions,
 			Receipts: parseReceipts(receipts)})
 	}
 	return true
@@ -398,13 +400,12 @@ func (c *conn) writeSave(row saveRow, x *Save) Outcome {
 	if fencing.Decide(l, fencing.Request{Version: x.Version}) != fencing.Write {
 		return SaveRepeated
 	}
-	c.mustChange(`UPDATE overtime_saves SET `+setSave+` WHERE player = $1 AND game = $2 AND lease = $3`,
-		row.owner, row.game, x.Lease, x.Version, x.Data, x.Versions.text())
+	set, args := c.layout().setSave([]any{row.owner, row.game, x.Lease, x.Version}, x.stored())
+	c.mustChange(`UPDATE overtime_saves SET version = $4, `+set+` WHERE player = $1 AND game = $2 AND lease = $3`,
+		args...)
 	c.settle(row, x)
 	return SaveWritten
 }
-
-const setSave = `version = $4, data = $5, versions = CASE WHEN $6 = '' OR data = $5 THEN versions ELSE $6 END`
 
 // Save writes a save, unless a later version is stored or its lease is not the current one. With reclaim, a revoked
 // lease becomes current again if no other match has changed the save; without, the save is deferred.
@@ -442,17 +443,19 @@ func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) 
 		return r, nil
 	}
 	written, settled := false, ``
-	args := []any{x.Player, x.Game, x.Lease, x.Version, x.Data, x.Versions.text(), now()}
+	args := []any{x.Player, x.Game, x.Lease, x.Version, now()}
 	if len(x.Receipts) > 0 {
-		settled = ` AND $8 = (SELECT COUNT(*) FROM overtime_grants WHERE settled > 0
-			AND id = ANY(CAST(string_to_array($9, ' ') AS BIGINT[])))`
+		settled = ` AND $6 = (SELECT COUNT(*) FROM overtime_grants WHERE settled > 0
+			AND id = ANY(CAST(string_to_array($7, ' ') AS BIGINT[])))`
 		args = append(args, len(x.Receipts), x.Receipts.text())
 	}
 	err = s.view(ctx, func(c *conn) {
-		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $7 WHERE id = $1 AND moved_to = '' AND EXISTS (
+		set, args := c.layout().setSave(args, x.stored())
+		c.holdSchema()
+		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $5 WHERE id = $1 AND moved_to = '' AND EXISTS (
 				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND rival < $3)`+settled+`
 				RETURNING id),
-			s AS (UPDATE overtime_saves SET `+setSave+`
+			s AS (UPDATE overtime_saves SET version = $4, `+set+`
 				WHERE player = (SELECT id FROM p) AND game = $2 AND lease = $3 AND version < $4 AND rival < $3
 				RETURNING true)
 			SELECT * FROM s UNION ALL

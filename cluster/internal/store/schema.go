@@ -1,14 +1,13 @@
 package store
 
-import (
-	"context"
-	"errors"
-	"fmt"
-	"strings"
-)
+import "slices"
 
-// migrations are numbered from 1. A released one never changes, and a new one may only add, because two versions share
-// a database during a rolling upgrade. Times are Unix milliseconds.
+// PreviousSchema is that of the previous release. A database keeps it until the upgrade is confirmed.
+const PreviousSchema = 5
+
+// migrations are numbered from 1. A released one never changes. Those up to PreviousSchema are applied at the first
+// use. The last one is not released: add new tables to it and to the list below, and use them only if Store.Schema is
+// above PreviousSchema. Times are Unix milliseconds.
 var migrations = []string{`
 	CREATE TABLE overtime_players (
 		id TEXT PRIMARY KEY, name TEXT NOT NULL, seen BIGINT NOT NULL, moved_to TEXT NOT NULL DEFAULT '');
@@ -69,133 +68,58 @@ var migrations = []string{`
 	CREATE INDEX overtime_grants_live ON overtime_grants (settled) WHERE kind <> '';
 	CREATE TABLE overtime_deletions (
 		id BIGINT PRIMARY KEY, players TEXT NOT NULL, deleted BIGINT NOT NULL, due BIGINT NOT NULL,
-		any_node BIGINT NOT NULL)`,
+		any_node BIGINT NOT NULL)`, `
+	ALTER TABLE overtime_migrations RENAME TO overtime_schema;
+	UPDATE overtime_schema SET number = -number
+		WHERE number < 0 AND -number NOT IN (SELECT number FROM overtime_schema);
+	ALTER TABLE overtime_saves RENAME COLUMN versions TO game_versions;
+	ALTER TABLE overtime_saves ADD COLUMN has_defaults BIGINT NOT NULL DEFAULT 0;
+	ALTER TABLE overtime_saves ADD COLUMN note TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_leases ADD COLUMN note TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_grants RENAME COLUMN refusal TO refusal_code;
+	ALTER TABLE overtime_grants ADD COLUMN note TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_grants ADD COLUMN game_versions TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_grants ADD COLUMN backlog BIGINT NOT NULL DEFAULT 0;
+	DROP INDEX overtime_grants_player;
+	CREATE INDEX overtime_grants_player ON overtime_grants (player, settled, backlog);
+	CREATE TABLE overtime_rating_changes (
+		hash TEXT NOT NULL, round BIGINT NOT NULL, reason BIGINT NOT NULL, old_rating BIGINT NOT NULL,
+		new_rating BIGINT NOT NULL, applied BIGINT NOT NULL, PRIMARY KEY (hash, round));
+	CREATE TABLE overtime_board_writes (hash TEXT PRIMARY KEY, digest BIGINT NOT NULL, applied BIGINT NOT NULL);
+	CREATE INDEX overtime_board_writes_time ON overtime_board_writes (applied)`,
 }
 
-// tables lists every column that Export writes.
-var tables = []struct{ name, columns string }{
-	{"overtime_players", "id, name, seen, moved_to, private_name, move_number"},
-	{"overtime_applied", "match_id, round, applied"},
-	{"overtime_scores", "player, board, points, rounds, reached, private"},
-	{"overtime_ratings", "player, queue, mu, sigma, rounds"},
-	{"overtime_saves", "player, game, data, match_id, lease, version, newest, prior, versions, rival"},
-	{"overtime_bans", "player, reason, expires"},
-	{"overtime_counters", "name, value"},
-	{"overtime_leases", "player, game, lease, match_id, version, offered, base, deferred, data, versions, receipts"},
-	{"overtime_deleted", "hash, match_id, round, deleted"},
-	{"overtime_matches", "due, " + matchColumns + ", state"},
-	{"overtime_seats", "player, match_id"},
-	{"overtime_changes", "match_id, tick, data"},
-	{"overtime_history", "match_id, revision, data"},
-	{"overtime_grants", "id, player, game, kind, data, digest, refusal, sent, settled, lease, rival"},
-	{"overtime_deletions", "id, players, deleted, due, any_node"},
+type table struct {
+	name    string
+	since   int    // the first schema that has it
+	columns string // of all schemas
 }
 
-const migrateAdvice = "run the migrate command as the database's owner, with --grant and this role's name"
-
-// migrate applies the missing migrations, once per Store. If there are none, it only reads.
-func (s *Store) migrate(c *conn) {
-	if s.migrated.Load() {
-		return
-	}
-	version := s.schemaVersion(c)
-	if version < len(migrations) {
-		c.transact(beginWrite[s.driver], s.upgrade)
-	}
-	if state := sqlState(c.err); state == insufficientPrivilege || state == invalidSchemaName {
-		c.err = fmt.Errorf("the role cannot read the schema or bring it to version %d: %s: %w",
-			len(migrations), migrateAdvice, c.err)
-	}
-	if c.err == nil {
-		s.migrated.Store(true)
-	}
+// tables lists all that Export writes, and that a node needs privileges for.
+var tables = []table{
+	{"overtime_players", 1, "id, name, seen, moved_to, private_name, move_number"},
+	{"overtime_applied", 1, "match_id, round, applied"},
+	{"overtime_scores", 1, "player, board, points, rounds, reached, private"},
+	{"overtime_ratings", 1, "player, queue, mu, sigma, rounds"},
+	{"overtime_saves", 1, "player, game, data, match_id, lease, version, newest, prior, versions, rival, " +
+		"game_versions, has_defaults, note"},
+	{"overtime_bans", 1, "player, reason, expires"},
+	{"overtime_counters", 1, "name, value"},
+	{"overtime_leases", 2, "player, game, lease, match_id, version, offered, base, deferred, data, versions, " +
+		"receipts, note"},
+	{"overtime_deleted", 2, "hash, match_id, round, deleted"},
+	{"overtime_matches", 3, "due, " + matchColumns + ", state"},
+	{"overtime_seats", 3, "player, match_id"},
+	{"overtime_changes", 4, "match_id, tick, data"},
+	{"overtime_history", 4, "match_id, revision, data"},
+	{"overtime_grants", 5, "id, player, game, kind, data, digest, refusal, sent, settled, lease, rival, " +
+		"refusal_code, note, game_versions, backlog"},
+	{"overtime_deletions", 5, "id, players, deleted, due, any_node"},
+	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied"},
+	{"overtime_board_writes", 6, "hash, digest, applied"},
 }
 
-func (s *Store) upgrade(c *conn) {
-	c.liftTimeouts(workTimeouts)
-	if s.driver == postgres {
-		c.exec(`SELECT pg_advisory_xact_lock(8031718185726602597)`) // nodes start together
-		// While ALTER TABLE waits, as for a running pg_dump, the queries of all other nodes wait behind it.
-		c.exec(`SET LOCAL lock_timeout = '300ms'`)
-	}
-	c.exec(`CREATE TABLE IF NOT EXISTS overtime_migrations (number BIGINT PRIMARY KEY)`)
-	for number := c.lastMigration() + 1; number <= len(migrations); number++ {
-		c.exec(fmt.Sprintf("%s;\nINSERT INTO overtime_migrations VALUES (%d)", migrations[number-1], number))
-	}
+// tablesOf returns the tables that a schema has.
+func tablesOf(schema int) []table {
+	return slices.DeleteFunc(slices.Clone(tables), func(t table) bool { return t.since > schema })
 }
-
-// schemaVersion returns 0 for an empty database.
-func (s *Store) schemaVersion(c *conn) int {
-	if s.schema != "" && !c.row(`SELECT 1 WHERE current_schema() = $1`, []any{s.schema}, new(int)) {
-		c.fail(errors.New("the URL's schema does not exist, the role may not use it, or a pooler ignores search_path"))
-	}
-	if !s.hasTable(c, "overtime_migrations") {
-		return 0
-	}
-	return c.lastMigration()
-}
-
-func (s *Store) hasTable(c *conn, name string) bool {
-	query := `SELECT 1 FROM sqlite_master WHERE name = $1`
-	if s.driver == postgres {
-		query = `SELECT 1 WHERE to_regclass($1) IS NOT NULL`
-	}
-	return c.row(query, []any{name}, new(int))
-}
-
-// lastMigration ignores signs, because v0.5.0 recorded its migrations of an existing database as negative numbers.
-func (c *conn) lastMigration() (number int) {
-	c.row(`SELECT COALESCE(MAX(ABS(number)), 0) FROM overtime_migrations`, nil, &number)
-	return number
-}
-
-// Migrate brings the schema up to date, and returns its versions before and after. If role is not empty, that role of
-// PostgreSQL is given the privileges that a node needs.
-func (s *Store) Migrate(ctx context.Context, role string) (from, to int, err error) {
-	if role != "" && s.driver != postgres {
-		return 0, 0, errors.New("SQLite has no roles")
-	}
-	err = s.run(ctx, s.write, func(c *conn) {
-		if role != "" && s.schema == "" {
-			c.checkSearchPath(role)
-		}
-		from = s.schemaVersion(c)
-		if s.migrate(c); role != "" {
-			s.grant(c, quote(role))
-			c.checkAccess(role) // a GRANT by another than the owner only warns
-		}
-	})
-	return from, max(from, len(migrations)), err
-}
-
-// checkSearchPath fails if a role has a search_path of its own that lacks the schema in which tables would be created.
-func (c *conn) checkSearchPath(role string) {
-	var path, schema string
-	if !c.row(`SELECT substr(setting, 13), current_schema()::text
-		FROM pg_db_role_setting JOIN pg_roles r ON r.oid = setrole, unnest(setconfig) setting
-		WHERE rolname = $1 AND setting LIKE 'search_path=%' AND current_schema() IS NOT NULL
-			AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
-		ORDER BY setdatabase DESC LIMIT 1`, []any{role}, &path, &schema) {
-		return
-	}
-	for name := range strings.SplitSeq(path, ",") {
-		if name = strings.Trim(name, ` "`); name == schema || name == "$user" && role == schema {
-			return
-		}
-	}
-	c.fail(fmt.Errorf("the role's search_path is %s, but the tables would be in %s: "+
-		"add ?schema=NAME to the URL, and connect without a pooler", path, schema))
-}
-
-func (s *Store) grant(c *conn, role string) {
-	var schema string
-	c.row(`SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = 'overtime_migrations'::regclass`,
-		nil, &schema)
-	statements := `GRANT USAGE ON SCHEMA ` + schema + ` TO ` + role + `; GRANT SELECT ON overtime_migrations TO ` + role
-	for _, t := range tables {
-		statements += `; GRANT SELECT, INSERT, UPDATE, DELETE ON ` + t.name + ` TO ` + role
-	}
-	c.exec(statements)
-}
-
-func quote(identifier string) string { return `"` + strings.ReplaceAll(identifier, `"`, `""`) + `"` }

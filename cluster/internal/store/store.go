@@ -44,8 +44,11 @@ type Store struct {
 	probe  *sql.DB // for Ping
 	pooled int     // connections of read
 
-	file      os.FileInfo // of SQLite, when it was opened
-	migrated  atomic.Bool
+	asIs       bool // see OpenAsIs
+	compatible bool // see StayCompatible
+
+	file      os.FileInfo  // of SQLite, when it was opened
+	version   atomic.Int64 // see Schema
 	roundTrip atomic.Int64 // nanoseconds
 	leases    leaseSource  // locks itself
 	receipts  receiptLog   // likewise
@@ -65,7 +68,7 @@ func OpenExisting(address string) (*Store, error) { return openStore(address, fa
 func OpenAsIs(address string) (*Store, error) {
 	s, err := OpenExisting(address)
 	if err == nil {
-		s.migrated.Store(true)
+		s.asIs = true
 	}
 	return s, err
 }
@@ -153,6 +156,8 @@ type conn struct {
 	queued   []request // only with pipes; at most maxQueued
 	err      error
 
+	schema     int  // the version that statements are written for
+	unchecked  bool // a checkSchema has yet to pass
 	optimistic bool // lock assumes that no guest has moved to an account, which saves a round trip
 }
 
@@ -318,31 +323,34 @@ func parameters(first, count int) string {
 }
 
 // view runs queries outside a transaction.
-func (s *Store) view(ctx context.Context, f func(*conn)) error {
-	return s.run(ctx, s.read, func(c *conn) {
-		if s.migrate(c); c.err == nil {
-			f(c)
-		}
-	})
-}
+func (s *Store) view(ctx context.Context, f func(*conn)) error { return s.use(ctx, s.read, f) }
 
 // autocommit runs statements that write outside a transaction.
-func (s *Store) autocommit(ctx context.Context, f func(*conn)) error {
-	return s.run(ctx, s.write, func(c *conn) {
-		if s.migrate(c); c.err == nil {
-			f(c)
+func (s *Store) autocommit(ctx context.Context, f func(*conn)) error { return s.use(ctx, s.write, f) }
+
+// update runs f in a transaction. If f locks a guest who has moved, or the schema has changed, that is rolled back and
+// f runs again.
+func (s *Store) update(ctx context.Context, f func(*conn)) error {
+	held := func(c *conn) {
+		c.holdSchema()
+		f(c)
+	}
+	return s.use(ctx, s.write, func(c *conn) {
+		c.optimistic = true
+		if c.transact(beginWrite[s.driver], held); errors.Is(c.err, errMoved) {
+			c.err, c.optimistic = nil, false
+			c.transact(beginWrite[s.driver], held)
 		}
 	})
 }
 
-// update runs f in a transaction. If f locks a guest who has moved, that is rolled back and f runs again.
-func (s *Store) update(ctx context.Context, f func(*conn)) error {
-	return s.run(ctx, s.write, func(c *conn) {
-		s.migrate(c)
-		c.optimistic = true
-		if c.transact(beginWrite[s.driver], f); errors.Is(c.err, errMoved) {
-			c.err, c.optimistic = nil, false
-			c.transact(beginWrite[s.driver], f)
+// use is run with a connection that knows its schema. If a checkSchema of f finds another, f runs again.
+func (s *Store) use(ctx context.Context, pool *sql.DB, f func(*conn)) error {
+	return s.run(ctx, pool, func(c *conn) {
+		s.prepare(c)
+		for again := c.err == nil; again; again = s.followSchema(c) {
+			f(c)
+			c.flush()
 		}
 	})
 }

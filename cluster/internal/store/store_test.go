@@ -41,6 +41,22 @@ func wantRepeat(t *testing.T, err error) {
 func both(t *testing.T, test func(*testing.T, *Store)) {
 	storetest.Both(t, func(t *testing.T, address string) { test(t, open(t, address)) })
 	t.Run("pooled", func(t *testing.T) { test(t, open(t, storetest.Pooled(t))) })
+	t.Run("unconfirmed", func(t *testing.T) {
+		storetest.Both(t, func(t *testing.T, address string) { test(t, openUnconfirmed(t, address)) })
+	})
+}
+
+func openUnconfirmed(t testing.TB, address string) *Store {
+	t.Helper()
+	s := open(t, address)
+	s.StayCompatible()
+	check(t, s.Ping(t.Context()))
+	return s
+}
+
+func confirm(t testing.TB, s *Store) error {
+	_, _, err := s.Migrate(t.Context(), "", true)
+	return err
 }
 
 func profile(t *testing.T, s *Store, player string) Profile {
@@ -232,19 +248,25 @@ func TestMigrations(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
 		released := migrations
 		defer func() { migrations = released }()
-		check(t, open(t, address).Apply(t.Context(), duel("m1", "a", "b")))
+		running := open(t, address)
+		check(t, running.Apply(t.Context(), duel("m1", "a", "b")))
 		const add = `ALTER TABLE overtime_players ADD COLUMN extra TEXT`
 		migrations = append(slices.Clone(released), add+"; BROKEN")
-		if open(t, address).Ping(t.Context()) == nil {
+		if confirm(t, open(t, address)) == nil {
 			t.Fatal("a broken migration passed")
 		}
 		migrations = append(slices.Clone(released), add) // fails if the broken one left anything behind
-		check(t, open(t, address).Ping(t.Context()))
-		migrations = released
-		older := open(t, address)
-		check(t, older.Apply(t.Context(), duel("m2", "a", "b")))
-		if wins := profile(t, older, "a").Scores["wins"]; wins != 2 {
+		check(t, open(t, address).Ping(t.Context()))     // which confirms nothing
+		check(t, running.Ping(t.Context()))
+		check(t, confirm(t, open(t, address)))
+		if wins := profile(t, open(t, address), "a").Scores["wins"]; wins != 1 {
 			t.Errorf("%d wins", wins)
+		}
+		migrations = released
+		for _, older := range []*Store{running, open(t, address)} {
+			if err := older.Ping(t.Context()); err == nil || !strings.Contains(err.Error(), "this program knows") {
+				t.Errorf("with a later schema: %v", err)
+			}
 		}
 	})
 }

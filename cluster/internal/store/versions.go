@@ -3,12 +3,13 @@ package store
 import (
 	"encoding/json"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// Versions are those of a program's games that share a save, by the games' names. The column versions has them as JSON
-// for the program that wrote the save, and is empty if that is not known. A save that keeps the members of a later
+// Versions are those of a program's games that share a save, by the games' names. The database has them as JSON
+// for the program that wrote the save, or nothing if that is not known. A save that keeps the members of a later
 // version keeps its Versions too.
 type Versions map[string]uint32
 
@@ -26,17 +27,15 @@ func (v Versions) After(w Versions) bool {
 	return equal > 0 && equal == len(w) && len(v) > len(w)
 }
 
-// defaultsSign ends the column versions since fields of saves have defaults. A game may rely on the fields that an older
-// save lacks being zero, as they are up to v0.5.0.
-const defaultsSign = " "
+func (v Versions) text() string { return versionsText(v) }
 
-// text is empty if there are no versions.
-func (v Versions) text() string {
+// versionsText is empty if there are no versions.
+func versionsText[K comparable](v map[K]uint32) string {
 	if len(v) == 0 {
 		return ""
 	}
 	b, _ := json.Marshal(v) // plain data
-	return string(b) + defaultsSign
+	return string(b)
 }
 
 func parseVersions(text string) (v Versions) {
@@ -49,11 +48,40 @@ type Stored struct {
 	Data     []byte
 	Versions Versions // may be nil
 	Receipts Receipts // only for an Entrant who asks for them
-	Defaults bool     // see defaultsSign
+
+	// Defaults is false for a save that v0.5.0 or earlier has written. A game may rely on the fields that it lacks
+	// being zero.
+	Defaults bool
 }
 
-func parseStored(data []byte, versions string) Stored {
-	return Stored{Data: data, Versions: parseVersions(versions), Defaults: strings.HasSuffix(versions, defaultsSign)}
+// saveColumns receives expressions.save.
+type saveColumns struct {
+	data           []byte
+	note, versions string
+	defaults       int
+}
+
+// after returns the destinations for a query that selects other columns first.
+func (x *saveColumns) after(others ...any) []any {
+	return append(others, &x.data, &x.note, &x.versions, &x.defaults)
+}
+
+func (x *saveColumns) stored() Stored {
+	return Stored{Data: journal.AddNote(x.data, x.note), Versions: parseVersions(x.versions), Defaults: x.defaults == 1}
+}
+
+// hash identifies a save, alike in all schemas.
+func (x *saveColumns) hash() string { return hash(journal.AddNote(x.data, x.note)) }
+
+// SplitNote returns a save or a grant without its note, which journal.AddNote puts back. Saves can be any bytes, so it
+// leaves data whole that only resembles a value with a note.
+func SplitNote(noted []byte) (data []byte, note string) {
+	data, marks := journal.SplitMarks(noted)
+	if marks != (journal.Marks{Names: marks.Names}) || !utf8.ValidString(marks.Names) ||
+		strings.Contains(marks.Names, "\x00") {
+		return noted, ""
+	}
+	return data, marks.Names
 }
 
 // Writer returns 1 if a later release than own has written the save, and -1 if an earlier one has and its new fields

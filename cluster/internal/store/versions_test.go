@@ -23,13 +23,17 @@ func TestLaterVersions(t *testing.T) {
 }
 
 func TestWhichSavesGetDefaults(t *testing.T) {
-	for column, want := range map[string]bool{
-		Versions{"town": 1}.text(): true, Versions{"town": 2}.text(): false, Versions{"town": 3}.text(): false,
-		``: false, `{"town":1}`: false, // as up to v0.5.0
+	for _, c := range []struct {
+		versions       string
+		defaults, want bool
+	}{
+		{`{"town":1}`, true, true}, {`{"town":2}`, true, false}, {`{"town":3}`, true, false},
+		{``, false, false}, {`{"town":1}`, false, false}, // as up to v0.5.0
 	} {
-		save := parseStored([]byte("{}"), column).Marked(Versions{"town": 2}, "town")
-		if data, _ := journal.SplitSave(save); data != "{}" || journal.IsEarlier(save) != want {
-			t.Errorf("with the versions %q, the match gets %q", column, save)
+		x := Stored{Data: []byte("{}"), Versions: parseVersions(c.versions), Defaults: c.defaults}
+		save := x.Marked(Versions{"town": 2}, "town")
+		if data, _ := journal.SplitSave(save); data != "{}" || journal.IsEarlier(save) != c.want {
+			t.Errorf("%+v: the match gets %q", c, save)
 		}
 	}
 }
@@ -37,7 +41,7 @@ func TestWhichSavesGetDefaults(t *testing.T) {
 func TestANoteIsNoPartOfADigest(t *testing.T) {
 	plain := Grant{Data: []byte(`{"Jewels":1}`)}
 	if noted := (Grant{Data: journal.AddNote(plain.Data, "Jewels,Gems")}); noted.digest() != plain.digest() {
-		t.Error("v0.5.0 would refuse a repeat of the grant")
+		t.Error("a repeat of a grant that v0.5.0 has taken would be refused")
 	}
 }
 
@@ -82,7 +86,7 @@ func TestSampleOfAnEarlierSchema(t *testing.T) {
 		t.Errorf("%v, %v", sample, err)
 	}
 	check(t, s.view(t.Context(), func(c *conn) {
-		if version := s.schemaVersion(c); version != 3 {
+		if version := c.schema; version != 3 {
 			t.Errorf("the schema has become %d", version)
 		}
 	}))

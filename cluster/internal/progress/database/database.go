@@ -36,6 +36,8 @@ type Config struct {
 	Peers   *peers.Peers
 	Log     *slog.Logger
 	Route   Route // may be nil
+
+	Compatible bool // see store.Store.StayCompatible
 }
 
 // A Route runs each query on its way to the database. Simulations delay and lose queries there.
@@ -66,6 +68,9 @@ func Open(cfg Config, first func(context.Context, *store.Store) error) (*DB, err
 	if err != nil {
 		return nil, err
 	}
+	if cfg.Compatible {
+		opened.StayCompatible()
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
 	if err = opened.Ping(ctx); err == nil {
@@ -92,6 +97,23 @@ func (db *DB) Start() {
 		}
 	})
 	db.Every(time.Hour, func(ctx context.Context) { _ = db.Attempt(ctx, MaxTimeout, db.Store.Prune) })
+}
+
+// Schema reports whether the database has the newest schema, and whether that is known yet.
+func (db *DB) Schema() (newest, known bool) {
+	version := db.Store.Schema()
+	return version > store.PreviousSchema, version > 0
+}
+
+// Confirm gives the database the newest schema. It has no timeout, since the time depends on the number of rows.
+func (db *DB) Confirm(ctx context.Context) error {
+	if db.Down() {
+		return ErrDown
+	}
+	return db.cfg.Route.run(ctx, func(ctx context.Context) error {
+		_, _, err := db.Store.Migrate(ctx, "", true)
+		return err
+	})
 }
 
 // Every calls f with pauses on a new goroutine, until the node ends.

@@ -19,15 +19,12 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-const (
-	maxKey = 255 // bytes
-
-	// staleSave is no game.ErrCallRefused: the value is still in the stored save, so a refund would duplicate it.
-	staleSave store.Refusal = "a save of the sender is in use by another match"
-)
+const maxKey = 255 // bytes
 
 // Config is what a Service is made from.
 type Config struct {
@@ -72,21 +69,34 @@ func (s *Service) Counters() admin.GrantCounters {
 // Refusal wraps game.ErrCallRefused, and the problem that an HTTP API answers with.
 type Refusal store.Refusal
 
-func (r Refusal) Error() string { return string(r) }
+func (r Refusal) Error() string { return store.Refusal(r).Text() }
+
+// RefusalCode returns the code on which a match acts; see journal.RefusalOf.
+func (r Refusal) RefusalCode() journal.Refusal {
+	switch store.Refusal(r) {
+	case store.NoPlayer:
+		return journal.RefusedNoPlayer
+	case store.NoKind:
+		return journal.RefusedNoKind
+	case store.TooMany:
+		return journal.RefusedTooMany
+	}
+	return 0
+}
 
 func (r Refusal) Unwrap() []error {
 	var problem error
 	switch store.Refusal(r) {
-	case staleSave:
+	case store.StaleSave: // the value is still in the stored save, so a refund would duplicate it
 		return nil
 	case store.KeyReused:
 		problem = admin.ErrKeyReused
 	case store.NoPlayer:
-		problem = httpapi.NewProblem(http.StatusNotFound, "no-such-player", string(r))
+		problem = httpapi.NewProblem(http.StatusNotFound, "no-such-player", r.Error())
 	case store.NoKind:
-		problem = httpapi.NewProblem(http.StatusBadRequest, "unknown-grant", string(r))
+		problem = httpapi.NewProblem(http.StatusBadRequest, "unknown-grant", r.Error())
 	default:
-		problem = httpapi.NewProblem(http.StatusConflict, "too-many-grants", string(r))
+		problem = httpapi.NewProblem(http.StatusConflict, "too-many-grants", r.Error())
 	}
 	return []error{game.ErrCallRefused, problem}
 }
@@ -101,8 +111,8 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 	return kind, ""
 }
 
-// Send adds a grant that a match has sent in a tick. The saves of a world are in the checkpoint of that call.
-func (s *Service) Send(ctx context.Context, m *host.Match, tick uint32, g game.Grant, key string) error {
+// Send adds the grant of a match's call. The saves of a world are in the checkpoint of that call.
+func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.Grant, key string) error {
 	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
 	x.Release = s.cfg.Host.Games().ReleaseOf(m)
 	x.Yields = g.From != g.To
@@ -111,9 +121,10 @@ func (s *Service) Send(ctx context.Context, m *host.Match, tick uint32, g game.G
 		return database.ErrDown
 	}
 	if cfg := m.Config(); cfg.Game.Saves && !cfg.World {
-		switch err := s.db.AsCall(ctx, func() error { return s.cfg.Saves.StoreFor(ctx, m, tick, g.From) }); {
+		payers := append([]string{g.From}, c.Payers...)
+		switch err := s.db.AsCall(ctx, func() error { return s.cfg.Saves.StoreFor(ctx, m, c.Tick, payers) }); {
 		case errors.Is(err, saves.ErrLeaseLost):
-			x.Refusal = staleSave
+			x.Refusal = store.StaleSave
 		case err != nil:
 			return err
 		}

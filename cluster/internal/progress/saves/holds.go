@@ -228,11 +228,12 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	})
 }
 
-// StoreFor is StoreSaves for a grant, which needs only what its tick has changed in the save of its sender.
-func (s *Service) StoreFor(ctx context.Context, m *host.Match, tick uint32, sender string) error {
-	taken := func(player string, changed uint32) bool { return player == sender && changed >= tick }
+// StoreFor is StoreSaves for a grant, which needs only what its tick has changed in the saves that may have paid.
+func (s *Service) StoreFor(ctx context.Context, m *host.Match, tick uint32, payers []string) error {
+	taken := func(player string, changed uint32) bool { return slices.Contains(payers, player) && changed >= tick }
 	err := s.storeSaves(ctx, m, tick, nil, taken)
-	if err == nil && s.rejected.get(playerIn{m.ID(), sender}) >= tick {
+	rejected := func(player string) bool { return s.rejected.get(playerIn{m.ID(), player}) >= tick }
+	if err == nil && slices.ContainsFunc(payers, rejected) {
 		return ErrLeaseLost
 	}
 	return err

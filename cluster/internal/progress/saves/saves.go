@@ -33,6 +33,8 @@ type Config struct {
 	Results func(*host.Match, *loop.Info) []*store.Result     // what the pending rounds of a match write
 	Private func(match string, labels map[string]string) bool // see store.Result
 
+	// Confirmed reports whether files may have formats that the previous release cannot read. It may be nil.
+	Confirmed func() bool
 	// ReleaseWorld calls Release for a world that cannot be loaded.
 	ReleaseWorld func(ctx context.Context, world string) error
 }
@@ -71,6 +73,7 @@ func Open(db *database.DB, cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
+	spool.confirmed = cfg.Confirmed
 	return &Service{cfg: cfg, db: db, spool: spool, freeing: database.NewTurns(1),
 		arrivals: arrivals{settling: database.NewTurns(1)}}, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // maxSpooled bounds the spool. Beyond it, running matches keep their writes, and those of ended matches are lost.
@@ -22,11 +23,36 @@ const maxSpooled = 100_000
 
 var errSpoolFull = fmt.Errorf("the spool is full: %d writes wait for the store", maxSpooled)
 
-// write is a result or a save. Its JSON form is the content of a spool file.
+// write is a result or a save.
 type write struct {
 	Result *store.Result `json:"result,omitempty"`
 	Save   *store.Save   `json:"save,omitempty"`
 	Time   int64         `json:"time"` // Unix nanoseconds; ratings depend on the order of results
+}
+
+// spoolFile is the content of a file, as JSON.
+type spoolFile struct {
+	write
+	Note string `json:"note,omitempty"` // of the save; v0.6.0 knows it only within the data
+}
+
+// encode gives the note of a save its own field if the upgrade is confirmed.
+func (w write) encode(confirmed bool) ([]byte, error) {
+	f := spoolFile{write: w}
+	if confirmed && w.Save != nil {
+		f.Save = new(*w.Save)
+		f.Save.Data, f.Note = store.SplitNote(w.Save.Data)
+	}
+	return json.Marshal(f)
+}
+
+func decodeWrite(content []byte) (w write, ok bool) {
+	var f spoolFile
+	err := json.Unmarshal(content, &f)
+	if f.Save != nil {
+		f.Save.Data = journal.AddNote(f.Save.Data, f.Note)
+	}
+	return f.write, err == nil && f.valid()
 }
 
 // key is the same for writes that replace each other.
@@ -64,7 +90,8 @@ type spooled struct {
 
 // spool holds writes in memory and, one file each, on disk.
 type spool struct {
-	files *disk.Spool // static; nil without a data folder
+	files     *disk.Spool // static; nil without a data folder
+	confirmed func() bool // static; see Config.Confirmed
 
 	mu     sync.Mutex // guards the following, and orders the changes of files
 	writes map[string]*spooled
@@ -93,8 +120,8 @@ func openSpool(dir string, log *slog.Logger) (*spool, error) {
 		if err != nil {
 			return nil, err
 		}
-		var w write
-		if json.Unmarshal(b, &w) != nil || !w.valid() {
+		w, ok := decodeWrite(b)
+		if !ok {
 			log.Error("damaged spool file skipped", "file", files.Path(name))
 			continue
 		}
@@ -119,7 +146,7 @@ func (s *spool) setLocked(key string, w *spooled) {
 // succeeds.
 func (s *spool) put(w write) (*spooled, error) {
 	key := w.key()
-	body, err := json.Marshal(w)
+	body, err := w.encode(s.confirmed != nil && s.confirmed())
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Spool files must open in every later release.
@@ -141,5 +142,20 @@ func TestSpoolFindsSavesByPlayer(t *testing.T) {
 	}
 	if s.remove(last); len(s.saves) > 0 {
 		t.Errorf("the index still has %v", s.saves)
+	}
+}
+
+func TestANoteHasItsOwnFieldOnceConfirmed(t *testing.T) {
+	const plain = `{"Coins":5}`
+	w := write{Save: &store.Save{Lease: 1, Data: journal.AddNote([]byte(plain), "Coins,Gold")}}
+	for confirmed, want := range map[bool]string{false: string(w.Save.Data), true: plain} {
+		var asIs write // as v0.6.0 reads it
+		content, err := w.encode(confirmed)
+		if err != nil || json.Unmarshal(content, &asIs) != nil || string(asIs.Save.Data) != want {
+			t.Errorf("confirmed %t: %s, %v", confirmed, content, err)
+		}
+		if got, ok := decodeWrite(content); !ok || !reflect.DeepEqual(got, w) {
+			t.Errorf("confirmed %t: read as %+v", confirmed, got.Save)
+		}
 	}
 }

@@ -259,7 +259,7 @@ func TestSimEveryGrantTakesEffectOnce(t *testing.T) {
 }
 
 func TestSimGrantsOnOneNode(t *testing.T) {
-	simtest.Seeds(t, 1, func(sim *simtest.World) {
+	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := openFair(sim, 1, true, func(c *cluster.Config) { c.Durable = true })
 		w.checkTokens(w.sendTokens(func([]*fairgoer) {
 			for range 5 {

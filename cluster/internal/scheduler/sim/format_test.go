@@ -16,6 +16,7 @@ func TestSimFormatRisesOnlyWhenConfirmed(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		simtest.Run(t, 1, func(sim *simtest.World) {
 			w := &simtest.DiskWorld{World: sim, Single: size == 1}
+			w.Adjust = func(c *cluster.Config) { c.ConfirmFormat = int(journal.Default()) } // as if upgraded
 			for range size {
 				w.Boot("")
 			}

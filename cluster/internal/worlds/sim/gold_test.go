@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -20,6 +21,28 @@ func TestSimGoldInPeace(t *testing.T) {
 		w := sim.OpenRealm(false, true)
 		w.Grow(3)
 		w.CheckGold(w.MoveGold(func() { time.Sleep(10 * time.Second) }), nil)
+	})
+}
+
+// The first node with the flag changes the schema under the others.
+func TestSimGoldThroughAConfirmation(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := sim.OpenRealm(false, true)
+		w.Format = journal.Default()
+		w.Grow(3)
+		w.CheckGold(w.MoveGold(func() {
+			w.Format = journal.Latest()
+			for _, n := range w.Alive() {
+				time.Sleep(4 * time.Second)
+				if failed := n.Progress.DB.Failures(); failed > 0 {
+					w.Fail("%d queries of %s have failed", failed, n.Name)
+				}
+				w.Boot(w.ShutDown(0, n)[0])
+			}
+		}), nil)
+		if schema := w.Alive()[0].Progress.DB.Store.Schema(); schema <= store.PreviousSchema {
+			w.Fail("the schema is still %d", schema)
+		}
 	})
 }
 
@@ -57,7 +80,7 @@ func TestSimGoldThroughFaults(t *testing.T) {
 }
 
 func TestSimGoldOnOneNode(t *testing.T) {
-	simtest.Seeds(t, 1, func(sim *simtest.World) {
+	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.OpenRealm(true, true)
 		n := w.Boot("")
 		w.CheckGold(w.MoveGold(func() {

@@ -1,0 +1,220 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+const migrateAdvice = "run the migrate command as the database's owner, with --grant and this role's name"
+
+// Schema returns the version of the database's schema as of the last query, or 0 if none has succeeded.
+func (s *Store) Schema() int { return int(s.version.Load()) }
+
+// StayCompatible gives an empty database PreviousSchema instead of the newest. Call it before the first query.
+func (s *Store) StayCompatible() { s.compatible = true }
+
+// prepare sets the schema of a connection. At a Store's first use, it applies the migrations that need no confirmation.
+// If there are none, it only reads.
+func (s *Store) prepare(c *conn) {
+	if c.schema = s.Schema(); c.schema > 0 {
+		return
+	}
+	s.readSchema(c)
+	if c.schema < PreviousSchema && !s.asIs {
+		c.transact(beginWrite[s.driver], func(c *conn) { s.migrate(c, false) })
+	}
+	s.adoptSchema(c)
+}
+
+// adoptSchema makes the schema of a connection the Store's, or adds advice to its error.
+func (s *Store) adoptSchema(c *conn) {
+	switch state := sqlState(c.err); {
+	case c.err == nil:
+		s.version.Store(int64(c.schema))
+	case state == insufficientPrivilege, state == invalidSchemaName:
+		c.err = fmt.Errorf("the role cannot read or migrate the schema: %s: %w", migrateAdvice, c.err)
+	}
+}
+
+// migrate applies the missing migrations within a transaction.
+func (s *Store) migrate(c *conn, confirm bool) {
+	c.liftTimeouts(workTimeouts)
+	if c.postgres {
+		c.exec(`SELECT pg_advisory_xact_lock(8031718185726602597)`) // nodes start together
+		// While ALTER TABLE waits, as for a running pg_dump, the queries of all other nodes wait behind it.
+		c.exec(`SET LOCAL lock_timeout = '300ms'`)
+	}
+	s.readSchema(c)
+	target := PreviousSchema
+	if confirm || c.schema == 0 && !s.compatible {
+		target = len(migrations)
+	}
+	if c.schema == 0 {
+		c.exec(`CREATE TABLE IF NOT EXISTS overtime_migrations (number BIGINT PRIMARY KEY)`)
+	}
+	for c.schema < target {
+		c.schema++
+		c.exec(fmt.Sprintf("%s;\nINSERT INTO %s VALUES (%d)", migrations[c.schema-1], versionTable(c.schema), c.schema))
+		if c.schema == 6 {
+			c.convertSchema5()
+			c.refuseEarlierReleases()
+		}
+	}
+}
+
+// versionTable returns the table that lists the migrations of a schema.
+func versionTable(schema int) string {
+	if schema < 6 {
+		return "overtime_migrations"
+	}
+	return "overtime_schema"
+}
+
+// versionQuery ignores signs, because v0.5.0 recorded its migrations of an existing database as negative numbers.
+func versionQuery(schema int) string {
+	return `SELECT COALESCE(MAX(ABS(number)), 0) FROM ` + versionTable(schema)
+}
+
+// refuseEarlierReleases keeps out releases up to v0.6.0, which accept any later schema. They all read
+// overtime_migrations first, so that becomes a view which fails with an explanation. A node that is already running can
+// neither load nor write a save, nor add a grant, because a column of each has been renamed.
+func (c *conn) refuseEarlierReleases() {
+	const why = `'this database has schema 6 or later, and needs a later release of Overtime than v0.6.0'`
+	if c.postgres {
+		c.exec(`CREATE VIEW overtime_migrations AS SELECT CAST(CAST(` + why + ` AS TEXT) AS BIGINT) AS number;
+			GRANT SELECT ON overtime_migrations TO PUBLIC`)
+	} else {
+		c.exec(`CREATE VIEW overtime_migrations AS SELECT json_extract('{}', ` + why + `) AS number`)
+	}
+}
+
+// readSchema sets the schema of a connection, which is 0 for an empty database. It fails for that of a later release.
+func (s *Store) readSchema(c *conn) {
+	if s.schema != "" && !c.row(`SELECT 1 WHERE current_schema() = $1`, []any{s.schema}, new(int)) {
+		c.fail(errors.New("the URL's schema does not exist, the role may not use it, or a pooler ignores search_path"))
+	}
+	c.schema = 0
+	if !s.hasTable(c, versionTable(5)) && !s.hasTable(c, versionTable(6)) {
+		return
+	}
+	if !s.hasTable(c, versionTable(6)) {
+		c.row(versionQuery(5), nil, &c.schema)
+		if sqlState(c.err) != invalidText { // of the view, if the query has waited for the migration
+			return
+		}
+		c.err = nil
+	}
+	if c.row(versionQuery(6), nil, &c.schema) && c.schema < 6 { // the snapshot is from before the migration
+		c.fail(errSchemaChanged)
+	}
+	c.fail(checkVersion(c.schema))
+}
+
+func (s *Store) hasTable(c *conn, name string) bool {
+	query := `SELECT 1 FROM sqlite_master WHERE name = $1`
+	if s.driver == postgres { // opening pg_class refreshes the session's cache of names, also within a transaction
+		query = `SELECT 1 FROM pg_class WHERE oid = to_regclass($1)`
+	}
+	return c.row(query, []any{name}, new(int))
+}
+
+var errSchemaChanged = errors.New("the database's schema has just changed: try again")
+
+// checkSchema queues a statement that fails if the database no longer has the schema of the connection. Store.use then
+// starts over.
+func (c *conn) checkSchema() {
+	var found int
+	c.unchecked = true
+	c.queueEach(versionQuery(c.schema), nil, []any{&found}, func() {
+		c.unchecked = found != c.schema
+		if c.unchecked {
+			c.fail(errSchemaChanged)
+		}
+	})
+}
+
+// holdSchema must precede statements that differ between schemas, since another node may confirm the upgrade at any
+// time. It holds for the transaction, or else for the next statement: the migration begins by locking the table that
+// checkSchema reads.
+func (c *conn) holdSchema() {
+	if c.schema == PreviousSchema {
+		c.checkSchema()
+	}
+}
+
+// followSchema reports whether a connection has failed because the schema has changed, and then clears its error.
+func (s *Store) followSchema(c *conn) bool {
+	if c.err == nil || !c.unchecked {
+		return false
+	}
+	before, failure := c.schema, c.err
+	c.err = nil
+	s.readSchema(c)
+	if c.err != nil || c.schema == before || c.schema < PreviousSchema {
+		c.err = cmp.Or(checkVersion(c.schema), failure)
+		return false
+	}
+	s.adoptSchema(c)
+	return true
+}
+
+// Migrate applies the missing migrations, and returns the schema's versions before and after. A database of an earlier
+// release gets the newest schema only with confirm, and such releases then refuse it. If role is not empty, that role
+// of PostgreSQL is given the privileges that a node needs. Nodes of this release may be using the database.
+func (s *Store) Migrate(ctx context.Context, role string, confirm bool) (from, to int, err error) {
+	if role != "" && s.driver != postgres {
+		return 0, 0, errors.New("SQLite has no roles")
+	}
+	err = s.run(ctx, s.write, func(c *conn) {
+		if role != "" && s.schema == "" {
+			c.checkSearchPath(role)
+		}
+		s.readSchema(c)
+		from = c.schema
+		c.transact(beginWrite[s.driver], func(c *conn) {
+			s.migrate(c, confirm)
+			if role != "" {
+				s.grant(c, quote(role))
+				c.checkAccess(role) // a GRANT by another than the owner only warns
+			}
+		})
+		s.adoptSchema(c)
+	})
+	return from, s.Schema(), err
+}
+
+// checkSearchPath fails if a role has a search_path of its own that lacks the schema in which tables would be created.
+func (c *conn) checkSearchPath(role string) {
+	var path, schema string
+	if !c.row(`SELECT substr(setting, 13), current_schema()::text
+		FROM pg_db_role_setting JOIN pg_roles r ON r.oid = setrole, unnest(setconfig) setting
+		WHERE rolname = $1 AND setting LIKE 'search_path=%' AND current_schema() IS NOT NULL
+			AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+		ORDER BY setdatabase DESC LIMIT 1`, []any{role}, &path, &schema) {
+		return
+	}
+	for name := range strings.SplitSeq(path, ",") {
+		if name = strings.Trim(name, ` "`); name == schema || name == "$user" && role == schema {
+			return
+		}
+	}
+	c.fail(fmt.Errorf("the role's search_path is %s, but the tables would be in %s: "+
+		"add ?schema=NAME to the URL, and connect without a pooler", path, schema))
+}
+
+func (s *Store) grant(c *conn, role string) {
+	var schema string
+	c.row(`SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = 'overtime_players'::regclass`,
+		nil, &schema)
+	statements := `GRANT USAGE ON SCHEMA ` + schema + ` TO ` + role +
+		`; GRANT SELECT ON ` + versionTable(c.schema) + ` TO ` + role
+	for _, t := range tablesOf(c.schema) {
+		statements += `; GRANT SELECT, INSERT, UPDATE, DELETE ON ` + t.name + ` TO ` + role
+	}
+	c.exec(statements)
+}
+
+func quote(identifier string) string { return `"` + strings.ReplaceAll(identifier, `"`, `""`) + `"` }

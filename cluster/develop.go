@@ -20,6 +20,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/modules"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	_ "github.com/overtime-server/overtime/game/page" // so that go mod vendor keeps what prediction modules need
 )
 
@@ -48,6 +49,9 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	cfg.Log = o.Logger(cfg.Log)
 	if err := announceAdmin(&cfg, &o); err != nil {
 		return ctx, cfg, err
+	}
+	if cfg.Store == "" || strings.EqualFold(cfg.Store, "off") { // an earlier release may share the author's own database
+		cfg.ConfirmFormat = int(journal.Latest())
 	}
 	if err := keepPlayers(&cfg, &o); err != nil {
 		return ctx, cfg, err

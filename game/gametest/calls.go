@@ -1,6 +1,7 @@
 package gametest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -73,7 +74,9 @@ func (s *Sim) Answer(i int, reply []byte, err error) {
 		err = calls.AdmitReply(reply)
 	}
 	if err != nil {
-		a.Reply, a.Err = nil, calls.Flatten(err)
+		flat := calls.Flatten(err)
+		flat.Code = cmp.Or(flat.Code, calls.RefusalInText(flat.Text)) // released tests imitate the store by its texts
+		a.Reply, a.Err = nil, flat
 	}
 	s.answers, s.Calls = append(s.answers, a), slices.Delete(s.Calls, i, i+1)
 }

@@ -2,12 +2,12 @@ package gametest
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -79,11 +79,11 @@ func (c *Cluster) keep(g game.Grant) error {
 	}
 	switch {
 	case !slices.ContainsFunc(c.Games, func(def game.Def) bool { return accepts(def, g.Kind) }):
-		return errors.New("no game accepts grant " + g.Kind)
+		return calls.Error{Text: "no game accepts grant " + g.Kind, Code: journal.RefusedNoKind}
 	case !known:
-		return errors.New(calls.NoPlayer)
+		return calls.Error{Text: calls.NoPlayer, Code: journal.RefusedNoPlayer}
 	case room <= 0:
-		return errors.New(calls.TooMany)
+		return calls.Error{Text: calls.TooMany, Code: journal.RefusedTooMany}
 	}
 	g.From = ""
 	c.Grants = append(c.Grants, g)

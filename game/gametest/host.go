@@ -90,7 +90,10 @@ func (s *Sim) SawByKeyOnly() bool { return false }
 func (s *Sim) NotePredicted(game.Channel, []byte) {}
 
 // Causes returns what follows the events of a tick. Package structs calls it.
-func (s *Sim) Causes() any { return &s.causes }
+func (s *Sim) Causes() any {
+	s.causes.Format = journal.Latest()
+	return &s.causes
+}
 
 // Save implements [game.Saver]. It panics if the game does not set Def.Saves or the data is too large, where a server
 // would log an error.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/shortinput"
 )
 
 // Saved is a snapshot of a match, for testing that later versions of the game can load it. It can be stored with
@@ -129,7 +130,11 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 	if err != nil {
 		return nil, err
 	}
-	refused, err := load(s.Match, k.State)
+	state := k.State
+	if setup.Saved == 0 {
+		state = shortinput.Widen(s.Match, state)
+	}
+	refused, err := load(s.Match, state)
 	if err == nil {
 		err = refused
 	}

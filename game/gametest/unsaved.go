@@ -108,5 +108,8 @@ func (s simCalls) ReplaceRequest(old, request []byte) {
 	}
 }
 
+// SetSender implements cause.Calls. A Sim stores every save, so it has no use for payers.
+func (s simCalls) SetSender(index int, request []byte, _ []string) { s.Calls[index].Request = request }
+
 // CallCount implements cause.Calls.
 func (s simCalls) CallCount() int { return len(s.Calls) }

@@ -18,6 +18,8 @@ var firstFormats = [256]Format{
 	EventRetry: Format5, EventOffer: Format5, EventSettle: Format5, EventSync: Format5, EventRevived: Format5,
 
 	EventSkip: Format6, EventForget: Format6, EventClock: Format6,
+
+	EventDecline: Format8, EventRedeliver: Format8, EventCaughtUp: Format8,
 }
 
 // Allows reports whether an event of a kind may be written to a journal of this format. Readers must not check it:

@@ -146,7 +146,7 @@ type recordReader struct {
 func (r *recordReader) decode(b []byte, tick uint32) (*Record, error) {
 	d := decoder{b: b}
 	rec := &r.rec
-	rec.Tick, rec.Events, rec.Inputs = tick, rec.Events[:0], rec.Inputs[:0]
+	*rec = Record{Tick: tick, Events: rec.Events[:0], Inputs: rec.Inputs[:0]}
 	rec.Void = d.flags(flagVoid)&flagVoid != 0
 	rec.Hash = d.uint64()
 	for n := d.uint(mostEvents); n > 0 && !d.bad; n-- {
@@ -165,8 +165,11 @@ func (r *recordReader) decode(b []byte, tick uint32) (*Record, error) {
 			rec.Inputs = append(rec.Inputs, in)
 		}
 	}
-	if !d.done() {
+	if d.bad {
 		return nil, errContent
+	}
+	if err := decodeSections(d.b, rec); err != nil {
+		return nil, err
 	}
 	rec.RevisedInput = player == revisedMark
 	return rec, rec.check()

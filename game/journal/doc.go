@@ -20,7 +20,8 @@
 //
 // and the payload. The head has a checksum of its own so that a damaged length is told from a file that just stops, and so
 // that damage in a payload can be named by its tick. Any change of up to 32 neighbouring bits is found for certain.
-// Payloads are made of varints (LEB128, signed ones zigzag), see encode.go.
+// Payloads are made of varints (LEB128, signed ones zigzag), see encode.go. From [Format8] on, a record can end with
+// tagged sections; see sections.go.
 //
 // The header names the [Format] of the match: what its state and records may hold. Of the first release it is absent. Whatever a match is
 // to remember besides is added there, under the next number.

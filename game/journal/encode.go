@@ -80,7 +80,7 @@ const (
 	knownFeatures     = featureStore | featureOutbox | featureLargeSaves | featureName | featureWorld
 )
 
-// appendRecord appends a record's payload: flags, hash, events, inputs. The tick is in the block's head.
+// appendRecord appends a record's payload: flags, hash, events, inputs, sections. The tick is in the block's head.
 func appendRecord(b []byte, r *Record) []byte {
 	flags := byte(0)
 	if r.Void {
@@ -105,11 +105,11 @@ func appendRecord(b []byte, r *Record) []byte {
 	if r.RevisedInput {
 		b = appendInputs(b, &Inputs{Player: revisedMark}, r.Tick, player)
 	}
-	return b
+	return appendSections(b, r)
 }
 
-// revisedMark is the player whose empty inputs stand for Record.RevisedInput. v0.5.0 refuses unknown flags, but ignores
-// the inputs of a player who does not exist, and no player has a number above 30 bits.
+// revisedMark is the player whose empty inputs stand for Record.RevisedInput, in Format6 and Format7. No player
+// has a number above 30 bits.
 const revisedMark = 1<<32 - 1
 
 // appendEvent appends kind, player, number, data and, for a join, who it is.

@@ -67,7 +67,8 @@ func (r *Record) check() error {
 	for i := range r.Events {
 		e := &r.Events[i]
 		if e.Kind == 0 || len(e.Data) > MaxData || len(e.Join.ID) > MaxString || len(e.Join.Name) > MaxString || len(e.Join.Claims) > MaxString ||
-			len(e.Join.Save) > game.MaxLargeSave || len(e.Join.Receipts) > MaxReceipts*ReceiptSize {
+			len(e.Join.Save) > game.MaxLargeSave || len(e.Join.Receipts) > MaxReceipts*ReceiptSize ||
+			len(e.Marks.Names) > MaxData {
 			return fmt.Errorf("%w: tick %d: event %d of kind %d, %d bytes", ErrLimit, r.Tick, i, e.Kind, len(e.Data))
 		}
 	}

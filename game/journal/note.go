@@ -8,7 +8,7 @@ import (
 
 // A stored JSON value can have a note after its opening bracket, in which package structs lists its renamed fields. The
 // note is white space, so clients, services and earlier releases read the same value, and drop the note if they rewrite
-// it.
+// it. Format8 stores it as Marks.
 //
 //	noteStart, and four of noteDigits for each byte, the highest first
 const noteStart, noteDigits = "\t\r\r", " \t\n\r"

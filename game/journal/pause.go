@@ -12,6 +12,5 @@ func PostponeEvent() Event { return Event{Kind: EventPause, Number: postponed} }
 // Postpones reports whether the event is a PostponeEvent.
 func (e Event) Postpones() bool { return e.Kind == EventPause && e.Number == postponed }
 
-// Postpones reports whether the record has a PostponeEvent. v0.5.0 takes that for a repeated pause, and reaches another
-// state. So standbys and stored matches get the state after such a tick, which it does read, in place of the record.
+// Postpones reports whether the record has a PostponeEvent.
 func (r *Record) Postpones() bool { return slices.ContainsFunc(r.Events, Event.Postpones) }

@@ -110,7 +110,7 @@ const (
 	EventStored // from Format4 on: the store has the results and saves up to the tick in Number
 
 	// EventExpect says that the player in Join has been assigned to the match, with the party in Number and the role in
-	// Data. From Format5 on; v0.5.0 ignores those two.
+	// Data. From Format5 on.
 	EventExpect
 
 	// The following occur only with Header.Outbox.
@@ -133,6 +133,14 @@ const (
 	EventForget
 
 	EventClock // from Format6 on: Data is the game.Time of this tick (int64, little-endian)
+
+	// The following occur from Format8 on. Earlier formats have the first two among the data of an EventSkip.
+
+	// EventDecline stands where EventSkip does: Data lists the events whose handlers do not run, for the reason in
+	// Number. Player is the one to tell, or 0.
+	EventDecline
+	EventRedeliver // likewise: the events that wait in the game's state are tried again
+	EventCaughtUp  // Player has connected for the first time since the match was restored
 )
 
 // Event is one event of a tick as it is journaled.
@@ -142,6 +150,10 @@ type Event struct {
 	Number uint32 // EventCommand: the command's number; EventSpend: the generation; EventPause: 0 to 2
 	Join   Join   // EventJoin and EventExpect only
 	Data   []byte
+
+	// From Format8 on.
+	Marks   Marks   // of the value in Join.Save or in Data, which then has none itself
+	Refusal Refusal // EventAnswer only
 }
 
 // Join is who takes a seat.
@@ -180,7 +192,7 @@ type Record struct {
 
 	// RevisedInput says that the tick has used a rule that releases up to v0.5.0 lack: input is repeated for a time
 	// instead of 8 ticks, keeps its picture for a drawn frame and its angles for good, and nothing is rewound across
-	// a teleport.
+	// a teleport. From Format8 on, those rules always apply, and it is false.
 	RevisedInput bool
 
 	Events []Event
@@ -195,5 +207,7 @@ func (r *Record) BeyondFormat5() bool {
 	return r.Skips() || slices.ContainsFunc(r.Events, func(e Event) bool { return e.Kind == EventForget })
 }
 
-// Skips reports whether the record has an EventSkip.
-func (r *Record) Skips() bool { return len(r.Events) > 0 && r.Events[0].Kind == EventSkip }
+// Skips reports whether the record begins with an EventSkip, or with one of the events that stand in its place.
+func (r *Record) Skips() bool {
+	return len(r.Events) > 0 && slices.Contains([]EventKind{EventSkip, EventDecline, EventRedeliver}, r.Events[0].Kind)
+}

@@ -57,6 +57,8 @@ type arrivals struct {
 	forgotten uint32 // and of one that was dropped unsettled
 	receipts  []receipt
 	inbound   []inbound
+
+	restores uint32 // Emitted.Timeline, from journal.Format8 on
 }
 
 // Inbound is a player who is on the way from another match.

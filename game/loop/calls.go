@@ -28,7 +28,9 @@ type Call struct {
 	Payers []string
 
 	status callStatus
-	reply  []byte // or the text of an error
+	reply  []byte          // or the text of an error
+	code   journal.Refusal // of that error
+	stored *storedRequest  // derived from Request; never changed in place
 }
 
 // callStatus is stored, and is the first byte of a journal.EventAnswer.
@@ -52,14 +54,15 @@ func (c *Call) answer() game.Answer {
 	if c.status == callReplied {
 		return game.Answer{Call: c.Call, Reply: c.reply}
 	}
-	return game.Answer{Call: c.Call, Err: calls.Error{Text: string(c.reply), Kind: errorKinds[c.status]}}
+	return game.Answer{Call: c.Call, Err: calls.Error{Text: string(c.reply), Kind: errorKinds[c.status], Code: c.code}}
 }
 
 func (c *Call) answered() bool { return c.status != callWaiting }
 
 // Resolve gives a match the outcome of a call of Info.Pending; the bytes are copied. The game gets the text of err, and
 // can tell whether it wraps game.ErrCallRefused or game.ErrCallUnknown. An answer to a call that is no longer pending
-// is ignored. Errors are ErrOver and ErrBusy. Any goroutine.
+// is ignored. The refusal of a grant needs its code; see journal.RefusalOf.
+// Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Resolve(number uint32, reply []byte, err error) error {
 	if err == nil {
 		err = calls.AdmitReply(reply)
@@ -69,7 +72,8 @@ func (m *Match) Resolve(number uint32, reply []byte, err error) error {
 		flat := calls.Flatten(err)
 		status, reply = max(callFailed, callStatus(slices.Index(errorKinds[:], flat.Kind))), []byte(flat.Text)
 	}
-	return m.put(item{kind: itemCallAnswer, number: number, data: append([]byte{byte(status)}, reply...)})
+	data := append([]byte{byte(status)}, reply...)
+	return m.put(item{kind: itemCallAnswer, number: number, data: data, code: journal.RefusalOf(err)})
 }
 
 // Call implements game.Caller.
@@ -102,6 +106,12 @@ func (h host) ReplaceRequest(old, request []byte) {
 	}
 }
 
+// SetSender implements cause.Calls.
+func (h host) SetSender(index int, request []byte, payers []string) {
+	call := &h.c.progress.Calls[index]
+	call.Request, call.Payers = request, payers
+}
+
 // CallCount implements cause.Calls.
 func (h host) CallCount() int { return len(h.c.progress.Calls) }
 
@@ -131,6 +141,7 @@ func (c *Core) noteAnswer(e *journal.Event) error {
 	for i := range c.progress.Calls {
 		if call := &c.progress.Calls[i]; call.Number == e.Number && !call.answered() {
 			call.status, call.reply, c.outboxChanged = callStatus(e.Data[0]), slices.Clone(e.Data[1:]), true
+			call.code = e.Refusal
 		}
 	}
 	return nil

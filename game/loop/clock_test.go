@@ -32,7 +32,7 @@ func TestClockFollowsTheNodeAndNeverGoesBack(t *testing.T) {
 		}
 		tell(t, m, l, "ring 3600000")
 		wait(3000)
-		if wantNow(); anchors > 1 || m.Header().Format != journal.Format6 {
+		if wantNow(); anchors > 1 || m.Header().Format != journal.Default() {
 			t.Errorf("%d anchors in format %d", anchors, m.Header().Format)
 		}
 		offset.Store(int64(2 * time.Hour))

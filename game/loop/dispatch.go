@@ -61,7 +61,7 @@ func (m *Match) withOutbox(p Pending) Pending {
 		if m.core.delays(&call) {
 			m.infos.delayed = true
 		} else if !call.answered() {
-			call.Inherited = call.Owner != m.cfg.Owner
+			call.Inherited, call.stored = call.Owner != m.cfg.Owner, nil
 			if p.Calls == nil {
 				p.Calls = make([]Call, 0, len(all.Calls))
 			}
@@ -91,9 +91,36 @@ func (c *Core) appendOutbox(b []byte) []byte {
 		call := &p.Calls[i]
 		b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, call.Number), call.Tick), call.Timeout)
 		b = append(le.AppendUint64(b, call.Owner), flags(call.ReadOnly), byte(call.status))
-		b = appendBytes(appendBytes(appendBytes(appendText(b, call.Service), call.Request), call.Note), call.reply)
+		b = c.appendCallData(appendText(b, call.Service), call)
 	}
 	return b
+}
+
+func (c *Core) appendCallData(b []byte, call *Call) []byte {
+	if !c.has(journal.Format8) {
+		return appendBytes(appendBytes(appendBytes(b, call.Request), call.Note), call.reply)
+	}
+	request := call.storedRequest()
+	reply, marks := journal.SplitMarks(call.reply)
+	b = appendBytes(appendBytes(appendBytes(b, request.plain), call.Note), reply)
+	b = append(marks.Append(request.marks.Append(b)), byte(call.code))
+	b = binary.LittleEndian.AppendUint32(b, uint32(len(call.Payers)))
+	for _, id := range call.Payers {
+		b = appendText(b, id)
+	}
+	return b
+}
+
+func (c *Core) loadCallData(r *reader, call *Call) {
+	call.Request, call.Note, call.reply = slices.Clone(r.bytes()), slices.Clone(r.bytes()), slices.Clone(r.bytes())
+	if !c.has(journal.Format8) {
+		return
+	}
+	call.Request = attachRequest(call.Service, call.Request, r.marks())
+	call.reply, call.code = r.marks().Attach(call.reply), journal.Refusal(r.u8())
+	for n := r.count(4); n > 0; n-- {
+		call.Payers = append(call.Payers, string(r.bytes()))
+	}
 }
 
 func (c *Core) loadOutbox(r *reader) {
@@ -113,7 +140,7 @@ func (c *Core) loadOutbox(r *reader) {
 	for n := r.count(38); n > 0; n-- {
 		call := Call{Number: r.u32(), Tick: r.u32(), Call: game.Call{Timeout: r.u32()}, Owner: r.u64()}
 		call.ReadOnly, call.status, call.Service = r.u8()&1 != 0, callStatus(r.u8()), string(r.bytes())
-		call.Request, call.Note, call.reply = slices.Clone(r.bytes()), slices.Clone(r.bytes()), slices.Clone(r.bytes())
+		c.loadCallData(r, &call)
 		r.bad = r.bad || call.status > callPanicked || call.Number > p.lastCall
 		p.Calls = append(p.Calls, call)
 	}

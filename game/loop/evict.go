@@ -19,7 +19,7 @@ func Evict(def game.Def, head journal.Header, state []byte, later []journal.Join
 		return nil, nil, err
 	}
 	c.revived = c.revived || revived
-	err = c.Apply(&journal.Record{Tick: c.tick + 1, Events: skipEvents([]cause.ID{{Kind: cause.Halt}}, false)})
+	err = c.Apply(&journal.Record{Tick: c.tick + 1, Events: c.skipEvents([]cause.ID{{Kind: cause.Halt}}, false)})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -93,7 +93,7 @@ func (m *Match) applyHalted(rec *journal.Record) bool {
 	if len(rec.Events) > 0 {
 		m.failure.active = rec.Tick
 	}
-	rec.Events = append(skipEvents([]cause.ID{{Kind: cause.Halt}}, false), rec.Events...)
+	rec.Events = append(m.core.skipEvents([]cause.ID{{Kind: cause.Halt}}, false), rec.Events...)
 	m.failure.halted = m.try(rec) == nil
 	return m.failure.halted
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// flagHashByParts is a bit of the flag byte in a state of saveVersionSections. It says that the state hash is a
+// flagHashByParts is a bit of the flag byte from saveVersionSections on. It says that the state hash is a
 // rope.Hash instead of XXH64.
 const flagHashByParts = 32
 
@@ -39,7 +39,7 @@ func StateHash(state []byte) uint64 {
 	if r := (reader{b: state}); hasSaveTable(state) && readSaveTable(&r, func(digest, []byte) {}) {
 		state = r.b
 	}
-	if len(state) > 2 && state[0] == saveVersionSections && state[2]&flagHashByParts != 0 {
+	if len(state) > 2 && state[0] >= saveVersionSections && state[2]&flagHashByParts != 0 {
 		return uint64(rope.Hash(0).Update(state))
 	}
 	return xxhash.Sum64(state)

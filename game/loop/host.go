@@ -148,12 +148,15 @@ func anonymous(k journal.EventKind) bool {
 
 // event applies one journaled event to the players and passes on what the rules see.
 func (c *Core) event(e *journal.Event) error {
+	if e.Marks != (journal.Marks{}) {
+		e = attachEvent(*e)
+	}
 	if c.head.Outbox && e.Kind >= journal.EventOwner && e.Kind <= journal.EventRevived {
 		return c.outboxEvent(e)
 	}
 	switch e.Kind {
-	case journal.EventSkip:
-		return c.causes.ReadSkips(e.Data)
+	case journal.EventSkip, journal.EventDecline, journal.EventRedeliver:
+		return c.causes.Read(e)
 	case journal.EventClock:
 		return c.noteClock(e)
 	case journal.EventForget:
@@ -207,6 +210,9 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventAdvance:
 		return c.advanceNumbers(p, e)
+	case journal.EventCaughtUp:
+		p.restored = restoreMark{}
+		return nil
 	case journal.EventStored:
 		c.progress.stored(e.Number)
 		return nil

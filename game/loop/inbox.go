@@ -70,6 +70,7 @@ const (
 // item is one thing that somebody left for a match.
 type item struct {
 	kind   itemKind
+	code   journal.Refusal // of an answer
 	link   Link
 	sample Sample
 	number uint32 // command number, message acknowledged, Outcome of a stop

@@ -66,12 +66,12 @@ func (l *largeSaves) collect(c *Core) {
 	}
 	for _, p := range c.players { // these first, because pending saves come and go
 		if p.who.Lease != 0 || p.who.Save != "" {
-			add(p.who.Save)
+			add(c.seatedSave(p).plain)
 		}
 	}
 	l.next = len(refs)
-	for _, s := range c.progress.Saves {
-		add(s.Data)
+	for _, s := range c.pendingSaves() {
+		add(s.plain)
 	}
 	changed = changed || len(refs) != len(l.refs)
 	clear(l.refs)
@@ -100,25 +100,25 @@ func (l *largeSaves) digestOf(data string, more []saveEntry) digest {
 }
 
 // appendSave writes a player's save into the ordinary state: first the pending ones, and then those of the seats.
-func (c *Core) appendSave(b []byte, data string) []byte {
+func (c *Core) appendSave(b []byte, s *storedSave) []byte {
 	l := &c.large
 	if !c.head.LargeSaves {
-		return appendText(b, data)
+		return c.appendMarks(appendText(b, s.plain), s)
 	}
 	sum := &l.refs[l.next%len(l.refs)].sum
 	l.next++
-	return append(b, sum[:]...)
+	return c.appendMarks(append(b, sum[:]...), s)
 }
 
 func (c *Core) loadSave(r *reader) string {
 	if !c.head.LargeSaves {
-		return string(r.bytes())
+		return c.loadMarks(r, string(r.bytes()))
 	}
 	var sum digest
 	copy(sum[:], r.take(len(sum)))
 	data, ok := c.large.loaded[sum]
 	r.bad = r.bad || !ok
-	return data
+	return c.loadMarks(r, data)
 }
 
 // load reads the table for loadSave.

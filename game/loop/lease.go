@@ -75,16 +75,18 @@ func (c *Core) appendParting(b []byte) []byte {
 	le := binary.LittleEndian
 	b = le.AppendUint32(b, uint32(len(c.parting)))
 	for _, p := range c.parting {
-		b = appendText(appendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.ID), p.who.Save)
+		save := c.seatedSave(p)
+		b = appendText(appendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.ID), save.plain)
+		b = c.appendMarks(b, save)
 	}
 	return b
 }
 
-func (r *reader) parting() (list []*player) {
+func (c *Core) loadParting(r *reader) {
+	c.parting = nil
 	for n := r.count(20); n > 0; n-- {
 		p := &player{number: r.u32()}
-		p.who.Lease, p.who.ID, p.who.Save = r.u64(), string(r.bytes()), string(r.bytes())
-		list = append(list, p)
+		p.who.Lease, p.who.ID, p.who.Save = r.u64(), string(r.bytes()), c.loadMarks(r, string(r.bytes()))
+		c.parting = append(c.parting, p)
 	}
-	return list
 }

@@ -53,6 +53,8 @@ type progress struct {
 	leavers  []Standing // of the current round, and its final lines
 	owner    uint64     // of the last journal.EventOwner
 	lastCall uint32     // number
+
+	storedSaves []storedSave // derived from Saves
 }
 
 // forget removes the events and calls of a tick that has failed.
@@ -212,8 +214,9 @@ func (c *Core) appendProgress(b []byte) []byte {
 	le := binary.LittleEndian
 	b = appendRounds(b, c.progress.Rounds)
 	b = le.AppendUint32(b, uint32(len(c.progress.Saves)))
-	for _, s := range c.progress.Saves {
-		b = c.appendSave(le.AppendUint32(le.AppendUint64(appendText(b, s.ID), s.Lease), s.Tick), s.Data)
+	stored := c.pendingSaves()
+	for i, s := range c.progress.Saves {
+		b = c.appendSave(le.AppendUint32(le.AppendUint64(appendText(b, s.ID), s.Lease), s.Tick), &stored[i])
 	}
 	b = appendLines(b, c.progress.leavers)
 	var owners uint32
@@ -221,7 +224,7 @@ func (c *Core) appendProgress(b []byte) []byte {
 	b = le.AppendUint32(b, 0)
 	for _, p := range c.players {
 		if p.who.Lease != 0 || p.who.Save != "" {
-			b = c.appendSave(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.Save)
+			b = c.appendSave(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), c.seatedSave(p))
 			owners++
 		}
 	}

@@ -27,7 +27,10 @@ type player struct {
 	repeats  uint8      // ticks for which last was repeated
 	hasInput bool       // last is valid
 
-	out outbox // reliable messages not yet acknowledged
+	out      outbox // reliable messages not yet acknowledged
+	restored restoreMark
+
+	stored storedSave // derived from who.Save
 
 	// this tick only, not saved
 	now  [game.MaxInputsTick]game.Input

@@ -7,6 +7,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // This file says what the game gets for a player who has no sample in a tick.
@@ -16,6 +17,9 @@ const slowestScreen = 30
 
 // RevisedInput implements hosting.Extras.
 func (h host) RevisedInput() bool {
+	if h.c.has(journal.Format8) {
+		return true
+	}
 	h.c.revisedInput = h.c.revisedInput || h.c.causes.New
 	return h.c.revisedInput
 }

@@ -58,15 +58,69 @@ func (m *Match) replicateState(rec *journal.Record) {
 // client returns. Each number may jump once.
 type rollback struct {
 	attach, command, sample bool
-	message                 uint32 // newest message in the restored state
+	restoreMark
+}
+
+// restoreMark has the number of a player's newest message in the states from which the match has been restored since
+// they last connected. Their client may know the following numbers as those of messages that were undone. It is match
+// state from journal.Format8 on, so that it outlasts a further restart or change of node.
+type restoreMark struct {
+	stored        bool
+	first, latest uint32 // of those states
+}
+
+// markRestore precedes the first checkpoint of a match that is Config.Restored.
+func (c *Core) markRestore() {
+	if !c.has(journal.Format8) {
+		return
+	}
+	for _, p := range c.players {
+		if !p.restored.stored {
+			p.restored = restoreMark{stored: true, first: p.out.next}
+		}
+		p.restored.latest, c.savedFor = p.out.next, 0
+	}
+}
+
+func (c *Core) appendRestoreMarks(b []byte) []byte {
+	le := binary.LittleEndian
+	for _, p := range c.players {
+		if m := &p.restored; m.stored {
+			b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, p.number), m.first), m.latest)
+		}
+	}
+	return b
+}
+
+func (c *Core) loadRestoreMarks(r *reader) {
+	for len(r.b) > 0 && !r.bad {
+		p := c.find(r.u32())
+		if p == nil {
+			r.bad = true
+			return
+		}
+		p.restored = restoreMark{true, r.u32(), r.u32()}
+	}
 }
 
 // allowRollback marks all seats as possibly behind their clients.
 func (p *planner) allowRollback() {
 	p.continued = true
 	for _, s := range p.seats {
-		s.behind = rollback{attach: true, command: true, sample: true, message: p.core.find(s.number).out.next}
+		x := p.core.find(s.number)
+		s.behind = rollback{attach: true, command: true, sample: true, restoreMark: x.restored}
+		if !x.restored.stored {
+			s.behind.first, s.behind.latest = x.out.next, x.out.next
+		}
 	}
+}
+
+// caughtUp notes that a client has its message numbers from this match from now on.
+func (p *planner) caughtUp(s *seatOf) {
+	if s.behind.stored {
+		p.event(journal.Event{Kind: journal.EventCaughtUp, Player: s.number})
+	}
+	s.behind.attach, s.behind.stored = false, false
 }
 
 // catchUp adopts the numbers that a client of a continued match presents. s is nil if the player has no seat.
@@ -77,9 +131,13 @@ func (p *planner) catchUp(s *seatOf, a *Attach) {
 		p.lastNo = a.Player
 		p.event(journal.Event{Kind: journal.EventAdvance, Number: a.Player})
 	case s != nil && s.behind.attach && a.Player == s.number && a.Gen >= s.spent:
-		s.behind.attach = false
+		p.caughtUp(s)
+		had := s.behind.first
+		if a.Gen > s.spent { // a welcome has been undone, after which the client got all that the latest state has
+			had = s.behind.latest
+		}
 		s.issued = max(s.issued, a.Gen)
-		if had := s.behind.message; a.Message > had && a.Message-had <= maxLostMessages {
+		if a.Message > had && a.Message-had <= maxLostMessages {
 			data := binary.LittleEndian.AppendUint32(nil, had)
 			p.event(journal.Event{Kind: journal.EventAdvance, Player: s.number, Number: a.Message, Data: data})
 		}

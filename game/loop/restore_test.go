@@ -2,9 +2,11 @@ package loop
 
 import (
 	"log/slog"
+	"slices"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // moved continues a match of the scribe as another node would.
@@ -61,4 +63,40 @@ func TestClientThatHasReturnedIsNotAhead(t *testing.T) {
 			t.Errorf("the second message has become number %d", next)
 		}
 	})
+}
+
+// The client has seen message 1, which the restore undoes, and is away while the match continues once more.
+func TestMessagesAfterARestoreOutlastTheNextMove(t *testing.T) {
+	for name, x := range map[string]struct {
+		restoredAgain, hadReturned bool
+		want                       []string
+	}{
+		"change of node":    {false, false, []string{"first", "second"}},
+		"restart":           {true, false, []string{"first", "second"}},
+		"its return undone": {true, true, []string{"second"}},
+	} {
+		bubble(t, func(t *testing.T) {
+			m, l := startScribe(t, func(c *Config) { c.Format = journal.Format8 })
+			m = moved(t, m, true)
+			ok(t, m.Announce("first"))
+			wait(2)
+			m = moved(t, m, x.restoredAgain)
+			ok(t, m.Announce("second"))
+			wait(2)
+			ahead := resume(l)
+			ahead.Message = 1
+			if x.hadReturned { // and got "first" as message 2
+				ahead.Gen, ahead.Message = ahead.Gen+1, 2
+			}
+			enter(t, m, "a", ahead)
+			stop(m)
+			<-m.Done()
+			var got []string
+			p := m.Core().players[0]
+			p.out.after(ahead.Message, func(_ uint32, _ uint8, data []byte) { got = append(got, string(data)) })
+			if !slices.Equal(got, x.want) || p.restored.stored {
+				t.Errorf("%s: the client gets %q, want %q; the mark is %v", name, got, x.want, p.restored)
+			}
+		})
+	}
 }

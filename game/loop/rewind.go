@@ -2,6 +2,7 @@ package loop
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -28,7 +29,7 @@ func (c *Core) Vacate(step bool) error {
 	}
 	rec := &journal.Record{Tick: c.tick + 1, Void: true}
 	if c.paused { // so that its timers keep waiting too
-		rec.Events = skipEvents([]cause.ID{{Kind: cause.Farewell}}, false)
+		rec.Events = c.skipEvents([]cause.ID{{Kind: cause.Farewell}}, false)
 	}
 	return c.Apply(rec)
 }
@@ -68,27 +69,47 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	g.Pending = Pending{Rounds: now.progress.Rounds, Saves: now.progress.Saves,
 		Calls: append(givenUp(g.Calls, now.progress.Calls), now.progress.Calls...)}
 	g.lastCall, c.arrivals = max(g.lastCall, now.progress.lastCall), now.arrivals
-	c.arrivals.setTimeline(max(c.arrivals.timeline()+1, head.Epoch)) // the epoch rises even if the state is lost
+	c.setTimeline(max(c.arrivals.timeline()+1, head.Epoch)) // the epoch rises even if the state is lost
+	c.adoptFormat()
 	c.redate()
 	return now.progress.Events, nil
 }
 
-// timelineKey is that of the receipt whose serial is Emitted.Timeline. The saved state has no other room for it that
-// v0.4.0 would keep. It is the first receipt, and is never settled and so never dropped.
+// timelineKey is that of the receipt whose serial is Emitted.Timeline before journal.Format8. It is the first receipt,
+// and is never settled and so never dropped.
 const timelineKey = "timeline"
 
 func (a *arrivals) timeline() uint32 {
 	if len(a.receipts) == 0 || a.receipts[0].key != timelineKey {
-		return 0
+		return a.restores
 	}
 	return a.receipts[0].serial
 }
 
-func (a *arrivals) setTimeline(n uint32) {
-	if a.timeline() == 0 {
-		a.receipts = slices.Insert(a.receipts, 0, receipt{key: timelineKey, lasting: true})
+// setTimeline stores the timeline where the match's format has it.
+func (c *Core) setTimeline(n uint32) {
+	a := &c.arrivals
+	a.receipts = slices.DeleteFunc(a.receipts, func(r receipt) bool { return r.key == timelineKey })
+	if c.has(journal.Format8) || n == 0 {
+		a.restores = n
+		return
 	}
-	a.receipts[0].serial, a.serial = n, max(a.serial, 1) // else no receipt is saved
+	a.receipts = slices.Insert(a.receipts, 0, receipt{key: timelineKey, serial: n, lasting: true})
+	a.restores, a.serial = 0, max(a.serial, 1) // else no receipt is saved
+}
+
+func (c *Core) appendTimeline(b []byte) []byte {
+	if c.arrivals.restores == 0 {
+		return b
+	}
+	return binary.LittleEndian.AppendUint32(b, c.arrivals.restores)
+}
+
+func (c *Core) loadTimeline(r *reader) {
+	c.arrivals.restores = r.u32()
+	for i := range c.progress.Events {
+		c.progress.Events[i].Timeline = c.arrivals.timeline()
+	}
 }
 
 // givenUp returns the calls of an earlier state, each with an answer, so that none runs again. It leaves out those that

@@ -20,10 +20,13 @@ const (
 	saveVersionBacklog  = 6 // the progress only with a store, and then the backlogs
 	saveVersionLarge    = 7 // the players' saves, and then a state of another version; see largesaves.go
 	saveVersionSections = 8 // saveVersionBacklog, and then tagged sections; see sections.go
+	saveVersionMarks    = 9 // likewise, with further fields after each save and call; see marks.go
 )
 
 func (c *Core) saveVersion() byte {
 	switch {
+	case c.has(journal.Format8):
+		return saveVersionMarks
 	case c.has(journal.Format7):
 		return saveVersionSections
 	case c.has(journal.Format5):
@@ -209,7 +212,7 @@ func (c *Core) loadWorld(b []byte, pieces []rope.Piece) error {
 		if err := c.begin(c.round, nil); err != nil {
 			return err
 		}
-		if err := c.world.Load(b); err != nil {
+		if err := c.loadGame(b); err != nil {
 			return fmt.Errorf("game %s: load: %w", c.def.Name, err)
 		}
 		return nil

@@ -175,7 +175,7 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	}
 	s.runs, s.spent = s.runs-1, s.spent+1
 	m.size = s.size
-	s.rec.Events = append(skipEvents(s.withReasons(skips), m.faults.joinFailed), s.events...)
+	s.rec.Events = append(m.core.skipEvents(s.withReasons(skips), m.faults.joinFailed), s.events...)
 	var first *panicError
 	var site [16]uintptr
 	if tracker.Trace = true; many {
@@ -201,16 +201,9 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 }
 
 // skipEvents returns the events with which a record that skips some begins. With lock, a skipped join locks the match.
-func skipEvents(skips []cause.ID, lock bool) (events []journal.Event) {
+func (c *Core) skipEvents(skips []cause.ID, lock bool) []journal.Event {
 	if lock && len(skips) > 0 {
 		skips = append(slices.Clip(skips), cause.ID{Kind: cause.Lock})
 	}
-	for chunk := range slices.Chunk(skips, journal.MaxData/cause.MaxSize) {
-		e := journal.Event{Kind: journal.EventSkip}
-		for _, id := range chunk {
-			e.Data = id.Append(e.Data)
-		}
-		events = append(events, e)
-	}
-	return events
+	return cause.Encode(c.head.Format, skips)
 }

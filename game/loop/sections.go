@@ -10,8 +10,8 @@ import (
 // A section is an optional part of the saved state. From journal.Format7 on, each one that is not empty is saved as
 // its tag, a uint32 size and its bytes. The tags ascend, and a zero byte follows the last section.
 //
-// To store something new, add a line to sections. It is saved only from Format7 on, so it must stay empty in a match of
-// an earlier format: check Core.has, or derive it from an event that journal.Format.Allows only there. If a game cannot
+// To store something new, add a line to sections. Released nodes do not know it, so it must stay empty in a match of
+// a released format: check Core.has, or derive it from an event that journal.Format.Allows only there. If a game cannot
 // do without it, say so in neededFormat. Core.Replace decides whether it goes back with a restored world.
 //
 // A state with an unknown section is refused, because a node that ignored it would compute other ticks. So once a
@@ -27,11 +27,15 @@ type section struct {
 }
 
 var sections = []section{
-	{tag: 1, flag: 32, append: (*Core).appendParting, load: func(c *Core, r *reader) { c.parting = r.parting() }},
+	{tag: 1, flag: 32, append: (*Core).appendParting, load: (*Core).loadParting},
 	{tag: 2, flag: 64, append: (*Core).appendAnchor, load: (*Core).loadAnchor},
 	{tag: 3, flag: 128, append: (*Core).appendReceipts, load: (*Core).loadReceipts},
 	{tag: 4, append: (*Core).appendLineup, load: (*Core).loadLineup},
 	{tag: 5, append: (*Core).appendExtraAxes, load: (*Core).loadExtraAxes},
+
+	// From Format8 on.
+	{tag: 6, append: (*Core).appendTimeline, load: (*Core).loadTimeline},
+	{tag: 7, append: (*Core).appendRestoreMarks, load: (*Core).loadRestoreMarks},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

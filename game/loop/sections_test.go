@@ -20,6 +20,8 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		c.parting = []*player{{number: 1, who: journal.Join{ID: "a", Save: "s", Lease: 7, Receipts: "12345678"}}}
 		c.players, c.lastNum = []*player{{number: 2, last: game.Input{Extra: [8]int16{7: -1}}}}, 2
 		c.setTime(1234)
+		c.setTimeline(3)
+		c.markRestore()
 		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
 	}
 	return c

@@ -17,7 +17,15 @@ import (
 const notAdmittedText = "an error in the game keeps you from joining"
 
 // Causes implements hosting.Extras.
-func (h host) Causes() any { return &h.c.causes }
+func (h host) Causes() any {
+	h.c.causes.Format = h.c.head.Format
+	return &h.c.causes
+}
+
+// Withholds reports whether a tick ran without some of its events or inputs, because the game failed on them.
+func Withholds(rec *journal.Record) bool {
+	return rec.Void || slices.ContainsFunc(rec.Events, cause.Withholds)
+}
 
 // trackTick prepares the tracker for a record.
 func (c *Core) trackTick(rec *journal.Record) {

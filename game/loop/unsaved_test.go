@@ -196,6 +196,7 @@ func TestEventsThatDoNotFitCostLinearWork(t *testing.T) {
 			return nil
 		})
 		inVaultWith(t, handler, r, func(t *testing.T, v *vaultRig) {
+			runs.Store(0)
 			v.play("command", "fill")
 			for i := range uint64(3 * count) {
 				words := "fill"

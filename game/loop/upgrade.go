@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -137,7 +138,21 @@ func (c *Core) Raise(f journal.Format) bool {
 	if !c.has(f) {
 		c.head.Format, c.head.Store = f, c.head.HasStore()
 		c.startPast()
+		c.adoptFormat()
 	}
 	c.head.Outbox, c.head.LargeSaves, c.savedFor = true, large, 0
 	return true
+}
+
+// adoptFormat converts what is not kept alike in all formats, after the match's has changed.
+func (c *Core) adoptFormat() {
+	c.setTimeline(c.arrivals.timeline())
+	for i := range c.progress.Calls {
+		if call := &c.progress.Calls[i]; call.status == callRefused && call.code == 0 {
+			call.code = calls.RefusalInText(string(call.reply))
+		}
+	}
+	if w, ok := c.world.(interface{ UseFormat(journal.Format) }); ok { // see package structs
+		w.UseFormat(c.head.Format)
+	}
 }

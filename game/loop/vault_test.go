@@ -12,6 +12,8 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -166,10 +168,17 @@ func inVault(t *testing.T, name string, run func(t *testing.T, v *vaultRig)) {
 }
 
 func inVaultWith(t *testing.T, name string, rules structs.Rules[vault], run func(t *testing.T, v *vaultRig)) {
-	t.Run(name, func(t *testing.T) {
+	for format := journal.Format7; format <= journal.Latest(); format++ {
+		inVaultAt(t, name, format, rules, run)
+	}
+}
+
+func inVaultAt(t *testing.T, name string, f journal.Format, rules structs.Rules[vault], run func(*testing.T, *vaultRig)) {
+	t.Run(fmt.Sprint(name, " in format ", f), func(t *testing.T) {
 		bubble(t, func(t *testing.T) {
 			v, def := &vaultRig{t: t}, rules.Game()
 			v.Match = startRecorded(t, func(c *Config) {
+				c.Format = f
 				c.Game, c.Progress, c.Log = def, true, slog.New(slog.NewTextHandler(&v.log, nil))
 			})
 			var err error
@@ -232,6 +241,11 @@ func (v *vaultRig) replied(reply <-chan Reply, inSim error) {
 	if v.told = append(v.told, fmt.Sprint((<-reply).Err)); !slices.Contains(v.told, fmt.Sprint(inSim)) {
 		v.t.Errorf("the server replies %q, and the Sim %v", v.told, inSim)
 	}
+}
+
+// storeRefusal returns the error with which the store refuses a grant.
+func storeRefusal(text string) error {
+	return calls.Error{Text: text, Kind: game.ErrCallRefused, Code: calls.RefusalInText(text)}
 }
 
 // resolve answers the oldest call.

@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -23,7 +22,7 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 				v.order(2, "command", "take")
 				v.play(handler, words)
 				v.want(2, 95, "a>friend")
-				v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, calls.NoPlayer))
+				v.resolve(nil, storeRefusal(calls.NoPlayer))
 				v.want(2, 95, ">a")
 			})
 		}
@@ -31,7 +30,7 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 	inVault(t, "prize", func(t *testing.T, v *vaultRig) {
 		v.play("timer", "earn gift")
 		v.want(1, 105, ">friend")
-		v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, calls.NoKind))
+		v.resolve(nil, storeRefusal(calls.NoKind))
 		if v.want(1, 105); v.Info().Waiting != 1 {
 			t.Error("the grant does not wait")
 		}
@@ -39,7 +38,7 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 	inVault(t, "prize for a player who has too many", func(_ *testing.T, v *vaultRig) {
 		v.play("timer", "earn gift")
 		for range 2 {
-			v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, calls.TooMany))
+			v.resolve(nil, storeRefusal(calls.TooMany))
 			v.want(1, 105)
 			v.pass(61 * 30)
 			v.want(1, 105, ">friend")
@@ -87,7 +86,7 @@ func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
 		}
 		c, err := Upgrade(r.Game(), c.head, c.Save())
 		ok(t, err)
-		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1, Events: skipEvents(skips, false)}))
+		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1, Events: cause.Encode(journal.Format7, skips)}))
 		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 		return c
 	}
@@ -117,7 +116,7 @@ func TestEarlierRecordsKeepTheirResults(t *testing.T) {
 	}
 	refusal := journal.Event{Kind: journal.EventAnswer, Number: 1, Data: []byte{byte(callRefused)}}
 	ok(t, c.Apply(&journal.Record{Tick: 3, Hash: 1, Events: []journal.Event{refusal}}))
-	panicked, skip := withTimer(t), skipEvents([]cause.ID{{Kind: cause.Timer, Number: 1}}, false)
+	panicked, skip := withTimer(t), cause.Encode(journal.Format7, []cause.ID{{Kind: cause.Timer, Number: 1}})
 	ok(t, panicked.Apply(&journal.Record{Tick: 2, Hash: 1, Events: skip}))
 	if c.Waiting()+len(c.progress.Calls)+panicked.Waiting() > 0 {
 		t.Error("something is kept")
@@ -157,7 +156,7 @@ func TestRefusedGrantWithoutRefundIsLeftToTheGame(t *testing.T) {
 	for _, why := range []string{calls.NoPlayer, calls.NoKind, "malformed"} {
 		inVault(t, why, func(t *testing.T, v *vaultRig) {
 			v.play("command", "take send")
-			v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, why))
+			v.resolve(nil, storeRefusal(why))
 			if v.want(1, 95); v.Info().Waiting > 0 || !strings.Contains(v.log.String(), "grant failed") {
 				t.Error(&v.log)
 			}
@@ -213,7 +212,7 @@ func TestArrivalThatPanicsWaitsForAFix(t *testing.T) {
 
 func TestWorldWakesForWaitingEvents(t *testing.T) {
 	c := withTimer(t)
-	skips := skipEvents([]cause.ID{cause.SaveInvalid.For(1), {Kind: cause.Timer, Number: 1}}, false)
+	skips := cause.Encode(journal.Format7, []cause.ID{cause.SaveInvalid.For(1), {Kind: cause.Timer, Number: 1}})
 	ok(t, c.Apply(&journal.Record{Tick: 2, Events: append(skips, journal.Event{Kind: game.EventLeave, Player: 1})}))
 	for range 300 {
 		rec := journal.Record{Tick: c.tick + 1}

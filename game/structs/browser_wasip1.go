@@ -66,7 +66,7 @@ func (*Tick) call(service, any, []byte)            {}
 func (*Tick) transfer(game.Transfer, any)          {}
 func (*Tick) startTimer(float64, any) uint32       { return 0 }
 func (*Tick) startDateTimer(game.Time, any) uint32 { return 0 }
-func (*Tick) grant(game.Grant, any, bool)          {}
+func (*Tick) grant(game.Grant, any, bool, bool)    {}
 func (*Tick) cancelTimer(uint32) bool              { return false }
 func (*node) differ(_, _ unsafe.Pointer) bool      { return false }
 func (*Bot) setInput(any)                          {}
@@ -124,3 +124,4 @@ func (*match) saveBytes(uint32, []byte)        {}
 func (*match) findLiveSaves()                  {}
 func (*match) endHandler()                     {}
 func (*match) endStep()                        {}
+func (*match) followHost(*game.Tick)           {}

@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -164,7 +165,7 @@ func (t *Tick) call(s service, request any, note []byte) {
 // refuse has the handler of a call told that it was refused at once.
 func (t *Tick) refuse(c game.Call, err error) {
 	reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")
-	t.deferred.Refused = append(t.deferred.Refused, refusal{c.Service, string(c.Request), string(c.Note), reason})
+	t.deferred.Refused = append(t.deferred.Refused, t.match.newRefusal(callRefused, c, reason))
 }
 
 // AwaitedBy implements game.Awaiter.
@@ -199,6 +200,7 @@ func (m *match) replyAwaited(a *game.Answer, reply any, err error) {
 // answerRefused tells the handlers of the calls that have been refused so far. Calls that they make and that are
 // refused wait for the next tick, so that a handler which retries does not loop for ever.
 func (m *match) answerRefused() {
+	m.nameSenders() // of grants that may be in the list
 	list := m.deferred.Refused
 	m.deferred.Refused = nil
 	for i, r := range list {
@@ -211,19 +213,17 @@ func (m *match) answerRefused() {
 		if m.tick.Intermission {
 			id.Number++
 		}
-		m.deliver(id, cause.Detail{Name: r.Service, Lost: r.Request}, r.event())
+		u := r.event()
+		m.deliver(id, cause.Detail{Name: cmp.Or(r.Service, u.Name), Lost: r.Request}, u)
 	}
 }
 
 func (r refusal) event() *unhandled {
 	err := fmt.Errorf("%w: %s", game.ErrCallRefused, r.Reason)
-	if r.Service == refusedTransfer {
-		result := game.TransferResult{Err: err}
-		_ = json.Unmarshal([]byte(r.Request), &result.Transfer) // Tick.transfer has encoded it
-		return outcomeEvent(result)
+	if r.kind() == transferRefused {
+		return outcomeEvent(game.TransferResult{Transfer: r.transfer(), Err: err})
 	}
-	call := game.Call{Service: r.Service, Request: []byte(r.Request), Note: []byte(r.Note)}
-	return answerEvent(game.Answer{Call: call, Err: err})
+	return answerEvent(game.Answer{Call: r.call(), Err: err})
 }
 
 func (m *match) invoke(in *game.Invocation) {

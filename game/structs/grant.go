@@ -20,15 +20,26 @@ type Grant[T any] struct {
 	Refund bool
 }
 
-// Send gives a value to the player with an ID, and returns at once; see [game.Tick.Grant]. Remove whatever the value
-// represents from the state in the same tick. The grant's From is the player of the command, or in any other handler
-// the one player whose save has just lost something. Unless the game has a [GrantOutcome], a grant that exceeds
-// [game.MaxPendingWrites] is sent later.
+// SendFrom gives a value to the player with the ID to, and returns at once; see [game.Tick.Grant]. from is the ID of the
+// player who pays for it, or "" for a reward. Take the value out of their save in the same tick: the grant then fails if
+// that change cannot be stored. A refund goes to them, even if they have left. Unless the game has a [GrantOutcome], a
+// grant that exceeds [game.MaxPendingWrites] is sent later.
 //
-// Send panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
+// SendFrom panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
+func (g Grant[T]) SendFrom(t *Tick, from, to string, value T) {
+	if !inBrowser && !t.Predicting {
+		t.grant(game.Grant{Kind: g.Name, From: from, To: to}, value, g.Refund, true)
+	}
+}
+
+// Send is [Grant.SendFrom] for the player whose command is running.
+//
+// Elsewhere, prefer SendFrom. The sender is then the one player whose save has lost what the grant gives, or else the
+// player for whom the handler runs, if it takes something from their save. Otherwise there is none. To learn what the
+// grant gives, Rules.Join and the handler of [Receive] may run on a scratch state.
 func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 	if !inBrowser && !t.Predicting {
-		t.grant(game.Grant{Kind: g.Name, To: playerID}, value, g.Refund)
+		t.grant(game.Grant{Kind: g.Name, To: playerID}, value, g.Refund, false)
 	}
 }
 

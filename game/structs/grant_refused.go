@@ -4,23 +4,14 @@ package structs
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // This file is what becomes of a refused grant in a game without a GrantOutcome for it.
-
-// queuedGrant is the Reason of a refusal that is sent again as soon as the match has room for another call.
-const queuedGrant = "too many grants are pending"
-
-func (r refusal) isQueued() bool { return r.Reason == queuedGrant }
-
-func (r refusal) grantCall() game.Call {
-	return game.Call{Service: game.GrantService, Request: []byte(r.Request), Note: []byte(r.Note)}
-}
 
 // resendSeconds is how long a grant waits whose player has too many.
 const resendSeconds = 60
@@ -47,7 +38,7 @@ func (m *match) sendGrant(g game.Grant, refund bool) {
 	queue := &m.deferred.Refused
 	room := len(*queue) < maxTimers && m.backlog.grants+len(c.Request) <= maxWaitingBytes
 	if errors.Is(err, calls.ErrCrowded) && room && m.handler(onGrantOutcome, g.Kind) == nil && m.amended() {
-		*queue = append(*queue, refusal{c.Service, string(c.Request), string(c.Note), queuedGrant})
+		*queue = append(*queue, m.newRefusal(grantQueued, c, ""))
 		m.backlog.grants += len(c.Request)
 		return
 	}
@@ -59,7 +50,7 @@ func (m *match) sendQueuedGrants() {
 	var rest []refusal
 	for _, r := range m.deferred.Refused {
 		if r.isQueued() {
-			if m.backlog.grants == 0 && m.tick.Tick.Call(r.grantCall()) == nil {
+			if m.backlog.grants == 0 && m.tick.Tick.Call(r.call()) == nil {
 				continue
 			}
 			m.backlog.grants += len(r.Request)
@@ -72,14 +63,14 @@ func (m *match) sendQueuedGrants() {
 // rescueGrant refunds a refused grant, or keeps it until the store may take it. It reports whether it has.
 func (m *match) rescueGrant(u *unhandled) bool {
 	g, _ := u.Answer.Grant()
-	why := u.err.Error() // only the text is stored
+	why := m.refusalOf(u.err)
 	refund := string(u.Answer.Note) == refundNote
 	refundable := refund && g.From != "" && g.From != g.To
-	crowded := strings.Contains(why, calls.TooMany) && !refundable
+	crowded := why == journal.RefusedTooMany && !refundable
 	switch {
 	case !u.refused():
 		return false
-	case crowded, strings.Contains(why, calls.NoKind), strings.HasSuffix(why, queuedGrant): // the last is from v0.5.0
+	case crowded, why == journal.RefusedNoKind:
 		stepMayRefund := m.rules.Step != nil && !refund && !u.waited // it finds the refusal in Tick.Answers
 		if stepMayRefund || !m.amended() {
 			return false
@@ -93,8 +84,9 @@ func (m *match) rescueGrant(u *unhandled) bool {
 			m.causes.RetryIn(m.tick.ticks(resendSeconds))
 		}
 	case refundable && m.amended():
-		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", why)
-		if g.To = g.From; strings.HasSuffix(why, calls.NoPlayer) {
+		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", u.err.Error())
+		g.To = g.From
+		if why == journal.RefusedNoPlayer {
 			g.From = "" // the node has stored the save that lacks the value
 		}
 		m.sendGrant(g, refund)

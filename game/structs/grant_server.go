@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
@@ -18,7 +19,8 @@ func grantKind(h *callback) game.GrantKind {
 	return game.GrantKind{Name: h.name, Example: example, Check: check}
 }
 
-func (t *Tick) grant(g game.Grant, value any, refund bool) {
+// grant sends a grant, which has its From already if it is named.
+func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 	var err error
 	if g.Data, err = t.encode(value, game.MaxGrantData); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
@@ -27,9 +29,23 @@ func (t *Tick) grant(g game.Grant, value any, refund bool) {
 	if oversized && isHandler(t.match.running) && t.match.amended() { // nor could this
 		panic(fmt.Sprintf("structs: the grant has %d bytes, the maximum is %d", len(g.Data), game.MaxGrantData))
 	}
-	t.match.setPayer(&g)
-	t.match.noteSent(g)
-	t.match.sendGrant(g, refund)
+	m := t.match
+	switch {
+	case named:
+		if i := slices.IndexFunc(t.Players, func(p game.Player) bool { return p.ID == g.From }); i >= 0 {
+			m.noteNamed(t.Players[i].Number)
+		}
+	case t.sender != 0 || !m.rules.Def.Saves || m.saves.blameless == nil: // the last is a migration
+		g.From = t.presentOrLeaving(t.sender).ID
+		m.noteNamed(t.sender)
+	case m.deferred.Format8 && m.recorder() != nil:
+		m.sendUnnamed(g, refund)
+		return
+	default:
+		m.setPayer(&g)
+	}
+	m.noteSent(g)
+	m.sendGrant(g, refund)
 }
 
 // Player is [game.Tick.Player]. In a game that accepts grants, it also returns the player whose command is running if
@@ -68,7 +84,7 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 		return
 	}
 	before := m.tick.Tick.Saved(player)
-	m.saves.failed = nil
+	m.saves.failed, m.subject = nil, player
 	_, err := h.run(m.state, &m.tick, player, g.Data)
 	if err == nil {
 		err = cmp.Or(m.saves.failed, m.writeLiveSave(player))

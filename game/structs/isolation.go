@@ -13,6 +13,7 @@ import (
 type isolation struct {
 	causes  *cause.Tracker // of the tick in progress; nil if the host never runs a tick again
 	running cause.ID
+	subject uint32 // the player for whom that handler runs, or 0
 	backlog backlog
 	census  census   // outlasts the Step
 	told    []uint32 // see tellUnsaved
@@ -39,15 +40,22 @@ func (m *match) handleEvents(t *game.Tick) bool {
 	m.sendQueuedGrants()
 	for i := range t.Events {
 		e := &t.Events[i]
-		why := m.run(m.causes.At(cause.Events, i), cause.Detail{}, func() { m.event(e) })
+		why := m.run(m.causes.At(cause.Events, i), cause.Detail{}, func() {
+			m.subject = e.Player
+			m.event(e)
+		})
 		if why != 0 && e.Kind == game.EventCommand {
 			_, id, _, awaited := splitCommand(e.Data)
 			m.reply(e.Player, string(id), awaited, nil, why)
 		}
-		m.settleBalance(e.Player)
+		m.settleEvent(e)
 	}
 	t.Events = withoutDeclined(m.causes, cause.Events, t.Events)
-	return !m.causes.Halted()
+	if m.causes.Halted() {
+		m.nameSenders()
+		return false
+	}
+	return true
 }
 
 // run calls the handler of an event, unless the event is skipped or declined. It returns why it is declined, or 0.
@@ -78,7 +86,7 @@ func (m *match) endHandler() {
 		m.closePayments()
 		m.checkSaves(m.running)
 	}
-	m.running, m.saves.sent = cause.ID{}, nil
+	m.running, m.subject, m.saves.sent = cause.ID{}, 0, nil
 }
 
 func (m *match) input(player uint32, in game.Input) {
@@ -102,6 +110,7 @@ func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (re
 
 // endStep follows the last handler of a Step.
 func (m *match) endStep() {
+	m.nameSenders()
 	m.writeLiveSaves()
 	if m.dropUnsaved(); m.causes != nil {
 		m.causes.Waiting = m.countWaiting().events

@@ -168,6 +168,7 @@ func (m *match) withPrediction() game.Match {
 // Step implements game.Match.
 func (m *match) Step(t *game.Tick) {
 	m.tick.Tick, m.tick.viewer.player = t, 0
+	m.followHost(t)
 	if m.loaded {
 		m.foreign = nil
 		m.dropUnsaved()

@@ -31,7 +31,7 @@ type migration struct {
 	run     func(s unsafe.Pointer, t *Tick, from game.Migration)
 }
 
-// release is what a match remembers of the versions that it has had. It is saved only if Highest is not 0.
+// release is what a match remembers of the versions that it has had. Most states lack it; see savesAll.
 type release struct {
 	Highest uint32 // no migration up to this version is left to run
 

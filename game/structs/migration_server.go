@@ -35,7 +35,8 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 	earlier := m.foreign
 	had := max(m.release.Highest, change.From)
 	behind := change.To < had
-	m.exchangeFields(behind)
+	m.exchangeFields(behind) // which loads the state again
+	m.followHost(t)
 	if change.From == had && change.To > had { // the second version in a row without their handler; see retired
 		m.setWaiting(slices.DeleteFunc(m.release.Timers, m.lacksHandler))
 	}

@@ -5,14 +5,15 @@ package structs
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 )
 
-// A grant's From says out of whose save its value is taken. In a command, that is its player. Anywhere else, it is the
-// one player whose save has lost something since the tick's last grant, or else does so in the rest of the handler.
+// This file follows what a tick takes from the saves, for the grants that name no sender; see sender.go.
 
-// maxPayerChecks bounds the saves that one tick compares. Further grants have no From.
+// maxPayerChecks bounds the saves that one tick compares. Its further grants are judged together at its end, and have no
+// sender before journal.Format8.
 const maxPayerChecks = 1 << 15
 
 // payments is valid for one Step.
@@ -20,9 +21,11 @@ type payments struct {
 	// balances has saves as of the last change that is accounted for, as JSON or as the image of a live save. For all
 	// other players, the stored save is that.
 	balances map[uint32][]byte
-	unpaid   []game.Grant // of the running handler
-	payer    string       // of its last grant, who also pays for the next unless somebody else does
+	named    []uint32 // the senders that the running handler has named
 	checks   int
+
+	ledger
+	guesses
 }
 
 func (p *payments) setBalance(player uint32, save []byte) {
@@ -59,13 +62,19 @@ func (m *match) loadedSave(player uint32) any {
 	return m.playerSave.locate(m.state, player)
 }
 
-// hasPaid reports whether a player's save has lost something that is not accounted for, and accounts for it.
-func (m *match) hasPaid(player uint32) bool {
+// saveChange has two elements of payments.balances, which may still be equal as values.
+type saveChange struct {
+	player        uint32
+	before, after []byte
+}
+
+// takeChange returns the change of a player's save that is not accounted for, if any, and accounts for it.
+func (m *match) takeChange(player uint32) (saveChange, bool) {
 	before, known := m.saves.balances[player]
 	m.settleBalance(player)
 	after, changed := m.saves.balances[player]
 	if known == changed && bytes.Equal(before, after) {
-		return false
+		return saveChange{}, false
 	}
 	if !known {
 		before = m.tick.Tick.Saved(player)
@@ -73,7 +82,7 @@ func (m *match) hasPaid(player uint32) bool {
 	if !changed {
 		after = m.tick.Tick.Saved(player)
 	}
-	return shrinks(m.balance(before), m.balance(after))
+	return saveChange{player, before, after}, true
 }
 
 // balance decodes an element of payments.balances. It returns nil for one that is not JSON.
@@ -119,55 +128,40 @@ func shrinks(before, after any) bool {
 	return false
 }
 
-// findPayer returns the ID of the player who has paid, or "". Of several, only the one whose event is running counts.
-func (m *match) findPayer() string {
-	if m.saves.checks += len(m.seats); m.saves.checks > maxPayerChecks {
-		return ""
-	}
-	var payer, count uint32
-	for _, s := range m.seats {
-		if m.hasPaid(s.Number) {
-			if count++; payer == 0 || s.Number == m.running.Player {
-				payer = s.Number
-			}
-		}
-	}
-	if count == 0 || count > 1 && payer != m.running.Player || !m.amended() {
-		return ""
-	}
-	return m.tick.presentOrLeaving(payer).ID
+// mayCompareSaves counts a comparison of all saves, and reports whether the tick can afford it.
+func (m *match) mayCompareSaves() bool {
+	m.saves.checks += len(m.seats)
+	return m.saves.checks <= maxPayerChecks
 }
 
-// chargeGrants sets the From of the running handler's grants that have none, and reports whether there were any.
-func (m *match) chargeGrants(payer string) bool {
-	unpaid := m.saves.unpaid
-	m.saves.unpaid = nil
-	if tracker := m.recorder(); tracker != nil && payer != "" {
-		for _, g := range unpaid {
-			sent := g.Call()
-			g.From = payer
-			tracker.Calls.ReplaceRequest(sent.Request, g.Call().Request)
-		}
+// settleEvent follows the handler of a player's event, whose changes of their save make them no sender of later grants.
+func (m *match) settleEvent(e *game.Event) {
+	if !m.deferred.Format8 || e.Kind == game.EventJoin {
+		m.settleBalance(e.Player)
+	} else if c, ok := m.takeChange(e.Player); ok {
+		m.saves.spent = append(m.saves.spent, c)
 	}
-	return len(unpaid) > 0
 }
 
-// setPayer sets the From of a grant that is about to be sent, or notes that the handler may yet take its value.
-func (m *match) setPayer(g *game.Grant) {
-	if m.tick.sender != 0 || !m.rules.Def.Saves || m.saves.blameless == nil { // the last is a migration
-		g.From = m.tick.presentOrLeaving(m.tick.sender).ID
-		return
-	}
-	if payer := m.findPayer(); payer != "" && !m.chargeGrants(payer) {
-		g.From, m.saves.payer = payer, payer
-	} else if g.From = m.saves.payer; g.From == "" {
-		m.saves.unpaid = append(m.saves.unpaid, *g)
+// noteNamed keeps what a sender pays in the running handler from counting for the grants of later ones.
+func (m *match) noteNamed(player uint32) {
+	if s := &m.saves; m.deferred.Format8 && player != 0 && !slices.Contains(s.named, player) {
+		s.named = append(s.named, player)
 	}
 }
 
 // closePayments follows a handler.
 func (m *match) closePayments() {
-	if m.saves.payer = ""; len(m.saves.unpaid) > 0 {
+	s := &m.saves
+	s.payer = ""
+	if len(s.unpaid) > 0 {
 		m.chargeGrants(m.findPayer())
 	}
+	if len(s.unnamed) > 0 && m.mayCompareSaves() { // or else at the end of the Step
+		m.nameSenders()
+	}
+	for _, player := range s.named {
+		m.settleBalance(player)
+	}
+	s.named = nil
 }

@@ -36,10 +36,10 @@ func (m *match) Losses(stored []byte) (lines []string) {
 		lines = append(lines, "a later version's values do not fit the field "+path[1:])
 	}
 	for _, x := range slices.Concat(m.deferred.Timers, m.release.Timers) {
-		if x.Type == unhandledType {
+		if x.isUnhandled() {
 			lines = append(lines, m.EventLosses(x.unhandled())...)
 		} else {
-			lines = append(lines, m.valueLosses(onTimer, x.name(), []byte(x.Event), m.obstacleOf(x))...)
+			lines = append(lines, m.valueLosses(onTimer, x.name(), x.data(), m.obstacleOf(x))...)
 		}
 	}
 	slices.Sort(lines)
@@ -208,7 +208,7 @@ func (n *node) complete(s *schema) {
 // unmatched visits the new fields that lie within a slice whose elements have no identity. s has been bound. list is
 // the path of such a slice around it, or "".
 func (s *schema) unmatched(path, list string, visit func(list, field string)) {
-	if s.target == nil {
+	if s.target == nil || strings.HasPrefix(s.name, "$") { // the extras differ by format, not by version
 		return
 	}
 	if s.elem != nil {

@@ -18,8 +18,8 @@ const inBrowser = false
 
 // server is the part of a program that prediction does without.
 type server struct {
-	format     *format
-	full       *format      // with the extras that format lacks; see release
+	stateFormats
+	earlier    stateFormats // before journal.Format8
 	defers     bool         // format has the extra deferred
 	migrations []*migration // by version
 	wire       wireTypes
@@ -75,11 +75,28 @@ func (p *program) prepareServer(def *game.Def) error {
 	return nil
 }
 
-// declareFormats saves the extras as further fields of the state, so that states of Save and of Rules load into each
+// stateFormats save the extras as further fields of the state, so that states of Save and of Rules load into each
 // other.
+type stateFormats struct {
+	format *format
+	full   *format // with the extras that format lacks; see savesAll
+}
+
 func (p *program) declareFormats() (err error) {
+	p.defers = len(p.timers)+len(p.services)+len(p.transfers) > 0 ||
+		slices.ContainsFunc(p.rules.Handlers, func(h callback) bool { return h.trigger == onGrantOutcome })
+	if p.stateFormats, err = p.newFormats(func(*node) {}); err != nil {
+		return err
+	}
+	p.earlier, err = p.newFormats((*node).beforeFormat8)
+	return err
+}
+
+// newFormats lets a function change the node of each extra.
+func (p *program) newFormats(change func(*node)) (f stateFormats, err error) {
 	extra := func(name string, t reflect.Type, offset uintptr) field {
 		n, _ := describe(t, "", nil) // the type is supported
+		change(n)
 		return field{node: n, name: name, offset: p.rules.extrasOffset + offset}
 	}
 	full := *p.layout.state
@@ -89,16 +106,14 @@ func (p *program) declareFormats() (err error) {
 		extra("$release", reflect.TypeFor[release](), unsafe.Offsetof(extras{}.release)))
 	plain := full
 	plain.fields = full.fields[:len(full.fields)-1]
-	p.defers = len(p.timers)+len(p.services)+len(p.transfers) > 0 ||
-		slices.ContainsFunc(p.rules.Handlers, func(h callback) bool { return h.trigger == onGrantOutcome })
 	if !p.defers {
 		plain.fields = full.fields[:len(full.fields)-2]
 	}
-	if p.format, err = newFormat(&plain, plain.typ.Name()); err != nil {
-		return err
+	if f.format, err = newFormat(&plain, plain.typ.Name()); err != nil {
+		return f, err
 	}
-	p.full, err = newFormat(&full, full.typ.Name())
-	return err
+	f.full, err = newFormat(&full, full.typ.Name())
+	return f, err
 }
 
 func (p *program) declareCommands() error {
@@ -318,10 +333,14 @@ func (t *Tick) encodeResult(result any) []byte {
 
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
-	if m.release.Highest != 0 {
-		return m.full.save(b, m.state, &m.encoder)
+	f := &m.stateFormats
+	if !m.deferred.Format8 {
+		f = &m.earlier
 	}
-	return m.format.save(b, m.state, &m.encoder)
+	if m.savesAll() {
+		return f.full.save(b, m.state, &m.encoder)
+	}
+	return f.format.save(b, m.state, &m.encoder)
 }
 
 // Load implements game.Match.
@@ -330,7 +349,7 @@ func (m *match) Load(b []byte) error {
 	switch {
 	case isJSON(b):
 		return Load(b, m.typed)
-	case !bytes.HasPrefix(b, m.format.header) && !bytes.HasPrefix(b, m.full.header):
+	case !bytes.HasPrefix(b, m.formatFor(b).header):
 		m.foreign = bytes.Clone(b)
 	}
 	return m.formatFor(b).load(b, m.state)
@@ -343,8 +362,10 @@ func (m *match) beginLoad() {
 
 // formatFor returns the format that loads a saved state.
 func (s *server) formatFor(b []byte) *format {
-	if bytes.HasPrefix(b, s.format.header) {
-		return s.format
+	for _, f := range [...]*format{s.format, s.earlier.format, s.earlier.full} {
+		if bytes.HasPrefix(b, f.header) {
+			return f
+		}
 	}
 	return s.full
 }

@@ -101,10 +101,10 @@ func (m *match) readable(data []byte, t reflect.Type) error {
 func (m *match) markTimers(earlier uint32) {
 	for i := range m.deferred.Timers {
 		x := &m.deferred.Timers[i]
-		_, marked := journal.SplitSave(x.Event)
+		_, marked := journal.SplitSave(string(x.data()))
 		h := m.handler(onTimer, x.name())
-		if h != nil && marked == 0 && len(droppedMembers(h.argument, []byte(x.Event))) > 0 {
-			x.Event = journal.MarkSave(x.Event, earlier)
+		if h != nil && marked == 0 && len(droppedMembers(h.argument, x.data())) > 0 {
+			*x = m.newTimer(x.Due, x.ID, x.name(), []byte(journal.MarkSave(string(x.data()), earlier)), x.detail())
 		}
 	}
 }

@@ -57,15 +57,31 @@ type deferred struct {
 	Timers    []timer // in the order in which they are due
 	LastTimer uint32  // id
 	Refused   []refusal
+	Format8   bool `since:"8"` // the layout of all extras; see extras.go
 }
 
-// noTick is timer.Due for a date.
+// noTick is timer.Due for a date, so that such timers come last.
 const noTick = 1<<32 - 1
 
 type timer struct {
 	Due, ID     uint32
 	Type, Event string
+	Detail      string `since:"8"` // see timerDetail
 }
 
-// refusal is a call that was refused at once, and whose handler has not been told.
-type refusal struct{ Service, Request, Note, Reason string }
+// refusal is a call or a transfer that the host has not taken.
+type refusal struct {
+	Service, Request, Note, Reason string
+
+	Kind  refusalKind `since:"8"`
+	Marks string      `since:"8"` // of the value in Request; see journal.Marks.Append
+}
+
+type refusalKind uint8
+
+// The values are stored.
+const (
+	callRefused     refusalKind = iota + 1 // its handler has yet to be told
+	transferRefused                        // likewise; Request is a game.Transfer as JSON
+	grantQueued                            // it is sent as soon as the match has room for another call
+)

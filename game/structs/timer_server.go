@@ -9,33 +9,12 @@ import (
 	"reflect"
 	"slices"
 	"sort"
-	"strconv"
-	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
 const maxTimers = 100_000
-
-// A timer for a date is due in no tick, and has "@" and the date after its Type. So such timers come last, and the
-// saved state of a game without them is that of earlier releases.
-
-// name returns the name of the type of a timer's event.
-func (x timer) name() string {
-	name, _, _ := strings.Cut(x.Type, "@")
-	return name
-}
-
-// date returns 0 for a timer that counts ticks.
-func (x timer) date() game.Time {
-	if x.Due != noTick {
-		return 0
-	}
-	_, text, _ := strings.Cut(x.Type, "@")
-	date, _ := strconv.ParseInt(text, 10, 64)
-	return game.Time(date)
-}
 
 func compareTimers(a, b timer) int {
 	if a.Due != b.Due {
@@ -79,14 +58,14 @@ func (m *match) Postpone(ticks uint32) {
 }
 
 func (t *Tick) startTimer(seconds float64, event any) uint32 {
-	return t.addTimer(t.N+t.ticks(seconds), "", event)
+	return t.addTimer(t.N+t.ticks(seconds), 0, event)
 }
 
 func (t *Tick) startDateTimer(date game.Time, event any) uint32 {
-	return t.addTimer(noTick, "@"+strconv.FormatInt(int64(max(date, t.Now()+1)), 10), event)
+	return t.addTimer(noTick, max(date, t.Now()+1), event)
 }
 
-func (t *Tick) addTimer(due uint32, date string, event any) uint32 {
+func (t *Tick) addTimer(due uint32, date game.Time, event any) uint32 {
 	d, name := t.deferred, ""
 	if v := reflect.Indirect(reflect.ValueOf(event)); v.IsValid() {
 		name = t.server.timers[v.Type()]
@@ -101,7 +80,11 @@ func (t *Tick) addTimer(due uint32, date string, event any) uint32 {
 		panic(fmt.Sprintf("structs: %d timers are running, which is the maximum", maxTimers))
 	}
 	d.LastTimer++
-	x := timer{due, d.LastTimer, name + date, string(data)}
+	detail := timerDetail{date: date}
+	if m := t.match; m.rules.Def.Saves && m.running.Kind != cause.Timer { // one that repeats is no longer the player's
+		detail.player = m.subject
+	}
+	x := t.match.newTimer(due, d.LastTimer, name, data, detail)
 	at, _ := slices.BinarySearchFunc(d.Timers, x, compareTimers)
 	d.Timers = slices.Insert(d.Timers, at, x)
 	return d.LastTimer
@@ -114,7 +97,7 @@ func (t *Tick) cancelTimer(id uint32) bool {
 		return true
 	}
 	waiting := t.match.release.Timers
-	i = slices.IndexFunc(waiting, func(x timer) bool { return x.ID == id && x.Type != unhandledType })
+	i = slices.IndexFunc(waiting, func(x timer) bool { return x.ID == id && !x.isUnhandled() })
 	if i < 0 || !t.match.amended() {
 		return false
 	}
@@ -143,7 +126,7 @@ func (m *match) runTimer(i int) {
 	x := d.Timers[i]
 	copy(d.Timers[1:], d.Timers[:i])
 	d.Timers = d.Timers[1:]
-	detail := cause.Detail{Name: x.name(), Lost: x.Event, Many: x.Type != unhandledType, Waits: true}
+	detail := cause.Detail{Name: x.name(), Lost: x.Event, Many: !x.isUnhandled(), Waits: true}
 	if why := m.run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) }); why != 0 {
 		m.wait(x, x.notice(), why)
 	}
@@ -165,10 +148,11 @@ func (m *match) fire(x timer) {
 		n.Kind, n.Why = cause.Late, "its player may have left"
 		m.notify(n)
 	}
-	if x.Type == unhandledType {
+	if x.isUnhandled() {
 		m.resume(x.unhandled())
 	} else if h := m.handler(onTimer, x.name()); h != nil {
-		_, _ = h.run(m.state, &m.tick, 0, []byte(x.Event)) // it fails only with an obstacle
+		m.subject = x.detail().player
+		_, _ = h.run(m.state, &m.tick, 0, x.data()) // it fails only with an obstacle
 	}
 }
 

@@ -3,16 +3,12 @@
 package structs
 
 import (
-	"encoding/json"
 	"errors"
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 )
-
-// refusedTransfer is the Service of a refusal whose Request is a game.Transfer as JSON. No service has such a name.
-const refusedTransfer = "$transfer"
 
 func (t *Tick) transfer(x game.Transfer, data any) {
 	var err error
@@ -24,9 +20,8 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 		t.match.noteSent(game.Grant{})
 	}
 	if err = t.Tick.Transfer(x); err != nil {
-		request, _ := json.Marshal(x) // plain data
 		reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")
-		t.deferred.Refused = append(t.deferred.Refused, refusal{refusedTransfer, string(request), "", reason})
+		t.deferred.Refused = append(t.deferred.Refused, t.match.newTransferRefusal(x, reason))
 	}
 }
 

@@ -3,7 +3,6 @@
 package structs
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,13 +10,11 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Answers, outcomes and arrivals may carry gold. This file takes each of them to its handler, to the default for a game
-// without one, or to the waiting list, as a timer that is due.
-
-// unhandledType is the Type of such a timer. Its Event is an unhandled.
-const unhandledType = "$unhandled"
+// without one, or to the waiting list, where it is due at once.
 
 // unhandled has the event of one trigger.
 type unhandled struct {
@@ -26,7 +23,6 @@ type unhandled struct {
 	Answer   game.Answer   `json:",omitzero"` // without its error
 	Transfer game.Transfer `json:",omitzero"`
 	Arrival  game.Arrival  `json:",omitzero"`
-	Err      *storedError  `json:",omitempty"` // err, in a timer
 
 	err    error
 	waited bool
@@ -35,7 +31,20 @@ type unhandled struct {
 type storedError struct {
 	Text             string
 	Refused, Unknown bool
+
+	code journal.Refusal
 }
+
+func storeError(err error) *storedError {
+	if err == nil {
+		return nil
+	}
+	return &storedError{
+		Text: err.Error(), Refused: errors.Is(err, game.ErrCallRefused), Unknown: errors.Is(err, game.ErrCallUnknown),
+	}
+}
+
+func (e *storedError) RefusalCode() journal.Refusal { return e.code }
 
 func (e *storedError) Error() string { return e.Text }
 
@@ -56,28 +65,12 @@ func outcomeEvent(r game.TransferResult) *unhandled {
 	return &unhandled{Trigger: onOutcome, Name: r.Kind, Transfer: r.Transfer, err: r.Err}
 }
 
-// unhandled returns the event of a timer of unhandledType. A damaged one has no trigger, and so no handler.
-func (x timer) unhandled() *unhandled {
-	u := &unhandled{waited: true}
-	if json.Unmarshal([]byte(x.Event), u) != nil {
-		return &unhandled{}
-	}
-	if u.Err != nil {
-		u.err = u.Err
-	}
-	return u
-}
-
 func (m *match) timerFor(u unhandled) timer {
 	if u.Trigger != onGrantOutcome || string(u.Answer.Note) != refundNote || !m.amended() {
 		u.Answer.Note = nil // a player who waits is told now
 	}
-	if u.err != nil {
-		u.Err = &storedError{u.err.Error(), u.refused(), errors.Is(u.err, game.ErrCallUnknown)}
-	}
-	data, _ := json.Marshal(u) // plain data
 	m.deferred.LastTimer++
-	return timer{m.tick.N, m.deferred.LastTimer, unhandledType, string(data)}
+	return m.newWaiting(m.tick.N, m.deferred.LastTimer, u)
 }
 
 func (u *unhandled) refused() bool { return errors.Is(u.err, game.ErrCallRefused) }
@@ -90,16 +83,19 @@ func (u *unhandled) mayFail() bool {
 
 // data returns the value that the game has sent, or gets with an arrival.
 func (u *unhandled) data() []byte {
+	field, at := u.value()
+	return (*field)[at:]
+}
+
+// value returns the field that ends with the data, and the index at which that begins.
+func (u *unhandled) value() (field *[]byte, at int) {
 	switch u.Trigger {
 	case onArrival:
-		return u.Arrival.Data
+		return &u.Arrival.Data, 0
 	case onOutcome:
-		return u.Transfer.Data
-	case onGrantOutcome:
-		g, _ := u.Answer.Grant()
-		return g.Data
+		return &u.Transfer.Data, 0
 	}
-	return u.Answer.Request
+	return &u.Answer.Request, calls.ValueAt(u.Answer.Service, u.Answer.Request)
 }
 
 func (u *unhandled) notice() cause.Notice {
@@ -185,7 +181,7 @@ func (m *match) handle(u *unhandled) {
 		h.transfer(m.state, &m.tick, u.data(), game.TransferResult{Transfer: u.Transfer, Err: u.err})
 	default:
 		a := u.Answer
-		a.Err = u.err
+		a.Err, m.subject = u.err, m.AwaitedBy(a.Call)
 		reply, err := h.answer(m.state, &m.tick, &a)
 		m.replyAwaited(&a, reply, err)
 	}
@@ -226,5 +222,5 @@ func (m *match) resume(u *unhandled) {
 
 // onlyUnhandled removes the game's own timers. Those end with their round, but answers and transfers do not.
 func onlyUnhandled(timers []timer) []timer {
-	return append([]timer(nil), slices.DeleteFunc(timers, func(x timer) bool { return x.Type != unhandledType })...)
+	return append([]timer(nil), slices.DeleteFunc(timers, func(x timer) bool { return !x.isUnhandled() })...)
 }

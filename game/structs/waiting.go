@@ -54,7 +54,7 @@ func (m *match) countWaiting() *census {
 func (m *match) retired(x timer) bool { return !m.rolledBack() && m.lacksHandler(x) }
 
 func (m *match) lacksHandler(x timer) bool {
-	return x.Type != unhandledType && m.handler(onTimer, x.name()) == nil
+	return !x.isUnhandled() && m.handler(onTimer, x.name()) == nil
 }
 
 // wait adds a timer to those that wait, unless they are at their bound. The notice says what it is.
@@ -73,12 +73,12 @@ func (m *match) wait(x timer, n cause.Notice, why error) {
 func (m *match) Unfinished(tick uint32, now game.Time, matchEnds bool) (list []cause.Notice) {
 	for _, x := range m.release.Timers {
 		due := x.Due <= tick || x.date() != 0 && x.date() <= now
-		if due && !m.retired(x) && (matchEnds || x.Type != unhandledType) {
+		if due && !m.retired(x) && (matchEnds || !x.isUnhandled()) {
 			list = append(list, x.notice())
 		}
 	}
 	for _, r := range m.deferred.Refused {
-		if g, ok := r.grantCall().Grant(); ok && matchEnds && r.isQueued() {
+		if g, ok := r.call().Grant(); ok && matchEnds && r.isQueued() {
 			list = append(list, cause.Notice{What: "grant " + g.Kind, Data: string(g.Data) + " for " + g.To})
 		}
 	}
@@ -118,26 +118,22 @@ func (m *match) handles(x timer) bool { return m.obstacleOf(x) == nil }
 
 // obstacleOf returns why this version cannot run a timer, or nil.
 func (m *match) obstacleOf(x timer) error {
-	if x.Type == unhandledType {
+	if x.isUnhandled() {
 		return m.obstacle(x.unhandled())
 	}
 	if h := m.handler(onTimer, x.name()); h != nil {
-		return m.readable([]byte(x.Event), h.argument)
+		return m.readable(x.data(), h.argument)
 	}
 	return errNoHandler
 }
 
 // notice describes a timer.
 func (x timer) notice() cause.Notice {
-	if x.Type == unhandledType {
+	if x.isUnhandled() {
 		return x.unhandled().notice()
 	}
 	return cause.Notice{What: "timer " + x.name(), Data: x.Event}
 }
-
-// noMigration is a release.Highest that means the same as 0, since migrations begin with version 2. But it has all
-// extras saved, also by v0.5.0, which takes it for a rollback.
-const noMigration = 1
 
 // rolledBack reports whether a later version has run the match.
 func (m *match) rolledBack() bool { return m.release.Highest > max(m.lastMigration(), noMigration) }
@@ -145,20 +141,9 @@ func (m *match) rolledBack() bool { return m.release.Highest > max(m.lastMigrati
 // seemsRolledBack is rolledBack as v0.5.0 has it.
 func (m *match) seemsRolledBack() bool { return m.release.Highest > m.lastMigration() }
 
-// dropUnsaved forgets what Save would not write, and has it write all that waits.
-func (m *match) dropUnsaved() {
-	switch {
-	case m.release.Highest != 0:
-	case len(m.release.Timers) > 0 || !m.defers && len(m.deferred.Timers)+len(m.deferred.Refused) > 0:
-		m.release.Highest = noMigration
-	case !m.defers:
-		m.deferred = deferred{}
-	}
-}
-
 // KeepsLaterFields tells package loop that the next round needs game.Setup.Previous.
 func (m *match) KeepsLaterFields() bool {
 	return m.seemsRolledBack() || len(m.release.Timers) > 0 ||
 		slices.ContainsFunc(m.deferred.Refused, refusal.isQueued) ||
-		slices.ContainsFunc(m.deferred.Timers, func(x timer) bool { return x.Type == unhandledType })
+		slices.ContainsFunc(m.deferred.Timers, timer.isUnhandled)
 }

@@ -159,8 +159,10 @@ func (f *File) afterMigration(core *loop.Core, records []journal.Record) []journ
 				e.Kind == journal.EventAnswer && e.Number >= firstCall
 		})
 		for k := range records[i].Events {
-			who := &records[i].Events[k].Join
-			who.Save = journal.RemarkSave(who.Save, f.Header.Version, core.Header().Version)
+			if e := &records[i].Events[k]; e.Join.Save != "" {
+				save := string(e.Marks.Attach([]byte(e.Join.Save)))
+				e.Join.Save, e.Marks = journal.RemarkSave(save, f.Header.Version, core.Header().Version), journal.Marks{}
+			}
 		}
 	}
 	return records

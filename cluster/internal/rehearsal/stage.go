@@ -63,7 +63,7 @@ func (s *stage) load(f *matchfile.File) (err error) {
 		s.core, err = loop.NewCore(*d, journal.Header{
 			Match: "rehearsal", Game: d.Name, Version: d.Version, Seed: 1, Hz: d.Hz, Every: d.Every, Seats: d.Seats,
 			SeatHold: uint32(d.Hz), Store: true, Outbox: true, LargeSaves: d.LargeSaves,
-			Format: max(journal.Default(), loop.MinFormat(*d)),
+			Format: journal.Latest(),
 		})
 	}
 	if err != nil {

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // ErrCrowded is wrapped by the error of Admit for a call that fits once others are answered.
@@ -19,6 +21,19 @@ const (
 	NoKind   = "no game accepts"
 	TooMany  = "too many grants wait for the player"
 )
+
+// RefusalInText returns the code of a refusal that a format before journal.Format8 has stored as a text alone.
+func RefusalInText(text string) journal.Refusal {
+	switch {
+	case strings.Contains(text, NoKind):
+		return journal.RefusedNoKind
+	case strings.Contains(text, TooMany):
+		return journal.RefusedTooMany
+	case strings.HasSuffix(text, NoPlayer):
+		return journal.RefusedNoPlayer
+	}
+	return 0
+}
 
 // Admit returns why a game cannot make a call while others are pending, or nil. Its texts become part of match states.
 func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
@@ -78,14 +93,18 @@ const maxError = 1024
 type Error struct {
 	Text string
 	Kind error // one of the two, or nil
+	Code journal.Refusal
 }
 
 func (e Error) Error() string { return e.Text }
 func (e Error) Unwrap() error { return e.Kind }
 
+// RefusalCode is for journal.RefusalOf.
+func (e Error) RefusalCode() journal.Refusal { return e.Code }
+
 // Flatten reduces an error to what a journal keeps of it.
 func Flatten(err error) Error {
-	flat := Error{Text: game.CutText(err.Error(), maxError)}
+	flat := Error{Text: game.CutText(err.Error(), maxError), Code: journal.RefusalOf(err)}
 	for _, kind := range []error{game.ErrCallRefused, game.ErrCallUnknown} {
 		if errors.Is(err, kind) {
 			flat.Kind = kind

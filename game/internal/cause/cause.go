@@ -5,11 +5,10 @@ package cause
 import (
 	"cmp"
 	"encoding/binary"
-	"errors"
-	"math"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Kind is a kind of event. The values are stored. The lower the value, the more it costs to drop such an event.
@@ -78,8 +77,6 @@ func (id ID) Append(b []byte) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(append(b, byte(id.Kind)), uint64(id.Player)), uint64(id.Number))
 }
 
-var errMalformed = errors.New("malformed list of skipped events")
-
 // A List is one of the lists of a game.Tick.
 type List uint8
 
@@ -105,6 +102,8 @@ type Detail struct {
 type Calls interface {
 	// ReplaceRequest changes the last call of this tick that has the request old, if there is one.
 	ReplaceRequest(old, request []byte)
+	// SetSender changes the request of the grant at an index, and gives it its loop.Call.Payers.
+	SetSender(index int, request []byte, payers []string)
 	// CallCount returns their number.
 	CallCount() int
 }
@@ -127,6 +126,7 @@ type Tracker struct {
 	Recover func(id ID, what any)
 
 	// The host sets these.
+	Format    journal.Format
 	New       bool // the record is being made, not replayed
 	SaveLimit int  // in bytes; 0 if saves are not stored
 	Calls     Calls
@@ -141,7 +141,7 @@ type Tracker struct {
 
 	retries  retries
 	declined map[ID]ID
-	reason   ID // of the next ID that ReadSkips reads
+	reason   ID // of the next ID that Read reads
 	skip     map[ID]bool
 	handed   [Invocations + 1][]ID
 }
@@ -172,37 +172,6 @@ func (t *Tracker) BeginStep() {
 		t.handed[i] = t.handed[i][:0]
 	}
 	t.Unanswered = nil
-}
-
-// ReadSkips takes the data of a journal.EventSkip.
-func (t *Tracker) ReadSkips(b []byte) error {
-	if t.skip == nil {
-		t.skip = map[ID]bool{}
-	}
-	if t.Skipped == nil {
-		t.Skipped = map[ID]Detail{}
-	}
-	for len(b) > 0 {
-		id := ID{Kind: Kind(b[0])}
-		b = b[1:]
-		for _, field := range [...]*uint32{&id.Player, &id.Number} {
-			v, n := binary.Uvarint(b)
-			if n <= 0 || v > math.MaxUint32 || id.Kind < Leave || id.Kind > Halt {
-				return errMalformed
-			}
-			*field, b = uint32(v), b[n:]
-		}
-		switch {
-		case t.reason.Kind != 0:
-			t.Decline(id, t.reason)
-			t.reason = ID{}
-		case id.Kind == Lock && id.Number >= uint32(Panicked):
-			t.reason = id
-		default:
-			t.skip[id] = true
-		}
-	}
-	return nil
 }
 
 // SkipsAny reports whether the tick skips or declines anything.

@@ -1,16 +1,19 @@
 package cause
 
-import "math"
+import (
+	"math"
 
-// A record carries the decisions of its owner as IDs of the kind Lock with a Number, which v0.5.0 reads and ignores.
-// The Numbers are stored.
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// The decisions of a record's owner are IDs of the kind Lock with a Number; see Encode. The Numbers are stored.
 const (
 	amended = 1 // see Tracker.Amended
 	retried = 2 // see Tracker.Retries
 )
 
 // A Reason is why an event is declined. Unlike a skipped event, a declined one reaches package structs, which keeps it
-// or tells its player instead of running its handler. In a record, the Reason precedes the event's ID.
+// or tells its player instead of running its handler.
 type Reason uint32
 
 // The values are stored, and their texts become part of match states.
@@ -31,7 +34,7 @@ func (r Reason) Error() string {
 	return "the game logic panicked"
 }
 
-// For returns the form in which a record has the reason. player is the one to tell about their save, or 0.
+// For returns the reason as Encode takes it. player is the one to tell about their save, or 0.
 func (r Reason) For(player uint32) ID { return ID{Kind: Lock, Player: player, Number: uint32(r)} }
 
 // Decline keeps the handler of an event from running in this tick. why is a result of Reason.For.
@@ -61,14 +64,16 @@ func (t *Tracker) DeclinesAny() bool { return t != nil && len(t.declined) > 0 }
 
 // Amended reports whether the tick may have another result than under v0.5.0. It is false only when a record of an
 // earlier release is replayed, or the match's format cannot record the decision. Ask only where the results differ.
-func (t *Tracker) Amended() bool { return t == nil || t.decide(amended, true) }
+func (t *Tracker) Amended() bool {
+	return t == nil || t.Format >= journal.Format8 || t.decide(amended, true)
+}
 
 // decide returns a decision as the record has it, or makes it if the record is new.
 func (t *Tracker) decide(number uint32, yes bool) bool {
 	id := ID{Kind: Lock, Number: number}
 	if yes && t.New && !t.skip[id] {
 		t.Decided = append(t.Decided, id)
-		_ = t.ReadSkips(id.Append(nil)) // it is well-formed
+		t.note(id)
 	}
 	return t.skip[id]
 }

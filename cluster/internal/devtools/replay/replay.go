@@ -3,7 +3,6 @@
 package replay
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -160,7 +159,7 @@ func (p *run) record(rec *journal.Record) {
 		return
 	}
 	p.report.Ticks++
-	if rec.Void || rec.Skips() {
+	if loop.Withholds(rec) {
 		p.report.VoidTicks++
 	}
 	if p.core == nil {
@@ -185,7 +184,7 @@ func (p *run) record(rec *journal.Record) {
 // checkpoint compares the state with the recorded one, and takes that over if they differ or if the journal begins here.
 func (p *run) checkpoint(tick uint32, state []byte) {
 	begins := p.report.Ticks == 0
-	same := !p.lost && p.core.Tick() == tick && bytes.Equal(p.core.Save(), state)
+	same := !p.lost && p.core.Tick() == tick && p.core.HasState(state)
 	if !begins {
 		p.report.Checkpoints++
 	}

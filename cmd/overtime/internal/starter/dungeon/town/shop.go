@@ -61,7 +61,8 @@ func (m *Town) buy(t *structs.Tick, number uint32, offer Offer) error {
 		return err
 	}
 	v.Sheet.Gold -= offer.Price
-	hero.Parcel.Send(t, t.Player(number).ID, offer.Item)
+	buyer := t.Player(number).ID
+	hero.Parcel.SendFrom(t, buyer, buyer, offer.Item)
 	return nil
 }
 

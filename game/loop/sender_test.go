@@ -1,0 +1,172 @@
+package loop
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// postOffice runs a script in a command, a timer or Step. Its words are a verb and the letters of players.
+type postOffice struct {
+	Wallets map[uint32]*belongings
+	Script  string `show:"all"`
+}
+
+type belongings struct {
+	Gold, Food, X, Parcels int32
+	Bag                    []string
+}
+
+type parcel struct {
+	Amount int32
+	Item   string
+}
+
+type postScript struct{ Words string }
+
+var parcelPost = structs.Grant[parcel]{Name: "parcel", Refund: true}
+
+func (m *postOffice) run(t *structs.Tick, s postScript) {
+	for word := range strings.FieldsSeq(s.Words) {
+		verb, players, _ := strings.Cut(word, ":")
+		switch verb {
+		case "send":
+			parcelPost.Send(t, "z", parcel{Amount: 10})
+		case "sword":
+			parcelPost.Send(t, "z", parcel{Item: "sword"})
+		case "from":
+			parcelPost.SendFrom(t, players, "z", parcel{Amount: 10})
+		}
+		for _, letter := range players {
+			switch w := m.Wallets[uint32(letter-'a'+1)]; verb {
+			case "pay":
+				w.Gold -= 10
+			case "fee":
+				w.Gold--
+			case "eat":
+				w.Food--
+			case "walk":
+				w.X -= 10
+			case "unsheathe":
+				w.Bag = w.Bag[1:]
+			case "drop":
+				w.Bag = w.Bag[:1]
+			}
+		}
+	}
+}
+
+// postedBy returns the sender of each grant, or its payers in brackets. "a" gives the commands.
+func postedBy(t *testing.T, seats int, commands ...string) string {
+	type tick = structs.Tick
+	def := structs.Rules[postOffice]{
+		Def:   game.Def{Name: "post", Version: 1, Saves: true},
+		Start: func(m *postOffice, _ game.Setup) error { m.Wallets = map[uint32]*belongings{}; return nil },
+		Join: func(m *postOffice, _ *tick, p game.Player) {
+			m.Wallets[p.Number] = &belongings{Gold: 100, Food: 50, Bag: []string{"sword", "axe"}}
+		},
+		Step: func(m *postOffice, t *tick) { m.run(t, postScript{m.Script}); m.Script = "" },
+		Commands: []structs.Handler[postOffice]{structs.Command("do", func(m *postOffice, t *tick, _ uint32, s string) error {
+			switch handler, words, _ := strings.Cut(s, " "); handler {
+			case "step":
+				m.Script = words
+			case "timer":
+				t.After(0, postScript{words})
+			default:
+				m.run(t, postScript{words})
+			}
+			return nil
+		})},
+		Handlers: []structs.Handler[postOffice]{
+			structs.Timer((*postOffice).run),
+			structs.PlayerSave(func(m *postOffice, player uint32) *belongings { return m.Wallets[player] }),
+			structs.Receive(parcelPost, func(m *postOffice, _ *tick, player uint32, p parcel) error {
+				w := m.Wallets[player]
+				w.Gold, w.Parcels, w.Bag = w.Gold+p.Amount, w.Parcels+1, append(w.Bag, strings.Fields(p.Item)...)
+				return nil
+			}),
+		},
+	}.Game()
+	head := journal.Header{Game: "post", Version: 1, Hz: 30, Every: 1, Seats: seats, Format: journal.Format8,
+		Store: true, Outbox: true}
+	c, err := NewCore(def, head)
+	ok(t, err)
+	records := []journal.Record{{Tick: 1}, {Tick: 2}, {Tick: 3}}
+	for i := range uint32(seats) {
+		who := journal.Join{ID: string(rune('a' + i)), Lease: uint64(i + 1)}
+		records[0].Events = append(records[0].Events, journal.Event{Kind: game.EventJoin, Player: i + 1, Join: who})
+	}
+	for _, command := range commands {
+		e := journal.Event{Kind: game.EventCommand, Player: 1, Data: fmt.Appendf(nil, "do %q", command)}
+		records[1].Events = append(records[1].Events, e)
+	}
+	var loaded *Core // a node that has just got the state must decide alike
+	for i := range records {
+		loaded, err = Upgrade(def, head, c.Save())
+		ok(t, err)
+		ok(t, c.Apply(&records[i]))
+		records[i].Hash = c.Hash()
+		ok(t, loaded.Replay(records[i:i+1]))
+	}
+	var senders []string
+	for _, call := range loaded.Calls() {
+		g, _ := call.Grant()
+		if g.From == "" {
+			g.From = fmt.Sprint(call.Payers)
+		}
+		senders = append(senders, g.From)
+	}
+	return strings.Join(senders, " ")
+}
+
+func TestSenderOfAGrant(t *testing.T) {
+	for script, want := range map[string]string{
+		// Named.
+		"command walk:b send": "a",
+		"step pay:b from:c":   "c",
+		"command pay:a from":  "[]",
+
+		// The save has lost what the grant gives.
+		"step eat:abc pay:b send":             "b",
+		"step send walk:a pay:b fee:b":        "b",
+		"timer eat:abc pay:b send":            "b",
+		"step pay:a send pay:b send":          "a b",
+		"step send pay:a send pay:b":          "a b",
+		"step pay:aa send send pay:b send":    "a a b",
+		"step send pay:b send":                "[] b",
+		"step unsheathe:b drop:c sword":       "b",
+		"step pay:a unsheathe:b sword send":   "b a",
+		"command pay:a send; step pay:b send": "a b",
+
+		// The handler runs for the player.
+		"timer eat:abc pay:a sword": "a",
+		"timer send":                "[]",
+
+		// Nobody gets a refund, and only who may have paid can make the grant fail.
+		"step walk:b send":              "[b]",
+		"timer walk:b send":             "[b]",
+		"step fee:b send":               "[b]",
+		"step eat:abc pay:ab send":      "[a b]",
+		"step eat:abc pay:b sword":      "[b]",
+		"step pay:a sword pay:b sword":  "[a] [b]",
+		"step eat:abc send":             "[]",
+		"command pay:a; step send":      "[a]",
+		"command walk:a; step send":     "[]",
+		"command pay:a send; step send": "a []",
+	} {
+		if got := postedBy(t, 3, strings.Split(script, "; ")...); got != want {
+			t.Errorf("%s: got %s, want %s", script, got, want)
+		}
+	}
+}
+
+func TestSenderIsFoundAfterMoreGrantsThanATickCompares(t *testing.T) {
+	got := postedBy(t, 200, "timer "+strings.Repeat("sword ", 200)+"pay:b send")
+	if want := strings.Repeat("[] ", 200) + "b"; got != want {
+		t.Error(got)
+	}
+}

@@ -3,6 +3,7 @@
 // public names of the C# and Godot clients. Released browser clients play on a server of today. It fails where
 // something is gone or has changed. A break that corrects a wrong result is allowed by a line in allowed.txt that gives
 // the reason. Additions pass, but a Go export outside the packages for users needs a line in exports.txt.
+// The types that a game can keep in its state cannot even gain a field; see layouts.
 //
 //	go run -C .ci ./api                  compares, see make api
 //	go run -C .ci ./api -write COMMIT    records the checkout as a release, in released/COMMIT
@@ -92,7 +93,8 @@ func promised(ctx context.Context, binary string) (promises, error) {
 		return nil, err
 	}
 	p := promises{}
-	if err := errors.Join(p.wire("../schema/protocol.fbs"), p.flags(binary), p.engines("..")); err != nil {
+	err = errors.Join(p.wire("../schema/protocol.fbs"), p.flags(binary), p.engines(".."), p.layouts(".."))
+	if err != nil {
 		return nil, err
 	}
 	dir, err := os.MkdirTemp("", "node")

@@ -39,7 +39,7 @@ func TestOpensWhatWasReleased(t *testing.T) {
 
 // A node of each release created the key file and signed the tokens; see README.md in their folder.
 func TestVerifiesReleasedTokens(t *testing.T) {
-	for _, commit := range []string{"474c762", "ba55478c"} {
+	for _, commit := range []string{"474c762", "ba55478c", "89a9763b"} {
 		t.Run(commit, func(t *testing.T) { verifyReleasedTokens(t, "../../cluster/testdata/"+commit) })
 	}
 }

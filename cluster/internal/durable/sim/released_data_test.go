@@ -28,6 +28,7 @@ const (
 	thirdRelease  release = "../../../testdata/474c762"
 	fourthRelease release = "../../../testdata/ba55478c"
 	fifthRelease  release = "../../../testdata/b0b1f30e"
+	sixthRelease  release = "../../../testdata/89a9763b"
 )
 
 func (r release) path(names ...string) string {
@@ -36,7 +37,7 @@ func (r release) path(names ...string) string {
 
 // eachRelease runs a test on the samples of the game tally, which these releases wrote in the same way.
 func eachRelease(t *testing.T, test func(t *testing.T, r release)) {
-	for _, r := range []release{thirdRelease, fourthRelease, fifthRelease} {
+	for _, r := range []release{thirdRelease, fourthRelease, fifthRelease, sixthRelease} {
 		t.Run(filepath.Base(string(r)), func(t *testing.T) { test(t, r) })
 	}
 }

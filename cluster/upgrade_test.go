@@ -27,8 +27,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.5.0.
-const previousRelease = "b0b1f30e"
+// previousRelease is v0.6.0.
+const previousRelease = "89a9763b"
 
 // buildOld builds the program of a commit from the history of this checkout.
 func buildOld(t *testing.T, commit string) string {

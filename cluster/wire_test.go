@@ -41,14 +41,17 @@ func TestDistantWireVersions(t *testing.T) {
 	}
 }
 
-// A node before v0.5.0 is refused whichever of the two joins the other, and the log names the next release for it.
+// A node before v0.6.0 is refused whichever of the two joins the other, and the log names the next release for it.
 func TestEarlyReleasesAreRefused(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
 		wire, format uint8
 		next         string
 		oldJoins     bool
-	}{{1, 0, "v0.3.0", false}, {2, 4, "v0.4.0", false}, {3, 5, "v0.5.0", false}, {3, 5, "v0.5.0", true}} {
+	}{
+		{1, 0, "v0.3.0", false}, {2, 4, "v0.4.0", false}, {3, 5, "v0.5.0", false}, {3, 5, "v0.5.0", true},
+		{3, 6, "v0.6.0", false}, {3, 6, "v0.6.0", true},
+	} {
 		var log logtest.Buffer
 		configure := func(c *cluster.Config, old bool) {
 			if old {
@@ -69,13 +72,19 @@ func TestEarlyReleasesAreRefused(t *testing.T) {
 			c.Gossip, c.SecretFile = "127.0.0.1:0", secret
 			c.Join = []string{nodetest.Inside(seed).Peers.Members().Addr()}
 		}), 503
+		old := seed
 		if x.oldJoins {
-			n, ready = seed, 200
+			n, old, ready = seed, n, 200
 		}
 		nodetest.Eventually(t, "the log says what to do", func() bool { return log.Has("such nodes to " + x.next) })
 		status, others := nodetest.Do(t, "GET", n.URL()+"/readyz", "").Status, nodetest.Inside(n).Peers.Others()
 		if status != ready || len(others) > 0 {
 			t.Errorf("%+v: the node answers /readyz with %d, and knows %v", x, status, others)
+		}
+		members := nodetest.Inside(old).Peers.Members()
+		nodetest.Eventually(t, "the old node refuses too", func() bool { return members.Stats().RefusedWire > 0 })
+		if listed := members.View().Nodes; len(listed) != 1 {
+			t.Errorf("%+v: the old node lists %v", x, listed)
 		}
 	}
 }

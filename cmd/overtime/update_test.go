@@ -20,8 +20,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.5.0.
-const previousRelease = "b0b1f30e"
+// previousRelease is v0.6.0.
+const previousRelease = "89a9763b"
 
 // startQuarry does for a released program what TestMain does for this one.
 const startQuarry = `package main

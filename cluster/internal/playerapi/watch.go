@@ -52,7 +52,7 @@ func (a *API) watch(r *http.Request, in joinRequest) (Place, error) {
 	})
 }
 
-// mayWatch asks the owner of a match. One of v0.5.0 answers as if for a player, and so never says Watchable.
+// mayWatch asks the owner of a match.
 func (a *API) mayWatch(ctx context.Context, match string, who applicant) (gotAdmit, error) {
 	in := askAdmit{Match: match, Player: who.id, Visitor: who.door, Watch: true}
 	got, err := routing.CallOwner[gotAdmit](ctx, a.router, match, "admit", in)

@@ -14,7 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/place"
 )
 
-// Nodes of v0.5.0 have neither method, so they are sent nothing.
 const (
 	surveyMethod = "rebalance_survey"
 	offerMethod  = "rebalance_offer"

@@ -90,7 +90,7 @@ func vacanciesOf(layout []int, i *loop.Info, pending []host.Reservation) vacanci
 		}
 	}
 	for _, p := range i.Roster {
-		if i.Lineup == nil && !p.Spectator { // v0.5.0 has created the match
+		if i.Lineup == nil && !p.Spectator { // a stored match of v0.5.0 has no lineup
 			taken = append(taken, host.Reservation{Team: max(0, int(p.Team)-1)})
 		}
 	}

@@ -59,7 +59,7 @@ func TestPollWaitsForNewsOfAReadyCheck(t *testing.T) {
 	})
 }
 
-// Every poll asks for a reason, which a leader of v0.5.0 cannot give.
+// During an upgrade, the leader may lack a method that other nodes have.
 func TestMethodThatTheLeaderLacksFailsAtOnce(t *testing.T) {
 	inCluster(t, duelQueue, func(c *testCluster) {
 		began := time.Now()

@@ -273,7 +273,7 @@ func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Exp
 	return ask[matchmaker.Explanation](ctx, c, "lobby_explain", ticket)
 }
 
-// Reason is Explain for the polls of a known ticket; see lobby.Matcher.Reason. It fails with a leader of v0.5.0.
+// Reason is Explain for the polls of a known ticket; see lobby.Matcher.Reason.
 func (c *Controller) Reason(ctx context.Context, ticket string) (matchmaker.Explanation, error) {
 	return ask[matchmaker.Explanation](ctx, c, "lobby_reason", ticket)
 }

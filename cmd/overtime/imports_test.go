@@ -198,7 +198,7 @@ var rules = map[string]rule{
 		"cluster/member",
 	}, not: []string{"net"}},
 	"cluster/internal/durable/folder": {own: []string{
-		"cluster/internal/durable/history", "cluster/internal/backoff",
+		"cluster/internal/durable/history", "cluster/internal/backoff", "cluster/replica", "game",
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers",

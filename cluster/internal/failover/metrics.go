@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/replica"
 )
 
 // Count adds to the counters of a node.
@@ -35,6 +36,9 @@ func (f *Failover) Count(c *admin.ClusterCounters) {
 		})
 	}
 }
+
+// ReplicaStats returns counters that Count includes, for replication outside this package. Any goroutine.
+func (f *Failover) ReplicaStats() *replica.Stats { return &f.replicas[0] }
 
 func addCounts(sums map[string]uint64, counters map[string]*atomic.Uint64) {
 	for name, n := range counters {

@@ -111,6 +111,9 @@ func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state func() []byte,
 	return b
 }
 
+// StateTick returns the tick of the last state that was appended. Reading later ticks back runs the game.
+func (e *Encoder) StateTick() uint32 { return e.tick }
+
 // AppendDiff appends the state after any later tick.
 func (e *Encoder) AppendDiff(b []byte, tick uint32, state []byte) []byte {
 	start := len(b)

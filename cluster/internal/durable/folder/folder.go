@@ -56,6 +56,7 @@ type Store struct {
 	restored chan struct{} // closed when the files of the earlier process have been read
 
 	histories historyLocks
+	inexact   sync.Map // has the names of the games whose replay has differed in spite of Def.Exact
 
 	mu           sync.Mutex // guards the following
 	files        map[string]*keeper

@@ -55,7 +55,7 @@ func (s *Store) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match)
 		cfg.Emit = k.emit
 	}
 	if (s.cfg.Durable || cfg.World) && s.cfg.Peers.Alone() {
-		k.described.Status, k.writer = matchfile.Running, &writer{keeper: k, exact: cfg.Game.Exact}
+		k.described.Status, k.writer = matchfile.Running, &writer{keeper: k, def: cfg.Game}
 		cfg.Replica = k.writer
 	}
 	return k.start

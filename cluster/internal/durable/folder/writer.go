@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -21,16 +22,17 @@ const maxWaiting = 256
 // writer is the disk as the standby of a match. It releases a tick when the tick has been written, which is enough to
 // survive the process. Ticks that must survive a power loss are released after a sync: the first one, the end of a
 // round, one that emits an event or calls a service, and in a turn-based game every one in which a player or
-// operator acted.
+// operator acted. A tick that is stored as a record also waits until the standby has verified it.
 // If a write fails or takes longer than disk.MaxDelay, ticks are released without it and the match is unprotected. If
 // only a sync takes longer, ticks still wait for their writes.
 type writer struct {
 	*keeper
-	exact  bool
+	def    game.Def
 	halted atomic.Bool // the match is to fall asleep with its next tick, whatever it does
 
 	// owned by the match's goroutine
 	encoder matchfile.Encoder
+	standby *standby // nil while no tick is stored as a record
 	hz      uint32
 	buf     []byte // blocks that the stream has not been given
 	defers  bool   // the tick at hand is deferred
@@ -38,6 +40,8 @@ type writer struct {
 
 	// guarded by keeper.mu
 	waiting  []waitingTick   // oldest first
+	cleared  uint32          // last tick that does not wait for the disk
+	verified uint32          // last tick that does not wait for the standby
 	released uint32          // tick
 	newest   uint32          // tick
 	synced   uint32          // tick
@@ -55,6 +59,7 @@ type waitingTick struct {
 	number uint64 // in the stream
 	sync   bool
 	since  time.Time
+	state  uint32 // last tick up to this one whose state is stored
 }
 
 func (t waitingTick) stored(p disk.Progress) bool {
@@ -79,7 +84,7 @@ func (w *writer) Checkpoint(tick uint32, _ []byte) {
 		return
 	}
 	w.mu.Lock()
-	w.awaitLocked(waitingTick{tick, w.stream.Append(w.buf, false), false, time.Now()})
+	w.awaitLocked(tick, w.stream.Append(w.buf, false), false, time.Now())
 	behind := w.behind != nil
 	w.mu.Unlock()
 	if behind {
@@ -98,16 +103,17 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	}
 	effects := c.NeedsSync(w.store.cfg.Events)
 	sync := rec == nil || c.RoundEnded() || effects || storage.TurnBased(c) && storage.Acted(rec)
+	w.encoder.Records = w.replays(c, rec)
 
 	w.mu.Lock()
 	w.events = append(w.events, emitted...)
 	if rec == nil || !w.defers && w.stream.NeedsStart() {
 		header := c.Header()
 		w.hz = uint32(header.Hz)
-		w.described.Time, w.encoder.Records = now, w.exact && !storage.TurnBased(c)
+		w.described.Time = now
 		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, c.Save())
 		w.buf = matchfile.AppendEvents(w.buf, w.events)
-		w.awaitLocked(waitingTick{tick, w.stream.Start(w.buf), sync, now})
+		w.awaitLocked(tick, w.stream.Start(w.buf), sync, now)
 	} else {
 		w.buf = matchfile.AppendEvents(w.buf, emitted) // first, so that no file has the tick without them
 		// A replay under changed game logic could leave out calls and events, or give the calls each other's keys.
@@ -116,7 +122,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 			w.buf = matchfile.AppendClock(w.buf, now)
 		}
 		if !w.defers {
-			w.awaitLocked(waitingTick{tick, w.stream.Append(w.buf, sync), sync, now})
+			w.awaitLocked(tick, w.stream.Append(w.buf, sync), sync, now)
 		}
 	}
 	behind, settled := w.behind != nil, len(w.events) == 0
@@ -138,8 +144,50 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	}
 }
 
+// replays passes a tick to the standby, and reports whether it may be stored as a record.
+func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
+	if rec != nil && w.standby == nil {
+		return false
+	}
+	_, inexact := w.store.inexact.Load(w.game)
+	switch {
+	case rec == nil && w.def.Exact && !inexact && !storage.TurnBased(c):
+		w.standby = newStandby(w.id, w.def, w.store.cfg.Failover.ReplicaStats())
+		go w.verify(w.standby)
+	case rec != nil && inexact:
+		w.standby.stop()
+		w.standby, w.defers = nil, false // unverified ticks wait for this state
+	}
+	return w.standby != nil && w.standby.follow(c, rec)
+}
+
+// verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.
+func (w *writer) verify(s *standby) {
+	err := s.run(w.done, func(tick uint32) {
+		w.mu.Lock()
+		w.verified = max(w.verified, tick)
+		awaited := w.cleared > w.released
+		w.mu.Unlock()
+		if awaited {
+			w.release()
+		}
+	})
+	if err == nil {
+		return
+	}
+	s.stats.Diverged.Add(1)
+	if _, known := w.store.inexact.LoadOrStore(w.game, true); !known {
+		w.store.cfg.Log.Warn("the game sets Def.Exact but is not deterministic: storing state differences instead",
+			"game", w.game, "match", w.id, "err", err)
+	}
+}
+
 // awaitLocked notes that the stream has been given buf, which leads to a tick.
-func (w *writer) awaitLocked(t waitingTick) {
+func (w *writer) awaitLocked(tick uint32, number uint64, sync bool, now time.Time) {
+	if w.standby != nil {
+		w.standby.flush()
+	}
+	t := waitingTick{tick, number, sync, now, w.encoder.StateTick()}
 	w.buf = w.buf[:0]
 	if len(w.waiting) == maxWaiting {
 		first, second := w.waiting[0], &w.waiting[1]
@@ -201,17 +249,18 @@ func (w *writer) releaseStored(m *host.Match) (synced bool) {
 	if overdue(done) {
 		why, last = cmp.Or(why, disk.ErrSlow), written
 	}
-	if w.behind != nil && written < len(w.waiting) && w.waiting[written].tick <= w.released {
+	if w.behind != nil && written < len(w.waiting) && w.waiting[written].tick <= w.cleared {
 		why = cmp.Or(why, disk.ErrSlow) // players have seen ticks that are still not written
 	}
 	w.protectLocked(m, why)
-	tick := w.released
 	switch {
 	case p.Err != nil || overdue(written):
-		tick = w.newest
+		w.cleared, w.verified = w.newest, w.newest
 	case last > 0:
-		tick = w.waiting[last-1].tick
+		t := w.waiting[last-1]
+		w.cleared, w.verified = max(w.cleared, t.tick), max(w.verified, t.state)
 	}
+	tick := min(w.cleared, w.verified)
 	if tick > w.released { // under the lock, because the last call of Release counts; it does not block
 		w.released = tick
 		m.Release(tick)

@@ -89,7 +89,7 @@ const released = (commit: string) => repo(`.ci/api/released/${commit}/client/ove
 
 test('the client predicts, also after a panic and a failover', (t) => predictsThroughFaults(t, current));
 test('so does the bundle', async (t) => predictsThroughFaults(t, await import(repo('netcode/web/dist/overtime.js'))));
-for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e']) {
+for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e', '89a9763b']) {
   test(`so does the client of ${commit}`, async (t) => predictsThroughFaults(t, await import(released(commit))));
 }
 
@@ -97,7 +97,7 @@ test('an open tab of the last release predicts with the code that a newer server
   const dir = mkdtempSync(path.join(tmpdir(), 'overtime-tab-'));
   t.after(() => rmSync(dir, { recursive: true }));
   writeFileSync(path.join(dir, 'package.json'), '{"type":"module"}');
-  copyFileSync(released('b0b1f30e'), path.join(dir, 'overtime.js'));
+  copyFileSync(released('89a9763b'), path.join(dir, 'overtime.js'));
   copyFileSync(repo('netcode/web/dist/overtime-predict.js'), path.join(dir, 'overtime-predict.js'));
   const library = await import(path.join(dir, 'overtime.js'));
   await t.test('rows', (t) => predictsThroughFaults(t, library));

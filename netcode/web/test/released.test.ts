@@ -18,15 +18,18 @@ function memory(items: Record<string, string>): Store {
 /** Returns a client on the storage of a release, and the requests that it makes. */
 function open(t: TestContext, commit: string, Subject: typeof Server) {
   const stored = JSON.parse(readFileSync(repo(`netcode/web/test/testdata/storage-${commit}.json`), 'utf8'));
-  const { at } = JSON.parse(stored.sessionStorage['overtime.seat http://one/']);
+  const regions = stored.localStorage['overtime.regions http://one/'];
+  const { at } = JSON.parse(stored.sessionStorage['overtime.seat http://one/'] ?? regions);
   t.mock.method(Date, 'now', () => at + 1000);
   const requests: string[] = [];
+  const bodies: unknown[] = [];
   const fetch = async (url: string, init: RequestInit = {}) => {
     requests.push(`${new URL(url).pathname} ${new Headers(init.headers).get('Authorization')}`);
+    bodies.push(init.body);
     return Response.json({ match_id: 'm8', url: 'ws://two/v1/play', token: 'player8' });
   };
   const [players, seats] = [memory(stored.localStorage), memory(stored.sessionStorage)];
-  return { server: new Subject('http://one/', { players, seats, fetch }), requests, players };
+  return { server: new Subject('http://one/', { players, seats, fetch }), requests, bodies, players };
 }
 
 // A guest played, signed in without their progress, and created a room.
@@ -57,4 +60,11 @@ test('the bundle reads the stable id of the seat that version 0.5 stored', async
   const bundle = (await import(repo('netcode/web/dist/overtime.js'))) as typeof client;
   const place = await open(t, 'b0b1f30e', bundle.Server).server.resume();
   assert.deepEqual([place?.matchId, place?.resume, place?.stableId], ['m7', 'resume7', 'g1']);
+});
+
+test('the bundle sends the latencies that version 0.6 stored', async (t) => {
+  const bundle = (await import(repo('netcode/web/dist/overtime.js'))) as typeof client;
+  const { server, bodies } = open(t, '89a9763b', bundle.Server);
+  await server.quickplay();
+  assert.deepEqual(JSON.parse(bodies.at(-1) as string).latency_ms, { eu: 21, us: 121 });
 });

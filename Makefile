@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-rest test-tools test-go test-web new acme helm helm-install race race-sim race-rest failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci ci-full bin/cached
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean check-tools ci ci-full ci-release bin/cached
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -15,10 +15,11 @@ FUZZTIME ?= 6s
 BOTS     ?= 6
 FAULT    ?= kill
 BROWSER  ?= chromium
+MODULE   := github.com/overtime-server/overtime
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := game|structs|dungeon|shooter|collision|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
-LONG     := SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
+LONG     := SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
 # Under the race detector, these tests of package cluster have more nodes than a share of one core can keep connected.
 ALONE := UpgradeOfManyNodes
@@ -31,11 +32,18 @@ SIM_PACKAGES  = $(call packages-with,^func TestSim[A-Z])
 NODE_SIMS     = $(filter %/sim,$(SIM_PACKAGES))
 LONG_SIMS     = $(NODE_SIMS) $(filter $(LONG_PACKAGES),$(SIM_PACKAGES))
 FUZZ_PACKAGES = $(call packages-with,^func Fuzz)
-RACE_PACKAGES = $(shell go list -e ./... | grep -Ev '/($(PURE)|sim)$$' | sed 's|^github.com/overtime-server/overtime|.|')
+TEST_PACKAGES = $(filter-out %/sim,$(patsubst $(MODULE)/%,./%,$(shell go list -e -find \
+	-f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
+RACE_PACKAGES = $(filter-out $(addprefix %/,$(subst |, ,$(PURE))),$(TEST_PACKAGES))
+
+# The tests of these packages link SQLite, which is half of all the code that tests compile.
+STORE_PACKAGES = $(patsubst $(MODULE)/%.test,./%,$(filter %.test,$(shell go list -e -test \
+	-f '{{range .Deps}}{{if eq . "modernc.org/sqlite"}}{{$$.ImportPath}}{{end}}{{end}}' $(TEST_PACKAGES))))
 
 # Without debug information, Go compiles an eighth faster. With the same flags, these targets share the build cache.
-run test-go test-long test-sim test-rest ci ci-full: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-run test-go test-long test-sim test-rest ci ci-full: export CGO_ENABLED ?= 0
+SAME_FLAGS := run test-go test-store test-web test-long test-sim test-rest ci ci-full ci-release
+$(SAME_FLAGS): export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+$(SAME_FLAGS): export CGO_ENABLED ?= 0
 
 # List the targets
 help:
@@ -77,9 +85,14 @@ thousand: build
 # Run the quick Go tests, and the TypeScript tests if Node.js is installed
 test: test-go test-web
 
-# Run the quick Go tests
+# Run the quick Go tests of the packages that do not link SQLite, or of PACKAGES
 test-go:
-	.ci/gotest -short -p 3 -parallel 8 -timeout 10m
+	@PACKAGES="$(or $(PACKAGES),$(filter-out $(STORE_PACKAGES),$(TEST_PACKAGES)))" \
+		.ci/gotest -short -p 3 -parallel 8 -timeout 10m
+
+# Run the quick Go tests of the packages that link SQLite, among them cluster and cmd/overtime
+test-store:
+	@$(MAKE) --no-print-directory test-go PACKAGES="$(STORE_PACKAGES)"
 
 # Run all tests of the packages that have long ones: simulations, model checks, load tests and clusters of processes
 test-long: test-tools test-sim test-rest
@@ -98,7 +111,11 @@ test-repeat: RUN = ^TestSim(Chaos|DurableRestarts|GoldInPeace|GrantsOnOneNode|Ca
 test-repeat:
 	.ci/repeat $(or $(PACKAGES),$(NODE_SIMS)) -run '$(RUN)' -simseed $(SEED) -simseeds $(SEEDS)
 
-# Run the other tests of those packages
+# Kill each node at every message of a start, a drain and a migration; make test-sim tries a sample of the messages
+test-crashes:
+	.ci/sim ./cluster/internal/failover/sim -run '^TestSimCrashAtEveryMessage$$' -crashevery 1
+
+# Run the part of make test-long that needs real time
 test-rest:
 	PACKAGES="$(or $(PACKAGES),$(LONG_PACKAGES))" .ci/gotest -p 3 -parallel 8 -skip '^TestSim[A-Z]' -timeout 20m
 
@@ -138,13 +155,16 @@ helm-install:
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -v ./helm -run TestInstall -install
 
 # Run the Go tests with the race detector (needs gcc); SHORT=-short runs the quick ones, LONG= also the longest
-race: race-sim race-rest
+race: race-sim race-rest race-alone
 
 # Packages without goroutines (PURE) are left out.
 # Run the part of make race that needs real time
 race-rest:
-	PACKAGES="$(or $(PACKAGES),./cluster ./netcode ./cmd/overtime $(RACE_PACKAGES))" CGO_ENABLED=1 RACE_PROCS=1 \
+	PACKAGES="$(or $(PACKAGES),$(RACE_PACKAGES))" CGO_ENABLED=1 RACE_PROCS=1 \
 		.ci/gotest -race $(SHORT) -p 3 -parallel 2 -skip '^Test(Sim[A-Z].*|$(LONG)|$(ALONE))$$' -timeout 35m
+
+# Run the part of make race that needs all cores
+race-alone:
 	$(if $(filter ./cluster,$(or $(PACKAGES),./cluster)),PACKAGES=./cluster CGO_ENABLED=1 \
 		.ci/gotest -race $(SHORT) -run '^Test($(ALONE))$$' -timeout 10m)
 
@@ -178,6 +198,10 @@ lint: .ci/node_modules/.package-lock.json
 # Check the dependencies for known vulnerabilities, if the database is reachable
 vuln:
 	.ci/vuln
+
+# Check that nothing is missing without which a test skips itself
+check-tools:
+	.ci/check-tools
 
 # Type-check the Go code for macOS and Windows
 cross:
@@ -273,48 +297,74 @@ sim:
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
 
-# The steps of make ci and make ci-full. Those in the background use the CPU time that the others leave.
-ci: CI_STEPS = lint api check-generated check-bundle test test-tools cached-browser journey cached-engines cached-new \
-	cached-acme cached-helm cached-race-rest cached-failover cached-test-rest cached-fuzz
-ci: CI_BACKGROUND = cached-test-sim cached-determinism cached-site
-ci: export SHORT = -short
-ci-full: CI_STEPS = lint api check-generated check-bundle test test-tools test-rest browser journey engines new acme \
-	helm race-rest fuzz
-ci-full: CI_BACKGROUND = test-sim test-repeat race-sim determinism site cross vuln
-ci-full: export SHORT =
-ci-full: export FUZZTIME = 8s
-ci ci-full: export PACKAGES =
-
-# Run the checks that every change must pass, but none that has passed with the same inputs; KEEP_GOING=1 continues
-ci: bin/cached
-	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
-
-# Run every check, as a release requires; KEEP_GOING=1 continues after a failure
-ci-full:
-	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
-
-# Clients and games do not see the inside of the node: package cluster and below, except for what faces them.
-NODE := .github README.md cluster $(addprefix !cluster/,config.go develop.go server admin \
-	$(addprefix internal/,contract devtools httpapi modules playerapi rowtypes))
-
 # The change is what differs from the branch main. If nothing is uncommitted, it includes at least the last commit.
 SINCE ?= $(shell tip=HEAD; git diff --quiet HEAD && tip=HEAD^; \
 	for main in origin/main main HEAD; do git merge-base $$tip $$main 2>/dev/null && break; done)
-TOUCHED = $(shell { git diff --name-only --no-renames $(SINCE) --; git ls-files --others --exclude-standard; } | \
-	sed -n 's|/testdata/.*|/.go|; s|\(.*\)/[^/]*\.go$$|./\1|p')
+changes = { git diff --name-only --no-renames $(SINCE) --; git ls-files --others --exclude-standard; }
+TOUCHED = $(shell $(changes) | sed -n 's|/testdata/.*|/.go|; s|\(.*\)/[^/]*\.go$$|./\1|p')
+
+# The changed files that clients, games and deployments see: all but the inside of the node.
+NODE_SURFACE := $(addprefix cluster/,config.go develop.go CONTAINERS.md server/% admin/% helm/% \
+	$(foreach p,contract devtools httpapi listener modules playerapi rowtypes,internal/$(p)/%))
+VISIBLE = $(strip $(foreach f,$(shell $(changes)),\
+	$(filter $(NODE_SURFACE),$(f)) $(filter-out .github/% README.md cluster/%,$(f))))
+
+# The steps of the three targets. Those in the background use the CPU time that the others leave.
+FIRST_STEPS      := $(addprefix cached-,lint api check-generated check-bundle test-tools test-go)
+CLIENT_STEPS     := $(addprefix cached-,browser engines new acme helm)
+LONG_STEPS       := $(addprefix cached-,test-rest journey race-rest fuzz)
+BACKGROUND_STEPS := $(addprefix cached-,test-sim determinism site)
+ci: CI_STEPS = test $(FIRST_STEPS) $(LONG_STEPS) cached-failover $(if $(VISIBLE),$(CLIENT_STEPS))
+ci: CI_BACKGROUND = $(BACKGROUND_STEPS)
+ci-full: CI_STEPS = $(FIRST_STEPS) cached-test-web $(LONG_STEPS) cached-failover $(CLIENT_STEPS)
+ci-full: CI_BACKGROUND = $(BACKGROUND_STEPS) vuln
+ci-release: CI_STEPS = check-tools vuln $(FIRST_STEPS) cached-test-web $(LONG_STEPS) cached-race-alone $(CLIENT_STEPS)
+ci-release: CI_BACKGROUND = $(BACKGROUND_STEPS) $(addprefix cached-,test-repeat test-crashes race-sim cross)
+ci-full ci-release: export CI_FULL = 1
+ci-release: export CI_RELEASE = 1
+ci ci-full ci-release: export PACKAGES =
+
+# These three run no step that has passed with the same inputs. KEEP_GOING=1 continues after a failure.
+# Run the checks that every change must pass
+ci: bin/cached
+	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
+
+# Run the tests of all packages and clients, whatever has changed; resumes after a failure or an interruption
+ci-full: bin/cached
+	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
+
+# Run every check, as a release requires; fails if one of them cannot run
+ci-release: bin/cached
+	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
+
+# A step has the same command in all three targets, so that they share its passes. Only these run longer for a release.
+cached-race-rest cached-new cached-engines cached-test-tools: export SHORT = $(if $(CI_RELEASE),,-short)
+cached-fuzz: export FUZZTIME := $(if $(CI_RELEASE),8s,$(FUZZTIME))
+
+# $(call touched-unless,CONDITION,PACKAGES)
+touched-unless = $(if $(1),$(2),$(filter $(TOUCHED),$(2)))
+REST_PACKAGES = $(call touched-unless,$(CI_FULL),$(LONG_PACKAGES))
+
+# Programs do not depend on the manual or on Go tests, except for those that ship in templates and clients.
+PROGRAMS := files .github '*.md' '*_test.go' !.ci !cmd/overtime/internal/starter !cmd/overtime/internal/engines \
+	!netcode/web/README.md !netcode/unity !netcode/godot !netcode/conformance/testdata
 
 # The inputs of each step, as .ci/cached takes them: all files but those that are named, or those of Go packages.
-cached-browser cached-engines cached-new: INPUTS = files $(NODE)
-cached-acme: INPUTS = files $(NODE) !cluster/internal/listener
-cached-helm: INPUTS = files $(NODE) !cluster/helm !cluster/CONTAINERS.md
-cached-site: INPUTS = files
-cached-race-rest: INPUTS = packages $(filter $(TOUCHED),$(RACE_PACKAGES))
+$(addprefix cached-,api check-generated check-bundle test-web browser engines acme cross): INPUTS = $(PROGRAMS)
+cached-journey: INPUTS = $(PROGRAMS) !game/TUTORIAL.md !netcode/web/DISCORD.md
+cached-helm: INPUTS = $(PROGRAMS) !cluster/helm !cluster/CONTAINERS.md
+cached-new cached-failover: INPUTS = $(PROGRAMS) '!cmd/overtime/*.go'
+cached-test-go: INPUTS = packages $(filter-out $(REST_PACKAGES),$(if $(CI_FULL),$(TEST_PACKAGES),$(STORE_PACKAGES)))
+cached-test-rest: INPUTS = packages $(REST_PACKAGES)
 cached-test-sim: INPUTS = packages $(LONG_SIMS)
-cached-failover: INPUTS = packages ./cmd/overtime
+cached-test-repeat: INPUTS = $(PROGRAMS) $(NODE_SIMS:./%=!%)
+cached-test-crashes: INPUTS = packages ./cluster/internal/failover/sim
+cached-race-rest: INPUTS = packages $(call touched-unless,$(CI_FULL),$(RACE_PACKAGES))
+cached-race-alone: INPUTS = packages ./cluster
+cached-race-sim: INPUTS = packages $(SIM_PACKAGES)
+cached-fuzz: INPUTS = packages $(call touched-unless,$(CI_RELEASE),$(FUZZ_PACKAGES))
 cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker \
 	./cmd/overtime/internal/starter/shooter/collision
-cached-test-rest: INPUTS = packages $(filter $(TOUCHED),$(LONG_PACKAGES))
-cached-fuzz: INPUTS = packages $(filter $(TOUCHED),$(FUZZ_PACKAGES))
 
 cached-%: bin/cached
 	@bin/cached $* $(or $(INPUTS),files) -- $(MAKE) --no-print-directory $*

@@ -67,6 +67,7 @@ func TestFiles(t *testing.T) {
 		{"unchanged", func() {}, skipped},
 		{"ignored by git", func() { write(t, "bin/x", "") }, skipped},
 		{"left out", func() { write(t, "low/deep/x", "") }, skipped},
+		{"left out by its name", func() { write(t, "mid/x.txt", "") }, skipped},
 		{"kept", func() { write(t, "low/kept/x", "") }, "ran"},
 		{"untracked", func() { write(t, "x", "") }, "ran"},
 		{"staged", func() { _ = exec.Command("git", "add", "x").Run() }, skipped},
@@ -75,7 +76,7 @@ func TestFiles(t *testing.T) {
 		{"deleted", func() { _ = os.Remove("README.md") }, "ran"},
 		{"with a database", func() { t.Setenv("TEST_POSTGRES_URL", "postgres:") }, "ran"},
 		{"with a variable of make", func() { t.Setenv("MAKEFLAGS", "s -- LONG=x") }, "ran"},
-		{"with other steps", func() { t.Setenv("MAKEFLAGS", `s -- CI_STEPS=a\ b KEEP_GOING=1 LONG=x`) }, skipped},
+		{"with other steps", func() { t.Setenv("MAKEFLAGS", `s -- CI_STEPS=a\ b KEEP_GOING=1 SINCE=a LONG=x`) }, skipped},
 		{"expired", func() {
 			dir, _ := folder()
 			records, _ := filepath.Glob(filepath.Join(dir, "*"))
@@ -85,7 +86,7 @@ func TestFiles(t *testing.T) {
 		}, "ran"},
 	} {
 		c.change()
-		expect(t, c.when, "files low !low/kept", "echo ran", c.want)
+		expect(t, c.when, "files *.txt low !low/kept", "echo ran", c.want)
 	}
 }
 
@@ -95,7 +96,40 @@ func TestOnlyAPassIsRecorded(t *testing.T) {
 		expect(t, "failure", "files", "false", "failed")
 		expect(t, "edit during the step", "files", "echo >x; echo ran", "ran")
 		_ = os.Remove("x")
+		expect(t, "edit that is undone", "files", "echo >README.md; : >README.md; echo ran", "ran")
 	}
+}
+
+func TestPassesOutlastAFailure(t *testing.T) {
+	report, _ := filepath.Abs("../report")
+	checkout(t)
+	t.Setenv("REPORT", report)
+	const script = `echo ran $PACKAGES; for p in $PACKAGES; do (cd $p && "$REPORT" test ! -e broken) || exit; done`
+	write(t, "top/broken", "")
+	expect(t, "at first", "packages ./low ./top ./mid", script, "failed")
+	_ = os.Remove("top/broken")
+	expect(t, "after the fix", "packages ./low ./top ./mid", script, "ran ./top ./mid")
+}
+
+// A pass is on the disk while the step still runs, so it outlasts any interruption.
+func TestPassesAreRecordedEarly(t *testing.T) {
+	checkout(t)
+	records, _ := folder()
+	t.Setenv("RECORDS", records)
+	const script = `(cd low && pwd -P) >>"$PASSED_PACKAGES"
+		for i in $(seq 60); do [ -f "$RECORDS"/* ] && exec echo recorded; sleep 1; done`
+	expect(t, "during the step", "packages ./low ./mid", script, "recorded")
+}
+
+func TestPassCountsInAnotherCheckout(t *testing.T) {
+	checkout(t)
+	expect(t, "here", "packages ./top", "echo ran", "ran")
+	other := t.TempDir()
+	if err := os.CopyFS(other, os.DirFS(".")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(other)
+	expect(t, "there", "packages ./top", "echo ran", skipped)
 }
 
 func TestWithoutACacheFolder(t *testing.T) {
@@ -124,10 +158,19 @@ func TestPackages(t *testing.T) {
 		{"OTHER.md", "", skipped},
 		{"mid/mid_test.go", `package mid; const pages = "../*.md"`, "ran ./mid"},
 		{"OTHER.md", "new", "ran ./mid"},
-		{"top/testdata/x.go", "", "ran ./help ./low ./mid ./top"},
+		{"mid/mid_test.go", `package mid; const samples = "../top/testdata/"`, "ran ./mid"},
+		{"top/testdata/x.go", "", "ran ./mid ./top"},
+		{"web/client.ts", "", skipped},
+		{"low/NOTES.md", "", skipped},
+		{"mid/mid_test.go", `package mid; const sources = "../top/*.go"`, "ran ./mid"},
+		{"top/new_test.go", "package top", "ran ./mid ./top"},
+		{"low/low_test.go", `package low; import _ "os/exec"`, "ran ./low"},
+		{"web/client.ts", "new", "ran ./low"},
+		{"help/more.go", "package help", "ran ./help ./low ./top"},
+		{".ci/gotest", "", "ran ./help ./low ./mid ./top"},
 	} {
 		write(t, c.file, c.text)
-		expect(t, c.file, "packages ./top ./mid ./low ./help", "echo ran $PACKAGES", c.want)
+		expect(t, c.file, "packages ./help ./low ./mid ./top", "echo ran $PACKAGES", c.want)
 	}
 	expect(t, "none", "packages", "false", "no packages to check")
 	expect(t, "unknown", "packages ./nothing", "true", "failed")

@@ -19,46 +19,51 @@ type step struct {
 	byPackage bool
 	args      []string // patterns or packages
 	command   []string
+
+	graph graph // with byPackage
 }
 
 // file is a file of the work tree.
 type file struct {
-	path   string // from the root, with slashes
-	digest string // of its mode and content
+	path     string // from the root, with slashes
+	digest   string // of its mode and content
+	modified int64  // Unix nanoseconds; in no key, but it reveals an edit that was undone during a step
 }
 
-// keys returns the hash of everything that the result depends on: for each package, or under the step's name.
-func (s step) keys() (map[string]string, error) {
+// units returns what passes or fails by itself: the packages, or else the step's name.
+func (s step) units() []string {
+	if !s.byPackage {
+		return []string{s.name}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(s.args)))
+}
+
+// inputs returns the files on which each of some units depends, as they are now.
+func (s step) inputs(units []string) (map[string][]file, error) {
 	files, err := workTree()
 	if err != nil {
 		return nil, err
 	}
-	env, err := environment()
-	if err != nil {
-		return nil, err
-	}
-	key := func(unit string, inputs []file) string {
-		return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", unit, s.command, env, inputs)))
-	}
 	if !s.byPackage {
-		return map[string]string{s.name: key(s.name, withoutMatches(files, s.args))}, nil
+		return map[string][]file{s.name: withoutMatches(files, s.args)}, nil
 	}
-	keys := map[string]string{}
-	if len(s.args) == 0 {
-		return keys, nil
-	}
-	g, err := loadGraph()
-	if err != nil {
-		return nil, err
-	}
-	for _, dir := range s.args {
-		inputs, err := g.inputs(path.Clean(dir), files)
-		if err != nil {
+	inputs := map[string][]file{}
+	for _, dir := range units {
+		if inputs[dir], err = s.graph.inputs(path.Clean(dir), files); err != nil {
 			return nil, err
 		}
-		keys[dir] = key(dir, inputs)
 	}
-	return keys, nil
+	return inputs, nil
+}
+
+// key returns the hash of everything that the result of a unit depends on.
+func (s step) key(unit string, env []string, inputs []file) string {
+	hash := sha256.New()
+	fmt.Fprintf(hash, "%q %q %q", unit, s.command, env)
+	for _, f := range inputs {
+		fmt.Fprintf(hash, " %q %s", f.path, f.digest)
+	}
+	return fmt.Sprintf("%x", hash.Sum(nil))
 }
 
 // workTree returns the files that git tracks or does not ignore, sorted by path.
@@ -78,18 +83,23 @@ func workTree() ([]file, error) {
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, file{name, fmt.Sprintf("%o %x", info.Mode()&0o100, sha256.Sum256(data))})
+		digest := fmt.Sprintf("%o %x", info.Mode()&0o100, sha256.Sum256(data))
+		files = append(files, file{name, digest, info.ModTime().UnixNano()})
 	}
 	return files, nil
 }
 
 // withoutMatches leaves out the files whose path, or one of whose folders, matches a pattern of package path. A pattern
-// that begins with ! keeps them instead. The last one that matches decides.
+// that begins with ! keeps them instead, and one that begins with * applies in every folder. The last match decides.
 func withoutMatches(files []file, patterns []string) []file {
 	return slices.DeleteFunc(slices.Clone(files), func(f file) (omit bool) {
 		for _, pattern := range patterns {
 			pattern, keep := strings.CutPrefix(pattern, "!")
-			for name := f.path; name != "."; name = path.Dir(name) {
+			start := f.path
+			if strings.HasPrefix(pattern, "*") {
+				start = path.Base(start)
+			}
+			for name := start; name != "."; name = path.Dir(name) {
 				if matches, _ := path.Match(pattern, name); matches { // a malformed pattern matches nothing
 					omit = !keep
 				}
@@ -100,7 +110,7 @@ func withoutMatches(files []file, patterns []string) []file {
 }
 
 // stepChoice matches the variables of make's command line that only say which steps run.
-var stepChoice = regexp.MustCompile(`(^| )(--|(KEEP_GOING|CI_\w+)=(\\.|\S)*)( |$)`)
+var stepChoice = regexp.MustCompile(`(^| )(--|(KEEP_GOING|SINCE|CI_\w+)=(\\.|\S)*)( |$)`)
 
 // environment describes what else decides a result, and which tests skip themselves: settings, servers and programs.
 func environment() ([]string, error) {
@@ -124,14 +134,16 @@ func environment() ([]string, error) {
 	for _, name := range []string{"TEST_POSTGRES_URL", "TEST_PGBOUNCER_URL"} { // their ports differ in every run
 		env = append(env, fmt.Sprint(name, os.Getenv(name) != ""))
 	}
-	const programs = "node chromium dotnet godot gcc promtool nginx systemd-analyze qemu-aarch64 qemu-aarch64-static"
+	const programs = "node chromium dotnet godot gcc promtool nginx systemd-analyze qemu-aarch64 qemu-aarch64-static" +
+		" mono zig python3 initdb curl"
 	for _, name := range strings.Fields(programs) {
 		exe, _ := exec.LookPath(name)
 		if info, err := os.Stat(exe); err == nil {
 			env = append(env, fmt.Sprint(name, info.Size()))
 		}
 	}
-	return env, nil
+	websockets := exec.Command("/usr/bin/python3", "-c", "import websockets").Run() == nil
+	return append(env, fmt.Sprint(websockets)), nil
 }
 
 func output(name string, args ...string) (string, error) {

@@ -5,6 +5,10 @@ on:
     branches: [main]
   pull_request:
   workflow_call: # by a release
+    inputs:
+      target:
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -17,6 +21,10 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6] # each runs its share of the steps
     steps:
       - uses: actions/checkout@v4
         with:
@@ -34,4 +42,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # .ci/run installs tools from conda-forge
         with:
           init-shell: none
-      - run: .ci/run ${{ github.event_name == 'pull_request' && 'ci' || 'ci-full' }}
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # the image's test needs a user namespace
+      - run: .ci/run "$TARGET" CI_PART=${{ matrix.part }}/${{ strategy.job-total }}
+        env:
+          TARGET: ${{ inputs.target || (github.event_name == 'pull_request' && 'ci' || 'ci-full') }}

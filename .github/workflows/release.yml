@@ -8,12 +8,14 @@ permissions:
   contents: write
 
 jobs:
-  ci-full:
+  ci-release:
     uses: ./.github/workflows/ci.yml
+    with:
+      target: ci-release
     permissions:
       contents: read
   release:
-    needs: ci-full
+    needs: ci-release
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

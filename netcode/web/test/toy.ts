@@ -1,4 +1,5 @@
-// The prediction module of testdata/toy, which Go builds when a test imports this file.
+// The prediction module of testdata/toy, which Go builds when a test imports this file. npm test runs it first,
+// so that parallel tests find Go's runtime in the build cache instead of each compiling it.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -245,7 +245,7 @@ func (v *vaultRig) replied(reply <-chan Reply, inSim error) {
 
 // storeRefusal returns the error with which the store refuses a grant.
 func storeRefusal(text string) error {
-	return calls.Error{Text: text, Kind: game.ErrCallRefused, Code: calls.RefusalInText(text)}
+	return fmt.Errorf("%w: %w", game.ErrCallRefused, calls.Error{Text: text, Code: calls.RefusalInText(text)})
 }
 
 // resolve answers the oldest call.

@@ -5,6 +5,8 @@ type candidate struct {
 	id       string
 	enlisted bool   // has a record of this match: may be named
 	index    uint32 // as a learner: acknowledged so far
+	holds    bool   // as a learner: it has acknowledged a copy
+	close    bool   // as a learner: it has caught up; see trackCandidate
 }
 
 // candidates are those of an owner, or this node's own candidacy.
@@ -21,9 +23,11 @@ type candidates struct {
 }
 
 // Offer answers ActNeed: nodes to adopt, "" for none. It also replaces a standby or a witness as planned. Nodes that are
-// members or candidates already are ignored, so is a standby while a move is under way. Owner.
+// members or candidates already are ignored, so is a standby while a move is under way. But the witness may be offered
+// as the standby, and the two then change seats. Owner.
 func (g *Guard) Offer(now int64, standby, witness string) {
-	if g.owning && !g.over && g.newS.id == "" && g.move.stage == moveNone && g.free(standby) {
+	eligible := g.free(standby) || g.list.voted() && standby == g.list.Witness && !g.lost(standby)
+	if g.owning && !g.over && g.newS.id == "" && g.move.stage == moveNone && eligible {
 		g.enlist(now, &g.newS, standby)
 	}
 	if g.owning && !g.over && g.newW.id == "" && g.move.stage <= moveLearn && g.free(witness) {
@@ -63,7 +67,7 @@ func (cs *candidates) enlist(now int64, c *candidate, id string) {
 // learned says whether the next standby has a copy that is close enough.
 func (cs *candidates) learned() bool {
 	c := &cs.newS
-	return c.id != "" && c.enlisted && (c.index > 0 || cs.g.index == 0) && c.index+cs.g.cfg.Lag >= cs.g.index
+	return c.id != "" && c.enlisted && c.holds && (c.index > 0 || cs.g.index == 0) && c.index+cs.g.cfg.Lag >= cs.g.index
 }
 
 func (cs *candidates) onEnlisted(now int64, from string) {
@@ -83,6 +87,7 @@ func (cs *candidates) tendCandidates(now int64) {
 			cs.giveUp(c)
 		}
 	}
+	cs.g.trackCandidate()
 	if cs.g.owning && cs.newS.id == "" {
 		cs.g.stop(timerLearn)
 	}
@@ -93,7 +98,9 @@ func (cs *candidates) giveUp(c *candidate) {
 		return
 	}
 	cs.g.send(c.id, Message{Kind: KindDismiss})
-	cs.g.answered(c.id)
+	if !cs.g.list.Has(c.id) {
+		cs.g.answered(c.id)
+	}
 	id := c.id
 	*c, cs.g.dirty = candidate{}, true
 	cs.g.unfeed(id)
@@ -162,15 +169,17 @@ func (cs *candidates) lacks() (standby, witness bool) {
 		return false, false
 	}
 	l := &cs.g.list
-	standby = l.Standby == "" && cs.newS.id == ""
+	standby = (l.Standby == "" || cs.g.keepsUnable()) && cs.newS.id == ""
 	witness = (l.Witness == "" || cs.g.lost(l.Witness)) && cs.newW.id == ""
 	return standby, witness
 }
 
 // onEnlist: this node is wanted as a candidate. Only an owner enlists, and only nodes that its list does not name: a member that
-// had forgotten its votes could not come back this way.
+// had forgotten its votes could not come back this way. The witness may be asked to take a copy, if it has the list and
+// its votes already.
 func (cs *candidates) onEnlist(now int64, from string, m *Message) {
-	if !m.List.sound() || m.List.Epoch != m.Epoch || m.List.Owner != from || m.List.Has(cs.g.cfg.Self) {
+	witness := m.Learn && m.List == cs.g.list && m.List.Witness == cs.g.cfg.Self && !cs.g.mute
+	if !m.List.sound() || m.List.Epoch != m.Epoch || m.List.Owner != from || m.List.Has(cs.g.cfg.Self) && !witness {
 		return
 	}
 	cs.g.hear(now, from, m.List)

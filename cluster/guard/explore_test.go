@@ -9,6 +9,7 @@ import (
 
 func newModel(o modelOptions) *model {
 	m := &model{opt: o, byKey: map[string]uint32{}, steps: map[uint64]*stepResult{}, changes: map[string]int{}}
+	m.survived = map[world]bool{}
 	if m.opt.max == 0 {
 		m.opt.max = 50_000_000
 	}
@@ -26,6 +27,7 @@ func newModel(o modelOptions) *model {
 		if err != nil {
 			panic(err)
 		}
+		g.AwaitStandby(0, o.newborn && o.wraps&startsAlone == 0)
 		g.Actions()
 		w.n[i] = m.intern(&modelNode{g: g})
 	}
@@ -37,7 +39,11 @@ func newModel(o modelOptions) *model {
 	}
 	h.start[1] = ""
 	w.hist, w.msgs = m.hists.Of(h), m.sets.Of(nil)
-	m.begin(w)
+	if o.newborn {
+		m.Add(w, 0, label{})
+	} else {
+		m.begin(w)
+	}
 	return m
 }
 
@@ -103,6 +109,11 @@ func (m *model) run() string {
 			return bad
 		}
 		m.count(m.States[i])
+		if m.opt.crashes {
+			if bad := m.crashes(m.States[i]); bad != "" {
+				return bad + "\n" + m.trace(i, label{})
+			}
+		}
 		if m.opt.progress > 0 && i%m.opt.progress == 0 {
 			if bad := m.progress(m.States[i]); bad != "" {
 				return bad + "\n" + m.trace(i, label{})
@@ -227,6 +238,14 @@ func (m *model) eachOwner(w world, i int, try func(int, input)) {
 			try(i, mkInput(inMove, uint32(a)))
 		}
 	}
+	if g.list.voted() && m.plans(promotesWitness) {
+		witness := uint32(g.list.Witness[1] - '0')
+		try(i, mkInput(inOffer, witness|15<<4))
+		try(i, mkInput(inMove, witness))
+	}
+	if m.opt.only&dropsWitness != 0 {
+		try(i, mkInput(inOffer, offerNobody))
+	}
 	if !solo && m.plans(handsOver) {
 		try(i, mkInput(inMove, uint32(g.list.Standby[1]-'0')))
 	}
@@ -349,7 +368,7 @@ func (m *model) move(w world, l label) (world, bool) {
 			switch e.kind {
 			case ActSend:
 				x := modelMsg{l.node, e.to, e.msg}
-				if e.msg.Kind == KindTold || e.msg.Kind == KindAt {
+				if e.msg.Kind == KindTold || e.msg.Kind == KindAt || m.opt.crashes && w.dead>>e.to&1 == 1 {
 					continue
 				}
 				id := m.msgs.Of(x)

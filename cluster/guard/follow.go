@@ -10,6 +10,7 @@ type transfer struct {
 	// As owner.
 	released uint32   // highest index that players may have seen, in this term
 	counts   bool     // the standby holds the base and acknowledged in this epoch
+	inherits bool     // the standby holds the base from the epoch before; see inheritsCopy
 	ack      uint32   // highest index acknowledged by the standby in this epoch
 	stalled  bool     // the standby acknowledged nothing for too long
 	fed      []string // peers that get the journal

@@ -136,6 +136,7 @@ func (g *Guard) settle(now int64) {
 		e := g.list.Epoch
 		g.tendCandidates(now)
 		g.tendMove(now)
+		g.releaseDue()
 		g.suspectOwner(now)
 		g.pursue(now)
 		if g.list.Epoch == e {

@@ -8,13 +8,14 @@ func (g *Guard) learn(now int64, next List) {
 	g.backup(&next)
 	stood := g.frozen && old.Standby == g.cfg.Self && next.Epoch == old.Epoch+1
 	reached := g.index >= next.Base && g.index >= g.acked
+	g.inherits = g.inheritsCopy(&next)
 	g.list, g.dirty = next, true
 	g.promised, g.voted, g.vote, g.mute = 0, 0, Value{}, false
 	g.prop, g.request = proposal{}, request{}
 	g.sealed, g.rival, g.stalled, g.frozen, g.suspect = false, false, false, false, false
 	g.asked, g.waits = false, false
 	g.counts, g.ack, g.acked = false, 0, 0
-	g.shrinks, g.renews = false, false
+	g.shrinks, g.pairs, g.renews = false, false, false
 	for _, k := range []timer{timerRetry, timerBallot, timerSuspect, timerProbe, timerStall, timerLost, timerClaim} {
 		g.stop(k)
 	}
@@ -24,6 +25,7 @@ func (g *Guard) learn(now int64, next List) {
 		return
 	}
 	g.stepDown(next.Epoch == old.Epoch)
+	g.relay(now, &old)
 	switch g.list.seat(g.cfg.Self) {
 	case 1:
 		g.learner = false
@@ -86,9 +88,7 @@ func (g *Guard) start(now int64) {
 // open tells the others of the owner's new list, and what is released in it from the start.
 func (g *Guard) open(now int64) {
 	g.spread(now, g.list.Standby, g.list.Witness, g.newS.id, g.newW.id)
-	if g.list.Standby == "" {
-		g.release(g.index)
-	}
+	g.releaseDue()
 }
 
 // resettle keeps what an owner had under way, as far as it fits the new list.
@@ -132,6 +132,7 @@ func (g *Guard) stepDown(same bool) {
 	}
 	g.stop(timerLearn)
 	g.stop(timerNeed)
+	g.stop(timerAwait)
 	g.do(Action{Kind: ActStop, Why: why, Record: g.Record()})
 }
 
@@ -159,11 +160,11 @@ func (g *Guard) need() Need {
 		return NeedStandby
 	case l.voted() && noS && g.lost(l.Witness):
 		return NeedMajority
-	case noS || g.sealed:
+	case noS || g.sealed && g.vote.Standby == "":
 		return NeedAnswer
-	case g.owning && !g.counts:
+	case g.owning && !g.counts && !g.inherits:
 		return NeedCatchUp
-	case !l.voted() && g.cfg.Pair == Safe, g.lost(l.Witness):
+	case (!l.voted() || g.sealed && g.vote.Witness == "") && g.cfg.Pair == Safe, g.lost(l.Witness):
 		return NeedWitness
 	}
 	return NeedNothing

@@ -33,9 +33,10 @@ type model struct {
 	logs  modelcheck.Numbers[string]
 	modelcheck.Search[world, label]
 
-	nobody  uint32 // stands for a process that has ended
-	failure string
-	changes map[string]int
+	nobody   uint32 // stands for a process that has ended
+	failure  string
+	changes  map[string]int
+	survived map[world]bool // after a crash
 }
 
 type modelOptions struct {
@@ -55,7 +56,9 @@ type modelOptions struct {
 	calm      bool   // nobody suspects a standby of stalling
 	ahead     uint32 // K lies this many entries further ahead than the next one
 	max       int
-	progress  int // ask every so many states for progress
+	progress  int  // ask every so many states for progress
+	crashes   bool // in every state, the match must survive the crash of any one node
+	newborn   bool // begin before the first trio
 
 	// Config.Proven: the newest list is on record before anything is shown in it.
 	proven    bool
@@ -73,6 +76,8 @@ const (
 	newWitness
 	migrates
 	handsOver
+	promotesWitness // to standby or owner
+	dropsWitness    // only if it is asked for
 )
 
 // wrap is a broken driver or client.
@@ -84,6 +89,8 @@ const (
 	showsFirst                   // an owner shows something before its list is on record
 	anyCopy                      // any copy of a match that was replaced is handed over
 	noBackup                     // a copy is gone when others go on without it
+	startsAlone                  // a new match does not await its standby
+	dropsAtStop                  // an owner that has handed over keeps no copy
 )
 
 type modelNode struct {
@@ -155,6 +162,9 @@ const (
 	inClaimed // a new list is on record
 )
 
+// offerNobody is the argument of an inOffer after which the owner does without a witness.
+const offerNobody = 15 | 15<<4
+
 // input packs kind and argument.
 type input uint32
 
@@ -205,7 +215,8 @@ func (n *modelNode) encode() string {
 	val(g.vote)
 	num(g.term)
 	num(g.index)
-	bits(g.owning, g.sealed, g.rival, g.stalled, g.counts, g.learner, g.copies, g.frozen, g.suspect, g.newS.enlisted, g.newW.enlisted, g.mute, g.asked, g.waits, g.over)
+	bits(g.owning, g.sealed, g.rival, g.stalled, g.counts, g.learner, g.copies, g.frozen, g.suspect, g.newS.enlisted, g.newW.enlisted, g.mute, g.asked, g.waits, g.over,
+		g.newS.holds, g.newS.close, g.pairs, g.inherits && !g.counts)
 	num(g.ack)
 	num(g.released)
 	id(g.newS.id)
@@ -259,7 +270,7 @@ func (g *Guard) normal() {
 		g.prop = proposal{}
 	}
 	for i := range g.peers {
-		if p := &g.peers[i]; p.state == linkGone && g.cfg.Proven {
+		if p := &g.peers[i]; p.state == linkGone {
 			continue
 		} else if p.state == linkUnknown || g.list.seat(g.cfg.Self) < 1 || p.id != g.list.Owner {
 			p.state = linkUp
@@ -267,7 +278,7 @@ func (g *Guard) normal() {
 	}
 	slices.SortFunc(g.peers, func(a, b peer) int { return cmp.Compare(a.id, b.id) })
 	for k := range g.timers {
-		if t := timer(k); !slices.Contains(explored, t) || t == timerRetry && (g.prop.phase != preparing && g.prop.phase != prepared || g.prop.waited) {
+		if t := timer(k); !slices.Contains(explored, t) && t != timerAwait || t == timerRetry && (g.prop.phase != preparing && g.prop.phase != prepared || g.prop.waited) {
 			g.stop(t)
 		}
 	}
@@ -313,6 +324,10 @@ func (m *model) step(state uint32, in input) *stepResult {
 					n.at = n.g.list
 				}
 				r.effects = append(r.effects, effect{kind: a.Kind, i: a.Index})
+			case ActStop:
+				if m.opt.wraps&dropsAtStop != 0 {
+					m.feed(n, mkInput(inDropped, 0))
+				}
 			case ActDrop:
 				n.log = ""
 			case ActBackup:
@@ -355,6 +370,9 @@ func (m *model) feed(n *modelNode, in input) {
 			g.Frozen(0, g.index)
 		}
 	case inOffer:
+		if arg == offerNobody {
+			g.DropWitness(0)
+		}
 		g.Offer(0, m.name(arg&15), m.name(arg>>4&15))
 	case inMove:
 		g.Move(0, m.name(arg))

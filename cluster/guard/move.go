@@ -18,15 +18,17 @@ type move struct {
 }
 
 // Move starts moving the match to a node: it learns, then ActMoveReady or ActMoveFailed follows. The standby takes over in
-// place; a node outside the list becomes the owner directly, or, when the match has no standby or no witness, the standby
+// place; any other node becomes the owner directly, or, when the match has no standby or no witness, the standby
 // first. False: not now (not the owner, a move is under way, the standby is lost or still catching up), or target is this
-// node or the witness.
+// node.
 func (g *Guard) Move(now int64, target string) bool {
 	l := &g.list
 	switch {
 	case !g.owning || g.over || g.move.stage != moveNone || g.shrinks || !validID(target) || target == g.cfg.Self:
 		return false
-	case target == l.Witness && target != "", l.Standby != "" && (!g.counts || g.lost(l.Standby) || g.sealed):
+	case g.pairs, target == l.Witness && g.lost(target):
+		return false
+	case l.Standby != "" && (!g.counts && !g.inherits || g.lost(l.Standby) || g.sealed):
 		return false
 	}
 	if target != l.Standby && target != g.newS.id {
@@ -117,11 +119,14 @@ func (tr *transfer) moveDue() bool {
 	return still && (m.target == tr.g.list.Standby || tr.g.newS.index >= m.k || tr.g.violation&startsEarly != 0)
 }
 
-// moveValue is [T S W], or [S O W] if the target is the standby.
+// moveValue is [T S W], or [S O W] and [W S O] if the target is a member.
 func (tr *transfer) moveValue(v Value) Value {
 	v.Owner = tr.move.target
-	if tr.move.target == tr.g.list.Standby {
+	switch tr.move.target {
+	case v.Standby:
 		v.Standby = tr.g.cfg.Self
+	case v.Witness:
+		v.Witness = tr.g.cfg.Self
 	}
 	if tr.g.violation&startsEarly == 0 {
 		v.Base = max(v.Base, tr.move.k)

@@ -8,7 +8,7 @@ func (g *Guard) Logged(now int64, index uint32) {
 		return
 	}
 	g.index = index
-	if g.list.Standby == "" || g.violation&noGate != 0 {
+	if g.violation&noGate != 0 {
 		g.release(index)
 	}
 	g.settle(now)
@@ -34,8 +34,8 @@ func (tr *transfer) onAck(now int64, from string, m *Message) {
 	if !tr.g.owning || m.Tenure != tr.term || m.Index > tr.index {
 		return
 	}
-	if from == tr.g.newS.id && m.Index > tr.g.newS.index {
-		tr.g.newS.index = m.Index
+	if c := &tr.g.newS; from == c.id && c.enlisted && (m.Index > c.index || !c.holds) {
+		c.index, c.holds = m.Index, true
 		tr.g.arm(timerLearn, now+tr.g.cfg.Learn)
 	}
 	if from != tr.g.list.Standby || m.Epoch != tr.g.list.Epoch && tr.g.violation&staleAcks == 0 || m.Index < tr.g.list.Base {
@@ -44,7 +44,7 @@ func (tr *transfer) onAck(now int64, from string, m *Message) {
 	if m.Index > tr.ack || !tr.counts {
 		tr.ack, tr.counts, tr.stalled = m.Index, true, false
 		tr.g.stop(timerStall)
-		tr.release(m.Index)
+		tr.g.stop(timerAwait)
 	}
 }
 
@@ -56,6 +56,9 @@ func (tr *transfer) onAt(now int64, from string, m *Message) {
 	if from == tr.g.newS.id {
 		tr.g.newS.enlisted = true
 		tr.g.arm(timerLearn, now+tr.g.cfg.Learn)
+	}
+	if from == tr.g.list.Standby && (m.Tenure == 0 || m.Index < tr.g.list.Base) {
+		tr.inherits = false
 	}
 	if !slices.Contains(tr.fed, from) {
 		tr.fed = append(tr.fed, from)
@@ -79,19 +82,21 @@ func (g *Guard) want() (v Value, ok bool) {
 	case g.moveDue():
 		return g.moveValue(v), true
 	case lostS && g.learned() && !g.shrinks:
-		v.Standby = g.newS.id
-	case lostS && !g.abstains, g.shrinks:
+		v = g.withNewStandby(v)
+	case lostS && !g.abstains && !g.keepsUnable(), g.shrinks:
 		v.Standby, v.Witness = "", ""
 	case l.voted() && (g.rival || g.sealed), g.renews: // the same list once more
 	case lostS || !g.counts || g.move.stage >= moveAt: // one planned change at a time
 		return v, false
-	case g.learned() && (!g.moves(g.newS.id) || !l.voted()):
-		v.Standby = g.newS.id
+	case g.replacesStandby() && (g.newS.index >= v.Base || g.violation&namesEarly != 0):
+		v = g.withNewStandby(v)
 		if !l.voted() && g.newW.enlisted {
 			v.Witness = g.newW.id
 		}
 	case g.newW.enlisted && g.newW.id != "":
 		v.Witness = g.newW.id
+	case g.pairs:
+		v.Witness = ""
 	default:
 		return v, false
 	}
@@ -101,5 +106,9 @@ func (g *Guard) want() (v Value, ok bool) {
 // tendStandby runs the owner's patience with a standby that acknowledges nothing.
 func (tr *transfer) tendStandby(now int64) {
 	owes := tr.g.owning && tr.g.list.Standby != "" && (tr.index > tr.ack || !tr.counts)
-	tr.g.keep(timerStall, owes && !tr.stalled, now+tr.g.cfg.Stall)
+	patience := tr.g.cfg.Stall
+	if l := &tr.g.list; !tr.counts && l.Since == l.Epoch { // after a move, both nodes may have to load the state
+		patience = max(patience, tr.g.cfg.Learn)
+	}
+	tr.g.keep(timerStall, owes && !tr.stalled, now+patience)
 }

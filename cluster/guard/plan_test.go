@@ -49,7 +49,7 @@ func TestCancelledMoveSkipsNoTick(t *testing.T) {
 func TestMoveIsRefused(t *testing.T) {
 	s := newSim(t, 1, 5, Config{})
 	n := s.protected(500)
-	for _, target := range []string{"", n.id, n.g.list.Witness, "a b"} {
+	for _, target := range []string{"", n.id, "a b"} {
 		if n.g.Move(s.now, target) {
 			t.Errorf("moves to %q", target)
 		}

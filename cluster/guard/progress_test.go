@@ -1,8 +1,11 @@
 package guard
 
-import "fmt"
+import (
+	"fmt"
+	"math/bits"
+)
 
-// progress is I4 for nobody dead: from here on everything arrives and timers fire in their order; then the owner logs one
+// progress is I4: from here on everything arrives and timers fire in their order; then the owner logs one
 // more entry, and players must be answered.
 func (m *model) progress(w world) string {
 	opt := m.opt
@@ -29,7 +32,7 @@ func (m *model) progress(w world) string {
 			asked, length = top.g.term, uint32(len(m.nodes[w.n[at]].log))
 		}
 	}
-	s := "no progress with nobody dead:"
+	s := "no progress:"
 	for i := range m.opt.nodes {
 		g := m.nodes[w.n[i]].g
 		s += fmt.Sprintf("\n%s: e%d %v owning %v frozen %v sealed %v rival %v term %d index %d phase %d", g.cfg.Self, g.list.Epoch,
@@ -46,17 +49,22 @@ func (m *model) fair(w world, round int) world {
 			w = n
 		}
 	}
+	dead := m.name(uint32(bits.TrailingZeros8(w.dead)))
 	for range 3 {
 		for _, id := range m.sets.All[w.msgs] {
 			step(int(m.msgs.All[id].to), mkInput(inDeliver, id))
 		}
 		for i := range m.opt.nodes {
-			if log, ok := m.nextTake(m.nodes[w.n[i]], &m.hists.All[w.hist]); ok {
+			if dead != "" && m.ids[i] != dead {
+				step(i, mkInput(inGone, uint32(dead[1]-'0')))
+			}
+			n := m.nodes[w.n[i]]
+			if log, ok := m.nextTake(n, &m.hists.All[w.hist]); ok && n.g.list.Owner != dead {
 				step(i, mkInput(inTake, m.logs.Of(log)))
 			}
 		}
 	}
-	for _, t := range []timer{timerRetry, timerProbe, timerMove, timerBallot, timerStall} {
+	for _, t := range []timer{timerRetry, timerProbe, timerMove, timerBallot, timerStall, timerAwait} {
 		for i := range m.opt.nodes {
 			if m.nodes[w.n[i]].g.armed(t) && (t != timerBallot || i%2 == round*5/3%2) {
 				step(i, mkInput(inFire, uint32(t)))

@@ -14,6 +14,7 @@ type votes struct {
 	rival   bool     // owner: the standby asks in this epoch, and acknowledges nothing more in it
 	frozen  bool     // standby: asked in this epoch, and acknowledges and takes nothing more in it
 	shrinks bool     // owner: wants to be alone in the next epoch, see Shrink
+	pairs   bool     // owner: wants no witness in the next epoch, see DropWitness
 	prop    proposal // its own
 	request request  // witness: to answer later
 

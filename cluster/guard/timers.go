@@ -21,6 +21,7 @@ const (
 	timerContact              // members that nothing was heard of
 	timerAt                   // ask for the journal once more
 	timerKeep                 // the guard may go
+	timerAwait                // the owner stops waiting for a standby; see AwaitStandby
 	timerCount
 )
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // ErrConfig is wrapped by every error about a configuration that cannot be used.
@@ -120,4 +121,6 @@ type Handover struct {
 	Hash    uint64  // state hash after it
 	History History // of the ticks before, and of Tick
 	Inexact bool    // the match is carried as state differences
+
+	state *loop.State // after Tick, for reading only; may be nil
 }

@@ -21,14 +21,14 @@
 // A [Standby] applies each record to its own loop.Core, and acknowledges it only if the state hash matches. It keeps
 // a copy of the last verified state, so a record that diverges or makes the game logic panic loses nothing that was
 // acknowledged. For a batch of records, only the last hash is compared; see [Standby.ReceiveBatch]. [Standby.Promote]
-// returns the core, with which the node continues the match as its owner.
+// returns the core, with which the node continues the match as its owner. [Source.Demote] is the reverse: an
+// owner that has handed the match over keeps its last state as a Standby.
 //
 // # Games that are not deterministic
 //
 // If a hash differs, the receiver reports the tick and requests state differences. The source then switches to them
 // permanently: it sends a new snapshot, and for each later tick the difference from the previous saved state (package
 // statediff), which the same hash verifies. A game without Def.Exact is replicated in that way from its first tick.
-// So is every game for the time of an operator's pause; see journal.Record.Postpones.
 //
 // # Other versions of the game
 //

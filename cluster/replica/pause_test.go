@@ -9,8 +9,8 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// No receiver has to apply a tick that postpones, and records follow again after the pause, without a snapshot.
-func TestPausedTicksGoAsDifferences(t *testing.T) {
+// A receiver replays the ticks of a pause like any others.
+func TestPausedTicksGoAsRecords(t *testing.T) {
 	var messages, snapshots [][]byte
 	def := drift(0, true, false)
 	o := newOwner(t, def, rand.New(rand.NewPCG(1, 1)), 2, func(c *SourceConfig) {
@@ -50,7 +50,7 @@ func TestPausedTicksGoAsDifferences(t *testing.T) {
 		}
 	}
 	_, over, err := standby.Promote()
-	if !strings.HasSuffix(sent, "rddrrd") || err != nil || over.Hash != o.core.Hash() || over.Inexact {
+	if !strings.HasSuffix(sent, "rrrrrrrrr") || err != nil || over.Hash != o.core.Hash() || over.Inexact {
 		t.Errorf("sent %s; tick %d, inexact %v, error %v", sent, over.Tick, over.Inexact, err)
 	}
 }

@@ -57,6 +57,9 @@ func (s *Standby) begin(dst []byte, m *Message) ([]byte, error) {
 	if s.loaded && m.Tick == s.tick && m.Hash == s.hash { // what is held is all of the new owner's log
 		s.since = m.Since
 		s.adopt()
+		if !m.Diff && !s.upgrades() {
+			_ = s.makeCore() // after the acknowledgement, loading would count as slowness; the first record reports an error
+		}
 	}
 	switch {
 	case s.upgrades() && !m.Diff:

@@ -36,6 +36,7 @@ type Source struct {
 	tail    tail
 	end     uint32 // tick to which the tail leads
 	differ  statediff.Differ
+	keep    uint32 // tick until which the tail is not trimmed, unless a receiver has said what it holds
 
 	deferred []entry // quiet ticks after tick, not sent yet; without bodies if they go as a difference
 
@@ -43,6 +44,9 @@ type Source struct {
 	receivers []*receiver
 	buf       []byte // the message being sent
 }
+
+// handoverSeconds is how long the tail of a new term waits for a standby that holds the state at its start.
+const handoverSeconds = 5
 
 // saved is a copy of a checkpoint.
 type saved struct {
@@ -66,6 +70,11 @@ func NewSource(cfg SourceConfig) (*Source, error) {
 	if h := cfg.From; h != nil {
 		s.started, s.tick, s.hash, s.end, s.history = true, h.Tick, h.Hash, h.Tick, h.History
 		s.inexact = s.inexact || h.Inexact
+		s.keep = h.Tick + handoverSeconds*uint32(cfg.Header.Hz)
+		if h.state != nil { // so that a standby which holds it needs no snapshot before the first difference
+			s.save.ok, s.save.tick, s.save.hash, s.based = true, h.Tick, h.Hash, s.inexact
+			s.save.state.Set(h.state)
+		}
 		s.cfg.From = nil // not needed any more, and large
 	}
 	return s, nil
@@ -100,8 +109,7 @@ func (s *Source) Record(rec *journal.Record) {
 	defer s.mu.Unlock()
 	s.addDeferred()
 	s.add(s.entryOf(rec))
-	// The checkpoint of the tick that pauses is the base for the difference of the next one.
-	if s.inexact || slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return e.Kind == journal.EventPause }) {
+	if s.inexact {
 		s.ask()
 	}
 	s.pumpAll()
@@ -136,9 +144,7 @@ func (s *Source) differs() bool { return s.inexact && (s.based || !s.cfg.Exact) 
 // entryOf encodes a tick.
 func (s *Source) entryOf(rec *journal.Record) entry {
 	e := entry{kind: KindRecord, from: rec.Tick - 1, tick: rec.Tick, hash: rec.Hash}
-	if rec.Postpones() {
-		e.kind = KindDiff
-	} else if !s.differs() {
+	if !s.differs() {
 		e.body = journal.AppendRecord(s.tail.buffer(), rec)
 	}
 	return e
@@ -151,7 +157,7 @@ func (s *Source) add(e entry) {
 	s.started, s.tick, s.hash = true, e.tick, e.hash
 	s.history.Put(e.tick, e.hash)
 	switch {
-	case s.differs() || e.kind == KindDiff: // the checkpoint that follows makes the difference
+	case s.differs(): // the checkpoint that follows makes the difference
 	case first || e.from != s.end || !s.fits(e.body):
 		s.cut()
 	default:
@@ -237,10 +243,12 @@ func (s *Source) trim() {
 	low := s.save.tick
 	for _, r := range s.receivers {
 		if tick, ok := r.needs(); ok {
-			low = min(low, tick)
+			low, s.keep = min(low, tick), 0
 		}
 	}
-	s.tail.trim(low)
+	if s.tick >= s.keep {
+		s.tail.trim(low)
+	}
 }
 
 // Enter goes over to a later epoch of the same term: a Begin goes to every receiver that is up. Receivers that were in

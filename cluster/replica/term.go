@@ -69,7 +69,7 @@ func (h *Handover) upgrade(core *loop.Core) error {
 	now := core.Header()
 	h.Hash, h.Inexact = loop.StateHash(saved), h.Inexact && h.Header.Version == now.Version
 	now.Epoch = h.Header.Epoch
-	h.Header = now
+	h.Header, h.state = now, loop.StateOf(bytes.Clone(saved))
 	h.History = History{}
 	h.History.Put(h.Tick, h.Hash)
 	return nil

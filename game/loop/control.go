@@ -20,7 +20,7 @@ const patience = 2 * time.Second
 // Freeze lets the match take no step after a tick, until Thaw; a tick that has passed means at once. done is called when the
 // match rests, once, with the last tick stepped; it is called by the match's goroutine and must not block. If the match ends before,
 // or thaws, it is not called. A second Freeze replaces the first. While it rests, output is still released, and the inbox
-// fills. Any goroutine.
+// fills. The Replica gets a checkpoint of that tick before done is called. Any goroutine.
 func (m *Match) Freeze(tick uint32, done func(tick uint32)) {
 	m.freeze.Store(&freeze{tick, done})
 	m.signal()
@@ -59,6 +59,9 @@ func (m *Match) rests() bool {
 	if m.told != f {
 		m.told = f
 		m.passDeferred()
+		if m.gate != nil && m.checkpointed != m.core.tick {
+			m.checkpoint()
+		}
 		f.done(m.core.tick)
 	}
 	return true

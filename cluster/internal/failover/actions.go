@@ -21,8 +21,10 @@ func (g *group) releaseTicks(now int64, tick uint32) {
 	if g.running != nil {
 		g.running.Release(tick)
 	}
+	l := g.guard.List()
+	awaited := g.released == 0 && l.Since != l.Epoch // the first standby has just caught up, as a candidate
 	g.released = tick
-	if tick+g.patience() >= g.logged {
+	if awaited || tick+g.patience() >= g.logged {
 		g.caughtUpAt = now
 		g.delay.caughtUp(now)
 	}

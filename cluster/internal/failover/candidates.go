@@ -19,10 +19,11 @@ func (g *group) seek(want scheduler.Want) {
 	if g.seeking || g.finished || g.releasing {
 		return
 	}
-	g.seeking = true
+	g.seeking, g.sought, g.soughtIn = true, want, g.guard.List().Epoch
 	l := g.guard.List()
 	nextS, nextW := g.guard.Candidates()
-	taken := append([]string{l.Standby, l.Witness, nextS, nextW}, g.unresponsive(want.Standby, want.Witness)...)
+	silent := g.unresponsive(want.Standby, want.Witness)
+	taken := append([]string{l.Standby, l.Witness, nextS, nextW}, silent...)
 	slow := g.standbyBackoff.excluded(g.now())
 	g.anyExcluded = slices.ContainsFunc(slow, func(id string) bool { return g.f.peers.Status(id) < peers.Dead })
 	if l.Standby == "" {
@@ -32,8 +33,9 @@ func (g *group) seek(want scheduler.Want) {
 	if g.running != nil {
 		want.Rules, want.Bytes = scheduler.RulesOf(g.running), g.running.StateSize()
 	}
-	if want.Standby {
-		want.Prefer, g.preferred = g.preferred, ""
+	allowed := !want.Partner && (want.Only == nil || slices.Contains(want.Only, l.Witness))
+	if allowed && !slices.Contains(silent, l.Witness) && !g.f.predatesResigning(l.Witness) {
+		want.Fallback = l.Witness
 	}
 	g.f.peers.Go(func() {
 		s, w, unfit := g.f.scheduler.Companions(g.match, want)
@@ -49,10 +51,16 @@ func (g *group) takeCandidates(standby, witness string) {
 	now := g.now()
 	g.offered = [2]string{standby, witness}
 	g.guard.Offer(now, standby, witness)
-	if s, w := g.guard.Candidates(); s == "" && w != "" && g.guard.List().Standby == "" {
+	switch s, w := g.guard.Candidates(); {
+	case s == "" && w != "" && g.guard.List().Standby == "":
 		g.guard.Spare(now)
+	case s == "" && standby == "" && g.sought.Standby:
+		g.guard.AwaitStandby(now, false)
 	}
-	g.shrinkIfDeserted()
+	if standby == "" && witness == "" && g.soughtIn == g.guard.List().Epoch {
+		g.shrinkIfDeserted()
+		g.dropResigned()
+	}
 	g.dropWitness(witness)
 }
 
@@ -72,14 +80,17 @@ func (f *Failover) replaceDraining() {
 
 // replaceDraining looks for others in place of members that drain.
 func (g *group) replaceDraining() {
-	if g.running == nil || g.finished {
+	if g.running == nil || g.finished || g.move != nil {
 		return
 	}
 	l := g.guard.List()
 	standby, _ := g.f.peers.Node(l.Standby)
 	witness, _ := g.f.peers.Node(l.Witness)
-	if standby.Load.Draining || witness.Load.Draining {
-		g.findCandidates(standby.Load.Draining, witness.Load.Draining)
+	nextS, nextW := g.guard.Candidates()
+	s := l.Standby != "" && nextS == "" && (standby.Load.Draining || l.Standby == g.resigned.standby)
+	w := l.Witness != "" && nextW == "" && (witness.Load.Draining || l.Witness == g.resigned.witness)
+	if s || w {
+		g.findCandidates(s, w)
 	}
 }
 
@@ -170,7 +181,7 @@ func (g *group) unresponsive(standby, witness bool) (ids []string) {
 	}
 	l := g.guard.List()
 	for i, wanted := range [...]bool{standby, witness} {
-		if id := g.offered[i]; wanted && id != "" && !l.Has(id) {
+		if id := g.offered[i]; wanted && id != "" && id != [...]string{l.Standby, l.Witness}[i] {
 			g.unresponsiveTill[id] = now + unresponsiveFor
 		}
 		if wanted {
@@ -190,7 +201,7 @@ func (g *group) unresponsive(standby, witness bool) (ids []string) {
 // forgetOffers forgets the offers that were taken up.
 func (g *group) forgetOffers(r guard.Record) {
 	for i, id := range g.offered {
-		if id != "" && (id == r.Standby || id == r.Witness) {
+		if id != "" && id == [...]string{r.Standby, r.Witness}[i] {
 			g.offered[i] = ""
 			delete(g.unresponsiveTill, id)
 		}
@@ -201,9 +212,9 @@ func (g *group) forgetOffers(r guard.Record) {
 const noWitnessFor = 3000
 
 // dropWitness does without a witness where there is no node for one, as in a cluster of three that has lost a node. A list of three with a lost
-// witness survives nothing: neither can the standby take over by itself, nor the owner go on when the standby dies. So the owner goes on alone, which
-// it and the standby decide, and takes the standby back into a list of two, which an owner changes by itself. It is called with every answer to the search
-// for candidates; witness is what was found.
+// witness survives nothing: neither can the standby take over by itself, nor the owner go on when the standby dies. So the two decide on a list of
+// two, which an owner changes by itself. It is called with every answer to the search for candidates; witness is what
+// was found.
 func (g *group) dropWitness(witness string) {
 	now, l := g.now(), g.guard.List()
 	linkLost := g.running != nil && witness == "" && l.Witness != "" && l.Standby != "" && g.guard.Record().Need == guard.NeedWitness
@@ -215,6 +226,6 @@ func (g *group) dropWitness(witness string) {
 	case now-g.noWitnessSince >= noWitnessFor:
 		g.noWitnessSince = 0
 		g.f.log.Info("no witness available: continuing with two nodes", "match", g.match, "witness", l.Witness)
-		g.guard.Shrink(now)
+		g.guard.DropWitness(now)
 	}
 }

@@ -134,14 +134,16 @@ func (f *Failover) tryMove(ctx context.Context, h *host.Match, skip []string) (u
 		others := slices.DeleteFunc(slices.Clone(candidates), func(id string) bool { return id == witness })
 		target, unfit, err = f.scheduler.Target(ctx, h, others)
 	}
-	if err != nil {
-		if slices.Contains(candidates, witness) { // a witness cannot become the owner, so it must leave the list first
-			_, lacks, witnessErr := f.scheduler.Target(ctx, h, []string{witness})
-			if g := f.get([]byte(h.ID())); g != nil && witnessErr == nil {
-				g.inbox.put(event{kind: eventShrink})
-			}
-			unfit = append(unfit, lacks...)
+	if err != nil && slices.Contains(candidates, witness) { // last, because this node then has to take its seat
+		var lacks []string
+		target, lacks, err = f.scheduler.Target(ctx, h, []string{witness})
+		unfit = append(unfit, lacks...)
+		if g := f.get([]byte(h.ID())); g != nil && err == nil && f.predatesResigning(witness) {
+			g.inbox.put(event{kind: eventShrink})
+			err = errors.New("the target node has to leave the list first")
 		}
+	}
+	if err != nil {
 		return unfit, err
 	}
 	if err = f.Move(ctx, h, target); errors.Is(err, replica.ErrRefused) {

@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/cluster/link"
 	"github.com/overtime-server/overtime/cluster/replica"
 )
@@ -51,6 +52,8 @@ type group struct {
 	tickTime         time.Duration     // follower: that its last tick took; 0 before the first
 	batch            []replica.Message // memory of followBatch
 	seeking          bool              // a question for candidates is on its way
+	sought           scheduler.Want    // what the last one asked for
+	soughtIn         uint32            // and in which epoch
 	unfit            bool              // owner: a node that was asked to stand by last has not got the rules
 	anyExcluded      bool              // owner: a node that is there was not asked last: it was too slow as standby
 	move             chan error        // who waits for the end of a move; nil: nobody
@@ -67,17 +70,17 @@ type group struct {
 
 // ownerTerm is what an owner has noticed since it took the match over. A node may own a match several times.
 type ownerTerm struct {
-	logged         uint32       // last tick sent to the standby; a quiet match may have stepped further
-	released       uint32       // last tick released
-	caughtUpAt     int64        // when all that was stepped had been released, last
-	redirectedAt   int64        // caughtUpAt, when players were sent away last
-	offered        [2]string    // standby and witness that were offered last
-	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
-	releasing      bool         // the match is to stop with this node, and takes no new members
-	refusedBy      string       // the last node that could not load the match
-	preferred      string       // the node that the next search for a standby asks first
-	delay          standbyDelay // of the standby
-	pacer          pacer        // of moves
+	logged         uint32                            // last tick sent to the standby; a quiet match may have stepped further
+	released       uint32                            // last tick released
+	caughtUpAt     int64                             // when all that was stepped had been released, last
+	redirectedAt   int64                             // caughtUpAt, when players were sent away last
+	offered        [2]string                         // standby and witness that were offered last
+	noWitnessSince int64                             // since when there is no node in place of a witness that is lost; 0: there is one
+	releasing      bool                              // the match is to stop with this node, and takes no new members
+	refusedBy      string                            // the last node that could not load the match
+	resigned       struct{ standby, witness string } // the last members that gave up these seats
+	delay          standbyDelay                      // of the standby
+	pacer          pacer                             // of moves
 	help           candidateHelp
 }
 
@@ -194,6 +197,10 @@ func (g *group) handle(now int64, e *event) {
 		g.startMove(e.text, e.done)
 	case eventMemberDraining:
 		g.replaceDraining()
+	case eventResigned:
+		g.takeResignation(e.from, e.tick)
+	case eventStartFailed:
+		g.abdicate()
 	case eventSharedZone:
 		g.respread()
 	case eventReplaceStandby:
@@ -236,6 +243,9 @@ func (g *group) replica(from string, b []byte) {
 			err := g.source.Receive(from, &m)
 			if g.logDivergence(err); errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
 				g.refusedBy = from
+				if r := g.guard.Record(); r.Standby == from && r.Protected { // it may hold the match as it was handed over
+					g.guard.AwaitStandby(g.now(), true)
+				}
 				g.guard.Unable(g.now(), from)
 			}
 		}

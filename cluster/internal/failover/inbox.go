@@ -48,6 +48,8 @@ const (
 	eventEvict                               // the match is to start again from the disk, with a new group
 	eventMove                                // an operator wants the match on another node
 	eventMemberDraining                      // a member of the list is about to leave
+	eventResigned                            // the node in from gives up its seat of the epoch in tick
+	eventStartFailed                         // this node is the new owner, but cannot run the match
 	eventSharedZone                          // two members are in one zone, or the standby is no partner
 	eventReplaceStandby                      // the node in text is to become the standby
 	eventSnapshotFailed                      // a snapshot did not reach a follower

@@ -16,7 +16,7 @@ const (
 	shutdownTime = 5 * time.Second
 	// voteTime is the most of that which matches get to vote their standby and witness out.
 	voteTime = 2 * time.Second
-	// replaceTime is how long owners get to replace a member that leaves, if three nodes stay.
+	// replaceTime is how long owners of v0.6.0 get to replace a member that leaves, if three nodes stay.
 	replaceTime = 3 * time.Second
 	// handOnTime is what a node needs to migrate a match that has just come to depend on it alone. A short
 	// stop sets aside only a third of its time for that, because it also has to take over from nodes that have died.
@@ -50,7 +50,8 @@ func (f *Failover) Leave(ctx context.Context) {
 			stays:     f.scheduler.Stayers(ctx),
 			replace:   time.Since(began) < replaceTime && len(f.peers.Available()) >= 3,
 		}
-		if f.needed(ctx, check) { // standbys stay active, because other matches may keep this node for a long time
+		needed, seats := f.needed(ctx, check)
+		if needed { // standbys stay active, because other matches may keep this node for a long time
 			return false
 		}
 		if redirectUntil.IsZero() {
@@ -59,8 +60,13 @@ func (f *Failover) Leave(ctx context.Context) {
 		if moving.Err() == nil && time.Now().Before(redirectUntil) && f.playersMayCome(moving) {
 			return false
 		}
+		if moving.Err() == nil && len(seats) > 0 {
+			f.resign(moving, seats)
+			return false
+		}
 		check.final = true
-		return !f.needed(ctx, check)
+		needed, _ = f.needed(ctx, check)
+		return !needed
 	}
 	failed := f.moveAll(moving, mayExit)
 	for moving.Err() != nil && ctx.Err() == nil && !mayExit(nil) {
@@ -133,6 +139,7 @@ func (g *group) release(c *exitCheck) (done bool) {
 		return true
 	}
 	g.releasing = true
+	g.guard.AwaitStandby(g.now(), false)
 	exited := func(id string) bool { return g.f.peers.Status(id) == peers.Exited }
 	switch deserted := exited(l.Standby) && exited(l.Witness); {
 	case deserted && (g.f.host.Stores() || g.running.Lasts()): // no vote is possible, so Leave gives it up
@@ -169,18 +176,24 @@ func (f *Failover) staying(node string) bool {
 // exitCheck asks a group whether its match survives the exit of this node.
 type exitCheck struct {
 	stays     map[string]bool        // nodes that have just confirmed that they stay
-	replace   bool                   // wait until the owner has replaced this node, so that the match stays protected
+	replace   bool                   // also wait until an owner that takes no resignations has replaced this node
 	unmovable func(*host.Match) bool // the attempts to migrate a match are over; called by the groups
 	final     bool                   // the node exits if no group objects, so a standby must not take over any more
-	needed    chan bool              // takes the answer; has room for it
+	answers   chan exitAnswer        // has room for that of each group
 }
 
-// needed reports whether some match would be lost if this node exited now.
-func (f *Failover) needed(ctx context.Context, check exitCheck) bool {
+type exitAnswer struct {
+	needed bool
+	seat   seat // zero unless the owner is expected to vote this node out
+}
+
+// needed reports whether some match would be lost if this node exited now. If not, it returns the seats from
+// which the node has yet to resign.
+func (f *Failover) needed(ctx context.Context, check exitCheck) (needed bool, seats []seat) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // a group that is just ending does not answer
 	defer cancel()
 	groups, asked := f.list(), 0
-	check.needed = make(chan bool, len(groups))
+	check.answers = make(chan exitAnswer, len(groups))
 	for _, g := range groups {
 		if g.inbox.put(event{kind: eventExitCheck, check: &check}) {
 			asked++
@@ -188,22 +201,31 @@ func (f *Failover) needed(ctx context.Context, check exitCheck) bool {
 	}
 	for range asked {
 		select {
-		case needed := <-check.needed:
-			if needed {
-				return true
+		case answer := <-check.answers:
+			if answer.needed {
+				return true, nil
+			}
+			if answer.seat.owner != "" {
+				seats = append(seats, answer.seat)
 			}
 		case <-ctx.Done():
-			return true
+			return true, nil
 		}
 	}
-	return false
+	return false, seats
 }
 
 func (g *group) checkExit(c *exitCheck) {
 	needed := g.needsThisNode(c)
 	g.dispensable = c.final && !needed
 	g.tendAbstention()
-	c.needed <- needed
+	answer := exitAnswer{needed: needed}
+	l, role := g.guard.List(), g.guard.Role()
+	member := role == guard.RoleStandby || role == guard.RoleWitness
+	if member && !g.finished && c.stays[l.Owner] && (c.replace || !g.f.predatesResigning(l.Owner)) {
+		answer.seat = seat{l.Owner, role == guard.RoleStandby}
+	}
+	c.answers <- answer
 }
 
 // needsThisNode reports whether the match depends on this node. It does not if the owner and a quorum of its list stay.
@@ -215,8 +237,10 @@ func (g *group) needsThisNode(c *exitCheck) bool {
 		other = l.Standby
 	}
 	switch {
-	case g.finished, role == guard.RoleNone:
+	case g.finished:
 		return false
+	case role == guard.RoleNone:
+		return g.guard.Pending()
 	case role == guard.RoleOwner:
 		return g.running != nil && (!c.unmovable(g.running) || !g.release(c))
 	case role == guard.RoleLearner:
@@ -224,5 +248,5 @@ func (g *group) needsThisNode(c *exitCheck) bool {
 	case exited(l.Owner):
 		return !exited(other) // the two that are left vote on a failover
 	}
-	return c.replace || g.guard.Pending() || !c.stays[l.Owner] || other != "" && !c.stays[other]
+	return g.guard.Pending() || !c.stays[l.Owner] || other != "" && !c.stays[other]
 }

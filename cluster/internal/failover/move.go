@@ -18,6 +18,8 @@ func (g *group) startMove(target string, done chan error) {
 		done <- errors.New("the match is not on this node")
 	case g.move != nil:
 		done <- errors.New("the match is already being migrated")
+	case g.released == 0 && g.guard.List().Standby == "": // a move could displace the candidate for the witness
+		done <- errors.New("the match is waiting for its first standby")
 	case !g.guard.Move(g.now(), target):
 		done <- errors.New("the match cannot be migrated right now")
 	default:

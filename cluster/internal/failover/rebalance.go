@@ -41,7 +41,7 @@ const (
 	routeDirect                  // it has no role
 	routeViaStandby              // it replaces the standby first, so that the state stays in two zones
 	routeSharedZone              // it is in the witness's zone, so respread will replace the witness
-	routeViaWitness              // it is the witness, which must leave the list and return as the standby
+	routeWitness                 // it is the witness, and changes seats with the node that it replaces
 )
 
 func routeTo(node string, r *guard.Record, zones map[string]string) route {
@@ -49,7 +49,7 @@ func routeTo(node string, r *guard.Record, zones map[string]string) route {
 	case node == r.Standby:
 		return routeHandover
 	case node == r.Witness:
-		return routeViaWitness
+		return routeWitness
 	case zone == zones[r.Owner]:
 		return routeDirect
 	case zone == zones[r.Standby]:
@@ -59,8 +59,6 @@ func routeTo(node string, r *guard.Record, zones map[string]string) route {
 	}
 	return routeDirect
 }
-
-func (r route) replacesStandby() bool { return r == routeViaStandby || r == routeViaWitness }
 
 // rebalancer is the state of Rebalance.
 type rebalancer struct {
@@ -145,7 +143,8 @@ func (b *rebalancer) movable(reports []scheduler.Report, standby string) (list [
 		m := balance.Match{ID: h.ID(), Weight: 1, Cost: func(to string) int {
 			way := routeTo(to, r, b.region.Zones)
 			if byNode[to].Versions[rules.Game] != rules.Version || byNode[to].Short && way != routeHandover ||
-				way.replacesStandby() && b.region.Stable > regroupTime {
+				way == routeViaStandby && b.region.Stable > regroupTime ||
+				way == routeWitness && b.f.predatesResigning(to) {
 				return -1
 			}
 			return int(way)
@@ -209,7 +208,7 @@ func (b *rebalancer) carryOut(ctx context.Context, moves []balance.Move, onlyCop
 func (b *rebalancer) move(ctx context.Context, h *host.Match, node string, onlyCopy bool) error {
 	f, r := b.f, b.f.Record(h.ID())
 	f.log.Info("rebalancing a match to a node with less load", "match", h.ID(), "node", node, "only_standby", onlyCopy)
-	if onlyCopy || r != nil && routeTo(node, r, b.region.Zones).replacesStandby() {
+	if onlyCopy || r != nil && routeTo(node, r, b.region.Zones) == routeViaStandby {
 		if err := f.replaceStandby(ctx, h, node); err != nil || onlyCopy {
 			return err
 		}
@@ -249,9 +248,6 @@ func (g *group) replaceStandby(node string, refused chan<- error) {
 		refused <- errors.New("the nodes of the match are changing")
 	case now < g.respreadPause.till:
 		refused <- errors.New("another standby was too slow lately")
-	case node == g.guard.List().Witness:
-		g.preferred = node
-		g.guard.Shrink(now)
 	default:
 		g.seek(scheduler.Want{Standby: true, Only: []string{node}})
 	}

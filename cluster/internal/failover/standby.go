@@ -40,12 +40,27 @@ func (g *group) startFollowing(term uint32) {
 	}
 	var err error
 	g.setCopied(true)
-	g.standby, err = replica.NewStandby(replica.StandbyConfig{
-		Match: g.match, Game: g.loading, Stats: g.stats, Format: g.f.scheduler.Format,
-	})
+	g.standby, err = replica.NewStandby(g.standbyConfig())
 	if err != nil {
 		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)
 	}
+}
+
+func (g *group) standbyConfig() replica.StandbyConfig {
+	return replica.StandbyConfig{Match: g.match, Game: g.loading, Stats: g.stats, Format: g.f.scheduler.Format}
+}
+
+// keepCopy makes the last state of a match that was handed over this node's copy, and reports whether it could.
+func (g *group) keepCopy(source *replica.Source) bool {
+	kept, err := source.Demote(g.standbyConfig())
+	if err != nil {
+		g.f.log.Error("cannot keep a copy of the migrated match", "match", g.match, "err", err)
+		return false
+	}
+	g.standby, g.stepped = kept, time.Now()
+	g.setCopied(true)
+	g.setCopySize(max(kept.StateSize(), minCopySize))
+	return true
 }
 
 // dropCopy throws the copy away.

@@ -25,8 +25,7 @@ func (g *group) takeOver(a *guard.Action) {
 		g.f.log.Log(context.Background(), level, "failover failed: cannot take over the match",
 			"match", g.match, "epoch", a.Record.Epoch, "err", err)
 		g.finished = true
-		g.inbox.put(event{kind: eventMatchOver})
-		g.f.router.Announce(directory.Record{Match: g.match, Epoch: a.Record.Epoch, Since: a.Record.Since, State: directory.Ended})
+		g.inbox.put(event{kind: eventStartFailed})
 		return
 	}
 	g.f.host.AwaitStored(g.match) // before any tick is released, so that the previous owner never continues behind it
@@ -38,15 +37,29 @@ func (g *group) takeOver(a *guard.Action) {
 	g.f.log.Info("match taken over", "match", g.match, "epoch", a.Record.Epoch, "tick", a.Index, "took", time.Since(start))
 }
 
+// abdicate leaves a match that has failed to start here to its standby, or else ends it.
+func (g *group) abdicate() {
+	switch l := g.guard.List(); {
+	case g.running != nil || g.guard.Role() != guard.RoleOwner:
+	case g.guard.Abdicate(g.now()):
+		g.finished = false
+	default:
+		g.guard.End(g.now())
+		g.f.router.Announce(directory.Record{Match: g.match, Epoch: l.Epoch, Since: l.Since, State: directory.Ended})
+	}
+}
+
 // stepDown stops a match that this node does not own any more.
 func (g *group) stepDown(a *guard.Action) {
-	h := g.running
+	h, source := g.running, g.source
 	g.running, g.source = nil, nil
 	g.moveDone(nil) // wherever it is now, it is not here
 	if h == nil {
 		return
 	}
-	g.guard.Dropped(g.now()) // the state goes with the match: as a standby this node needs a new copy to take over
+	if a.Why != guard.Moved || a.Record.Standby != g.f.self || !g.keepCopy(source) {
+		g.guard.Dropped(g.now())
+	}
 	if r := a.Record; a.Why != guard.Over && r.Owner != g.f.self {
 		// The new owner may die before it has told anybody: then the directory must know whose death it is that ends the match.
 		g.handedOver.Store(&handedOver{owner: r.Owner, epoch: r.Epoch, at: time.Now()})

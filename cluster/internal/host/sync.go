@@ -127,5 +127,14 @@ func (m *Match) AwaitRelease(tick uint32) bool {
 	return m.released.await(context.Background(), tick, m.Done())
 }
 
+// AwaitFirstRelease waits until the match has released a tick on this node, it stops, or ctx ends. It returns at once
+// for a match without a replica. Any goroutine.
+func (m *Match) AwaitFirstRelease(ctx context.Context) {
+	if m.replicated {
+		m.Replicate(m.First + 1)
+		m.released.await(ctx, m.First+1, m.Done())
+	}
+}
+
 // Released returns the tick of the last Release or Hold. It is 0 for a match without a replica. Any goroutine.
 func (m *Match) Released() uint32 { return m.released.get() }

@@ -41,6 +41,8 @@ type Environment struct {
 
 	Frozen func() // blocks while a simulation has the process stopped
 	Moved  func() // is called when a stop has migrated the matches
+
+	Receiving func(kind uint8) // is called before the node takes a one-way message of another
 }
 
 // DialNode connects to another node.

@@ -253,8 +253,14 @@ func (w *World) AllProtected() error {
 	return nil
 }
 
-// moveWithin is how soon after the start of a move for balance the match must be protected again.
+// moveWithin is how soon after the start of a move for balance it must be over.
 const moveWithin = 5 * time.Second
+
+// AwaitRebalancing waits until the next move for balance begins, but no longer than limit.
+func (w *World) AwaitRebalancing(limit time.Duration) {
+	last := w.rebalanced.Load()
+	w.Eventually(limit, func() bool { return w.rebalanced.Load() != last })
+}
 
 // AwaitBalance waits until no move for balance has begun for moveWithin. It fails if the moves do not end.
 func (w *World) AwaitBalance() {

@@ -109,6 +109,9 @@ func (w *World) Kill(n *Node) {
 	n.Dead = true
 	w.Mu.Unlock()
 	n.Machine.Kill()
+	if n.Stopped { // its stop goes on unheard, and ends its goroutines
+		return
+	}
 	w.Stopping.Go(func() {
 		n.Scheduler.Stop()
 		n.Durable.Stop()

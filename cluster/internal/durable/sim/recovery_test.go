@@ -312,18 +312,18 @@ func TestSimResultIsDeliveredAfterACrashDuringItsBackup(t *testing.T) {
 
 // The node that a match has just come from is its standby, and exits within a second. The new owner must recognize its
 // folder later.
-func TestSimMatchContinuesAfterAStopAndAFrozenWitness(t *testing.T) {
+func TestSimMatchContinuesAfterAHandoverAndAFrozenWitness(t *testing.T) {
 	durableCluster(t, func(w *simtest.DiskWorld, _ []*simtest.Node) {
 		m := w.Matches[0]
-		data := w.ShutDown(0, w.Hosts(m)...)
-		var witness *simtest.Node
-		if !w.Eventually(time.Second, func() bool {
-			witness = w.ByID(w.Hosts(m)[0].Failover.Record(m.ID).Witness)
-			return witness != nil
-		}) {
-			w.T.Fatalf("no witness:%s", w.Dump(m))
+		old := w.Hosts(m)[0]
+		before := old.Failover.Record(m.ID)
+		if err := old.Failover.Move(w.T.Context(), old.Host.Get(m.ID), before.Standby); err != nil {
+			w.T.Fatal(err)
 		}
+		time.Sleep(200 * time.Millisecond)
+		witness := w.ByID(before.Witness)
 		w.Pause(witness, true)
+		data := w.Crash(old)
 		time.Sleep(22 * time.Second)
 		w.Boot(data[0])
 		w.Pause(witness, false)

@@ -60,7 +60,7 @@ func TestSimOperator(t *testing.T) {
 				names = append(names, p.Name)
 			}
 		}
-		// the last one may have just begun, and a match that has just moved is not protected yet
+		// the last one may have just begun
 		time.Sleep(2 * failover.MoveTime)
 		w.CheckCalm(true)
 		names = append(names, w.Chaos(20*time.Second)...)

@@ -42,7 +42,7 @@ func wantSpread(w *simtest.World, what string, count func(*simtest.Node) int) {
 		for _, n := range w.Alive() {
 			counts = append(counts, count(n))
 			for _, m := range n.Host.All() {
-				if p, _ := m.Protection(); p.Copied { // or else it is in the middle of a move
+				if p, _ := m.Protection(); p.Copied {
 					total++
 				}
 			}
@@ -127,7 +127,7 @@ func TestSimRebalancingLeavesOutUnsuitableNodes(t *testing.T) {
 	})
 }
 
-// A stop of any node in the middle of a move loses nothing.
+// A stop or a crash of any node in the middle of a move loses nothing.
 func TestSimStopsDuringRebalancing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long simulation: make test-long")
@@ -135,12 +135,16 @@ func TestSimStopsDuringRebalancing(t *testing.T) {
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		w.Grow(3)
 		fill(w, 12)
-		for range 6 {
-			w.StopAll(w.AnyNode(w.Rand))
+		for i := range 8 {
+			if n := w.AnyNode(w.Rand); i%2 == 0 {
+				w.StopAll(n)
+			} else {
+				w.Kill(n)
+			}
 			w.Grow(1)
 			time.Sleep(5 * time.Second)
-			w.Eventually(5*time.Second, func() bool { return w.AllProtected() != nil })
-			time.Sleep(w.UpTo(200 * time.Millisecond))
+			w.AwaitRebalancing(5 * time.Second)
+			time.Sleep(w.UpTo(10 * w.Conditions.Tick()))
 		}
 		time.Sleep(90 * time.Second)
 		w.CheckCalm(true)

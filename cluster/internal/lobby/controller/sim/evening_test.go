@@ -56,10 +56,6 @@ func TestSimEvening(t *testing.T) {
 		for k := range 6 {
 			time.Sleep(40*time.Second + e.UpTo(20*time.Second))
 			victim := byRole(sim)[k%2]
-			for _, m := range victim.Host.All() {
-				p, _ := m.Protection()
-				e.exposed[m.ID()] = e.exposed[m.ID()] || !p.Protected && m.First > 0
-			}
 			mend := e.KillAndReplace(victim)
 			time.Sleep(2 * time.Second)
 			mend()
@@ -81,7 +77,6 @@ func (m *bout) Scores(s []game.Score) []game.Score { return append(s, m.Points..
 
 type evening struct {
 	*simtest.RealmWorld
-	exposed map[string]bool // matches whose owner died while they were unprotected after a migration
 
 	mu      sync.Mutex          // guards the following
 	stayers map[string][]uint32 // by match: the teams of those who played it from its start to its end
@@ -97,7 +92,7 @@ func (e *evening) count(what string) {
 
 func openEvening(sim *simtest.World) *evening {
 	e := &evening{RealmWorld: sim.OpenRealm(false, false), stayers: map[string][]uint32{}, counts: map[string]int{},
-		exposed: map[string]bool{}, teams: map[string]uint32{}}
+		teams: map[string]uint32{}}
 	e.Games = []game.Def{structs.Rules[bout]{
 		Def: game.Def{Name: "bout", Version: 1, Hz: 2, Rounds: 1, SeatHold: 10, Exact: true, Lineup: sim.Seed%2 == 0},
 		Join: func(m *bout, t *structs.Tick, p game.Player) {
@@ -279,10 +274,6 @@ func (e *evening) checkRatings(r *regular) float64 {
 	want := client.BoardEntry{Points: 1000}
 	for match, conduct := range r.conduct {
 		x, err := r.Rating(ctx, match)
-		if e.exposed[match] && x.Round == 0 {
-			e.count("lost")
-			continue
-		}
 		stayed, opponent := e.stayers[match], func(team uint32) bool { return team != r.team[match] }
 		deserted := conduct != "stays" && slices.ContainsFunc(stayed, opponent) // else those may have left first
 		if err != nil || len(stayed) == 4 && x.State != "rated" || deserted && x.After > x.Before {

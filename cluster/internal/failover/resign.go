@@ -1,0 +1,85 @@
+package failover
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+)
+
+// A stopping node resigns from its seats in the matches of other nodes, and exits when their owners have voted it out.
+// A list that names an exited node would not survive the crash of either other member.
+
+const resignMethod = "resign"
+
+// resignWire is the first version of the protocol between nodes in which members resign, and a witness can take a copy.
+// v0.6.0 has the one before.
+const resignWire = 5
+
+func (f *Failover) predatesResigning(node string) bool {
+	x, ok := f.peers.Node(node)
+	return ok && x.Meta.Wire < resignWire
+}
+
+// resignation asks an owner to do without the caller as a standby, if no other node can take its place.
+type resignation struct {
+	Witness bool `json:"witness,omitempty"` // and as a witness
+}
+
+// resign sends a resignation to some owners. The votes of this node protect their matches, so it gives those up last.
+func (f *Failover) resign(ctx context.Context, seats []seat) {
+	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
+	defer cancel()
+	request := resignation{Witness: !slices.ContainsFunc(seats, func(s seat) bool { return s.standby })}
+	asked := map[string]bool{}
+	var all sync.WaitGroup
+	for _, s := range seats {
+		if !asked[s.owner] && !f.predatesResigning(s.owner) {
+			asked[s.owner] = true
+			all.Go(func() { _, _ = peers.Call[peers.Nothing](ctx, f.peers, s.owner, resignMethod, request) }) // Leave repeats it
+		}
+	}
+	all.Wait()
+}
+
+// seat is this node's place in a match whose owner stays.
+type seat struct {
+	owner   string
+	standby bool // else it is the witness
+}
+
+func (f *Failover) handleResign(_ context.Context, from string, in resignation) (peers.Nothing, error) {
+	for _, h := range f.host.All() {
+		g := f.get([]byte(h.ID()))
+		if p, _ := h.Protection(); g != nil && (p.Standby == from || p.Witness == from && in.Witness) {
+			g.inbox.put(event{kind: eventResigned, from: from, tick: p.Epoch})
+		}
+	}
+	return peers.Nothing{}, nil
+}
+
+// takeResignation notes that a member of an epoch's list resigns, and looks for its successor.
+func (g *group) takeResignation(node string, epoch uint32) {
+	switch l := g.guard.List(); {
+	case l.Epoch != epoch:
+		return
+	case l.Standby == node:
+		g.resigned.standby = node
+	case l.Witness == node:
+		g.resigned.witness = node
+	}
+	g.replaceDraining()
+}
+
+// dropResigned votes a member out that has resigned, after a search for its successor has found none.
+func (g *group) dropResigned() {
+	l := g.guard.List()
+	switch s, w := g.guard.Candidates(); {
+	case s != "" || w != "" || l.Standby == "" || g.f.scheduler.Draining():
+	case l.Standby == g.resigned.standby && g.sought.Standby:
+		g.guard.Shrink(g.now())
+	case l.Witness == g.resigned.witness && g.sought.Witness:
+		g.guard.DropWitness(g.now())
+	}
+}

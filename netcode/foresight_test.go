@@ -99,6 +99,9 @@ func (d *diviner) frame(c *client.Client, _ uint32) {
 
 // TestForesight has 8 bots play, each behind a line, and each foresees itself as a page does.
 func TestForesight(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	const line = 10 * time.Millisecond
 	for _, c := range []struct {
 		p         relay.Profile
@@ -275,6 +278,9 @@ func hall(game.Setup) []byte {
 
 // TestShotsHitWhatWasSeen counts the hits of a perfect aim at players who run.
 func TestShotsHitWhatWasSeen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for _, c := range []struct {
 		rtt  time.Duration
 		past bool

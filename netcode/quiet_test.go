@@ -50,6 +50,9 @@ func draw(s *client.Session, d time.Duration, in game.Input) (x, longest float64
 // A player who stands still on a wide map is sent next to nothing, and walks on without a jump. Neither the pacing nor
 // redundant connections take the silence for trouble.
 func TestQuietMatchResumes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	// A ping or a pong at the very moment of a tick would make a connection without a socket look busy. So neither the
 	// server's start nor the round-trip time is a multiple of a tick.
 	pingBetweenTicks := func(*Config) { time.Sleep(time.Millisecond) }

@@ -7,6 +7,9 @@ import (
 )
 
 func TestContract(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	gametest.Check(t, Game(), gametest.Options{Players: 16, Ticks: 900})
 	gametest.Check(t, Game(), gametest.Options{Players: 6, Seats: 8, Runs: 1, Settings: []byte(`{"mode":"teams","minutes":1,"score_limit":5}`)})
 	gametest.Check(t, Game(), gametest.Options{Players: 16, Runs: 2, Ticks: 900, Settings: foggy})

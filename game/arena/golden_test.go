@@ -22,6 +22,9 @@ const (
 )
 
 func TestGolden(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for _, c := range []struct {
 		name     string
 		past     bool

@@ -283,6 +283,9 @@ var mistakenGames = map[string]hallGame{
 }
 
 func TestCorpus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for _, games := range []map[string]hallGame{correctGames, mistakenGames} {
 		for name, g := range games {
 			t.Run(name, func(t *testing.T) {

@@ -177,6 +177,9 @@ func (r dungeonRules) hunt(m *dungeon, t *structs.Tick, x *monster) {
 }
 
 func TestChanceAndEnemiesAreNoMistakes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for variant, want := range map[string]string{
 		"": "", "skip": "", "drunk": "",
 		"stamina": "dungeon.Heroes[].X is |the field Heroes[0].Stamina,",

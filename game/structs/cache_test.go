@@ -238,6 +238,9 @@ func (s *slowReceivers) agree(plain, kept *delta.Snapshot, budget int) bool {
 
 // For random edits, a writer that keeps rows yields the same rows, frames and view hashes as one that does not.
 func TestKeptRowsEqualWrittenRows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	def := define(t, structs.Rules[landscape]{
 		Def: game.Def{Near: game.Interest{Cell: 10, Reach: 20}}, Look: func(*landscape,
 			func(uint32, float64, float64)) {

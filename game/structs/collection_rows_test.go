@@ -12,6 +12,9 @@ import (
 
 // Kept pages yield the same rows, frames and view hashes as writing every element does.
 func TestKeptPagesEqualWrittenRows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for _, channel := range []game.Channel{game.All, game.Team(1), game.Own(2)} {
 		def := define(t, realmRules(9000+int(channel%7)))
 		tables, err := delta.NewTables(def.Kinds)

@@ -123,6 +123,9 @@ func realmRules(writes int) structs.Rules[realm] {
 }
 
 func TestCollectionsPassCheck(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	gametest.Check(t, define(t, realmRules(400)), gametest.Options{Runs: 1, Ticks: 100})
 }
 

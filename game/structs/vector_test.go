@@ -80,6 +80,9 @@ func yawed(degrees float64) scalarFirst {
 }
 
 func TestVectorsAndRotationsArePredictedExactly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	gametest.Check(t, flight(), gametest.Options{})
 }
 

@@ -281,6 +281,9 @@ func TestRemoveDead(t *testing.T) {
 
 // However a cluster is split, one side serves at most until the forced recovery. Afterwards both sides' keys are kept.
 func TestPartition(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for _, c := range [][2]int{{2, 1}, {3, 1}, {4, 2}, {5, 2}, {6, 3}, {7, 3}, {20, 3}, {20, 10}} {
 		t.Run(fmt.Sprint(c[1], " of ", c[0]), func(t *testing.T) {
 			s, nodes := seeded(t, c[0])

@@ -24,6 +24,9 @@ func seated(id string, hold time.Duration, players ...string) Result {
 func anyMatch(string) bool { return true }
 
 func TestResultIsHeldForTheSeatHold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		open := func() *Store {

@@ -233,6 +233,9 @@ var steppes = []struct {
 // Clients that know nothing of squares have every row near them, as it is, and no other: while they cross borders, miss frames, ask for
 // keyframes and change their team. Nothing blinks.
 func TestNearIsSeen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for i, c := range steppes {
 		t.Run(fmt.Sprint(c.near, c.fog), func(t *testing.T) {
 			w := newSteppe(t, c.near, c.players, 100, 2, uint64(i))

@@ -160,8 +160,13 @@ func settle(t *testing.T, sc *scenario, all []*player, owner *node) {
 func TestSimStates(t *testing.T) {
 	d, runs := startDriver(t), *seeds
 	if runs == 0 {
-		if runs = 24; testing.Short() || raceDetector {
+		switch {
+		case testing.Short():
+			runs = 1
+		case raceDetector:
 			runs = 6
+		default:
+			runs = 24
 		}
 	}
 	for seed := *firstSeed; seed < *firstSeed+runs; seed++ {
@@ -182,6 +187,9 @@ func TestSimStates(t *testing.T) {
 
 // On a link of 8 kB/s, a player gets a state of any size over one connection and with one keyframe, and then plays.
 func TestSimThinLinkPlays(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	d := startDriver(t)
 	for name, c := range map[string]struct {
 		crowd, texts, tiles int
@@ -192,7 +200,7 @@ func TestSimThinLinkPlays(t *testing.T) {
 		"a large map":       {crowd: 100, tiles: 20_000, loading: 18},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if (testing.Short() || raceDetector) && c.loading > 2 {
+			if raceDetector && c.loading > 2 {
 				t.Skip("takes seconds")
 			}
 			const playing = 15 // seconds

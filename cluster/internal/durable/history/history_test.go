@@ -57,6 +57,9 @@ func (w *world) entries() []Entry {
 
 // Single bytes are the worst case for differences.
 func TestSizeWithDefaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for _, run := range []int{1, 8} {
 		w, most := newWorld(t, 32<<10, run), 0
 		for hour := range 9 * 24 {

@@ -82,6 +82,9 @@ func TestReloadAddsAReadyCheck(t *testing.T) {
 
 // A match whose assignment was never committed expects players who have not heard of it.
 func TestNoShowNeedsAnAssignment(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	inCluster(t, strictQueue, func(c *testCluster) {
 		for _, p := range []lobby.Presence{lobby.NoShow, lobby.Left, lobby.Left} {
 			report := []lobby.Report{{Queue: "q", Match: "m", Players: map[string]lobby.Presence{"ann": p}}}

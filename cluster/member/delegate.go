@@ -22,7 +22,7 @@ var (
 )
 
 // NodeMeta returns the encoded Meta.
-func (d delegate) NodeMeta(int) []byte { return d.m.meta }
+func (d delegate) NodeMeta(int) []byte { return *d.m.meta.Load() }
 
 // NotifyJoin copies the node: memberlist continues writing to it.
 func (d delegate) NotifyJoin(n *memberlist.Node) { d.m.inbox.node(*n, true) }

@@ -26,7 +26,7 @@ var (
 type Members struct {
 	cfg   Config
 	log   *slog.Logger
-	meta  []byte // encoded
+	meta  atomic.Pointer[[]byte] // encoded
 	list  *memberlist.Memberlist
 	ring  *memberlist.Keyring
 	addr  string // IP:PORT that others use
@@ -44,7 +44,7 @@ type Members struct {
 	trouble atomic.Pointer[string] // see Trouble
 	unmet   atomic.Pointer[unmet]  // see Newcomer
 	strange atomic.Bool            // there are nodes that memberlist does not know: ask others
-	doubts  chan struct{}          // has one when this node was suspected
+	doubts  chan struct{}          // has one when this node is to announce itself again
 	count   counters
 
 	rejected rejections  // locks itself
@@ -126,7 +126,8 @@ func newMembers(cfg Config) *Members {
 	}
 	m.label = strconv.FormatUint(instances.Add(1), 10)
 	m.origins.by = map[string]*origin{}
-	m.meta, _ = cfg.Meta.encode() // was validated
+	meta, _ := cfg.Meta.encode() // was validated
+	m.meta.Store(&meta)
 	m.queue = &memberlist.TransmitLimitedQueue{NumNodes: m.reach, RetransmitMult: retransmits}
 	m.queue.QueueBroadcast(placeholder{})
 	m.doubts = make(chan struct{}, 1)
@@ -153,6 +154,17 @@ func (m *Members) Listens() string {
 
 // Joined reports whether the node has found the cluster: a node answered, or there is none to ask.
 func (m *Members) Joined() bool { return m.joined.Load() }
+
+// RaiseWire announces the wire version after Config.Meta's from now on, while the node accepts the same ones as before.
+// Nodes of the previous version then refuse the cluster, and are refused by it. Further calls do nothing.
+func (m *Members) RaiseWire() {
+	raised := m.cfg.Meta
+	raised.Wire++
+	meta, _ := raised.encode() // was validated
+	if before := m.meta.Swap(&meta); !slices.Equal(*before, meta) {
+		m.announce()
+	}
+}
 
 // SetLoad says how busy this node is. It costs nothing to call often: what changed is gossiped every 1 s, in clusters of
 // more than 15 nodes every N/15 s; a change of Draining goes out at once.

@@ -6,7 +6,7 @@ import (
 )
 
 // Meta is what a node says about itself once and for all. It travels in every announcement of the node, so it is small
-// and does not change while the process lives.
+// and does not change while the process lives, except by Members.RaiseWire.
 type Meta struct {
 	Wire   uint8    // version of what nodes say to each other, from 1
 	Build  string   // of the program, for operators

@@ -25,6 +25,10 @@ const (
 // suspected notes that memberlist answered a suspicion. It is called under memberlist's lock.
 func (m *Members) suspected() {
 	m.count.refuted.Add(1)
+	m.announce()
+}
+
+func (m *Members) announce() {
 	select {
 	case m.doubts <- struct{}{}:
 	default:

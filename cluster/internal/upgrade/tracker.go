@@ -254,6 +254,9 @@ func (t *Tracker) look(ctx context.Context) {
 	default:
 		t.report("")
 	}
+	if members := t.cfg.Peers.Members(); members != nil && t.Stage() == Confirmed {
+		members.RaiseWire() // or else a refused node would take this one for a member that it cannot reach
+	}
 	t.store()
 	t.logFormat()
 }

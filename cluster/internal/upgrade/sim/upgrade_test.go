@@ -15,7 +15,7 @@ import (
 // rig is a cluster with or without data folders and a store.
 type rig struct {
 	*simtest.RealmWorld
-	old bool // the nodes that start from now on announce the format of the previous release
+	old bool // the nodes that start from now on announce the versions of the previous release
 }
 
 func eachCluster(t *testing.T, test func(w *rig)) {
@@ -45,6 +45,7 @@ func (w *rig) configure(c *cluster.Config) {
 		gossip := nodetest.Env(c).Gossip
 		nodetest.Env(c).Gossip = func(m *member.Config) {
 			gossip(m)
+			m.Meta.Wire--
 			m.Meta.Format, m.Admit = uint8(journal.Default()), nil
 		}
 	}
@@ -105,6 +106,14 @@ func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
 		w.ShutDown(0, old)
 		w.want(3*time.Second, journal.Latest(), "with the flag on one node")
 		w.keeps(journal.Latest())
+
+		w.old = true
+		old = w.Boot("")
+		time.Sleep(3 * time.Second)
+		if _, known := w.Alive()[0].Peers.Node(old.Peers.ID()); known || old.Unready() == nil {
+			w.Fail("an old node has joined after the confirmation")
+		}
+		w.Kill(old)
 	})
 }
 

@@ -153,8 +153,9 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}, modules: []string{prometheus}},
 
 	// The work of a node. The lowest is first: each may import those before it.
-	"cluster/internal/disk":                 {modules: []string{syscalls}, not: []string{"net", "log"}},
-	"cluster/internal/peers":                {own: []string{"cluster/admin", "cluster/link", "cluster/member"}},
+	"cluster/internal/disk": {modules: []string{syscalls}, not: []string{"net", "log"}},
+	"cluster/internal/peers": {own: []string{"cluster/admin", "cluster/link", "cluster/member",
+		"cluster/internal/memory", "game/journal", "game/loop"}},
 	"cluster/internal/locator":              {own: []string{"cluster/admin", "cluster/internal/peers"}},
 	"cluster/internal/pages":                {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
 	"cluster/internal/text":                 {modules: []string{hujson}, not: []string{"net", "log"}},
@@ -248,7 +249,7 @@ var rules = map[string]rule{
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
 	"cluster/internal/identity":        {own: []string{"cluster/internal/disk", "cluster/internal/peers"}},
 	"cluster/internal/lockout": {own: []string{
-		"cluster/internal/memory", "cluster/admin", "cluster/internal/httpapi", "cluster/internal/routing",
+		"cluster/internal/memory", "cluster/admin", "cluster/internal/httpapi", "cluster/internal/peers",
 		"game/loop", "netcode"}},
 	"cluster/internal/progress": {own: []string{
 		"cluster/admin", "cluster/internal/backoff", "cluster/internal/disk", "cluster/internal/host",

@@ -20,7 +20,7 @@ import (
 // not stored with them: a node forgets it when it is replaced, and when the match runs again or is gone.
 
 // ErrFailed is an admin.ErrUnreachable for a world whose game logic has failed.
-var ErrFailed = peers.Unavailable(loop.FailedText)
+var ErrFailed = peers.Unavailable("%v", peers.ErrWorldFailed)
 
 // The values of Stop.Reason.
 const (

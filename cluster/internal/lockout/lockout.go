@@ -5,14 +5,12 @@ package lockout
 import (
 	"context"
 	"errors"
-	"strings"
 	"sync"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/memory"
-	"github.com/overtime-server/overtime/cluster/internal/routing"
-	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -89,10 +87,10 @@ func Of(err error) Reason {
 		return problems[p.Kind]
 	}
 	unreachable := errors.Is(err, admin.ErrUnreachable)
-	switch { // of another node's error, only the text and the error of package admin remain
-	case unreachable && strings.Contains(err.Error(), loop.FailedText):
+	switch {
+	case errors.Is(err, peers.ErrWorldFailed):
 		return WorldFailed
-	case unreachable && strings.Contains(err.Error(), routing.UnloadableText):
+	case errors.Is(err, peers.ErrUnloadable):
 		return Unloadable
 	case errors.Is(err, admin.ErrMatchFull):
 		return MatchFull

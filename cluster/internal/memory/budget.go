@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"time"
 )
@@ -40,8 +39,8 @@ const (
 // ErrShort is the reason for a refusal.
 var ErrShort = errors.New("not enough memory")
 
-// IsShort reports whether an error comes from ErrShort. Of another node's error, only the text remains.
-func IsShort(err error) bool { return err != nil && strings.Contains(err.Error(), ErrShort.Error()) }
+// IsShort reports whether an error comes from ErrShort. Package peers keeps that across calls.
+func IsShort(err error) bool { return errors.Is(err, ErrShort) }
 
 // Budget is the memory of one node. A nil Budget has no limit. All methods may be called from any goroutine. Their
 // argument state is the size of a match's saved state in bytes.

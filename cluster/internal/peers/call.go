@@ -53,16 +53,11 @@ func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]b
 	m := p.methods[name]
 	if m == nil {
 		// Nodes of other versions may ask for what this one does not do: to them and their callers it is as if it were not there.
-		return nil, asCallError(Unavailable("node %s %s %s", p.cfg.ID, lacksMethod, name))
+		return nil, p.errorFor(from, asCallError(Unavailable("node %s %v %s", p.cfg.ID, errNoMethod, name)))
 	}
-	return m(ctx, from, body)
+	answer, err := m(ctx, from, body)
+	return answer, p.errorFor(from, err)
 }
-
-// lacksMethod is part of the protocol: there is no error code for it.
-const lacksMethod = "runs a version without the method"
-
-// Unsupported reports whether a call failed because the node does not serve its method.
-func Unsupported(err error) bool { return err != nil && strings.Contains(err.Error(), lacksMethod) }
 
 // forOperators are the calls by which nodes pass on what operators want. Gossip knows a node that lost its key within seconds, while its link lives on: such a
 // one may still hand its matches over, and no more.
@@ -98,7 +93,7 @@ func CallWithin[Out any](ctx context.Context, limit time.Duration, p *Peers, nod
 		answer, err = p.links.CallWithin(ctx, p.Limit(max(limit, CallTime), node), node, name, body)
 	}
 	if err != nil {
-		return out, FromCallError(node, err)
+		return out, FromCallError(node, p.errorFrom(node, err))
 	}
 	if err = json.Unmarshal(answer, &out); err != nil {
 		return out, fmt.Errorf("response of node %s to %s: %w", node, name, err)
@@ -180,7 +175,7 @@ func Refusal(text string) error { return &remoteError{text, ErrRefused} }
 func asCallError(err error) error {
 	for _, c := range callErrors {
 		if errors.Is(err, c.err) {
-			return &link.Error{Code: c.code, Text: err.Error()}
+			return &link.Error{Code: strings.TrimSuffix(c.code+"/"+causeOf(err), "/"), Text: err.Error()}
 		}
 	}
 	return err
@@ -216,9 +211,15 @@ func (e *remoteError) Error() string { return e.text }
 func (e *remoteError) Unwrap() error { return e.err }
 
 // Unavailable returns an admin.ErrUnreachable whose text is only the given sentence. Clients get that text as the
-// detail of a problem, so callers pass it on without wrapping it.
+// detail of a problem, so callers pass it on without wrapping it. Of errors among args, it keeps only the causes.
 func Unavailable(format string, args ...any) error {
-	return &remoteError{fmt.Sprintf(format, args...), admin.ErrUnreachable}
+	wrapped := admin.ErrUnreachable
+	for _, arg := range args {
+		if err, ok := arg.(error); ok {
+			wrapped = withCause(wrapped, causeOf(err))
+		}
+	}
+	return &remoteError{fmt.Sprintf(format, args...), wrapped}
 }
 
 // NoAnswer returns an admin.ErrUnreachable that names the node.
@@ -245,9 +246,10 @@ func FromCallError(node string, err error) error {
 	if !errors.As(err, &remote) {
 		return callFailed(node, err)
 	}
+	code, cause, _ := strings.Cut(remote.Code, "/")
 	for _, c := range callErrors {
-		if remote.Code == c.code {
-			return &remoteError{remote.Text, c.err}
+		if code == c.code {
+			return &remoteError{remote.Text, withCause(c.err, cause)}
 		}
 	}
 	if remote.Code == link.CodeBusy || remote.Code == link.CodeTimeout {

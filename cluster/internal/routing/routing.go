@@ -58,12 +58,10 @@ type Disk interface {
 // UnloadableError says why no version of the game in the cluster can continue a stored match.
 type UnloadableError string
 
-func (UnloadableError) Error() string { return UnloadableText }
+// Error returns all that players are told.
+func (UnloadableError) Error() string { return peers.ErrUnloadable.Error() }
 
-// UnloadableText is all that players are told of an UnloadableError.
-const UnloadableText = "the match is stored, and waits for a version of the game that can load it"
-
-func (UnloadableError) Unwrap() error { return admin.ErrUnreachable }
+func (UnloadableError) Unwrap() []error { return []error{admin.ErrUnreachable, peers.ErrUnloadable} }
 
 // RevivingError has the id of a match that continues from its checkpoint once its renewal has run out.
 type RevivingError string

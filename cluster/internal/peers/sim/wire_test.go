@@ -77,7 +77,7 @@ func future(t *testing.T, n, other *cluster.Node, match string) {
 	}
 	_, err := nodetest.Inside(n).Peers.Links().Call(t.Context(), peer, "later", []byte(`{}`))
 	var e *link.Error
-	if !errors.As(err, &e) || e.Code != "unreachable" {
+	if !errors.As(err, &e) || e.Code != "unreachable/no_method" {
 		t.Errorf("an unknown call: %v", err)
 	}
 	answer, err := nodetest.Inside(n).Peers.Links().Call(t.Context(), peer, "stand",

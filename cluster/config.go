@@ -234,6 +234,10 @@ type Config struct {
 	// A new cluster needs no confirmation. A lower value makes it start as one that was upgraded.
 	ConfirmFormat int
 
+	// GuestExpiry makes the node delete the data of guests who have not played for so long, which also calls OnDelete.
+	// It must be at least 24 hours. By default, guests are kept for ever. cluster/SUPPORT.md lists who is spared.
+	GuestExpiry time.Duration
+
 	// History is how far back each world keeps earlier states, which an operator can restore. The default is 7
 	// days. If it is negative, worlds keep none, and each one's history is deleted when it next runs.
 	History time.Duration
@@ -482,6 +486,8 @@ func (c Config) validate() error {
 	case c.ConfirmFormat < 0 || c.ConfirmFormat > int(journal.Latest()):
 		return fmt.Errorf("--confirm-format %d: the newest match format of this release is %d", c.ConfirmFormat,
 			journal.Latest())
+	case c.GuestExpiry != 0 && c.GuestExpiry < 24*time.Hour: // 6m may be meant as months
+		return fmt.Errorf("--guest-expiry %v: want at least a day, such as 180d, or 0 to keep guests", c.GuestExpiry)
 	case c.Bots < 0:
 		return errors.New("--bots must not be negative")
 	case c.MaxMatches < 0 || c.MaxPlayers < 0 || c.MaxWorlds < 0:

@@ -222,7 +222,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	}
 	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
-		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName,
+		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName, GuestExpiry: c.GuestExpiry,
 		Compatible:   n.upgrade.Stage() == upgrade.Unconfirmed,
 		Confirmed:    func() bool { return n.upgrade.Format() == journal.Latest() },
 		ReleaseWorld: func(ctx context.Context, world string) error { return n.worlds.ReleaseSaves(ctx, world) },

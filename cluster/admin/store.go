@@ -20,7 +20,8 @@ type StoreCounters struct {
 	Grants         GrantCounters
 	OnDeleteFailed uint64 // runs of Config.OnDelete
 
-	Schema int // version of the tables; 0 until the store has answered
+	GuestsExpired uint64 // that this node has deleted because they were unused
+	Schema        int    // version of the tables; 0 until the store has answered
 }
 
 // GrantCounters are the grants that a node has sent to the store, and its offers of grants to matches.
@@ -47,6 +48,7 @@ var (
 	mGrants         = counter("grants_total", "Grants given to the store: sent or refused.", "outcome")
 	mGrantOffers    = counter("grant_offers_total", "Offers of grants to matches: accepted or declined.", "outcome")
 	mGrantOverflows = counter("grant_overflows_total", "Grants refused because too many wait for their player.")
+	mGuestsExpired  = counter("guests_expired_total", "Unused guests that this node has deleted.")
 	mOnDeleteFailed = counter("on_delete_failures_total", "Runs of Config.OnDelete that failed, and will be repeated.")
 )
 
@@ -76,5 +78,6 @@ func (p putter) store(s *StoreCounters) {
 	labelled(p, mGrants, map[string]uint64{"sent": s.Grants.Sent, "refused": s.Grants.Refused})
 	labelled(p, mGrantOffers, map[string]uint64{"accepted": s.Grants.Accepted, "declined": s.Grants.Declined})
 	p.value(mGrantOverflows, float64(s.Grants.Overflowed))
+	p.value(mGuestsExpired, float64(s.GuestsExpired))
 	p.value(mOnDeleteFailed, float64(s.OnDeleteFailed))
 }

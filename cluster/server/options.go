@@ -178,6 +178,8 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 	o.History = max(0, cmp.Or(o.History, history.DefaultSpan))
 	f.Var((*daysValue)(&o.History), "history",
 		"`TIME` for which worlds keep earlier states, such as 30d; 0 turns that off")
+	f.Var((*daysValue)(&o.GuestExpiry), "guest-expiry",
+		"delete the data of guests who have not played for this `TIME`, such as 365d; 0 keeps it")
 	f.StringVar(&o.store, "store", "", // not Config.Store, whose password the help would show
 		"`DATABASE` for leaderboards, ratings, saves and bans: a postgres:// URL, an SQLite file or off; "+
 			"on a single node by default players.db in --data")

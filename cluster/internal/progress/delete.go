@@ -116,16 +116,20 @@ func (s *Service) reserveFollowUp(ctx context.Context, deletion int64, d time.Du
 	}
 }
 
+func (s *Service) wakeFollowUp() {
+	select {
+	case s.deletions <- make(chan struct{}):
+	default:
+	}
+}
+
 // startFollowUp waits a while for Config.Deleted, so that the player can usually play again at once.
 func (s *Service) startFollowUp(ctx context.Context) {
-	done := make(chan struct{})
 	if s.cfg.Deleted == nil {
-		select {
-		case s.deletions <- done:
-		default:
-		}
+		s.wakeFollowUp()
 		return
 	}
+	done := make(chan struct{})
 	ctx, cancel := context.WithTimeout(ctx, hookWait)
 	defer cancel()
 	select {

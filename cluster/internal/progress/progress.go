@@ -42,6 +42,8 @@ type Config struct {
 	// ReleaseWorld is that of saves.Config.
 	ReleaseWorld func(ctx context.Context, world string) error
 
+	GuestExpiry time.Duration // after which unused guests are deleted; 0: never
+
 	Compatible bool        // see store.Store.StayCompatible
 	Confirmed  func() bool // see saves.Config
 
@@ -63,6 +65,7 @@ type Service struct {
 
 	deletions    chan chan struct{} // room for one: this node has deleted a player; closed after the follow-up
 	hookFailures atomic.Uint64      // of Config.Deleted
+	expired      atomic.Uint64      // guests
 	unerased     atomic.Bool        // the files of SQLite may have copies of deleted rows
 	deleting     atomic.Pointer[deletingList]
 	eraseFailed  atomic.Bool
@@ -117,6 +120,9 @@ func (s *Service) Start() {
 	s.DB.Every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself
 	s.DB.Every(database.RetryEvery, s.newcomers())
 	s.cfg.Peers.Go(s.followDeletions)
+	if s.cfg.GuestExpiry > 0 {
+		s.DB.Every(database.RetryEvery, s.expirer())
+	}
 	if s.cfg.Deleted != nil { // so that no entry finds the list outdated
 		s.DB.Every(deletionsEvery/2, func(ctx context.Context) { s.reloadDeleting(ctx, s.deleting.Load()) })
 	}

@@ -54,6 +54,6 @@ func (s *Service) Counters() *admin.StoreCounters {
 	c.Available, c.Failed = s.DB.Problem() == nil, s.DB.Failures()
 	c.Written, c.Repeated = c.Written+s.scored.Load(), c.Repeated+s.rescored.Load()
 	c.Grants, c.OnDeleteFailed = s.Grants.Counters(), s.hookFailures.Load()
-	c.Schema = s.DB.Store.Schema()
+	c.Schema, c.GuestsExpired = s.DB.Store.Schema(), s.expired.Load()
 	return &c
 }

@@ -84,11 +84,20 @@ type Visit struct {
 	Time          time.Time
 }
 
-// Return lets a match count for a player whose data was deleted before the visit. It does nothing for other players.
+// Return lets a match count for a player whose data was deleted before the visit. It keeps a guest from expiring.
 func (s *Store) Return(ctx context.Context, v Visit) error {
 	const tombstone = ` FROM overtime_deleted WHERE hash = $1 AND match_id = '' AND deleted <= $2`
 	args, deleted := []any{hash([]byte(v.Player)), v.Time.UnixMilli()}, int64(0)
-	err := s.view(ctx, func(c *conn) { c.row(`SELECT deleted`+tombstone, args, &deleted) })
+	seen := now()
+	err := s.view(ctx, func(c *conn) {
+		if isGuest(v.Player) {
+			c.queueRow(`SELECT seen FROM overtime_players WHERE id = $1 AND moved_to = ''`, []any{v.Player}, &seen)
+		}
+		c.row(`SELECT deleted`+tombstone, args, &deleted)
+	})
+	if err == nil && seen < now()-seenPrecision.Milliseconds() {
+		err = s.Touch(ctx, v.Player)
+	}
 	if err != nil || deleted == 0 {
 		return err
 	}

@@ -23,16 +23,19 @@ type Deletion struct {
 
 // DeleteAndNote is Delete, and leaves a Deletion. hook says that it is for a node with a hook.
 func (s *Store) DeleteAndNote(ctx context.Context, ids []string, hook bool) (x Deletion, err error) {
-	err = s.update(ctx, func(c *conn) {
-		x = Deletion{newToken(), c.deletePlayer(ids), time.Now()}
-		var anyNode int64
-		if hook {
-			anyNode = now() + hookWait.Milliseconds()
-		}
-		c.exec(`INSERT INTO overtime_deletions (id, players, deleted, due, any_node) VALUES ($1, $2, $3, 0, $4)`,
-			x.ID, strings.Join(x.Players, " "), now(), anyNode)
-	})
+	err = s.update(ctx, func(c *conn) { x = c.deleteAndNote(ids, hook) })
 	return x, err
+}
+
+func (c *conn) deleteAndNote(ids []string, hook bool) Deletion {
+	x := Deletion{newToken(), c.deletePlayer(ids), time.Now()}
+	var anyNode int64
+	if hook {
+		anyNode = now() + hookWait.Milliseconds()
+	}
+	c.exec(`INSERT INTO overtime_deletions (id, players, deleted, due, any_node) VALUES ($1, $2, $3, 0, $4)`,
+		x.ID, strings.Join(x.Players, " "), now(), anyNode)
+	return x
 }
 
 // TakeDeletion returns the Deletion that has been due longest, or nil. No other call returns it for the given time.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -126,7 +127,7 @@ const notBanned = `NOT EXISTS (SELECT 1 FROM overtime_bans b WHERE b.player = s.
 func (s *Store) EndBans(ctx context.Context) error {
 	return s.update(ctx, func(c *conn) {
 		c.changeBans()
-		c.exec(`DELETE FROM overtime_bans WHERE expires > 0 AND expires <= $1`, now())
+		c.endBans(`expires > 0 AND expires <= $1`, now())
 	})
 }
 
@@ -134,8 +135,9 @@ func (s *Store) EndBans(ctx context.Context) error {
 func (s *Store) SetBan(ctx context.Context, ids []string, ban *Ban) error {
 	return s.update(ctx, func(c *conn) {
 		c.changeBans()
-		for _, player := range ids {
-			if c.exec(`DELETE FROM overtime_bans WHERE player = $1`, player); ban != nil {
+		for _, player := range slices.Sorted(slices.Values(ids)) {
+			c.endBans(`player = $1`, player)
+			if ban != nil {
 				c.exec(`INSERT INTO overtime_bans (player, reason, expires) VALUES ($1, $2, $3)`,
 					player, ban.Reason, max(0, ban.Expires.UnixMilli()))
 			}

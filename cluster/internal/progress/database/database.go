@@ -96,7 +96,13 @@ func (db *DB) Start() {
 			db.Store.Warm(ctx)
 		}
 	})
-	db.Every(time.Hour, func(ctx context.Context) { _ = db.Attempt(ctx, MaxTimeout, db.Store.Prune) })
+	var pruned time.Time
+	db.Every(time.Minute, func(ctx context.Context) { // a node may never run for an hour
+		if time.Since(pruned) >= time.Hour && !db.Down() {
+			pruned = time.Now()
+			_ = db.Attempt(ctx, MaxTimeout, db.Store.Prune) // it logs a failure
+		}
+	})
 }
 
 // Schema reports whether the database has the newest schema, and whether that is known yet.

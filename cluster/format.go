@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"cmp"
+
 	"github.com/overtime-server/overtime/cluster/internal/upgrade"
+	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -19,3 +22,6 @@ func (n *Node) startUpgrade() {
 	}
 	n.upgrade.Start(db)
 }
+
+// admitNode is member.Config.Admit.
+func (n *Node) admitNode(m member.Meta) error { return cmp.Or(admitRelease(m), n.upgrade.Admit(m)) }

@@ -87,7 +87,8 @@ func TestSimWorldsWakeOnlyWithEnoughMemory(t *testing.T) {
 			id, n := w.Found("town", 7), w.Nodes[0]
 			w.UntilAllSleep()
 			useMemory(75, w.Nodes...)
-			if _, err := w.EnterAs(n.Machine, n, "ga", "realm", "town"); !memory.IsShort(err) || w.Awake() > 0 {
+			_, err := w.EnterAs(n.Machine, n, "ga", "realm", "town")
+			if !strings.Contains(fmt.Sprint(err), "not enough memory") || w.Awake() > 0 {
 				w.Fail("single %v: %v; %d worlds are awake", single, err, w.Awake())
 			}
 			if refused := n.Operator.Counters().EntriesRefused; refused["server-full"] != 1 {

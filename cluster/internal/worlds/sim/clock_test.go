@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"database/sql"
 	"os"
 	"testing"
@@ -185,17 +186,17 @@ func TestSimADeployTurnsTheClockOn(t *testing.T) {
 			w.start()
 			asleep, awake := w.farm("a"), w.farm("b")
 			ada := w.play(w.enterFarm(w.guest("b"), "b"))
-			wantFormat(awake, journal.Default())
+			wantFormat(awake, cmp.Or(w.Format, journal.Latest()))
 			time.Sleep(6 * time.Second)
 			deploy(after)
 			for _, id := range []string{asleep, awake} {
-				wantFormat(id, journal.Default())
+				wantFormat(id, cmp.Or(w.Format, journal.Latest()))
 				w.wantTime(id, 0)
 				onFarm(w, id, farmPlant, game.Hour)
 			}
 			deploy(before)
 			for _, id := range []string{asleep, awake} {
-				wantFormat(id, journal.Default())
+				wantFormat(id, cmp.Or(w.Format, journal.Latest()))
 			}
 			if len(ada.ended) > 0 {
 				w.Fail("the player has lost the match: %v", <-ada.ended)

@@ -77,6 +77,7 @@ type ownerTerm struct {
 	offered        [2]string                         // standby and witness that were offered last
 	noWitnessSince int64                             // since when there is no node in place of a witness that is lost; 0: there is one
 	releasing      bool                              // the match is to stop with this node, and takes no new members
+	awaitsLoad     bool                              // see waitForLoading
 	refusedBy      string                            // the last node that could not load the match
 	resigned       struct{ standby, witness string } // the last members that gave up these seats
 	delay          standbyDelay                      // of the standby

@@ -62,6 +62,24 @@ func (g *group) helpCandidate() {
 	}
 }
 
+// waitForLoading keeps a match still that has shown nothing here, while its next standby loads the state. Players would
+// miss those ticks, and would then wait for the standby to replay them.
+func (g *group) waitForLoading() {
+	if g.running == nil || g.released > 0 && !g.awaitsLoad {
+		return
+	}
+	candidate, _ := g.guard.Candidates()
+	at, _ := g.source.Progress(candidate)
+	wait := g.released == 0 && g.move == nil && at.Phase == replica.Loading
+	switch {
+	case wait && !g.awaitsLoad:
+		g.running.Freeze(0, func(uint32) {})
+	case !wait && g.awaitsLoad:
+		g.running.Thaw()
+	}
+	g.awaitsLoad = wait
+}
+
 // pacer holds how far a match may step while it is being moved. If the target is stuck behind, the match waits for its
 // followers after each tick until it has moved. Times are in ms.
 type pacer struct {

@@ -35,6 +35,7 @@ func (g *group) run() {
 			g.read()
 		}
 		g.runActions()
+		g.waitForLoading()
 		g.pace()
 		if g.evicted || g.guard.Done(g.now()) { // not before the first event: a new guard has no part yet
 			return

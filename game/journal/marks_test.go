@@ -47,7 +47,8 @@ func TestRecordSections(t *testing.T) {
 	const marks, refusal = "\x01\x07\x00\x00\x00\x01\x03\x03a,b\x02", "\x02\x02\x00\x00\x00\x01\x03"
 	var got Record
 	b := AppendRecord(nil, &rec)
-	if err := DecodeRecord(b, &got); err != nil || string(b) != string(bare)+marks+refusal || !reflect.DeepEqual(got, rec) {
+	err := DecodeRecord(b, &got)
+	if err != nil || string(b) != string(bare)+marks+refusal || !reflect.DeepEqual(got, rec) {
 		t.Errorf("%q is read as %+v: %v", b, got, err)
 	}
 	for tail, want := range map[string]error{

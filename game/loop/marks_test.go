@@ -47,7 +47,10 @@ func mintCore(t *testing.T, format journal.Format, large bool) (c *Core, records
 		Handlers: []structs.Handler[mint]{
 			structs.PlayerSave(func(m *mint, _ uint32) *renamedCoins { return &m.Save }),
 			structs.Timer(func(*mint, *tick, renamedCoins) {}),
-			structs.Receive(grant, func(m *mint, _ *tick, _ uint32, x renamedCoins) error { m.Minted += x.Coins; return nil }),
+			structs.Receive(grant, func(m *mint, _ *tick, _ uint32, x renamedCoins) error {
+				m.Minted += x.Coins
+				return nil
+			}),
 			structs.Answer(service, func(m *mint, _ *tick, q, a renamedCoins, _ error) error {
 				m.Minted += q.Coins + a.Coins
 				return nil
@@ -102,6 +105,7 @@ func disguises(stored []byte) (found []string) {
 }
 
 func TestFormat8HasAFieldForEverything(t *testing.T) {
+	sameRequest := func(a, b Call) bool { return bytes.Equal(a.Request, b.Request) }
 	for _, large := range []bool{false, true} {
 		raised, _ := mintCore(t, journal.Format7, large)
 		old, before := slices.Clone(raised.Save()), slices.Clone(raised.Calls())
@@ -117,7 +121,7 @@ func TestFormat8HasAFieldForEverything(t *testing.T) {
 			loaded, err := Upgrade(c.def, c.head, c.Save())
 			ok(t, err)
 			if loaded.Hash() != StateHash(c.Save()) || loaded.arrivals.timeline() != 2 ||
-				!slices.EqualFunc(loaded.Calls(), before, func(a, b Call) bool { return bytes.Equal(a.Request, b.Request) }) {
+				!slices.EqualFunc(loaded.Calls(), before, sameRequest) {
 				t.Error("the loaded state differs, or a call has another request and so another key")
 			}
 			rec := journal.Record{Tick: c.tick + 1, Events: []journal.Event{{Kind: journal.EventPause}}}

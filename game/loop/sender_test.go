@@ -70,17 +70,19 @@ func postedBy(t *testing.T, seats int, commands ...string) string {
 			m.Wallets[p.Number] = &belongings{Gold: 100, Food: 50, Bag: []string{"sword", "axe"}}
 		},
 		Step: func(m *postOffice, t *tick) { m.run(t, postScript{m.Script}); m.Script = "" },
-		Commands: []structs.Handler[postOffice]{structs.Command("do", func(m *postOffice, t *tick, _ uint32, s string) error {
-			switch handler, words, _ := strings.Cut(s, " "); handler {
-			case "step":
-				m.Script = words
-			case "timer":
-				t.After(0, postScript{words})
-			default:
-				m.run(t, postScript{words})
-			}
-			return nil
-		})},
+		Commands: []structs.Handler[postOffice]{
+			structs.Command("do", func(m *postOffice, t *tick, _ uint32, s string) error {
+				switch handler, words, _ := strings.Cut(s, " "); handler {
+				case "step":
+					m.Script = words
+				case "timer":
+					t.After(0, postScript{words})
+				default:
+					m.run(t, postScript{words})
+				}
+				return nil
+			}),
+		},
 		Handlers: []structs.Handler[postOffice]{
 			structs.Timer((*postOffice).run),
 			structs.PlayerSave(func(m *postOffice, player uint32) *belongings { return m.Wallets[player] }),

@@ -18,8 +18,9 @@ func BenchmarkTickWithTimers(b *testing.B) {
 				b.Fatal(err)
 			}
 			events := []journal.Event{{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "a", Lease: 1}}}
+			start := []byte(`do "timer:earn"`)
 			for range 1000 {
-				events = append(events, journal.Event{Kind: game.EventCommand, Player: 1, Data: []byte(`do "timer:earn"`)})
+				events = append(events, journal.Event{Kind: game.EventCommand, Player: 1, Data: start})
 			}
 			if err := c.Apply(&journal.Record{Tick: 1, Events: events}); err != nil {
 				b.Fatal(err)

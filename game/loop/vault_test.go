@@ -173,7 +173,8 @@ func inVaultWith(t *testing.T, name string, rules structs.Rules[vault], run func
 	}
 }
 
-func inVaultAt(t *testing.T, name string, f journal.Format, rules structs.Rules[vault], run func(*testing.T, *vaultRig)) {
+func inVaultAt(t *testing.T, name string, f journal.Format, rules structs.Rules[vault],
+	run func(*testing.T, *vaultRig)) {
 	t.Run(fmt.Sprint(name, " in format ", f), func(t *testing.T) {
 		bubble(t, func(t *testing.T) {
 			v, def := &vaultRig{t: t}, rules.Game()

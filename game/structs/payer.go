@@ -12,8 +12,8 @@ import (
 
 // This file follows what a tick takes from the saves, for the grants that name no sender; see sender.go.
 
-// maxPayerChecks bounds the saves that one tick compares. Its further grants are judged together at its end, and have no
-// sender before journal.Format8.
+// maxPayerChecks bounds the saves that one tick compares. Its further grants are judged together at its end, and have
+// no sender before journal.Format8.
 const maxPayerChecks = 1 << 15
 
 // payments is valid for one Step.

@@ -164,7 +164,8 @@ func (m *match) matchNearest(g *unnamedGrant) {
 func (m *match) isOfSubject(d *debit) bool { return d.player == m.subject }
 
 // unexplained returns the debits that have paid for no grant, and have a loss of their own. A grant is paid from one
-// save, so it does not depend on what several have lost alike, as to hunger: one stale seat would cost everybody theirs.
+// save, so it does not depend on what several have lost alike, as to hunger: one stale seat would cost everybody
+// theirs.
 func unexplained(debits []*debit) []*debit {
 	type loss struct {
 		holding

@@ -6,7 +6,7 @@ import "slices"
 func (g *Guard) learn(now int64, next List) {
 	old := g.list
 	g.backup(&next)
-	stood := g.frozen && old.Standby == g.cfg.Self && next.Epoch == old.Epoch+1
+	stood := (g.frozen || !old.voted() && g.promotable()) && old.Standby == g.cfg.Self && next.Epoch == old.Epoch+1
 	reached := g.index >= next.Base && g.index >= g.acked
 	g.inherits = g.inheritsCopy(&next)
 	g.list, g.dirty = next, true

@@ -41,9 +41,13 @@ type links struct {
 
 // Up says that there is a connection to peer. Also called after ActWatch for a peer whose link is up already.
 func (g *Guard) Up(now int64, peer string) {
+	returns := g.lost(peer)
 	g.heard(peer)
 	if g.list.Owner == peer && g.patron == peer && !g.over {
 		g.sendAt(now) // what was on its way is lost
+	}
+	if g.list.Owner == peer && g.Role() == RoleWitness && returns {
+		g.send(peer, Message{Kind: KindProbe}) // it may have been replaced meanwhile, and would never hear of it
 	}
 	if i := g.unheard(peer); i >= 0 {
 		g.tellOne(i)

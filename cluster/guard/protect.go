@@ -76,14 +76,18 @@ func (g *Guard) relay(now int64, old *List) {
 }
 
 // Abdicate says that the match could not be started after ActOwn. The standby then takes it over. It reports false, and
-// does nothing, unless the list has a standby and a witness for that. Owner.
+// does nothing, if there is no standby. Owner.
 func (g *Guard) Abdicate(now int64) bool {
-	if !g.owning || g.over || !g.list.voted() {
+	if !g.owning || g.over || g.list.Standby == "" {
 		return false
 	}
-	g.stepDown(false)
-	g.term, g.index, g.hash = 0, 0, 0
-	g.sendMembers(Message{Kind: KindRefuse}, 0)
+	if g.list.voted() {
+		g.stepDown(false)
+		g.term, g.index, g.hash = 0, 0, 0
+		g.sendMembers(Message{Kind: KindRefuse}, 0)
+	} else {
+		g.decide(now, Value{Base: g.floor(), Owner: g.list.Standby})
+	}
 	g.settle(now)
 	return true
 }

@@ -10,9 +10,21 @@ import (
 
 // runActions does what the guard says.
 func (g *group) runActions() {
-	g.since.Store(g.guard.List().Since)
+	g.shareList()
 	for _, a := range g.guard.Actions() {
 		g.runAction(&a)
+	}
+}
+
+// shareList shows the guard's list to other goroutines.
+func (g *group) shareList() {
+	l := g.guard.List()
+	g.since.Store(l.Since)
+	switch shared := g.members.Load(); {
+	case g.guard.Role() == guard.RoleNone:
+		g.members.Store(nil)
+	case shared == nil || shared.Epoch != l.Epoch:
+		g.members.Store(new(l))
 	}
 }
 

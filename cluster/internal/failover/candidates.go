@@ -54,7 +54,7 @@ func (g *group) takeCandidates(standby, witness string) {
 	switch s, w := g.guard.Candidates(); {
 	case s == "" && w != "" && g.guard.List().Standby == "":
 		g.guard.Spare(now)
-	case s == "" && standby == "" && g.sought.Standby:
+	case s == "" && standby == "" && g.sought.Standby && g.allAnswered():
 		g.guard.AwaitStandby(now, false)
 	}
 	if standby == "" && witness == "" && g.soughtIn == g.guard.List().Epoch {
@@ -62,6 +62,16 @@ func (g *group) takeCandidates(standby, witness string) {
 		g.dropResigned()
 	}
 	g.dropWitness(witness)
+}
+
+// allAnswered reports whether a search without a result is conclusive: no node of the region was left out of it for
+// being silent or late.
+func (g *group) allAnswered() bool {
+	return !slices.ContainsFunc(g.f.scheduler.Successors(), func(id string) bool {
+		_, late := g.unresponsiveTill[id]
+		status := g.f.peers.Status(id)
+		return status == peers.Unreachable || status == peers.Alive && late && id != g.refusedBy
+	})
 }
 
 // replaceDraining has standbys and witnesses replaced that are about to leave.
@@ -151,10 +161,10 @@ func (g *group) pauseRespread(now int64) {
 // shrinkIfDeserted drops the standby and the witness while they still vote, if both leave and nobody replaces them.
 // Afterwards the list would have no quorum.
 func (g *group) shrinkIfDeserted() {
-	if s, w := g.guard.Candidates(); s != "" || w != "" {
+	l := g.guard.List()
+	if s, w := g.guard.Candidates(); s != "" || w != "" || l.Witness == "" {
 		return
 	}
-	l := g.guard.List()
 	draining, gone := 0, 0
 	for _, id := range []string{l.Standby, l.Witness} {
 		if x, _ := g.f.peers.Node(id); g.f.peers.Status(id) >= peers.Dead {

@@ -60,8 +60,7 @@ func (f *Failover) Leave(ctx context.Context) {
 		if moving.Err() == nil && time.Now().Before(redirectUntil) && f.playersMayCome(moving) {
 			return false
 		}
-		if moving.Err() == nil && len(seats) > 0 {
-			f.resign(moving, seats)
+		if moving.Err() == nil && !f.resign(moving, seats) {
 			return false
 		}
 		check.final = true

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
@@ -27,20 +28,29 @@ type resignation struct {
 	Witness bool `json:"witness,omitempty"` // and as a witness
 }
 
-// resign sends a resignation to some owners. The votes of this node protect their matches, so it gives those up last.
-func (f *Failover) resign(ctx context.Context, seats []seat) {
+// resign sends a resignation to some owners, and reports whether none of them counts on this node. The node's votes
+// protect their matches, so it gives those up last.
+func (f *Failover) resign(ctx context.Context, seats []seat) (done bool) {
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
 	request := resignation{Witness: !slices.ContainsFunc(seats, func(s seat) bool { return s.standby })}
 	asked := map[string]bool{}
 	var all sync.WaitGroup
+	var waits atomic.Bool
 	for _, s := range seats {
-		if !asked[s.owner] && !f.predatesResigning(s.owner) {
-			asked[s.owner] = true
-			all.Go(func() { _, _ = peers.Call[peers.Nothing](ctx, f.peers, s.owner, resignMethod, request) }) // Leave repeats it
+		if asked[s.owner] {
+			continue
 		}
+		asked[s.owner] = true
+		all.Go(func() {
+			listed, err := peers.Call[bool](ctx, f.peers, s.owner, resignMethod, request)
+			if listed || err != nil {
+				waits.Store(true)
+			}
+		})
 	}
 	all.Wait()
+	return !waits.Load()
 }
 
 // seat is this node's place in a match whose owner stays.
@@ -49,14 +59,19 @@ type seat struct {
 	standby bool // else it is the witness
 }
 
-func (f *Failover) handleResign(_ context.Context, from string, in resignation) (peers.Nothing, error) {
-	for _, h := range f.host.All() {
-		g := f.get([]byte(h.ID()))
-		if p, _ := h.Protection(); g != nil && (p.Standby == from || p.Witness == from && in.Witness) {
-			g.inbox.put(event{kind: eventResigned, from: from, tick: p.Epoch})
+// handleResign reports whether the caller is still a member of a match in which this node has a part.
+func (f *Failover) handleResign(_ context.Context, from string, in resignation) (listed bool, err error) {
+	for _, g := range f.list() {
+		l := g.members.Load()
+		if l == nil || !l.Has(from) {
+			continue
+		}
+		listed = true
+		if l.Owner == f.self && (l.Standby == from || in.Witness) {
+			g.inbox.put(event{kind: eventResigned, from: from, tick: l.Epoch})
 		}
 	}
-	return peers.Nothing{}, nil
+	return listed, nil
 }
 
 // takeResignation notes that a member of an epoch's list resigns, and looks for its successor.
@@ -76,7 +91,7 @@ func (g *group) takeResignation(node string, epoch uint32) {
 func (g *group) dropResigned() {
 	l := g.guard.List()
 	switch s, w := g.guard.Candidates(); {
-	case s != "" || w != "" || l.Standby == "" || g.f.scheduler.Draining():
+	case s != "" || w != "" || l.Standby == "" || g.f.scheduler.Draining() || !g.allAnswered():
 	case l.Standby == g.resigned.standby && g.sought.Standby:
 		g.guard.Shrink(g.now())
 	case l.Witness == g.resigned.witness && g.sought.Witness:

@@ -53,10 +53,19 @@ func (g *group) overdue(now int64) bool {
 // noteCaughtUp keeps the time in which the standby owed nothing from counting against it: a quiet match sends it
 // nothing for seconds.
 func (g *group) noteCaughtUp(now int64) {
-	if g.caughtUpAt != 0 && g.released >= g.logged {
+	if g.caughtUpAt != 0 && (g.released >= g.logged || g.waitsForCandidate()) {
 		g.caughtUpAt = now
 		g.delay.restart(now)
 	}
+}
+
+// waitsForCandidate reports whether the standby is on time while a candidate may be holding releases back.
+func (g *group) waitsForCandidate() bool {
+	if candidate, _ := g.guard.Candidates(); candidate == "" || g.source == nil {
+		return false
+	}
+	at, _ := g.source.Progress(g.guard.List().Standby)
+	return at.InEpoch && at.Acked+g.patience() >= g.logged
 }
 
 // patience is how many ticks the standby may be behind though it is as fast as this node.

@@ -101,7 +101,7 @@ func (g *group) handleNow(e *event) bool {
 
 // runPostponed runs the actions that handleNow has left to the goroutine.
 func (g *group) runPostponed() {
-	g.since.Store(g.guard.List().Since)
+	g.shareList()
 	for i := range g.postponed {
 		g.runAction(&g.postponed[i])
 	}

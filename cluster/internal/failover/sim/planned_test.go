@@ -255,7 +255,7 @@ func TestSimTargetCannotStart(t *testing.T) {
 				return create(s)
 			}
 		}
-		w.Grow(3)
+		w.Grow(2 + int(w.Seed%2))
 		r := &stepRun{World: w, nodes: w.Alive()}
 		r.match = w.CreateOn(r.nodes[0], 1)
 		time.Sleep(3 * time.Second)

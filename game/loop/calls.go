@@ -109,7 +109,13 @@ func (h host) ReplaceRequest(old, request []byte) {
 // SetSender implements cause.Calls.
 func (h host) SetSender(index int, request []byte, payers []string) {
 	call := &h.c.progress.Calls[index]
-	call.Request, call.Payers = request, payers
+	call.Request = request
+	if !h.c.head.World { // no other match has the saves of a world
+		call.Payers = payers
+	}
+	if g, _ := call.Grant(); len(call.Note) > 0 { // it has Refund
+		h.c.remark("grant "+g.Kind+" names no sender", "outside a command, use SendFrom: who gets a refund is inferred")
+	}
 }
 
 // CallCount implements cause.Calls.

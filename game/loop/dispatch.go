@@ -87,16 +87,25 @@ func (c *Core) appendOutbox(b []byte) []byte {
 		b = appendBytes(appendText(b, e.Name), e.Data)
 	}
 	b = le.AppendUint32(b, uint32(len(p.Calls)))
+	var payers []string
 	for i := range p.Calls {
 		call := &p.Calls[i]
 		b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, call.Number), call.Tick), call.Timeout)
 		b = append(le.AppendUint64(b, call.Owner), flags(call.ReadOnly), byte(call.status))
-		b = c.appendCallData(appendText(b, call.Service), call)
+		b = c.appendCallData(appendText(b, call.Service), call, &payers)
 	}
 	return b
 }
 
-func (c *Core) appendCallData(b []byte, call *Call) []byte {
+// How a saved call has its Payers. The grants of a tick share theirs, which may be all players.
+const (
+	noPayers   = iota
+	samePayers // as the last call that has any
+	ownPayers  // they follow
+)
+
+// appendCallData keeps the last Payers that it has written in payers.
+func (c *Core) appendCallData(b []byte, call *Call, payers *[]string) []byte {
 	if !c.has(journal.Format8) {
 		return appendBytes(appendBytes(appendBytes(b, call.Request), call.Note), call.reply)
 	}
@@ -104,22 +113,38 @@ func (c *Core) appendCallData(b []byte, call *Call) []byte {
 	reply, marks := journal.SplitMarks(call.reply)
 	b = appendBytes(appendBytes(appendBytes(b, request.plain), call.Note), reply)
 	b = append(marks.Append(request.marks.Append(b)), byte(call.code))
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(call.Payers)))
+	switch {
+	case len(call.Payers) == 0:
+		return append(b, noPayers)
+	case slices.Equal(call.Payers, *payers):
+		return append(b, samePayers)
+	}
+	*payers = call.Payers
+	b = binary.LittleEndian.AppendUint32(append(b, ownPayers), uint32(len(call.Payers)))
 	for _, id := range call.Payers {
 		b = appendText(b, id)
 	}
 	return b
 }
 
-func (c *Core) loadCallData(r *reader, call *Call) {
+func (c *Core) loadCallData(r *reader, call *Call, payers *[]string) {
 	call.Request, call.Note, call.reply = slices.Clone(r.bytes()), slices.Clone(r.bytes()), slices.Clone(r.bytes())
 	if !c.has(journal.Format8) {
 		return
 	}
 	call.Request = attachRequest(call.Service, call.Request, r.marks())
 	call.reply, call.code = r.marks().Attach(call.reply), journal.Refusal(r.u8())
-	for n := r.count(4); n > 0; n-- {
-		call.Payers = append(call.Payers, string(r.bytes()))
+	switch r.u8() {
+	case noPayers:
+	case samePayers:
+		call.Payers = *payers
+	case ownPayers:
+		for n := r.count(4); n > 0; n-- {
+			call.Payers = append(call.Payers, string(r.bytes()))
+		}
+		*payers = call.Payers
+	default:
+		r.bad = true
 	}
 }
 
@@ -137,10 +162,11 @@ func (c *Core) loadOutbox(r *reader) {
 		}
 		p.Events = append(p.Events, e)
 	}
+	var payers []string
 	for n := r.count(38); n > 0; n-- {
 		call := Call{Number: r.u32(), Tick: r.u32(), Call: game.Call{Timeout: r.u32()}, Owner: r.u64()}
 		call.ReadOnly, call.status, call.Service = r.u8()&1 != 0, callStatus(r.u8()), string(r.bytes())
-		c.loadCallData(r, &call)
+		c.loadCallData(r, &call, &payers)
 		r.bad = r.bad || call.status > callPanicked || call.Number > p.lastCall
 		p.Calls = append(p.Calls, call)
 	}

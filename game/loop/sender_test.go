@@ -114,6 +114,7 @@ func postedBy(t *testing.T, seats int, commands ...string) string {
 		records[i].Hash = c.Hash()
 		ok(t, loaded.Replay(records[i:i+1]))
 	}
+	ok(t, loaded.Load(c.Save()))
 	var senders []string
 	for _, call := range loaded.Calls() {
 		g, _ := call.Grant()
@@ -139,26 +140,29 @@ func TestSenderOfAGrant(t *testing.T) {
 		"step pay:a send pay:b send":          "a b",
 		"step send pay:a send pay:b":          "a b",
 		"step pay:aa send send pay:b send":    "a a b",
-		"step send pay:b send":                "[] b",
+		"step send pay:b send":                "[b] b",
 		"step unsheathe:b drop:c sword":       "b",
 		"step pay:a unsheathe:b sword send":   "b a",
 		"command pay:a send; step pay:b send": "a b",
+		"step pay:c from:c pay:b send":        "c b",
 
 		// The handler runs for the player.
-		"timer eat:abc pay:a sword": "a",
-		"timer send":                "[]",
+		"timer pay:a sword":      "a",
+		"timer pay:a send sword": "a a",
+		"timer send":             "[]",
 
-		// Nobody gets a refund, and only who may have paid can make the grant fail.
-		"step walk:b send":              "[b]",
-		"timer walk:b send":             "[b]",
-		"step fee:b send":               "[b]",
-		"step eat:abc pay:ab send":      "[a b]",
-		"step eat:abc pay:b sword":      "[b]",
-		"step pay:a sword pay:b sword":  "[a] [b]",
-		"step eat:abc send":             "[]",
-		"command pay:a; step send":      "[a]",
-		"command walk:a; step send":     "[]",
-		"command pay:a send; step send": "a []",
+		// Nobody gets a refund, and whoever may have paid can make the grant fail.
+		"step walk:b send":          "[b]",
+		"timer walk:b send":         "[b]",
+		"timer walk:a pay:b sword":  "[a b]",
+		"step fee:b send":           "[b]",
+		"step pay:ab send":          "[a b]",
+		"step pay:ab sword sword":   "[a b] [a b]",
+		"step pay:b send sword":     "b [b]",
+		"step pay:b from:b send":    "b [b]",
+		"step eat:abc send":         "[a b c]",
+		"command pay:a; step sword": "[a]",
+		"timer sword; timer pay:b":  "[b]",
 	} {
 		if got := postedBy(t, 3, strings.Split(script, "; ")...); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)
@@ -168,7 +172,7 @@ func TestSenderOfAGrant(t *testing.T) {
 
 func TestSenderIsFoundAfterMoreGrantsThanATickCompares(t *testing.T) {
 	got := postedBy(t, 200, "timer "+strings.Repeat("sword ", 200)+"pay:b send")
-	if want := strings.Repeat("[] ", 200) + "b"; got != want {
+	if want := strings.Repeat("[b] ", 200) + "b"; got != want {
 		t.Error(got)
 	}
 }

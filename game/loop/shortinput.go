@@ -24,6 +24,11 @@ func (c *Core) HasState(saved []byte) bool {
 	return bytes.Equal(c.Save(), saved) || bytes.Equal(c.shortState(), saved)
 }
 
+// HasHash is HasState for the hash of a record.
+func (c *Core) HasHash(hash uint64) bool {
+	return c.Hash() == hash || StateHash(c.shortState()) == hash
+}
+
 // loadGame has a new match of the game load its part of a state.
 func (c *Core) loadGame(b []byte) error {
 	if c.has(journal.Format7) || c.def.TypeInfo != "" {

@@ -52,7 +52,7 @@ func (m *match) handleEvents(t *game.Tick) bool {
 	}
 	t.Events = withoutDeclined(m.causes, cause.Events, t.Events)
 	if m.causes.Halted() {
-		m.nameSenders()
+		m.closeLedger()
 		return false
 	}
 	return true
@@ -91,6 +91,7 @@ func (m *match) endHandler() {
 
 func (m *match) input(player uint32, in game.Input) {
 	_ = m.run(cause.ID{Kind: cause.Input, Player: player}, cause.Detail{}, func() {
+		m.subject = player
 		m.rules.Input.apply(m.state, &m.tick, player, in)
 	})
 }
@@ -110,7 +111,7 @@ func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (re
 
 // endStep follows the last handler of a Step.
 func (m *match) endStep() {
-	m.nameSenders()
+	m.closeLedger()
 	m.writeLiveSaves()
 	if m.dropUnsaved(); m.causes != nil {
 		m.causes.Waiting = m.countWaiting().events

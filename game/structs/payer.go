@@ -138,12 +138,19 @@ func (m *match) mayCompareSaves() bool {
 func (m *match) settleEvent(e *game.Event) {
 	if !m.deferred.Format8 || e.Kind == game.EventJoin {
 		m.settleBalance(e.Player)
-	} else if c, ok := m.takeChange(e.Player); ok {
+	} else {
+		m.noteSpent(e.Player)
+	}
+}
+
+// noteSpent accounts for the changes of a save, on which a grant without a sender still depends.
+func (m *match) noteSpent(player uint32) {
+	if c, ok := m.takeChange(player); ok {
 		m.saves.spent = append(m.saves.spent, c)
 	}
 }
 
-// noteNamed keeps what a sender pays in the running handler from counting for the grants of later ones.
+// noteNamed keeps what a sender pays in the running handler from counting for other grants.
 func (m *match) noteNamed(player uint32) {
 	if s := &m.saves; m.deferred.Format8 && player != 0 && !slices.Contains(s.named, player) {
 		s.named = append(s.named, player)
@@ -161,7 +168,7 @@ func (m *match) closePayments() {
 		m.nameSenders()
 	}
 	for _, player := range s.named {
-		m.settleBalance(player)
+		m.noteSpent(player)
 	}
 	s.named = nil
 }

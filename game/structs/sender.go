@@ -13,36 +13,34 @@ import (
 //
 //  1. A save has lost what the grant is worth, so that a refund would undo that loss. Its player is the sender.
 //  2. The handler runs for a player, and has taken something from their save. They are the sender.
-//  3. There is no sender, and so no refund. The grant depends on the saves that may have paid; see loop.Call.Payers.
+//  3. There is no sender, and so no refund. The grant depends on every save that has lost anything in the Step; see
+//     loop.Call.Payers.
 
 // ledger has the grants that await those rules, and the losses around them. It is valid for one Step.
 type ledger struct {
 	unnamed []unnamedGrant
 	debits  [][]*debit // those before each grant, and at last those after all
+	worths  map[string]worth
 
-	// What earlier handlers of the Step have taken. A grant may depend on that.
-	earlier []*debit
-	spent   []saveChange // by commands and leaves; they become debits when a grant needs them
-
-	worths map[string]worth
+	// For rule 3.
+	senderless []unnamedGrant
+	losers     []*debit     // of handlers that have returned
+	spent      []saveChange // by commands, leaves and named senders
 }
 
 type unnamedGrant struct {
 	game.Grant
 	call    int // index into the host's calls, or with refused into deferred.Refused
 	refused bool
-	after   int // index into ledger.debits of the first that follow it
-	payers  []string
+	after   int  // index into ledger.debits of the first that follow it
+	matched bool // rule 1 fits at least one player
 }
-
-func (g *unnamedGrant) open() bool { return g.From == "" && g.payers == nil }
 
 // A debit is what a player's save has lost.
 type debit struct {
 	player uint32
 	id     string
 	loss   holdings // without what has paid for grants
-	used   bool     // something has
 }
 
 // sendUnnamed sends a grant whose sender follows from the rest of the handler.
@@ -62,6 +60,9 @@ func (m *match) sendUnnamed(g game.Grant, refund bool) {
 }
 
 func (m *match) collectDebits() {
+	for _, player := range m.saves.named {
+		m.noteSpent(player)
+	}
 	var changes []saveChange
 	for _, s := range m.seats {
 		if c, ok := m.takeChange(s.Number); ok {
@@ -80,7 +81,7 @@ func (m *match) debitsOf(changes []saveChange) (list []*debit) {
 	return list
 }
 
-// nameSenders applies the rules to the unnamed grants.
+// nameSenders applies rules 1 and 2 to the unnamed grants.
 func (m *match) nameSenders() {
 	s := &m.saves
 	if len(s.unnamed) == 0 {
@@ -94,18 +95,34 @@ func (m *match) nameSenders() {
 			m.matchWorth(&s.unnamed[i], later)
 		}
 	}
-	s.earlier, s.spent = append(s.earlier, m.debitsOf(s.spent)...), nil
-	for i := range s.debits {
-		s.debits[i] = unexplained(s.debits[i])
-	}
-	for i := range s.unnamed {
-		g := &s.unnamed[i]
-		if g.open() {
-			m.matchNearest(g)
+	all := slices.Concat(s.debits...)
+	own := slices.IndexFunc(all, m.isOfSubject)
+	subjectPays := own >= 0 && (m.running.Player == m.subject || len(playersOf(all)) == 1) // a timer may serve anybody
+	for _, g := range s.unnamed {
+		if !g.matched && subjectPays {
+			g.From = all[own].id
 		}
-		m.setSender(g)
+		if g.From != "" {
+			m.setSender(&g)
+		} else if !g.refused {
+			s.senderless = append(s.senderless, g)
+		}
 	}
-	s.earlier, s.unnamed, s.debits = append(s.earlier, slices.Concat(s.debits...)...), nil, nil
+	s.losers, s.unnamed, s.debits = append(s.losers, all...), nil, nil
+}
+
+// closeLedger ends a Step with rule 3.
+func (m *match) closeLedger() {
+	s := &m.saves
+	m.nameSenders()
+	if len(s.senderless) == 0 {
+		return
+	}
+	m.collectDebits()
+	payers := playersOf(slices.Concat(s.losers, s.debits[0], m.debitsOf(s.spent)))
+	for _, g := range s.senderless {
+		m.recorder().Calls.SetSender(g.call, g.Call().Request, payers)
+	}
 }
 
 // covering returns those of some debits that a grant would undo.
@@ -118,74 +135,31 @@ func (m *match) covering(g *unnamedGrant, debits []*debit) (list []*debit) {
 	return list
 }
 
-// nearest returns the first result of pick that is not empty, going from a grant to the later or the earlier debits.
-func (l *ledger) nearest(g *unnamedGrant, later bool, pick func([]*debit) []*debit) (list []*debit) {
-	i, step := g.after-1, -1
-	if later {
-		i, step = g.after, 1
-	}
-	for ; i >= 0 && i < len(l.debits) && len(list) == 0; i += step {
-		list = pick(l.debits[i])
-	}
-	return list
-}
-
-// matchWorth is rule 1. If it fits several players, the grant depends on them all.
+// matchWorth is rule 1. It goes from the grant to the later debits, or to the earlier ones.
 func (m *match) matchWorth(g *unnamedGrant, later bool) {
-	if !g.open() {
+	if g.matched {
 		return
 	}
-	list := m.saves.nearest(g, later, func(all []*debit) []*debit { return m.covering(g, all) })
+	at, step := g.after-1, -1
+	if later {
+		at, step = g.after, 1
+	}
+	var list []*debit
+	for ; at >= 0 && at < len(m.saves.debits) && len(list) == 0; at += step {
+		list = m.covering(g, m.saves.debits[at])
+	}
 	if i := slices.IndexFunc(list, m.isOfSubject); i >= 0 {
 		list = list[i : i+1]
 	}
+	g.matched = len(list) > 0
 	if len(list) != 1 {
-		g.payers = playersOf(list)
 		return
 	}
 	d := list[0]
-	g.From, d.loss, d.used = d.id, d.loss.beyond(m.worthOf(g.Grant).paidBy(d.loss)), true
-}
-
-// matchNearest is rules 2 and 3.
-func (m *match) matchNearest(g *unnamedGrant) {
-	s, all := &m.saves, func(list []*debit) []*debit { return list }
-	list := s.nearest(g, false, all)
-	if len(list) == 0 || len(s.debits[len(s.debits)-1]) > 0 {
-		list = slices.Concat(list, s.nearest(g, true, all))
-	}
-	if len(playersOf(list)) == 1 && m.isOfSubject(list[0]) {
-		g.From = list[0].id
-	} else {
-		g.payers = playersOf(slices.Concat(list, m.covering(g, s.earlier)))
-	}
+	g.From, d.loss = d.id, d.loss.beyond(m.worthOf(g.Grant).paidBy(d.loss))
 }
 
 func (m *match) isOfSubject(d *debit) bool { return d.player == m.subject }
-
-// unexplained returns the debits that have paid for no grant, and have a loss of their own. A grant is paid from one
-// save, so it does not depend on what several have lost alike, as to hunger: one stale seat would cost everybody
-// theirs.
-func unexplained(debits []*debit) []*debit {
-	type loss struct {
-		holding
-		amount float64
-	}
-	saves := map[loss]int{}
-	for _, d := range debits {
-		for k, amount := range d.loss {
-			saves[loss{k, amount}]++
-		}
-	}
-	return slices.DeleteFunc(debits, func(d *debit) bool {
-		for k, amount := range d.loss {
-			if saves[loss{k, amount}] == 1 {
-				return d.used
-			}
-		}
-		return true
-	})
-}
 
 func playersOf(debits []*debit) (ids []string) {
 	for _, d := range debits {
@@ -198,7 +172,7 @@ func playersOf(debits []*debit) (ids []string) {
 // setSender completes the call of a grant.
 func (m *match) setSender(g *unnamedGrant) {
 	if !g.refused {
-		m.recorder().Calls.SetSender(g.call, g.Call().Request, g.payers)
+		m.recorder().Calls.SetSender(g.call, g.Call().Request, nil)
 		return
 	}
 	r := &m.deferred.Refused[g.call]

@@ -117,7 +117,7 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 					return err
 				}
 			}
-			diverged = applied > 0 && core.Hash() != records[applied-1].Hash
+			diverged = applied > 0 && !core.HasHash(records[applied-1].Hash)
 			return nil
 		})
 		switch {

@@ -75,12 +75,12 @@ func newExports(released, now []txtar.File) (added []string, err error) {
 }
 
 // exports returns the exported names in files made by goDeclarations, such as game/loop.Core and game/loop.Core.Save.
-// It skips userPackages and generatedPackage.
+// It skips internal packages, userPackages and generatedPackage.
 func exports(files []txtar.File) (map[string]bool, error) {
 	names := map[string]bool{}
 	for _, f := range files {
 		pkg := path.Dir(f.Name)
-		if pkg == generatedPackage || slices.Contains(userPackages, pkg) {
+		if isInternal(f) || pkg == generatedPackage || slices.Contains(userPackages, pkg) {
 			continue
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Data, parser.SkipObjectResolution)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"go/constant"
@@ -8,6 +9,7 @@ import (
 	"go/types"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -79,7 +81,8 @@ func writeGo(root, file string) error {
 	return os.WriteFile(file, txtar.Format(a), 0o644)
 }
 
-// goDeclarations returns all that the module exports, without comments, bodies and unexported fields.
+// goDeclarations returns all that the module exports, without comments, bodies and unexported fields. So that it
+// compiles, it includes the internal packages whose types those declarations name.
 func goDeclarations(root string) (*txtar.Archive, error) {
 	cfg := &packages.Config{Dir: root, Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps}
 	list, err := packages.Load(cfg, "./...")
@@ -87,22 +90,39 @@ func goDeclarations(root string) (*txtar.Archive, error) {
 		return nil, err
 	}
 	var a txtar.Archive
+	var internal []txtar.File
 	for _, p := range list {
 		if len(p.Errors) > 0 {
 			return nil, p.Errors[0]
 		}
 		path := strings.TrimPrefix(p.PkgPath, module+"/")
-		if p.Name == "main" || strings.Contains("/"+path+"/", "/internal/") {
+		if p.Name == "main" {
 			continue
 		}
 		src, err := declarations(p.Types)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		a.Files = append(a.Files, txtar.File{Name: path + "/" + p.Name + ".go", Data: src})
+		file := txtar.File{Name: path + "/" + p.Name + ".go", Data: src}
+		if isInternal(file) {
+			internal = append(internal, file)
+		} else {
+			a.Files = append(a.Files, file)
+		}
+	}
+	for i := 0; i < len(a.Files); i++ { // it grows meanwhile
+		internal = slices.DeleteFunc(internal, func(f txtar.File) bool {
+			imported := bytes.Contains(a.Files[i].Data, []byte(strconv.Quote(module+"/"+path.Dir(f.Name))))
+			if imported {
+				a.Files = append(a.Files, f)
+			}
+			return imported
+		})
 	}
 	return &a, nil
 }
+
+func isInternal(f txtar.File) bool { return strings.Contains("/"+f.Name, "/internal/") }
 
 // printer writes the declarations of one package.
 type printer struct {

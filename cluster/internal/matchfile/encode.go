@@ -101,7 +101,6 @@ func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick 
 func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state func() []byte, diff bool) []byte {
 	start, age := len(b), rec.Tick-e.tick
 	diff = diff || rec.Skips() // its list of events may not fit another version of the game
-	diff = diff || rec.Postpones()
 	if e.Records && !diff && age < maxDiffAge*e.hz && (age < minDiffAge*e.hz || e.since < e.size) {
 		b = appendRecord(b, rec)
 		e.since += len(b) - start

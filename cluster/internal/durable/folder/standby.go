@@ -51,8 +51,6 @@ func newStandby(match string, def game.Def, stats *replica.Stats) *standby {
 // next flush. Otherwise the caller must store the state.
 func (s *standby) follow(c *loop.Core, rec *journal.Record) bool {
 	switch {
-	case rec != nil && rec.Postpones(): // a pause is not replayed
-		s.following, s.batch = false, nil
 	case rec != nil && s.following:
 		s.batch = append(s.batch, replica.Message{
 			Kind: replica.KindRecord, Match: s.match, Epoch: 1, From: rec.Tick - 1, Tick: rec.Tick,

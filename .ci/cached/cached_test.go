@@ -76,7 +76,7 @@ func TestFiles(t *testing.T) {
 		{"deleted", func() { _ = os.Remove("README.md") }, "ran"},
 		{"with a database", func() { t.Setenv("TEST_POSTGRES_URL", "postgres:") }, "ran"},
 		{"with a variable of make", func() { t.Setenv("MAKEFLAGS", "s -- LONG=x") }, "ran"},
-		{"with other steps", func() { t.Setenv("MAKEFLAGS", `s -- CI_STEPS=a\ b KEEP_GOING=1 SINCE=a LONG=x`) }, skipped},
+		{"other steps", func() { t.Setenv("MAKEFLAGS", `s -- CI_STEPS=a\ b KEEP_GOING=1 SINCE=a LONG=x`) }, skipped},
 		{"expired", func() {
 			dir, _ := folder()
 			records, _ := filepath.Glob(filepath.Join(dir, "*"))

@@ -43,6 +43,9 @@ jobs:
         with:
           init-shell: none
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # the image's test needs a user namespace
-      - run: .ci/run "$TARGET" CI_PART=${{ matrix.part }}/${{ strategy.job-total }}
+      - run: |
+          if git cat-file -e "$BEFORE" 2>/dev/null; then export SINCE=$BEFORE; fi # all commits of a push
+          .ci/run "$TARGET" CI_PART=${{ matrix.part }}/${{ strategy.job-total }}
         env:
+          BEFORE: ${{ github.event_name == 'push' && github.event.before || '' }}
           TARGET: ${{ inputs.target || (github.event_name == 'pull_request' && 'ci' || 'ci-full') }}

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -11,6 +12,9 @@ import (
 
 // expireEvery is how often some node of the cluster begins to look through all players.
 const expireEvery = time.Hour
+
+// expireRetry is the pause after finding that a node has yet to write to the store.
+const expireRetry = time.Minute
 
 // expirer returns a function that deletes the next batch of unused guests. Nodes need not agree on whose turn it is.
 func (s *Service) expirer() func(context.Context) {
@@ -31,6 +35,10 @@ func (s *Service) expirer() func(context.Context) {
 		if err != nil {
 			return
 		}
+		if len(ids) > 0 && !s.storeIsCurrent(ctx) { // ExpireGuest sees what has been written since the scan
+			due = time.Now().Add(expireRetry)
+			return
+		}
 		after = next
 		for _, id := range ids {
 			if s.expire(ctx, id) {
@@ -47,9 +55,19 @@ func (s *Service) expirer() func(context.Context) {
 	}
 }
 
-// knowsWhoPlays is false while the store may lack recent writes, or most nodes cannot be asked for seats.
+// knowsWhoPlays is false while the store is down, or most nodes cannot be asked for seats.
 func (s *Service) knowsWhoPlays() bool {
-	return s.DB.Problem() == nil && !s.Spooling() && s.cfg.Peers.Joined() && !s.cfg.Peers.Isolated()
+	return s.DB.Problem() == nil && s.cfg.Peers.Joined() && !s.cfg.Peers.Isolated()
+}
+
+// storeIsCurrent reports whether all nodes have written the visits and saves that they kept during an outage.
+func (s *Service) storeIsCurrent(ctx context.Context) bool {
+	current, silent := peers.CallAll[bool](ctx, s.cfg.Peers, "store_current", peers.Nothing{})
+	return len(silent) == 0 && !slices.Contains(current, false)
+}
+
+func (s *Service) handleCurrent(ctx context.Context, _ string, _ peers.Nothing) (bool, error) {
+	return s.Saves.CaughtUp(ctx), nil
 }
 
 // expire deletes a guest unless they have a seat or an account, and reports whether it did. If that cannot be found

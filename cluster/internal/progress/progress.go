@@ -103,6 +103,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.Grants = grants.New(s.DB, grants.Config{Peers: s.cfg.Peers, Host: h, Players: players, Saves: s.Saves})
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_bans": peers.Handle(s.handleBans), "store_forget": peers.Handle(s.handleForget),
+		"store_current": peers.Handle(s.handleCurrent),
 	})
 }
 

@@ -88,3 +88,13 @@ func TestReceiptLogFollowsAMatchThatGoesBack(t *testing.T) {
 		t.Errorf("only %d grants can be offered again", len(got))
 	}
 }
+
+func TestAReopenedGrantIsOnOffer(t *testing.T) {
+	withGrants(t, func(x *saver, lease int64) {
+		check(x, x.s.update(x.Context(), func(c *conn) { c.setPosition([]int64{3}, c.sql().offered, now()) }))
+		rival := x.offer("b")
+		x.accept(lease, "with a late receipt", SaveWritten, 3)
+		x.accept(rival, "without it", SaveWritten)
+		x.wantWaiting("p", 3, 2)
+	})
+}

@@ -1,17 +1,13 @@
 package store
 
 import (
-	"bytes"
 	"context"
+	"strings"
 )
 
 // A running match with a large state writes it once, as a base, and then only its changes: blocks that continue the
 // match file, in the table overtime_changes. The term and the tick of the match's row say which state they lead to.
-//
-// v0.4.0 knows only the column state, and must not continue from a base while saves are ahead of it. So a base begins
-// with baseMark, which makes it a match file of a later release: v0.4.0 refuses it, and keeps it. Changes count only
-// while the column has that mark, because v0.4.0 replaces a state without deleting them.
-const baseMark = "OVTMTCH\xff"
+// Changes count only while the state is a base, so that one statement can replace it by a whole file.
 
 // Part says what the State of a Checkpoint is.
 type Part uint8
@@ -47,20 +43,24 @@ func (s *Store) appendChange(ctx context.Context, x *Checkpoint) (written bool, 
 
 // withChanges returns the match file that a base and its changes make. The transaction must see both at one instant.
 func (c *conn) withChanges(id string, base []byte) []byte {
-	file := bytes.TrimPrefix(base, []byte(baseMark))
+	file := base
 	var change []byte
 	c.each(`SELECT data FROM overtime_changes WHERE match_id = $1 ORDER BY tick`, []any{id}, []any{&change},
 		func() { file = append(file, change...) })
 	return file
 }
 
-func isBase(state []byte) bool { return bytes.HasPrefix(state, []byte(baseMark)) }
+// setState returns the assignments that write the state of a match, and appends their arguments to args.
+func (c *conn) setState(args []any, state []byte, part Part) (string, []any) {
+	names, values := c.layout().stateColumns(state, part)
+	return bind(args, strings.Join(names, ` = %s, `)+` = %s`, values...)
+}
 
 // foldChanges replaces a base by a whole file. The transaction must have locked the row.
 func (c *conn) foldChanges(id string) {
-	var state []byte
-	if c.row(`SELECT state FROM overtime_matches WHERE id = $1`, []any{id}, &state); isBase(state) {
-		c.exec(`UPDATE overtime_matches SET state = $2 WHERE id = $1`, id, c.withChanges(id, state))
+	if x, base := c.readMatch(id); base {
+		set, args := c.setState([]any{id}, c.withChanges(id, x.State), Whole)
+		c.exec(`UPDATE overtime_matches SET `+set+` WHERE id = $1`, args...)
 	}
 }
 

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
@@ -18,7 +17,7 @@ func TestChangesContinueABase(t *testing.T) {
 				t.Fatalf("after %q: written %v, state %q, error %v", state, written, got, err)
 			}
 		}
-		column := func() (state []byte) { // what v0.4.0 reads
+		column := func() (state []byte) {
 			check(t, s.view(ctx, func(c *conn) { c.row(`SELECT state FROM overtime_matches`, nil, &state) }))
 			return state
 		}
@@ -27,8 +26,8 @@ func TestChangesContinueABase(t *testing.T) {
 		write(Change, 9, 10, "c", true, "abc")
 		write(Change, 9, 10, "repeated", false, "abc")
 		write(Change, 11, 12, "after a lost one", false, "abc")
-		if !bytes.HasPrefix(column(), []byte("OVTMTCH\xff")) {
-			t.Errorf("v0.4.0 would continue from %q", column())
+		if want := map[int]string{5: "OVTMTCH\xffa", 6: "a"}[s.Schema()]; string(column()) != want {
+			t.Errorf("the base is stored as %q, want %q", column(), want)
 		}
 		copied := open(t, storetest.SQLite(t))
 		_, err := Copy(ctx, s, copied)
@@ -47,5 +46,26 @@ func TestChangesContinueABase(t *testing.T) {
 		if string(column()) != "ef" {
 			t.Errorf("a sleeping match has the state %q", column())
 		}
+	})
+}
+
+func TestABaseSurvivesTheConfirmation(t *testing.T) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		s := openUnconfirmed(t, address)
+		x, stale := running(t, s, "a"), assuming(s, 5)
+		write := func(part Part, state, want string) {
+			t.Helper()
+			x.Part, x.After, x.Tick, x.State = part, x.Tick, x.Tick+1, []byte(state)
+			_, err := stale().WriteMatch(t.Context(), x)
+			if got := readMatch(t, stale(), x.ID).State; err != nil || string(got) != want {
+				t.Fatalf("state %q, want %q; %v", got, want, err)
+			}
+		}
+		write(Base, "\x00a", "\x00a")
+		write(Change, "b", "\x00ab")
+		check(t, confirm(t, open(t, address)))
+		write(Change, "c", "\x00abc")
+		write(Whole, "d", "d")
+		write(Base, "e", "e")
 	})
 }

@@ -15,6 +15,7 @@ import (
 //   - A save whose fields have defaults has a space at the end of its versions.
 //   - Notes are within the data of saves and grants; see journal.AddNote.
 //   - A grant in a backlog has its negated position as the time settled, and a refused one the text of its refusal.
+//   - The state of a match begins with baseMark if it is a Base.
 //   - Rows of overtime_applied whose match_id has one of the following prefixes have other values as their round.
 const (
 	releasePrefix = "release of grant " // and its id: 32 bits each of a key and a value of Grant.Release
@@ -22,6 +23,8 @@ const (
 	ratingPrefix  = "rating "           // and a changeKey: 22 bits of the round, 8 of the reason, 16 of each rating
 
 	backdating = 89 * 24 * time.Hour // of a rating change, so that it is pruned after a day
+
+	baseMark = "OVTMTCH\xff"
 )
 
 // renameSchema5 returns the names that schema 6 has for some columns of an earlier one.
@@ -46,8 +49,12 @@ func (c *conn) convertSchema5() {
 	c.convertNotes("overtime_saves", "player", "game")
 	c.convertNotes("overtime_leases", "player", "game", "lease")
 	c.convertNotes("overtime_grants", "id")
+	c.exec(fmt.Sprintf(`UPDATE overtime_matches SET is_base = 1, state = substr(state, %[1]d + 1)
+		WHERE substr(state, 1, %[1]d) = $1`, len(baseMark)), []byte(baseMark))
 	c.convertApplied()
 	c.repairGrants()
+	// Earlier releases did not record every visit, so any of their guests may have played just now.
+	c.exec(`INSERT INTO overtime_expiry SELECT CAST($1 AS BIGINT) FROM overtime_players LIMIT 1`, now())
 }
 
 // repairGrants follows up the sign-ins and deletions of v0.4.0, which left the grants of those players behind.

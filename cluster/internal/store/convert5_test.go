@@ -148,6 +148,9 @@ func TestConfirmationKeepsEverything(t *testing.T) {
 			t.Errorf("before: %+v\nafter: %+v", before, after)
 		}
 		continueEveryKind(t, assuming(s, 5))
+		if !s.Confirmed() {
+			t.Error("a running node has not learnt of the confirmation")
+		}
 
 		err := s.view(t.Context(), func(c *conn) { c.row(versionQuery(5), nil, new(int)) })
 		if err == nil || Transient(err) || !strings.Contains(err.Error(), "needs a later release") {
@@ -180,7 +183,7 @@ func TestCopyBetweenSchemas(t *testing.T) {
 	}
 }
 
-// The nodes have a role without DDL rights, and keep writing while the owner confirms.
+// The nodes have a role without DDL rights, and keep writing while the owner confirms without naming that role.
 func TestConfirmationUnderLoad(t *testing.T) {
 	ctx, owner, role := t.Context(), storetest.Postgres(t), storetest.Name()
 	storetest.Exec(t, owner, `CREATE ROLE `+role+` LOGIN PASSWORD 'p'`)
@@ -213,7 +216,7 @@ func TestConfirmationUnderLoad(t *testing.T) {
 	}
 	started.Wait()
 	for again := true; again; again = err != nil && Transient(err) {
-		_, _, err = s.Migrate(ctx, role, true)
+		_, _, err = s.Migrate(ctx, "", true)
 	}
 	confirmed.Store(true)
 	nodes.Wait()

@@ -17,11 +17,18 @@ const (
 func isGuest(id string) bool { return IsPublicID(id) && id[0] == 'g' }
 
 // unusedGuest returns a condition on the players p, with its arguments $1 and $2. The clocks of the node and the
-// database must both say that the time is over. A player whom only a backend has named may have got the id from it.
+// database must both say that the time is over. A guest has a name from a public match: any other player may have got
+// such an id from a backend. Nobody meets the condition while earlier releases, which do not record every visit, may
+// use the database.
 func (c *conn) unusedGuest(unused time.Duration) (condition string, args []any) {
 	unused += seenPrecision
 	limit, offset := c.clock(-unused)
-	return `p.seen < ` + limit + ` AND p.seen < $2 AND p.moved_to = '' AND p.private_name = 0
+	recorded := `1 = 0`
+	if c.schema > PreviousSchema {
+		recorded = `NOT EXISTS (SELECT 1 FROM overtime_expiry WHERE counts_from >= $2)`
+	}
+	return `p.seen < ` + limit + ` AND p.seen < $2 AND p.moved_to = '' AND p.private_name = 0 AND p.name <> ''
+		AND ` + recorded + `
 		AND (SELECT COUNT(*) FROM overtime_bans WHERE player = p.id) = 0
 		AND (SELECT COUNT(*) FROM overtime_grants WHERE player = p.id AND settled <= 0) = 0`,
 		[]any{offset, now() - unused.Milliseconds()}

@@ -24,7 +24,8 @@ func ageAll(t *testing.T, s *Store) {
 }
 
 func TestWhichGuestsExpire(t *testing.T) {
-	both(t, func(t *testing.T, s *Store) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		s := open(t, address)
 		ctx, account := t.Context(), "u"+strings.Repeat("a", 20)
 		ids := []string{"backend", account}
 		for name := range strings.FieldsSeq("unused banned unbanned served buyer moved held back visitor") {
@@ -33,7 +34,8 @@ func TestWhichGuestsExpire(t *testing.T) {
 		for _, id := range ids {
 			check(t, s.SetName(ctx, id, "Name"))
 		}
-		ids = append(ids, "gregorywashington")
+		ids = append(ids, "gregorywashington", "geraldinethompson")
+		check(t, s.update(ctx, func(c *conn) { c.lock(map[string]string{"geraldinethompson": ""}) })) // as in an edit
 		_, _, named := s.Enter(ctx, Entrant{Player: "gregorywashington", Game: "g", Match: "m", Private: true})
 		_, _, bought := s.AddGrant(ctx, sending(1, guestID("buyer")))
 		_, moved := s.Move(ctx, guestID("moved"), account, "")
@@ -69,7 +71,7 @@ func TestExpiryWaitsForFollowUps(t *testing.T) {
 		players[fmt.Sprint("backend", i)] = ""
 	}
 	for i := range rune(expiryBatch + 1) {
-		players[guestID(string('a'+i))] = ""
+		players[guestID(string('a'+i))] = "Guest"
 	}
 	check(t, s.update(ctx, func(c *conn) { c.lock(players) }))
 	ageAll(t, s)
@@ -92,4 +94,29 @@ func TestExpiryWaitsForFollowUps(t *testing.T) {
 	step(0)
 	check(t, s.FinishDeletion(ctx, last.ID))
 	step(1)
+}
+
+func TestExpiryCountsFromTheConfirmation(t *testing.T) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		ctx, s, id := t.Context(), openUnconfirmed(t, address), guestID("daily")
+		want := func(s *Store, expired bool, when string) {
+			t.Helper()
+			if x, err := s.ExpireGuest(ctx, id, month, false); (x != nil) != expired || err != nil {
+				t.Fatalf("%s: %+v, %v", when, x, err)
+			}
+		}
+		check(t, s.SetName(ctx, id, "Name"))
+		ageAll(t, s)
+		want(s, false, "unconfirmed")
+		check(t, confirm(t, s))
+		want(s, false, "just confirmed")
+		copied := open(t, storetest.SQLite(t))
+		_, err := Copy(ctx, s, copied)
+		check(t, err)
+		want(copied, false, "in a copy")
+		check(t, s.autocommit(ctx, func(c *conn) {
+			c.exec(`UPDATE overtime_expiry SET counts_from = counts_from - $1`, 2*month.Milliseconds())
+		}))
+		want(s, true, "two months later")
+	})
 }

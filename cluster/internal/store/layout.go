@@ -24,6 +24,11 @@ type layout interface {
 	boardWrite(c *conn, key string) int64
 	claimBoardWrite(c *conn, key string, digest int64) bool
 
+	// stateColumns returns the columns of overtime_matches that hold a state. readState is its inverse, and takes the
+	// column state and the expression base.
+	stateColumns(state []byte, part Part) (names []string, values []any)
+	readState(state []byte, base bool) (file []byte, isBase bool)
+
 	prune(c *conn)
 }
 
@@ -31,11 +36,13 @@ type layout interface {
 type expressions struct {
 	note string // of a save, a deferred save or a grant
 	save string // the columns for saveColumns
+	base string // of a match, for readState
 
 	release, refusal string // of a grant
 	offered, queued  string // conditions: it is on offer, or in the backlog
 	position         string // in the backlog
 	setPosition      string // to $1; 0 puts the grant on offer
+	reopen           string // puts a settled grant on offer
 	first, last      string // orders that begin with either end of the backlog
 }
 
@@ -55,6 +62,7 @@ var expressions6 = expressions{
 	release: `game_versions`, refusal: `refusal_code`,
 	offered: `settled = 0 AND backlog = 0`, queued: `settled = 0 AND backlog > 0`,
 	position: `backlog`, setPosition: `backlog = $1`, first: `backlog`, last: `backlog DESC`,
+	reopen: `settled = 0, backlog = 0`, base: `is_base`,
 }
 
 func (schema6) expressions() *expressions { return &expressions6 }
@@ -122,6 +130,16 @@ func (schema6) claimBoardWrite(c *conn, key string, digest int64) bool {
 	return c.exec(`INSERT INTO overtime_board_writes (hash, digest, applied) VALUES ($1, $2, $3)
 		ON CONFLICT DO NOTHING`, key, digest, now()) == 1
 }
+
+func (schema6) stateColumns(state []byte, part Part) ([]string, []any) {
+	base := 0
+	if part == Base {
+		base = 1
+	}
+	return []string{"state", "is_base"}, []any{state, base}
+}
+
+func (schema6) readState(state []byte, base bool) ([]byte, bool) { return state, base }
 
 func (schema6) prune(c *conn) {
 	c.exec(`DELETE FROM overtime_rating_changes WHERE applied < $1`, now()-changeLife.Milliseconds())

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -83,24 +84,29 @@ func (x *Checkpoint) status(c *conn) (status string, token int64, due string, of
 // region that it gets.
 func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
 	status, token, due, offset := x.status(c)
-	version := any(x.Version)
-	summary, state := any(x.Summary), any(x.State)
+	version, summary := any(x.Version), any(x.Summary)
 	if x.State == nil {
-		version, summary, state = nil, nil, nil
+		version, summary = nil, nil
+	}
+	args = append([]any{offset, x.ID, status, token, x.Term, x.Tick, version, summary, x.Region}, args...)
+	state := `state = state`
+	if x.State != nil {
+		c.holdSchema()
+		state, args = c.setState(args, x.State, x.Part)
 	}
 	return c.exec(`UPDATE overtime_matches SET due = `+due+`, status = $3, generation = $4, term = $5, tick = $6,
-		version = COALESCE($7, version), summary = COALESCE($8, summary), state = COALESCE($9, state),
-		region = COALESCE(NULLIF(region, ''), `+parameters(10+len(args), 1)+`) WHERE id = $2 AND `+condition,
-		slices.Concat([]any{offset, x.ID, status, token, x.Term, x.Tick, version, summary, state}, args,
-			[]any{x.Region})...) == 1
+		version = COALESCE($7, version), summary = COALESCE($8, summary), `+state+`,
+		region = COALESCE(NULLIF(region, ''), $9) WHERE id = $2 AND `+condition, args...) == 1
 }
 
 func (c *conn) insertMatch(x *Checkpoint) bool {
 	status, token, due, offset := x.status(c)
-	return c.exec(`INSERT INTO overtime_matches (due, `+matchColumns+`, state)
-		VALUES (`+due+`, `+parameters(2, 12)+`) ON CONFLICT DO NOTHING`,
-		offset, x.ID, x.Game, x.Region, x.Prefix, x.World, x.Version, token, x.Term, x.Tick, status, x.Summary,
-		x.State) == 1
+	c.holdSchema()
+	names, state := c.layout().stateColumns(x.State, x.Part)
+	args := append([]any{offset, x.ID, x.Game, x.Region, x.Prefix, x.World, x.Version, token, x.Term, x.Tick, status,
+		x.Summary}, state...)
+	return c.exec(`INSERT INTO overtime_matches (due, `+matchColumns+`, `+strings.Join(names, ", ")+`)
+		VALUES (`+due+`, `+parameters(2, len(args)-1)+`) ON CONFLICT DO NOTHING`, args...) == 1
 }
 
 func (c *conn) writeSeats(x *Checkpoint) {
@@ -116,13 +122,8 @@ func (c *conn) writeSeats(x *Checkpoint) {
 // off: the row has another token, or a state that the writer's does not follow from. For a Change it also reports false
 // if the row does not have the previous write, and then a Base may still succeed.
 func (s *Store) WriteMatch(ctx context.Context, x *Checkpoint) (written bool, err error) {
-	switch x.Part {
-	case Change:
+	if x.Part == Change {
 		return s.appendChange(ctx, x)
-	case Base:
-		marked := *x
-		marked.State = append([]byte(baseMark), x.State...)
-		x = &marked
 	}
 	restarts := x.Asleep || x.Part == Base // a Whole of a running match leaves the changes, which no longer count
 	write := func(c *conn) {

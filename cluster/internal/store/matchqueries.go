@@ -12,16 +12,27 @@ func (c *conn) matches(condition string, args ...any) []Match {
 	return c.readMatches(`NULL`, condition, args)
 }
 
-func (c *conn) readMatches(state, condition string, args []any) (list []Match) {
+func (c *conn) readMatches(state, condition string, args []any, more ...any) (list []Match) {
 	var x Match
 	var status string
 	c.each(`SELECT due, `+matchColumns+`, `+state+` FROM overtime_matches WHERE `+condition, args,
-		[]any{&x.Due, &x.ID, &x.Game, &x.Region, &x.Prefix, &x.World, &x.Version, &x.FencingToken, &x.Term, &x.Tick,
-			&status, &x.Summary, &x.State}, func() {
+		append([]any{&x.Due, &x.ID, &x.Game, &x.Region, &x.Prefix, &x.World, &x.Version, &x.FencingToken, &x.Term,
+			&x.Tick, &status, &x.Summary, &x.State}, more...), func() {
 			x.Asleep = status == "sleeping"
 			list = append(list, x)
 		})
 	return list
+}
+
+// readMatch returns a match without its changes, or nil, and whether its state is a Base.
+func (c *conn) readMatch(id string) (found *Match, base bool) {
+	var flag int
+	c.holdSchema()
+	for _, x := range c.readMatches(`state, `+c.sql().base, `id = $1 AND status <> 'ended'`, []any{id}, &flag) {
+		x.State, base = c.layout().readState(x.State, flag != 0)
+		found = &x
+	}
+	return found, base
 }
 
 // FindMatch returns the match with an id or a prefix, without its state, or nil.
@@ -39,11 +50,8 @@ func (s *Store) FindMatch(ctx context.Context, key string) (found *Match, err er
 // ReadMatch returns a match with its state, which includes its changes, or nil.
 func (s *Store) ReadMatch(ctx context.Context, id string) (found *Match, err error) {
 	read := func(c *conn) (base bool) {
-		found = nil
-		for _, x := range c.readMatches(`state`, `id = $1 AND status <> 'ended'`, []any{id}) {
-			found = &x
-		}
-		return found != nil && isBase(found.State)
+		found, base = c.readMatch(id)
+		return base
 	}
 	err = s.view(ctx, func(c *conn) {
 		if !read(c) { // the usual case needs no transaction

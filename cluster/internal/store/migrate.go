@@ -13,6 +13,9 @@ const migrateAdvice = "run the migrate command as the database's owner, with --g
 // Schema returns the version of the database's schema as of the last query, or 0 if none has succeeded.
 func (s *Store) Schema() int { return int(s.version.Load()) }
 
+// Confirmed reports whether an operator has asked for that schema. A new or restored database has it without.
+func (s *Store) Confirmed() bool { return s.confirmed.Load() }
+
 // StayCompatible gives an empty database PreviousSchema instead of the newest. Call it before the first query.
 func (s *Store) StayCompatible() { s.compatible = true }
 
@@ -31,8 +34,11 @@ func (s *Store) prepare(c *conn) {
 
 // adoptSchema makes the schema of a connection the Store's, or adds advice to its error.
 func (s *Store) adoptSchema(c *conn) {
+	confirmed := c.schema > PreviousSchema &&
+		c.row(`SELECT 1 FROM overtime_schema WHERE number = $1 AND confirmed = 1`, []any{c.schema}, new(int))
 	switch state := sqlState(c.err); {
 	case c.err == nil:
+		s.confirmed.Store(confirmed)
 		s.version.Store(int64(c.schema))
 	case state == insufficientPrivilege, state == invalidSchemaName:
 		c.err = fmt.Errorf("the role cannot read or migrate the schema: %s: %w", migrateAdvice, c.err)
@@ -48,7 +54,7 @@ func (s *Store) migrate(c *conn, confirm bool) {
 		c.exec(`SET LOCAL lock_timeout = '300ms'`)
 	}
 	s.readSchema(c)
-	target := PreviousSchema
+	from, target := c.schema, PreviousSchema
 	if confirm || c.schema == 0 && !s.compatible {
 		target = len(migrations)
 	}
@@ -57,11 +63,33 @@ func (s *Store) migrate(c *conn, confirm bool) {
 	}
 	for c.schema < target {
 		c.schema++
-		c.exec(fmt.Sprintf("%s;\nINSERT INTO %s VALUES (%d)", migrations[c.schema-1], versionTable(c.schema), c.schema))
+		c.exec(fmt.Sprintf("%s;\nINSERT INTO %s (number) VALUES (%d)",
+			migrations[c.schema-1], versionTable(c.schema), c.schema))
 		if c.schema == 6 {
 			c.convertSchema5()
 			c.refuseEarlierReleases()
 		}
+	}
+	if c.postgres && from > 0 {
+		c.extendPrivileges(from)
+	}
+}
+
+// extendPrivileges lets each role use the tables that were added after a schema as it may use overtime_applied.
+func (c *conn) extendPrivileges(schema int) {
+	var privilege, role string
+	var statements []string
+	c.each(`SELECT privilege_type, CASE WHEN grantee = 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+		FROM pg_class, aclexplode(COALESCE(relacl, acldefault('r', relowner)))
+		WHERE oid = 'overtime_applied'::regclass`, nil, []any{&privilege, &role}, func() {
+		for _, t := range tablesOf(c.schema) {
+			if t.since > schema {
+				statements = append(statements, `GRANT `+privilege+` ON `+t.name+` TO `+role)
+			}
+		}
+	})
+	if len(statements) > 0 {
+		c.exec(strings.Join(statements, "; "))
 	}
 }
 
@@ -176,6 +204,9 @@ func (s *Store) Migrate(ctx context.Context, role string, confirm bool) (from, t
 		from = c.schema
 		c.transact(beginWrite[s.driver], func(c *conn) {
 			s.migrate(c, confirm)
+			if confirm && from < c.schema {
+				c.exec(`UPDATE overtime_schema SET confirmed = 1 WHERE number = $1`, c.schema)
+			}
 			if role != "" {
 				s.grant(c, quote(role))
 				c.checkAccess(role) // a GRANT by another than the owner only warns

@@ -72,6 +72,7 @@ var migrations = []string{`
 	ALTER TABLE overtime_migrations RENAME TO overtime_schema;
 	UPDATE overtime_schema SET number = -number
 		WHERE number < 0 AND -number NOT IN (SELECT number FROM overtime_schema);
+	ALTER TABLE overtime_schema ADD COLUMN confirmed BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_saves RENAME COLUMN versions TO game_versions;
 	ALTER TABLE overtime_saves ADD COLUMN has_defaults BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_saves ADD COLUMN note TEXT NOT NULL DEFAULT '';
@@ -80,6 +81,8 @@ var migrations = []string{`
 	ALTER TABLE overtime_grants ADD COLUMN note TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_grants ADD COLUMN game_versions TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_grants ADD COLUMN backlog BIGINT NOT NULL DEFAULT 0;
+	ALTER TABLE overtime_matches ADD COLUMN is_base BIGINT NOT NULL DEFAULT 0;
+	CREATE TABLE overtime_expiry (counts_from BIGINT PRIMARY KEY);
 	DROP INDEX overtime_grants_player;
 	CREATE INDEX overtime_grants_player ON overtime_grants (player, settled, backlog);
 	CREATE TABLE overtime_rating_changes (
@@ -108,7 +111,7 @@ var tables = []table{
 	{"overtime_leases", 2, "player, game, lease, match_id, version, offered, base, deferred, data, versions, " +
 		"receipts, note"},
 	{"overtime_deleted", 2, "hash, match_id, round, deleted"},
-	{"overtime_matches", 3, "due, " + matchColumns + ", state"},
+	{"overtime_matches", 3, "due, " + matchColumns + ", state, is_base"},
 	{"overtime_seats", 3, "player, match_id"},
 	{"overtime_changes", 4, "match_id, tick, data"},
 	{"overtime_history", 4, "match_id, revision, data"},
@@ -117,6 +120,7 @@ var tables = []table{
 	{"overtime_deletions", 5, "id, players, deleted, due, any_node"},
 	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied"},
 	{"overtime_board_writes", 6, "hash, digest, applied"},
+	{"overtime_expiry", 6, "counts_from"},
 }
 
 // tablesOf returns the tables that a schema has.

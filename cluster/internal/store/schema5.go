@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"math"
@@ -17,6 +18,7 @@ var expressions5 = expressions{
 	release: `''`, refusal: `refusal`,
 	offered: `settled = 0`, queued: `settled < 0`,
 	position: `-settled`, setPosition: `settled = -CAST($1 AS BIGINT)`, first: `settled DESC`, last: `settled`,
+	reopen: `settled = 0`, base: `0`,
 }
 
 func (schema5) expressions() *expressions { return &expressions5 }
@@ -115,4 +117,15 @@ func (schema5) prune(c *conn) {
 	c.exec(`UPDATE overtime_applied SET applied = $1 WHERE applied < $2 AND match_id IN
 		(SELECT '`+releasePrefix+`' || CAST(id AS TEXT) FROM overtime_grants WHERE settled <= 0 AND sent < $2)`,
 		now(), now()-appliedLife.Milliseconds()/2)
+}
+
+func (schema5) stateColumns(state []byte, part Part) ([]string, []any) {
+	if part == Base {
+		state = append([]byte(baseMark), state...)
+	}
+	return []string{"state"}, []any{state}
+}
+
+func (schema5) readState(state []byte, _ bool) ([]byte, bool) {
+	return bytes.CutPrefix(state, []byte(baseMark))
 }

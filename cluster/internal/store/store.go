@@ -49,6 +49,7 @@ type Store struct {
 
 	file      os.FileInfo  // of SQLite, when it was opened
 	version   atomic.Int64 // see Schema
+	confirmed atomic.Bool  // see Confirmed
 	roundTrip atomic.Int64 // nanoseconds
 	leases    leaseSource  // locks itself
 	receipts  receiptLog   // likewise

@@ -111,6 +111,9 @@ func (db *DB) Schema() (newest, known bool) {
 	return version > store.PreviousSchema, version > 0
 }
 
+// Confirmed reports whether the database has the newest schema at an operator's request.
+func (db *DB) Confirmed() bool { return db.Store.Confirmed() }
+
 // Confirm gives the database the newest schema. It has no timeout, since the time depends on the number of rows.
 func (db *DB) Confirm(ctx context.Context) error {
 	if db.Down() {

@@ -54,6 +54,12 @@ func (q *arrivals) take() (list []arrival, dropped int) {
 	return list, dropped
 }
 
+func (q *arrivals) hasVisit() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return slices.ContainsFunc(q.list, func(a arrival) bool { return a.visit != nil })
+}
+
 // noteVisit tells the store of a visit, or queues it during an outage.
 func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
 	ctx, cancel := context.WithTimeout(ctx, visitTimeout+s.db.Allowance())
@@ -61,6 +67,18 @@ func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
 	if s.db.Briefly(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, v) }) != nil {
 		s.arrivals.add(arrival{visit: &v})
 	}
+}
+
+// CaughtUp reports whether the store has all visits to this node, and all writes but those of the last moment.
+func (s *Service) CaughtUp(ctx context.Context) bool {
+	if s.db.Problem() != nil || s.spool.age() > database.RetryEvery {
+		return false
+	}
+	if s.arrivals.settling.Acquire(ctx, database.MaxTimeout) != nil {
+		return false
+	}
+	defer s.arrivals.settling.Release()
+	return !s.arrivals.hasVisit()
 }
 
 // Settle writes the arrivals that are due.

@@ -12,11 +12,12 @@ import (
 )
 
 func TestSimUnusedGuestsExpire(t *testing.T) {
-	const unused, playing, buyer, backend = "gunused2222222222", "gplaying222222222", "gbuyer22222222222", "ada"
+	const unused, playing, buyer = "gunused2222222222", "gplaying222222222", "gbuyer22222222222"
+	const backend = "gregorywashington" // which has the form of a guest's id
 	var expiry time.Duration
 	var hooked sync.Map
 	onFairs(t, func(c *cluster.Config) {
-		c.GuestExpiry = expiry
+		c.GuestExpiry, c.ConfirmFormat = expiry, 0
 		c.OnDelete = func(_ context.Context, _ *cluster.Node, ids []string) error {
 			hooked.Store(strings.Join(ids, " "), true)
 			return nil
@@ -31,6 +32,7 @@ func TestSimUnusedGuestsExpire(t *testing.T) {
 			}
 		}
 		w.give(buyer)
+		w.Exec(`UPDATE overtime_players SET name = 'Guest' WHERE id <> '` + backend + `'`)
 		w.Exec(`UPDATE overtime_players SET seen = 1`)
 		w.wantTokens(unused, 20*time.Second, -1) // by default
 
@@ -51,5 +53,24 @@ func TestSimUnusedGuestsExpire(t *testing.T) {
 
 		w.Stay(unused, "fair", "north")
 		w.wantTokens(unused, 3*time.Second, w.give(unused))
+	})
+}
+
+// A node that cannot reach the store may know of a visit.
+func TestSimNoGuestExpiresWhileANodeIsBehind(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := openFair(sim, 2, false, func(c *cluster.Config) { c.GuestExpiry = 30 * simtest.Day })
+		w.Exec(`INSERT INTO overtime_players (id, name, seen) VALUES ('gunused2222222222', 'Guest', 1)`)
+		for want, cutOff := range []bool{true, false} {
+			w.SetDatabase(func() { w.CutOff[w.Alive()[1].Name] = cutOff })
+			time.Sleep(50 * time.Second)
+			count := 0
+			for _, n := range w.Alive() {
+				count += int(n.Progress.Counters().GuestsExpired)
+			}
+			if count != want {
+				w.Fail("%d guests have expired; a node is cut off: %t", count, cutOff)
+			}
+		}
 	})
 }

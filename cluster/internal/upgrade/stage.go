@@ -15,7 +15,7 @@ const (
 	Unknown     Stage = iota // the node has no earlier data, and has yet to hear from its peers or its database
 	Fresh                    // nothing of an earlier release has been found
 	Unconfirmed              // the cluster has run an earlier release, and may go back
-	Confirmed                // it may not
+	Confirmed                // an operator has said that it will not
 )
 
 // record is a Stage in the data folder, and between nodes.
@@ -48,21 +48,23 @@ const (
 // facts are what a node has found out.
 type facts struct {
 	requested bool // by --confirm-format
+	recorded  bool // the database has got the newest schema by such a request
 	schema    schema
 	oldPeer   bool // a node of the previous release may be running
 	surveyed  bool // the node has had the chance to meet the others
 }
 
-// next returns the stage that follows from some facts, and whether the database is to get the newest schema.
+// next returns the stage that follows from some facts, and whether the database is to get the newest schema. Both
+// Confirmed and the migration take a request: a database may have the newest schema just because it is new.
 func (s Stage) next(f facts) (next Stage, migrate bool) {
-	free := f.surveyed && !f.oldPeer
+	confirm := (f.requested || f.recorded) && f.surveyed && !f.oldPeer
 	switch {
-	case free && (f.schema == newestSchema || f.schema == noDatabase && f.requested):
+	case confirm && (f.schema == newestSchema || f.schema == noDatabase):
 		next = Confirmed
 	case f.oldPeer, f.schema == previousSchema:
 		next = Unconfirmed
 	case f.schema == newestSchema, f.schema == noDatabase && f.surveyed:
 		next = Fresh
 	}
-	return max(s, next), free && f.schema == previousSchema && (f.requested || s == Confirmed)
+	return max(s, next), confirm && f.schema == previousSchema
 }

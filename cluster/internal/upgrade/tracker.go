@@ -20,6 +20,7 @@ const (
 	lookEvery    = time.Second
 	retryEvery   = 100 * time.Millisecond // while the stage is Unknown
 	migrateEvery = 10 * time.Second       // after a failure; other queries may wait behind each attempt
+	followTime   = 10 * time.Second       // for a node to learn of a confirmation from both peers and database
 
 	// surveyTime is how long a node that has not met most of its seeds waits to be found. The first seed of a cluster
 	// cannot otherwise tell a restart from the beginning.
@@ -40,6 +41,8 @@ type Config struct {
 type Database interface {
 	// Schema reports whether the database has the newest schema, and whether that is known yet.
 	Schema() (newest, known bool)
+	// Confirmed reports whether it has that schema at an operator's request.
+	Confirmed() bool
 	// Confirm gives it the newest schema.
 	Confirm(ctx context.Context) error
 }
@@ -55,6 +58,7 @@ type Tracker struct {
 	told     map[string]Stage // what each peer has answered
 	joined   time.Time
 	migrated time.Time      // the last attempt
+	agreed   time.Time      // when the stage last matched the schema
 	logged   journal.Format // as in use
 
 	mu      sync.Mutex // guards the following
@@ -86,7 +90,7 @@ func Open(cfg Config) *Tracker {
 // Start decides what can be decided at once, which for a single node includes the migration of its database. It then
 // follows the cluster until the node ends. db is nil if the node has no store.
 func (t *Tracker) Start(db Database) {
-	t.db = db
+	t.db, t.agreed = db, time.Now()
 	ctx := t.cfg.Peers.Life()
 	t.look(ctx)
 	t.cfg.Peers.Go(func() {
@@ -235,7 +239,7 @@ func (t *Tracker) facts() facts {
 	case !known:
 		f.schema = unreachable
 	case newest:
-		f.schema = newestSchema
+		f.schema, f.recorded = newestSchema, t.db.Confirmed()
 	default:
 		f.schema = previousSchema
 	}
@@ -246,11 +250,18 @@ func (t *Tracker) look(ctx context.Context) {
 	f := t.facts()
 	next, migrate := t.Stage().next(f)
 	t.raise(next)
+	halfway := next == Confirmed && f.schema == previousSchema || next == Unconfirmed && f.schema == newestSchema
+	if !halfway {
+		t.agreed = time.Now()
+	}
 	switch {
 	case migrate:
 		t.migrate(ctx)
 	case f.requested && f.oldPeer:
 		t.report("--confirm-format has no effect until the last node of an earlier release has gone")
+	case halfway && !f.requested && time.Since(t.agreed) > followTime:
+		t.report(fmt.Sprintf("the match format and the store's schema belong to different releases: check --store, "+
+			"or confirm the upgrade by starting a node with --confirm-format %d", journal.Latest()))
 	default:
 		t.report("")
 	}

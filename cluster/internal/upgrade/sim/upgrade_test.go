@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -130,4 +131,28 @@ func TestSimSeedWaitsToBeFound(t *testing.T) {
 			w.want(20*time.Second, journal.Default(), "beside an old node")
 		})
 	}
+}
+
+func TestSimANewDatabaseConfirmsNothing(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := &rig{RealmWorld: sim.OpenRealm(false, false)}
+		shared, other := w.Store, filepath.Join(t.TempDir(), "other.db")
+		w.Store = other
+		trial := w.Boot("")
+		w.want(0, journal.Latest(), "at the start of a trial")
+		time.Sleep(20 * time.Second)
+		folder := w.ShutDown(0, trial)[0]
+
+		w.Store, w.Format = shared, journal.Default()
+		w.Grow(2)
+		w.Format = 0
+		w.Boot(folder)
+		w.want(20*time.Second, journal.Default(), "with the folder of the trial")
+
+		w.Store = other
+		stray := w.Boot("")
+		time.Sleep(20 * time.Second)
+		w.ShutDown(0, stray)
+		w.want(0, journal.Default(), "after a node with the wrong database")
+	})
 }

@@ -113,3 +113,5 @@ func (s simCalls) SetSender(index int, request []byte, _ []string) { s.Calls[ind
 
 // CallCount implements cause.Calls.
 func (s simCalls) CallCount() int { return len(s.Calls) }
+
+func (simCalls) SharesSaves() bool { return false }

@@ -23,7 +23,7 @@ type Call struct {
 	// Inherited is set in Info.Pending if an earlier owner made the call, so that the service may have run already.
 	Inherited bool
 
-	// Payers are the ids of the players whose saves may have paid for a grant without a game.Grant.From. The grant must
+	// Payers are the ids of the players whose saves may have paid for a grant, besides its From. The grant must
 	// fail unless what its tick has changed in those saves is stored. From journal.Format8 on.
 	Payers []string
 
@@ -106,15 +106,18 @@ func (h host) ReplaceRequest(old, request []byte) {
 	}
 }
 
+// SharesSaves implements cause.Calls.
+func (h host) SharesSaves() bool { return !h.c.head.World }
+
 // SetSender implements cause.Calls.
 func (h host) SetSender(index int, request []byte, payers []string) {
 	call := &h.c.progress.Calls[index]
 	call.Request = request
-	if !h.c.head.World { // no other match has the saves of a world
+	if h.SharesSaves() {
 		call.Payers = payers
 	}
 	if g, _ := call.Grant(); len(call.Note) > 0 { // it has Refund
-		h.c.remark("grant "+g.Kind+" names no sender", "outside a command, use SendFrom: who gets a refund is inferred")
+		h.c.remark("grant "+g.Kind+" names no sender", "use SendFrom to say who pays, and gets a refund")
 	}
 }
 

@@ -38,6 +38,8 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 			parcelPost.Send(t, "z", parcel{Amount: 10})
 		case "sword":
 			parcelPost.Send(t, "z", parcel{Item: "sword"})
+		case "own":
+			parcelPost.Send(t, players, parcel{Item: "sword"})
 		case "from":
 			parcelPost.SendFrom(t, players, "z", parcel{Amount: 10})
 		}
@@ -118,8 +120,8 @@ func postedBy(t *testing.T, seats int, commands ...string) string {
 	var senders []string
 	for _, call := range loaded.Calls() {
 		g, _ := call.Grant()
-		if g.From == "" {
-			g.From = fmt.Sprint(call.Payers)
+		if g.From == "" || len(call.Payers) > 0 {
+			g.From += fmt.Sprint(call.Payers)
 		}
 		senders = append(senders, g.From)
 	}
@@ -157,12 +159,22 @@ func TestSenderOfAGrant(t *testing.T) {
 		"timer walk:a pay:b sword":  "[a b]",
 		"step fee:b send":           "[b]",
 		"step pay:ab send":          "[a b]",
-		"step pay:ab sword sword":   "[a b] [a b]",
+		"step pay:ab own:a own:b":   "[a] [b]",
 		"step pay:b send sword":     "b [b]",
 		"step pay:b from:b send":    "b [b]",
-		"step eat:abc send":         "[a b c]",
 		"command pay:a; step sword": "[a]",
 		"timer sword; timer pay:b":  "[b]",
+
+		// Bystanders cannot.
+		"step eat:abc send":        "[]",
+		"step walk:ab send":        "[]",
+		"step eat:abc pay:b sword": "[b]",
+		"step eat:abc fee:bc send": "[b c]",
+		"step pay:ab sword sword":  "[] []", // this looks like two players who walk, and two rewards
+
+		// A command takes from another player's save.
+		"command pay:a send unsheathe:b sword": "a a[b]",
+		"command pay:a send; step pay:b":       "a",
 	} {
 		if got := postedBy(t, 3, strings.Split(script, "; ")...); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)

@@ -38,6 +38,10 @@ func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 	case t.sender != 0 || !m.rules.Def.Saves || m.saves.blameless == nil: // the last is a migration
 		g.From = t.presentOrLeaving(t.sender).ID
 		m.noteNamed(t.sender)
+		if t.sender != 0 && m.rules.Def.Saves && m.deferred.Format8 && m.recorder() != nil {
+			m.sendCommanded(g, refund)
+			return
+		}
 	case m.deferred.Format8 && m.recorder() != nil:
 		m.sendUnnamed(g, refund)
 		return

@@ -104,6 +104,18 @@ func (w worth) paidBy(loss holdings) holdings {
 	return paid
 }
 
+// overlaps reports whether a save has lost any amount of something that the grant gives.
+func (w worth) overlaps(loss holdings) bool {
+	for _, gain := range w.gains {
+		for k := range gain {
+			if loss[k] > 0 {
+				return true
+			}
+		}
+	}
+	return len(w.paidBy(loss)) > 0
+}
+
 // worthOf returns the worth of a grant. It does not change the state.
 func (m *match) worthOf(g game.Grant) worth {
 	key := g.Kind + " " + string(g.Data)

@@ -13,8 +13,7 @@ import (
 //
 //  1. A save has lost what the grant is worth, so that a refund would undo that loss. Its player is the sender.
 //  2. The handler runs for a player, and has taken something from their save. They are the sender.
-//  3. There is no sender, and so no refund. The grant depends on every save that has lost anything in the Step; see
-//     loop.Call.Payers.
+//  3. There is no sender, and so no refund. The grant depends on the saves that may have paid; see payers.go.
 
 // ledger has the grants that await those rules, and the losses around them. It is valid for one Step.
 type ledger struct {
@@ -22,7 +21,8 @@ type ledger struct {
 	debits  [][]*debit // those before each grant, and at last those after all
 	worths  map[string]worth
 
-	// For rule 3.
+	// For closeLedger.
+	commanded  []unnamedGrant // sent by commands, whose player is the sender
 	senderless []unnamedGrant
 	losers     []*debit     // of handlers that have returned
 	spent      []saveChange // by commands, leaves and named senders
@@ -40,6 +40,7 @@ type unnamedGrant struct {
 type debit struct {
 	player uint32
 	id     string
+	whole  holdings
 	loss   holdings // without what has paid for grants
 }
 
@@ -59,6 +60,17 @@ func (m *match) sendUnnamed(g game.Grant, refund bool) {
 	s.unnamed = append(s.unnamed, x)
 }
 
+// sendCommanded sends a grant of a command, which may take its value from another player's save.
+func (m *match) sendCommanded(g game.Grant, refund bool) {
+	pending := m.recorder().Calls
+	call := pending.CallCount()
+	m.noteSent(g)
+	m.sendGrant(g, refund)
+	if pending.CallCount() > call && len(m.seats) > 1 && pending.SharesSaves() {
+		m.saves.commanded = append(m.saves.commanded, unnamedGrant{Grant: g, call: call})
+	}
+}
+
 func (m *match) collectDebits() {
 	for _, player := range m.saves.named {
 		m.noteSpent(player)
@@ -75,7 +87,8 @@ func (m *match) collectDebits() {
 func (m *match) debitsOf(changes []saveChange) (list []*debit) {
 	for _, c := range changes {
 		if loss := holdingsOf(m.balance(c.before)).beyond(holdingsOf(m.balance(c.after))); len(loss) > 0 {
-			list = append(list, &debit{player: c.player, id: m.tick.presentOrLeaving(c.player).ID, loss: loss})
+			list = append(list, &debit{player: c.player, id: m.tick.presentOrLeaving(c.player).ID,
+				whole: loss, loss: loss})
 		}
 	}
 	return list
@@ -111,28 +124,18 @@ func (m *match) nameSenders() {
 	s.losers, s.unnamed, s.debits = append(s.losers, all...), nil, nil
 }
 
-// closeLedger ends a Step with rule 3.
-func (m *match) closeLedger() {
-	s := &m.saves
-	m.nameSenders()
-	if len(s.senderless) == 0 {
-		return
-	}
-	m.collectDebits()
-	payers := playersOf(slices.Concat(s.losers, s.debits[0], m.debitsOf(s.spent)))
-	for _, g := range s.senderless {
-		m.recorder().Calls.SetSender(g.call, g.Call().Request, payers)
-	}
-}
-
 // covering returns those of some debits that a grant would undo.
 func (m *match) covering(g *unnamedGrant, debits []*debit) (list []*debit) {
 	for _, d := range debits {
-		if len(m.worthOf(g.Grant).paidBy(d.loss)) > 0 {
+		if m.covers(d, g) {
 			list = append(list, d)
 		}
 	}
 	return list
+}
+
+func (m *match) covers(d *debit, g *unnamedGrant) bool {
+	return len(m.worthOf(g.Grant).paidBy(d.loss)) > 0
 }
 
 // matchWorth is rule 1. It goes from the grant to the later debits, or to the earlier ones.

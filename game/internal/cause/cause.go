@@ -102,6 +102,8 @@ type Detail struct {
 type Calls interface {
 	// ReplaceRequest changes the last call of this tick that has the request old, if there is one.
 	ReplaceRequest(old, request []byte)
+	// SharesSaves reports whether another match can take the save of a seated player, which it cannot from a world.
+	SharesSaves() bool
 	// SetSender changes the request of the grant at an index, and gives it its loop.Call.Payers.
 	SetSender(index int, request []byte, payers []string)
 	// CallCount returns their number.

@@ -3,6 +3,7 @@ package guard
 import "testing"
 
 // Each rule is needed: a machine that breaks one of them is caught by the same model that the real one passes.
+// namesEarly alone takes nothing back: a new standby is named in that way whenever the old one is lost.
 func TestEveryBrokenVariantIsCaught(t *testing.T) {
 	if testing.Short() {
 		t.Skip("model check: make test-long")
@@ -17,10 +18,13 @@ func TestEveryBrokenVariantIsCaught(t *testing.T) {
 	for _, o := range []modelOptions{
 		with("no vote", func(o *modelOptions) { o.violation = noVote }),
 		with("answers are not gated", func(o *modelOptions) { o.violation = noGate }),
-		with("the owner goes on answering while it proposes", func(o *modelOptions) { o.violation = noSeal; o.only, o.slow, o.calm = newStandby, true, true }),
+		with("the owner goes on answering while it proposes", func(o *modelOptions) {
+			o.violation = noSeal | namesEarly
+			o.only, o.slow, o.calm = newStandby, true, true
+		}),
 		with("the standby acknowledges after it has taken over", func(o *modelOptions) { o.wraps = acksAfter }),
 		with("a standby stands with any log", func(o *modelOptions) {
-			o.violation = noBase
+			o.violation = noBase | namesEarly
 			o.only, o.slow, o.calm, o.inputs = newStandby, true, true, 2
 		}),
 		with("a move does not wait for tick K", func(o *modelOptions) { o.violation = startsEarly; o.slow, o.ahead, o.inputs, o.epochs = true, 1, 3, 1 }),

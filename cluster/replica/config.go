@@ -88,10 +88,17 @@ type StandbyConfig struct {
 	// Format returns the highest match format that all nodes know. Promote raises the match to it; see
 	// loop.Core.Raise. nil: the match keeps its format.
 	Format func() journal.Format
+
+	// Background is given the periodic check that another version's state still loads here, which takes as long as the
+	// game's New. It may run the check on any goroutine, or skip it. nil: Receive runs it, and acknowledges later.
+	Background func(check func())
 }
 
 // withDefaults fills zero values in and reports the first contradiction.
 func (c StandbyConfig) withDefaults() (StandbyConfig, error) {
+	if c.Background == nil {
+		c.Background = func(check func()) { check() }
+	}
 	if c.MaxState == 0 {
 		c.MaxState = journal.MaxState
 	}

@@ -55,9 +55,10 @@ func (s *Standby) begin(dst []byte, m *Message) ([]byte, error) {
 		return dst, err
 	}
 	if s.loaded && m.Tick == s.tick && m.Hash == s.hash { // what is held is all of the new owner's log
+		newOwner := s.since != m.Since
 		s.since = m.Since
 		s.adopt()
-		if !m.Diff && !s.upgrades() {
+		if newOwner && s.def.Exact && !s.upgrades() { // records may come, even before differences
 			_ = s.makeCore() // after the acknowledgement, loading would count as slowness; the first record reports an error
 		}
 	}

@@ -3,6 +3,7 @@ package replica
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -13,6 +14,8 @@ import (
 // messages in the order in which they came, from one.
 type Standby struct {
 	cfg StandbyConfig // fixed
+
+	unloadable atomic.Pointer[error] // what a check of tryLoad has found, until it is reported
 
 	mu sync.Mutex // guards the following
 

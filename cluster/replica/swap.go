@@ -16,6 +16,10 @@ import (
 func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 	s.mu.Lock()
 	err := s.welcomes(snap)
+	if err == nil && s.overtook(snap) { // loading it would delay the next acknowledgements
+		defer s.mu.Unlock()
+		return s.ack(dst), nil
+	}
 	def, head := s.def, s.header
 	s.mu.Unlock()
 	if err != nil {
@@ -30,8 +34,8 @@ func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 		s.cfg.Stats.Refused.Add(1)
 		return dst, err
 	}
-	if s.loaded && s.since == s.term && s.tick >= snap.Tick && s.history.Has(snap.Tick, snap.Hash) {
-		return s.ack(dst), nil // overtaken by messages
+	if s.overtook(snap) {
+		return s.ack(dst), nil
 	}
 	s.asked = 0
 	if proof.err != nil {
@@ -46,6 +50,11 @@ func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 	s.history.Put(s.tick, s.hash)
 	s.head, s.rules = head, def
 	return s.ack(dst), nil
+}
+
+// overtook reports whether the log has reached a snapshot's state already.
+func (s *Standby) overtook(snap *Snapshot) bool {
+	return s.loaded && s.since == s.term && s.tick >= snap.Tick && s.history.Has(snap.Tick, snap.Hash)
 }
 
 // welcomes reports why a snapshot may not be loaded now, or nil.

@@ -49,14 +49,23 @@ const rehearsals = 2
 // tryLoad tries from time to time whether Promote would find a state that this node's rules load: they have not stepped to it.
 // from is the tick that was held before.
 func (s *Standby) tryLoad(from uint32) error {
-	if every := uint32(rehearsals * s.header.Hz); !s.upgrades() || s.tick/every == from/every {
+	if !s.upgrades() {
 		return nil
 	}
-	core, err := build(s.def, s.header, s.state.Bytes())
-	if err == nil {
-		_, err = save(core)
+	if every := uint32(rehearsals * s.header.Hz); s.tick/every != from/every {
+		def, head, state := s.def, s.header, bytes.Clone(s.state.Bytes())
+		s.cfg.Background(func() {
+			core, err := build(def, head, state)
+			if err == nil {
+				_, err = save(core)
+			}
+			s.unloadable.Store(&err)
+		})
 	}
-	return err
+	if err := s.unloadable.Swap(nil); err != nil {
+		return *err
+	}
+	return nil
 }
 
 // upgrade gives a Handover the header of its core. The state has another hash now, and the known hashes

@@ -8,7 +8,8 @@ import (
 // load says how long ticks take, smoothed over about eight; one that takes for ever counts as two intervals. Owned by the match's goroutine.
 type load struct {
 	took   time.Duration
-	warned time.Time // when the log was told last that it is too much
+	budget time.Duration // the tick interval, smoothed like took, so that they compare from the first tick on
+	warned time.Time     // when the log was told last that it is too much
 
 	most    [2]time.Duration // that a tick took in this window and in the one before
 	counted uint32           // ticks of this window
@@ -35,6 +36,8 @@ func (l *load) add(m *Match, took, end time.Duration) {
 	}
 	l.most[0] = max(l.most[0], took)
 	m.tickTime.Store(int64(l.took))
+	l.budget += (m.interval() - l.budget) / 8
+	m.heavy.Store(2*l.took > l.budget)
 }
 
 // TickTime returns how long a tick takes, smoothed over about eight. Any goroutine.
@@ -43,7 +46,7 @@ func (m *Match) TickTime() time.Duration { return time.Duration(m.tickTime.Load(
 // Patience returns how many ticks a standby may be behind for good while players see every frame: some where the rules take most of a tick, as they
 // do there too, and while the process is short of CPU; else 0. Any goroutine.
 func (m *Match) Patience() uint32 {
-	if 2*m.TickTime() > m.interval() || m.cfg.Governor != nil && m.cfg.Governor.short.Load() {
+	if m.heavy.Load() || m.cfg.Governor != nil && m.cfg.Governor.short.Load() {
 		return uint32(maxOvertaken * m.cfg.Every)
 	}
 	return 0

@@ -27,7 +27,7 @@ func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*C
 			saved.Game, saved.Version, def.Name, def.Version)
 	}
 	head := headerUnder(def.WithDefaults(), saved)
-	c, err := NewCore(def, head)
+	c, err := emptyCore(def, head)
 	if err != nil {
 		return nil, err
 	}

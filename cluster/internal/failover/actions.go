@@ -130,7 +130,8 @@ func (g *group) publish(r guard.Record) {
 		return
 	}
 	url := ""
-	if r.Protected {
+	imminent := r.Need == guard.NeedCatchUp && (r.Witness != "" || g.f.cfg.Available) // so that the first welcome has it
+	if r.Protected || imminent {
 		url = g.f.peers.DirectURL(r.Standby)
 	}
 	g.running.SetStandby(url)

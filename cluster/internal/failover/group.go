@@ -31,6 +31,7 @@ type group struct {
 	copied     atomic.Bool                  // there is a copy of the match here
 	since      atomic.Uint32                // of the guard's list
 	members    atomic.Pointer[guard.List]   // that list; nil while this node has no part in the match
+	nextCheck  atomic.Int64                 // see checkInBackground
 	idle       atomic.Bool                  // it will never own the match again
 	handedOver atomic.Pointer[handedOver]   // what this node stepped down for; nil: it did not, or has taken over again
 

@@ -128,6 +128,9 @@ func (g *group) pace() {
 		clear(p.skipped)
 	}
 	at, _ := g.source.Progress(p.target)
+	if at.Phase != replica.Streaming { // the lag after loading a state says nothing about the speed of replay
+		p.trend = lagTrend{}
+	}
 	stuck := at.Phase == replica.Streaming && p.trend.stuck(now, at.Lag, 0.75) && at.Lag > closeLag
 	if stuck && !p.over && (p.timeouts == 0 || g.f.leaving.Load()) {
 		p.waits = true

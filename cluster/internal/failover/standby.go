@@ -3,6 +3,7 @@ package failover
 import (
 	"encoding/json"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -47,7 +48,25 @@ func (g *group) startFollowing(term uint32) {
 }
 
 func (g *group) standbyConfig() replica.StandbyConfig {
-	return replica.StandbyConfig{Match: g.match, Game: g.loading, Stats: g.stats, Format: g.f.scheduler.Format}
+	return replica.StandbyConfig{
+		Match: g.match, Game: g.loading, Stats: g.stats, Format: g.f.scheduler.Format, Background: g.checkInBackground,
+	}
+}
+
+// checkPause is how many times its own duration lies between a check of the copy and the next.
+const checkPause = 20
+
+// checkInBackground is replica.StandbyConfig.Background.
+func (g *group) checkInBackground(check func()) {
+	began := g.now()
+	if began < g.nextCheck.Load() {
+		return
+	}
+	g.nextCheck.Store(math.MaxInt64)
+	g.f.peers.Go(func() {
+		check()
+		g.nextCheck.Store(g.now() + checkPause*(g.now()-began))
+	})
 }
 
 // keepCopy makes the last state of a match that was handed over this node's copy, and reports whether it could.

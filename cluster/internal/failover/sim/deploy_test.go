@@ -1,10 +1,13 @@
 package sim
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
 )
 
 // blueGreen starts three new nodes beside a match of two players, calls before, and stops the three old nodes together.
@@ -94,4 +97,40 @@ func TestSimStopOnABadNetwork(t *testing.T) {
 		w.T.Logf("%d matches lost", w.CheckCalm(false))
 		w.CheckHistories()
 	})
+}
+
+// A rolling deploy of a game whose level takes long to build keeps all matches, and drops no standby as too slow.
+func TestSimDeployOfALargeLevel(t *testing.T) {
+	for _, load := range []time.Duration{500 * time.Millisecond, 1800 * time.Millisecond} {
+		t.Run(fmt.Sprint(load), func(t *testing.T) {
+			simtest.Seeds(t, 2, func(w *simtest.World) {
+				w.Change = func(c *cluster.Config) {
+					def, create := &c.Games[0], c.Games[0].New
+					if w.Started > 4 {
+						def.Version, def.Loads = 2, []uint32{1}
+					}
+					def.New = func(s game.Setup) (game.Match, error) {
+						time.Sleep(load)
+						return create(s)
+					}
+				}
+				w.Grow(4)
+				old := w.Alive()
+				for _, n := range old {
+					w.CreateOn(n, 1)
+				}
+				time.Sleep(3 * time.Second)
+				for _, n := range old {
+					took := w.StopAll(n)
+					w.Grow(1)
+					time.Sleep(3 * time.Second)
+					if err := w.AllProtected(); err != nil || w.Laggards() > 0 || took > 20*time.Second {
+						w.Fail("the stop of %s took %v, with %d slow standbys: %v", n.Name, took, w.Laggards(), err)
+					}
+				}
+				w.CheckCalm(true)
+				w.CheckHistories()
+			})
+		})
+	}
 }

@@ -245,3 +245,18 @@ func TestSimGraceEndsWhileWaiting(t *testing.T) {
 		w.Disks.CheckAccounts()
 	})
 }
+
+// A standby gets the patience of a heavy match from the first tick of each owner on.
+func TestSimHeavyMatchKeepsItsFirstStandby(t *testing.T) {
+	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+		w.Conditions = simtest.Conditions{Hz: 5, Load: 0.6}
+		r := prepareStep(w, plannedStep{nodes: 4, load: 500 * time.Millisecond})
+		time.Sleep(3 * time.Second)
+		dropped := w.Laggards()
+		w.StopAll(r.nodes[asOwner])
+		time.Sleep(3 * time.Second)
+		if dropped += w.Laggards(); dropped > 0 {
+			w.Fail("%d standbys were dropped as too slow", dropped)
+		}
+	})
+}

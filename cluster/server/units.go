@@ -44,7 +44,7 @@ func (v *daysValue) Set(s string) error {
 		d = time.Duration(n * 24 * float64(time.Hour))
 	}
 	if err != nil || d < 0 {
-		return errors.New("want a duration such as 12h or 7d")
+		return errors.New("want a duration such as 36h or 7d")
 	}
 	*v = daysValue(d)
 	return nil

@@ -26,6 +26,10 @@ type Save struct {
 	Release bool `json:"release,omitempty"` // and ends with this write
 
 	Accounts map[string]string `json:"-"` // for RepeatMoves, if the database has lost the lease
+
+	// Paying says that Data may have the payment for a grant that is not decided yet. The store does not keep such a
+	// save if it is deferred, since discardDeferred would make it look written to Forfeit.
+	Paying bool `json:"-"`
 }
 
 func (x *Save) stored() Stored { return Stored{Data: x.Data, Versions: x.Versions} }
@@ -132,6 +136,9 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome
 		c.take(row, x.Lease, l.Base)
 		return c.writeSave(c.readSave(row.owner, row.game), x), true
 	case fencing.Defer:
+		if x.Paying {
+			return SaveDeferred, false
+		}
 		set, args := c.layout().setDeferred([]any{row.owner, row.game, x.Lease, x.Version, x.Receipts.text()},
 			x.stored())
 		c.exec(`UPDATE overtime_leases SET deferred = $4, receipts = $5, `+set+where, args...)
@@ -146,6 +153,26 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome
 		return SaveDeleted, false
 	}
 	return SaveTaken, false
+}
+
+// Forfeit decides on a payment in a save that has lost its lease. paid tells whether a version has the payment. Unless
+// the lease has written such a version, it ends for good, so that neither this save nor a later one stores the payment.
+func (s *Store) Forfeit(ctx context.Context, x *Save, paid func(version int64) bool) (forfeited bool, err error) {
+	err = s.update(ctx, func(c *conn) {
+		forfeited = false
+		row := c.touchSave(x.Player, x.Game)
+		if row.Lease.Lease == x.Lease { // it has come back meanwhile
+			c.writeSave(row, x)
+			return
+		}
+		const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
+		var written int64
+		key := []any{row.owner, row.game, x.Lease}
+		if forfeited = !c.row(`SELECT version FROM overtime_leases`+where, key, &written) || !paid(written); forfeited {
+			c.exec(`UPDATE overtime_leases SET base = 'ended', deferred = 0, data = NULL`+where, key...)
+		}
+	})
+	return forfeited, err
 }
 
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.

@@ -32,14 +32,15 @@ func (s *Service) Ended(m *host.Match) {
 	if m.Config().World && m.Exit() != host.Ended { // its stored state has them, or they are undone
 		return
 	}
-	if err := s.Deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil {
+	if err := s.Deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil && !errors.Is(err, errUndecided) {
 		s.lost.Add(1)
 		s.cfg.Log.Error("results and saves of a match lost", "match", m.ID(), "err", err)
 	}
 }
 
 // Deliver returns once the pending writes of a match are in the database or in the spool. A world that goes on keeps
-// its saves instead of spooling them, since its checkpoints are safer. Its Info must be synced.
+// its saves instead of spooling them, since its checkpoints are safer. Its Info must be synced. After an error, the
+// match must keep its writes.
 func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
 	var writes []write
 	for _, r := range s.cfg.Results(m, i) {
@@ -68,6 +69,11 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		left = append(left, kept)
 	}
 	s.replicate(ctx, left)
+	inherited := i.Tick <= m.First && !m.Config().World // the first Info of a new owner may lack its calls
+	undecided := func(x loop.Save) bool { return !s.confirmed.has(i, x) && (inherited || isPaying(i, x)) }
+	if slices.ContainsFunc(i.Pending.Saves, undecided) {
+		return errUndecided
+	}
 	return nil
 }
 
@@ -77,13 +83,16 @@ func (s *Service) saveName(i *loop.Info) string {
 }
 
 func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
-	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
+	version := versionAt(i, x.Tick)
 	held, kept := names.IsWorld(i.ID), slices.Contains(i.Leases, x.Lease) || slices.Contains(i.Parting, x.Lease)
 	save := s.unmarked(i, x.Data)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
 		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept,
-		Receipts: unpackReceipts(x.Receipts)}}
+		Receipts: unpackReceipts(x.Receipts), Paying: isPaying(i, x)}}
 }
+
+// versionAt returns the version of a save of a tick. It has the epoch, since ticks can repeat after a power loss.
+func versionAt(i *loop.Info, tick uint32) int64 { return int64(i.Epoch)<<32 | int64(tick) }
 
 // changedAt returns the tick of a save that saveWrite has made.
 func changedAt(x *store.Save) uint32 { return uint32(x.Version) }

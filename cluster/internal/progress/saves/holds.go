@@ -223,25 +223,17 @@ var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 // transfer of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless
 // the match may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
-	return s.storeSaves(ctx, m, tick, players, func(player string, changed uint32) bool {
-		return changed >= tick || slices.Contains(players, player)
+	return s.storeSaves(ctx, m, tick, players, func(_ *loop.Info, x *store.Save) error {
+		if changedAt(x) >= tick || slices.Contains(players, x.Player) {
+			return ErrLeaseLost
+		}
+		return nil
 	})
 }
 
-// StoreFor is StoreSaves for a grant, which needs only what its tick has changed in the saves that may have paid.
-func (s *Service) StoreFor(ctx context.Context, m *host.Match, tick uint32, payers []string) error {
-	taken := func(player string, changed uint32) bool { return slices.Contains(payers, player) && changed >= tick }
-	err := s.storeSaves(ctx, m, tick, nil, taken)
-	rejected := func(player string) bool { return s.rejected.get(playerIn{m.ID(), player}) >= tick }
-	if err == nil && slices.ContainsFunc(payers, rejected) {
-		return ErrLeaseLost
-	}
-	return err
-}
-
-// storeSaves ignores the lost lease of a save that is not needed. changed is the tick of its last change.
+// storeSaves calls unleased for each save whose lease is lost, and fails if that does.
 func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, players []string,
-	needed func(player string, changed uint32) bool) error {
+	unleased func(*loop.Info, *store.Save) error) error {
 	m.Refresh(tick)
 	i, err := m.AwaitTick(ctx, tick)
 	if err != nil || s.cfg.Barrier.Wait(ctx) != nil {
@@ -251,9 +243,10 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	for k, lease := range i.Leases {
 		if w := s.spool.get(saveKey(int64(lease))); w != nil {
 			failed := s.saveLeased(ctx, w.Save)
-			if !errors.Is(failed, ErrLeaseLost) || needed(i.Present[k], changedAt(w.Save)) {
-				err = cmp.Or(err, failed)
+			if errors.Is(failed, ErrLeaseLost) {
+				failed = unleased(i, w.Save)
 			}
+			err = cmp.Or(err, failed)
 		}
 		pending := slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease })
 		if err == nil && lease != 0 && !pending && slices.Contains(players, i.Present[k]) {
@@ -265,13 +258,12 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 		if err != nil {
 			break
 		}
-		save := s.saveWrite(i, x).Save
-		if len(players) == 0 && s.confirmed.has(save) { // its player may have gone on to another match since
+		if len(players) == 0 && s.confirmed.has(i, x) { // its player may have gone on to another match since
 			continue
 		}
-		err = s.saveLeased(ctx, save)
-		if errors.Is(err, ErrLeaseLost) && !needed(x.ID, x.Tick) {
-			err = nil
+		save := s.saveWrite(i, x).Save
+		if err = s.saveLeased(ctx, save); errors.Is(err, ErrLeaseLost) {
+			err = unleased(i, save)
 		}
 	}
 	return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // After the database has gone back, a match takes its lost lease again with its next write; see store.Store.Retake. It
@@ -61,9 +62,9 @@ func (c *confirmedSaves) of(ids []string) []*store.Save {
 }
 
 // has reports whether a save, or a later one with its lease, is confirmed.
-func (c *confirmedSaves) has(x *store.Save) bool {
-	return slices.ContainsFunc(c.of([]string{x.Player}), func(y *store.Save) bool {
-		return y.Lease == x.Lease && y.Version >= x.Version
+func (c *confirmedSaves) has(i *loop.Info, x loop.Save) bool {
+	return slices.ContainsFunc(c.of([]string{x.ID}), func(y *store.Save) bool {
+		return y.Lease == int64(x.Lease) && y.Version >= versionAt(i, x.Tick)
 	})
 }
 
@@ -90,7 +91,6 @@ func (s *Service) isVoid(x *store.Save) bool { return x.Held && !s.hasSeat(x) }
 
 // compareSaves writes those confirmed saves of this node again that the database has lost.
 func (s *Service) compareSaves(ctx context.Context) {
-	s.rejected.expire()
 	s.unfreed.expire()
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)

@@ -54,8 +54,7 @@ type Service struct {
 	spool     *spool
 	arrivals  arrivals
 	confirmed confirmedSaves
-	rejected  notes[playerIn, uint32] // the tick of the latest save that was deferred or taken
-	retries   database.Patience       // of spooled writes
+	retries   database.Patience // of spooled writes
 
 	lost     atomic.Uint64                 // matches that ended with writes that the spool did not take
 	retaken  atomic.Uint64                 // leases

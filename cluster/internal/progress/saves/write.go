@@ -45,9 +45,6 @@ func (s *Service) writeSave(ctx context.Context, timeout time.Duration, x *store
 	return r, nil
 }
 
-// playerIn names a player of a match.
-type playerIn struct{ match, player string }
-
 // saveOrReject is the last attempt at a save.
 func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) error {
 	r, err := s.save(ctx, timeout, x, reclaim)
@@ -56,9 +53,6 @@ func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *st
 	}
 	if x.Held && r.Outcome != store.SaveDeleted && s.unseat(x) {
 		r.Outcome = store.SaveTaken
-	}
-	if !x.Held && (r.Outcome == store.SaveDeferred || r.Outcome == store.SaveTaken) {
-		s.rejected.update(playerIn{x.Match, x.Player}, func(tick uint32) uint32 { return max(tick, changedAt(x)) })
 	}
 	s.count(x, r.Outcome)
 	return nil

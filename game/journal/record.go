@@ -141,6 +141,7 @@ const (
 	EventDecline
 	EventRedeliver // likewise: the events that wait in the game's state are tried again
 	EventCaughtUp  // Player has connected for the first time since the match was restored
+	EventRestored  // the match continues from a stored state, which may be older than what clients have seen
 )
 
 // Event is one event of a tick as it is journaled.

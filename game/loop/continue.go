@@ -45,14 +45,11 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		return nil, err
 	}
 	core.head.Epoch = cfg.Epoch
-	if cfg.Restored {
-		core.markRestore()
-	}
 	if m, err = assemble(cfg, core, sink); err != nil {
 		return nil, err
 	}
 	m.plan.adopt(core.tick + ticks(grace, core.head.Hz))
-	m.plan.allowRollback()
+	m.plan.allowRollback(cfg.Restored)
 	m.quietness.spare = ticks(MaxQuiet, core.head.Hz)
 	m.emitted = core.tick - min(core.tick, ticks(grace, core.head.Hz))
 	if cfg.Restored {

@@ -155,6 +155,9 @@ func (c *Core) event(e *journal.Event) error {
 		return c.outboxEvent(e)
 	}
 	switch e.Kind {
+	case journal.EventRestored:
+		c.markRestore()
+		return nil
 	case journal.EventSkip, journal.EventDecline, journal.EventRedeliver:
 		return c.causes.Read(e)
 	case journal.EventClock:

@@ -69,16 +69,18 @@ type restoreMark struct {
 	first, latest uint32 // of those states
 }
 
-// markRestore precedes the first checkpoint of a match that is Config.Restored.
-func (c *Core) markRestore() {
-	if !c.has(journal.Format8) {
-		return
+// with returns the mark after a further restore, from a state with the given newest message.
+func (m restoreMark) with(newest uint32) restoreMark {
+	if !m.stored {
+		m.first = newest
 	}
+	return restoreMark{stored: true, first: m.first, latest: newest}
+}
+
+// markRestore applies a journal.EventRestored.
+func (c *Core) markRestore() {
 	for _, p := range c.players {
-		if !p.restored.stored {
-			p.restored = restoreMark{stored: true, first: p.out.next}
-		}
-		p.restored.latest, c.savedFor = p.out.next, 0
+		p.restored = p.restored.with(p.out.next)
 	}
 }
 
@@ -104,12 +106,15 @@ func (c *Core) loadRestoreMarks(r *reader) {
 }
 
 // allowRollback marks all seats as possibly behind their clients.
-func (p *planner) allowRollback() {
+func (p *planner) allowRollback(restored bool) {
 	p.continued = true
+	p.restored = restored && len(p.seats) > 0 && p.core.head.Format.Allows(journal.EventRestored)
 	for _, s := range p.seats {
 		x := p.core.find(s.number)
 		s.behind = rollback{attach: true, command: true, sample: true, restoreMark: x.restored}
-		if !x.restored.stored {
+		if p.restored {
+			s.behind.restoreMark = x.restored.with(x.out.next)
+		} else if !x.restored.stored {
 			s.behind.first, s.behind.latest = x.out.next, x.out.next
 		}
 	}

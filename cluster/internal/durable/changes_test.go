@@ -40,7 +40,7 @@ func (r *rig) wantStored(id, count string, changes int, whole bool) {
 	if err != nil || !strings.HasPrefix(string(x.Saved), `{"Count":`+count+`,`) {
 		r.t.Fatalf("stored %.30s, want the count %s: %v, %v", x.Saved, count, x.Problem, err)
 	}
-	gotWhole := r.count(`SELECT hex(substr(state, 8, 1)) = '01' FROM overtime_matches`) == 1
+	gotWhole := r.count(`SELECT hex(substr(state, 8, 1)) = '01' AND NOT is_base FROM overtime_matches`) == 1
 	if got := r.count(`SELECT COUNT(*) FROM overtime_changes`); changes >= 0 && got != changes || gotWhole != whole {
 		r.t.Fatalf("%d changes, whole %v; want %d, %v", got, gotWhole, changes, whole)
 	}

@@ -27,6 +27,7 @@ type decider func(fencing.Lease, fencing.Request) fencing.Verdict
 type modelLease struct {
 	listed                           bool
 	base, version, deferred, offered int8
+	discarded                        int8
 }
 
 // modelMatch is what has happened to a match, whatever the store has noted.
@@ -37,6 +38,8 @@ type modelMatch struct {
 }
 
 type saveModel struct {
+	schema5 bool // which has one column for written and discarded versions
+
 	current, version int8
 	data             int8 // 10 * writer + version
 	leases           [modelRoute]modelLease
@@ -110,7 +113,7 @@ func (s *saveModel) save(x modelStep, decide decider) {
 	m, name := x.match, func(base int8) string { return strings.TrimPrefix(strconv.Itoa(int(base)), "0") }
 	ask := func() fencing.Verdict {
 		row := s.leases[m]
-		l := fencing.Lease{Listed: row.listed, Base: name(row.base), Version: int64(row.version),
+		l := fencing.Lease{Listed: row.listed, Base: name(row.base), Version: int64(max(row.version, row.discarded)),
 			Deferred: int64(row.deferred)}
 		if s.current == m {
 			l = fencing.Lease{Current: true, Version: int64(s.version)}
@@ -190,14 +193,18 @@ func (s *saveModel) assign(m int8) {
 func (s *saveModel) discard(except int8) {
 	for k := range s.leases {
 		if l := &s.leases[k]; int8(k) != except && l.deferred > 0 {
-			l.version, l.deferred = l.deferred, 0
+			if s.schema5 {
+				l.version, l.deferred = l.deferred, 0
+			} else {
+				l.discarded, l.deferred = l.deferred, 0
+			}
 		}
 	}
 }
 
 // exploreSaves visits all states, or stops at the first violation.
-func exploreSaves(decide decider) (search modelcheck.Search[saveModel, modelStep], violation string) {
-	search.Add(saveModel{}, 0, modelStep{})
+func exploreSaves(start saveModel, decide decider) (search modelcheck.Search[saveModel, modelStep], violation string) {
+	search.Add(start, 0, modelStep{})
 	for i := 0; i < len(search.States); i++ {
 		s := search.States[i]
 		if s.violation != "" {
@@ -212,7 +219,10 @@ func exploreSaves(decide decider) (search modelcheck.Search[saveModel, modelStep
 
 // The model holds in all its states, and both databases do what it does on the paths to a sample of them.
 func TestWhoMayWriteASave(t *testing.T) {
-	search, violation := exploreSaves(fencing.Decide)
+	if _, violation := exploreSaves(saveModel{schema5: true}, fencing.Decide); violation != "" {
+		t.Fatal("schema 5: ", violation)
+	}
+	search, violation := exploreSaves(saveModel{}, fencing.Decide)
 	if violation != "" {
 		t.Fatal(violation)
 	}
@@ -229,7 +239,8 @@ func TestWhoMayWriteASave(t *testing.T) {
 }
 
 func followModel(t *testing.T, s *Store, player string, path []modelStep) {
-	var model saveModel
+	check(t, s.Ping(t.Context()))
+	model := saveModel{schema5: s.Schema() <= PreviousSchema}
 	var leases [modelRoute]int64
 	ctx, data := t.Context(), func(x int8) []byte { return bytes.Repeat([]byte("x"), int(x)) }
 	for k, x := range path {
@@ -286,7 +297,7 @@ func TestModelOfSavesCatchesMutations(t *testing.T) {
 		"listed leases write":           func(x *facts) { x.l.Current = x.l.Current || x.l.Listed },
 		"offers are unknown":            func(x *facts) { x.l.Listed = x.l.Base != "" },
 	} {
-		_, violation := exploreSaves(func(l fencing.Lease, r fencing.Request) fencing.Verdict {
+		_, violation := exploreSaves(saveModel{}, func(l fencing.Lease, r fencing.Request) fencing.Verdict {
 			x := facts{l, r}
 			mutate(&x)
 			return fencing.Decide(x.l, x.r)

@@ -12,6 +12,10 @@ type layout interface {
 	setSave(args []any, x Stored) (string, []any)
 	setDeferred(args []any, x Stored) (string, []any)
 
+	// noteLastWrite records the version of a lease that ceases to be the current one. lastWrite returns it, or 0.
+	noteLastWrite(c *conn, x Lease, version int64)
+	lastWrite(c *conn, x Lease) int64
+
 	// insertGrant reports false if the id is taken.
 	insertGrant(c *conn, g *grantRow) bool
 	// completeGrants reads what the rows of some grants lack.
@@ -38,6 +42,8 @@ type expressions struct {
 	save string // the columns for saveColumns
 	base string // of a match, for readState
 
+	discarded string // the column of a lease for the version of a deferred save that was discarded
+
 	release, refusal string // of a grant
 	offered, queued  string // conditions: it is on offer, or in the backlog
 	position         string // in the backlog
@@ -62,7 +68,7 @@ var expressions6 = expressions{
 	release: `game_versions`, refusal: `refusal_code`,
 	offered: `settled = 0 AND backlog = 0`, queued: `settled = 0 AND backlog > 0`,
 	position: `backlog`, setPosition: `backlog = $1`, first: `backlog`, last: `backlog DESC`,
-	reopen: `settled = 0, backlog = 0`, base: `is_base`,
+	reopen: `settled = 0, backlog = 0`, base: `is_base`, discarded: `discarded`,
 }
 
 func (schema6) expressions() *expressions { return &expressions6 }
@@ -86,6 +92,18 @@ func (schema6) setSave(args []any, x Stored) (string, []any) {
 func (schema6) setDeferred(args []any, x Stored) (string, []any) {
 	data, note := SplitNote(x.Data)
 	return bind(args, `data = %s, note = %s, versions = %s`, data, note, x.Versions.text())
+}
+
+func (schema6) noteLastWrite(c *conn, x Lease, version int64) {
+	c.queue(`INSERT INTO overtime_last_writes (lease, match_id, version, revoked) VALUES ($1, $2, $3, $4)
+		ON CONFLICT (lease, match_id) DO UPDATE SET version = excluded.version, revoked = excluded.revoked`,
+		x.Lease, x.Match, version, now())
+}
+
+func (schema6) lastWrite(c *conn, x Lease) (version int64) {
+	c.row(`SELECT version FROM overtime_last_writes WHERE lease = $1 AND match_id = $2`, []any{x.Lease, x.Match},
+		&version)
+	return version
 }
 
 func (schema6) insertGrant(c *conn, g *grantRow) bool {
@@ -142,6 +160,7 @@ func (schema6) stateColumns(state []byte, part Part) ([]string, []any) {
 func (schema6) readState(state []byte, base bool) ([]byte, bool) { return state, base }
 
 func (schema6) prune(c *conn) {
+	c.exec(`DELETE FROM overtime_last_writes WHERE revoked < $1`, now()-lastWriteLife.Milliseconds())
 	c.exec(`DELETE FROM overtime_rating_changes WHERE applied < $1`, now()-changeLife.Milliseconds())
 	c.exec(`DELETE FROM overtime_board_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
 }

@@ -28,7 +28,7 @@ type Save struct {
 	Accounts map[string]string `json:"-"` // for RepeatMoves, if the database has lost the lease
 
 	// Paying says that Data may have the payment for a grant that is not decided yet. The store does not keep such a
-	// save if it is deferred, since discardDeferred would make it look written to Forfeit.
+	// save if it is deferred, since in schema 5 discardDeferred would make it look written to Forfeit.
 	Paying bool `json:"-"`
 }
 
@@ -129,8 +129,10 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome, leased bool) {
 	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
 	var l fencing.Lease
-	l.Listed = c.row(`SELECT base, version, deferred FROM overtime_leases`+where, []any{row.owner, row.game, x.Lease},
-		&l.Base, &l.Version, &l.Deferred)
+	var discarded int64
+	l.Listed = c.row(`SELECT base, version, deferred, `+c.sql().discarded+` FROM overtime_leases`+where,
+		[]any{row.owner, row.game, x.Lease}, &l.Base, &l.Version, &l.Deferred, &discarded)
+	l.Version = max(l.Version, discarded)
 	switch fencing.Decide(l, fencing.Request{Version: x.Version, Stored: row.hash(), Reclaim: reclaim}) {
 	case fencing.Take:
 		c.take(row, x.Lease, l.Base)
@@ -155,29 +157,9 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome
 	return SaveTaken, false
 }
 
-// Forfeit decides on a payment in a save that has lost its lease. paid tells whether a version has the payment. Unless
-// the lease has written such a version, it ends for good, so that neither this save nor a later one stores the payment.
-func (s *Store) Forfeit(ctx context.Context, x *Save, paid func(version int64) bool) (forfeited bool, err error) {
-	err = s.update(ctx, func(c *conn) {
-		forfeited = false
-		row := c.touchSave(x.Player, x.Game)
-		if row.Lease.Lease == x.Lease { // it has come back meanwhile
-			c.writeSave(row, x)
-			return
-		}
-		const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
-		var written int64
-		key := []any{row.owner, row.game, x.Lease}
-		if forfeited = !c.row(`SELECT version FROM overtime_leases`+where, key, &written) || !paid(written); forfeited {
-			c.exec(`UPDATE overtime_leases SET base = 'ended', deferred = 0, data = NULL`+where, key...)
-		}
-	})
-	return forfeited, err
-}
-
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.
 func (c *conn) discardDeferred(row saveRow, except int64) {
-	c.exec(`UPDATE overtime_leases SET version = deferred, deferred = 0, data = NULL
+	c.exec(`UPDATE overtime_leases SET `+c.sql().discarded+` = deferred, deferred = 0, data = NULL
 		WHERE player = $1 AND game = $2 AND deferred > 0 AND lease <> $3`, row.owner, row.game, except)
 }
 
@@ -409,6 +391,7 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 		return true
 	}
 	if row.Lease.Lease != 0 {
+		c.noteRevoked(row)
 		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, $6, $7)`+onLease+`version = excluded.version`,
 			row.owner, row.game, row.Lease.Lease, row.Match, row.version, offered, current)
 	}

@@ -77,6 +77,10 @@ var migrations = []string{`
 	ALTER TABLE overtime_saves ADD COLUMN has_defaults BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_saves ADD COLUMN note TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_leases ADD COLUMN note TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_leases ADD COLUMN discarded BIGINT NOT NULL DEFAULT 0;
+	CREATE TABLE overtime_last_writes (
+		lease BIGINT NOT NULL, match_id TEXT NOT NULL, version BIGINT NOT NULL, revoked BIGINT NOT NULL,
+		PRIMARY KEY (lease, match_id));
 	ALTER TABLE overtime_grants RENAME COLUMN refusal TO refusal_code;
 	ALTER TABLE overtime_grants ADD COLUMN note TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_grants ADD COLUMN game_versions TEXT NOT NULL DEFAULT '';
@@ -109,7 +113,7 @@ var tables = []table{
 	{"overtime_bans", 1, "player, reason, expires"},
 	{"overtime_counters", 1, "name, value"},
 	{"overtime_leases", 2, "player, game, lease, match_id, version, offered, base, deferred, data, versions, " +
-		"receipts, note"},
+		"receipts, note, discarded"},
 	{"overtime_deleted", 2, "hash, match_id, round, deleted"},
 	{"overtime_matches", 3, "due, " + matchColumns + ", state, is_base"},
 	{"overtime_seats", 3, "player, match_id"},
@@ -121,6 +125,7 @@ var tables = []table{
 	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied"},
 	{"overtime_board_writes", 6, "hash, digest, applied"},
 	{"overtime_expiry", 6, "counts_from"},
+	{"overtime_last_writes", 6, "lease, match_id, version, revoked"},
 }
 
 // tablesOf returns the tables that a schema has.

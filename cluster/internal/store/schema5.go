@@ -14,6 +14,8 @@ import (
 type schema5 struct{}
 
 var expressions5 = expressions{
+	discarded: `version`, // so it looks written
+
 	note: `''`, save: `data, '', COALESCE(versions, ''), CASE WHEN versions LIKE '% ' THEN 1 ELSE 0 END`,
 	release: `''`, refusal: `refusal`,
 	offered: `settled = 0`, queued: `settled < 0`,
@@ -110,6 +112,10 @@ func (schema5) boardWrite(c *conn, key string) (digest int64) {
 func (schema5) claimBoardWrite(c *conn, key string, digest int64) bool {
 	return c.exec(insertApplied+` VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`, boardPrefix+key, digest, now()) == 1
 }
+
+func (schema5) noteLastWrite(*conn, Lease, int64) {}
+
+func (schema5) lastWrite(*conn, Lease) int64 { return 0 }
 
 func (schema5) prune(c *conn) {
 	c.repairGrants()

@@ -124,6 +124,17 @@ func (h host) SetSender(index int, request []byte, payers []string) {
 // CallCount implements cause.Calls.
 func (h host) CallCount() int { return len(h.c.progress.Calls) }
 
+// QueueGrant implements calls.GrantQueue.
+func (h host) QueueGrant(call game.Call) { h.c.addCall(call) }
+
+// RequestBytes implements calls.GrantQueue.
+func (h host) RequestBytes() (n int) {
+	for i := range h.c.progress.Calls {
+		n += len(h.c.progress.Calls[i].Request)
+	}
+	return n
+}
+
 var errNoOutbox = errors.New("the match began while a node ran an older release of Overtime, or without a server")
 
 func (c *Core) admitCall(call *game.Call) error {
@@ -151,6 +162,9 @@ func (c *Core) noteAnswer(e *journal.Event) error {
 		if call := &c.progress.Calls[i]; call.Number == e.Number && !call.answered() {
 			call.status, call.reply, c.outboxChanged = callStatus(e.Data[0]), slices.Clone(e.Data[1:]), true
 			call.code = e.Refusal
+			if call.Service == game.GrantService && !c.head.World { // a long queue may follow
+				break
+			}
 		}
 	}
 	return nil

@@ -40,6 +40,14 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 			parcelPost.Send(t, "z", parcel{Item: "sword"})
 		case "own":
 			parcelPost.Send(t, players, parcel{Item: "sword"})
+		case "flood":
+			for range game.MaxPendingWrites {
+				parcelPost.SendFrom(t, "z", "z", parcel{})
+			}
+		case "bulk":
+			for range 20 << 20 / game.MaxGrantData {
+				parcelPost.SendFrom(t, "z", "z", parcel{Item: strings.Repeat("x", game.MaxGrantData-40)})
+			}
 		case "from":
 			parcelPost.SendFrom(t, players, "z", parcel{Amount: 10})
 		}
@@ -179,6 +187,24 @@ func TestSenderOfAGrant(t *testing.T) {
 		if got := postedBy(t, 3, strings.Split(script, "; ")...); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)
 		}
+	}
+}
+
+func TestQueuedGrantKeepsItsPayers(t *testing.T) {
+	for script, want := range map[string]string{
+		"step flood pay:b send":           "b",
+		"step flood pay:ab send":          "[a b]",
+		"command flood unsheathe:b sword": "a[b]",
+	} {
+		if got := strings.TrimLeft(postedBy(t, 3, script), "z "); got != want {
+			t.Errorf("%s: got %s, want %s", script, got, want)
+		}
+	}
+}
+
+func TestQueueOfGrantsIsBounded(t *testing.T) {
+	if got := strings.Count(postedBy(t, 1, "step bulk"), "z") * game.MaxGrantData; got < 16<<20 || got > 18<<20 {
+		t.Errorf("%d bytes are pending", got)
 	}
 }
 

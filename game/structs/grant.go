@@ -23,7 +23,7 @@ type Grant[T any] struct {
 // SendFrom gives a value to the player with the ID to, and returns at once; see [game.Tick.Grant]. from is the ID of
 // the player who pays for it, or "" for a reward. Take the value out of their save in the same tick: the grant then
 // fails if that change cannot be stored. A refund goes to them, even if they have left. Unless the game has a
-// [GrantOutcome], a grant that exceeds [game.MaxPendingWrites] is sent later, and no longer depends on that change.
+// [GrantOutcome], a grant that exceeds [game.MaxPendingWrites] is sent later.
 //
 // SendFrom panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
 func (g Grant[T]) SendFrom(t *Tick, from, to string, value T) {

@@ -35,14 +35,46 @@ func (m *match) sendGrant(g game.Grant, refund bool) {
 	if err == nil {
 		return
 	}
-	queue := &m.deferred.Refused
-	room := len(*queue) < maxTimers && m.backlog.grants+len(c.Request) <= maxWaitingBytes
-	if errors.Is(err, calls.ErrCrowded) && room && m.handler(onGrantOutcome, g.Kind) == nil && m.amended() {
-		*queue = append(*queue, m.newRefusal(grantQueued, c, ""))
-		m.backlog.grants += len(c.Request)
-		return
+	waits := errors.Is(err, calls.ErrCrowded) && m.handler(onGrantOutcome, g.Kind) == nil && m.amended()
+	if !waits || !m.queueGrant(c) {
+		m.tick.refuse(c, err)
 	}
-	m.tick.refuse(c, err)
+}
+
+// queueGrant reports false if the queue is full.
+func (m *match) queueGrant(c game.Call) bool {
+	b := &m.backlog
+	if host := m.hostQueue(); host != nil {
+		if b.requests == 0 {
+			b.requests = host.RequestBytes()
+		}
+		if m.recorder().Calls.CallCount() >= game.MaxPendingWrites+maxTimers ||
+			b.requests+len(c.Request) > calls.MaxPendingWriteData+maxWaitingBytes {
+			return false
+		}
+		host.QueueGrant(c)
+		b.requests += len(c.Request)
+		return true
+	}
+	if len(m.deferred.Refused) >= maxTimers || b.grants+len(c.Request) > maxWaitingBytes {
+		return false
+	}
+	m.deferred.Refused = append(m.deferred.Refused, m.newRefusal(grantQueued, c, ""))
+	b.grants += len(c.Request)
+	return true
+}
+
+// hostQueue returns the host if a payment can fail there. Its node must then see a grant from the tick of the payment
+// on, to keep the paying saves. It returns nil while grants that were queued in an earlier format have to go first.
+func (m *match) hostQueue() calls.GrantQueue {
+	r := m.recorder()
+	if r == nil || !m.deferred.Format8 || !m.rules.Def.Saves || m.backlog.grants > 0 {
+		return nil
+	}
+	if host, ok := r.Calls.(calls.GrantQueue); ok && r.Calls.SharesSaves() {
+		return host
+	}
+	return nil
 }
 
 // sendQueuedGrants begins a Step, so that they go before its own.

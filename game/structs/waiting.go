@@ -25,6 +25,7 @@ var errNoHandler = errors.New("this version of the game has no handler for it")
 // backlog is valid for one Step.
 type backlog struct {
 	grants    int  // bytes of those that are queued
+	requests  int  // bytes of the host's pending calls, once it has queued a grant
 	needsRoom bool // an event waits for room in a save
 }
 

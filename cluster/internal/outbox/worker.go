@@ -83,7 +83,7 @@ func (w *worker) run() {
 		over := closed(w.match.Done()) // first: the Info is then the last one
 		pending := w.match.Info().Pending
 		w.queueEvents(pending.Events)
-		w.startCalls(pending.Calls, w.match.Synced())
+		w.startCalls(pending.Calls, w.match.Synced(), game.MaxPendingWrites)
 		var retry <-chan time.Time
 		switch {
 		case over:
@@ -113,10 +113,10 @@ func (w *worker) leave() {
 	pending := w.match.Info().Pending
 	w.queueEvents(pending.Events)
 	if w.match.Exit().Remains() == host.Nothing {
-		w.startCalls(pending.Calls, math.MaxUint32) // no file is left to wait for
+		w.startCalls(pending.Calls, math.MaxUint32, math.MaxInt) // no file is left to wait for, and no later pass
 		w.timeCalls()
 	} else {
-		w.startCalls(nil, 0)
+		w.startCalls(nil, 0, 0)
 	}
 	w.spooling.Wait()
 	w.d.retire(w, true)
@@ -132,14 +132,19 @@ func (w *worker) finished(calls []loop.Call) bool {
 }
 
 // startCalls starts the new calls whose ticks are synced, and cancels those that are no longer pending. A grant
-// waits for the previous one to the same player, so that the store has them in order.
-func (w *worker) startCalls(pending []loop.Call, synced uint32) {
+// waits for the previous one to the same player, so that the store has them in order. Up to room grants run.
+func (w *worker) startCalls(pending []loop.Call, synced uint32, room int) {
 	var waiting int64
 	for i := range pending {
 		c := &pending[i]
 		a := w.calls[c.Number]
 		if a == nil && !c.ReadOnly && c.Tick > synced {
 			continue
+		}
+		if c.Service == game.GrantService && (a == nil || !a.returned.Load()) {
+			if room--; room < 0 && a == nil {
+				continue
+			}
 		}
 		if a == nil {
 			a = w.start(*c)

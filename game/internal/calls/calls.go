@@ -15,6 +15,14 @@ import (
 // ErrCrowded is wrapped by the error of Admit for a call that fits once others are answered.
 var ErrCrowded = errors.New("too many calls are waiting")
 
+// A GrantQueue is a host that can keep grants pending beyond the limits of Admit. Its caller bounds them.
+type GrantQueue interface {
+	// QueueGrant adds a call that has failed with ErrCrowded, and keeps its bytes.
+	QueueGrant(game.Call)
+	// RequestBytes returns the size of all pending requests.
+	RequestBytes() int
+}
+
 // Reasons for which a grant is refused, as the texts of the store begin.
 const (
 	NoPlayer = "the player is unknown, or has been deleted"
@@ -40,7 +48,7 @@ func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 	count, bytes := 1, size(call)
 	maxCount, maxBytes := game.MaxPendingCalls, game.MaxPendingData
 	if BuiltIn(call) {
-		maxCount, maxBytes = game.MaxPendingWrites, maxPendingWriteData
+		maxCount, maxBytes = game.MaxPendingWrites, MaxPendingWriteData
 	} else if !slices.Contains(def.Services, call.Service) {
 		return errors.New("the game does not declare service " + call.Service)
 	}
@@ -53,6 +61,9 @@ func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 	for other := range pending {
 		if other.Service == call.Service {
 			count, bytes = count+1, bytes+size(other)
+		}
+		if count > maxCount || bytes > maxBytes {
+			break
 		}
 	}
 	if count > maxCount || bytes > maxBytes {
@@ -76,8 +87,8 @@ func LargeInvocationReply() error {
 	return fmt.Errorf("the invocation was handled, but its reply has more than %d bytes", game.MaxCallData)
 }
 
-// maxPendingWriteData is game.MaxPendingData for a built-in service.
-const maxPendingWriteData = 1 << 20
+// MaxPendingWriteData is game.MaxPendingData for a built-in service.
+const MaxPendingWriteData = 1 << 20
 
 // BuiltIn reports whether a call is a grant or a write to a board.
 func BuiltIn(c *game.Call) bool {

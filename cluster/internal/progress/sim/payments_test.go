@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ var payStall = structs.Method[struct{}, bool]{Name: "pay"}
 // stall returns the game. style says how it names the payer, or when it refunds.
 func stall(style string) game.Def {
 	type tick = structs.Tick
+	style, crowded := strings.CutPrefix(style, "crowded ")
 	steps, rules := structs.Grant[int32]{Name: "steps"}, new(fairWorld).rules()
 	rules.Def = game.Def{Name: "stall", Version: 1, Hz: 5, Seats: 8, SeatHold: 5, Exact: true, Saves: true,
 		Named: func(string) ([]byte, error) { return nil, nil }}
@@ -33,18 +35,19 @@ func stall(style string) game.Def {
 			m.bag(player).Steps += n
 			return nil
 		}),
-		structs.GrantOutcome(steps, func(m *fair, _ *tick, _ string, n int32, err error) {
-			if b := m.bag(m.Asked); b != nil && (errors.Is(err, game.ErrCallRefused) || err != nil && style == "refund") {
-				b.Steps += n
-			}
-		}),
 		structs.Handle(fillBags, func(m *fair, _ *tick, full bool) (bool, error) {
 			m.Guests[0].Bag.Full = full
 			return true, nil
 		}),
 		structs.Handle(payStall, func(m *fair, t *tick, _ struct{}) (bool, error) {
 			m.Asked = m.Guests[0].Number
-			if style == "unnamed" { // the grant is more than the save has lost, so it has payers but no sender
+			for k := 0; crowded && k < game.MaxPendingWrites; k++ {
+				steps.SendFrom(t, "", "no such player", 0)
+			}
+			if style == "joint" {
+				m.Guests[1].Bag.Steps -= 5
+			}
+			if style == "unnamed" || style == "joint" { // no save loses all of it, so it has payers but no sender
 				m.Guests[0].Bag.Steps -= 5
 				steps.Send(t, "gb", 10)
 			} else {
@@ -53,6 +56,15 @@ func stall(style string) game.Def {
 			}
 			return true, nil
 		}),
+	}
+	if !crowded { // with this handler, a grant is refused instead of queued
+		outcome := structs.GrantOutcome(steps, func(m *fair, _ *tick, _ string, n int32, err error) {
+			refund := errors.Is(err, game.ErrCallRefused) || err != nil && style == "refund"
+			if b := m.bag(m.Asked); b != nil && refund {
+				b.Steps += n
+			}
+		})
+		rules.Handlers = append(rules.Handlers, outcome)
 	}
 	return rules.Game()
 }
@@ -132,4 +144,37 @@ func payWithTwoTabs(sim *simtest.World, style string, steps []string) (balances 
 		balances[k] = b.Steps
 	}
 	return balances
+}
+
+// The grant is sent while the match has as many on their way as it may.
+func TestSimQueuedGrantStandsOrFallsWithItsPayment(t *testing.T) {
+	for _, c := range []struct {
+		style string
+		steps []string
+		want  [2]int32
+	}{
+		{"crowded named", []string{"change2", "pay", "close1", "close2"}, [2]int32{100, 100}},
+		{"crowded unnamed", []string{"change2", "pay", "close1", "close2"}, [2]int32{100, 100}},
+		{"crowded unnamed", []string{"close2", "pay", "close1"}, [2]int32{95, 110}},
+	} {
+		t.Run(fmt.Sprint(c.style, c.steps), func(t *testing.T) {
+			if testing.Short() && c.steps[0] == "change2" {
+				t.Skip("each of 4,096 grants tries to write the save")
+			}
+			simtest.Seeds(t, 1, func(sim *simtest.World) {
+				if got := payWithTwoTabs(sim, c.style, c.steps); got != c.want {
+					sim.T.Errorf("the players have %v, want %v", got, c.want)
+				}
+			})
+		})
+	}
+}
+
+// This is a limit that SURVIVAL.md states: "gb" has paid for a grant that fails because of "ga". Nothing is duplicated.
+func TestSimJointGrantFailsWithOnePayer(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		if got := payWithTwoTabs(sim, "joint", []string{"pay", "close1", "close2"}); got != [2]int32{100, 95} {
+			sim.T.Errorf("the players have %v", got)
+		}
+	})
 }

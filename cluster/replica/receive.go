@@ -59,7 +59,8 @@ func (s *Standby) begin(dst []byte, m *Message) ([]byte, error) {
 		s.since = m.Since
 		s.adopt()
 		if newOwner && s.def.Exact && !s.upgrades() { // records may come, even before differences
-			_ = s.makeCore() // after the acknowledgement, loading would count as slowness; the first record reports an error
+			// After the acknowledgement, loading would count as slowness. The first record reports an error.
+			_ = s.makeCore()
 		}
 	}
 	switch {

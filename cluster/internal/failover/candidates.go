@@ -221,10 +221,9 @@ func (g *group) forgetOffers(r guard.Record) {
 // noWitnessFor is how long a match waits for another node in place of a lost witness before it does without one, ms.
 const noWitnessFor = 3000
 
-// dropWitness does without a witness where there is no node for one, as in a cluster of three that has lost a node. A list of three with a lost
-// witness survives nothing: neither can the standby take over by itself, nor the owner go on when the standby dies. So the two decide on a list of
-// two, which an owner changes by itself. It is called with every answer to the search for candidates; witness is what
-// was found.
+// dropWitness does without a witness where there is no node for one, as in a cluster of three that has lost a node.
+// With a lost witness, a list of three survives the crash of neither other member. So those decide on a list of two,
+// which an owner changes by itself. It is called after every search for candidates; witness is what was found.
 func (g *group) dropWitness(witness string) {
 	now, l := g.now(), g.guard.List()
 	linkLost := g.running != nil && witness == "" && l.Witness != "" && l.Standby != "" && g.guard.Record().Need == guard.NeedWitness

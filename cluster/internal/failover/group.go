@@ -72,18 +72,18 @@ type group struct {
 
 // ownerTerm is what an owner has noticed since it took the match over. A node may own a match several times.
 type ownerTerm struct {
-	logged         uint32                            // last tick sent to the standby; a quiet match may have stepped further
-	released       uint32                            // last tick released
-	caughtUpAt     int64                             // when all that was stepped had been released, last
-	redirectedAt   int64                             // caughtUpAt, when players were sent away last
-	offered        [2]string                         // standby and witness that were offered last
-	noWitnessSince int64                             // since when there is no node in place of a witness that is lost; 0: there is one
-	releasing      bool                              // the match is to stop with this node, and takes no new members
-	awaitsLoad     bool                              // see waitForLoading
-	refusedBy      string                            // the last node that could not load the match
-	resigned       struct{ standby, witness string } // the last members that gave up these seats
-	delay          standbyDelay                      // of the standby
-	pacer          pacer                             // of moves
+	logged         uint32       // last tick sent to the standby; a quiet match may have stepped further
+	released       uint32       // last tick released
+	caughtUpAt     int64        // when all that was stepped had been released, last
+	redirectedAt   int64        // caughtUpAt, when players were sent away last
+	offered        [2]string    // standby and witness that were offered last
+	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
+	releasing      bool         // the match is to stop with this node, and takes no new members
+	awaitsLoad     bool         // see waitForLoading
+	refusedBy      string       // the last node that could not load the match
+	resigned       resigners    // the last members that gave up these seats
+	delay          standbyDelay // of the standby
+	pacer          pacer        // of moves
 	help           candidateHelp
 }
 

@@ -53,6 +53,9 @@ func (f *Failover) resign(ctx context.Context, seats []seat) (done bool) {
 	return !waits.Load()
 }
 
+// resigners are the nodes that have resigned from the seats of a match.
+type resigners struct{ standby, witness string }
+
 // seat is this node's place in a match whose owner stays.
 type seat struct {
 	owner   string

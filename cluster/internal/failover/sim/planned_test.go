@@ -77,7 +77,8 @@ func plannedSteps() []plannedStep {
 	upgrade.done = func(r *stepRun, now *guard.Record) bool { return now.Standby == r.nodes[asWitness].ID }
 	return []plannedStep{
 		birth, slowBirth, inexact, upgrade, slowStop,
-		moveTo(asStandby, "handover", 3), moveTo(asWitness, "migration to the witness", 3), moveTo(asSpare, "migration", 4),
+		moveTo(asStandby, "handover", 3), moveTo(asWitness, "migration to the witness", 3),
+		moveTo(asSpare, "migration", 4),
 		stopOf(asOwner, 3), stopOf(asStandby, 3), stopOf(asWitness, 3),
 		stopOf(asOwner, 4), stopOf(asStandby, 4), stopOf(asWitness, 4),
 	}

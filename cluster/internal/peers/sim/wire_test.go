@@ -99,7 +99,7 @@ func TestSimRefusedNodeDoesNotStartAlone(t *testing.T) {
 		w.Change = func(c *cluster.Config) {
 			if c.TwoNodes = cluster.TwoNodesAvailable; w.Started == 1 {
 				gossip := nodetest.Env(c).Gossip
-				nodetest.Env(c).Gossip = func(m *member.Config) { gossip(m); m.Meta.Wire = 1 }
+				nodetest.Env(c).Gossip = func(m *member.Config) { gossip(m); m.Meta.Wire, m.Admit = 1, nil }
 			}
 		}
 		old, n := w.Add(), w.Add()

@@ -50,7 +50,8 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	if err := announceAdmin(&cfg, &o); err != nil {
 		return ctx, cfg, err
 	}
-	if cfg.Store == "" || strings.EqualFold(cfg.Store, "off") { // an earlier release may share the author's own database
+	// An earlier release may share the author's own database.
+	if cfg.Store == "" || strings.EqualFold(cfg.Store, "off") {
 		cfg.ConfirmFormat = int(journal.Latest())
 	}
 	if err := keepPlayers(&cfg, &o); err != nil {

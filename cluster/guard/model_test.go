@@ -215,7 +215,8 @@ func (n *modelNode) encode() string {
 	val(g.vote)
 	num(g.term)
 	num(g.index)
-	bits(g.owning, g.sealed, g.rival, g.stalled, g.counts, g.learner, g.copies, g.frozen, g.suspect, g.newS.enlisted, g.newW.enlisted, g.mute, g.asked, g.waits, g.over,
+	bits(g.owning, g.sealed, g.rival, g.stalled, g.counts, g.learner, g.copies, g.frozen, g.suspect,
+		g.newS.enlisted, g.newW.enlisted, g.mute, g.asked, g.waits, g.over,
 		g.newS.holds, g.newS.close, g.pairs, g.inherits && !g.counts)
 	num(g.ack)
 	num(g.released)
@@ -278,7 +279,8 @@ func (g *Guard) normal() {
 	}
 	slices.SortFunc(g.peers, func(a, b peer) int { return cmp.Compare(a.id, b.id) })
 	for k := range g.timers {
-		if t := timer(k); !slices.Contains(explored, t) && t != timerAwait || t == timerRetry && (g.prop.phase != preparing && g.prop.phase != prepared || g.prop.waited) {
+		if t := timer(k); !slices.Contains(explored, t) && t != timerAwait ||
+			t == timerRetry && (g.prop.phase != preparing && g.prop.phase != prepared || g.prop.waited) {
 			g.stop(t)
 		}
 	}

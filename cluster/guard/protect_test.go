@@ -54,7 +54,9 @@ func TestModelOfPlannedSteps(t *testing.T) {
 	t.Run("each step", func(t *testing.T) {
 		explore(t, planned(0, 1), " standby", " witness", " move", " hand-over")
 	})
-	t.Run("the witness takes a copy", func(t *testing.T) { explore(t, planned(promotesWitness, 1), " standby", " move") })
+	t.Run("the witness takes a copy", func(t *testing.T) {
+		explore(t, planned(promotesWitness, 1), " standby", " move")
+	})
 	t.Run("the witness is dropped", func(t *testing.T) { explore(t, planned(dropsWitness, 1), " witness") })
 	t.Run("two steps", func(t *testing.T) {
 		explore(t, planned(newStandby|migrates|handsOver|promotesWitness, 2), " hand-over standby", " move standby")

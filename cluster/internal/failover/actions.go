@@ -130,7 +130,7 @@ func (g *group) publish(r guard.Record) {
 		return
 	}
 	url := ""
-	imminent := r.Need == guard.NeedCatchUp && (r.Witness != "" || g.f.cfg.Available) // so that the first welcome has it
+	imminent := r.Need == guard.NeedCatchUp && (r.Witness != "" || g.f.cfg.Available) // for the first welcome
 	if r.Protected || imminent {
 		url = g.f.peers.DirectURL(r.Standby)
 	}

@@ -70,8 +70,14 @@ func (g *group) allAnswered() bool {
 	return !slices.ContainsFunc(g.f.scheduler.Successors(), func(id string) bool {
 		_, late := g.unresponsiveTill[id]
 		status := g.f.peers.Status(id)
-		return status == peers.Unreachable || status == peers.Alive && late && id != g.refusedBy
+		return status == peers.Unreachable || status == peers.Alive && late && !slices.Contains(g.refusedBy, id)
 	})
+}
+
+// noteRefusal remembers that a node cannot load the match, for as long as that node lives.
+func (g *group) noteRefusal(node string) {
+	stale := func(id string) bool { return id == node || g.f.peers.Status(id) >= peers.Dead }
+	g.refusedBy = append(slices.DeleteFunc(g.refusedBy, stale), node)
 }
 
 // replaceDraining has standbys and witnesses replaced that are about to leave.

@@ -80,7 +80,7 @@ type ownerTerm struct {
 	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
 	releasing      bool         // the match is to stop with this node, and takes no new members
 	awaitsLoad     bool         // see waitForLoading
-	refusedBy      string       // the last node that could not load the match
+	refusedBy      []string     // the nodes that could not load the match
 	resigned       resigners    // the last members that gave up these seats
 	delay          standbyDelay // of the standby
 	pacer          pacer        // of moves
@@ -245,8 +245,9 @@ func (g *group) replica(from string, b []byte) {
 		if g.source != nil {
 			err := g.source.Receive(from, &m)
 			if g.logDivergence(err); errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
-				g.refusedBy = from
-				if r := g.guard.Record(); r.Standby == from && r.Protected { // it may hold the match as it was handed over
+				g.noteRefusal(from)
+				// It may hold the match as it was handed over.
+				if r := g.guard.Record(); r.Standby == from && r.Protected {
 					g.guard.AwaitStandby(g.now(), true)
 				}
 				g.guard.Unable(g.now(), from)

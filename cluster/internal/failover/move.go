@@ -3,6 +3,7 @@ package failover
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/replica"
@@ -43,7 +44,7 @@ func (g *group) moveReady(target string) {
 func (g *group) moveFailed(target string) {
 	g.pacer.failed = g.now()
 	g.thaw() // it may have been waiting for the target
-	if target == g.refusedBy {
+	if slices.Contains(g.refusedBy, target) {
 		g.moveDone(replica.ErrRefused)
 		return
 	}

@@ -53,8 +53,12 @@ func (g *group) standbyConfig() replica.StandbyConfig {
 	}
 }
 
-// checkPause is how many times its own duration lies between a check of the copy and the next.
-const checkPause = 20
+// Between two checks of the copy lies checkPause times the duration of one, but no more than maxCheckPause ms: a state
+// that this version cannot load counts as protected until the next.
+const (
+	checkPause    = 20
+	maxCheckPause = 2000
+)
 
 // checkInBackground is replica.StandbyConfig.Background.
 func (g *group) checkInBackground(check func()) {
@@ -65,7 +69,7 @@ func (g *group) checkInBackground(check func()) {
 	g.nextCheck.Store(math.MaxInt64)
 	g.f.peers.Go(func() {
 		check()
-		g.nextCheck.Store(g.now() + checkPause*(g.now()-began))
+		g.nextCheck.Store(g.now() + min(checkPause*(g.now()-began), maxCheckPause))
 	})
 }
 

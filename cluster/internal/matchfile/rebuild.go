@@ -161,7 +161,8 @@ func (f *File) afterMigration(core *loop.Core, records []journal.Record) []journ
 		for k := range records[i].Events {
 			if e := &records[i].Events[k]; e.Join.Save != "" {
 				save := string(e.Marks.Attach([]byte(e.Join.Save)))
-				e.Join.Save, e.Marks = journal.RemarkSave(save, f.Header.Version, core.Header().Version), journal.Marks{}
+				e.Join.Save = journal.RemarkSave(save, f.Header.Version, core.Header().Version)
+				e.Marks = journal.Marks{}
 			}
 		}
 	}

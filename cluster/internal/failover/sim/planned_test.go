@@ -271,3 +271,17 @@ func TestSimTargetCannotStart(t *testing.T) {
 		w.CheckHistories()
 	})
 }
+
+// A match survives a crash at the moment at which its creation is acknowledged.
+func TestSimCrashAfterTheAcknowledgement(t *testing.T) {
+	for _, load := range []time.Duration{0, 1800 * time.Millisecond} {
+		simtest.Seeds(t, 3, func(w *simtest.World) {
+			r := prepareStep(w, plannedStep{nodes: 3, birth: true, load: load})
+			r.match = w.Create(r.nodes[0], 1)
+			w.Kill(w.ByID(r.record().Owner))
+			if !r.plays() {
+				w.Fail("the match is lost%s", w.Dump(r.match))
+			}
+		})
+	}
+}

@@ -1,10 +1,13 @@
 package sim
 
 import (
+	"errors"
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
 )
 
 // A drained node that still runs stays the standby if no other node can be.
@@ -53,4 +56,27 @@ func TestSimStandbyWaitsForASilentSuccessor(t *testing.T) {
 			r.onMessage.Store(nil)
 		})
 	}
+}
+
+// A stopping standby does not wait for successors that cannot load the match.
+func TestSimStandbyDoesNotWaitForRefusingNodes(t *testing.T) {
+	simtest.Seeds(t, 2, func(w *simtest.World) {
+		w.Grow(2)
+		m := w.CreateOn(w.Nodes[0], 1)
+		w.Change = func(c *cluster.Config) {
+			def, create := &c.Games[0], c.Games[0].New
+			def.Version, def.Loads = 2, []uint32{1}
+			def.New = func(s game.Setup) (game.Match, error) {
+				if s.Saved != 0 {
+					return nil, errors.New("the level is missing")
+				}
+				return create(s)
+			}
+		}
+		w.Grow(2)
+		time.Sleep(3 * time.Second)
+		if took := w.StopAll(w.Nodes[1]); took > 10*time.Second {
+			w.Fail("the stop took %v%s", took, w.Dump(m))
+		}
+	})
 }

@@ -269,7 +269,7 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	if err != nil {
 		return "", "", err
 	}
-	// The seats are free. This records that the players are on their way, and waits until the match is protected.
+	// The seats are free. This records that the players are on their way.
 	_, err = c.expect(ctx, made.ID, p)
 	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrNotFound) {
 		c.peers.Go(func() { c.drop(made.ID) })

@@ -24,6 +24,12 @@ type nodeProblem struct {
 	Text string `json:"text"`
 }
 
+// reportedProblem is a nodeProblem between nodes.
+type reportedProblem struct {
+	nodeProblem
+	Key string `json:"key,omitempty"` // of problems with the same key, only the first node's is listed
+}
+
 type problemList struct {
 	Problems []nodeProblem `json:"problems"`
 	Missing  []string      `json:"missing,omitempty" doc:"nodes that did not respond"`
@@ -57,18 +63,24 @@ func (o operator) callNode(ctx context.Context, node, method string) error {
 }
 
 func (o operator) listProblems(c *admin.Call, _ struct{}) (problemList, error) {
-	parts, silent := peers.CallAll[[]nodeProblem](c, o.peers, "problems", peers.Nothing{})
-	list := append([]nodeProblem{}, slices.Concat(parts...)...)
-	slices.SortFunc(list, func(a, b nodeProblem) int {
+	parts, silent := peers.CallAll[[]reportedProblem](c, o.peers, "problems", peers.Nothing{})
+	all := slices.Concat(parts...)
+	slices.SortFunc(all, func(a, b reportedProblem) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))
 	})
+	list, listed := []nodeProblem{}, map[string]bool{}
+	for _, p := range all {
+		if p.Key == "" || !listed[p.Key] {
+			list, listed[p.Key] = append(list, p.nodeProblem), true
+		}
+	}
 	return problemList{list, silent}, nil
 }
 
 // problems returns those of this node.
-func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProblem, _ error) {
+func (n *Node) problems(context.Context, string, peers.Nothing) (list []reportedProblem, _ error) {
 	add := func(kind, format string, args ...any) {
-		list = append(list, nodeProblem{n.id, kind, fmt.Sprintf(format, args...)})
+		list = append(list, reportedProblem{nodeProblem: nodeProblem{n.id, kind, fmt.Sprintf(format, args...)}})
 	}
 	if !n.serving.Load() {
 		return nil, nil
@@ -103,6 +115,10 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProb
 	if s := n.memory.Status(); s.Short {
 		add("memory", "short of memory for matches or standbys in the last seconds: %v (add memory or a node)", s)
 	}
+	for game, text := range n.host.FailedStarts() {
+		add("game", "game %s has failed to start a match in the last minute: %.500s", game, text)
+		list[len(list)-1].Key = "start of " + game
+	}
 	n.lockoutProblems(add)
 	n.clockProblems(add)
 	n.regionProblems(add)
@@ -127,12 +143,5 @@ func (n *Node) certificates() map[string]admin.Certificate {
 	return all
 }
 
-// capacityUsed returns the largest share of --max-matches, --max-players and memory in use; at least 1 in an overload.
-func (n *Node) capacityUsed(k *admin.Counters) float64 {
-	used := float64(n.host.Count()) / float64(n.cfg.MaxMatches)
-	used = max(used, float64(k.Players)/float64(n.cfg.MaxPlayers), n.memory.Status().Capacity)
-	if n.edge.Overloaded() {
-		return max(used, 1)
-	}
-	return used
-}
+// capacityUsed returns the demand on this node over its capacity.
+func (n *Node) capacityUsed() float64 { return n.scheduler.Demand(0) }

@@ -100,7 +100,7 @@ func (o operator) listRegions(c *admin.Call, _ struct{}) (regionList, error) {
 func (n *Node) reportRegion(context.Context, string, peers.Nothing) (regionReport, error) {
 	var k admin.Counters
 	n.host.Tally(&k)
-	r := regionReport{Region: n.cfg.Region, Matches: n.host.Count(), Players: k.Players, Used: n.capacityUsed(&k)}
+	r := regionReport{Region: n.cfg.Region, Matches: n.host.Count(), Players: k.Players, Used: n.capacityUsed()}
 	for _, count := range k.Unprotected {
 		r.Unprotected += count
 	}

@@ -76,6 +76,12 @@ func DefaultLimits() (matches, players, redundant int) {
 // other than Linux. Any goroutine.
 func SystemMemory() int64 { return int64(min(machine.Own().Memory, 1<<62)) }
 
+// SystemCPU returns how many cores' worth of CPU time the process may use, and a new meter for it.
+func SystemCPU() (cores float64, meter loop.CPUMeter) {
+	cores = float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU()))
+	return min(cores, cmp.Or(machine.Own().Quota, cores)), machine.NewMeter()
+}
+
 // limitsFor takes the runtime's limits besides the system's.
 func limitsFor(l machine.Limits, cores int, memory float64) (matches, players, redundant int) {
 	const perCore = 20000 // players

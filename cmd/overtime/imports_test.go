@@ -230,7 +230,9 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",
 		"game", "game/journal", "game/loop", "netcode",
 	}},
+	"cluster/internal/admission": {not: []string{"net", "os", "log", "sync"}},
 	"cluster/internal/scheduler": {own: []string{
+		"cluster/internal/admission", "cluster/internal/sandbox",
 		"cluster/internal/balance", "cluster/internal/memory",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
 		"game",

@@ -18,8 +18,9 @@ func (m *Match) Admits(player string) error {
 	return refusal(i, m.Moved(), pending, []Reservation{{Player: m.seatID(i, pending, player)}})
 }
 
-// Admit reserves seats for all of some players, or for none, with the errors of Admits. fits, if not nil, may refuse
-// them for a reason of its own, given the reservations so far; it must not call Admit. Any goroutine.
+// Admit reserves seats for all of some players, or for none, with the errors of Admits, or admin.ErrFull if the node
+// has no room for them. fits, if not nil, may refuse them for a reason of its own, given the reservations so far; it
+// must not call Admit. Any goroutine.
 func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Reservation) error) error {
 	m.reserved.admitting.Lock()
 	defer m.reserved.admitting.Unlock()
@@ -33,10 +34,27 @@ func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Rese
 	if err == nil && fits != nil {
 		err = fits(i, pending)
 	}
+	if err == nil {
+		err = m.askForRoom(i, pending, list)
+	}
 	if err == nil && !m.Reserve(list...) {
 		return admin.ErrOver
 	}
 	return err
+}
+
+// askForRoom asks the node about those of some players who have neither a seat nor a reservation.
+func (m *Match) askForRoom(i *loop.Info, pending, wanted []Reservation) error {
+	newcomers := 0
+	for _, w := range wanted {
+		if !slices.Contains(i.Present, w.Player) && !Reserved(pending, w.Player) {
+			newcomers++
+		}
+	}
+	if newcomers == 0 || m.room == nil {
+		return nil
+	}
+	return m.room(m, max(i.Taken, i.Online)+len(pending)+newcomers)
 }
 
 // SeatID returns the id by which the match knows a player. It differs from the given one if the player has a seat, was

@@ -41,6 +41,8 @@ type Match struct {
 	dispatch   func()        // tells Config.Dispatch
 	departing  func()        // calls Host.noteDeparture
 
+	room func(m *Match, players int) error // Config.Room
+
 	synced     watermark                  // locks itself
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -28,6 +29,9 @@ type Environment struct {
 	// Heap is the memory that the node watches. With its own Listen, the default is none, so that no simulation depends
 	// on the memory of the process.
 	Heap memory.Heap
+	// Cores and CPU are those of scheduler.Config. Likewise, their default with its own Listen is none.
+	Cores float64
+	CPU   loop.CPUMeter
 
 	Create     func(path string) (disk.File, error) // of the files in the data folder
 	Store      database.Route                       // stands between the node and its database
@@ -58,6 +62,9 @@ func (e Environment) DialNode(ctx context.Context, network, addr string) (net.Co
 func (e Environment) WithDefaults() Environment {
 	if e.Heap == nil && e.Listen == nil {
 		e.Heap = memory.Process(netcode.SystemMemory())
+	}
+	if e.Cores == 0 && e.Listen == nil {
+		e.Cores, e.CPU = netcode.SystemCPU()
 	}
 	if e.Listen == nil {
 		e.Listen = net.Listen

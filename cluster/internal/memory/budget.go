@@ -94,7 +94,7 @@ func (b *Budget) check(fits func(*ledger) bool) (err error) {
 
 // CheckNew returns ErrShort if no match may be created or woken now.
 func (b *Budget) CheckNew() error {
-	return b.check(func(l *ledger) bool { return l.room(newShare) > 0 })
+	return b.check(func(l *ledger) bool { return l.room(newShare) > l.growth })
 }
 
 // CheckCopy returns ErrShort if there is no room to stand by for a running match. With hold, it keeps the room for
@@ -123,7 +123,7 @@ func (b *Budget) checkRoom(match string, state int, hold bool, room func(*ledger
 // Spare reports whether the node would still take new matches after it has taken this one from another node.
 func (b *Budget) Spare(state int) bool {
 	spare := true
-	b.update(func(l *ledger) { spare = l.room(newShare) > copyCost(state)+growthCost(state) })
+	b.update(func(l *ledger) { spare = l.room(newShare) > l.growth+copyCost(state)+growthCost(state) })
 	return spare
 }
 
@@ -209,6 +209,11 @@ func (b *Budget) SetCopy(match string, state int) {
 // ExpectPlayers notes how many players would connect if all copies became matches.
 func (b *Budget) ExpectPlayers(players int) { b.update(func(l *ledger) { l.players = players }) }
 
+// ExpectGrowth notes by how many bytes the saved states of all matches and copies are expected to grow.
+func (b *Budget) ExpectGrowth(state int) {
+	b.update(func(l *ledger) { l.growth = matchFactor * int64(state) })
+}
+
 // Status is what operators see. It is zero without a limit.
 type Status struct {
 	Used, Limit int64   // bytes; Used includes estimates and reserves
@@ -221,7 +226,7 @@ type Status struct {
 func (b *Budget) Status() (s Status) {
 	b.update(func(l *ledger) {
 		s = Status{Used: l.used(), Limit: l.Limit, Refused: b.refused}
-		if s.Capacity = float64(s.Used) / (newShare * float64(s.Limit)); s.Capacity >= 1 {
+		if s.Capacity = float64(s.Used+l.growth) / (newShare * float64(s.Limit)); s.Capacity >= 1 {
 			b.shortAt = time.Now()
 		}
 		s.Short = time.Since(b.shortAt) < calmTime

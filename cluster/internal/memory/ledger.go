@@ -36,6 +36,7 @@ type ledger struct {
 	reserves map[string]int64 // by match: what its copy adds in a failover
 	reserved int64            // their sum
 	players  int              // who come with those copies
+	growth   int64            // that matches and copies are expected to add; it counts only against new matches
 
 	// unmeasured was allocated since the last collection while a match was starting. It may be garbage, or data that
 	// the game keeps beside its saved state.

@@ -164,7 +164,11 @@ var callErrors = []struct {
 	{"busy", admin.ErrBusy},
 	{"too_large", admin.ErrTooLarge},
 	{"refused", ErrRefused},
+	{"start", ErrStart},
 }
+
+// ErrStart is host.ErrStart.
+var ErrStart = errors.New("the game cannot start a match")
 
 // ErrRefused is wrapped by the errors of Refusal.
 var ErrRefused = errors.New("refused by the game")

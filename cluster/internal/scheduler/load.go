@@ -1,17 +1,17 @@
 package scheduler
 
 import (
-	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// Measure reads how long ticks took since the last call. It is called by one goroutine, about once a second.
+// Measure reads what matches have cost since the last call. It is called by one goroutine, about once a second.
 func (s *Scheduler) Measure(games map[string]*loop.Stats) {
 	s.tickP99.Store(int64(s.ticks.p99(games)))
 	s.expectPlayers()
+	s.measureCosts()
 }
 
 // Load is how busy this node is.
@@ -23,34 +23,12 @@ func (s *Scheduler) Load() member.Load {
 	return l
 }
 
-// reusePerMatch is how long a count of the players stays in use, for each match that was visited. Every placement asks
-// for the load, and must not cost more on a node with many matches.
-const reusePerMatch = 20 * time.Microsecond
-
-// playerSum is a count of the seats that are taken.
-type playerSum struct {
-	mu    sync.Mutex // guards the following
-	count int
-	until time.Time
-}
-
+// countPlayers returns the number of seats that are taken.
 func (s *Scheduler) countPlayers() int {
-	p := &s.players
-	p.mu.Lock()
-	count, fresh := p.count, time.Now().Before(p.until)
-	p.mu.Unlock()
-	if fresh {
-		return count
-	}
-	all := s.host.All()
-	count = 0
-	for _, m := range all {
-		count += m.Info().Taken
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.count, p.until = count, time.Now().Add(time.Duration(len(all))*reusePerMatch)
-	return count
+	s.making.Lock()
+	defer s.making.Unlock()
+	s.refreshLocked()
+	return s.seated
 }
 
 // tickTimes computes how long ticks took lately from the counters of all games. It belongs to one goroutine.

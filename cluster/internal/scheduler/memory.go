@@ -1,33 +1,8 @@
 package scheduler
 
-import (
-	"context"
-	"errors"
-	"fmt"
-
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/memory"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
-)
-
 // Placements is how often a match is placed before it fails for lack of memory. In a burst, a node can run out after it
 // has kept room, because a match's size is known only once it has started.
 const Placements = 4
-
-var errMemory = fmt.Errorf("%w: %w; try again later, or add memory or a node", admin.ErrFull, memory.ErrShort)
-
-// Admit is memory.Budget.Admit with the errors admin.ErrFull and admin.ErrUnreachable. After those, no room is kept for
-// the match any more.
-func (s *Scheduler) Admit(ctx context.Context, match string) (done func(), err error) {
-	if done, err = s.cfg.Memory.Admit(ctx); err == nil {
-		return done, nil
-	}
-	s.unreserve(match)
-	if errors.Is(err, memory.ErrShort) {
-		return nil, errMemory
-	}
-	return nil, peers.Unavailable("timed out waiting for other matches to start")
-}
 
 // lacksMemory reports whether there is none for a new match, or for one that runs on another node.
 func (s *Scheduler) lacksMemory(in roomRequest, isNew bool) bool {

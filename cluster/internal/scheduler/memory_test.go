@@ -21,6 +21,9 @@ func (emptyHeap) Collect()             {}
 type busyHost struct{ Host }
 
 func (busyHost) Games() (none host.Games)                     { return none }
+func (busyHost) All() []*host.Match                           { return nil }
+func (busyHost) Get(string) *host.Match                       { return nil }
+func (busyHost) Count() int                                   { return 1 }
 func (busyHost) Sizes() map[int]int                           { return map[int]int{2: 1} }
 func (busyHost) Made(string) (sum [sha256.Size]byte, ok bool) { return sum, false }
 

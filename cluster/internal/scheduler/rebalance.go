@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/admission"
 	"github.com/overtime-server/overtime/cluster/internal/balance"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -48,6 +49,7 @@ type accepted struct {
 	at      time.Time
 	sender  string
 	weight  float64
+	claim   admission.Claim
 	copy    bool
 	arrived bool
 }
@@ -119,13 +121,13 @@ func (s *Scheduler) Survey(ctx context.Context, nodes []string) []Report {
 
 // Report returns the load of this node.
 func (s *Scheduler) Report() Report {
-	spare, short := !s.cfg.Overloaded(), !s.cfg.Memory.Spare(0)
+	short := !s.cfg.Memory.Spare(0)
 	s.making.Lock()
 	defer s.making.Unlock()
 	maps.DeleteFunc(s.accepted, func(match string, a *accepted) bool {
 		return time.Since(a.at) >= restTime && (a.copy || s.host.Get(match) == nil)
 	})
-	r := s.reportLocked(spare)
+	r := s.reportLocked()
 	r.Short = short
 	return r
 }
@@ -134,17 +136,16 @@ func (s *Scheduler) handleSurvey(context.Context, string, peers.Nothing) (Report
 	return s.Report(), nil
 }
 
-// reportLocked includes what is on its way here. spare says that there is CPU time. The caller holds making.
-func (s *Scheduler) reportLocked(spare bool) Report {
-	s.expireLocked()
+// reportLocked includes what is on its way here. The caller holds making.
+func (s *Scheduler) reportLocked() Report {
+	spare := s.ledger.CheckStandby(s.nodeLocked()) == ""
 	used, copies, coming := s.usageLocked(), s.cfg.Copies(), 0
 	r := Report{
 		Matches: balance.Node{Load: float64(used.weighed) / seatsPerMatch, Count: used.matches, Limit: s.cfg.MaxMatches},
 		Copies:  balance.Node{Load: float64(copies), Count: copies, Limit: int(partnerShare * float64(s.cfg.MaxMatches))},
 	}
 	for match, a := range s.accepted {
-		a.arrived = a.arrived || s.host.Get(match) != nil || a.copy && s.cfg.Copied(match)
-		if a.arrived || time.Since(a.at) >= RebalanceTime {
+		if !s.awaitsLocked(match, a) {
 			continue
 		}
 		if coming++; a.copy {
@@ -160,11 +161,18 @@ func (s *Scheduler) reportLocked(spare bool) Report {
 	return r
 }
 
+// awaitsLocked reports whether what was accepted is still on its way. The caller holds making.
+func (s *Scheduler) awaitsLocked(match string, a *accepted) bool {
+	a.arrived = a.arrived || s.host.Get(match) != nil || a.copy && s.cfg.Copied(match)
+	return !a.arrived && time.Since(a.at) < RebalanceTime
+}
+
 // Offer reports whether the receiver of a planned move accepts a match, or with onlyCopy its copy.
 func (s *Scheduler) Offer(ctx context.Context, m *host.Match, move balance.Move, onlyCopy bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	in := offer{moveRequest(m), move.From, onlyCopy}
+	in := offer{s.moveRequest(m), move.From, onlyCopy}
+	in.Players = m.Info().Taken
 	if !s.knows(move.To, in.Format) {
 		return false
 	}
@@ -173,21 +181,22 @@ func (s *Scheduler) Offer(ctx context.Context, m *host.Match, move balance.Move,
 }
 
 func (s *Scheduler) handleOffer(_ context.Context, sender string, in offer) (bool, error) {
-	spare, connections := !s.cfg.Overloaded(), s.cfg.Connections()
-	copied := s.cfg.Copied(in.Match) // a copy has reserved the memory of its match
-	spare = spare && (copied || s.cfg.Memory.Spare(in.Bytes))
+	in.Move, in.copied = false, s.cfg.Copied(in.Match) // the match does not have to move
+	spare := in.copied || s.cfg.Memory.Spare(in.Bytes)
 	s.making.Lock()
-	r := s.reportLocked(spare)
+	r := s.reportLocked()
 	own, a := r.Matches, &accepted{at: time.Now(), sender: sender, weight: weight(in.Seats), copy: in.Copy}
 	if in.Copy {
 		own, a.weight = r.Copies, 1
+	} else {
+		a.claim, spare = s.claimOf(in.roomRequest), spare && s.checkLocked(in.roomRequest) == ""
 	}
-	ok := r.Open && connections+in.Seats <= s.cfg.MaxPlayers && balance.Improves(in.From, own, a.weight)
+	ok := r.Open && spare && balance.Improves(in.From, own, a.weight)
 	if ok {
 		s.accepted[in.Match] = a
 	}
 	s.making.Unlock()
-	return ok && (copied || s.cfg.Memory.CheckCopy(in.Match, in.Bytes, true) == nil), nil
+	return ok && (in.copied || s.cfg.Memory.CheckCopy(in.Match, in.Bytes, true) == nil), nil
 }
 
 // Sender returns the node whose offer has brought a match here, or "". rests says that the match must stay for now.

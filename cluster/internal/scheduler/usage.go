@@ -1,7 +1,5 @@
 package scheduler
 
-import "time"
-
 const (
 	// seatsPerMatch is the size up to which a match adds 1 to the load; a larger one adds proportionally more. Nodes of
 	// earlier releases report their number of matches, so the unit stays comparable during an upgrade.
@@ -11,12 +9,6 @@ const (
 	overbookedPenalty = 1e4 // the players would not fit if all matches filled up
 	crowdedPenalty    = 1e5 // the players would not fit now
 )
-
-// reservation is room that is kept for a match.
-type reservation struct {
-	at    time.Time
-	seats int
-}
 
 // usage is what the running and reserved matches of a node take up.
 type usage struct {
@@ -55,15 +47,7 @@ func (s *Scheduler) usageLocked() usage {
 		u.add(matches, seats)
 	}
 	for _, r := range s.reserved {
-		u.add(1, r.seats)
+		u.add(1, r.Seats)
 	}
 	return u
-}
-
-// seats returns the size of the match that a request is about.
-func (s *Scheduler) seats(in roomRequest) int {
-	if def, err := s.host.Games().Find(in.Game); in.Seats == 0 && err == nil {
-		return def.WithDefaults().Seats
-	}
-	return in.Seats
 }

@@ -208,7 +208,8 @@ func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (ma
 	}
 	err = retry(ctx, transient, func() error { // a match that an attempt leaves behind ends by itself
 		match = names.NewAnonymousID()
-		_, err := s.cfg.Failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: s.cfg.Peers.Near("")})
+		order := failover.Order{Match: match, Spec: spec, Regions: s.cfg.Peers.Near(""), Owed: true}
+		_, err := s.cfg.Failover.Create(ctx, order)
 		return err
 	})
 	return match, err

@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 )
 
 // deadline is called by the timer of a sleeper.
@@ -100,12 +101,14 @@ func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool, refused chan
 		s.cfg.Sleep.MarkUnasked(match)
 	}
 	var f *matchfile.File
-	done, err := s.cfg.Scheduler.Admit(s.life, match)
+	m := z.match()
+	spec := admin.MatchSpec{Game: m.Game, Seats: m.Seats, TickHz: m.TickHz}
+	done, err := s.cfg.Scheduler.Admit(s.life, scheduler.Claim{Match: match, Spec: spec, Owed: true})
 	if err != nil {
 		refused <- err
 	} else {
 		defer done()
-		f = s.load(match, z.image, z.match())
+		f = s.load(match, z.image, m)
 	}
 	if f != nil {
 		err = s.continueSleeper(match, f)

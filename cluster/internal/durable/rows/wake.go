@@ -156,15 +156,16 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 // placeOnce fails with admin.ErrDraining or admin.ErrFull only if the chosen node has refused the match after all.
 func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
-	spec, regions := admin.MatchSpec{Game: row.Game, Seats: m.Seats}, s.cfg.Peers.Near(row.Region)
+	claim := scheduler.Claim{Match: row.ID, Regions: s.cfg.Peers.Near(row.Region), Owed: true}
+	claim.Spec = admin.MatchSpec{Game: row.Game, Seats: m.Seats, TickHz: m.TickHz}
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
 	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
 		rules.Format = loop.MinFormat(def)
 	}
-	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules, regions...)
+	node, err := s.cfg.Scheduler.ReserveWith(ctx, claim, rules)
 	if errors.Is(err, admin.ErrFull) && !memory.IsShort(err) { // the row may also have an earlier version's state
 		rules.Version = 0
-		node, err = s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules, regions...)
+		node, err = s.cfg.Scheduler.ReserveWith(ctx, claim, rules)
 	}
 	if _, unknown := s.cfg.Host.Games().Find(row.Game); err != nil && unknown != nil {
 		s.noteUnloadable(row, unknown)
@@ -230,7 +231,7 @@ func (s *Store) claim(ctx context.Context, in continueRequest) (err error) {
 	if err := s.cfg.Sleep.MayWake(in.Match); err != nil {
 		return err
 	}
-	done, err := s.cfg.Scheduler.Admit(ctx, in.Match)
+	done, err := s.cfg.Scheduler.Admit(ctx, scheduler.Claim{Match: in.Match, Owed: true})
 	if err != nil {
 		return err
 	}
@@ -284,7 +285,6 @@ func (s *Store) launch(cfg loop.Config, core *loop.Core, origin host.Origin, in 
 		s.cfg.Sleep.MarkUnasked(cfg.ID)
 	}
 	m, err := s.cfg.Failover.Resume(cfg, core, origin)
-	_ = s.cfg.Scheduler.Use(cfg.ID, func() error { return nil }) // it only ends the reservation
 	switch {
 	case err == nil && cfg.Revived:
 		s.revived.Add(1)

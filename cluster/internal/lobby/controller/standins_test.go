@@ -182,7 +182,7 @@ func (h scaleHost) Loading(string, uint32, uint32, admin.MatchSpec) (game.Def, b
 }
 
 func (h scaleHost) Create(ctx context.Context, o failover.Order) (admin.Created, error) {
-	node, err := h.n.placement.Owner(ctx, o.Match, o.Spec)
+	node, err := h.n.placement.Reserve(ctx, scheduler.Claim{Match: o.Match, Spec: o.Spec})
 	if err != nil {
 		return admin.Created{}, err
 	}

@@ -1,0 +1,103 @@
+package admission
+
+import (
+	"math"
+	"math/bits"
+	"time"
+)
+
+const (
+	// costMemory is the time constant of a class's mean cost. It should span the phases of a match.
+	costMemory = 2 * time.Minute
+	// warmUp is the time of play during which a class's cost counts up to twice, so that a node fills up gradually.
+	warmUp = 10 * time.Second
+	// growthHorizon is how long states are expected to go on growing, until a match has shown its size at the end.
+	growthHorizon = 2 * time.Minute
+	// forgetAfter is how long a class without matches is remembered.
+	forgetAfter = time.Hour
+)
+
+// A Class groups the matches that are expected to cost the same.
+type Class struct {
+	game     string
+	size, hz int
+}
+
+// ClassOf returns the class of a match. Numbers of seats within a factor of two share one.
+func ClassOf(game string, seats, hz int) Class {
+	return Class{game, bits.Len(uint(max(1, seats) - 1)), hz}
+}
+
+// Estimate is what a class costs according to a trial or to another node.
+type Estimate struct {
+	Cores  float64
+	State  int     // bytes of the saved state
+	Growth float64 // of that, in bytes a second
+}
+
+// mean is a weighted mean whose older values fade.
+type mean struct{ sum, weight float64 }
+
+func (m *mean) add(value, weight float64) { m.sum, m.weight = m.sum+value*weight, m.weight+weight }
+
+// merge keeps a share of the values so far, and adds newer ones.
+func (m *mean) merge(keep float64, newer mean) {
+	m.sum, m.weight = keep*m.sum+newer.sum, keep*m.weight+newer.weight
+}
+
+func (m mean) value() float64 {
+	if m.weight == 0 {
+		return 0
+	}
+	return m.sum / m.weight
+}
+
+// sample has the means of matches in play, weighted by their time.
+type sample struct{ cores, players, state, growth mean }
+
+// cost is what a node has learned about a class.
+type cost struct {
+	estimate *Estimate     // nil: none
+	played   time.Duration // for which any match has been measured in play
+	long     sample
+	recent   mean // cores
+	final    mean // bytes of the states of the last matches that have left
+	used     time.Time
+}
+
+func (c *cost) known() bool { return c.estimate != nil || c.played > 0 }
+
+// observe adds the measurements of an interval.
+func (c *cost) observe(s sample, interval time.Duration) {
+	keep := math.Exp(-interval.Seconds() / costMemory.Seconds())
+	c.long.cores.merge(keep, s.cores)
+	c.long.players.merge(keep, s.players)
+	c.long.state.merge(0, s.state)
+	c.long.growth.merge(1-smoothing/4, s.growth)
+	c.recent.merge(1-smoothing, s.cores)
+	c.played += interval
+}
+
+// cores returns the CPU time that a match is expected to need for its ticks.
+func (c *cost) cores() float64 {
+	cores := max(c.long.cores.value(), c.recent.value())
+	doubt := max(0, 1-c.played.Seconds()/warmUp.Seconds())
+	if c.estimate != nil && doubt > 0 {
+		cores = max(cores, c.estimate.Cores)
+	}
+	return min(1, cores*(1+doubt)) // a match has one goroutine
+}
+
+// players returns how many a match is expected to get.
+func (c *cost) players() int { return int(math.Round(c.long.players.value())) }
+
+// state returns the bytes to which a match's state is expected to grow.
+func (c *cost) state() float64 {
+	switch {
+	case c.final.weight > 0:
+		return max(c.final.value(), c.long.state.value())
+	case c.estimate != nil && c.long.growth.weight == 0:
+		return float64(c.estimate.State) + max(0, c.estimate.Growth)*growthHorizon.Seconds()
+	}
+	return c.long.state.value() + max(0, c.long.growth.value())*growthHorizon.Seconds()
+}

@@ -1,0 +1,218 @@
+package admission
+
+const (
+	// Shares of the CPU time. A new match is admitted if most of it fits below the target, and all below the ceiling.
+	targetShare  = 0.9
+	ceilingShare = 0.97
+
+	// Matches may have minShare of the cores, up to minCores, whatever else keeps those busy: the system shares them out.
+	minShare = 0.25
+	minCores = 0.5
+	// idleShare of that minimum is so little that a node takes a match of any cost.
+	idleShare = 0.2
+
+	// A match of unknown cost counts as a core, or as unawaitedCores while no player has been sent to it.
+	unawaitedCores = 1.0 / 8
+
+	// SmallMatch is the number of players whose CPU time is admitted with their match.
+	SmallMatch = 16
+)
+
+// Priority says how much of a node a request may use up.
+type Priority uint8
+
+// The priorities, lowest first.
+const (
+	Optional Priority = iota // a new match, or rebalancing: it leaves room for a failover
+	Owed                     // a wake, a transfer or a standby: it is for players who have been admitted before
+	Urgent                   // a match that has to leave its node, and may have nowhere else to go
+)
+
+// Shortage names what a node lacks, or is "". Nodes send it to each other.
+type Shortage string
+
+// The shortages.
+const (
+	Matches Shortage = "matches"
+	Players Shortage = "players"
+	Size    Shortage = "size" // it could not take the match even if it were empty
+	CPU     Shortage = "cpu"
+	Memory  Shortage = "memory" // see Ledger.Growth
+
+	// Unmeasured says that the answer depends on the cost of the class; see Ledger.Estimate.
+	Unmeasured Shortage = "unmeasured"
+)
+
+// Claim is a match that does not run here yet.
+type Claim struct {
+	Class   Class
+	Seats   int
+	Players int // who have been promised one
+}
+
+// Node has the facts about a node that a Ledger does not keep.
+type Node struct {
+	MaxMatches, MaxPlayers int
+	Cores                  float64 // 0: CPU time is not measured
+	Peers                  int     // nodes that share the matches of one that fails
+
+	Matches     int // running
+	Coming      []Claim
+	Copies      int  // of other nodes' matches
+	Connections int  // including spectators, and those that are passed on to other nodes
+	Overloaded  bool // ticks are being dropped for lack of CPU time
+}
+
+// demand is what a node will carry once all that it has promised has arrived.
+type demand struct {
+	matches, seats, online int
+	ticks                  float64
+}
+
+func (l *Ledger) demand(n *Node) demand {
+	d := demand{matches: n.Matches}
+	for _, c := range l.classes {
+		d.seats, d.online = d.seats+c.seats, d.online+c.online
+		d.ticks += c.total.cores + max(c.youngCores, float64(c.young)*c.cost.cores())
+	}
+	d.seats = max(d.seats, n.Connections)
+	for _, c := range n.Coming {
+		d = l.with(d, c)
+	}
+	return d
+}
+
+func (l *Ledger) with(d demand, claim Claim) demand {
+	c := l.class(claim.Class)
+	players := max(claim.Players, min(c.players(), claim.Seats))
+	return demand{d.matches + 1, d.seats + players, d.online + players, d.ticks + c.cost.cores()}
+}
+
+// cores predicts the CPU time of the process, and the part of it that is due to matches.
+func (l *Ledger) cores(n *Node, d demand) (process, matches float64) {
+	perPlayer := l.playerCores()
+	other := l.other + perPlayer*(float64(d.online)-l.connected)
+	matches = d.ticks + perPlayer*float64(d.online)
+	if n.Peers > 0 { // nodes fill up alike, so each match here comes with the standby of another
+		other += d.ticks - l.ticks
+		matches += min(l.other, float64(n.Copies)*d.ticks/float64(max(1, d.matches)))
+	}
+	return d.ticks + max(0, other), matches
+}
+
+// limit returns a share of the CPU time, less what others take and what a priority must leave. least is for matches.
+func (l *Ledger) limit(n *Node, share float64, p Priority) (cores, least float64) {
+	cores, least = max(0, share*n.Cores-l.foreign), min(minShare*n.Cores, minCores)
+	if p != Optional || n.Peers == 0 {
+		return cores, least
+	}
+	heirs := float64(max(2, n.Peers)) // the last of two nodes runs no standbys
+	return cores * heirs / (heirs + 1), least * heirs / (heirs + 1)
+}
+
+func (l *Ledger) hasCPU(n *Node, before, after demand, p Priority) bool {
+	if n.Overloaded || n.Cores == 0 {
+		return !n.Overloaded
+	}
+	was, matchesWere := l.cores(n, before)
+	is, matches := l.cores(n, after)
+	target, least := l.limit(n, targetShare, p)
+	ceiling, _ := l.limit(n, ceilingShare, p)
+	idle := matchesWere <= idleShare*least && (n.Copies == 0 || was <= least)
+	return idle || matches <= least || is <= ceiling && (p == Owed || (was+is)/2 <= target)
+}
+
+// Check returns why a node cannot take a match.
+func (l *Ledger) Check(n *Node, claim Claim, p Priority) Shortage {
+	before := l.demand(n)
+	after := l.with(before, claim)
+	switch {
+	case claim.Players > n.MaxPlayers:
+		return Size
+	case after.matches > n.MaxMatches:
+		return Matches
+	case p == Urgent:
+		return ""
+	case p == Optional && before.seats > 0 && max(after.seats, before.seats+1) > n.MaxPlayers:
+		return Players
+	case !l.hasCPU(n, before, after, p):
+		return CPU
+	case l.Knows(claim.Class):
+		return ""
+	}
+	c := l.class(claim.Class)
+	guesses := float64(c.awaited) + float64(c.young-c.awaited)*unawaitedCores
+	for _, x := range n.Coming {
+		if x.Class == claim.Class {
+			guesses += x.guess()
+		}
+	}
+	before.ticks, after.ticks = before.ticks+guesses, after.ticks+guesses+claim.guess()
+	if !l.hasCPU(n, before, after, p) {
+		return Unmeasured
+	}
+	return ""
+}
+
+func (c Claim) guess() float64 {
+	if c.Players == 0 {
+		return unawaitedCores
+	}
+	return 1
+}
+
+// CheckStandby returns why a node should not be the standby of a further match. Its cost has been counted already.
+func (l *Ledger) CheckStandby(n *Node) Shortage {
+	if d := l.demand(n); !l.hasCPU(n, d, d, Owed) {
+		return CPU
+	}
+	return ""
+}
+
+// CheckPlayers returns why a running match cannot have so many players.
+func (l *Ledger) CheckPlayers(n *Node, match string, players int) Shortage {
+	more := players
+	if e := l.entries[match]; e != nil {
+		more -= e.seats
+	}
+	if more <= 0 {
+		return ""
+	}
+	before := l.demand(n)
+	after := before
+	after.seats, after.online = after.seats+more, after.online+more
+	switch {
+	case after.seats > n.MaxPlayers:
+		return Players
+	case players > SmallMatch && !l.hasCPU(n, before, after, Owed):
+		return CPU
+	}
+	return ""
+}
+
+// Growth returns the bytes by which the saved states on a node, with those of its standbys, are expected to grow.
+func (l *Ledger) Growth(n *Node) int {
+	bytes := 0.0
+	for _, c := range l.classes {
+		bytes += max(0, float64(c.matches)*c.cost.state()-float64(c.total.state))
+	}
+	for _, c := range n.Coming {
+		bytes += l.class(c.Class).cost.state()
+	}
+	return int(bytes) * (1 + min(1, n.Peers))
+}
+
+// Used returns the largest share in use of the room for matches, players and CPU time. From 1, the node is full.
+func (l *Ledger) Used(n *Node) float64 {
+	d := l.demand(n)
+	used := max(float64(d.matches)/float64(n.MaxMatches), float64(d.seats)/float64(n.MaxPlayers))
+	if n.Cores > 0 {
+		process, matches := l.cores(n, d)
+		target, least := l.limit(n, targetShare, Optional)
+		used = max(used, min(process/max(target, least), matches/least))
+	}
+	if n.Overloaded {
+		return max(used, 1)
+	}
+	return used
+}

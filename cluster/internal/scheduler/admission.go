@@ -1,0 +1,229 @@
+package scheduler
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/admission"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/memory"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game"
+)
+
+// This file keeps the node's admission.Ledger, and applies its rule.
+
+const (
+	// reusePerMatch is how long the readings of the matches stay in use, for each of them. Every placement needs them,
+	// and must not cost more on a node with many matches.
+	reusePerMatch = 50 * time.Microsecond
+
+	// A match counts at least as a typical one for so long after its start, and after it has continued here.
+	startTime    = game.ArrivalSeconds * time.Second
+	continueTime = 3 * time.Second
+
+	// promiseTime is how long the players of a new match count before their seats are reserved.
+	promiseTime = 10 * time.Second
+
+	// servedDecay is what remains each second of the number of players that the region has been seen to hold. So the
+	// gaps between matches do not show in Demand.
+	servedDecay = 0.99
+)
+
+// An admin.ErrFull of Reserve may wrap these.
+var (
+	ErrNoSeats   = errors.New("no room for further players")
+	ErrNeverFits = errors.New("no node has the game, and a --max-players that is enough for this match")
+)
+
+// fullError returns the admin.ErrFull for a shortage. region may be "".
+func fullError(region string, lacks admission.Shortage) error {
+	if region != "" {
+		region = " in region " + region
+	}
+	cause := errors.New("no room for another match")
+	switch lacks {
+	case admission.Players:
+		cause = ErrNoSeats
+	case admission.Size:
+		cause = ErrNeverFits
+	case admission.CPU, admission.Unmeasured:
+		cause = errors.New("short of CPU")
+	case admission.Memory:
+		cause = memory.ErrShort
+	}
+	return fmt.Errorf("%w%s: %w; try again later, or add a node", admin.ErrFull, region, cause)
+}
+
+// reading returns the present state of a match.
+func reading(m *host.Match) admission.Match {
+	i, age := m.Info(), time.Since(m.Began)
+	pending, _ := m.Reservations(i)
+	r := admission.Match{
+		ID: i.ID, Class: admission.ClassOf(i.Game, i.Seats, i.Hz), Seats: i.Seats, State: m.StateSize(),
+		Players: max(i.Taken, i.Online) + len(pending), Online: i.Online,
+	}
+	r.Ticks, r.Busy = m.Work()
+	r.InPlay = !i.Paused && (i.Online > 0 || i.Entered == 0 && r.Ticks > 0)
+	if deserted := i.Entered > 0 && r.Players == 0; m.First == 0 {
+		r.Young = age < startTime && !deserted
+	} else {
+		r.Young = age < continueTime
+	}
+	r.Young = r.Young || len(pending) > i.Online
+	return r
+}
+
+// readLocked gives the ledger new readings. The caller holds making.
+func (s *Scheduler) readLocked() {
+	s.readings, s.seated = s.readings[:0], 0
+	for _, m := range s.host.All() {
+		s.readings, s.seated = append(s.readings, reading(m)), s.seated+m.Info().Taken
+	}
+	now := time.Now()
+	s.ledger.Update(now, s.readings)
+	s.reread = now.Add(time.Duration(len(s.readings)) * reusePerMatch)
+}
+
+// refreshLocked brings the reservations and the ledger up to date. The caller holds making.
+func (s *Scheduler) refreshLocked() {
+	s.expireLocked()
+	if !time.Now().Before(s.reread) {
+		s.readLocked()
+	}
+}
+
+// nodeLocked returns the facts for the rule, which are valid until the next call. The caller holds making.
+func (s *Scheduler) nodeLocked() *admission.Node {
+	s.refreshLocked()
+	n := &s.node
+	n.Matches, n.Copies, n.Connections = s.host.Count(), s.cfg.Copies(), s.cfg.Connections()
+	n.Overloaded, n.Coming = s.cfg.Overloaded(), n.Coming[:0]
+	for _, r := range s.reserved {
+		n.Coming = append(n.Coming, r.Claim)
+	}
+	for match, a := range s.accepted {
+		if !a.copy && s.awaitsLocked(match, a) {
+			n.Coming = append(n.Coming, a.claim)
+		}
+	}
+	return n
+}
+
+// measureCosts is a part of Measure.
+func (s *Scheduler) measureCosts() {
+	used, foreign := -1.0, 0.0
+	if s.cfg.CPU != nil {
+		if measured, available := s.cfg.CPU.Measure(); !math.IsInf(available, 1) {
+			used, foreign = measured, max(0, s.cfg.Cores-available)
+		}
+	}
+	heirs, _ := s.partners.of(s.peers.ID(), s.nodes())
+	players := 0
+	for _, x := range s.peers.Staying() {
+		if x.Meta.Region == s.cfg.Region {
+			players += x.Load.Players
+		}
+	}
+	s.making.Lock()
+	defer s.making.Unlock()
+	s.node.Peers = len(heirs)
+	s.readLocked()
+	s.served = max(float64(players+s.seated), s.served*servedDecay)
+	s.ledger.Measure(time.Now(), used, foreign)
+	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(s.nodeLocked()))
+}
+
+// claimOf fills in the game's defaults.
+func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
+	if def, err := s.host.Games().Find(in.Game); err == nil {
+		def = def.WithDefaults()
+		in.Game, in.Seats, in.Hz = def.Name, cmp.Or(in.Seats, def.Seats), cmp.Or(in.Hz, def.Hz)
+	}
+	return admission.Claim{Class: admission.ClassOf(in.Game, in.Seats, in.Hz), Seats: in.Seats, Players: in.Players}
+}
+
+// checkLocked returns why this node cannot take a match. The caller holds making.
+func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
+	n, claim := s.nodeLocked(), s.claimOf(in)
+	if in.Cores > 0 {
+		s.ledger.Estimate(claim.Class, admission.Estimate{Cores: in.Cores, State: in.Bytes})
+	}
+	lacks := s.ledger.Check(n, claim, in.priority())
+	if lacks == admission.Unmeasured && !in.Trial {
+		lacks = ""
+	}
+	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n))
+	if lacks == "" && !in.copied && s.lacksMemory(in, !in.Move) {
+		return admission.Memory
+	}
+	return lacks
+}
+
+func (s *Scheduler) hasCPUForStandby() bool {
+	s.making.Lock()
+	defer s.making.Unlock()
+	return s.ledger.CheckStandby(s.nodeLocked()) == ""
+}
+
+// Admit lets a match be created or woken here. Unless room is kept for it, there must be room now. Call done once it
+// runs or has failed. Errors are admin.ErrFull and admin.ErrUnreachable; after those, no room is kept any more.
+func (s *Scheduler) Admit(ctx context.Context, c Claim) (done func(), err error) {
+	var lacks admission.Shortage
+	in := c.request(Rules{Game: c.Spec.Game})
+	s.making.Lock()
+	r, held := s.reserved[c.Match]
+	if !held {
+		r.Claim, lacks = s.claimOf(in), s.checkLocked(in)
+	}
+	if lacks == "" {
+		r.admitted = true
+		s.reserved[c.Match] = r
+	}
+	s.making.Unlock()
+	if lacks != "" {
+		return nil, fullError(s.cfg.Region, lacks)
+	}
+	started, err := s.cfg.Memory.Admit(ctx)
+	if err == nil {
+		return func() {
+			started()
+			s.unreserve(c.Match)
+		}, nil
+	}
+	s.unreserve(c.Match)
+	if errors.Is(err, memory.ErrShort) {
+		return nil, fullError(s.cfg.Region, admission.Memory)
+	}
+	return nil, peers.Unavailable("timed out waiting for other matches to start")
+}
+
+// AdmitPlayers is host.Config.Room.
+func (s *Scheduler) AdmitPlayers(m *host.Match, players int) error {
+	r := reading(m)
+	s.making.Lock()
+	defer s.making.Unlock()
+	if lacks := s.ledger.CheckPlayers(s.nodeLocked(), r.ID, players); lacks != "" {
+		return fullError(s.cfg.Region, lacks)
+	}
+	s.ledger.Promise(r, players, time.Now().Add(time.Second)) // by when the seats are reserved
+	return nil
+}
+
+// Demand returns the share of this node's capacity that is asked for, given the number of players who wait for room
+// in its region. From 1, the node is full.
+func (s *Scheduler) Demand(waiting int) float64 {
+	used := s.cfg.Memory.Status().Capacity
+	s.making.Lock()
+	defer s.making.Unlock()
+	used = max(used, s.ledger.Used(s.nodeLocked()))
+	if waiting == 0 {
+		return used
+	}
+	return max(used, 1) + float64(waiting)/max(1, s.served)
+}

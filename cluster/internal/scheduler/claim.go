@@ -1,0 +1,77 @@
+package scheduler
+
+import (
+	"context"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/admission"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+)
+
+// Claim is a request for room for a match.
+type Claim struct {
+	Match   string
+	Spec    admin.MatchSpec
+	Players int           // whose seats are promised with it
+	For     time.Duration // for which the room is kept; at least 2 s
+	Regions []string      // replace that of Spec; the first one with room is used
+	Owed    bool          // see admission.Owed
+}
+
+func (c Claim) request(rules Rules) roomRequest {
+	return roomRequest{
+		Match: c.Match, Seats: c.Spec.Seats, Hz: c.Spec.TickHz, Players: c.Players, For: c.For, Owed: c.Owed,
+		Rules: rules, spec: c.Spec,
+	}
+}
+
+// reservation is room that is kept for a match.
+type reservation struct {
+	admission.Claim
+	until    time.Time
+	admitted bool // it is being started, however long that takes
+}
+
+const releaseMethod = "unreserve"
+
+// Release gives up the room that a node keeps for a match. It does not wait. If the node does not hear of it, the
+// room expires.
+func (s *Scheduler) Release(node, match string) {
+	s.peers.Go(func() { _, _ = peers.Call[peers.Nothing](s.peers.Life(), s.peers, node, releaseMethod, match) })
+}
+
+func (s *Scheduler) handleRelease(_ context.Context, _, match string) (out peers.Nothing, _ error) {
+	s.making.Lock()
+	defer s.making.Unlock()
+	if !s.reserved[match].admitted {
+		delete(s.reserved, match)
+	}
+	return out, nil
+}
+
+func (s *Scheduler) unreserve(match string) {
+	s.making.Lock()
+	defer s.making.Unlock()
+	s.unreserveLocked(match)
+}
+
+// unreserveLocked ends a reservation. If its match runs, that takes over the promised seats. The caller holds making.
+func (s *Scheduler) unreserveLocked(match string) {
+	r, held := s.reserved[match]
+	delete(s.reserved, match)
+	if m := s.host.Get(match); held && m != nil {
+		s.ledger.Promise(reading(m), r.Players, time.Now().Add(promiseTime))
+	}
+}
+
+// expireLocked ends reservations whose matches run, or were not made in time. The caller holds making.
+func (s *Scheduler) expireLocked() {
+	now := time.Now()
+	for match, r := range s.reserved {
+		starts := r.admitted || s.starting[match] != nil
+		if starts && s.host.Get(match) != nil || !starts && now.After(r.until) {
+			s.unreserveLocked(match)
+		}
+	}
+}

@@ -1,0 +1,85 @@
+package scheduler
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/admission"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// A match costs nothing until its players have connected. So a node that gets a burst for a game that it has never run
+// steps a scratch match, to tell a light game from a heavy one.
+
+const (
+	trialMethod = "trial"
+	trialTime   = 4 * time.Second // with the game's New
+)
+
+// handleTrial returns when the cost of a match has been estimated.
+func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchSpec) (out peers.Nothing, _ error) {
+	def, err := s.host.Games().Find(spec.Game)
+	if err != nil {
+		return out, err
+	}
+	claim := s.claimOf(Claim{Spec: spec}.request(Rules{Game: def.Name}))
+	s.making.Lock()
+	done, known := s.trials[claim.Class], s.ledger.Knows(claim.Class)
+	first := done == nil && !known
+	if first {
+		done = make(chan struct{})
+		s.trials[claim.Class] = done
+	}
+	s.making.Unlock()
+	if first {
+		cfg := loop.Config{ID: "trial", Game: def, Seats: spec.Seats, Hz: spec.TickHz, Settings: spec.Settings}
+		cfg.Name, cfg.Format = spec.Name, max(s.Format(), loop.MinFormat(def))
+		estimate, ok := try(cfg)
+		s.making.Lock()
+		defer s.making.Unlock()
+		if ok {
+			s.ledger.Estimate(claim.Class, estimate)
+		}
+		delete(s.trials, claim.Class)
+		close(done)
+	} else if !known {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+	return out, nil
+}
+
+// try reports false if the match does not start. Its real start then reports why.
+func try(cfg loop.Config) (admission.Estimate, bool) {
+	var cost loop.Cost
+	err := sandbox.Run(trialTime, func() (err error) {
+		cost, err = loop.Try(cfg, admission.SmallMatch)
+		return err
+	})
+	if errors.Is(err, sandbox.ErrStuck) {
+		return admission.Estimate{Cores: 1}, true
+	}
+	return admission.Estimate(cost), err == nil
+}
+
+// callRoom is a call of ask. If the node has to know the cost of the match first, it asks again after a trial.
+func (s *Scheduler) callRoom(ctx context.Context, node, method string, in roomRequest) (roomResponse, error) {
+	limited, cancel := s.peers.WithLimit(ctx, askTime, node)
+	defer cancel()
+	got, err := peers.Call[roomResponse](limited, s.peers, node, method, in)
+	if err != nil || got.Lacks != admission.Unmeasured || !in.Trial {
+		return got, err
+	}
+	_, err = peers.CallWithin[peers.Nothing](ctx, trialTime+askTime, s.peers, node, trialMethod, in.spec)
+	if err != nil {
+		return got, err
+	}
+	in.Trial = false
+	return s.callRoom(ctx, node, method, in)
+}

@@ -1,0 +1,60 @@
+package loop
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// A trial covers trialSeconds of the game's time, so that it gets past a countdown. It ends after trialBudget if it has
+// minTrialTicks.
+const (
+	trialSeconds  = 20
+	trialBudget   = 50 * time.Millisecond
+	minTrialTicks = 4
+)
+
+// Cost is what a match has needed towards the end of a trial.
+type Cost struct {
+	Cores  float64 // CPU time for stepping it, without its connections
+	State  int     // bytes of its saved state
+	Growth float64 // of that, in bytes a second
+}
+
+// Try steps a scratch match with up to so many idle players, as fast as it can. Nothing leaves that match: no call,
+// save, result or log line. A tick that fails ends the trial. The errors are those of Start.
+func Try(cfg Config, players int) (Cost, error) {
+	m, err := newMatch(cfg, noSink{})
+	if err != nil {
+		return Cost{}, err
+	}
+	var rec journal.Record
+	for n := range min(players, m.cfg.Seats) {
+		id := "trial" + strconv.Itoa(n+1)
+		join := journal.Event{Kind: game.EventJoin, Player: uint32(n + 1), Join: journal.Join{ID: id, Name: id}}
+		rec.Events = append(rec.Events, join)
+	}
+	var times []time.Duration
+	var sizes []int
+	for began := time.Now(); len(times) < trialSeconds*m.cfg.Hz; rec = (journal.Record{}) {
+		start := time.Now()
+		rec.Tick = m.core.tick + 1
+		if len(times) >= minTrialTicks && start.Sub(began) > trialBudget || m.try(&rec) != nil || m.core.RoundEnded() {
+			break
+		}
+		times, sizes = append(times, time.Since(start)), append(sizes, m.core.state().Len())
+	}
+	if len(times) == 0 {
+		return Cost{}, nil
+	}
+	hz, last, middle := float64(m.cfg.Hz), len(sizes)-1, len(sizes)/2
+	times = times[max(0, len(times)-3):]
+	slices.Sort(times)
+	return Cost{
+		Cores: times[len(times)/2].Seconds() * hz, State: sizes[last],
+		Growth: float64(sizes[last]-sizes[middle]) * hz / float64(max(1, last-middle)),
+	}, nil
+}

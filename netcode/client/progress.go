@@ -94,7 +94,7 @@ func (s *Server) Rating(ctx context.Context, match string) (RatingChange, error)
 			return r, err
 		}
 		if time.Since(began) < queuePause {
-			pauseQueue(ctx)
+			pauseFor(ctx, queuePause)
 		}
 	}
 }

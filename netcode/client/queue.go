@@ -25,7 +25,7 @@ type QueueOptions struct {
 	Accept func(ctx context.Context, c ReadyCheck) bool
 }
 
-// QueueStatus describes the progress of [Server.Queue].
+// QueueStatus describes the progress of [Server.Queue], or of a wait in line; see [WithQueueStatus].
 type QueueStatus struct {
 	State  string  // gathering (the party is not ready), waiting or accepting
 	Text   string  // a description that can be shown to the player
@@ -35,6 +35,11 @@ type QueueStatus struct {
 	Estimate *float64    `json:"estimate_s"` // of the further wait, in seconds; nil if it is not known
 	Hopeless bool        // waiting cannot help, as with a ping that the queue never accepts
 	Accept   *ReadyCheck // while State is accepting
+
+	// Position is the player's place in line, from 1, while the servers are full and Reason is "capacity". It is 0 if
+	// it is not known. Region is where they wait, if the servers have regions.
+	Position int
+	Region   string
 }
 
 // A ReadyCheck asks the players of a proposed match to accept it.
@@ -70,8 +75,9 @@ func (o *QueueOptions) body(queue, name string) map[string]any {
 }
 
 // Queue joins a matchmaking queue, and blocks until the player has a place in a match. If ctx is done first, it leaves
-// the queue and returns ctx.Err(). It retries temporary failures for up to a minute. If the ticket expires, or the
-// player's party does not accept a match, the error is a [*ServerError] of type "ticket-expired", with a Reason.
+// the queue and returns ctx.Err(). It retries temporary failures for up to a minute, and without a limit while the
+// servers are full. If the ticket expires, or the player's party does not accept a match, the error is a
+// [*ServerError] of type "ticket-expired", with a Reason.
 func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
 	ticket, wait, reached := "", "0s", time.Now()
 	// The request for a ticket outlasts ctx for a moment, because only its answer names the ticket to give up.
@@ -80,6 +86,10 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveTime, cancel) })()
 	asked := prompt{accept: o.Accept}
 	defer asked.close()
+	if o.Status != nil {
+		ctx = WithQueueStatus(ctx, o.Status)
+	}
+	failures, full := 0, false
 	for ctx.Err() == nil {
 		var t struct {
 			QueueStatus
@@ -99,10 +109,11 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			wait = "3s"
 		}
 		refused, _ := errors.AsType[*ServerError](err)
+		full = full || refused.isCrowded()
 		switch {
 		case refused != nil && refused.Type == "no-such-ticket" && asked.declined.Load(): // as the check ended
 			return Place{}, ticketExpired("declined", "you declined the match")
-		case refused != nil && refused.Retry == 0, err != nil && time.Since(reached) > queuePatience:
+		case refused != nil && refused.Retry == 0, err != nil && !full && time.Since(reached) > queuePatience:
 			return Place{}, err
 		case t.Place != nil:
 			t.Place.Role, t.Place.choices = t.Role, string(t.Choices)
@@ -110,14 +121,15 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		case t.State == "expired":
 			return Place{}, ticketExpired(t.Reason, t.Text)
 		case err == nil:
-			reached = time.Now()
+			reached, failures, full = time.Now(), 0, t.Reason == reasonCapacity
 			asked.follow(ctx, *s, ticket, t.Accept)
-			if o.Status != nil {
-				o.Status(t.QueueStatus)
-			}
+			reportStatus(ctx, t.QueueStatus)
 		}
-		if err != nil || ticket == "" {
-			pauseQueue(ctx)
+		if err != nil {
+			failures++
+			pauseFor(ctx, retryPause(refused, failures))
+		} else if ticket == "" {
+			pauseFor(ctx, queuePause)
 		}
 	}
 	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)
@@ -128,10 +140,10 @@ func ticketExpired(reason, text string) error {
 	return &ServerError{Status: http.StatusGone, Type: "ticket-expired", Detail: text, Reason: reason}
 }
 
-func pauseQueue(ctx context.Context) {
+func pauseFor(ctx context.Context, d time.Duration) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(queuePause):
+	case <-time.After(d):
 	}
 }
 
@@ -188,7 +200,7 @@ func (p *prompt) answer(ctx context.Context, s *Server, ticket string, c ReadyCh
 		method, path = http.MethodDelete, "v1/queue/"+ticket
 		p.declined.Store(true)
 	}
-	for ; ctx.Err() == nil; pauseQueue(ctx) {
+	for ; ctx.Err() == nil; pauseFor(ctx, queuePause) {
 		err := s.call(ctx, method, path, nil, nil)
 		if refused, ok := errors.AsType[*ServerError](err); err == nil || ok && refused.Retry == 0 {
 			return

@@ -20,6 +20,9 @@ import (
 //
 // Its methods return a [*ServerError] if the server responds with an error. After status 429, they wait and retry for
 // up to a minute.
+//
+// While the servers are full, Quickplay, Enter, EnterWith and CreateRoom wait in line until their context is done. The
+// error then wraps both that of the context and the server's. [WithQueueStatus] reports the position.
 type Server struct {
 	// URL is the base URL of the server, such as http://127.0.0.1:8080.
 	URL string
@@ -81,6 +84,8 @@ type ServerError struct {
 	Detail string        // a description that can be shown to the player
 	Retry  time.Duration // how long to wait before retrying; 0 if retrying will not help
 	Reason string        // for the type "ticket-expired", a stable code such as "timeout" or "declined"
+
+	line *linePlace
 }
 
 func (e *ServerError) Error() string {
@@ -200,13 +205,16 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 		delete(body, "game")
 	}
 	var answer placeAnswer
-	send := func(body map[string]any) error { return s.asPlayer(ctx, http.MethodPost, path, body, &answer) }
 	var err error
 	switch path {
 	case "v1/quickplay", "v1/rooms", "v1/enter":
-		err = s.nearby(ctx, body, send)
+		err = waitInLine(ctx, func(query string) error {
+			return s.nearby(ctx, body, func(body map[string]any) error {
+				return s.asPlayer(ctx, http.MethodPost, path+query, body, &answer)
+			})
+		})
 	default:
-		err = send(body)
+		err = s.asPlayer(ctx, http.MethodPost, path, body, &answer)
 	}
 	return s.take(answer), err
 }
@@ -343,9 +351,13 @@ func refusal(resp *http.Response, text []byte) *ServerError {
 			e.Detail = p.Detail
 		}
 	}
+	var full struct{ Line *linePlace }
+	if e.isCrowded() && json.Unmarshal(text, &full) == nil {
+		e.line = full.Line
+	}
 	if d, err := time.ParseDuration(resp.Header.Get("Retry-After") + "s"); err == nil {
 		e.Retry = d
-	} else if e.Status >= 500 || e.Status == http.StatusTooManyRequests {
+	} else if e.Status >= 500 && e.Type != "start-failed" || e.Status == http.StatusTooManyRequests {
 		e.Retry = time.Second
 	}
 	return e

@@ -22,6 +22,7 @@ var _field: Field
 @onready var _notice: Label = %Notice
 @onready var _result: Label = %Result
 @onready var _again: Button = %Again
+@onready var _cancel: Button = %Cancel
 
 
 func _ready() -> void:
@@ -33,6 +34,7 @@ func _ready() -> void:
 	for argument: String in OS.get_cmdline_user_args():
 		if argument.begins_with("http"):
 			server_url = argument
+	_game.server_at(server_url).queue_status_changed.connect(_on_queue_status_changed)
 	if "autopilot" in OS.get_cmdline_user_args():
 		add_child(Autopilot.new(_game, _calls))
 		_on_play_pressed()
@@ -48,6 +50,10 @@ func _on_create_pressed() -> void:
 
 func _on_join_pressed() -> void:
 	_play(await _server().join_code(_code.text))
+
+
+func _on_cancel_pressed() -> void:
+	_game.server_at(server_url).leave_queue()
 
 
 func _on_shuffle_pressed() -> void:
@@ -68,6 +74,7 @@ func _server() -> OvertimeServer:
 
 
 func _play(place: OvertimePlace) -> void:
+	_cancel.hide()
 	if place.error:
 		_notice.text = place.error.text # the player can try again
 		return
@@ -84,6 +91,12 @@ func _show_menu(is_shown: bool) -> void:
 	if _field:
 		_field.queue_free()
 		_field = null
+
+
+## The servers are full, and the player waits in line.
+func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
+	_notice.text = status.summary
+	_cancel.show()
 
 
 func _on_status_changed(status: OvertimeStatus) -> void:

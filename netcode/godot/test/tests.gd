@@ -2,6 +2,7 @@ extends SceneTree
 ## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
 ## Its argument is a folder with the folders random, bench and trees from "traces".
 
+const Line := preload("line.gd")
 const Loss := preload("loss.gd")
 const Movement := preload("movement.gd")
 const Outbox := preload("../addons/overtime/internal/outbox.gd")
@@ -40,6 +41,7 @@ func _initialize() -> void:
 	await _test_bad_addresses()
 	await _test_queue_outlasts_failures()
 	await _test_rate_limits()
+	await Line.run(_check)
 	await Regions.run(_check)
 	_test_late_receivers()
 	_test_prediction_ends()

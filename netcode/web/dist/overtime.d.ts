@@ -158,6 +158,10 @@ interface QueueStatus {
     readonly reason?: string;
     /** About how much longer the wait is; absent if that is unknown. */
     readonly estimateMs?: number;
+    /** The place in line, from 1, while the servers are full and the reason is capacity; absent if it is unknown. */
+    readonly position?: number;
+    /** Where the player waits in line, if the servers have regions. */
+    readonly region?: string;
     /** Waiting cannot help, as with a ping that is too high for the queue. */
     readonly hopeless?: boolean;
     /** Present during a ready check. */
@@ -194,7 +198,16 @@ interface RegionLatency {
     /** The round-trip time; 60000 if the region did not answer. */
     readonly latencyMs: number;
 }
-interface RoomOptions {
+/** For the calls that wait in line while the servers are full: quickplay, enter and createRoom. */
+interface WaitOptions {
+    /** Gets the position and an estimate, every few seconds while the player waits; see describeWait. */
+    onStatus?: (status: QueueStatus) => void;
+    /** Cancels the call. A wait has no time limit but this one, such as AbortSignal.timeout(60_000). */
+    signal?: AbortSignal;
+}
+/** A line for the player: the status's text, which names the position, and the estimate if there is one. */
+declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
+interface RoomOptions extends WaitOptions {
     /** Which game; the server's first by default. */
     game?: string;
     /** The player's name. */
@@ -205,7 +218,6 @@ interface RoomOptions {
     seats?: number;
     /** Sent as JSON; the game's Def.Room must accept them. */
     settings?: unknown;
-    signal?: AbortSignal;
 }
 interface JoinCodeOptions {
     /** A room's code or invite link, as the player typed or pasted it. */
@@ -830,7 +842,7 @@ interface Ticket {
     readonly matchId: string;
     readonly clientVersion?: number;
 }
-interface QuickplayOptions {
+interface QuickplayOptions extends WaitOptions {
     /** Which game; the server's first by default. */
     game?: string;
     /** A guest's token from an earlier call; without one the server makes a guest. */
@@ -839,9 +851,8 @@ interface QuickplayOptions {
     name?: string;
     /** The version of the game that this page was built for; see ServerOptions. */
     clientVersion?: number;
-    signal?: AbortSignal;
 }
-/** Asks a server (its base URL) for a place in any match. Throws a ServerError. */
+/** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
 declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
 /** Asks a server, any of a cluster, where a match is played. Throws a ServerError. */
 declare function route(base: string | URL, matchId: string): Promise<string>;
@@ -866,12 +877,11 @@ interface ServerOptions {
     singleUrl?: boolean;
     fetch?: Fetch;
 }
-interface PlayOptions {
+interface PlayOptions extends WaitOptions {
     /** Which game; the server's first by default. */
     game?: string;
     /** Name to show. */
     name?: string;
-    signal?: AbortSignal;
 }
 interface EnterOptions extends PlayOptions {
     /** The name of a match, in a game with Def.Named. All who enter a name meet in one match. */
@@ -912,6 +922,9 @@ interface Place extends Options {
 /**
  * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
  * a place, except queue, finish in the order in which they were made.
+ *
+ * While the servers are full, quickplay, enter and createRoom wait in line. A player has one place there, so a later
+ * call for a place ends the wait, which then throws the error of the type full.
  */
 declare class Server {
     /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
@@ -1123,4 +1136,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

@@ -1,6 +1,6 @@
 // The examples of the manual.
 
-import { bind, connect, type Place, type QueueStatus, Server, type TypedMatch } from './index.js';
+import { bind, connect, describeWait, type Place, type QueueStatus, Server, type TypedMatch } from './index.js';
 
 /** The keys or the touch stick of a page; x and y go from -1 to 1. */
 export interface Stick {
@@ -136,6 +136,11 @@ export async function playIslands(
   match.subscribe((state) => showIsland(state.name));
   match.on('stranded', ({ reason }) => toast(reason));
   button.onclick = () => match.send('sail', 'south');
+}
+
+export async function waitForRoom(server: Server, show: (text: string) => void, signal: AbortSignal): Promise<Place> {
+  const place = await server.enter({ onStatus: (s) => show(describeWait(s)), signal });
+  return place;
 }
 
 export async function hostRoom(server: Server): Promise<TypedMatch> {

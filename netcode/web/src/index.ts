@@ -26,6 +26,7 @@ export type { Own } from './client/predict.js';
 export { ServerError } from './client/http.js';
 export type { Store } from './client/keep.js';
 export type { Field, Kind } from './client/kinds.js';
+export { describeWait, type WaitOptions } from './client/line.js';
 export type { Controls, GameMessage, Member, Welcome } from './client/messages.js';
 export { fetchMap, quickplay, route, type QuickplayOptions, type Ticket } from './client/quickplay.js';
 export type { EnterOptions, JoinOptions, Place, PlayOptions, ServerOptions } from './client/server.js';

@@ -34,7 +34,8 @@ test('an account is stored, renewed, and never silently replaced by a guest', as
   await b.page().createRoom();
   await assert.rejects(b.page().quickplay(), /sign in again/);
   assert.equal(b.page().account, undefined);
-  assert.deepEqual(b.requests.slice(2), ['POST signin guest', 'POST rooms account', 'POST quickplay renewed']);
+  const asked = ['POST signin guest', 'POST rooms?line=new account', 'POST quickplay?line=new renewed'];
+  assert.deepEqual(b.requests.slice(2), asked);
 });
 
 test('a guest who keeps their progress to themselves is back after signing out', async () => {
@@ -116,9 +117,9 @@ async function reopen(...answers: (object | number)[]): Promise<string> {
 
 test('rejoin leads to a held seat in one of its games, and else to the name', async () => {
   assert.equal(await reopen(seats('chess', 'dungeon'), seatIn('dungeon')), 'dungeon: me/matches join');
-  assert.equal(await reopen(seats('chess'), seatIn('harbor')), 'harbor: me/matches enter');
+  assert.equal(await reopen(seats('chess'), seatIn('harbor')), 'harbor: me/matches enter?line=new');
   assert.equal(await reopen(seats('town', 'dungeon'), 409, seatIn('town')), 'town: me/matches join join');
-  assert.equal(await reopen(seats('dungeon'), 404, seatIn('harbor')), 'harbor: me/matches join enter');
+  assert.equal(await reopen(seats('dungeon'), 404, seatIn('harbor')), 'harbor: me/matches join enter?line=new');
   assert.equal((await browser(guest, place).page().enter(town)).matchName, 'harbor', 'a new guest has no seats');
 });
 

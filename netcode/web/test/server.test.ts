@@ -55,7 +55,7 @@ test('the same player in every match, the same seat after a reload', async (t) =
   assert.equal(await open().resume(), undefined);
   const place = await open().quickplay({ game: 'tag', name: 'Ann' });
   const body = '{"game":"tag","name":"Ann","can_measure":true}';
-  assert.deepEqual(backend.asked, ['/v1/guest  {"name":"Ann"}', `/v1/quickplay guest1 ${body}`]);
+  assert.deepEqual(backend.asked, ['/v1/guest  {"name":"Ann"}', `/v1/quickplay?line=new guest1 ${body}`]);
   assert.equal(await open().resume(), undefined, 'no server has let us in yet');
   const r = new Rig(t, place).join({ resume: 'r7' });
 
@@ -155,8 +155,8 @@ test('when no token is good any more, another one is asked for', async (t) => {
 
 test('errors name their cause', async (t) => {
   const answers: [() => Promise<Response>, Partial<ServerError> & { message: string }][] = [
-    [async () => json({ type: 'urn:overtime:problem:full', title: 'Service Unavailable', detail: 'all matches are full' }, 503),
-      { message: 'all matches are full', status: 503, type: 'full', retryMs: 1000 }],
+    [async () => json({ type: 'urn:overtime:problem:unreachable', title: 'Service Unavailable', detail: 'the lobby is down' }, 503),
+      { message: 'the lobby is down', status: 503, type: 'unreachable', retryMs: 1000 }],
     [async () => new Response('pages of x may not connect', { status: 403, headers: { 'Content-Type': 'text/plain; charset=utf-8' } }),
       { message: 'pages of x may not connect', status: 403, type: '', retryMs: 0 }],
     [async () => new Response('<html>', { status: 404 }),
@@ -183,7 +183,7 @@ test('a server under a path is asked there, and one above the page at its top', 
   });
   await quickplay('http://one/overtime/');
   await quickplay('http://one/games/arena.html?x=1');
-  assert.deepEqual(asked, ['http://one/overtime/v1/quickplay', 'http://one/games/v1/quickplay', 'http://one/v1/quickplay']);
+  assert.deepEqual(asked, ['overtime/', 'games/', ''].map((at) => `http://one/${at}v1/quickplay?line=new`));
 });
 
 test('a server that says nothing is given up, and so is a call that the page no longer wants', async (t) => {

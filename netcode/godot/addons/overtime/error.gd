@@ -15,7 +15,9 @@ var is_outdated: bool:
 	get: return type == "outdated"
 ## Whether the same call may succeed in a few seconds.
 var is_transient: bool:
-	get: return (status == 0 and type == "") or status == 429 or status >= 500 or type == "player-busy"
+	get:
+		var is_outage := (status == 0 and type == "") or (status >= 500 and type != "start-failed")
+		return is_outage or status == 429 or type == "player-busy"
 
 
 func _init(new_text: String, new_status := 0, new_type := "") -> void:

@@ -24,7 +24,7 @@ signal roster_changed(roster: Array[OvertimeMember])
 ## The status has changed. The last one always has the phase ENDED.
 signal status_changed(status: OvertimeStatus)
 ## The server has refused a place while the player is in a match, by the game's door or because there is no such match
-## to enter. They stay where they are.
+## to enter, or a wait in line was cancelled. They stay where they are.
 signal entry_refused(error: OvertimeError)
 signal _moving # precedes the game's own signals of a transfer
 
@@ -162,6 +162,8 @@ var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
 var _members: Dictionary[int, OvertimeMember] = {}
 var _latch := _InputLatch.new()
 var _input := OvertimeControls.new() # that the next sample would have
+var _asking: OvertimeServer # while this node waits for a place
+var _asked_turn := 0 # the number of that call among those of the server
 var _wishes := 0 # counts the calls that say where to play; the last one wins
 var _next_place: OvertimePlace # waits for the answer to a hello
 var _next_due := 0.0
@@ -215,6 +217,7 @@ func _process(_delta: float) -> void:
 
 func _notification(what: int) -> void:
 	if what == NOTIFICATION_PREDELETE:
+		_leave_line()
 		for tree: _StateTree in _trees.values():
 			tree.dispose()
 		prediction._stop()
@@ -225,6 +228,7 @@ func _notification(what: int) -> void:
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
 ## the game is the server's first. Returns false if the server gives no seat; [member status] then says why, or
 ## else [signal entry_refused]. For [param rejoin], see [method OvertimeServer.enter].
+## [br]While the servers are full, it waits in line until [method leave], and the text of the status has the position.
 ## [br]Of several calls, the last one wins. The earlier seat is given up if both were entered by name.
 func enter(server_url: String, game := "", rejoin: PackedStringArray = []) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace:
@@ -428,9 +432,21 @@ func _reset() -> _Connection:
 
 ## Overrides the earlier calls that say where to play.
 func _wish() -> int:
+	_leave_line()
 	_next_place = null
 	_wishes += 1
 	return _wishes
+
+
+func _leave_line() -> void:
+	if _asking and _asking._asked == _asked_turn: # else the game has made a later call by itself
+		_asking._leave_line()
+	_asking = null
+
+
+func _on_queue_status_changed(waiting: OvertimeQueueStatus) -> void:
+	if _asking and not _started and status.phase == _Phase.CONNECTING:
+		_tell(_Phase.CONNECTING, _Next.CONNECT, waiting.summary)
 
 
 ## A player who has a seat, or is about to get one, stays there until the server has given another place.
@@ -442,13 +458,19 @@ func _ask(server_url: String, find_place: Callable, existing := false) -> bool:
 	if status.phase == _Phase.ENDED or not (_seated or _was_moved or _connection.is_greeted()):
 		_reset()
 	var wish := _wish() # a receiver of the status may have made a call
-	var place: OvertimePlace = await find_place.call(server_at(server_url))
+	_asking = server_at(server_url)
+	_asked_turn = _asking._asked + 1
+	var place: OvertimePlace = await find_place.call(_asking)
+	if wish == _wishes:
+		_asking = null
+		if not _started and status.phase == _Phase.CONNECTING:
+			_tell(_Phase.CONNECTING, _Next.CONNECT) # the wait is over
 	return wish == _wishes and _switch(place, existing)
 
 
 func _switch(place: OvertimePlace, existing: bool) -> bool:
 	var error := place.error
-	var is_refused := error != null and (error.type == "refused" or (existing and error.status == 404))
+	var is_refused := error != null and (error.type in ["refused", "cancelled"] or (existing and error.status == 404))
 	if is_refused and _earlier and not _started:
 		_return_to_earlier(error)
 		return false
@@ -497,11 +519,13 @@ func _return_to_earlier(refusal: OvertimeError) -> void:
 func _open_server(url: String) -> void:
 	if _server:
 		_server.tokens_changed.disconnect(_on_tokens_changed)
+		_server.queue_status_changed.disconnect(_on_queue_status_changed)
 		if profile or _server_profile:
 			guest_token = "" # it is that of another profile or server
 	_server = OvertimeServer.new(url, profile)
 	_server_profile = profile
 	_server.tokens_changed.connect(_on_tokens_changed)
+	_server.queue_status_changed.connect(_on_queue_status_changed)
 	if guest_token == "":
 		guest_token = _server.guest_token if profile else _Guests.inherit(url)
 	_on_tokens_changed(guest_token, "")

@@ -5,11 +5,13 @@ extends RefCounted
 ## Keep one for as long as the game runs, for example in an autoload. Await every call. Its result is never null, and
 ## has an [member OvertimeResult.error] if the call has failed. Pass a place to [method OvertimeMatch.play_at].
 ## The calls that get a place, except [method queue], finish in the order in which they were made.
+## [br]While the servers are full, [method enter], [method enter_named] and [method create_room] wait in line. A later
+## call for a place ends that wait, as [method leave_queue] does.
 
 ## A call has created, renewed or dropped [member guest_token] or [member account_token]. Without a profile, save both
 ## and set them at the next start: the player then keeps their progress and their seats.
 signal tokens_changed(guest: String, account: String)
-## Says why the player waits in [method queue], at the start and then every few seconds.
+## Says why the player waits in line or in [method queue], at the start and then every few seconds.
 signal queue_status_changed(status: OvertimeQueueStatus)
 ## A match has been found: ask the player, and call [method accept_match], or [method leave_queue] to decline. Connect
 ## it before [method queue]; otherwise a queue with a ready check refuses the player.
@@ -20,6 +22,7 @@ signal _queue_ended
 signal _placed
 
 const _Answer := preload("internal/answer.gd")
+const _Line := preload("internal/line.gd")
 const _Profiles := preload("internal/profiles.gd")
 const _Session := preload("internal/session.gd")
 const _Ticket := preload("internal/ticket.gd")
@@ -58,6 +61,7 @@ var tls_options: TLSOptions:
 
 var _session := _Session.new()
 var _ticket: _Ticket
+var _line: _Line # of the last call for a place
 var _asked := 0 # calls for a place
 var _answered := 0
 
@@ -141,14 +145,16 @@ func list_results() -> OvertimeResultList:
 	return OvertimeResultList.new(await _session.as_player(_Session.GET, "v1/me/results"))
 
 
-## Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. It ends an earlier
-## wait. If no match is found in time, the error has the type ticket-expired.
+## Waits in a matchmaking queue until there is a place, through up to a minute of transient failures, or any number
+## while the servers are full. It ends an earlier wait. If no match is found in time, the error has the type
+## ticket-expired.
 ## [br][param party] is the code of a room that the player is in; each of its players must queue with it.
 ## [param latency_ms] has the round-trip time to each region; by default it is measured, see [member region].
 ## [param roles] are those that the player will take, the preferred one first. [param choices] has the values that they
 ## agree to, such as [code]{"map": ["dust", "mill"]}[/code]. By default any will do.
 func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float] = {},
 		roles: PackedStringArray = [], choices := {}) -> OvertimePlace:
+	_leave_line()
 	while _ticket:
 		await leave_queue()
 	_ticket = _Ticket.new(_session, {
@@ -174,8 +180,9 @@ func accept_match() -> void:
 		_ticket.accept()
 
 
-## Leaves the queue. The waiting call of [method queue] returns an error of the type cancelled.
+## Leaves the queue or the line. The waiting call returns an error of the type cancelled.
 func leave_queue() -> void:
+	_leave_line()
 	var ticket := _ticket
 	if ticket:
 		ticket.cancel()
@@ -261,13 +268,23 @@ func _on_tokens_changed(guest: String, account: String) -> void:
 	tokens_changed.emit(guest, account)
 
 
+func _leave_line() -> void:
+	if _line:
+		_line.cancel()
+		_line = null
+
+
 ## Finishes after all earlier calls, so that the last call wins.
 func _place(path: String, fields: Dictionary, rejoin: PackedStringArray = []) -> OvertimePlace:
 	var turn := _asked
 	_asked += 1
+	_leave_line()
+	var line := _Line.new(_session)
+	_line = line
+	line.status_changed.connect(queue_status_changed.emit)
 	var place := await _find_held_seat(rejoin)
 	if place == null:
-		place = await _ask(path, fields, str(fields.get("game", "")))
+		place = await _ask(path, fields, str(fields.get("game", "")), line)
 	place._is_named = "match_name" in fields
 	while _answered < turn:
 		await _placed
@@ -301,7 +318,7 @@ func _renew(match_id: String, game := "", is_spectator := false) -> OvertimePlac
 	return await _ask("v1/watch" if is_spectator else "v1/join", {"match_id": match_id}, game)
 
 
-func _ask(path: String, fields: Dictionary, game: String) -> OvertimePlace:
+func _ask(path: String, fields: Dictionary, game: String, line: _Line = null) -> OvertimePlace:
 	if path in _BY_LATENCY:
-		return OvertimePlace.new(await _session.post_nearby(path, fields, false, game), self)
+		return OvertimePlace.new(await line.post(path, fields, game), self)
 	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields), false, game), self)

@@ -6,7 +6,7 @@ using System.Threading;
 using Overtime;
 
 var server = new Server(args.Length > 0 ? args[0] : "http://127.0.0.1:8080") { PlayerName = "C#" };
-using var match = new Match(await server.EnterAsync());
+using var match = new Match(await server.EnterWithAsync(new() { OnStatus = s => Console.WriteLine(s.Summary) }));
 match.StatusChanged += status => Console.WriteLine(status);
 new Mygame.Calls(match).ResultReceived += result => Console.WriteLine($"Winner: {result.Winner}");
 

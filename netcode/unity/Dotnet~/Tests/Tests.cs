@@ -32,6 +32,7 @@ Redirects.Run(Check);
 TimelineTests.Run(Check);
 PredictionTests.Run(args[0], Check);
 await VersionTests.Run(Check);
+await LineTests.Run(Check);
 await RegionTests.Run(Check);
 TreeTests.Run(Path.Combine(args[0], "trees"), Check);
 
@@ -131,12 +132,12 @@ async Task ServerReplacesExpiredGuest()
         (401, "{}"),
         (200, "{\"token\":\"new\"}"),
         (200, "{\"match_id\":\"m\\u00e9\",\"url\":\"ws://127.0.0.1:1/v1/play\",\"token\":\"t\",\"more\":[1,{}]}"),
-        (503, "{\"type\":\"urn:overtime:problem:full\",\"detail\":\"no room\"}"),
+        (503, "{\"type\":\"urn:overtime:problem:unreachable\",\"detail\":\"no lobby\"}"),
         (200, "<html>"));
     var server = new Server("http://127.0.0.1:1", http) { GuestToken = "old" };
     Place place = await server.EnterAsync();
     Check(place.MatchId == "mé" && server.GuestToken == "new", "an expired guest is replaced");
-    foreach (string want in new[] { "no room", "not an Overtime server" })
+    foreach (string want in new[] { "no lobby", "not an Overtime server" })
     {
         Exception? e = await server.EnterAsync().ContinueWith(t => t.Exception?.InnerException, TaskScheduler.Default);
         Check(e is ServerException && e.Message.Contains(want, StringComparison.Ordinal),

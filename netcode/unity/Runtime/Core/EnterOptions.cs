@@ -1,9 +1,10 @@
 #nullable enable
+using System;
 using System.Collections.Generic;
 
 namespace Overtime
 {
-    /// <summary>Where <see cref="Server.EnterWithAsync"/> leads.</summary>
+    /// <summary>Where <see cref="Server.EnterWithAsync(EnterOptions)"/> leads.</summary>
     public sealed class EnterOptions
     {
         /// <summary>The game's name; by default the server's first game.</summary>
@@ -20,5 +21,8 @@ namespace Overtime
         /// is that seat; an earlier name wins. Set it at the start, and not when the player chooses where to go.
         /// </summary>
         public IList<string> Rejoin { get; } = new List<string>();
+
+        /// <summary>Gets the position and an estimate, every few seconds while the player waits in line.</summary>
+        public Action<QueueStatus>? OnStatus { get; set; }
     }
 }

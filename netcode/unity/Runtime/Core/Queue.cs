@@ -58,15 +58,21 @@ namespace Overtime
         public bool HasAccepted { get; }
     }
 
-    /// <summary>Why a player waits in a queue.</summary>
+    /// <summary>Why a player waits in a queue, or in line while the servers are full.</summary>
     public sealed class QueueStatus
     {
-        internal QueueStatus(JsonObject o)
+        internal const string Capacity = "capacity";
+
+        internal QueueStatus(string text, TimeSpan waited) => (Text, Waited, Reason) = (text, waited, Capacity);
+
+        internal QueueStatus(JsonObject o, string? reason = null)
         {
             IsGathering = o.Text("state") == "gathering";
             Text = o.Text("text");
             Waited = TimeSpan.FromSeconds(o.Number("waited_s"));
-            Reason = o.Text("reason");
+            Reason = reason ?? o.Text("reason");
+            if (o.Has("position")) Position = (int)o.Number("position");
+            Region = o.Text("region");
             if (o.Has("estimate_s")) Estimate = TimeSpan.FromSeconds(o.Number("estimate_s"));
             IsHopeless = o.Flag("hopeless");
             if (o.Has("accept")) ReadyCheck = new ReadyCheck(o.Child("accept"));
@@ -92,12 +98,26 @@ namespace Overtime
 
         /// <summary>Null except during a ready check.</summary>
         public ReadyCheck? ReadyCheck { get; }
+
+        /// <summary>The place in line, from 1, while the reason is capacity; null if it is unknown.</summary>
+        public int? Position { get; }
+
+        /// <summary>Where the player waits in line; empty if the servers have no regions.</summary>
+        public string Region { get; } = "";
+
+        /// <summary>A line for the player: the text, which names the position, and the estimate if any.</summary>
+        public string Summary => (IsHopeless ? 0 : Estimate?.TotalSeconds ?? 0) switch
+        {
+            <= 0 => Text,
+            < 90 and var seconds => $"{Text} (about {Math.Ceiling(seconds)} s)",
+            var seconds => $"{Text} (about {seconds / 60:0} min)",
+        };
     }
 
     /// <summary>One stay in a queue.</summary>
     internal sealed class QueueTicket
     {
-        private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1); // while gathering, and after a failure
+        private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1); // while gathering
 
         private readonly Session session;
         private readonly QueueOptions options;
@@ -107,7 +127,8 @@ namespace Overtime
         private string id = "";
         private string seen = ""; // id of the ready check
         private CancellationTokenSource? prompt;
-        private int polls;
+        private int polls, failures;
+        private bool isFull; // no transient failure ends a wait for room
 
         public QueueTicket(Session session, string queue, QueueOptions options)
         {
@@ -138,15 +159,18 @@ namespace Overtime
                             throw Expired(ticket.Text("text"), ticket.Text("reason"));
                         failing.Restart();
                         var status = new QueueStatus(ticket);
+                        (failures, isFull) = (0, status.Reason == QueueStatus.Capacity);
                         Prompt(ticket.Child("accept").Text("id"), status.ReadyCheck);
                         options.OnStatus?.Invoke(status);
                         if (id.Length > 0) continue;
                     }
-                    catch (ServerException e) when (e.IsTransient && failing.Elapsed < Session.FailurePatience)
+                    catch (ServerException e) when (e.IsTransient && !refused.Task.IsCompleted)
                     {
-                        // Ask again after the pause.
+                        (failures, isFull) = (failures + 1, isFull || e.IsCrowded);
+                        if (!isFull && failing.Elapsed >= Session.FailurePatience) throw;
                     }
-                    await session.Http.DelayAsync(Pause);
+                    Task pause = session.Http.DelayAsync(failures > 0 ? Session.RetryPause(failures) : Pause);
+                    await await Session.UnlessCancelled(pause, cancel);
                 }
             }
             catch

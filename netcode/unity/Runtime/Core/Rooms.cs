@@ -19,6 +19,9 @@ namespace Overtime
 
         /// <summary>JSON that the game's Def.Room accepts; empty for the default settings.</summary>
         public string Settings { get; set; } = "";
+
+        /// <summary>Gets the position and an estimate, every few seconds while the player waits in line.</summary>
+        public Action<QueueStatus>? OnStatus { get; set; }
     }
 
     /// <summary>A public room with a free seat.</summary>

@@ -11,6 +11,8 @@ namespace Overtime
     /// The HTTP API for players: places in matches, rooms, queues, sign-in and progress. Calls throw
     /// <see cref="ServerException"/>. They continue on the caller's synchronization context, as Unity requires.
     /// Those that get a place, except <see cref="QueueAsync"/>, finish in the order in which they were made.
+    /// While the servers are full, entering and creating a room wait in line. A player has one place there, so a later
+    /// call for a place ends the wait, which then throws the exception of the type full.
     /// </summary>
     public sealed class Server
     {
@@ -21,6 +23,7 @@ namespace Overtime
         private readonly Uri address;
         private TokenFile? stored;
         private Task placed = Task.CompletedTask; // the last call for a place; guarded by gate
+        private CancellationTokenSource? line; // ends the wait of that call
 
         /// <summary>Creates a client for the server at an address such as http://127.0.0.1:8080.</summary>
         /// <exception cref="ArgumentException">The address is not an http or https address.</exception>
@@ -109,15 +112,21 @@ namespace Overtime
             PlaceAsync("v1/enter", session.Body(("game", game), ("match_name", matchName)), game);
 
         /// <summary>Like EnterAsync, with options.</summary>
-        public Task<Place> EnterWithAsync(EnterOptions options)
+        public Task<Place> EnterWithAsync(EnterOptions options) => EnterWithAsync(options, CancellationToken.None);
+
+        /// <summary>Like EnterAsync, with options. The token is the only time limit of a wait in line.</summary>
+        /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+        public Task<Place> EnterWithAsync(EnterOptions options, CancellationToken cancellationToken)
         {
+            LineWait wait = ReplaceWait(options.OnStatus, cancellationToken);
             string game = options.Game, name = options.MatchName;
             bool existing = options.Existing && name != "";
             string body = session.Body(("game", game), ("match_name", name), ("existing", existing));
             return InOrder(EnterOrRejoinAsync(options.Rejoin.ToArray()));
 
             async Task<Place> EnterOrRejoinAsync(string[] games) =>
-                await FindHeldSeatAsync(games) ?? await AskAsync(name != "" ? "v1/enter" : "v1/quickplay", body, game);
+                await FindHeldSeatAsync(games) ??
+                await AskAsync(name != "" ? "v1/enter" : "v1/quickplay", body, game, wait);
         }
 
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
@@ -133,12 +142,18 @@ namespace Overtime
         public Task<Place> WatchCodeAsync(string code) => PlaceAsync("v1/watch", session.Body(("code", code)));
 
         /// <summary>Creates a room, and returns the player's place in it with the <see cref="Place.Code"/>.</summary>
-        public Task<Place> CreateRoomAsync(RoomOptions? options = null)
+        public Task<Place> CreateRoomAsync(RoomOptions? options = null) =>
+            CreateRoomAsync(options, CancellationToken.None);
+
+        /// <summary>Creates a room. The token is the only time limit of a wait in line.</summary>
+        /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+        public Task<Place> CreateRoomAsync(RoomOptions? options, CancellationToken cancellationToken)
         {
             RoomOptions o = options ?? new RoomOptions();
-            return PlaceAsync("v1/rooms", session.Body(
+            string body = session.Body(
                 ("game", o.Game), ("public", o.IsPublic), ("seats", (double)o.Seats),
-                ("settings", string.IsNullOrWhiteSpace(o.Settings) ? null : new RawJson(o.Settings))), o.Game);
+                ("settings", string.IsNullOrWhiteSpace(o.Settings) ? null : new RawJson(o.Settings)));
+            return InOrder(AskAsync("v1/rooms", body, o.Game, ReplaceWait(o.OnStatus, cancellationToken)));
         }
 
         /// <summary>Returns a page of the public rooms that have a free seat.</summary>
@@ -163,14 +178,15 @@ namespace Overtime
             (await session.AsPlayerAsync("GET", "v1/me/results")).List("results", r => new OwnResult(r));
 
         /// <summary>
-        /// Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. If no
-        /// match is found in time, the exception has the type ticket-expired. A player has one ticket, so await a
-        /// cancelled call before you queue again.
+        /// Waits in a matchmaking queue until there is a place, through up to a minute of transient failures, or any
+        /// number while the servers are full. If no match is found in time, the exception has the type ticket-expired.
+        /// A player has one ticket, so await a cancelled call before you queue again.
         /// </summary>
         /// <exception cref="OperationCanceledException">The token was cancelled; the player has left.</exception>
         public async Task<Place> QueueAsync(
             string queue, QueueOptions? options = null, CancellationToken cancellationToken = default)
         {
+            line?.Cancel();
             var wait = new QueueTicket(session, queue, options ?? new QueueOptions());
             JsonObject ticket = await wait.WaitAsync(cancellationToken);
             Place place = ToPlace(ticket.Child("place"));
@@ -270,7 +286,14 @@ namespace Overtime
         }
 
         private Task<Place> PlaceAsync(string path, string body, string game = "") =>
-            InOrder(AskAsync(path, body, game));
+            InOrder(AskAsync(path, body, game, ReplaceWait(null, CancellationToken.None)));
+
+        private LineWait ReplaceWait(Action<QueueStatus>? onStatus, CancellationToken cancel)
+        {
+            var wait = new CancellationTokenSource();
+            Interlocked.Exchange(ref line, wait)?.Cancel();
+            return new LineWait(session, onStatus, cancel, wait.Token);
+        }
 
         /// <summary>Ends like a call, but not before the earlier ones, so that the last call wins.</summary>
         private Task<Place> InOrder(Task<Place> answer)
@@ -310,9 +333,9 @@ namespace Overtime
             }
         }
 
-        private async Task<Place> AskAsync(string path, string body, string game) =>
-            ToPlace(await (path is "v1/quickplay" or "v1/rooms" or "v1/enter"
-                ? Regions.PostAsync(path, body, game: game)
+        private async Task<Place> AskAsync(string path, string body, string game, LineWait? wait = null) =>
+            ToPlace(await (wait != null && path is "v1/quickplay" or "v1/rooms" or "v1/enter"
+                ? wait.PostAsync(path, body, game)
                 : session.AsPlayerAsync("POST", path, body, game: game)));
 
         private Place ToPlace(JsonObject answer)

@@ -22,6 +22,12 @@ namespace Overtime
         public bool IsOutdated => Type == "outdated";
 
         /// <summary>Whether the same call may succeed in a few seconds.</summary>
-        public bool IsTransient => Status is 0 or 429 or >= 500 || Type == "player-busy";
+        public bool IsTransient => (Status is 0 or 429 or >= 500 && Type != "start-failed") || Type == "player-busy";
+
+        /// <summary>Whether the server works, but has too many players.</summary>
+        internal bool IsCrowded => Status == 503 && Type is "full" or "busy";
+
+        /// <summary>The player's place in line, if the server has given one.</summary>
+        internal JsonObject? Line { get; set; }
     }
 }

@@ -55,21 +55,35 @@ namespace Overtime
         /// <summary>How long a player keeps waiting while the server fails.</summary>
         public static TimeSpan FailurePatience => TimeSpan.FromSeconds(60);
 
+        /// <summary>
+        /// The pause after some failures in a row; IHttp shows no Retry-After. The random part keeps a crowd from
+        /// returning all at once, and is short enough for the player to keep their place.
+        /// </summary>
+        public static TimeSpan RetryPause(int failures) =>
+            TimeSpan.FromSeconds(1 + Math.Min(failures, 8) * new Random(Guid.NewGuid().GetHashCode()).NextDouble() / 2);
+
+        /// <summary>Returns a task once it has completed, or throws as soon as the token is cancelled.</summary>
+        public static async Task<T> UnlessCancelled<T>(T task, CancellationToken token) where T : Task
+        {
+            var cancelled = new TaskCompletionSource<bool>();
+            using (token.Register(() => cancelled.TrySetResult(true))) await Task.WhenAny(task, cancelled.Task);
+            token.ThrowIfCancellationRequested();
+            return task;
+        }
+
         /// <summary>Repeats a request as the player through transient failures.</summary>
         public async Task<JsonObject> PatientlyAsync(string method, string path, CancellationToken cancel)
         {
-            var cancelled = new TaskCompletionSource<JsonObject>();
-            using CancellationTokenRegistration _ = cancel.Register(() => cancelled.TrySetCanceled(cancel));
             for (var failing = Stopwatch.StartNew(); ;)
             {
                 cancel.ThrowIfCancellationRequested();
                 try
                 {
-                    return await await Task.WhenAny(AsPlayerAsync(method, path), cancelled.Task);
+                    return await await UnlessCancelled(AsPlayerAsync(method, path), cancel);
                 }
                 catch (ServerException e) when (e.IsTransient && failing.Elapsed < FailurePatience)
                 {
-                    await Http.DelayAsync(TimeSpan.FromSeconds(1));
+                    await Http.DelayAsync(RetryPause(1));
                 }
             }
         }
@@ -148,7 +162,7 @@ namespace Overtime
             string detail = answer.Text("detail"), type = answer.Text("type");
             throw new ServerException(
                 detail.Length > 0 ? detail : $"{address.Authority} responded with HTTP {status}",
-                status, type[(type.LastIndexOf(':') + 1)..]);
+                status, type[(type.LastIndexOf(':') + 1)..]) { Line = answer.Has("line") ? answer.Child("line") : null };
         }
 
         /// <summary>Replaces an empty or expired guest token. Concurrent calls get the same new guest.</summary>

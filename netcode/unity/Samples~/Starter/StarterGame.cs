@@ -1,5 +1,6 @@
 #nullable enable
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Overtime;
 using UnityEngine;
@@ -19,6 +20,8 @@ public sealed class StarterGame : MonoBehaviour
     private GameObject? session; // has the match and the field; null in the menu
     private Match match = null!;
     private Mygame.Calls calls = null!;
+    private System.Action? cancel; // ends the last call for a place
+    private bool isInLine; // while the servers are full
     private string playerName = "Unity", code = "", room = "", notice = "", result = "";
 
     private static Controls Steer()
@@ -44,17 +47,26 @@ public sealed class StarterGame : MonoBehaviour
     {
         GUI.skin.label.richText = false; // players choose their names
         GUILayout.BeginArea(new Rect(20, 20, 240, 500));
-        if (session == null) DrawMenu();
+        if (isInLine) DrawLine();
+        else if (session == null) DrawMenu();
         else DrawMatch();
         GUILayout.Label(notice);
         GUILayout.EndArea();
     }
 
+    private void OnDestroy() => cancel?.Invoke();
+
+    private void DrawLine()
+    {
+        if (GUILayout.Button("Cancel")) cancel?.Invoke();
+    }
+
     private void DrawMenu()
     {
         server.PlayerName = playerName = GUILayout.TextField(playerName);
-        if (GUILayout.Button("Play")) Play(server.EnterAsync(Mygame.GameName));
-        if (GUILayout.Button("Create a room")) Play(server.CreateRoomAsync());
+        if (GUILayout.Button("Play")) PlayAny();
+        if (GUILayout.Button("Create a room"))
+            Play(server.CreateRoomAsync(new RoomOptions { OnStatus = ShowWait }, NewToken()));
         code = GUILayout.TextField(code);
         if (GUILayout.Button("Join the room with this code")) Play(server.JoinCodeAsync(code));
     }
@@ -69,8 +81,7 @@ public sealed class StarterGame : MonoBehaviour
         if (GUILayout.Button("Shuffle the coins (1 point)")) Shuffle();
         GUILayout.Label(result);
         // An outdated build needs an update, as the text of its status says.
-        if (match.Status is { Phase: Phase.Ended, IsOutdated: false } && GUILayout.Button("Play again"))
-            Play(server.EnterAsync(Mygame.GameName));
+        if (match.Status is { Phase: Phase.Ended, IsOutdated: false } && GUILayout.Button("Play again")) PlayAny();
         if (!GUILayout.Button("Back to the menu")) return;
         match.Leave();
         Destroy(session);
@@ -79,6 +90,18 @@ public sealed class StarterGame : MonoBehaviour
 
     private string NameOf(uint number) =>
         match.Roster.FirstOrDefault(member => member.Number == number)?.Name ?? $"Player {number}";
+
+    private CancellationToken NewToken()
+    {
+        var source = new CancellationTokenSource();
+        cancel = source.Cancel;
+        return source.Token;
+    }
+
+    private void ShowWait(QueueStatus status) => (notice, isInLine) = (status.Summary, true);
+
+    private void PlayAny() =>
+        Play(server.EnterWithAsync(new EnterOptions { Game = Mygame.GameName, OnStatus = ShowWait }, NewToken()));
 
     private async void Play(Task<Place> request)
     {
@@ -94,8 +117,9 @@ public sealed class StarterGame : MonoBehaviour
         }
         catch (System.OperationCanceledException)
         {
-            // The editor has left Play mode.
+            notice = ""; // the player has cancelled, or the editor has left Play mode
         }
+        isInLine = false;
     }
 
     private void Open(Place place)

@@ -2,7 +2,7 @@
 
 import { stringify } from './json.js';
 import { serverAt } from './portal.js';
-import { type Fetch, isType, nobody, problem } from './reach.js';
+import { type Fetch, isType, nobody, type Problem, problem } from './reach.js';
 
 /** How long an answer may take to begin, ms: a connection that a change of network has left behind says nothing at all. */
 const PATIENCE_MS = 10_000;
@@ -34,6 +34,9 @@ export class ServerError extends Error {
     return this.type === 'outdated';
   }
 }
+
+/** The place in line that has come with an error. */
+export const lines = new WeakMap<ServerError, Problem['line']>();
 
 export interface Call {
   /** By default POST with a body, and GET without. */
@@ -111,10 +114,13 @@ async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call
     r = await send(fetcher, top, c);
   }
   if (r.ok) return r;
-  const { text, type } = await problem(r);
-  const after = Number(r.headers.get('Retry-After')) * 1000 || (r.status >= 500 || r.status === 429 ? 1000 : 0);
+  const { text, type, line } = await problem(r);
+  const transient = (r.status >= 500 && type !== 'start-failed') || r.status === 429;
+  const after = Number(r.headers.get('Retry-After')) * 1000 || (transient ? 1000 : 0);
   const fallback = c.own ? `${url.pathname} responded with HTTP ${r.status}` : nobody(url.host, r.status);
-  throw new ServerError(text || fallback, r.status, type, after);
+  const err = new ServerError(text || fallback, r.status, type, after);
+  lines.set(err, line);
+  throw err;
 }
 
 /** Adds a client's version to a path of the player API. */

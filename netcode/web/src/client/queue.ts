@@ -4,9 +4,11 @@ import { type Call, pause, ServerError } from './http.js';
 import { query } from './progress.js';
 
 /** Pause between the requests of a party that gathers, and after a failure, ms. */
-const PAUSE_MS = 1000;
+export const PAUSE_MS = 1000;
 /** How long a player keeps waiting while the server fails, ms. */
 const PATIENCE_MS = 60_000;
+/** The reason of a player who waits for room on the servers. */
+export const CAPACITY = 'capacity';
 
 /** A match has been found, and starts once all its players have accepted. */
 export interface ReadyCheck {
@@ -29,6 +31,10 @@ export interface QueueStatus {
   readonly reason?: string;
   /** About how much longer the wait is; absent if that is unknown. */
   readonly estimateMs?: number;
+  /** The place in line, from 1, while the servers are full and the reason is capacity; absent if it is unknown. */
+  readonly position?: number;
+  /** Where the player waits in line, if the servers have regions. */
+  readonly region?: string;
   /** Waiting cannot help, as with a ping that is too high for the queue. */
   readonly hopeless?: boolean;
   /** Present during a ready check. */
@@ -62,6 +68,8 @@ interface QueueTicket<P> {
   waited_s: number;
   reason?: string;
   estimate_s?: number;
+  position?: number;
+  region?: string;
   hopeless?: boolean;
   accept?: Omit<ReadyCheck, 'leftMs'> & { id: string; left_s: number };
   place?: P;
@@ -69,14 +77,16 @@ interface QueueTicket<P> {
   choices?: Record<string, string>;
 }
 
-function readStatus(t: QueueTicket<unknown>): QueueStatus {
-  const { text, reason, hopeless, accept: a } = t;
+export function readStatus(t: QueueTicket<unknown>): QueueStatus {
+  const { text, reason, position, region, hopeless, accept: a } = t;
   return {
     state: t.state === 'gathering' ? t.state : 'waiting',
     text,
     waitedMs: t.waited_s * 1000,
     ...(reason && { reason }),
     ...(t.estimate_s !== undefined && { estimateMs: t.estimate_s * 1000 }),
+    ...(position && { position }),
+    ...(region && { region }),
     ...(hopeless && { hopeless }),
     ...(a && { accept: { leftMs: a.left_s * 1000, accepted: a.accepted, players: a.players, mine: a.mine } }),
   };
@@ -100,6 +110,8 @@ export async function waitInQueue<P>(
   let seen: string | undefined; // id of the ready check
   let prompt: AbortController | undefined;
   let polls = 0;
+  let failures = 0;
+  let full = false; // no transient failure ends a wait for room
   let reached = Date.now();
   const next = () =>
     id
@@ -119,7 +131,8 @@ export async function waitInQueue<P>(
       let wait = PAUSE_MS;
       const t = await next().catch((err: unknown) => {
         signal.throwIfAborted();
-        wait = retryDelay(err, reached);
+        full ||= err instanceof ServerError && isCrowded(err);
+        wait = retryDelay(err, full ? Date.now() : reached, ++failures);
       });
       id ??= t?.ticket_id;
       signal.throwIfAborted();
@@ -127,6 +140,8 @@ export async function waitInQueue<P>(
       if (t?.state === 'expired') throw expired(t.text, t.reason);
       if (t) {
         reached = Date.now();
+        failures = 0;
+        full = t.reason === CAPACITY;
         const status = readStatus(t);
         if (t.accept?.id !== seen) {
           seen = t.accept?.id;
@@ -149,10 +164,21 @@ export async function waitInQueue<P>(
   }
 }
 
+/** Whether the server works, but has too many players. */
+export const isCrowded = (err: ServerError): boolean => err.status === 503 && ['full', 'busy'].includes(err.type);
+
+/**
+ * The pause after some failures in a row, ms. Its random part keeps a crowd from returning all at once, and is short
+ * enough for the player to keep their place.
+ */
+export function retryPause(last: ServerError, failures: number): number {
+  return last.retryMs + Math.random() * Math.min(failures, 8) * 500;
+}
+
 /** Returns the pause before a failed request is repeated, ms. It throws the error if that is no use, or no longer. */
-function retryDelay(err: unknown, reached: number): number {
+function retryDelay(err: unknown, reached: number, failures = 1): number {
   if (!(err instanceof ServerError) || !err.retryMs || Date.now() - reached > PATIENCE_MS) throw err;
-  return err.retryMs;
+  return retryPause(err, failures);
 }
 
 /** Repeats a request through up to a minute of transient failures. */

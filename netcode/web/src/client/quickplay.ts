@@ -1,6 +1,7 @@
 // HTTP calls of the player listener, for pages that keep guest and seat themselves. Server does that for them.
 
 import { call, find, post, stating } from './http.js';
+import { waitInLine, type WaitOptions } from './line.js';
 import { isType } from './reach.js';
 
 /** Where to play, and the right to. */
@@ -13,7 +14,7 @@ export interface Ticket {
   readonly clientVersion?: number;
 }
 
-export interface QuickplayOptions {
+export interface QuickplayOptions extends WaitOptions {
   /** Which game; the server's first by default. */
   game?: string;
   /** A guest's token from an earlier call; without one the server makes a guest. */
@@ -22,14 +23,15 @@ export interface QuickplayOptions {
   name?: string;
   /** The version of the game that this page was built for; see ServerOptions. */
   clientVersion?: number;
-  signal?: AbortSignal;
 }
 
-/** Asks a server (its base URL) for a place in any match. Throws a ServerError. */
+/** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
 export async function quickplay(base: string | URL, o: QuickplayOptions = {}): Promise<Ticket> {
   const { game, name, token, clientVersion, signal } = o;
-  const path = stating('v1/quickplay', clientVersion);
-  const t = await post<{ match_id: string; url: string; token: string }>(fetch, base, path, { game, name }, token, signal);
+  type Answer = { match_id: string; url: string; token: string };
+  const request = (query: string, stop = signal, guest = token) =>
+    post<Answer>(fetch, base, stating(`v1/quickplay${query}`, clientVersion), { game, name }, guest, stop);
+  const t = await waitInLine(request, o);
   return { url: t.url, token: t.token, matchId: t.match_id, ...(clientVersion && { clientVersion }) };
 }
 

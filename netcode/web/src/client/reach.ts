@@ -48,12 +48,19 @@ export async function ask(fetcher: Fetch, url: string): Promise<Answer> {
 /** Whether an answer is of a type. */
 export const isType = (r: Response, type: string): boolean => r.headers.get('Content-Type')?.startsWith(type) === true;
 
+export interface Problem {
+  text: string;
+  type: string;
+  /** The player's place in line. It also has the fields of a waiting ticket. */
+  line?: { token: string; guest_token?: string } | undefined;
+}
+
 /** What an error of ours says, and of which type it is; '' for anything else. */
-export async function problem(r: Response): Promise<{ text: string; type: string }> {
+export async function problem(r: Response): Promise<Problem> {
   const text = r.ok ? '' : await r.text().catch(() => '');
   try {
-    const p = JSON.parse(text) as { type?: string; title?: string; detail?: string };
-    return { text: p.detail ?? p.title ?? '', type: p.type?.split(':').pop() ?? '' };
+    const p = JSON.parse(text) as Partial<Problem> & { title?: string; detail?: string };
+    return { text: p.detail ?? p.title ?? '', type: p.type?.split(':').pop() ?? '', line: p.line };
   } catch {
     return { text: r.status !== 404 && isType(r, 'text/plain') ? text.trim().slice(0, 300) : '', type: '' };
   }

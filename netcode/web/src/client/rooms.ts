@@ -1,6 +1,8 @@
 // Rooms, and the player's own matches.
 
-export interface RoomOptions {
+import type { WaitOptions } from './line.js';
+
+export interface RoomOptions extends WaitOptions {
   /** Which game; the server's first by default. */
   game?: string;
   /** The player's name. */
@@ -11,7 +13,6 @@ export interface RoomOptions {
   seats?: number;
   /** Sent as JSON; the game's Def.Room must accept them. */
   settings?: unknown;
-  signal?: AbortSignal;
 }
 
 export interface JoinCodeOptions {

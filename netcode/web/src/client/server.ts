@@ -7,6 +7,7 @@ import { isPlayed } from './entry.js';
 import { type Call, call, type Fields, find, pause, post, ServerError, stating } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
+import { waitInLine, type WaitOptions } from './line.js';
 import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
@@ -52,12 +53,11 @@ export interface ServerOptions {
   fetch?: Fetch;
 }
 
-export interface PlayOptions {
+export interface PlayOptions extends WaitOptions {
   /** Which game; the server's first by default. */
   game?: string;
   /** Name to show. */
   name?: string;
-  signal?: AbortSignal;
 }
 
 export interface EnterOptions extends PlayOptions {
@@ -99,6 +99,11 @@ export interface Place extends Options {
   readonly choices?: Readonly<Record<string, string>>;
 }
 
+/** The options of a call for a place, with a signal that the next such call aborts. */
+interface Turn extends Omit<PlayOptions, 'game'> {
+  superseded?: AbortSignal;
+}
+
 interface SignedIn extends Guest {
   readonly name: string;
   /** Id of the guest who signed in, and whose seats the account has. */
@@ -123,6 +128,9 @@ interface Answer {
 /**
  * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
  * a place, except queue, finish in the order in which they were made.
+ *
+ * While the servers are full, quickplay, enter and createRoom wait in line. A player has one place there, so a later
+ * call for a place ends the wait, which then throws the error of the type full.
  */
 export class Server {
   /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
@@ -143,6 +151,7 @@ export class Server {
   private clientVersion: number | undefined;
   /** Resolves when all calls for a place so far have finished. */
   private placed: Promise<unknown> | undefined;
+  private lastCall: AbortController | undefined;
 
   /** The server's address: that of the page, if it serves it. That also holds for a page packed by overtime zip. */
   constructor(
@@ -180,17 +189,20 @@ export class Server {
    * match where they began, but not for a name while a client of this page plays on it.
    */
   enter(o: EnterOptions = {}): Promise<Place> {
-    return this.inOrder(this.choose(o), o);
+    return this.inOrder(o, (turn) => this.choose(turn));
   }
 
   /** Settles like a call, but not before the earlier ones. So a page that uses each place ends up in the last. */
-  private inOrder<T>(answer: Promise<T>, o?: { signal?: AbortSignal }): Promise<T> {
-    const result = unlessAborted(Promise.allSettled([this.placed, answer]).then(() => answer), o?.signal);
+  private inOrder<T, O extends WaitOptions>(o: O, start: (turn: O & Turn) => Promise<T>): Promise<T> {
+    this.lastCall?.abort();
+    this.lastCall = new AbortController();
+    const answer = start({ ...o, superseded: this.lastCall.signal });
+    const result = unlessAborted(Promise.allSettled([this.placed, answer]).then(() => answer), o.signal);
     this.placed = Promise.allSettled([this.placed, result]).then(() => undefined);
     return result;
   }
 
-  private async choose(o: EnterOptions): Promise<Place> {
+  private async choose(o: EnterOptions & Turn): Promise<Place> {
     const { game, matchName, name, existing } = o;
     const seat = this.ownSeat();
     if (matchName !== undefined) {
@@ -276,7 +288,7 @@ export class Server {
 
   /** A place in a match that has room, or in a new one. */
   quickplay(o: PlayOptions = {}): Promise<Place> {
-    return this.inOrder(this.ask('v1/quickplay', { game: o.game, name: o.name }, o), o);
+    return this.inOrder(o, (turn) => this.ask('v1/quickplay', { game: o.game, name: o.name }, turn));
   }
 
   /**
@@ -285,19 +297,19 @@ export class Server {
    */
   join(o: JoinOptions | JoinCodeOptions): Promise<Place> {
     const { match, code } = o as Partial<JoinOptions & JoinCodeOptions>;
-    return this.inOrder(this.ask('v1/join?ended=true', { match_id: match, code, name: o.name }, o), o);
+    return this.inOrder(o, (turn) => this.ask('v1/join?ended=true', { match_id: match, code, name: o.name }, turn));
   }
 
   /** A spectator's place in a match of a game with Def.Watchable, even if it is full, locked or from a queue. */
   watch(o: JoinOptions | JoinCodeOptions): Promise<Place> {
     const { match, code } = o as Partial<JoinOptions & JoinCodeOptions>;
-    return this.inOrder(this.ask('v1/watch', { match_id: match, code, name: o.name }, o), o);
+    return this.inOrder(o, (turn) => this.ask('v1/watch', { match_id: match, code, name: o.name }, turn));
   }
 
   /** Creates a room and returns the player's place in it, which has the code and the link for others. */
   createRoom(o: RoomOptions = {}): Promise<Place> {
     const body = { game: o.game, name: o.name, public: o.public, seats: o.seats, settings: o.settings };
-    return this.inOrder(this.ask('v1/rooms', body, o), o);
+    return this.inOrder(o, (turn) => this.ask('v1/rooms', body, turn));
   }
 
   /** A page of the public rooms that have a free seat. */
@@ -326,6 +338,7 @@ export class Server {
   /** Waits in a queue until it has a place. Aborting the signal, signOut and deleteProfile leave the queue. */
   async queue(queue: string, o: QueueOptions = {}): Promise<Place> {
     o.signal?.throwIfAborted();
+    this.lastCall?.abort();
     const stop = new AbortController();
     const abort = () => stop.abort(o.signal?.reason);
     let token: string | undefined; // of the player who has gone: only they can give up the ticket
@@ -347,7 +360,9 @@ export class Server {
   }
 
   private leaveQueues(player: { token: string } | undefined): void {
-    if (player) for (const leave of this.waits) leave(player.token);
+    if (!player) return;
+    this.lastCall?.abort();
+    for (const leave of this.waits) leave(player.token);
   }
 
   /** What the server offers. */
@@ -428,7 +443,7 @@ export class Server {
    * every time, so that they have the same seat after a reload.
    */
   from(path: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place> {
-    return this.inOrder(this.ask(path, { name: o.name }, o), o);
+    return this.inOrder(o, (turn) => this.ask(path, { name: o.name }, turn));
   }
 
   /**
@@ -445,7 +460,7 @@ export class Server {
    * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.
    */
   joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
-    return this.inOrder(this.invitedTo(invitation(href), o), o);
+    return this.inOrder(o, (turn) => this.invitedTo(invitation(href), turn));
   }
 
   private async invitedTo(match: string | null, o: Omit<PlayOptions, 'game'>): Promise<Place | undefined> {
@@ -454,7 +469,7 @@ export class Server {
 
   /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
   resume(): Promise<Place | undefined> {
-    return this.inOrder(this.stored());
+    return this.inOrder({}, () => this.stored());
   }
 
   private async stored(): Promise<Place | undefined> {
@@ -477,19 +492,22 @@ export class Server {
   }
 
   /** Asks for a place as the player whom this browser knows, or as a new guest. */
-  private async ask(path: string, body: Fields, o: Omit<PlayOptions, 'game'>, named?: string): Promise<Place> {
+  private async ask(path: string, body: Fields, o: Turn, named?: string): Promise<Place> {
     const { name, signal } = o;
     signal?.throwIfAborted();
-    // The request is shared, so one caller's signal must not cancel it.
     const fields = Object.fromEntries(Object.entries(body).filter(([, v]) => v));
     const key = stringify([path, body, this.region]);
-    const request = this.guest.once(key, () => this.located<Answer>(path, { body: fields }, name));
-    return this.fresh(await unlessAborted(request, signal), named);
+    const request = (search = '', repeat?: AbortSignal) => {
+      const send = () => this.located<Answer>(path + search, { body: fields, signal: repeat, once: !!repeat }, name);
+      // The first request is shared, so one caller's signal must not cancel it.
+      return repeat ? send() : unlessAborted(this.guest.once(key, send), signal);
+    };
+    return this.fresh(await (BY_LATENCY.includes(path) ? waitInLine(request, o, o.superseded) : request()), named);
   }
 
   /** Like asPlayer, but it adds the latencies if the call takes them and has none. Once stopped, it is not repeated. */
   private located<T>(path: string, c: Call, name?: string, stopped?: AbortSignal): Promise<T> {
-    if (!BY_LATENCY.includes(path) || (c.body as Fields).latency_ms) return this.asPlayer(path, c, name);
+    if (!BY_LATENCY.includes(path.split('?')[0]!) || (c.body as Fields).latency_ms) return this.asPlayer(path, c, name);
     const request = async (fields: Fields) => {
       stopped?.throwIfAborted();
       return this.asPlayer<T>(path, { ...c, body: { ...c.body, ...fields } }, name);

@@ -1,6 +1,8 @@
 // The page: joins a match with one click and plays the arena in it.
 
-import { Backoff, type Client, connect, type End, fetchMap, type Place, Server } from '../index.js';
+import {
+  Backoff, type Client, connect, describeWait, type End, fetchMap, type Place, type QueueStatus, Server, ServerError,
+} from '../index.js';
 import type { Arena } from './arena.js';
 import { Renderer } from './draw.js';
 import { Effects } from './effects.js';
@@ -22,6 +24,7 @@ const canvas = document.getElementById('view') as HTMLCanvasElement;
 const form = document.getElementById('join') as HTMLFormElement;
 const name = document.getElementById('name') as HTMLInputElement;
 const play = document.getElementById('play') as HTMLButtonElement;
+const cancel = document.getElementById('cancel')!;
 const notice = document.getElementById('notice')!;
 const input = new Input(canvas);
 const renderer = new Renderer(canvas);
@@ -29,6 +32,9 @@ const minimap = new Minimap(document.getElementById('minimap') as HTMLCanvasElem
 const hud = new Hud();
 const data = document.body.dataset;
 const server = new Server(location.href, { playerPerTab: true });
+
+/** The page's history.state while the player waits in line, so that a reload asks again and keeps the place. */
+const IN_LINE = 'in line';
 
 let client: Client<Arena> | undefined;
 let place: Place | undefined;
@@ -66,6 +72,7 @@ void open();
 
 /** After a reload the match goes on where it was. */
 async function open(): Promise<void> {
+  const wasInLine = history.state === IN_LINE;
   if (query.get('match')) {
     notice.textContent = 'You are invited to a match.';
     play.textContent = 'Join';
@@ -73,7 +80,7 @@ async function open(): Promise<void> {
   const seat = await server.resume().catch(() => undefined);
   if (client || search > 0) return; // the player was faster
   if (seat && (query.get('match') ?? seat.matchId) === seat.matchId) start(seat);
-  else if (query.get('autoplay') === '1') void join(() => enter());
+  else if (query.get('autoplay') === '1' || wasInLine) void join(() => enter());
 }
 
 /** The name of the last visit; browsers may refuse to say. */
@@ -92,7 +99,18 @@ async function enter(): Promise<Place> {
   const invited = query.get('match') ? await server.joinLink(location.href, o) : undefined;
   query.delete('match');
   history.replaceState(null, '', `${location.pathname}?${query}`.replace(/\?$/, ''));
-  return invited ?? server.quickplay({ ...o, game: 'arena' });
+  if (invited) return invited;
+  const waiting = new AbortController();
+  cancel.onclick = () => waiting.abort();
+  return server.quickplay({ ...o, game: 'arena', signal: waiting.signal, onStatus: showLine }).finally(showLine);
+}
+
+/** Shows the place in line while the servers are full, or else the button to play. */
+function showLine(status?: QueueStatus): void {
+  if (status) notice.textContent = describeWait(status).replace(/^./, (first) => first.toUpperCase());
+  play.hidden = !!status;
+  cancel.hidden = !status;
+  history.replaceState(status ? IN_LINE : null, '');
 }
 
 /** Asks for a place until the server gives one, then plays. */
@@ -100,6 +118,7 @@ async function join(find: () => Promise<Place>): Promise<void> {
   const mine = ++search;
   clearTimeout(another);
   play.disabled = true;
+  const before = data['state'];
   data['state'] = 'connecting';
   notice.textContent = 'Looking for a match…';
   remembered(name.value.trim());
@@ -110,6 +129,14 @@ async function join(find: () => Promise<Place>): Promise<void> {
       if (mine === search) start(found);
       return;
     } catch (err) {
+      if (mine !== search) return;
+      // The player has cancelled, or has chosen a room or a queue instead.
+      if (err instanceof ServerError ? err.type === 'full' && !query.has('match') : err instanceof DOMException) {
+        notice.textContent = 'You have left the line.';
+        data['state'] = before;
+        play.disabled = false;
+        return;
+      }
       notice.textContent = `No match yet: ${err instanceof Error ? err.message : String(err)}`;
       await new Promise((done) => setTimeout(done, 300 + backoff.next()));
     }

@@ -1,6 +1,7 @@
 // Rooms, the ranked queue and the leaderboard, on a server that opens that queue to players.
 
-import type { BoardEntry, Place, QueueStatus, RatingChange, Room, Server } from '../index.js';
+import type { BoardEntry, Place, QueueStatus, RatingChange, Room, Server, WaitOptions } from '../index.js';
+import { describeWait } from '../index.js';
 import { askReady } from './ready.js';
 
 const QUEUE = 'ranked';
@@ -26,11 +27,6 @@ function element(tag: string, ...children: (Node | string)[]): HTMLElement {
   const e = document.createElement(tag);
   e.append(...children);
   return e;
-}
-
-function describeWait({ text, estimateMs, hopeless }: QueueStatus): string {
-  if (hopeless) return text;
-  return estimateMs ? `${text} (about ${Math.ceil(estimateMs / 1000)} s)…` : `${text}…`;
 }
 
 function describeRating({ state, before = 0, after = 0, text }: RatingChange): string {
@@ -65,7 +61,7 @@ export class Social {
   ) {
     byId('create').addEventListener('click', () => {
       const listed = byId<HTMLInputElement>('listed').checked;
-      void this.enter(server.createRoom({ game: 'arena', name: game.name(), public: listed }));
+      void this.toggle('create', (o) => server.createRoom({ ...o, game: 'arena', name: game.name(), public: listed }));
     });
     byId('by-code').addEventListener('submit', (e) => {
       e.preventDefault();
@@ -151,21 +147,26 @@ export class Social {
     void this.enter(this.server.join({ code, name: this.game.name() }));
   }
 
-  private async toggleQueue(party: string | undefined): Promise<void> {
+  private toggleQueue(party: string | undefined): Promise<void> {
+    return this.toggle(party ? 'party' : 'ranked', async (o) => {
+      const options = { ...o, name: this.game.name(), party, accept: askReady };
+      const place = await this.server.queue(party ? this.partyQueue : QUEUE, options);
+      this.ranked = lastRanked(place.matchId);
+      return place;
+    });
+  }
+
+  /** Waits for a place, during which the button cancels. */
+  private async toggle(buttonId: string, find: (o: WaitOptions) => Promise<Place>): Promise<void> {
     if (this.waiting) return this.waiting.abort();
-    const button = byId(party ? 'party' : 'ranked');
+    const button = byId(buttonId);
     const label = button.textContent;
     button.textContent = 'Cancel';
     button.blur(); // the space bar fires
     this.waiting = new AbortController();
     const { signal } = this.waiting;
-    const onStatus = (s: QueueStatus) => this.say(describeWait(s));
-    const options = { name: this.game.name(), party, signal, onStatus, accept: askReady };
-    const found = this.server.queue(party ? this.partyQueue : QUEUE, options).then((place) => {
-      this.ranked = lastRanked(place.matchId);
-      return place;
-    });
-    await this.enter(found);
+    const onStatus = (s: QueueStatus) => this.say(describeWait(s) + (s.hopeless ? '' : '…'));
+    await this.enter(find({ signal, onStatus }));
     this.waiting = undefined;
     button.textContent = label;
   }

@@ -16,6 +16,17 @@ func _init(value: Variant = null) -> void:
 		error = value
 
 
+## Whether the server works, but has too many players.
+func is_crowded() -> bool:
+	return error != null and error.status == HTTPClient.RESPONSE_SERVICE_UNAVAILABLE and error.type in ["full", "busy"]
+
+
+## The pause in seconds after some failures in a row, of which this is the last. Its random part keeps a crowd from
+## returning all at once, and is short enough for the player to keep their place.
+func retry_pause(failures: int) -> float:
+	return retry_after + randf() * mini(failures, 8) / 2.0
+
+
 func text(key: String) -> String:
 	return fields[key] if fields.get(key) is String else ""
 

@@ -55,6 +55,11 @@ static func is_own(path: String) -> bool:
 	return not path.begins_with("v1/")
 
 
+## Returns a signal that is emitted after some seconds, also while the game is paused or slowed.
+func sleep(seconds: float) -> Signal:
+	return tree().create_timer(seconds, true, false, true).timeout
+
+
 func version_for(game: String) -> int:
 	return client_version if client_version else GameTypes.version_for_request(game)
 
@@ -149,7 +154,7 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "", onc
 		waited += pause
 		if waited > PATIENCE:
 			break
-		await tree().create_timer(pause, true, false, true).timeout
+		await sleep(pause)
 		answer = await _attempt(method, path, json, bearer)
 	return answer
 
@@ -241,7 +246,10 @@ func _parse(status: int, content: String) -> Answer:
 	if status < HTTPClient.RESPONSE_MULTIPLE_CHOICES:
 		return answer
 	var text := answer.text("detail") if answer.text("detail") else "%s responded with HTTP %d" % [url, status]
-	return Answer.new(OvertimeError.new(text, status, answer.text("type").trim_prefix("urn:overtime:problem:")))
+	var refusal := Answer.new(OvertimeError.new(text, status, answer.text("type").trim_prefix("urn:overtime:problem:")))
+	if refusal.is_crowded() and "line" in answer.fields:
+		refusal.fields = {"line": answer.fields["line"]}
+	return refusal
 
 
 func _parse_own(status: int, content: String) -> Answer:

@@ -4,7 +4,7 @@ extends RefCounted
 signal status_changed(status: OvertimeQueueStatus)
 signal check_started(check: OvertimeReadyCheck)
 signal check_ended
-## The poll has an answer, or null if the wait was cancelled.
+## The poll has an answer, or null if a pause is over or the wait was cancelled.
 signal _polled(answer: Answer)
 
 const Answer := preload("answer.gd")
@@ -69,12 +69,16 @@ func _prompt(check_id: String, check: OvertimeReadyCheck) -> void:
 
 func _wait() -> Answer:
 	var reached := Time.get_ticks_msec()
+	var failures := 0
+	var is_full := false # no transient failure ends a wait for room
 	while not _cancelled:
 		var ticket := await _next()
 		if _cancelled:
 			break
 		if ticket.error:
-			if not ticket.error.is_transient or Time.get_ticks_msec() - reached > PATIENCE_MS:
+			failures += 1
+			is_full = is_full or ticket.is_crowded()
+			if not ticket.error.is_transient or (not is_full and Time.get_ticks_msec() - reached > PATIENCE_MS):
 				return ticket
 		elif "place" in ticket.fields:
 			return ticket
@@ -85,10 +89,13 @@ func _wait() -> Answer:
 		else:
 			reached = Time.get_ticks_msec()
 			var status := OvertimeQueueStatus.new(ticket)
+			failures = 0
+			is_full = status.reason == "capacity"
 			_prompt(ticket.child("accept").text("id"), status.ready_check)
 			status_changed.emit(status)
-		if ticket.error or not _id:
-			await Session.tree().create_timer(PAUSE, true, false, true).timeout
+		if not _cancelled and (ticket.error or not _id):
+			_pause(ticket.retry_pause(failures) if ticket.error else PAUSE)
+			await _polled
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
 
 
@@ -100,6 +107,11 @@ func _next() -> Answer:
 	var ticket := await _session.post_nearby("v1/queue", _fields, true, "", func() -> bool: return _cancelled)
 	_id = ticket.text("ticket_id").uri_encode()
 	return ticket
+
+
+func _pause(seconds: float) -> void:
+	await _session.sleep(seconds)
+	_polled.emit(null)
 
 
 func _poll() -> void:

@@ -1,4 +1,4 @@
-import { connect, Server } from '/overtime.js';
+import { connect, describeWait, Server } from '/overtime.js';
 
 const element = (id) => document.getElementById(id);
 
@@ -10,7 +10,8 @@ const cardName = (card) => `${SUITS[card >> 3]} ${RANKS[card & 7]}`;
 const server = new Server(location.origin, { playerPerTab: true });
 element('again').onclick = () => location.assign(location.pathname);
 element('reload').onclick = () => location.reload();
-const place = await server.useServedVersion().then(() => server.enter()).catch((error) => {
+const onStatus = (wait) => (element('status').textContent = describeWait(wait)); // in line, while the servers are full
+const place = await server.useServedVersion().then(() => server.enter({ onStatus })).catch((error) => {
   element('status').textContent = error.message;
   element('again').hidden = false;
   throw error;

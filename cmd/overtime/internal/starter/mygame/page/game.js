@@ -1,4 +1,4 @@
-import { bind, connect, Server } from '/overtime.js';
+import { bind, connect, describeWait, Server } from '/overtime.js';
 
 const field = document.getElementById('field');
 const status = document.getElementById('status');
@@ -12,7 +12,8 @@ const refusal = document.getElementById('refusal');
 const server = new Server(location.origin, { playerPerTab: true });
 again.onclick = () => location.assign(location.pathname);
 reload.onclick = () => location.reload();
-const place = await server.useServedVersion().then(() => server.enter()).catch((error) => {
+const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
+const place = await server.useServedVersion().then(() => server.enter({ onStatus })).catch((error) => {
   status.textContent = error.message;
   again.hidden = false;
   throw error;

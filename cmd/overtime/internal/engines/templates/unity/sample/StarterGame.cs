@@ -11,7 +11,8 @@ public sealed class StarterGame : MonoBehaviour
     {
         Application.runInBackground = true;
         var server = new Server(serverUrl, new UnityHttp());
-        Match match = gameObject.Connect(await server.EnterAsync(Mygame.GameName));
+        var options = new EnterOptions { Game = Mygame.GameName, OnStatus = wait => Debug.Log(wait.Summary) };
+        Match match = gameObject.Connect(await server.EnterWithAsync(options));
         match.StatusChanged += status => Debug.Log(status);
         match.RosterChanged += members => Debug.Log($"{members.Count} in the match");
         match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");

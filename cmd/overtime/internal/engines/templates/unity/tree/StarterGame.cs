@@ -13,7 +13,8 @@ public sealed class StarterGame : MonoBehaviour
     {
         Application.runInBackground = true;
         var server = new Server(serverUrl, new UnityHttp());
-        Match match = gameObject.Connect(await server.EnterAsync(Mygame.GameName));
+        var options = new EnterOptions { Game = Mygame.GameName, OnStatus = wait => text = wait.Summary };
+        Match match = gameObject.Connect(await server.EnterWithAsync(options));
         match.StatusChanged += status => Debug.Log(status);
         match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
         Mygame.State state = Mygame.State.Of(match);

@@ -1,6 +1,6 @@
 // Connects to the town, follows the player into crypts and back, and starts the screen.
 
-import { bind, connect, Server, ServerError, type TypedMatch } from 'overtime-client';
+import { bind, connect, describeWait, type QueueStatus, Server, ServerError, type TypedMatch } from 'overtime-client';
 import { finishSignIn, playerName } from './account';
 import { input } from './controls';
 import type { Game as Crypt } from './crypt.gen';
@@ -17,8 +17,9 @@ reload.onclick = () => location.reload();
 /** Plays until the place is lost, as when all servers of a crypt fail. */
 async function play(name: string): Promise<void> {
   status.textContent ||= 'Connecting…';
+  const onStatus = (wait: QueueStatus) => (status.textContent = describeWait(wait)); // while the servers are full
   // rejoin leads to the hero's seat in a crypt, which a closed tab or another device may have left.
-  const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name, rejoin: ['crypt'] }));
+  const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name, rejoin: ['crypt'], onStatus }));
 
   // One client follows all transfers. Each typed match is active while the player is in its game.
   const town: TypedMatch<Town> = bind(client, 'town');

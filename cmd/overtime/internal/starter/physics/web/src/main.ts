@@ -1,4 +1,4 @@
-import { bind, connect, Server } from 'overtime-client';
+import { bind, connect, describeWait, type QueueStatus, Server } from 'overtime-client';
 import Phaser from 'phaser';
 import { type Game, version } from './game.gen'; // overtime dev rewrites it from game.go
 import { HEIGHT, Pitch, WIDTH } from './pitch';
@@ -16,7 +16,8 @@ element('reload').onclick = () => location.reload();
 
 // After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
 const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
-const place = await server.enter().catch((error: Error) => {
+const onStatus = (wait: QueueStatus) => showStatus(describeWait(wait), false); // in line, while the servers are full
+const place = await server.enter({ onStatus }).catch((error: Error) => {
   showStatus(error.message, true);
   throw error;
 });

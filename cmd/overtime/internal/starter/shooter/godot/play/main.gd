@@ -58,7 +58,7 @@ func play_ranked() -> void:
 		_game.play_at(place)
 
 
-## Leaves the match or the queue.
+## Leaves the match, the queue or the line.
 func leave() -> void:
 	_game.player_name = _name.text
 	if _queueing:
@@ -78,7 +78,7 @@ func _return_to_match() -> bool:
 
 
 func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
-	_notice.text = status.text + (" (about %d s)" % status.estimate if status.estimate > 0 else "")
+	_notice.text = status.summary
 
 
 func _on_welcomed(welcome: OvertimeWelcome) -> void:

@@ -1,4 +1,4 @@
-import { Server, type TypedMatch } from 'overtime-client';
+import { describeWait, Server, type TypedMatch } from 'overtime-client';
 import { useMatch, useMessage } from 'overtime-client/react';
 import { memo, useState } from 'react';
 // overtime dev rewrites this file from game.go.
@@ -8,7 +8,10 @@ import { type Game, type Player, type Reveal, type State, version } from './game
 const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
 
 export function App() {
-  const { match, state, player, status, result, rejoin } = useMatch<Game>(() => server.enter());
+  const [wait, setWait] = useState(''); // in line, while the servers are full
+  const enter = ({ signal }: { signal: AbortSignal }) =>
+    server.enter({ signal, onStatus: (s) => setWait(describeWait(s)) }).finally(() => setWait(''));
+  const { match, state, player, status, result, rejoin } = useMatch<Game>(enter);
   const [notice, setNotice] = useState('');
   useMessage(match, 'notice', (n) => setNotice(n.text));
 
@@ -21,7 +24,7 @@ export function App() {
       <header>
         <h1>Liar’s dice</h1>
         <span role="status" className={connected ? 'online' : 'offline'}>
-          {connected ? 'Connected' : result ? 'Game over' : status.text || 'Connecting…'}
+          {connected ? 'Connected' : result ? 'Game over' : status.text || wait || 'Connecting…'}
         </span>
       </header>
       <p className="hint">Bid how many dice on the whole table show a face, or doubt the last bid. Whoever is wrong

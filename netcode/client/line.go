@@ -1,0 +1,105 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// reasonCapacity is the QueueStatus.Reason of a player who waits for room on the servers.
+const reasonCapacity = "capacity"
+
+// staleAfter is the number of failed requests in a row after which a position is no longer shown.
+const staleAfter = 5
+
+type statusKey struct{}
+
+// WithQueueStatus returns a context that makes the calls of [Server] report to f while the player waits: in line for
+// a full server, or in a queue without QueueOptions.Status. f runs on the goroutine of the call, every few seconds.
+func WithQueueStatus(ctx context.Context, f func(QueueStatus)) context.Context {
+	return context.WithValue(ctx, statusKey{}, f)
+}
+
+func reportStatus(ctx context.Context, s QueueStatus) {
+	if f, _ := ctx.Value(statusKey{}).(func(QueueStatus)); f != nil {
+		f(s)
+	}
+}
+
+// Summary returns a line for the player: Text, which names the position, and the estimate if there is one.
+func (s QueueStatus) Summary() string {
+	switch {
+	case s.Estimate == nil || *s.Estimate <= 0 || s.Hopeless:
+		return s.Text
+	case *s.Estimate < 90:
+		return fmt.Sprintf("%s (about %.0f s)", s.Text, math.Ceil(*s.Estimate))
+	}
+	return fmt.Sprintf("%s (about %.0f min)", s.Text, math.Round(*s.Estimate/60))
+}
+
+// linePlace is the player's place in line, which comes with the error "full".
+type linePlace struct {
+	QueueStatus
+	Token string
+}
+
+// isCrowded reports whether the server works, but has too many players. e may be nil.
+func (e *ServerError) isCrowded() bool {
+	return e != nil && e.Status == http.StatusServiceUnavailable && (e.Type == "full" || e.Type == "busy")
+}
+
+// retryPause returns the pause after some failures in a row, the last of which is e, or nil without a response. Its
+// random part keeps a crowd from returning all at once, and is short enough for the player to keep their place.
+func retryPause(e *ServerError, failures int) time.Duration {
+	pause := queuePause
+	if e != nil {
+		pause = max(pause, e.Retry)
+	}
+	return pause + rand.N(time.Duration(min(failures, 8))*time.Second/2)
+}
+
+// waitInLine repeats a request for a place while the servers are full. From then on, only ctx or a permanent error
+// ends the wait.
+func waitInLine(ctx context.Context, send func(query string) error) error {
+	var full error // the last such refusal
+	query, failures, began := "", 0, time.Now()
+	for {
+		sent := time.Now()
+		err := send(cmp.Or(query, "?line=new"))
+		refused, _ := errors.AsType[*ServerError](err)
+		if refused.isCrowded() {
+			full = err
+		}
+		switch {
+		case err == nil, full == nil, refused != nil && refused.Retry == 0 && !refused.isCrowded():
+			return err
+		case ctx.Err() != nil:
+		case refused != nil && refused.line != nil:
+			query, failures = "?line="+url.QueryEscape(refused.line.Token)+"&wait=3s", 0
+			status := refused.line.QueueStatus
+			status.State, status.Reason = "waiting", reasonCapacity
+			reportStatus(ctx, status)
+			pauseFor(ctx, queuePause-time.Since(sent))
+		default:
+			failures++
+			if query == "" || failures >= staleAfter {
+				text := "the server is not responding"
+				if refused != nil {
+					text = refused.Detail
+				}
+				waited := time.Since(began).Seconds()
+				reportStatus(ctx, QueueStatus{State: "waiting", Reason: reasonCapacity, Text: text, Waited: waited})
+			}
+			pauseFor(ctx, retryPause(refused, failures))
+		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("%w: %w", ctx.Err(), full)
+		}
+	}
+}

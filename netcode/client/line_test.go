@@ -1,0 +1,108 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// lineScript answers each request with the next "STATUS BODY", and repeats the last. "" is a dead node.
+type lineScript struct {
+	answers, queries []string
+	times            []time.Time
+}
+
+func (s *lineScript) RoundTrip(r *http.Request) (*http.Response, error) {
+	status, body, ok := strings.Cut(s.answers[min(len(s.queries), len(s.answers)-1)], " ")
+	s.queries, s.times = append(s.queries, r.URL.RawQuery), append(s.times, time.Now())
+	if !ok {
+		return nil, errors.New("connection refused")
+	}
+	resp := &http.Response{Header: http.Header{}, Body: io.NopCloser(strings.NewReader(body))}
+	if status == "503" || status == "429" {
+		resp.Header.Set("Retry-After", "3")
+	}
+	_, err := fmt.Sscan(status, &resp.StatusCode)
+	return resp, err
+}
+
+func (s *lineScript) server() *Server {
+	return &Server{URL: "http://one", Token: "guest", HTTP: &http.Client{Transport: s}}
+}
+
+const (
+	answerFull   = `503 {"type":"urn:overtime:problem:full","detail":"no room"}`
+	answerInLine = `503 {"type":"urn:overtime:problem:full",
+		"line":{"token":"a","position":7,"estimate_s":150,"text":"number 7"}}`
+)
+
+func TestLineOutlastsFailures(t *testing.T) {
+	for _, call := range []func(context.Context, *Server) (Place, error){
+		func(ctx context.Context, s *Server) (Place, error) { return s.Quickplay(ctx, "") },
+		func(ctx context.Context, s *Server) (Place, error) { return s.Enter(ctx, "", "north") },
+		func(ctx context.Context, s *Server) (Place, error) { return s.CreateRoom(ctx, RoomOptions{}) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			script := &lineScript{answers: slices.Concat(
+				[]string{answerFull, answerInLine, answerFull, "429 {}", "502 <html>"}, make([]string, 100),
+				[]string{`200 {"match_id":"m"}`})}
+			var seen []string
+			place, err := call(WithQueueStatus(t.Context(), func(s QueueStatus) {
+				seen = append(seen, fmt.Sprintln(s.Reason, s.Position, s.Summary()))
+			}), script.server())
+			const want = "capacity 0 no room\ncapacity 7 number 7 (about 3 min)\n" +
+				"capacity 0 the server is not responding\n"
+			if got := strings.Join(slices.Compact(seen), ""); err != nil || place.Match != "m" || got != want {
+				t.Errorf("%+v, %v after\n%s", place, err, got)
+			}
+			if got := slices.Compact(script.queries); !slices.Equal(got, []string{"line=new", "line=a&wait=3s"}) {
+				t.Errorf("queries: %q", got)
+			}
+			pause := func(i int) time.Duration { return script.times[i+1].Sub(script.times[i]) }
+			if pause(0) < 3*time.Second || pause(1) != time.Second || pause(50) == pause(51) {
+				t.Errorf("pauses: %v, %v, and later %v, %v", pause(0), pause(1), pause(50), pause(51))
+			}
+		})
+	}
+}
+
+func TestLineEnds(t *testing.T) {
+	for want, answers := range map[string][]string{
+		"full":         {answerInLine},
+		"start-failed": {answerInLine, `500 {"type":"start-failed"}`},
+		"banned":       {answerInLine, `403 {"type":"banned"}`},
+		"unreachable":  {`503 {"type":"unreachable"}`}, // before any wait
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			_, err := (&lineScript{answers: answers}).server().Quickplay(ctx, "")
+			e, ok := errors.AsType[*ServerError](err)
+			if !ok || e.Type != want || errors.Is(err, context.DeadlineExceeded) != (want == "full") {
+				t.Errorf("got %v, want %s", err, want)
+			}
+		})
+	}
+}
+
+func TestOnlyATicketThatWaitsForRoomOutlastsAnOutage(t *testing.T) {
+	for _, reason := range []string{"capacity", "players"} {
+		synctest.Test(t, func(t *testing.T) {
+			script := &lineScript{answers: slices.Concat(
+				[]string{`200 {"ticket_id":"t","position":4,"reason":"` + reason + `"}`}, make([]string, 100),
+				[]string{`200 {"place":{"match_id":"m"}}`})}
+			var last QueueStatus
+			_, err := script.server().Queue(t.Context(), "q", QueueOptions{Status: func(s QueueStatus) { last = s }})
+			if last.Position != 4 || (err == nil) != (reason == "capacity") {
+				t.Errorf("%v after %+v", err, last)
+			}
+		})
+	}
+}

@@ -1,0 +1,63 @@
+extends RefCounted
+## One call for a place, which waits in line while the servers are full.
+
+signal status_changed(status: OvertimeQueueStatus)
+## The repeated request has an answer, or null if the wait was cancelled.
+signal _answered(answer: Answer)
+
+const Answer := preload("answer.gd")
+const Session := preload("session.gd")
+
+const MIN_INTERVAL := 1.0 # seconds between two requests
+const STALE_AFTER := 5 # failed requests in a row, after which a position is no longer shown
+
+var _session: Session
+var _cancelled := false
+var _sent := 0.0 # when the last request began
+
+
+func _init(session: Session) -> void:
+	_session = session
+
+
+static func _now() -> float:
+	return Time.get_ticks_msec() / 1000.0
+
+
+## Posts until there is a place. Once the player waits, no transient failure ends that.
+func post(path: String, fields: Dictionary, game: String) -> Answer:
+	var began := _now()
+	_sent = began
+	var answer := await _session.post_nearby(path + "?line=new", fields, false, game)
+	if not answer.is_crowded():
+		return answer
+	var query := ""
+	var failures := 0
+	while not _cancelled:
+		if not answer.error or not answer.error.is_transient:
+			return answer
+		var line := answer.child("line")
+		failures = 0 if line.fields else failures + 1
+		if line.fields:
+			query = "?line=%s&wait=3s" % line.text("token").uri_encode()
+		if line.fields or not query or failures >= STALE_AFTER:
+			var defaults := {"reason": "capacity", "text": answer.error.text, "waited_s": _now() - began}
+			status_changed.emit(OvertimeQueueStatus.new(Answer.new(line.fields.merged(defaults))))
+		if not _cancelled:
+			var pause := answer.retry_pause(failures) if failures else MIN_INTERVAL - (_now() - _sent)
+			_repeat(pause, path + (query if query else "?line=new"), fields, game)
+			answer = await _answered
+	return Answer.new(OvertimeError.new("you have left the line", 0, "cancelled"))
+
+
+## Ends the wait. A call that need not wait still gets its place.
+func cancel() -> void:
+	_cancelled = true
+	_answered.emit.call_deferred(null) # so that its caller does not continue in the middle of another call
+
+
+func _repeat(pause: float, path: String, fields: Dictionary, game: String) -> void:
+	await _session.sleep(maxf(0.0, pause))
+	if not _cancelled:
+		_sent = _now()
+		_answered.emit(await _session.post_nearby(path, fields, true, game))

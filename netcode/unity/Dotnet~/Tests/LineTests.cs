@@ -1,0 +1,86 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Overtime;
+
+/// <summary>Tests waiting in line at a full server.</summary>
+internal static class LineTests
+{
+    private const string Place = "{'match_id':'m','url':'ws://one/v1/play','token':'t'}";
+    private static readonly (int, string) Full = (503, "{'type':'full','detail':'no room'}"), Open = (-1, "");
+    private static readonly (int, string) InLine =
+        (503, "{'type':'full','line':{'token':'a','position':7,'estimate_s':170,'text':'number 7'}}");
+
+    public static async Task Run(Action<bool, string> check)
+    {
+        var seen = new List<string>();
+        void Show(QueueStatus s) => seen.Add($"{s.Reason} {s.Position} {s.Summary}");
+        foreach (Func<Server, Task<Place>> call in new Func<Server, Task<Place>>[]
+        {
+            s => s.EnterWithAsync(new() { OnStatus = Show }),
+            s => s.EnterWithAsync(new() { OnStatus = Show, MatchName = "north" }),
+            s => s.CreateRoomAsync(new() { OnStatus = Show }),
+        })
+        {
+            var http = new Script(Full, InLine, Full, (429, "{}"), (502, "<html>"), (0, "x"), (0, "x"), (200, Place));
+            Place place = await call(http.Server());
+            string got = string.Join("|", seen);
+            check(place.MatchId == "m" &&
+                got == "capacity  no room|capacity 7 number 7 (about 3 min)|capacity  one is not responding: x",
+                $"a wait in line outlasts failures: {got}");
+            check(http.Queries.Take(2).All(q => q.StartsWith("?line=new", StringComparison.Ordinal)) &&
+                http.Queries.Skip(2).All(q => q.StartsWith("?line=a&wait=3s", StringComparison.Ordinal)) &&
+                http.Pauses.Distinct().Count() > 3, "it keeps its token, and pauses at random");
+            seen.Clear();
+        }
+
+        using var stop = new CancellationTokenSource();
+        Task wait = new Script(InLine, Open).Server().CreateRoomAsync(null, stop.Token);
+        stop.Cancel();
+        check((await Task.WhenAny(wait)).IsCanceled, "it can be cancelled during a request");
+
+        Server server = new Script(InLine, Open, (200, Place)).Server();
+        wait = server.EnterAsync();
+        check((await server.JoinCodeAsync("ABC")).MatchId == "m" && await TypeOf(wait) == "full", "a later call ends it");
+
+        wait = new Script(InLine, (500, "{'type':'start-failed'}")).Server().EnterAsync();
+        check(await TypeOf(wait) == "start-failed", "a game that cannot start ends it");
+
+        server = new Script((200, "{'ticket_id':'t','reason':'capacity','position':4,'estimate_s':8.2,'text':'full'}"),
+            Full, (200, $"{{'place':{Place}}}")).Server();
+        await server.QueueAsync("q", new() { OnStatus = Show });
+        check(seen.Single() == "capacity 4 full (about 9 s)", "a ticket has its position");
+    }
+
+    private static async Task<string?> TypeOf(Task call) =>
+        ((await Task.WhenAny(call)).Exception?.InnerException as ServerException)?.Type;
+
+    private sealed class Script : IHttp
+    {
+        private readonly (int Status, string Body)[] answers;
+
+        public Script(params (int, string)[] answers) => this.answers = answers;
+
+        public List<string> Queries { get; } = new();
+        public List<TimeSpan> Pauses { get; } = new();
+
+        public Server Server() => new("http://one", this) { GuestToken = "guest" };
+
+        public Task DelayAsync(TimeSpan time)
+        {
+            Pauses.Add(time);
+            return Task.CompletedTask;
+        }
+
+        public Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
+        {
+            (int status, string body) = answers[Queries.Count];
+            Queries.Add(url.Query);
+            return status < 0
+                ? new TaskCompletionSource<(int, string)>().Task
+                : Task.FromResult((status, body.Replace('\'', '"')));
+        }
+    }
+}

@@ -1,0 +1,71 @@
+#nullable enable
+using System;
+using System.Diagnostics;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Overtime
+{
+    /// <summary>One call for a place, which waits in line while the servers are full.</summary>
+    internal sealed class LineWait
+    {
+        private const int StaleAfter = 5; // failed requests in a row, after which a position is no longer shown
+        private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1); // between two requests
+
+        private readonly Session session;
+        private readonly Action<QueueStatus>? onStatus;
+        private readonly CancellationToken cancel;
+        private readonly CancellationToken superseded; // makes the call throw the server's refusal instead of waiting
+
+        public LineWait(
+            Session session, Action<QueueStatus>? onStatus, CancellationToken cancel, CancellationToken superseded) =>
+            (this.session, this.onStatus, this.cancel, this.superseded) = (session, onStatus, cancel, superseded);
+
+        /// <summary>Posts until there is a place. Once the player waits, no transient failure ends that.</summary>
+        public async Task<JsonObject> PostAsync(string path, string body, string game)
+        {
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, superseded);
+            var waited = Stopwatch.StartNew();
+            ServerException? full = null;
+            string? query = null;
+            try
+            {
+                for (int failures = 0; ;)
+                {
+                    TimeSpan sent = waited.Elapsed;
+                    try
+                    {
+                        CancellationToken token = full == null ? cancel : stop.Token;
+                        return await await Session.UnlessCancelled(
+                            session.Regions.PostAsync(path + (query ?? "?line=new"), body, full != null, game, token),
+                            token);
+                    }
+                    catch (ServerException e) when (e.IsCrowded || (full != null && e.IsTransient))
+                    {
+                        if (e.IsCrowded) full = e;
+                        stop.Token.ThrowIfCancellationRequested();
+                        TimeSpan pause = MinInterval - (waited.Elapsed - sent);
+                        if (e.Line is { } line)
+                        {
+                            (query, failures) = ($"?line={Uri.EscapeDataString(line.Text("token"))}&wait=3s", 0);
+                            onStatus?.Invoke(new QueueStatus(line, QueueStatus.Capacity));
+                        }
+                        else
+                        {
+                            pause = Session.RetryPause(++failures);
+                            if (query == null || failures >= StaleAfter)
+                                onStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
+                        }
+                        if (pause > TimeSpan.Zero)
+                            await await Session.UnlessCancelled(session.Http.DelayAsync(pause), stop.Token);
+                    }
+                }
+            }
+            catch (OperationCanceledException) when (full != null && stop.IsCancellationRequested)
+            {
+                cancel.ThrowIfCancellationRequested();
+                throw full;
+            }
+        }
+    }
+}

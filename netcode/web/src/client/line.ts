@@ -1,0 +1,69 @@
+// Waiting in line while the servers are full.
+
+import { lines, pause, ServerError } from './http.js';
+import { CAPACITY, isCrowded, PAUSE_MS, type QueueStatus, readStatus, retryPause } from './queue.js';
+
+/** After so many failed requests in a row, a position is no longer shown. */
+const STALE_AFTER = 5;
+
+/** For the calls that wait in line while the servers are full: quickplay, enter and createRoom. */
+export interface WaitOptions {
+  /** Gets the position and an estimate, every few seconds while the player waits; see describeWait. */
+  onStatus?: (status: QueueStatus) => void;
+  /** Cancels the call. A wait has no time limit but this one, such as AbortSignal.timeout(60_000). */
+  signal?: AbortSignal;
+}
+
+/** A line for the player: the status's text, which names the position, and the estimate if there is one. */
+export function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string {
+  if (!ms || hopeless) return text;
+  return `${text} (about ${ms < 90_000 ? `${Math.ceil(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`})`;
+}
+
+/**
+ * Repeats a request for a place while the servers are full. Only the repeats get a signal, and the token of a guest
+ * that the server has created. Once superseded is aborted, it throws the refusal instead of waiting.
+ */
+export async function waitInLine<T>(
+  request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>,
+  { signal, onStatus }: WaitOptions,
+  superseded?: AbortSignal,
+): Promise<T> {
+  const began = Date.now();
+  let full: ServerError | undefined;
+  let query: string | undefined;
+  let guest: string | undefined;
+  let step: AbortController | undefined; // one for each repeat, so that listeners do not pile up
+  const stop = () => step?.abort();
+  const throwIfStopped = () => {
+    signal?.throwIfAborted();
+    if (superseded?.aborted) throw full;
+  };
+  for (const s of [signal, superseded]) s?.addEventListener('abort', stop);
+  try {
+    for (let failures = 0; ; throwIfStopped()) {
+      const sent = Date.now();
+      try {
+        return await request(query ?? '?line=new', step?.signal, guest);
+      } catch (err) {
+        if (err instanceof ServerError && isCrowded(err)) full = err;
+        if (full) throwIfStopped();
+        if (!full || !(err instanceof ServerError) || !err.retryMs) throw err;
+        step = new AbortController();
+        const line = lines.get(err);
+        failures = line ? 0 : failures + 1;
+        if (line) query = `?line=${encodeURIComponent(line.token)}&wait=3s`;
+        guest = line?.guest_token ?? guest;
+        if (line || !query || failures >= STALE_AFTER) {
+          const waited_s = (Date.now() - began) / 1000;
+          onStatus?.(readStatus({ text: err.message, waited_s, ...line, state: 'waiting', reason: CAPACITY }));
+        }
+        const ms = line ? PAUSE_MS - Math.abs(Date.now() - sent) : retryPause(err, failures);
+        // A hidden tab's timers may run only once a minute, so the next long poll follows without one.
+        if (ms > 0) await pause(ms, step.signal).catch(() => undefined);
+      }
+    }
+  } finally {
+    for (const s of [signal, superseded]) s?.removeEventListener('abort', stop);
+  }
+}

@@ -112,16 +112,20 @@ type bot struct {
 	match   *match
 	url     string // of the match, when the bot was made
 	client  seat
-	watch   *activity // one bot of each match looks around, the others have none
-	sight   *Sight    // nil: nobody wants to know
+	watch   *activity     // one bot of each match looks around, the others have none
+	sight   *Sight        // nil: nobody wants to know
+	entered chan struct{} // in a crowd: closed at the first state frame
 
 	// Owned by the goroutine of the client, read by others after it has ended or once settled is set.
 	began   time.Time
-	result  time.Time // when the last round's result came
-	number  uint32    // of the player
-	unnamed uint64    // samples that were answered, but not by name
+	result  time.Time   // when the last round's result came
+	number  uint32      // of the player
+	unnamed uint64      // samples that were answered, but not by name
+	clock   *matchClock // in a crowd: of the match that it is in
+	err     error       // why it has ended by itself
 
 	joined  atomic.Bool
+	leaving atomic.Bool  // its stay in a crowd is over
 	moved   atomic.Bool  // the bot came back as another player: the seat was lost
 	ended   atomic.Bool  // by itself, before the bots were told to leave
 	settled atomic.Bool  // everything that had to be answered is
@@ -133,13 +137,25 @@ type bot struct {
 func (b *bot) Welcome(c *client.Client, w *schema.Welcome, resumed bool) {
 	b.mind.Welcome(c, w, resumed)
 	b.sight.welcome(c, w)
+	b.welcomed(w)
+	if b.watch == nil && b.match.watched.CompareAndSwap(false, true) {
+		b.watch = newActivity(w.Kinds)
+	} else if b.watch != nil { // a transfer or a new version may have other kinds
+		b.watch = &activity{kinds: newActivity(w.Kinds).kinds, sum: b.watch.sum}
+	}
+}
+
+// welcomed is the part of Welcome that light bots share.
+func (b *bot) welcomed(w *schema.Welcome) {
 	b.run.interval.Store(int64(time.Second) * int64(max(1, w.Every)) / int64(max(1, w.Hz)))
 	if b.number != 0 && b.number != w.Player {
 		b.moved.Store(true)
 	}
 	b.number = w.Player
-	if b.watch == nil && b.match.watched.CompareAndSwap(false, true) {
-		b.watch = newActivity(w.Kinds)
+	if crowd := b.run.crowd; crowd != nil {
+		last := b.clock // is left second, so that the time of a reconnect counts
+		b.clock = crowd.ticks.watch(w.Match, w.Hz)
+		last.unwatch(time.Now())
 	}
 }
 
@@ -159,6 +175,9 @@ func (b *bot) present(moves uint64) {
 		return
 	}
 	b.joined.Store(true)
+	if b.entered != nil {
+		close(b.entered)
+	}
 	b.run.seated.add(1)
 	b.run.joins.add(time.Since(b.began))
 	for {
@@ -175,6 +194,7 @@ func (b *bot) present(moves uint64) {
 func (b *bot) Frame(c *client.Client, tick uint32) {
 	b.mind.Frame(c, tick)
 	b.sight.frame(c, tick)
+	b.clock.frame(tick, time.Now())
 	end := b.run.settleBy.Load() // first: who has settled was heard of after the end
 	if b.joined.Load() {
 		b.present(0)

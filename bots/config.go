@@ -1,6 +1,8 @@
 package bots
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -90,13 +92,30 @@ type Config struct {
 	// Progress receives one line of progress per second, and Log receives problems. Either may be nil.
 	Progress io.Writer
 	Log      *slog.Logger
+
+	// Arrivals, if not zero, is the number of new players per second. They ask for a place as guests, whether or not
+	// earlier ones were served, play, and leave. The server creates the matches, so Matches, Players, Open and TickHz
+	// are ignored. Warmup then counts from the first arrival, and defaults to Stay.
+	Arrivals float64
+
+	// Stay is how long each of those players plays on average: from half to one and a half times as long, or until the
+	// match ends. Zero means 30 seconds.
+	Stay time.Duration
+
+	// Queue is the queue that they enter. If it is empty, they use quickplay.
+	Queue string
 }
 
 // Bounds of a run.
 const (
 	maxMatches = 10_000
 	maxBots    = 20_000
+
+	minArrivals, maxArrivals = 0.001, 10_000 // per second
+	maxVisits                = 10_000_000    // arrivals in all
 )
+
+const defaultStay = 30 * time.Second
 
 // Validate returns an error for the first invalid field of c, or nil.
 func (c *Config) Validate() error {
@@ -119,6 +138,16 @@ func (c *Config) Validate() error {
 			return err
 		}
 	}
+	switch {
+	case c.Duration <= 0:
+		return fmt.Errorf("--duration is %v; want more than 0", c.Duration)
+	case c.Churn < 0 || c.Churn > 1:
+		return fmt.Errorf("--churn is %g; want 0 to 1", c.Churn)
+	case c.Skill < 0 || c.Skill > 100:
+		return fmt.Errorf("skill is %d; want 0 to 100", c.Skill)
+	case c.Arrivals != 0:
+		return c.validateArrivals()
+	}
 	switch seats := c.Games[c.Game].SeatLimit(); {
 	case c.Matches < 1 || c.Matches > maxMatches:
 		return fmt.Errorf("--matches is %d; want 1 to %d", c.Matches, maxMatches)
@@ -129,19 +158,33 @@ func (c *Config) Validate() error {
 			seats)
 	case c.Matches*c.Players > maxBots:
 		return fmt.Errorf("%d bots are too many; one process runs up to %d", c.Matches*c.Players, maxBots)
-	case c.Duration <= 0:
-		return fmt.Errorf("--duration is %v; want more than 0", c.Duration)
-	case c.Churn < 0 || c.Churn > 1:
-		return fmt.Errorf("--churn is %g; want 0 to 1", c.Churn)
-	case c.Skill < 0 || c.Skill > 100:
-		return fmt.Errorf("skill is %d; want 0 to 100", c.Skill)
 	case c.TickHz < 0 || c.TickHz > game.MaxHz:
 		return fmt.Errorf("tick rate is %d; want 1 to %d", c.TickHz, game.MaxHz)
 	}
 	return nil
 }
 
+func (c *Config) validateArrivals() error {
+	length := c.withDefaults().Warmup + c.Duration
+	switch {
+	case !(c.Arrivals >= minArrivals && c.Arrivals <= maxArrivals):
+		return fmt.Errorf("--arrivals is %g; want %g to %d players per second", c.Arrivals, minArrivals, maxArrivals)
+	case c.Stay < 0:
+		return fmt.Errorf("--stay is %v; want a duration such as 30s", c.Stay)
+	case c.Arrivals*length.Seconds() > maxVisits:
+		return fmt.Errorf("--arrivals %g for %v makes too many players; a run has up to %d", c.Arrivals, length,
+			maxVisits)
+	case c.Matchmake:
+		return errors.New("--arrivals does not work with --matchmake; name a queue with --queue")
+	}
+	return nil
+}
+
 func (c Config) withDefaults() Config {
+	if c.Arrivals != 0 {
+		c.Matches, c.Players, c.Stay = 0, 0, cmp.Or(c.Stay, defaultStay)
+		c.Warmup = cmp.Or(c.Warmup, c.Stay)
+	}
 	if c.Skill == 0 {
 		c.Skill = 50
 	}

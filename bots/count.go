@@ -11,7 +11,7 @@ import (
 
 // totals are the sums of all clients' counters.
 type totals struct {
-	frames, bytes, changed, sent, answered, abandoned   uint64
+	frames, bytes, sent, answered, abandoned            uint64
 	checks, mismatches, decodeErrors, reconnects, moves uint64
 	closes                                              Closes
 	quiet                                               int // clients that are now in a quiet match
@@ -20,7 +20,6 @@ type totals struct {
 func (t *totals) add(s client.Stats) {
 	t.frames += s.Frames
 	t.bytes += s.BytesIn
-	t.changed += s.Changed
 	t.sent += s.Sent
 	t.answered += s.Answered
 	t.abandoned += s.Abandoned
@@ -40,7 +39,6 @@ func (t *totals) add(s client.Stats) {
 func (t *totals) merge(o totals) {
 	t.frames += o.frames
 	t.bytes += o.bytes
-	t.changed += o.changed
 	t.sent += o.sent
 	t.answered += o.answered
 	t.abandoned += o.abandoned
@@ -78,6 +76,9 @@ func (r *run) count(ctx context.Context) Report {
 	r.openGaps()
 	to, seconds := r.totals(), time.Since(begin).Seconds()
 	rep := r.report(from, to, seconds)
+	if r.crowd != nil {
+		r.crowd.finish(&rep, begin)
+	}
 	r.over = time.Since(r.start)
 	r.settleBy.Store(int64(max(r.over-lostAfter, 1)))
 	r.settle(ctx)
@@ -102,8 +103,9 @@ func (r *run) window(ctx context.Context, begin time.Time, from totals) {
 		case <-churn:
 			next = next.Add(churnEvery)
 			churn = time.After(time.Until(next))
-			for _, i := range rng.Perm(len(r.slots))[:int(r.cfg.Churn*float64(len(r.slots))+0.5)] {
-				r.slots[i].bot.Load().client.Cut()
+			bots := r.bots()
+			for _, i := range rng.Perm(len(bots))[:int(r.cfg.Churn*float64(len(bots))+0.5)] {
+				bots[i].client.Cut()
 			}
 		case now := <-second.C:
 			r.progress(now.Sub(begin).Seconds(), from)
@@ -118,6 +120,10 @@ func (r *run) window(ctx context.Context, begin time.Time, from totals) {
 }
 
 func (r *run) progress(seconds float64, from totals) {
+	if r.crowd != nil {
+		r.crowd.progress(seconds)
+		return
+	}
 	t := r.totals()
 	gap, _ := r.gaps.quantiles(0.99)
 	players := float64(max(1, len(r.slots)))
@@ -168,9 +174,6 @@ func (r *run) report(from, to totals, seconds float64) Report {
 			rep.Closes[code] = n - from.closes[code]
 		}
 	}
-	if frames := to.frames - from.frames; frames > 0 {
-		rep.Activity.ChangedRowsPerTick = round(float64(to.changed-from.changed)/float64(frames), 2)
-	}
 	return rep
 }
 
@@ -208,6 +211,10 @@ func (r *run) finish(rep *Report) {
 		sum.add(t.activity)
 	}
 	rep.SeatsLost += r.seatsLost.Load()
+	if sum.frames > 0 {
+		rep.Activity.Rows = round(float64(sum.rows)/float64(sum.frames), 2)
+		rep.Activity.ChangedRowsPerTick = round(float64(sum.changed)/float64(sum.frames), 3)
+	}
 	if sum.bodies > 0 {
 		rep.Activity.Moving = round(float64(sum.moving)/float64(sum.bodies), 3)
 		rep.Activity.Turning = round(float64(sum.turning)/float64(sum.bodies), 3)

@@ -234,6 +234,7 @@ func (l *light) receive(conn net.Conn, deflated bool, p []byte) (err error) {
 		l.b.run.gaps.add(now.Sub(l.last))
 	}
 	l.last = now
+	l.b.clock.frame(l.tick, now)
 	l.b.sight.glance(l.b.number, l.epoch, l.tick)
 	l.b.present(l.moves.Load())
 	if l.b.run.settleBy.Load() != 0 { // it was heard of after the end, and nobody asks it for its inputs
@@ -248,10 +249,7 @@ func (l *light) other(m *wire.ServerMessage) {
 		l.resume, l.standby, l.epoch, l.every = w.Resume, w.Standby, w.Epoch, uint32(w.Every)
 		l.seq = w.Sample // what was sent since is lost, or will be answered yet: the numbers are used again, so that each has an answer
 		l.connects.Add(1)
-		if l.b.number != 0 && l.b.number != w.Player {
-			l.b.moved.Store(true)
-		}
-		l.b.number = w.Player
+		l.b.welcomed(&w)
 	}
 	if r, ok := schema.ReadResume(m); ok {
 		l.resume = r

@@ -31,6 +31,10 @@ func (c *Config) Flags(f *flag.FlagSet) {
 	f.BoolVar(&c.Light, "light", false, "make 39 of 40 bots skip decoding, so that 1,000 fit on one core")
 	f.IntVar(&c.Open, "open", 0, "number of seats per match to leave free for quickplay")
 	f.StringVar(&c.Network, "network", "", "network `PROFILE` to simulate: lan, wifi, 4g, lossy or bad")
+	f.Float64Var(&c.Arrivals, "arrivals", 0, "send new players at this `RATE` per second, served or not, "+
+		"instead of creating matches; --duration is then 1m by default, and follows a warm-up of one --stay")
+	f.DurationVar(&c.Stay, "stay", defaultStay, "how long each player of --arrivals plays, on average")
+	f.StringVar(&c.Queue, "queue", "", "`QUEUE` that the players of --arrivals enter; by default they use quickplay")
 }
 
 // Main runs the equivalent of "overtime bots" for the given games, the first of which is the default. It reads flags

@@ -33,6 +33,16 @@ type Quantiles struct {
 	Max float64 `json:"max"`
 }
 
+// quantilesOf sorts values, which must not be negative.
+func quantilesOf(values []float64) Quantiles {
+	n := len(values)
+	if n == 0 {
+		return Quantiles{}
+	}
+	slices.Sort(values)
+	return Quantiles{round(values[n/2], 3), round(values[n*99/100], 3), round(values[n-1], 3)}
+}
+
 // MeanMax holds the mean and maximum of a measurement.
 type MeanMax struct {
 	Mean float64 `json:"mean"`
@@ -99,10 +109,7 @@ func (m *matchmade) report(players int) *Matchmaking {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	out := &Matchmaking{Tickets: m.want, Matched: m.matched, Expired: m.expired, Matches: len(m.matches), Twice: m.twice}
-	if slices.Sort(m.waits); len(m.waits) > 0 {
-		n := len(m.waits)
-		out.Wait = Quantiles{round(m.waits[n/2], 3), round(m.waits[min(n-1, n*99/100)], 3), round(m.waits[n-1], 3)}
-	}
+	out.Wait = quantilesOf(m.waits)
 	for _, x := range m.matches {
 		if x.players == players {
 			out.Complete++

@@ -56,13 +56,23 @@ func (r *Ramp) Flags(f *flag.FlagSet) {
 }
 
 // Check returns an error for an invalid combination of flags. Call it after parsing f, with the remaining arguments.
-// For a ramp without --duration, it also sets cfg.Duration to 5 seconds.
+// Without --duration, it also sets cfg.Duration: to 5 seconds for a ramp, and to a minute for --arrivals.
 func (r *Ramp) Check(f *flag.FlagSet, args []string, cfg *Config) error {
 	given := map[string]bool{}
 	f.Visit(func(f *flag.Flag) { given[f.Name] = true })
 	for _, name := range []string{"ramp-step", "ramp-max", "max-gap"} {
 		if given[name] && !r.Enabled {
 			return fmt.Errorf("--%s requires --ramp", name)
+		}
+	}
+	for _, name := range []string{"stay", "queue"} {
+		if given[name] && cfg.Arrivals == 0 {
+			return fmt.Errorf("--%s requires --arrivals", name)
+		}
+	}
+	for _, name := range []string{"matches", "players", "open"} {
+		if given[name] && cfg.Arrivals != 0 {
+			return fmt.Errorf("--%s does not work with --arrivals, where the server creates the matches", name)
 		}
 	}
 	switch {
@@ -78,12 +88,15 @@ func (r *Ramp) Check(f *flag.FlagSet, args []string, cfg *Config) error {
 	if r.Enabled && !given["duration"] {
 		cfg.Duration = stepDuration
 	}
+	if cfg.Arrivals != 0 && !given["duration"] {
+		cfg.Duration = time.Minute
+	}
 	return nil
 }
 
 // Run increases the load, starting from cfg.Matches, and measures each step for cfg.Duration, which must be at least
 // 100 ms. It writes the HTML report and prints the result to stdout. If ctx is done, it reports the steps completed so
-// far. It does not support cfg.Matchmake.
+// far. It does not support cfg.Matchmake or cfg.Arrivals.
 //
 // ok is false if no step stayed within the limit, the bots found errors, or ctx was done. An error means that the
 // report could not be produced or written.
@@ -96,6 +109,8 @@ func (r *Ramp) Run(ctx context.Context, cfg Config, stdout io.Writer) (ok bool, 
 	switch {
 	case cfg.Matchmake:
 		return false, errors.New("--ramp creates its own matches, and does not work with --matchmake")
+	case cfg.Arrivals != 0:
+		return false, errors.New("--ramp creates its own matches, and does not work with --arrivals")
 	case cfg.Duration < 100*time.Millisecond:
 		return false, fmt.Errorf("--duration is %v; a step needs at least 100ms", cfg.Duration)
 	case r.Step < 0:

@@ -62,6 +62,10 @@ type Report struct {
 	// Vacant is the share of the requested players, from 0 to 1, that was in no match, averaged over the measurement.
 	// That includes players from 2 seconds after their last state frame until the next.
 	Vacant float64 `json:"vacant,omitempty"`
+
+	// Arrivals is nil unless Config.Arrivals is set. Matches then counts all that bots were in, and Players is the
+	// average number that played at once.
+	Arrivals *Arrivals `json:"arrivals,omitempty"`
 }
 
 // Distributions of durations.
@@ -85,17 +89,40 @@ type (
 // Closes counts connections by close code. Code 1006 means that the connection broke without one.
 type Closes map[uint16]uint64
 
-// Action measures the activity in the matches, as seen by one bot in each.
+// Action measures the activity in the matches, as seen by one bot in each. The rows are counted for any game. The
+// other figures are 0 unless the game has fields named x, y or z, aim, and shots or by.
 type Action struct {
 	Moving             float64 `json:"moving"`                // share of bodies that moved, per state frame
 	Turning            float64 `json:"turning"`               // share of bodies that turned
 	ShotsPerPlayerS    float64 `json:"shots_per_player_s"`    // shots fired per player and second
 	ChangedRowsPerTick float64 `json:"changed_rows_per_tick"` // rows changed per state frame
+	Rows               float64 `json:"rows,omitempty"`        // that a player sees
+}
+
+// describe leaves out the figures that are 0, since the game may have other names for their fields.
+func (a Action) describe() string {
+	if a.Rows == 0 {
+		return "no rows were seen"
+	}
+	text := fmt.Sprintf("%.2f of %.0f rows changed per frame", a.ChangedRowsPerTick, a.Rows)
+	if a.Moving > 0 {
+		text += fmt.Sprintf(", %.3g %% moving", 100*a.Moving)
+	}
+	if a.Turning > 0 {
+		text += fmt.Sprintf(", %.3g %% turning", 100*a.Turning)
+	}
+	if a.ShotsPerPlayerS > 0 {
+		text += fmt.Sprintf(", %.2f shots per player and second", a.ShotsPerPlayerS)
+	}
+	return text
 }
 
 // OK reports whether the run passed: every bot joined and kept its seat, no input was lost, and all frames decoded to
 // the server's state. State frames must have arrived, unless the matches were idle. With matchmaking, every ticket must
 // have been matched, and no player twice. On average, at least 80% of the players must have been in a match.
+//
+// With arrivals, players may wait instead. None may be refused, no match lost, at least 99% of the ticks must have run,
+// at most 1% of the players may have passed others, and neither the bots nor a rate limit may be the bottleneck.
 func (r *Report) OK() bool { return r.problems() == nil }
 
 func (r *Report) problems() (all []string) {
@@ -113,6 +140,9 @@ func (r *Report) problems() (all []string) {
 		add(uint64(m.Twice), "players in two matches")
 		add(uint64(m.Tickets-m.Matched), "tickets without a match")
 	}
+	if r.Arrivals != nil {
+		all = append(all, r.Arrivals.problems()...)
+	}
 	if r.Vacant > capacity.MaxVacant {
 		all = append(all, fmt.Sprintf("only %.1f %% of the load was held", 100*(1-r.Vacant)))
 	}
@@ -129,9 +159,13 @@ func (r *Report) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode
 func (r *Report) WriteTable(w io.Writer) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	row := func(name, format string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...)) }
-	row("matches", "%d", r.Matches)
-	row("players", "%d for %.1f s", r.Players, r.Seconds)
-	row("load", "%.1f %% of the players were in a match; %d matches finished", 100*(1-r.Vacant), r.Finished)
+	if r.Arrivals != nil {
+		r.Arrivals.writeRows(row, r)
+	} else {
+		row("matches", "%d", r.Matches)
+		row("players", "%d for %.1f s", r.Players, r.Seconds)
+		row("load", "%.1f %% of the players were in a match; %d matches finished", 100*(1-r.Vacant), r.Finished)
+	}
 	row("state frames", "%.2f per player and second", r.FramesPerPlayerS)
 	if r.Quiet > 0 {
 		row("idle", "%d players are in idle matches, whose unchanged frames are left out", r.Quiet)
@@ -146,8 +180,7 @@ func (r *Report) WriteTable(w io.Writer) error {
 	row("connections", "%d joins failed, %d reconnects, %d redirects, %d seats lost", r.JoinsFailed, r.Reconnects,
 		r.Moves, r.SeatsLost)
 	row("close codes", "%s", r.Closes)
-	row("activity", "%.0f %% moving, %.0f %% turning, %.2f shots per player and second, %.1f rows changed per tick",
-		100*r.Activity.Moving, 100*r.Activity.Turning, r.Activity.ShotsPerPlayerS, r.Activity.ChangedRowsPerTick)
+	row("activity", "%s", r.Activity.describe())
 	if m := r.Matchmaking; m != nil {
 		row("tickets", "%d, %d matched, %d expired, %d players matched twice; %d matches, %d full", m.Tickets,
 			m.Matched, m.Expired, m.Twice, m.Matches, m.Complete)

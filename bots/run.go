@@ -1,6 +1,7 @@
 package bots
 
 import (
+	"cmp"
 	"context"
 	crand "crypto/rand"
 	"encoding/hex"
@@ -55,8 +56,12 @@ type run struct {
 	counting atomic.Bool  // the window is open
 	settleBy atomic.Int64 // samples sent before must be answered; 0 while counting. Time since start.
 
-	// Owned by Run.
+	crowd *crowd // with Config.Arrivals; set before the first bot starts
+
+	slotsMu sync.Mutex // Run needs it only with a crowd
 	slots   []*slot
+
+	// Owned by Run.
 	playing sync.WaitGroup
 	over    time.Duration // when the counting ended, since start
 
@@ -84,7 +89,7 @@ type match struct {
 
 // Run creates the matches, measures them for cfg.Duration, and returns the report. Use [Report.OK] to check for
 // problems during the run. A match that the game finishes is replaced by a new one. Run tries to delete the matches
-// before it returns, even after an error.
+// before it returns, even after an error. With cfg.Arrivals, it neither creates nor deletes matches.
 //
 // It returns an error, and no report, if cfg is invalid, the server is unreachable, the matches cannot be created, or
 // ctx is done.
@@ -98,24 +103,30 @@ func Run(ctx context.Context, cfg Config) (Report, error) {
 	}
 	defer r.api.close()
 	defer r.cleanup()
-	ctx, cancel := context.WithCancel(ctx)
+	caller := ctx
+	ctx, cancel := context.WithCancelCause(ctx)
 	defer r.playing.Wait()
-	defer cancel()
+	defer cancel(nil)
 	defer r.stop()
 	r.nodes.discover(ctx, r.admin, r.cfg.Log)
-	failed, err := r.join(ctx, ctx, r.cfg.Matches, r.cfg.JoinTimeout)
+	var failed int
+	if r.cfg.Arrivals != 0 {
+		err = r.startCrowd(ctx, cancel)
+	} else {
+		failed, err = r.join(ctx, ctx, r.cfg.Matches, r.cfg.JoinTimeout)
+	}
 	if err != nil {
 		return Report{}, err
 	}
 	sleep(ctx, r.cfg.Warmup)
 	rep := r.count(ctx)
-	if err := ctx.Err(); err != nil {
+	if err := cmp.Or(caller.Err(), context.Cause(ctx)); err != nil {
 		return Report{}, err
 	}
 	r.leave()
-	cancel()
+	cancel(nil)
 	r.playing.Wait()
-	rep.JoinsFailed = uint64(failed) + r.rejoinsFailed.Load()
+	rep.JoinsFailed += uint64(failed) + r.rejoinsFailed.Load()
 	if r.cfg.Matchmake {
 		rep.Matchmaking = r.made.report(r.cfg.Players)
 	}
@@ -333,7 +344,7 @@ func (r *run) launch(ctx context.Context, x made, ended chan<- *slot) error {
 			return err
 		}
 		s.bot.Store(b)
-		r.slots = append(r.slots, s)
+		r.addSlot(s)
 		r.playing.Go(func() { r.hold(ctx, s); ended <- s })
 	}
 	return nil
@@ -399,6 +410,10 @@ func (r *run) leave() {
 
 // cleanup deletes the matches, also after ctx ended.
 func (r *run) cleanup() {
+	if r.crowd != nil { // the matches are the server's, and may have other players
+		r.crowd.lobby.CloseIdleConnections()
+		return
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), cleanupWait)
 	defer cancel()
 	slots := make(chan struct{}, setupAtOnce)

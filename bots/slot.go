@@ -24,10 +24,24 @@ type slot struct {
 	ended  atomic.Bool
 }
 
+func (r *run) addSlot(s *slot) {
+	r.slotsMu.Lock()
+	defer r.slotsMu.Unlock()
+	r.slots = append(r.slots, s)
+}
+
+// allSlots returns the slots so far.
+func (r *run) allSlots() []*slot {
+	r.slotsMu.Lock()
+	defer r.slotsMu.Unlock()
+	return r.slots
+}
+
 // bots returns the current bot of each slot.
 func (r *run) bots() []*bot {
-	all := make([]*bot, len(r.slots))
-	for i, s := range r.slots {
+	slots := r.allSlots()
+	all := make([]*bot, len(slots))
+	for i, s := range slots {
 		all[i] = s.bot.Load()
 	}
 	return all
@@ -36,7 +50,7 @@ func (r *run) bots() []*bot {
 // countSlots counts the slots that pass a filter, and the matches that they fill.
 func (r *run) countSlots(filter func(*slot) bool) (matches, players int) {
 	origins := map[string]bool{}
-	for _, s := range r.slots {
+	for _, s := range r.allSlots() {
 		if filter(s) {
 			origins[s.origin] = true
 			players++
@@ -128,6 +142,11 @@ func (r *run) play(ctx context.Context, b *bot) (finished bool, err error) {
 		return false, context.Cause(ctx)
 	}
 	b.ended.Store(true)
+	if b.leaving.Load() {
+		b.settled.Store(true)
+		return false, nil
+	}
+	b.err = err
 	var closed *client.CloseError
 	if errors.As(err, &closed) && closed.Code == schema.CloseMatchOver && time.Since(b.result) < finishWithin {
 		b.settled.Store(true) // nothing is lost

@@ -177,8 +177,25 @@ func TestActivity(t *testing.T) {
 	a.frame(rows{0: {1: {5, 5, 9, 255}, 2: {0, 0, 0, 0}}, 2: {3: {1, 1}}})
 	a.frame(rows{0: {1: {6, 5, 9, 1}, 2: {0, 0, 0, 0}}, 1: {8: {0, 0, 1}}, 2: {3: {2, 1}}})
 	a.frame(rows{0: {1: {6, 5, 8, 1}, 4: {0, 0, 0, 0}}, 1: {8: {3, 0, 1}, 9: {0, 0, 1}}})
-	if want := (sums{bodies: 3, moving: 1, turning: 1, shots: 4}); a.sum != want {
+	if want := (sums{frames: 2, rows: 10, changed: 9, bodies: 3, moving: 1, turning: 1, shots: 4}); a.sum != want {
 		t.Errorf("%+v, want %+v", a.sum, want)
+	}
+}
+
+// The activity of any game is counted, and nothing is claimed about fields that it lacks.
+func TestActivityOfOtherGames(t *testing.T) {
+	a := newActivity([]schema.Kind{
+		{Name: "state/players[]", Fields: []schema.Field{{Name: "x:100", Linear: true}, {Name: "points"}}},
+		{Name: "card", Fields: []schema.Field{{Name: "rank"}}},
+		{Name: "overtime.ack", Fields: []schema.Field{{Name: "sample"}}},
+	})
+	a.frame(rows{0: {1: {5, 0}, 2: {7, 0}}, 1: {3: {1}, 4: {1}}, 2: {1: {1}}})
+	a.frame(rows{0: {1: {6, 0}, 2: {7, 1}}, 1: {3: {1}, 4: {2}}, 2: {1: {2}}})
+	if want := (sums{frames: 1, rows: 4, changed: 3, bodies: 2, moving: 1}); a.sum != want {
+		t.Errorf("%+v, want %+v", a.sum, want)
+	}
+	if got := (Action{Rows: 32, ChangedRowsPerTick: 0.25}).describe(); got != "0.25 of 32 rows changed per frame" {
+		t.Error(got)
 	}
 }
 

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean check-tools ci ci-full ci-release bin/cached
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -269,6 +269,10 @@ bench:
 benchmarks:
 	go run -C .ci ./bench -rows "$(ROWS)" -tables "$(TABLES)" -base "$(BASE)" $(if $(LOSS),-loss) \
 		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
+
+# Measure crowds of 0.5 to 10 times capacity, and draw cluster/SIZING.md's plot (Linux, 25 minutes); CURVES= selects
+launch-curve:
+	go run -C .ci ./bench -curves "$(or $(CURVES),all)" -base "$(BASE)" $(LOADS:%=-loads %) $(STAY:%=-stay %)
 
 # Measure play under real packet loss between network namespaces (Linux, as root; about three minutes)
 loss:

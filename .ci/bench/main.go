@@ -1,7 +1,7 @@
 //go:build linux
 
 // Bench measures Overtime and fills the tables of bots/BENCHMARKS.md and README.md. That page describes the method and
-// the settings. Run it with make benchmarks.
+// the settings. Run it with make benchmarks. With make launch-curve, it draws the plot of cluster/SIZING.md.
 package main
 
 import (
@@ -25,6 +25,8 @@ type options struct {
 	rounds         int
 	warmup, window time.Duration
 	loss           bool
+	curves, loads  string
+	stay           time.Duration
 }
 
 func main() {
@@ -37,6 +39,9 @@ func main() {
 	flag.DurationVar(&o.warmup, "warmup", 15*time.Second, "time from the last join to the measurement")
 	flag.DurationVar(&o.window, "window", 5*time.Second, "length of one measurement")
 	flag.BoolVar(&o.loss, "loss", false, "also measure packet loss, which needs root")
+	flag.StringVar(&o.curves, "curves", "", "comma-separated launch curves to measure instead of rows, or all")
+	flag.StringVar(&o.loads, "loads", allLoads, "comma-separated points of a curve, as multiples of the capacity")
+	flag.DurationVar(&o.stay, "stay", 10*time.Second, "how long a curve's players stay; a point takes 5 times as long")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -64,6 +69,9 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	}
 	l := &lab{options: o, dir: dir}
 	fmt.Fprintln(progress, "building")
+	if o.curves != "" {
+		return l.launch(ctx, out, progress)
+	}
 	sides, err := l.prepare(ctx, rows)
 	if err != nil {
 		return err

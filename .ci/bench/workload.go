@@ -25,7 +25,8 @@ type workload struct {
 	role                    string // of the subject that plays
 	game                    string
 	matches, players, nodes int
-	cores                   int // of the nodes, which are then also profiled; 0: one
+	cores                   int    // of the nodes, which are then also profiled; 0: one
+	queue                   string // that players may enter, by the lab's queues.json and players.json
 	tls, tickets            bool
 	light                   bool // most bots do not decode
 	joins                   bool // they are measured after the window
@@ -127,6 +128,9 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 		config := map[string]any{}
 		if w.tls {
 			config["TLSCert"], config["TLSKey"] = l.path("cert.pem"), l.path("key.pem")
+		}
+		if w.queue != "" {
+			config["Queues"], config["Players"] = l.path("queues.json"), l.path("players.json")
 		}
 		if w.nodes > 1 {
 			free, err := net.Listen("tcp", "127.0.0.1:0")

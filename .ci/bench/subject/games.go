@@ -26,6 +26,7 @@ var worlds []game.Def
 // games returns the arena, cards, the worlds, and the starter game under names such as json-1 and binary-100.
 func games() []game.Def {
 	all := append([]game.Def{arena.Game(), cards.Game(), shownProps()}, worlds...)
+	all = append(all, costly("light", 8, 300_000), costly("heavy", 4, 1_500_000))
 	for _, kB := range []int{1, 10, 100} {
 		all = append(all, starter("json", kB, jsonEncoder), starter("binary", kB, binaryEncoder))
 	}
@@ -60,7 +61,9 @@ type prop struct {
 type match struct {
 	state
 	encoder encoder
-	shown   bool // players see the props
+	shown   bool   // players see the props
+	work    int    // rounds of arithmetic in each tick
+	noise   uint64 // their result, so that they are not optimized away
 }
 
 func starter(name string, kB int, e encoder) game.Def {
@@ -98,7 +101,25 @@ func shownProps() game.Def {
 	return def
 }
 
+// costly is the starter game with a fixed amount of further work in each tick, for the launch curves.
+func costly(name string, seats, work int) game.Def {
+	def := starter("", 1, binaryEncoder)
+	def.Name, def.Seats = name, seats
+	plain := def.New
+	def.New = func(s game.Setup) (game.Match, error) {
+		m, err := plain(s)
+		m.(*match).work = work
+		return m, err
+	}
+	return def
+}
+
 func (m *match) Step(t *game.Tick) {
+	noise := m.noise
+	for range m.work {
+		noise = (noise^noise>>29)*6364136223846793005 + 1
+	}
+	m.noise = noise
 	anywhere := func() int32 { return int32(t.Rand.IntN(side)) }
 	m.Props[int(t.N)%len(m.Props)].Health = int32(t.Rand.IntN(200))
 	for _, e := range t.Events {

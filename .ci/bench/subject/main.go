@@ -26,6 +26,12 @@ type load struct {
 	Matches, Players int
 	Light, Matchmake bool
 	Warmup           time.Duration
+
+	// For a crowd.
+	Arrivals     float64
+	Stay, Window time.Duration
+	Queue        string
+	Spread       bool
 }
 
 // figures are what players report, by name.

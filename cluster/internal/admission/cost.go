@@ -11,6 +11,8 @@ const (
 	costMemory = 2 * time.Minute
 	// warmUp is the time of play during which a class's cost counts up to twice, so that a node fills up gradually.
 	warmUp = 10 * time.Second
+	// learnTime is the time of play after which measurements replace an estimate. The first may be of a countdown.
+	learnTime = 35 * time.Second
 	// growthHorizon is how long states are expected to go on growing, until a match has shown its size at the end.
 	growthHorizon = 2 * time.Minute
 	// forgetAfter is how long a class without matches is remembered.
@@ -53,7 +55,10 @@ func (m mean) value() float64 {
 }
 
 // sample has the means of matches in play, weighted by their time.
-type sample struct{ cores, players, state, growth mean }
+type sample struct {
+	cores, players, state, growth mean
+	mature                        mean // cores of those that are not young
+}
 
 // cost is what a node has learned about a class.
 type cost struct {
@@ -65,12 +70,13 @@ type cost struct {
 	used     time.Time
 }
 
-func (c *cost) known() bool { return c.estimate != nil || c.played > 0 }
+func (c *cost) known() bool { return c.estimate != nil || c.played >= learnTime }
 
 // observe adds the measurements of an interval.
 func (c *cost) observe(s sample, interval time.Duration) {
 	keep := math.Exp(-interval.Seconds() / costMemory.Seconds())
 	c.long.cores.merge(keep, s.cores)
+	c.long.mature.merge(keep, s.mature)
 	c.long.players.merge(keep, s.players)
 	c.long.state.merge(0, s.state)
 	c.long.growth.merge(1-smoothing/4, s.growth)
@@ -80,9 +86,9 @@ func (c *cost) observe(s sample, interval time.Duration) {
 
 // cores returns the CPU time that a match is expected to need for its ticks.
 func (c *cost) cores() float64 {
-	cores := max(c.long.cores.value(), c.recent.value())
+	cores := max(c.long.cores.value(), c.long.mature.value(), c.recent.value())
 	doubt := max(0, 1-c.played.Seconds()/warmUp.Seconds())
-	if c.estimate != nil && doubt > 0 {
+	if c.estimate != nil && c.played < learnTime {
 		cores = max(cores, c.estimate.Cores)
 	}
 	return min(1, cores*(1+doubt)) // a match has one goroutine

@@ -171,8 +171,8 @@ func (l *Ledger) Estimate(c Class, e Estimate) {
 // Knows reports whether a class has been measured or estimated.
 func (l *Ledger) Knows(c Class) bool { return l.class(c).known() }
 
-// Cores returns the CPU time of a match's ticks, or 0 if it has not been measured.
-func (l *Ledger) Cores(match string) float64 {
+// CoresOf returns the CPU time of a match's ticks, or 0 if it has not been measured.
+func (l *Ledger) CoresOf(match string) float64 {
 	if e := l.entries[match]; e != nil {
 		return e.cores
 	}
@@ -239,6 +239,9 @@ func (e *entry) measure(scale float64, s *sample) {
 	}
 	e.readings++
 	s.cores.add(cores, seconds)
+	if !e.Young {
+		s.mature.add(cores, seconds)
+	}
 	s.players.add(float64(e.Players), seconds)
 	s.state.add(float64(e.State), seconds)
 	if e.readings > settleReadings {

@@ -11,8 +11,9 @@ const (
 	// idleShare of that minimum is so little that a node takes a match of any cost.
 	idleShare = 0.2
 
-	// A match of unknown cost counts as a core, or as unawaitedCores while no player has been sent to it.
-	unawaitedCores = 1.0 / 8
+	// A match of unknown cost counts as a core. It counts as lowGuess while no player has been sent to it, and once the
+	// first seconds of its class have been measured.
+	lowGuess = 1.0 / 8
 
 	// SmallMatch is the number of players whose CPU time is admitted with their match.
 	SmallMatch = 16
@@ -141,24 +142,23 @@ func (l *Ledger) Check(n *Node, claim Claim, p Priority) Shortage {
 		return ""
 	}
 	c := l.class(claim.Class)
-	guesses := float64(c.awaited) + float64(c.young-c.awaited)*unawaitedCores
+	guess := func(players int) float64 {
+		if players == 0 || c.played > 0 {
+			return lowGuess
+		}
+		return 1
+	}
+	guesses := float64(c.awaited)*guess(1) + float64(c.young-c.awaited)*guess(0)
 	for _, x := range n.Coming {
 		if x.Class == claim.Class {
-			guesses += x.guess()
+			guesses += guess(x.Players)
 		}
 	}
-	before.ticks, after.ticks = before.ticks+guesses, after.ticks+guesses+claim.guess()
+	before.ticks, after.ticks = before.ticks+guesses, after.ticks+guesses+guess(claim.Players)
 	if !l.hasCPU(n, before, after, p) {
 		return Unmeasured
 	}
 	return ""
-}
-
-func (c Claim) guess() float64 {
-	if c.Players == 0 {
-		return unawaitedCores
-	}
-	return 1
 }
 
 // CheckStandby returns why a node should not be the standby of a further match. Its cost has been counted already.

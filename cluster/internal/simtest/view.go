@@ -20,6 +20,9 @@ func (w *World) watchViews() {
 		}
 		now := map[*host.Match]uint32{}
 		for _, n := range w.Alive() {
+			if n.frozen.Load() != nil { // maybe between a release and its Info
+				continue
+			}
 			for _, m := range n.Host.All() {
 				now[m] = w.checkView(n, m, before[m])
 			}

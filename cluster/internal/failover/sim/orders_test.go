@@ -204,6 +204,7 @@ func TestSimOrdersDuringMoves(t *testing.T) {
 		if !w.Eventually(3*time.Second, func() bool { return w.AllProtected() == nil }) {
 			t.Fatal(w.AllProtected())
 		}
+		caughtUp(w) // an announcement reaches only those who have joined
 		var mover sync.WaitGroup
 		moves, rng := 0, w.Fork()
 		mover.Go(func() { moves = moveOften(w, rng, 15*time.Second) })

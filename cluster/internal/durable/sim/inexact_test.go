@@ -98,6 +98,8 @@ func TestSimTrueExactKeepsItsRecords(t *testing.T) {
 				w.Call(n, "POST", "/v1/matches/"+match+"/pause", "", fmt.Sprintf(`{"paused":%t}`, paused))
 			}
 			time.Sleep(1500 * time.Millisecond)
+			m := n.Host.Get(match)
+			w.Eventually(time.Second, func() bool { return int(m.Tick()-m.First)%m.Config().Hz > 2 }) // past a diff
 			data := w.Crash(n)[0]
 			content, err := os.ReadFile(simtest.MatchFile(data, match))
 			if f, _ := matchfile.Decode(content); len(f.Records) == 0 || w.Log.Has(inexactWarning) {

@@ -115,3 +115,5 @@ func (s simCalls) SetSender(index int, request []byte, _ []string) { s.Calls[ind
 func (s simCalls) CallCount() int { return len(s.Calls) }
 
 func (simCalls) SharesSaves() bool { return false }
+
+func (simCalls) MarkPaid(int) {}

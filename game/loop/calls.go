@@ -26,6 +26,9 @@ type Call struct {
 	// Payers are the ids of the players whose saves may have paid for a grant, besides its From. The grant must
 	// fail unless what its tick has changed in those saves is stored. From journal.Format8 on.
 	Payers []string
+	// Paid says that a grant repeats or refunds one whose payment is stored, and so depends on no save. From
+	// journal.Format8 on.
+	Paid bool
 
 	status callStatus
 	reply  []byte          // or the text of an error
@@ -119,6 +122,20 @@ func (h host) SetSender(index int, request []byte, payers []string) {
 	if g, _ := call.Grant(); len(call.Note) > 0 { // it has Refund
 		h.c.remark("grant "+g.Kind+" names no sender", "use SendFrom to say who pays, and gets a refund")
 	}
+}
+
+// MarkPaid implements cause.Calls.
+func (h host) MarkPaid(index int) { h.c.progress.Calls[index].Paid = true }
+
+// sentGrant reports whether the last tick has sent a grant.
+func (c *Core) sentGrant() bool {
+	pending := c.progress.Calls
+	for i := len(pending) - 1; i >= 0 && pending[i].Tick == c.tick; i-- {
+		if pending[i].Service == game.GrantService {
+			return true
+		}
+	}
+	return false
 }
 
 // CallCount implements cause.Calls.

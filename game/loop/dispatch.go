@@ -99,9 +99,10 @@ func (c *Core) appendOutbox(b []byte) []byte {
 
 // How a saved call has its Payers. The grants of a tick share theirs, which may be all players.
 const (
-	noPayers   = iota
-	samePayers // as the last call that has any
-	ownPayers  // they follow
+	noPayers    = iota
+	samePayers  // as the last call that has any
+	ownPayers   // they follow
+	alreadyPaid // it has none, and is Paid
 )
 
 // appendCallData keeps the last Payers that it has written in payers.
@@ -114,6 +115,8 @@ func (c *Core) appendCallData(b []byte, call *Call, payers *[]string) []byte {
 	b = appendBytes(appendBytes(appendBytes(b, request.plain), call.Note), reply)
 	b = append(marks.Append(request.marks.Append(b)), byte(call.code))
 	switch {
+	case call.Paid:
+		return append(b, alreadyPaid)
 	case len(call.Payers) == 0:
 		return append(b, noPayers)
 	case slices.Equal(call.Payers, *payers):
@@ -136,6 +139,8 @@ func (c *Core) loadCallData(r *reader, call *Call, payers *[]string) {
 	call.reply, call.code = r.marks().Attach(call.reply), journal.Refusal(r.u8())
 	switch r.u8() {
 	case noPayers:
+	case alreadyPaid:
+		call.Paid = true
 	case samePayers:
 		call.Payers = *payers
 	case ownPayers:

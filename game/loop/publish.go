@@ -160,8 +160,8 @@ func (m *Match) changed(rec *journal.Record) bool {
 	if m.core.since == rec.Tick || len(m.core.removed) > 0 || m.failure.halted && m.failure.tick == rec.Tick {
 		return true
 	}
-	if c := m.core; c.outboxChanged && c.def.Saves && !c.head.World && c.awaitsTransfers() {
-		return true // a transfer waits for the saves of this tick
+	if c := m.core; c.outboxChanged && c.def.Saves && !c.head.World && (c.awaitsTransfers() || c.sentGrant()) {
+		return true // a transfer or a grant waits for the saves of this tick
 	}
 	for i := range rec.Events {
 		switch rec.Events[i].Kind {

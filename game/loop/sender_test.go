@@ -2,6 +2,7 @@ package loop
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,6 +39,10 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 			parcelPost.Send(t, "z", parcel{Amount: 10})
 		case "sword":
 			parcelPost.Send(t, "z", parcel{Item: "sword"})
+		case "bundle":
+			parcelPost.Send(t, "a", parcel{Amount: 1, Item: "sword"})
+		case "change":
+			parcelPost.Send(t, "a", parcel{Amount: 1})
 		case "own":
 			parcelPost.Send(t, players, parcel{Item: "sword"})
 		case "flood":
@@ -181,8 +186,14 @@ func TestSenderOfAGrant(t *testing.T) {
 		"step pay:ab sword sword":  "[] []", // this looks like two players who walk, and two rewards
 
 		// A command takes from another player's save.
-		"command pay:a send unsheathe:b sword": "a a[b]",
-		"command pay:a send; step pay:b":       "a",
+		"command pay:a send unsheathe:b sword":        "a a[b]",
+		"command pay:a send fee:b unsheathe:b bundle": "a a[b]",
+		"command fee:a unsheathe:b bundle":            "a[b]",
+		"command fee:b change pay:a send":             "a[b] a",
+		"command pay:ab send send":                    "a a[b]",
+		"command pay:aa send send; step pay:b":        "a a",
+		"command fee:ab send":                         "a[b]",
+		"command pay:a send; step pay:b":              "a",
 	} {
 		if got := postedBy(t, 3, strings.Split(script, "; ")...); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)
@@ -212,5 +223,14 @@ func TestSenderIsFoundAfterMoreGrantsThanATickCompares(t *testing.T) {
 	got := postedBy(t, 200, "timer "+strings.Repeat("sword ", 200)+"pay:b send")
 	if want := strings.Repeat("[b] ", 200) + "b"; got != want {
 		t.Error(got)
+	}
+}
+
+func TestPaidGrantIsSaved(t *testing.T) {
+	c, _ := mintCore(t, journal.Format8, false)
+	host{c: c}.MarkPaid(0)
+	ok(t, c.Load(slices.Clone(c.Save())))
+	if list := c.progress.Calls; !list[0].Paid || list[1].Paid {
+		t.Errorf("paid: %v, %v", list[0].Paid, list[1].Paid)
 	}
 }

@@ -108,7 +108,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 			return false
 		}
 		if u.waited {
-			m.sendGrant(g, refund)
+			m.resendGrant(g, refund, why)
 			break
 		}
 		m.setAside(u, u.err)
@@ -121,11 +121,25 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		if why == journal.RefusedNoPlayer {
 			g.From = "" // the node has stored the save that lacks the value
 		}
-		m.sendGrant(g, refund)
+		m.resendGrant(g, refund, why)
 	default:
 		return false
 	}
 	return true
+}
+
+// resendGrant repeats or refunds a grant. Only the store's refusals have a code, and they follow a stored payment.
+func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal) {
+	if why == 0 || !m.deferred.Format8 || m.recorder() == nil {
+		m.sendGrant(g, refund)
+		return
+	}
+	pending := m.recorder().Calls
+	call := pending.CallCount()
+	m.sendGrant(g, refund)
+	if pending.CallCount() > call {
+		pending.MarkPaid(call)
+	}
 }
 
 // declineInvocation fails a method, or leaves a grant in the store.

@@ -5,6 +5,7 @@ package structs
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -96,12 +97,37 @@ func (w worth) paidBy(loss holdings) holdings {
 	}
 	for own, amount := range w.value { // the same amount under the same name
 		for k, lost := range loss {
-			if lost == amount && strings.HasSuffix(k.field+k.part, own.field+own.part) {
+			if lost == amount && k.endsWith(own) {
 				paid[k] = amount
 			}
 		}
 	}
 	return paid
+}
+
+// without returns what is left of a worth after a result of paidBy.
+func (w worth) without(paid holdings) worth {
+	if len(paid) == 0 {
+		return w
+	}
+	rest := worth{value: maps.Clone(w.value)}
+	fields := map[string]bool{}
+	for k, lost := range paid {
+		fields[k.field] = true
+		maps.DeleteFunc(rest.value, func(own holding, amount float64) bool { return lost == amount && k.endsWith(own) })
+	}
+	for _, gain := range w.gains {
+		gain = maps.Clone(gain)
+		maps.DeleteFunc(gain, func(k holding, _ float64) bool { return fields[k.field] })
+		if len(gain) > 0 {
+			rest.gains = append(rest.gains, gain)
+		}
+	}
+	return rest
+}
+
+func (k holding) endsWith(end holding) bool {
+	return strings.HasSuffix(k.field+k.part, end.field+end.part)
 }
 
 // overlaps reports whether a save has lost any amount of something that the grant gives.

@@ -16,21 +16,49 @@ func (m *match) closeLedger() {
 		return
 	}
 	spent := m.debitsOf(s.spent)
-	unpaid := slices.DeleteFunc(s.commanded, func(g unnamedGrant) bool {
-		return slices.ContainsFunc(spent, func(d *debit) bool { return d.id == g.From && m.covers(d, &g) })
-	})
-	if len(s.senderless)+len(unpaid) == 0 {
-		return
-	}
 	known := len(s.spent)
 	m.collectDebits()
 	all := slices.Concat(s.losers, s.debits[0], spent, m.debitsOf(s.spent[known:]))
-	for _, g := range unpaid { // as in a trade, which takes from both sides
-		if payers := playersOf(m.covering(&g, all)); len(payers) > 0 {
+	if len(all) == 0 { // which saves finding out their worth
+		s.commanded = nil
+	}
+	for _, g := range m.chargeSenders(s.commanded, spent) { // as in a trade, which takes from both sides
+		others := slices.DeleteFunc(slices.Clone(all), func(d *debit) bool {
+			return d.id == g.From || !g.rest.overlaps(d.loss)
+		})
+		if payers := playersOf(others); len(payers) > 0 {
 			m.recorder().Calls.SetSender(g.call, g.Call().Request, payers)
 		}
 	}
 	m.setPayers(s.senderless, all)
+}
+
+// unpaidGrant is a grant of a command, with the part of its worth that its sender's save has not lost.
+type unpaidGrant struct {
+	unnamedGrant
+	rest worth
+}
+
+// chargeSenders uses up the losses of senders for their grants, first for those that go to other players.
+func (m *match) chargeSenders(grants []unnamedGrant, spent []*debit) (unpaid []unpaidGrant) {
+	for _, own := range [...]bool{false, true} {
+		for _, g := range grants {
+			if own != (g.To == g.From) {
+				continue
+			}
+			rest := m.worthOf(g.Grant)
+			for _, d := range spent {
+				if d.id == g.From {
+					paid := rest.paidBy(d.loss)
+					rest, d.loss = rest.without(paid), d.loss.beyond(paid)
+				}
+			}
+			if len(rest.gains)+len(rest.value) > 0 {
+				unpaid = append(unpaid, unpaidGrant{g, rest})
+			}
+		}
+	}
+	return unpaid
 }
 
 // setPayers makes grants depend on the saves that have lost anything, except for bystanders. A bystander is not the

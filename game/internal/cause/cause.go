@@ -106,6 +106,8 @@ type Calls interface {
 	SharesSaves() bool
 	// SetSender changes the request of the grant at an index, and gives it its loop.Call.Payers.
 	SetSender(index int, request []byte, payers []string)
+	// MarkPaid sets loop.Call.Paid for the grant at an index.
+	MarkPaid(index int)
 	// CallCount returns their number.
 	CallCount() int
 }

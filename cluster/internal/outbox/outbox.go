@@ -102,6 +102,7 @@ func (d *Dispatcher) retire(w *worker, force bool) bool {
 
 // Flush is host.Config.Flush. For a match that is over, it returns when the store has its rounds and saves, its events
 // are in the webhook's spool and its calls have returned, or after 30 s. The answers of those calls are discarded.
+// Grants for which it does not wait go to the store's spool.
 func (d *Dispatcher) Flush(m *host.Match) {
 	limit := time.NewTimer(flushTime)
 	defer limit.Stop()
@@ -109,15 +110,20 @@ func (d *Dispatcher) Flush(m *host.Match) {
 	if d.cfg.Store != nil {
 		d.cfg.Store.Ended(m)
 	}
-	if w == nil || m.Exit().Remains() != host.Nothing {
-		return
+	if w != nil && m.Exit().Remains() == host.Nothing {
+		select {
+		case <-w.flushed:
+			if d.cfg.Peers.Life().Err() == nil { // or else its calls may have been cancelled
+				return
+			}
+		case <-d.cfg.Peers.Life().Done():
+		case <-limit.C:
+			d.cfg.Log.Warn("match ends without waiting for its last calls: they are lost if this node fails",
+				"match", m.ID(), "waited", flushTime)
+		}
 	}
-	select {
-	case <-w.flushed:
-	case <-d.cfg.Peers.Life().Done():
-	case <-limit.C:
-		d.cfg.Log.Warn("match ends without waiting for its last calls: they are lost if this node fails",
-			"match", m.ID(), "waited", flushTime)
+	if d.cfg.Store != nil {
+		d.cfg.Store.KeepGrants(m)
 	}
 }
 

@@ -24,8 +24,10 @@ type Store interface {
 	Deliver(ctx context.Context, m *host.Match, i *loop.Info) error
 	// Ended delivers those of a match that has left.
 	Ended(m *host.Match)
+	// KeepGrants makes the pending grants of such a match outlast this node.
+	KeepGrants(m *host.Match)
 	// Write runs a call to game.GrantService or game.BoardService once for its key. It tries until ctx ends.
-	Write(ctx context.Context, m *host.Match, c loop.Call, key string) error
+	Write(ctx context.Context, m *host.Match, c loop.Call) error
 	// Down reports whether the database is known to be unreachable.
 	Down() bool
 }
@@ -45,12 +47,26 @@ type delivery struct {
 	tick    uint32
 	at      time.Time // zero if it failed
 	running bool
+
+	// After a failure:
+	pause time.Duration
+	retry time.Time
+	down  bool // the database was; its return ends the pause
 }
+
+// failed doubles the pause, since each attempt spools and replicates all saves that have changed.
+func (x delivery) failed(down bool) delivery {
+	x.pause = min(max(2*x.pause, collectEvery), saveEvery)
+	x.retry, x.down = time.Now().Add(x.pause), down
+	return x
+}
+
+func (x delivery) pauses(down bool) bool { return time.Now().Before(x.retry) && (down || !x.down) }
 
 func roundsDue(i *loop.Info, _ delivery) bool { return len(i.Pending.Rounds) > 0 }
 
 func (d *Dispatcher) savesDue(i *loop.Info, last delivery) bool {
-	return len(i.Pending.Rounds) == 0 && (last.at.IsZero() && !d.cfg.Store.Down() ||
+	return len(i.Pending.Rounds) == 0 && (time.Since(last.at) > saveEvery && !d.cfg.Store.Down() ||
 		slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return !slices.Contains(i.Playing, x.ID) }))
 }
 
@@ -72,13 +88,14 @@ func (d *Dispatcher) collect(all func() []*host.Match, writers int, due func(*lo
 		}
 		mu.Lock()
 		maps.DeleteFunc(last, func(_ *host.Match, x delivery) bool {
-			return !x.running && time.Since(x.at) > saveEvery
+			return !x.running && time.Since(x.at) > saveEvery && time.Since(x.retry) > saveEvery
 		})
 		before := maps.Clone(last)
 		mu.Unlock()
 		for _, m := range all() {
 			i, x := m.Info(), before[m]
-			if i.Pending.Empty() || i.Outcome != 0 || x.running || i.Tick == x.tick || !due(i, x) {
+			if i.Pending.Empty() || i.Outcome != 0 || x.running || i.Tick == x.tick || !due(i, x) ||
+				x.pauses(d.cfg.Store.Down()) {
 				continue
 			}
 			world := m.Config().World
@@ -96,7 +113,9 @@ func (d *Dispatcher) collect(all func() []*host.Match, writers int, due func(*lo
 					}
 					slots <- struct{}{}
 				}
-				if d.cfg.Store.Deliver(ctx, m, i) == nil && m.Stored(i.Tick) == nil {
+				if d.cfg.Store.Deliver(ctx, m, i) != nil {
+					x = x.failed(d.cfg.Store.Down())
+				} else if m.Stored(i.Tick) == nil {
 					x = delivery{tick: i.Tick, at: time.Now()}
 				}
 				<-slots

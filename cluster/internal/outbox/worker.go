@@ -205,7 +205,6 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 	cfg := w.match.Config()
 	var reply []byte
 	err := fmt.Errorf("%w: this server has no service %s", game.ErrCallUnknown, c.Service)
-	key := fmt.Sprintf("%s-%016x-%d", cfg.ID, c.Owner, c.Number)
 	if a.done != nil {
 		defer close(a.done)
 	}
@@ -219,9 +218,9 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 	case c.Service == loop.TransferService:
 		reply, err = w.d.cfg.Transfer(ctx, w.match, c)
 	case (c.Service == game.GrantService || c.Service == game.BoardService) && w.d.cfg.Store != nil:
-		err = w.d.cfg.Store.Write(ctx, w.match, c, key)
+		err = w.d.cfg.Store.Write(ctx, w.match, c)
 	case s != nil:
-		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
+		reply, err = s.run(ctx, Call{Key: w.match.CallKey(c), Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
 	case MayBeLater(ctx):
 		err = ErrLater
 	}

@@ -32,14 +32,27 @@ func (s *Service) Outbox() Outbox { return Outbox{s.Saves, s} }
 // Down reports whether the database is known to be unreachable.
 func (o Outbox) Down() bool { return o.progress.DB.Down() }
 
-// Write is outbox.Store.Write. It tries until the database has answered, or ctx ends.
-func (o Outbox) Write(ctx context.Context, m *host.Match, c loop.Call, key string) (err error) {
-	s := o.progress
+// storeKey returns the key under which the store has the effect of a call.
+func storeKey(m *host.Match, c loop.Call) string {
 	tick := c.Tick        // a restored match may repeat a number
 	if m.Config().World { // its owner tells calls apart, and putting it back changes their ticks
 		tick = 0
 	}
-	key = fmt.Sprintf("call %s %d %s", key, tick, c.Request)
+	return fmt.Sprintf("call %s %d %s", m.CallKey(c), tick, c.Request)
+}
+
+// sending is saves.Config.Sending.
+func (s *Service) sending(m *host.Match, c loop.Call) (store.Sending, bool) {
+	g, ok := c.Grant()
+	if !ok || !token.ValidID(g.To) {
+		return store.Sending{}, false
+	}
+	return s.Grants.Sending(m, g, storeKey(m, c)), true
+}
+
+// Write is outbox.Store.Write. It tries until the database has answered, or ctx ends.
+func (o Outbox) Write(ctx context.Context, m *host.Match, c loop.Call) (err error) {
+	s, key := o.progress, storeKey(m, c)
 	attempt := func() error { return fmt.Errorf("%w: malformed request", game.ErrCallRefused) }
 	if g, ok := c.Grant(); ok {
 		attempt = func() error { return s.Grants.Send(ctx, m, c, g, key) }

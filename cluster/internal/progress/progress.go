@@ -86,7 +86,9 @@ func Open(cfg Config) (s *Service, err error) {
 		return nil, fmt.Errorf("store: %w", err)
 	}
 	s.Saves, err = saves.Open(s.DB, saves.Config{Data: cfg.Data, Peers: cfg.Peers, Log: cfg.Log, Barrier: cfg.Barrier,
-		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld, Confirmed: cfg.Confirmed})
+		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld, Confirmed: cfg.Confirmed,
+		Sending:  s.sending,
+		AddGrant: func(ctx context.Context, x store.Sending) error { return s.Grants.AddSpooled(ctx, x) }})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("store: %w", err), s.DB.Store.Close())
 	}

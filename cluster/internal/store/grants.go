@@ -26,13 +26,14 @@ const deliveredLife = 30 * 24 * time.Hour
 
 // Grant is a value for a player's save.
 type Grant struct {
-	ID           int64 // see GrantID
-	Player, Game string
-	Kind         string
-	Data         []byte
-	Sent         time.Time
-	Delivered    time.Time         // zero while it waits
-	Release      map[uint32]uint32 // that has sent it, or nil; see host.Release
+	ID        int64             `json:"id"` // see GrantID
+	Player    string            `json:"player"`
+	Game      string            `json:"game"`
+	Kind      string            `json:"kind"`
+	Data      []byte            `json:"data"`
+	Sent      time.Time         `json:"-"`
+	Delivered time.Time         `json:"-"`       // zero while it waits
+	Release   map[uint32]uint32 `json:"release"` // that has sent it, or nil; see host.Release
 }
 
 // GrantID returns the id of the grant with an idempotency key. It is positive.
@@ -43,14 +44,14 @@ func shortHash(data []byte) int64 {
 	return max(1, int64(binary.LittleEndian.Uint64(sum[:])>>1))
 }
 
-// Sending is a request to add a grant. Game is "" if no game accepts its kind.
+// Sending is a request to add a grant. Game is "" if no game accepts its kind. Its JSON form is stored in the spool.
 type Sending struct {
 	Grant
-	Seated  bool    // the player exists although the store may have nothing of them
-	Yields  bool    // it is from a match, and no purchase: it leaves room on offer for those
-	Gift    bool    // it is from another player, and leaves room in the backlog too
-	Refusal Refusal // of the sender, which counts unless the grant has been added before
-	Final   bool    // a repeat gets the same refusal, as a call must that can run on two nodes
+	Seated  bool    `json:"seated"` // the player exists although the store may have nothing of them
+	Yields  bool    `json:"yields"` // it is from a match, and no purchase: it leaves room on offer for those
+	Gift    bool    `json:"gift"`   // it is from another player, and leaves room in the backlog too
+	Refusal Refusal `json:"-"`      // of the sender, which counts unless the grant has been added before
+	Final   bool    `json:"final"`  // a repeat gets the same refusal, as a call must that can run on two nodes
 }
 
 func (g *Grant) digest() string {

@@ -30,7 +30,6 @@ func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, 
 
 // assign makes a lease that is later than all others of a save the current one, and ends those for good.
 func (c *conn) assign(row saveRow, x Lease) {
-	c.noteRevoked(row)
 	c.queue(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, row.owner, row.game)
 	if row.Match != "" && !names.IsWorld(row.Match) { // no save has this base; the version tells a repeat from a loss
 		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, 0, 'ended')`, row.owner, row.game, row.Lease.Lease,

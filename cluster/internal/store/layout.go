@@ -12,7 +12,7 @@ type layout interface {
 	setSave(args []any, x Stored) (string, []any)
 	setDeferred(args []any, x Stored) (string, []any)
 
-	// noteLastWrite records the version of a lease that ceases to be the current one. lastWrite returns it, or 0.
+	// noteLastWrite records the version of a write that has a payment. lastWrite returns it, or 0.
 	noteLastWrite(c *conn, x Lease, version int64)
 	lastWrite(c *conn, x Lease) int64
 
@@ -95,8 +95,8 @@ func (schema6) setDeferred(args []any, x Stored) (string, []any) {
 }
 
 func (schema6) noteLastWrite(c *conn, x Lease, version int64) {
-	c.queue(`INSERT INTO overtime_last_writes (lease, match_id, version, revoked) VALUES ($1, $2, $3, $4)
-		ON CONFLICT (lease, match_id) DO UPDATE SET version = excluded.version, revoked = excluded.revoked`,
+	c.queue(`INSERT INTO overtime_last_writes (lease, match_id, version, applied) VALUES ($1, $2, $3, $4)
+		ON CONFLICT (lease, match_id) DO UPDATE SET version = excluded.version, applied = excluded.applied`,
 		x.Lease, x.Match, version, now())
 }
 
@@ -160,7 +160,7 @@ func (schema6) stateColumns(state []byte, part Part) ([]string, []any) {
 func (schema6) readState(state []byte, base bool) ([]byte, bool) { return state, base }
 
 func (schema6) prune(c *conn) {
-	c.exec(`DELETE FROM overtime_last_writes WHERE revoked < $1`, now()-lastWriteLife.Milliseconds())
+	c.exec(`DELETE FROM overtime_last_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
 	c.exec(`DELETE FROM overtime_rating_changes WHERE applied < $1`, now()-changeLife.Milliseconds())
 	c.exec(`DELETE FROM overtime_board_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
 }

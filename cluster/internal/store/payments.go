@@ -2,27 +2,46 @@ package store
 
 import (
 	"context"
-	"time"
-
-	"github.com/overtime-server/overtime/cluster/internal/names"
+	"errors"
 )
 
 // A grant can be decided long after its payment was written, when overtime_leases has dropped the lease. So
-// overtime_last_writes keeps the version that each lease has last written, whatever becomes of the save.
+// overtime_last_writes keeps the version of each lease's last write with a payment, whatever becomes of the save. It
+// does so for appliedLife, like the key of a grant.
 
-// lastWriteLife is how long it does, from the revocation of the lease.
-const lastWriteLife = 7 * 24 * time.Hour
+// Payment identifies the versions of a save that have what one tick has paid for a grant. The zero value is no payment.
+type Payment struct {
+	Tick  uint32 `json:"tick"`            // the low half of a version is its tick
+	Since int64  `json:"since,omitempty"` // lower versions lack it, whatever their tick
+}
 
-// noteRevoked belongs in the transaction that replaces the current lease of a save.
-func (c *conn) noteRevoked(row saveRow) {
-	if row.version > 0 && row.Match != "" && !names.IsWorld(row.Match) {
-		c.layout().noteLastWrite(c, row.Lease, row.version)
+func (p Payment) isIn(version int64) bool { return uint32(version) >= p.Tick && version >= p.Since }
+
+// ErrForfeited means that a lease has ended for good because of a payment. Its player needs a new seat.
+var ErrForfeited = errors.New("the lease has ended because of a payment")
+
+const (
+	forfeitedBase = "forfeited" // of such a lease; it is the hash of no save
+
+	selectForfeited = `SELECT 1 FROM overtime_leases WHERE player = ` + ownerOfFirst + ` AND game = $2 AND lease = $3
+		AND base = '` + forfeitedBase + `'`
+)
+
+// notePayment follows the write of a save. Other matches that have read the save before a payment would undo it.
+func (c *conn) notePayment(before saveRow, x *Save) {
+	if x.Payment.Tick == 0 {
+		return
+	}
+	c.layout().noteLastWrite(c, Lease{x.Match, x.Lease}, x.Version)
+	if !x.Payment.isIn(before.version) {
+		c.queue(`UPDATE overtime_leases SET base = $4 WHERE player = $1 AND game = $2 AND lease <> $3 AND base = ''
+			AND match_id <> ''`, before.owner, before.game, x.Lease, forfeitedBase)
 	}
 }
 
-// Forfeit decides on a payment in a save that has lost its lease. paid tells whether a version has the payment. Unless
-// the lease has written such a version, it ends for good, so that neither this save nor a later one stores the payment.
-func (s *Store) Forfeit(ctx context.Context, x *Save, paid func(version int64) bool) (forfeited bool, err error) {
+// Forfeit decides on a payment in a save that has lost its lease. Unless the lease has written the payment, it ends for
+// good, so that neither this save nor a later one stores it.
+func (s *Store) Forfeit(ctx context.Context, x *Save, p Payment) (forfeited bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		forfeited = false
 		row := c.touchSave(x.Player, x.Game)
@@ -35,8 +54,10 @@ func (s *Store) Forfeit(ctx context.Context, x *Save, paid func(version int64) b
 		key := []any{row.owner, row.game, x.Lease}
 		c.row(`SELECT version FROM overtime_leases`+where, key, &written)
 		written = max(written, c.layout().lastWrite(c, Lease{x.Match, x.Lease}))
-		if forfeited = written == 0 || !paid(written); forfeited {
-			c.exec(`UPDATE overtime_leases SET base = 'ended', deferred = 0, data = NULL`+where, key...)
+		if forfeited = written == 0 || !p.isIn(written); forfeited {
+			// A seat whose save another match has changed stays, as it does without a payment.
+			c.exec(`UPDATE overtime_leases SET base = CASE WHEN base IN ('', $4, $5) THEN $5 ELSE 'ended' END,
+				deferred = 0, data = NULL`+where, append(key, row.hash(), forfeitedBase)...)
 		}
 	})
 	return forfeited, err

@@ -73,7 +73,8 @@ func (c *conn) settle(row saveRow, x *Save) {
 		`ON CONFLICT (id) DO UPDATE SET settled = excluded.settled, lease = excluded.lease, rival = excluded.rival`)
 	c.raiseRival(row, rival)
 	// A save that has got a grant has changed, even if its bytes are those from which a revoked lease could go on.
-	c.exec(`UPDATE overtime_leases SET base = 'ended'`+where+` AND base <> ''`, row.owner, row.game)
+	c.exec(`UPDATE overtime_leases SET base = 'ended'`+where+` AND base NOT IN ('', $3)`, row.owner, row.game,
+		forfeitedBase)
 }
 
 func (c *conn) unsettled(receipts Receipts) Receipts {

@@ -27,9 +27,7 @@ type Save struct {
 
 	Accounts map[string]string `json:"-"` // for RepeatMoves, if the database has lost the lease
 
-	// Paying says that Data may have the payment for a grant that is not decided yet. The store does not keep such a
-	// save if it is deferred, since in schema 5 discardDeferred would make it look written to Forfeit.
-	Paying bool `json:"-"`
+	Payment Payment `json:"payment,omitzero"` // the latest that Data may have for a grant that is not decided yet
 }
 
 func (x *Save) stored() Stored { return Stored{Data: x.Data, Versions: x.Versions} }
@@ -54,6 +52,8 @@ type Receipt struct {
 	Leased  bool // its lease was the current one, or has become so
 	Retaken bool // see Retake
 	Moved   bool // see RepeatMoves
+
+	Forfeited bool // see ErrForfeited
 }
 
 // A match needs a lease to replace a save, and overtime_saves has the current one. The table overtime_leases has the
@@ -126,35 +126,37 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 }
 
 // saveUnleased is Save for a match that is no world, and whose lease is not the current one.
-func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome, leased bool) {
+func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) Receipt {
 	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
 	var l fencing.Lease
 	var discarded int64
 	l.Listed = c.row(`SELECT base, version, deferred, `+c.sql().discarded+` FROM overtime_leases`+where,
 		[]any{row.owner, row.game, x.Lease}, &l.Base, &l.Version, &l.Deferred, &discarded)
-	l.Version = max(l.Version, discarded)
+	written, r := l.Version, Receipt{Outcome: SaveTaken, Forfeited: l.Base == forfeitedBase}
+	l.Version = max(written, discarded)
 	switch fencing.Decide(l, fencing.Request{Version: x.Version, Stored: row.hash(), Reclaim: reclaim}) {
 	case fencing.Take:
 		c.take(row, x.Lease, l.Base)
-		return c.writeSave(c.readSave(row.owner, row.game), x), true
+		r.Outcome, r.Leased = c.writeSave(c.readSave(row.owner, row.game), x), true
 	case fencing.Defer:
-		if x.Paying {
-			return SaveDeferred, false
+		r.Outcome = SaveDeferred
+		if !x.Payment.isIn(written) { // it must pass notePayment, and the sender of its grant tries again
+			break
 		}
 		set, args := c.layout().setDeferred([]any{row.owner, row.game, x.Lease, x.Version, x.Receipts.text()},
 			x.stored())
 		c.exec(`UPDATE overtime_leases SET deferred = $4, receipts = $5, `+set+where, args...)
 		c.discardDeferred(row, x.Lease)
-		return SaveDeferred, false
 	case fencing.Wait:
-		return SaveDeferred, false
+		r.Outcome = SaveDeferred
 	case fencing.Repeat:
-		return SaveRepeated, false
+		r.Outcome = SaveRepeated
+	default:
+		if c.isDeleted(x.Player, x.Lease) {
+			r.Outcome = SaveDeleted
+		}
 	}
-	if c.isDeleted(x.Player, x.Lease) {
-		return SaveDeleted, false
-	}
-	return SaveTaken, false
+	return r
 }
 
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.
@@ -163,20 +165,23 @@ func (c *conn) discardDeferred(row saveRow, except int64) {
 		WHERE player = $1 AND game = $2 AND deferred > 0 AND lease <> $3`, row.owner, row.game, except)
 }
 
-// HasEnded reports whether a seat's lease is from before the deletion of its player or, in a world, whether another
-// match has had the save since.
+// HasEnded reports whether a seat's lease is forfeited, is from before the deletion of its player or, in a world,
+// whether another match has had the save since.
 func (s *Store) HasEnded(ctx context.Context, player, game string, x Lease) (ended bool, err error) {
 	err = s.view(ctx, func(c *conn) {
-		var deleted int64
+		var deleted, forfeited int64
 		var row saveRow
 		c.queueDeletedAt(player, &deleted)
 		held := x.Lease != 0 && names.IsWorld(x.Match)
 		if held {
 			c.holdSchema()
 			c.queueSave(ownerOfFirst, player, game, &row)
+		} else {
+			c.queueRow(selectForfeited, []any{player, game, x.Lease}, &forfeited)
 		}
 		c.flush()
-		ended = isBefore(x.Lease, deleted) || held && row.Lease.Lease != x.Lease && !row.misses(x.Lease)
+		ended = forfeited != 0 || isBefore(x.Lease, deleted) ||
+			held && row.Lease.Lease != x.Lease && !row.misses(x.Lease)
 	})
 	return ended, err
 }
@@ -355,9 +360,14 @@ func (c *conn) touchOwner(player string) (owner string) {
 }
 
 // Seat makes an offered lease the current one, because its match has seated the player. It does nothing if a later
-// offer has been taken.
+// offer has been taken. The error is ErrForfeited if the match has read the save before a payment.
 func (s *Store) Seat(ctx context.Context, player, game string, lease int64) error {
-	return s.update(ctx, func(c *conn) { c.take(c.touchSave(player, game), lease, "") })
+	return s.update(ctx, func(c *conn) {
+		taken := c.take(c.touchSave(player, game), lease, "")
+		if !taken && c.row(selectForfeited, []any{player, game, lease}, new(int)) {
+			c.fail(ErrForfeited)
+		}
+	})
 }
 
 // take makes a lease with the given base the current one, and reports whether there is such a lease. It writes the
@@ -385,13 +395,12 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 	next := []any{row.owner, row.game, match, lease, version, newest, row.newest}
 	c.insert(insertSave, [][]any{next}, onSave)
 	c.queue(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2
-		AND (lease IN ($3, $4) OR base <> '' AND base <> $5 OR base = '' AND offered < $6)`,
-		row.owner, row.game, lease, outdated, current, offered)
+		AND (lease IN ($3, $4) OR base NOT IN ('', $5, $7) OR base = '' AND offered < $6)`,
+		row.owner, row.game, lease, outdated, current, offered, forfeitedBase)
 	if row.Lease.Lease == lease {
 		return true
 	}
 	if row.Lease.Lease != 0 {
-		c.noteRevoked(row)
 		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, $6, $7)`+onLease+`version = excluded.version`,
 			row.owner, row.game, row.Lease.Lease, row.Match, row.version, offered, current)
 	}
@@ -413,6 +422,7 @@ func (c *conn) writeSave(row saveRow, x *Save) Outcome {
 	set, args := c.layout().setSave([]any{row.owner, row.game, x.Lease, x.Version}, x.stored())
 	c.mustChange(`UPDATE overtime_saves SET version = $4, `+set+` WHERE player = $1 AND game = $2 AND lease = $3`,
 		args...)
+	c.notePayment(row, x)
 	c.settle(row, x)
 	return SaveWritten
 }
@@ -429,14 +439,14 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 		if movesFirst = len(x.Accounts) > 0 && row.misses(x.Lease); movesFirst {
 			return
 		}
-		r.Retaken = c.retake(x.Player, &row, Lease{x.Match, x.Lease})
+		r = Receipt{Retaken: c.retake(x.Player, &row, Lease{x.Match, x.Lease})}
 		switch r.Leased = row.Lease.Lease == x.Lease; {
 		case x.Held:
 			r.Outcome = c.saveHeld(row, x)
 		case r.Leased:
 			r.Outcome = c.writeSave(row, x)
 		default:
-			r.Outcome, r.Leased = c.saveUnleased(row, x, reclaim)
+			r = c.saveUnleased(row, x, reclaim)
 		}
 	})
 	if movesFirst && err == nil {
@@ -449,7 +459,7 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 // affected. PostgreSQL checks the conditions again on a row that has changed while the statement waited for the
 // player's lock.
 func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) {
-	if s.driver != postgres || x.Release {
+	if s.driver != postgres || x.Release || x.Payment.Tick != 0 {
 		return r, nil
 	}
 	written, settled := false, ``

@@ -79,7 +79,7 @@ var migrations = []string{`
 	ALTER TABLE overtime_leases ADD COLUMN note TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_leases ADD COLUMN discarded BIGINT NOT NULL DEFAULT 0;
 	CREATE TABLE overtime_last_writes (
-		lease BIGINT NOT NULL, match_id TEXT NOT NULL, version BIGINT NOT NULL, revoked BIGINT NOT NULL,
+		lease BIGINT NOT NULL, match_id TEXT NOT NULL, version BIGINT NOT NULL, applied BIGINT NOT NULL,
 		PRIMARY KEY (lease, match_id));
 	ALTER TABLE overtime_grants RENAME COLUMN refusal TO refusal_code;
 	ALTER TABLE overtime_grants ADD COLUMN note TEXT NOT NULL DEFAULT '';
@@ -125,7 +125,7 @@ var tables = []table{
 	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied"},
 	{"overtime_board_writes", 6, "hash, digest, applied"},
 	{"overtime_expiry", 6, "counts_from"},
-	{"overtime_last_writes", 6, "lease, match_id, version, revoked"},
+	{"overtime_last_writes", 6, "lease, match_id, version, applied"},
 }
 
 // tablesOf returns the tables that a schema has.

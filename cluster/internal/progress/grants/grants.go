@@ -111,28 +111,54 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 	return kind, ""
 }
 
-// Send adds the grant of a match's call. The saves of a world are in the checkpoint of that call.
-func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.Grant, key string) error {
-	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
+// Sending returns the request that adds a grant of a match.
+func (s *Service) Sending(m *host.Match, g game.Grant, key string) store.Sending {
+	x := store.Sending{Grant: s.row(g, key), Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
 	x.Release = s.cfg.Host.Games().ReleaseOf(m)
 	x.Yields = g.From != g.To
 	x.Gift = x.Yields && g.From != ""
+	return x
+}
+
+func (s *Service) row(g game.Grant, key string) store.Grant {
+	_, save := s.Kind(g.Kind)
+	return store.Grant{ID: store.GrantID(key), Player: g.To, Game: save, Kind: g.Kind, Data: g.Data}
+}
+
+// AddSpooled adds a grant whose match has stopped. A refusal is only reported.
+func (s *Service) AddSpooled(ctx context.Context, x store.Sending) error {
+	err := s.addGrant(ctx, x)
+	if why, ok := errors.AsType[Refusal](err); ok {
+		s.noteRefusal(x, "the spool", why)
+		return nil
+	}
+	return err
+}
+
+func (s *Service) noteRefusal(x store.Sending, source string, why Refusal) {
+	if store.Refusal(why) != store.NoPlayer {
+		s.db.Note(database.GrantFailed, "a grant of a match was refused",
+			fmt.Errorf("%.32q from %s for %s: %w", x.Kind, source, x.Player, why))
+	}
+}
+
+// Send adds the grant of a match's call. The saves of a world are in the checkpoint of that call.
+func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.Grant, key string) error {
+	x := s.Sending(m, g, key)
 	if s.db.Down() {
 		return database.ErrDown
 	}
 	if cfg := m.Config(); cfg.Game.Saves && !cfg.World {
-		payers := append([]string{g.From}, c.Payers...)
-		switch err := s.db.AsCall(ctx, func() error { return s.cfg.Saves.StoreFor(ctx, m, c.Tick, payers) }); {
+		switch err := s.db.AsCall(ctx, func() error { return s.cfg.Saves.StoreFor(ctx, m, c) }); {
 		case errors.Is(err, saves.ErrLeaseLost):
 			x.Refusal = store.StaleSave
 		case err != nil:
 			return err
 		}
 	}
-	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, x, g, key) })
-	if why, ok := errors.AsType[Refusal](err); ok && store.Refusal(why) != store.NoPlayer {
-		s.db.Note(database.GrantFailed, "a grant of a match was refused",
-			fmt.Errorf("%.32q from match %s for %s: %w", g.Kind, m.ID(), g.To, why))
+	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, x) })
+	if why, ok := errors.AsType[Refusal](err); ok {
+		s.noteRefusal(x, "match "+m.ID(), why)
 	}
 	return err
 }
@@ -147,9 +173,9 @@ func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64,
 		return 0, fmt.Errorf("%w: the grant has %d bytes, the maximum is %d", admin.ErrInvalid, len(g.Data),
 			game.MaxGrantData)
 	}
-	key = "key " + key
-	x := store.Sending{Grant: store.Grant{Release: s.cfg.Host.Games().Release()}}
-	return store.GrantID(key), s.addGrant(ctx, x, g, key)
+	x := store.Sending{Grant: s.row(g, "key "+key)}
+	x.Release = s.cfg.Host.Games().Release()
+	return x.ID, s.addGrant(ctx, x)
 }
 
 // CheckKey returns an admin.ErrInvalid unless a text can be an idempotency key.
@@ -160,12 +186,10 @@ func CheckKey(key string) error {
 	return nil
 }
 
-func (s *Service) addGrant(ctx context.Context, x store.Sending, g game.Grant, key string) error {
+func (s *Service) addGrant(ctx context.Context, x store.Sending) error {
 	why, added := cmp.Or(x.Refusal, store.NoPlayer), false
-	if token.ValidID(g.To) { // the database may not take any other text
-		_, save := s.Kind(g.Kind)
-		x.ID, x.Player, x.Game, x.Kind, x.Data = store.GrantID(key), g.To, save, g.Kind, g.Data
-		err := s.cfg.Saves.WriteFor(ctx, g.To, func(ctx context.Context) (err error) {
+	if token.ValidID(x.Player) { // the database may not take any other text
+		err := s.cfg.Saves.WriteFor(ctx, x.Player, func(ctx context.Context) (err error) {
 			added, why, err = s.db.Store.AddGrant(ctx, &x)
 			return err
 		})
@@ -183,6 +207,6 @@ func (s *Service) addGrant(ctx context.Context, x store.Sending, g game.Grant, k
 	if added {
 		s.sent.Add(1)
 	}
-	s.tellSeats(g.To) // also after a repeat, since the first attempt may have ended before this
+	s.tellSeats(x.Player) // also after a repeat, since the first attempt may have ended before this
 	return nil
 }

@@ -2,6 +2,7 @@ package saves
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -107,7 +108,12 @@ func (s *Service) Settle(ctx context.Context) {
 			err = s.db.Read(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, *a.visit) })
 		case a.m.Info().Seated(a.player):
 			err = s.db.Write(ctx, func(ctx context.Context) error {
-				return s.db.Store.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
+				err := s.db.Store.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
+				if errors.Is(err, store.ErrForfeited) {
+					s.unseat(&store.Save{Match: a.m.ID(), Lease: a.lease})
+					return nil
+				}
+				return err
 			})
 		default:
 			return false

@@ -23,7 +23,7 @@ const (
 	copies          = 2  // other nodes that keep a spooled write
 	copyBatch       = 16 // writes in one call
 
-	holdBackFailures = 10 // after more, a spooled result no longer holds back later ones of its players
+	holdBackFailures = 10 // after more, a spooled result or grant no longer holds back later ones of its players
 )
 
 // Ended delivers what a match had pending at its end. Call it before other nodes are told of the end: until then, the
@@ -47,20 +47,30 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		writes = append(writes, write{Result: r})
 	}
 	for _, x := range i.Pending.Saves {
-		writes = append(writes, s.saveWrite(i, x))
+		writes = append(writes, s.saveWrite(m, i, x))
 	}
 	if len(writes) > 0 {
 		_ = s.cfg.Barrier.Wait(ctx) // at a stop they go to the spool
 		s.syncReceipts(ctx, m, i)
 	}
 	var left []*spooled
+	failed, spoolGrants := false, sync.OnceValue(func() error { return s.spoolGrants(ctx, m, i) })
 	for _, w := range writes {
-		if w.Time = time.Now().UnixNano(); len(left) == 0 && s.applyFrom(ctx, i, w) == nil {
+		if w.Time = time.Now().UnixNano(); !failed && s.applyFrom(ctx, i, w) == nil {
 			continue
 		}
+		failed = true
 		if w.Save != nil && w.Save.Held && i.Outcome == 0 {
 			s.replicate(ctx, left)
 			return database.ErrDown
+		}
+		if w.Save != nil && w.Save.Payment.Tick != 0 { // the spool must not have a payment without its grant
+			if i.Outcome == 0 {
+				continue
+			}
+			if err := spoolGrants(); err != nil {
+				return err
+			}
 		}
 		kept, err := s.spool.put(w)
 		if err != nil {
@@ -70,7 +80,7 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 	}
 	s.replicate(ctx, left)
 	inherited := i.Tick <= m.First && !m.Config().World // the first Info of a new owner may lack its calls
-	undecided := func(x loop.Save) bool { return !s.confirmed.has(i, x) && (inherited || isPaying(i, x)) }
+	undecided := func(x loop.Save) bool { return inherited && !s.confirmed.has(i, x) || s.isUndecided(m, i, x) }
 	if slices.ContainsFunc(i.Pending.Saves, undecided) {
 		return errUndecided
 	}
@@ -82,13 +92,13 @@ func (s *Service) saveName(i *loop.Info) string {
 	return host.SaveName(def)
 }
 
-func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
+func (s *Service) saveWrite(m *host.Match, i *loop.Info, x loop.Save) write {
 	version := versionAt(i, x.Tick)
 	held, kept := names.IsWorld(i.ID), slices.Contains(i.Leases, x.Lease) || slices.Contains(i.Parting, x.Lease)
 	save := s.unmarked(i, x.Data)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
 		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept,
-		Receipts: unpackReceipts(x.Receipts), Paying: isPaying(i, x)}}
+		Receipts: unpackReceipts(x.Receipts), Payment: s.paymentIn(m, i, x)}}
 }
 
 // versionAt returns the version of a save of a tick. It has the epoch, since ticks can repeat after a power loss.
@@ -103,7 +113,10 @@ func (s *Service) apply(ctx context.Context, w write) error {
 }
 
 func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w write) error {
-	if w.Result == nil {
+	if w.Grant != nil {
+		return s.applyGrant(ctx, w.Grant)
+	}
+	if w.Save != nil {
 		return s.saveOrReject(ctx, timeout, w.Save, false)
 	}
 	outcome := store.SaveWritten
@@ -147,6 +160,9 @@ func (s *Service) drain(ctx context.Context) {
 			return
 		}
 		for i, err := range errs {
+			if err != nil && batch[i].Grant != nil && batch[i].failures.Add(1) <= holdBackFailures {
+				waiting.add(batch[i])
+			}
 			if cause := database.Cause(err); errors.Is(cause, database.ErrBusy) {
 				return // the next pass keeps the order
 			} else if cause != nil {
@@ -161,8 +177,8 @@ func (s *Service) drain(ctx context.Context) {
 	s.db.SetStuck(stuck)
 }
 
-// heldBack is the players whose results wait for the next pass over the spool, because an earlier one does. Saves have
-// versions, so their order does not matter.
+// heldBack is the players whose results and grants wait for the next pass over the spool, because an earlier one does.
+// Saves have versions, so their order does not matter.
 type heldBack map[string]bool
 
 func (h heldBack) add(w *spooled) {
@@ -173,7 +189,7 @@ func (h heldBack) add(w *spooled) {
 
 // holds reports whether a write has to wait, and then adds its other players.
 func (h heldBack) holds(w *spooled) bool {
-	held := w.Result != nil && slices.ContainsFunc(w.players(), func(id string) bool { return h[id] })
+	held := w.Save == nil && slices.ContainsFunc(w.players(), func(id string) bool { return h[id] })
 	if held {
 		h.add(w)
 	}

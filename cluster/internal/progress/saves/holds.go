@@ -118,7 +118,7 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	switch k := slices.IndexFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease }); {
 	case err != nil:
 	case k >= 0:
-		err = s.apply(lasting, s.saveWrite(i, i.Pending.Saves[k]))
+		err = s.apply(lasting, s.saveWrite(m, i, i.Pending.Saves[k]))
 	case found == absent && m.Config().World:
 		err = s.apply(lasting, release(in))
 	}
@@ -143,7 +143,7 @@ func (s *Service) Release(ctx context.Context, world string, def game.Def,
 		if s == nil {
 			return 0, database.ErrDown
 		}
-		writes = append(writes, s.saveWrite(owed, x))
+		writes = append(writes, s.saveWrite(nil, owed, x))
 		held = slices.DeleteFunc(held, func(in flushRequest) bool { return in.Lease.Lease == int64(x.Lease) })
 	}
 	for _, in := range held {
@@ -261,7 +261,7 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 		if len(players) == 0 && s.confirmed.has(i, x) { // its player may have gone on to another match since
 			continue
 		}
-		save := s.saveWrite(i, x).Save
+		save := s.saveWrite(m, i, x).Save
 		if err = s.saveLeased(ctx, save); errors.Is(err, ErrLeaseLost) {
 			err = unleased(i, save)
 		}

@@ -200,7 +200,7 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)
 		for _, x := range i.Pending.Saves {
 			if int64(x.Lease) == in.Lease.Lease &&
-				(s.cfg.Barrier.Wait(ctx) != nil || s.apply(lasting, s.saveWrite(i, x)) != nil) {
+				(s.cfg.Barrier.Wait(ctx) != nil || s.apply(lasting, s.saveWrite(m, i, x)) != nil) {
 				out.Failed = true
 			}
 		}
@@ -213,8 +213,7 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 	return out, nil
 }
 
-// applyFrom is apply for a write of a match on this node. A match that has lost the lease of a save gets it back if
-// no other match has changed the save, and the player is now rather here than there.
+// applyFrom is apply for a write of a match on this node.
 func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if w.Save == nil || w.Save.Held {
 		return s.apply(ctx, w)
@@ -222,8 +221,14 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if r, err := s.save(ctx, database.Timeout, w.Save, false); r.Leased || err != nil {
 		return err
 	}
-	own := store.Lease{Match: i.ID, Lease: w.Save.Lease}
-	there, _, err := s.flushHolders(ctx, flushRequest{Player: w.Save.Player, Game: w.Save.Game}, own)
-	reclaim := err == nil && (there == absent || there == offline && s.presenceIn(i, w.Save.Player) == online)
-	return s.saveOrReject(ctx, database.Timeout, w.Save, reclaim)
+	return s.saveOrReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player))
+}
+
+// saveOrReclaim writes a save whose match may have lost the lease. It gets that back if no other match has changed the
+// save, and the player is now rather here than there.
+func (s *Service) saveOrReclaim(ctx context.Context, x *store.Save, here presence) error {
+	own := store.Lease{Match: x.Match, Lease: x.Lease}
+	there, _, err := s.flushHolders(ctx, flushRequest{Player: x.Player, Game: x.Game}, own)
+	reclaim := err == nil && (there == absent || there == offline && here == online)
+	return s.saveOrReject(ctx, database.Timeout, x, reclaim)
 }

@@ -92,6 +92,7 @@ func (s *Service) isVoid(x *store.Save) bool { return x.Held && !s.hasSeat(x) }
 // compareSaves writes those confirmed saves of this node again that the database has lost.
 func (s *Service) compareSaves(ctx context.Context) {
 	s.unfreed.expire()
+	s.payers.expire()
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))

@@ -33,6 +33,10 @@ type Config struct {
 	Results func(*host.Match, *loop.Info) []*store.Result     // what the pending rounds of a match write
 	Private func(match string, labels map[string]string) bool // see store.Result
 
+	// Sending returns what a call adds to the store, if it is a valid grant. For AddGrant, a refusal is no error.
+	Sending  func(*host.Match, loop.Call) (store.Sending, bool)
+	AddGrant func(context.Context, store.Sending) error
+
 	// Confirmed reports whether files may have formats that the previous release cannot read. It may be nil.
 	Confirmed func() bool
 	// ReleaseWorld calls Release for a world that cannot be loaded.
@@ -49,8 +53,9 @@ type Service struct {
 	players *identity.Registry
 
 	// These lock themselves.
-	freeing   *database.Turns          // held by free
-	unfreed   notes[string, time.Time] // by world: when free has failed
+	freeing   *database.Turns           // held by free
+	unfreed   notes[string, time.Time]  // by world: when free has failed
+	payers    notes[string, payerIndex] // by match
 	spool     *spool
 	arrivals  arrivals
 	confirmed confirmedSaves

@@ -23,42 +23,68 @@ const maxSpooled = 100_000
 
 var errSpoolFull = fmt.Errorf("the spool is full: %d writes wait for the store", maxSpooled)
 
-// write is a result or a save.
+// write is a result, a save or a grant.
 type write struct {
 	Result *store.Result `json:"result,omitempty"`
 	Save   *store.Save   `json:"save,omitempty"`
-	Time   int64         `json:"time"` // Unix nanoseconds; ratings depend on the order of results
+	Grant  *spooledGrant `json:"grant,omitempty"` // only once the upgrade is confirmed
+	Time   int64         `json:"time"`            // Unix nanoseconds; results and grants keep this order
 }
 
 // spoolFile is the content of a file, as JSON.
 type spoolFile struct {
 	write
-	Note string `json:"note,omitempty"` // of the save; v0.6.0 knows it only within the data
+	Note string `json:"note,omitempty"` // of the save or grant; v0.6.0 knows it only within the data
+
+	PayerNotes []string `json:"payer_notes,omitempty"` // of the saves of the grant
 }
 
-// encode gives the note of a save its own field if the upgrade is confirmed.
+// encode gives the note and the payment of a save their own fields if the upgrade is confirmed.
 func (w write) encode(confirmed bool) ([]byte, error) {
 	f := spoolFile{write: w}
-	if confirmed && w.Save != nil {
+	switch {
+	case w.Grant != nil:
+		f.Grant = new(*w.Grant)
+		f.Grant.Data, f.Note = store.SplitNote(w.Grant.Data)
+		f.Grant.Payers, f.PayerNotes = slices.Clone(w.Grant.Payers), make([]string, len(w.Grant.Payers))
+		for k, x := range w.Grant.Payers {
+			f.Grant.Payers[k] = new(*x)
+			f.Grant.Payers[k].Data, f.PayerNotes[k] = store.SplitNote(x.Data)
+		}
+	case w.Save != nil && confirmed:
 		f.Save = new(*w.Save)
 		f.Save.Data, f.Note = store.SplitNote(w.Save.Data)
+	case w.Save != nil:
+		f.Save = new(*w.Save)
+		f.Save.Payment = store.Payment{}
 	}
 	return json.Marshal(f)
 }
 
 func decodeWrite(content []byte) (w write, ok bool) {
 	var f spoolFile
-	err := json.Unmarshal(content, &f)
+	if json.Unmarshal(content, &f) != nil || !f.valid() || f.Grant != nil && len(f.Grant.Payers) != len(f.PayerNotes) {
+		return write{}, false
+	}
+	if f.Grant != nil {
+		f.Grant.Data = journal.AddNote(f.Grant.Data, f.Note)
+		for k, x := range f.Grant.Payers {
+			x.Data = journal.AddNote(x.Data, f.PayerNotes[k])
+		}
+	}
 	if f.Save != nil {
 		f.Save.Data = journal.AddNote(f.Save.Data, f.Note)
 	}
-	return f.write, err == nil && f.valid()
+	return f.write, true
 }
 
 // key is the same for writes that replace each other.
 func (w write) key() string {
 	if w.Save != nil {
 		return saveKey(w.Save.Lease)
+	}
+	if w.Grant != nil {
+		return fmt.Sprint("grant-", w.Grant.ID)
 	}
 	return fmt.Sprintf("result-%.16x", sha256.Sum256(fmt.Appendf(nil, "%s %d", w.Result.Match, w.Result.Round)))
 }
@@ -69,6 +95,9 @@ func (w write) players() (ids []string) {
 	if w.Save != nil {
 		return []string{w.Save.Player}
 	}
+	if w.Grant != nil {
+		return []string{w.Grant.Player}
+	}
 	for _, x := range w.Result.Scores {
 		ids = append(ids, x.Player)
 	}
@@ -78,7 +107,12 @@ func (w write) players() (ids []string) {
 	return ids
 }
 
-func (w write) valid() bool { return (w.Result == nil) != (w.Save == nil) }
+func (w write) valid() bool {
+	if w.Grant != nil {
+		return w.Result == nil && w.Save == nil && !slices.Contains(w.Grant.Payers, nil)
+	}
+	return (w.Result == nil) != (w.Save == nil)
+}
 
 // spooled is a write that waits for the database.
 type spooled struct {
@@ -130,6 +164,8 @@ func openSpool(dir string, log *slog.Logger) (*spool, error) {
 	return s, nil
 }
 
+func (s *spool) isConfirmed() bool { return s.confirmed != nil && s.confirmed() }
+
 // setLocked replaces a write, or with nil removes it.
 func (s *spool) setLocked(key string, w *spooled) {
 	if old := s.writes[key]; old != nil && old.Save != nil {
@@ -146,7 +182,7 @@ func (s *spool) setLocked(key string, w *spooled) {
 // succeeds.
 func (s *spool) put(w write) (*spooled, error) {
 	key := w.key()
-	body, err := w.encode(s.confirmed != nil && s.confirmed())
+	body, err := w.encode(s.isConfirmed())
 	if err != nil {
 		return nil, err
 	}

@@ -51,14 +51,14 @@ func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *st
 	if err != nil || r.Leased {
 		return err
 	}
-	if x.Held && r.Outcome != store.SaveDeleted && s.unseat(x) {
+	if (x.Held || r.Forfeited) && r.Outcome != store.SaveDeleted && s.unseat(x) {
 		r.Outcome = store.SaveTaken
 	}
 	s.count(x, r.Outcome)
 	return nil
 }
 
-// unseat removes a player from a world in which they still have a seat with a lease that has ended, since nothing that
+// unseat removes a player from a match in which they still have a seat with a lease that has ended, since nothing that
 // they do there could be saved. It reports whether there is such a seat.
 func (s *Service) unseat(x *store.Save) bool {
 	m := s.host.Get(x.Match)

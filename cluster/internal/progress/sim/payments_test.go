@@ -26,8 +26,19 @@ func stall(style string) game.Def {
 	rules.Def = game.Def{Name: "stall", Version: 1, Hz: 5, Seats: 8, SeatHold: 5, Exact: true, Saves: true,
 		Named: func(string) ([]byte, error) { return nil, nil }}
 	rules.Commands = nil
+	if style == "hungry" || style == "closed" { // the save changes in every tick
+		steps.Refund = true
+		rules.Step = func(m *fair, t *tick) {
+			if b := m.bag(m.Asked); b != nil {
+				b.Tokens = []int32{int32(t.Tick.N)}
+			}
+		}
+	}
 	rules.Join = func(m *fair, _ *tick, p game.Player) {
 		m.Guests = append(m.Guests, fairGuest{p.Number, bag{Steps: 100}})
+		if p.ID == "ga" { // the first, also with a new seat
+			slices.Reverse(m.Guests)
+		}
 	}
 	rules.Handlers = []structs.Handler[fair]{
 		structs.PlayerSave((*fair).bag),
@@ -57,7 +68,12 @@ func stall(style string) game.Def {
 			return true, nil
 		}),
 	}
-	if !crowded { // with this handler, a grant is refused instead of queued
+	if style == "closed" { // it lacks Receive
+		rules.Handlers = slices.Delete(rules.Handlers, 1, 2)
+	} else if style == "hungry" {
+		rules.Def.Version, rules.Def.Loads = 2, []uint32{1}
+	}
+	if !crowded && !steps.Refund { // with this handler, a grant is refused instead of queued
 		outcome := structs.GrantOutcome(steps, func(m *fair, _ *tick, _ string, n int32, err error) {
 			refund := errors.Is(err, game.ErrCallRefused) || err != nil && style == "refund"
 			if b := m.bag(m.Asked); b != nil && refund {
@@ -79,6 +95,7 @@ func TestSimPaymentStandsOrFallsWithItsGrant(t *testing.T) {
 			{[]string{"pay", "close1", "close2"}, false},
 			{[]string{"pay", "close2", "change1", "close1"}, false},
 			{[]string{"close2", "pay", "close1"}, true},
+			{[]string{"pay", "close2", "removed1", "reload1", "pay", "close1"}, true},
 			{[]string{"change2", "pay", "change2", "close2", "change1", "close1"}, false},
 			{[]string{"pay", "kill", "close1", "close2"}, false},
 			{[]string{"outage", "pay", "close1", "kill", "mend", "close2"}, false},
@@ -101,12 +118,12 @@ func TestSimPaymentStandsOrFallsWithItsGrant(t *testing.T) {
 	}
 }
 
-func payWithTwoTabs(sim *simtest.World, style string, steps []string) (balances [2]int32) {
+func payWithTwoTabs(sim *simtest.World, style string, steps []string) [2]int32 {
 	nodes := 1
 	if slices.Contains(steps, "kill") {
 		nodes = 3
 	}
-	w := openFair(sim, nodes, false, func(c *cluster.Config) { c.Games = append(slices.Clip(c.Games), stall(style)) })
+	w := openStall(sim, nodes, style)
 	tab1, first := w.Stay("ga", "stall", "north")
 	w.Stay("gb", "stall", "north")
 	askFair(w, first, fillBags, true)
@@ -129,13 +146,29 @@ func payWithTwoTabs(sim *simtest.World, style string, steps []string) (balances 
 		case "outage", "mend":
 			w.SetDatabase(func() { w.Outage = step == "outage" })
 		case "kill":
-			alive := w.Alive()
-			w.Kill(alive[slices.IndexFunc(alive, func(n *simtest.Node) bool {
-				return n.Host.Get(*first.Match.Load()) != nil
-			})])
+			w.Kill(w.hostOf(first))
+		case "reload1":
+			tab1, first = w.Stay("ga", "stall", "north")
+		case "removed1":
+			if w.hostOf(first).Host.Get(*first.Match.Load()).Info().Seated("ga") {
+				w.T.Error("the player keeps a seat that cannot store its save")
+			}
 		}
 		w.Endure(12 * time.Second) // more than between two writes of a save
 	}
+	return w.balances()
+}
+
+func openStall(sim *simtest.World, nodes int, style string) *fairWorld {
+	return openFair(sim, nodes, false, func(c *cluster.Config) { c.Games = append(slices.Clip(c.Games), stall(style)) })
+}
+
+func (w *fairWorld) hostOf(v *simtest.Visitor) *simtest.Node {
+	alive := w.Alive()
+	return alive[slices.IndexFunc(alive, func(n *simtest.Node) bool { return n.Host.Get(*v.Match.Load()) != nil })]
+}
+
+func (w *fairWorld) balances() (balances [2]int32) {
 	for k, player := range []string{"ga", "gb"} {
 		b, err := cluster.ReadSave[bag](context.Background(), w.node(), player, "stall")
 		if err != nil {
@@ -175,6 +208,92 @@ func TestSimJointGrantFailsWithOnePayer(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		if got := payWithTwoTabs(sim, "joint", []string{"pay", "close1", "close2"}); got != [2]int32{100, 95} {
 			sim.T.Errorf("the players have %v", got)
+		}
+	})
+}
+
+// The store is down from before the payment until the match has ended and its node has died.
+func TestSimGrantOutlivesItsMatchAndItsNode(t *testing.T) {
+	for tabs, want := range map[int][2]int32{1: {80, 120}, 2: {100, 100}} {
+		t.Run(fmt.Sprint(tabs, " tabs"), func(t *testing.T) {
+			simtest.Seeds(t, 1, func(sim *simtest.World) {
+				w := openStall(sim, 3, "named")
+				_, first := w.Stay("ga", "stall", "north")
+				w.Stay("gb", "stall", "north")
+				if tabs == 2 {
+					_, second := w.Stay("ga", "stall", "south")
+					askFair(w, second, fillBags, true)
+				}
+				w.endInOutage(first, func() {
+					askFair(w, first, payStall, struct{}{})
+					askFair(w, first, payStall, struct{}{})
+				})
+				w.Stay("gb", "stall", "east")
+				w.Endure(5 * time.Second)
+				if w.balances() != want {
+					w.T.Errorf("the players have %v, want %v", w.balances(), want)
+				}
+			})
+		})
+	}
+}
+
+func TestSimSpooledGrantsKeepTheirOrder(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := openFair(sim, 3, false, nil)
+		_, v := w.Stay("ga", "tent", "north")
+		var tokens []int32
+		for range 40 {
+			tokens = append(tokens, w.newToken("ga"))
+		}
+		w.endInOutage(v, func() { askFair(w, v, award, prize{"ga", tokens}) })
+		w.Stay("ga", "tent", "south")
+		w.wantTokens("ga", 5*time.Second, tokens...)
+	})
+}
+
+// endInOutage calls send while the store is down. Before that is back, it ends a match, and later kills its node.
+func (w *fairWorld) endInOutage(v *simtest.Visitor, send func()) {
+	w.Endure(12 * time.Second)
+	w.SetDatabase(func() { w.Outage = true })
+	send()
+	owner := w.hostOf(v)
+	_ = w.End(owner, *v.Match.Load(), "{}") // it gives up before the result is published
+	w.Endure(40 * time.Second)
+	if owner.Host.Get(*v.Match.Load()) != nil {
+		w.T.Fatal("the match has not ended")
+	}
+	w.Kill(owner)
+	w.Endure(12 * time.Second)
+	w.SetDatabase(func() { w.Outage = false })
+	w.Endure(12 * time.Second)
+}
+
+// No game accepts the grant at first. When the next version does, its payer has a second tab.
+func TestSimRepeatedGrantIsNotPaidAgain(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		style := "closed"
+		w := openFair(sim, 2, false, func(c *cluster.Config) { c.Games = append(slices.Clip(c.Games), stall(style)) })
+		_, first := w.Stay("ga", "stall", "north")
+		w.Stay("gb", "stall", "north")
+		askFair(w, first, payStall, struct{}{})
+		w.Endure(2 * time.Second)
+		w.Stay("ga", "stall", "south")
+		w.Endure(2 * time.Second)
+		style = "hungry"
+		old := w.Alive()
+		for range 2 {
+			w.Add()
+			w.Endure(5 * time.Second)
+		}
+		for _, n := range old {
+			w.Stop(n, time.Minute)
+		}
+		w.Endure(2 * time.Minute)
+		w.Stay("gb", "stall", "east")
+		w.Endure(2 * time.Second)
+		if got := w.balances(); got != [2]int32{90, 110} {
+			w.T.Errorf("the players have %v", got)
 		}
 	})
 }

@@ -109,6 +109,9 @@ func TestInfoIsThatOfTheReleasedTick(t *testing.T) {
 				}
 			}
 			m.step(0, true)
+			if m.core.stopped { // it was empty for too long; run would now publish the last Info
+				return
+			}
 			truth = append(truth, m.describe())
 			released = max(released, tick-rapid.IntRange(0, 12).Draw(t, "lag"))
 			m.Release(uint32(released))

@@ -220,7 +220,8 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 	case (c.Service == game.GrantService || c.Service == game.BoardService) && w.d.cfg.Store != nil:
 		err = w.d.cfg.Store.Write(ctx, w.match, c)
 	case s != nil:
-		reply, err = s.run(ctx, Call{Key: w.match.CallKey(c), Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
+		call := Call{Key: w.match.CallKey(c), Match: cfg.ID, Game: cfg.Game.Name}
+		reply, err = s.run(ctx, call, c.Request, c.Inherited)
 	case MayBeLater(ctx):
 		err = ErrLater
 	}

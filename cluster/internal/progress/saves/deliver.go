@@ -19,9 +19,10 @@ import (
 
 const (
 	handOverTimeout = 5 * time.Second
-	spoolWriters    = 4  // writes of the spool that are delivered at once
-	copies          = 2  // other nodes that keep a spooled write
-	copyBatch       = 16 // writes in one call
+	spoolWriters    = 4       // writes of the spool that are delivered at once
+	copies          = 2       // other nodes that keep a spooled write
+	copyBatch       = 16      // writes in one call
+	copyBytes       = 1 << 20 // of those, unless there is only one
 
 	holdBackFailures = 10 // after more, a spooled result or grant no longer holds back later ones of its players
 )
@@ -54,7 +55,7 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		s.syncReceipts(ctx, m, i)
 	}
 	var left []*spooled
-	failed, spoolGrants := false, sync.OnceValue(func() error { return s.spoolGrants(ctx, m, i) })
+	failed, spoolGrants := false, sync.OnceValues(func() (uint32, error) { return s.spoolGrants(ctx, m, i) })
 	for _, w := range writes {
 		if w.Time = time.Now().UnixNano(); !failed && s.applyFrom(ctx, i, w) == nil {
 			continue
@@ -68,8 +69,12 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 			if i.Outcome == 0 {
 				continue
 			}
-			if err := spoolGrants(); err != nil {
+			unspooled, err := spoolGrants()
+			if err != nil {
 				return err
+			}
+			if w.Save.Payment.Tick >= unspooled {
+				continue
 			}
 		}
 		kept, err := s.spool.put(w)
@@ -248,7 +253,7 @@ func (s *Service) replicate(ctx context.Context, list []*spooled) {
 	slices.Sort(nodes) // all choose the same, so that copies do not spread
 	nodes = nodes[:min(len(nodes), copies)]
 	all := strings.Join(nodes, " ")
-	for batch := range slices.Chunk(s.spool.uncopied(list, all), copyBatch) {
+	for _, batch := range copyBatches(s.spool.uncopied(list, all)) {
 		writes := make([]write, len(batch))
 		for i, w := range batch {
 			writes[i] = w.write
@@ -265,6 +270,24 @@ func (s *Service) replicate(ctx context.Context, list []*spooled) {
 			return
 		}
 	}
+}
+
+// copyBatches divides writes among calls. The largest come last, since a link may refuse them every time.
+func copyBatches(list []*spooled) (batches [][]*spooled) {
+	var large [][]*spooled
+	bytes := 0
+	for _, w := range list {
+		switch last := len(batches) - 1; {
+		case w.size > copyBytes:
+			large = append(large, []*spooled{w})
+		case last < 0 || len(batches[last]) == copyBatch || bytes+w.size > copyBytes:
+			batches, bytes = append(batches, []*spooled{w}), w.size
+		default:
+			batches[last], bytes = append(batches[last], w), bytes+w.size
+		}
+	}
+	slices.SortStableFunc(large, func(a, b []*spooled) int { return a[0].size - b[0].size })
+	return append(batches, large...)
 }
 
 func (s *Service) handleKeep(_ context.Context, _ string, writes []write) (out peers.Nothing, err error) {

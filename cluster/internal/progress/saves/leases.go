@@ -221,14 +221,14 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if r, err := s.save(ctx, database.Timeout, w.Save, false); r.Leased || err != nil {
 		return err
 	}
-	return s.saveOrReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player))
+	reclaim, _ := s.mayReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player)) // or else the save is deferred
+	return s.saveOrReject(ctx, database.Timeout, w.Save, reclaim)
 }
 
-// saveOrReclaim writes a save whose match may have lost the lease. It gets that back if no other match has changed the
-// save, and the player is now rather here than there.
-func (s *Service) saveOrReclaim(ctx context.Context, x *store.Save, here presence) error {
+// mayReclaim reports whether the player is now rather here than in the match that has taken the lease of their save.
+// The lease then comes back, unless that match has changed the save.
+func (s *Service) mayReclaim(ctx context.Context, x *store.Save, here presence) (bool, error) {
 	own := store.Lease{Match: x.Match, Lease: x.Lease}
 	there, _, err := s.flushHolders(ctx, flushRequest{Player: x.Player, Game: x.Game}, own)
-	reclaim := err == nil && (there == absent || there == offline && here == online)
-	return s.saveOrReject(ctx, database.Timeout, x, reclaim)
+	return err == nil && (there == absent || there == offline && here == online), err
 }

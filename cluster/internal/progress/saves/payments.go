@@ -3,12 +3,15 @@ package saves
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 	"weak"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -71,7 +74,7 @@ func (s *Service) paymentIn(m *host.Match, i *loop.Info, x loop.Save) store.Paym
 	if names.IsWorld(i.ID) {
 		return store.Payment{}
 	}
-	first := i.Tick <= m.First && i.Outcome == 0 && len(i.Pending.Calls) == 0 // of a new owner, which may lack its calls
+	first := i.Tick <= m.First && len(i.Pending.Calls) == 0 // of a new owner, which may lack its calls
 	if first && slices.ContainsFunc(s.host.Games(), func(def game.Def) bool { return len(def.Grants) > 0 }) {
 		m.Refresh(m.First + 1)
 		return paymentAt(m, i, x.Tick)
@@ -105,7 +108,11 @@ func (s *Service) StoreFor(ctx context.Context, m *host.Match, c loop.Call) erro
 // decide stores a payment, or makes sure that it never is. here is the player's presence in the match that has paid.
 func (s *Service) decide(ctx context.Context, x *store.Save, p store.Payment,
 	here presence) (forfeited bool, err error) {
-	if err := s.saveOrReclaim(ctx, x, here); err != nil { // the player may have left the other match
+	reclaim, err := s.mayReclaim(ctx, x, here) // the player may have left the other match
+	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, database.ErrDown) {
+		return false, err // a forfeit is final, so it waits for an answer
+	}
+	if err := s.saveOrReject(ctx, database.Timeout, x, reclaim); err != nil {
 		return false, err
 	}
 	ended := false
@@ -135,15 +142,16 @@ func (s *Service) KeepGrants(m *host.Match) {
 	if m.Config().World && m.Exit() != host.Ended { // as in Ended
 		return
 	}
-	if err := s.spoolGrants(s.cfg.Peers.Life(), m, m.Info()); err != nil {
+	if _, err := s.spoolGrants(s.cfg.Peers.Life(), m, m.Info()); err != nil {
 		s.cfg.Log.Error("grants of a match not spooled: they may be lost if this node stops",
 			"match", m.ID(), "err", err)
 	}
 }
 
-func (s *Service) spoolGrants(ctx context.Context, m *host.Match, i *loop.Info) error {
+// spoolGrants returns the tick from which it has left grants to the match's stored state, or math.MaxUint32.
+func (s *Service) spoolGrants(ctx context.Context, m *host.Match, i *loop.Info) (left uint32, _ error) {
 	if len(i.Pending.Calls) == 0 || !s.spool.isConfirmed() {
-		return nil
+		return math.MaxUint32, nil
 	}
 	paying := map[string][]*store.Save{}
 	for _, x := range i.Pending.Saves {
@@ -162,7 +170,7 @@ func (s *Service) spoolGrants(ctx context.Context, m *host.Match, i *loop.Info) 
 			continue
 		}
 		if m.AwaitSync(syncing, c.Tick) != nil && m.Exit().Remains() != host.Nothing { // it may go on from before
-			break
+			return c.Tick, nil
 		}
 		g := &spooledGrant{Sending: sending, Payment: paymentAt(m, i, c.Tick)}
 		for _, id := range payersOf(c) {
@@ -171,11 +179,11 @@ func (s *Service) spoolGrants(ctx context.Context, m *host.Match, i *loop.Info) 
 		g.Payers = slices.DeleteFunc(g.Payers, func(x *store.Save) bool { return changedAt(x) < c.Tick })
 		kept, err := s.spool.put(write{Grant: g, Time: now + int64(k)})
 		if err != nil {
-			return err
+			return 0, err
 		}
 		list = append(list, kept)
 	}
-	return nil
+	return math.MaxUint32, nil
 }
 
 // isUndecided reports whether a pending save may have a payment that is not stored.

@@ -117,6 +117,7 @@ func (w write) valid() bool {
 // spooled is a write that waits for the database.
 type spooled struct {
 	write           // static
+	size     int    // static; bytes of its file
 	copiedTo string // the nodes that have it too; guarded by spool.mu
 
 	failures atomic.Int32 // transient ones of drain
@@ -159,7 +160,7 @@ func openSpool(dir string, log *slog.Logger) (*spool, error) {
 			log.Error("damaged spool file skipped", "file", files.Path(name))
 			continue
 		}
-		s.setLocked(w.key(), &spooled{write: w})
+		s.setLocked(w.key(), &spooled{write: w, size: len(b)})
 	}
 	return s, nil
 }
@@ -195,7 +196,7 @@ func (s *spool) put(w write) (*spooled, error) {
 	case old == nil && len(s.writes) >= maxSpooled:
 		return nil, errSpoolFull
 	}
-	if s.setLocked(key, &spooled{write: w}); s.files != nil {
+	if s.setLocked(key, &spooled{write: w, size: len(body)}); s.files != nil {
 		s.files.Put(key, append(body, '\n'))
 	}
 	return s.writes[key], nil

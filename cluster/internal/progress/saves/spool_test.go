@@ -177,3 +177,19 @@ func TestSpoolFileOfAGrant(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiesFitALink(t *testing.T) {
+	list := []*spooled{{size: 5 << 20}}
+	for _, size := range []int{300 << 10, 100} {
+		for range 18 {
+			list = append(list, &spooled{size: size})
+		}
+	}
+	var counts []int
+	for _, batch := range copyBatches(list) {
+		counts = append(counts, len(batch))
+	}
+	if want := []int{3, 3, 3, 3, 3, 16, 5, 1}; !reflect.DeepEqual(counts, want) {
+		t.Errorf("batches of %v, want %v", counts, want)
+	}
+}

@@ -23,9 +23,21 @@ func (g *group) shareList() {
 	switch shared := g.members.Load(); {
 	case g.guard.Role() == guard.RoleNone:
 		g.members.Store(nil)
+		g.setRetired(g.retired || shared != nil)
 	case shared == nil || shared.Epoch != l.Epoch:
 		g.members.Store(new(l))
+		g.setRetired(false)
 	}
+}
+
+func (g *group) setRetired(retired bool) {
+	switch {
+	case retired && !g.retired:
+		g.f.retired.Add(1)
+	case g.retired && !retired:
+		g.f.retired.Add(-1)
+	}
+	g.retired = retired
 }
 
 // releaseTicks lets players see the ticks up to one.

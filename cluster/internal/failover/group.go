@@ -67,6 +67,7 @@ type group struct {
 	respreadPause    penalty          // owner: see pauseRespread
 	finished         bool             // the match is over: nothing more is done for it but answering
 	dispensable      bool             // the node is about to exit, and the match does not need it
+	retired          bool             // see Failover.retired
 	evicted          bool             // the goroutine is to end
 }
 

@@ -285,3 +285,21 @@ func TestSimCrashAfterTheAcknowledgement(t *testing.T) {
 		})
 	}
 }
+
+// Matches that have ended take no room from the standbys of the next ones.
+func TestSimShortMatchesAreAllProtected(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		w.Change = func(c *cluster.Config) { c.MaxMatches = 1 }
+		w.Grow(3)
+		for range 10 {
+			m := w.Create(w.Nodes[0], 0)
+			time.Sleep(time.Second)
+			if err := w.Protected(m); err != nil {
+				w.T.Fatal(err)
+			}
+			if err := w.End(w.Nodes[0], m.ID, "{}"); err != nil {
+				w.T.Fatal(err)
+			}
+		}
+	})
+}

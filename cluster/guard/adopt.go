@@ -59,7 +59,7 @@ func (cs *candidates) enlist(now int64, c *candidate, id string) {
 	}
 	cs.g.dirty = true
 	cs.g.arm(timerLearn, now+cs.g.cfg.Learn)
-	cs.g.arm(timerEnlist, now+cs.g.cfg.Enlist)
+	cs.g.arm(timerEnlist, now+cs.g.cfg.Enlist+cs.g.allowance)
 	cs.g.send(id, Message{Kind: KindEnlist, List: cs.g.list, Learn: c == &cs.newS})
 	cs.g.armOnce(timerNeed, now+cs.g.cfg.Need)
 }

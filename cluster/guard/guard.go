@@ -17,6 +17,8 @@ const (
 // Guard is one node's part in the ownership of one match: a state machine that is told what happens, and the time, as etcd's raft is. Not safe
 // for concurrent use: one goroutine owns it.
 type Guard struct {
+	allowance int64 // see SetAllowance
+
 	cfg       Config
 	violation violation // always zero outside of this package's tests
 

@@ -110,5 +110,9 @@ func (tr *transfer) tendStandby(now int64) {
 	if l := &tr.g.list; !tr.counts && l.Since == l.Epoch { // after a move, both nodes may have to load the state
 		patience = max(patience, tr.g.cfg.Learn)
 	}
-	tr.g.keep(timerStall, owes && !tr.stalled, now+patience)
+	tr.g.keep(timerStall, owes && !tr.stalled, now+patience+tr.g.allowance)
 }
+
+// SetAllowance adds milliseconds to Config.Stall and Config.Enlist, for the waits that begin from now on. It causes no
+// actions.
+func (g *Guard) SetAllowance(ms int64) { g.allowance = ms }

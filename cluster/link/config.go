@@ -22,7 +22,7 @@ type Peer struct {
 	Addr string   // HOST:PORT of its link listener
 	Cert [32]byte // SHA-256 of its certificate in DER
 
-	RoundTrip time.Duration // of a distant peer, which may be silent for so much longer
+	RoundTrip time.Duration // of a distant or slow peer, which may be silent for so much longer
 }
 
 // Config is what Links is made from. The zero value of a field means its default. Up, Down and Message of one peer are

@@ -25,7 +25,7 @@ func (p *peer) run() {
 	redial := time.NewTimer(time.Hour)
 	defer redial.Stop()
 	known, _ := p.l.cfg.Peer(p.id)
-	p.roundTrip = known.RoundTrip
+	p.delay.Store(int64(known.RoundTrip))
 	for n := 0; ; {
 		redial.Stop()
 		if wait, due := p.dialDue(); due {
@@ -77,10 +77,10 @@ func (p *peer) beat(length time.Duration) {
 	}
 	switch {
 	case watched:
-		b.limit = p.l.cfg.Silence + p.roundTrip
+		b.limit = p.l.cfg.Silence + p.roundTrip()
 		b.calm = !c.calls.waiting() && p.l.now()-time.Duration(p.l.talked.Load()) > calmAfter
 	case c.calls.waiting() || c.doubt.Load():
-		b.limit = p.l.cfg.CallSilence
+		b.limit = max(p.l.cfg.CallSilence, p.l.cfg.Silence+p.roundTrip())
 	}
 	switch c.pulse.tick(b) {
 	case actionPing:
@@ -96,7 +96,7 @@ func (p *peer) beat(length time.Duration) {
 // forgotten, which ends its goroutine.
 func (p *peer) drop() bool {
 	known, ok := p.l.cfg.Peer(p.id)
-	p.roundTrip = known.RoundTrip
+	p.delay.Store(int64(known.RoundTrip))
 	c := p.cur.Load()
 	if ok && (c == nil || c.pin == known.Cert) {
 		return false

@@ -15,12 +15,11 @@ type peer struct {
 	id   string
 	kick chan struct{} // tells run that something changed; capacity 1
 
-	roundTrip time.Duration // see Peer; owned by run
-
 	// any goroutine
 	cur     atomic.Pointer[conn] // the connection in use; written under mu
 	heard   atomic.Int64         // Links.now of the last byte that came; 0: never
 	rtt     atomic.Int64         // of the last ping
+	delay   atomic.Int64         // Peer.RoundTrip
 	serving gate                 // calls of this peer
 
 	mu       sync.Mutex
@@ -54,6 +53,8 @@ func newPeer(l *Links, id string) *peer {
 		brk:     breaker{after: l.cfg.BreakerAfter, min: l.cfg.BackoffMin, max: l.cfg.BackoffMax},
 	}
 }
+
+func (p *peer) roundTrip() time.Duration { return time.Duration(p.delay.Load()) }
 
 // wake makes run look again.
 func (p *peer) wake() {

@@ -32,7 +32,7 @@ func (c *conn) write() {
 func (c *conn) writeOut(b []byte) error {
 	for len(b) > 0 {
 		chunk := b[:min(len(b), writeChunk)]
-		if err := c.net.SetWriteDeadline(time.Now().Add(c.l.cfg.WriteTimeout)); err != nil {
+		if err := c.net.SetWriteDeadline(time.Now().Add(c.l.cfg.WriteTimeout + c.p.roundTrip())); err != nil {
 			return err
 		}
 		n, err := c.net.Write(chunk)

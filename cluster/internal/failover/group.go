@@ -143,6 +143,7 @@ func (g *group) read() {
 }
 
 func (g *group) handle(now int64, e *event) {
+	g.guard.SetAllowance(g.allowance())
 	switch e.kind {
 	case eventTick:
 		g.logged = e.tick

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/guard"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
 const (
@@ -45,9 +46,17 @@ func (g *group) lookAtStandby(now int64) (delay int64) {
 	return g.delay.look(now, max(stallPause, 3000/int64(g.running.Config().Hz)))
 }
 
+// allowance is how much longer this node waits for others, in ms, because it is short of CPU itself.
+func (g *group) allowance() int64 {
+	if g.f.peers.Strained() {
+		return peers.Patience.Milliseconds()
+	}
+	return 0
+}
+
 // overdue reports whether frames have been waiting for the standby for so long that the owner may have to act.
 func (g *group) overdue(now int64) bool {
-	return g.caughtUpAt != 0 && now-g.caughtUpAt >= redirectAfter && g.guard.List().Standby != ""
+	return g.caughtUpAt != 0 && now-g.caughtUpAt >= redirectAfter+g.allowance() && g.guard.List().Standby != ""
 }
 
 // noteCaughtUp keeps the time in which the standby owed nothing from counting against it: a quiet match sends it

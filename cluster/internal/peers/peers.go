@@ -59,6 +59,7 @@ type Peers struct {
 	work     sync.WaitGroup // what Go runs
 	askedAll atomic.Uint64  // calls of CallAll
 	clock    clock
+	strained atomic.Bool // see Strained
 
 	mu         sync.Mutex           // guards the following
 	view       member.View          // as of the last change
@@ -74,6 +75,7 @@ type Peers struct {
 	confirming bool                 // pingAll is under way
 	majority   majority             // who was in the cluster
 	regions    regions              // and the distances between them
+	strain     strain               // which nodes are short of CPU
 	closed     bool                 // Close waits for work: no more begins
 }
 
@@ -95,6 +97,7 @@ func New(cfg Config) *Peers {
 	}
 	p.clock.viewed, p.clock.settled = make(chan struct{}, 1), make(chan struct{})
 	p.regions.from, p.regions.lost = map[string]trips{}, map[string]time.Time{}
+	p.strain.until = map[string]time.Time{}
 	p.methods = map[string]Method{"here": Handle(p.here)}
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
@@ -108,7 +111,7 @@ func (p *Peers) Connect() (err error) {
 	}
 	p.links, err = link.New(link.Config{
 		ID: p.cfg.ID, Cert: cert, Peer: p.peer, Dial: p.cfg.Dial, Cork: p.cfg.Cork, Log: p.cfg.Log, Call: p.served,
-		Message: p.cfg.Message, Stream: p.cfg.Stream, Up: p.linkUp, Down: p.linkDown,
+		Message: p.receive, Stream: p.cfg.Stream, Up: p.linkUp, Down: p.linkDown,
 	})
 	return err
 }
@@ -202,7 +205,8 @@ func (p *Peers) peer(id string) (link.Peer, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	x, ok := p.view.Node(id)
-	return link.Peer{Addr: x.Meta.Link, Cert: x.Meta.Cert, RoundTrip: p.roundTripLocked(x)}, ok
+	trip := p.roundTripLocked(x) + p.patienceLocked(id)
+	return link.Peer{Addr: x.Meta.Link, Cert: x.Meta.Cert, RoundTrip: trip}, ok
 }
 
 // View is the last view of membership. It has no nodes where this one is alone.

@@ -42,6 +42,8 @@ func (p *Peers) statusLocked(node string) Status {
 		return Exited
 	case known && (x.State == member.Dead || p.broken[node]) && p.succeededLocked(x):
 		return Exited
+	case known && x.State == member.Dead && p.slowLocked(node):
+		return Unreachable
 	case !known, x.State == member.Dead:
 		return Dead
 	case p.broken[node]:
@@ -101,6 +103,7 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 	for _, x := range p.view.Nodes {
 		was, known := p.reported[x.ID]
 		switch {
+		case x.State == member.Dead && was && p.slowLocked(x.ID):
 		case x.State == member.Alive && !was:
 			p.reported[x.ID] = true
 			list = append(list, Change{Node: x.ID, Alive: true})

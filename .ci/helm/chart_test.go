@@ -74,7 +74,10 @@ type pod struct {
 	Containers []struct {
 		Image string
 		Args  []string
-		Env   []struct {
+
+		Resources struct{ Limits map[string]string }
+
+		Env []struct {
 			Name, Value string
 			ValueFrom   struct {
 				FieldRef struct {
@@ -234,6 +237,17 @@ func TestAutoscalerOwnsTheReplicas(t *testing.T) {
 	target := objects["HorizontalPodAutoscaler mygame"].Spec.Metrics[0].Pods.Target.AverageValue
 	if replicas := objects["StatefulSet mygame"].Spec.Replicas; replicas != nil || target != "550m" {
 		t.Errorf("replicas %v, target %s", replicas, target)
+	}
+}
+
+func TestPodsHaveAMemoryLimit(t *testing.T) {
+	for set, want := range map[string]string{
+		"replicas=3": "1Gi", "resources.requests.memory=4Gi": "4Gi", "resources.limits.memory=2Gi": "2Gi",
+	} {
+		pods := render(t, append(variants(t)["minimal"], "--set", set)...)["StatefulSet mygame"]
+		if got := pods.Spec.Template.Spec.Containers[0].Resources.Limits["memory"]; got != want {
+			t.Errorf("%s: %q, want %s", set, got, want)
+		}
 	}
 }
 

@@ -13,12 +13,12 @@ replicas: 3
 # What the three nodes of a match do not share: host, or zone. zone needs Kubernetes 1.35, which tells pods their zone.
 failureDomain: host
 
-# Scales on overtime_capacity_used in place of replicas. That needs an adapter for custom metrics, and --max-matches.
+# Scales on overtime_capacity_used in place of replicas. That needs an adapter for custom metrics.
 autoscaling:
   enabled: false
   minReplicas: 3
   maxReplicas: 10
-  # Percent of a node's capacity. Leave room for the matches of a node that fails.
+  # Percent of a node's capacity. The rest is for the players who come while a new pod starts.
   target: 60
 
 # Scrapes each pod, with the Prometheus Operator.
@@ -88,8 +88,9 @@ extraArgs: []
 extraEnv: []
 
 # A CPU limit throttles the process in the middle of a tick, so there is none.
+# The memory limit is the request, unless you set one. A node admits only the matches that fit into it.
 resources:
-  requests: {cpu: "1", memory: 512Mi}
+  requests: {cpu: "1", memory: 1Gi}
 
 podAnnotations: {}
 nodeSelector: {}

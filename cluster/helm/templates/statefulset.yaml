@@ -130,7 +130,11 @@ spec:
             - {name: gossip-tcp, containerPort: 7946, protocol: TCP}
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
             - {name: link, containerPort: 7947}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          {{- $resources := deepCopy (.Values.resources | default dict) }}
+          {{- with ($resources.requests).memory }}
+            {{- $resources = merge $resources (dict "limits" (dict "memory" .)) }}
+          {{- end }}
+          resources: {{- toYaml $resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

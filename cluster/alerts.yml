@@ -127,7 +127,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The nodes use {{ $value | humanizePercentage }} of their capacity
-          description: Add a node, so that the matches of one that fails or stops have somewhere to go.
+          description: Add a node. From 100%, new players wait in line.
 
       - alert: OvertimeMemoryShort
         expr: overtime_memory_used_bytes / (overtime_memory_limit_bytes > 0) >= 0.7 or increase(overtime_memory_refusals_total[3m]) > 0

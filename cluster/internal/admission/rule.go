@@ -24,9 +24,10 @@ type Priority uint8
 
 // The priorities, lowest first.
 const (
-	Optional Priority = iota // a new match, or rebalancing: it leaves room for a failover
-	Owed                     // a wake, a transfer or a standby: it is for players who have been admitted before
-	Urgent                   // a match that has to leave its node, and may have nowhere else to go
+	Optional  Priority = iota // a new match, or rebalancing: it leaves room for a failover
+	Preferred                 // a wake, for which a transfer or a timer may be waiting: it finds room that new matches have left
+	Owed                      // for players who have seats, such as a standby or a transfer: it may use the room for a failover
+	Urgent                    // a match that has to leave its node, and may have nowhere else to go
 )
 
 // Shortage names what a node lacks, or is "". Nodes send it to each other.
@@ -104,7 +105,7 @@ func (l *Ledger) cores(n *Node, d demand) (process, matches float64) {
 // limit returns a share of the CPU time, less what others take and what a priority must leave. least is for matches.
 func (l *Ledger) limit(n *Node, share float64, p Priority) (cores, least float64) {
 	cores, least = max(0, share*n.Cores-l.foreign), min(minShare*n.Cores, minCores)
-	if p != Optional || n.Peers == 0 {
+	if p >= Owed || n.Peers == 0 {
 		return cores, least
 	}
 	heirs := float64(max(2, n.Peers)) // the last of two nodes runs no standbys
@@ -120,7 +121,7 @@ func (l *Ledger) hasCPU(n *Node, before, after demand, p Priority) bool {
 	target, least := l.limit(n, targetShare, p)
 	ceiling, _ := l.limit(n, ceilingShare, p)
 	idle := matchesWere <= idleShare*least && (n.Copies == 0 || was <= least)
-	return idle || matches <= least || is <= ceiling && (p == Owed || (was+is)/2 <= target)
+	return idle || matches <= least || is <= ceiling && (p > Optional || (was+is)/2 <= target)
 }
 
 // Check returns why a node cannot take a match.

@@ -50,7 +50,7 @@ var Advice = map[Reason]string{
 	SaveUnfit:       "their saves do not fit this version of the game; the log names the players",
 	JoinFailed:      "the game panicked on their joins, or could not write their saves; see the log",
 	WorldLimit:      "there are as many worlds as --max-worlds allows",
-	ServerFull:      "the nodes are at --max-matches, --max-players, --rooms or a limit on connections or memory",
+	ServerFull:      "the nodes lack CPU, memory or connections, or are at --max-matches, --max-players or --rooms",
 	MatchFull:       "their match has no free seat; see Def.Seats",
 	MatchLocked:     "their match is locked",
 	TransferRefused: "the receiver of a transfer did not take it; the log says why",

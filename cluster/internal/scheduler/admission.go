@@ -81,18 +81,19 @@ func reading(m *host.Match) admission.Match {
 
 // readLocked gives the ledger new readings. The caller holds making.
 func (s *Scheduler) readLocked() {
-	s.readings, s.seated = s.readings[:0], 0
+	seated := 0
+	s.readings = s.readings[:0]
 	for _, m := range s.host.All() {
-		s.readings, s.seated = append(s.readings, reading(m)), s.seated+m.Info().Taken
+		s.readings, seated = append(s.readings, reading(m)), seated+m.Info().Taken
 	}
+	s.seated.Store(int64(seated))
 	now := time.Now()
 	s.ledger.Update(now, s.readings)
 	s.reread = now.Add(time.Duration(len(s.readings)) * reusePerMatch)
 }
 
-// refreshLocked brings the reservations and the ledger up to date. The caller holds making.
+// refreshLocked is readLocked unless the readings are recent.
 func (s *Scheduler) refreshLocked() {
-	s.expireLocked()
 	if !time.Now().Before(s.reread) {
 		s.readLocked()
 	}
@@ -100,6 +101,7 @@ func (s *Scheduler) refreshLocked() {
 
 // nodeLocked returns the facts for the rule, which are valid until the next call. The caller holds making.
 func (s *Scheduler) nodeLocked() *admission.Node {
+	s.expireLocked()
 	s.refreshLocked()
 	n := &s.node
 	n.Matches, n.Copies, n.Connections = s.host.Count(), s.cfg.Copies(), s.cfg.Connections()
@@ -134,7 +136,7 @@ func (s *Scheduler) measureCosts() {
 	defer s.making.Unlock()
 	s.node.Peers = len(heirs)
 	s.readLocked()
-	s.served = max(float64(players+s.seated), s.served*servedDecay)
+	s.served = max(float64(players)+float64(s.seated.Load()), s.served*servedDecay)
 	s.ledger.Measure(time.Now(), used, foreign)
 	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(s.nodeLocked()))
 }

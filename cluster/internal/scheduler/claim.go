@@ -17,12 +17,19 @@ type Claim struct {
 	For     time.Duration // for which the room is kept; at least 2 s
 	Regions []string      // replace that of Spec; the first one with room is used
 	Owed    bool          // see admission.Owed
+	Wake    bool          // see admission.Preferred
+}
+
+// WakeClaim returns the Claim for a stored match.
+func WakeClaim(match string, m admin.Match) Claim {
+	spec := admin.MatchSpec{Game: m.Game, Seats: m.Seats, TickHz: m.TickHz}
+	return Claim{Match: match, Spec: spec, Owed: m.Players > 0, Wake: m.Tick > 0}
 }
 
 func (c Claim) request(rules Rules) roomRequest {
 	return roomRequest{
 		Match: c.Match, Seats: c.Spec.Seats, Hz: c.Spec.TickHz, Players: c.Players, For: c.For, Owed: c.Owed,
-		Rules: rules, spec: c.Spec,
+		Wake: c.Wake, Rules: rules, spec: c.Spec,
 	}
 }
 

@@ -23,12 +23,14 @@ func (s *Scheduler) Load() member.Load {
 	return l
 }
 
-// countPlayers returns the number of seats that are taken.
+// countPlayers returns the number of seats that are taken. It waits for no placement: package peers asks for the load
+// on behalf of many callers.
 func (s *Scheduler) countPlayers() int {
-	s.making.Lock()
-	defer s.making.Unlock()
-	s.refreshLocked()
-	return s.seated
+	if s.making.TryLock() {
+		defer s.making.Unlock()
+		s.refreshLocked()
+	}
+	return int(s.seated.Load())
 }
 
 // tickTimes computes how long ticks took lately from the counters of all games. It belongs to one goroutine.

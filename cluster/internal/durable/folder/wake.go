@@ -102,8 +102,7 @@ func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool, refused chan
 	}
 	var f *matchfile.File
 	m := z.match()
-	spec := admin.MatchSpec{Game: m.Game, Seats: m.Seats, TickHz: m.TickHz}
-	done, err := s.cfg.Scheduler.Admit(s.life, scheduler.Claim{Match: match, Spec: spec, Owed: true})
+	done, err := s.cfg.Scheduler.Admit(s.life, scheduler.WakeClaim(match, m))
 	if err != nil {
 		refused <- err
 	} else {

@@ -156,8 +156,8 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 // placeOnce fails with admin.ErrDraining or admin.ErrFull only if the chosen node has refused the match after all.
 func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
-	claim := scheduler.Claim{Match: row.ID, Regions: s.cfg.Peers.Near(row.Region), Owed: true}
-	claim.Spec = admin.MatchSpec{Game: row.Game, Seats: m.Seats, TickHz: m.TickHz}
+	claim := scheduler.WakeClaim(row.ID, m)
+	claim.Spec.Game, claim.Regions, claim.Owed = row.Game, s.cfg.Peers.Near(row.Region), claim.Owed || !row.Asleep
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
 	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
 		rules.Format = loop.MinFormat(def)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -81,6 +82,13 @@ func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 		return "", err
 	}
 	return made.ID, nil
+}
+
+// startError is a host.ErrStart that the admin API answers with the game's own text.
+type startError struct{ error }
+
+func (e startError) Unwrap() []error {
+	return []error{e.error, httpapi.NewProblem(http.StatusInternalServerError, "start-failed", e.Error())}
 }
 
 // Place signs a token with which p can join a running match, and returns it with the URL to connect to. It does not

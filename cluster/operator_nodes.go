@@ -119,6 +119,9 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 		add("game", "game %s has failed to start a match in the last minute: %.500s", game, text)
 		list[len(list)-1].Key = "start of " + game
 	}
+	for _, text := range n.players.Problems() {
+		add("players", "%s", text)
+	}
 	n.lockoutProblems(add)
 	n.clockProblems(add)
 	n.regionProblems(add)
@@ -144,4 +147,4 @@ func (n *Node) certificates() map[string]admin.Certificate {
 }
 
 // capacityUsed returns the demand on this node over its capacity.
-func (n *Node) capacityUsed() float64 { return n.scheduler.Demand(0) }
+func (n *Node) capacityUsed() float64 { return n.scheduler.Demand(n.lobby.Waiting()) }

@@ -11,9 +11,9 @@ import (
 func (q *Queue) Cycle(now time.Time) (made []Proposal, expired []string) {
 	expired = q.sweep(now)
 	m := q.moment(now)
-	all := q.waiting(m)
+	all := q.waiting(m, len(q.backfills) > 0)
 	made = q.fillRunning(now, m, all)
-	for _, s := range searches(m, all) {
+	for _, s := range searches(m, slices.DeleteFunc(all, func(f facts) bool { return f.t.parked })) {
 		s.matchAll(func(match found) {
 			s.arrange(match.parties)
 			made = append(made, q.propose(now, "", match))
@@ -54,7 +54,7 @@ func (q *Queue) sweep(now time.Time) (expired []string) {
 	}
 	for _, t := range q.order {
 		switch {
-		case t.state == Waiting && now.UnixNano()-t.since >= int64(q.rules.Timeout+t.credit):
+		case t.state == Waiting && !t.parked && now.UnixNano()-t.since >= int64(q.rules.Timeout+t.credit):
 			q.finish(now, t, Expired, "no match within "+q.rules.Timeout.String())
 			q.stats.Expired++
 			expired = append(expired, t.id)
@@ -77,11 +77,11 @@ func (q *Queue) Defer(until time.Time, ids ...string) {
 	}
 }
 
-// waiting returns the facts of all tickets that wait and may play, oldest first.
-func (q *Queue) waiting(m moment) []facts {
+// waiting returns the facts of all tickets that wait and may play, oldest first, with or without the parked ones.
+func (q *Queue) waiting(m moment, parked bool) []facts {
 	out := make([]facts, 0, len(q.order))
 	for _, t := range q.order {
-		if t.state == Waiting && t.rests <= m.now {
+		if t.state == Waiting && t.rests <= m.now && (parked || !t.parked) {
 			out = append(out, m.facts(t))
 		}
 	}

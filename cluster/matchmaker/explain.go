@@ -118,7 +118,7 @@ type explainer struct {
 
 func (q *Queue) explainer(now time.Time, t *ticket) *explainer {
 	x := &explainer{q: q, m: q.moment(now), offers: q.offers()}
-	x.all = q.waiting(x.m)
+	x.all = q.waiting(x.m, t.parked)
 	for i := range x.all {
 		if x.all[i].t == t {
 			x.self = &x.all[i]
@@ -131,7 +131,7 @@ func (q *Queue) explainer(now time.Time, t *ticket) *explainer {
 // count asks for every other ticket and every running match what keeps it away.
 func (x *explainer) count(e *Explanation) {
 	for _, t := range x.q.order {
-		if t.state == Proposed || t.state == Waiting && t.rests > x.m.now {
+		if t.state == Proposed || t.state == Waiting && (t.rests > x.m.now || t.parked && !x.self.t.parked) {
 			e.Excluded[string(RuleHeld)]++
 		}
 	}

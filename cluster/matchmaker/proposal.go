@@ -212,7 +212,9 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 				t.assigned.Tokens[m.id] = token
 			}
 		}
-		q.waits.add(t, p.at)
+		if !t.parked { // else its wait says nothing about opponents
+			q.waits.add(t, p.at)
+		}
 		q.finish(now, t, Assigned, "")
 		out = append(out, t.id)
 	}

@@ -324,7 +324,7 @@ var rules = map[string]rule{
 		"cluster/internal/memory",
 		"cluster/admin", "cluster/internal/disk", "cluster/internal/durable", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/identity", "cluster/internal/listener",
-		"cluster/internal/lobby/controller", "cluster/internal/locator", "cluster/internal/outbox",
+		"cluster/internal/lobby/controller", "cluster/internal/locator", "cluster/internal/outbox", "cluster/internal/httpapi",
 		"cluster/internal/peers", "cluster/internal/playerapi", "cluster/internal/progress",
 		"cluster/internal/progress/database",
 		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",

@@ -20,7 +20,8 @@ var (
 	kindPlayer = kind{"o1p.", "player", 0}
 	kindResume = kind{"o1r.", "resume", 1}
 	kindGuest  = kind{"o1g.", "guest", 2}
-	kinds      = [...]kind{kindPlayer, kindResume, kindGuest}
+	kindLine   = kind{"o1l.", "line", 3}
+	kinds      = [...]kind{kindPlayer, kindResume, kindGuest, kindLine}
 )
 
 // Keyring signs and verifies tokens. It is safe for all goroutines.

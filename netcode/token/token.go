@@ -156,3 +156,29 @@ func (k *Keyring) VerifyGuest(s string, now time.Time) (Guest, error) {
 	}
 	return g, nil
 }
+
+// SignLine returns the proof that a player has waited in line since a time, in Unix nanoseconds, or ErrInvalid.
+func (k *Keyring) SignLine(player string, since int64, expiry time.Time) (string, error) {
+	if !ValidID(player) {
+		return "", ErrInvalid
+	}
+	w := writer{}
+	w.expiry(expiry)
+	w.text(player)
+	w.number(uint32(since >> 32))
+	w.number(uint32(since))
+	return k.sign(kindLine, w)
+}
+
+// VerifyLine returns what such a proof says, if it is genuine and has not expired at now.
+func (k *Keyring) VerifyLine(s string, now time.Time) (player string, since int64, err error) {
+	r, err := k.verify(kindLine, s, now)
+	if err != nil {
+		return "", 0, err
+	}
+	player, since = r.id(), int64(r.number())<<32|int64(r.number())
+	if !r.end() {
+		return "", 0, ErrMalformed
+	}
+	return player, since, nil
+}

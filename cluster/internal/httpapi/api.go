@@ -14,8 +14,9 @@ type Config struct {
 	// and the first of repeated ones counts. Bodies are decoded as by [Decode], so their tags are only documentation.
 	Lenient bool
 
-	AnyJSON       reflect.Type // stands for any JSON value, as json.RawMessage does; may be nil
-	ProblemSchema string       // name of the problem document's schema
+	AnyJSON        reflect.Type // stands for any JSON value, as json.RawMessage does; may be nil
+	ProblemSchema  string       // name of the problem document's schema
+	ProblemMembers reflect.Type // a struct with further, optional members of that; may be nil
 
 	Title, Version, Description string
 	Servers                     []Object

@@ -18,8 +18,12 @@ func (a *API) OpenAPI() http.HandlerFunc {
 }
 
 func (a *API) document() []byte {
+	problem := a.schemas.fields(reflect.TypeFor[problemDocument](), false)
+	if a.cfg.ProblemMembers != nil {
+		a.schemas.addFields(problem, a.cfg.ProblemMembers, false)
+	}
 	c, paths, components := &a.cfg, map[string]Object{}, maps.Clone(a.schemas.all)
-	components[c.ProblemSchema] = a.schemas.fields(reflect.TypeFor[problemDocument](), false)
+	components[c.ProblemSchema] = problem
 	for _, op := range a.operations {
 		method, path, _ := strings.Cut(op.spec.Pattern, " ")
 		if paths[path] == nil {

@@ -18,10 +18,14 @@ type Problem struct {
 	Kind   string // the type without TypePrefix; clients compare it, so it never changes
 	Detail string
 	Retry  time.Duration // 0: trying again is no use
+
+	members any // see With
 }
 
 // NewProblem returns a problem that is not worth a retry.
-func NewProblem(status int, kind, detail string) *Problem { return &Problem{status, kind, detail, 0} }
+func NewProblem(status int, kind, detail string) *Problem {
+	return &Problem{Status: status, Kind: kind, Detail: detail}
+}
 
 // Invalid returns the problem of a malformed request.
 func Invalid(format string, args ...any) error {
@@ -30,7 +34,12 @@ func Invalid(format string, args ...any) error {
 
 // RetryAfter returns a copy of p that tells the client to try again after d.
 func (p *Problem) RetryAfter(d time.Duration) *Problem {
-	return &Problem{p.Status, p.Kind, p.Detail, d}
+	return &Problem{p.Status, p.Kind, p.Detail, d, p.members}
+}
+
+// With returns a copy of p whose document also has the fields of a struct; see Config.ProblemMembers.
+func (p *Problem) With(members any) *Problem {
+	return &Problem{p.Status, p.Kind, p.Detail, p.Retry, members}
 }
 
 func (p *Problem) Error() string { return p.Detail }
@@ -52,6 +61,9 @@ func (p *Problem) Write(w http.ResponseWriter) {
 	}
 	doc := problemDocument{TypePrefix + p.Kind, http.StatusText(p.Status), p.Status, p.Detail}
 	b, _ := json.Marshal(doc) // four plain fields
+	if more, _ := json.Marshal(p.members); p.members != nil && len(more) > len("{}") {
+		b = append(append(b[:len(b)-1], ','), more[1:]...)
+	}
 	Send(w, p.Status, "application/problem+json", b)
 }
 

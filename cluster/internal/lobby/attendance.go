@@ -13,6 +13,10 @@ const (
 	AbandonAfter = 40 * time.Second
 
 	attendEvery = time.Second // between two checks of a ticket
+
+	// A ticket that is present beyond this position in the line is checked less often.
+	farBack       = 1000
+	attendFarBack = 10 * time.Second
 )
 
 // Attention says how a player waits for a match. That of a ticket is the lowest of its players'.
@@ -39,7 +43,11 @@ var never = time.Unix(0, math.MaxInt64)
 // Unchecked returns the tickets whose attendance is due for a check.
 func (m *Matcher) Unchecked(now time.Time) (list []*Ticket) {
 	for id, a := range m.attendance {
-		if now.Sub(a.checked) >= attendEvery {
+		every := attendEvery
+		if w := m.line.tickets[id]; w != nil && w.position > farBack && a.present {
+			every = attendFarBack
+		}
+		if now.Truncate(every).After(a.checked) { // all at once, so that they share their calls
 			list = append(list, m.tickets[id])
 		}
 	}

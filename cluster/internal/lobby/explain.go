@@ -20,14 +20,15 @@ const (
 
 // Codes for why a ticket waits, besides the matchmaker's, and for why it has expired. Clients compare them.
 const (
-	CauseSearching  = "searching"
-	CauseStarting   = "starting"
-	CauseReadyCheck = "ready_check"
-	CauseLeaverWait = "leaver_wait"
-	CauseInMatch    = "in_match"
-	CauseAbsent     = "absent"
-	CauseIsolated   = "isolated"
-	CauseCapacity   = "capacity"
+	CauseSearching   = "searching"
+	CauseStarting    = "starting"
+	CauseReadyCheck  = "ready_check"
+	CauseLeaverWait  = "leaver_wait"
+	CauseInMatch     = "in_match"
+	CauseAbsent      = "absent"
+	CauseIsolated    = "isolated"
+	CauseCapacity    = "capacity"
+	CauseStartFailed = "start_failed"
 
 	CauseTimeout       = "timeout"
 	CauseDeclined      = "declined"
@@ -91,7 +92,7 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 	if t.State == matchmaker.Waiting {
 		e.WaitingS = (max(0, now.Sub(time.Unix(0, t.Since))) + m.Credit(t.ID)).Seconds()
 	}
-	check, delay := m.ReadyCheck(now, t.ID), m.Delayed(now, t.ID)
+	check, delay, spot := m.ReadyCheck(now, t.ID), m.Delayed(now, t.ID), m.Spot(now, t.ID)
 	switch {
 	case t.State == matchmaker.Assigned:
 		e.Text = "Assigned to match " + t.Match + "."
@@ -111,8 +112,19 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 		e.Reason, e.Text = CauseAbsent, "One of the players is not polling the ticket."
 	case slices.ContainsFunc(t.Members, func(x Member) bool { return m.Away(now, t.Queue, x.ID) }):
 		e.Reason, e.Text = CauseInMatch, "Another match still holds a seat for one of the players."
+	case spot != nil:
+		e.Reason, e.Text = CauseCapacity, "A match was found, but "+FullText(spot.Region)+"."
+		if spot.Position > 0 {
+			e.Text += fmt.Sprintf(" The ticket is number %d in line.", spot.Position)
+		}
+		if spot.Estimate > 0 {
+			e.EstimateS = new(spot.Estimate.Seconds())
+		}
 	case limited && !m.maySearch(now, m.queues[t.Queue].Len()):
 		e.Reason = CauseSearching
+		if q := m.queues[t.Queue]; q.problem != "" && q.broken {
+			e.Reason = CauseStartFailed
+		}
 	default:
 		return m.explainSearch(now, t)
 	}
@@ -122,12 +134,9 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 // explainSearch adds to the matchmaker's explanation what only the lobby knows.
 func (m *Matcher) explainSearch(now time.Time, t *Ticket) matchmaker.Explanation {
 	q := m.queues[t.Queue]
-	e, blocked := m.explainWithFull(now, q, t.ID)
+	e, _ := q.Explain(now, t.ID)
 	found := e.Reason == "ready" || e.State == matchmaker.Proposed.String()
 	switch {
-	case blocked:
-		e.Reason, e.EstimateS = CauseCapacity, nil
-		e.Text += " The regions in which it could be matched have no room."
 	case e.Reason == "ready": // nobody has checked yet that the players are free, or that a running match takes them
 		e.Reason, e.EstimateS = CauseSearching, nil
 	case found:
@@ -137,7 +146,9 @@ func (m *Matcher) explainSearch(now time.Time, t *Ticket) matchmaker.Explanation
 	}
 	if q.problem != "" {
 		e.Text += " The last match of this queue could not be created: " + q.problem + "."
-		if found {
+		if found && q.broken {
+			e.Reason, e.EstimateS = CauseStartFailed, nil
+		} else if found {
 			e.Reason, e.EstimateS = CauseCapacity, nil
 		}
 	}

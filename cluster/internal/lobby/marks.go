@@ -125,9 +125,22 @@ func (m *Matcher) SetStanding(t *Ticket, s Standing) {
 		return
 	}
 	m.standings[t.ID] = s
-	begin := time.Unix(0, t.Since).Add(s.Delay)
-	m.queues[t.Queue].SetAge(t.ID, begin.Add(-s.Credit), begin)
+	m.setAge(t)
 	m.rest(t.ID)
+}
+
+// setAge tells the matchmaker and the line since when a ticket waits.
+func (m *Matcher) setAge(t *Ticket) {
+	s := m.standings[t.ID]
+	begin := time.Unix(0, t.Since).Add(s.Delay)
+	since := begin.Add(-s.Credit)
+	if from := m.timeoutFrom[t.ID]; from.After(begin) {
+		begin = from
+	}
+	m.queues[t.Queue].SetAge(t.ID, since, begin)
+	if w := m.line.tickets[t.ID]; w != nil {
+		w.since = since.UnixNano()
+	}
 }
 
 // Credit returns the waiting time that a waiting ticket has from an earlier one.

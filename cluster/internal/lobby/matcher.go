@@ -23,7 +23,8 @@ const (
 	idleFor = 15 * time.Minute // an empty queue is kept after its last match, for its estimates
 )
 
-// Matcher forms matches from the waiting tickets of a State. It is not safe for concurrent use.
+// Matcher forms matches from the waiting tickets of a State, and keeps the line of those who wait for room.
+// It is not safe for concurrent use.
 type Matcher struct {
 	origin  string // makes the ids of proposals unique
 	made    int    // queues so far
@@ -44,6 +45,11 @@ type Matcher struct {
 	accepted map[string]time.Time   // when each ticket last passed a ready check
 
 	searched time.Time // up to which the budget of Reason is spent
+
+	line        line
+	began       time.Time            // see Inherit
+	reserved    map[string]*Proposal // that have a Room
+	timeoutFrom map[string]time.Time // of tickets that have, or may have, waited for room
 }
 
 type queue struct {
@@ -54,8 +60,8 @@ type queue struct {
 	fills   map[string]*fill // by match
 	matched time.Time        // when its last match was assigned
 	idle    bool             // it was empty at its last cycle
-
-	full map[string]time.Time // regions that have had no room, and until when they are left out
+	broken  bool             // problem is a failure of the game
+	parked  int              // tickets
 }
 
 // NewMatcher returns a Matcher without tickets. origin must be unique to it.
@@ -63,7 +69,8 @@ func NewMatcher(origin string) *Matcher {
 	return &Matcher{
 		origin: origin, queues: map[string]*queue{}, tickets: map[string]*Ticket{},
 		attendance: map[string]*attendance{}, standings: map[string]Standing{}, checks: map[string]*readyCheck{},
-		accepted: map[string]time.Time{},
+		accepted: map[string]time.Time{}, line: newLine(), reserved: map[string]*Proposal{},
+		timeoutFrom: map[string]time.Time{},
 	}
 }
 
@@ -72,7 +79,7 @@ func (m *Matcher) queue(name string) *queue {
 	if q == nil {
 		m.made++
 		q = &queue{Queue: matchmaker.New(name, m.rules.For(name), m.origin+"-"+strconv.Itoa(m.made))}
-		q.fills, q.full = map[string]*fill{}, map[string]time.Time{}
+		q.fills = map[string]*fill{}
 		q.SetRegions(m.regions)
 		m.queues[name] = q
 	}
@@ -94,6 +101,10 @@ func (m *Matcher) Observe(t *Ticket) {
 			m.attendance[t.ID] = &attendance{}
 			m.queues[t.Queue].Defer(never, t.ID)
 		}
+		if m.tickets[t.ID] != nil && time.Unix(0, t.Since).Before(m.began) {
+			m.timeoutFrom[t.ID] = m.began.Add(inheritFor - m.queues[t.Queue].Rules().Timeout)
+			m.setAge(t)
+		}
 		return
 	}
 	if m.tickets[t.ID] == nil {
@@ -103,6 +114,7 @@ func (m *Matcher) Observe(t *Ticket) {
 	if held, _ := q.Get(t.ID); held.State == matchmaker.Proposed && held.Proposal == t.Proposal {
 		_, _ = q.Confirm(time.Unix(0, t.Ended), t.Proposal, matchmaker.Assignment{Match: t.Match}) // it is held
 		q.backoff, q.problem, q.matched = 0, "", time.Unix(0, t.Ended)
+		m.unpark(t.ID, true)
 	}
 	if x := q.fills[t.Match]; x != nil {
 		x.take(t)
@@ -120,7 +132,9 @@ func (m *Matcher) expire(q *queue, id, reason string) {
 }
 
 func (m *Matcher) forget(q *queue, id string) {
+	m.unpark(id, false)
 	q.Forget(id)
+	delete(m.timeoutFrom, id)
 	delete(m.standings, id)
 	delete(m.accepted, id)
 	delete(m.tickets, id)
@@ -223,7 +237,7 @@ type Proposal struct {
 	Assign Assign // without Match and URL, until the caller has them
 	Held   []*Ticket
 
-	Regions []string // see Matcher.RegionsFor; the caller sets it
+	Room Room // see Matcher.Reserved
 
 	sources map[string]string // by ticket, for those that have one; see Matcher.Attend
 	asked   map[string]bool   // players who have to accept it
@@ -236,7 +250,6 @@ func (m *Matcher) Cycle(now time.Time, name string) (list []Proposal) {
 		return nil
 	}
 	q.skip = min(q.Len()/cycleSize, maxSkip)
-	m.openRegions(now, q)
 	made, expired := q.Cycle(now)
 	for _, id := range expired {
 		m.expire(q, id, "")
@@ -291,12 +304,19 @@ func (m *Matcher) Defer(now time.Time, p *Proposal, busy []string) {
 	}
 }
 
-// Reject dissolves a proposal whose match could not be created.
-func (m *Matcher) Reject(p *Proposal, why string) {
-	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
-		q.backoff = min(max(2*q.backoff, 1), maxBackoff)
-		q.skip, q.problem = q.backoff-1, why[:min(len(why), maxProblem)]
+// Reject dissolves a proposal whose match has failed for another reason than a lack of room; broken says that the game
+// is to blame. It reports whether the queue had no problem before.
+func (m *Matcher) Reject(now time.Time, p *Proposal, why string, broken bool) (first bool) {
+	q := m.queues[p.Queue]
+	if q == nil || q.Reject(p.ID) != nil {
+		return false
 	}
+	for _, t := range p.Held {
+		m.searchAgain(now, t)
+	}
+	first, q.backoff = q.problem == "", min(max(2*q.backoff, 1), maxBackoff)
+	q.skip, q.problem, q.broken = q.backoff-1, why[:min(len(why), maxProblem)], broken
+	return first
 }
 
 // Get returns the matchmaker's view of a waiting ticket: whether it is held, and which match it waits for.
@@ -347,6 +367,9 @@ func (m *Matcher) Summaries(now time.Time, after string, limit int) (list []Summ
 			Queue: name, Game: q.Rules().Game, Waiting: s.Waiting, Players: s.Players, Backfills: s.Backfills,
 			Proposed: s.Proposed - accepting[name], Accepting: accepting[name], Delayed: delayed[name],
 			Problem: q.problem,
+		}
+		if x.Problem == "" && q.parked > 0 {
+			x.Problem = FullText("")
 		}
 		if s.Waiting > 0 {
 			x.Longest = max(0, now.Sub(s.Oldest))

@@ -30,13 +30,13 @@ func TestFullClusterNeitherNagsNorBlames(t *testing.T) {
 	l := newCheck(t)
 	m, began := l.matcher, l.clock
 	m.Accept(l.clock, id("duo"), []string{"ann", "bob"})
-	m.Reject(m.Accept(l.clock, id("cy"), []string{"cy"}), "full")
+	m.Reject(l.clock, m.Accept(l.clock, id("cy"), []string{"cy"}), "full", false)
 	for m.ReadyCheck(l.clock, id("cy")) == nil && l.clock.Sub(began) < 2*readyFor {
 		for _, p := range l.cycle() {
 			if p.NeedsReadyCheck() {
 				m.Ask(l.clock, &p)
 			} else {
-				m.Reject(&p, "full")
+				m.Reject(l.clock, &p, "full", false)
 			}
 		}
 	}

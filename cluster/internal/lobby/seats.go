@@ -204,6 +204,13 @@ func (s *Seats) Reserve(r Reservation, region string, seats int, avoid []string)
 	return r, nil
 }
 
+// Holds reports whether a player has a reservation at a time, in a match of a region.
+func (s *Seats) Holds(now int64, game, player, region string) bool {
+	s.expire(now)
+	r := s.held[seatKey{game, player}]
+	return r != nil && s.places[r.Match].Region == region
+}
+
 // Empty reports whether a match is known to have neither players nor reservations.
 func (s *Seats) Empty(match string) bool {
 	p := s.places[match]

@@ -347,7 +347,7 @@ func TestBackoff(t *testing.T) {
 	for range 30 * time.Second / CycleEvery {
 		for _, p := range l.cycle() {
 			tries++
-			l.matcher.Reject(&p, "no node has room")
+			l.matcher.Reject(l.clock, &p, "no node has room", false)
 		}
 	}
 	if e := l.matcher.Explain(l.clock, l.Ticket(id("a"))); tries < 5 || tries > 12 ||

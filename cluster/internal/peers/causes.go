@@ -14,6 +14,7 @@ import (
 var (
 	ErrWorldFailed = errors.New(loop.FailedText)
 	ErrUnloadable  = errors.New("the match is stored, and waits for a version of the game that can load it")
+	ErrNoRoom      = errors.New("the match sleeps, and there is no room for it")
 	errNoMethod    = errors.New("runs a version without the method")
 )
 
@@ -25,6 +26,7 @@ var causes = []struct {
 	{"memory", memory.ErrShort},
 	{"world_failed", ErrWorldFailed},
 	{"unloadable", ErrUnloadable},
+	{"no_room", ErrNoRoom},
 	{"no_method", errNoMethod},
 }
 

@@ -27,7 +27,7 @@ type none struct{}
 
 func (a *API) calls() []call {
 	const seat = "refused banned outdated unknown-game full unreachable"
-	const placed = "regions-unmeasured " + seat
+	const placed = "regions-unmeasured start-failed " + seat
 	return []call{
 		op(a, "getRoute", "GET /v1/route", 200, "Find the node that runs a match", "not-found unreachable", a.route),
 		op(a, "getFeatures", "GET /v1/features", 200, "Get the server's games and features", "", a.features),
@@ -36,7 +36,7 @@ func (a *API) calls() []call {
 		op(a, "signIn", "POST /v1/signin", 200, "Exchange a provider's token for a bearer token",
 			"no-such-provider sign-in-failed refused banned unreachable", post(a.signIn)),
 		op(a, "quickplay", "POST /v1/quickplay", 200, "Get a place in the fullest open match", placed,
-			postVersioned(a.quickplay)),
+			postWaitable(a.quickplay)),
 		op(a, "join", "POST /v1/join", 200, "Get a place in a room or match",
 			"not-found match-over match-full match-locked match-closed player-removed account-required "+seat,
 			a.joinMatch),
@@ -45,16 +45,16 @@ func (a *API) calls() []call {
 			postVersioned(a.watch)),
 		op(a, "enter", "POST /v1/enter", 200, "Get a place in the match that has a name, and create it if necessary",
 			"not-found match-full match-locked player-removed account-required "+placed,
-			postVersioned(a.enter)),
+			postWaitable(a.enter)),
 		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", placed,
-			postVersioned(a.createRoom)),
+			postWaitable(a.createRoom)),
 		op(a, "listRooms", "GET /v1/rooms", 200, "List public rooms with a free seat", "", a.listRooms),
 		op(a, "listMatches", "GET /v1/me/matches", 200, "List the matches in which the caller has a seat", "",
 			a.myMatches),
 		op(a, "listResults", "GET /v1/me/results", 200, "List the results of the caller's matches, for the seat hold",
 			"", a.myResults),
 		op(a, "queue", "POST /v1/queue", 200, "Enter a queue, alone or as a party",
-			"no-such-queue account-required player-busy not-found "+placed, postVersioned(a.enqueue)),
+			"no-such-queue account-required player-busy not-found regions-unmeasured "+seat, postVersioned(a.enqueue)),
 		op(a, "getTicket", "GET /v1/queue/{ticket}", 200, "Wait for a match; keeps the ticket alive",
 			"no-such-ticket not-found "+seat, a.ticket),
 		op(a, "acceptTicket", "POST /v1/queue/{ticket}/accept", 200, "Accept the match of a ready check",
@@ -80,7 +80,7 @@ var entries = map[string]bool{
 // serveCalls adds the calls and their OpenAPI document to mux.
 func (a *API) serveCalls(mux *http.ServeMux) {
 	api := httpapi.New(httpapi.Config{
-		Lenient: true, ProblemSchema: "ProblemDocument",
+		Lenient: true, ProblemSchema: "ProblemDocument", ProblemMembers: reflect.TypeFor[problemMembers](),
 		Title: "Overtime player API", Version: "1", Servers: []httpapi.Object{{"url": "/"}},
 		Description: "Any node answers every call. Errors are problem documents (RFC 9457); compare their type.",
 		Bearer:      "player", BearerDescription: "the token of /v1/guest or /v1/signin",

@@ -9,6 +9,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game"
@@ -55,25 +57,55 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 // enterNamed creates a match only if the visit says so.
 func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec admin.MatchSpec,
 	regions []string) (Place, error) {
-	permit := func(creates bool) (func(string), error) {
-		return a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
-	}
-	enter := func(ctx context.Context) (directory.Record, error) {
-		if v.Creates {
-			return a.cfg.Worlds.Enter(ctx, def, spec, permit, regions)
+	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID})
+	need := lobby.NewNeed("named", def.Name, regions)
+	try := func(access lobby.Access, _ bool) (Place, error) {
+		var charged, founds bool
+		permit := func(creates bool) (func(string), error) {
+			if access.None() && (creates || def.Worlds) { // other matches sleep with their players' seats
+				return nil, controller.Behind(need.Regions[0])
+			}
+			done, err := a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
+			charged, founds = err == nil, creates && def.Worlds
+			return done, err
 		}
-		return a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
+		return seat(a.namedSeat(r, where, func(ctx context.Context) (rec directory.Record, err error) {
+			switch {
+			case !v.Creates:
+				rec, err = a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
+			case def.Worlds: // which stays in its first region, however full that is today
+				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, controller.Placement{Regions: regions})
+			default:
+				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, controller.Placement{Regions: regionsOf(access)})
+			}
+			if charged && outcomeOf(err).Refused() {
+				a.limits.refund(a.caller(r), founds && errors.Is(err, admin.ErrFull)) // else it is stored, and sleeps
+			}
+			return rec, err
+		}))
 	}
-	return a.seat(r, g, v, func(who applicant) (match string, rec directory.Record, err error) {
+	if a.cfg.Worlds.Runs(def, spec.Name) { // a friend may have started it while the player waited
+		if place, err := try(a.cfg.Lobby.Access(need), false); !outcomeOf(err).Refused() {
+			return place, err
+		}
+	}
+	return a.inLine(r, g, need, try)
+}
+
+// namedSeat reserves a seat in the match that enter finds.
+func (a *API) namedSeat(r *http.Request, where whereabouts,
+	enter func(context.Context) (directory.Record, error)) reservation {
+	return func(who applicant) (match string, rec directory.Record, err error) {
 		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
 		defer cancel()
-		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
 			if rec, err = enter(ctx); err == nil {
 				if onward, ok := a.onward(ctx, where, from(rec.Match)); ok {
 					return onward.Match, onward, nil
 				}
-				rec, err = a.reserveSeat(ctx, rec.Match, who)
+				if rec, err = a.reserveSeat(ctx, rec.Match, who); errors.Is(err, admin.ErrFull) {
+					err = final{err} // only this match's node will do, so they must not hold up the region
+				}
 			}
 			if match, ok := errors.AsType[routing.RevivingError](err); ok { // clients wait longer for a connection
 				return string(match), directory.Record{Match: string(match), Owner: a.peers.ID()}, nil
@@ -86,5 +118,5 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 				return "", rec, ctx.Err()
 			}
 		}
-	})
+	}
 }

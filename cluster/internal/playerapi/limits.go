@@ -2,6 +2,7 @@ package playerapi
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -339,11 +340,22 @@ func (l *limits) createRoom(c caller, free int) (done func(id string), err error
 	return l.createLocked(player, addr, free, "rooms")
 }
 
+// refund undoes the charge of createRoom or createNamed for a match that has had no room.
+func (l *limits) refund(c caller, world bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	player, addr := l.usageLocked(c)
+	player.created = player.created.Add(-playerRooms.every)
+	if world {
+		player.founded, addr.founded = player.founded.Add(-playerWorlds.every), addr.founded.Add(-addressWorlds.every)
+	}
+}
+
 func (l *limits) createLocked(player, addr *usage, free int, kind string) (done func(id string), err error) {
 	switch wait := playerRooms.wait(player.created); {
 	case l.rooms >= free:
-		return nil, httpapi.NewProblem(http.StatusServiceUnavailable, "full",
-			"the server has reached its limit of "+kind).RetryAfter(playerRooms.every)
+		return nil, errors.Join(errShare, httpapi.NewProblem(http.StatusServiceUnavailable, "full",
+			"the server has reached its limit of "+kind).RetryAfter(playerRooms.every))
 	case l.countLocked(player) >= roomsPerPlayer:
 		return nil, l.refuse(time.Minute, "this player already has %d %s", roomsPerPlayer, kind)
 	case wait > 0:

@@ -2,6 +2,7 @@ package playerapi
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -12,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	playerid "github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
@@ -82,6 +84,7 @@ type API struct {
 	roomList roomList
 	parties  parties
 	polls    polls
+	strays   strayRegions
 }
 
 // New makes the API of a node.
@@ -183,8 +186,15 @@ func (a *API) caller(r *http.Request) caller {
 	return c
 }
 
+// errStartFailed leaves out the game's own error, which is for the operator.
+var errStartFailed = httpapi.NewProblem(http.StatusInternalServerError, "start-failed",
+	"the game cannot start a match: the server's log says why")
+
 // fail answers with the problem document of an error. An error that has none is logged.
 func (a *API) fail(w http.ResponseWriter, err error) {
+	if errors.Is(err, host.ErrStart) {
+		err = errStartFailed
+	}
 	if !admin.Fail(w, err) {
 		a.log.Error("player request failed", "err", err)
 		admin.Problem(w, http.StatusInternalServerError, "internal error: see the server's log")

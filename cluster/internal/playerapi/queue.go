@@ -1,6 +1,7 @@
 package playerapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -176,41 +177,36 @@ func (a *API) member(t controller.Ticket, player string) int {
 // ownTicket returns a ticket of an open queue to one of its players. For everybody else it does not exist.
 func (a *API) ownTicket(ctx context.Context, id, player string) (controller.Ticket, error) {
 	t, err := a.cfg.Lobby.Ticket(ctx, id, 0)
-	member := a.member(t, player)
-	if _, open := a.cfg.Settings().Queues[t.Queue]; err == nil && (!open || member < 0) {
-		err = admin.ErrTicket
+	return t, cmp.Or(err, a.checkOwner(t, player))
+}
+
+func (a *API) checkOwner(t controller.Ticket, player string) error {
+	if _, open := a.cfg.Settings().Queues[t.Queue]; !open || a.member(t, player) < 0 {
+		return admin.ErrTicket
 	}
-	return t, err
+	return nil
 }
 
 // poll waits for news of a ticket, and keeps the player present meanwhile. If it has no match yet, it says why.
-func (a *API) poll(r *http.Request, q pollRequest, player string) (
-	t controller.Ticket, why matchmaker.Explanation, err error) {
+func (a *API) poll(r *http.Request, q pollRequest, player string) (controller.Ticket, error) {
 	ctx, id := r.Context(), q.ticket
-	if t, err = a.ownTicket(ctx, id, player); err != nil || t.Ended != 0 {
-		return t, why, err
+	t, err := a.cfg.Lobby.Recall(ctx, id, q.wait)
+	if err = cmp.Or(err, a.checkOwner(t, player)); err != nil || t.Ended != 0 {
+		return t, err
 	}
 	member, c := t.Members[max(0, a.member(t, player))], a.caller(r)
 	end := a.polls.begin(id, member.ID, c.addr, a.limits.since(c))
 	if end == nil {
-		return t, why, admin.ErrFull
+		return t, admin.ErrFull
 	}
 	defer func() { end(ctx.Err() != nil) }()
 	if q.accept {
 		err = a.cfg.Lobby.Answer(ctx, controller.Answer{Ticket: id, Players: []string{member.ID}, Accept: true})
 	}
-	if err == nil && (q.wait > 0 || q.accept) {
-		if t, err = a.cfg.Lobby.Poll(ctx, id, q.wait, q.seen, member.ID); err == nil && t.Ended == 0 {
-			err = ctx.Err()
-		}
+	if err == nil {
+		t, err = a.cfg.Lobby.Poll(ctx, id, q.wait, q.seen, member.ID)
 	}
-	if err == nil && t.State == matchmaker.Waiting {
-		// Without an explanation, or if the ticket has moved on meanwhile, the reason is a general one.
-		if e, _ := a.cfg.Lobby.Reason(ctx, id); e.State == t.State.String() {
-			why = e
-		}
-	}
-	return t, why, err
+	return t, cmp.Or(err, a.checkOwner(t, player)) // a backend may have used its key again
 }
 
 type pollRequest struct {
@@ -227,14 +223,12 @@ type ticketQuery struct {
 	ClientVersion int `query:"client_version" min:"0" max:"4294967295" doc:"game version of the client"`
 }
 
-func (a *API) ticket(r *http.Request, in ticketQuery) (_ ticket, err error) {
-	var wait time.Duration
-	if in.Wait != "" {
-		if wait, err = time.ParseDuration(in.Wait); err != nil || wait < 0 {
-			return ticket{}, httpapi.Invalid("wait must be a duration such as 5s")
-		}
+func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
+	wait, err := parseWait(in.Wait)
+	if err != nil {
+		return ticket{}, err
 	}
-	return a.status(r, pollRequest{ticket: in.Ticket, seen: in.Seen, wait: min(wait, maxWait)})
+	return a.status(r, pollRequest{ticket: in.Ticket, seen: in.Seen, wait: wait})
 }
 
 func (a *API) acceptTicket(r *http.Request, in ticketPath) (ticket, error) {
@@ -247,7 +241,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	if err != nil {
 		return ticket{}, err
 	}
-	t, why, err := a.poll(r, q, g.ID)
+	t, err := a.poll(r, q, g.ID)
 	if banned := a.checkBan(g.ID); banned != nil {
 		return ticket{}, banned
 	}
@@ -289,7 +283,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 			out.ask(t.Check, m.ID)
 		}
 	default:
-		out.explain(why)
+		out.explain(t.Why, t.Spot)
 	}
 	return out, nil
 }

@@ -25,6 +25,9 @@ type ticket struct {
 	Accept   *readyCheck       `json:"accept,omitempty" doc:"while the state is accepting"`
 	Role     string            `json:"role,omitempty" doc:"the caller's own, once assigned"`
 	Choices  map[string]string `json:"choices,omitempty" doc:"those of the match, once assigned"`
+
+	Position int    `json:"position,omitempty" doc:"in the line for room, in players, from 1"`
+	Region   string `json:"region,omitempty" doc:"whose line that is"`
 }
 
 type readyCheck struct {
@@ -43,6 +46,8 @@ var statusTexts = map[string]string{
 	lobby.CauseAbsent:    "waiting for a player of the party to come back",
 	lobby.CauseIsolated:  "waiting longer, because you or others on your network have left or missed matches",
 	lobby.CauseCapacity:  "waiting for a server that can start the match",
+
+	lobby.CauseStartFailed: "the game cannot start a match, and the server keeps trying",
 
 	"skill":        "waiting for players of similar skill",
 	"ping":         "your ping is high, so the search takes longer",
@@ -75,13 +80,15 @@ func (t *ticket) because(reason string) {
 }
 
 // explain says why a ticket waits, and for about how long.
-func (t *ticket) explain(why matchmaker.Explanation) {
+func (t *ticket) explain(why matchmaker.Explanation, spot *lobby.Spot) {
 	t.because(cmp.Or(why.Reason, lobby.CauseSearching))
 	t.Hopeless = why.Hopeless
 	if why.EstimateS != nil {
 		t.Estimate = new(math.Ceil(*why.EstimateS))
 	}
 	switch missing := why.Needed - why.Players; {
+	case t.Reason == lobby.CauseCapacity && spot != nil:
+		t.Position, t.Region, t.Text = spot.Position, spot.Region, lineText(spot)
 	case t.Reason == "players" && missing == 1:
 		t.Text = "waiting for 1 more player"
 	case t.Reason == "players" && missing > 1:

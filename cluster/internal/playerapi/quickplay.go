@@ -9,6 +9,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -35,32 +37,43 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		return Place{}, err
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
-	return a.seat(r, g, v, func(who applicant) (match string, rec directory.Record, err error) {
-		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
-		ofGame := func(to host.Arrival) bool { return to.Game == def.Name || to.From.Game == def.Name }
+	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
+	return a.inLine(r, g, controller.SeatNeed(def.Name, regions), func(access lobby.Access, called bool) (Place, error) {
+		in := controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Regions: regions}
+		if called {
+			in.Turn = &access
+		}
+		return seat(a.openSeat(r, where, in))
+	})
+}
+
+// openSeat returns a player to their seat, or else completes a request for one.
+func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatRequest) reservation {
+	return func(who applicant) (match string, rec directory.Record, err error) {
+		ofGame := func(to host.Arrival) bool { return to.Game == in.Game || to.From.Game == in.Game }
 		if rec, ok := a.onward(r.Context(), where, ofGame); ok {
 			return rec.Match, rec, nil
 		}
-		for _, kept := range where().OpenSeats(def.Name) { // a player who reloads the page goes back there
+		for _, kept := range where().OpenSeats(in.Game) { // a player who reloads the page goes back there
 			if rec, err := a.router.Running(r.Context(), kept); err == nil {
 				return kept, rec, nil
 			}
 		}
 		mayStart, done := a.limits.start(a.caller(r))
 		defer func() { done(match) }()
-		match, rec, err = a.runningSeat(r.Context(), def, who, mayStart, regions)
+		in.Player, in.Visitor, in.Existing = who.id, who.door, !mayStart
+		match, rec, err = a.runningSeat(r.Context(), in)
 		if !mayStart && errors.Is(err, admin.ErrFull) {
 			err = a.limits.tooManyMatches()
 		}
 		return match, rec, err
-	})
+	}
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.
-func (a *API) runningSeat(ctx context.Context, def game.Def, who applicant, mayStart bool, regions []string) (
-	match string, rec directory.Record, err error) {
+func (a *API) runningSeat(ctx context.Context, in controller.SeatRequest) (match string, rec directory.Record, err error) {
 	for end := time.Now().Add(seatTime); ; {
-		if match, err = a.findSeat(ctx, def, who, mayStart, regions); err != nil {
+		if match, err = a.findSeat(ctx, in); err != nil {
 			return match, rec, err
 		}
 		if rec, err = a.router.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) || time.Now().After(end) {
@@ -82,15 +95,11 @@ const seatTime = 10 * time.Second
 
 // Seat finds a seat for a player, in the fullest open match that has one. The lobby decides for all of them, so that players meet.
 func (a *API) Seat(ctx context.Context, def game.Def, player string) (match string, err error) {
-	return a.findSeat(ctx, def, applicant{id: player}, true, nil)
+	return a.findSeat(ctx, controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Player: player})
 }
 
-func (a *API) findSeat(ctx context.Context, def game.Def, who applicant, mayStart bool,
-	regions []string) (match string, err error) {
+func (a *API) findSeat(ctx context.Context, in controller.SeatRequest) (match string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, seatTime)
 	defer cancel()
-	if !mayStart {
-		return a.cfg.Lobby.FreeSeat(ctx, def.Name, who.id, who.door, regions...)
-	}
-	return a.cfg.Lobby.Seat(ctx, def.Name, def.WithDefaults().Seats, who.id, who.door, regions...)
+	return a.cfg.Lobby.Seat(ctx, in)
 }

@@ -2,12 +2,14 @@ package playerapi
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/address"
@@ -34,7 +36,7 @@ func (a *API) latencies(in location) (map[string]int, error) {
 		if !token.ValidID(region) || ms < 0 || ms > matchmaker.MaxLatency || len(in.Latency) > matchmaker.MaxRegions {
 			return nil, httpapi.Invalid("latency_ms takes up to 64 regions, each with 0 to 60000")
 		}
-		all[region] = int(math.Round(ms))
+		all[a.spelling(region, in)] = int(math.Round(ms))
 	}
 	unmeasured := func(x region) bool { _, ok := all[x.Name]; return !ok }
 	if in.CanMeasure && slices.ContainsFunc(a.measurable(), unmeasured) {
@@ -44,6 +46,66 @@ func (a *API) latencies(in location) (map[string]int, error) {
 		clear(all) // the client has reached this node, so something blocks its measurements
 	}
 	return all, nil
+}
+
+// spelling returns a region of a request as the nodes write it. A chosen one that no node has is noted for the
+// operator. It cannot be refused: it may have been lost or closed, and its players must go on elsewhere.
+func (a *API) spelling(name string, in location) string {
+	known := a.peers.Regions()
+	if known == nil || slices.Contains(known, name) {
+		return name
+	}
+	if i := slices.IndexFunc(known, func(x string) bool { return strings.EqualFold(x, name) }); i >= 0 {
+		return known[i]
+	}
+	chosen := len(in.Latency) == 1 && !in.CanMeasure
+	if chosen && !slices.Contains(a.peers.LostRegions(), name) && a.strays.note(name) {
+		a.log.Warn("a player has chosen a region that no node has, and plays elsewhere", "region", name, "regions", known)
+	}
+	return name
+}
+
+const (
+	strayFor  = 10 * time.Minute
+	maxStrays = 8 // further names are not listed
+)
+
+// strayRegions has the unknown regions that players have chosen lately. It locks itself, and the zero value is ready.
+type strayRegions struct {
+	mu   sync.Mutex // guards last
+	last map[string]time.Time
+}
+
+// note reports whether a name is new to the list.
+func (s *strayRegions) note(name string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	listed := slices.Contains(s.namesLocked(), name)
+	if !listed && len(s.last) >= maxStrays {
+		return false
+	}
+	if s.last == nil {
+		s.last = map[string]time.Time{}
+	}
+	s.last[name] = time.Now()
+	return !listed
+}
+
+func (s *strayRegions) namesLocked() []string {
+	maps.DeleteFunc(s.last, func(_ string, at time.Time) bool { return time.Since(at) > strayFor })
+	return slices.Sorted(maps.Keys(s.last))
+}
+
+// Problems says what keeps players from where they want to play: full regions, and unknown ones.
+func (a *API) Problems() []string {
+	list, known := a.cfg.Lobby.Problems(), a.peers.Regions()
+	a.strays.mu.Lock()
+	defer a.strays.mu.Unlock()
+	if names := a.strays.namesLocked(); len(names) > 0 {
+		list = append(list, fmt.Sprintf("players have chosen the regions %q, and play elsewhere: the nodes are in %q",
+			names, known))
+	}
+	return list
 }
 
 // regionsFor returns the regions for a request's new match, in the order to try them. A player who has named none that

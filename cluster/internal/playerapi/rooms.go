@@ -11,6 +11,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/game"
@@ -47,22 +49,31 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	v := Visit{Action: "room", Game: def.Name}
-	return a.seat(r, g, v, func(who applicant) (id string, rec directory.Record, err error) {
-		spec, err := roomSpec(def, in)
-		if err != nil {
-			return "", rec, err
-		}
-		done, err := a.limits.createRoom(a.caller(r), a.freeRooms())
-		if err != nil {
-			return "", rec, err
-		}
-		defer func() { done(id) }()
-		id = a.newRoomID(r.Context())
-		if err = a.cfg.Create(r.Context(), id, spec, regions); err == nil {
-			rec, err = a.reserveSeat(r.Context(), id, who)
-		}
-		return id, rec, err
+	seat, need := a.seating(r, g, Visit{Action: "room", Game: def.Name}), lobby.NewNeed("room", def.Name, regions)
+	return a.inLine(r, g, need, func(access lobby.Access, _ bool) (Place, error) {
+		return seat(func(who applicant) (id string, rec directory.Record, err error) {
+			spec, err := roomSpec(def, in)
+			if err != nil {
+				return "", rec, err
+			}
+			if access.None() {
+				return "", rec, controller.Behind(need.Regions[0])
+			}
+			done, err := a.limits.createRoom(a.caller(r), a.freeRooms())
+			if err != nil {
+				return "", rec, err
+			}
+			defer func() { done(id) }()
+			id = a.newRoomID(r.Context())
+			if err = a.cfg.Create(r.Context(), id, spec, regionsOf(access)); outcomeOf(err).Refused() {
+				a.limits.refund(a.caller(r), false)
+				return "", rec, err
+			}
+			if err == nil {
+				rec, err = a.reserveSeat(r.Context(), id, who)
+			}
+			return id, rec, err
+		})
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -49,13 +50,26 @@ type reservation func(applicant) (match string, rec directory.Record, err error)
 // seat hands out every place that a player gets without the game's backend. reserve, if any, runs only for an
 // authorized player. Without it the match is v.Match.
 func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation) (Place, error) {
-	_, err := a.playURL(r)
-	if err != nil {
-		return Place{}, httpapi.Invalid("%v", err)
+	return a.seating(r, g, v)(reserve)
+}
+
+// seating is seat for a request that may try several times, or never. Its player is authorized at the first attempt.
+func (a *API) seating(r *http.Request, g token.Guest, v Visit) func(reservation) (Place, error) {
+	authorize := sync.OnceValue(func() error {
+		if _, err := a.playURL(r); err != nil {
+			return httpapi.Invalid("%v", err)
+		}
+		return a.authorize(r, g, &v)
+	})
+	return func(reserve reservation) (Place, error) {
+		if err := authorize(); err != nil {
+			return Place{}, err
+		}
+		return a.seatAuthorized(r, g, v, reserve)
 	}
-	if err = a.authorize(r, g, &v); err != nil {
-		return Place{}, err
-	}
+}
+
+func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve reservation) (_ Place, err error) {
 	p, who := v.Player, a.applicant(&v)
 	p.ID, p.Match = who.id, v.Match
 	var rec directory.Record
@@ -72,7 +86,7 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 	}
 	owner, _ := a.router.PlayedOn(rec)
 	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
-	place.URL, _ = a.playersURL(owner, r) // the request's host was checked above
+	place.URL, _ = a.playersURL(owner, r) // the request's host has been checked
 	place.Spectator, place.Region = p.Spectator, a.regionOf(owner)
 	p.Expiry = time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err == nil {

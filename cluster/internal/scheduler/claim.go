@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -31,6 +32,15 @@ func (c Claim) request(rules Rules) roomRequest {
 		Match: c.Match, Seats: c.Spec.Seats, Hz: c.Spec.TickHz, Players: c.Players, For: c.For, Owed: c.Owed,
 		Wake: c.Wake, Rules: rules, spec: c.Spec,
 	}
+}
+
+// WakeError returns the admin.ErrUnreachable for a sleeping match whose claim has failed. It also wraps peers.ErrNoRoom
+// if room may come.
+func WakeError(err error) error {
+	if errors.Is(err, admin.ErrFull) && !errors.Is(err, ErrNeverFits) {
+		return peers.Unavailable("%v: %v", peers.ErrNoRoom, err)
+	}
+	return peers.Unavailable("the match sleeps, and no node can take it: %v", err)
 }
 
 // reservation is room that is kept for a match.

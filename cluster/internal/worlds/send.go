@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -225,7 +226,7 @@ func (s *Service) findNamed(ctx context.Context, def game.Def, to game.Destinati
 		if to.Existing {
 			return s.EnterExisting(ctx, def, spec, s.permit)
 		}
-		return s.Enter(ctx, def, spec, s.permit, s.cfg.Peers.Near(""))
+		return s.Enter(ctx, def, spec, s.permit, controller.Placement{Regions: s.cfg.Peers.Near(""), Owed: true})
 	}
 	err = retry(ctx, transient, func() error {
 		rec, err := enter()

@@ -154,14 +154,14 @@ func (s *Service) Free() int {
 // it wakes the match if it sleeps, and creates it if there is none: in the first of some regions that has room, or as a
 // world of the first one. Errors are those of permit, an *httpapi.Problem for a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
-	regions []string) (directory.Record, error) {
+	at controller.Placement) (directory.Record, error) {
 	checked := func(creates bool) (func(string), error) {
 		if err := names.CheckNew(spec.Name); creates && err != nil {
 			return nil, invalid{err}
 		}
 		return permit(creates)
 	}
-	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
+	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, at)
 }
 
 // ErrMissing means that no match has a name.
@@ -170,7 +170,7 @@ var ErrMissing = httpapi.NewProblem(http.StatusNotFound, "not-found", loop.Missi
 // EnterExisting is Enter, but fails with ErrMissing instead of creating a match.
 func (s *Service) EnterExisting(ctx context.Context, def game.Def, spec admin.MatchSpec,
 	permit Permit) (directory.Record, error) {
-	return s.enter(ctx, def, spec, permit, 0, nil)
+	return s.enter(ctx, def, spec, permit, 0, nil, anywhere)
 }
 
 // MayExist reports, without waking it, whether there seems to be a match with a name.
@@ -179,11 +179,19 @@ func (s *Service) MayExist(ctx context.Context, def game.Def, name string) bool 
 	return s.cfg.Router.Directory().Named(prefix) != "" || s.cfg.Router.MayExist(ctx, prefix)
 }
 
+// Runs reports, without a call, whether a match with a name is known to be awake.
+func (s *Service) Runs(def game.Def, name string) bool {
+	id := s.cfg.Router.Directory().Named(names.Prefix(def, name))
+	return id != "" && (!s.cfg.Peers.Alone() || s.cfg.Host.Get(id) != nil)
+}
+
+var anywhere controller.Placement
+
 // An adder stores a new world; see durable.Service.AddWorld. With nil, no match is created.
 type adder func(ctx context.Context, id string, spec admin.MatchSpec) error
 
 func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
-	maxWorlds int, add adder, regions ...string) (directory.Record, error) {
+	maxWorlds int, add adder, at controller.Placement) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		sleeps := s.cfg.Router.Sleeps(ctx, prefix)
 		if !sleeps {
@@ -217,7 +225,7 @@ func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 		if add == nil {
 			return s.search(ctx, prefix)
 		}
-		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add, regions)
+		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add, at)
 	}
 }
 
@@ -241,7 +249,7 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 }
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
-	permit Permit, maxWorlds int, add adder, regions []string) (rec directory.Record, err error) {
+	permit Permit, maxWorlds int, add adder, at controller.Placement) (rec directory.Record, err error) {
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err
@@ -260,8 +268,8 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
 			return rec, err
 		}
-		if len(regions) > 0 {
-			spec.Region = regions[0]
+		if len(at.Regions) > 0 {
+			spec.Region = at.Regions[0]
 		} else if spec.Region != "" && !s.hasRegion(spec.Region) {
 			return rec, fmt.Errorf("%w: %q", admin.ErrRegion, spec.Region)
 		}
@@ -270,7 +278,7 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		}
 		return s.cfg.Router.Named(ctx, prefix, false)
 	}
-	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec, regions)
+	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec, at)
 	if err != nil {
 		return rec, err
 	}
@@ -291,6 +299,6 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 	if spec.Game, spec.Name = named.Game, named.Name; len(spec.Settings) == 0 {
 		spec.Settings = named.Settings
 	}
-	rec, err := s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
+	rec, err := s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, anywhere)
 	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
 }

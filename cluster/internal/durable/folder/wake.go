@@ -72,11 +72,11 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 		case s.stopped:
 			err = peers.Unavailable("the server is stopping")
 		case len(refused) > 0:
-			err = peers.Unavailable("the match sleeps, and cannot wake: %v", <-refused)
+			err = scheduler.WakeError(<-refused)
 		case tried:
 			err = peers.Unavailable("cannot read the file of the sleeping match")
 		case awake+s.waking >= s.cfg.MaxMatches:
-			err = peers.Unavailable("the match sleeps, and the node is full")
+			err = peers.Unavailable("%v: the node is full", peers.ErrNoRoom)
 		default:
 			busy, tried = make(chan struct{}), true
 			z.busy = busy

@@ -148,7 +148,7 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 		case !errors.Is(err, admin.ErrDraining) && !errors.Is(err, admin.ErrFull):
 			return rec, err
 		case !memory.IsShort(err) || try == scheduler.Placements:
-			return rec, peers.Unavailable("the match sleeps, and no node can take it: %v", err)
+			return rec, scheduler.WakeError(err)
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (
 		return rec, routing.UnloadableError(unknown.Error())
 	}
 	if err != nil {
-		return rec, peers.Unavailable("the match sleeps, and no node can take it: %v", err)
+		return rec, scheduler.WakeError(err)
 	}
 	in := continueRequest{Match: row.ID, Unasked: unasked}
 	if !row.Asleep {

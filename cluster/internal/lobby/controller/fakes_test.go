@@ -24,6 +24,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
 )
@@ -38,14 +39,14 @@ type fakeMatch struct {
 	refuses map[string]error  // by player
 }
 
-// fakeMatches are all matches of a cluster. They stand in for Router, Creator and the handlers of local.go.
+// fakeMatches are all matches of a cluster. They stand in for Router, Scheduler, Creator and local.go.
 type fakeMatches struct {
 	mu      sync.Mutex // guards the following
 	owner   string     // the node that gets new matches
 	byID    map[string]*fakeMatch
 	playing []string        // players who are in some other match
 	polling map[string]bool // by player
-	refusal error           // of Create
+	refusal error           // of Reserve and Create
 	stall   bool            // the next Create makes its match, and never answers
 
 	expectTime time.Duration // until ticket_expect answers
@@ -71,6 +72,14 @@ func (f *fakeMatches) running() (list []fakeMatch) {
 		}
 	})
 	return list
+}
+
+func (f *fakeMatches) Draining() bool      { return false }
+func (f *fakeMatches) Release(_, _ string) {}
+
+func (f *fakeMatches) Reserve(context.Context, scheduler.Claim) (node string, err error) {
+	f.with(func() { node, err = f.owner, f.refusal })
+	return node, err
 }
 
 func (f *fakeMatches) Create(ctx context.Context, o failover.Order) (made admin.Created, err error) {
@@ -197,14 +206,13 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 	}
 }
 
-// emptyHost is the Host and the Scheduler of a node without real matches.
+// emptyHost is the Host of a node without real matches.
 type emptyHost struct{}
 
 func (emptyHost) All() []*host.Match               { return nil }
 func (emptyHost) Involving([]string) []*host.Match { return nil }
 func (emptyHost) Get(string) *host.Match           { return nil }
 func (emptyHost) Find(string) (*host.Match, error) { return nil, admin.ErrNotFound }
-func (emptyHost) Draining() bool                   { return false }
 
 // testNode is a Controller with its peers, and nothing else of a node.
 type testNode struct {
@@ -256,7 +264,7 @@ func (c *testCluster) start(id, queues string) *testNode {
 		View:    func([]string) { n.ViewChanged() },
 	})
 	n.Controller = New(Config{Peers: p, Locator: locator.New(p, false), Log: log, Seeds: id != "n0"})
-	n.Connect(c.fakeMatches, emptyHost{}, emptyHost{}, c.fakeMatches)
+	n.Connect(c.fakeMatches, emptyHost{}, c.fakeMatches, c.fakeMatches)
 	n.UseBans(func(player string) bool { return player == "banned" })
 	n.SetRules([]byte(queues))
 	p.Serve(n.Methods())

@@ -107,8 +107,8 @@ const (
 )
 
 // start takes proposals to their next stage, except those with a player who is in another match: nobody is put into
-// two.
-func (t *term) start(proposals []lobby.Proposal, at stage) {
+// two. It returns how many go on.
+func (t *term) start(proposals []lobby.Proposal, at stage) int {
 	proposals = t.complete(proposals)
 	playing := t.playing(proposals)
 	var early []lobby.Proposal
@@ -122,9 +122,6 @@ func (t *term) start(proposals []lobby.Proposal, at stage) {
 			t.match(func(m *lobby.Matcher) { m.Refuse(t.now(), p, true) })
 		case at < reported && len(p.Rules.LeaverWait) > 0:
 			early = append(early, *p)
-		case at < accepted && p.NeedsReadyCheck():
-			t.match(func(m *lobby.Matcher) { m.Ask(t.now(), p) })
-			t.wake(p.Tickets)
 		default:
 			ready = append(ready, p)
 		}
@@ -142,13 +139,52 @@ func (t *term) start(proposals []lobby.Proposal, at stage) {
 		select {
 		case <-t.slots:
 		case <-t.ctx.Done():
-			return
+			return 0
 		}
 		t.c.peers.Go(func() {
 			defer func() { t.slots <- struct{}{} }()
-			t.play(p)
+			t.advance(p, at)
 		})
 	}
+	return len(early) + len(ready)
+}
+
+// advance finds room for a proposal, and only then asks its players or starts its match. After a ready check it renews
+// the room, which may have lapsed or lost its node.
+func (t *term) advance(p *lobby.Proposal, at stage) {
+	held := false
+	t.match(func(m *lobby.Matcher) { held = m.Holds(p) })
+	switch {
+	case !held:
+	case p.Match == "" && (p.Room.Node == "" || at == accepted) && t.reserve(p, nil) != lobby.Served:
+	case at < accepted && p.NeedsReadyCheck():
+		t.match(func(m *lobby.Matcher) { m.Ask(t.now(), p) })
+		t.wake(p.Tickets)
+	default:
+		t.play(p)
+	}
+}
+
+// fail dissolves a proposal whose new match was refused or has failed. If room may come, its tickets wait in line.
+func (t *term) fail(p *lobby.Proposal, err error) lobby.Outcome {
+	outcome, first := OutcomeOf(err), false
+	if outcome.Refused() {
+		t.match(func(m *lobby.Matcher) { m.Park(t.now(), p, outcome) })
+		t.lineChanged.raise()
+		return outcome
+	}
+	if lacksRoom(err) && !errors.Is(err, admin.ErrFull) && p.Room.Node == "" { // nodes drain or do not answer
+		t.match(func(m *lobby.Matcher) { m.Park(t.now(), p, "") })
+		return lobby.Full
+	}
+	t.match(func(m *lobby.Matcher) { first = m.Reject(t.now(), p, err.Error(), errors.Is(err, host.ErrStart)) })
+	if t.ctx.Err() == nil {
+		t.c.count(func(k *admin.TicketCounters) { k.Failed++ })
+		if first {
+			t.c.log.Warn("cannot create a match for a queue", "queue", p.Queue, "err", err)
+		}
+	}
+	return lobby.Gone
 }
 
 // busy returns the tickets of a proposal that have a player in another match.
@@ -214,7 +250,8 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 // play creates the match of a proposal or reserves seats in a running one, and commits the assignment.
 func (t *term) play(p *lobby.Proposal) {
 	held := false
-	if t.match(func(m *lobby.Matcher) { held, p.Regions = m.Holds(p), m.RegionsFor(t.now(), p) }); !held {
+	t.match(func(m *lobby.Matcher) { held = m.TakeRoom(p) })
+	if !held {
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, createTime)
@@ -223,23 +260,14 @@ func (t *term) play(p *lobby.Proposal) {
 	var err error
 	if a.Match = p.Match; a.Match != "" {
 		a.URL, err = c.expect(ctx, a.Match, p)
-	} else if a.Match, a.URL, err = c.createFor(ctx, p); err != nil && t.ctx.Err() == nil {
-		c.log.Warn("cannot create a match for a queue", "queue", p.Queue, "err", err)
-		c.count(func(k *admin.TicketCounters) { k.Failed++ })
-	}
-	if err != nil && p.Match != "" {
-		personal := errors.Is(err, admin.ErrClosed) || errors.Is(err, peers.ErrRefused)
-		t.match(func(m *lobby.Matcher) { m.Refuse(t.now(), p, personal) })
+	} else if a.Match, a.URL, err = c.createFor(ctx, p); err != nil {
+		t.release(p.Room)
+		t.fail(p, err)
 		return
 	}
 	if err != nil {
-		t.match(func(m *lobby.Matcher) {
-			if lacksRoom(err) {
-				m.RejectRegions(t.now(), p, err.Error())
-			} else {
-				m.Reject(p, err.Error())
-			}
-		})
+		personal := errors.Is(err, admin.ErrClosed) || errors.Is(err, peers.ErrRefused)
+		t.match(func(m *lobby.Matcher) { m.Refuse(t.now(), p, personal) })
 		return
 	}
 	refusal, err := t.commit(lobby.Command{Assign: a})
@@ -259,11 +287,10 @@ func (t *term) play(p *lobby.Proposal) {
 
 // createFor creates the match of a proposal, with seats reserved for its players.
 func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, url string, err error) {
-	spec := specOf(p)
-	if !slices.Contains(c.regions(), spec.Region) {
-		spec.Region = "" // nodes that do not say where they are may be anywhere
+	order := failover.Order{Match: p.Room.Match, Node: p.Room.Node, Spec: c.specFor(p)}
+	if region := c.peers.RegionOf(order.Node); region != "" && p.Region != "" {
+		order.Regions = []string{region}
 	}
-	order := failover.Order{Match: peers.NewID("m"), Spec: spec, Regions: p.Regions}
 	order.Lineup, order.Terms = lineupOf(p)
 	made, err := c.failover.Create(ctx, order)
 	if err != nil {
@@ -278,8 +305,8 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	return made.ID, made.URL, nil
 }
 
-// specOf says which match a proposal wants.
-func specOf(p *lobby.Proposal) admin.MatchSpec {
+// specFor says which match a proposal wants.
+func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
 	spec := admin.MatchSpec{
 		Game: p.Game, Region: p.Region, Settings: p.Rules.SettingsWith(p.Choices), TickHz: p.Rules.TickHz,
 		Rounds: p.Rules.Rounds, PauseSeconds: p.Rules.PauseSeconds, Labels: map[string]string{},
@@ -298,6 +325,9 @@ func specOf(p *lobby.Proposal) admin.MatchSpec {
 	}
 	if p.Region != "" {
 		spec.Labels[host.RegionLabel] = p.Region
+	}
+	if !slices.Contains(c.regions(), spec.Region) {
+		spec.Region = "" // nodes that do not say where they are may be anywhere
 	}
 	return spec
 }

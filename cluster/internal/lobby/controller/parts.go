@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 )
 
 // What a Controller uses of the other parts of its node. All methods are called from any goroutine.
@@ -30,8 +31,12 @@ type Host interface {
 	Find(match string) (*host.Match, error)
 }
 
-// Scheduler says whether this node takes new players; see scheduler.Scheduler.
-type Scheduler interface{ Draining() bool }
+// Scheduler says whether this node takes new players, and has nodes keep room; see scheduler.Scheduler.
+type Scheduler interface {
+	Draining() bool
+	Reserve(ctx context.Context, c scheduler.Claim) (node string, err error)
+	Release(node, match string)
+}
 
 // Creator starts a match on the node that suits it best; see failover.Failover.
 type Creator interface {

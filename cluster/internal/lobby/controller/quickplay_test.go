@@ -13,7 +13,7 @@ import (
 
 func (c *testCluster) seat(player string) string {
 	c.Helper()
-	match, err := c.other.Seat(c.Context(), "duel", openSeats, player, nil)
+	match, err := c.other.Seat(c.Context(), SeatRequest{Game: "duel", Seats: openSeats, Player: player})
 	if err != nil {
 		c.Errorf("seat for %s: %v", player, err)
 	}
@@ -55,7 +55,8 @@ func TestQuickplayAvoidsAMatchThatRefuses(t *testing.T) {
 func TestQuickplayReportsWhyNoMatchStarts(t *testing.T) {
 	inCluster(t, "", func(c *testCluster) {
 		c.with(func() { c.refusal = admin.ErrFull })
-		if _, err := c.other.Seat(c.Context(), "duel", openSeats, "ann", nil); !errors.Is(err, admin.ErrFull) {
+		in := SeatRequest{Game: "duel", Seats: openSeats, Player: "ann"}
+		if _, err := c.other.Seat(c.Context(), in); !errors.Is(err, admin.ErrFull) {
 			c.Errorf("got %v", err)
 		}
 		c.with(func() { c.refusal = nil })

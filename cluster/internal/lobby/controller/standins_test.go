@@ -181,8 +181,11 @@ func (h scaleHost) Loading(string, uint32, uint32, admin.MatchSpec) (game.Def, b
 	return h.Games()[0], true
 }
 
-func (h scaleHost) Create(ctx context.Context, o failover.Order) (admin.Created, error) {
-	node, err := h.n.placement.Reserve(ctx, scheduler.Claim{Match: o.Match, Spec: o.Spec})
+func (h scaleHost) Create(ctx context.Context, o failover.Order) (_ admin.Created, err error) {
+	node := o.Node
+	if node == "" {
+		node, err = h.n.placement.Reserve(ctx, scheduler.Claim{Match: o.Match, Spec: o.Spec})
+	}
 	if err != nil {
 		return admin.Created{}, err
 	}
@@ -305,10 +308,10 @@ func (n *scaleNode) quickplay(ctx context.Context, player string) (match string,
 	locator.Ask(ctx, n.locator, []string{player}, func(ctx context.Context, node string, _ []string) (any, error) {
 		return peers.Call[host.Whereabouts](ctx, n.peers, node, "player", host.PlayerQuery{Player: player, Seats: true})
 	})
-	return n.Seat(ctx, "duel", openSeats, player, nil)
+	return n.Seat(ctx, SeatRequest{Game: "duel", Seats: openSeats, Player: player})
 }
 
-// queue does what POST /v1/queue and a long poll for the ticket do.
+// queue does what POST /v1/queue and a client's polls do: the first returns at once, and the others wait for 3 s.
 func (n *scaleNode) queue(ctx context.Context, player string) (match string, err error) {
 	n.Awaited(ctx, "duel", []string{player})
 	in := Add{Queue: "duel", Ticket: lobby.TicketID("duel", "", peers.NewID("")), Polled: true}
@@ -316,11 +319,15 @@ func (n *scaleNode) queue(ctx context.Context, player string) (match string, err
 	if _, err = n.Add(ctx, in); err != nil {
 		return "", err
 	}
-	time.Sleep(30 * time.Millisecond) // to the player and back
-	if _, err = n.Ticket(ctx, in.Ticket, 0); err != nil {
-		return "", err
+	for wait := time.Duration(0); ; wait = 3 * time.Second {
+		time.Sleep(30 * time.Millisecond) // to the player and back
+		t, err := n.Recall(ctx, in.Ticket, wait)
+		if err == nil && t.Ended == 0 {
+			n.note(Poller{Ticket: in.Ticket, Player: player}.Key(), lobby.AbandonAfter)
+			t, err = n.Poll(ctx, in.Ticket, wait, "", player)
+		}
+		if err != nil || t.Ended != 0 {
+			return t.Match, err
+		}
 	}
-	n.note(Poller{Ticket: in.Ticket, Player: player}.Key(), lobby.AbandonAfter)
-	t, err := n.Ticket(ctx, in.Ticket, 30*time.Second)
-	return t.Match, err
 }

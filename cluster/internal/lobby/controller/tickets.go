@@ -212,6 +212,9 @@ type Ticket struct {
 	Waited time.Duration `json:"waited"` // until now, or until it finished; with a kept place
 
 	Check *lobby.ReadyCheck `json:"check,omitempty"` // that holds it
+	Spot  *lobby.Spot       `json:"spot,omitempty"`  // while it waits for room
+
+	Why matchmaker.Explanation `json:"why,omitzero"` // of Controller.Poll, while it waits; see lobby.Matcher.Reason
 }
 
 // ticket returns a ticket of the state, or nil if there is none or it was cancelled.
@@ -228,16 +231,24 @@ func (t *term) read(id, watcher string) (*lobby.Ticket, error) {
 	if err := t.confirm(); err != nil {
 		return nil, err
 	}
+	if x := t.watch(id, watcher); x != nil {
+		return x, nil
+	}
+	return nil, admin.ErrTicket
+}
+
+// watch is ticket, and notes such a watcher.
+func (t *term) watch(id, watcher string) *lobby.Ticket {
 	t.c.mu.Lock()
 	defer t.c.mu.Unlock()
 	x := t.c.state.Ticket(id)
 	if x == nil || x.State == lobby.Cancelled {
-		return nil, admin.ErrTicket
+		return nil
 	}
 	if x.State == matchmaker.Waiting && watcher != "" {
 		t.finals.watch(watcher, id)
 	}
-	return x, nil
+	return x
 }
 
 // show adds what only the matcher knows. m may be nil for a finished ticket.
@@ -248,6 +259,9 @@ func (t *term) show(m *lobby.Matcher, x *lobby.Ticket) Ticket {
 		out.Check, out.Waited = m.ReadyCheck(t.now(), x.ID), out.Waited+m.Credit(x.ID)
 		if view, ok := m.Get(x.ID); ok && view.Ended.IsZero() {
 			out.State, out.Game, out.Layout = view.State, view.Game, view.Layout
+		}
+		if out.Spot = m.Spot(t.now(), x.ID); out.Spot != nil { // also during a turn that finds no room
+			out.State = matchmaker.Waiting
 		}
 	}
 	return out
@@ -273,15 +287,11 @@ func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Exp
 	return ask[matchmaker.Explanation](ctx, c, "lobby_explain", ticket)
 }
 
-// Reason is Explain for the polls of a known ticket; see lobby.Matcher.Reason.
-func (c *Controller) Reason(ctx context.Context, ticket string) (matchmaker.Explanation, error) {
-	return ask[matchmaker.Explanation](ctx, c, "lobby_reason", ticket)
-}
-
 func (t *term) explain(ctx context.Context, id string) (matchmaker.Explanation, error) {
 	return t.explainWith(ctx, id, (*lobby.Matcher).Explain)
 }
 
+// reason serves nodes of v0.6.0.
 func (t *term) reason(ctx context.Context, id string) (matchmaker.Explanation, error) {
 	return t.explainWith(ctx, id, (*lobby.Matcher).Reason)
 }

@@ -16,6 +16,7 @@ import (
 
 const (
 	maxWaits  = 20_000                // requests that wait at a node
+	maxQuiet  = 1 << 17               // further tickets are read at the start of each poll too
 	holdFor   = time.Second           // for which such a question waits for an answer
 	waitPause = 20 * time.Millisecond // after one that failed
 )
@@ -24,69 +25,33 @@ const (
 type waits struct {
 	mu    sync.Mutex // guards the following
 	all   map[string][]chan struct{}
+	quiet map[string]quietTicket
+	swept time.Time // quiet
 	count int
 	asks  bool // a goroutine asks for them
 }
 
-// Ticket returns a ticket, once it has ended or some time has passed; admin.ErrTicket if there is none. It fails with
-// admin.ErrFull if too many requests wait here.
-func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration) (Ticket, error) {
-	return c.Poll(ctx, id, limit, "", "")
+// quietTicket is one that waits, and of which the leader will tell this node any news.
+type quietTicket struct {
+	lobby.Ticket
+	read time.Time
 }
 
-// Poll is Ticket, and also returns when a ready check begins, changes or ends. seen is the id of the check that the
-// caller knows. Without one, a check that awaits the player, or any player of the ticket for "", is returned at once.
-func (c *Controller) Poll(ctx context.Context, id string, limit time.Duration, seen, player string) (Ticket, error) {
-	if !lobby.ValidTicket(id) {
-		return Ticket{}, admin.ErrTicket
-	}
-	watch := checkWatch{seen: seen, player: player}
-	for end := time.Now().Add(limit); ; {
-		woken := make(chan struct{})
-		if limit > 0 && !c.waits.enter(c, id, woken) { // before the ticket is read: it may end right after
-			return Ticket{}, admin.ErrFull
-		}
-		t, err := ask[Ticket](ctx, c, "lobby_get", id)
-		final, left := t.Ended != 0 || watch.news(t.Check), time.Until(end)
-		if err == nil && !final && left > 0 {
-			timer := time.NewTimer(left)
-			select {
-			case <-woken:
-			case <-timer.C:
-			case <-ctx.Done():
-				left = 0
-			case <-c.peers.Life().Done():
-				left = 0
-			}
-			timer.Stop()
-		}
-		if limit > 0 {
-			c.waits.leave(id, woken)
-		}
-		if err != nil || final || left <= 0 {
-			return t, err
-		}
+// remember keeps a ticket that a request has read, unless that has been woken meanwhile.
+func (w *waits) remember(t Ticket, woken chan struct{}) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.quiet, t.ID)
+	if t.Ended == 0 && t.Check == nil && len(w.quiet) < maxQuiet && slices.Contains(w.all[t.ID], woken) {
+		w.quiet[t.ID] = quietTicket{t.Ticket, time.Now()}
 	}
 }
 
-// checkWatch decides for one poll whether a ticket's ready check is news.
-type checkWatch struct {
-	seen, player string
-	before       *lobby.ReadyCheck
-}
-
-func (w *checkWatch) news(c *lobby.ReadyCheck) bool {
-	before := w.before
-	w.before = c
-	switch {
-	case c == nil:
-		return w.seen != "" || before != nil
-	case before != nil:
-		return c.ID != before.ID || c.Accepted != before.Accepted
-	case w.seen != "":
-		return c.ID != w.seen
-	}
-	return slices.ContainsFunc(c.Pending, func(id string) bool { return w.player == "" || id == w.player })
+func (w *waits) recall(id string) (Ticket, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	t, ok := w.quiet[id]
+	return Ticket{Ticket: t.Ticket}, ok
 }
 
 // enter lets a request wait; false if too many do.
@@ -132,6 +97,7 @@ func (w *waits) wakeLocked(ticket string) {
 	for _, x := range w.all[ticket] {
 		close(x)
 	}
+	delete(w.quiet, ticket)
 	delete(w.all, ticket)
 }
 
@@ -202,7 +168,7 @@ type finalsResponse struct {
 	Tickets []string `json:"tickets,omitempty"`
 }
 
-// askFinals is the goroutine that wakes those who wait. It ends when nobody does.
+// askFinals is the goroutine that wakes those who wait. It ends when no ticket is polled any more.
 func (c *Controller) askFinals() {
 	w := &c.waits
 	for in := (finalsRequest{}); c.peers.Life().Err() == nil; {
@@ -210,11 +176,16 @@ func (c *Controller) askFinals() {
 		w.mu.Lock()
 		if !got.Known { // they look again, and hear of an outage
 			got.Tickets = slices.Collect(maps.Keys(w.all))
+			clear(w.quiet)
+		}
+		if time.Since(w.swept) > lobby.AbandonAfter {
+			maps.DeleteFunc(w.quiet, func(_ string, t quietTicket) bool { return t.read.Before(w.swept) })
+			w.swept = time.Now()
 		}
 		for _, id := range got.Tickets {
 			w.wakeLocked(id)
 		}
-		w.asks = w.count > 0
+		w.asks = w.count+len(w.quiet) > 0
 		asks := w.asks
 		w.mu.Unlock()
 		if !asks {

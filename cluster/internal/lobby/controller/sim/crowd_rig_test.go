@@ -1,0 +1,265 @@
+package sim
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+type object = map[string]any
+
+// way is a request that leads into a match.
+type way struct {
+	path string
+	body object
+}
+
+var (
+	byQuickplay = way{"/v1/quickplay", nil}
+	byRoom      = way{"/v1/rooms", nil}
+)
+
+func byQueue(name string) way { return way{"/v1/queue", object{"queue": name}} }
+func byName(name string) way  { return way{"/v1/enter", object{"match_name": name}} }
+
+// crowd is players behind one address, whose requests each go to a random node. They do not connect to their matches.
+type crowd struct {
+	*simtest.World
+	home *simnet.Host
+	life time.Duration // after which a match is ended; 0: never
+
+	mu   sync.Mutex // guards fans, and their fields
+	fans []*fan
+}
+
+// fan is one player of a crowd.
+type fan struct {
+	*simtest.Player
+	way         way
+	came, ended time.Time
+	match       string
+	last        reply
+	estimates   map[time.Time]time.Duration // by when they were given
+}
+
+// reply is a place, a ticket or a problem.
+type reply struct {
+	lineStatus
+	Status              int
+	Type, Detail, State string
+	Reason              string
+	Match               string `json:"match_id"`
+	Ticket              string `json:"ticket_id"`
+	Place               *cluster.Place
+	Line                *lineStatus
+	retryAfter          string
+}
+
+type lineStatus struct {
+	Token, Text, Region string
+	Position            int
+	Estimate            float64 `json:"estimate_s"`
+}
+
+// newCrowd prepares nodes with a game for two, and room for some matches each. change may be nil.
+func newCrowd(w *simtest.World, matches int, change func(*cluster.Config)) *crowd {
+	queues := writeQueues(w.T, `{"queues":{"duel":{"size":2,"timeout":"30s"},"six":{"size":6},
+		"check":{"size":2,"ready_check":"5s"}}}`)
+	players := writeQueues(w.T, `{"queues":{"duel":{},"six":{},"check":{}}}`)
+	w.Change = func(c *cluster.Config) {
+		c.Queues, c.Players, c.MaxMatches, c.AddressMatches, c.Rooms = queues, players, matches, 1000, 1
+		c.Games[0].Seats, c.Games[0].Hz = 2, 5
+		c.Games[0].Named = func(string) ([]byte, error) { return nil, nil }
+		if change != nil {
+			change(c)
+		}
+	}
+	return &crowd{World: w, home: w.Net.Host("home")}
+}
+
+// ask makes one request. The reply is empty if the node has not answered.
+func (c *crowd) ask(ctx context.Context, n *simtest.Node, player, method, path string, body object) (got reply) {
+	bearer, _ := c.Keys.SignGuest(token.Guest{ID: player, Name: player, Expiry: time.Now().Add(time.Hour)})
+	text, _ := json.Marshal(body)
+	if body == nil {
+		text = nil
+	}
+	r, _ := http.NewRequestWithContext(ctx, method, "http://"+n.Machine.Addr(8080)+path, bytes.NewReader(text))
+	r.Header.Set("Authorization", "Bearer "+bearer)
+	r.Header.Set("Content-Type", "application/json")
+	transport := &http.Transport{DialContext: c.home.Dial, DisableKeepAlives: true}
+	resp, err := (&http.Client{Transport: transport, Timeout: 10 * time.Second}).Do(r)
+	if err != nil {
+		return got
+	}
+	defer resp.Body.Close()
+	_ = json.NewDecoder(resp.Body).Decode(&got) // the node may have been killed
+	got.retryAfter = resp.Header.Get("Retry-After")
+	if got.Line != nil {
+		got.lineStatus = *got.Line
+	}
+	if got.Place != nil {
+		got.Match = got.Place.Match
+	}
+	return got
+}
+
+// once asks for a place without repeating that.
+func (c *crowd) once(player string, by way, query string) reply {
+	return c.ask(c.T.Context(), c.AnyNode(c.Rand), player, "POST", by.path+query, by.body)
+}
+
+// send lets a player wait as the clients do, until they have a match or close their tab.
+func (c *crowd) send(id string, by way, patience time.Duration) *fan {
+	f := &fan{way: by, came: time.Now(), estimates: map[time.Time]time.Duration{}}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.fans = append(c.fans, f)
+	f.Player = c.Spawn(id, func(life context.Context, p *simtest.Player) {
+		ctx, cancel := context.WithTimeout(life, patience)
+		defer cancel()
+		match := c.wait(ctx, p, f)
+		c.mu.Lock()
+		f.match, f.ended = match, time.Now()
+		c.mu.Unlock()
+		for match != "" && c.life > 0 && life.Err() == nil && time.Since(f.ended) < c.life+5*time.Second {
+			time.Sleep(max(time.Second, c.life-time.Since(f.ended)))
+			if c.End(c.AnyNode(p.Rand), match, "{}") == nil {
+				return
+			}
+		}
+	})
+	return f
+}
+
+func (c *crowd) wait(ctx context.Context, p *simtest.Player, f *fan) (match string) {
+	for method, path, body := "POST", f.way.path+"?line=new", f.way.body; ctx.Err() == nil; {
+		next := time.Now().Add(time.Second)
+		got := c.ask(ctx, c.AnyNode(p.Rand), p.ID, method, path, body)
+		switch {
+		case got.Match != "":
+			return got.Match
+		case got.State == "expired" || got.Status == http.StatusTooManyRequests:
+			c.Fail("%s is told %+v", p.ID, got)
+			return ""
+		case got.Line != nil:
+			path = f.way.path + "?wait=3s&line=" + got.Token
+		case got.Ticket != "" && method == "POST":
+			method, path, body, next = "GET", "/v1/queue/"+got.Ticket, nil, time.Now()
+		case got.Ticket != "":
+			path, next = "/v1/queue/"+got.Ticket+"?wait=3s", time.Now()
+		}
+		c.mu.Lock()
+		f.last = got
+		if got.Estimate > 0 && got.Position > 0 {
+			f.estimates[time.Now()] = time.Duration(got.Estimate) * time.Second
+		}
+		c.mu.Unlock()
+		time.Sleep(time.Until(next))
+	}
+	return ""
+}
+
+// see returns a copy of a player's state.
+func (c *crowd) see(f *fan) fan {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return *f
+}
+
+// served returns the match that a player gets within some seconds.
+func (c *crowd) served(f *fan) string {
+	c.T.Helper()
+	if !c.Eventually(6*time.Second, func() bool { return c.see(f).match != "" }) {
+		c.T.Fatalf("%s still waits: %+v", f.ID, c.see(f).last)
+	}
+	return c.see(f).match
+}
+
+// fill creates matches until the nodes are full.
+func (c *crowd) fill(body string) (matches []string) {
+	for refused := 0; refused < 5; time.Sleep(500 * time.Millisecond) {
+		refused++
+		if status, got := c.Call(c.Alive()[0], "POST", "/v1/matches", "", body); status == http.StatusCreated {
+			matches, refused = append(matches, fmt.Sprint(got["match_id"])), 0
+		}
+	}
+	return matches
+}
+
+func (c *crowd) end(match string) {
+	if err := c.End(c.Alive()[0], match, "{}"); err != nil {
+		c.Fail("ending %s: %v", match, err)
+	}
+}
+
+// order counts the players who were served, and those of them who passed an equal one who had come 5 s earlier.
+// Answers that are less than half a second apart count as simultaneous.
+func (c *crowd) order() (served, passing int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, f := range c.fans {
+		if f.match == "" {
+			continue
+		}
+		served++
+		if slices.ContainsFunc(c.fans, func(x *fan) bool {
+			waits := x.ended.IsZero() || x.ended.Sub(f.ended) > time.Second/2
+			return waits && x.way.path == f.way.path && f.came.Sub(x.came) >= 5*time.Second
+		}) {
+			passing++
+		}
+	}
+	return served, passing
+}
+
+// goodEstimates counts the estimates that served players were given since a time, and those that were right within a
+// factor of 2, or 5 s.
+func (c *crowd) goodEstimates(since time.Time) (good, all int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, f := range c.fans {
+		for at, estimate := range f.estimates {
+			if took := f.ended.Sub(at); f.match != "" && at.After(since) {
+				all++
+				if (took - estimate).Abs() <= max(5*time.Second, min(took, estimate)) {
+					good++
+				}
+			}
+		}
+	}
+	return good, all
+}
+
+// leaderCalls returns how many calls the leader makes and takes in a second, over a period.
+func (c *crowd) leaderCalls(d time.Duration) float64 {
+	count := func() uint64 {
+		totals := lobbyOwner(c.World).Operator.Counters().Cluster.Totals
+		return totals["link_calls_in"] + totals["link_calls_out"]
+	}
+	before := count()
+	time.Sleep(d)
+	return float64(count()-before) / d.Seconds()
+}
+
+// problems returns the texts of all nodes' problems of the kind "players".
+func (c *crowd) problems() (texts []string) {
+	for _, n := range c.Alive() {
+		for _, p := range c.Problems(n) {
+			if p.Kind == "players" {
+				texts = append(texts, p.Text)
+			}
+		}
+	}
+	return texts
+}

@@ -1,0 +1,272 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
+)
+
+// Ten times as many players come as the nodes can serve, and most of them give up without a word.
+func TestSimLineIsFair(t *testing.T) {
+	for name, ways := range map[string][]way{
+		"tickets": {byQueue("duel")}, "quickplay": {byQuickplay}, "mixed": {byQueue("duel"), byQuickplay, byRoom},
+	} {
+		for _, kill := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, " kill ", kill), func(t *testing.T) {
+				simtest.Share(t, 1, 10, func(w *simtest.World) { rush(w, ways, kill) })
+			})
+		}
+	}
+}
+
+func rush(w *simtest.World, ways []way, kill bool) {
+	const players = 1000
+	c := newCrowd(w, 100, func(c *cluster.Config) { c.MaxPlayers = 4 })
+	w.Grow(3)
+	time.Sleep(5 * time.Second)
+	c.life = 12 * time.Second // so one player a second can be served
+	for i := range players {
+		if i < 12 { // the first matches do not all end together
+			time.Sleep(900 * time.Millisecond)
+		}
+		if kill && i == players*6/10 {
+			w.Kill(lobbyOwner(w))
+			w.Add()
+		}
+		c.send(fmt.Sprint("g", i), ways[w.Rand.IntN(len(ways))], time.Duration(20+w.Rand.IntN(40))*time.Second)
+		time.Sleep(100 * time.Millisecond)
+	}
+	served, passing := c.order()
+	good, estimates := c.goodEstimates(time.Now().Add(-time.Minute)) // before, hardly anybody has given up yet
+	w.T.Logf("%d served, of whom %d passed somebody; %d of %d estimates were good", served, passing, good, estimates)
+	const least = 90 // of 112 at best
+	if served < least || 100*passing > served {
+		w.Fail("want %d served, and at most 1%% passing", least)
+	}
+	if !kill && 3*good <= 2*estimates { // a new leader has given too few to judge
+		w.Fail("want more than two thirds of the estimates good")
+	}
+	if n := strings.Count(w.Log.String(), "wait in line"); n == 0 || n > 2 {
+		w.Fail("the line was logged %d times", n)
+	}
+}
+
+// The limit is a twentieth of what it costs here to pass each poll on to the leader.
+func TestSimLineCostsFewCalls(t *testing.T) {
+	for name, by := range map[string]way{"tickets": byQueue("duel"), "quickplay": byQuickplay} {
+		t.Run(name, func(t *testing.T) {
+			simtest.Run(t, 1, func(w *simtest.World) {
+				const players = 300
+				c := newCrowd(w, 1, nil)
+				w.Grow(3)
+				time.Sleep(5 * time.Second)
+				c.fill("{}")
+				for i := range players {
+					c.send(fmt.Sprint("g", i), by, time.Hour)
+					time.Sleep(10 * time.Millisecond)
+				}
+				time.Sleep(5 * time.Second)
+				calls := c.leaderCalls(20*time.Second) / players
+				t.Logf("%.3f calls a second for each player", calls)
+				if calls > 0.045 {
+					w.Fail("want at most 0.045")
+				}
+				if list := c.problems(); strings.Count(fmt.Sprint(list), "wait in line: 300") != 1 {
+					w.Fail("problems: %q", list)
+				}
+				for _, n := range w.Alive() {
+					if got := n.Lobby.Waiting(); got != players {
+						w.Fail("%s knows of %d waiting players", n.Name, got)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestSimLineKeepsPlaces(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 1, nil)
+		w.Grow(3)
+		time.Sleep(5 * time.Second)
+		seat, _ := c.once("seated", byQuickplay, ""), c.once("opponent", byQuickplay, "")
+		w.TakeSeat(w.Alive()[0], seat.Match, "seated")
+		w.TakeSeat(w.Alive()[0], seat.Match, "opponent")
+		match := c.fill("{}")[0]
+		var fans []*fan
+		for i, by := range []way{byRoom, byRoom, byName("town"), byQueue("duel"), byQueue("duel"), byQuickplay} {
+			fans = append(fans, c.send(fmt.Sprint("g", i), by, time.Hour))
+			time.Sleep(3 * time.Second)
+		}
+		friend := c.send("friend", byName("town"), time.Hour)
+		fans[0].Cancel()
+		fans[1].Cancel()
+		time.Sleep(10 * time.Second)
+		fans[1] = c.send("g1", byRoom, time.Hour) // a reload
+		time.Sleep(30 * time.Second)              // beyond the timeout of the tickets
+		for i, f := range fans[1:] {
+			if got := c.see(f).last; got.Position != i+1 || got.Estimate != 0 {
+				w.Fail("%s is told %+v", f.ID, got)
+			}
+		}
+		if got := c.once("seated", byQuickplay, "?line=new"); got.Match != seat.Match {
+			w.Fail("a player who returns is told %+v", got)
+		}
+		proof := "?line=" + c.see(fans[1]).last.Token
+		if got := c.once("stranger", byRoom, proof); got.Position != 7 {
+			w.Fail("with the place of another: %+v", got)
+		}
+		for _, f := range []*fan{fans[1], fans[2], fans[3], fans[5]} {
+			c.end(match)
+			for range 10 {
+				for _, by := range []way{byQuickplay, byRoom, byName("village")} {
+					got := c.once("released", by, "")
+					if f != fans[5] && (got.Status != 503 || got.retryAfter == "" || got.Line != nil) {
+						w.Fail("a client that cannot wait gets %+v from %s", got, by.path)
+					}
+				}
+				time.Sleep(300 * time.Millisecond)
+			}
+			match = c.served(f)
+			if f == fans[1] && c.once("g1", byRoom, proof).Position < 5 {
+				w.Fail("a place was used twice")
+			}
+			if f == fans[2] && c.served(friend) != match {
+				w.Fail("friends are in two towns")
+			}
+		}
+	})
+}
+
+func TestSimLineSavesSeatsForALargeMatch(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 100, func(c *cluster.Config) { c.MaxPlayers = 6 })
+		c.life = 8 * time.Second
+		w.Grow(1)
+		var large *fan
+		for i := range 40 {
+			c.send(fmt.Sprint("g", i), []way{byQueue("duel"), byQuickplay}[i/2%2], time.Hour)
+			for k := 0; i == 10 && k < 6; k++ {
+				large = c.send(fmt.Sprint("large", k), byQueue("six"), time.Hour)
+			}
+			time.Sleep(700 * time.Millisecond)
+		}
+		c.served(large)
+	})
+}
+
+func TestSimLinePassesWhatCannotStart(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		var broken atomic.Bool
+		c := newCrowd(w, 1, func(c *cluster.Config) {
+			sound := c.Games[0]
+			sound.Name, c.MaxPlayers = "sound", 4
+			c.Games[0].New = func(s game.Setup) (game.Match, error) {
+				if broken.Load() {
+					return nil, errors.New("no spawn point")
+				}
+				return sound.New(s)
+			}
+			c.Games = append(c.Games, sound)
+		})
+		w.Grow(1)
+		broken.Store(true)
+		began, got := time.Now(), c.once("first", byQuickplay, "?line=new")
+		if !strings.HasSuffix(got.Type, "start-failed") || strings.Contains(got.Detail, "spawn") ||
+			time.Since(began) > 3*time.Second {
+			w.Fail("after %v: %+v", time.Since(began), got)
+		}
+		match := c.fill(`{"game":"sound"}`)[0]
+		ann, _ := c.send("ann", byQueue("duel"), time.Hour), c.send("bob", byQueue("duel"), time.Hour)
+		for i := range 6 { // more than the node takes
+			c.send(fmt.Sprint("large", i), byQueue("six"), time.Hour)
+		}
+		time.Sleep(5 * time.Second)
+		last := c.send("last", way{"/v1/rooms", object{"game": "sound"}}, time.Hour)
+		time.Sleep(5 * time.Second)
+		c.end(match)
+		c.end(c.served(last))
+		if !w.Eventually(10*time.Second, func() bool { return c.see(ann).last.Reason == "start_failed" }) {
+			w.Fail("a ticket says %+v", c.see(ann).last)
+		}
+	})
+}
+
+func TestSimLineAsksOnlyWithRoom(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 1, nil)
+		w.Grow(1)
+		match, by := c.fill("{}")[0], way{"/v1/queue", object{"queue": "check", "can_accept": true}}
+		ann, bob := c.once("ann", by, "").Ticket, c.once("bob", by, "").Ticket
+		poll := func() reply {
+			c.ask(w.T.Context(), w.Alive()[0], "bob", "GET", "/v1/queue/"+bob, nil)
+			return c.ask(w.T.Context(), w.Alive()[0], "ann", "GET", "/v1/queue/"+ann+"?wait=3s", nil)
+		}
+		for range 3 {
+			if got := poll(); got.Reason != "capacity" {
+				w.Fail("without room: %+v", got)
+			}
+		}
+		next := c.send("next", byRoom, time.Hour)
+		c.end(match)
+		got := poll()
+		time.Sleep(4 * time.Second)
+		if got.State != "accepting" || c.see(next).match != "" {
+			w.Fail("with room: %+v, and the next in line is in %q", got, c.see(next).match)
+		}
+		time.Sleep(3 * time.Second)
+		if c.see(next).match == "" {
+			w.Fail("the room of a lapsed check is not released")
+		}
+	})
+}
+
+func TestSimLineWakesWorlds(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 1, func(c *cluster.Config) {
+			world := c.Games[0]
+			world.Name, world.Worlds = "world", true
+			c.Games, c.Gossip, c.Link, c.Data, c.Durable = append(c.Games, world), "", "", t.TempDir(), true
+		})
+		w.Grow(1)
+		match := c.fill("{}")[0]
+		f := c.send("ann", way{"/v1/enter", object{"game": "world", "match_name": "farm"}}, time.Hour)
+		time.Sleep(30 * time.Second)
+		if got := c.see(f).last; got.Position != 1 {
+			w.Fail("in line for a world: %+v", got)
+		}
+		c.end(match)
+		c.served(f)
+	})
+}
+
+func TestSimLineOfOneRegion(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 2, nil)
+		w.GrowContinents(1, nil)
+		in := func(region string) way { return way{"/v1/rooms", object{"latency_ms": object{region: 0}}} }
+		match := c.fill(`{"region":"asia"}`)[0]
+		f := c.send("ann", in("Asia"), time.Hour)
+		time.Sleep(5 * time.Second)
+		if got := c.see(f).last; got.Region != "asia" || !strings.Contains(got.Detail, "asia") {
+			w.Fail("in line for asia: %+v", got)
+		}
+		for _, region := range []string{"eu", "asai"} {
+			if got := c.once("bob", in(region), ""); got.Match == "" {
+				w.Fail("a room in %s: %+v", region, got)
+			}
+		}
+		if text := fmt.Sprint(c.problems()); strings.Count(text, "asia are full") != 1 || !strings.Contains(text, "asai") {
+			w.Fail("problems: %s", text)
+		}
+		c.end(match)
+		c.served(f)
+	})
+}

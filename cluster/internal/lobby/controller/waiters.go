@@ -1,0 +1,220 @@
+package controller
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+)
+
+// A player without a ticket waits in an open request. At their turn, the leader has their node try that request again,
+// so no room is ever kept for somebody who has gone.
+
+// lineFor is how long a node believes the last news of the line. That outlasts an election.
+const lineFor = 15 * time.Second
+
+func (c *Controller) lineStatus() lobby.LineStatus {
+	if news := c.line.Load(); news != nil && time.Since(news.heard) < lineFor {
+		return news.LineStatus
+	}
+	return lobby.LineStatus{}
+}
+
+func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (peers.Nothing, error) {
+	news.heard = time.Now()
+	if news.Relayed {
+		c.line.CompareAndSwap(nil, &news)
+	} else {
+		c.line.Store(&news)
+	}
+	if news.Hurry {
+		c.batch.hurry()
+	}
+	return peers.Nothing{}, nil
+}
+
+// relayLine tells a node of the line. It may have just started, with room that newcomers must not take.
+func (c *Controller) relayLine(node string) {
+	if s := c.lineStatus(); len(s.Closed) > 0 {
+		c.peers.Go(func() { // if this fails, the leader tells it within lineEvery
+			_, _ = peers.Call[peers.Nothing](c.peers.Life(), c.peers, node, "lobby_line",
+				lineNews{LineStatus: s, Relayed: true})
+		})
+	}
+}
+
+// Waiting returns how many players wait for room in this node's region, as of a few seconds ago. It is cheap.
+func (c *Controller) Waiting() int { return c.lineStatus().Waiting[c.peers.RegionOf(c.peers.ID())] }
+
+// Access returns where a newcomer may look for room. It makes no call.
+func (c *Controller) Access(n lobby.Need) lobby.Access { return c.lineStatus().Closed.Access(n) }
+
+type turnRequest struct {
+	Player string       `json:"player"`
+	Access lobby.Access `json:"access"`
+}
+
+type turn struct {
+	access  lobby.Access
+	outcome chan lobby.Outcome // has room for one
+}
+
+// waiter is an open request.
+type waiter struct {
+	turns chan turn
+	done  chan struct{} // closed when it takes no more
+}
+
+// waiters are those of this node, up to maxWaits. It locks itself.
+type waiters struct {
+	mu       sync.Mutex // guards the following
+	byPlayer map[string][]*waiter
+	count    int
+}
+
+// enter returns nil if too many wait.
+func (all *waiters) enter(player string) *waiter {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.count >= maxWaits {
+		return nil
+	}
+	w := &waiter{make(chan turn), make(chan struct{})}
+	all.count++
+	all.byPlayer[player] = append(all.byPlayer[player], w)
+	return w
+}
+
+func (all *waiters) leave(player string, w *waiter) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	close(w.done)
+	all.count--
+	all.byPlayer[player] = slices.DeleteFunc(all.byPlayer[player], func(x *waiter) bool { return x == w })
+	if len(all.byPlayer[player]) == 0 {
+		delete(all.byPlayer, player)
+	}
+}
+
+// newest returns a player's last request, or nil. An earlier one may be that of a page that has been reloaded.
+func (all *waiters) newest(player string) *waiter {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if list := all.byPlayer[player]; len(list) > 0 {
+		return list[len(list)-1]
+	}
+	return nil
+}
+
+func (all *waiters) len() int {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	return all.count
+}
+
+func (c *Controller) handleTurn(ctx context.Context, _ string, in turnRequest) (lobby.Outcome, error) {
+	w, x := c.waiters.newest(in.Player), turn{in.Access, make(chan lobby.Outcome, 1)}
+	if w == nil {
+		return lobby.NotFound, nil
+	}
+	select {
+	case w.turns <- x:
+	case <-w.done:
+		return lobby.NotFound, nil
+	case <-ctx.Done():
+		return lobby.NotFound, nil
+	}
+	select {
+	case outcome := <-x.outcome:
+		return outcome, nil
+	case <-ctx.Done():
+		return lobby.NotFound, nil
+	}
+}
+
+// An Attempt tries to get a player what they want, within some access. called says that it is their turn.
+type Attempt func(access lobby.Access, called bool) lobby.Outcome
+
+// Wait makes attempts for a player, on the caller's goroutine: at once unless they have a place in line, and then at
+// their turns. It returns their place if they still wait after limit. Otherwise the result of the last attempt stands,
+// which may be a refusal if the line is full or the leader has none; if ctx has ended, there may have been no attempt.
+func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) *lobby.Spot {
+	var unavailable bool
+	if in.Since != 0 {
+		spot, over, err := c.stand(ctx, in, max(limit, time.Second), try) // a turn must be able to find them
+		if spot != nil || over {
+			return spot
+		}
+		unavailable = err != nil
+	}
+	access := c.Access(in.Need)
+	outcome := try(access, false)
+	switch {
+	case !outcome.Refused():
+		return nil
+	case unavailable: // they keep their place for the next leader
+		return &lobby.Spot{Since: in.Since, Waited: max(0, time.Since(time.Unix(0, in.Since))), Region: in.Regions[0]}
+	case len(access.Create) > 0:
+		in.Outcome = outcome
+	}
+	in.Since = 0
+	spot, _, _ := c.stand(ctx, in, limit, try)
+	return spot
+}
+
+// stand keeps a player in line for some time, and at least until the leader has answered. over says that they wait no
+// longer. Without that or a spot, they have no place, or err says why that is not known.
+func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) (
+	spot *lobby.Spot, over bool, err error) {
+	w := c.waiters.enter(in.Player)
+	if w == nil {
+		return nil, false, peers.Unavailable("too many players wait on this node")
+	}
+	defer c.waiters.leave(in.Player, w)
+	report := func(outcome lobby.Outcome, gap time.Duration) <-chan statusResponse {
+		x := in
+		x.Outcome = outcome
+		return c.batch.add(statusRequest{Waiter: &x}, gap)
+	}
+	gap := batchEvery
+	if in.Since == 0 {
+		gap = batchSoon
+	}
+	var heard time.Time
+	end, answer := time.Now().Add(limit), report(in.Outcome, gap)
+	for timer := time.After(lobby.ReportEvery); ; {
+		select {
+		case got := <-answer:
+			if got.Spot == nil {
+				return nil, false, got.err
+			}
+			spot, in.Since, heard, answer = got.Spot, got.Spot.Since, time.Now(), nil
+			timer = time.After(min(time.Until(end), lobby.ReportEvery))
+		case <-timer:
+			if answer != nil {
+				return nil, false, peers.Unavailable("the lobby's leader is not responding")
+			}
+			if time.Until(end) <= 0 {
+				spot.Waited += time.Since(heard)
+				spot.Estimate = max(min(spot.Estimate, time.Second), spot.Estimate-time.Since(heard).Round(time.Second))
+				return spot, false, nil
+			}
+			answer, timer = report("", batchEvery), time.After(lobby.ReportEvery)
+		case x := <-w.turns:
+			outcome := try(x.access, true)
+			x.outcome <- outcome
+			if !outcome.Refused() {
+				report(outcome, batchEvery) // the leader may have stopped waiting for it
+				return nil, true, nil
+			}
+		case <-ctx.Done():
+			if c.waiters.newest(in.Player) == w {
+				report(lobby.Gone, batchEvery)
+			}
+			return nil, true, nil
+		}
+	}
+}

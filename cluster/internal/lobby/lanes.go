@@ -1,0 +1,81 @@
+package lobby
+
+// Need is what somebody wants room for.
+type Need struct {
+	Kind    string   `json:"kind"`            // equal for those who would be refused alike; it has a space
+	Regions []string `json:"regions"`         // the preferred one first; only "" in a cluster without regions
+	Fills   bool     `json:"fills,omitempty"` // a free seat in a running match will do
+}
+
+// NewNeed returns the need for a new match of some sort and game. regions is empty in a cluster without any.
+func NewNeed(sort, game string, regions []string) Need {
+	if len(regions) == 0 {
+		regions = []string{""}
+	}
+	return Need{Kind: sort + " " + game, Regions: regions}
+}
+
+// Access says where a Need may be met without passing anybody.
+type Access struct {
+	Create []string `json:"create,omitempty"` // regions for a new match
+	Fill   []string `json:"fill,omitempty"`   // regions for a free seat; with Need.Fills, they include Create
+}
+
+// None reports whether there is no such region.
+func (a Access) None() bool { return len(a.Create)+len(a.Fill) == 0 }
+
+// Outcome is the result of an attempt to get room. Nodes exchange these values.
+type Outcome string
+
+// The outcomes.
+const (
+	Served   Outcome = "served"
+	Full     Outcome = "full"     // there is no room for a new match
+	NoSeats  Outcome = "no_seats" // it is seats that are short, so players who fill free ones would take that room
+	Limited  Outcome = "limited"  // there is no room for this Need.Kind, which says nothing about others
+	NotFound Outcome = "missing"  // the player has no open request, as between two polls
+	Gone     Outcome = "gone"     // they have hung up, or have failed for a reason of their own
+)
+
+// Refused reports whether room was lacking.
+func (o Outcome) Refused() bool { return o == Full || o == NoSeats || o == Limited }
+
+// Closed is a set of lanes in which somebody waits, so that nobody who has come later may use them. Each region has a
+// lane for new matches, one for all seats, and one for each Need.Kind.
+type Closed map[string]bool
+
+const (
+	matchLane = "matches"
+	seatLane  = "seats"
+)
+
+func lane(kind, region string) string { return kind + "\n" + region }
+
+// Access returns what is left for a need.
+func (c Closed) Access(n Need) (a Access) {
+	for _, region := range n.Regions {
+		if c[lane(n.Kind, region)] || c[lane(seatLane, region)] {
+			continue
+		}
+		if !c[lane(matchLane, region)] {
+			a.Create = append(a.Create, region)
+		}
+		if n.Fills {
+			a.Fill = append(a.Fill, region)
+		}
+	}
+	return a
+}
+
+// add closes the lanes that a refused need waits in.
+func (c Closed) add(n Need, why Outcome) {
+	for _, region := range n.Regions {
+		c[lane(n.Kind, region)] = true
+		if why != Limited {
+			c[lane(matchLane, region)] = true
+		}
+		if why == NoSeats {
+			c[lane(seatLane, region)] = true
+		}
+	}
+}

@@ -1,0 +1,241 @@
+package lobby
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+// The line has all who wait for room, by their time of arrival: tickets for which a match has been found, and players
+// who ask for a seat, a room or a named match. It is not replicated. A new leader gets the times of tickets from the
+// State, and those of players from their requests.
+
+const (
+	// ReportEvery is how often a node reports a player whose request is open.
+	ReportEvery = 3 * time.Second
+	// PlaceLife is how long a player's proof of their time of arrival is valid.
+	PlaceLife = 2 * time.Minute
+
+	presentFor = 2 * ReportEvery
+	regatherIn = 5 * time.Second // for players to reach a new leader, before it serves the line
+	maxLine    = 500_000         // entries from which further players get no place
+)
+
+// Waiter is a node's report of a player who waits without a ticket.
+type Waiter struct {
+	Need
+	Player string `json:"player"`
+	Since  int64  `json:"since,omitempty"` // of a Spot that they have been given
+
+	// Outcome is Served or Gone when a request ends so, or why the nodes have just refused a newcomer.
+	Outcome Outcome `json:"outcome,omitempty"`
+}
+
+// Spot is a place in the line.
+type Spot struct {
+	Since    int64         `json:"since"` // time of arrival, in Unix nanoseconds
+	Waited   time.Duration `json:"waited"`
+	Position int           `json:"position,omitempty"` // in players, from 1; 0: not known yet
+	Estimate time.Duration `json:"estimate,omitempty"` // of the further wait; 0: there is no basis for one
+	Region   string        `json:"region,omitempty"`
+}
+
+// LineStatus is what all nodes know of the line.
+type LineStatus struct {
+	Closed  Closed         `json:"closed,omitempty"`
+	Waiting map[string]int `json:"waiting,omitempty"` // players, by their preferred region
+}
+
+// waiter is an entry of the line.
+type waiter struct {
+	Need
+	since    int64
+	number   uint64 // orders those with the same time
+	players  int
+	position int
+	counted  bool    // it was present at the last count
+	removed  bool    // but it may still be in line.order
+	refusal  Outcome // the last one
+
+	// Of a player:
+	player, node string
+	seen         time.Time // their last report
+	gone         bool      // until the next one
+	missed       time.Time // since when their turns have found no request
+
+	// Of a ticket:
+	ticket   *Ticket
+	room     *Proposal // the last one for which room was reserved
+	reached  time.Time // when Regions was set
+	searched time.Time // when it last had no match in the open regions
+	failed   time.Time // when its match was last refused in spite of a reservation
+}
+
+type line struct {
+	order   []*waiter // sorted at each pass and count
+	players map[string]*waiter
+	tickets map[string]*waiter
+	used    map[string]int64 // when players were served: their earlier places are void
+	added   uint64
+
+	closed  Closed
+	streak  int       // turns that were not refused, since the last complete pass
+	opens   time.Time // nobody is served before
+	stuck   map[string]refusals
+	ahead   map[string]int // players who accept each region
+	waiting map[string]int // see LineStatus
+	paces   map[string]*pace
+	counted time.Time
+}
+
+func newLine() line {
+	return line{
+		players: map[string]*waiter{}, tickets: map[string]*waiter{}, used: map[string]int64{}, closed: Closed{},
+		stuck: map[string]refusals{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
+	}
+}
+
+// add puts an entry into the line. One that is older than the last count has no position before the next.
+func (l *line) add(now time.Time, w *waiter) {
+	l.added++
+	w.number, l.order = l.added, append(l.order, w)
+	if now.UnixNano()-w.since < int64(sameTime) && !now.Before(l.opens) {
+		l.tally(w)
+	}
+}
+
+// tally gives an entry the next position.
+func (l *line) tally(w *waiter) {
+	w.position, w.counted = l.ahead[w.Regions[0]]+1, true
+	l.waiting[w.Regions[0]] += w.players
+	for _, region := range w.Regions {
+		l.ahead[region] += w.players
+	}
+}
+
+// depart notes for the estimates that an entry waits no longer.
+func (l *line) depart(w *waiter, served bool) {
+	for _, region := range w.Regions {
+		if p := l.paces[region]; p != nil && w.counted {
+			p.depart(w.position, w.players, served)
+		}
+	}
+	w.counted = false
+}
+
+// serve uses up a player's place.
+func (l *line) serve(now time.Time, w *waiter) {
+	if !w.removed {
+		l.depart(w, true)
+		w.removed, l.used[w.player] = true, now.UnixNano()
+		delete(l.players, w.player)
+	}
+}
+
+func (l *line) sort() {
+	l.order = slices.DeleteFunc(l.order, func(w *waiter) bool { return w.removed })
+	slices.SortFunc(l.order, func(a, b *waiter) int {
+		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.number, b.number))
+	})
+}
+
+func (l *line) spot(now time.Time, w *waiter) *Spot {
+	s := &Spot{Since: w.since, Waited: max(0, now.Sub(time.Unix(0, w.since))), Region: w.Regions[0]}
+	s.Position = w.position
+	if p := l.paces[s.Region]; p != nil {
+		s.Estimate = p.estimate(w.position)
+	}
+	return s
+}
+
+// Inherit begins a term with what this node has last heard of the line. Call it before Observe.
+func (m *Matcher) Inherit(now time.Time, last LineStatus) {
+	m.began = now
+	if len(last.Closed) > 0 {
+		m.line.opens = now.Add(regatherIn)
+		maps.Copy(m.line.closed, last.Closed)
+		maps.Copy(m.line.waiting, last.Waiting)
+	}
+}
+
+// Wait takes a node's report, and returns the player's one place. It is nil if they have stopped waiting, the place that
+// they name has been used, or the line is full.
+func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
+	l := &m.line
+	w := l.players[in.Player]
+	switch {
+	case in.Outcome == Served && w != nil && w.since == in.Since:
+		l.serve(now, w)
+		return nil
+	case in.Outcome == Gone && w != nil && w.node == node:
+		w.gone = true
+		return nil
+	case in.Outcome == Served, in.Outcome == Gone, len(in.Regions) == 0,
+		in.Since != 0 && in.Since < l.used[in.Player], w == nil && len(l.order) >= maxLine:
+		return nil
+	case w == nil:
+		w = &waiter{Need: in.Need, player: in.Player, players: 1, since: cmp.Or(in.Since, now.UnixNano())}
+		l.players[in.Player] = w
+		l.add(now, w)
+	}
+	w.Need, w.node, w.seen, w.gone = in.Need, node, now, false
+	w.since = min(w.since, cmp.Or(in.Since, w.since))
+	if in.Outcome.Refused() {
+		w.refusal = in.Outcome
+		l.closed.add(w.Need, w.refusal)
+	}
+	return l.spot(now, w)
+}
+
+// present reports whether an entry would use room now.
+func (m *Matcher) present(now time.Time, w *waiter) bool {
+	if w.ticket != nil {
+		return !w.removed && !m.Absent(w.ticket.ID) && !m.hasRoom(w)
+	}
+	return !w.removed && !w.gone && now.Sub(w.seen) < presentFor
+}
+
+// Recount renews positions and estimates, and forgets those who have gone. Call it once a second.
+func (m *Matcher) Recount(now time.Time) {
+	l := &m.line
+	if now.Before(l.opens) {
+		return
+	}
+	l.sort()
+	clear(l.ahead)
+	clear(l.waiting)
+	for _, w := range l.order {
+		if m.present(now, w) {
+			m.widen(now, w)
+			l.tally(w)
+			continue
+		}
+		l.depart(w, false)
+		w.position = l.ahead[w.Regions[0]] + 1
+		if w.ticket == nil && now.Sub(w.seen) > AbandonAfter+ReportEvery {
+			w.removed = true
+			delete(l.players, w.player)
+		}
+	}
+	maps.DeleteFunc(l.paces, func(region string, _ *pace) bool { return l.ahead[region] == 0 })
+	for region := range l.ahead {
+		if p := l.paces[region]; p != nil {
+			p.sample(now.Sub(l.counted))
+		} else {
+			l.paces[region] = new(pace)
+		}
+	}
+	l.counted = now
+	// A request that was open meanwhile may still have renewed the proof.
+	maps.DeleteFunc(l.used, func(_ string, at int64) bool { return now.Sub(time.Unix(0, at)) > 2*PlaceLife })
+	maps.DeleteFunc(l.stuck, func(_ string, r refusals) bool { return now.Sub(r.last) > time.Minute })
+}
+
+// LineStatus returns a copy of the line's status.
+func (m *Matcher) LineStatus() LineStatus {
+	return LineStatus{maps.Clone(m.line.closed), maps.Clone(m.line.waiting)}
+}
+
+// Access returns where a newcomer may look for room.
+func (m *Matcher) Access(n Need) Access { return m.line.closed.Access(n) }

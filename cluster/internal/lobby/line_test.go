@@ -1,0 +1,146 @@
+package lobby
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/matchmaker"
+)
+
+// wait reports a player who wants a match of some sort.
+func (l *lab) wait(player, sort string, since int64) *Spot {
+	return l.matcher.Wait(l.clock, "n", Waiter{Need: NewNeed(sort, "tag", nil), Player: player, Since: since})
+}
+
+// pass goes through the line, and returns who has had a turn. The turns end with some outcomes, and then with Full.
+func (l *lab) pass(outcomes ...Outcome) string {
+	var names []string
+	m := l.matcher
+	for p := m.BeginPass(l.clock); p != nil; {
+		turns := m.NextTurns(l.clock, p)
+		if turns == nil {
+			break
+		}
+		for _, turn := range turns {
+			name, outcome := turn.Player, Full
+			if len(names) < len(outcomes) {
+				outcome = outcomes[len(names)]
+			}
+			if x := turn.Proposal; x != nil {
+				name = x.Seats[0].Player + x.Seats[1].Player
+				if outcome == Served {
+					l.want(l.assign(*x), nil)
+				}
+				m.Park(l.clock, x, outcome)
+			}
+			m.EndTurn(l.clock, p, turn, outcome)
+			names = append(names, name)
+		}
+	}
+	return fmt.Sprint(names)
+}
+
+func (l *lab) wantTurns(want string, outcomes ...Outcome) {
+	l.t.Helper()
+	if got := l.pass(outcomes...); got != want {
+		l.t.Errorf("turns %s, want %s", got, want)
+	}
+}
+
+// park lets players queue for duels that have no room, 5 s after each other.
+func (l *lab) park(players ...string) {
+	for _, name := range players {
+		l.clock = l.clock.Add(5 * time.Second)
+		l.want(add(name, 2, name), nil)
+		for _, p := range l.cycle() {
+			l.matcher.Park(l.clock, &p, Full)
+		}
+	}
+}
+
+func TestParkedTicketsRestAndCloseUp(t *testing.T) {
+	l := newLab(t)
+	l.park("a", "b", "c", "d", "e", "f", "g")
+	l.want(Command{Cancel: id("b")}, nil)
+	l.clock = l.clock.Add(time.Hour)
+	if list := l.cycle(); list != nil || l.state("a") != matchmaker.Waiting || l.state("g") != matchmaker.Expired {
+		t.Errorf("%d proposals; a is %v, and g, who has had no opponent, %v", len(list), l.state("a"), l.state("g"))
+	}
+	l.wantTurns("[ac]")
+	l.wantTurns("[ac de]", Served, Served)
+	l.cycle()
+	if l.state("f") != matchmaker.Waiting || l.matcher.Spot(l.clock, id("f")) != nil {
+		t.Errorf("f must search again, and is %v", l.state("f"))
+	}
+	if s := l.matcher.LineStatus(); len(s.Closed) > 0 {
+		t.Errorf("an empty line closes %v", s.Closed)
+	}
+}
+
+func TestRunningMatchesTakeTheOldestParkedTicket(t *testing.T) {
+	l := newLab(t)
+	l.park("a", "b", "c")
+	b := matchmaker.Backfill{Match: "m", Game: "tag", Layout: []int{2}, Open: []int{1}}
+	l.matcher.Fill(l.clock, Fill{Queue: "q", Matches: []matchmaker.Backfill{b}})
+	if list := l.cycle(); len(list) != 1 || !slices.Equal(list[0].Tickets, []string{id("a")}) {
+		t.Errorf("proposals: %+v", list)
+	}
+}
+
+func TestLineWaitsOnlyBrieflyForAMissingPlayer(t *testing.T) {
+	l := newLab(t)
+	l.wait("a", "room", 0)
+	l.clock = l.clock.Add(3 * time.Second)
+	l.wait("b", "room", 0)
+	l.wantTurns("[a]", NotFound)
+	l.clock = l.clock.Add(missFor + time.Second)
+	l.wait("a", "room", 0)
+	l.wantTurns("[a b]", NotFound)
+}
+
+func TestOneKindDoesNotBlockForEver(t *testing.T) {
+	l := newLab(t)
+	for _, want := range []string{"[a]", "[a b]"} {
+		l.wait("a", "large", 0)
+		l.wait("b", "small", 0)
+		l.wantTurns(want)
+		l.wantTurns("[a b]", Limited)
+		l.clock = l.clock.Add(blockFor + time.Second)
+	}
+}
+
+func TestNewLeaderWaitsForTheLine(t *testing.T) {
+	old, l := newLab(t), newLab(t)
+	since := old.wait("a", "room", 0).Since
+	old.pass()
+	l.clock = l.clock.Add(time.Minute)
+	l.matcher.Inherit(l.clock, old.matcher.LineStatus())
+	if s := l.wait("b", "room", 0); s.Position != 0 {
+		t.Errorf("before the others are back: %+v", s)
+	}
+	l.wantTurns("[]")
+	l.clock = l.clock.Add(regatherIn)
+	l.wait("a", "room", since)
+	l.wantTurns("[a b]", Served)
+	if s := l.wait("a", "room", since); s != nil {
+		t.Errorf("a used place: %+v", s)
+	}
+}
+
+func TestEstimateNeedsASteadyLine(t *testing.T) {
+	p := new(pace)
+	for _, step := range []struct {
+		seconds, served int
+		want            time.Duration
+	}{{3, 2, 0}, {200, 2, 50 * time.Second}, {15, 0, 0}, {60, 1, 100 * time.Second}} {
+		for range step.seconds {
+			p.depart(1, step.served, true)
+			p.sample(time.Second)
+		}
+		if got := p.estimate(100); got != step.want {
+			t.Errorf("after %+v: %v", step, got)
+		}
+	}
+}

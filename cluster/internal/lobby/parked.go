@@ -1,0 +1,178 @@
+package lobby
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/matchmaker"
+)
+
+// A ticket whose match has no room is parked in the line, by itself. Its match is formed anew when its turn comes: by
+// then, many of the first opponents have left, and their replacements must not come from the end of the line.
+
+const (
+	widenEvery  = 2 * time.Second // between updates of a parked ticket's regions
+	searchEvery = 5 * time.Second // for a parked ticket that has no match in the open ones
+	maxSearches = 32              // of that sort in one pass
+
+	// inheritFor is the least time that a ticket has left under a new leader, which does not know who was parked.
+	inheritFor = 20 * time.Second
+)
+
+// Room is what a node has reserved for the match of a proposal.
+type Room struct{ Node, Match string }
+
+// RegionsFor returns the regions that all tickets of a proposal accept by now, the best first. It is nil if they have
+// named none, or the cluster has only one.
+func (m *Matcher) RegionsFor(now time.Time, p *Proposal) []string {
+	if q := m.queues[p.Queue]; q != nil && len(m.regions) > 1 {
+		return q.Acceptable(now, p.ID)
+	}
+	return nil
+}
+
+// NeedOf returns what the new match of a proposal needs.
+func (m *Matcher) NeedOf(now time.Time, p *Proposal) Need {
+	return Need{Kind: fmt.Sprint("tickets ", p.Game, p.Layout), Regions: m.orAnywhere(m.RegionsFor(now, p))}
+}
+
+func (m *Matcher) orAnywhere(regions []string) []string {
+	switch {
+	case len(m.regions) < 2:
+		return []string{""}
+	case len(regions) == 0:
+		return m.regions
+	}
+	return regions
+}
+
+// Park dissolves a proposal whose match has no room, and puts its tickets into the line. why is "" if no node was
+// asked, because others wait, or if none has refused.
+func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
+	if !m.Holds(p) {
+		return
+	}
+	l, need := &m.line, m.NeedOf(now, p)
+	m.Withdraw(p)
+	for _, t := range p.Held {
+		w := l.tickets[t.ID]
+		if w == nil {
+			s := m.standings[t.ID]
+			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: t.Since + int64(s.Delay-s.Credit)}
+			l.tickets[t.ID] = w
+			l.add(now, w)
+			m.queues[t.Queue].Park(t.ID, true)
+			m.queues[t.Queue].parked++
+			if why != "" {
+				l.closed.add(need, why)
+			}
+		}
+		if p.Room != (Room{}) && why != "" {
+			w.failed = now
+		}
+	}
+}
+
+// unpark takes a ticket out of the line, and reports whether it was there.
+func (m *Matcher) unpark(id string, served bool) bool {
+	w := m.line.tickets[id]
+	if w == nil {
+		return false
+	}
+	m.line.depart(w, served)
+	w.removed = true
+	delete(m.line.tickets, id)
+	m.queues[w.ticket.Queue].Park(id, false)
+	m.queues[w.ticket.Queue].parked--
+	return true
+}
+
+// searchAgain returns a parked ticket to the matchmaker, with its age and a new timeout.
+func (m *Matcher) searchAgain(now time.Time, t *Ticket) {
+	if m.unpark(t.ID, false) {
+		m.timeoutFrom[t.ID] = now
+		m.setAge(t)
+	}
+}
+
+// widen follows the regions that a parked ticket accepts.
+func (m *Matcher) widen(now time.Time, w *waiter) {
+	if w.ticket != nil && now.Sub(w.reached) >= widenEvery {
+		w.Regions, w.reached = m.orAnywhere(m.queues[w.ticket.Queue].Reach(now, w.ticket.ID)), now
+	}
+}
+
+// proposeFor forms the match of a parked ticket in some of its regions, or returns nil.
+func (m *Matcher) proposeFor(now time.Time, pass *Pass, w *waiter, regions []string) *Proposal {
+	q, partly := m.queues[w.ticket.Queue], len(regions) < len(w.Regions)
+	if partly && (now.Sub(w.searched) < searchEvery || pass.searches >= maxSearches) {
+		return nil
+	}
+	if t, _ := q.Get(w.ticket.ID); t.State != matchmaker.Waiting {
+		return nil
+	}
+	if len(m.regions) > 1 {
+		q.SetRegions(regions)
+		defer q.SetRegions(m.regions)
+	}
+	p, ok := q.ProposeAround(now, w.ticket.ID)
+	switch {
+	case ok:
+		return new(m.proposal(q, p))
+	case partly:
+		w.searched = now
+		pass.searches++
+	default:
+		m.searchAgain(now, w.ticket)
+	}
+	return nil
+}
+
+// Reserved notes the room of a proposal. Unless TakeRoom comes first, SpareRooms returns it when that is dissolved.
+func (m *Matcher) Reserved(p *Proposal, room Room) {
+	p.Room, m.reserved[p.ID] = room, p
+	for _, id := range p.Tickets {
+		if w := m.line.tickets[id]; w != nil {
+			w.room = p
+			m.line.depart(w, true)
+		}
+	}
+}
+
+// TakeRoom reports whether a proposal still holds its tickets. If so, the caller must use or release its room.
+func (m *Matcher) TakeRoom(p *Proposal) bool {
+	held := m.Holds(p)
+	if held {
+		delete(m.reserved, p.ID)
+	}
+	return held
+}
+
+// SpareRooms returns the rooms of proposals that have been dissolved, each once.
+func (m *Matcher) SpareRooms() (list []Room) {
+	for id, p := range m.reserved {
+		if !m.Holds(p) {
+			list = append(list, p.Room)
+			delete(m.reserved, id)
+		}
+	}
+	return list
+}
+
+func (m *Matcher) hasRoom(w *waiter) bool { return w.room != nil && m.Holds(w.room) }
+
+// Spot returns the place of a ticket that waits for room, or nil.
+func (m *Matcher) Spot(now time.Time, id string) *Spot {
+	if w := m.line.tickets[id]; w != nil && !m.hasRoom(w) && m.checkOf(id) == nil {
+		return m.line.spot(now, w)
+	}
+	return nil
+}
+
+// FullText tells a player that a region, or for "" the cluster, has no room.
+func FullText(region string) string {
+	if region == "" {
+		return "the servers are full"
+	}
+	return "the servers in region " + region + " are full"
+}

@@ -1,0 +1,128 @@
+package lobby
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	// sameTime is how much later than another an entry may have come, and still get room first. So turns can run in
+	// parallel, and need not wait for a player's next poll.
+	sameTime = 2 * time.Second
+	// missFor is how long the line waits for a player whose turn has found no request.
+	missFor = 3 * time.Second
+	// blockFor is how long one kind of match keeps all others from the room that becomes free. It may never get enough.
+	blockFor = 10 * time.Minute
+
+	maxTurns = 64 // at a time; a link takes 128 calls at once
+)
+
+// refusals is a period in which one kind has had no room in a region.
+type refusals struct{ first, last time.Time }
+
+// A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so room
+// that becomes free adds up for a large match, and a full region costs one attempt.
+type Pass struct {
+	rest     []*waiter
+	closed   Closed
+	missing  []*waiter // who close their lanes once the pass is sameTime beyond them
+	searches int       // that have found no match
+}
+
+// A Turn lets a player, or the tickets of a proposal, look for room.
+type Turn struct {
+	Access
+	Proposal     *Proposal // nil for a player
+	Player, Node string
+
+	waiter *waiter
+	need   Need // a proposal may accept fewer regions than its first ticket
+}
+
+// BeginPass starts a pass, or returns nil if there is nothing to do. Only one may run at a time.
+func (m *Matcher) BeginPass(now time.Time) *Pass {
+	l := &m.line
+	if now.Before(l.opens) || len(l.order)+len(l.closed) == 0 {
+		return nil
+	}
+	l.sort()
+	return &Pass{rest: slices.Clone(l.order), closed: Closed{}}
+}
+
+// NextTurns returns turns that may run in parallel: one at first, and more while there is room. Each needs an EndTurn
+// before the next call. Once it returns none, the pass is complete, and the lanes in which nobody waits are open again.
+func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
+	for ; len(p.rest) > 0; p.rest = p.rest[1:] {
+		w := p.rest[0]
+		if len(turns) > 0 &&
+			(len(turns) >= min(1+m.line.streak/2, maxTurns) || w.since-turns[0].waiter.since > int64(sameTime)) {
+			break
+		}
+		p.awaitMissing(w.since)
+		turn := Turn{Access: p.closed.Access(w.Need), Player: w.player, Node: w.node, waiter: w, need: w.Need}
+		switch {
+		case turn.None() || !m.present(now, w):
+		case w.ticket == nil:
+			turns = append(turns, turn)
+		case now.Sub(w.failed) < time.Second:
+			m.line.refuse(now, p, turn, Full)
+		default:
+			if turn.Proposal = m.proposeFor(now, p, w, turn.Create); turn.Proposal != nil {
+				turn.need = m.NeedOf(now, turn.Proposal)
+				turns = append(turns, turn)
+			}
+		}
+	}
+	if turns == nil {
+		p.awaitMissing(now.UnixNano())
+		m.line.closed, m.line.streak = p.closed, 0
+	}
+	return turns
+}
+
+// awaitMissing keeps those who have come at a time from passing players who are between two polls.
+func (p *Pass) awaitMissing(since int64) {
+	for ; len(p.missing) > 0 && since-p.missing[0].since > int64(sameTime); p.missing = p.missing[1:] {
+		p.closed.add(p.missing[0].Need, Full)
+	}
+}
+
+// EndTurn takes the outcome of a turn.
+func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
+	l, w := &m.line, turn.waiter
+	if outcome.Refused() {
+		w.missed = time.Time{}
+		l.refuse(now, p, turn, outcome)
+		return
+	}
+	l.streak++
+	if outcome == Served {
+		delete(l.stuck, lane(w.Kind, w.Regions[0]))
+	}
+	switch {
+	case w.ticket != nil: // it keeps its place until it is assigned
+	case outcome == Served:
+		l.serve(now, w)
+	case outcome != NotFound || !w.missed.IsZero() && now.Sub(w.missed) > missFor:
+		w.gone = true
+	case w.refusal != "": // they are at the head
+		w.missed = cmp.Or(w.missed, now)
+		p.closed.add(w.Need, w.refusal)
+	default:
+		w.missed, p.missing = cmp.Or(w.missed, now), append(p.missing, w)
+	}
+}
+
+func (l *line) refuse(now time.Time, p *Pass, turn Turn, why Outcome) {
+	w := turn.waiter
+	key := lane(w.Kind, w.Regions[0])
+	l.stuck[key] = refusals{cmp.Or(l.stuck[key].first, now), now}
+	if now.Sub(l.stuck[key].first) > blockFor {
+		why = Limited
+	}
+	w.refusal = why
+	p.closed.add(turn.need, why)
+	maps.Copy(l.closed, p.closed) // the pass may not be completed
+}

@@ -10,11 +10,12 @@ const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
-const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost'];
+const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost', 'line'];
 emit('ready', { features: [...drawing, ...others] });
 
 const clientVersion = task.client_version;
-const asked = { game: 'drill', matchName: task.match_name, rejoin: task.rejoin };
+const onStatus = (s) => emit('waiting', { value: s.position });
+const asked = { game: 'drill', matchName: task.match_name, rejoin: task.rejoin, onStatus };
 const players = task.guest && { getItem: (key) => (key.includes('.player ') ? `{"token":"${task.guest}"}` : null) };
 const enter = () => new Server(task.server, { clientVersion, players }).enter(asked).catch((error) => {
   emit('status', { phase: 'ended', text: error.message, outdated: error.outdated });

@@ -111,14 +111,15 @@ func run(ctx context.Context) error {
 		return err
 	}
 	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
-		"lost"}
+		"lost", "line"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
 		server := &client.Server{URL: task.Server, Token: task.Guest, ClientVersion: task.ClientVersion}
 		asked := client.EnterOptions{Game: "drill", MatchName: task.MatchName, Rejoin: task.Rejoin}
-		place, err := server.EnterWith(ctx, asked)
+		waiting := func(s client.QueueStatus) { emit("waiting", object{"value": s.Position}) }
+		place, err := server.EnterWith(client.WithQueueStatus(ctx, waiting), asked)
 		if refused, ok := errors.AsType[*client.ServerError](err); ok {
 			emit("status", object{"phase": client.Ended, "text": refused.Detail, "outdated": refused.Outdated()})
 		}

@@ -15,7 +15,7 @@ func _initialize() -> void:
 	Engine.max_fps = _task.get("fps", 60)
 	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
-	_emit("ready", {"features": _DRAWING + features + ["clock", "rejoin", "shots", "lost"]})
+	_emit("ready", {"features": _DRAWING + features + ["clock", "rejoin", "shots", "lost", "line"]})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)
@@ -50,6 +50,8 @@ func _initialize() -> void:
 		_game.guest_token = _text("guest")
 		_game.enter_named(_text("server"), "drill", _text("match_name"), rejoin)
 	elif _text("server"):
+		_game.server_at(_text("server")).queue_status_changed.connect(
+				func(status: OvertimeQueueStatus) -> void: _emit("waiting", {"value": status.position}))
 		_game.enter(_text("server"))
 	else:
 		_game.play(_text("url"), _text("token"))

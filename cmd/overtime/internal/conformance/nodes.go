@@ -47,6 +47,8 @@ type nodeConfig struct {
 	Clock     bool   // of the drill
 	Tavern    bool   // the game is the tavern
 	Change    string // of the tavern, in a later version
+
+	MaxMatches int
 }
 
 func (nc nodeConfig) game() game.Def {
@@ -78,7 +80,7 @@ func ServeNode() error {
 	}
 	cfg := cluster.Config{
 		Games: []game.Def{nc.game()}, Listen: anyPort, Admin: anyPort, TLSCert: nc.Cert, TLSKey: nc.Key,
-		EmptyAfter: time.Hour, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+		EmptyAfter: time.Hour, MaxMatches: nc.MaxMatches, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	}
 	if nc.Secret != "" {
 		cfg.SecretFile, cfg.Join, cfg.Gossip, cfg.Link = nc.Secret, nc.Join, anyPort, anyPort

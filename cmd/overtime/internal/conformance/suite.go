@@ -23,7 +23,7 @@ type Scenario struct {
 
 // Scenarios returns all scenarios, the slowest first.
 func Scenarios() []Scenario {
-	return slices.Concat(nodeScenarios, stateScenarios, typeScenarios, versionScenarios, lossScenarios,
+	return slices.Concat(nodeScenarios, stateScenarios, typeScenarios, versionScenarios, lossScenarios, lineScenarios,
 		transferScenarios, lastingScenarios, shotScenarios, connectionScenarios, streamScenarios, displayScenarios)
 }
 

@@ -16,7 +16,8 @@ string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
-    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"]");
+    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"," +
+    "\"line\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -31,10 +32,12 @@ try
 {
     Server? server = Task("server") != "" ? new(Task("server")) { ClientVersion = version } : null;
     var asked = new EnterOptions { Game = "drill", MatchName = Task("match_name") };
+    asked.OnStatus = s => Emit("waiting", $"\"value\":{s.Position ?? 0}");
     foreach (string game in new JsonObject(task).Texts("rejoin")) asked.Rejoin.Add(game);
     if (server != null) server.GuestToken = Task("guest");
     place = server == null ? new Place(Task("url"), Task("token"))
-        : await (Task("match_name") != "" ? server.EnterWithAsync(asked) : server.EnterAsync());
+        : await (Task("match_name") != "" || Task("feature") == "line" ? server.EnterWithAsync(asked)
+            : server.EnterAsync());
 }
 catch (ServerException e)
 {

@@ -43,7 +43,8 @@ internal static class LineTests
 
         Server server = new Script(InLine, Open, (200, Place)).Server();
         wait = server.EnterAsync();
-        check((await server.JoinCodeAsync("ABC")).MatchId == "m" && await TypeOf(wait) == "full", "a later call ends it");
+        check((await server.JoinCodeAsync("ABC")).MatchId == "m" && await TypeOf(wait) == "full",
+            "a later call ends it");
 
         wait = new Script(InLine, (500, "{'type':'start-failed'}")).Server().EnterAsync();
         check(await TypeOf(wait) == "start-failed", "a game that cannot start ends it");

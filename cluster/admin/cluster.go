@@ -28,7 +28,7 @@ var (
 	mStored = gauge("matches_stored", "Matches that wait for other nodes: parked, or abandoned (given up).", "state")
 	mAway   = gauge("data_folders_away", "Data folders of stopped nodes that may hold parked matches.")
 	mFormat = gauge("match_format", "Highest format of this node's running and new matches.")
-	mUsed   = gauge("capacity_used", "Share of the node's capacity that is in use; at least 1 in an overload.")
+	mUsed   = gauge("capacity_used", "Demand over the node's capacity, with the players in line; from 1, it is full.")
 
 	mRegion     = gauge("region", "1, with the node's region.", "region")
 	mRegionTrip = gauge("region_round_trip_seconds", "Round-trip time from this node to a region.", "to")
@@ -37,6 +37,7 @@ var (
 
 	mMemoryUsed     = gauge("memory_used_bytes", "Memory in use without garbage, plus what is reserved for failovers.")
 	mMemoryLimit    = gauge("memory_limit_bytes", "Memory that the node may use; 0 if no limit is known.")
+	mRequestsShed   = counter("requests_shed_total", "Requests of players refused for lack of CPU time.")
 	mMemoryRefusals = counter("memory_refusals_total", "Requests for a match or standby refused for lack of memory.")
 
 	mExpires = gauge("certificate_expiry_timestamp_seconds",
@@ -109,6 +110,7 @@ func (p putter) cluster(k *Counters) {
 	p.value(mPingTime, pingTime.Seconds())
 	p.value(mMemoryUsed, float64(k.MemoryUsed))
 	p.value(mMemoryLimit, float64(k.MemoryLimit))
+	p.value(mRequestsShed, float64(k.RequestsShed))
 	p.value(mMemoryRefusals, float64(k.MemoryRefusals))
 	for listener, c := range k.Certificates {
 		p.value(mExpires, float64(max(0, c.Expires.Unix())), listener)

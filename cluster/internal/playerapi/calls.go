@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
@@ -87,11 +88,14 @@ func (a *API) serveCalls(mux *http.ServeMux) {
 	})
 	for _, c := range a.calls() {
 		declared := api.Add(c.Spec)
+		if shedAfter[c.ID] > 0 && !slices.Contains(strings.Fields(c.problems), "full") {
+			c.problems += " full"
+		}
 		declared.Fails("default", strings.Fields("invalid unauthorized forbidden rate-limited "+c.problems)...)
 		if c.ID == "getRoute" { // it applies the rate limit itself
 			mux.HandleFunc(c.Pattern, c.handler(declared))
 		} else {
-			mux.HandleFunc(c.Pattern, a.limited(c.handler(declared)))
+			mux.HandleFunc(c.Pattern, a.yielding(c.ID, a.limited(c.handler(declared))))
 		}
 	}
 	mux.HandleFunc("GET /v1/openapi.json", a.limited(api.OpenAPI()))

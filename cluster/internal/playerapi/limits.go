@@ -84,6 +84,8 @@ type matchState func(id string) (live, awake bool)
 
 // limits bounds what strangers do with the player API. It locks itself.
 type limits struct {
+	turnstile *turnstile // static
+
 	// static
 	playerCalls, addressCodes pace
 	addressMatches            int
@@ -114,6 +116,7 @@ func newLimits(cfg Limits, state matchState) *limits {
 		reserve = admin.NewLimiter(n, burstSeconds*n, tableSize)
 	}
 	return &limits{
+		turnstile:      newTurnstile(),
 		playerCalls:    pace{time.Second / time.Duration(rate), burstSeconds * rate},
 		addressCodes:   pace{3 * time.Second, cmp.Or(cfg.AddressCodes, defaultCodes)},
 		addressMatches: cmp.Or(cfg.AddressMatches, (cfg.MaxMatches+addressShare-1)/addressShare),

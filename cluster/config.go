@@ -249,8 +249,8 @@ type Config struct {
 	// MaxWorlds limits the worlds in the whole cluster, including sleeping ones. The default is 100,000.
 	MaxWorlds int
 
-	// MaxPlayers limits the player connections to this node. The default is 20,000 for each such core. Beyond
-	// 20,000, it is at most half of the open file limit.
+	// MaxPlayers limits the players of this node, including those who have been promised a seat. The default is
+	// 20,000 for each such core. Beyond 20,000, it is at most half of the open file limit.
 	MaxPlayers int
 
 	// MaxRedundant limits the additional connections that players open to hide packet loss. The default is 1,500 for each

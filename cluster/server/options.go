@@ -151,7 +151,7 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 	f.IntVar(&o.MaxWorlds, "max-worlds", cmp.Or(o.MaxWorlds, 100_000),
 		"maximum number of worlds in the whole cluster, asleep or not")
 	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000),
-		"maximum number of concurrent connections"+perCore(o.MaxPlayers))
+		"maximum number of players, including promised seats"+perCore(o.MaxPlayers))
 	f.IntVar(&o.MaxRedundant, "max-redundant", cmp.Or(o.MaxRedundant, 1500),
 		"maximum number of redundant connections, three for each player who sees packet loss; 0 turns them off"+
 			perCore(o.MaxRedundant))

@@ -232,7 +232,7 @@ var rules = map[string]rule{
 	}},
 	"cluster/internal/admission": {not: []string{"net", "os", "log", "sync"}},
 	"cluster/internal/scheduler": {own: []string{
-		"cluster/internal/admission", "cluster/internal/sandbox",
+		"cluster/internal/admission", "cluster/internal/names", "cluster/internal/sandbox",
 		"cluster/internal/balance", "cluster/internal/memory",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
 		"game",

@@ -38,14 +38,14 @@ func (l *load) add(m *Match, took, end time.Duration) {
 	m.tickTime.Store(int64(l.took))
 	l.budget += (m.interval() - l.budget) / 8
 	m.heavy.Store(2*l.took > l.budget)
-	if m.core.phase != Waiting {
+	if m.core.phase == Running && !m.core.paused {
 		m.busy.Add(int64(took))
 		m.played.Add(1)
 	}
 }
 
-// Work returns how many ticks have run here since the match stopped waiting for its first player, and how long they
-// took. Any goroutine.
+// Work returns how many ticks of its rounds the match has run here, and how long they took. Pauses are left out.
+// Any goroutine.
 func (m *Match) Work() (ticks uint64, took time.Duration) {
 	return m.played.Load(), time.Duration(m.busy.Load())
 }

@@ -25,7 +25,8 @@ type Cost struct {
 }
 
 // Try steps a scratch match with up to so many idle players, as fast as it can. Nothing leaves that match: no call,
-// save, result or log line. A tick that fails ends the trial. The errors are those of Start.
+// save, result or log line. A tick that fails or ends the round ends the trial; if that is the first, the Cost is zero.
+// The errors are those of Start.
 func Try(cfg Config, players int) (Cost, error) {
 	m, err := newMatch(cfg, noSink{})
 	if err != nil {

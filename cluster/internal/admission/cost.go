@@ -13,8 +13,10 @@ const (
 	warmUp = 10 * time.Second
 	// learnTime is the time of play after which measurements replace an estimate. The first may be of a countdown.
 	learnTime = 35 * time.Second
-	// growthHorizon is how long states are expected to go on growing, until a match has shown its size at the end.
+	// growthHorizon is how long states are expected to go on growing, until matches have shown how far they do.
 	growthHorizon = 2 * time.Minute
+	// finalMatches is about how many of those are averaged.
+	finalMatches = 20
 	// forgetAfter is how long a class without matches is remembered.
 	forgetAfter = time.Hour
 )
@@ -32,9 +34,8 @@ func ClassOf(game string, seats, hz int) Class {
 
 // Estimate is what a class costs according to a trial or to another node.
 type Estimate struct {
-	Cores  float64
-	State  int     // bytes of the saved state
-	Growth float64 // of that, in bytes a second
+	Cores  float64 // of a match with up to SmallMatch players
+	Growth float64 // of its saved state, in bytes a second
 }
 
 // mean is a weighted mean whose older values fade.
@@ -56,8 +57,8 @@ func (m mean) value() float64 {
 
 // sample has the means of matches in play, weighted by their time.
 type sample struct {
-	cores, players, state, growth mean
-	mature                        mean // cores of those that are not young
+	cores, players, growth mean // cores are for each unit of weight
+	mature                 mean // cores of those that are not young
 }
 
 // cost is what a node has learned about a class.
@@ -66,7 +67,7 @@ type cost struct {
 	played   time.Duration // for which any match has been measured in play
 	long     sample
 	recent   mean // cores
-	final    mean // bytes of the states of the last matches that have left
+	final    mean // bytes by which the last matches that have left had grown
 	used     time.Time
 }
 
@@ -78,32 +79,34 @@ func (c *cost) observe(s sample, interval time.Duration) {
 	c.long.cores.merge(keep, s.cores)
 	c.long.mature.merge(keep, s.mature)
 	c.long.players.merge(keep, s.players)
-	c.long.state.merge(0, s.state)
 	c.long.growth.merge(1-smoothing/4, s.growth)
 	c.recent.merge(1-smoothing, s.cores)
 	c.played += interval
 }
 
-// cores returns the CPU time that a match is expected to need for its ticks.
-func (c *cost) cores() float64 {
+// weight is the factor by which a match with so many players is taken to cost more than a small one.
+func weight(players int) float64 { return max(1, float64(players)/SmallMatch) }
+
+// cores returns the CPU time that a match with so many players is expected to need for its ticks.
+func (c *cost) cores(players int) float64 {
 	cores := max(c.long.cores.value(), c.long.mature.value(), c.recent.value())
 	doubt := max(0, 1-c.played.Seconds()/warmUp.Seconds())
 	if c.estimate != nil && c.played < learnTime {
 		cores = max(cores, c.estimate.Cores)
 	}
-	return min(1, cores*(1+doubt)) // a match has one goroutine
+	return min(1, cores*(1+doubt)*weight(players)) // a match has one goroutine
 }
 
 // players returns how many a match is expected to get.
 func (c *cost) players() int { return int(math.Round(c.long.players.value())) }
 
-// state returns the bytes to which a match's state is expected to grow.
-func (c *cost) state() float64 {
-	switch {
-	case c.final.weight > 0:
-		return max(c.final.value(), c.long.state.value())
-	case c.estimate != nil && c.long.growth.weight == 0:
-		return float64(c.estimate.State) + max(0, c.estimate.Growth)*growthHorizon.Seconds()
+// growth returns the bytes by which a match's state is expected to grow in all.
+func (c *cost) growth() float64 {
+	rate := c.long.growth.value()
+	if c.estimate != nil && c.long.growth.weight == 0 {
+		rate = c.estimate.Growth
 	}
-	return c.long.state.value() + max(0, c.long.growth.value())*growthHorizon.Seconds()
+	bytes := c.final
+	bytes.add(max(0, rate)*growthHorizon.Seconds(), max(0, finalMatches-c.final.weight))
+	return bytes.value()
 }

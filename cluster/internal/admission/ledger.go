@@ -27,14 +27,15 @@ const (
 type Match struct {
 	ID      string
 	Class   Class
-	Seats   int
+	Seats   int  // that are likely to be taken as in other matches of its class
 	Players int  // seats that are taken or reserved
 	Online  int  // connections
+	Playing int  // those that are no spectators
 	InPlay  bool // it is typical of its class: it has players, or needs none
 	Young   bool // its players or its load may be yet to come
 	State   int  // bytes
 
-	Ticks uint64        // since it began to play on this node
+	Ticks uint64        // of its rounds on this node
 	Busy  time.Duration // that those took
 }
 
@@ -44,6 +45,7 @@ type entry struct {
 	measured Match // at the last measurement
 	readings int   // measurements in play
 	cores    float64
+	grown    int // bytes, since its state has settled
 	promised int // players, until a reading shows them
 	until    time.Time
 	seats    int // with which it is counted
@@ -52,11 +54,12 @@ type entry struct {
 
 // total adds up the running matches of a class.
 type total struct {
-	matches, young    int
-	awaited           int // young ones with players
-	seats, online     int // online includes the players who are expected
-	state             int
-	cores, youngCores float64
+	matches, young          int
+	awaited                 int // young ones with players
+	seats, online           int // online includes the players who are expected
+	grown                   int
+	matureCores, youngCores float64 // as measured
+	expected                float64 // cores of the young ones
 }
 
 type class struct {
@@ -100,15 +103,16 @@ func (l *Ledger) count(e *entry, n int) {
 	}
 	c.matches += n
 	c.seats += n * e.seats
-	c.total.state += n * e.State
+	c.grown += n * e.grown
 	if !e.Young {
 		c.online += n * (e.Online + e.seats - e.Players)
-		c.total.cores += float64(n) * e.cores
+		c.matureCores += float64(n) * e.cores
 		return
 	}
 	c.young += n
 	c.awaited += n * min(1, e.seats)
 	c.online += n * max(e.Online, e.seats)
+	c.expected += float64(n) * c.cores(e.seats)
 	c.youngCores += float64(n) * e.cores
 }
 
@@ -129,7 +133,7 @@ func (l *Ledger) Update(now time.Time, matches []Match) {
 		if !e.listed {
 			delete(l.entries, id)
 			if e.readings > settleReadings {
-				l.class(e.Class).final.merge(0.95, mean{float64(e.State), 1})
+				l.class(e.Class).final.merge(1-1.0/finalMatches, mean{float64(e.grown), 1})
 			}
 		}
 		e.listed = false
@@ -165,16 +169,17 @@ func (l *Ledger) Promise(m Match, players int, until time.Time) {
 func (l *Ledger) Estimate(c Class, e Estimate) {
 	if x := l.class(c); !x.known() {
 		x.estimate = &e
+		l.recount()
 	}
 }
 
 // Knows reports whether a class has been measured or estimated.
 func (l *Ledger) Knows(c Class) bool { return l.class(c).known() }
 
-// CoresOf returns the CPU time of a match's ticks, or 0 if it has not been measured.
+// CoresOf returns the Estimate.Cores of a running match, or 0 if it has not been measured.
 func (l *Ledger) CoresOf(match string) float64 {
 	if e := l.entries[match]; e != nil {
-		return e.cores
+		return e.cores / weight(e.Playing)
 	}
 	return 0
 }
@@ -238,13 +243,14 @@ func (e *entry) measure(scale float64, s *sample) {
 		return
 	}
 	e.readings++
+	cores /= weight(e.Playing)
 	s.cores.add(cores, seconds)
 	if !e.Young {
 		s.mature.add(cores, seconds)
 	}
 	s.players.add(float64(e.Players), seconds)
-	s.state.add(float64(e.State), seconds)
 	if e.readings > settleReadings {
+		e.grown += e.State - before.State
 		s.growth.add(float64(e.State-before.State)/seconds, seconds)
 	}
 }

@@ -5,6 +5,9 @@ const (
 	targetShare  = 0.9
 	ceilingShare = 0.97
 
+	// requestShare is the most that is kept from matches for the requests of a crowd, which can be shed.
+	requestShare = 0.2
+
 	// Matches may have minShare of the cores, up to minCores, whatever else keeps those busy: the system shares them out.
 	minShare = 0.25
 	minCores = 0.5
@@ -48,7 +51,7 @@ const (
 // Claim is a match that does not run here yet.
 type Claim struct {
 	Class   Class
-	Seats   int
+	Seats   int // see Match
 	Players int // who have been promised one
 }
 
@@ -75,7 +78,7 @@ func (l *Ledger) demand(n *Node) demand {
 	d := demand{matches: n.Matches}
 	for _, c := range l.classes {
 		d.seats, d.online = d.seats+c.seats, d.online+c.online
-		d.ticks += c.total.cores + max(c.youngCores, float64(c.young)*c.cost.cores())
+		d.ticks += c.matureCores + max(c.youngCores, c.expected)
 	}
 	d.seats = max(d.seats, n.Connections)
 	for _, c := range n.Coming {
@@ -87,13 +90,17 @@ func (l *Ledger) demand(n *Node) demand {
 func (l *Ledger) with(d demand, claim Claim) demand {
 	c := l.class(claim.Class)
 	players := max(claim.Players, min(c.players(), claim.Seats))
-	return demand{d.matches + 1, d.seats + players, d.online + players, d.ticks + c.cost.cores()}
+	return demand{d.matches + 1, d.seats + players, d.online + players, d.ticks + c.cores(players)}
 }
 
 // cores predicts the CPU time of the process, and the part of it that is due to matches.
 func (l *Ledger) cores(n *Node, d demand) (process, matches float64) {
 	perPlayer := l.playerCores()
-	other := l.other + perPlayer*(float64(d.online)-l.connected)
+	other := l.other
+	if n.Copies <= 2*n.Matches { // so that the ticks here say what the standbys can cost
+		other = min(other, 2*l.ticks+maxPlayerCores*float64(n.Connections+n.Matches)+requestShare*n.Cores)
+	}
+	other += perPlayer * (float64(d.online) - l.connected)
 	matches = d.ticks + perPlayer*float64(d.online)
 	if n.Peers > 0 { // nodes fill up alike, so each match here comes with the standby of another
 		other += d.ticks - l.ticks
@@ -172,16 +179,16 @@ func (l *Ledger) CheckStandby(n *Node) Shortage {
 
 // CheckPlayers returns why a running match cannot have so many players.
 func (l *Ledger) CheckPlayers(n *Node, match string, players int) Shortage {
-	more := players
+	more, cores := players, 0.0
 	if e := l.entries[match]; e != nil {
-		more -= e.seats
+		c := l.class(e.Class)
+		more, cores = players-e.seats, c.cores(players)-c.cores(e.seats)
 	}
 	if more <= 0 {
 		return ""
 	}
 	before := l.demand(n)
-	after := before
-	after.seats, after.online = after.seats+more, after.online+more
+	after := demand{before.matches, before.seats + more, before.online + more, before.ticks + cores}
 	switch {
 	case after.seats > n.MaxPlayers:
 		return Players
@@ -195,10 +202,10 @@ func (l *Ledger) CheckPlayers(n *Node, match string, players int) Shortage {
 func (l *Ledger) Growth(n *Node) int {
 	bytes := 0.0
 	for _, c := range l.classes {
-		bytes += max(0, float64(c.matches)*c.cost.state()-float64(c.total.state))
+		bytes += max(0, float64(c.matches)*c.growth()-float64(c.grown))
 	}
 	for _, c := range n.Coming {
-		bytes += l.class(c.Class).cost.state()
+		bytes += l.class(c.Class).growth()
 	}
 	return int(bytes) * (1 + min(1, n.Peers))
 }

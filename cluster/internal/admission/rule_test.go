@@ -66,6 +66,7 @@ func (m *machine) second() {
 		}
 	}
 	m.Matches, m.Copies = len(m.running), len(m.running)*min(1, m.Peers)
+	m.Connections = 2 * m.Matches
 	m.Update(m.now, m.running)
 	m.Measure(m.now, min(m.load, m.Cores), m.foreign)
 }
@@ -168,8 +169,35 @@ func TestGrowthIsForeseen(t *testing.T) {
 		}
 		m.second()
 	}
+	for range 20 * (m.length + 1) {
+		m.admit(10 - m.Matches)
+		m.second()
+	}
 	m.admit(10)
-	if got := m.Growth(&m.Node); got < 590_000 || got > 610_000 {
+	if got := m.Growth(&m.Node); got < 550_000 || got > 610_000 {
 		t.Errorf("%d bytes are expected of ten matches like those that ended with 60,000", got)
+	}
+}
+
+func TestLargeMatchesCountByTheirPlayers(t *testing.T) {
+	m, royale := newMachine(8, 0), Claim{Class: ClassOf("royale", 100, 30), Seats: 100, Players: 100}
+	m.Estimate(royale.Class, Estimate{Cores: 0.003 * SmallMatch})
+	for m.Check(&m.Node, royale, Optional) == "" {
+		m.Coming = append(m.Coming, royale)
+	}
+	if cores := 0.3 * float64(len(m.Coming)); cores > 7 || cores < 3 {
+		t.Errorf("%d matches, which need %.1f of 8 cores", len(m.Coming), cores)
+	}
+}
+
+func TestALargeWorldThatSleepsReservesNothing(t *testing.T) {
+	m := newMachine(1, 0.001)
+	m.admit(100)
+	m.running[0].State, m.ages["0"] = 4<<20, 50
+	for range 20 {
+		m.second()
+	}
+	if got := m.Growth(&m.Node); got != 0 || m.Matches != 99 {
+		t.Errorf("%d bytes for %d matches", got, m.Matches)
 	}
 }

@@ -54,7 +54,7 @@ func (m *Match) askForRoom(i *loop.Info, pending, wanted []Reservation) error {
 	if newcomers == 0 || m.room == nil {
 		return nil
 	}
-	return m.room(m, max(i.Taken, i.Online)+len(pending)+newcomers)
+	return m.room(m, newcomers)
 }
 
 // SeatID returns the id by which the match knows a player. It differs from the given one if the player has a seat, was

@@ -12,8 +12,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/admission"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/memory"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/game"
 )
 
 // This file keeps the node's admission.Ledger, and applies its rule.
@@ -24,8 +24,11 @@ const (
 	reusePerMatch = 50 * time.Microsecond
 
 	// A match counts at least as a typical one for so long after its start, and after it has continued here.
-	startTime    = game.ArrivalSeconds * time.Second
+	startTime    = 30 * time.Second
 	continueTime = 3 * time.Second
+
+	// shortHold is the longest seat hold whose seats count. Few of those that are held for longer are in use at once.
+	shortHold = 5 * time.Minute
 
 	// promiseTime is how long the players of a new match count before their seats are reserved.
 	promiseTime = 10 * time.Second
@@ -60,13 +63,24 @@ func fullError(region string, lacks admission.Shortage) error {
 	return fmt.Errorf("%w%s: %w; try again later, or add a node", admin.ErrFull, region, cause)
 }
 
+// likelySeats returns admission.Match.Seats. How full one world is says little about the next.
+func likelySeats(match string, seats int) int {
+	if names.IsWorld(match) {
+		return min(seats, admission.SmallMatch)
+	}
+	return seats
+}
+
 // reading returns the present state of a match.
 func reading(m *host.Match) admission.Match {
 	i, age := m.Info(), time.Since(m.Began)
-	pending, _ := m.Reservations(i)
+	pending, seats := m.Awaited(), i.Online
+	if m.Config().SeatHold <= shortHold {
+		seats = max(seats, i.Taken)
+	}
 	r := admission.Match{
-		ID: i.ID, Class: admission.ClassOf(i.Game, i.Seats, i.Hz), Seats: i.Seats, State: m.StateSize(),
-		Players: max(i.Taken, i.Online) + len(pending), Online: i.Online,
+		ID: i.ID, Class: admission.ClassOf(i.Game, i.Seats, i.Hz), Seats: likelySeats(i.ID, i.Seats),
+		Players: seats + pending, Online: i.Online, Playing: len(i.Playing), State: m.StateSize(),
 	}
 	r.Ticks, r.Busy = m.Work()
 	r.InPlay = !i.Paused && (i.Online > 0 || i.Entered == 0 && r.Ticks > 0)
@@ -75,7 +89,7 @@ func reading(m *host.Match) admission.Match {
 	} else {
 		r.Young = age < continueTime
 	}
-	r.Young = r.Young || len(pending) > i.Online
+	r.Young = r.Young || pending > i.Online
 	return r
 }
 
@@ -141,20 +155,26 @@ func (s *Scheduler) measureCosts() {
 	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(s.nodeLocked()))
 }
 
-// claimOf fills in the game's defaults.
-func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
+// withDefaults fills in those of the game.
+func (s *Scheduler) withDefaults(in roomRequest) roomRequest {
 	if def, err := s.host.Games().Find(in.Game); err == nil {
 		def = def.WithDefaults()
 		in.Game, in.Seats, in.Hz = def.Name, cmp.Or(in.Seats, def.Seats), cmp.Or(in.Hz, def.Hz)
 	}
-	return admission.Claim{Class: admission.ClassOf(in.Game, in.Seats, in.Hz), Seats: in.Seats, Players: in.Players}
+	return in
+}
+
+func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
+	in = s.withDefaults(in)
+	class := admission.ClassOf(in.Game, in.Seats, in.Hz)
+	return admission.Claim{Class: class, Seats: likelySeats(in.Match, in.Seats), Players: in.Players}
 }
 
 // checkLocked returns why this node cannot take a match. The caller holds making.
 func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
 	n, claim := s.nodeLocked(), s.claimOf(in)
 	if in.Cores > 0 {
-		s.ledger.Estimate(claim.Class, admission.Estimate{Cores: in.Cores, State: in.Bytes})
+		s.ledger.Estimate(claim.Class, admission.Estimate{Cores: in.Cores})
 	}
 	lacks := s.ledger.Check(n, claim, in.priority())
 	if lacks == admission.Unmeasured && !in.Trial {
@@ -176,18 +196,14 @@ func (s *Scheduler) hasCPUForStandby() bool {
 // Admit lets a match be created or woken here. Unless room is kept for it, there must be room now. Call done once it
 // runs or has failed. Errors are admin.ErrFull and admin.ErrUnreachable; after those, no room is kept any more.
 func (s *Scheduler) Admit(ctx context.Context, c Claim) (done func(), err error) {
-	var lacks admission.Shortage
 	in := c.request(Rules{Game: c.Spec.Game})
-	s.making.Lock()
-	r, held := s.reserved[c.Match]
-	if !held {
-		r.Claim, lacks = s.claimOf(in), s.checkLocked(in)
+	in.Trial = true
+	lacks := s.takeRoom(in)
+	if lacks == admission.Unmeasured {
+		_, _ = s.handleTrial(ctx, "", c.Spec) // the start reports an unknown game
+		in.Trial = false
+		lacks = s.takeRoom(in)
 	}
-	if lacks == "" {
-		r.admitted = true
-		s.reserved[c.Match] = r
-	}
-	s.making.Unlock()
 	if lacks != "" {
 		return nil, fullError(s.cfg.Region, lacks)
 	}
@@ -205,9 +221,25 @@ func (s *Scheduler) Admit(ctx context.Context, c Claim) (done func(), err error)
 	return nil, peers.Unavailable("timed out waiting for other matches to start")
 }
 
+// takeRoom keeps room for a match until unreserve.
+func (s *Scheduler) takeRoom(in roomRequest) (lacks admission.Shortage) {
+	s.making.Lock()
+	defer s.making.Unlock()
+	r, held := s.reserved[in.Match]
+	if !held {
+		r.Claim, lacks = s.claimOf(in), s.checkLocked(in)
+	}
+	if lacks == "" {
+		r.admitted = true
+		s.reserved[in.Match] = r
+	}
+	return lacks
+}
+
 // AdmitPlayers is host.Config.Room.
-func (s *Scheduler) AdmitPlayers(m *host.Match, players int) error {
+func (s *Scheduler) AdmitPlayers(m *host.Match, newcomers int) error {
 	r := reading(m)
+	players := r.Players + newcomers
 	s.making.Lock()
 	defer s.making.Unlock()
 	if lacks := s.ledger.CheckPlayers(s.nodeLocked(), r.ID, players); lacks != "" {

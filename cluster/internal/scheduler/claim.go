@@ -46,6 +46,7 @@ func WakeError(err error) error {
 // reservation is room that is kept for a match.
 type reservation struct {
 	admission.Claim
+	size     int // seats
 	until    time.Time
 	admitted bool // it is being started, however long that takes
 }

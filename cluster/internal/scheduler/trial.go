@@ -18,6 +18,9 @@ import (
 const (
 	trialMethod = "trial"
 	trialTime   = 4 * time.Second // with the game's New
+
+	// untriedCores is the estimate for a game that does not play with the players of a trial, as for lack of a lineup.
+	untriedCores = 1.0 / 32
 )
 
 // handleTrial returns when the cost of a match has been estimated.
@@ -65,7 +68,10 @@ func try(cfg loop.Config) (admission.Estimate, bool) {
 	if errors.Is(err, sandbox.ErrStuck) {
 		return admission.Estimate{Cores: 1}, true
 	}
-	return admission.Estimate(cost), err == nil
+	if cost == (loop.Cost{}) {
+		cost.Cores = untriedCores
+	}
+	return admission.Estimate{Cores: cost.Cores, Growth: cost.Growth}, err == nil
 }
 
 // callRoom is a call of ask. If the node has to know the cost of the match first, it asks again after a trial.

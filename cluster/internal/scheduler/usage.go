@@ -47,7 +47,7 @@ func (s *Scheduler) usageLocked() usage {
 		u.add(matches, seats)
 	}
 	for _, r := range s.reserved {
-		u.add(1, r.Seats)
+		u.add(1, r.size)
 	}
 	return u
 }

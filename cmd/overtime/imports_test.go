@@ -204,7 +204,7 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers",
-		"cluster/internal/results", "cluster/internal/routing", "game/journal", "game/loop",
+		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler", "game/journal", "game/loop",
 	}, not: []string{"net"}},
 	"cluster/internal/durable/rows": {own: []string{
 		"cluster/internal/memory",
@@ -324,7 +324,7 @@ var rules = map[string]rule{
 		"cluster/internal/memory",
 		"cluster/admin", "cluster/internal/disk", "cluster/internal/durable", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/identity", "cluster/internal/listener",
-		"cluster/internal/lobby/controller", "cluster/internal/locator", "cluster/internal/outbox", "cluster/internal/httpapi",
+		"cluster/internal/lobby/controller", "cluster/internal/locator", "cluster/internal/outbox",
 		"cluster/internal/peers", "cluster/internal/playerapi", "cluster/internal/progress",
 		"cluster/internal/progress/database",
 		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
@@ -336,7 +336,7 @@ var rules = map[string]rule{
 	"cluster": {own: []string{
 		"cluster/internal/upgrade",
 		"cluster/internal/memory",
-		"cluster/internal/inside",
+		"cluster/internal/inside", "cluster/internal/httpapi",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
 		"cluster/internal/backoff",

@@ -159,8 +159,8 @@ func (m *Matcher) Inherit(now time.Time, last LineStatus) {
 	}
 }
 
-// Wait takes a node's report, and returns the player's one place. It is nil if they have stopped waiting, the place that
-// they name has been used, or the line is full.
+// Wait takes a node's report, and returns the player's one place. It is nil if they have stopped waiting, the place
+// that they name has been used, or the line is full.
 func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 	l := &m.line
 	w := l.players[in.Player]

@@ -31,7 +31,7 @@ func postWaitable[In any](f func(*http.Request, In) (Place, error)) func(*http.R
 
 // problemMembers are those that the player API adds to a problem document.
 type problemMembers struct {
-	Line *placeInLine `json:"line,omitempty" doc:"with the type full: the caller waits, and repeats the request at once"`
+	Line *placeInLine `json:"line,omitempty" doc:"with the type full: repeat the request at once to wait on"`
 }
 
 type placeInLine struct {

@@ -38,7 +38,8 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
-	return a.inLine(r, g, controller.SeatNeed(def.Name, regions), func(access lobby.Access, called bool) (Place, error) {
+	need := controller.SeatNeed(def.Name, regions)
+	return a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
 		in := controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Regions: regions}
 		if called {
 			in.Turn = &access
@@ -71,7 +72,8 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.
-func (a *API) runningSeat(ctx context.Context, in controller.SeatRequest) (match string, rec directory.Record, err error) {
+func (a *API) runningSeat(ctx context.Context, in controller.SeatRequest) (
+	match string, rec directory.Record, err error) {
 	for end := time.Now().Add(seatTime); ; {
 		if match, err = a.findSeat(ctx, in); err != nil {
 			return match, rec, err

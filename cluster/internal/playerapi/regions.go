@@ -60,7 +60,8 @@ func (a *API) spelling(name string, in location) string {
 	}
 	chosen := len(in.Latency) == 1 && !in.CanMeasure
 	if chosen && !slices.Contains(a.peers.LostRegions(), name) && a.strays.note(name) {
-		a.log.Warn("a player has chosen a region that no node has, and plays elsewhere", "region", name, "regions", known)
+		a.log.Warn("a player has chosen a region that no node has, and plays elsewhere",
+			"region", name, "regions", known)
 	}
 	return name
 }

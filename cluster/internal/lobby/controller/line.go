@@ -174,7 +174,7 @@ func (t *term) release(room lobby.Room) { t.c.scheduler.Release(room.Node, room.
 // lineNews is what the leader tells all nodes while there is a line.
 type lineNews struct {
 	lobby.LineStatus
-	Hurry   bool `json:"hurry,omitempty"`   // a turn has not found its player, who may be in the next batch of some node
+	Hurry   bool `json:"hurry,omitempty"`   // a turn has not found its player, who may be in some node's next batch
 	Relayed bool `json:"relayed,omitempty"` // it is only for a node that has never heard from a leader
 
 	heard time.Time

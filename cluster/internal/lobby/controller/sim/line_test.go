@@ -263,7 +263,8 @@ func TestSimLineOfOneRegion(t *testing.T) {
 				w.Fail("a room in %s: %+v", region, got)
 			}
 		}
-		if text := fmt.Sprint(c.problems()); strings.Count(text, "asia are full") != 1 || !strings.Contains(text, "asai") {
+		text := fmt.Sprint(c.problems())
+		if strings.Count(text, "asia are full") != 1 || !strings.Contains(text, "asai") {
 			w.Fail("problems: %s", text)
 		}
 		c.end(match)

@@ -14,8 +14,8 @@ import (
 const (
 	collectEvery = 250 * time.Millisecond
 	saveEvery    = 10 * time.Second // while a player is connected
-	roundWriters = 4                // matches whose rounds are delivered at once
-	saveWriters  = 3                // and whose saves are
+	roundWriters = 4                // connections for rounds; see Store.Width
+	saveWriters  = 3                // and for saves
 )
 
 // Store takes the rounds and saves of matches; see package progress.
@@ -30,6 +30,8 @@ type Store interface {
 	Write(ctx context.Context, m *host.Match, c loop.Call) error
 	// Down reports whether the database is known to be unreachable.
 	Down() bool
+	// Width returns how many matches should deliver at once for each connection, so that their writes form batches.
+	Width() int
 }
 
 // Start starts to deliver rounds and saves of the matches that all returns, until the node ends. They are collected
@@ -37,8 +39,8 @@ type Store interface {
 // behind saves when the database is far away.
 func (d *Dispatcher) Start(all func() []*host.Match) {
 	if d.cfg.Store != nil {
-		d.cfg.Peers.Go(func() { d.collect(all, roundWriters, roundsDue) })
-		d.cfg.Peers.Go(func() { d.collect(all, saveWriters, d.savesDue) })
+		d.cfg.Peers.Go(func() { d.collect(all, roundWriters*d.cfg.Store.Width(), roundsDue) })
+		d.cfg.Peers.Go(func() { d.collect(all, saveWriters*d.cfg.Store.Width(), d.savesDue) })
 	}
 }
 

@@ -32,6 +32,9 @@ func (s *Service) Outbox() Outbox { return Outbox{s.Saves, s} }
 // Down reports whether the database is known to be unreachable.
 func (o Outbox) Down() bool { return o.progress.DB.Down() }
 
+// Width is that of database.DB.
+func (o Outbox) Width() int { return o.progress.DB.Width() }
+
 // storeKey returns the key under which the store has the effect of a call.
 func storeKey(m *host.Match, c loop.Call) string {
 	tick := c.Tick        // a restored match may repeat a number

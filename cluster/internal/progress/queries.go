@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
@@ -20,7 +21,7 @@ func (s *Service) Profile(ctx context.Context, player string) (p store.Profile, 
 // Skill returns a player's rating in a queue. During an outage it is that of a new player, so that queues keep working.
 func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 	skill := store.NewRating.Mu
-	_ = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+	_ = s.DB.Read(database.Batched(ctx), func(ctx context.Context) (err error) {
 		skill, err = s.DB.Store.Skill(ctx, queue, s.players.Owner(player))
 		return err
 	})
@@ -32,7 +33,7 @@ func (s *Service) RatingChanges(ctx context.Context, match, player string) (list
 	if err := s.players.Load(ctx, player); err != nil {
 		return nil, err
 	}
-	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+	err = s.DB.Read(database.Batched(ctx), func(ctx context.Context) (err error) {
 		list, err = s.DB.Store.RatingChanges(ctx, match, s.players.IDs(player))
 		return err
 	})

@@ -6,13 +6,18 @@ import (
 	"slices"
 )
 
-// maxRank is how far the rank of a single player is counted; the cost grows with it.
-const maxRank = 10_000
-
 // Board is a leaderboard and its order.
 type Board struct {
 	Name          string
 	LowerIsBetter bool
+}
+
+// abovePoints returns points that are better than those of any entry.
+func (b Board) abovePoints() int64 {
+	if b.LowerIsBetter {
+		return -MaxPoints - 1
+	}
+	return MaxPoints + 1
 }
 
 // Entry is a line of a board. Of two players with equal points, the one who reached them first is ahead.
@@ -51,12 +56,13 @@ const (
 	selectLines = `SELECT s.player, COALESCE((SELECT name FROM overtime_players WHERE id = s.player
 		AND private_name <= s.private), ''),
 		s.points, s.rounds, s.reached, s.private` + scoresOfBoard
+	selectKeys = `SELECT s.player, '', s.points, 0, s.reached, 1` + scoresOfBoard // only what the index has
 )
 
-func (c *conn) lines(condition string, args ...any) (list []line) {
+func (c *conn) lines(query string, args ...any) (list []line) {
 	var x line
 	var private int64
-	c.each(selectLines+condition, args, []any{&x.Player, &x.Name, &x.Points, &x.Rounds, &x.reached, &private}, func() {
+	c.each(query, args, []any{&x.Player, &x.Name, &x.Points, &x.Rounds, &x.reached, &private}, func() {
 		x.Private = private != 0 || !IsPublicID(x.Player)
 		list = append(list, x)
 	})
@@ -64,21 +70,21 @@ func (c *conn) lines(condition string, args ...any) (list []line) {
 }
 
 // ties returns up to n lines that have the points of a line, and are behind or ahead of it, the nearest first.
-func (c *conn) ties(b Board, from line, ahead bool, n int) []line {
+func (c *conn) ties(selection string, b Board, from line, ahead bool, n int) []line {
 	condition := laterTies
 	if ahead {
 		condition = earlierTies
 	}
-	return c.lines(condition, b.Name, n, from.Points, from.reached, from.Player)
+	return c.lines(selection+condition, b.Name, n, from.Points, from.reached, from.Player)
 }
 
 // beyond returns up to n lines with worse points, or with ahead better ones, the nearest first.
-func (c *conn) beyond(b Board, points int64, ahead bool, n int) []line {
+func (c *conn) beyond(selection string, b Board, points int64, ahead bool, n int) []line {
 	condition := lowerPoints
 	if ahead != b.LowerIsBetter {
 		condition = higherPoints
 	}
-	list := c.lines(condition, b.Name, n, points)
+	list := c.lines(selection+condition, b.Name, n, points)
 	if !b.LowerIsBetter {
 		return list
 	}
@@ -93,7 +99,7 @@ func (c *conn) beyond(b Board, points int64, ahead bool, n int) []line {
 			if ahead {
 				edge.reached = MaxPoints
 			}
-			return append(list[:start], c.ties(b, edge, ahead, n-start)...)
+			return append(list[:start], c.ties(selection, b, edge, ahead, n-start)...)
 		}
 	}
 	return list
@@ -101,9 +107,9 @@ func (c *conn) beyond(b Board, points int64, ahead bool, n int) []line {
 
 // walk returns up to n lines behind or ahead of a line, the nearest first.
 func (c *conn) walk(b Board, from line, ahead bool, n int) []line {
-	list := c.ties(b, from, ahead, n)
+	list := c.ties(selectLines, b, from, ahead, n)
 	if len(list) < n {
-		list = append(list, c.beyond(b, from.Points, ahead, n-len(list))...)
+		list = append(list, c.beyond(selectLines, b, from.Points, ahead, n-len(list))...)
 	}
 	return list
 }
@@ -127,11 +133,9 @@ func (c *conn) page(b Board, list []line, first, limit int) (entries []Entry, ne
 // least 1. The error for a malformed cursor is ErrCursor.
 func (s *Store) Board(ctx context.Context, b Board, after string, limit int) (entries []Entry, next string, err error) {
 	if after == "" {
-		top := int64(MaxPoints + 1)
-		if b.LowerIsBetter {
-			top = -top
-		}
-		err = s.view(ctx, func(c *conn) { entries, next = c.page(b, c.beyond(b, top, false, limit+1), 1, limit) })
+		err = s.view(ctx, func(c *conn) {
+			entries, next = c.page(b, c.beyond(selectLines, b, b.abovePoints(), false, limit+1), 1, limit)
+		})
 		return entries, next, err
 	}
 	at, err := parseCursor(after)
@@ -153,7 +157,7 @@ func (s *Store) Board(ctx context.Context, b Board, after string, limit int) (en
 func (s *Store) Around(ctx context.Context, b Board, player string, limit int) (
 	entries []Entry, next string, own *Entry, err error) {
 	err = s.view(ctx, func(c *conn) {
-		x, found := c.ranked(b, player)
+		x, found := s.ranked(c, b, player)
 		if !found {
 			return
 		}
@@ -177,32 +181,9 @@ func (s *Store) Around(ctx context.Context, b Board, player string, limit int) (
 // Entry returns a player's line of a board, or nil.
 func (s *Store) Entry(ctx context.Context, b Board, player string) (entry *Entry, err error) {
 	err = s.view(ctx, func(c *conn) {
-		if x, found := c.ranked(b, player); found {
+		if x, found := s.ranked(c, b, player); found {
 			entry = &x.Entry
 		}
 	})
 	return entry, err
-}
-
-func countAhead(b Board) string {
-	better := higherPoints
-	if b.LowerIsBetter {
-		better = lowerPoints
-	}
-	return `SELECT COUNT(*) FROM (SELECT 1 FROM (SELECT 1` + scoresOfBoard + earlierTies + `) ties
-		UNION ALL SELECT 1 FROM (SELECT 1` + scoresOfBoard + better + `) better LIMIT $2) ahead`
-}
-
-// ranked returns a player's line with its rank.
-func (c *conn) ranked(b Board, player string) (x line, found bool) {
-	list := c.lines(` AND s.player = $2`, b.Name, player)
-	if len(list) == 0 {
-		return x, false
-	}
-	x = list[0]
-	var ahead int
-	if c.row(countAhead(b), []any{b.Name, maxRank, x.Points, x.reached, player}, &ahead); ahead < maxRank {
-		x.Rank = ahead + 1
-	}
-	return x, true
 }

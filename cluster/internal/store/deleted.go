@@ -118,41 +118,8 @@ func (c *conn) noteReturn(v Visit, deleted int64) {
 // ErrDeleted is the error of Enter and Hold for a transferred player who has been deleted.
 var ErrDeleted = errors.New("the player has been deleted")
 
-// updateWithoutDeleted runs write and the insertions that it returns in a transaction, with a result from which deleted
-// players are left out. It looks for them when write has locked the players' rows, and starts over if there are any.
-// The result counts in any case for those whom write returns as active.
-func (s *Store) updateWithoutDeleted(ctx context.Context, r *Result,
-	write func(*conn, *Result) (writes []insertion, active []string)) error {
-	var standIns []string
-	for {
-		var deleted []string
-		err := s.update(ctx, func(c *conn) {
-			writes, active := write(c, r)
-			for _, w := range writes {
-				c.insert(w.head, w.rows, w.tail)
-			}
-			counts := func(id string) bool { return slices.Contains(active, id) }
-			if deleted = slices.DeleteFunc(c.deletedPlayers(r), counts); len(deleted) > 0 {
-				c.fail(ErrDeleted)
-			}
-			for _, id := range standIns {
-				c.deleteRows(id)
-			}
-		})
-		if !errors.Is(err, ErrDeleted) {
-			return err
-		}
-		r = r.clone()
-		for _, id := range deleted {
-			standIn := fmt.Sprintf("%s %d %d", r.Match, r.Round, len(standIns)) // no player's id has a space
-			r.replace(id, standIn)
-			standIns = append(standIns, standIn)
-		}
-	}
-}
-
-// deletedPlayers returns those for whom a result does not count.
-func (c *conn) deletedPlayers(r *Result) (deleted []string) {
+// queueDeleted finds those for whom a result does not count. It must follow the locks of their rows.
+func (c *conn) queueDeleted(r *Result, deleted *[]string) {
 	byHash := map[string]string{}
 	for _, id := range r.players() {
 		byHash[hash([]byte(*id))] = *id
@@ -163,11 +130,11 @@ func (c *conn) deletedPlayers(r *Result) (deleted []string) {
 	for hashes := range slices.Chunk(slices.Collect(maps.Keys(byHash)), insertBatch) {
 		var found string
 		args := append([]any{r.Match, r.Round}, values(hashes)...)
-		c.each(`SELECT hash FROM overtime_deleted d WHERE match_id = '' AND hash IN (`+parameters(3, len(hashes))+`)
+		c.queueEach(`SELECT hash FROM overtime_deleted d WHERE match_id = ''
+			AND hash IN (`+parameters(3, len(hashes))+`)
 			AND NOT EXISTS (SELECT 1 FROM overtime_deleted WHERE hash = d.hash AND match_id = $1 AND round <= $2)`,
-			args, []any{&found}, func() { deleted = append(deleted, byHash[found]) })
+			args, []any{&found}, func() { *deleted = append(*deleted, byHash[found]) })
 	}
-	return deleted
 }
 
 // players returns every place in which a result has a player's id, except Names, Aliases and Absent.

@@ -16,7 +16,7 @@ func (e HeldError) Error() string { return "the save is held by world " + e.Matc
 
 // Hold is Enter for a world. The new lease is current at once, and all others end for good.
 func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
-	err = s.update(ctx, func(c *conn) {
+	err = s.updatePlayers(ctx, []string{x.Player}, func(c *conn) {
 		e := c.admit(x)
 		if c.err != nil {
 			return

@@ -47,16 +47,15 @@ type pgxRows interface {
 	Close()
 }
 
-// pipeline runs requests in order, in one round trip. The server skips those after the first that fails. It returns the
-// number of rows that the last one changed.
-func (c *pgxConn) pipeline(ctx context.Context, list []request) (changed int64, err error) {
+// pipeline runs requests in order, in one round trip. The server skips those after the first that fails.
+func (c *pgxConn) pipeline(ctx context.Context, list []request) (err error) {
 	batch := reflect.New(c.sendBatch.Type().In(1).Elem())
 	queue := batch.MethodByName("Queue")
 	for _, r := range list {
 		args := make([]any, len(r.args))
 		for i, arg := range r.args { // as package sql does
 			if args[i], err = driver.DefaultParameterConverter.ConvertValue(arg); err != nil {
-				return 0, err
+				return err
 			}
 		}
 		queue.CallSlice([]reflect.Value{reflect.ValueOf(r.query), reflect.ValueOf(args)})
@@ -68,9 +67,12 @@ func (c *pgxConn) pipeline(ctx context.Context, list []request) (changed int64, 
 		rows := result.Interface().(pgxRows)
 		err = list[i].read(rows)
 		if rows.Close(); err == nil {
+			err = rows.Err()
+		}
+		if changed := list[i].changed; changed != nil {
 			tag := result.MethodByName("CommandTag").Call(nil)[0]
-			changed, err = tag.Interface().(interface{ RowsAffected() int64 }).RowsAffected(), rows.Err()
+			*changed = tag.Interface().(interface{ RowsAffected() int64 }).RowsAffected()
 		}
 	}
-	return changed, cmp.Or(err, results.Interface().(io.Closer).Close())
+	return cmp.Or(err, results.Interface().(io.Closer).Close())
 }

@@ -55,29 +55,69 @@ type Team struct {
 // ErrRepeat says that a result has been written before.
 var ErrRepeat = errors.New("the result is already stored")
 
-// Apply writes a result in one transaction, or returns ErrRepeat.
+// Apply writes a result in one transaction, or returns ErrRepeat. If it finds deleted players, it starts over without
+// them.
 func (s *Store) Apply(ctx context.Context, r *Result) error {
-	return s.updateWithoutDeleted(ctx, r, func(c *conn, r *Result) ([]insertion, []string) {
-		const claim = `INSERT INTO overtime_applied (match_id, round, applied) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`
-		if c.exec(claim, r.Match, r.Round, now()) == 0 {
-			c.fail(ErrRepeat)
-			return nil, nil
-		}
-		names := map[string]string{}
-		for _, x := range r.Scores {
-			names[x.Player] = r.Names[x.Player]
-		}
-		for _, team := range r.Teams {
-			for _, id := range team.Players {
-				names[id] = r.Names[id]
+	var standIns []string
+	for {
+		var deleted []string
+		err := s.updatePlayers(ctx, slices.Collect(maps.Keys(r.written())), func(c *conn) {
+			deleted = c.apply(r)
+			for _, id := range standIns {
+				c.deleteRows(id)
 			}
+		})
+		if !errors.Is(err, ErrDeleted) {
+			return err
 		}
-		owners := c.lockFor(names, r.Private)
-		ratings, rated := c.ratingWrites(r, owners)
-		// An absent player has entered no match. If they were deleted, their rating shows that they have played since.
-		active := slices.DeleteFunc(slices.Clone(r.Absent), func(id string) bool { return !rated[owners[id]] })
-		return append(r.scoreWrites(owners), ratings...), active
-	})
+		r = r.clone()
+		for _, id := range deleted {
+			standIn := fmt.Sprintf("%s %d %d", r.Match, r.Round, len(standIns)) // no player's id has a space
+			r.replace(id, standIn)
+			standIns = append(standIns, standIn)
+		}
+	}
+}
+
+// written returns the names of the players whose rows a result changes, by id.
+func (r *Result) written() map[string]string {
+	names := map[string]string{}
+	for _, x := range r.Scores {
+		names[x.Player] = r.Names[x.Player]
+	}
+	for _, team := range r.Teams {
+		for _, id := range team.Players {
+			names[id] = r.Names[id]
+		}
+	}
+	return names
+}
+
+// apply reads what a result needs, usually in one round trip, and queues its writes. If it does not count for some
+// players, apply returns them and fails with ErrDeleted.
+func (c *conn) apply(r *Result) (deleted []string) {
+	claimed := 0
+	c.queueRow(insertApplied+` VALUES ($1, $2, $3) ON CONFLICT DO NOTHING RETURNING 1`,
+		[]any{r.Match, r.Round, now()}, &claimed)
+	owners := c.queueLock(r.written(), r.Private)
+	if !c.optimistic { // or else the flush fails if one of them has another owner
+		c.flush()
+	}
+	c.queueDeleted(r, &deleted)
+	ratings, rated := c.ratingWrites(r, owners)
+	c.flush()
+	if claimed == 0 {
+		c.fail(ErrRepeat)
+	}
+	// An absent player has entered no match. If they were deleted, their rating shows that they have played since.
+	active := func(id string) bool { return slices.Contains(r.Absent, id) && rated[owners[id]] }
+	if deleted = slices.DeleteFunc(deleted, active); len(deleted) > 0 {
+		c.fail(ErrDeleted)
+	}
+	for _, w := range append(r.scoreWrites(owners), ratings...) {
+		c.insert(w.head, w.rows, w.tail)
+	}
+	return deleted
 }
 
 // ScoreKey returns what stands for an idempotency key in the database.
@@ -174,8 +214,8 @@ func (c *conn) queueLock(names map[string]string, private bool) (owners map[stri
 				return
 			}
 			owners[id] = to
-			if _, locked := all[to]; !locked && c.optimistic {
-				c.fail(errMoved) // locking the account now would break the order of ids
+			if c.optimistic {
+				c.fail(errMoved) // queued reads have the wrong id, and locking the account now would break the order
 			}
 		})
 	}

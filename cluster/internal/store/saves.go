@@ -293,7 +293,7 @@ func (c *conn) admit(x Entrant) (e entry) {
 // Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save. The
 // error is a HeldError while a world holds the save, and ErrDeleted.
 func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
-	err = s.update(ctx, func(c *conn) {
+	err = s.updatePlayers(ctx, []string{x.Player}, func(c *conn) {
 		e := c.admit(x)
 		if c.err != nil {
 			return
@@ -362,7 +362,7 @@ func (c *conn) touchOwner(player string) (owner string) {
 // Seat makes an offered lease the current one, because its match has seated the player. It does nothing if a later
 // offer has been taken. The error is ErrForfeited if the match has read the save before a payment.
 func (s *Store) Seat(ctx context.Context, player, game string, lease int64) error {
-	return s.update(ctx, func(c *conn) {
+	return s.updatePlayers(ctx, []string{player}, func(c *conn) {
 		taken := c.take(c.touchSave(player, game), lease, "")
 		if !taken && c.row(selectForfeited, []any{player, game, lease}, new(int)) {
 			c.fail(ErrForfeited)
@@ -434,7 +434,7 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 		return r, err
 	}
 	var movesFirst bool
-	err = s.update(ctx, func(c *conn) {
+	err = s.updatePlayers(ctx, []string{x.Player}, func(c *conn) {
 		row := c.touchSave(x.Player, x.Game)
 		if movesFirst = len(x.Accounts) > 0 && row.misses(x.Lease); movesFirst {
 			return
@@ -455,9 +455,9 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 	return r, err
 }
 
-// saveAtOnce is the usual case of Save in one round trip: the lease is the current one and stays so, and no grant is
-// affected. PostgreSQL checks the conditions again on a row that has changed while the statement waited for the
-// player's lock.
+// saveAtOnce is the usual case of Save in one round trip: the lease is the current one and stays so, no grant is
+// affected, and nobody has the player's lock. PostgreSQL checks the conditions again on a row that has changed since
+// the statement began.
 func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) {
 	if s.driver != postgres || x.Release || x.Payment.Tick != 0 {
 		return r, nil
@@ -469,10 +469,11 @@ func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) 
 			AND id = ANY(CAST(string_to_array($7, ' ') AS BIGINT[])))`
 		args = append(args, len(x.Receipts), x.Receipts.text())
 	}
-	err = s.view(ctx, func(c *conn) {
+	write := func(c *conn) {
 		set, args := c.layout().setSave(args, x.stored())
 		c.holdSchema()
-		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $5 WHERE id = $1 AND moved_to = '' AND EXISTS (
+		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $5 WHERE id = (
+				SELECT id FROM overtime_players WHERE id = $1 AND moved_to = '' FOR UPDATE SKIP LOCKED) AND EXISTS (
 				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND rival < $3)`+settled+`
 				RETURNING id),
 			s AS (UPDATE overtime_saves SET version = $4, `+set+`
@@ -481,7 +482,8 @@ func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) 
 			SELECT * FROM s UNION ALL
 			SELECT false FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND version >= $4`,
 			args, &written)
-	})
+	}
+	err = share(ctx, operation{sharing: statements, f: write}, s.autocommit)
 	if sqlState(err) == serializationFailure { // the database's default isolation level is a stricter one
 		return Receipt{}, nil
 	}

@@ -206,14 +206,14 @@ func (s *session) QueryContext(ctx context.Context, query string, args []driver.
 }
 
 // pipeline is that of pgxConn, which finds a prepared statement by its text.
-func (s *session) pipeline(ctx context.Context, list []request) (changed int64, err error) {
+func (s *session) pipeline(ctx context.Context, list []request) error {
 	for _, r := range list {
 		if _, err := s.prepared(ctx, r.query, len(r.args)); err != nil {
-			return 0, err
+			return err
 		}
 	}
 	began := time.Now()
-	changed, err = s.pg.pipeline(ctx, list)
+	err := s.pg.pipeline(ctx, list)
 	s.near = s.near || err == nil && time.Since(began) < nearby
-	return changed, err
+	return err
 }

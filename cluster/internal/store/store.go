@@ -2,7 +2,7 @@
 // serves SQLite and PostgreSQL. The program links the drivers; this package imports only database/sql.
 //
 // Every transaction that changes a player's rows first locks their row in the table players, in the order of ids. That
-// serializes writers without deadlocks.
+// serializes writers without deadlocks. A batch cannot keep that order, so it does not wait for locks; see batch.go.
 package store
 
 import (
@@ -50,9 +50,11 @@ type Store struct {
 	file      os.FileInfo  // of SQLite, when it was opened
 	version   atomic.Int64 // see Schema
 	confirmed atomic.Bool  // see Confirmed
+	wrapped   atomic.Bool  // something hides the driver of PostgreSQL
 	roundTrip atomic.Int64 // nanoseconds
 	leases    leaseSource  // locks itself
 	receipts  receiptLog   // likewise
+	ranks     rankCache    // likewise
 }
 
 // HasSQLite reports whether the program links the driver for SQLite.
@@ -154,8 +156,10 @@ type conn struct {
 	postgres bool
 	pipes    bool // the driver can send several statements at once
 	logged   *receiptLog
-	queued   []request // only with pipes; at most maxQueued
+	queued   []request // only with pipes; at most maxQueued for each operation
 	err      error
+
+	shared func([]request) error // runs the statements of an operation in a batch, which has no db
 
 	schema     int  // the version that statements are written for
 	unchecked  bool // a checkSchema has yet to pass
@@ -179,6 +183,7 @@ type request struct {
 	query      string
 	args, dest []any
 	f          func()
+	changed    *int64 // if set, a pipeline stores the number of rows that it has changed
 }
 
 // rowReader is what the rows of package sql and of pgx have in common.
@@ -205,16 +210,18 @@ func (c *conn) do(r request) (changed int64) {
 		return 0
 	}
 	var err error
+	if r.changed == nil {
+		r.changed = &changed
+	}
 	switch {
+	case c.shared != nil:
+		err = c.shared(append(list, r))
 	case len(list) > 0:
-		err = c.db.Raw(func(s any) (err error) {
-			changed, err = s.(*session).pipeline(c.ctx, append(list, r))
-			return err
-		})
+		err = c.db.Raw(func(s any) error { return s.(*session).pipeline(c.ctx, append(list, r)) })
 	case r.f == nil:
 		var result sql.Result
 		if result, err = c.db.ExecContext(c.ctx, r.query, r.args...); err == nil {
-			changed, err = result.RowsAffected()
+			*r.changed, err = result.RowsAffected()
 		}
 	default:
 		var rows *sql.Rows
@@ -235,7 +242,7 @@ func (c *conn) do(r request) (changed int64) {
 // queueEach is each for a query whose rows are not needed before the next flush, or the next statement that is not
 // queued. f must not run statements.
 func (c *conn) queueEach(query string, args, dest []any, f func()) {
-	if r := (request{query, args, dest, f}); c.pipes && len(c.queued) < maxQueued {
+	if r := (request{query: query, args: args, dest: dest, f: f}); c.pipes && len(c.queued) < maxQueued {
 		c.queued = append(c.queued, r)
 	} else {
 		c.do(r)
@@ -278,7 +285,9 @@ func (c *conn) mustChange(query string, args ...any) {
 }
 
 // each scans every row of a query into dest, and then calls f.
-func (c *conn) each(query string, args, dest []any, f func()) { c.do(request{query, args, dest, f}) }
+func (c *conn) each(query string, args, dest []any, f func()) {
+	c.do(request{query: query, args: args, dest: dest, f: f})
+}
 
 // row scans the only row of a query, and reports whether there was one.
 func (c *conn) row(query string, args []any, dest ...any) (found bool) {
@@ -323,8 +332,12 @@ func parameters(first, count int) string {
 	return strings.Join(list, ",")
 }
 
-// view runs queries outside a transaction.
-func (s *Store) view(ctx context.Context, f func(*conn)) error { return s.use(ctx, s.read, f) }
+// view runs queries that only read, outside a transaction.
+func (s *Store) view(ctx context.Context, f func(*conn)) error {
+	return share(ctx, operation{sharing: reads, f: f}, func(ctx context.Context, f func(*conn)) error {
+		return s.use(ctx, s.read, f)
+	})
+}
 
 // autocommit runs statements that write outside a transaction.
 func (s *Store) autocommit(ctx context.Context, f func(*conn)) error { return s.use(ctx, s.write, f) }
@@ -345,6 +358,12 @@ func (s *Store) update(ctx context.Context, f func(*conn)) error {
 	})
 }
 
+// updatePlayers is update for a transaction that can be part of a batch. It must be idempotent, and lock no players
+// but the given ones and their owners. f may also run again after it has succeeded.
+func (s *Store) updatePlayers(ctx context.Context, players []string, f func(*conn)) error {
+	return share(ctx, operation{sharing: transactions, players: players, f: f}, s.update)
+}
+
 // use is run with a connection that knows its schema. If a checkSchema of f finds another, f runs again.
 func (s *Store) use(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 	return s.run(ctx, pool, func(c *conn) {
@@ -358,6 +377,9 @@ func (s *Store) use(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 
 // run gives f a connection, and returns its first error.
 func (s *Store) run(ctx context.Context, pool *sql.DB, f func(*conn)) error {
+	if ctx.Value(batchKey{}) != nil {
+		return ErrAlone
+	}
 	db, err := pool.Conn(ctx)
 	if err != nil {
 		return err
@@ -366,6 +388,7 @@ func (s *Store) run(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 	c := &conn{ctx: ctx, db: db, postgres: s.driver == postgres, logged: &s.receipts}
 	if c.postgres {
 		c.fail(db.Raw(func(opened any) error { _, c.pipes = opened.(*session); return nil }))
+		s.wrapped.Store(!c.pipes)
 	}
 	f(c)
 	if c.flush(); errors.Is(c.err, errReadOnly) || sqlState(c.err) == readOnlyTransaction {
@@ -387,6 +410,9 @@ var beginWrite = map[string]string{
 // transact runs f between the statements of begin and a commit, or a rollback if it fails. begin shares the first round
 // trip of f, and the commit that of the writes which f leaves queued.
 func (c *conn) transact(begin string, f func(*conn)) {
+	if c.shared != nil {
+		c.fail(ErrAlone)
+	}
 	if c.err != nil {
 		return
 	}
@@ -404,11 +430,15 @@ func (c *conn) transact(begin string, f func(*conn)) {
 	if c.err == nil {
 		f(c)
 	}
-	if slices.ContainsFunc(c.queued, func(r request) bool { return r.f != nil }) { // which may yet fail the transaction
+	if c.awaitsRows() { // which may yet fail the transaction
 		c.flush()
 	}
 	c.exec(`COMMIT`)
 	committed = c.err == nil
+}
+
+func (c *conn) awaitsRows() bool {
+	return slices.ContainsFunc(c.queued, func(r request) bool { return r.f != nil })
 }
 
 func now() int64 { return time.Now().UnixMilli() }

@@ -15,3 +15,16 @@ func (c *conn) liftTimeouts(names ...string) {
 		c.exec(`SELECT set_config(name, '0', true) FROM pg_settings WHERE name IN (` + strings.Join(names, ", ") + `)`)
 	}
 }
+
+// limitBatch returns the statement that keeps one operation of a batch from holding the others up. The timeout for
+// locks is far below the second after which PostgreSQL looks for a deadlock, so it is the batch that gives way.
+//
+// A batch spans many packets, and a session that waits for the rest does not count as idle. So keepalives have to free
+// the locks of a node that has lost its network just then.
+func limitBatch(kind sharing) string {
+	const limits = `SELECT set_config('lock_timeout', '50ms', true), set_config('statement_timeout', '500ms', true)`
+	if kind == reads {
+		return limits
+	}
+	return limits + `, set_config('tcp_keepalives_idle', '1', true), set_config('tcp_keepalives_interval', '1', true)`
+}

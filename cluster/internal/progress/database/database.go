@@ -55,10 +55,12 @@ type DB struct {
 	Store *store.Store // for the functions that are passed to Read, Write and their variants
 
 	cfg     Config
-	queries *Turns // one for each connection
-	entries *Turns // of players whose saves are being loaded
-	calls   *Turns // of the calls of matches
-	health         // locks itself
+	queries *Turns  // one for each connection
+	entries *Turns  // of players whose saves are being loaded
+	loads   *Turns  // of the connections that those may take
+	calls   *Turns  // of the calls of matches
+	batches batcher // locks itself
+	health          // likewise
 }
 
 // Open opens the store, and runs a first query. It fails if the database rejects the node, but not if it is merely

@@ -30,7 +30,7 @@ func (p *Patience) Reset() { p.extra.Store(0) }
 
 // Read runs a query that reads. Its errors wrap those of package admin. While the database is down it fails at once.
 func (db *DB) Read(ctx context.Context, query func(context.Context) error) error {
-	return db.Attempt(ctx, Timeout, query)
+	return db.attemptBatched(ctx, false, Timeout, query)
 }
 
 // Write is Read for a write, whose outcome decides whether the store counts as available.
@@ -40,9 +40,12 @@ func (db *DB) Write(ctx context.Context, query func(context.Context) error) erro
 
 // WriteWithin is Write with another timeout.
 func (db *DB) WriteWithin(ctx context.Context, timeout time.Duration, query func(context.Context) error) error {
-	return db.Attempt(ctx, timeout, func(limited context.Context) error {
+	return db.attemptBatched(ctx, true, timeout, func(limited context.Context) error {
 		began := time.Now()
 		err := Explain(query(limited), "a write", began)
+		if errors.Is(err, store.ErrAlone) {
+			return err
+		}
 		// A caller who gives up early says nothing about the database.
 		if err == nil || ctx.Err() == nil || time.Since(began) >= timeout/2 {
 			db.set(writing, err)
@@ -65,36 +68,42 @@ func Cause(err error) error {
 
 // Attempt runs a query, which has timeout once it has a connection.
 func (db *DB) Attempt(ctx context.Context, timeout time.Duration, query func(context.Context) error) error {
-	if err := db.awaitTurn(ctx); err != nil {
+	release, err := db.awaitTurn(ctx)
+	if err != nil {
 		return err
 	}
-	return db.runTurn(ctx, timeout, query)
+	defer release()
+	return db.runAlone(ctx, timeout, query)
 }
 
-// awaitTurn waits for a connection. After a success, call runTurn.
-func (db *DB) awaitTurn(ctx context.Context) error {
+// awaitTurn is acquire with the errors of a query.
+func (db *DB) awaitTurn(ctx context.Context) (release func(), err error) {
 	if db.Down() {
-		return ErrDown
+		return nil, ErrDown
 	}
-	switch err := db.queries.Acquire(ctx, turnTimeout); {
+	switch release, err = db.acquire(ctx); {
 	case errors.Is(err, ErrBusy):
 		db.failures.Add(1)
 		db.Note(overloaded, "the store is overloaded", err)
-		return hidden{err}
+		return nil, hidden{err}
 	case err != nil:
-		return ErrDown
+		return nil, ErrDown
 	case db.Down():
-		db.queries.Release()
-		return ErrDown
+		release()
+		return nil, ErrDown
 	}
-	return nil
+	return release, nil
 }
 
-func (db *DB) runTurn(ctx context.Context, timeout time.Duration, query func(context.Context) error) error {
-	defer db.queries.Release()
+func (db *DB) runAlone(ctx context.Context, timeout time.Duration, query func(context.Context) error) error {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	switch err := db.cfg.Route.run(limited, query); {
+	return db.outcome(ctx, db.cfg.Route.run(limited, query))
+}
+
+// outcome turns the error of a query into that for its caller.
+func (db *DB) outcome(ctx context.Context, err error) error {
+	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, store.ErrCursor):
@@ -145,17 +154,32 @@ func (db *DB) Allowance() time.Duration { return min(10*db.Store.RoundTrip(), 3*
 func (db *DB) BriefTimeout() time.Duration { return time.Second + db.Allowance() }
 
 // Briefly is Read for a caller whose deadline may be too short for a distant database. A query that has begun goes on
-// without the caller, who may therefore read its results only after a success.
+// without the caller, who may therefore read its results only after a success. It is always Batched.
 func (db *DB) Briefly(ctx context.Context, query func(context.Context) error) error {
 	if db.queries == nil {
 		return db.Read(ctx, query)
 	}
-	if err := db.awaitTurn(ctx); err != nil {
+	m := db.join(db.cfg.Peers.Life(), lane{entry: isEntry(ctx)}, query)
+	select {
+	case err := <-m.done:
+		if err != store.ErrAlone {
+			return err
+		}
+	case <-ctx.Done():
+		m.claimed.Store(true)
+		return ErrDown
+	}
+	release, err := db.awaitTurn(ctx)
+	if err != nil {
 		return err
 	}
 	done := make(chan error, 1)
-	if !db.cfg.Peers.Go(func() { done <- db.runTurn(db.cfg.Peers.Life(), Timeout, query) }) {
-		db.queries.Release()
+	started := db.cfg.Peers.Go(func() {
+		defer release()
+		done <- db.runAlone(db.cfg.Peers.Life(), Timeout, query)
+	})
+	if !started {
+		release()
 		return ErrDown
 	}
 	select {

@@ -37,8 +37,17 @@ func NewTurns(count int) *Turns {
 
 type urgentKey struct{}
 
-// Urgently marks the queries of an entry that has begun. There are too few of those to take all connections.
+// Urgently marks queries that go ahead of others. There must be too few of them to take all connections.
 func Urgently(ctx context.Context) context.Context { return context.WithValue(ctx, urgentKey{}, true) }
+
+type entryKey struct{}
+
+// asEntry marks the queries of an entry that has begun.
+func asEntry(ctx context.Context) context.Context {
+	return context.WithValue(Batched(Urgently(ctx)), entryKey{}, true)
+}
+
+func isEntry(ctx context.Context) bool { return ctx.Value(entryKey{}) != nil }
 
 // Acquire fails with ErrBusy after the given time, or with the error of ctx.
 func (t *Turns) Acquire(ctx context.Context, wait time.Duration) error {
@@ -75,8 +84,25 @@ func (t *Turns) Release() {
 // limitTo shares a pool of connections, of which entries get about half. 0 is no limit.
 func (db *DB) limitTo(connections int) {
 	if connections > 0 {
-		db.queries, db.entries = NewTurns(connections), NewTurns((connections+1)/2)
+		half := (connections + 1) / 2
+		db.queries, db.loads, db.entries = NewTurns(connections), NewTurns(half), NewTurns(half*db.Width())
 	}
+}
+
+// acquire waits for a connection, and returns the function that frees it.
+func (db *DB) acquire(ctx context.Context) (release func(), err error) {
+	var share *Turns
+	if isEntry(ctx) {
+		share = db.loads
+	}
+	if err := share.Acquire(ctx, turnTimeout); err != nil {
+		return nil, err
+	}
+	if err := db.queries.Acquire(ctx, turnTimeout); err != nil {
+		share.Release()
+		return nil, err
+	}
+	return func() { db.queries.Release(); share.Release() }, nil
 }
 
 // AsEntry runs the queries of a player's entry when it is its turn. Entries that all began at once would all time out.
@@ -88,7 +114,7 @@ func (db *DB) AsEntry(ctx context.Context, load func(context.Context) error) err
 		return err
 	}
 	defer db.entries.Release()
-	return load(Urgently(ctx))
+	return load(asEntry(ctx))
 }
 
 // AsCall runs the queries of a match's call when it is its turn.

@@ -95,29 +95,44 @@ func (s *Service) Settle(ctx context.Context) {
 	if dropped > 0 {
 		s.cfg.Log.Warn("entries into matches not recorded: too many were waiting for the store", "dropped", dropped)
 	}
-	var err error // after which the rest waits for the next time
-	s.arrivals.add(slices.DeleteFunc(list, func(a arrival) (done bool) {
+	var due, later []arrival
+	for _, a := range list {
 		switch {
-		case a.visit == nil && time.Now().After(a.until):
-			return true
-		case a.visit == nil && a.m.Info().Outcome == loop.OverFinished: // its result need not wait for the player's lock
-			return true
-		case err != nil:
-			return false
-		case a.visit != nil:
-			err = s.db.Read(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, *a.visit) })
-		case a.m.Info().Seated(a.player):
-			err = s.db.Write(ctx, func(ctx context.Context) error {
-				err := s.db.Store.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
-				if errors.Is(err, store.ErrForfeited) {
-					s.unseat(&store.Save{Match: a.m.ID(), Lease: a.lease})
-					return nil
-				}
-				return err
-			})
+		case a.isObsolete():
+		case a.visit != nil || a.m.Info().Seated(a.player):
+			due = append(due, a)
 		default:
-			return false
+			later = append(later, a)
 		}
-		return err == nil
-	})...)
+	}
+	s.arrivals.add(append(inBatches(ctx, s, due, arrival.players, s.settle), later...)...)
+}
+
+// isObsolete is also true in a match that has finished, whose result need not wait for the player's lock.
+func (a arrival) isObsolete() bool {
+	return a.visit == nil && (time.Now().After(a.until) || a.m.Info().Outcome == loop.OverFinished)
+}
+
+func (a arrival) players() []string {
+	if a.visit != nil {
+		return []string{a.visit.Player}
+	}
+	return []string{a.player}
+}
+
+func (s *Service) settle(ctx context.Context, a arrival) error {
+	if a.visit != nil {
+		return s.db.Read(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, *a.visit) })
+	}
+	if a.isObsolete() || !a.m.Info().Seated(a.player) { // by now
+		return nil
+	}
+	return s.db.Write(ctx, func(ctx context.Context) error {
+		err := s.db.Store.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
+		if errors.Is(err, store.ErrForfeited) {
+			s.unseat(&store.Save{Match: a.m.ID(), Lease: a.lease})
+			return nil
+		}
+		return err
+	})
 }

@@ -55,12 +55,12 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		s.syncReceipts(ctx, m, i)
 	}
 	var left []*spooled
-	failed, spoolGrants := false, sync.OnceValues(func() (uint32, error) { return s.spoolGrants(ctx, m, i) })
-	for _, w := range writes {
-		if w.Time = time.Now().UnixNano(); !failed && s.applyFrom(ctx, i, w) == nil {
-			continue
-		}
-		failed = true
+	began := time.Now().UnixNano()
+	spoolGrants := sync.OnceValues(func() (uint32, error) { return s.spoolGrants(ctx, m, i) })
+	apply := func(ctx context.Context, w write) error { return s.applyFrom(ctx, i, w) }
+	for _, w := range inBatches(ctx, s, writes, write.ordered, apply) {
+		w.Time = began
+		began++ // the spool keeps their order
 		if w.Save != nil && w.Save.Held && i.Outcome == 0 {
 			s.replicate(ctx, left)
 			return database.ErrDown
@@ -90,6 +90,14 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		return errUndecided
 	}
 	return nil
+}
+
+// ordered is players, with an id that all results have in common: the rounds of a match are stored in their order.
+func (w write) ordered() []string {
+	if w.Result != nil {
+		return append(w.players(), "")
+	}
+	return w.players()
 }
 
 func (s *Service) saveName(i *loop.Info) string {
@@ -158,7 +166,7 @@ func (s *Service) drain(ctx context.Context) {
 	var stuck error
 	waiting := heldBack{}
 	for list := s.spool.all(); len(list) > 0; {
-		count := independent(list[:min(len(list), spoolWriters)])
+		count := independent(list[:min(len(list), spoolWriters)], (*spooled).players)
 		batch := slices.DeleteFunc(list[:count], waiting.holds)
 		errs := s.drainAtOnce(ctx, batch)
 		if list = list[count:]; ctx.Err() != nil || s.db.Down() {
@@ -215,20 +223,6 @@ func (s *Service) drainAtOnce(ctx context.Context, list []*spooled) []error {
 	}
 	work.Wait()
 	return errs
-}
-
-// independent returns how many of the first writes have no player in common, so that their order does not matter.
-func independent(list []*spooled) int {
-	seen := map[string]int{}
-	for i, w := range list {
-		for _, id := range w.players() {
-			if earlier, ok := seen[id]; ok && earlier != i {
-				return i
-			}
-			seen[id] = i
-		}
-	}
-	return len(list)
 }
 
 // protect retries the spool's files, and during an outage makes sure that other nodes have copies of it.

@@ -125,7 +125,7 @@ func TestWritesOfOnePlayerStayInOrder(t *testing.T) {
 	}
 	list := []*spooled{duel("a", "b"), {write: write{Save: &store.Save{Player: "c"}}}, duel("d", "e"), duel("c", "b")}
 	for first, want := range []int{3, 2, 2, 1} {
-		if got := independent(list[first:]); got != want {
+		if got := independent(list[first:], (*spooled).players); got != want {
 			t.Errorf("from %d: %d, want %d", first, got, want)
 		}
 	}

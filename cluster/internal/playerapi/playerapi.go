@@ -103,7 +103,8 @@ func New(cfg Config) *API {
 func (a *API) Methods() map[string]peers.Method {
 	return map[string]peers.Method{
 		"admit": peers.Handle(a.handleAdmit), "map": peers.Handle(a.handleMap),
-		"rooms": peers.Handle(a.handleRooms), "match_stage": peers.Handle(a.handleStage),
+		"room_page": peers.Handle(a.handleRoomPage),
+		"rooms":     peers.Handle(a.handleRooms), "match_stage": peers.Handle(a.handleStage),
 		"party": peers.Handle(a.handleParty), "polled": peers.Handle(a.polls.handle),
 	}
 }

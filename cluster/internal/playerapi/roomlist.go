@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 	"time"
@@ -15,10 +16,18 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
+// One node, the lister, makes the pages of the list for all others. It asks each node for no more rooms than fit on the
+// page. Both steps are cached.
+
 const (
-	listLife          = time.Second // of the cached list
-	maxListedRooms    = 500         // of one node
-	maxListedSettings = 256         // bytes; larger settings are left out
+	listLife      = 500 * time.Millisecond // of each cache
+	listerTime    = time.Second            // after which a node does without the lister
+	maxRoomPages  = 256                    // in a node's cache; it asks for others every time
+	maxGathered   = 8                      // pages in the lister's cache; it cuts others from the whole list
+	maxRoomFilter = 256                    // bytes; more than any code or name of a game has
+
+	maxListedRooms    = 500 // of one node
+	maxListedSettings = 256 // bytes; larger settings are left out
 )
 
 type room struct {
@@ -36,55 +45,112 @@ type roomPage struct {
 	Next  string `json:"next,omitempty"`
 }
 
-// roomList caches the public rooms of all nodes. The zero value is ready.
-type roomList struct {
-	mu    sync.Mutex // guards the following
-	load  func() []room
-	since time.Time
-}
-
-// publicRooms returns the list, sorted by code. Concurrent callers share one round of requests.
-func (a *API) publicRooms() []room {
-	l := &a.roomList
-	l.mu.Lock()
-	if l.load == nil || time.Since(l.since) > listLife {
-		l.since, l.load = time.Now(), sync.OnceValue(func() []room {
-			parts, _ := peers.CallAll[[]room](a.peers.Life(), a.peers, "rooms", peers.Nothing{})
-			all := slices.Concat(parts...)
-			slices.SortFunc(all, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
-			return slices.CompactFunc(all, func(x, y room) bool { return x.Code == y.Code }) // while one migrates
-		})
-	}
-	load := l.load
-	l.mu.Unlock()
-	return load()
-}
-
+// roomQuery selects a page. Between nodes, the zero value selects all rooms.
 type roomQuery struct {
 	Game  string `query:"game" doc:"default: all games"`
 	After string `query:"after" doc:"cursor: next of the previous page"`
 	Limit int    `query:"limit" min:"1" max:"100" default:"20"`
 }
 
-func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
-	page := roomPage{Rooms: []room{}}
-	if _, err := a.identify(r, ""); err != nil {
-		return page, err
-	}
-	for _, x := range a.publicRooms() {
-		if x.Code <= in.After || in.Game != "" && x.Game != in.Game {
-			continue
-		}
-		if len(page.Rooms) == in.Limit {
-			page.Next = page.Rooms[in.Limit-1].Code
+// cut returns the page of a sorted list, and the room after it.
+func (q roomQuery) cut(list []room) []room {
+	page := []room{}
+	for _, x := range list[sort.Search(len(list), func(i int) bool { return list[i].Code > q.After }):] {
+		if q.Limit > 0 && len(page) > q.Limit {
 			break
 		}
-		page.Rooms = append(page.Rooms, x)
+		if q.Game == "" || x.Game == q.Game {
+			page = append(page, x)
+		}
 	}
-	return page, nil
+	return page
 }
 
-func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, _ error) {
+// roomList has the pages that a node has asked the lister for, and those that it has gathered from all nodes.
+type roomList struct{ asked, gathered roomCache }
+
+// roomCache lets concurrent and recent readers of a page share it. The zero value is ready.
+type roomCache struct {
+	mu    sync.Mutex // guards the following
+	since time.Time
+	pages map[roomQuery]*cachedRooms
+}
+
+type cachedRooms struct {
+	list  []room
+	ready chan struct{} // closed when list is set
+}
+
+// get returns a list that must not be changed, or false if the cache has limit other pages.
+func (c *roomCache) get(q roomQuery, limit int, read func(roomQuery) []room) ([]room, bool) {
+	c.mu.Lock()
+	if time.Since(c.since) > listLife {
+		c.since, c.pages = time.Now(), map[roomQuery]*cachedRooms{}
+	}
+	page, known := c.pages[q]
+	if !known && len(c.pages) < limit {
+		page = &cachedRooms{ready: make(chan struct{})}
+		c.pages[q] = page
+	}
+	c.mu.Unlock()
+	if page == nil {
+		return nil, false
+	}
+	if !known {
+		page.list = read(q)
+		close(page.ready)
+	}
+	<-page.ready
+	return page.list, true
+}
+
+func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
+	if _, err := a.identify(r, ""); err != nil {
+		return roomPage{}, err
+	}
+	in.Game, in.After = in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)]
+	list, cached := a.roomList.asked.get(in, maxRoomPages, a.askLister)
+	if !cached {
+		list = a.askLister(in)
+	}
+	if len(list) > in.Limit {
+		return roomPage{list[:in.Limit], list[in.Limit-1].Code}, nil
+	}
+	return roomPage{Rooms: list}, nil
+}
+
+func (a *API) askLister(q roomQuery) []room {
+	nodes := append(a.peers.Others(), a.peers.ID())
+	ctx, cancel := a.peers.WithLimit(a.peers.Life(), listerTime, nodes...)
+	defer cancel()
+	list, err := peers.Call[[]room](ctx, a.peers, slices.Max(nodes), "room_page", q)
+	if err != nil { // it has failed, or is of v0.6.0
+		return q.cut(a.allRooms())
+	}
+	return list
+}
+
+func (a *API) handleRoomPage(_ context.Context, _ string, q roomQuery) ([]room, error) {
+	if list, cached := a.roomList.gathered.get(q, maxGathered, a.gatherRooms); cached {
+		return list, nil
+	}
+	return q.cut(a.allRooms()), nil
+}
+
+func (a *API) allRooms() []room {
+	list, _ := a.roomList.gathered.get(roomQuery{}, maxGathered+1, a.gatherRooms)
+	return list
+}
+
+// gatherRooms merges the pages of all nodes. One of v0.6.0 ignores the query, and sends all its rooms.
+func (a *API) gatherRooms(q roomQuery) []room {
+	parts, _ := peers.CallAll[[]room](a.peers.Life(), a.peers, "rooms", q)
+	all := slices.Concat(parts...)
+	slices.SortFunc(all, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
+	return q.cut(slices.CompactFunc(all, func(x, y room) bool { return x.Code == y.Code })) // while one migrates
+}
+
+func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) (list []room, _ error) {
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
 		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats ||
@@ -102,7 +168,7 @@ func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, 
 		list = append(list, x)
 	}
 	slices.SortFunc(list, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
-	return list[:min(len(list), maxListedRooms)], nil
+	return q.cut(list[:min(len(list), maxListedRooms)]), nil
 }
 
 type ownMatch struct {

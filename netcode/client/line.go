@@ -55,23 +55,36 @@ func (e *ServerError) isCrowded() bool {
 }
 
 // retryPause returns the pause after some failures in a row, the last of which is e, or nil without a response. Its
-// random part keeps a crowd from returning all at once, and is short enough for the player to keep their place.
-func retryPause(e *ServerError, failures int) time.Duration {
+// random part keeps a crowd from returning all at once. That grows to 30 s, or to 4 s with a place to keep.
+func retryPause(e *ServerError, failures int, keepPlace bool) time.Duration {
 	pause := queuePause
 	if e != nil {
 		pause = max(pause, e.Retry)
 	}
-	return pause + rand.N(time.Duration(min(failures, 8))*time.Second/2)
+	steps := min(failures, 8)
+	if !keepPlace {
+		steps = min(steps*steps, 60)
+	}
+	return pause + rand.N(time.Duration(steps)*time.Second/2)
+}
+
+// reportFailure shows a failed request in place of a position. e is nil if there was no response.
+func reportFailure(ctx context.Context, e *ServerError, waited time.Duration) {
+	text := "the server is not responding"
+	if e != nil {
+		text = e.Detail
+	}
+	reportStatus(ctx, QueueStatus{State: "waiting", Reason: reasonCapacity, Text: text, Waited: waited.Seconds()})
 }
 
 // waitInLine repeats a request for a place while the servers are full. From then on, only ctx or a permanent error
 // ends the wait.
-func waitInLine(ctx context.Context, send func(query string) error) error {
+func waitInLine(ctx context.Context, send func(ctx context.Context, query string) error) error {
 	var full error // the last such refusal
 	query, failures, began := "", 0, time.Now()
-	for {
+	for request := ctx; ; request = once(ctx) {
 		sent := time.Now()
-		err := send(cmp.Or(query, "?line=new"))
+		err := send(request, cmp.Or(query, "?line=new"))
 		refused, _ := errors.AsType[*ServerError](err)
 		if refused.isCrowded() {
 			full = err
@@ -89,14 +102,9 @@ func waitInLine(ctx context.Context, send func(query string) error) error {
 		default:
 			failures++
 			if query == "" || failures >= staleAfter {
-				text := "the server is not responding"
-				if refused != nil {
-					text = refused.Detail
-				}
-				waited := time.Since(began).Seconds()
-				reportStatus(ctx, QueueStatus{State: "waiting", Reason: reasonCapacity, Text: text, Waited: waited})
+				reportFailure(ctx, refused, time.Since(began))
 			}
-			pauseFor(ctx, retryPause(refused, failures))
+			pauseFor(ctx, retryPause(refused, failures, query != ""))
 		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", ctx.Err(), full)

@@ -17,11 +17,14 @@ import (
 type lineScript struct {
 	answers, queries []string
 	times            []time.Time
+	timeouts         []time.Duration
 }
 
 func (s *lineScript) RoundTrip(r *http.Request) (*http.Response, error) {
 	status, body, ok := strings.Cut(s.answers[min(len(s.queries), len(s.answers)-1)], " ")
 	s.queries, s.times = append(s.queries, r.URL.RawQuery), append(s.times, time.Now())
+	deadline, _ := r.Context().Deadline()
+	s.timeouts = append(s.timeouts, time.Until(deadline))
 	if !ok {
 		return nil, errors.New("connection refused")
 	}
@@ -34,7 +37,7 @@ func (s *lineScript) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (s *lineScript) server() *Server {
-	return &Server{URL: "http://one", Token: "guest", HTTP: &http.Client{Transport: s}}
+	return &Server{URL: "http://one", Token: "guest", HTTP: &http.Client{Transport: s, Timeout: 10 * time.Second}}
 }
 
 const (
@@ -64,6 +67,9 @@ func TestLineOutlastsFailures(t *testing.T) {
 			}
 			if got := slices.Compact(script.queries); !slices.Equal(got, []string{"line=new", "line=a&wait=3s"}) {
 				t.Errorf("queries: %q", got)
+			}
+			if got := slices.Compact(script.timeouts); fmt.Sprint(got) != "[10s 13s]" {
+				t.Errorf("timeouts: %v", got)
 			}
 			pause := func(i int) time.Duration { return script.times[i+1].Sub(script.times[i]) }
 			if pause(0) < 3*time.Second || pause(1) != time.Second || pause(50) == pause(51) {
@@ -98,10 +104,48 @@ func TestOnlyATicketThatWaitsForRoomOutlastsAnOutage(t *testing.T) {
 			script := &lineScript{answers: slices.Concat(
 				[]string{`200 {"ticket_id":"t","position":4,"reason":"` + reason + `"}`}, make([]string, 100),
 				[]string{`200 {"place":{"match_id":"m"}}`})}
-			var last QueueStatus
-			_, err := script.server().Queue(t.Context(), "q", QueueOptions{Status: func(s QueueStatus) { last = s }})
-			if last.Position != 4 || (err == nil) != (reason == "capacity") {
-				t.Errorf("%v after %+v", err, last)
+			var seen []int
+			show := func(s QueueStatus) { seen = append(seen, s.Position) }
+			_, err := script.server().Queue(t.Context(), "q", QueueOptions{Status: show})
+			want := map[string][]int{"capacity": {4, 0}, "players": {4}}[reason]
+			if seen = slices.Compact(seen); !slices.Equal(seen, want) || (err == nil) != (reason == "capacity") {
+				t.Errorf("%v after the positions %v", err, seen)
+			}
+		})
+	}
+}
+
+func TestWaitReportsRefusalsAndSlowsDownWithoutAPlace(t *testing.T) {
+	for _, c := range []struct {
+		first         string
+		queue, placed bool
+	}{
+		{first: answerFull},
+		{first: answerFull, queue: true},
+		{first: answerInLine, placed: true},
+		{first: `200 {"ticket_id":"t","reason":"capacity"}`, queue: true, placed: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			script := &lineScript{answers: slices.Concat(
+				[]string{c.first}, slices.Repeat([]string{"429 {}"}, 50), []string{`200 {"place":{}}`})}
+			reports := 0
+			ctx := WithQueueStatus(t.Context(), func(QueueStatus) { reports++ })
+			var err error
+			if c.queue {
+				_, err = script.server().Queue(ctx, "q", QueueOptions{})
+			} else {
+				_, err = script.server().Quickplay(ctx, "")
+			}
+			var longest float64
+			for i, at := range script.times[1:] {
+				longest = max(longest, at.Sub(script.times[i]).Seconds())
+			}
+			want, low, high := 51, 15.0, 33.0
+			if c.placed {
+				want, low, high = 47, 3, 7
+			}
+			if err != nil || reports != want || longest < low || longest > high {
+				t.Errorf("%+v: %v after %d statuses, and pauses of up to %.1f s", c, err, reports, longest)
 			}
 		})
 	}

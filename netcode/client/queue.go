@@ -89,7 +89,7 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 	if o.Status != nil {
 		ctx = WithQueueStatus(ctx, o.Status)
 	}
-	failures, full := 0, false
+	failures, full, began := 0, false, time.Now()
 	for ctx.Err() == nil {
 		var t struct {
 			QueueStatus
@@ -101,11 +101,11 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		var err error
 		if ticket == "" {
 			err = s.nearby(ctx, o.body(queue, s.Name), func(body map[string]any) error {
-				return s.asPlayer(entering, http.MethodPost, "v1/queue", body, &t)
+				return s.asPlayer(once(entering), http.MethodPost, "v1/queue", body, &t)
 			})
 			ticket = t.ID
 		} else {
-			err = s.asPlayer(ctx, http.MethodGet, "v1/queue/"+ticket+"?wait="+wait+asked.query(), nil, &t)
+			err = s.asPlayer(once(ctx), http.MethodGet, "v1/queue/"+ticket+"?wait="+wait+asked.query(), nil, &t)
 			wait = "3s"
 		}
 		refused, _ := errors.AsType[*ServerError](err)
@@ -127,7 +127,10 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		}
 		if err != nil {
 			failures++
-			pauseFor(ctx, retryPause(refused, failures))
+			if full && ctx.Err() == nil && (ticket == "" || failures >= staleAfter) {
+				reportFailure(ctx, refused, time.Since(began))
+			}
+			pauseFor(ctx, retryPause(refused, failures, !full || ticket != "" || o.Party != ""))
 		} else if ticket == "" {
 			pauseFor(ctx, queuePause)
 		}

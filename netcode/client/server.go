@@ -42,7 +42,8 @@ type Server struct {
 	// ClientVersion is as in Config. It is sent with requests, and copied to the places that they return.
 	ClientVersion uint32
 
-	// HTTP is the client for requests. If it is nil, a client with a timeout of 10 seconds is used.
+	// HTTP is the client for requests. If it is nil, a client with a timeout of 10 seconds is used. For a long
+	// poll, the time for which the server may hold it is added to the timeout.
 	HTTP *http.Client
 
 	// Region is the player's choice among [Server.Regions], for quickplay, rooms, named matches and queues. If it is
@@ -208,7 +209,7 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 	var err error
 	switch path {
 	case "v1/quickplay", "v1/rooms", "v1/enter":
-		err = waitInLine(ctx, func(query string) error {
+		err = waitInLine(ctx, func(ctx context.Context, query string) error {
 			return s.nearby(ctx, body, func(body map[string]any) error {
 				return s.asPlayer(ctx, http.MethodPost, path+query, body, &answer)
 			})
@@ -271,8 +272,16 @@ const answerMost = 1 << 20
 // limitedPatience is how long a call waits out rate limits.
 const limitedPatience = time.Minute
 
+type onceKey struct{}
+
+// once makes call return status 429 at once, for a caller that retries by itself.
+func once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
+
 // call makes a request, and repeats it after status 429.
 func (s *Server) call(ctx context.Context, method, path string, body, answer any) error {
+	if ctx.Value(onceKey{}) != nil {
+		return s.attempt(ctx, method, path, body, answer)
+	}
 	for waited := time.Duration(0); ; {
 		err := s.attempt(ctx, method, path, body, answer)
 		refused, _ := errors.AsType[*ServerError](err)
@@ -314,6 +323,11 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 	}
 	if s.Token != "" {
 		r.Header.Set("Authorization", "Bearer "+s.Token)
+	}
+	if wait, err := time.ParseDuration(r.URL.Query().Get("wait")); err == nil && c.Timeout > 0 && !isOwnRoute(path) {
+		held := *c
+		held.Timeout += wait
+		c = &held
 	}
 	resp, err := c.Do(r)
 	if err != nil {

@@ -5,6 +5,7 @@ const Session := preload("../addons/overtime/internal/session.gd")
 
 const FULL := '503 {"type":"full","detail":"no room"}'
 const IN_LINE := '503 {"type":"full","line":{"token":"a","position":7,"estimate_s":170,"text":"number 7"}}'
+const TICKET := '200 {"ticket_id":"t","reason":"capacity"}'
 const DOWN := '502 {"detail":"down"}'
 const PLACE := '200 {"match_id":"m","place":{"match_id":"m"}}'
 
@@ -44,6 +45,30 @@ static func run(check: Callable) -> void:
 		server.queue_status_changed.connect(end.unbind(1), CONNECT_ONE_SHOT | CONNECT_DEFERRED)
 		check.call((await server.enter()).error.type == "cancelled", "%s ends it" % end.get_method())
 
+	for ask: Callable in [server.enter, server.queue.bind("q")]:
+		var placed := IN_LINE if ask == server.enter else TICKET
+		for first: String in [FULL, placed]:
+			var answers: Array[String] = [first]
+			for _refusal: int in 50:
+				answers.append("429 {}")
+			answers.append(PLACE)
+			session.give(answers)
+			seen.clear()
+			await ask.call()
+			var longest: float = session.pauses.max()
+			var is_paced := (longest > 15 and longest <= 33) if first == FULL else longest <= 7
+			check.call(is_paced and seen.size() == (51 if first == FULL else 47),
+					"%s reports %d statuses, and pauses for up to %d s" % [ask.get_method(), seen.size(), longest])
+		for end: Callable in [server.sign_out, server.delete_profile]:
+			session.account = "account"
+			session.give([placed, PLACE])
+			server.queue_status_changed.connect(end.unbind(1), CONNECT_ONE_SHOT | CONNECT_DEFERRED)
+			var place: OvertimePlace = await ask.call()
+			await session.frames(5)
+			check.call(place.error and place.error.type == "cancelled" and "guest" not in session.bearers,
+					"%s ends %s" % [end.get_method(), ask.get_method()])
+		await _test_held_request(session, ask, placed, server.leave_queue, check)
+
 	# The match is only told that it is freed: the engine leaks the nested coroutines of an object that really is.
 	for end: Callable in [game.leave, game._notification.bind(NOTIFICATION_PREDELETE)]:
 		await session.frames(5)
@@ -61,9 +86,31 @@ static func run(check: Callable) -> void:
 	check.call(not (await server.enter()).error, "the server goes on without the match")
 
 
-## Gives its answers in turn, and repeats the last. A pause takes one frame.
+static func _test_held_request(session: Scripted, ask: Callable, placed: String, end: Callable,
+		check: Callable) -> void:
+	var listener := TCPServer.new() # never answers
+	listener.listen(0, "127.0.0.1")
+	var url := session.url
+	session.url = "http://127.0.0.1:%d" % listener.get_local_port()
+	session.give([placed, placed, "", "204 "])
+	var wait := func() -> void: await ask.call()
+	wait.call()
+	await session.frames(8)
+	var request: Session.Request = Session.tree().root.get_children(true)[-1]
+	request._waited = 12
+	request.count_frame(0.1)
+	request.set_process(false)
+	check.call(not request.is_queued_for_deletion(), "a held request has more time")
+	await end.call()
+	await session.frames(3)
+	check.call(not is_instance_valid(request), "cancelling %s aborts it" % ask.get_method())
+	session.url = url
+
+
+## Gives its answers in turn, and repeats the last. An empty one is a real request. A pause takes one frame.
 class Scripted extends Session:
 	var paths: Array[String] = []
+	var bearers: Array[String] = []
 	var pauses: Array[float] = []
 
 	var _answers: Array[String] = []
@@ -71,6 +118,7 @@ class Scripted extends Session:
 	func give(answers: Array[String]) -> void:
 		_answers = answers
 		paths = []
+		bearers = []
 		pauses = []
 
 	func frames(count: int) -> void:
@@ -81,9 +129,12 @@ class Scripted extends Session:
 		pauses.append(seconds)
 		return tree().process_frame
 
-	func _attempt(_method: HTTPClient.Method, path: String, _json: String, _bearer: String) -> Answer:
+	func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: String, abort: Signal) -> Answer:
 		var next := _answers[mini(paths.size(), _answers.size() - 1)]
 		paths.append(path)
+		bearers.append(bearer)
+		if not next:
+			return await super(method, path, json, bearer, abort)
 		await tree().process_frame
 		var answer := _parse(next.left(3).to_int(), next.substr(4))
 		answer.retry_after = 3

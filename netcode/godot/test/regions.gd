@@ -68,7 +68,7 @@ class FakeCluster extends Session:
 	var is_old := false
 	var asked: Array[String] = [] # the path, the regions (with ! for 60000 ms), and ? for can_measure
 
-	func _attempt(_method: HTTPClient.Method, path: String, json: String, _bearer: String) -> Answer:
+	func _attempt(_method: HTTPClient.Method, path: String, json: String, _bearer: String, _abort: Signal) -> Answer:
 		var fields := Answer.new(JSON.parse_string(json if json else "{}"))
 		var latency := fields.child("latency_ms").fields
 		var can_measure := fields.flag("can_measure")

@@ -494,7 +494,7 @@ func _test_printing() -> void:
 class ScriptedSession extends Session:
 	var answers := []
 
-	func _attempt(_method: HTTPClient.Method, _path: String, _json: String, _bearer: String) -> Answer:
+	func _attempt(_method: HTTPClient.Method, _path: String, _json: String, _bearer: String, _abort: Signal) -> Answer:
 		await tree().process_frame
 		return Answer.new(answers.pop_front())
 

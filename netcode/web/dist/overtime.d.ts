@@ -924,7 +924,8 @@ interface Place extends Options {
  * a place, except queue, finish in the order in which they were made.
  *
  * While the servers are full, quickplay, enter and createRoom wait in line. A player has one place there, so a later
- * call for a place ends the wait, which then throws the error of the type full.
+ * call for a place ends the wait, which then throws the error of the type full. An equal call takes the wait over
+ * instead: it gets the statuses, and both get its result.
  */
 declare class Server {
     /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */

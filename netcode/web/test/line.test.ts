@@ -88,5 +88,50 @@ test('a ticket that waits for room has a position, and outlasts an outage', asyn
   const { server, until } = scripted(t, [200, ticket], ...outage, [200, { place }]);
   const seen: unknown[] = [];
   await Promise.all([server.queue('q', { onStatus: (s) => seen.push(s.position) }), until(102)]);
-  assert.deepEqual(seen, [7]);
+  assert.deepEqual(seen, [7, ...Array(96).fill(undefined)]);
+});
+
+const ticketed: Answer = [200, { ticket_id: 't', state: 'waiting', reason: 'capacity' }];
+
+for (const [call, first] of [['plain', full], ['plain', inLine], ['queue', full], ['queue', ticketed]] as const) {
+  test(`a ${call} wait reports refusals, and ${first === full ? 'slows down' : 'keeps its place'}`, async (t) => {
+    const { server, asked, until } = scripted(t, first, ...Array<Answer>(10).fill([429, {}]), [200, { place }]);
+    t.mock.method(Math, 'random', () => 0.999);
+    let reports = 0;
+    const o = { onStatus: () => reports++ };
+    await Promise.all([call === 'queue' ? server.queue('q', o) : quickplay('http://one/', o), until(12)]);
+    const seconds = Math.floor((asked[11]!.at - asked[10]!.at) / 1000);
+    assert.deepEqual([reports, seconds], first === full ? [11, 33] : [7, 7]);
+  });
+}
+
+for (const first of [inLine, ticketed]) {
+  test(`an expired sign-in is the error of a ${first === inLine ? 'line' : 'queue'}`, async (t) => {
+    const { server, until } = scripted(t, first, [401, { type: 'unauthorized' }], [401, {}]);
+    const wait = first === inLine ? server.quickplay() : server.queue('q');
+    await Promise.all([assert.rejects(wait, { status: 401, message: /sign in again/ }), until(2)]);
+  });
+}
+
+for (const call of ['quickplay', 'enter', 'createRoom'] as const) {
+  test(`equal calls of ${call} share a wait and its seat`, async (t) => {
+    const { server, asked, until } = scripted(t, inLine, [200, place]);
+    const [a, b] = await Promise.all([server[call](), server[call](), until(2)]);
+    assert.deepEqual([a.matchId, b.matchId, asked.length], ['m', 'm', 2]);
+  });
+}
+
+test('a call for another game does not share the wait', async (t) => {
+  const { server } = scripted(t, inLine, [200, place]);
+  await Promise.all([assert.rejects(server.quickplay(), { type: 'full' }), server.quickplay({ game: 'other' })]);
+});
+
+test('the time for which a request is held is added to its timeout', async (t) => {
+  const { server, asked, until } = scripted(t, inLine, 'open', [200, place]);
+  const found = server.quickplay();
+  await until(2);
+  let timeout = 0;
+  asked[1]!.init.signal!.addEventListener('abort', () => (timeout = Date.now() - asked[1]!.at));
+  await Promise.all([found, until(3)]);
+  assert.equal(timeout, 13_000);
 });

@@ -161,6 +161,7 @@ func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float
 		"queue": queue_name, "party": party, "latency_ms": latency_ms, "roles": roles, "choices": choices,
 		"can_accept": not ready_check_started.get_connections().is_empty(),
 	})
+	_session.player_left.connect(_ticket.abandon)
 	_ticket.check_started.connect(ready_check_started.emit)
 	_ticket.check_ended.connect(ready_check_ended.emit)
 	_ticket.status_changed.connect(queue_status_changed.emit)
@@ -201,9 +202,12 @@ func sign_in(provider: String, token: String, keep_progress := true, nonce := ""
 	return OvertimeAccount.new(answer)
 
 
-## Forgets the account. The player is a guest again.
+## Forgets the account, and ends its waits. The player is a guest again.
 func sign_out() -> void:
+	var token := account_token
 	_session.set_tokens(guest_token, "")
+	if token:
+		_session.end_waits(token)
 
 
 ## Returns a page of a leaderboard, and the player's own entry. [param board] is a game's name, rating:QUEUE, or a board
@@ -245,6 +249,7 @@ func delete_profile() -> OvertimeResult:
 	if not _session.token:
 		return OvertimeResult.new(_Answer.new())
 	var is_account := account_token != ""
+	_session.end_waits(_session.token)
 	var answer := await _session.send(_Session.DELETE, "v1/me", "", _session.token)
 	if not answer.error:
 		_session.set_tokens(guest_token if is_account else "", "" if is_account else account_token)
@@ -281,6 +286,7 @@ func _place(path: String, fields: Dictionary, rejoin: PackedStringArray = []) ->
 	_leave_line()
 	var line := _Line.new(_session)
 	_line = line
+	_session.player_left.connect(line.cancel.unbind(1))
 	line.status_changed.connect(queue_status_changed.emit)
 	var place := await _find_held_seat(rejoin)
 	if place == null:

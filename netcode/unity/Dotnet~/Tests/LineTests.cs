@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Net;
+using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 using Overtime;
@@ -12,6 +14,7 @@ internal static class LineTests
     private static readonly (int, string) Full = (503, "{'type':'full','detail':'no room'}"), Open = (-1, "");
     private static readonly (int, string) InLine =
         (503, "{'type':'full','line':{'token':'a','position':7,'estimate_s':170,'text':'number 7'}}");
+    private static readonly (int, string) Ticket = (200, "{'ticket_id':'t','reason':'capacity'}");
 
     public static async Task Run(Action<bool, string> check)
     {
@@ -53,12 +56,91 @@ internal static class LineTests
             Full, (200, $"{{'place':{Place}}}")).Server();
         await server.QueueAsync("q", new() { OnStatus = Show });
         check(seen.Single() == "capacity 4 full (about 9 s)", "a ticket has its position");
+
+        foreach (bool queue in new[] { false, true })
+        {
+            await ReportsRefusals(queue, check);
+            await EndsWithThePlayer(queue, check);
+        }
+        await DotNetHttpAborts(check);
+    }
+
+    private static async Task ReportsRefusals(bool queue, Action<bool, string> check)
+    {
+        foreach (bool placed in new[] { false, true })
+        {
+            var http = new CancellableScript(Enumerable.Repeat((429, "{}"), 50)
+                .Prepend(!placed ? Full : queue ? Ticket : InLine)
+                .Append((200, queue ? $"{{'place':{Place}}}" : Place)).ToArray());
+            int reports = 0;
+            await (queue
+                ? http.Server().QueueAsync("q", new() { OnStatus = _ => reports++ })
+                : http.Server().EnterWithAsync(new() { OnStatus = _ => reports++ }));
+            double longest = http.Pauses.Max().TotalSeconds;
+            check(placed ? reports == 47 && longest <= 7 : reports == 51 && longest is > 15 and <= 33,
+                $"a wait reports {reports} statuses, and pauses for up to {longest} s (queue {queue}, place {placed})");
+            check(http.Pauses.Skip(1).Min().TotalSeconds >= 3 && http.Sent[^1].Held == (placed ? 3 : 0),
+                "it obeys Retry-After, and gives a held request more time");
+        }
+    }
+
+    private static async Task EndsWithThePlayer(bool queue, Action<bool, string> check)
+    {
+        foreach (bool delete in new[] { false, true })
+        {
+            var http = new CancellableScript(queue ? Ticket : InLine, Open, (204, ""), (204, ""));
+            Server server = http.Server();
+            server.AccountToken = "account";
+            Task wait = queue ? server.QueueAsync("q") : server.EnterAsync();
+            if (delete) await server.DeleteProfileAsync();
+            else server.SignOut();
+            check(await TypeOf(wait.WaitAsync(TimeSpan.FromMinutes(1))) == (queue ? "ticket-expired" : "full") &&
+                http.Sent[1].Cancel.IsCancellationRequested && http.Sent.All(r => r.Bearer == "account"),
+                $"a wait and its request end with the player (queue {queue}, deleted {delete})");
+        }
+    }
+
+    private static async Task DotNetHttpAborts(Action<bool, string> check)
+    {
+        using var client = new HttpClient(new HoldsPosts());
+        ICancellableHttp http = new DotNetHttp(client);
+        using var stop = new CancellationTokenSource();
+        var (_, _, retry) = await http.SendAsync(new("GET", new("http://one"), null, ""), 0, stop.Token);
+        Task held = http.SendAsync(new("POST", new("http://one"), null, ""), 3, stop.Token);
+        stop.Cancel();
+        check(retry.Seconds == 3 && (await Task.WhenAny(held.WaitAsync(TimeSpan.FromMinutes(1)))).IsCanceled,
+            "DotNetHttp reads Retry-After, and aborts a request");
     }
 
     private static async Task<string?> TypeOf(Task call) =>
         ((await Task.WhenAny(call)).Exception?.InnerException as ServerException)?.Type;
 
-    private sealed class Script : IHttp
+    private sealed class HoldsPosts : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.Method == HttpMethod.Post) await Task.Delay(Timeout.Infinite, cancellationToken);
+            return new(HttpStatusCode.ServiceUnavailable) { Headers = { { "Retry-After", "3" } } };
+        }
+    }
+
+    private sealed class CancellableScript : Script, ICancellableHttp
+    {
+        public CancellableScript(params (int, string)[] answers) : base(answers) { }
+
+        public List<(string Bearer, int Held, CancellationToken Cancel)> Sent { get; } = new();
+
+        public async Task<(int Status, string Body, TimeSpan RetryAfter)> SendAsync(
+            HttpHop hop, int heldSeconds, CancellationToken cancel)
+        {
+            Sent.Add((hop.Bearer, heldSeconds, cancel));
+            var (status, body) = await SendAsync(hop.Method, hop.Url, hop.Json, hop.Bearer);
+            return (status, body, TimeSpan.FromSeconds(3));
+        }
+    }
+
+    private class Script : IHttp
     {
         private readonly (int Status, string Body)[] answers;
 

@@ -4,6 +4,7 @@ using System.IO;
 using System.Net.Http;
 using System.Net.Http.Headers;
 using System.Text;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Overtime
@@ -18,6 +19,15 @@ namespace Overtime
 
         /// <summary>Waits between two requests. Task.Delay never completes in WebGL.</summary>
         Task DelayAsync(TimeSpan time);
+    }
+
+    /// <summary>What the library's own implementations of <see cref="IHttp"/> can do in addition.</summary>
+    internal interface ICancellableHttp
+    {
+        /// <summary>As in IHttp. The time for which the server may hold the request is added to the timeout.</summary>
+        /// <exception cref="OperationCanceledException">The token has aborted the request.</exception>
+        Task<(int Status, string Body, TimeSpan RetryAfter)> SendAsync(
+            HttpHop hop, int heldSeconds, CancellationToken cancel);
     }
 
     /// <summary>One request in a chain of redirects, for an IHttp that has to follow them itself.</summary>
@@ -54,7 +64,7 @@ namespace Overtime
     }
 
     /// <summary>Makes requests with an <see cref="HttpClient"/>.</summary>
-    public sealed class DotNetHttp : IHttp
+    public sealed class DotNetHttp : IHttp, ICancellableHttp
     {
         private readonly HttpClient? shared;
 
@@ -66,19 +76,29 @@ namespace Overtime
         /// <inheritdoc/>
         public async Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
         {
-            using HttpClient? own = shared == null ? new HttpClient { Timeout = TimeSpan.FromSeconds(10) } : null;
-            using var request = new HttpRequestMessage(new HttpMethod(method), url);
-            if (json != null) request.Content = new StringContent(json, Encoding.UTF8, "application/json");
-            if (bearer.Length > 0)
-                request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", bearer);
+            var hop = new HttpHop(method, url, json, bearer);
+            var (status, body, _) = await ((ICancellableHttp)this).SendAsync(hop, 0, default).ConfigureAwait(false);
+            return (status, body);
+        }
+
+        async Task<(int Status, string Body, TimeSpan RetryAfter)> ICancellableHttp.SendAsync(
+            HttpHop hop, int heldSeconds, CancellationToken cancel)
+        {
+            using HttpClient? own = shared == null ? new() { Timeout = TimeSpan.FromSeconds(10 + heldSeconds) } : null;
+            using var request = new HttpRequestMessage(new HttpMethod(hop.Method), hop.Url);
+            if (hop.Json != null) request.Content = new StringContent(hop.Json, Encoding.UTF8, "application/json");
+            if (hop.Bearer.Length > 0)
+                request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", hop.Bearer);
             try
             {
-                using HttpResponseMessage response = await (shared ?? own!).SendAsync(request).ConfigureAwait(false);
-                return ((int)response.StatusCode, await response.Content.ReadAsStringAsync().ConfigureAwait(false));
+                using var response = await (shared ?? own!).SendAsync(request, cancel).ConfigureAwait(false);
+                string body = await response.Content.ReadAsStringAsync().ConfigureAwait(false);
+                return ((int)response.StatusCode, body, response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero);
             }
             catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
             {
-                return (0, e is OperationCanceledException ? "timeout" : e.GetBaseException().Message);
+                cancel.ThrowIfCancellationRequested();
+                return (0, e is OperationCanceledException ? "timeout" : e.GetBaseException().Message, TimeSpan.Zero);
             }
         }
 

@@ -9,7 +9,7 @@ namespace Overtime
     /// <summary>One call for a place, which waits in line while the servers are full.</summary>
     internal sealed class LineWait
     {
-        private const int StaleAfter = 5; // failed requests in a row, after which a position is no longer shown
+        public const int StaleAfter = 5; // failed requests in a row, after which a position is no longer shown
         private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1); // between two requests
 
         private readonly Session session;
@@ -36,9 +36,9 @@ namespace Overtime
                     try
                     {
                         CancellationToken token = full == null ? cancel : stop.Token;
+                        string url = path + (query ?? "?line=new");
                         return await await Session.UnlessCancelled(
-                            session.Regions.PostAsync(path + (query ?? "?line=new"), body, full != null, game, token),
-                            token);
+                            session.Regions.PostAsync(url, body, full != null, game, cancel: token), token);
                     }
                     catch (ServerException e) when (e.IsCrowded || (full != null && e.IsTransient))
                     {
@@ -52,7 +52,7 @@ namespace Overtime
                         }
                         else
                         {
-                            pause = Session.RetryPause(++failures);
+                            pause = Session.RetryPause(e, ++failures, keepPlace: query != null);
                             if (query == null || failures >= StaleAfter)
                                 onStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
                         }

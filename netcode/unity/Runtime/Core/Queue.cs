@@ -123,10 +123,11 @@ namespace Overtime
         private readonly QueueOptions options;
         private readonly string body;
         private readonly bool hasLatency; // from the caller
-        private readonly TaskCompletionSource<JsonObject> refused = new(); // fails if the player does not accept
+        private readonly TaskCompletionSource<JsonObject> refused = new(); // fails if the player declines or has gone
         private string id = "";
         private string seen = ""; // id of the ready check
         private CancellationTokenSource? prompt;
+        private string? owner; // token of the player who has gone: only they can give up the ticket
         private int polls, failures;
         private bool isFull; // no transient failure ends a wait for room
 
@@ -142,17 +143,28 @@ namespace Overtime
                 ("choices", choices.Count > 0 ? choices : null), ("can_accept", options.Accept != null));
         }
 
+        /// <summary>Ends the wait, because the player with this token signs out or is deleted.</summary>
+        public void Abandon(string token)
+        {
+            owner ??= token;
+            refused.TrySetException(Expired("you have left the queue", "cancelled"));
+        }
+
         /// <summary>Enters the queue and returns the assigned ticket. It leaves the queue before it throws.</summary>
         public async Task<JsonObject> WaitAsync(CancellationToken cancel)
         {
             cancel.ThrowIfCancellationRequested();
+            using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            var waited = Stopwatch.StartNew();
             try
             {
                 for (var failing = Stopwatch.StartNew(); ; cancel.ThrowIfCancellationRequested())
                 {
+                    if (refused.Task.IsCompleted) await refused.Task;
+                    TimeSpan pause = Pause;
                     try
                     {
-                        JsonObject ticket = await NextAsync(cancel);
+                        JsonObject ticket = await NextAsync(cancel, over.Token);
                         cancel.ThrowIfCancellationRequested();
                         if (ticket.Has("place")) return ticket;
                         if (ticket.Text("state") == "expired")
@@ -168,13 +180,18 @@ namespace Overtime
                     {
                         (failures, isFull) = (failures + 1, isFull || e.IsCrowded);
                         if (!isFull && failing.Elapsed >= Session.FailurePatience) throw;
+                        if (isFull && (id.Length == 0 || failures >= LineWait.StaleAfter))
+                            options.OnStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
+                        pause = Session.RetryPause(e, failures, !isFull || id.Length > 0 || options.Party.Length > 0);
                     }
-                    Task pause = session.Http.DelayAsync(failures > 0 ? Session.RetryPause(failures) : Pause);
-                    await await Session.UnlessCancelled(pause, cancel);
+                    Task paused = await await Session.UnlessCancelled(
+                        Task.WhenAny(refused.Task, session.Http.DelayAsync(pause)), cancel);
+                    await paused;
                 }
             }
             catch
             {
+                over.Cancel();
                 await LeaveAsync();
                 throw;
             }
@@ -210,29 +227,32 @@ namespace Overtime
             }
         }
 
-        private async Task<JsonObject> NextAsync(CancellationToken cancel)
+        private async Task<JsonObject> NextAsync(CancellationToken cancel, CancellationToken over)
         {
             if (id.Length == 0)
             {
                 // This request is not cancelled, because only its answer names the ticket to give up.
                 JsonObject ticket = await (hasLatency
-                    ? session.AsPlayerAsync("POST", "v1/queue", body, once: true)
-                    : session.Regions.PostAsync("v1/queue", body, once: true, cancel: cancel));
+                    ? session.AsPlayerAsync("POST", "v1/queue", body, once: true, abort: CancellationToken.None)
+                    : session.Regions.PostAsync("v1/queue", body, once: true, abortable: false, cancel: cancel));
                 id = Uri.EscapeDataString(ticket.Text("ticket_id"));
                 return ticket;
             }
             string path = $"v1/queue/{id}?wait={(polls++ > 0 ? "3s" : "0s")}";
             if (seen.Length > 0) path += "&seen=" + Uri.EscapeDataString(seen);
-            return await await Task.WhenAny(refused.Task, session.PatientlyAsync("GET", path, cancel));
+            Task<JsonObject> poll = session.AsPlayerAsync("GET", path, once: true, abort: over);
+            Task<JsonObject> first = await await Session.UnlessCancelled(Task.WhenAny(refused.Task, poll), cancel);
+            return await first;
         }
 
         private async Task LeaveAsync()
         {
-            if (session.Token.Length == 0 || (id.Length == 0 && options.Party.Length == 0)) return;
+            string token = owner ?? session.Token;
+            if (token.Length == 0 || (id.Length == 0 && options.Party.Length == 0)) return;
             string path = id.Length > 0 ? "v1/queue/" + id : "v1/parties/" + Uri.EscapeDataString(options.Party);
             try
             {
-                await session.SendAsync("DELETE", path, null, session.Token, once: true);
+                await session.SendAsync("DELETE", path, null, token, once: true);
             }
             catch (ServerException)
             {

@@ -53,7 +53,8 @@ namespace Overtime
         /// cancelled, it makes no further request.
         /// </summary>
         public async Task<JsonObject> PostAsync(
-            string path, string body, bool once = false, string game = "", CancellationToken cancel = default)
+            string path, string body, bool once = false, string game = "", bool abortable = true,
+            CancellationToken cancel = default)
         {
             if (Chosen is { Length: > 0 } chosen)
             {
@@ -94,7 +95,7 @@ namespace Overtime
             Task<JsonObject> SendAsync(string json)
             {
                 cancel.ThrowIfCancellationRequested();
-                return session.AsPlayerAsync("POST", path, json, once, game);
+                return session.AsPlayerAsync("POST", path, json, once, game, abortable ? cancel : default);
             }
         }
 

@@ -42,6 +42,8 @@ namespace Overtime
         /// </summary>
         public event Action? TokensChanged;
 
+        private event Action<string>? PlayerLeaving; // with their token
+
         /// <summary>The name that other players see. If it is empty, the player keeps their last name.</summary>
         public string PlayerName { get => session.Name; set => session.Name = value; }
 
@@ -188,7 +190,16 @@ namespace Overtime
         {
             line?.Cancel();
             var wait = new QueueTicket(session, queue, options ?? new QueueOptions());
-            JsonObject ticket = await wait.WaitAsync(cancellationToken);
+            JsonObject ticket;
+            PlayerLeaving += wait.Abandon;
+            try
+            {
+                ticket = await wait.WaitAsync(cancellationToken);
+            }
+            finally
+            {
+                PlayerLeaving -= wait.Abandon;
+            }
             Place place = ToPlace(ticket.Child("place"));
             (place.Role, place.Choices) = (ticket.Text("role"), ticket.Map("choices", (map, name) => map.Text(name)));
             return place;
@@ -229,8 +240,13 @@ namespace Overtime
             return account;
         }
 
-        /// <summary>Forgets the account. The player is a guest again.</summary>
-        public void SignOut() => session.SetTokens(GuestToken, "");
+        /// <summary>Forgets the account, and ends its waits. The player is a guest again.</summary>
+        public void SignOut()
+        {
+            string token = AccountToken;
+            session.SetTokens(GuestToken, "");
+            if (token.Length > 0) EndWaits(token);
+        }
 
         /// <summary>Returns a page of a leaderboard, and the player's own entry.</summary>
         /// <param name="board">A game's name, rating:QUEUE, or a board that the server's OnResult writes.</param>
@@ -254,6 +270,7 @@ namespace Overtime
             string token = session.Token;
             if (token.Length == 0) return;
             bool isAccount = token == AccountToken;
+            EndWaits(token);
             await session.SendAsync("DELETE", "v1/me", null, token);
             session.SetTokens(isAccount ? GuestToken : "", isAccount ? "" : AccountToken);
         }
@@ -287,6 +304,12 @@ namespace Overtime
 
         private Task<Place> PlaceAsync(string path, string body, string game = "") =>
             InOrder(AskAsync(path, body, game, ReplaceWait(null, CancellationToken.None)));
+
+        private void EndWaits(string token)
+        {
+            line?.Cancel();
+            PlayerLeaving?.Invoke(token);
+        }
 
         private LineWait ReplaceWait(Action<QueueStatus>? onStatus, CancellationToken cancel)
         {

@@ -29,5 +29,8 @@ namespace Overtime
 
         /// <summary>The player's place in line, if the server has given one.</summary>
         internal JsonObject? Line { get; set; }
+
+        /// <summary>The server's Retry-After in seconds; at least 1, also if it is unknown.</summary>
+        internal double RetrySeconds { get; set; } = 1;
     }
 }

@@ -2,6 +2,7 @@
 using System;
 using System.Diagnostics;
 using System.Linq;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -56,11 +57,15 @@ namespace Overtime
         public static TimeSpan FailurePatience => TimeSpan.FromSeconds(60);
 
         /// <summary>
-        /// The pause after some failures in a row; IHttp shows no Retry-After. The random part keeps a crowd from
-        /// returning all at once, and is short enough for the player to keep their place.
+        /// The pause after some failures in a row. Its random part keeps a crowd from returning all at once. That grows
+        /// to 30 s, or to 4 s with a place to keep.
         /// </summary>
-        public static TimeSpan RetryPause(int failures) =>
-            TimeSpan.FromSeconds(1 + Math.Min(failures, 8) * new Random(Guid.NewGuid().GetHashCode()).NextDouble() / 2);
+        public static TimeSpan RetryPause(ServerException last, int failures, bool keepPlace)
+        {
+            double most = (keepPlace ? Math.Min(failures, 8) : Math.Min(Math.Pow(failures, 2), 60)) / 2;
+            double share = new Random(Guid.NewGuid().GetHashCode()).NextDouble();
+            return TimeSpan.FromSeconds(last.RetrySeconds + most * share);
+        }
 
         /// <summary>Returns a task once it has completed, or throws as soon as the token is cancelled.</summary>
         public static async Task<T> UnlessCancelled<T>(T task, CancellationToken token) where T : Task
@@ -79,11 +84,11 @@ namespace Overtime
                 cancel.ThrowIfCancellationRequested();
                 try
                 {
-                    return await await UnlessCancelled(AsPlayerAsync(method, path), cancel);
+                    return await await UnlessCancelled(AsPlayerAsync(method, path, abort: cancel), cancel);
                 }
                 catch (ServerException e) when (e.IsTransient && failing.Elapsed < FailurePatience)
                 {
-                    await Http.DelayAsync(RetryPause(1));
+                    await await UnlessCancelled(Http.DelayAsync(RetryPause(e, 1, keepPlace: true)), cancel);
                 }
             }
         }
@@ -94,7 +99,8 @@ namespace Overtime
 
         /// <summary>Makes a request as the account, else as the known guest, else as a new guest.</summary>
         public async Task<JsonObject> AsPlayerAsync(
-            string method, string path, string? body = null, bool once = false, string game = "")
+            string method, string path, string? body = null, bool once = false, string game = "",
+            CancellationToken abort = default)
         {
             string token = Token;
             bool isAccount = Account.Length > 0;
@@ -102,7 +108,7 @@ namespace Overtime
                 path += $"{(path.Contains('?') ? '&' : '?')}client_version={version}";
             try
             {
-                if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token, once));
+                if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token, once, abort));
             }
             catch (ServerException e) when (e.Status == Unauthorized && (!IsOwn(path) || e.Type == "unauthorized"))
             {
@@ -112,24 +118,27 @@ namespace Overtime
                     throw new ServerException("your sign-in has expired: sign in again", e.Status, e.Type);
                 }
             }
+            abort.ThrowIfCancellationRequested();
             token = await ReplaceGuestAsync(token);
-            return Renew(token, await SendAsync(method, path, body, token, once));
+            return Renew(token, await SendAsync(method, path, body, token, once, abort));
         }
 
         /// <summary>Makes a request. Unless once is set, it repeats it after status 429.</summary>
         public async Task<JsonObject> SendAsync(
-            string method, string path, string? body = null, string token = "", bool once = false)
+            string method, string path, string? body = null, string token = "", bool once = false,
+            CancellationToken abort = default)
         {
             for (double waited = 0; ;)
             {
                 try
                 {
-                    return await AttemptAsync(method, path, body, token);
+                    return await AttemptAsync(method, path, body, token, abort);
                 }
                 catch (ServerException e) when (e.Status == TooManyRequests && !once && waited < PatienceSeconds)
                 {
-                    // IHttp shows no Retry-After. The random part keeps a crowd from returning all at once.
-                    double pause = 1 + waited / 8 + new Random(Guid.NewGuid().GetHashCode()).NextDouble();
+                    if (e.RetrySeconds > PatienceSeconds) throw;
+                    // The random part keeps a crowd from returning all at once.
+                    double pause = e.RetrySeconds + waited / 8 + new Random(Guid.NewGuid().GetHashCode()).NextDouble();
                     waited += pause;
                     await Http.DelayAsync(TimeSpan.FromSeconds(pause));
                 }
@@ -139,9 +148,33 @@ namespace Overtime
         /// <summary>A route of the game's own may answer with any JSON, with nothing, or with plain text.</summary>
         private static bool IsOwn(string path) => !path.StartsWith("v1/", StringComparison.Ordinal);
 
-        private async Task<JsonObject> AttemptAsync(string method, string path, string? body, string token)
+        /// <summary>For how long the server may hold a long poll.</summary>
+        private static int HeldSeconds(string path) =>
+            !IsOwn(path) && int.TryParse(Regex.Match(path, @"[?&]wait=(\d+)s").Groups[1].Value, out int s) ? s : 0;
+
+        private async Task<JsonObject> AttemptAsync(
+            string method, string path, string? body, string token, CancellationToken abort)
         {
-            (int status, string content) = await Http.SendAsync(method, new Uri(address, path), body, token);
+            abort.ThrowIfCancellationRequested();
+            var url = new Uri(address, path);
+            var (status, content, retry) = (0, "", TimeSpan.Zero);
+            if (Http is ICancellableHttp own)
+                (status, content, retry) = await own.SendAsync(new(method, url, body, token), HeldSeconds(path), abort);
+            else
+                (status, content) = await Http.SendAsync(method, url, body, token);
+            try
+            {
+                return Parse(path, status, content);
+            }
+            catch (ServerException e)
+            {
+                e.RetrySeconds = Math.Max(1, retry.TotalSeconds);
+                throw;
+            }
+        }
+
+        private JsonObject Parse(string path, int status, string content)
+        {
             if (status == 0) throw new ServerException($"{address.Authority} is not responding: {content}", 0, "");
             JsonObject answer;
             try

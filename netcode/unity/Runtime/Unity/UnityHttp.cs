@@ -3,6 +3,7 @@ using System;
 using System.Diagnostics;
 using System.IO;
 using System.Text;
+using System.Threading;
 using System.Threading.Tasks;
 using UnityEngine;
 using UnityEngine.Networking;
@@ -13,16 +14,25 @@ namespace Overtime
     /// Makes requests with UnityWebRequest, which works on every platform. Use it on the main thread. When the
     /// application quits, or the editor leaves Play mode, all calls that are under way are cancelled.
     /// </summary>
-    public sealed class UnityHttp : IHttp
+    public sealed class UnityHttp : IHttp, ICancellableHttp
     {
         /// <inheritdoc/>
         public async Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
         {
-            for (var request = new HttpHop(method, url, json, bearer); ;)
+            var hop = new HttpHop(method, url, json, bearer);
+            var (status, body, _) = await ((ICancellableHttp)this).SendAsync(hop, 0, default);
+            return (status, body);
+        }
+
+        async Task<(int Status, string Body, TimeSpan RetryAfter)> ICancellableHttp.SendAsync(
+            HttpHop hop, int heldSeconds, CancellationToken cancel)
+        {
+            while (true)
             {
-                var (status, body, location) = await SendOnceAsync(request);
-                if (request.Follow(status, location) is not { } next) return (status, body);
-                request = next;
+                var (status, body, location, retryAfter) = await SendOnceAsync(hop, heldSeconds, cancel);
+                if (hop.Follow(status, location) is not { } next)
+                    return (status, body, TimeSpan.FromSeconds(int.TryParse(retryAfter, out int s) ? s : 0));
+                hop = next;
             }
         }
 
@@ -43,12 +53,13 @@ namespace Overtime
             return done.Task;
         }
 
-        private static Task<(int Status, string Body, string? Location)> SendOnceAsync(HttpHop hop)
+        private static async Task<(int Status, string Body, string? Location, string? RetryAfter)> SendOnceAsync(
+            HttpHop hop, int heldSeconds, CancellationToken cancel)
         {
             var request = new UnityWebRequest(hop.Url, hop.Method)
             {
                 downloadHandler = new DownloadHandlerBuffer(),
-                timeout = 10,
+                timeout = 10 + heldSeconds,
             };
             if (hop.Json != null)
             {
@@ -62,10 +73,10 @@ namespace Overtime
                 request.redirectLimit = 0; // Unity would send the token to any host; a browser drops it by itself
 #endif
             }
-            var done = new TaskCompletionSource<(int, string, string?)>();
+            var done = new TaskCompletionSource<(int, string, string?, string?)>();
             void Cancel()
             {
-                if (done.TrySetCanceled()) request.Abort();
+                if (done.TrySetCanceled(CancellationToken.None)) request.Abort();
             }
             Application.quitting += Cancel;
             request.SendWebRequest().completed += _ =>
@@ -73,15 +84,22 @@ namespace Overtime
                 Application.quitting -= Cancel;
                 int status = (int)request.responseCode;
                 // Unity reports a redirect beyond the limit as a connection error.
-                (int, string, string?) answer = HttpHop.IsRedirect(status)
-                    ? (status, "", request.GetResponseHeader("Location"))
+                (int, string, string?, string?) answer = HttpHop.IsRedirect(status)
+                    ? (status, "", request.GetResponseHeader("Location"), null)
                     : request.result == UnityWebRequest.Result.ConnectionError
-                        ? (0, request.error, null)
-                        : (status, request.downloadHandler.text, null);
+                        ? (0, request.error, null, null)
+                        : (status, request.downloadHandler.text, null, request.GetResponseHeader("Retry-After"));
                 request.Dispose();
                 done.TrySetResult(answer);
             };
-            return done.Task;
+            try
+            {
+                return await await Session.UnlessCancelled(done.Task, cancel);
+            }
+            finally
+            {
+                Cancel(); // here, on the main thread, because any thread may cancel the token
+            }
         }
 
         /// <inheritdoc/>

@@ -132,9 +132,12 @@ export function stating(path: string, version: number | undefined): string {
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** Posts a body, and returns the answer. */
-export async function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal): Promise<T> {
+export async function post<T>(
+  fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal,
+  once?: boolean,
+): Promise<T> {
   const body = Object.fromEntries(Object.entries(fields).filter(([, v]) => v));
-  return (await call(fetcher, base, path, { body, token, signal })).json() as Promise<T>;
+  return (await call(fetcher, base, path, { body, token, signal, once })).json() as Promise<T>;
 }
 
 /** Where a match is played. */
@@ -143,10 +146,11 @@ export async function find(fetcher: Fetch, base: string | URL, match: string): P
   return ((await r.json()) as { url: string }).url;
 }
 
-async function send(fetcher: Fetch, url: URL, { method, body, token, signal }: Call): Promise<Response> {
+async function send(fetcher: Fetch, url: URL, { method, body, token, signal, own }: Call): Promise<Response> {
   const given = new AbortController();
   const giveUp = () => given.abort(signal?.reason);
-  const late = setTimeout(giveUp, PATIENCE_MS);
+  const held = own ? 0 : parseInt(url.searchParams.get('wait') ?? '') || 0; // seconds of a long poll
+  const late = setTimeout(giveUp, PATIENCE_MS + held * 1000);
   signal?.addEventListener('abort', giveUp);
   if (signal?.aborted) giveUp();
   try {

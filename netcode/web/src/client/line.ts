@@ -1,10 +1,7 @@
 // Waiting in line while the servers are full.
 
 import { lines, pause, ServerError } from './http.js';
-import { CAPACITY, isCrowded, PAUSE_MS, type QueueStatus, readStatus, retryPause } from './queue.js';
-
-/** After so many failed requests in a row, a position is no longer shown. */
-const STALE_AFTER = 5;
+import { isCrowded, PAUSE_MS, type QueueStatus, refusalStatus, retryPause, STALE_AFTER } from './queue.js';
 
 /** For the calls that wait in line while the servers are full: quickplay, enter and createRoom. */
 export interface WaitOptions {
@@ -46,19 +43,18 @@ export async function waitInLine<T>(
       try {
         return await request(query ?? '?line=new', step?.signal, guest);
       } catch (err) {
+        // This comes first, because an expired sign-in also stops the wait.
+        if (err instanceof ServerError && !err.retryMs) throw err;
         if (err instanceof ServerError && isCrowded(err)) full = err;
         if (full) throwIfStopped();
-        if (!full || !(err instanceof ServerError) || !err.retryMs) throw err;
+        if (!full || !(err instanceof ServerError)) throw err;
         step = new AbortController();
         const line = lines.get(err);
         failures = line ? 0 : failures + 1;
         if (line) query = `?line=${encodeURIComponent(line.token)}&wait=3s`;
         guest = line?.guest_token ?? guest;
-        if (line || !query || failures >= STALE_AFTER) {
-          const waited_s = (Date.now() - began) / 1000;
-          onStatus?.(readStatus({ text: err.message, waited_s, ...line, state: 'waiting', reason: CAPACITY }));
-        }
-        const ms = line ? PAUSE_MS - Math.abs(Date.now() - sent) : retryPause(err, failures);
+        if (line || !query || failures >= STALE_AFTER) onStatus?.(refusalStatus(err, began));
+        const ms = line ? PAUSE_MS - Math.abs(Date.now() - sent) : retryPause(err, failures, !!query);
         // A hidden tab's timers may run only once a minute, so the next long poll follows without one.
         if (ms > 0) await pause(ms, step.signal).catch(() => undefined);
       }

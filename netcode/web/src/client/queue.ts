@@ -1,6 +1,6 @@
 // Waiting in a queue.
 
-import { type Call, pause, ServerError } from './http.js';
+import { type Call, lines, pause, ServerError } from './http.js';
 import { query } from './progress.js';
 
 /** Pause between the requests of a party that gathers, and after a failure, ms. */
@@ -8,7 +8,9 @@ export const PAUSE_MS = 1000;
 /** How long a player keeps waiting while the server fails, ms. */
 const PATIENCE_MS = 60_000;
 /** The reason of a player who waits for room on the servers. */
-export const CAPACITY = 'capacity';
+const CAPACITY = 'capacity';
+/** After so many failed requests in a row, a position is no longer shown. */
+export const STALE_AFTER = 5;
 
 /** A match has been found, and starts once all its players have accepted. */
 export interface ReadyCheck {
@@ -77,7 +79,7 @@ interface QueueTicket<P> {
   choices?: Record<string, string>;
 }
 
-export function readStatus(t: QueueTicket<unknown>): QueueStatus {
+function readStatus(t: QueueTicket<unknown>): QueueStatus {
   const { text, reason, position, region, hopeless, accept: a } = t;
   return {
     state: t.state === 'gathering' ? t.state : 'waiting',
@@ -90,6 +92,12 @@ export function readStatus(t: QueueTicket<unknown>): QueueStatus {
     ...(hopeless && { hopeless }),
     ...(a && { accept: { leftMs: a.left_s * 1000, accepted: a.accepted, players: a.players, mine: a.mine } }),
   };
+}
+
+/** The status of a wait for room after an error: the place in line that has come with it, or else its message. */
+export function refusalStatus(err: ServerError, began: number): QueueStatus {
+  const waited_s = (Date.now() - began) / 1000;
+  return readStatus({ text: err.message, waited_s, ...lines.get(err), state: 'waiting', reason: CAPACITY });
 }
 
 const expired = (text: string, reason?: string) => new ServerError(text, 410, 'ticket-expired', 0, reason);
@@ -112,10 +120,11 @@ export async function waitInQueue<P>(
   let polls = 0;
   let failures = 0;
   let full = false; // no transient failure ends a wait for room
-  let reached = Date.now();
+  const began = Date.now();
+  let reached = began;
   const next = () =>
     id
-      ? request(`v1/queue/${id}${query({ wait: polls++ ? '3s' : '0s', seen })}`, { signal })
+      ? request(`v1/queue/${id}${query({ wait: polls++ ? '3s' : '0s', seen })}`, { signal, once: true })
       : // Not aborted, because only its answer names the ticket to give up.
         request('v1/queue', { body, once: true });
   const answer = async (check: ReadyCheck, over: AbortSignal) => {
@@ -130,9 +139,12 @@ export async function waitInQueue<P>(
     for (;;) {
       let wait = PAUSE_MS;
       const t = await next().catch((err: unknown) => {
+        if (err instanceof ServerError && err.status === 401) throw err; // an expired sign-in also aborts the signal
         signal.throwIfAborted();
-        full ||= err instanceof ServerError && isCrowded(err);
-        wait = retryDelay(err, full ? Date.now() : reached, ++failures);
+        if (!(err instanceof ServerError)) throw err;
+        full ||= isCrowded(err);
+        wait = retryDelay(err, full ? Date.now() : reached, ++failures, !full || !!id || !!party);
+        if (full && (!id || failures >= STALE_AFTER)) onStatus?.(refusalStatus(err, began));
       });
       id ??= t?.ticket_id;
       signal.throwIfAborted();
@@ -168,17 +180,17 @@ export async function waitInQueue<P>(
 export const isCrowded = (err: ServerError): boolean => err.status === 503 && ['full', 'busy'].includes(err.type);
 
 /**
- * The pause after some failures in a row, ms. Its random part keeps a crowd from returning all at once, and is short
- * enough for the player to keep their place.
+ * The pause after some failures in a row, ms. Its random part keeps a crowd from returning all at once. That grows to
+ * 30 s, or to 4 s with a place to keep.
  */
-export function retryPause(last: ServerError, failures: number): number {
-  return last.retryMs + Math.random() * Math.min(failures, 8) * 500;
+export function retryPause(last: ServerError, failures: number, keepPlace: boolean): number {
+  return last.retryMs + Math.random() * (keepPlace ? Math.min(failures, 8) : Math.min(failures ** 2, 60)) * 500;
 }
 
 /** Returns the pause before a failed request is repeated, ms. It throws the error if that is no use, or no longer. */
-function retryDelay(err: unknown, reached: number, failures = 1): number {
+function retryDelay(err: unknown, reached: number, failures = 1, keepPlace = true): number {
   if (!(err instanceof ServerError) || !err.retryMs || Date.now() - reached > PATIENCE_MS) throw err;
-  return retryPause(err, failures);
+  return retryPause(err, failures, keepPlace);
 }
 
 /** Repeats a request through up to a minute of transient failures. */

@@ -29,8 +29,10 @@ export interface QuickplayOptions extends WaitOptions {
 export async function quickplay(base: string | URL, o: QuickplayOptions = {}): Promise<Ticket> {
   const { game, name, token, clientVersion, signal } = o;
   type Answer = { match_id: string; url: string; token: string };
-  const request = (query: string, stop = signal, guest = token) =>
-    post<Answer>(fetch, base, stating(`v1/quickplay${query}`, clientVersion), { game, name }, guest, stop);
+  const request = (query: string, repeat?: AbortSignal, guest = token) => {
+    const path = stating(`v1/quickplay${query}`, clientVersion);
+    return post<Answer>(fetch, base, path, { game, name }, guest, repeat ?? signal, !!repeat);
+  };
   const t = await waitInLine(request, o);
   return { url: t.url, token: t.token, matchId: t.match_id, ...(clientVersion && { clientVersion }) };
 }

@@ -12,7 +12,7 @@ import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
 } from './progress.js';
-import { patiently, type QueueOptions, waitInQueue } from './queue.js';
+import { isCrowded, patiently, type QueueOptions, waitInQueue } from './queue.js';
 import type { Fetch } from './reach.js';
 import { type RegionLatency, RegionMeter } from './regions.js';
 import {
@@ -104,6 +104,12 @@ interface Turn extends Omit<PlayOptions, 'game'> {
   superseded?: AbortSignal;
 }
 
+/** A call for a place, and the one that has ended its wait. Equal calls have equal keys. */
+interface Placing {
+  readonly stop: AbortController;
+  next?: { key: unknown; answer: Promise<unknown>; signal: AbortSignal | undefined };
+}
+
 interface SignedIn extends Guest {
   readonly name: string;
   /** Id of the guest who signed in, and whose seats the account has. */
@@ -130,7 +136,8 @@ interface Answer {
  * a place, except queue, finish in the order in which they were made.
  *
  * While the servers are full, quickplay, enter and createRoom wait in line. A player has one place there, so a later
- * call for a place ends the wait, which then throws the error of the type full.
+ * call for a place ends the wait, which then throws the error of the type full. An equal call takes the wait over
+ * instead: it gets the statuses, and both get its result.
  */
 export class Server {
   /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
@@ -151,7 +158,7 @@ export class Server {
   private clientVersion: number | undefined;
   /** Resolves when all calls for a place so far have finished. */
   private placed: Promise<unknown> | undefined;
-  private lastCall: AbortController | undefined;
+  private lastCall: Placing | undefined;
 
   /** The server's address: that of the page, if it serves it. That also holds for a page packed by overtime zip. */
   constructor(
@@ -189,14 +196,21 @@ export class Server {
    * match where they began, but not for a name while a client of this page plays on it.
    */
   enter(o: EnterOptions = {}): Promise<Place> {
-    return this.inOrder(o, (turn) => this.choose(turn));
+    return this.inOrder(o, (turn) => this.choose(turn), ['enter', o.game, o.name, o.matchName, o.existing, o.rejoin]);
   }
 
   /** Settles like a call, but not before the earlier ones. So a page that uses each place ends up in the last. */
-  private inOrder<T, O extends WaitOptions>(o: O, start: (turn: O & Turn) => Promise<T>): Promise<T> {
-    this.lastCall?.abort();
-    this.lastCall = new AbortController();
-    const answer = start({ ...o, superseded: this.lastCall.signal });
+  private inOrder<T, O extends WaitOptions>(o: O, start: (turn: O & Turn) => Promise<T>, key?: unknown): Promise<T> {
+    const earlier = this.lastCall?.stop.signal.aborted ? undefined : this.lastCall;
+    const own: Placing = (this.lastCall = { stop: new AbortController() });
+    earlier?.stop.abort();
+    const answer = start({ ...o, superseded: own.stop.signal }).catch((err: unknown) => {
+      const { next } = own;
+      const wasWaiting = key && err instanceof ServerError && isCrowded(err);
+      if (!wasWaiting || !next?.key || stringify(next.key) !== stringify(key)) throw err;
+      return (next.answer as Promise<T>).catch((later: unknown) => Promise.reject(next.signal?.aborted ? err : later));
+    });
+    if (earlier) earlier.next = { key, answer, signal: o.signal };
     const result = unlessAborted(Promise.allSettled([this.placed, answer]).then(() => answer), o.signal);
     this.placed = Promise.allSettled([this.placed, result]).then(() => undefined);
     return result;
@@ -288,7 +302,8 @@ export class Server {
 
   /** A place in a match that has room, or in a new one. */
   quickplay(o: PlayOptions = {}): Promise<Place> {
-    return this.inOrder(o, (turn) => this.ask('v1/quickplay', { game: o.game, name: o.name }, turn));
+    const body = { game: o.game, name: o.name };
+    return this.inOrder(o, (turn) => this.ask('v1/quickplay', body, turn), ['quickplay', body]);
   }
 
   /**
@@ -309,7 +324,7 @@ export class Server {
   /** Creates a room and returns the player's place in it, which has the code and the link for others. */
   createRoom(o: RoomOptions = {}): Promise<Place> {
     const body = { game: o.game, name: o.name, public: o.public, seats: o.seats, settings: o.settings };
-    return this.inOrder(o, (turn) => this.ask('v1/rooms', body, turn));
+    return this.inOrder(o, (turn) => this.ask('v1/rooms', body, turn), ['room', body]);
   }
 
   /** A page of the public rooms that have a free seat. */
@@ -338,7 +353,7 @@ export class Server {
   /** Waits in a queue until it has a place. Aborting the signal, signOut and deleteProfile leave the queue. */
   async queue(queue: string, o: QueueOptions = {}): Promise<Place> {
     o.signal?.throwIfAborted();
-    this.lastCall?.abort();
+    this.lastCall?.stop.abort();
     const stop = new AbortController();
     const abort = () => stop.abort(o.signal?.reason);
     let token: string | undefined; // of the player who has gone: only they can give up the ticket
@@ -361,7 +376,7 @@ export class Server {
 
   private leaveQueues(player: { token: string } | undefined): void {
     if (!player) return;
-    this.lastCall?.abort();
+    this.lastCall?.stop.abort();
     for (const leave of this.waits) leave(player.token);
   }
 

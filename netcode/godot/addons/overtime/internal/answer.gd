@@ -22,9 +22,14 @@ func is_crowded() -> bool:
 
 
 ## The pause in seconds after some failures in a row, of which this is the last. Its random part keeps a crowd from
-## returning all at once, and is short enough for the player to keep their place.
-func retry_pause(failures: int) -> float:
-	return retry_after + randf() * mini(failures, 8) / 2.0
+## returning all at once. That grows to 30 s, or to 4 s with a place to keep.
+func retry_pause(failures: int, keep_place: bool) -> float:
+	return retry_after + randf() * (mini(failures, 8) if keep_place else mini(failures * failures, 60)) / 2.0
+
+
+## The status of a wait for room after this error: the place in line that has come with it, or else its text.
+func as_status(waited: float) -> Answer:
+	return Answer.new(child("line").fields.merged({"reason": "capacity", "text": error.text, "waited_s": waited}))
 
 
 func text(key: String) -> String:

@@ -4,6 +4,7 @@ extends RefCounted
 signal status_changed(status: OvertimeQueueStatus)
 ## The repeated request has an answer, or null if the wait was cancelled.
 signal _answered(answer: Answer)
+signal _aborted
 
 const Answer := preload("answer.gd")
 const Session := preload("session.gd")
@@ -41,10 +42,9 @@ func post(path: String, fields: Dictionary, game: String) -> Answer:
 		if line.fields:
 			query = "?line=%s&wait=3s" % line.text("token").uri_encode()
 		if line.fields or not query or failures >= STALE_AFTER:
-			var defaults := {"reason": "capacity", "text": answer.error.text, "waited_s": _now() - began}
-			status_changed.emit(OvertimeQueueStatus.new(Answer.new(line.fields.merged(defaults))))
+			status_changed.emit(OvertimeQueueStatus.new(answer.as_status(_now() - began)))
 		if not _cancelled:
-			var pause := answer.retry_pause(failures) if failures else MIN_INTERVAL - (_now() - _sent)
+			var pause := answer.retry_pause(failures, query != "") if failures else MIN_INTERVAL - (_now() - _sent)
 			_repeat(pause, path + (query if query else "?line=new"), fields, game)
 			answer = await _answered
 	return Answer.new(OvertimeError.new("you have left the line", 0, "cancelled"))
@@ -53,6 +53,7 @@ func post(path: String, fields: Dictionary, game: String) -> Answer:
 ## Ends the wait. A call that need not wait still gets its place.
 func cancel() -> void:
 	_cancelled = true
+	_aborted.emit()
 	_answered.emit.call_deferred(null) # so that its caller does not continue in the middle of another call
 
 
@@ -60,4 +61,4 @@ func _repeat(pause: float, path: String, fields: Dictionary, game: String) -> vo
 	await _session.sleep(maxf(0.0, pause))
 	if not _cancelled:
 		_sent = _now()
-		_answered.emit(await _session.post_nearby(path, fields, true, game))
+		_answered.emit(await _session.post_nearby(path, fields, true, game, Callable(), _aborted))

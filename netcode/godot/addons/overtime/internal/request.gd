@@ -5,6 +5,8 @@ extends HTTPRequest
 const TIMEOUT := 10.0 # seconds, as the next
 const LONGEST_FRAME := 0.5
 
+var held := 0.0 # seconds for which the server may hold a long poll, on top of TIMEOUT
+
 var _waited := 0.0
 var _counted_at := Time.get_ticks_msec()
 
@@ -17,6 +19,12 @@ func _process(_delta: float) -> void:
 
 func count_frame(seconds: float) -> void:
 	_waited += minf(seconds, LONGEST_FRAME)
-	if _waited >= TIMEOUT and not is_queued_for_deletion():
+	if _waited >= TIMEOUT + held:
+		give_up()
+
+
+## Closes the connection, and completes as after a timeout.
+func give_up() -> void:
+	if not is_queued_for_deletion():
 		cancel_request()
 		request_completed.emit(RESULT_TIMEOUT, 0, PackedStringArray(), PackedByteArray())

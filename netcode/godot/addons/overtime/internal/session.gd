@@ -2,6 +2,7 @@ extends RefCounted
 ## Makes the requests of an OvertimeServer, and keeps the player's tokens up to date.
 
 signal tokens_changed(new_guest: String, new_account: String)
+signal player_left(old_token: String)
 signal _guest_answered(answer: Answer)
 signal _measured(answer: Answer)
 
@@ -71,6 +72,11 @@ func set_tokens(new_guest: String, new_account: String) -> void:
 		tokens_changed.emit(guest, account)
 
 
+## Ends the waits of a player who signs out or is deleted, at all servers that share this session.
+func end_waits(old_token: String) -> void:
+	player_left.emit(old_token)
+
+
 ## Returns a JSON object of the player's name and the fields that are not empty.
 func body(fields := {}) -> String:
 	var members := {"name": player_name}.merged(fields)
@@ -88,13 +94,14 @@ func read(path: String) -> Answer:
 
 
 ## Makes a request as the account, else as the known guest, else as a new guest.
-func as_player(method: HTTPClient.Method, path: String, json := "", once := false, game := "") -> Answer:
+func as_player(method: HTTPClient.Method, path: String, json := "", once := false, game := "",
+		abort := Signal()) -> Answer:
 	var used := token
 	var is_account := account != ""
 	if version_for(game) and not is_own(path):
 		path += "%sclient_version=%d" % ["&" if "?" in path else "?", version_for(game)]
 	if used:
-		var answer := await send(method, path, json, used, once)
+		var answer := await send(method, path, json, used, once, abort)
 		if not answer.error or answer.error.status != HTTPClient.RESPONSE_UNAUTHORIZED:
 			return _renew(used, answer)
 		if is_own(path) and answer.error.type != "unauthorized": # it objects to something else than the token
@@ -109,24 +116,25 @@ func as_player(method: HTTPClient.Method, path: String, json := "", once := fals
 		if created.error:
 			return created
 	used = guest
-	return _renew(used, await send(method, path, json, used, once))
+	return _renew(used, await send(method, path, json, used, once, abort))
 
 
 ## Posts as the player with the latencies, unless [param fields] has some, and measures them if the server asks for
 ## that. It does not ask again after measuring if [param is_cancelled] returns true.
-func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_cancelled := Callable()) -> Answer:
+func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_cancelled := Callable(),
+		abort := Signal()) -> Answer:
 	if fields.get("latency_ms"):
-		return await as_player(POST, path, body(fields), once, game)
+		return await as_player(POST, path, body(fields), once, game, abort)
 	var known := _latency_ms if Time.get_unix_time_from_system() < _measured_until else {}
 	if region:
-		return await _post_with({"latency_ms": {region: known.get(region, 0.0)}}, path, fields, once, game)
-	var answer := await _post_with({"latency_ms": known, "can_measure": true}, path, fields, once, game)
+		return await _post_with({"latency_ms": {region: known.get(region, 0.0)}}, path, fields, once, game, abort)
+	var answer := await _post_with({"latency_ms": known, "can_measure": true}, path, fields, once, game, abort)
 	if not answer.error or answer.error.type != "regions-unmeasured":
 		return answer
 	var measured := await measure()
 	if is_cancelled.is_valid() and is_cancelled.call():
 		return answer
-	return await _post_with({"latency_ms": measured.fields}, path, fields, once, game)
+	return await _post_with({"latency_ms": measured.fields}, path, fields, once, game, abort)
 
 
 ## Returns the latency to each region in ms, as the answer's fields. Concurrent calls share one measurement.
@@ -145,9 +153,10 @@ func measure() -> Answer:
 	return answer
 
 
-## Makes a request. Unless [param once] is set, it repeats it after status 429.
-func send(method: HTTPClient.Method, path: String, json := "", bearer := "", once := false) -> Answer:
-	var answer := await _attempt(method, path, json, bearer)
+## Makes a request. Unless [param once] is set, it repeats it after status 429. [param abort] ends the open request.
+func send(method: HTTPClient.Method, path: String, json := "", bearer := "", once := false,
+		abort := Signal()) -> Answer:
+	var answer := await _attempt(method, path, json, bearer, abort)
 	var waited := 0.0
 	while not once and answer.error and answer.error.status == HTTPClient.RESPONSE_TOO_MANY_REQUESTS:
 		var pause := answer.retry_after + randf() * (1.0 + waited / 4.0) # so that a crowd does not return all at once
@@ -155,16 +164,16 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "", onc
 		if waited > PATIENCE:
 			break
 		await sleep(pause)
-		answer = await _attempt(method, path, json, bearer)
+		answer = await _attempt(method, path, json, bearer, abort)
 	return answer
 
 
-func _post_with(added: Dictionary, path: String, fields: Dictionary, once: bool, game: String) -> Answer:
-	var answer := await as_player(POST, path, body(added.merged(fields)), once, game)
+func _post_with(added: Dictionary, path: String, fields: Dictionary, once: bool, game: String, abort: Signal) -> Answer:
+	var answer := await as_player(POST, path, body(added.merged(fields)), once, game, abort)
 	if answer.error and answer.error.status == HTTPClient.RESPONSE_BAD_REQUEST:
 		for key: String in added:
 			if 'field "%s"' % key in answer.error.text: # nodes up to v0.5.0 refuse fields that they do not know
-				return await as_player(POST, path, body(fields), once, game)
+				return await as_player(POST, path, body(fields), once, game, abort)
 	return answer
 
 
@@ -186,7 +195,7 @@ func _probe(listed: Array) -> Dictionary:
 	return latency_ms
 
 
-func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: String) -> Answer:
+func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: String, abort: Signal) -> Answer:
 	if not url.begins_with("http://") and not url.begins_with("https://"):
 		var text := "\"%s\" is not an address like https://play.example.com" % url
 		return Answer.new(OvertimeError.new(text, 0, "invalid"))
@@ -195,6 +204,10 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 	request.process_mode = Node.PROCESS_MODE_ALWAYS
 	if is_own(path):
 		request.max_redirects = 0 # Godot would send the token to any host
+	else:
+		request.held = _held_seconds(path)
+	if not abort.is_null():
+		abort.connect(request.give_up, CONNECT_DEFERRED) # by then, the request has begun
 	if tls:
 		request.set_tls_options(tls)
 	request.request_completed.connect(request.queue_free.unbind(4)) # also if this session is freed first
@@ -223,6 +236,13 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 		if header.to_lower().begins_with("retry-after:"):
 			answer.retry_after = maxf(1.0, header.get_slice(":", 1).strip_edges().to_float())
 	return answer
+
+
+func _held_seconds(path: String) -> int:
+	for parameter: String in path.get_slice("?", 1).split("&"):
+		if parameter.begins_with("wait="):
+			return parameter.trim_prefix("wait=").trim_suffix("s").to_int()
+	return 0
 
 
 func _unanswered(failure: int, method: HTTPClient.Method, platform: String) -> Answer:

@@ -6,8 +6,10 @@ signal check_started(check: OvertimeReadyCheck)
 signal check_ended
 ## The poll has an answer, or null if a pause is over or the wait was cancelled.
 signal _polled(answer: Answer)
+signal _aborted
 
 const Answer := preload("answer.gd")
+const Line := preload("line.gd")
 const Session := preload("session.gd")
 
 const PAUSE := 1.0 # seconds, while a party gathers and after a failure
@@ -21,6 +23,7 @@ var _seen := "" # id of the ready check
 var _is_prompting := false
 var _polls := 0
 var _cancelled := false
+var _owner := "" # token of the player who has gone: only they can give up the ticket
 
 
 func _init(session: Session, fields: Dictionary) -> void:
@@ -33,15 +36,23 @@ func _init(session: Session, fields: Dictionary) -> void:
 func wait() -> Answer:
 	var ticket := await _wait()
 	_prompt("", null)
-	if ticket.error and _session.token and (_id or _party):
+	var token := _owner if _owner else _session.token
+	if ticket.error and token and (_id or _party):
 		# This may fail: the server cancels a ticket that nobody polls.
 		var path := "v1/queue/" + _id if _id else "v1/parties/" + _party.uri_encode()
-		await _session.send(Session.DELETE, path, "", _session.token, true)
+		await _session.send(Session.DELETE, path, "", token, true)
 	return ticket
+
+
+## Ends the wait, because the player with this token signs out or is deleted.
+func abandon(token: String) -> void:
+	_owner = token
+	cancel()
 
 
 func cancel() -> void:
 	_cancelled = true
+	_aborted.emit()
 	_polled.emit(null)
 
 
@@ -68,7 +79,8 @@ func _prompt(check_id: String, check: OvertimeReadyCheck) -> void:
 
 
 func _wait() -> Answer:
-	var reached := Time.get_ticks_msec()
+	var began := Time.get_ticks_msec()
+	var reached := began
 	var failures := 0
 	var is_full := false # no transient failure ends a wait for room
 	while not _cancelled:
@@ -80,6 +92,8 @@ func _wait() -> Answer:
 			is_full = is_full or ticket.is_crowded()
 			if not ticket.error.is_transient or (not is_full and Time.get_ticks_msec() - reached > PATIENCE_MS):
 				return ticket
+			if is_full and (not _id or failures >= Line.STALE_AFTER):
+				status_changed.emit(OvertimeQueueStatus.new(ticket.as_status((Time.get_ticks_msec() - began) / 1000.0)))
 		elif "place" in ticket.fields:
 			return ticket
 		elif ticket.text("state") == "expired":
@@ -94,7 +108,7 @@ func _wait() -> Answer:
 			_prompt(ticket.child("accept").text("id"), status.ready_check)
 			status_changed.emit(status)
 		if not _cancelled and (ticket.error or not _id):
-			_pause(ticket.retry_pause(failures) if ticket.error else PAUSE)
+			_pause(ticket.retry_pause(failures, not is_full or _id != "" or _party != "") if ticket.error else PAUSE)
 			await _polled
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
 
@@ -119,4 +133,4 @@ func _poll() -> void:
 	var path := "v1/queue/%s?wait=%ds" % [_id, 3 if _polls > 1 else 0]
 	if _seen:
 		path += "&seen=" + _seen.uri_encode()
-	_polled.emit(await _session.as_player(Session.GET, path))
+	_polled.emit(await _session.as_player(Session.GET, path, "", true, "", _aborted))

@@ -9,10 +9,11 @@ import (
 // Cycle expires what is overdue and proposes matches, players for running ones first; it returns both. Call it several times
 // a second; its cost grows with the tickets that wait.
 func (q *Queue) Cycle(now time.Time) (made []Proposal, expired []string) {
+	made = q.rescue(now)
 	expired = q.sweep(now)
 	m := q.moment(now)
 	all := q.waiting(m, len(q.backfills) > 0)
-	made = q.fillRunning(now, m, all)
+	made = append(made, q.fillRunning(now, m, all)...)
 	for _, s := range searches(m, slices.DeleteFunc(all, func(f facts) bool { return f.t.parked })) {
 		s.matchAll(func(match found) {
 			s.arrange(match.parties)
@@ -54,7 +55,7 @@ func (q *Queue) sweep(now time.Time) (expired []string) {
 	}
 	for _, t := range q.order {
 		switch {
-		case t.state == Waiting && !t.parked && now.UnixNano()-t.since >= int64(q.rules.Timeout+t.credit):
+		case q.overdue(now, t):
 			q.finish(now, t, Expired, "no match within "+q.rules.Timeout.String())
 			q.stats.Expired++
 			expired = append(expired, t.id)

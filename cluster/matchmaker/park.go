@@ -14,8 +14,8 @@ const (
 	maxPeers = 128
 )
 
-// Park sets whether a ticket is parked. Cycle offers such a ticket to running matches, but neither forms a new match
-// with it nor expires it. That is not part of a queue's saved state.
+// Park sets whether a ticket is parked. Cycle offers such a ticket to running matches, never expires it, and forms a
+// new match with it only to keep another from expiring. That is not part of a queue's saved state.
 func (q *Queue) Park(id string, parked bool) {
 	if t := q.tickets[id]; t != nil {
 		t.parked = parked
@@ -68,4 +68,24 @@ func (q *Queue) ProposeAround(now time.Time, id string) (Proposal, bool) {
 			return Proposal{}, false
 		}
 	}
+}
+
+func (q *Queue) overdue(now time.Time, t *ticket) bool {
+	return t.state == Waiting && !t.parked && now.UnixNano()-t.since >= int64(q.rules.Timeout+t.credit)
+}
+
+// rescue proposes matches for overdue tickets whose only opponents are parked.
+func (q *Queue) rescue(now time.Time) (made []Proposal) {
+	if !slices.ContainsFunc(q.order, func(t *ticket) bool { return t.parked }) {
+		return nil
+	}
+	for _, t := range q.order {
+		if !q.overdue(now, t) {
+			continue
+		}
+		if p, ok := q.ProposeAround(now, t.id); ok {
+			made = append(made, p)
+		}
+	}
+	return made
 }

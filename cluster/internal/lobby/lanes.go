@@ -19,6 +19,7 @@ func NewNeed(sort, game string, regions []string) Need {
 type Access struct {
 	Create []string `json:"create,omitempty"` // regions for a new match
 	Fill   []string `json:"fill,omitempty"`   // regions for a free seat; with Need.Fills, they include Create
+	Drain  []string `json:"drain,omitempty"`  // those of Fill in which one match is left to run empty
 }
 
 // None reports whether there is no such region.
@@ -29,16 +30,17 @@ type Outcome string
 
 // The outcomes.
 const (
-	Served   Outcome = "served"
-	Full     Outcome = "full"     // there is no room for a new match
-	NoSeats  Outcome = "no_seats" // it is seats that are short, so players who fill free ones would take that room
-	Limited  Outcome = "limited"  // there is no room for this Need.Kind, which says nothing about others
-	NotFound Outcome = "missing"  // the player has no open request, as between two polls
-	Gone     Outcome = "gone"     // they have hung up, or have failed for a reason of their own
+	Served    Outcome = "served"
+	Full      Outcome = "full"      // there is no room for a new match
+	NoSeats   Outcome = "no_seats"  // it is seats that are short, so players who fill free ones would take that room
+	Limited   Outcome = "limited"   // there is no room for this Need.Kind, which says nothing about others
+	Unwelcome Outcome = "unwelcome" // Full, but there are free seats for other players
+	NotFound  Outcome = "missing"   // the player has no open request, as between two polls
+	Gone      Outcome = "gone"      // they have hung up, or have failed for a reason of their own
 )
 
 // Refused reports whether room was lacking.
-func (o Outcome) Refused() bool { return o == Full || o == NoSeats || o == Limited }
+func (o Outcome) Refused() bool { return o == Full || o == NoSeats || o == Limited || o == Unwelcome }
 
 // Closed is a set of lanes in which somebody waits, so that nobody who has come later may use them. Each region has a
 // lane for new matches, one for all seats, and one for each Need.Kind.
@@ -47,6 +49,7 @@ type Closed map[string]bool
 const (
 	matchLane = "matches"
 	seatLane  = "seats"
+	drainLane = "drain" // see Access.Drain
 )
 
 func lane(kind, region string) string { return kind + "\n" + region }
@@ -63,6 +66,9 @@ func (c Closed) Access(n Need) (a Access) {
 		if n.Fills {
 			a.Fill = append(a.Fill, region)
 		}
+		if n.Fills && c[lane(drainLane, region)] {
+			a.Drain = append(a.Drain, region)
+		}
 	}
 	return a
 }
@@ -70,7 +76,9 @@ func (c Closed) Access(n Need) (a Access) {
 // add closes the lanes that a refused need waits in.
 func (c Closed) add(n Need, why Outcome) {
 	for _, region := range n.Regions {
-		c[lane(n.Kind, region)] = true
+		if why != Unwelcome {
+			c[lane(n.Kind, region)] = true
+		}
 		if why != Limited {
 			c[lane(matchLane, region)] = true
 		}

@@ -28,6 +28,8 @@ type Waiter struct {
 	Player string `json:"player"`
 	Since  int64  `json:"since,omitempty"` // of a Spot that they have been given
 
+	Aliases []string `json:"aliases,omitempty"` // other ids, under which they may have a place from before a sign-in
+
 	// Outcome is Served or Gone when a request ends so, or why the nodes have just refused a newcomer.
 	Outcome Outcome `json:"outcome,omitempty"`
 }
@@ -54,9 +56,10 @@ type waiter struct {
 	number   uint64 // orders those with the same time
 	players  int
 	position int
-	counted  bool    // it was present at the last count
-	removed  bool    // but it may still be in line.order
-	refusal  Outcome // the last one
+	advanced time.Time // when that last fell
+	counted  bool      // it was present at the last count
+	removed  bool      // but it may still be in line.order
+	refusal  Outcome   // the last one
 
 	// Of a player:
 	player, node string
@@ -72,15 +75,23 @@ type waiter struct {
 	failed   time.Time // when its match was last refused in spite of a reservation
 }
 
+// want is a Need in one region.
+type want struct {
+	kind, region string
+	fills        bool
+}
+
 type line struct {
-	order   []*waiter // sorted at each pass and count
-	players map[string]*waiter
-	tickets map[string]*waiter
-	used    map[string]int64 // when players were served: their earlier places are void
-	added   uint64
+	order    []*waiter // a Pass may share it, so it is only appended to, or replaced
+	unsorted bool
+	wanted   map[want]bool // by any entry, since the last count
+	players  map[string]*waiter
+	tickets  map[string]*waiter
+	used     map[string]int64 // when players were served: their earlier places are void
+	added    uint64
 
 	closed  Closed
-	streak  int       // turns that were not refused, since the last complete pass
+	streak  int       // turns that were not refused, halved after each pass
 	opens   time.Time // nobody is served before
 	stuck   map[string]refusals
 	ahead   map[string]int // players who accept each region
@@ -93,20 +104,32 @@ func newLine() line {
 	return line{
 		players: map[string]*waiter{}, tickets: map[string]*waiter{}, used: map[string]int64{}, closed: Closed{},
 		stuck: map[string]refusals{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
+		wanted: map[want]bool{},
 	}
 }
 
 // add puts an entry into the line. One that is older than the last count has no position before the next.
 func (l *line) add(now time.Time, w *waiter) {
 	l.added++
+	l.note(w.Need)
+	l.unsorted = l.unsorted || len(l.order) > 0 && w.since < l.order[len(l.order)-1].since
 	w.number, l.order = l.added, append(l.order, w)
 	if now.UnixNano()-w.since < int64(sameTime) && !now.Before(l.opens) {
-		l.tally(w)
+		l.tally(now, w)
+	}
+}
+
+func (l *line) note(n Need) {
+	for _, region := range n.Regions {
+		l.wanted[want{n.Kind, region, n.Fills}] = true
 	}
 }
 
 // tally gives an entry the next position.
-func (l *line) tally(w *waiter) {
+func (l *line) tally(now time.Time, w *waiter) {
+	if w.position == 0 || l.ahead[w.Regions[0]]+1 < w.position {
+		w.advanced = now
+	}
 	w.position, w.counted = l.ahead[w.Regions[0]]+1, true
 	l.waiting[w.Regions[0]] += w.players
 	for _, region := range w.Regions {
@@ -134,7 +157,7 @@ func (l *line) serve(now time.Time, w *waiter) {
 }
 
 func (l *line) sort() {
-	l.order = slices.DeleteFunc(l.order, func(w *waiter) bool { return w.removed })
+	l.order, l.unsorted = slices.DeleteFunc(slices.Clone(l.order), func(w *waiter) bool { return w.removed }), false
 	slices.SortFunc(l.order, func(a, b *waiter) int {
 		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.number, b.number))
 	})
@@ -143,7 +166,7 @@ func (l *line) sort() {
 func (l *line) spot(now time.Time, w *waiter) *Spot {
 	s := &Spot{Since: w.since, Waited: max(0, now.Sub(time.Unix(0, w.since))), Region: w.Regions[0]}
 	s.Position = w.position
-	if p := l.paces[s.Region]; p != nil {
+	if p := l.paces[s.Region]; p != nil && p.applies(now.Sub(w.advanced)) {
 		s.Estimate = p.estimate(w.position)
 	}
 	return s
@@ -176,11 +199,20 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 		return nil
 	case w == nil:
 		w = &waiter{Need: in.Need, player: in.Player, players: 1, since: cmp.Or(in.Since, now.UnixNano())}
+		for _, id := range in.Aliases {
+			if old := l.players[id]; old != nil {
+				w.since, old.counted = min(w.since, old.since), false
+				l.serve(now, old)
+			}
+		}
 		l.players[in.Player] = w
 		l.add(now, w)
 	}
 	w.Need, w.node, w.seen, w.gone = in.Need, node, now, false
-	w.since = min(w.since, cmp.Or(in.Since, w.since))
+	l.note(w.Need)
+	if in.Since != 0 && in.Since < w.since {
+		w.since, l.unsorted = in.Since, true
+	}
 	if in.Outcome.Refused() {
 		w.refusal = in.Outcome
 		l.closed.add(w.Need, w.refusal)
@@ -205,13 +237,17 @@ func (m *Matcher) Recount(now time.Time) {
 	l.sort()
 	clear(l.ahead)
 	clear(l.waiting)
+	clear(l.wanted)
 	for _, w := range l.order {
+		m.widen(now, w)
+		l.note(w.Need)
 		if m.present(now, w) {
-			m.widen(now, w)
-			l.tally(w)
+			l.tally(now, w)
 			continue
 		}
-		l.depart(w, false)
+		if !m.hasRoom(w) { // else it departs when it is assigned, or waits on
+			l.depart(w, false)
+		}
 		w.position = l.ahead[w.Regions[0]] + 1
 		if w.ticket == nil && now.Sub(w.seen) > AbandonAfter+ReportEvery {
 			w.removed = true

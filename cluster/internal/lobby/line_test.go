@@ -65,9 +65,12 @@ func TestParkedTicketsRestAndCloseUp(t *testing.T) {
 	l.park("a", "b", "c", "d", "e", "f", "g")
 	l.want(Command{Cancel: id("b")}, nil)
 	l.clock = l.clock.Add(time.Hour)
-	if list := l.cycle(); list != nil || l.state("a") != matchmaker.Waiting || l.state("g") != matchmaker.Expired {
-		t.Errorf("%d proposals; a is %v, and g, who has had no opponent, %v", len(list), l.state("a"), l.state("g"))
+	list := l.cycle()
+	if len(list) != 1 || !slices.Contains(list[0].Tickets, id("g")) {
+		t.Fatalf("only g, whose opponents are all parked, needs a match now: %+v", list)
 	}
+	l.matcher.Park(l.clock, &list[0], "")
+	l.want(Command{Cancel: id("g")}, nil)
 	l.wantTurns("[ac]")
 	l.wantTurns("[ac de]", Served, Served)
 	l.cycle()
@@ -142,5 +145,23 @@ func TestEstimateNeedsASteadyLine(t *testing.T) {
 		if got := p.estimate(100); got != step.want {
 			t.Errorf("after %+v: %v", step, got)
 		}
+	}
+}
+
+func TestUnwelcomePlayerLeavesFreeSeatsToOthers(t *testing.T) {
+	l := newLab(t)
+	for _, player := range []string{"a", "b", "c"} {
+		l.matcher.Wait(l.clock, "n", Waiter{Need: Need{"quickplay tag", []string{""}, true}, Player: player})
+	}
+	l.wantTurns("[a b]", Unwelcome)
+}
+
+func TestPlaceFollowsASignIn(t *testing.T) {
+	l := newLab(t)
+	since := l.wait("guest", "room", 0).Since
+	l.clock = l.clock.Add(time.Second)
+	in := Waiter{Need: NewNeed("room", "tag", nil), Player: "account", Aliases: []string{"guest"}}
+	if s := l.matcher.Wait(l.clock, "n", in); s.Since != since || l.wait("guest", "room", since) != nil {
+		t.Errorf("the account has %+v, or the guest still has a place", s)
 	}
 }

@@ -139,7 +139,7 @@ func (m *Matcher) setAge(t *Ticket) {
 	}
 	m.queues[t.Queue].SetAge(t.ID, since, begin)
 	if w := m.line.tickets[t.ID]; w != nil {
-		w.since = since.UnixNano()
+		w.since, m.line.unsorted = since.UnixNano(), true
 	}
 }
 

@@ -102,7 +102,11 @@ func (m *Matcher) Observe(t *Ticket) {
 			m.queues[t.Queue].Defer(never, t.ID)
 		}
 		if m.tickets[t.ID] != nil && time.Unix(0, t.Since).Before(m.began) {
-			m.timeoutFrom[t.ID] = m.began.Add(inheritFor - m.queues[t.Queue].Rules().Timeout)
+			timeout := m.queues[t.Queue].Rules().Timeout
+			m.timeoutFrom[t.ID] = m.began.Add(inheritFor - timeout)
+			if !m.line.opens.IsZero() || m.began.Sub(time.Unix(0, t.Since)) > timeout {
+				m.timeoutFrom[t.ID] = m.began.Add(inheritFor)
+			}
 			m.setAge(t)
 		}
 		return

@@ -84,6 +84,12 @@ func steadyRate(samples []paceSample) float64 {
 	return sum.served / sum.seconds
 }
 
+// applies reports whether the pace holds for somebody who has not advanced for some time. Those whom it counts may all
+// be behind them, and take free seats.
+func (p *pace) applies(still time.Duration) bool {
+	return still < 5*time.Second || still.Seconds()*p.serving < 10
+}
+
 // estimate returns the time until a position is served, or 0.
 func (p *pace) estimate(position int) time.Duration {
 	if p.serving == 0 || position == 0 {

@@ -16,6 +16,7 @@ const (
 	maxSearches = 32              // of that sort in one pass
 
 	// inheritFor is the least time that a ticket has left under a new leader, which does not know who was parked.
+	// One that may have been gets a whole timeout.
 	inheritFor = 20 * time.Second
 )
 
@@ -134,7 +135,6 @@ func (m *Matcher) Reserved(p *Proposal, room Room) {
 	for _, id := range p.Tickets {
 		if w := m.line.tickets[id]; w != nil {
 			w.room = p
-			m.line.depart(w, true)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package lobby
 import (
 	"cmp"
 	"maps"
-	"slices"
 	"time"
 )
 
@@ -16,7 +15,12 @@ const (
 	// blockFor is how long one kind of match keeps all others from the room that becomes free. It may never get enough.
 	blockFor = 10 * time.Minute
 
-	maxTurns = 64 // at a time; a link takes 128 calls at once
+	// drainAfter is how long a new match waits before a running one is no longer refilled. Some never end otherwise.
+	drainAfter = 30 * time.Second
+
+	maxTurns     = 2048 // at a time
+	nodeTurns    = 64   // of those, on one node or for tickets; a link takes 128 calls at once
+	maxUnwelcome = 16   // players whom one pass goes beyond; see Unwelcome
 )
 
 // refusals is a period in which one kind has had no room in a region.
@@ -25,10 +29,11 @@ type refusals struct{ first, last time.Time }
 // A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so room
 // that becomes free adds up for a large match, and a full region costs one attempt.
 type Pass struct {
-	rest     []*waiter
-	closed   Closed
-	missing  []*waiter // who close their lanes once the pass is sameTime beyond them
-	searches int       // that have found no match
+	rest      []*waiter
+	closed    Closed
+	missing   []*waiter // who close their lanes once the pass is sameTime beyond them
+	searches  int       // that have found no match
+	unwelcome int
 }
 
 // A Turn lets a player, or the tickets of a proposal, look for room.
@@ -36,6 +41,7 @@ type Turn struct {
 	Access
 	Proposal     *Proposal // nil for a player
 	Player, Node string
+	Kind         string // see Need
 
 	waiter *waiter
 	need   Need // a proposal may accept fewer regions than its first ticket
@@ -47,29 +53,36 @@ func (m *Matcher) BeginPass(now time.Time) *Pass {
 	if now.Before(l.opens) || len(l.order)+len(l.closed) == 0 {
 		return nil
 	}
-	l.sort()
-	return &Pass{rest: slices.Clone(l.order), closed: Closed{}}
+	if l.unsorted {
+		l.sort()
+	}
+	return &Pass{rest: l.order, closed: Closed{}}
 }
 
 // NextTurns returns turns that may run in parallel: one at first, and more while there is room. Each needs an EndTurn
 // before the next call. Once it returns none, the pass is complete, and the lanes in which nobody waits are open again.
 func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
-	for ; len(p.rest) > 0; p.rest = p.rest[1:] {
+	if m.line.allClosed(p.closed) {
+		p.rest = nil
+	}
+	for byNode := map[string]int{}; len(p.rest) > 0; p.rest = p.rest[1:] {
 		w := p.rest[0]
-		if len(turns) > 0 &&
-			(len(turns) >= min(1+m.line.streak/2, maxTurns) || w.since-turns[0].waiter.since > int64(sameTime)) {
+		if len(turns) >= min(1+m.line.streak/2, maxTurns) || byNode[w.node] >= nodeTurns ||
+			len(turns) > 0 && w.since-turns[0].waiter.since > int64(sameTime) {
 			break
 		}
 		p.awaitMissing(w.since)
-		turn := Turn{Access: p.closed.Access(w.Need), Player: w.player, Node: w.node, waiter: w, need: w.Need}
+		turn := Turn{Access: p.closed.Access(w.Need), Player: w.player, Node: w.node, Kind: w.Kind, waiter: w, need: w.Need}
 		switch {
 		case turn.None() || !m.present(now, w):
 		case w.ticket == nil:
+			byNode[w.node]++
 			turns = append(turns, turn)
 		case now.Sub(w.failed) < time.Second:
 			m.line.refuse(now, p, turn, Full)
 		default:
 			if turn.Proposal = m.proposeFor(now, p, w, turn.Create); turn.Proposal != nil {
+				byNode[w.node]++
 				turn.need = m.NeedOf(now, turn.Proposal)
 				turns = append(turns, turn)
 			}
@@ -77,9 +90,19 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 	}
 	if turns == nil {
 		p.awaitMissing(now.UnixNano())
-		m.line.closed, m.line.streak = p.closed, 0
+		m.line.closed, m.line.streak = p.closed, m.line.streak/2
 	}
 	return turns
+}
+
+// allClosed reports whether nobody in line has any access left.
+func (l *line) allClosed(c Closed) bool {
+	for x := range l.wanted {
+		if !c.Access(Need{x.kind, []string{x.region}, x.fills}).None() {
+			return false
+		}
+	}
+	return true
 }
 
 // awaitMissing keeps those who have come at a time from passing players who are between two polls.
@@ -119,8 +142,13 @@ func (l *line) refuse(now time.Time, p *Pass, turn Turn, why Outcome) {
 	w := turn.waiter
 	key := lane(w.Kind, w.Regions[0])
 	l.stuck[key] = refusals{cmp.Or(l.stuck[key].first, now), now}
-	if now.Sub(l.stuck[key].first) > blockFor {
+	switch stuck := now.Sub(l.stuck[key].first); {
+	case why == Unwelcome && p.unwelcome < maxUnwelcome:
+		p.unwelcome++
+	case why == Unwelcome, stuck > blockFor:
 		why = Limited
+	case why == Full && !w.Fills && stuck > drainAfter:
+		p.closed[lane(drainLane, turn.need.Regions[0])] = true
 	}
 	w.refusal = why
 	p.closed.add(turn.need, why)

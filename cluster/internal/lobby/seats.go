@@ -54,11 +54,12 @@ func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
 // Seats picks the open match for each player of quickplay. It knows the matches that nodes have reported lately, and
 // those with reservations. It is not safe for concurrent use.
 type Seats struct {
-	places map[string]*place // by match
-	vacant map[poolKey]*vacant
-	added  uint64 // places so far
-	held   map[seatKey]*Reservation
-	order  []*Reservation // oldest first; may hold released ones
+	places  map[string]*place // by match
+	vacant  map[poolKey]*vacant
+	drained map[poolKey]string // see Drain
+	added   uint64             // places so far
+	held    map[seatKey]*Reservation
+	order   []*Reservation // oldest first; may hold released ones
 }
 
 type seatKey struct{ game, player string }
@@ -120,6 +121,7 @@ func (v vacant) best(i int, avoid []string) *place {
 // NewSeats returns a Seats that honours the reservations of a State. It knows no match before the first Report.
 func NewSeats(reservations []Reservation) *Seats {
 	s := &Seats{places: map[string]*place{}, vacant: map[poolKey]*vacant{}, held: map[seatKey]*Reservation{}}
+	s.drained = map[poolKey]string{}
 	for _, r := range reservations {
 		if s.places[r.Match] == nil {
 			s.add(OpenMatch{Match: r.Match, Game: r.Game}).closed = true
@@ -209,6 +211,19 @@ func (s *Seats) Holds(now int64, game, player, region string) bool {
 	s.expire(now)
 	r := s.held[seatKey{game, player}]
 	return r != nil && s.places[r.Match].Region == region
+}
+
+// Drain returns the match to avoid so that its room becomes free: the emptiest, and then the same one while it lasts.
+// It is "" if none has a free seat.
+func (s *Seats) Drain(game, region string) string {
+	pool := poolKey{game, region}
+	if s.places[s.drained[pool]] == nil {
+		delete(s.drained, pool)
+		if v := s.vacant[pool]; v != nil && len(*v) > 0 {
+			s.drained[pool] = slices.MinFunc(*v, func(a, b *place) int { return a.filled() - b.filled() }).Match
+		}
+	}
+	return s.drained[pool]
 }
 
 // Empty reports whether a match is known to have neither players nor reservations.

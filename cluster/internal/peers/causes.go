@@ -15,6 +15,9 @@ var (
 	ErrWorldFailed = errors.New(loop.FailedText)
 	ErrUnloadable  = errors.New("the match is stored, and waits for a version of the game that can load it")
 	ErrNoRoom      = errors.New("the match sleeps, and there is no room for it")
+	ErrNoSeats     = errors.New("no room for further players")
+	ErrNeverFits   = errors.New("no node has the game, and a --max-players that is enough for this match")
+	ErrUnwelcome   = errors.New("the matches with free seats do not take this player")
 	errNoMethod    = errors.New("runs a version without the method")
 )
 
@@ -23,6 +26,9 @@ var causes = []struct {
 	code string
 	err  error
 }{
+	{"unwelcome", ErrUnwelcome}, // first, since only one is passed on
+	{"no_seats", ErrNoSeats},
+	{"never_fits", ErrNeverFits},
 	{"memory", memory.ErrShort},
 	{"world_failed", ErrWorldFailed},
 	{"unloadable", ErrUnloadable},

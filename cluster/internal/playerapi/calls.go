@@ -28,7 +28,7 @@ type none struct{}
 
 func (a *API) calls() []call {
 	const seat = "refused banned outdated unknown-game full unreachable"
-	const placed = "regions-unmeasured start-failed " + seat
+	const placed = "regions-unmeasured start-failed limit-reached " + seat
 	return []call{
 		op(a, "getRoute", "GET /v1/route", 200, "Find the node that runs a match", "not-found unreachable", a.route),
 		op(a, "getFeatures", "GET /v1/features", 200, "Get the server's games and features", "", a.features),

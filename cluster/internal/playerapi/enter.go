@@ -59,17 +59,21 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 	regions []string) (Place, error) {
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 	need := lobby.NewNeed("named", def.Name, regions)
+	if rec, ok := a.cfg.Worlds.Awake(def, spec.Name); ok { // then only a seat on its node will do
+		need = lobby.Need{Kind: "seat " + rec.Match, Regions: []string{a.peers.RegionOf(rec.Owner)}, Fills: true}
+	}
 	try := func(access lobby.Access, _ bool) (Place, error) {
 		var charged, founds bool
 		permit := func(creates bool) (func(string), error) {
-			if access.None() && (creates || def.Worlds) { // other matches sleep with their players' seats
+			if len(access.Create) == 0 && (creates || def.Worlds) { // other matches sleep with their players' seats
 				return nil, controller.Behind(need.Regions[0])
 			}
 			done, err := a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
 			charged, founds = err == nil, creates && def.Worlds
 			return done, err
 		}
-		return seat(a.namedSeat(r, where, func(ctx context.Context) (rec directory.Record, err error) {
+		behind := need.Fills && access.None()
+		return seat(a.namedSeat(r, where, behind, func(ctx context.Context) (rec directory.Record, err error) {
 			switch {
 			case !v.Creates:
 				rec, err = a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
@@ -84,18 +88,14 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 			return rec, err
 		}))
 	}
-	if a.cfg.Worlds.Runs(def, spec.Name) { // a friend may have started it while the player waited
-		if place, err := try(a.cfg.Lobby.Access(need), false); !outcomeOf(err).Refused() {
-			return place, err
-		}
-	}
 	return a.inLine(r, g, need, try)
 }
 
 // namedSeat reserves a seat in the match that enter finds.
-func (a *API) namedSeat(r *http.Request, where whereabouts,
+func (a *API) namedSeat(r *http.Request, where whereabouts, behind bool,
 	enter func(context.Context) (directory.Record, error)) reservation {
 	return func(who applicant) (match string, rec directory.Record, err error) {
+		who.behind = behind
 		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
 		defer cancel()
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
@@ -104,7 +104,7 @@ func (a *API) namedSeat(r *http.Request, where whereabouts,
 					return onward.Match, onward, nil
 				}
 				if rec, err = a.reserveSeat(ctx, rec.Match, who); errors.Is(err, admin.ErrFull) {
-					err = final{err} // only this match's node will do, so they must not hold up the region
+					err = nodeFull{err}
 				}
 			}
 			if match, ok := errors.AsType[routing.RevivingError](err); ok { // clients wait longer for a connection

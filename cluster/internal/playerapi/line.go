@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -54,16 +55,13 @@ func lineText(s *lobby.Spot) string {
 // errShare marks the refusal of a room or a named match because those have their whole share of the nodes.
 var errShare = errors.New("the limit of --rooms is reached")
 
-// final is an error for which waiting in line would not help.
-type final struct{ error }
+// nodeFull is the refusal of a seat in one running match. It says nothing about the other nodes.
+type nodeFull struct{ error }
 
-func (e final) Unwrap() error { return e.error }
+func (e nodeFull) Unwrap() error { return e.error }
 
 func outcomeOf(err error) lobby.Outcome {
-	if _, ok := errors.AsType[final](err); ok {
-		return lobby.Gone
-	}
-	if errors.Is(err, errShare) {
+	if _, ok := errors.AsType[nodeFull](err); ok || errors.Is(err, errShare) {
 		return lobby.Limited
 	}
 	return controller.OutcomeOf(err)
@@ -94,11 +92,17 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	player, since, invalid := a.keys.VerifyLine(proof, time.Now())
 	if invalid == nil && slices.Contains(a.cfg.Players.IDs(g.ID), player) {
 		in.Player, in.Since = player, since
+	} else {
+		in.Aliases = a.cfg.Players.IDs(g.ID)[1:]
 	}
 	spot := a.cfg.Lobby.Wait(r.Context(), in, limit, func(access lobby.Access, called bool) lobby.Outcome {
 		place, err = try(access, called)
 		return outcomeOf(err)
 	})
+	if reason := lockout.Of(err); reason == lockout.WorldLimit || errors.Is(err, peers.ErrNeverFits) {
+		// This client would repeat a 503 for ever.
+		err = lockout.Mark(reason, httpapi.NewProblem(http.StatusConflict, "limit-reached", err.Error()))
+	}
 	if spot == nil {
 		return place, cmp.Or(r.Context().Err(), err)
 	}

@@ -56,7 +56,7 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 			if err != nil {
 				return "", rec, err
 			}
-			if access.None() {
+			if len(access.Create) == 0 {
 				return "", rec, controller.Behind(need.Regions[0])
 			}
 			done, err := a.limits.createRoom(a.caller(r), a.freeRooms())

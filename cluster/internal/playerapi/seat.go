@@ -37,6 +37,7 @@ type applicant struct {
 	id        string        // under which they take a seat
 	door      *host.Visitor // nil if the game has no door
 	spectator bool
+	behind    bool // see askAdmit
 }
 
 // Refusal is an error of Config.OnAuth whose text the player is shown.

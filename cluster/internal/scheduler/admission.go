@@ -40,8 +40,8 @@ const (
 
 // An admin.ErrFull of Reserve may wrap these.
 var (
-	ErrNoSeats   = errors.New("no room for further players")
-	ErrNeverFits = errors.New("no node has the game, and a --max-players that is enough for this match")
+	ErrNoSeats   = peers.ErrNoSeats
+	ErrNeverFits = peers.ErrNeverFits
 )
 
 // fullError returns the admin.ErrFull for a shortage. region may be "".

@@ -179,10 +179,10 @@ func (s *Service) MayExist(ctx context.Context, def game.Def, name string) bool 
 	return s.cfg.Router.Directory().Named(prefix) != "" || s.cfg.Router.MayExist(ctx, prefix)
 }
 
-// Runs reports, without a call, whether a match with a name is known to be awake.
-func (s *Service) Runs(def game.Def, name string) bool {
-	id := s.cfg.Router.Directory().Named(names.Prefix(def, name))
-	return id != "" && (!s.cfg.Peers.Alone() || s.cfg.Host.Get(id) != nil)
+// Awake returns, without a call, the record of the match with a name, if that is known to run.
+func (s *Service) Awake(def game.Def, name string) (directory.Record, bool) {
+	rec, ok := s.cfg.Router.Record(s.cfg.Router.Directory().Named(names.Prefix(def, name)))
+	return rec, ok && rec.Live() && (!s.cfg.Peers.Alone() || s.cfg.Host.Get(rec.Match) != nil)
 }
 
 var anywhere controller.Placement

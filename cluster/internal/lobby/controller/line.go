@@ -30,6 +30,8 @@ func OutcomeOf(err error) lobby.Outcome {
 		return lobby.Served
 	case errors.Is(err, scheduler.ErrNeverFits):
 		return lobby.Gone
+	case errors.Is(err, peers.ErrUnwelcome):
+		return lobby.Unwelcome
 	case errors.Is(err, scheduler.ErrNoSeats):
 		return lobby.NoSeats
 	case errors.Is(err, admin.ErrFull), errors.Is(err, peers.ErrNoRoom):
@@ -111,7 +113,7 @@ func (t *term) give(turn lobby.Turn) lobby.Outcome {
 		}
 		ctx, cancel := t.c.peers.WithLimit(t.ctx, peers.CallTime)
 		defer cancel()
-		in := turnRequest{turn.Player, turn.Access}
+		in := turnRequest{turn.Player, turn.Kind, turn.Access}
 		outcome, err := peers.Call[lobby.Outcome](ctx, t.c.peers, turn.Node, "lobby_turn", in)
 		if err != nil { // if they are served after all, their node reports that
 			return lobby.NotFound

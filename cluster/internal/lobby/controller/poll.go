@@ -82,7 +82,11 @@ type poll struct {
 func (p *poll) await(ctx context.Context, mayRecall bool) error {
 	if _, known := p.c.waits.recall(p.id); !known || !mayRecall {
 		last := time.Until(p.end) <= batchEvery
-		if err := p.read(ctx, last || !mayRecall, 0); err != nil || p.news {
+		var gap time.Duration
+		if time.Until(p.end) > 0 { // else another wake must not prolong the poll
+			gap = p.c.waits.gap()
+		}
+		if err := p.read(ctx, last || !mayRecall, gap); err != nil || p.news {
 			return err
 		}
 		if last {

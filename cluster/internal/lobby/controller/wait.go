@@ -15,10 +15,11 @@ import (
 // or have news of a ready check, of those that the node has read while they waited.
 
 const (
-	maxWaits  = 20_000                // requests that wait at a node
-	maxQuiet  = 1 << 17               // further tickets are read at the start of each poll too
-	holdFor   = time.Second           // for which such a question waits for an answer
-	waitPause = 20 * time.Millisecond // after one that failed
+	maxWaits     = 20_000                // requests that wait at a node
+	maxQuiet     = 1 << 17               // further tickets are read at the start of each poll too
+	maxUnbatched = 16                    // tickets that are each read by themselves after a change of leader
+	holdFor      = time.Second           // for which such a question waits for an answer
+	waitPause    = 20 * time.Millisecond // after one that failed
 )
 
 // waits are the requests that wait on this node, by ticket. It locks itself.
@@ -27,6 +28,7 @@ type waits struct {
 	all   map[string][]chan struct{}
 	quiet map[string]quietTicket
 	swept time.Time // quiet
+	lost  time.Time // when many were last woken at once
 	count int
 	asks  bool // a goroutine asks for them
 }
@@ -45,6 +47,16 @@ func (w *waits) remember(t Ticket, woken chan struct{}) {
 	if t.Ended == 0 && t.Check == nil && len(w.quiet) < maxQuiet && slices.Contains(w.all[t.ID], woken) {
 		w.quiet[t.ID] = quietTicket{t.Ticket, time.Now()}
 	}
+}
+
+// gap returns that of a read that is due now; see poll.read. After a change of leader, all polls need one.
+func (w *waits) gap() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if time.Since(w.lost) < batchEvery {
+		return batchSoon
+	}
+	return 0
 }
 
 func (w *waits) recall(id string) (Ticket, bool) {
@@ -176,6 +188,9 @@ func (c *Controller) askFinals() {
 		w.mu.Lock()
 		if !got.Known { // they look again, and hear of an outage
 			got.Tickets = slices.Collect(maps.Keys(w.all))
+			if len(w.all)+len(w.quiet) > maxUnbatched {
+				w.lost = time.Now()
+			}
 			clear(w.quiet)
 		}
 		if time.Since(w.swept) > lobby.AbandonAfter {

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -54,6 +55,7 @@ func (c *Controller) Access(n lobby.Need) lobby.Access { return c.lineStatus().C
 
 type turnRequest struct {
 	Player string       `json:"player"`
+	Kind   string       `json:"kind"`
 	Access lobby.Access `json:"access"`
 }
 
@@ -64,26 +66,31 @@ type turn struct {
 
 // waiter is an open request.
 type waiter struct {
+	kind  string
+	since int64 // Unix seconds
 	turns chan turn
 	done  chan struct{} // closed when it takes no more
 }
 
-// waiters are those of this node, up to maxWaits. It locks itself.
+// waiters are those of this node. It locks itself.
 type waiters struct {
 	mu       sync.Mutex // guards the following
 	byPlayer map[string][]*waiter
 	count    int
+	sum      int64 // of their since
 }
 
-// enter returns nil if too many wait.
-func (all *waiters) enter(player string) *waiter {
+// enter returns nil if too many wait. Beyond maxWaits it takes as many again, but only those who have waited longer
+// than the average, so the head of the line always gets in.
+func (all *waiters) enter(in lobby.Waiter) *waiter {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	if all.count >= maxWaits {
+	player, since := in.Player, cmp.Or(in.Since, time.Now().UnixNano())/int64(time.Second)
+	if all.count >= 2*maxWaits || all.count >= maxWaits && since >= all.sum/int64(all.count) {
 		return nil
 	}
-	w := &waiter{make(chan turn), make(chan struct{})}
-	all.count++
+	w := &waiter{in.Kind, since, make(chan turn), make(chan struct{})}
+	all.count, all.sum = all.count+1, all.sum+since
 	all.byPlayer[player] = append(all.byPlayer[player], w)
 	return w
 }
@@ -92,19 +99,21 @@ func (all *waiters) leave(player string, w *waiter) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	close(w.done)
-	all.count--
+	all.count, all.sum = all.count-1, all.sum-w.since
 	all.byPlayer[player] = slices.DeleteFunc(all.byPlayer[player], func(x *waiter) bool { return x == w })
 	if len(all.byPlayer[player]) == 0 {
 		delete(all.byPlayer, player)
 	}
 }
 
-// newest returns a player's last request, or nil. An earlier one may be that of a page that has been reloaded.
-func (all *waiters) newest(player string) *waiter {
+// newest returns a player's last request of a kind, or nil. An earlier one may be from before a reload.
+func (all *waiters) newest(player, kind string) *waiter {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	if list := all.byPlayer[player]; len(list) > 0 {
-		return list[len(list)-1]
+	for _, w := range slices.Backward(all.byPlayer[player]) {
+		if w.kind == kind {
+			return w
+		}
 	}
 	return nil
 }
@@ -116,7 +125,7 @@ func (all *waiters) len() int {
 }
 
 func (c *Controller) handleTurn(ctx context.Context, _ string, in turnRequest) (lobby.Outcome, error) {
-	w, x := c.waiters.newest(in.Player), turn{in.Access, make(chan lobby.Outcome, 1)}
+	w, x := c.waiters.newest(in.Player, in.Kind), turn{in.Access, make(chan lobby.Outcome, 1)}
 	if w == nil {
 		return lobby.NotFound, nil
 	}
@@ -142,34 +151,51 @@ type Attempt func(access lobby.Access, called bool) lobby.Outcome
 // their turns. It returns their place if they still wait after limit. Otherwise the result of the last attempt stands,
 // which may be a refusal if the line is full or the leader has none; if ctx has ended, there may have been no attempt.
 func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) *lobby.Spot {
-	var unavailable bool
 	if in.Since != 0 {
-		spot, over, err := c.stand(ctx, in, max(limit, time.Second), try) // a turn must be able to find them
+		limit = max(limit, time.Second) // a turn must be able to find them
+		end := time.After(limit)
+		spot, over, err := c.stand(ctx, in, limit, try)
 		if spot != nil || over {
 			return spot
 		}
-		unavailable = err != nil
+		if err != nil { // they keep their place, and a crowd of them must cause no work
+			if access := c.Access(in.Need); len(access.Create) > 0 && !try(access, false).Refused() {
+				return nil
+			}
+			select {
+			case <-end:
+			case <-ctx.Done():
+			}
+			return unlisted(in)
+		}
 	}
 	access := c.Access(in.Need)
 	outcome := try(access, false)
-	switch {
-	case !outcome.Refused():
+	if !outcome.Refused() {
 		return nil
-	case unavailable: // they keep their place for the next leader
-		return &lobby.Spot{Since: in.Since, Waited: max(0, time.Since(time.Unix(0, in.Since))), Region: in.Regions[0]}
-	case len(access.Create) > 0:
+	}
+	if len(access.Create) > 0 {
 		in.Outcome = outcome
 	}
 	in.Since = 0
-	spot, _, _ := c.stand(ctx, in, limit, try)
+	spot, _, err := c.stand(ctx, in, limit, try)
+	if err != nil && !peers.Unsupported(err) {
+		return unlisted(in)
+	}
 	return spot
+}
+
+// unlisted returns the place of a player who cannot be reported to the leader now.
+func unlisted(in lobby.Waiter) *lobby.Spot {
+	since := cmp.Or(in.Since, time.Now().UnixNano())
+	return &lobby.Spot{Since: since, Waited: max(0, time.Since(time.Unix(0, since))), Region: in.Regions[0]}
 }
 
 // stand keeps a player in line for some time, and at least until the leader has answered. over says that they wait no
 // longer. Without that or a spot, they have no place, or err says why that is not known.
 func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) (
 	spot *lobby.Spot, over bool, err error) {
-	w := c.waiters.enter(in.Player)
+	w := c.waiters.enter(in)
 	if w == nil {
 		return nil, false, peers.Unavailable("too many players wait on this node")
 	}
@@ -211,7 +237,7 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 				return nil, true, nil
 			}
 		case <-ctx.Done():
-			if c.waiters.newest(in.Player) == w {
+			if c.waiters.newest(in.Player, in.Kind) == w {
 				report(lobby.Gone, batchEvery)
 			}
 			return nil, true, nil

@@ -271,3 +271,41 @@ func TestSimLineOfOneRegion(t *testing.T) {
 		c.served(f)
 	})
 }
+
+func TestSimLineDrainsAnEndlessMatch(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 1, func(c *cluster.Config) { c.Games[0].Seats = 8 })
+		w.Grow(1)
+		match := c.once("first", byQuickplay, "").Match
+		w.TakeSeat(w.Alive()[0], match, "first")
+		host := c.send("host", byRoom, time.Hour)
+		for _, want := range []string{match, ""} {
+			time.Sleep(20 * time.Second)
+			if got := c.once("for-"+want, byQuickplay, ""); got.Match != want {
+				w.Fail("quickplay behind a room: %+v, want the match %q", got, want)
+			}
+		}
+		c.end(match)
+		c.served(host)
+	})
+}
+
+func TestSimLineForARunningMatch(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 10, func(c *cluster.Config) { c.Games[0].Seats, c.MaxPlayers = 8, 2 })
+		w.Grow(1)
+		town, room := c.once("first", byName("town"), "").Match, c.once("host", byRoom, "").Match
+		w.TakeSeat(w.Alive()[0], town, "first")
+		ann := c.send("ann", byName("town"), time.Hour)
+		time.Sleep(3 * time.Second)
+		bob := c.send("bob", byName("town"), time.Hour)
+		time.Sleep(3 * time.Second)
+		if got := c.once("first", byName("town"), "?line=new"); got.Match != town || c.see(bob).last.Position != 2 {
+			w.Fail("one who returns gets %+v, and the second in line %+v", got, c.see(bob).last)
+		}
+		c.end(room)
+		if got := c.once("released", byName("town"), ""); got.Match != "" || c.served(ann) != town {
+			w.Fail("the line was passed: %+v", got)
+		}
+	})
+}

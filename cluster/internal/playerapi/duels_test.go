@@ -92,7 +92,7 @@ func TestRoundTripsOfRatedDuels(t *testing.T) {
 	if testing.Short() {
 		t.Skip("plays 200 duels")
 	}
-	const unbatched = 28.8 // v0.6.0 in BenchmarkRatedDuels
+	const unbatched = 26.1 // v0.6.0 in this test
 	network := storetest.NewProxy(t, storetest.Postgres(t))
 	simtest.Loopback(t, func(t *testing.T) {
 		trips := tripsPerDuel(t, network, 200, 20, start(t, duelConfig(t, network)))

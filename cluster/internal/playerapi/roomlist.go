@@ -7,24 +7,28 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
 // One node, the lister, makes the pages of the list for all others. It asks each node for no more rooms than fit on the
-// page. Both steps are cached.
+// page. Each step is cached.
 
 const (
-	listLife      = 500 * time.Millisecond // of each cache
-	listerTime    = time.Second            // after which a node does without the lister
-	maxRoomPages  = 256                    // in a node's cache; it asks for others every time
-	maxGathered   = 8                      // pages in the lister's cache; it cuts others from the whole list
-	maxRoomFilter = 256                    // bytes; more than any code or name of a game has
+	ownRoomsLife = 200 * time.Millisecond
+	roomPageLife = 400 * time.Millisecond // on the lister, and again on the node that has asked
+	allRoomsLife = time.Second
+
+	listerTime = peers.CallTime + time.Second // longer than the lister waits for a busy node
+
+	maxRoomPages  = 256 // in a node's cache; it asks for others every time
+	maxGathered   = 8   // pages in the lister's cache; it cuts others from the whole list
+	maxRoomFilter = 256 // bytes; more than any code or name of a game has
 
 	maxListedRooms    = 500 // of one node
 	maxListedSettings = 256 // bytes; larger settings are left out
@@ -66,42 +70,10 @@ func (q roomQuery) cut(list []room) []room {
 	return page
 }
 
-// roomList has the pages that a node has asked the lister for, and those that it has gathered from all nodes.
-type roomList struct{ asked, gathered roomCache }
-
-// roomCache lets concurrent and recent readers of a page share it. The zero value is ready.
-type roomCache struct {
-	mu    sync.Mutex // guards the following
-	since time.Time
-	pages map[roomQuery]*cachedRooms
-}
-
-type cachedRooms struct {
-	list  []room
-	ready chan struct{} // closed when list is set
-}
-
-// get returns a list that must not be changed, or false if the cache has limit other pages.
-func (c *roomCache) get(q roomQuery, limit int, read func(roomQuery) []room) ([]room, bool) {
-	c.mu.Lock()
-	if time.Since(c.since) > listLife {
-		c.since, c.pages = time.Now(), map[roomQuery]*cachedRooms{}
-	}
-	page, known := c.pages[q]
-	if !known && len(c.pages) < limit {
-		page = &cachedRooms{ready: make(chan struct{})}
-		c.pages[q] = page
-	}
-	c.mu.Unlock()
-	if page == nil {
-		return nil, false
-	}
-	if !known {
-		page.list = read(q)
-		close(page.ready)
-	}
-	<-page.ready
-	return page.list, true
+// roomList caches a node's own rooms, the pages that it has asked the lister for or gathered as the lister, and the
+// whole list.
+type roomList struct {
+	own, asked, gathered, all progress.PageCache[roomQuery, []room]
 }
 
 func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
@@ -109,7 +81,7 @@ func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
 		return roomPage{}, err
 	}
 	in.Game, in.After = in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)]
-	list, cached := a.roomList.asked.get(in, maxRoomPages, a.askLister)
+	list, cached := a.roomList.asked.Get(in, roomPageLife, maxRoomPages, a.askLister)
 	if !cached {
 		list = a.askLister(in)
 	}
@@ -120,10 +92,10 @@ func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
 }
 
 func (a *API) askLister(q roomQuery) []room {
-	nodes := append(a.peers.Others(), a.peers.ID())
-	ctx, cancel := a.peers.WithLimit(a.peers.Life(), listerTime, nodes...)
-	defer cancel()
-	list, err := peers.Call[[]room](ctx, a.peers, slices.Max(nodes), "room_page", q)
+	p := a.peers
+	others := slices.DeleteFunc(p.Others(), func(node string) bool { return p.Status(node) != peers.Alive })
+	lister := slices.Max(append(others, p.ID()))
+	list, err := peers.CallWithin[[]room](p.Life(), p.Limit(listerTime, others...), p, lister, "room_page", q)
 	if err != nil { // it has failed, or is of v0.6.0
 		return q.cut(a.allRooms())
 	}
@@ -131,14 +103,14 @@ func (a *API) askLister(q roomQuery) []room {
 }
 
 func (a *API) handleRoomPage(_ context.Context, _ string, q roomQuery) ([]room, error) {
-	if list, cached := a.roomList.gathered.get(q, maxGathered, a.gatherRooms); cached {
+	if list, cached := a.roomList.gathered.Get(q, roomPageLife, maxGathered, a.gatherRooms); cached {
 		return list, nil
 	}
 	return q.cut(a.allRooms()), nil
 }
 
 func (a *API) allRooms() []room {
-	list, _ := a.roomList.gathered.get(roomQuery{}, maxGathered+1, a.gatherRooms)
+	list, _ := a.roomList.all.Get(roomQuery{}, allRoomsLife, 1, a.gatherRooms)
 	return list
 }
 
@@ -150,7 +122,12 @@ func (a *API) gatherRooms(q roomQuery) []room {
 	return q.cut(slices.CompactFunc(all, func(x, y room) bool { return x.Code == y.Code })) // while one migrates
 }
 
-func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) (list []room, _ error) {
+func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) ([]room, error) {
+	list, _ := a.roomList.own.Get(roomQuery{}, ownRoomsLife, 1, a.ownRooms)
+	return q.cut(list), nil
+}
+
+func (a *API) ownRooms(roomQuery) (list []room) {
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
 		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats ||
@@ -168,7 +145,7 @@ func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) (list []room
 		list = append(list, x)
 	}
 	slices.SortFunc(list, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
-	return q.cut(list[:min(len(list), maxListedRooms)]), nil
+	return list[:min(len(list), maxListedRooms)]
 }
 
 type ownMatch struct {

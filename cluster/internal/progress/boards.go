@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -34,40 +33,12 @@ func isText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc
 type page struct {
 	entries []store.Entry
 	next    string
+	err     error
 }
 
 type pageKey struct {
 	board store.Board
 	limit int
-}
-
-// pageCache has the first pages that were read since a time.
-type pageCache struct {
-	mu    sync.Mutex // guards the following
-	since time.Time
-	pages map[pageKey]func() (page, error)
-}
-
-// share returns the function that concurrent and recent readers of a page have in common.
-func (c *pageCache) share(key pageKey, read func() (page, error)) func() (page, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if time.Since(c.since) > pageLife {
-		c.since, c.pages = time.Now(), map[pageKey]func() (page, error){}
-	}
-	if c.pages[key] == nil {
-		if len(c.pages) >= maxPages {
-			return read
-		}
-		c.pages[key] = sync.OnceValues(read)
-	}
-	return c.pages[key]
-}
-
-func (c *pageCache) clear() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.since = time.Time{}
 }
 
 // BoardSettings are what a game declares about a board; see cluster.Board.
@@ -134,9 +105,8 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 		})
 	}
 	if err == nil && out.Entries == nil {
-		var p page
-		p, err = s.page(ctx, board, q.After, q.Limit)
-		out.Entries, out.Next = slices.Clone(p.entries), p.next
+		p := s.page(ctx, board, q.After, q.Limit)
+		out.Entries, out.Next, err = slices.Clone(p.entries), p.next, p.err
 	}
 	for i, e := range out.Entries {
 		if e.Private && q.Stranger && !settings.Public && e.Player != owner {
@@ -155,18 +125,21 @@ func (s *Service) setStableIDs(ctx context.Context, entries []store.Entry) error
 }
 
 // page returns a page that must not be changed.
-func (s *Service) page(ctx context.Context, board store.Board, after string, limit int) (page, error) {
-	read := func() (p page, err error) {
-		err = s.DB.Read(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
+func (s *Service) page(ctx context.Context, board store.Board, after string, limit int) page {
+	read := func(pageKey) (p page) {
+		p.err = s.DB.Read(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
 			if p.entries, p.next, err = s.DB.Store.Board(ctx, board, after, limit); err != nil {
 				return err
 			}
 			return s.setStableIDs(ctx, p.entries)
 		})
-		return p, err
+		return p
 	}
+	key := pageKey{board, limit}
 	if after == "" {
-		read = s.pages.share(pageKey{board, limit}, read)
+		if p, cached := s.pages.Get(key, pageLife, maxPages, read); cached {
+			return p
+		}
 	}
-	return read()
+	return read(key)
 }

@@ -71,8 +71,8 @@ type Service struct {
 	eraseFailed  atomic.Bool
 
 	bans             atomic.Pointer[banList]
-	pages            pageCache     // locks itself
-	scored, rescored atomic.Uint64 // writes to boards outside rounds, and repeats of them
+	pages            PageCache[pageKey, page] // locks itself
+	scored, rescored atomic.Uint64            // writes to boards outside rounds, and repeats of them
 }
 
 // Open opens the store. It fails if the database rejects the node, but not if it is merely unreachable.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -60,8 +61,8 @@ func (s *Store) Batches() bool { return s.driver == postgres && !s.wrapped.Load(
 
 // Batch runs queries so that they share round trips and commits. They take turns, so each must wait for nothing but the
 // methods of s, which it calls one at a time with the context that it is given. Those return the errors ErrAlone and
-// context.DeadlineExceeded.
-func (s *Store) Batch(ctx context.Context, queries []func(context.Context)) {
+// context.DeadlineExceeded. Batch returns the first error of the database.
+func (s *Store) Batch(ctx context.Context, queries []func(context.Context)) (err error) {
 	var waiting [sharings][]*operation
 	resume := map[*operation]func() (*operation, bool){}
 	advance := func(next func() (*operation, bool)) {
@@ -80,17 +81,18 @@ func (s *Store) Batch(ctx context.Context, queries []func(context.Context)) {
 			continue
 		}
 		waiting[kind] = nil
-		s.runOperations(ctx, ops)
+		err = cmp.Or(err, s.runOperations(ctx, ops))
 		for _, op := range ops {
 			advance(resume[op])
 			delete(resume, op)
 		}
 	}
+	return err
 }
 
 // runOperations runs operations of one kind, and sets their errors.
-func (s *Store) runOperations(ctx context.Context, ops []*operation) {
-	err := s.run(ctx, s.write, func(c *conn) {
+func (s *Store) runOperations(ctx context.Context, ops []*operation) error {
+	cause := s.run(ctx, s.write, func(c *conn) {
 		c.schema = s.Schema()
 		switch {
 		case !c.pipes || c.schema == 0:
@@ -101,15 +103,17 @@ func (s *Store) runOperations(ctx context.Context, ops []*operation) {
 			c.interleave(ops)
 		}
 	})
-	if err == nil {
-		return
+	if cause == nil {
+		return nil
 	}
-	if err = ctx.Err(); err != context.DeadlineExceeded {
+	err := ctx.Err()
+	if err != context.DeadlineExceeded {
 		err = ErrAlone
 	}
 	for _, op := range ops {
 		op.err = err
 	}
+	return cause
 }
 
 // shareTransaction runs transactions as one. If some of them ask for a rollback, it starts over without those.

@@ -45,7 +45,9 @@ func together(t *testing.T, s *Store, count int, query func(ctx context.Context,
 			}
 		})
 	}
-	s.Batch(t.Context(), queries)
+	if err := s.Batch(t.Context(), queries); err != nil && alone == nil {
+		t.Errorf("no query has failed with its batch: %v", err)
+	}
 	slices.Sort(alone)
 	return alone
 }

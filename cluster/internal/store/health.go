@@ -21,6 +21,7 @@ const (
 	invalidSchemaName     = "3F000" // also for a schema that the role may not use
 	insufficientPrivilege = "42501"
 	serializationFailure  = "40001"
+	queryCanceled         = "57014"
 	undefinedTable        = "42P01"
 	protocolViolation     = "08P01" // PgBouncer has it for all of its errors
 )
@@ -51,6 +52,11 @@ func Transient(err error) bool {
 	}
 	_, network := errors.AsType[net.Error](err)
 	return network || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, driver.ErrBadConn)
+}
+
+// TimedOut reports whether the node or PostgreSQL has given up on a statement.
+func TimedOut(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) || sqlState(err) == queryCanceled
 }
 
 // Ping reports whether the database answers, is not read-only, and still has the tables and privileges. It applies the

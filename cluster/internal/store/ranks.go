@@ -50,11 +50,11 @@ type top struct {
 	read time.Time
 }
 
-// ahead returns the number of other players ahead of a line, and whether the top is recent enough to tell.
-func (t top) ahead(x rankKey) (count int, recent bool) {
-	age, full := time.Since(t.read), len(t.keys) == topSize
+// ahead returns the number of other players ahead of a line, and up to which age the top can tell that.
+func (t top) ahead(x rankKey) (count int, life time.Duration) {
+	full := len(t.keys) == topSize
 	if full && x.compare(t.keys[topSize-1]) > 0 {
-		return topSize, age < cutoffLife
+		return topSize, cutoffLife
 	}
 	own := slices.IndexFunc(t.keys, func(k rankKey) bool { return k.player == x.player })
 	count = sort.Search(len(t.keys), func(i int) bool { return t.keys[i].compare(x) >= 0 })
@@ -64,9 +64,9 @@ func (t top) ahead(x rankKey) (count int, recent bool) {
 	case own >= 0 && own < count: // their points have fallen since
 		count--
 	case full && x.compare(t.keys[topSize-1]) == 0: // the top ends among their equals
-		return topSize, age < cutoffLife
+		return topSize, cutoffLife
 	}
-	return count, age < topLife
+	return count, topLife
 }
 
 // rankCache has the tops of the boards on which ranks are asked for. The zero value is ready.
@@ -78,7 +78,7 @@ type rankCache struct {
 type rankedBoard struct {
 	top     top
 	used    time.Time
-	counted int  // entries, since the top was read
+	counted int  // entries that ranks have counted since the top was read, or would have without it
 	reading bool // the next top
 }
 
@@ -105,18 +105,18 @@ func (r *rankCache) with(b Board, f func(*rankedBoard)) {
 func (r *rankCache) ahead(c *conn, b Board, x line) int {
 	var known top
 	r.with(b, func(state *rankedBoard) { known = state.top })
-	if count, recent := known.ahead(b.key(x)); recent {
-		return count
-	}
-	due := false
-	r.with(b, func(state *rankedBoard) {
-		if due = state.counted >= maxRank && !state.reading; due {
+	count, life := known.ahead(b.key(x))
+	age, due := time.Since(known.read), false
+	r.with(b, func(state *rankedBoard) { // a top is renewed early, so that it serves the others meanwhile
+		if due = age >= life/2 && state.counted >= maxRank && !state.reading; due {
 			state.reading = true
 		}
 	})
 	if !due {
-		count := c.countAhead(b, x, maxRank)
-		r.with(b, func(state *rankedBoard) { state.counted += count })
+		if age >= life {
+			count = c.countAhead(b, x, maxRank)
+		}
+		r.with(b, func(state *rankedBoard) { state.counted = min(state.counted+count, maxRank) })
 		return count
 	}
 	known = c.readTop(b)
@@ -126,7 +126,7 @@ func (r *rankCache) ahead(c *conn, b Board, x line) int {
 			state.top = known
 		}
 	})
-	count, _ := known.ahead(b.key(x))
+	count, _ = known.ahead(b.key(x))
 	return count
 }
 

@@ -85,7 +85,7 @@ func TestRanksReadFewEntries(t *testing.T) {
 			}))
 			each := (work[1].entries - work[0].entries) / ranks
 			t.Logf("%+v: a rank reads %d entries and %d pages", b, each, (work[1].pages-work[0].pages)/ranks)
-			if each < exactRank || each > 3*exactRank {
+			if each < exactRank || each > 4*exactRank { // with its share of a full count and two tops
 				t.Errorf("%+v: a rank reads %d entries", b, each)
 			}
 		}

@@ -20,11 +20,13 @@ func (c *conn) liftTimeouts(names ...string) {
 // locks is far below the second after which PostgreSQL looks for a deadlock, so it is the batch that gives way.
 //
 // A batch spans many packets, and a session that waits for the rest does not count as idle. So keepalives have to free
-// the locks of a node that has lost its network just then.
+// the locks of a node that has lost its network just then or, behind a pooler, the transaction_timeout of version 17.
 func limitBatch(kind sharing) string {
 	const limits = `SELECT set_config('lock_timeout', '50ms', true), set_config('statement_timeout', '500ms', true)`
 	if kind == reads {
 		return limits
 	}
-	return limits + `, set_config('tcp_keepalives_idle', '1', true), set_config('tcp_keepalives_interval', '1', true)`
+	return limits + `, set_config('tcp_keepalives_idle', '1', true), set_config('tcp_keepalives_interval', '1', true),
+		CASE WHEN current_setting('transaction_timeout', true) = '0'
+			THEN set_config('transaction_timeout', '10s', true) END`
 }

@@ -83,7 +83,7 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 		})
 		for _, old := range []*simtest.Node{nil, byID[1], byID[nodes-1]} { // the last is the lister
 			released.Store(old)
-			time.Sleep(time.Second)
+			time.Sleep(2 * time.Second)
 			got, next := listedRooms(w, byID[0], "")
 			for next != "" && len(got) <= len(want) {
 				var page []string

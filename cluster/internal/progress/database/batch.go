@@ -23,15 +23,16 @@ const (
 	overlapCost = 50 * time.Millisecond
 	busyAfter   = 20 * overlapCost
 
-	cancelGrace = 250 * time.Millisecond // that a batch has to finish, once one of its callers has given up
-	slowPause   = time.Minute            // without batches, after one has timed out
-	batchWidth  = 8                      // see Width
+	openFor    = turnTimeout / 5  // after which a newcomer would have too little of a batch's wait left
+	slowPause  = 10 * time.Second // without batches, after one has timed out
+	batchWidth = 8                // see Width
 )
 
 type batchedKey struct{}
 
 // Batched lets the queries of Read and Write run in batches. They must then be safe to repeat, pass the store's errors
-// on, and wait for nothing else. On a busy node each can take 25 ms longer, which adds up in a loop.
+// on, and wait for nothing else. On a busy node each can take 25 ms longer, which adds up in a loop. Once
+// its batch has begun, a query ends early only if all others are canceled too.
 func Batched(ctx context.Context) context.Context { return context.WithValue(ctx, batchedKey{}, true) }
 
 // Width returns how many Batched queries a caller should run at once for each connection that it may take.
@@ -54,7 +55,8 @@ type member struct {
 }
 
 type batch struct {
-	members []*member     // guarded by batcher.mu while the batch is open
+	members []*member // guarded by batcher.mu while the batch is open
+	opened  time.Time
 	good    chan struct{} // closed at goodBatch members
 }
 
@@ -77,8 +79,8 @@ func (q *batcher) add(l lane, m *member) (opened *batch, busy bool) {
 	if q.open == nil {
 		q.open = map[lane]*batch{}
 	}
-	if q.open[l] == nil || len(q.open[l].members) == maxBatch {
-		opened = &batch{good: make(chan struct{})}
+	if q.open[l] == nil || len(q.open[l].members) == maxBatch || time.Since(q.open[l].opened) > openFor {
+		opened = &batch{opened: time.Now(), good: make(chan struct{})}
 		q.open[l] = opened
 		q.active++
 	}
@@ -157,7 +159,7 @@ func (db *DB) runBatch(l lane, b *batch, busy bool) {
 		case <-time.After(linger):
 		}
 	}
-	ctx := context.Background()
+	ctx := Batched(context.Background())
 	if l.entry {
 		ctx = asEntry(ctx)
 	}
@@ -181,11 +183,20 @@ func (db *DB) runTogether(members []*member) (timedOut bool) {
 	limited, cancel := context.WithTimeout(context.Background(), Timeout)
 	defer cancel()
 	queries := make([]func(context.Context), len(members))
+	var waiting atomic.Int64
+	waiting.Store(int64(len(members)))
+	leave := func() {
+		if waiting.Add(-1) == 0 {
+			cancel()
+		}
+	}
 	for i, m := range members {
-		stop := context.AfterFunc(m.caller, func() { time.AfterFunc(cancelGrace+db.Allowance(), cancel) })
+		stop := context.AfterFunc(m.caller, leave)
 		queries[i] = func(ctx context.Context) {
 			err := db.cfg.Route.run(ctx, m.query)
-			stop()
+			if stop() {
+				leave()
+			}
 			if errors.Is(err, store.ErrAlone) {
 				m.done <- store.ErrAlone
 			} else {
@@ -193,6 +204,9 @@ func (db *DB) runTogether(members []*member) (timedOut bool) {
 			}
 		}
 	}
-	db.Store.Batch(limited, queries)
-	return limited.Err() == context.DeadlineExceeded
+	err := db.Store.Batch(limited, queries)
+	if err != nil && !errors.Is(err, context.Canceled) {
+		db.batchFailed(err)
+	}
+	return store.TimedOut(err) || limited.Err() == context.DeadlineExceeded
 }

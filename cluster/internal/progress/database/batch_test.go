@@ -82,7 +82,7 @@ func TestBadWriteFailsAlone(t *testing.T) {
 			}
 		}
 		entries, _, err := db.Store.Board(t.Context(), store.Board{Name: "b"}, "", 9)
-		if len(entries) != 3 || db.Failures() != 1 {
+		if len(entries) != 3 || db.Failures() != 1 || db.failedBatches != 1 {
 			t.Errorf("entries %v, %v; %d failures", entries, err, db.Failures())
 		}
 	})
@@ -97,16 +97,45 @@ func silenceOnce(db *DB) {
 	}
 }
 
-func TestCallerWhoGivesUpFailsAlone(t *testing.T) {
+func TestBatchEndsWhenAllCallersHaveGivenUp(t *testing.T) {
 	withBatches(t, func(t *testing.T, db *DB) {
 		silenceOnce(db)
-		brief, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		callers, began := []context.Context{t.Context(), brief, t.Context()}, time.Now()
-		errs := atOnce(db, len(callers), func(i int) error { return score(callers[i], db, i, "b") })
-		if !slices.Equal(errs, []error{nil, ErrDown, nil}) || time.Since(began) != time.Second+cancelGrace ||
-			db.Problem() != nil {
+		began := time.Now()
+		errs := atOnce(db, 2, func(i int) error {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(1+i)*time.Second)
+			defer cancel()
+			return score(ctx, db, i, "b")
+		})
+		if !slices.Equal(errs, []error{ErrDown, ErrDown}) || time.Since(began) != 2*time.Second || db.Problem() != nil {
 			t.Errorf("%v after %v; problem %v", errs, time.Since(began), db.Problem())
+		}
+	})
+}
+
+func TestLatecomerHasItsOwnWait(t *testing.T) {
+	withBatches(t, func(t *testing.T, db *DB) {
+		release, _ := db.acquire(t.Context())
+		time.AfterFunc(turnTimeout+time.Second, release)
+		first := make(chan error)
+		go func() { first <- score(t.Context(), db, 0, "b") }()
+		time.Sleep(turnTimeout - time.Second)
+		if late, early := score(t.Context(), db, 1, "b"), <-first; late != nil || early == nil {
+			t.Errorf("the first write: %v; the second: %v", early, late)
+		}
+	})
+}
+
+func TestWritesWithoutBatchesLeaveTurnsForOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db, _ := limited(7)
+		var all sync.WaitGroup
+		defer all.Wait()
+		for range 7 * batchWidth {
+			all.Go(func() { _ = db.Write(Batched(t.Context()), lasting(time.Second)) }) // the last would be spooled
+		}
+		synctest.Wait()
+		if err := db.Read(t.Context(), lasting(0)); err != nil {
+			t.Error(err)
 		}
 	})
 }

@@ -58,6 +58,8 @@ type DB struct {
 	queries *Turns  // one for each connection
 	entries *Turns  // of players whose saves are being loaded
 	loads   *Turns  // of the connections that those may take
+	few     *Turns  // of the same players while there are no batches
+	batched *Turns  // of other Batched queries, so that other work waits behind few of them
 	calls   *Turns  // of the calls of matches
 	batches batcher // locks itself
 	health          // likewise

@@ -52,6 +52,9 @@ type health struct {
 	causes [checks]error
 	logged time.Time // a failed query
 	latest [incidentKinds]incident
+
+	failedBatches int
+	loggedBatch   time.Time
 }
 
 // incident is the latest failure of a kind.
@@ -131,6 +134,17 @@ func (h *health) Problem() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return cmp.Or(h.causes[:]...)
+}
+
+// batchFailed is failed for a batch, whose queries may yet succeed alone.
+func (h *health) batchFailed(err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.failedBatches++
+	if cmp.Or(h.causes[:]...) == nil && time.Since(h.loggedBatch) >= logEvery {
+		h.loggedBatch = time.Now()
+		h.log.Warn("batch of store queries failed: they are repeated alone", "total", h.failedBatches, "err", err)
+	}
 }
 
 // failed counts a failed query, and logs it unless an outage explains it.

@@ -85,7 +85,8 @@ func (t *Turns) Release() {
 func (db *DB) limitTo(connections int) {
 	if connections > 0 {
 		half := (connections + 1) / 2
-		db.queries, db.loads, db.entries = NewTurns(connections), NewTurns(half), NewTurns(half*db.Width())
+		db.queries, db.loads, db.entries = NewTurns(connections), NewTurns(half), NewTurns(half*batchWidth)
+		db.few, db.batched = NewTurns(half), NewTurns(connections)
 	}
 }
 
@@ -94,6 +95,8 @@ func (db *DB) acquire(ctx context.Context) (release func(), err error) {
 	var share *Turns
 	if isEntry(ctx) {
 		share = db.loads
+	} else if ctx.Value(batchedKey{}) != nil {
+		share = db.batched
 	}
 	if err := share.Acquire(ctx, turnTimeout); err != nil {
 		return nil, err
@@ -110,10 +113,14 @@ func (db *DB) AsEntry(ctx context.Context, load func(context.Context) error) err
 	if db.Down() {
 		return ErrDown
 	}
-	if err := db.entries.Acquire(ctx, entryWait); err != nil {
+	turns := db.entries
+	if db.Width() == 1 {
+		turns = db.few
+	}
+	if err := turns.Acquire(ctx, entryWait); err != nil {
 		return err
 	}
-	defer db.entries.Release()
+	defer turns.Release()
 	return load(asEntry(ctx))
 }
 

@@ -104,7 +104,7 @@ func (s *Service) replaceStaleSeat(ctx context.Context, i *loop.Info, a *loop.At
 	lease := i.Leases[slices.Index(i.Present, a.Who.ID)]
 	return s.db.Read(ctx, func(ctx context.Context) error {
 		ended, err := s.db.Store.HasEnded(ctx, a.Who.ID, s.saveName(i), store.Lease{Match: i.ID, Lease: int64(lease)})
-		if ended {
+		if ended && err == nil {
 			a.Replace = lease
 		}
 		return err

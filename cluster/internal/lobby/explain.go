@@ -144,6 +144,12 @@ func (m *Matcher) explainSearch(now time.Time, t *Ticket) matchmaker.Explanation
 	case e.Reason == "held":
 		e.Reason = CauseInMatch
 	}
+	if len(m.line.closed) > 0 {
+		regions := m.orAnywhere(q.Reach(now, t.ID))
+		if m.Access(Need{Regions: regions}).None() { // the wait for room will follow that for opponents
+			e.EstimateS = nil
+		}
+	}
 	if q.problem != "" {
 		e.Text += " The last match of this queue could not be created: " + q.problem + "."
 		if found && q.broken {

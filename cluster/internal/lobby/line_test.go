@@ -165,3 +165,18 @@ func TestPlaceFollowsASignIn(t *testing.T) {
 		t.Errorf("the account has %+v, or the guest still has a place", s)
 	}
 }
+
+func TestSearchHasNoEstimateWhileTheServersAreFull(t *testing.T) {
+	l := newLab(t)
+	l.want(add("a", 2, "a"), nil)
+	l.clock = l.clock.Add(5 * time.Second)
+	l.want(add("b", 2, "b"), nil)
+	l.play()
+	l.want(add("c", 2, "c"), nil)
+	before := l.matcher.Reason(l.clock, l.Ticket(id("c")))
+	l.wait("host", "room", 0)
+	l.pass()
+	if after := l.matcher.Reason(l.clock, l.Ticket(id("c"))); before.EstimateS == nil || after.EstimateS != nil {
+		t.Errorf("with room: %+v; without: %+v", before, after)
+	}
+}

@@ -72,7 +72,8 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 			break
 		}
 		p.awaitMissing(w.since)
-		turn := Turn{Access: p.closed.Access(w.Need), Player: w.player, Node: w.node, Kind: w.Kind, waiter: w, need: w.Need}
+		turn := Turn{Access: p.closed.Access(w.Need), Player: w.player, Node: w.node, Kind: w.Kind}
+		turn.waiter, turn.need = w, w.Need
 		switch {
 		case turn.None() || !m.present(now, w):
 		case w.ticket == nil:

@@ -94,7 +94,9 @@ func waitInLine(ctx context.Context, send func(ctx context.Context, query string
 			return err
 		case ctx.Err() != nil:
 		case refused != nil && refused.line != nil:
-			query, failures = "?line="+url.QueryEscape(refused.line.Token)+"&wait=3s", 0
+			// Those far back ask less often; their turn ends the request anyway.
+			wait := min(max(refused.line.Position/50, 3), 20)
+			query, failures = fmt.Sprintf("?line=%s&wait=%ds", url.QueryEscape(refused.line.Token), wait), 0
 			status := refused.line.QueueStatus
 			status.State, status.Reason = "waiting", reasonCapacity
 			reportStatus(ctx, status)

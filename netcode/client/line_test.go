@@ -150,3 +150,15 @@ func TestWaitReportsRefusalsAndSlowsDownWithoutAPlace(t *testing.T) {
 		})
 	}
 }
+
+func TestLineIsPolledLessOftenFarBack(t *testing.T) {
+	for position, want := range map[string]string{"150": "3s", "500": "10s", "90000": "20s"} {
+		synctest.Test(t, func(t *testing.T) {
+			script := &lineScript{answers: []string{strings.Replace(answerInLine, "7", position, 1), `200 {}`}}
+			_, _ = script.server().Quickplay(t.Context(), "")
+			if got := script.queries[1]; got != "line=a&wait="+want {
+				t.Errorf("position %s: %s", position, got)
+			}
+		})
+	}
+}

@@ -47,8 +47,11 @@ namespace Overtime
                         TimeSpan pause = MinInterval - (waited.Elapsed - sent);
                         if (e.Line is { } line)
                         {
-                            (query, failures) = ($"?line={Uri.EscapeDataString(line.Text("token"))}&wait=3s", 0);
-                            onStatus?.Invoke(new QueueStatus(line, QueueStatus.Capacity));
+                            var status = new QueueStatus(line, QueueStatus.Capacity);
+                            // Those far back ask less often; their turn ends the request anyway.
+                            int wait = Math.Min(Math.Max((status.Position ?? 0) / 50, 3), 20);
+                            (query, failures) = ($"?line={Uri.EscapeDataString(line.Text("token"))}&wait={wait}s", 0);
+                            onStatus?.Invoke(status);
                         }
                         else
                         {

@@ -51,7 +51,9 @@ export async function waitInLine<T>(
         step = new AbortController();
         const line = lines.get(err);
         failures = line ? 0 : failures + 1;
-        if (line) query = `?line=${encodeURIComponent(line.token)}&wait=3s`;
+        // Those far back ask less often; their turn ends the request anyway.
+        const wait = Math.min(Math.max(Math.floor((line?.position ?? 0) / 50), 3), 20);
+        if (line) query = `?line=${encodeURIComponent(line.token)}&wait=${wait}s`;
         guest = line?.guest_token ?? guest;
         if (line || !query || failures >= STALE_AFTER) onStatus?.(refusalStatus(err, began));
         const ms = line ? PAUSE_MS - Math.abs(Date.now() - sent) : retryPause(err, failures, !!query);

@@ -40,7 +40,9 @@ func post(path: String, fields: Dictionary, game: String) -> Answer:
 		var line := answer.child("line")
 		failures = 0 if line.fields else failures + 1
 		if line.fields:
-			query = "?line=%s&wait=3s" % line.text("token").uri_encode()
+			# Those far back ask less often; their turn ends the request anyway.
+			var wait := clampi(floori(line.integer("position") / 50.0), 3, 20)
+			query = "?line=%s&wait=%ds" % [line.text("token").uri_encode(), wait]
 		if line.fields or not query or failures >= STALE_AFTER:
 			status_changed.emit(OvertimeQueueStatus.new(answer.as_status(_now() - began)))
 		if not _cancelled:

@@ -52,7 +52,7 @@ export interface Problem {
   text: string;
   type: string;
   /** The player's place in line. It also has the fields of a waiting ticket. */
-  line?: { token: string; guest_token?: string } | undefined;
+  line?: { token: string; position?: number; guest_token?: string } | undefined;
 }
 
 /** What an error of ours says, and of which type it is; '' for anything else. */

@@ -13,7 +13,8 @@ import (
 
 // Limiter bounds the connections of the player listener that are not WebSockets, or not yet. A client that opens many and sends nothing must not use
 // up the process's file descriptors, which operators and players need. When all are in use, the connection that has
-// been idle longest makes room for a new one. It locks itself.
+// been idle longest makes room for a new one, or else the oldest long poll: its client repeats it, while the new
+// connection may be that of a player with a seat. It locks itself.
 type Limiter struct {
 	most, each int                   // connections in all, and of one network; static
 	exempt     func(netip.Addr) bool // says whether an address speaks for many, as proxies do; static
@@ -21,9 +22,10 @@ type Limiter struct {
 
 	mu      sync.Mutex // guards the following
 	from    map[net.Conn]netip.Addr
-	count   map[netip.Addr]int // by network
-	idle    list.List          // of net.Conn between two requests, oldest first
-	idleAt  map[net.Conn]*list.Element
+	count   map[netip.Addr]int         // by network
+	idle    list.List                  // of tracked, between two requests, oldest first
+	active  list.List                  // likewise, in a request
+	places  map[net.Conn]*list.Element // in either
 	refused uint64
 	said    time.Time // when that was logged last
 }
@@ -34,7 +36,13 @@ const (
 	manyFiles = 1e5 // where the system does not say how many there are
 	leastEach = 32  // a browser opens six
 	complain  = time.Minute
+	longPoll  = 2 * time.Second // from which a request counts as one
 )
+
+type tracked struct {
+	conn  net.Conn
+	since time.Time
+}
 
 // NewLimiter makes one for a process that may have so many files open; 0 is not known. exempt says which addresses may hold all that is free.
 func NewLimiter(files uint64, exempt func(netip.Addr) bool, log *slog.Logger) *Limiter {
@@ -44,7 +52,7 @@ func NewLimiter(files uint64, exempt func(netip.Addr) bool, log *slog.Logger) *L
 	most := int(files / idleShare)
 	return &Limiter{
 		most: most, each: max(leastEach, most/eachShare), exempt: exempt, log: log,
-		from: map[net.Conn]netip.Addr{}, count: map[netip.Addr]int{}, idleAt: map[net.Conn]*list.Element{},
+		from: map[net.Conn]netip.Addr{}, count: map[netip.Addr]int{}, places: map[net.Conn]*list.Element{},
 	}
 }
 
@@ -57,30 +65,38 @@ func (l *Limiter) State(conn net.Conn, s http.ConnState) {
 			_ = conn.Close() // net/http notices, and is done with it
 		}
 	case http.StateIdle, http.StateActive:
-		l.setIdle(conn, s == http.StateIdle)
+		l.track(conn, s)
 	case http.StateHijacked, http.StateClosed:
 		l.leave(conn)
 	}
 }
 
-func (l *Limiter) setIdle(conn net.Conn, idle bool) {
+func (l *Limiter) track(conn net.Conn, s http.ConnState) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if e := l.idleAt[conn]; e != nil {
-		l.idle.Remove(e)
-		delete(l.idleAt, conn)
+	if e := l.places[conn]; e != nil {
+		l.idle.Remove(e) // which ignores an element of another list
+		l.active.Remove(e)
+		delete(l.places, conn)
 	}
-	if _, counted := l.from[conn]; counted && idle {
-		l.idleAt[conn] = l.idle.PushBack(conn)
+	switch _, counted := l.from[conn]; {
+	case counted && s == http.StateIdle:
+		l.places[conn] = l.idle.PushBack(tracked{conn, time.Now()})
+	case counted && s == http.StateActive:
+		l.places[conn] = l.active.PushBack(tracked{conn, time.Now()})
 	}
 }
 
-// makeRoom closes the connection that has been idle longest if the limit is reached.
+// makeRoom closes a connection if the limit is reached.
 func (l *Limiter) makeRoom() {
 	var conn net.Conn
 	l.mu.Lock()
-	if len(l.from) >= l.most && l.idle.Len() > 0 {
-		conn = l.idle.Front().Value.(net.Conn)
+	switch oldest := l.active.Front(); {
+	case len(l.from) < l.most:
+	case l.idle.Len() > 0:
+		conn = l.idle.Front().Value.(tracked).conn
+	case oldest != nil && time.Since(oldest.Value.(tracked).since) >= longPoll:
+		conn = oldest.Value.(tracked).conn
 	}
 	l.mu.Unlock()
 	if conn == nil {
@@ -117,7 +133,7 @@ func (l *Limiter) enter(conn net.Conn) bool {
 }
 
 func (l *Limiter) leave(conn net.Conn) {
-	l.setIdle(conn, false)
+	l.track(conn, http.StateClosed)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	network, ok := l.from[conn]

@@ -9,6 +9,8 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // caller is a connection from an address.
@@ -77,4 +79,21 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 		t.Errorf("closed: last that fits %v, next %v, busy %v, WebSocket %v",
 			a.closed, b.closed, busy.closed, socket.closed)
 	}
+}
+
+// A line that is longer than the limit must not keep out the players who have seats.
+func TestLongPollsMakeRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := NewLimiter(8, netip.Addr.IsLoopback, slog.New(slog.DiscardHandler))
+		var all [5]caller
+		for i := range all {
+			all[i].from = "127.0.0.1:1"
+			l.State(&all[i], http.StateNew)
+			l.State(&all[i], http.StateActive)
+			time.Sleep(time.Second)
+		}
+		if !all[0].closed || all[1].closed || all[4].closed {
+			t.Errorf("%+v", all)
+		}
+	})
 }

@@ -46,7 +46,7 @@ func TestFailedStartsAreLoggedOnceAMinute(t *testing.T) {
 		h := &Host{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil))}}
 		for range 90 {
 			for _, err := range []error{nil, loop.ErrConfig, errors.New("no level")} {
-				_ = h.creationError(err)
+				_ = h.creationError("tag", err)
 			}
 			time.Sleep(time.Second)
 		}

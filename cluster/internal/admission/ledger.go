@@ -52,8 +52,12 @@ type entry struct {
 	listed   bool
 }
 
+// given returns the seats that belong to somebody, without those that a typical match would fill.
+func (e *entry) given() int { return max(e.Players, e.promised) }
+
 // total adds up the running matches of a class.
 type total struct {
+	given                   int // see entry.given
 	matches, young          int
 	awaited                 int // young ones with players
 	seats, online           int // online includes the players who are expected
@@ -96,13 +100,14 @@ func (l *Ledger) class(c Class) *class {
 func (l *Ledger) count(e *entry, n int) {
 	c := l.class(e.Class)
 	if n > 0 {
-		e.seats = max(e.Players, e.promised)
+		e.seats = e.given()
 		if e.Young {
 			e.seats = max(e.seats, min(c.players(), e.Seats))
 		}
 	}
 	c.matches += n
 	c.seats += n * e.seats
+	c.given += n * e.given()
 	c.grown += n * e.grown
 	if !e.Young {
 		c.online += n * (e.Online + e.seats - e.Players)

@@ -181,6 +181,9 @@ func (l *Ledger) CheckStandby(n *Node) Shortage {
 func (l *Ledger) CheckPlayers(n *Node, match string, players int) Shortage {
 	more, cores := players, 0.0
 	if e := l.entries[match]; e != nil {
+		if players > e.given() && l.given(n)+players-e.given() > n.MaxPlayers { // what is typical may have grown
+			return Players
+		}
 		c := l.class(e.Class)
 		more, cores = players-e.seats, c.cores(players)-c.cores(e.seats)
 	}
@@ -196,6 +199,18 @@ func (l *Ledger) CheckPlayers(n *Node, match string, players int) Shortage {
 		return CPU
 	}
 	return ""
+}
+
+// given returns the seats of a node that belong to somebody.
+func (l *Ledger) given(n *Node) (seats int) {
+	for _, c := range l.classes {
+		seats += c.given
+	}
+	seats = max(seats, n.Connections)
+	for _, c := range n.Coming {
+		seats += c.Players
+	}
+	return seats
 }
 
 // Growth returns the bytes by which the saved states on a node, with those of its standbys, are expected to grow.

@@ -201,3 +201,14 @@ func TestALargeWorldThatSleepsReservesNothing(t *testing.T) {
 		t.Errorf("%d bytes for %d matches", got, m.Matches)
 	}
 }
+
+func TestTypicalSeatsNeverExceedTheLimit(t *testing.T) {
+	m := newMachine(0, 0)
+	m.MaxPlayers = 5
+	m.admit(2)
+	m.second()
+	m.Promise(Match{ID: "room", Class: duel.Class, Seats: 2, Players: 1, Young: true}, 0, m.now)
+	if got := m.CheckPlayers(&m.Node, "room", 2); got != Players {
+		t.Errorf("a sixth player of five: %q", got)
+	}
+}

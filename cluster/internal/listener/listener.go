@@ -23,8 +23,7 @@ const (
 	readHeader    = 5 * time.Second
 	readHeaderTLS = 2900 * time.Millisecond
 	readBody      = 10 * time.Second // headers included
-	writeBody     = 30 * time.Second // answers of the player listener; connections to /v1/play have limits of their own
-	answerTime    = time.Minute      // answers of the admin listener: half of it a caller may wait for a ticket, and the rest is for reading
+	answerTime    = time.Minute      // half of it for a long poll; connections to /v1/play have limits of their own
 	longProfile   = 5 * time.Minute
 	MaxHeader     = 32 << 10 // bytes, with room for the cookies of a whole domain; net/http adds 4 KiB
 
@@ -72,7 +71,7 @@ func (l *Listener) ForPlayers(h http.Handler, t *tls.Config, log *slog.Logger) {
 	l.TLS = t != nil
 	l.ln = netcode.WrapListener(l.ln, &conn, t)
 	l.srv = newServer(h, log)
-	l.srv.WriteTimeout = writeBody
+	l.srv.WriteTimeout = answerTime
 	if l.TLS {
 		l.srv.ReadHeaderTimeout = readHeaderTLS
 	}

@@ -81,7 +81,27 @@ func botTLS() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }
 
 // startBots sends Config.Bots to the player listener.
 func (n *Node) startBots() *bots.Residents {
-	return bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, botTLS(), n.cfg.Log)
+	residents := bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, botTLS(), n.cfg.Log)
+	n.peers.Go(func() { n.yieldToPlayers(residents) })
+	return residents
+}
+
+// botsYieldAfter is longer than the wait of a burst whose cost a node is still measuring.
+const botsYieldAfter = 3 * time.Second
+
+// yieldToPlayers is the goroutine that keeps the node's own bots away while players wait for room.
+func (n *Node) yieldToPlayers(residents *bots.Residents) {
+	for tick, noLine := time.Tick(time.Second), time.Now(); ; {
+		select {
+		case <-n.peers.Life().Done():
+			return
+		case <-tick:
+		}
+		if n.lobby.Waiting() == 0 {
+			noLine = time.Now()
+		}
+		residents.SetAway(time.Since(noLine) > botsYieldAfter)
+	}
 }
 
 // newSeatBots sends the bots of queues' matches to the player listener. They never follow a match to another node,

@@ -28,7 +28,7 @@ type Priority uint8
 // The priorities, lowest first.
 const (
 	Optional  Priority = iota // a new match, or rebalancing: it leaves room for a failover
-	Preferred                 // a wake, for which a transfer or a timer may be waiting: it finds room that new matches have left
+	Preferred                 // a wake, or a party's match: it finds room that other new matches have left
 	Owed                      // for players who have seats, such as a standby or a transfer: it may use the room for a failover
 	Urgent                    // a match that has to leave its node, and may have nowhere else to go
 )
@@ -53,6 +53,8 @@ type Claim struct {
 	Class   Class
 	Seats   int // see Match
 	Players int // who have been promised one
+
+	Leaving []string // rooms of parties, which give up their seats there for this match
 }
 
 // Node has the facts about a node that a Ledger does not keep.
@@ -135,6 +137,8 @@ func (l *Ledger) hasCPU(n *Node, before, after demand, p Priority) bool {
 func (l *Ledger) Check(n *Node, claim Claim, p Priority) Shortage {
 	before := l.demand(n)
 	after := l.with(before, claim)
+	staying := before.seats - l.vacated(claim)
+	newcomers := p == Optional || len(claim.Leaving) > 0
 	switch {
 	case claim.Players > n.MaxPlayers:
 		return Size
@@ -142,7 +146,7 @@ func (l *Ledger) Check(n *Node, claim Claim, p Priority) Shortage {
 		return Matches
 	case p == Urgent:
 		return ""
-	case p == Optional && before.seats > 0 && max(after.seats, before.seats+1) > n.MaxPlayers:
+	case newcomers && staying > 0 && staying+max(1, after.seats-before.seats) > n.MaxPlayers:
 		return Players
 	case !l.hasCPU(n, before, after, p):
 		return CPU
@@ -167,6 +171,16 @@ func (l *Ledger) Check(n *Node, claim Claim, p Priority) Shortage {
 		return Unmeasured
 	}
 	return ""
+}
+
+// vacated returns the seats here that the players of a claim will give up.
+func (l *Ledger) vacated(claim Claim) (seats int) {
+	for _, room := range claim.Leaving {
+		if e := l.entries[room]; e != nil {
+			seats += e.seats
+		}
+	}
+	return seats
 }
 
 // CheckStandby returns why a node should not be the standby of a further match. Its cost has been counted already.

@@ -15,6 +15,10 @@ const (
 	searchEvery = 5 * time.Second // for a parked ticket that has no match in the open ones
 	maxSearches = 32              // of that sort in one pass
 
+	// partyLead puts a party before those who have no seat yet. It has waited for its room, which it holds until it
+	// gets a match. Behind them, it would see all room go to further parties' rooms.
+	partyLead = 24 * time.Hour
+
 	// inheritFor is the least time that a ticket has left under a new leader, which does not know who was parked.
 	// One that may have been gets a whole timeout.
 	inheritFor = 20 * time.Second
@@ -60,6 +64,9 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 		if w == nil {
 			s := m.standings[t.ID]
 			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: t.Since + int64(s.Delay-s.Credit)}
+			if t.PartyRoom != "" {
+				w.since -= int64(partyLead)
+			}
 			l.tickets[t.ID] = w
 			l.add(now, w)
 			m.queues[t.Queue].Park(t.ID, true)

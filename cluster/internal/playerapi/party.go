@@ -108,7 +108,7 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 			entrants[i] = x.entrant
 		}
 		var result *gotParty
-		if id, err := a.addTicket(ctx, in.Queue, entrants); err == nil {
+		if id, err := a.addTicket(ctx, in.Queue, in.Match, entrants); err == nil {
 			result = &gotParty{Ticket: id}
 		} else if errors.Is(err, admin.ErrInvalid) {
 			result = &gotParty{Refused: err.Error()}

@@ -63,7 +63,7 @@ func (a *API) enqueue(r *http.Request, in queueRequest) (ticket, error) {
 		out, err = a.gather(r, in.Party, askParty{Queue: in.Queue, Entrant: e})
 	} else {
 		out = waiting("")
-		out.ID, err = a.addTicket(r.Context(), in.Queue, []entrant{e})
+		out.ID, err = a.addTicket(r.Context(), in.Queue, "", []entrant{e})
 	}
 	if err == nil && out.ID != "" {
 		a.excuseScript(r, out.ID)
@@ -128,11 +128,11 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 }
 
 // addTicket returns the ticket of a party. One with exactly these players and wishes in the queue is kept, as after a
-// page reload; their other tickets in open queues are cancelled.
-func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (string, error) {
+// page reload; their other tickets in open queues are cancelled. room is where they have gathered, or "".
+func (a *API) addTicket(ctx context.Context, queue, room string, party []entrant) (string, error) {
 	add := controller.Add{
 		Queue: queue, Ticket: lobby.TicketID(queue, "", peers.NewID("")), DefaultGame: a.host.Games()[0].Name,
-		Polled: true,
+		Polled: true, PartyRoom: room,
 	}
 	for _, e := range party {
 		add.Members = append(add.Members, e.Member)

@@ -167,7 +167,7 @@ func (s *Scheduler) withDefaults(in roomRequest) roomRequest {
 func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
 	in = s.withDefaults(in)
 	class := admission.ClassOf(in.Game, in.Seats, in.Hz)
-	return admission.Claim{Class: class, Seats: likelySeats(in.Match, in.Seats), Players: in.Players}
+	return admission.Claim{Class: class, Seats: likelySeats(in.Match, in.Seats), Players: in.Players, Leaving: in.Leaving}
 }
 
 // checkLocked returns why this node cannot take a match. The caller holds making.

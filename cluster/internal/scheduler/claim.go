@@ -19,6 +19,7 @@ type Claim struct {
 	Regions []string      // replace that of Spec; the first one with room is used
 	Owed    bool          // see admission.Owed
 	Wake    bool          // see admission.Preferred
+	Leaving []string      // see admission.Claim
 }
 
 // WakeClaim returns the Claim for a stored match.
@@ -30,7 +31,7 @@ func WakeClaim(match string, m admin.Match) Claim {
 func (c Claim) request(rules Rules) roomRequest {
 	return roomRequest{
 		Match: c.Match, Seats: c.Spec.Seats, Hz: c.Spec.TickHz, Players: c.Players, For: c.For, Owed: c.Owed,
-		Wake: c.Wake, Rules: rules, spec: c.Spec,
+		Wake: c.Wake, Leaving: c.Leaving, Rules: rules, spec: c.Spec,
 	}
 }
 

@@ -138,6 +138,11 @@ const roomFor = 5 * time.Second
 // turn is nil unless it comes from the line.
 func (t *term) reserve(p *lobby.Proposal, turn *lobby.Access) lobby.Outcome {
 	claim := scheduler.Claim{Match: p.Room.Match, Spec: t.c.specFor(p), Players: len(p.Seats), For: roomFor}
+	for _, x := range p.Held {
+		if x.PartyRoom != "" {
+			claim.Leaving = append(claim.Leaving, x.PartyRoom)
+		}
+	}
 	var need lobby.Need
 	t.match(func(m *lobby.Matcher) {
 		need, claim.Regions = m.NeedOf(t.now(), p), m.RegionsFor(t.now(), p)

@@ -28,6 +28,8 @@ type Add struct {
 
 	Polled  bool     `json:"polled,omitempty"`  // see lobby.Ticket
 	Aliases []string `json:"aliases,omitempty"` // other ids of the members, which must not wait in a ticket either
+
+	PartyRoom string `json:"party_room,omitempty"` // see lobby.Ticket
 }
 
 // retryWindow is how long after its creation a cancelled ticket's request counts as a retry, and not as a new one.
@@ -51,7 +53,7 @@ func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ e
 	members, _ := json.Marshal(in.Members)
 	sum := sha256.Sum256(slices.Concat(request, members))
 	x := &lobby.Ticket{ID: in.Ticket, Queue: in.Queue, Members: in.Members, Request: request, Sum: sum[:16]}
-	x.Polled = in.Polled
+	x.Polled, x.PartyRoom = in.Polled, in.PartyRoom
 	done, err := t.alone(ctx, x.ID)
 	if err != nil {
 		return nil, err

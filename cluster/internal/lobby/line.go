@@ -3,6 +3,7 @@ package lobby
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"time"
 )
@@ -19,6 +20,7 @@ const (
 
 	presentFor = 2 * ReportEvery
 	regatherIn = 5 * time.Second // for players to reach a new leader, before it serves the line
+	maxPassing = 10              // players served from behind, as into free seats, at which the pace does not apply
 	maxLine    = 500_000         // entries from which further players get no place
 )
 
@@ -52,14 +54,20 @@ type LineStatus struct {
 // waiter is an entry of the line.
 type waiter struct {
 	Need
-	since    int64
-	number   uint64 // orders those with the same time
-	players  int
+	since   int64
+	number  uint64 // orders those with the same time
+	players int
+	removed bool    // but it may still be in line.order
+	refusal Outcome // the last one
+
+	// As of the last count:
+	region   string // whose line the following are about
 	position int
-	advanced time.Time // when that last fell
-	counted  bool      // it was present at the last count
-	removed  bool      // but it may still be in line.order
-	refusal  Outcome   // the last one
+	shown    int // the lowest position so far: those ahead who return, or whose match is found late, only halt it
+	estimate time.Duration
+	advanced int           // pace.served when the position last fell
+	counted  bool          // it was present
+	left     time.Duration // after which it was taken to have given up, or 0
 
 	// Of a player:
 	player, node string
@@ -125,23 +133,55 @@ func (l *line) note(n Need) {
 	}
 }
 
-// tally gives an entry the next position.
-func (l *line) tally(now time.Time, w *waiter) {
-	if w.position == 0 || l.ahead[w.Regions[0]]+1 < w.position {
-		w.advanced = now
+func (w *waiter) waited(now time.Time) time.Duration { return max(0, now.Sub(time.Unix(0, w.since))) }
+
+// rank gives an entry the next position.
+func (l *line) rank(w *waiter) {
+	position := l.ahead[w.Regions[0]] + 1
+	if w.position == 0 || w.region != w.Regions[0] {
+		w.region, w.position, w.shown = w.Regions[0], math.MaxInt, position
 	}
-	w.position, w.counted = l.ahead[w.Regions[0]]+1, true
-	l.waiting[w.Regions[0]] += w.players
+	if position < w.position {
+		w.advanced = l.pace(w.region).served
+	}
+	w.position, w.shown, w.estimate = position, min(w.shown, position), 0
+}
+
+func (l *line) pace(region string) *pace {
+	if l.paces[region] == nil {
+		l.paces[region] = new(pace)
+	}
+	return l.paces[region]
+}
+
+// tally counts an entry that is present, and gives it the next position and an estimate.
+func (l *line) tally(now time.Time, w *waiter) {
+	l.rank(w)
+	l.waiting[w.region] += w.players
 	for _, region := range w.Regions {
+		p := l.pace(region)
+		if w.left > 0 {
+			p.patience.leaves(-w.players, w.left)
+		}
+		estimate := p.count(w.players, w.waited(now))
+		if region == w.region && p.served-w.advanced < maxPassing {
+			w.estimate = estimate
+		}
 		l.ahead[region] += w.players
 	}
+	w.counted, w.left = true, 0
 }
 
 // depart notes for the estimates that an entry waits no longer.
 func (l *line) depart(w *waiter, served bool) {
 	for _, region := range w.Regions {
-		if p := l.paces[region]; p != nil && w.counted {
-			p.depart(w.position, w.players, served)
+		switch p := l.paces[region]; {
+		case p == nil:
+		case served:
+			p.served += w.players
+		case w.counted:
+			w.left = w.waited(l.counted)
+			p.patience.leaves(w.players, w.left)
 		}
 	}
 	w.counted = false
@@ -151,9 +191,13 @@ func (l *line) depart(w *waiter, served bool) {
 func (l *line) serve(now time.Time, w *waiter) {
 	if !w.removed {
 		l.depart(w, true)
-		w.removed, l.used[w.player] = true, now.UnixNano()
-		delete(l.players, w.player)
+		l.remove(now, w)
 	}
+}
+
+func (l *line) remove(now time.Time, w *waiter) {
+	w.removed, l.used[w.player] = true, now.UnixNano()
+	delete(l.players, w.player)
 }
 
 func (l *line) sort() {
@@ -164,12 +208,7 @@ func (l *line) sort() {
 }
 
 func (l *line) spot(now time.Time, w *waiter) *Spot {
-	s := &Spot{Since: w.since, Waited: max(0, now.Sub(time.Unix(0, w.since))), Region: w.Regions[0]}
-	s.Position = w.position
-	if p := l.paces[s.Region]; p != nil && p.applies(now.Sub(w.advanced)) {
-		s.Estimate = p.estimate(w.position)
-	}
-	return s
+	return &Spot{Since: w.since, Waited: w.waited(now), Position: w.shown, Estimate: w.estimate, Region: w.Regions[0]}
 }
 
 // Inherit begins a term with what this node has last heard of the line. Call it before Observe.
@@ -201,8 +240,8 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 		w = &waiter{Need: in.Need, player: in.Player, players: 1, since: cmp.Or(in.Since, now.UnixNano())}
 		for _, id := range in.Aliases {
 			if old := l.players[id]; old != nil {
-				w.since, old.counted = min(w.since, old.since), false
-				l.serve(now, old)
+				w.since, w.region, w.position, w.shown = min(w.since, old.since), old.region, old.position, old.shown
+				l.remove(now, old)
 			}
 		}
 		l.players[in.Player] = w
@@ -238,6 +277,9 @@ func (m *Matcher) Recount(now time.Time) {
 	clear(l.ahead)
 	clear(l.waiting)
 	clear(l.wanted)
+	for _, p := range l.paces {
+		p.sample(now)
+	}
 	for _, w := range l.order {
 		m.widen(now, w)
 		l.note(w.Need)
@@ -248,20 +290,13 @@ func (m *Matcher) Recount(now time.Time) {
 		if !m.hasRoom(w) { // else it departs when it is assigned, or waits on
 			l.depart(w, false)
 		}
-		w.position = l.ahead[w.Regions[0]] + 1
+		l.rank(w)
 		if w.ticket == nil && now.Sub(w.seen) > AbandonAfter+ReportEvery {
 			w.removed = true
 			delete(l.players, w.player)
 		}
 	}
 	maps.DeleteFunc(l.paces, func(region string, _ *pace) bool { return l.ahead[region] == 0 })
-	for region := range l.ahead {
-		if p := l.paces[region]; p != nil {
-			p.sample(now.Sub(l.counted))
-		} else {
-			l.paces[region] = new(pace)
-		}
-	}
 	l.counted = now
 	// A request that was open meanwhile may still have renewed the proof.
 	maps.DeleteFunc(l.used, func(_ string, at int64) bool { return now.Sub(time.Unix(0, at)) > 2*PlaceLife })

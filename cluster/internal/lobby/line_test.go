@@ -133,19 +133,41 @@ func TestNewLeaderWaitsForTheLine(t *testing.T) {
 }
 
 func TestEstimateNeedsASteadyLine(t *testing.T) {
-	p := new(pace)
+	p, now := new(pace), time.Unix(0, 0)
 	for _, step := range []struct {
 		seconds, served int
 		want            time.Duration
-	}{{3, 2, 0}, {200, 2, 50 * time.Second}, {15, 0, 0}, {60, 1, 100 * time.Second}} {
+	}{{3, 2, 0}, {200, 2, 50 * time.Second}, {15, 0, 0}, {240, 1, 100 * time.Second}} {
 		for range step.seconds {
-			p.depart(1, step.served, true)
-			p.sample(time.Second)
+			p.served, now = p.served+step.served, now.Add(time.Second)
+			p.sample(now)
 		}
-		if got := p.estimate(100); got != step.want {
+		p.count(99, 0)
+		if got := p.count(1, 0); got != step.want {
 			t.Errorf("after %+v: %v", step, got)
 		}
 	}
+}
+
+func TestPositionNeverRises(t *testing.T) {
+	l := newLab(t)
+	l.want(add("early", 2, "early"), nil)
+	l.clock = l.clock.Add(time.Second)
+	l.wait("a", "room", 0)
+	want := func(position int, when string) {
+		l.wait("b", "room", 0)
+		l.matcher.Recount(l.clock)
+		if got := l.wait("b", "room", 0).Position; got != position {
+			t.Errorf("%s: position %d, want %d", when, got, position)
+		}
+	}
+	want(2, "at first")
+	l.matcher.Wait(l.clock, "n", Waiter{Player: "a", Outcome: Gone})
+	want(1, "during a reload ahead")
+	l.wait("a", "room", 0)
+	want(1, "after it")
+	l.park("opponent")
+	want(1, "when an older ticket has found its match")
 }
 
 func TestUnwelcomePlayerLeavesFreeSeatsToOthers(t *testing.T) {

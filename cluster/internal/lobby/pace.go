@@ -2,103 +2,151 @@ package lobby
 
 import (
 	"math"
-	"math/bits"
-	"slices"
 	"time"
 )
 
-// An estimate needs a line that has moved steadily: in each third of the last shortPace samples, or else of the last
-// longPace, at rates that differ by at most a factor of paceSpread.
+// An estimate is the time that a region needs to serve those ahead who will not give up first. Room often comes in
+// waves, since matches that start together end together. So a rate is used only for waits that are short beside the
+// period in which it was measured, and long beside the waves.
+
+// Periods, in samples.
 const (
-	longPace   = 300
-	shortPace  = 60
-	minPace    = 9
-	paceSpread = 2.5
+	minPace     = 9    // the least history, and the longest pause that means nothing
+	shortPace   = 30   // of the first trend; each further one has twice as many
+	settledPace = 60   // a younger line may be moving only because the nodes fill up gradually
+	longPace    = 1920 // the whole history
 )
 
 // pace measures how fast the line of one region moves.
 type pace struct {
-	samples []paceSample // about one a second, the oldest first
-	next    paceSample
+	served   int          // players so far
+	samples  []paceSample // about one a second, the oldest first
+	trends   []trend      // the shortest period first
+	patience patience
 
-	serving float64 // players a second; 0: unsteady
-
-	// Those who give up are mostly near the head, so they count by the bit length of their position.
-	left    [bits.UintSize]float64 // players, since the last sample
-	leaving [bits.UintSize]float64 // players a second, over about leavingOver
-	usual   float64                // their sum over three times as long
+	staying float64 // of the players who were counted since the last sample, those who will be served
 }
 
-const leavingOver = 10 * time.Second
-
-type paceSample struct{ served, seconds float64 }
-
-func (p *pace) depart(position, players int, served bool) {
-	if served {
-		p.next.served += float64(players)
-	} else {
-		p.left[bits.Len(uint(position))] += float64(players)
-	}
+type paceSample struct {
+	at     time.Time
+	served int // so far
 }
 
-// sample ends a period.
-func (p *pace) sample(d time.Duration) {
-	mean := func(rate, count float64, over time.Duration) float64 {
-		over = min(over, time.Duration(len(p.samples))*time.Second)
-		return (rate*over.Seconds() + count) / (over + d).Seconds()
-	}
-	var left, leaving float64
-	for i := range p.left {
-		p.leaving[i] = mean(p.leaving[i], p.left[i], leavingOver)
-		left, leaving = left+p.left[i], leaving+p.leaving[i]
-	}
-	p.usual = mean(p.usual, left, 3*leavingOver)
-	clear(p.left[:])
-	p.next.seconds = d.Seconds()
-	p.samples, p.next = append(p.samples[max(0, len(p.samples)+1-longPace):], p.next), paceSample{}
-	p.serving = steadyRate(p.samples[max(0, len(p.samples)-shortPace):])
-	if p.serving == 0 {
-		p.serving = steadyRate(p.samples)
-	}
-	if p.serving+leaving > 1.5*(p.serving+p.usual) { // more and more give up
-		p.serving = 0
+// trend is how a line has moved in a period up to now.
+type trend struct {
+	rate        float64 // players a second
+	early, late float64 // seconds by which waves may shift a turn, from their present phase
+	horizon     float64 // the longest wait that it applies to, in seconds
+}
+
+// sample renews the trends, and begins a count of the line.
+func (p *pace) sample(now time.Time) {
+	p.samples = append(p.samples[max(0, len(p.samples)+1-longPace):], paceSample{now, p.served})
+	p.trends, p.staying = p.trends[:0], 0
+	p.patience.renew()
+	for n, whole := shortPace, false; !whole; n *= 2 {
+		whole = n >= len(p.samples)
+		t, moving := trendOf(p.samples[max(0, len(p.samples)-n):])
+		if whole { // trust grows: 2 minutes of history foretell as many, and 10 foretell 50
+			t.horizon *= max(1, float64(len(p.samples))/settledPace)
+		}
+		if moving {
+			p.trends = append(p.trends, t)
+		}
 	}
 }
 
-func steadyRate(samples []paceSample) float64 {
-	var sum paceSample
+func trendOf(samples []paceSample) (t trend, moving bool) {
+	first, last := samples[0], samples[len(samples)-1]
+	seconds := last.at.Sub(first.at).Seconds()
+	if len(samples) < minPace || first.served == last.served || seconds <= 0 {
+		return t, false
+	}
+	t.rate, t.horizon = float64(last.served-first.served)/seconds, seconds/2
 	var pause, longest int // samples without service: since the last one, and between two
-	thirds := make([]float64, 3)
-	for i, s := range samples {
-		thirds[3*i/len(samples)] += s.served
-		sum = paceSample{sum.served + s.served, sum.seconds + s.seconds}
+	for i, s := range samples[1:] {
+		lead := float64(s.served-first.served)/t.rate - s.at.Sub(first.at).Seconds()
+		t.early, t.late = max(t.early, lead), max(t.late, -lead)
 		pause++
-		if s.served > 0 {
+		if s.served > samples[i].served {
 			pause, longest = 0, max(longest, pause)
 		}
 	}
-	stopped := sum.served == 0 || pause > max(2*longest, minPace)
-	if len(samples) < minPace || stopped || slices.Max(thirds) > paceSpread*slices.Min(thirds) {
-		return 0
-	}
-	return sum.served / sum.seconds
+	return t, pause <= max(2*longest, minPace)
 }
 
-// applies reports whether the pace holds for somebody who has not advanced for some time. Those whom it counts may all
-// be behind them, and take free seats.
-func (p *pace) applies(still time.Duration) bool {
-	return still < 5*time.Second || still.Seconds()*p.serving < 10
+// timeFor returns the seconds until so many players are served, and whether that is known within about a factor of 2.
+func (p *pace) timeFor(players float64) (seconds float64, known bool) {
+	for i, t := range p.trends {
+		least, most := max(0, players/t.rate-t.early), players/t.rate+t.late
+		if i > 0 { // nodes may have been added since
+			least = min(least, players/p.trends[i-1].rate)
+		}
+		seconds = max(math.Sqrt(least*most), most/2)
+		if seconds <= t.horizon && most <= max(3*least, least+minPace) {
+			return seconds, true
+		}
+	}
+	return seconds, false
 }
 
-// estimate returns the time until a position is served, or 0.
-func (p *pace) estimate(position int) time.Duration {
-	if p.serving == 0 || position == 0 {
+// count takes the next entry of the line, from its head, and returns its further wait, or 0 if that is not known.
+func (p *pace) count(players int, waited time.Duration) time.Duration {
+	seconds, known := p.timeFor(p.staying + 1)
+	wait := time.Duration(seconds * float64(time.Second))
+	p.patience.waits(players, waited)
+	p.staying += float64(players) * p.patience.stays(waited, wait)
+	if !known {
 		return 0
-	}
-	seconds, speed := 0.0, p.serving // a player advances for each one ahead who is served or gives up
-	for i, first := 1, 1; first <= position; i, first = i+1, 2*first {
-		seconds += float64(min(first, position-first+1)) / (speed + p.leaving[i]/2)
-		speed += p.leaving[i]
 	}
 	return time.Duration(math.Ceil(seconds)) * time.Second
+}
+
+// patience is a life table of waiting players: how many give up, by the time that they have waited. Row i begins at
+// (i/4)² seconds, and the last one has no end.
+type patience [256]struct {
+	seen, left float64 // players, at the counts of about the last patienceOver
+	hazard     float64 // the share that gives up in a second
+	before     float64 // its integral over the earlier rows
+}
+
+const (
+	patienceOver = 600 // counts
+	fewSeen      = 20  // a row with no more than this mostly follows the one before it
+)
+
+func (p *patience) row(waited time.Duration) int {
+	return min(int(4*math.Sqrt(max(0, waited.Seconds()))), len(p)-1)
+}
+
+func rowStart(i int) float64 { return float64(i*i) / 16 }
+
+// waits notes players who have waited for another second.
+func (p *patience) waits(players int, waited time.Duration) {
+	p[p.row(waited)].seen += float64(players)
+}
+
+// leaves notes players who have given up. A negative number takes that back.
+func (p *patience) leaves(players int, waited time.Duration) {
+	p[p.row(waited)].left += float64(players)
+}
+
+func (p *patience) renew() {
+	var hazard, sum float64
+	for i := range p {
+		r := &p[i]
+		r.seen, r.left = r.seen*(1-1.0/patienceOver), max(0, r.left)*(1-1.0/patienceOver)
+		hazard = (r.left + fewSeen*hazard) / (r.seen + fewSeen)
+		r.hazard, r.before = hazard, sum
+		sum += hazard * (rowStart(i+1) - rowStart(i))
+	}
+}
+
+// stays returns the share of those who have waited for some time that wait so much longer.
+func (p *patience) stays(waited, further time.Duration) float64 {
+	integral := func(d time.Duration) float64 {
+		i := p.row(d)
+		return p[i].before + p[i].hazard*(d.Seconds()-rowStart(i))
+	}
+	return math.Exp(integral(waited) - integral(waited+further))
 }

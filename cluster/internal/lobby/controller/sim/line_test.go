@@ -50,8 +50,8 @@ func rush(w *simtest.World, ways []way, kill bool) {
 	if served < least || 100*passing > served {
 		w.Fail("want %d served, and at most 1%% passing", least)
 	}
-	if !kill && 3*good <= 2*estimates { // a new leader has given too few to judge
-		w.Fail("want more than two thirds of the estimates good")
+	if !kill && 5*good <= 4*estimates { // a new leader has given too few to judge
+		w.Fail("want more than 80%% of the estimates good")
 	}
 	if n := strings.Count(w.Log.String(), "wait in line"); n == 0 || n > 2 {
 		w.Fail("the line was logged %d times", n)

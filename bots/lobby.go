@@ -35,6 +35,10 @@ func newLobbyTransport(r *run) *lobbyTransport {
 // RoundTrip implements http.RoundTripper.
 func (t *lobbyTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	t.requests.Add(1)
+	// A real player would not get another's idle connection. With this header, which is not sent, package http repeats
+	// a request if the server has just closed that.
+	req = req.Clone(req.Context())
+	req.Header["Idempotency-Key"] = nil
 	resp, err := t.send(req)
 	if err == nil && resp.StatusCode == http.StatusTooManyRequests {
 		t.limited.Add(1)

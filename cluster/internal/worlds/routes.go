@@ -13,7 +13,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/durable"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game"
@@ -187,8 +186,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	defer cancel()
 	err = retry(ctx, transient, func() error {
 		// It takes the place of the old one, so the limit does not apply.
-		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt, s.cfg.Durable.AddWorld,
-			controller.Placement{Regions: []string{region}})
+		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt, s.cfg.Durable.AddWorld, region)
 		if out.ID = rec.Match; err == nil && out.ID == in.ID {
 			return admin.ErrBusy
 		}

@@ -71,7 +71,7 @@ func (n *Node) servePlayers(secure *tls.Config) {
 			"max_players", n.cfg.MaxPlayers, "files", files)
 	}
 	n.limiter = listener.NewLimiter(n.cfg.env.OpenFiles, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
-	n.player.Watch(n.limiter.State)
+	n.player.Limit(n.limiter)
 	n.seatBots = n.newSeatBots()
 }
 

@@ -73,7 +73,7 @@ func (n *Node) startAutoTLS() {
 		return
 	}
 	plain.ForPlayers(redirectToHTTPS(n.cfg.Domains), nil, n.cfg.Log)
-	plain.Watch(n.limiter.State)
+	plain.Limit(n.limiter)
 	context.AfterFunc(n.peers.Life(), plain.Close)
 	n.servers.Go(func() {
 		if err := plain.Serve(); err != nil {

@@ -24,7 +24,7 @@ type Limiter struct {
 	from    map[net.Conn]netip.Addr
 	count   map[netip.Addr]int         // by network
 	idle    list.List                  // of tracked, between two requests, oldest first
-	active  list.List                  // likewise, in a request
+	polling list.List                  // likewise, in a request with the parameter wait
 	places  map[net.Conn]*list.Element // in either
 	refused uint64
 	said    time.Time // when that was logged last
@@ -36,7 +36,7 @@ const (
 	manyFiles = 1e5 // where the system does not say how many there are
 	leastEach = 32  // a browser opens six
 	complain  = time.Minute
-	longPoll  = 2 * time.Second // from which a request counts as one
+	longPoll  = 2 * time.Second // from which a poll may be closed
 )
 
 type tracked struct {
@@ -64,26 +64,33 @@ func (l *Limiter) State(conn net.Conn, s http.ConnState) {
 		if !l.enter(conn) {
 			_ = conn.Close() // net/http notices, and is done with it
 		}
-	case http.StateIdle, http.StateActive:
-		l.track(conn, s)
+	case http.StateIdle:
+		l.track(conn, &l.idle)
+	case http.StateActive:
+		l.track(conn, nil)
 	case http.StateHijacked, http.StateClosed:
 		l.leave(conn)
 	}
 }
 
-func (l *Limiter) track(conn net.Conn, s http.ConnState) {
+// Request notes what a connection has asked for.
+func (l *Limiter) Request(conn net.Conn, r *http.Request) {
+	if r.URL.Query().Has("wait") {
+		l.track(conn, &l.polling)
+	}
+}
+
+// track moves a connection to the end of a list, or with nil out of both.
+func (l *Limiter) track(conn net.Conn, to *list.List) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if e := l.places[conn]; e != nil {
 		l.idle.Remove(e) // which ignores an element of another list
-		l.active.Remove(e)
+		l.polling.Remove(e)
 		delete(l.places, conn)
 	}
-	switch _, counted := l.from[conn]; {
-	case counted && s == http.StateIdle:
-		l.places[conn] = l.idle.PushBack(tracked{conn, time.Now()})
-	case counted && s == http.StateActive:
-		l.places[conn] = l.active.PushBack(tracked{conn, time.Now()})
+	if _, counted := l.from[conn]; counted && to != nil {
+		l.places[conn] = to.PushBack(tracked{conn, time.Now()})
 	}
 }
 
@@ -91,12 +98,13 @@ func (l *Limiter) track(conn net.Conn, s http.ConnState) {
 func (l *Limiter) makeRoom() {
 	var conn net.Conn
 	l.mu.Lock()
-	switch oldest := l.active.Front(); {
+	switch oldest := l.polling.Front(); {
 	case len(l.from) < l.most:
 	case l.idle.Len() > 0:
 		conn = l.idle.Front().Value.(tracked).conn
 	case oldest != nil && time.Since(oldest.Value.(tracked).since) >= longPoll:
 		conn = oldest.Value.(tracked).conn
+		l.refused++
 	}
 	l.mu.Unlock()
 	if conn == nil {
@@ -133,7 +141,7 @@ func (l *Limiter) enter(conn net.Conn) bool {
 }
 
 func (l *Limiter) leave(conn net.Conn) {
-	l.track(conn, http.StateClosed)
+	l.track(conn, nil)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	network, ok := l.from[conn]
@@ -146,7 +154,7 @@ func (l *Limiter) leave(conn net.Conn) {
 	}
 }
 
-// Refused is how many connections were refused.
+// Refused is how many connections were refused, or closed during a poll.
 func (l *Limiter) Refused() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"testing"
@@ -90,9 +91,14 @@ func TestLongPollsMakeRoom(t *testing.T) {
 			all[i].from = "127.0.0.1:1"
 			l.State(&all[i], http.StateNew)
 			l.State(&all[i], http.StateActive)
+			path := "/v1/quickplay?wait=20s"
+			if i == 0 {
+				path = "/level.bin"
+			}
+			l.Request(&all[i], httptest.NewRequest(http.MethodGet, path, nil))
 			time.Sleep(time.Second)
 		}
-		if !all[0].closed || all[1].closed || all[4].closed {
+		if all[0].closed || !all[1].closed || all[2].closed || all[4].closed || l.Refused() != 1 {
 			t.Errorf("%+v", all)
 		}
 	})

@@ -3,6 +3,7 @@
 package listener
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -77,8 +78,21 @@ func (l *Listener) ForPlayers(h http.Handler, t *tls.Config, log *slog.Logger) {
 	}
 }
 
-// Watch has state called for whatever happens to a connection, see http.Server. Call it before Serve.
-func (l *Listener) Watch(state func(net.Conn, http.ConnState)) { l.srv.ConnState = state }
+// Limit puts its connections under a Limiter. Call it before Serve.
+func (l *Listener) Limit(by *Limiter) {
+	type connKey struct{}
+	next := l.srv.Handler
+	l.srv.ConnState = by.State
+	l.srv.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
+		return context.WithValue(ctx, connKey{}, c)
+	}
+	l.srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
+			by.Request(conn, r)
+		}
+		next.ServeHTTP(w, r)
+	})
+}
 
 // ForOperators gives it what the admin listener needs, and TLS where there is a certificate. The limit for requests is long, since net/http cancels
 // what still runs when it is over: a CPU profile takes as long as it was asked for. It moves the limit for its answer by itself.

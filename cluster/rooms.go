@@ -42,7 +42,7 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.MaxMatches,
 	}
 	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error {
-		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: regions})
+		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: regions, Players: 1})
 		return err
 	}
 	if n.cfg.OnAuth != nil {

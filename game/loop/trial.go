@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"time"
@@ -24,16 +25,17 @@ type Cost struct {
 	Growth float64 // of that, in bytes a second
 }
 
-// Try steps a scratch match with up to so many idle players, as fast as it can. Nothing leaves that match: no call,
-// save, result or log line. A tick that fails or ends the round ends the trial; if that is the first, the Cost is zero.
-// The errors are those of Start.
+// Try steps a scratch match as fast as it can, with up to so many players who send random input. Nothing leaves that
+// match: no call, save, result or log line. A tick that fails or ends the round ends the trial; if that is the first,
+// the Cost is zero. The errors are those of Start.
 func Try(cfg Config, players int) (Cost, error) {
 	m, err := newMatch(cfg, noSink{})
 	if err != nil {
 		return Cost{}, err
 	}
 	var rec journal.Record
-	for n := range min(players, m.cfg.Seats) {
+	players = min(players, m.cfg.Seats)
+	for n := range players {
 		id := "trial" + strconv.Itoa(n+1)
 		join := journal.Event{Kind: game.EventJoin, Player: uint32(n + 1), Join: journal.Join{ID: id, Name: id}}
 		rec.Events = append(rec.Events, join)
@@ -41,8 +43,11 @@ func Try(cfg Config, players int) (Cost, error) {
 	var times []time.Duration
 	var sizes []int
 	for began := time.Now(); len(times) < trialSeconds*m.cfg.Hz; rec = (journal.Record{}) {
-		start := time.Now()
 		rec.Tick = m.core.tick + 1
+		if len(times) > 0 {
+			rec.Inputs = trialInputs(players, rec.Tick)
+		}
+		start := time.Now()
 		if len(times) >= minTrialTicks && start.Sub(began) > trialBudget || m.try(&rec) != nil || m.core.RoundEnded() {
 			break
 		}
@@ -58,4 +63,18 @@ func Try(cfg Config, players int) (Cost, error) {
 		Cores: times[len(times)/2].Seconds() * hz, State: sizes[last],
 		Growth: float64(sizes[last]-sizes[middle]) * hz / float64(max(1, last-middle)),
 	}, nil
+}
+
+// trialInputs returns a sample for each player. It changes every few ticks, so that buttons are held and released.
+func trialInputs(players int, tick uint32) []journal.Inputs {
+	rng := rand.New(rand.NewPCG(uint64(tick/8), 0))
+	all := make([]journal.Inputs, players)
+	for n := range all {
+		in := game.Input{Seq: tick, Seen: tick - 1, Buttons: uint16(rng.Uint32())}
+		for i := range in.Axes {
+			in.Axes[i] = int16(rng.Uint32())
+		}
+		all[n] = journal.Inputs{Player: uint32(n + 1), Samples: []game.Input{in}, Ack: tick}
+	}
+	return all
 }

@@ -32,7 +32,7 @@ func ClassOf(game string, seats, hz int) Class {
 	return Class{game, bits.Len(uint(max(1, seats) - 1)), hz}
 }
 
-// Estimate is what a class costs according to a trial or to another node.
+// Estimate is what a class costs according to a trial.
 type Estimate struct {
 	Cores  float64 // of a match with up to SmallMatch players
 	Growth float64 // of its saved state, in bytes a second
@@ -64,6 +64,7 @@ type sample struct {
 // cost is what a node has learned about a class.
 type cost struct {
 	estimate *Estimate     // nil: none
+	hint     float64       // see Ledger.Hint
 	played   time.Duration // for which any match has been measured in play
 	long     sample
 	recent   mean // cores
@@ -91,8 +92,11 @@ func weight(players int) float64 { return max(1, float64(players)/SmallMatch) }
 func (c *cost) cores(players int) float64 {
 	cores := max(c.long.cores.value(), c.long.mature.value(), c.recent.value())
 	doubt := max(0, 1-c.played.Seconds()/warmUp.Seconds())
-	if c.estimate != nil && c.played < learnTime {
-		cores = max(cores, c.estimate.Cores)
+	if c.played < learnTime {
+		cores = max(cores, c.hint)
+		if c.estimate != nil {
+			cores = max(cores, c.estimate.Cores)
+		}
 	}
 	return min(1, cores*(1+doubt)*weight(players)) // a match has one goroutine
 }

@@ -64,6 +64,7 @@ type total struct {
 	grown                   int
 	matureCores, youngCores float64 // as measured
 	expected                float64 // cores of the young ones
+	usual                   float64 // cores of the others in play, in the long run: they may all be in a cheap phase
 }
 
 type class struct {
@@ -82,6 +83,9 @@ type Ledger struct {
 	other     float64 // and of the rest of the process: connections, standbys, the lobby
 	foreign   float64 // that other programs take from it
 	connected float64 // players
+
+	// Connections without a match here, at the last two measurements. Those that last are passed on to other nodes.
+	unseated [2]int
 }
 
 // New returns the Ledger of a node without matches.
@@ -112,6 +116,9 @@ func (l *Ledger) count(e *entry, n int) {
 	if !e.Young {
 		c.online += n * (e.Online + e.seats - e.Players)
 		c.matureCores += float64(n) * e.cores
+		if e.InPlay {
+			c.usual += float64(n) * c.long.cores.value() * weight(e.Playing)
+		}
 		return
 	}
 	c.young += n
@@ -173,9 +180,25 @@ func (l *Ledger) Promise(m Match, players int, until time.Time) {
 // Estimate tells the cost of a class, unless that is known.
 func (l *Ledger) Estimate(c Class, e Estimate) {
 	if x := l.class(c); !x.known() {
-		x.estimate = &e
+		x.estimate, x.hint = &e, 0
 		l.recount()
 	}
+}
+
+// Hint sets the least Estimate.Cores of a class, until it has been measured here or gets an Estimate.
+func (l *Ledger) Hint(c Class, cores float64) {
+	if x := l.class(c); cores > x.hint && x.played < learnTime {
+		x.hint = cores
+		l.recount()
+	}
+}
+
+// Measured returns the Estimate.Cores that a class has had in play, or 0 if that is not known yet.
+func (l *Ledger) Measured(c Class) float64 {
+	if x := l.classes[c]; x != nil && x.played >= warmUp {
+		return x.long.cores.value()
+	}
+	return 0
 }
 
 // Knows reports whether a class has been measured or estimated.
@@ -190,8 +213,8 @@ func (l *Ledger) CoresOf(match string) float64 {
 }
 
 // Measure follows an Update about once a second. used is the CPU time of the process since the last call, or negative
-// if that is not known, and foreign is what other programs have kept it from using.
-func (l *Ledger) Measure(now time.Time, used, foreign float64) {
+// if that is not known, and foreign is what other programs have kept it from using. See Node for connections.
+func (l *Ledger) Measure(now time.Time, used, foreign float64, connections int) {
 	interval := now.Sub(l.measured)
 	if interval <= 0 {
 		return
@@ -205,7 +228,7 @@ func (l *Ledger) Measure(now time.Time, used, foreign float64) {
 	if used >= 0 && ticks > used { // the time of a tick includes waiting for a core
 		ticks, scale = used, used/ticks
 	}
-	l.measured = now
+	l.measured, l.unseated = now, [2]int{max(0, connections-connected), l.unseated[0]}
 	smooth(&l.ticks, ticks)
 	smooth(&l.other, max(0, used-ticks))
 	smooth(&l.foreign, foreign)

@@ -80,13 +80,18 @@ func (l *Ledger) demand(n *Node) demand {
 	d := demand{matches: n.Matches}
 	for _, c := range l.classes {
 		d.seats, d.online = d.seats+c.seats, d.online+c.online
-		d.ticks += c.matureCores + max(c.youngCores, c.expected)
+		d.ticks += max(c.matureCores, c.usual) + max(c.youngCores, c.expected)
 	}
-	d.seats = max(d.seats, n.Connections)
+	d.seats = l.withRelayed(n, d.seats)
 	for _, c := range n.Coming {
 		d = l.with(d, c)
 	}
 	return d
+}
+
+// withRelayed returns the connections that a node has once some seats are in use.
+func (l *Ledger) withRelayed(n *Node, seats int) int {
+	return max(n.Connections, seats+min(l.unseated[0], l.unseated[1], n.Connections))
 }
 
 func (l *Ledger) with(d demand, claim Claim) demand {
@@ -220,7 +225,7 @@ func (l *Ledger) given(n *Node) (seats int) {
 	for _, c := range l.classes {
 		seats += c.given
 	}
-	seats = max(seats, n.Connections)
+	seats = l.withRelayed(n, seats)
 	for _, c := range n.Coming {
 		seats += c.Players
 	}

@@ -22,6 +22,7 @@ type machine struct {
 	length   int                   // of a match, in seconds
 	growth   int                   // of a state, in bytes a second
 	foreign  float64
+	relayed  int     // connections
 	load     float64 // that the last second asked for
 	estimate Estimate
 }
@@ -66,9 +67,12 @@ func (m *machine) second() {
 		}
 	}
 	m.Matches, m.Copies = len(m.running), len(m.running)*min(1, m.Peers)
-	m.Connections = 2 * m.Matches
+	m.Connections = m.relayed
+	for _, x := range m.running {
+		m.Connections += x.Online
+	}
 	m.Update(m.now, m.running)
-	m.Measure(m.now, min(m.load, m.Cores), m.foreign)
+	m.Measure(m.now, min(m.load, m.Cores), m.foreign, m.Connections)
 }
 
 // crowd keeps the node full, and returns its highest and mean share of the cores.
@@ -210,5 +214,37 @@ func TestTypicalSeatsNeverExceedTheLimit(t *testing.T) {
 	m.Promise(Match{ID: "room", Class: duel.Class, Seats: 2, Players: 1, Young: true}, 0, m.now)
 	if got := m.CheckPlayers(&m.Node, "room", 2); got != Players {
 		t.Errorf("a sixth player of five: %q", got)
+	}
+}
+
+func TestRelayedConnectionsCountBesidesPromisedSeats(t *testing.T) {
+	m := newMachine(0, 0)
+	m.MaxPlayers, m.relayed = 10, 5
+	m.second()
+	m.second()
+	if lacks := m.admit(10); lacks != Players || m.Matches != 2 {
+		t.Errorf("%q after %d matches", lacks, m.Matches)
+	}
+}
+
+func TestACheapPhaseOfAllMatchesDoesNotEmptyTheNode(t *testing.T) {
+	m := newMachine(1, 0.02)
+	m.length = 1000
+	m.crowd(300)
+	before := m.Matches
+	m.cost = func(int) float64 { return 0 }
+	m.crowd(10)
+	if float64(m.Matches)*0.02 > 1 {
+		t.Errorf("from %d to %d matches", before, m.Matches)
+	}
+}
+
+func TestAHintCorrectsACheapTrial(t *testing.T) {
+	old, m := newMachine(1, 0.1), newMachine(1, 0.1)
+	old.crowd(20)
+	m.Estimate(duel.Class, Estimate{Cores: 0.0001})
+	m.Hint(duel.Class, old.Measured(duel.Class))
+	if peak, mean := m.crowd(60); peak > 1 || mean < 0.7 {
+		t.Errorf("peak %.2f, mean %.2f", peak, mean)
 	}
 }

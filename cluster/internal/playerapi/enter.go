@@ -78,9 +78,9 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 			case !v.Creates:
 				rec, err = a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
 			case def.Worlds: // which stays in its first region, however full that is today
-				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, controller.Placement{Regions: regions})
+				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, regions)
 			default:
-				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, controller.Placement{Regions: regionsOf(access)})
+				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, regionsOf(access))
 			}
 			if charged && outcomeOf(err).Refused() {
 				a.limits.refund(a.caller(r), founds && errors.Is(err, admin.ErrFull)) // else it is stored, and sleeps

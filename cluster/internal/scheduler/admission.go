@@ -33,6 +33,9 @@ const (
 	// promiseTime is how long the players of a new match count before their seats are reserved.
 	promiseTime = 10 * time.Second
 
+	// owedTime is how long a debt lasts. It covers the pause between a client's attempts to reconnect.
+	owedTime = 5 * time.Second
+
 	// servedDecay is what remains each second of the number of players that the region has been seen to hold. So the
 	// gaps between matches do not show in Demand.
 	servedDecay = 0.99
@@ -76,7 +79,7 @@ func reading(m *host.Match) admission.Match {
 	i, age := m.Info(), time.Since(m.Began)
 	pending, seats := m.Awaited(), i.Online
 	if m.Config().SeatHold <= shortHold {
-		seats = max(seats, i.Taken)
+		seats = max(seats, i.Taken+i.Online-len(i.Playing))
 	}
 	r := admission.Match{
 		ID: i.ID, Class: admission.ClassOf(i.Game, i.Seats, i.Hz), Seats: likelySeats(i.ID, i.Seats),
@@ -140,7 +143,7 @@ func (s *Scheduler) measureCosts() {
 		}
 	}
 	heirs, _ := s.partners.of(s.peers.ID(), s.nodes())
-	players := 0
+	players, connections := 0, s.cfg.Connections()
 	for _, x := range s.peers.Staying() {
 		if x.Meta.Region == s.cfg.Region {
 			players += x.Load.Players
@@ -151,7 +154,7 @@ func (s *Scheduler) measureCosts() {
 	s.node.Peers = len(heirs)
 	s.readLocked()
 	s.served = max(float64(players)+float64(s.seated.Load()), s.served*servedDecay)
-	s.ledger.Measure(time.Now(), used, foreign)
+	s.ledger.Measure(time.Now(), used, foreign, connections)
 	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(s.nodeLocked()))
 }
 
@@ -173,18 +176,37 @@ func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
 // checkLocked returns why this node cannot take a match. The caller holds making.
 func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
 	n, claim := s.nodeLocked(), s.claimOf(in)
-	if in.Cores > 0 {
-		s.ledger.Estimate(claim.Class, admission.Estimate{Cores: in.Cores})
-	}
+	s.ledger.Hint(claim.Class, in.Cores)
 	lacks := s.ledger.Check(n, claim, in.priority())
 	if lacks == admission.Unmeasured && !in.Trial {
 		lacks = ""
 	}
 	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n))
 	if lacks == "" && !in.copied && s.lacksMemory(in, !in.Move) {
-		return admission.Memory
+		lacks = admission.Memory
+	}
+	switch p := in.priority(); {
+	case p == admission.Owed && lacks != admission.Size && lacks != admission.Unmeasured:
+		s.owed = debt{lacks, time.Now().Add(owedTime)}
+	case p < admission.Owed && lacks == "" && time.Now().Before(s.owed.until):
+		return s.owed.lacks
 	}
 	return lacks
+}
+
+// debt is the answer to the last request that was admission.Owed. If that was refused, the next free room is kept for
+// its repeat.
+type debt struct {
+	lacks admission.Shortage
+	until time.Time
+}
+
+// measuredCores returns what matches like one have cost here, or 0. A node that has just been added cannot know.
+func (s *Scheduler) measuredCores(in roomRequest) float64 {
+	class := s.claimOf(in).Class
+	s.making.Lock()
+	defer s.making.Unlock()
+	return s.ledger.Measured(class)
 }
 
 func (s *Scheduler) hasCPUForStandby() bool {

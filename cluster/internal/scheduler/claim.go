@@ -22,10 +22,18 @@ type Claim struct {
 	Leaving []string      // see admission.Claim
 }
 
-// WakeClaim returns the Claim for a stored match.
-func WakeClaim(match string, m admin.Match) Claim {
-	spec := admin.MatchSpec{Game: m.Game, Seats: m.Seats, TickHz: m.TickHz}
-	return Claim{Match: match, Spec: spec, Owed: m.Players > 0, Wake: m.Tick > 0}
+type owedKey struct{}
+
+// WithOwed marks a lookup as made for players who have seats, so that a match which it wakes or creates is Claim.Owed.
+func WithOwed(ctx context.Context) context.Context { return context.WithValue(ctx, owedKey{}, true) }
+
+// Owed reports whether a context has come from WithOwed.
+func Owed(ctx context.Context) bool { return ctx.Value(owedKey{}) != nil }
+
+// WakeClaim returns the Claim for a stored match. One with held seats is always owed.
+func WakeClaim(match string, m admin.Match, owed bool) Claim {
+	spec := admin.MatchSpec{Game: m.Game, Name: m.Name, Seats: m.Seats, TickHz: m.TickHz}
+	return Claim{Match: match, Spec: spec, Owed: owed || m.Players > 0, Wake: m.Tick > 0}
 }
 
 func (c Claim) request(rules Rules) roomRequest {

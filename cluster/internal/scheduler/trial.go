@@ -46,6 +46,8 @@ func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchS
 		defer s.making.Unlock()
 		if ok {
 			s.ledger.Estimate(claim.Class, estimate)
+		} else {
+			s.ledger.Hint(claim.Class, untriedCores)
 		}
 		delete(s.trials, claim.Class)
 		close(done)
@@ -62,6 +64,11 @@ func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchS
 func try(cfg loop.Config) (admission.Estimate, bool) {
 	var cost loop.Cost
 	err := sandbox.Run(trialTime, func() (err error) {
+		if cfg.Name != "" && cfg.Settings == nil && cfg.Game.Named != nil { // a wake has not read its settings yet
+			if cfg.Settings, err = cfg.Game.Named(cfg.Name); err != nil {
+				return err
+			}
+		}
 		cost, err = loop.Try(cfg, admission.SmallMatch)
 		return err
 	})

@@ -181,7 +181,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 		}
 		return err
 	}
-	rec, err := s.enter(c, def, spec, Unlimited, s.cfg.MaxWorlds, add, anywhere)
+	rec, err := s.enter(c, def, spec, Unlimited, s.cfg.MaxWorlds, add)
 	switch {
 	case out.ID != "": // even if it cannot be woken right now
 		return out, nil

@@ -14,11 +14,11 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -222,11 +222,12 @@ func (s *Service) findNamed(ctx context.Context, def game.Def, to game.Destinati
 	if err != nil {
 		return "", 0, err
 	}
+	ctx = scheduler.WithOwed(ctx)
 	enter := func() (directory.Record, error) {
 		if to.Existing {
 			return s.EnterExisting(ctx, def, spec, s.permit)
 		}
-		return s.Enter(ctx, def, spec, s.permit, controller.Placement{Regions: s.cfg.Peers.Near(""), Owed: true})
+		return s.Enter(ctx, def, spec, s.permit, s.cfg.Peers.Near(""))
 	}
 	err = retry(ctx, transient, func() error {
 		rec, err := enter()

@@ -28,6 +28,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -154,14 +155,14 @@ func (s *Service) Free() int {
 // it wakes the match if it sleeps, and creates it if there is none: in the first of some regions that has room, or as a
 // world of the first one. Errors are those of permit, an *httpapi.Problem for a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
-	at controller.Placement) (directory.Record, error) {
+	regions []string) (directory.Record, error) {
 	checked := func(creates bool) (func(string), error) {
 		if err := names.CheckNew(spec.Name); creates && err != nil {
 			return nil, invalid{err}
 		}
 		return permit(creates)
 	}
-	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, at)
+	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
 }
 
 // ErrMissing means that no match has a name.
@@ -170,7 +171,7 @@ var ErrMissing = httpapi.NewProblem(http.StatusNotFound, "not-found", loop.Missi
 // EnterExisting is Enter, but fails with ErrMissing instead of creating a match.
 func (s *Service) EnterExisting(ctx context.Context, def game.Def, spec admin.MatchSpec,
 	permit Permit) (directory.Record, error) {
-	return s.enter(ctx, def, spec, permit, 0, nil, anywhere)
+	return s.enter(ctx, def, spec, permit, 0, nil)
 }
 
 // MayExist reports, without waking it, whether there seems to be a match with a name.
@@ -185,13 +186,11 @@ func (s *Service) Awake(def game.Def, name string) (directory.Record, bool) {
 	return rec, ok && rec.Live() && (!s.cfg.Peers.Alone() || s.cfg.Host.Get(rec.Match) != nil)
 }
 
-var anywhere controller.Placement
-
 // An adder stores a new world; see durable.Service.AddWorld. With nil, no match is created.
 type adder func(ctx context.Context, id string, spec admin.MatchSpec) error
 
 func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
-	maxWorlds int, add adder, at controller.Placement) (directory.Record, error) {
+	maxWorlds int, add adder, regions ...string) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		sleeps := s.cfg.Router.Sleeps(ctx, prefix)
 		if !sleeps {
@@ -225,7 +224,7 @@ func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 		if add == nil {
 			return s.search(ctx, prefix)
 		}
-		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add, at)
+		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add, regions)
 	}
 }
 
@@ -249,7 +248,7 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 }
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
-	permit Permit, maxWorlds int, add adder, at controller.Placement) (rec directory.Record, err error) {
+	permit Permit, maxWorlds int, add adder, regions []string) (rec directory.Record, err error) {
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err
@@ -268,8 +267,8 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
 			return rec, err
 		}
-		if len(at.Regions) > 0 {
-			spec.Region = at.Regions[0]
+		if len(regions) > 0 {
+			spec.Region = regions[0]
 		} else if spec.Region != "" && !s.hasRegion(spec.Region) {
 			return rec, fmt.Errorf("%w: %q", admin.ErrRegion, spec.Region)
 		}
@@ -278,7 +277,8 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		}
 		return s.cfg.Router.Named(ctx, prefix, false)
 	}
-	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec, at)
+	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec,
+		controller.Placement{Regions: regions, Owed: scheduler.Owed(ctx)})
 	if err != nil {
 		return rec, err
 	}
@@ -299,6 +299,6 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 	if spec.Game, spec.Name = named.Game, named.Name; len(spec.Settings) == 0 {
 		spec.Settings = named.Settings
 	}
-	rec, err := s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, anywhere)
+	rec, err := s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
 	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
 }

@@ -81,7 +81,7 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 			busy, tried = make(chan struct{}), true
 			z.busy = busy
 			s.waking++
-			s.work.Go(func() { s.loadSleeper(match, z, byTimer, refused) })
+			s.work.Go(func() { s.loadSleeper(match, z, byTimer, scheduler.Owed(ctx), refused) })
 		}
 		s.mu.Unlock()
 		if busy == nil {
@@ -96,13 +96,13 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 }
 
 // loadSleeper continues the match of a sleeper that is busy. If the node has no room, it sends the reason to refused.
-func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool, refused chan<- error) {
+func (s *Store) loadSleeper(match string, z *sleeper, byTimer, owed bool, refused chan<- error) {
 	if byTimer {
 		s.cfg.Sleep.MarkUnasked(match)
 	}
 	var f *matchfile.File
 	m := z.match()
-	done, err := s.cfg.Scheduler.Admit(s.life, scheduler.WakeClaim(match, m))
+	done, err := s.cfg.Scheduler.Admit(s.life, scheduler.WakeClaim(match, m, owed))
 	if err != nil {
 		refused <- err
 	} else {

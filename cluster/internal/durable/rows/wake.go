@@ -53,6 +53,9 @@ func (s *Store) share(ctx context.Context, all *flights, key string,
 		defer s.endFlight(all)
 		limited, cancel := context.WithTimeout(s.life, wakeTime)
 		defer cancel()
+		if scheduler.Owed(ctx) {
+			limited = scheduler.WithOwed(limited)
+		}
 		return work(limited)
 	})
 	select {
@@ -156,8 +159,8 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 // placeOnce fails with admin.ErrDraining or admin.ErrFull only if the chosen node has refused the match after all.
 func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
-	claim := scheduler.WakeClaim(row.ID, m)
-	claim.Spec.Game, claim.Regions, claim.Owed = row.Game, s.cfg.Peers.Near(row.Region), claim.Owed || !row.Asleep
+	claim := scheduler.WakeClaim(row.ID, m, scheduler.Owed(ctx) || !row.Asleep)
+	claim.Spec.Game, claim.Regions = row.Game, s.cfg.Peers.Near(row.Region)
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
 	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
 		rules.Format = loop.MinFormat(def)

@@ -15,6 +15,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // burst asks for room for duels all at once, and returns how many have got it.
@@ -86,6 +87,47 @@ func TestSimAFailingStartIsOneProblem(t *testing.T) {
 		}
 		if len(list) != 1 || !strings.Contains(list[0].Text, "no spawn point") {
 			w.Fail("%v", list)
+		}
+	})
+}
+
+func TestSimPlayersWithSeatsGetTheNextFreeRoom(t *testing.T) {
+	simtest.Run(t, 1, func(w *simtest.World) {
+		w.Change = func(c *cluster.Config) { c.MaxMatches = 1 }
+		w.Grow(1)
+		wake := func() error {
+			_, err := w.Nodes[0].Scheduler.Reserve(w.T.Context(), scheduler.Claim{Match: "world", Owed: true})
+			return err
+		}
+		burst(w, 1)
+		time.Sleep(9 * time.Second)
+		refused := wake()
+		time.Sleep(2 * time.Second)
+		if taken, err := burst(w, 1), wake(); refused == nil || taken != 0 || err != nil {
+			w.Fail("first %v, then %d new matches, then %v", refused, taken, err)
+		}
+	})
+}
+
+func TestSimATrialFindsTheCostOfInput(t *testing.T) {
+	type state struct {
+		Shots int32 `show:"all"`
+	}
+	type input struct{ X float64 }
+	def := structs.Rules[state]{
+		Def: game.Def{Name: "shots", Version: 1, Seats: 2},
+		Input: structs.Input(func(s *state, _ *structs.Tick, _ uint32, in input) {
+			if in.X != 0 {
+				s.Shots++
+				time.Sleep(10 * time.Millisecond)
+			}
+		}),
+	}.Game()
+	simtest.Run(t, 1, func(w *simtest.World) {
+		w.Change = func(c *cluster.Config) { c.Games, nodetest.Env(c).Cores = []game.Def{def}, 1 }
+		w.Grow(1)
+		if got := burst(w, 30); got != 1 {
+			w.Fail("%d matches", got)
 		}
 	})
 }

@@ -303,7 +303,6 @@ var rules = map[string]rule{
 
 	"cluster/internal/names": {own: []string{"cluster/directory", "game"}, modules: []string{"golang.org/x/text"}},
 	"cluster/internal/worlds": {own: []string{
-		"cluster/internal/scheduler",
 		"cluster/member",
 		"cluster/internal/backoff", "cluster/internal/durable/history", "cluster/internal/matchfile",
 		"cluster/internal/lockout",

@@ -90,7 +90,7 @@ func (s *Store) Return(ctx context.Context, v Visit) error {
 	args, deleted := []any{hash([]byte(v.Player)), v.Time.UnixMilli()}, int64(0)
 	seen := now()
 	err := s.view(ctx, func(c *conn) {
-		if isGuest(v.Player) {
+		if IsGuest(v.Player) {
 			c.queueRow(`SELECT seen FROM overtime_players WHERE id = $1 AND moved_to = ''`, []any{v.Player}, &seen)
 		}
 		c.row(`SELECT deleted`+tombstone, args, &deleted)

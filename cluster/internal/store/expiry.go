@@ -14,7 +14,8 @@ const (
 	expiryBatch = 20   // deletions that may wait for their follow-up, beyond which no guest expires
 )
 
-func isGuest(id string) bool { return IsPublicID(id) && id[0] == 'g' }
+// IsGuest reports whether an id has the form of a guest's.
+func IsGuest(id string) bool { return IsPublicID(id) && id[0] == 'g' }
 
 // unusedGuest returns a condition on the players p, with its arguments $1 and $2. The clocks of the node and the
 // database must both say that the time is over. A guest has a name from a public match: any other player may have got
@@ -53,7 +54,7 @@ func (s *Store) UnusedGuests(ctx context.Context, unused time.Duration, after st
 				return
 			}
 			next, examined = id, examined+1
-			if expired == 1 && isGuest(id) {
+			if expired == 1 && IsGuest(id) {
 				ids = append(ids, id)
 			}
 		})
@@ -70,7 +71,7 @@ func (s *Store) ExpireGuest(ctx context.Context, id string, unused time.Duration
 		c.queue(`UPDATE overtime_players SET seen = seen WHERE id = $1`, id) // an entry comes wholly before or after
 		condition, args := c.unusedGuest(unused)
 		expired := c.row(`SELECT 1 FROM overtime_players p WHERE id = $3 AND `+condition, append(args, id), new(int))
-		if expired && isGuest(id) && !c.holdsAnySave(id) {
+		if expired && IsGuest(id) && !c.holdsAnySave(id) {
 			x = new(c.deleteAndNote([]string{id}, hook))
 		}
 	})
@@ -90,7 +91,7 @@ func (c *conn) endBans(condition string, args ...any) {
 		func() { ids = append(ids, id) })
 	slices.Sort(ids)
 	for _, id := range ids {
-		if isGuest(id) {
+		if IsGuest(id) {
 			c.queue(touchUnmoved, id, now())
 		}
 	}

@@ -61,12 +61,16 @@ func (q *arrivals) hasVisit() bool {
 	return slices.ContainsFunc(q.list, func(a arrival) bool { return a.visit != nil })
 }
 
-// noteVisit tells the store of a visit, or queues it during an outage.
+// noteVisit tells the store of a visit, or queues it during an outage. If guests expire, theirs must outlast this node.
 func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
 	ctx, cancel := context.WithTimeout(ctx, visitTimeout+s.db.Allowance())
 	defer cancel()
-	if s.db.Briefly(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, v) }) != nil {
-		s.arrivals.add(arrival{visit: &v})
+	if s.db.Briefly(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, v) }) == nil {
+		return
+	}
+	s.arrivals.add(arrival{visit: &v})
+	if s.cfg.GuestsExpire && store.IsGuest(v.Player) && s.spool.isConfirmed() {
+		_, _ = s.spool.put(write{Guest: v.Player, Time: v.Time.UnixNano()}) // or else only the queue has it
 	}
 }
 

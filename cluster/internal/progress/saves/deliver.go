@@ -132,6 +132,9 @@ func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w writ
 	if w.Save != nil {
 		return s.saveOrReject(ctx, timeout, w.Save, false)
 	}
+	if w.Guest != "" {
+		return s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error { return s.db.Store.Touch(ctx, w.Guest) })
+	}
 	outcome := store.SaveWritten
 	err := s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error {
 		if err := s.repeatMoves(ctx, s.accounts(w.players()...)); err != nil {

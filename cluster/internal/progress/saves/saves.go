@@ -30,6 +30,8 @@ type Config struct {
 	Log     *slog.Logger
 	Barrier *disk.Barrier // at which the writes of matches wait during a backup; may be nil
 
+	GuestsExpire bool
+
 	Results func(*host.Match, *loop.Info) []*store.Result     // what the pending rounds of a match write
 	Private func(match string, labels map[string]string) bool // see store.Result
 

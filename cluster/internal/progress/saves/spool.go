@@ -19,15 +19,17 @@ import (
 )
 
 // maxSpooled bounds the spool. Beyond it, running matches keep their writes, and those of ended matches are lost.
+// Visits leave half of it to those.
 const maxSpooled = 100_000
 
 var errSpoolFull = fmt.Errorf("the spool is full: %d writes wait for the store", maxSpooled)
 
-// write is a result, a save or a grant.
+// write is a result, a save, a grant or a visit.
 type write struct {
 	Result *store.Result `json:"result,omitempty"`
 	Save   *store.Save   `json:"save,omitempty"`
 	Grant  *spooledGrant `json:"grant,omitempty"` // only once the upgrade is confirmed
+	Guest  string        `json:"guest,omitempty"` // who has entered a match; likewise
 	Time   int64         `json:"time"`            // Unix nanoseconds; results and grants keep this order
 }
 
@@ -86,6 +88,9 @@ func (w write) key() string {
 	if w.Grant != nil {
 		return fmt.Sprint("grant-", w.Grant.ID)
 	}
+	if w.Guest != "" {
+		return fmt.Sprintf("guest-%.16x", sha256.Sum256([]byte(w.Guest)))
+	}
 	return fmt.Sprintf("result-%.16x", sha256.Sum256(fmt.Appendf(nil, "%s %d", w.Result.Match, w.Result.Round)))
 }
 
@@ -98,6 +103,9 @@ func (w write) players() (ids []string) {
 	if w.Grant != nil {
 		return []string{w.Grant.Player}
 	}
+	if w.Guest != "" {
+		return []string{w.Guest}
+	}
 	for _, x := range w.Result.Scores {
 		ids = append(ids, x.Player)
 	}
@@ -108,6 +116,9 @@ func (w write) players() (ids []string) {
 }
 
 func (w write) valid() bool {
+	if w.Guest != "" {
+		return w.Result == nil && w.Save == nil && w.Grant == nil
+	}
 	if w.Grant != nil {
 		return w.Result == nil && w.Save == nil && !slices.Contains(w.Grant.Payers, nil)
 	}
@@ -193,7 +204,7 @@ func (s *spool) put(w write) (*spooled, error) {
 	switch old := s.writes[key]; {
 	case old != nil && (w.Save == nil || w.Save.Version <= old.Save.Version):
 		return old, nil
-	case old == nil && len(s.writes) >= maxSpooled:
+	case old == nil && (len(s.writes) >= maxSpooled || w.Guest != "" && len(s.writes) >= maxSpooled/2):
 		return nil, errSpoolFull
 	}
 	if s.setLocked(key, &spooled{write: w, size: len(body)}); s.files != nil {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
 )
 
 func TestSimUnusedGuestsExpire(t *testing.T) {
@@ -73,4 +75,40 @@ func TestSimNoGuestExpiresWhileANodeIsBehind(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestSimVisitOutlivesItsNode(t *testing.T) {
+	const visitor = "gvisitor222222222"
+	for _, nodes := range []int{1, 3} {
+		simtest.Run(t, 1, func(sim *simtest.World) {
+			rules := new(fairWorld).rules()
+			rules.Handlers, rules.Commands = nil, nil
+			rules.Def = game.Def{Name: "lawn", Version: 1, Hz: 5, Seats: 8, SeatHold: 5,
+				Named: func(string) ([]byte, error) { return nil, nil }}
+			w := openFair(sim, nodes, false, func(c *cluster.Config) {
+				c.GuestExpiry, c.Games = 30*simtest.Day, append(slices.Clip(c.Games), rules.Game())
+			})
+			_, host := w.Stay("ga", "lawn", "north")
+			w.SetDatabase(func() { w.Outage = true })
+			w.Exec(`INSERT INTO overtime_players (id, name, seen)
+				VALUES ('gunused2222222222', 'Guest', 1), ('` + visitor + `', 'Guest', 1)`)
+			tab, _ := w.Stay(visitor, "lawn", "north")
+			w.leave(tab)
+			w.Endure(10 * time.Second)
+			data := w.Crash(w.hostOf(host))[0]
+			if nodes > 1 { // its disk is lost too
+				data = ""
+			}
+			w.Boot(data)
+			w.SetDatabase(func() { w.Outage = false })
+			w.Endure(3 * time.Minute)
+			count := 0
+			for _, n := range w.Alive() {
+				count += int(n.Progress.Counters().GuestsExpired)
+			}
+			if count != 1 {
+				w.Fail("on %d nodes, %d guests have expired", nodes, count)
+			}
+		})
+	}
 }

@@ -21,6 +21,7 @@ type StoreCounters struct {
 	OnDeleteFailed uint64 // runs of Config.OnDelete
 
 	GuestsExpired uint64 // that this node has deleted because they were unused
+	FailedBatches uint64 // of queries, which may have succeeded alone afterwards
 	Schema        int    // version of the tables; 0 until the store has answered
 }
 
@@ -39,6 +40,7 @@ var (
 	mStoreOldest    = gauge("store_spool_oldest_seconds", "Age of the oldest write that waits for the store.")
 	mStoreWritten   = counter("store_writes_total", "Results and saves that the store has taken.")
 	mStoreFailed    = counter("store_errors_total", "Store queries that failed or timed out.")
+	mStoreBatches   = counter("store_batch_errors_total", "Batches of store queries that failed or timed out.")
 	mStoreEntries   = counter("store_entries_refused_total", "Entries that were refused because no save was loaded.")
 	mStoreRefused   = counter("store_saves_refused_total", "Saves that were deferred or rejected.")
 	mStoreLost      = counter("store_lost_total", "Matches whose last writes were lost because the spool was full.")
@@ -67,6 +69,7 @@ func (p putter) store(s *StoreCounters) {
 	p.value(mStoreOldest, s.Oldest.Seconds())
 	p.value(mStoreWritten, float64(s.Written))
 	p.value(mStoreFailed, float64(s.Failed))
+	p.value(mStoreBatches, float64(s.FailedBatches))
 	p.value(mStoreEntries, float64(s.RefusedEntries))
 	p.value(mStoreRefused, float64(s.RefusedSaves))
 	p.value(mStoreLost, float64(s.Lost))

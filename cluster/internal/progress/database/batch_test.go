@@ -82,7 +82,7 @@ func TestBadWriteFailsAlone(t *testing.T) {
 			}
 		}
 		entries, _, err := db.Store.Board(t.Context(), store.Board{Name: "b"}, "", 9)
-		if len(entries) != 3 || db.Failures() != 1 || db.failedBatches != 1 {
+		if len(entries) != 3 || db.Failures() != 1 || db.FailedBatches() != 1 {
 			t.Errorf("entries %v, %v; %d failures", entries, err, db.Failures())
 		}
 	})

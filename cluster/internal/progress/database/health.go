@@ -45,16 +45,16 @@ const (
 // health is the state of the store. It logs the beginning and the end of an outage, and each cause that needs an
 // operator.
 type health struct {
-	log      *slog.Logger
-	failures atomic.Uint64 // queries
+	log           *slog.Logger
+	failures      atomic.Uint64 // queries
+	failedBatches atomic.Uint64
 
 	mu     sync.Mutex // guards the following
 	causes [checks]error
 	logged time.Time // a failed query
 	latest [incidentKinds]incident
 
-	failedBatches int
-	loggedBatch   time.Time
+	loggedBatch time.Time
 }
 
 // incident is the latest failure of a kind.
@@ -126,6 +126,9 @@ func (h *health) WriteFailed() bool { return h.cause(writing) != nil }
 // Failures returns the number of queries that have failed.
 func (h *health) Failures() uint64 { return h.failures.Load() }
 
+// FailedBatches returns the number of batches that have failed, although their queries may have succeeded alone.
+func (h *health) FailedBatches() uint64 { return h.failedBatches.Load() }
+
 // Down reports whether the database is known to be unreachable.
 func (h *health) Down() bool { return h.cause(pinging) != nil }
 
@@ -140,10 +143,10 @@ func (h *health) Problem() error {
 func (h *health) batchFailed(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.failedBatches++
+	total := h.failedBatches.Add(1)
 	if cmp.Or(h.causes[:]...) == nil && time.Since(h.loggedBatch) >= logEvery {
 		h.loggedBatch = time.Now()
-		h.log.Warn("batch of store queries failed: they are repeated alone", "total", h.failedBatches, "err", err)
+		h.log.Warn("batch of store queries failed: they are repeated alone", "total", total, "err", err)
 	}
 }
 

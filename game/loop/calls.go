@@ -138,6 +138,15 @@ func (c *Core) sentGrant() bool {
 	return false
 }
 
+// hasPayment reports whether a save may have paid for a grant that has no answer yet.
+func (c *Core) hasPayment(x Save) bool {
+	return slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
+		g, ok := call.Grant()
+		return ok && !call.answered() && !call.Paid && call.Tick <= x.Tick &&
+			(g.From == x.ID || slices.Contains(call.Payers, x.ID))
+	})
+}
+
 // CallCount implements cause.Calls.
 func (h host) CallCount() int { return len(h.c.progress.Calls) }
 

@@ -3,6 +3,7 @@ package loop
 import (
 	"io"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -72,6 +73,9 @@ func (m *Match) abandon() {
 	last := *m.Info()
 	stored := m.core.progress.upTo(released, last.Pending) // a tick that only saves has no Info of its own
 	last.Outcome, last.Pending.Rounds, last.Pending.Saves = why, stored.Rounds, stored.Saves
+	if len(last.Pending.Calls) == 0 && !m.cfg.World { // see publishFirst; no payment may leave without its grant
+		last.Pending.Saves = slices.DeleteFunc(last.Pending.Saves, m.core.hasPayment)
+	}
 	m.publish(&last, 0)
 	m.close(text, RefusedMoved)
 }

@@ -211,3 +211,19 @@ func TestQuietTicksAdvanceOnlyTheClockUntilARefresh(t *testing.T) {
 		}
 	})
 }
+
+// A new owner that stops before its first release never shows the calls that it has inherited.
+func TestLastInfoHasNoPaymentWithoutItsGrant(t *testing.T) {
+	cfg := busyConfig(0)
+	cfg.Replica = &tape{}
+	m, err := newMatch(cfg, newLedger(nil))
+	ok(t, err)
+	m.step(0, true)
+	m.core.addCall(game.Grant{Kind: "gold", From: "a", To: "b"}.Call())
+	m.core.progress.Saves = []Save{{ID: "a", Lease: 1, Tick: 1}, {ID: "b", Lease: 2, Tick: 1}}
+	m.publishFirst()
+	m.abandon()
+	if p := m.Info().Pending; len(p.Calls) != 0 || len(p.Saves) != 1 || p.Saves[0].ID != "b" {
+		t.Errorf("pending: %+v", p)
+	}
+}

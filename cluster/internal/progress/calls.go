@@ -47,7 +47,7 @@ func storeKey(m *host.Match, c loop.Call) string {
 // sending is saves.Config.Sending.
 func (s *Service) sending(m *host.Match, c loop.Call) (store.Sending, bool) {
 	g, ok := c.Grant()
-	if !ok || !token.ValidID(g.To) {
+	if !ok {
 		return store.Sending{}, false
 	}
 	return s.Grants.Sending(m, g, storeKey(m, c)), true
@@ -101,7 +101,7 @@ func (s *Service) score(ctx context.Context, w game.BoardWrite, key string, priv
 	}
 	var written bool
 	var why store.Refusal
-	err := s.Saves.WriteFor(ctx, w.Player, func(ctx context.Context) (err error) {
+	err := s.Saves.WriteFor(ctx, database.Timeout, []string{w.Player}, func(ctx context.Context) (err error) {
 		written, why, err = s.DB.Store.Score(ctx, &r)
 		return err
 	})

@@ -88,7 +88,9 @@ func Open(cfg Config) (s *Service, err error) {
 	s.Saves, err = saves.Open(s.DB, saves.Config{Data: cfg.Data, Peers: cfg.Peers, Log: cfg.Log, Barrier: cfg.Barrier,
 		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld, Confirmed: cfg.Confirmed,
 		Sending: s.sending, GuestsExpire: cfg.GuestExpiry > 0,
-		AddGrant: func(ctx context.Context, x store.Sending) error { return s.Grants.AddSpooled(ctx, x) }})
+		AddGrant: func(ctx context.Context, timeout time.Duration, x store.Sending) error {
+			return s.Grants.AddSpooled(ctx, timeout, x)
+		}})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("store: %w", err), s.DB.Store.Close())
 	}

@@ -20,6 +20,9 @@ func (p Payment) isIn(version int64) bool { return uint32(version) >= p.Tick && 
 // ErrForfeited means that a lease has ended for good because of a payment. Its player needs a new seat.
 var ErrForfeited = errors.New("the lease has ended because of a payment")
 
+// ErrLeased means that a lease has come back, so that its payment can be written.
+var ErrLeased = errors.New("the lease is the current one")
+
 const (
 	forfeitedBase = "forfeited" // of such a lease; it is the hash of no save
 
@@ -40,20 +43,18 @@ func (c *conn) notePayment(before saveRow, x *Save) {
 }
 
 // Forfeit decides on a payment in a save that has lost its lease. Unless the lease has written the payment, it ends for
-// good, so that neither this save nor a later one stores it.
+// good, so that neither this save nor a later one stores it. The error is ErrLeased if the lease is the current one.
 func (s *Store) Forfeit(ctx context.Context, x *Save, p Payment) (forfeited bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		forfeited = false
 		row := c.touchSave(x.Player, x.Game)
-		if row.Lease.Lease == x.Lease { // it has come back meanwhile
-			c.writeSave(row, x)
+		if row.Lease.Lease == x.Lease {
+			c.fail(ErrLeased)
 			return
 		}
 		const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
-		var written int64
 		key := []any{row.owner, row.game, x.Lease}
-		c.row(`SELECT version FROM overtime_leases`+where, key, &written)
-		written = max(written, c.layout().lastWrite(c, Lease{x.Match, x.Lease}))
+		written := c.writtenWith(row, x)
 		if forfeited = written == 0 || !p.isIn(written); forfeited {
 			// A seat whose save another match has changed stays, as it does without a payment.
 			c.exec(`UPDATE overtime_leases SET base = CASE WHEN base IN ('', $4, $5) THEN $5 ELSE 'ended' END,
@@ -61,4 +62,11 @@ func (s *Store) Forfeit(ctx context.Context, x *Save, p Payment) (forfeited bool
 		}
 	})
 	return forfeited, err
+}
+
+// writtenWith returns the last version that is known to be written with a lease which is not the current one, or 0.
+func (c *conn) writtenWith(row saveRow, x *Save) (version int64) {
+	c.row(`SELECT version FROM overtime_leases WHERE player = $1 AND game = $2 AND lease = $3`,
+		[]any{row.owner, row.game, x.Lease}, &version)
+	return max(version, c.layout().lastWrite(c, Lease{x.Match, x.Lease}))
 }

@@ -439,20 +439,25 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 		if movesFirst = len(x.Accounts) > 0 && row.misses(x.Lease); movesFirst {
 			return
 		}
-		r = Receipt{Retaken: c.retake(x.Player, &row, Lease{x.Match, x.Lease})}
-		switch r.Leased = row.Lease.Lease == x.Lease; {
-		case x.Held:
-			r.Outcome = c.saveHeld(row, x)
-		case r.Leased:
-			r.Outcome = c.writeSave(row, x)
-		default:
-			r = c.saveUnleased(row, x, reclaim)
-		}
+		r = c.save(row, x, reclaim)
 	})
 	if movesFirst && err == nil {
 		return s.saveAfterMoves(ctx, *x, reclaim)
 	}
 	return r, err
+}
+
+func (c *conn) save(row saveRow, x *Save, reclaim bool) (r Receipt) {
+	r = Receipt{Retaken: c.retake(x.Player, &row, Lease{x.Match, x.Lease})}
+	switch r.Leased = row.Lease.Lease == x.Lease; {
+	case x.Held:
+		r.Outcome = c.saveHeld(row, x)
+	case r.Leased:
+		r.Outcome = c.writeSave(row, x)
+	default:
+		r = c.saveUnleased(row, x, reclaim)
+	}
+	return r
 }
 
 // saveAtOnce is the usual case of Save in one round trip: the lease is the current one and stays so, no grant is

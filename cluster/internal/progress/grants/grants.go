@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -62,8 +63,8 @@ func (s *Service) Start() {
 
 // Counters counts the grants of this node by what has become of them.
 func (s *Service) Counters() admin.GrantCounters {
-	return admin.GrantCounters{Sent: s.sent.Load(), Refused: s.refused.Load(), Accepted: s.accepted.Load(),
-		Declined: s.declined.Load(), Overflowed: s.overflowed.Load()}
+	return admin.GrantCounters{Sent: s.sent.Load() + s.cfg.Saves.Granted(), Refused: s.refused.Load(),
+		Accepted: s.accepted.Load(), Declined: s.declined.Load(), Overflowed: s.overflowed.Load()}
 }
 
 // Refusal wraps game.ErrCallRefused, and the problem that an HTTP API answers with.
@@ -122,12 +123,15 @@ func (s *Service) Sending(m *host.Match, g game.Grant, key string) store.Sending
 
 func (s *Service) row(g game.Grant, key string) store.Grant {
 	_, save := s.Kind(g.Kind)
+	if !token.ValidID(g.To) { // the database may not take any other text
+		g.To = ""
+	}
 	return store.Grant{ID: store.GrantID(key), Player: g.To, Game: save, Kind: g.Kind, Data: g.Data}
 }
 
 // AddSpooled adds a grant whose match has stopped. A refusal is only reported.
-func (s *Service) AddSpooled(ctx context.Context, x store.Sending) error {
-	err := s.addGrant(ctx, x)
+func (s *Service) AddSpooled(ctx context.Context, timeout time.Duration, x store.Sending) error {
+	err := s.addGrant(ctx, timeout, x)
 	if why, ok := errors.AsType[Refusal](err); ok {
 		s.noteRefusal(x, "the spool", why)
 		return nil
@@ -156,7 +160,7 @@ func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.G
 			return err
 		}
 	}
-	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, x) })
+	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, database.Timeout, x) })
 	if why, ok := errors.AsType[Refusal](err); ok {
 		s.noteRefusal(x, "match "+m.ID(), why)
 	}
@@ -175,7 +179,7 @@ func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64,
 	}
 	x := store.Sending{Grant: s.row(g, "key "+key)}
 	x.Release = s.cfg.Host.Games().Release()
-	return x.ID, s.addGrant(ctx, x)
+	return x.ID, s.addGrant(ctx, database.Timeout, x)
 }
 
 // CheckKey returns an admin.ErrInvalid unless a text can be an idempotency key.
@@ -186,10 +190,10 @@ func CheckKey(key string) error {
 	return nil
 }
 
-func (s *Service) addGrant(ctx context.Context, x store.Sending) error {
+func (s *Service) addGrant(ctx context.Context, timeout time.Duration, x store.Sending) error {
 	why, added := cmp.Or(x.Refusal, store.NoPlayer), false
-	if token.ValidID(x.Player) { // the database may not take any other text
-		err := s.cfg.Saves.WriteFor(ctx, x.Player, func(ctx context.Context) (err error) {
+	if x.Player != "" {
+		err := s.cfg.Saves.WriteFor(ctx, timeout, []string{x.Player}, func(ctx context.Context) (err error) {
 			added, why, err = s.db.Store.AddGrant(ctx, &x)
 			return err
 		})

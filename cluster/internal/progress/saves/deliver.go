@@ -56,7 +56,7 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 	}
 	var left []*spooled
 	began := time.Now().UnixNano()
-	spoolGrants := sync.OnceValues(func() (uint32, error) { return s.spoolGrants(ctx, m, i) })
+	spoolLedger := sync.OnceValue(func() error { return s.spoolLedger(ctx, m, i) })
 	apply := func(ctx context.Context, w write) error { return s.applyFrom(ctx, i, w) }
 	for _, w := range inBatches(ctx, s, writes, write.ordered, apply) {
 		w.Time = began
@@ -69,11 +69,10 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 			if i.Outcome == 0 {
 				continue
 			}
-			unspooled, err := spoolGrants()
-			if err != nil {
+			if err := spoolLedger(); err != nil {
 				return err
 			}
-			if w.Save.Payment.Tick >= unspooled {
+			if s.spoolsLedger(i) {
 				continue
 			}
 		}
@@ -93,8 +92,9 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 }
 
 // ordered is players, with an id that all results have in common: the rounds of a match are stored in their order.
+// Payments have it too, since the first to be written takes the others along.
 func (w write) ordered() []string {
-	if w.Result != nil {
+	if w.Result != nil || w.ledger != nil {
 		return append(w.players(), "")
 	}
 	return w.players()
@@ -109,9 +109,13 @@ func (s *Service) saveWrite(m *host.Match, i *loop.Info, x loop.Save) write {
 	version := versionAt(i, x.Tick)
 	held, kept := names.IsWorld(i.ID), slices.Contains(i.Leases, x.Lease) || slices.Contains(i.Parting, x.Lease)
 	save := s.unmarked(i, x.Data)
-	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
+	w := write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
 		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept,
 		Receipts: unpackReceipts(x.Receipts), Payment: s.paymentIn(m, i, x)}}
+	if w.Save.Payment.Tick != 0 {
+		w.ledger = func(ctx context.Context) (*store.Ledger, error) { return s.prepareLedger(ctx, m, i, x) }
+	}
+	return w
 }
 
 // versionAt returns the version of a save of a tick. It has the epoch, since ticks can repeat after a power loss.
@@ -126,11 +130,9 @@ func (s *Service) apply(ctx context.Context, w write) error {
 }
 
 func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w write) error {
-	if w.Grant != nil {
-		return s.applyGrant(ctx, w.Grant)
-	}
 	if w.Save != nil {
-		return s.saveOrReject(ctx, timeout, w.Save, false)
+		_, err := s.saveOrReject(ctx, timeout, w, false)
+		return err
 	}
 	if w.Guest != "" {
 		return s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error { return s.db.Store.Touch(ctx, w.Guest) })
@@ -176,7 +178,7 @@ func (s *Service) drain(ctx context.Context) {
 			return
 		}
 		for i, err := range errs {
-			if err != nil && batch[i].Grant != nil && batch[i].failures.Add(1) <= holdBackFailures {
+			if err != nil && batch[i].Ledger != nil && batch[i].failures.Add(1) <= holdBackFailures {
 				waiting.add(batch[i])
 			}
 			if cause := database.Cause(err); errors.Is(cause, database.ErrBusy) {
@@ -218,7 +220,12 @@ func (s *Service) drainAtOnce(ctx context.Context, list []*spooled) []error {
 	var work sync.WaitGroup
 	for i, w := range list {
 		work.Go(func() {
-			errs[i] = s.retries.Run(func(timeout time.Duration) error { return s.applyWithin(ctx, timeout, w.write) })
+			errs[i] = s.retries.Run(func(timeout time.Duration) error {
+				if w.Ledger != nil {
+					return s.applyLedger(ctx, timeout, w)
+				}
+				return s.applyWithin(ctx, timeout, w.write)
+			})
 			if errs[i] == nil {
 				s.spool.remove(w)
 			}
@@ -290,7 +297,7 @@ func copyBatches(list []*spooled) (batches [][]*spooled) {
 func (s *Service) handleKeep(_ context.Context, _ string, writes []write) (out peers.Nothing, err error) {
 	for _, w := range writes {
 		if err == nil && w.valid() {
-			s.announce(w.Save)
+			s.announce(w.saves()...)
 			_, err = s.spool.put(w)
 		}
 	}

@@ -223,8 +223,8 @@ var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 // transfer of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless
 // the match may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
-	return s.storeSaves(ctx, m, tick, players, func(_ *loop.Info, x *store.Save) error {
-		if changedAt(x) >= tick || slices.Contains(players, x.Player) {
+	return s.storeSaves(ctx, m, tick, players, func(_ *loop.Info, w write) error {
+		if changedAt(w.Save) >= tick || slices.Contains(players, w.Save.Player) {
 			return ErrLeaseLost
 		}
 		return nil
@@ -233,7 +233,7 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 
 // storeSaves calls unleased for each save whose lease is lost, and fails if that does.
 func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, players []string,
-	unleased func(*loop.Info, *store.Save) error) error {
+	unleased func(*loop.Info, write) error) error {
 	m.Refresh(tick)
 	i, err := m.AwaitTick(ctx, tick)
 	if err != nil || s.cfg.Barrier.Wait(ctx) != nil {
@@ -242,16 +242,16 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	s.syncReceipts(ctx, m, i)
 	for k, lease := range i.Leases {
 		if w := s.spool.get(saveKey(int64(lease))); w != nil {
-			failed := s.saveLeased(ctx, w.Save)
+			failed := s.saveLeased(ctx, w.write)
 			if errors.Is(failed, ErrLeaseLost) {
-				failed = unleased(i, w.Save)
+				failed = unleased(i, w.write)
 			}
 			err = cmp.Or(err, failed)
 		}
 		pending := slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease })
 		if err == nil && lease != 0 && !pending && slices.Contains(players, i.Present[k]) {
 			probe := store.Save{Player: i.Present[k], Game: s.saveName(i), Lease: int64(lease), Match: i.ID}
-			err = s.saveLeased(ctx, &probe) // without a version it writes nothing
+			err = s.saveLeased(ctx, write{Save: &probe}) // without a version it writes nothing
 		}
 	}
 	for _, x := range i.Pending.Saves {
@@ -261,7 +261,7 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 		if len(players) == 0 && s.confirmed.has(i, x) { // its player may have gone on to another match since
 			continue
 		}
-		save := s.saveWrite(m, i, x).Save
+		save := s.saveWrite(m, i, x)
 		if err = s.saveLeased(ctx, save); errors.Is(err, ErrLeaseLost) {
 			err = unleased(i, save)
 		}
@@ -269,8 +269,8 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	return err
 }
 
-func (s *Service) saveLeased(ctx context.Context, x *store.Save) error {
-	r, err := s.save(ctx, database.Timeout, x, false)
+func (s *Service) saveLeased(ctx context.Context, w write) error {
+	r, err := s.save(ctx, database.Timeout, w, false)
 	if err == nil && !r.Leased {
 		return ErrLeaseLost
 	}

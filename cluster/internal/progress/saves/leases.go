@@ -207,8 +207,10 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 	} else {
 		out.Presence = s.presenceHere(ctx, in.Match, in.Player)
 	}
-	if w := s.spool.get(saveKey(in.Lease.Lease)); w != nil && s.apply(lasting, w.write) != nil {
-		out.Failed = true
+	for _, w := range s.spool.writesOf(in.Lease.Lease) {
+		if s.apply(lasting, w) != nil {
+			out.Failed = true
+		}
 	}
 	return out, nil
 }
@@ -218,11 +220,12 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if w.Save == nil || w.Save.Held {
 		return s.apply(ctx, w)
 	}
-	if r, err := s.save(ctx, database.Timeout, w.Save, false); r.Leased || err != nil {
+	if r, err := s.save(ctx, database.Timeout, w, false); r.Leased || err != nil {
 		return err
 	}
 	reclaim, _ := s.mayReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player)) // or else the save is deferred
-	return s.saveOrReject(ctx, database.Timeout, w.Save, reclaim)
+	_, err := s.saveOrReject(ctx, database.Timeout, w, reclaim)
+	return err
 }
 
 // mayReclaim reports whether the player is now rather here than in the match that has taken the lease of their save.

@@ -3,7 +3,6 @@ package saves
 import (
 	"context"
 	"errors"
-	"math"
 	"slices"
 	"time"
 	"weak"
@@ -17,9 +16,9 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// Outside a world, a grant is added only once its payment is stored, and fails only once that can never be stored.
-// Until then the two stay together: in their match while it runs, and afterwards in one write of the spool. Whoever has
-// them comes to the same decision.
+// Outside a world, a grant is added in the transaction that stores its payment, and fails only once that can never be
+// stored. Until then the two stay together: in their match while it runs, and afterwards in one write of the spool.
+// Whoever has them comes to the same decision.
 
 var errUndecided = errors.New("a save waits for the outcome of a grant")
 
@@ -43,30 +42,44 @@ func paymentAt(m *host.Match, i *loop.Info, tick uint32) store.Payment {
 	return store.Payment{Tick: tick, Since: versionAt(i, tick)}
 }
 
-// payerIndex has the ticks of the pending grants of an Info, in order, by payer.
+// payerIndex has the pending grants of an Info, in order.
 type payerIndex struct {
-	info  weak.Pointer[loop.Info]
-	ticks map[string][]uint32
+	info   weak.Pointer[loop.Info]
+	grants []pendingGrant
+	ticks  map[string][]uint32 // by payer
 }
 
-// paymentTicks decodes the calls of an Info once, although each of its grants asks.
-func (s *Service) paymentTicks(i *loop.Info, player string) []uint32 {
+type pendingGrant struct {
+	store.Sending
+	tick   uint32
+	payers []string
+}
+
+// indexOf decodes the calls of an Info once, although each of its grants asks.
+func (s *Service) indexOf(m *host.Match, i *loop.Info) payerIndex {
 	if len(i.Pending.Calls) == 0 {
-		return nil
+		return payerIndex{}
 	}
 	index := s.payers.get(i.ID)
-	if index.info.Value() != i {
-		index = payerIndex{weak.Make(i), map[string][]uint32{}}
-		for _, c := range i.Pending.Calls {
-			for _, id := range payersOf(c) {
-				if list := index.ticks[id]; len(list) == 0 || list[len(list)-1] != c.Tick {
-					index.ticks[id] = append(list, c.Tick)
-				}
+	if index.info.Value() == i {
+		return index
+	}
+	index = payerIndex{info: weak.Make(i), ticks: map[string][]uint32{}}
+	for _, c := range i.Pending.Calls {
+		sending, ok := s.cfg.Sending(m, c)
+		if !ok {
+			continue
+		}
+		g := pendingGrant{sending, c.Tick, payersOf(c)}
+		index.grants = append(index.grants, g)
+		for _, id := range g.payers {
+			if list := index.ticks[id]; len(list) == 0 || list[len(list)-1] != c.Tick {
+				index.ticks[id] = append(list, c.Tick)
 			}
 		}
-		s.payers.update(i.ID, func(payerIndex) payerIndex { return index })
 	}
-	return index.ticks[player]
+	s.payers.update(i.ID, func(payerIndex) payerIndex { return index })
+	return index
 }
 
 // paymentIn returns the latest payment for a pending grant that a pending save may have. m may be nil for a world.
@@ -79,7 +92,7 @@ func (s *Service) paymentIn(m *host.Match, i *loop.Info, x loop.Save) store.Paym
 		m.Refresh(m.First + 1)
 		return paymentAt(m, i, x.Tick)
 	}
-	for _, tick := range slices.Backward(s.paymentTicks(i, x.ID)) {
+	for _, tick := range slices.Backward(s.indexOf(m, i).ticks[x.ID]) {
 		if tick <= x.Tick {
 			return paymentAt(m, i, tick)
 		}
@@ -91,11 +104,12 @@ func (s *Service) paymentIn(m *host.Match, i *loop.Info, x loop.Save) store.Paym
 // ErrLeaseLost, the seats whose payments are not stored can never write their saves again.
 func (s *Service) StoreFor(ctx context.Context, m *host.Match, c loop.Call) error {
 	lost, payers := false, payersOf(c)
-	err := s.storeSaves(ctx, m, c.Tick, nil, func(i *loop.Info, x *store.Save) error {
+	err := s.storeSaves(ctx, m, c.Tick, nil, func(i *loop.Info, w write) error {
+		x := w.Save
 		if changedAt(x) < c.Tick || !slices.Contains(payers, x.Player) {
 			return nil
 		}
-		forfeited, err := s.decide(ctx, x, paymentAt(m, i, c.Tick), s.presenceIn(i, x.Player))
+		forfeited, err := s.decide(ctx, database.Timeout, w, paymentAt(m, i, c.Tick), s.presenceIn(i, x.Player))
 		lost = lost || forfeited
 		return err
 	})
@@ -106,100 +120,37 @@ func (s *Service) StoreFor(ctx context.Context, m *host.Match, c loop.Call) erro
 }
 
 // decide stores a payment, or makes sure that it never is. here is the player's presence in the match that has paid.
-func (s *Service) decide(ctx context.Context, x *store.Save, p store.Payment,
+func (s *Service) decide(ctx context.Context, timeout time.Duration, w write, p store.Payment,
 	here presence) (forfeited bool, err error) {
+	x := w.Save
 	reclaim, err := s.mayReclaim(ctx, x, here) // the player may have left the other match
 	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, database.ErrDown) {
 		return false, err // a forfeit is final, so it waits for an answer
 	}
-	if err := s.saveOrReject(ctx, database.Timeout, x, reclaim); err != nil {
+	if leased, err := s.saveOrReject(ctx, timeout, w, reclaim); leased || err != nil {
 		return false, err
 	}
-	ended := false
-	err = s.db.Write(ctx, func(ctx context.Context) (err error) {
+	var ended, returned bool
+	err = s.db.WriteWithin(ctx, timeout, func(ctx context.Context) (err error) {
 		forfeited, err = s.db.Store.Forfeit(ctx, x, p)
+		if returned = errors.Is(err, store.ErrLeased); returned {
+			return nil
+		}
 		if err == nil && forfeited {
 			ended, err = s.db.Store.HasEnded(ctx, x.Player, x.Game, store.Lease{Match: x.Match, Lease: x.Lease})
 		}
 		return err
 	})
+	if returned { // the next attempt writes the payment
+		return false, database.ErrDown
+	}
 	if ended {
 		s.unseat(x)
 	}
 	return forfeited, err
 }
 
-// spooledGrant is a grant that a match had pending when it stopped, with all that is needed to decide on it.
-type spooledGrant struct {
-	store.Sending
-	Payment store.Payment `json:"payment"`
-	Payers  []*store.Save `json:"payers,omitempty"` // those that were not known to be stored
-}
-
-// KeepGrants puts the pending grants of a match that has stopped into the spool. They keep their keys, so their calls
-// may go on, or run again.
-func (s *Service) KeepGrants(m *host.Match) {
-	if m.Config().World && m.Exit() != host.Ended { // as in Ended
-		return
-	}
-	if _, err := s.spoolGrants(s.cfg.Peers.Life(), m, m.Info()); err != nil {
-		s.cfg.Log.Error("grants of a match not spooled: they may be lost if this node stops",
-			"match", m.ID(), "err", err)
-	}
-}
-
-// spoolGrants returns the tick from which it has left grants to the match's stored state, or math.MaxUint32.
-func (s *Service) spoolGrants(ctx context.Context, m *host.Match, i *loop.Info) (left uint32, _ error) {
-	if len(i.Pending.Calls) == 0 || !s.spool.isConfirmed() {
-		return math.MaxUint32, nil
-	}
-	paying := map[string][]*store.Save{}
-	for _, x := range i.Pending.Saves {
-		if s.isUndecided(m, i, x) {
-			paying[x.ID] = append(paying[x.ID], s.saveWrite(m, i, x).Save)
-		}
-	}
-	var list []*spooled
-	defer func() { s.replicate(ctx, list) }()
-	syncing, cancel := context.WithTimeout(ctx, receiptWait)
-	defer cancel()
-	now := time.Now().UnixNano()
-	for k, c := range i.Pending.Calls {
-		sending, ok := s.cfg.Sending(m, c)
-		if !ok {
-			continue
-		}
-		if m.AwaitSync(syncing, c.Tick) != nil && m.Exit().Remains() != host.Nothing { // it may go on from before
-			return c.Tick, nil
-		}
-		g := &spooledGrant{Sending: sending, Payment: paymentAt(m, i, c.Tick)}
-		for _, id := range payersOf(c) {
-			g.Payers = append(g.Payers, paying[id]...)
-		}
-		g.Payers = slices.DeleteFunc(g.Payers, func(x *store.Save) bool { return changedAt(x) < c.Tick })
-		kept, err := s.spool.put(write{Grant: g, Time: now + int64(k)})
-		if err != nil {
-			return 0, err
-		}
-		list = append(list, kept)
-	}
-	return math.MaxUint32, nil
-}
-
 // isUndecided reports whether a pending save may have a payment that is not stored.
 func (s *Service) isUndecided(m *host.Match, i *loop.Info, x loop.Save) bool {
 	return !s.confirmed.has(i, x) && s.paymentIn(m, i, x).Tick != 0
-}
-
-func (s *Service) applyGrant(ctx context.Context, g *spooledGrant) error {
-	sending := g.Sending
-	for _, x := range g.Payers {
-		switch forfeited, err := s.decide(ctx, x, g.Payment, absent); {
-		case err != nil:
-			return err
-		case forfeited:
-			sending.Refusal = store.StaleSave
-		}
-	}
-	return s.cfg.AddGrant(ctx, sending)
 }

@@ -212,11 +212,14 @@ func (s *Service) repeatMoves(ctx context.Context, accounts map[string]string) e
 	return err
 }
 
-// WriteFor runs a write that may give a player progress, once the database knows all their ids.
-func (s *Service) WriteFor(ctx context.Context, player string, query func(context.Context) error) error {
-	s.players.TryLoad(ctx, player)
-	return s.db.Write(ctx, func(ctx context.Context) error {
-		if err := s.repeatMoves(ctx, s.accounts(player)); err != nil {
+// WriteFor runs a write that may give some players progress, once the database knows all their ids.
+func (s *Service) WriteFor(ctx context.Context, timeout time.Duration, players []string,
+	query func(context.Context) error) error {
+	for _, id := range players {
+		s.players.TryLoad(ctx, id)
+	}
+	return s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error {
+		if err := s.repeatMoves(ctx, s.accounts(players...)); err != nil {
 			return err
 		}
 		return query(ctx)

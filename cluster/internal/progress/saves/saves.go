@@ -35,9 +35,9 @@ type Config struct {
 	Results func(*host.Match, *loop.Info) []*store.Result     // what the pending rounds of a match write
 	Private func(match string, labels map[string]string) bool // see store.Result
 
-	// Sending returns what a call adds to the store, if it is a valid grant. For AddGrant, a refusal is no error.
+	// Sending returns what a call adds to the store, if it is a grant. For AddGrant, a refusal is no error.
 	Sending  func(*host.Match, loop.Call) (store.Sending, bool)
-	AddGrant func(context.Context, store.Sending) error
+	AddGrant func(ctx context.Context, timeout time.Duration, x store.Sending) error
 
 	// Confirmed reports whether files may have formats that the previous release cannot read. It may be nil.
 	Confirmed func() bool
@@ -64,6 +64,7 @@ type Service struct {
 	retries   database.Patience // of spooled writes
 
 	lost     atomic.Uint64                 // matches that ended with writes that the spool did not take
+	granted  atomic.Uint64                 // see Granted
 	retaken  atomic.Uint64                 // leases
 	refused  atomic.Uint64                 // entries
 	outcomes [store.Outcomes]atomic.Uint64 // of results and saves

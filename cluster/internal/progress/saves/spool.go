@@ -2,6 +2,7 @@ package saves
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -24,34 +25,38 @@ const maxSpooled = 100_000
 
 var errSpoolFull = fmt.Errorf("the spool is full: %d writes wait for the store", maxSpooled)
 
-// write is a result, a save, a grant or a visit.
+// write is a result, a save, a ledger or a visit.
 type write struct {
-	Result *store.Result `json:"result,omitempty"`
-	Save   *store.Save   `json:"save,omitempty"`
-	Grant  *spooledGrant `json:"grant,omitempty"` // only once the upgrade is confirmed
-	Guest  string        `json:"guest,omitempty"` // who has entered a match; likewise
-	Time   int64         `json:"time"`            // Unix nanoseconds; results and grants keep this order
+	Result *store.Result  `json:"result,omitempty"`
+	Save   *store.Save    `json:"save,omitempty"`
+	Ledger *spooledLedger `json:"ledger,omitempty"` // only once the upgrade is confirmed
+	Guest  string         `json:"guest,omitempty"`  // who has entered a match; likewise
+	Time   int64          `json:"time"`             // Unix nanoseconds; results and grants keep this order
+
+	// ledger is set for a save with a payment. It returns what to write in its place, or nil if no grant waits for it.
+	ledger func(context.Context) (*store.Ledger, error)
 }
 
 // spoolFile is the content of a file, as JSON.
 type spoolFile struct {
 	write
-	Note string `json:"note,omitempty"` // of the save or grant; v0.6.0 knows it only within the data
+	Note string `json:"note,omitempty"` // of the save; v0.6.0 knows it only within the data
 
-	PayerNotes []string `json:"payer_notes,omitempty"` // of the saves of the grant
+	Notes []string `json:"notes,omitempty"` // of the saves of the ledger, and then of its grants
 }
 
 // encode gives the note and the payment of a save their own fields if the upgrade is confirmed.
 func (w write) encode(confirmed bool) ([]byte, error) {
 	f := spoolFile{write: w}
 	switch {
-	case w.Grant != nil:
-		f.Grant = new(*w.Grant)
-		f.Grant.Data, f.Note = store.SplitNote(w.Grant.Data)
-		f.Grant.Payers, f.PayerNotes = slices.Clone(w.Grant.Payers), make([]string, len(w.Grant.Payers))
-		for k, x := range w.Grant.Payers {
-			f.Grant.Payers[k] = new(*x)
-			f.Grant.Payers[k].Data, f.PayerNotes[k] = store.SplitNote(x.Data)
+	case w.Ledger != nil:
+		f.Ledger = &spooledLedger{store.Ledger{Grants: slices.Clone(w.Ledger.Grants)}, w.Ledger.ID}
+		for _, x := range w.Ledger.Saves {
+			f.Ledger.Saves = append(f.Ledger.Saves, new(*x))
+		}
+		for _, data := range f.Ledger.data() {
+			plain, note := store.SplitNote(*data)
+			*data, f.Notes = plain, append(f.Notes, note)
 		}
 	case w.Save != nil && confirmed:
 		f.Save = new(*w.Save)
@@ -65,14 +70,11 @@ func (w write) encode(confirmed bool) ([]byte, error) {
 
 func decodeWrite(content []byte) (w write, ok bool) {
 	var f spoolFile
-	if json.Unmarshal(content, &f) != nil || !f.valid() || f.Grant != nil && len(f.Grant.Payers) != len(f.PayerNotes) {
+	if json.Unmarshal(content, &f) != nil || !f.valid() || len(f.Ledger.data()) != len(f.Notes) {
 		return write{}, false
 	}
-	if f.Grant != nil {
-		f.Grant.Data = journal.AddNote(f.Grant.Data, f.Note)
-		for k, x := range f.Grant.Payers {
-			x.Data = journal.AddNote(x.Data, f.PayerNotes[k])
-		}
+	for k, data := range f.Ledger.data() {
+		*data = journal.AddNote(*data, f.Notes[k])
 	}
 	if f.Save != nil {
 		f.Save.Data = journal.AddNote(f.Save.Data, f.Note)
@@ -80,13 +82,27 @@ func decodeWrite(content []byte) (w write, ok bool) {
 	return f.write, true
 }
 
+// data returns the fields that can have a note. l may be nil.
+func (l *spooledLedger) data() (fields []*[]byte) {
+	if l == nil {
+		return nil
+	}
+	for _, x := range l.Saves {
+		fields = append(fields, &x.Data)
+	}
+	for k := range l.Grants {
+		fields = append(fields, &l.Grants[k].Data)
+	}
+	return fields
+}
+
 // key is the same for writes that replace each other.
 func (w write) key() string {
 	if w.Save != nil {
 		return saveKey(w.Save.Lease)
 	}
-	if w.Grant != nil {
-		return fmt.Sprint("grant-", w.Grant.ID)
+	if w.Ledger != nil {
+		return fmt.Sprintf("ledger-%.16x", sha256.Sum256([]byte(w.Ledger.ID)))
 	}
 	if w.Guest != "" {
 		return fmt.Sprintf("guest-%.16x", sha256.Sum256([]byte(w.Guest)))
@@ -100,8 +116,8 @@ func (w write) players() (ids []string) {
 	if w.Save != nil {
 		return []string{w.Save.Player}
 	}
-	if w.Grant != nil {
-		return []string{w.Grant.Player}
+	if w.Ledger != nil {
+		return w.Ledger.Players()
 	}
 	if w.Guest != "" {
 		return []string{w.Guest}
@@ -115,12 +131,27 @@ func (w write) players() (ids []string) {
 	return ids
 }
 
+func (w write) saves() []*store.Save {
+	switch {
+	case w.Ledger != nil:
+		return w.Ledger.Saves
+	case w.Save != nil:
+		return []*store.Save{w.Save}
+	}
+	return nil
+}
+
 func (w write) valid() bool {
 	if w.Guest != "" {
-		return w.Result == nil && w.Save == nil && w.Grant == nil
+		return w.Result == nil && w.Save == nil && w.Ledger == nil
 	}
-	if w.Grant != nil {
-		return w.Result == nil && w.Save == nil && !slices.Contains(w.Grant.Payers, nil)
+	if w.Ledger != nil {
+		for _, g := range w.Ledger.Grants {
+			if slices.ContainsFunc(g.Payers, func(k int) bool { return k < 0 || k >= len(w.Ledger.Saves) }) {
+				return false
+			}
+		}
+		return w.Result == nil && w.Save == nil && !slices.Contains(w.Ledger.Saves, nil)
 	}
 	return (w.Result == nil) != (w.Save == nil)
 }
@@ -132,6 +163,7 @@ type spooled struct {
 	copiedTo string // the nodes that have it too; guarded by spool.mu
 
 	failures atomic.Int32 // transient ones of drain
+	decided  atomic.Int32 // grants of its ledger
 }
 
 // spool holds writes in memory and, one file each, on disk.
@@ -139,14 +171,15 @@ type spool struct {
 	files     *disk.Spool // static; nil without a data folder
 	confirmed func() bool // static; see Config.Confirmed
 
-	mu     sync.Mutex // guards the following, and orders the changes of files
-	writes map[string]*spooled
-	saves  saveIndex // of writes
+	mu      sync.Mutex // guards the following, and orders the changes of files
+	writes  map[string]*spooled
+	saves   saveIndex            // of writes
+	byLease map[int64][]*spooled // the writes that have those saves
 }
 
 // openSpool loads the writes in dir. If dir is empty, the spool has no files.
 func openSpool(dir string, log *slog.Logger) (*spool, error) {
-	s := &spool{writes: map[string]*spooled{}, saves: saveIndex{}}
+	s := &spool{writes: map[string]*spooled{}, saves: saveIndex{}, byLease: map[int64][]*spooled{}}
 	if dir == "" {
 		return s, nil
 	}
@@ -180,19 +213,30 @@ func (s *spool) isConfirmed() bool { return s.confirmed != nil && s.confirmed() 
 
 // setLocked replaces a write, or with nil removes it.
 func (s *spool) setLocked(key string, w *spooled) {
-	if old := s.writes[key]; old != nil && old.Save != nil {
-		s.saves.remove(old.Save)
+	if old := s.writes[key]; old != nil {
+		for _, x := range old.saves() {
+			s.saves.remove(x)
+			s.byLease[x.Lease] = slices.DeleteFunc(s.byLease[x.Lease], func(y *spooled) bool { return y == old })
+			if len(s.byLease[x.Lease]) == 0 {
+				delete(s.byLease, x.Lease)
+			}
+		}
 	}
 	if w == nil {
 		delete(s.writes, key)
-	} else if s.writes[key] = w; w.Save != nil {
-		s.saves.add(w.Save)
+		return
+	}
+	s.writes[key] = w
+	for _, x := range w.saves() {
+		s.saves.add(x)
+		s.byLease[x.Lease] = append(s.byLease[x.Lease], w)
 	}
 }
 
 // put adds a write, unless the spool has it or a later version. After a disk error it is in memory only, until retry
 // succeeds.
 func (s *spool) put(w write) (*spooled, error) {
+	w.ledger = nil // it would keep its match in memory
 	key := w.key()
 	body, err := w.encode(s.isConfirmed())
 	if err != nil {
@@ -266,6 +310,21 @@ func (s *spool) get(key string) *spooled {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.writes[key]
+}
+
+// writesOf returns the saves with a lease, including those in ledgers.
+func (s *spool) writesOf(lease int64) (list []write) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.byLease[lease] {
+		if w.Ledger == nil {
+			list = append(list, w.write)
+			continue
+		}
+		k := slices.IndexFunc(w.Ledger.Saves, func(x *store.Save) bool { return x.Lease == lease })
+		list = append(list, w.Ledger.saveWrite(k))
+	}
+	return list
 }
 
 // all returns the writes, oldest first.

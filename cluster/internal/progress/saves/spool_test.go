@@ -160,18 +160,20 @@ func TestANoteHasItsOwnFieldOnceConfirmed(t *testing.T) {
 	}
 }
 
-func TestSpoolFileOfAGrant(t *testing.T) {
+func TestSpoolFileOfALedger(t *testing.T) {
 	data := journal.Marks{Names: "Gold", Version: 2}.Attach([]byte(`{"Gold":7}`))
 	payment := store.Payment{Tick: 3, Since: 4}
 	grant := store.Grant{ID: 1 << 62, Player: "b", Game: "g", Kind: "k", Data: data, Release: map[uint32]uint32{1: 2}}
-	w := write{Time: 5, Grant: &spooledGrant{Payment: payment,
-		Sending: store.Sending{Grant: grant, Seated: true, Yields: true, Gift: true, Final: true},
-		Payers:  []*store.Save{{Player: "a", Lease: 7, Data: data, Payment: payment}}}}
+	g := store.LedgerGrant{Payment: payment, Payers: []int{0},
+		Sending: store.Sending{Grant: grant, Seated: true, Yields: true, Gift: true, Final: true}}
+	w := write{Time: 5, Ledger: &spooledLedger{ID: "m", Ledger: store.Ledger{Grants: []store.LedgerGrant{g},
+		Saves: []*store.Save{{Player: "a", Lease: 7, Data: data, Payment: payment}}}}}
 	file, err := w.encode(true)
 	if got, ok := decodeWrite(file); err != nil || !ok || !reflect.DeepEqual(got, w) {
-		t.Errorf("%s is read as %+v, %v", file, got.Grant, err)
+		t.Errorf("%s is read as %+v, %v", file, got.Ledger, err)
 	}
-	for _, damaged := range []string{`{"grant":{"payers":[{}]}}`, `{"grant":{"payers":[null]},"payer_notes":[""]}`} {
+	for _, damaged := range []string{`{"ledger":{"saves":[{}]}}`, `{"ledger":{"saves":[null]},"notes":[""]}`,
+		`{"ledger":{"grants":[{"payers":[0]}]},"notes":[""]}`} {
 		if _, ok := decodeWrite([]byte(damaged)); ok {
 			t.Errorf("%s is accepted", damaged)
 		}

@@ -69,13 +69,13 @@ func (s *Service) announceSaves() {
 		return len(s.spool.savesOf(ids)) > 0 || len(s.confirmed.of(ids)) > 0
 	})
 	for _, w := range s.spool.all() {
-		s.announce(w.Save)
+		s.announce(w.saves()...)
 	}
 }
 
-// announce takes a save that comes to this node, or nil.
-func (s *Service) announce(x *store.Save) {
-	if x != nil {
+// announce takes saves that come to this node.
+func (s *Service) announce(list ...*store.Save) {
+	for _, x := range list {
 		s.host.Locator().Note(x.Player)
 	}
 }

@@ -14,15 +14,38 @@ var warnings = map[store.Outcome]string{
 	store.SaveTaken:    "save rejected: another match or a route has taken it",
 }
 
-// save writes a save. If that had the lease, it counts and remembers it.
-func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) (store.Receipt, error) {
-	r, err := s.writeSave(ctx, timeout, x, reclaim)
+// save writes a save, with its ledger if it has one.
+func (s *Service) save(ctx context.Context, timeout time.Duration, w write, reclaim bool) (r store.Receipt, err error) {
+	var l *store.Ledger
+	if w.ledger != nil {
+		if l, err = w.ledger(ctx); err != nil {
+			return r, err
+		}
+	}
+	same := func(x *store.Save) bool { return x.Lease == w.Save.Lease && x.Player == w.Save.Player }
+	if l == nil || !slices.ContainsFunc(l.Saves, same) { // the latter if another write has just stored it
+		r, err = s.writeSave(ctx, timeout, w.Save, reclaim)
+		s.noteSaved(w.Save, r)
+		return r, err
+	}
+	var lease int64
+	if reclaim {
+		lease = w.Save.Lease
+	}
+	receipts, err := s.writeLedger(ctx, timeout, l, lease)
+	if err != nil {
+		return r, err
+	}
+	return receipts[slices.IndexFunc(l.Saves, same)], nil
+}
+
+// noteSaved counts and remembers a save that had the lease.
+func (s *Service) noteSaved(x *store.Save, r store.Receipt) {
 	if r.Leased {
 		s.count(x, r.Outcome)
 		s.announce(x)
 		s.confirmed.note(x)
 	}
-	return r, err
 }
 
 func (s *Service) writeSave(ctx context.Context, timeout time.Duration, x *store.Save,
@@ -46,16 +69,18 @@ func (s *Service) writeSave(ctx context.Context, timeout time.Duration, x *store
 }
 
 // saveOrReject is the last attempt at a save.
-func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) error {
-	r, err := s.save(ctx, timeout, x, reclaim)
+func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, w write,
+	reclaim bool) (leased bool, _ error) {
+	r, err := s.save(ctx, timeout, w, reclaim)
 	if err != nil || r.Leased {
-		return err
+		return r.Leased, err
 	}
+	x := w.Save
 	if (x.Held || r.Forfeited) && r.Outcome != store.SaveDeleted && s.unseat(x) {
 		r.Outcome = store.SaveTaken
 	}
 	s.count(x, r.Outcome)
-	return nil
+	return false, nil
 }
 
 // unseat removes a player from a match in which they still have a seat with a lease that has ended, since nothing that

@@ -297,3 +297,29 @@ func TestSimRepeatedGrantIsNotPaidAgain(t *testing.T) {
 		}
 	})
 }
+
+// The payer has left the match that has their lease, and its node does not answer.
+func TestSimNoPaymentIsForfeitedInDoubt(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := openStall(sim, 3, "named")
+		_, first := w.Stay("ga", "stall", "north")
+		w.Stay("gb", "stall", "north")
+		second, name := first, ""
+		for k := 0; w.hostOf(second) == w.hostOf(first); k++ {
+			name = fmt.Sprint("south", k)
+			_, second = w.Stay(fmt.Sprint("gc", k), "stall", name)
+		}
+		w.Endure(12 * time.Second)
+		tab, _ := w.Stay("ga", "stall", name)
+		w.Endure(time.Second)
+		w.leave(tab)
+		w.Endure(12 * time.Second)
+		w.SetDatabase(func() { w.Latency = 20 * time.Millisecond })
+		askFair(w, first, payStall, struct{}{})
+		w.LoseHost(w.hostOf(second))
+		w.Endure(time.Minute)
+		if got := w.balances(); got != [2]int32{90, 110} {
+			w.T.Errorf("the players have %v", got)
+		}
+	})
+}

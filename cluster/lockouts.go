@@ -59,14 +59,14 @@ func (n *Node) troubles() map[string]uint64 {
 	return all
 }
 
+func refusalsText(reason lockout.Reason, count uint64) string {
+	return fmt.Sprintf("entries refused as %s in the last %d minutes: %d (%s)",
+		reason, int(lockout.Recently.Minutes()), count, lockout.Advice[reason])
+}
+
 func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 	all, minutes := n.troubles(), int(lockout.Recently.Minutes())
 	recent := func(name string) uint64 { return n.recent.Growth(name, all[name]) }
-	for reason, advice := range lockout.Advice {
-		if count := recent(string(reason)); count > 0 {
-			add("players", "entries refused as %s in the last %d minutes: %d (%s)", reason, minutes, count, advice)
-		}
-	}
 	for game := range n.stats {
 		for _, p := range noticeProblems {
 			if count := recent(p.what + game); count > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
@@ -28,7 +29,13 @@ type nodeProblem struct {
 type reportedProblem struct {
 	nodeProblem
 	Key string `json:"key,omitempty"` // of problems with the same key, only the first node's is listed
+
+	// Full servers are listed once: by the lines of their regions, or else by the sum of the nodes' refusals.
+	Line    bool   `json:"line,omitempty"`
+	Refused uint64 `json:"refused,omitempty"`
 }
+
+const fullKey = "full"
 
 type problemList struct {
 	Problems []nodeProblem `json:"problems"`
@@ -69,7 +76,15 @@ func (o operator) listProblems(c *admin.Call, _ struct{}) (problemList, error) {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))
 	})
 	list, listed := []nodeProblem{}, map[string]bool{}
+	var refused uint64
 	for _, p := range all {
+		refused += p.Refused
+		listed[fullKey] = listed[fullKey] || p.Line
+	}
+	for _, p := range all {
+		if p.Key == fullKey {
+			p.Text = refusalsText(lockout.ServerFull, refused)
+		}
 		if p.Key == "" || !listed[p.Key] {
 			list, listed[p.Key] = append(list, p.nodeProblem), true
 		}
@@ -121,6 +136,20 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 	}
 	for _, text := range n.players.Problems() {
 		add("players", "%s", text)
+	}
+	for _, text := range n.lobby.Problems() {
+		add("players", "%s", text)
+		list[len(list)-1].Line = true
+	}
+	for name, total := range n.entriesRefused() {
+		reason, count := lockout.Reason(name), n.recent.Growth(name, total)
+		if count == 0 {
+			continue
+		}
+		add("players", "%s", refusalsText(reason, count))
+		if reason == lockout.ServerFull {
+			list[len(list)-1].Key, list[len(list)-1].Refused = fullKey, count
+		}
 	}
 	n.lockoutProblems(add)
 	n.clockProblems(add)

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -39,13 +40,17 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
 	need := controller.SeatNeed(def.Name, regions)
-	return a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
+	place, err := a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
 		in := controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Regions: regions}
 		if called {
 			in.Turn = &access
 		}
 		return seat(a.openSeat(r, where, in))
 	})
+	if asked.Bot && lockout.Of(err) == lockout.ServerFull { // such as the node's own, which ask again and again
+		err = lockout.Mark("", err)
+	}
+	return place, err
 }
 
 // openSeat returns a player to their seat, or else completes a request for one.

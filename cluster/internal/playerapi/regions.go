@@ -97,9 +97,9 @@ func (s *strayRegions) namesLocked() []string {
 	return slices.Sorted(maps.Keys(s.last))
 }
 
-// Problems says what keeps players from where they want to play: full regions, and unknown ones.
-func (a *API) Problems() []string {
-	list, known := a.cfg.Lobby.Problems(), a.peers.Regions()
+// Problems says what keeps players from where they want to play: regions without a node.
+func (a *API) Problems() (list []string) {
+	known := a.peers.Regions()
 	a.strays.mu.Lock()
 	defer a.strays.mu.Unlock()
 	if names := a.strays.namesLocked(); len(names) > 0 {

@@ -299,6 +299,15 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 	if spec.Game, spec.Name = named.Game, named.Name; len(spec.Settings) == 0 {
 		spec.Settings = named.Settings
 	}
-	rec, err := s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
+	var rec directory.Record
+	enter := func(regions []string) (err error) {
+		rec, err = s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
+		return err
+	}
+	if s.MayExist(ctx, def, spec.Name) {
+		err = enter(nil)
+	} else {
+		err = s.cfg.Lobby.InTurn(ctx, spec, enter)
+	}
 	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
 }

@@ -1,5 +1,7 @@
 package lobby
 
+import "maps"
+
 // Need is what somebody wants room for.
 type Need struct {
 	Kind    string   `json:"kind"`            // equal for those who would be refused alike; it has a space
@@ -55,26 +57,31 @@ const (
 func lane(kind, region string) string { return kind + "\n" + region }
 
 // Access returns what is left for a need.
-func (c Closed) Access(n Need) (a Access) {
+func (c Closed) Access(n Need) Access {
+	return access(n, func(kind, region string) bool { return c[lane(kind, region)] })
+}
+
+func access(n Need, closed func(kind, region string) bool) (a Access) {
 	for _, region := range n.Regions {
-		if c[lane(n.Kind, region)] || c[lane(seatLane, region)] {
+		if closed(n.Kind, region) || closed(seatLane, region) {
 			continue
 		}
-		if !c[lane(matchLane, region)] {
+		if !closed(matchLane, region) {
 			a.Create = append(a.Create, region)
 		}
 		if n.Fills {
 			a.Fill = append(a.Fill, region)
 		}
-		if n.Fills && c[lane(drainLane, region)] {
+		if n.Fills && closed(drainLane, region) {
 			a.Drain = append(a.Drain, region)
 		}
 	}
 	return a
 }
 
-// add closes the lanes that a refused need waits in.
-func (c Closed) add(n Need, why Outcome) {
+// lanesOf returns the lanes that a refused need waits in.
+func lanesOf(n Need, why Outcome) Closed {
+	c := Closed{}
 	for _, region := range n.Regions {
 		if why != Unwelcome {
 			c[lane(n.Kind, region)] = true
@@ -86,4 +93,21 @@ func (c Closed) add(n Need, why Outcome) {
 			c[lane(seatLane, region)] = true
 		}
 	}
+	return c
+}
+
+// closures are closed lanes, also by the preferred region of those who wait in them.
+type closures struct {
+	closed   Closed
+	closedBy map[string]Closed
+}
+
+func newClosures() closures { return closures{Closed{}, map[string]Closed{}} }
+
+func (c closures) merge(home string, lanes Closed) {
+	if c.closedBy[home] == nil {
+		c.closedBy[home] = Closed{}
+	}
+	maps.Copy(c.closedBy[home], lanes)
+	maps.Copy(c.closed, lanes)
 }

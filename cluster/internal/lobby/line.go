@@ -45,6 +45,14 @@ type Spot struct {
 	Region   string        `json:"region,omitempty"`
 }
 
+// Remaining returns what is left of a Spot.Estimate after some time, in whole seconds, and at least one. 0 stays 0.
+func Remaining(estimate, age time.Duration) time.Duration {
+	if estimate == 0 {
+		return 0
+	}
+	return max(time.Second, (estimate - age).Round(time.Second))
+}
+
 // LineStatus is what all nodes know of the line.
 type LineStatus struct {
 	Closed  Closed         `json:"closed,omitempty"`
@@ -98,9 +106,10 @@ type line struct {
 	used     map[string]int64 // when players were served: their earlier places are void
 	added    uint64
 
-	closed  Closed
-	streak  int       // turns that were not refused, halved after each pass
-	opens   time.Time // nobody is served before
+	closures
+	streak  map[string]int  // turns that were not refused, by preferred region; halved after each pass
+	apart   map[string]bool // regions that have a Pass of their own
+	opens   time.Time       // nobody is served before
 	stuck   map[string]refusals
 	ahead   map[string]int // players who accept each region
 	waiting map[string]int // see LineStatus
@@ -110,9 +119,9 @@ type line struct {
 
 func newLine() line {
 	return line{
-		players: map[string]*waiter{}, tickets: map[string]*waiter{}, used: map[string]int64{}, closed: Closed{},
+		players: map[string]*waiter{}, tickets: map[string]*waiter{}, used: map[string]int64{},
 		stuck: map[string]refusals{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
-		wanted: map[want]bool{},
+		wanted: map[want]bool{}, closures: newClosures(), streak: map[string]int{}, apart: map[string]bool{},
 	}
 }
 
@@ -208,7 +217,9 @@ func (l *line) sort() {
 }
 
 func (l *line) spot(now time.Time, w *waiter) *Spot {
-	return &Spot{Since: w.since, Waited: w.waited(now), Position: w.shown, Estimate: w.estimate, Region: w.Regions[0]}
+	s := &Spot{Since: w.since, Waited: w.waited(now), Position: w.shown, Region: w.Regions[0]}
+	s.Estimate = Remaining(w.estimate, now.Sub(l.counted))
+	return s
 }
 
 // Inherit begins a term with what this node has last heard of the line. Call it before Observe.
@@ -216,7 +227,7 @@ func (m *Matcher) Inherit(now time.Time, last LineStatus) {
 	m.began = now
 	if len(last.Closed) > 0 {
 		m.line.opens = now.Add(regatherIn)
-		maps.Copy(m.line.closed, last.Closed)
+		m.line.merge("", last.Closed)
 		maps.Copy(m.line.waiting, last.Waiting)
 	}
 }
@@ -254,7 +265,7 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 	}
 	if in.Outcome.Refused() {
 		w.refusal = in.Outcome
-		l.closed.add(w.Need, w.refusal)
+		l.merge(w.Regions[0], lanesOf(w.Need, w.refusal))
 	}
 	return l.spot(now, w)
 }

@@ -17,6 +17,9 @@ const (
 	longPace    = 1920 // the whole history
 )
 
+// noticeLag is about how long the leader still counts a player who has gone.
+const noticeLag = 2 * time.Second
+
 // pace measures how fast the line of one region moves.
 type pace struct {
 	served   int          // players so far
@@ -95,11 +98,11 @@ func (p *pace) count(players int, waited time.Duration) time.Duration {
 	seconds, known := p.timeFor(p.staying + 1)
 	wait := time.Duration(seconds * float64(time.Second))
 	p.patience.waits(players, waited)
-	p.staying += float64(players) * p.patience.stays(waited, wait)
+	p.staying += float64(players) * p.patience.stays(waited, wait+noticeLag)
 	if !known {
 		return 0
 	}
-	return time.Duration(math.Ceil(seconds)) * time.Second
+	return wait
 }
 
 // patience is a life table of waiting players: how many give up, by the time that they have waited. Row i begins at
@@ -112,7 +115,10 @@ type patience [256]struct {
 
 const (
 	patienceOver = 600 // counts
-	fewSeen      = 20  // a row with no more than this mostly follows the one before it
+
+	// A row that has seen few players follows the one before it. The last rows decide the estimates, so a few patient
+	// players there must not lower the hazard.
+	fewToRise, fewToFall = 5, 200
 )
 
 func (p *patience) row(waited time.Duration) int {
@@ -136,7 +142,7 @@ func (p *patience) renew() {
 	for i := range p {
 		r := &p[i]
 		r.seen, r.left = r.seen*(1-1.0/patienceOver), max(0, r.left)*(1-1.0/patienceOver)
-		hazard = (r.left + fewSeen*hazard) / (r.seen + fewSeen)
+		hazard = max((r.left+fewToRise*hazard)/(r.seen+fewToRise), (r.left+fewToFall*hazard)/(r.seen+fewToFall))
 		r.hazard, r.before = hazard, sum
 		sum += hazard * (rowStart(i+1) - rowStart(i))
 	}

@@ -72,7 +72,7 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 			m.queues[t.Queue].Park(t.ID, true)
 			m.queues[t.Queue].parked++
 			if why != "" {
-				l.closed.add(need, why)
+				l.merge(w.Regions[0], lanesOf(need, why))
 			}
 		}
 		if p.Room != (Room{}) && why != "" {

@@ -3,6 +3,7 @@ package lobby
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -29,12 +30,45 @@ type refusals struct{ first, last time.Time }
 // A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so room
 // that becomes free adds up for a large match, and a full region costs one attempt.
 type Pass struct {
-	rest      []*waiter
-	closed    Closed
+	rest []*waiter
+	closures
 	missing   []*waiter // who close their lanes once the pass is sameTime beyond them
 	searches  int       // that have found no match
 	unwelcome int
+
+	// See Split:
+	only    string // the region that it serves, or "" for all but those of without
+	without map[string]bool
 }
+
+// serves reports whether a pass gives turns to those who prefer a region.
+func (p *Pass) serves(region string) bool {
+	return p.only == region || p.only == "" && !p.without[region]
+}
+
+// access returns what a pass has left for a need. A region that it does not serve is for its own players first.
+func (l *line) access(p *Pass, n Need) Access {
+	return access(n, func(kind, region string) bool {
+		return p.closed[lane(kind, region)] || !p.serves(region) && l.closedBy[region][lane(kind, region)]
+	})
+}
+
+// Split lets a pass go on while a turn is slow. It returns a second pass for those who prefer the turn's Home, which
+// must not be "". That one takes the outcomes of their turns. No other pass serves them until Rejoin.
+func (m *Matcher) Split(p *Pass, turn Turn) *Pass {
+	home := turn.Home
+	own := &Pass{rest: p.rest, closures: newClosures(), missing: slices.Clone(p.missing), only: home}
+	for region, lanes := range p.closedBy {
+		own.merge(region, lanes)
+	}
+	// Its players may have waited behind those of other regions, whose lanes can now open before they are served.
+	m.line.merge(home, lanesOf(turn.need, cmp.Or(turn.waiter.refusal, Full)))
+	p.without[home], m.line.apart[home] = true, true
+	return own
+}
+
+// Rejoin ends a pass of Split.
+func (m *Matcher) Rejoin(p *Pass) { delete(m.line.apart, p.only) }
 
 // A Turn lets a player, or the tickets of a proposal, look for room.
 type Turn struct {
@@ -42,12 +76,13 @@ type Turn struct {
 	Proposal     *Proposal // nil for a player
 	Player, Node string
 	Kind         string // see Need
+	Home         string // the preferred region
 
 	waiter *waiter
 	need   Need // a proposal may accept fewer regions than its first ticket
 }
 
-// BeginPass starts a pass, or returns nil if there is nothing to do. Only one may run at a time.
+// BeginPass starts a pass, or returns nil if there is nothing to do. Only one may run at a time, but see Split.
 func (m *Matcher) BeginPass(now time.Time) *Pass {
 	l := &m.line
 	if now.Before(l.opens) || len(l.order)+len(l.closed) == 0 {
@@ -56,23 +91,27 @@ func (m *Matcher) BeginPass(now time.Time) *Pass {
 	if l.unsorted {
 		l.sort()
 	}
-	return &Pass{rest: l.order, closed: Closed{}}
+	return &Pass{rest: l.order, closures: newClosures(), without: maps.Clone(l.apart)}
 }
 
 // NextTurns returns turns that may run in parallel: one at first, and more while there is room. Each needs an EndTurn
 // before the next call. Once it returns none, the pass is complete, and the lanes in which nobody waits are open again.
 func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
-	if m.line.allClosed(p.closed) {
+	if m.line.allClosed(p) {
 		p.rest = nil
 	}
 	for byNode := map[string]int{}; len(p.rest) > 0; p.rest = p.rest[1:] {
 		w := p.rest[0]
-		if len(turns) >= min(1+m.line.streak/2, maxTurns) || byNode[w.node] >= nodeTurns ||
+		home := w.Regions[0]
+		if !p.serves(home) {
+			continue
+		}
+		if len(turns) >= min(1+m.line.streak[home]/2, maxTurns) || byNode[w.node] >= nodeTurns ||
 			len(turns) > 0 && w.since-turns[0].waiter.since > int64(sameTime) {
 			break
 		}
 		p.awaitMissing(w.since)
-		turn := Turn{Access: p.closed.Access(w.Need), Player: w.player, Node: w.node, Kind: w.Kind}
+		turn := Turn{Access: m.line.access(p, w.Need), Player: w.player, Node: w.node, Kind: w.Kind, Home: home}
 		turn.waiter, turn.need = w, w.Need
 		switch {
 		case turn.None() || !m.present(now, w):
@@ -91,15 +130,36 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 	}
 	if turns == nil {
 		p.awaitMissing(now.UnixNano())
-		m.line.closed, m.line.streak = p.closed, m.line.streak/2
+		m.line.complete(p)
 	}
 	return turns
 }
 
+// complete replaces the closed lanes of those whom a pass has served.
+func (l *line) complete(p *Pass) {
+	next := newClosures()
+	for home, lanes := range l.closedBy {
+		if !p.serves(home) {
+			next.merge(home, lanes)
+		}
+	}
+	for home, lanes := range p.closedBy {
+		if p.serves(home) {
+			next.merge(home, lanes)
+		}
+	}
+	l.closures = next
+	for home := range l.streak {
+		if p.serves(home) {
+			l.streak[home] /= 2
+		}
+	}
+}
+
 // allClosed reports whether nobody in line has any access left.
-func (l *line) allClosed(c Closed) bool {
+func (l *line) allClosed(p *Pass) bool {
 	for x := range l.wanted {
-		if !c.Access(Need{x.kind, []string{x.region}, x.fills}).None() {
+		if !l.access(p, Need{x.kind, []string{x.region}, x.fills}).None() {
 			return false
 		}
 	}
@@ -109,7 +169,7 @@ func (l *line) allClosed(c Closed) bool {
 // awaitMissing keeps those who have come at a time from passing players who are between two polls.
 func (p *Pass) awaitMissing(since int64) {
 	for ; len(p.missing) > 0 && since-p.missing[0].since > int64(sameTime); p.missing = p.missing[1:] {
-		p.closed.add(p.missing[0].Need, Full)
+		p.merge(p.missing[0].Regions[0], lanesOf(p.missing[0].Need, Full))
 	}
 }
 
@@ -121,7 +181,7 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 		l.refuse(now, p, turn, outcome)
 		return
 	}
-	l.streak++
+	l.streak[turn.Home]++
 	if outcome == Served {
 		delete(l.stuck, lane(w.Kind, w.Regions[0]))
 	}
@@ -133,7 +193,7 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 		w.gone = true
 	case w.refusal != "": // they are at the head
 		w.missed = cmp.Or(w.missed, now)
-		p.closed.add(w.Need, w.refusal)
+		p.merge(turn.Home, lanesOf(w.Need, w.refusal))
 	default:
 		w.missed, p.missing = cmp.Or(w.missed, now), append(p.missing, w)
 	}
@@ -149,9 +209,9 @@ func (l *line) refuse(now time.Time, p *Pass, turn Turn, why Outcome) {
 	case why == Unwelcome, stuck > blockFor:
 		why = Limited
 	case why == Full && !w.Fills && stuck > drainAfter:
-		p.closed[lane(drainLane, turn.need.Regions[0])] = true
+		p.merge(turn.Home, Closed{lane(drainLane, turn.need.Regions[0]): true})
 	}
 	w.refusal = why
-	p.closed.add(turn.need, why)
-	maps.Copy(l.closed, p.closed) // the pass may not be completed
+	p.merge(turn.Home, lanesOf(turn.need, why))
+	l.merge(turn.Home, p.closedBy[turn.Home]) // the pass may not be completed
 }

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,6 +19,7 @@ import (
 
 const (
 	passTime  = 2 * time.Second // after which a pass begins again, since its full regions may have room by now
+	slowTurn  = time.Second / 2 // after which the other regions go on without it
 	briskFor  = 3 * time.Second // after somebody was served, the head has a turn each cycle; then one a second
 	lineEvery = 2 * time.Second // between two announcements, unless lanes open or close
 	fullAfter = 3 * time.Second // a shorter line is not logged: nodes may take that long to measure new matches
@@ -55,53 +57,113 @@ func (t *term) serveLine() {
 			t.release(room)
 			served = time.Now()
 		}
+		if t.moved.Swap(false) {
+			served = time.Now()
+		}
 		if time.Since(served) > briskFor && time.Since(tried) < time.Second-lobby.CycleEvery/2 {
 			return
 		}
 		tried = time.Now()
 		for again := true; again && t.ctx.Err() == nil; {
-			var moved bool
-			again, moved = t.pass()
-			if moved {
+			var pass *lobby.Pass
+			t.match(func(m *lobby.Matcher) { pass = m.BeginPass(t.now()) })
+			if pass == nil {
 				served = time.Now()
 			}
+			again = pass != nil && t.pass(pass, nil)
 		}
 	})
 }
 
-// pass goes through the line. again says that it was not completed, and moved that the line is empty or has advanced.
-func (t *term) pass() (again, moved bool) {
-	var pass *lobby.Pass
-	t.match(func(m *lobby.Matcher) { pass = m.BeginPass(t.now()) })
-	if pass == nil {
-		return false, true
-	}
+// runningTurn is a turn that has been given.
+type runningTurn struct {
+	lobby.Turn
+	outcome lobby.Outcome
+	done    chan struct{} // closed when that is set
+}
+
+// pass goes through the line, and reports whether it must begin again. One that was split off has turns to begin with.
+func (t *term) pass(pass *lobby.Pass, turns []*runningTurn) (again bool) {
 	defer t.lineChanged.raise()
-	for began := time.Now(); !again && time.Since(began) < passTime && t.ctx.Err() == nil; {
-		var turns []lobby.Turn
-		t.match(func(m *lobby.Matcher) { turns = m.NextTurns(t.now(), pass) })
-		if turns == nil {
-			return false, moved
-		}
-		outcomes := make([]lobby.Outcome, len(turns))
-		var all sync.WaitGroup
-		for i, turn := range turns {
-			all.Go(func() { outcomes[i] = t.give(turn) })
-		}
-		all.Wait()
-		for i, turn := range turns {
-			t.match(func(m *lobby.Matcher) { m.EndTurn(t.now(), pass, turn, outcomes[i]) })
-			moved = moved || outcomes[i] == lobby.Served
-			again = again || turn.Proposal != nil && outcomes[i] == lobby.NotFound // its other tickets are first again
-			if outcomes[i] == lobby.NotFound && turn.Proposal == nil {
+	apart, moved := turns != nil, false
+	for began := time.Now(); ; {
+		for _, turn := range turns {
+			<-turn.done
+			t.match(func(m *lobby.Matcher) { m.EndTurn(t.now(), pass, turn.Turn, turn.outcome) })
+			switch {
+			case turn.outcome == lobby.Served:
+				moved = true
+				t.moved.Store(true)
+			case turn.outcome == lobby.NotFound && turn.Proposal != nil:
+				again = true // its other tickets are first again
+			case turn.outcome == lobby.NotFound:
 				t.missed.Store(true)
 			}
 		}
-		if !moved { // refusals alone, however slow, must not keep the pass from the regions behind them
+		if !moved { // refusals alone, however slow, must not keep the pass from those behind them
 			began = time.Now()
 		}
+		if again || time.Since(began) >= passTime || t.ctx.Err() != nil {
+			return true
+		}
+		turns = t.giveTurns(pass)
+		if turns == nil {
+			return false
+		}
+		if !apart {
+			turns = t.splitSlow(pass, turns)
+		}
 	}
-	return true, moved
+}
+
+func (t *term) giveTurns(pass *lobby.Pass) (running []*runningTurn) {
+	var turns []lobby.Turn
+	t.match(func(m *lobby.Matcher) { turns = m.NextTurns(t.now(), pass) })
+	for _, turn := range turns {
+		x := &runningTurn{Turn: turn, done: make(chan struct{})}
+		running = append(running, x)
+		go func() {
+			defer close(x.done)
+			x.outcome = t.give(turn)
+		}()
+	}
+	return running
+}
+
+// splitSlow gives each region with a slow turn a pass of its own, and returns the turns of the others.
+func (t *term) splitSlow(pass *lobby.Pass, turns []*runningTurn) []*runningTurn {
+	limit, cancel := context.WithTimeout(context.Background(), slowTurn)
+	defer cancel()
+	for _, turn := range turns {
+		select {
+		case <-turn.done:
+		case <-limit.Done():
+		}
+	}
+	for {
+		i := slices.IndexFunc(turns, func(x *runningTurn) bool { return x.Home != "" && !x.ended() })
+		if i < 0 {
+			return turns
+		}
+		slow := turns[i].Turn
+		var own *lobby.Pass
+		t.match(func(m *lobby.Matcher) { own = m.Split(pass, slow) })
+		its := slices.DeleteFunc(slices.Clone(turns), func(x *runningTurn) bool { return x.Home != slow.Home })
+		turns = slices.DeleteFunc(turns, func(x *runningTurn) bool { return x.Home == slow.Home })
+		t.c.peers.Go(func() {
+			t.pass(own, its)
+			t.match(func(m *lobby.Matcher) { m.Rejoin(own) })
+		})
+	}
+}
+
+func (x *runningTurn) ended() bool {
+	select {
+	case <-x.done:
+		return true
+	default:
+		return false
+	}
 }
 
 // give lets the node of a player repeat their request, or reserves room for a proposal and starts it.

@@ -172,6 +172,9 @@ func (p *poll) result() Ticket {
 	if t.Check != nil {
 		t.Check.Left = max(0, t.Check.Left-age)
 	}
+	if t.Spot != nil && t.Why.Reason == lobby.CauseCapacity && t.Why.EstimateS != nil {
+		t.Why.EstimateS = new(lobby.Remaining(t.Spot.Estimate, age).Seconds())
+	}
 	if t.Why.Reason == lobby.CauseLeaverWait && t.Why.EstimateS != nil {
 		t.Why.EstimateS = new(max(0, *t.Why.EstimateS-age.Seconds()))
 	}

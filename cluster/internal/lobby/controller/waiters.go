@@ -225,7 +225,7 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 			}
 			if time.Until(end) <= 0 {
 				spot.Waited += time.Since(heard)
-				spot.Estimate = max(min(spot.Estimate, time.Second), spot.Estimate-time.Since(heard).Round(time.Second))
+				spot.Estimate = lobby.Remaining(spot.Estimate, time.Since(heard))
 				return spot, false, nil
 			}
 			answer, timer = report("", batchEvery), time.After(lobby.ReportEvery)

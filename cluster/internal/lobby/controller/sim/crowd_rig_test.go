@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -38,8 +39,11 @@ type crowd struct {
 	home *simnet.Host
 	life time.Duration // after which a match is ended; 0: never
 
-	mu   sync.Mutex // guards fans, and their fields
-	fans []*fan
+	through []*simtest.Node // that players ask; nil: all
+
+	mu    sync.Mutex // guards the following, and the fields of fans
+	rises int        // answers with a higher position than the one before
+	fans  []*fan
 }
 
 // fan is one player of a crowd.
@@ -87,6 +91,13 @@ func newCrowd(w *simtest.World, matches int, change func(*cluster.Config)) *crow
 	return &crowd{World: w, home: w.Net.Host("home")}
 }
 
+func (c *crowd) door(rng *rand.Rand) *simtest.Node {
+	if c.through == nil {
+		return c.AnyNode(rng)
+	}
+	return c.through[rng.IntN(len(c.through))]
+}
+
 // ask makes one request. The reply is empty if the node has not answered.
 func (c *crowd) ask(ctx context.Context, n *simtest.Node, player, method, path string, body object) (got reply) {
 	bearer, _ := c.Keys.SignGuest(token.Guest{ID: player, Name: player, Expiry: time.Now().Add(time.Hour)})
@@ -116,7 +127,7 @@ func (c *crowd) ask(ctx context.Context, n *simtest.Node, player, method, path s
 
 // once asks for a place without repeating that.
 func (c *crowd) once(player string, by way, query string) reply {
-	return c.ask(c.T.Context(), c.AnyNode(c.Rand), player, "POST", by.path+query, by.body)
+	return c.ask(c.T.Context(), c.door(c.Rand), player, "POST", by.path+query, by.body)
 }
 
 // send lets a player wait as the clients do, until they have a match or close their tab.
@@ -145,7 +156,7 @@ func (c *crowd) send(id string, by way, patience time.Duration) *fan {
 func (c *crowd) wait(ctx context.Context, p *simtest.Player, f *fan) (match string) {
 	for method, path, body := "POST", f.way.path+"?line=new", f.way.body; ctx.Err() == nil; {
 		next := time.Now().Add(time.Second)
-		got := c.ask(ctx, c.AnyNode(p.Rand), p.ID, method, path, body)
+		got := c.ask(ctx, c.door(p.Rand), p.ID, method, path, body)
 		switch {
 		case got.Match != "":
 			return got.Match
@@ -160,6 +171,9 @@ func (c *crowd) wait(ctx context.Context, p *simtest.Player, f *fan) (match stri
 			path, next = "/v1/queue/"+got.Ticket+"?wait=3s", time.Now()
 		}
 		c.mu.Lock()
+		if f.last.Position > 0 && got.Position > f.last.Position {
+			c.rises++
+		}
 		f.last = got
 		if got.Estimate > 0 && got.Position > 0 {
 			f.estimates[time.Now()] = time.Duration(got.Estimate) * time.Second
@@ -241,15 +255,15 @@ func (c *crowd) goodEstimates(since time.Time) (good, all int) {
 	return good, all
 }
 
-// leaderCalls returns how many calls the leader makes and takes in a second, over a period.
-func (c *crowd) leaderCalls(d time.Duration) float64 {
-	count := func() uint64 {
-		totals := lobbyOwner(c.World).Operator.Counters().Cluster.Totals
-		return totals["link_calls_in"] + totals["link_calls_out"]
-	}
-	before := count()
+// leaderTraffic returns how many calls and bytes the leader sends and receives in a second, over a period.
+func (c *crowd) leaderTraffic(d time.Duration) (calls, bytes float64) {
+	before := lobbyOwner(c.World).Operator.Counters().Cluster.Totals
 	time.Sleep(d)
-	return float64(count()-before) / d.Seconds()
+	after := lobbyOwner(c.World).Operator.Counters().Cluster.Totals
+	rate := func(name string) float64 {
+		return float64(after[name+"_in"]+after[name+"_out"]-before[name+"_in"]-before[name+"_out"]) / d.Seconds()
+	}
+	return rate("link_calls"), rate("link_bytes")
 }
 
 // problems returns the texts of all nodes' problems of the kind "players".

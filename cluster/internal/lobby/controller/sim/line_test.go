@@ -53,6 +53,11 @@ func rush(w *simtest.World, ways []way, kill bool) {
 	if !kill && 5*good <= 4*estimates { // a new leader has given too few to judge
 		w.Fail("want more than 80%% of the estimates good")
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !kill && c.rises > 0 {
+		w.Fail("positions rose %d times", c.rises)
+	}
 	if n := strings.Count(w.Log.String(), "wait in line"); n == 0 || n > 2 {
 		w.Fail("the line was logged %d times", n)
 	}
@@ -68,14 +73,15 @@ func TestSimLineCostsFewCalls(t *testing.T) {
 				w.Grow(3)
 				time.Sleep(5 * time.Second)
 				c.fill("{}")
+				_, idle := c.leaderTraffic(5 * time.Second)
 				for i := range players {
 					c.send(fmt.Sprint("g", i), by, time.Hour)
 					time.Sleep(10 * time.Millisecond)
 				}
 				time.Sleep(5 * time.Second)
-				calls := c.leaderCalls(20*time.Second) / players
-				t.Logf("%.3f calls a second for each player", calls)
-				if calls > 0.045 {
+				calls, bytes := c.leaderTraffic(20 * time.Second)
+				t.Logf("%.3f calls and %.0f bytes a second for each player", calls/players, (bytes-idle)/players)
+				if calls/players > 0.045 {
 					w.Fail("want at most 0.045")
 				}
 				if list := c.problems(); strings.Count(fmt.Sprint(list), "wait in line: 300") != 1 {
@@ -111,8 +117,8 @@ func TestSimLineKeepsPlaces(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		fans[1] = c.send("g1", byRoom, time.Hour) // a reload
 		time.Sleep(30 * time.Second)              // beyond the timeout of the tickets
-		for i, f := range fans[1:] {
-			if got := c.see(f).last; got.Position != i+1 || got.Estimate != 0 {
+		for i, f := range fans[1:] {              // the others have advanced during the reload, and do not fall back
+			if got := c.see(f).last; got.Position != max(1, i) || got.Estimate != 0 {
 				w.Fail("%s is told %+v", f.ID, got)
 			}
 		}
@@ -306,6 +312,112 @@ func TestSimLineForARunningMatch(t *testing.T) {
 		c.end(room)
 		if got := c.once("released", byName("town"), ""); got.Match != "" || c.served(ann) != town {
 			w.Fail("the line was passed: %+v", got)
+		}
+	})
+}
+
+func TestSimLineGoesOnBesideASlowRegion(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		const players = 6
+		var slow atomic.Bool
+		c := newCrowd(w, players, func(c *cluster.Config) {
+			start, region := c.Games[0].New, c.Region
+			c.Games[0].New = func(s game.Setup) (game.Match, error) {
+				if region == "asia" && slow.Load() {
+					time.Sleep(1500 * time.Millisecond)
+				}
+				return start(s)
+			}
+		})
+		w.GrowContinents(1, nil)
+		in := func(region string) way { return way{"/v1/rooms", object{"latency_ms": object{region: 0}}} }
+		asia, eu := c.fill(`{"region":"asia"}`), c.fill(`{"region":"eu"}`)
+		var last *fan
+		for i := range players {
+			last = c.send(fmt.Sprint("g", i), in("asia"), time.Hour)
+			time.Sleep(3 * time.Second)
+		}
+		ann := c.send("ann", in("eu"), time.Hour)
+		time.Sleep(3 * time.Second)
+		slow.Store(true)
+		for _, match := range append(asia, eu[0]) {
+			c.end(match)
+		}
+		c.served(ann)
+		if c.see(last).match != "" {
+			w.Fail("eu was served only after all of asia")
+		}
+		if got := c.once("released", in("asia"), ""); got.Match != "" {
+			w.Fail("the slow line was passed: %+v", got)
+		}
+		time.Sleep(20 * time.Second)
+		c.served(last)
+	})
+}
+
+func TestSimLineGivesABackendItsTurn(t *testing.T) {
+	for name, x := range map[string]struct{ key, body string }{
+		"plain": {"", "{}"}, "key": {"k", "{}"}, "name": {"", `{"name":"town"}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simtest.Seeds(t, 1, func(w *simtest.World) {
+				c := newCrowd(w, 1, nil)
+				w.Grow(3)
+				time.Sleep(5 * time.Second)
+				matches := c.fill("{}")
+				create := func(tries int) bool {
+					for range tries {
+						got := w.AnyNode(w.Rand).Call(w.T.Context(), "POST", "/v1/matches", x.body, x.key)
+						if got.Code/100 == 2 {
+							return true
+						}
+						if got.Code != 503 || got.Header().Get("Retry-After") != "1" {
+							w.Fail("the backend gets %d %s", got.Code, got.Body)
+						}
+						time.Sleep(time.Second)
+					}
+					return false
+				}
+				before := c.send("before", byRoom, time.Hour)
+				time.Sleep(5 * time.Second)
+				create(2)
+				after := c.send("after", byRoom, time.Hour)
+				create(2)
+				c.end(matches[0])
+				if create(3) || c.see(before).match == "" {
+					w.Fail("the backend has passed the line")
+				}
+				c.end(matches[1])
+				if !create(3) || c.see(after).match != "" {
+					w.Fail("the backend was passed")
+				}
+				if name != "plain" && !create(1) {
+					w.Fail("the backend waits for a match that exists")
+				}
+				c.end(matches[2])
+				c.served(after)
+			})
+		})
+	}
+}
+
+func TestSimLineIsOneProblem(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 1, nil)
+		w.Grow(3)
+		time.Sleep(5 * time.Second)
+		c.fill("{}")
+		for _, n := range w.Alive() {
+			c.ask(w.T.Context(), n, "released", "POST", "/v1/quickplay", nil)
+			c.ask(w.T.Context(), n, "bot", "POST", "/v1/quickplay", object{"bot": true})
+		}
+		if list := c.problems(); len(list) != 1 || !strings.Contains(list[0], "minutes: 3 (") {
+			w.Fail("after three players were refused: %q", list)
+		}
+		c.send("ann", byQuickplay, time.Hour)
+		time.Sleep(5 * time.Second)
+		if list := c.problems(); len(list) != 1 || !strings.Contains(list[0], "wait in line: 1") {
+			w.Fail("with a line: %q", list)
 		}
 	})
 }

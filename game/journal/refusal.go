@@ -11,6 +11,7 @@ const (
 	RefusedNoPlayer Refusal = iota + 1 // the player is unknown, or has been deleted
 	RefusedNoKind                      // no game accepts the kind
 	RefusedTooMany                     // too many grants wait for the player
+	RefusedRefunded                    // the store has refused it, and has given it to its sender instead
 )
 
 // RefusalOf returns the code of the first error in the tree of err that has a method RefusalCode, or 0.

@@ -29,6 +29,9 @@ type Call struct {
 	// Paid says that a grant repeats or refunds one whose payment is stored, and so depends on no save. From
 	// journal.Format8 on.
 	Paid bool
+	// Refund says that a refused grant may go to its From instead. With Handled, the game decides on that for as long
+	// as its match runs. From journal.Format8 on.
+	Refund, Handled bool
 
 	status callStatus
 	reply  []byte          // or the text of an error
@@ -126,6 +129,12 @@ func (h host) SetSender(index int, request []byte, payers []string) {
 
 // MarkPaid implements cause.Calls.
 func (h host) MarkPaid(index int) { h.c.progress.Calls[index].Paid = true }
+
+// MarkRefund implements calls.Refunder.
+func (h host) MarkRefund(handled bool) {
+	last := &h.c.progress.Calls[len(h.c.progress.Calls)-1]
+	last.Refund, last.Handled = true, handled
+}
 
 // sentGrant reports whether the last tick has sent a grant.
 func (c *Core) sentGrant() bool {

@@ -91,7 +91,7 @@ func (c *Core) appendOutbox(b []byte) []byte {
 	for i := range p.Calls {
 		call := &p.Calls[i]
 		b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, call.Number), call.Tick), call.Timeout)
-		b = append(le.AppendUint64(b, call.Owner), flags(call.ReadOnly), byte(call.status))
+		b = append(le.AppendUint64(b, call.Owner), flags(call.ReadOnly, call.Refund, call.Handled), byte(call.status))
 		b = c.appendCallData(appendText(b, call.Service), call, &payers)
 	}
 	return b
@@ -170,7 +170,9 @@ func (c *Core) loadOutbox(r *reader) {
 	var payers []string
 	for n := r.count(38); n > 0; n-- {
 		call := Call{Number: r.u32(), Tick: r.u32(), Call: game.Call{Timeout: r.u32()}, Owner: r.u64()}
-		call.ReadOnly, call.status, call.Service = r.u8()&1 != 0, callStatus(r.u8()), string(r.bytes())
+		set := r.u8()
+		call.ReadOnly, call.Refund, call.Handled = set&1 != 0, set&2 != 0, set&4 != 0
+		call.status, call.Service = callStatus(r.u8()), string(r.bytes())
 		c.loadCallData(r, &call, &payers)
 		r.bad = r.bad || call.status > callPanicked || call.Number > p.lastCall
 		p.Calls = append(p.Calls, call)

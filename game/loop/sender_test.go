@@ -234,3 +234,14 @@ func TestPaidGrantIsSaved(t *testing.T) {
 		t.Errorf("paid: %v, %v", list[0].Paid, list[1].Paid)
 	}
 }
+
+func TestRefundIsSaved(t *testing.T) {
+	for _, handled := range []bool{false, true} {
+		c, _ := mintCore(t, journal.Format8, false)
+		host{c: c}.MarkRefund(handled)
+		ok(t, c.Load(slices.Clone(c.Save())))
+		if last := c.progress.Calls[len(c.progress.Calls)-1]; !last.Refund || last.Handled != handled || last.ReadOnly {
+			t.Errorf("handled %t: %+v", handled, last)
+		}
+	}
+}

@@ -17,6 +17,7 @@ type Grant[T any] struct {
 
 	// Refund has a refused grant go to its sender instead, unless the game has a [GrantOutcome] for it. Set it if Send
 	// moves the value out of the sender's save, and not for a reward, which they could then give to themselves.
+	// With a GrantOutcome, it applies if the match ends before that has run.
 	Refund bool
 }
 

@@ -33,12 +33,33 @@ func (m *match) sendGrant(g game.Grant, refund bool) {
 	}
 	err := m.tick.Tick.Call(c)
 	if err == nil {
+		m.markRefund(c)
 		return
 	}
 	waits := errors.Is(err, calls.ErrCrowded) && m.handler(onGrantOutcome, g.Kind) == nil && m.amended()
 	if !waits || !m.queueGrant(c) {
 		m.tick.refuse(c, err)
 	}
+}
+
+// markRefund follows the call of a grant. It lets the store make the refund, which then needs no running match.
+func (m *match) markRefund(c game.Call) {
+	if string(c.Note) != refundNote || !m.deferred.Format8 || m.recorder() == nil {
+		return
+	}
+	if host, ok := m.recorder().Calls.(calls.Refunder); ok {
+		g, _ := c.Grant()
+		host.MarkRefund(m.handler(onGrantOutcome, g.Kind) != nil)
+	}
+}
+
+// handlerError returns an error as a handler gets it. A GrantOutcome that a new version of the game has added must not
+// repeat a refund of the store.
+func handlerError(err error) error {
+	if journal.RefusalOf(err) == journal.RefusedRefunded {
+		return errors.New(err.Error())
+	}
+	return err
 }
 
 // queueGrant reports false if the queue is full.
@@ -53,6 +74,7 @@ func (m *match) queueGrant(c game.Call) bool {
 			return false
 		}
 		host.QueueGrant(c)
+		m.markRefund(c)
 		b.requests += len(c.Request)
 		return true
 	}
@@ -83,6 +105,7 @@ func (m *match) sendQueuedGrants() {
 	for _, r := range m.deferred.Refused {
 		if r.isQueued() {
 			if m.backlog.grants == 0 && m.tick.Tick.Call(r.call()) == nil {
+				m.markRefund(r.call())
 				continue
 			}
 			m.backlog.grants += len(r.Request)
@@ -117,6 +140,9 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		}
 	case refundable && m.amended():
 		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", u.err.Error())
+		if why == journal.RefusedRefunded {
+			break
+		}
 		g.To = g.From
 		if why == journal.RefusedNoPlayer {
 			g.From = "" // the node has stored the save that lacks the value

@@ -181,7 +181,7 @@ func (m *match) handle(u *unhandled) {
 		h.transfer(m.state, &m.tick, u.data(), game.TransferResult{Transfer: u.Transfer, Err: u.err})
 	default:
 		a := u.Answer
-		a.Err, m.subject = u.err, m.AwaitedBy(a.Call)
+		a.Err, m.subject = handlerError(u.err), m.AwaitedBy(a.Call)
 		reply, err := h.answer(m.state, &m.tick, &a)
 		m.replyAwaited(&a, reply, err)
 	}

@@ -102,7 +102,7 @@ func (d *Dispatcher) retire(w *worker, force bool) bool {
 
 // Flush is host.Config.Flush. For a match that is over, it returns when the store has its rounds and saves, its events
 // are in the webhook's spool and its calls have returned, or after 30 s. The answers of those calls are discarded.
-// Grants for which it does not wait go to the store's spool.
+// Grants for which it does not wait go to the store's spool. So do refused ones, which the game can no longer refund.
 func (d *Dispatcher) Flush(m *host.Match) {
 	limit := time.NewTimer(flushTime)
 	defer limit.Stop()
@@ -113,7 +113,7 @@ func (d *Dispatcher) Flush(m *host.Match) {
 	if w != nil && m.Exit().Remains() == host.Nothing {
 		select {
 		case <-w.flushed:
-			if d.cfg.Peers.Life().Err() == nil { // or else its calls may have been cancelled
+			if d.cfg.Peers.Life().Err() == nil && !w.refused.Load() { // a stop may have cancelled its calls
 				return
 			}
 		case <-d.cfg.Peers.Life().Done():

@@ -42,6 +42,7 @@ type worker struct {
 	queued uint32                   // tick of the newest event that was queued
 
 	waiting atomic.Int64 // calls that have returned ErrLater; any goroutine may read it
+	refused atomic.Bool  // a grant has been; likewise
 }
 
 // attempt is a call that this node has started.
@@ -219,6 +220,9 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 		reply, err = w.d.cfg.Transfer(ctx, w.match, c)
 	case (c.Service == game.GrantService || c.Service == game.BoardService) && w.d.cfg.Store != nil:
 		err = w.d.cfg.Store.Write(ctx, w.match, c)
+		if c.Service == game.GrantService && errors.Is(err, game.ErrCallRefused) {
+			w.refused.Store(true)
+		}
 	case s != nil:
 		call := Call{Key: w.match.CallKey(c), Match: cfg.ID, Game: cfg.Game.Name}
 		reply, err = s.run(ctx, call, c.Request, c.Inherited)

@@ -50,7 +50,7 @@ func (s *Service) sending(m *host.Match, c loop.Call) (store.Sending, bool) {
 	if !ok {
 		return store.Sending{}, false
 	}
-	return s.Grants.Sending(m, g, storeKey(m, c)), true
+	return s.Grants.Sending(m, c, g, storeKey(m, c)), true
 }
 
 // Write is outbox.Store.Write. It tries until the database has answered, or ctx ends.

@@ -104,7 +104,8 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	}
 	s.host, s.router, s.players = h, r, players
 	s.Saves.Connect(h, r, players)
-	s.Grants = grants.New(s.DB, grants.Config{Peers: s.cfg.Peers, Host: h, Players: players, Saves: s.Saves})
+	s.Grants = grants.New(s.DB, grants.Config{Peers: s.cfg.Peers, Host: h, Players: players, Saves: s.Saves,
+		Log: s.cfg.Log})
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_bans": peers.Handle(s.handleBans), "store_forget": peers.Handle(s.handleForget),
 		"store_current": peers.Handle(s.handleCurrent),

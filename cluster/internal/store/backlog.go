@@ -20,11 +20,15 @@ func (c *conn) lastPosition(condition string) string {
 		` ORDER BY ` + x.last + ` LIMIT 1`
 }
 
-// isBacklogFull counts the backlogs of all of a player's saves, for which the index is enough.
-func (c *conn) isBacklogFull(owner string, gift bool) bool {
+// isBacklogFull counts the backlogs of all of a player's saves, for which the index is enough. An orphan has more
+// room, since nobody can send it again.
+func (c *conn) isBacklogFull(owner string, x *Sending) bool {
 	var count int
 	c.row(`SELECT COUNT(*) FROM overtime_grants WHERE player = $1 AND `+c.sql().queued, []any{owner}, &count)
-	return count >= game.MaxGrantBacklog || gift && count >= game.MaxGrantBacklog/2
+	if x.Orphan {
+		count -= game.MaxPendingWrites
+	}
+	return count >= game.MaxGrantBacklog || x.Gift && count >= game.MaxGrantBacklog/2
 }
 
 // Backlogged returns those of some players who have a backlog.

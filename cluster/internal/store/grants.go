@@ -52,6 +52,14 @@ type Sending struct {
 	Gift    bool    `json:"gift"`   // it is from another player, and leaves room in the backlog too
 	Refusal Refusal `json:"-"`      // of the sender, which counts unless the grant has been added before
 	Final   bool    `json:"final"`  // a repeat gets the same refusal, as a call must that can run on two nodes
+
+	From string `json:"from,omitempty"` // the sender, for the log
+
+	// See rescue.go.
+	RefundTo  string `json:"refund_to,omitempty"`  // who gets it if it is refused
+	Handled   bool   `json:"handled,omitempty"`    // but only as an Orphan
+	Orphan    bool   `json:"orphan,omitempty"`     // its match has ended, and never learns of a refusal
+	MatchSave string `json:"match_save,omitempty"` // the Game of the saves of that match
 }
 
 func (g *Grant) digest() string {
@@ -71,15 +79,25 @@ type grantRow struct {
 // errRaced rolls back an attempt whose id another transaction has just taken.
 var errRaced = errors.New("another request has the same key")
 
-// AddGrant adds a grant, unless its id is known. added is false for a repeat and for a refusal.
+// AddGrant adds a grant, unless its id is known. added is false for a repeat and for a refusal. After one, see
+// Rescued.
 func (s *Store) AddGrant(ctx context.Context, x *Sending) (added bool, refusal Refusal, err error) {
 	for err = errRaced; errors.Is(err, errRaced); {
-		err = s.update(ctx, func(c *conn) { added, refusal = c.addGrant(x) })
+		err = s.update(ctx, func(c *conn) {
+			if x.RefundTo != "" {
+				c.queueLockExisting(x.Player, x.RefundTo)
+			}
+			var first bool
+			first, refusal = c.addGrant(x)
+			added = first && refusal == ""
+			c.rescue(x, refusal, first)
+		})
 	}
 	return added && err == nil, refusal, err
 }
 
-func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
+// addGrant reports whether it has stored the grant or its refusal, which a repeat does not.
+func (c *conn) addGrant(x *Sending) (first bool, refusal Refusal) {
 	if x.Seated && !c.isGone(x.Player) {
 		c.lock(map[string]string{x.Player: ""})
 	}
@@ -99,7 +117,7 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 		FROM overtime_grants WHERE player = $1 AND game = $2 AND `+c.sql().offered, []any{owner, x.Game},
 		&known, &waiting, &last, &end)
 	switch {
-	case x.Game == "":
+	case x.Game == "" && x.Player != "":
 		refusal = NoKind
 	case known == 0 || c.isGone(x.Player) && c.isGone(owner):
 		refusal = NoPlayer
@@ -108,7 +126,7 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 	row.Player = owner
 	if waiting >= game.MaxWaitingGrants || x.Yields && (waiting >= game.MaxWaitingGifts || end > 0) {
 		row.position = row.sent
-		if refusal == "" && c.isBacklogFull(owner, x.Gift) {
+		if refusal == "" && c.isBacklogFull(owner, x) {
 			refusal = TooMany
 		}
 	}
@@ -122,7 +140,7 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 	if !c.layout().insertGrant(c, &row) {
 		c.fail(errRaced)
 	}
-	return refusal == "", refusal
+	return true, refusal
 }
 
 // isRepeat reports whether a grant repeats the stored one with its id, although their digests differ. Another version

@@ -27,7 +27,7 @@ func (l *Ledger) Players() (ids []string) {
 		ids = append(ids, x.Player)
 	}
 	for _, g := range l.Grants {
-		ids = append(ids, g.Player)
+		ids = append(ids, g.Player, g.RefundTo)
 	}
 	slices.Sort(ids)
 	return slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == "" })
@@ -71,18 +71,25 @@ func (c *conn) writeLedger(l *Ledger, reclaim int64) (receipts []Receipt, added 
 		})
 	}
 	saves.run(c)
-	for _, g := range l.Grants {
+	refusals := make([]Refusal, len(l.Grants))
+	for n, g := range l.Grants {
 		unpaid := func(k int) bool { return !receipts[k].Leased && (written[k] == 0 || !g.Payment.isIn(written[k])) }
 		if known[g.ID] || slices.ContainsFunc(g.Payers, unpaid) {
 			continue
 		}
 		grants.add(g.Player, func(c *conn) {
-			if ok, _ := c.addGrant(&g.Sending); ok {
+			switch first, why := c.addGrant(&g.Sending); {
+			case first && why == "":
 				added++
+			case first:
+				refusals[n] = why
 			}
 		})
 	}
 	grants.run(c)
+	for n, why := range refusals { // these affect other players than their steps
+		c.rescue(&l.Grants[n].Sending, why, true)
+	}
 	return receipts, added
 }
 

@@ -23,6 +23,12 @@ type GrantQueue interface {
 	RequestBytes() int
 }
 
+// A Refunder is a host whose store can refund a grant.
+type Refunder interface {
+	// MarkRefund sets loop.Call.Refund and loop.Call.Handled for the last call.
+	MarkRefund(handled bool)
+}
+
 // Reasons for which a grant is refused, as the texts of the store begin.
 const (
 	NoPlayer = "the player is unknown, or has been deleted"

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"slices"
 	"sync/atomic"
@@ -33,6 +34,7 @@ type Config struct {
 	Host    *host.Host
 	Players *identity.Registry
 	Saves   *saves.Service
+	Log     *slog.Logger
 }
 
 // Service sends and offers grants. Its methods may be called from any goroutine.
@@ -102,6 +104,16 @@ func (r Refusal) Unwrap() []error {
 	return []error{game.ErrCallRefused, problem}
 }
 
+// rescued is a refusal whose value the store has kept. It is no game.ErrCallRefused, which would invite a refund.
+type rescued struct{ why Refusal }
+
+func (r rescued) Error() string { return r.why.Error() + "; the store has refunded or kept the grant" }
+
+// refunded is rescued for a game that has left the refund to the store.
+type refunded struct{ Refusal }
+
+func (refunded) RefusalCode() journal.Refusal { return journal.RefusedRefunded }
+
 // Kind returns a kind of grant, and the name of the save that gets it. That is "" if no game accepts the kind.
 func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 	for _, def := range s.cfg.Host.Games() {
@@ -113,11 +125,17 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 }
 
 // Sending returns the request that adds a grant of a match.
-func (s *Service) Sending(m *host.Match, g game.Grant, key string) store.Sending {
+func (s *Service) Sending(m *host.Match, c loop.Call, g game.Grant, key string) store.Sending {
 	x := store.Sending{Grant: s.row(g, key), Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
 	x.Release = s.cfg.Host.Games().ReleaseOf(m)
-	x.Yields = g.From != g.To
+	x.From, x.Yields = g.From, g.From != g.To
 	x.Gift = x.Yields && g.From != ""
+	if def := m.Config().Game; def.Saves {
+		x.MatchSave = host.SaveName(def)
+	}
+	if c.Refund && x.Gift && token.ValidID(g.From) {
+		x.RefundTo, x.Handled = g.From, c.Handled
+	}
 	return x
 }
 
@@ -129,14 +147,22 @@ func (s *Service) row(g game.Grant, key string) store.Grant {
 	return store.Grant{ID: store.GrantID(key), Player: g.To, Game: save, Kind: g.Kind, Data: g.Data}
 }
 
-// AddSpooled adds a grant whose match has stopped. A refusal is only reported.
+// AddSpooled adds a grant whose match has stopped. A refusal is no error.
 func (s *Service) AddSpooled(ctx context.Context, timeout time.Duration, x store.Sending) error {
 	err := s.addGrant(ctx, timeout, x)
-	if why, ok := errors.AsType[Refusal](err); ok {
+	switch why := err.(type) {
+	case rescued:
+	case Refusal:
 		s.noteRefusal(x, "the spool", why)
-		return nil
+		if x.Orphan && store.Refusal(why).Rescuable() { // as its match would have, for support
+			data, _ := store.SplitNote(x.Data)
+			s.cfg.Log.Warn("grant failed after its match had ended", "grant", x.Kind, "from", x.From, "to", x.Player,
+				"err", why, "lost", string(data))
+		}
+	default:
+		return err
 	}
-	return err
+	return nil
 }
 
 func (s *Service) noteRefusal(x store.Sending, source string, why Refusal) {
@@ -148,7 +174,7 @@ func (s *Service) noteRefusal(x store.Sending, source string, why Refusal) {
 
 // Send adds the grant of a match's call. The saves of a world are in the checkpoint of that call.
 func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.Grant, key string) error {
-	x := s.Sending(m, g, key)
+	x := s.Sending(m, c, g, key)
 	if s.db.Down() {
 		return database.ErrDown
 	}
@@ -163,6 +189,12 @@ func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.G
 	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, database.Timeout, x) })
 	if why, ok := errors.AsType[Refusal](err); ok {
 		s.noteRefusal(x, "match "+m.ID(), why)
+	}
+	if r, ok := errors.AsType[rescued](err); ok {
+		s.noteRefusal(x, "match "+m.ID(), r.why)
+		if x.RefundTo != "" && !c.Handled {
+			return refunded{r.why}
+		}
 	}
 	return err
 }
@@ -191,10 +223,14 @@ func CheckKey(key string) error {
 }
 
 func (s *Service) addGrant(ctx context.Context, timeout time.Duration, x store.Sending) error {
-	why, added := cmp.Or(x.Refusal, store.NoPlayer), false
-	if x.Player != "" {
-		err := s.cfg.Saves.WriteFor(ctx, timeout, []string{x.Player}, func(ctx context.Context) (err error) {
+	why, added, kept := cmp.Or(x.Refusal, store.NoPlayer), false, false
+	players := slices.DeleteFunc([]string{x.Player, x.RefundTo}, func(id string) bool { return id == "" })
+	if len(players) > 0 {
+		err := s.cfg.Saves.WriteFor(ctx, timeout, players, func(ctx context.Context) (err error) {
 			added, why, err = s.db.Store.AddGrant(ctx, &x)
+			if err == nil && x.Final && why.Rescuable() {
+				kept, err = s.db.Store.Rescued(ctx, x.ID)
+			}
 			return err
 		})
 		if err != nil {
@@ -206,7 +242,13 @@ func (s *Service) addGrant(ctx context.Context, timeout time.Duration, x store.S
 	}
 	if why != "" {
 		s.refused.Add(1)
-		return Refusal(why)
+		if !kept {
+			return Refusal(why)
+		}
+		for _, id := range players {
+			s.tellSeats(id)
+		}
+		return rescued{Refusal(why)}
 	}
 	if added {
 		s.sent.Add(1)

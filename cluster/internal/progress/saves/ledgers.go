@@ -147,6 +147,9 @@ func (s *Service) spoolLedger(ctx context.Context, m *host.Match, i *loop.Info) 
 	if l = firstGrants(l, syncedGrants(ctx, m, i, l)); len(l.Grants) == 0 {
 		return nil
 	}
+	for n := range l.Grants {
+		l.Grants[n].Orphan = m.Exit() == host.Ended // a lost match may yet turn up
+	}
 	id := fmt.Sprintln(i.ID, i.Epoch, i.Tick, m.Exit(), len(l.Grants))
 	kept, err := s.spool.put(write{Ledger: &spooledLedger{*l, id}, Time: time.Now().UnixNano()})
 	if err == nil {

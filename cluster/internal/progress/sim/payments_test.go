@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,11 +19,13 @@ import (
 // In a stall, players start with 100 steps, and the first gives 10 to "gb".
 var payStall = structs.Method[struct{}, bool]{Name: "pay"}
 
-// stall returns the game. style says how it names the payer, or when it refunds.
+// stall returns the game. style says how it names the payer, or when it refunds. It may end with " to " and another
+// recipient, for a grant with Refund.
 func stall(style string) game.Def {
 	type tick = structs.Tick
 	style, crowded := strings.CutPrefix(style, "crowded ")
-	steps, rules := structs.Grant[int32]{Name: "steps"}, new(fairWorld).rules()
+	style, to, refund := strings.Cut(style, " to ")
+	steps, rules := structs.Grant[int32]{Name: "steps", Refund: refund}, new(fairWorld).rules()
 	rules.Def = game.Def{Name: "stall", Version: 1, Hz: 5, Seats: 8, SeatHold: 5, Exact: true, Saves: true,
 		Named: func(string) ([]byte, error) { return nil, nil }}
 	rules.Commands = nil
@@ -63,7 +66,7 @@ func stall(style string) game.Def {
 				steps.Send(t, "gb", 10)
 			} else {
 				m.Guests[0].Bag.Steps -= 10
-				steps.SendFrom(t, "ga", "gb", 10)
+				steps.SendFrom(t, "ga", cmp.Or(to, "gb"), 10)
 			}
 			return true, nil
 		}),
@@ -73,7 +76,7 @@ func stall(style string) game.Def {
 	} else if style == "hungry" {
 		rules.Def.Version, rules.Def.Loads = 2, []uint32{1}
 	}
-	if !crowded && !steps.Refund { // with this handler, a grant is refused instead of queued
+	if !crowded && !steps.Refund || style == "handled" { // with this handler, a grant is refused instead of queued
 		outcome := structs.GrantOutcome(steps, func(m *fair, _ *tick, _ string, n int32, err error) {
 			refund := errors.Is(err, game.ErrCallRefused) || err != nil && style == "refund"
 			if b := m.bag(m.Asked); b != nil && refund {

@@ -185,7 +185,7 @@ func (l *Ledger) vacated(claim Claim) (seats int) {
 			seats += e.seats
 		}
 	}
-	return seats
+	return min(seats, claim.Players)
 }
 
 // CheckStandby returns why a node should not be the standby of a further match. Its cost has been counted already.

@@ -33,9 +33,6 @@ const (
 	// promiseTime is how long the players of a new match count before their seats are reserved.
 	promiseTime = 10 * time.Second
 
-	// owedTime is how long a debt lasts. It covers the pause between a client's attempts to reconnect.
-	owedTime = 5 * time.Second
-
 	// servedDecay is what remains each second of the number of players that the region has been seen to hold. So the
 	// gaps between matches do not show in Demand.
 	servedDecay = 0.99
@@ -185,20 +182,7 @@ func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
 	if lacks == "" && !in.copied && s.lacksMemory(in, !in.Move) {
 		lacks = admission.Memory
 	}
-	switch p := in.priority(); {
-	case p == admission.Owed && lacks != admission.Size && lacks != admission.Unmeasured:
-		s.owed = debt{lacks, time.Now().Add(owedTime)}
-	case p < admission.Owed && lacks == "" && time.Now().Before(s.owed.until):
-		return s.owed.lacks
-	}
-	return lacks
-}
-
-// debt is the answer to the last request that was admission.Owed. If that was refused, the next free room is kept for
-// its repeat.
-type debt struct {
-	lacks admission.Shortage
-	until time.Time
+	return s.debts.settle(time.Now(), in, lacks)
 }
 
 // measuredCores returns what matches like one have cost here, or 0. A node that has just been added cannot know.

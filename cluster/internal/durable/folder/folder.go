@@ -68,7 +68,6 @@ type Store struct {
 	unknown      map[string]bool     // in a cluster: matches whose files are Unreadable even to their Status
 	ended        []string            // matches whose files wait for their results to be written
 	halting      map[string]int      // worlds that must not wake, by the number of rewrites that wait for them
-	waking       int
 	worldsAsleep int
 	stopped      bool
 	work         sync.WaitGroup

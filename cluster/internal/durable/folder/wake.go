@@ -52,7 +52,7 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 	refused := make(chan error, 1) // by the one attempt of this call
 	for tried := false; ; {
-		awake, failed := s.cfg.Host.Count(), s.cfg.Sleep.MayWake(match)
+		failed := s.cfg.Sleep.MayWake(match)
 		s.mu.Lock()
 		z, u := s.asleep[match], s.pending[match]
 		var busy chan struct{}
@@ -75,12 +75,9 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 			err = scheduler.WakeError(<-refused)
 		case tried:
 			err = peers.Unavailable("cannot read the file of the sleeping match")
-		case awake+s.waking >= s.cfg.MaxMatches:
-			err = peers.Unavailable("%v: the node is full", peers.ErrNoRoom)
 		default:
 			busy, tried = make(chan struct{}), true
 			z.busy = busy
-			s.waking++
 			s.work.Go(func() { s.loadSleeper(match, z, byTimer, scheduler.Owed(ctx), refused) })
 		}
 		s.mu.Unlock()
@@ -117,7 +114,6 @@ func (s *Store) loadSleeper(match string, z *sleeper, byTimer, owed bool, refuse
 	}
 	_, unloadable := errors.AsType[matchfile.Unloadable](err)
 	s.mu.Lock()
-	s.waking--
 	if err != nil && !unloadable {
 		s.restLocked(match, z, time.Time{})
 	}

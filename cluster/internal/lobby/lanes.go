@@ -1,6 +1,9 @@
 package lobby
 
-import "maps"
+import (
+	"maps"
+	"strings"
+)
 
 // Need is what somebody wants room for.
 type Need struct {
@@ -16,6 +19,16 @@ func NewNeed(sort, game string, regions []string) Need {
 	}
 	return Need{Kind: sort + " " + game, Regions: regions}
 }
+
+const seatKind = "seat "
+
+// NeedSeatIn returns the need for a seat in one running match.
+func NeedSeatIn(match, region string) Need {
+	return Need{Kind: seatKind + match, Regions: []string{region}, Fills: true}
+}
+
+// anyNode reports whether a further node could meet the need.
+func (n Need) anyNode() bool { return !strings.HasPrefix(n.Kind, seatKind) }
 
 // Access says where a Need may be met without passing anybody.
 type Access struct {

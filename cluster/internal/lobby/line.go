@@ -56,7 +56,7 @@ func Remaining(estimate, age time.Duration) time.Duration {
 // LineStatus is what all nodes know of the line.
 type LineStatus struct {
 	Closed  Closed         `json:"closed,omitempty"`
-	Waiting map[string]int `json:"waiting,omitempty"` // players, by their preferred region
+	Waiting map[string]int `json:"waiting,omitempty"` // players whom a further node would help, by preferred region
 }
 
 // waiter is an entry of the line.
@@ -166,7 +166,9 @@ func (l *line) pace(region string) *pace {
 // tally counts an entry that is present, and gives it the next position and an estimate.
 func (l *line) tally(now time.Time, w *waiter) {
 	l.rank(w)
-	l.waiting[w.region] += w.players
+	if w.anyNode() {
+		l.waiting[w.region] += w.players
+	}
 	for _, region := range w.Regions {
 		p := l.pace(region)
 		if w.left > 0 {
@@ -210,7 +212,14 @@ func (l *line) remove(now time.Time, w *waiter) {
 }
 
 func (l *line) sort() {
-	l.order, l.unsorted = slices.DeleteFunc(slices.Clone(l.order), func(w *waiter) bool { return w.removed }), false
+	removed := func(w *waiter) bool { return w.removed }
+	if l.unsorted || slices.ContainsFunc(l.order, removed) {
+		l.order = slices.DeleteFunc(slices.Clone(l.order), removed)
+	}
+	if !l.unsorted {
+		return
+	}
+	l.unsorted = false
 	slices.SortFunc(l.order, func(a, b *waiter) int {
 		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.number, b.number))
 	})

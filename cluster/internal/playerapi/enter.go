@@ -60,7 +60,7 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 	need := lobby.NewNeed("named", def.Name, regions)
 	if rec, ok := a.cfg.Worlds.Awake(def, spec.Name); ok { // then only a seat on its node will do
-		need = lobby.Need{Kind: "seat " + rec.Match, Regions: []string{a.peers.RegionOf(rec.Owner)}, Fills: true}
+		need = lobby.NeedSeatIn(rec.Match, a.peers.RegionOf(rec.Owner))
 	}
 	try := func(access lobby.Access, _ bool) (Place, error) {
 		var charged, founds bool

@@ -309,6 +309,9 @@ func TestSimLineForARunningMatch(t *testing.T) {
 		if got := c.once("first", byName("town"), "?line=new"); got.Match != town || c.see(bob).last.Position != 2 {
 			w.Fail("one who returns gets %+v, and the second in line %+v", got, c.see(bob).last)
 		}
+		if n := w.Alive()[0].Lobby.Waiting(); n != 0 {
+			w.Fail("%d players count as demand that no further node could meet", n)
+		}
 		c.end(room)
 		if got := c.once("released", byName("town"), ""); got.Match != "" || c.served(ann) != town {
 			w.Fail("the line was passed: %+v", got)

@@ -30,12 +30,10 @@ type reportedProblem struct {
 	nodeProblem
 	Key string `json:"key,omitempty"` // of problems with the same key, only the first node's is listed
 
-	// Full servers are listed once: by the lines of their regions, or else by the sum of the nodes' refusals.
+	// A full region is listed once: by its line, or else by the sum of its nodes' refusals.
 	Line    bool   `json:"line,omitempty"`
 	Refused uint64 `json:"refused,omitempty"`
 }
-
-const fullKey = "full"
 
 type problemList struct {
 	Problems []nodeProblem `json:"problems"`
@@ -76,14 +74,16 @@ func (o operator) listProblems(c *admin.Call, _ struct{}) (problemList, error) {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))
 	})
 	list, listed := []nodeProblem{}, map[string]bool{}
-	var refused uint64
+	refused, lines := map[string]uint64{}, map[string]bool{}
 	for _, p := range all {
-		refused += p.Refused
-		listed[fullKey] = listed[fullKey] || p.Line
+		refused[p.Key], lines[p.Key] = refused[p.Key]+p.Refused, lines[p.Key] || p.Line
 	}
 	for _, p := range all {
-		if p.Key == fullKey {
-			p.Text = refusalsText(lockout.ServerFull, refused)
+		if lines[p.Key] && !p.Line {
+			continue
+		}
+		if p.Refused > 0 {
+			p.Text = refusalsText(lockout.ServerFull, refused[p.Key])
 		}
 		if p.Key == "" || !listed[p.Key] {
 			list, listed[p.Key] = append(list, p.nodeProblem), true
@@ -137,9 +137,9 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 	for _, text := range n.players.Problems() {
 		add("players", "%s", text)
 	}
-	for _, text := range n.lobby.Problems() {
+	for region, text := range n.lobby.Problems() {
 		add("players", "%s", text)
-		list[len(list)-1].Line = true
+		list[len(list)-1].Key, list[len(list)-1].Line = "full "+region, true
 	}
 	for name, total := range n.entriesRefused() {
 		reason, count := lockout.Reason(name), n.recent.Growth(name, total)
@@ -148,7 +148,7 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 		}
 		add("players", "%s", refusalsText(reason, count))
 		if reason == lockout.ServerFull {
-			list[len(list)-1].Key, list[len(list)-1].Refused = fullKey, count
+			list[len(list)-1].Key, list[len(list)-1].Refused = "full "+n.peers.RegionOf(n.id), count
 		}
 	}
 	n.lockoutProblems(add)

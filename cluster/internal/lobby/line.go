@@ -21,6 +21,7 @@ const (
 	presentFor = 2 * ReportEvery
 	regatherIn = 5 * time.Second // for players to reach a new leader, before it serves the line
 	maxPassing = 10              // players served from behind, as into free seats, at which the pace does not apply
+	maxHalt    = 10              // a shown position is corrected if the true one is this much beyond its double
 	maxLine    = 500_000         // entries from which further players get no place
 )
 
@@ -147,7 +148,7 @@ func (w *waiter) waited(now time.Time) time.Duration { return max(0, now.Sub(tim
 // rank gives an entry the next position.
 func (l *line) rank(w *waiter) {
 	position := l.ahead[w.Regions[0]] + 1
-	if w.position == 0 || w.region != w.Regions[0] {
+	if w.position == 0 || w.region != w.Regions[0] || position > 2*w.shown+maxHalt {
 		w.region, w.position, w.shown = w.Regions[0], math.MaxInt, position
 	}
 	if position < w.position {
@@ -310,7 +311,7 @@ func (m *Matcher) Recount(now time.Time) {
 		if !m.hasRoom(w) { // else it departs when it is assigned, or waits on
 			l.depart(w, false)
 		}
-		l.rank(w)
+		w.estimate = 0
 		if w.ticket == nil && now.Sub(w.seen) > AbandonAfter+ReportEvery {
 			w.removed = true
 			delete(l.players, w.player)

@@ -170,6 +170,20 @@ func TestPositionNeverRises(t *testing.T) {
 	want(1, "when an older ticket has found its match")
 }
 
+func TestPositionsOutlastAnOutage(t *testing.T) {
+	l := newLab(t)
+	for _, step := range []struct{ away, want int }{{0, 50}, {50, 50}, {0, 50}, {49, 1}, {0, 50}} {
+		l.clock = l.clock.Add(presentFor)
+		for i := step.away; i < 50; i++ {
+			l.wait(fmt.Sprint(i), "room", 0)
+		}
+		l.matcher.Recount(l.clock)
+		if got := l.wait("49", "room", 0).Position; got != step.want {
+			t.Errorf("%+v: position %d", step, got)
+		}
+	}
+}
+
 func TestUnwelcomePlayerLeavesFreeSeatsToOthers(t *testing.T) {
 	l := newLab(t)
 	for _, player := range []string{"a", "b", "c"} {

@@ -304,10 +304,14 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 		rec, err = s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
 		return err
 	}
+	wanted := spec
+	if def.Worlds && spec.Region == "" { // a world stays in its first region, so it must not evade a line
+		wanted.Region = s.cfg.Peers.RegionOf(s.cfg.Peers.ID())
+	}
 	if s.MayExist(ctx, def, spec.Name) {
 		err = enter(nil)
 	} else {
-		err = s.cfg.Lobby.InTurn(ctx, spec, enter)
+		err = s.cfg.Lobby.InTurn(ctx, wanted, enter)
 	}
 	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
 }

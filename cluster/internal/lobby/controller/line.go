@@ -312,18 +312,19 @@ func (s *shortages) note(waiting map[string]int) (fresh []string) {
 }
 
 // Problems has a sentence for each region in which players wait for room. It is empty unless this node leads.
-func (c *Controller) Problems() (list []string) {
+func (c *Controller) Problems() map[string]string {
 	t := c.leading()
 	if t == nil {
 		return nil
 	}
 	t.shortages.mu.Lock()
 	defer t.shortages.mu.Unlock()
+	texts := map[string]string{}
 	for region, x := range t.shortages.all {
 		if x.players > 0 {
-			list = append(list, fmt.Sprintf("%s, and have been for %v; players who wait in line: %d (add a node)",
-				lobby.FullText(region), time.Since(x.since).Round(time.Second), x.players))
+			texts[region] = fmt.Sprintf("%s, and have been for %v; players who wait in line: %d (add a node)",
+				lobby.FullText(region), time.Since(x.since).Round(time.Second), x.players)
 		}
 	}
-	return list
+	return texts
 }

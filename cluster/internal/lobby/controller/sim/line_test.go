@@ -321,13 +321,13 @@ func TestSimLineForARunningMatch(t *testing.T) {
 
 func TestSimLineGoesOnBesideASlowRegion(t *testing.T) {
 	simtest.Seeds(t, 1, func(w *simtest.World) {
-		const players = 6
+		const players = 10
 		var slow atomic.Bool
 		c := newCrowd(w, players, func(c *cluster.Config) {
 			start, region := c.Games[0].New, c.Region
 			c.Games[0].New = func(s game.Setup) (game.Match, error) {
 				if region == "asia" && slow.Load() {
-					time.Sleep(1500 * time.Millisecond)
+					time.Sleep(time.Second)
 				}
 				return start(s)
 			}
@@ -343,12 +343,17 @@ func TestSimLineGoesOnBesideASlowRegion(t *testing.T) {
 		ann := c.send("ann", in("eu"), time.Hour)
 		time.Sleep(3 * time.Second)
 		slow.Store(true)
-		for _, match := range append(asia, eu[0]) {
+		for _, match := range asia {
 			c.end(match)
 		}
+		c.served(c.fans[0])
+		c.end(eu[0])
+		freed := time.Now()
 		c.served(ann)
-		if c.see(last).match != "" {
-			w.Fail("eu was served only after all of asia")
+		took := c.see(ann).ended.Sub(freed)
+		w.T.Logf("eu was served after %v", took)
+		if took > 4500*time.Millisecond { // it takes up to about 3 s without a slow region
+			w.Fail("eu has waited for asia")
 		}
 		if got := c.once("released", in("asia"), ""); got.Match != "" {
 			w.Fail("the slow line was passed: %+v", got)

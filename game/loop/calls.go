@@ -147,6 +147,18 @@ func (c *Core) sentGrant() bool {
 	return false
 }
 
+// unhandledRefusals returns the grants that the store has refused since the last Step, as during a pause. When the
+// match ends they are pending again, so that the store can rescue them.
+func (c *Core) unhandledRefusals() (list []Call) {
+	for _, call := range c.progress.Calls {
+		if call.Service == game.GrantService && call.status == callRefused && call.code != 0 {
+			call.Paid, call.stored = true, nil // a refusal with a code follows a stored payment
+			list = append(list, call)
+		}
+	}
+	return list
+}
+
 // hasPayment reports whether a save may have paid for a grant that has no answer yet.
 func (c *Core) hasPayment(x Save) bool {
 	return slices.ContainsFunc(c.progress.Calls, func(call Call) bool {

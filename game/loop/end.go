@@ -24,7 +24,9 @@ func (m *Match) finish(why Outcome, text string) {
 		m.reportNotices(m.core.unfinished(true))
 	}
 	m.outcome = why
-	m.publish(m.describe(), partState)
+	last := m.describe()
+	last.Pending.Calls = append(m.core.unhandledRefusals(), last.Pending.Calls...)
+	m.publish(last, partState)
 	m.outlet.until(math.MaxUint32) // of the tick that failed
 	refusal := RefusedOver
 	if why == OverFailed && m.cfg.World {

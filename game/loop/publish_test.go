@@ -227,3 +227,18 @@ func TestLastInfoHasNoPaymentWithoutItsGrant(t *testing.T) {
 		t.Errorf("pending: %+v", p)
 	}
 }
+
+func TestLastInfoHasTheRefusalsThatNoStepHasSeen(t *testing.T) {
+	m, err := newMatch(busyConfig(0), newLedger(nil))
+	ok(t, err)
+	for range 2 {
+		m.core.addCall(game.Grant{Kind: "gold", From: "a", To: "b"}.Call())
+	}
+	ok(t, m.core.noteAnswer(&journal.Event{Number: 1, Data: []byte{byte(callReplied)}}))
+	ok(t, m.core.noteAnswer(&journal.Event{Number: 2, Data: []byte{byte(callRefused)},
+		Refusal: journal.RefusedNoPlayer}))
+	m.finish(OverFinished, "")
+	if list := m.Info().Pending.Calls; len(list) != 1 || list[0].Number != 2 || !list[0].Paid {
+		t.Errorf("pending: %+v", list)
+	}
+}

@@ -60,6 +60,7 @@ type Sending struct {
 	Handled   bool   `json:"handled,omitempty"`    // but only as an Orphan
 	Orphan    bool   `json:"orphan,omitempty"`     // its match has ended, and never learns of a refusal
 	MatchSave string `json:"match_save,omitempty"` // the Game of the saves of that match
+	Epoch     int64  `json:"epoch,omitempty"`      // of that match
 }
 
 func (g *Grant) digest() string {

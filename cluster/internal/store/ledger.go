@@ -57,6 +57,9 @@ func (s *Store) WriteLedger(ctx context.Context, l *Ledger, reclaim int64) (rece
 }
 
 func (c *conn) writeLedger(l *Ledger, reclaim int64) (receipts []Receipt, added int) {
+	if len(l.Saves)+len(l.Grants) > maxSharedPlayers { // it cannot be divided to fit them
+		c.liftTimeouts(workTimeouts)
+	}
 	accounts, known := c.queueLockExisting(l.Players()...), c.queueKnown(l.Grants)
 	c.flush()
 	receipts, written := make([]Receipt, len(l.Saves)), make([]int64, len(l.Saves))

@@ -9,7 +9,8 @@ import (
 
 // The store rescues the value of a refused grant with a second grant, whose id follows from the first, so that there is
 // at most one. While the match runs, that happens in the transaction of the refusal or never: a match that has been
-// told of a refusal without a rescue may act on it. An orphan can be rescued later.
+// told of a refusal without a rescue may act on it. An orphan can be rescued later, unless a later epoch of its match
+// has asked: then its end has been undone, as by a power loss.
 
 func rescueID(id int64) int64 { return GrantID(fmt.Sprint("rescue ", id)) }
 
@@ -19,7 +20,7 @@ func (r Refusal) Rescuable() bool { return r == NoPlayer || r == NoKind || r == 
 // rescuers returns who may get a refused grant, the first choice first.
 func (x *Sending) rescuers(why Refusal, first bool) (players []string) {
 	switch {
-	case !why.Rescuable(), !x.Orphan && (!first || x.Handled || why == NoKind):
+	case !x.Orphan && (!first || x.Handled || why == NoKind):
 	case why == NoKind: // it waits for a version of the game that accepts it, as it would in its match
 		players = []string{x.Player, x.RefundTo}
 	case why == TooMany && x.Orphan:
@@ -32,6 +33,13 @@ func (x *Sending) rescuers(why Refusal, first bool) (players []string) {
 
 // rescue follows addGrant, and takes its results.
 func (c *conn) rescue(x *Sending, why Refusal, first bool) {
+	if !why.Rescuable() || !x.Final {
+		return
+	}
+	const fence = `UPDATE overtime_grants SET refused_epoch = $2 WHERE id = $1 AND refused_epoch <= $2`
+	if c.schema > PreviousSchema && c.exec(fence, x.ID, x.Epoch) == 0 {
+		return
+	}
 	for _, player := range x.rescuers(why, first) {
 		same := player == x.Player
 		second := Sending{Grant: x.Grant, Orphan: x.Orphan, Seated: same && x.Seated, Yields: same && x.Yields,

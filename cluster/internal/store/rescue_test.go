@@ -59,3 +59,17 @@ func TestRefundComesWithTheRefusalOrIsLeftToTheMatch(t *testing.T) {
 		x.wantWaiting("p", rescueID(2))
 	})
 }
+
+func TestEndThatWasUndoneRescuesNothing(t *testing.T) {
+	withPayer(t, "a later epoch knows of the refusal", func(x *saver, _ int64) {
+		g := paidBy(1, "nobody").Sending
+		g.RefundTo, g.Handled, g.Epoch = "p", true, 2
+		x.send(&g, false, NoPlayer)
+		g.Orphan, g.Epoch = true, 1
+		x.send(&g, false, NoPlayer)
+		x.wantWaiting("p")
+		g.Epoch = 2
+		x.send(&g, false, NoPlayer)
+		x.wantWaiting("p", rescueID(1))
+	})
+}

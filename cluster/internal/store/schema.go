@@ -85,6 +85,7 @@ var migrations = []string{`
 	ALTER TABLE overtime_grants ADD COLUMN note TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_grants ADD COLUMN game_versions TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_grants ADD COLUMN backlog BIGINT NOT NULL DEFAULT 0;
+	ALTER TABLE overtime_grants ADD COLUMN refused_epoch BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_matches ADD COLUMN is_base BIGINT NOT NULL DEFAULT 0;
 	CREATE TABLE overtime_expiry (counts_from BIGINT PRIMARY KEY);
 	DROP INDEX overtime_grants_player;
@@ -120,7 +121,7 @@ var tables = []table{
 	{"overtime_changes", 4, "match_id, tick, data"},
 	{"overtime_history", 4, "match_id, revision, data"},
 	{"overtime_grants", 5, "id, player, game, kind, data, digest, refusal, sent, settled, lease, rival, " +
-		"refusal_code, note, game_versions, backlog"},
+		"refusal_code, note, game_versions, backlog, refused_epoch"},
 	{"overtime_deletions", 5, "id, players, deleted, due, any_node"},
 	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied"},
 	{"overtime_board_writes", 6, "hash, digest, applied"},

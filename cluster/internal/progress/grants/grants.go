@@ -128,6 +128,7 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 func (s *Service) Sending(m *host.Match, c loop.Call, g game.Grant, key string) store.Sending {
 	x := store.Sending{Grant: s.row(g, key), Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
 	x.Release = s.cfg.Host.Games().ReleaseOf(m)
+	x.Epoch = int64(m.Info().Epoch)
 	x.From, x.Yields = g.From, g.From != g.To
 	x.Gift = x.Yields && g.From != ""
 	if def := m.Config().Game; def.Saves {

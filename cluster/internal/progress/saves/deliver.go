@@ -48,7 +48,9 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		writes = append(writes, write{Result: r})
 	}
 	for _, x := range i.Pending.Saves {
-		writes = append(writes, s.saveWrite(m, i, x))
+		if w := s.saveWrite(m, i, x); w.ledger == nil || !s.awaitsSync(m, i) { // or else its grant writes it
+			writes = append(writes, w)
+		}
 	}
 	if len(writes) > 0 {
 		_ = s.cfg.Barrier.Wait(ctx) // at a stop they go to the spool
@@ -298,7 +300,9 @@ func (s *Service) handleKeep(_ context.Context, _ string, writes []write) (out p
 	for _, w := range writes {
 		if err == nil && w.valid() {
 			s.announce(w.saves()...)
-			_, err = s.spool.put(w)
+			if _, failed := s.spool.put(w); w.Guest == "" { // no room for a visit must not stop other copies
+				err = failed
+			}
 		}
 	}
 	return out, err

@@ -76,6 +76,12 @@ func (s *Service) prepareLedger(ctx context.Context, m *host.Match, i *loop.Info
 	return l, nil
 }
 
+// awaitsSync reports whether a running match has a grant that it may still take back.
+func (s *Service) awaitsSync(m *host.Match, i *loop.Info) bool {
+	grants := s.indexOf(m, i).grants
+	return i.Outcome == 0 && len(grants) > 0 && grants[len(grants)-1].tick > m.Synced()
+}
+
 // syncedGrants waits for the ticks of the grants of a ledger, and returns how many their match cannot take back.
 func syncedGrants(ctx context.Context, m *host.Match, i *loop.Info, l *store.Ledger) int {
 	limit := database.Timeout

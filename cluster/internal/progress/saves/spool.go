@@ -327,12 +327,14 @@ func (s *spool) writesOf(lease int64) (list []write) {
 	return list
 }
 
-// all returns the writes, oldest first.
+// all returns the writes, oldest first. Visits can wait, and come last.
 func (s *spool) all() []*spooled {
 	s.mu.Lock()
 	list := slices.Collect(maps.Values(s.writes))
 	s.mu.Unlock()
-	slices.SortFunc(list, func(a, b *spooled) int { return cmp.Compare(a.Time, b.Time) })
+	slices.SortFunc(list, func(a, b *spooled) int {
+		return cmp.Or(cmp.Compare(a.Guest, b.Guest), cmp.Compare(a.Time, b.Time))
+	})
 	return list
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strconv"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -193,5 +194,17 @@ func TestCopiesFitALink(t *testing.T) {
 	}
 	if want := []int{3, 3, 3, 3, 3, 16, 5, 1}; !reflect.DeepEqual(counts, want) {
 		t.Errorf("batches of %v, want %v", counts, want)
+	}
+}
+
+func TestVisitsGiveWayToOtherWrites(t *testing.T) {
+	s, _ := Open(nil, Config{})
+	var writes []write
+	for k := range maxSpooled/2 + 1 {
+		writes = append(writes, write{Guest: "g" + strconv.Itoa(k)})
+	}
+	_, err := s.handleKeep(t.Context(), "", append(writes, write{Time: 1, Result: &store.Result{}}))
+	if list := s.spool.all(); err != nil || len(list) != maxSpooled/2+1 || list[0].Result == nil {
+		t.Errorf("%d writes, %v; the first is %+v", len(list), err, list[0].write)
 	}
 }

@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"time"
@@ -67,12 +66,12 @@ func Try(cfg Config, players int) (Cost, error) {
 
 // trialInputs returns a sample for each player. It changes every few ticks, so that buttons are held and released.
 func trialInputs(players int, tick uint32) []journal.Inputs {
-	rng := rand.New(rand.NewPCG(uint64(tick/8), 0))
+	rng := game.NewRand(uint64(tick / 8))
 	all := make([]journal.Inputs, players)
 	for n := range all {
-		in := game.Input{Seq: tick, Seen: tick - 1, Buttons: uint16(rng.Uint32())}
+		in := game.Input{Seq: tick, Seen: tick - 1, Buttons: uint16(rng.Uint64())}
 		for i := range in.Axes {
-			in.Axes[i] = int16(rng.Uint32())
+			in.Axes[i] = int16(rng.Uint64())
 		}
 		all[n] = journal.Inputs{Player: uint32(n + 1), Samples: []game.Input{in}, Ack: tick}
 	}

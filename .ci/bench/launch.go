@@ -32,7 +32,7 @@ var (
 )
 
 // launchGames has the seats of the subject's games, and a number of players with which the search for capacity begins.
-var launchGames = map[string]struct{ seats, guess int }{"light": {8, 700}, "heavy": {4, 90}}
+var launchGames = map[string]struct{ seats, guess int }{"light": {8, 450}, "heavy": {4, 90}}
 
 // A curve is one game on one cluster, under growing loads.
 type curve struct {

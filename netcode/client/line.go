@@ -68,6 +68,18 @@ func retryPause(e *ServerError, failures int, keepPlace bool) time.Duration {
 	return pause + rand.N(time.Duration(steps)*time.Second/2)
 }
 
+const shortPoll = 3 * time.Second
+
+// pollTime returns the length of a long poll at a position in line. A turn ends it anyway.
+func pollTime(position int) time.Duration {
+	return max(shortPoll, time.Duration(min(position/50, 20))*time.Second)
+}
+
+// pollRest returns the least pause after a failed poll, so that a server which sheds polls does not get more of them.
+func pollRest(wait time.Duration, sent time.Time) time.Duration {
+	return wait - shortPoll - time.Since(sent)
+}
+
 // reportFailure shows a failed request in place of a position. e is nil if there was no response.
 func reportFailure(ctx context.Context, e *ServerError, waited time.Duration) {
 	text := "the server is not responding"
@@ -81,7 +93,7 @@ func reportFailure(ctx context.Context, e *ServerError, waited time.Duration) {
 // ends the wait.
 func waitInLine(ctx context.Context, send func(ctx context.Context, query string) error) error {
 	var full error // the last such refusal
-	query, failures, began := "", 0, time.Now()
+	query, failures, wait, began := "", 0, shortPoll, time.Now()
 	for request := ctx; ; request = once(ctx) {
 		sent := time.Now()
 		err := send(request, cmp.Or(query, "?line=new"))
@@ -94,9 +106,8 @@ func waitInLine(ctx context.Context, send func(ctx context.Context, query string
 			return err
 		case ctx.Err() != nil:
 		case refused != nil && refused.line != nil:
-			// Those far back ask less often; their turn ends the request anyway.
-			wait := min(max(refused.line.Position/50, 3), 20)
-			query, failures = fmt.Sprintf("?line=%s&wait=%ds", url.QueryEscape(refused.line.Token), wait), 0
+			wait = pollTime(refused.line.Position)
+			query, failures = fmt.Sprintf("?line=%s&wait=%v", url.QueryEscape(refused.line.Token), wait), 0
 			status := refused.line.QueueStatus
 			status.State, status.Reason = "waiting", reasonCapacity
 			reportStatus(ctx, status)
@@ -106,7 +117,7 @@ func waitInLine(ctx context.Context, send func(ctx context.Context, query string
 			if query == "" || failures >= staleAfter {
 				reportFailure(ctx, refused, time.Since(began))
 			}
-			pauseFor(ctx, retryPause(refused, failures, query != ""))
+			pauseFor(ctx, max(retryPause(refused, failures, query != ""), pollRest(wait, sent)))
 		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", ctx.Err(), full)

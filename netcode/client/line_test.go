@@ -162,3 +162,22 @@ func TestLineIsPolledLessOftenFarBack(t *testing.T) {
 		})
 	}
 }
+
+func TestThoseFarBackAskSeldomEvenAfterFailures(t *testing.T) {
+	const ticket, line = `200 {"ticket_id":"t","position":5000,"reason":"capacity"}`,
+		`503 {"type":"full","line":{"token":"a","position":5000}}`
+	for _, answer := range []string{ticket, line} {
+		synctest.Test(t, func(t *testing.T) {
+			script := &lineScript{answers: []string{answer, answer, "", answerFull, "403 {}"}}
+			if answer == ticket {
+				_, _ = script.server().Queue(t.Context(), "q", QueueOptions{})
+			} else {
+				_, _ = script.server().Quickplay(t.Context(), "")
+			}
+			took := script.times[4].Sub(script.times[2])
+			if !strings.HasSuffix(script.queries[4], "wait=20s") || took != 34*time.Second {
+				t.Errorf("%q; two failures took %v", script.queries, took)
+			}
+		})
+	}
+}

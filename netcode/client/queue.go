@@ -79,7 +79,7 @@ func (o *QueueOptions) body(queue, name string) map[string]any {
 // servers are full. If the ticket expires, or the player's party does not accept a match, the error is a
 // [*ServerError] of type "ticket-expired", with a Reason.
 func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
-	ticket, wait, reached := "", "0s", time.Now()
+	ticket, wait, reached := "", time.Duration(0), time.Now()
 	// The request for a ticket outlasts ctx for a moment, because only its answer names the ticket to give up.
 	entering, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -99,14 +99,18 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			Choices json.RawMessage
 		}
 		var err error
+		sent := time.Now()
 		if ticket == "" {
 			err = s.nearby(ctx, o.body(queue, s.Name), func(body map[string]any) error {
 				return s.asPlayer(once(entering), http.MethodPost, "v1/queue", body, &t)
 			})
 			ticket = t.ID
 		} else {
-			err = s.asPlayer(once(ctx), http.MethodGet, "v1/queue/"+ticket+"?wait="+wait+asked.query(), nil, &t)
-			wait = "3s"
+			path := "v1/queue/" + ticket + "?wait=" + wait.String() + asked.query()
+			err = s.asPlayer(once(ctx), http.MethodGet, path, nil, &t)
+			if err == nil || wait == 0 {
+				wait = pollTime(t.Position)
+			}
 		}
 		refused, _ := errors.AsType[*ServerError](err)
 		full = full || refused.isCrowded()
@@ -130,7 +134,8 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			if full && ctx.Err() == nil && (ticket == "" || failures >= staleAfter) {
 				reportFailure(ctx, refused, time.Since(began))
 			}
-			pauseFor(ctx, retryPause(refused, failures, !full || ticket != "" || o.Party != ""))
+			pause := retryPause(refused, failures, !full || ticket != "" || o.Party != "")
+			pauseFor(ctx, max(pause, pollRest(wait, sent)))
 		} else if ticket == "" {
 			pauseFor(ctx, queuePause)
 		}

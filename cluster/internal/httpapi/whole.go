@@ -11,12 +11,25 @@ import (
 // integers and many libraries write them, but encoding/json refuses them. All other bytes stay as they are, because
 // games receive some fields verbatim. Malformed input is left for the caller's decoder to report.
 func wholeNumbers(body []byte, t reflect.Type) []byte {
+	if !mayHaveFraction(body) {
+		return body
+	}
 	w := wholeWriter{in: body, d: json.NewDecoder(bytes.NewReader(body))}
 	w.d.UseNumber()
 	if !w.value(t, 0) || w.out == nil {
 		return body
 	}
 	return append(w.out, body[w.copied:]...)
+}
+
+// mayHaveFraction reports whether a digit is followed by a point or an exponent, in a string or not.
+func mayHaveFraction(body []byte) bool {
+	for i := 1; i < len(body); i++ {
+		if c := body[i]; (c == '.' || c == 'e' || c == 'E') && '0' <= body[i-1] && body[i-1] <= '9' {
+			return true
+		}
+	}
+	return false
 }
 
 type wholeWriter struct {

@@ -82,7 +82,11 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 		a.source = m.turnout.account(now, source, age)
 		m.queues[t.Queue].Isolate(id, m.pool(now, t))
 	}
-	return p != Polling && now.Sub(a.silent) >= AbandonAfter && m.checkOf(id) == nil
+	limit := AbandonAfter
+	if m.line.tickets[id] != nil { // its polls are rare, and may be shed
+		limit = PlaceLife
+	}
+	return p != Polling && now.Sub(a.silent) >= limit && m.checkOf(id) == nil
 }
 
 // Withdraw dissolves a proposal because some of its players will not come.

@@ -10,6 +10,7 @@ namespace Overtime
     internal sealed class LineWait
     {
         public const int StaleAfter = 5; // failed requests in a row, after which a position is no longer shown
+        public const int ShortPoll = 3; // seconds
         private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1); // between two requests
 
         private readonly Session session;
@@ -21,6 +22,16 @@ namespace Overtime
             Session session, Action<QueueStatus>? onStatus, CancellationToken cancel, CancellationToken superseded) =>
             (this.session, this.onStatus, this.cancel, this.superseded) = (session, onStatus, cancel, superseded);
 
+        /// <summary>The length of a long poll at a position in line. A turn ends it anyway.</summary>
+        public static int PollSeconds(int? position) => Math.Min(Math.Max((position ?? 0) / 50, ShortPoll), 20);
+
+        /// <summary>Extends a pause, so that a server which sheds polls does not get more of them.</summary>
+        public static TimeSpan AfterFailedPoll(TimeSpan pause, int pollSeconds, TimeSpan took)
+        {
+            TimeSpan rest = TimeSpan.FromSeconds(pollSeconds - ShortPoll) - took;
+            return rest > pause ? rest : pause;
+        }
+
         /// <summary>Posts until there is a place. Once the player waits, no transient failure ends that.</summary>
         public async Task<JsonObject> PostAsync(string path, string body, string game)
         {
@@ -30,7 +41,7 @@ namespace Overtime
             string? query = null;
             try
             {
-                for (int failures = 0; ;)
+                for (int failures = 0, wait = ShortPoll; ;)
                 {
                     TimeSpan sent = waited.Elapsed;
                     try
@@ -48,14 +59,14 @@ namespace Overtime
                         if (e.Line is { } line)
                         {
                             var status = new QueueStatus(line, QueueStatus.Capacity);
-                            // Those far back ask less often; their turn ends the request anyway.
-                            int wait = Math.Min(Math.Max((status.Position ?? 0) / 50, 3), 20);
+                            wait = PollSeconds(status.Position);
                             (query, failures) = ($"?line={Uri.EscapeDataString(line.Text("token"))}&wait={wait}s", 0);
                             onStatus?.Invoke(status);
                         }
                         else
                         {
                             pause = Session.RetryPause(e, ++failures, keepPlace: query != null);
+                            pause = AfterFailedPoll(pause, wait, waited.Elapsed - sent);
                             if (query == null || failures >= StaleAfter)
                                 onStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
                         }

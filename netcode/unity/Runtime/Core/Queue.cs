@@ -128,7 +128,7 @@ namespace Overtime
         private string seen = ""; // id of the ready check
         private CancellationTokenSource? prompt;
         private string? owner; // token of the player who has gone: only they can give up the ticket
-        private int polls, failures;
+        private int polls, failures, pollSeconds = LineWait.ShortPoll;
         private bool isFull; // no transient failure ends a wait for room
 
         public QueueTicket(Session session, string queue, QueueOptions options)
@@ -161,7 +161,7 @@ namespace Overtime
                 for (var failing = Stopwatch.StartNew(); ; cancel.ThrowIfCancellationRequested())
                 {
                     if (refused.Task.IsCompleted) await refused.Task;
-                    TimeSpan pause = Pause;
+                    TimeSpan pause = Pause, sent = waited.Elapsed;
                     try
                     {
                         JsonObject ticket = await NextAsync(cancel, over.Token);
@@ -172,6 +172,7 @@ namespace Overtime
                         failing.Restart();
                         var status = new QueueStatus(ticket);
                         (failures, isFull) = (0, status.Reason == QueueStatus.Capacity);
+                        pollSeconds = LineWait.PollSeconds(status.Position);
                         Prompt(ticket.Child("accept").Text("id"), status.ReadyCheck);
                         options.OnStatus?.Invoke(status);
                         if (id.Length > 0) continue;
@@ -183,6 +184,7 @@ namespace Overtime
                         if (isFull && (id.Length == 0 || failures >= LineWait.StaleAfter))
                             options.OnStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
                         pause = Session.RetryPause(e, failures, !isFull || id.Length > 0 || options.Party.Length > 0);
+                        pause = LineWait.AfterFailedPoll(pause, pollSeconds, waited.Elapsed - sent);
                     }
                     Task paused = await await Session.UnlessCancelled(
                         Task.WhenAny(refused.Task, session.Http.DelayAsync(pause)), cancel);
@@ -238,7 +240,7 @@ namespace Overtime
                 id = Uri.EscapeDataString(ticket.Text("ticket_id"));
                 return ticket;
             }
-            string path = $"v1/queue/{id}?wait={(polls++ > 0 ? "3s" : "0s")}";
+            string path = $"v1/queue/{id}?wait={(polls++ > 0 ? pollSeconds : 0)}s";
             if (seen.Length > 0) path += "&seen=" + Uri.EscapeDataString(seen);
             Task<JsonObject> poll = session.AsPlayerAsync("GET", path, once: true, abort: over);
             Task<JsonObject> first = await await Session.UnlessCancelled(Task.WhenAny(refused.Task, poll), cancel);

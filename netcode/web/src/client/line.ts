@@ -1,7 +1,16 @@
 // Waiting in line while the servers are full.
 
 import { lines, pause, ServerError } from './http.js';
-import { isCrowded, PAUSE_MS, type QueueStatus, refusalStatus, retryPause, STALE_AFTER } from './queue.js';
+import {
+  isCrowded,
+  PAUSE_MS,
+  pollRest,
+  pollSeconds,
+  type QueueStatus,
+  refusalStatus,
+  retryPause,
+  STALE_AFTER,
+} from './queue.js';
 
 /** For the calls that wait in line while the servers are full: quickplay, enter and createRoom. */
 export interface WaitOptions {
@@ -29,6 +38,7 @@ export async function waitInLine<T>(
   const began = Date.now();
   let full: ServerError | undefined;
   let query: string | undefined;
+  let position: number | undefined;
   let guest: string | undefined;
   let step: AbortController | undefined; // one for each repeat, so that listeners do not pile up
   const stop = () => step?.abort();
@@ -51,12 +61,15 @@ export async function waitInLine<T>(
         step = new AbortController();
         const line = lines.get(err);
         failures = line ? 0 : failures + 1;
-        // Those far back ask less often; their turn ends the request anyway.
-        const wait = Math.min(Math.max(Math.floor((line?.position ?? 0) / 50), 3), 20);
-        if (line) query = `?line=${encodeURIComponent(line.token)}&wait=${wait}s`;
+        if (line) {
+          position = line.position;
+          query = `?line=${encodeURIComponent(line.token)}&wait=${pollSeconds(position)}s`;
+        }
         guest = line?.guest_token ?? guest;
         if (line || !query || failures >= STALE_AFTER) onStatus?.(refusalStatus(err, began));
-        const ms = line ? PAUSE_MS - Math.abs(Date.now() - sent) : retryPause(err, failures, !!query);
+        const ms = line
+          ? PAUSE_MS - Math.abs(Date.now() - sent)
+          : Math.max(retryPause(err, failures, !!query), pollRest(position, sent));
         // A hidden tab's timers may run only once a minute, so the next long poll follows without one.
         if (ms > 0) await pause(ms, step.signal).catch(() => undefined);
       }

@@ -118,13 +118,17 @@ export async function waitInQueue<P>(
   let seen: string | undefined; // id of the ready check
   let prompt: AbortController | undefined;
   let polls = 0;
+  let position: number | undefined;
   let failures = 0;
   let full = false; // no transient failure ends a wait for room
   const began = Date.now();
   let reached = began;
   const next = () =>
     id
-      ? request(`v1/queue/${id}${query({ wait: polls++ ? '3s' : '0s', seen })}`, { signal, once: true })
+      ? request(`v1/queue/${id}${query({ wait: `${polls++ ? pollSeconds(position) : 0}s`, seen })}`, {
+          signal,
+          once: true,
+        })
       : // Not aborted, because only its answer names the ticket to give up.
         request('v1/queue', { body, once: true });
   const answer = async (check: ReadyCheck, over: AbortSignal) => {
@@ -138,12 +142,14 @@ export async function waitInQueue<P>(
   try {
     for (;;) {
       let wait = PAUSE_MS;
+      const sent = Date.now();
       const t = await next().catch((err: unknown) => {
         if (err instanceof ServerError && err.status === 401) throw err; // an expired sign-in also aborts the signal
         signal.throwIfAborted();
         if (!(err instanceof ServerError)) throw err;
         full ||= isCrowded(err);
         wait = retryDelay(err, full ? Date.now() : reached, ++failures, !full || !!id || !!party);
+        wait = Math.max(wait, pollRest(position, sent));
         if (full && (!id || failures >= STALE_AFTER)) onStatus?.(refusalStatus(err, began));
       });
       id ??= t?.ticket_id;
@@ -153,6 +159,7 @@ export async function waitInQueue<P>(
       if (t) {
         reached = Date.now();
         failures = 0;
+        position = t.position;
         full = t.reason === CAPACITY;
         const status = readStatus(t);
         if (t.accept?.id !== seen) {
@@ -204,3 +211,10 @@ export async function patiently<T>(request: () => Promise<T>, signal?: AbortSign
     }
   }
 }
+
+/** The length of a long poll at a position in line. A turn ends it anyway. */
+export const pollSeconds = (position = 0): number => Math.min(Math.max(Math.floor(position / 50), 3), 20);
+
+/** The least pause after a failed poll, ms, so that a server which sheds polls does not get more of them. */
+export const pollRest = (position: number | undefined, sent: number): number =>
+  (pollSeconds(position) - pollSeconds()) * 1000 - Math.abs(Date.now() - sent);

@@ -10,6 +10,7 @@ const Answer := preload("answer.gd")
 const Session := preload("session.gd")
 
 const MIN_INTERVAL := 1.0 # seconds between two requests
+const SHORT_POLL := 3 # seconds
 const STALE_AFTER := 5 # failed requests in a row, after which a position is no longer shown
 
 var _session: Session
@@ -25,6 +26,16 @@ static func _now() -> float:
 	return Time.get_ticks_msec() / 1000.0
 
 
+## The length of a long poll at a position in line. A turn ends it anyway.
+static func poll_seconds(position: int) -> int:
+	return clampi(floori(position / 50.0), SHORT_POLL, 20)
+
+
+## The least pause in seconds after a failed poll, so that a server which sheds polls does not get more of them.
+static func poll_rest(wait: int, took: float) -> float:
+	return wait - SHORT_POLL - took
+
+
 ## Posts until there is a place. Once the player waits, no transient failure ends that.
 func post(path: String, fields: Dictionary, game: String) -> Answer:
 	var began := _now()
@@ -34,19 +45,21 @@ func post(path: String, fields: Dictionary, game: String) -> Answer:
 		return answer
 	var query := ""
 	var failures := 0
+	var wait := SHORT_POLL
 	while not _cancelled:
 		if not answer.error or not answer.error.is_transient:
 			return answer
 		var line := answer.child("line")
 		failures = 0 if line.fields else failures + 1
 		if line.fields:
-			# Those far back ask less often; their turn ends the request anyway.
-			var wait := clampi(floori(line.integer("position") / 50.0), 3, 20)
+			wait = poll_seconds(line.integer("position"))
 			query = "?line=%s&wait=%ds" % [line.text("token").uri_encode(), wait]
 		if line.fields or not query or failures >= STALE_AFTER:
 			status_changed.emit(OvertimeQueueStatus.new(answer.as_status(_now() - began)))
 		if not _cancelled:
 			var pause := answer.retry_pause(failures, query != "") if failures else MIN_INTERVAL - (_now() - _sent)
+			if failures:
+				pause = maxf(pause, poll_rest(wait, _now() - _sent))
 			_repeat(pause, path + (query if query else "?line=new"), fields, game)
 			answer = await _answered
 	return Answer.new(OvertimeError.new("you have left the line", 0, "cancelled"))

@@ -22,6 +22,7 @@ var _id := ""
 var _seen := "" # id of the ready check
 var _is_prompting := false
 var _polls := 0
+var _poll_seconds := Line.SHORT_POLL
 var _cancelled := false
 var _owner := "" # token of the player who has gone: only they can give up the ticket
 
@@ -84,6 +85,7 @@ func _wait() -> Answer:
 	var failures := 0
 	var is_full := false # no transient failure ends a wait for room
 	while not _cancelled:
+		var sent := Time.get_ticks_msec()
 		var ticket := await _next()
 		if _cancelled:
 			break
@@ -104,11 +106,13 @@ func _wait() -> Answer:
 			reached = Time.get_ticks_msec()
 			var status := OvertimeQueueStatus.new(ticket)
 			failures = 0
+			_poll_seconds = Line.poll_seconds(ticket.integer("position"))
 			is_full = status.reason == "capacity"
 			_prompt(ticket.child("accept").text("id"), status.ready_check)
 			status_changed.emit(status)
 		if not _cancelled and (ticket.error or not _id):
-			_pause(ticket.retry_pause(failures, not is_full or _id != "" or _party != "") if ticket.error else PAUSE)
+			var pause := ticket.retry_pause(failures, not is_full or _id != "" or _party != "") if ticket.error else PAUSE
+			_pause(maxf(pause, Line.poll_rest(_poll_seconds, (Time.get_ticks_msec() - sent) / 1000.0)))
 			await _polled
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
 
@@ -130,7 +134,7 @@ func _pause(seconds: float) -> void:
 
 func _poll() -> void:
 	_polls += 1
-	var path := "v1/queue/%s?wait=%ds" % [_id, 3 if _polls > 1 else 0]
+	var path := "v1/queue/%s?wait=%ds" % [_id, _poll_seconds if _polls > 1 else 0]
 	if _seen:
 		path += "&seen=" + _seen.uri_encode()
 	_polled.emit(await _session.as_player(Session.GET, path, "", true, "", _aborted))

@@ -33,6 +33,9 @@ type Waiter struct {
 
 	Aliases []string `json:"aliases,omitempty"` // other ids, under which they may have a place from before a sign-in
 
+	// Quiet is how much later than usual the next report may come.
+	Quiet time.Duration `json:"quiet,omitempty"`
+
 	// Outcome is Served or Gone when a request ends so, or why the nodes have just refused a newcomer.
 	Outcome Outcome `json:"outcome,omitempty"`
 }
@@ -80,7 +83,7 @@ type waiter struct {
 
 	// Of a player:
 	player, node string
-	seen         time.Time // their last report
+	seen         time.Time // their last report, plus Waiter.Quiet
 	gone         bool      // until the next one
 	missed       time.Time // since when their turns have found no request
 
@@ -268,7 +271,7 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 		l.players[in.Player] = w
 		l.add(now, w)
 	}
-	w.Need, w.node, w.seen, w.gone = in.Need, node, now, false
+	w.Need, w.node, w.seen, w.gone = in.Need, node, now.Add(in.Quiet), false
 	l.note(w.Need)
 	if in.Since != 0 && in.Since < w.since {
 		w.since, l.unsorted = in.Since, true

@@ -191,6 +191,10 @@ func unlisted(in lobby.Waiter) *lobby.Spot {
 	return &lobby.Spot{Since: since, Waited: max(0, time.Since(time.Unix(0, since))), Region: in.Regions[0]}
 }
 
+// quietFrom is the position from which a request is reported only at its start, before its end, and to a new leader.
+// Nearer the head, a report also undoes a missed turn.
+const quietFrom = 200
+
 // stand keeps a player in line for some time, and at least until the leader has answered. over says that they wait no
 // longer. Without that or a spot, they have no place, or err says why that is not known.
 func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) (
@@ -200,9 +204,12 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 		return nil, false, peers.Unavailable("too many players wait on this node")
 	}
 	defer c.waiters.leave(in.Player, w)
+	end := time.Now().Add(limit)
+	var tenure context.Context // of the leader that has the last report
 	report := func(outcome lobby.Outcome, gap time.Duration) <-chan statusResponse {
 		x := in
-		x.Outcome = outcome
+		x.Outcome, x.Quiet = outcome, max(0, time.Until(end)-lobby.ReportEvery)
+		_, tenure = c.group.Leader()
 		return c.batch.add(statusRequest{Waiter: &x}, gap)
 	}
 	gap := batchEvery
@@ -210,7 +217,7 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 		gap = batchSoon
 	}
 	var heard time.Time
-	end, answer := time.Now().Add(limit), report(in.Outcome, gap)
+	answer := report(in.Outcome, gap)
 	for timer := time.After(lobby.ReportEvery); ; {
 		select {
 		case got := <-answer:
@@ -228,7 +235,10 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 				spot.Estimate = lobby.Remaining(spot.Estimate, time.Since(heard))
 				return spot, false, nil
 			}
-			answer, timer = report("", batchEvery), time.After(lobby.ReportEvery)
+			timer = time.After(lobby.ReportEvery)
+			if spot.Position < quietFrom || tenure.Err() != nil || time.Until(end) <= lobby.ReportEvery {
+				answer = report("", batchEvery)
+			}
 		case x := <-w.turns:
 			outcome := try(x.access, true)
 			x.outcome <- outcome

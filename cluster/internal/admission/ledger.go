@@ -33,6 +33,7 @@ type Match struct {
 	Playing int  // those that are no spectators
 	InPlay  bool // it is typical of its class: it has players, or needs none
 	Young   bool // its players or its load may be yet to come
+	Open    bool // quickplay refills it, so it may never end
 	State   int  // bytes
 
 	Ticks uint64        // of its rounds on this node
@@ -86,6 +87,8 @@ type Ledger struct {
 
 	// Connections without a match here, at the last two measurements. Those that last are passed on to other nodes.
 	unseated [2]int
+
+	surplus map[string]bool
 }
 
 // New returns the Ledger of a node without matches.

@@ -44,7 +44,7 @@ func (m *machine) admit(matches int) Shortage {
 		if lacks := m.Check(&m.Node, duel, Optional); lacks != "" {
 			return lacks
 		}
-		x := Match{ID: fmt.Sprint(len(m.ages)), Class: duel.Class, Seats: 2, Young: true}
+		x := Match{ID: fmt.Sprint(len(m.ages)), Class: duel.Class, Seats: 2, Young: true, Open: true}
 		m.running, m.ages[x.ID] = append(m.running, x), 0
 		m.Matches++
 		m.Promise(x, 2, m.now.Add(10*time.Second))
@@ -245,6 +245,25 @@ func TestAHintCorrectsACheapTrial(t *testing.T) {
 	m.Estimate(duel.Class, Estimate{Cores: 0.0001})
 	m.Hint(duel.Class, old.Measured(duel.Class))
 	if peak, mean := m.crowd(60); peak > 1 || mean < 0.7 {
+		t.Errorf("peak %.2f, mean %.2f", peak, mean)
+	}
+}
+
+func TestEndlessMatchesThatNoLongerFitRunEmpty(t *testing.T) {
+	m := newMachine(1, 0.02)
+	m.length = 1000
+	m.crowd(60)
+	if surplus := m.Surplus(&m.Node); len(surplus) > 0 {
+		t.Errorf("a node that is just full gives up %v", surplus)
+	}
+	m.cost = func(int) float64 { return 0.03 }
+	for range 60 {
+		m.crowd(1)
+		for id := range m.Surplus(&m.Node) {
+			m.ages[id] = m.length
+		}
+	}
+	if peak, mean := m.crowd(10); peak > ceilingShare || mean < 0.8 {
 		t.Errorf("peak %.2f, mean %.2f", peak, mean)
 	}
 }

@@ -80,7 +80,7 @@ func reading(m *host.Match) admission.Match {
 	}
 	r := admission.Match{
 		ID: i.ID, Class: admission.ClassOf(i.Game, i.Seats, i.Hz), Seats: likelySeats(i.ID, i.Seats),
-		Players: seats + pending, Online: i.Online, Playing: len(i.Playing), State: m.StateSize(),
+		Players: seats + pending, Online: i.Online, Playing: len(i.Playing), State: m.StateSize(), Open: m.Open(),
 	}
 	r.Ticks, r.Busy = m.Work()
 	r.InPlay = !i.Paused && (i.Online > 0 || i.Entered == 0 && r.Ticks > 0)
@@ -152,7 +152,16 @@ func (s *Scheduler) measureCosts() {
 	s.readLocked()
 	s.served = max(float64(players)+float64(s.seated.Load()), s.served*servedDecay)
 	s.ledger.Measure(time.Now(), used, foreign, connections)
-	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(s.nodeLocked()))
+	n := s.nodeLocked()
+	s.surplus.Store(new(s.ledger.Surplus(n)))
+	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n))
+}
+
+// Refills reports whether quickplay may send further players to a match. It must not keep a node from becoming empty in
+// a drain, or from recovering from overload. It is cheap.
+func (s *Scheduler) Refills(match string) bool {
+	surplus := s.surplus.Load()
+	return !s.Draining() && (surplus == nil || !(*surplus)[match])
 }
 
 // withDefaults fills in those of the game.

@@ -74,7 +74,9 @@ func (f *fakeMatches) running() (list []fakeMatch) {
 	return list
 }
 
-func (f *fakeMatches) Draining() bool      { return false }
+func (f *fakeMatches) Draining() bool { return false }
+
+func (f *fakeMatches) Refills(string) bool { return true }
 func (f *fakeMatches) Release(_, _ string) {}
 
 func (f *fakeMatches) Reserve(context.Context, scheduler.Claim) (node string, err error) {

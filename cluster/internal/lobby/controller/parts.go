@@ -34,6 +34,7 @@ type Host interface {
 // Scheduler says whether this node takes new players, and has nodes keep room; see scheduler.Scheduler.
 type Scheduler interface {
 	Draining() bool
+	Refills(match string) bool
 	Reserve(ctx context.Context, c scheduler.Claim) (node string, err error)
 	Release(node, match string)
 }

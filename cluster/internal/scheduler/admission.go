@@ -175,8 +175,8 @@ func (s *Scheduler) withDefaults(in roomRequest) roomRequest {
 
 func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
 	in = s.withDefaults(in)
-	class := admission.ClassOf(in.Game, in.Seats, in.Hz)
-	return admission.Claim{Class: class, Seats: likelySeats(in.Match, in.Seats), Players: in.Players, Leaving: in.Leaving}
+	class, seats := admission.ClassOf(in.Game, in.Seats, in.Hz), likelySeats(in.Match, in.Seats)
+	return admission.Claim{Class: class, Seats: seats, Players: in.Players, Leaving: in.Leaving}
 }
 
 // checkLocked returns why this node cannot take a match. The caller holds making.

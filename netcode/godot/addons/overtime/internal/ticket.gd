@@ -111,7 +111,8 @@ func _wait() -> Answer:
 			_prompt(ticket.child("accept").text("id"), status.ready_check)
 			status_changed.emit(status)
 		if not _cancelled and (ticket.error or not _id):
-			var pause := ticket.retry_pause(failures, not is_full or _id != "" or _party != "") if ticket.error else PAUSE
+			var keep_place := not is_full or _id != "" or _party != ""
+			var pause := ticket.retry_pause(failures, keep_place) if ticket.error else PAUSE
 			_pause(maxf(pause, Line.poll_rest(_poll_seconds, (Time.get_ticks_msec() - sent) / 1000.0)))
 			await _polled
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))

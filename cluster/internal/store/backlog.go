@@ -22,9 +22,12 @@ func (c *conn) lastPosition(condition string) string {
 
 // isBacklogFull counts the backlogs of all of a player's saves, for which the index is enough. An orphan has more
 // room, since nobody can send it again.
-func (c *conn) isBacklogFull(owner string, x *Sending) bool {
-	var count int
-	c.row(`SELECT COUNT(*) FROM overtime_grants WHERE player = $1 AND `+c.sql().queued, []any{owner}, &count)
+func (b *grantBatch) isBacklogFull(c *conn, owner string, x *Sending) bool {
+	count, counted := b.backlogs[owner]
+	if !counted {
+		c.row(`SELECT COUNT(*) FROM overtime_grants WHERE player = $1 AND `+c.sql().queued, []any{owner}, &count)
+		b.backlogs[owner] = count
+	}
 	if x.Orphan {
 		count -= game.MaxPendingWrites
 	}

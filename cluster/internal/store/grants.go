@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -14,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -75,6 +73,7 @@ type grantRow struct {
 	sent, settled int64
 	position      int64 // in the backlog, or 0
 	refusal       Refusal
+	refusedEpoch  int64 // see rescue.go
 }
 
 // errRaced rolls back an attempt whose id another transaction has just taken.
@@ -88,60 +87,28 @@ func (s *Store) AddGrant(ctx context.Context, x *Sending) (added bool, refusal R
 			if x.RefundTo != "" {
 				c.queueLockExisting(x.Player, x.RefundTo)
 			}
-			var first bool
-			first, refusal = c.addGrant(x)
+			b, first := newGrantBatch(), false
+			first, refusal = b.add(c, x)
 			added = first && refusal == ""
-			c.rescue(x, refusal, first)
+			b.rescue(c, x, refusal, first)
+			b.insert(c)
 		})
 	}
 	return added && err == nil, refusal, err
 }
 
-// addGrant reports whether it has stored the grant or its refusal, which a repeat does not.
-func (c *conn) addGrant(x *Sending) (first bool, refusal Refusal) {
-	if x.Seated && !c.isGone(x.Player) {
-		c.lock(map[string]string{x.Player: ""})
-	}
-	owner := c.touch(x.Player)
+// findGrant reports whether the id of a grant is taken, and returns the answer to a repeat.
+func (c *conn) findGrant(x *Sending, owner string) (found bool, refusal Refusal) {
 	var player, digest, refused string
-	if c.row(`SELECT player, digest, `+c.sql().refusal+` FROM overtime_grants WHERE id = $1`, []any{x.ID},
+	if !c.row(`SELECT player, digest, `+c.sql().refusal+` FROM overtime_grants WHERE id = $1`, []any{x.ID},
 		&player, &digest, &refused) {
-		differs := digest != "" && digest != x.digest() && !c.isRepeat(&x.Grant)
-		if differs || player != "" && player != owner && player != x.Player {
-			return false, KeyReused
-		}
-		return false, parseRefusal(refused)
+		return false, ""
 	}
-	var known, waiting, last, end int64
-	c.row(`SELECT (SELECT COUNT(*) FROM overtime_players WHERE id = $1), COUNT(*), COALESCE(MAX(sent), 0),
-			COALESCE((`+c.queueEnd()+`), 0)
-		FROM overtime_grants WHERE player = $1 AND game = $2 AND `+c.sql().offered, []any{owner, x.Game},
-		&known, &waiting, &last, &end)
-	switch {
-	case x.Game == "" && x.Player != "":
-		refusal = NoKind
-	case known == 0 || c.isGone(x.Player) && c.isGone(owner):
-		refusal = NoPlayer
+	differs := digest != "" && digest != x.digest() && !c.isRepeat(&x.Grant)
+	if differs || player != "" && player != owner && player != x.Player {
+		return true, KeyReused
 	}
-	row := grantRow{Grant: x.Grant, digest: x.digest(), sent: max(now(), last+1, end+1)}
-	row.Player = owner
-	if waiting >= game.MaxWaitingGrants || x.Yields && (waiting >= game.MaxWaitingGifts || end > 0) {
-		row.position = row.sent
-		if refusal == "" && c.isBacklogFull(owner, x) {
-			refusal = TooMany
-		}
-	}
-	if refusal = cmp.Or(x.Refusal, refusal); refusal != "" {
-		if !x.Final {
-			return false, refusal
-		}
-		row = grantRow{Grant: Grant{ID: x.ID, Release: x.Release}, digest: row.digest, sent: now(), settled: now(),
-			refusal: refusal}
-	}
-	if !c.layout().insertGrant(c, &row) {
-		c.fail(errRaced)
-	}
-	return true, refusal
+	return true, parseRefusal(refused)
 }
 
 // isRepeat reports whether a grant repeats the stored one with its id, although their digests differ. Another version

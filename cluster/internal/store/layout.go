@@ -16,8 +16,8 @@ type layout interface {
 	noteLastWrite(c *conn, x Lease, version int64)
 	lastWrite(c *conn, x Lease) int64
 
-	// insertGrant reports false if the id is taken.
-	insertGrant(c *conn, g *grantRow) bool
+	// insertGrants reports false if an id is taken.
+	insertGrants(c *conn, list []grantRow) bool
 	// completeGrants reads what the rows of some grants lack.
 	completeGrants(c *conn, list []Grant)
 
@@ -106,12 +106,15 @@ func (schema6) lastWrite(c *conn, x Lease) (version int64) {
 	return version
 }
 
-func (schema6) insertGrant(c *conn, g *grantRow) bool {
-	data, note := SplitNote(g.Data)
-	return c.exec(`INSERT INTO overtime_grants
-		(id, player, game, kind, data, note, game_versions, digest, sent, settled, backlog, refusal_code)
-		VALUES (`+parameters(1, 12)+`) ON CONFLICT DO NOTHING`, g.ID, g.Player, g.Game, g.Kind, data, note,
-		versionsText(g.Release), g.digest, g.sent, g.settled, g.position, string(g.refusal)) == 1
+func (schema6) insertGrants(c *conn, list []grantRow) bool {
+	var rows [][]any
+	for _, g := range list {
+		data, note := SplitNote(g.Data)
+		rows = append(rows, []any{g.ID, g.Player, g.Game, g.Kind, data, note, versionsText(g.Release), g.digest,
+			g.sent, g.settled, g.position, string(g.refusal), g.refusedEpoch})
+	}
+	return c.insertNew(`INSERT INTO overtime_grants (id, player, game, kind, data, note, game_versions, digest,
+		sent, settled, backlog, refusal_code, refused_epoch)`, rows)
 }
 
 func (schema6) completeGrants(*conn, []Grant) {}

@@ -60,10 +60,10 @@ func (c *conn) writeLedger(l *Ledger, reclaim int64) (receipts []Receipt, added 
 	if len(l.Saves)+len(l.Grants) > maxSharedPlayers { // it cannot be divided to fit them
 		c.liftTimeouts(workTimeouts)
 	}
-	accounts, known := c.queueLockExisting(l.Players()...), c.queueKnown(l.Grants)
+	accounts := c.queueLockExisting(l.Players()...)
 	c.flush()
 	receipts, written := make([]Receipt, len(l.Saves)), make([]int64, len(l.Saves))
-	saves, grants := playerSteps{accounts: accounts}, playerSteps{accounts: accounts}
+	saves := playerSteps{accounts: accounts}
 	for k, x := range l.Saves {
 		saves.add(x.Player, func(c *conn) {
 			row := c.touchSave(x.Player, x.Game)
@@ -74,26 +74,44 @@ func (c *conn) writeLedger(l *Ledger, reclaim int64) (receipts []Receipt, added 
 		})
 	}
 	saves.run(c)
-	refusals := make([]Refusal, len(l.Grants))
-	for n, g := range l.Grants {
+	var paid []*Sending
+	for n := range l.Grants {
+		g := &l.Grants[n]
 		unpaid := func(k int) bool { return !receipts[k].Leased && (written[k] == 0 || !g.Payment.isIn(written[k])) }
-		if known[g.ID] || slices.ContainsFunc(g.Payers, unpaid) {
-			continue
+		if !slices.ContainsFunc(g.Payers, unpaid) {
+			paid = append(paid, &g.Sending)
 		}
-		grants.add(g.Player, func(c *conn) {
-			switch first, why := c.addGrant(&g.Sending); {
+	}
+	return receipts, c.addGrants(paid, accounts)
+}
+
+// addGrants follows queueLockExisting, and returns the number of new grants.
+func (c *conn) addGrants(list []*Sending, accounts map[string]string) (added int) {
+	b, steps := newGrantBatch(), playerSteps{accounts: accounts}
+	refusals := make([]Refusal, len(list))
+	var ids, rescueIDs []int64
+	for n, x := range list {
+		ids = append(ids, x.ID)
+		steps.add(x.Player, func(c *conn) {
+			if b.taken[x.ID] {
+				return
+			}
+			switch first, why := b.add(c, x); {
 			case first && why == "":
 				added++
 			case first:
-				refusals[n] = why
+				refusals[n], rescueIDs = why, append(rescueIDs, rescueID(x.ID))
 			}
 		})
 	}
-	grants.run(c)
+	b.lookUp(c, ids)
+	steps.run(c)
+	b.lookUp(c, rescueIDs)
 	for n, why := range refusals { // these affect other players than their steps
-		c.rescue(&l.Grants[n].Sending, why, true)
+		b.rescue(c, list[n], why, true)
 	}
-	return receipts, added
+	b.insert(c)
+	return added
 }
 
 // queueLockExisting locks the rows that some players and their owners have, in the order of lock. It finds the accounts
@@ -107,20 +125,4 @@ func (c *conn) queueLockExisting(ids ...string) (accounts map[string]string) {
 			[]any{strings.Join(ids, " ")}, []any{&id, &to}, func() { accounts[id] = to })
 	}
 	return accounts
-}
-
-// queueKnown finds the ids of the grants that have been added or refused.
-func (c *conn) queueKnown(grants []LedgerGrant) map[int64]bool {
-	known := map[int64]bool{}
-	for batch := range slices.Chunk(grants, insertBatch) {
-		var id int64
-		var ids []int64
-		for _, g := range batch {
-			ids = append(ids, g.ID)
-		}
-		args := padded(ids)
-		c.queueEach(`SELECT id FROM overtime_grants WHERE id IN (`+parameters(1, len(args))+`)`, args, []any{&id},
-			func() { known[id] = true })
-	}
-	return known
 }

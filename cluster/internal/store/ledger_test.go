@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/game"
 )
 
 // payer seats a player in a match, and returns their save with a payment.
@@ -80,4 +83,57 @@ func TestLedgersThatPayEachOtherDoNotDeadlock(t *testing.T) {
 		}
 		all.Wait()
 	})
+}
+
+// gifts returns grants from "sender" with consecutive ids.
+func gifts(first, count int, to string) (list []LedgerGrant) {
+	for k := range count {
+		g := paidBy(int64(first+k), to)
+		g.Yields, g.Gift, g.RefundTo = true, true, "sender"
+		list = append(list, g)
+	}
+	return list
+}
+
+func TestLedgerCountsItsOwnGrantsTowardsTheLimits(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		const count = game.MaxWaitingGifts + 10
+		x := &saver{T: t, s: s}
+		x.payer("sender", "a")
+		x.queue(100_000, game.MaxGrantBacklog/2-2)
+		l := &Ledger{Grants: append(gifts(1, 4, "p"), gifts(10, count, "q")...)}
+		l.Grants = append(l.Grants, l.Grants[0])
+		x.writeLedger(l, 0, 2+count)
+		x.writeLedger(l, 0, 0)
+		x.wantWaiting("sender", rescueID(3), rescueID(4))
+		offered, err := s.WaitingFor(t.Context(), []string{"q"})
+		check(t, err)
+		all, err := s.GrantsOf(t.Context(), "q")
+		if len(offered) != game.MaxWaitingGifts || len(all) != count || err != nil {
+			t.Fatalf("%d of %d are on offer, %v", len(offered), len(all), err)
+		}
+		for k := 1; k < count; k++ {
+			if all[k].ID != all[k-1].ID+1 || !all[k].Sent.After(all[k-1].Sent) {
+				t.Fatalf("%+v follows %+v", all[k], all[k-1])
+			}
+		}
+	})
+}
+
+func BenchmarkLedger(b *testing.B) {
+	databases := map[string]func(testing.TB) string{"sqlite": storetest.SQLite, "postgres": storetest.Postgres}
+	for name, address := range databases {
+		for _, count := range []int{1024, 4096, 8192} {
+			b.Run(fmt.Sprint(name, "/", count), func(b *testing.B) {
+				s := open(b, address(b))
+				check(b, s.Ping(b.Context()))
+				for first := 1; b.Loop(); first += count {
+					l := &Ledger{Grants: gifts(first, count, fmt.Sprint("p", first))}
+					if _, added, err := s.WriteLedger(b.Context(), l, 0); added != count || err != nil {
+						b.Fatal(added, err)
+					}
+				}
+			})
+		}
+	}
 }

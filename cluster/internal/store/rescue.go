@@ -31,13 +31,13 @@ func (x *Sending) rescuers(why Refusal, first bool) (players []string) {
 	return slices.DeleteFunc(players, func(id string) bool { return id == "" })
 }
 
-// rescue follows addGrant, and takes its results.
-func (c *conn) rescue(x *Sending, why Refusal, first bool) {
+// rescue follows add, and takes its results.
+func (b *grantBatch) rescue(c *conn, x *Sending, why Refusal, first bool) {
 	if !why.Rescuable() || !x.Final {
 		return
 	}
 	const fence = `UPDATE overtime_grants SET refused_epoch = $2 WHERE id = $1 AND refused_epoch <= $2`
-	if c.schema > PreviousSchema && c.exec(fence, x.ID, x.Epoch) == 0 {
+	if !first && c.schema > PreviousSchema && c.exec(fence, x.ID, x.Epoch) == 0 {
 		return
 	}
 	for _, player := range x.rescuers(why, first) {
@@ -45,7 +45,7 @@ func (c *conn) rescue(x *Sending, why Refusal, first bool) {
 		second := Sending{Grant: x.Grant, Orphan: x.Orphan, Seated: same && x.Seated, Yields: same && x.Yields,
 			Gift: same && x.Gift}
 		second.ID, second.Player, second.Game = rescueID(x.ID), player, cmp.Or(x.Game, x.MatchSave)
-		if _, refusal := c.addGrant(&second); refusal == "" {
+		if _, refusal := b.add(c, &second); refusal == "" {
 			return
 		}
 	}

@@ -43,18 +43,24 @@ func (l schema5) setDeferred(args []any, x Stored) (string, []any) {
 
 const insertApplied = `INSERT INTO overtime_applied (match_id, round, applied)`
 
-func (schema5) insertGrant(c *conn, g *grantRow) bool {
-	if c.exec(`INSERT INTO overtime_grants (id, player, game, kind, data, digest, sent, settled, refusal)
-		VALUES (`+parameters(1, 9)+`) ON CONFLICT DO NOTHING`, g.ID, g.Player, g.Game, g.Kind, g.Data, g.digest,
-		g.sent, cmp.Or(g.settled, -g.position), g.refusal.Text()) == 0 {
+func (schema5) insertGrants(c *conn, list []grantRow) bool {
+	var rows, releases [][]any
+	var keys []string
+	for _, g := range list {
+		rows = append(rows, []any{g.ID, g.Player, g.Game, g.Kind, g.Data, g.digest, g.sent,
+			cmp.Or(g.settled, -g.position), g.refusal.Text()})
+		keys = append(keys, releaseKey(g.ID))
+		for _, key := range slices.Sorted(maps.Keys(g.Release)) {
+			releases = append(releases, []any{releaseKey(g.ID), int64(key)<<32 | int64(g.Release[key]), now()})
+		}
+	}
+	const head = `INSERT INTO overtime_grants (id, player, game, kind, data, digest, sent, settled, refusal)`
+	if !c.insertNew(head, rows) {
 		return false
 	}
-	var rows [][]any
-	for _, key := range slices.Sorted(maps.Keys(g.Release)) {
-		rows = append(rows, []any{releaseKey(g.ID), int64(key)<<32 | int64(g.Release[key]), now()})
-	}
-	c.exec(`DELETE FROM overtime_applied WHERE match_id = $1`, releaseKey(g.ID)) // of an earlier use of the key
-	c.insert(insertApplied, rows, `ON CONFLICT DO NOTHING`)
+	args := padded(keys) // which may have had an earlier use
+	c.queue(`DELETE FROM overtime_applied WHERE match_id IN (`+parameters(1, len(args))+`)`, args...)
+	c.insert(insertApplied, releases, `ON CONFLICT DO NOTHING`)
 	return true
 }
 

@@ -32,6 +32,10 @@ type Call struct {
 	// Refund says that a refused grant may go to its From instead. With Handled, the game decides on that for as long
 	// as its match runs. From journal.Format8 on.
 	Refund, Handled bool
+	// Repeats identifies the refused call of a Paid grant that its match has kept for another attempt. It replaces
+	// Number, Tick and Owner in the key, so that the attempt is the same whether a tick or the end of the match makes
+	// it. Outside worlds, from journal.Format8 on.
+	Repeats string
 
 	status callStatus
 	reply  []byte          // or the text of an error
@@ -145,18 +149,6 @@ func (c *Core) sentGrant() bool {
 		}
 	}
 	return false
-}
-
-// unhandledRefusals returns the grants that the store has refused since the last Step, as during a pause. When the
-// match ends they are pending again, so that the store can rescue them.
-func (c *Core) unhandledRefusals() (list []Call) {
-	for _, call := range c.progress.Calls {
-		if call.Service == game.GrantService && call.status == callRefused && call.code != 0 {
-			call.Paid, call.stored = true, nil // a refusal with a code follows a stored payment
-			list = append(list, call)
-		}
-	}
-	return list
 }
 
 // hasPayment reports whether a save may have paid for a grant that has no answer yet.
@@ -301,7 +293,8 @@ func (c *Core) callsToRestore() []Call {
 // announceOwner makes the next record start a term of this node, in which calls get keys that no other term has. Ticks,
 // call numbers and epochs can all repeat after a restore.
 func (m *Match) announceOwner() {
-	if m.core.head.Outbox && (len(m.cfg.Game.Services) > 0 || m.cfg.World) { // any world can send grants
+	reopens := m.core.tracksRefusals() && len(m.core.unhandledRefusals()) > 0           // see reopenRefusals
+	if m.core.head.Outbox && (len(m.cfg.Game.Services) > 0 || m.cfg.World || reopens) { // any world can send grants
 		data := binary.LittleEndian.AppendUint64(nil, m.cfg.Owner)
 		_ = m.put(item{kind: itemOwner, data: data}) // the inbox is empty
 	}

@@ -21,6 +21,7 @@ func (c *Core) outboxEvent(e *journal.Event) error {
 	case journal.EventOwner:
 		r := reader{b: e.Data}
 		c.progress.owner = r.u64()
+		c.reopenRefusals()
 	case journal.EventSpooled:
 		c.progress.Events = slices.DeleteFunc(c.progress.Events, func(x Emitted) bool { return x.Tick <= e.Number })
 		c.outboxChanged = true
@@ -103,6 +104,7 @@ const (
 	samePayers  // as the last call that has any
 	ownPayers   // they follow
 	alreadyPaid // it has none, and is Paid
+	paidRepeat  // likewise, and its Repeats follows
 )
 
 // appendCallData keeps the last Payers that it has written in payers.
@@ -115,6 +117,8 @@ func (c *Core) appendCallData(b []byte, call *Call, payers *[]string) []byte {
 	b = appendBytes(appendBytes(appendBytes(b, request.plain), call.Note), reply)
 	b = append(marks.Append(request.marks.Append(b)), byte(call.code))
 	switch {
+	case call.Repeats != "":
+		return appendText(append(b, paidRepeat), call.Repeats)
 	case call.Paid:
 		return append(b, alreadyPaid)
 	case len(call.Payers) == 0:
@@ -141,6 +145,8 @@ func (c *Core) loadCallData(r *reader, call *Call, payers *[]string) {
 	case noPayers:
 	case alreadyPaid:
 		call.Paid = true
+	case paidRepeat:
+		call.Paid, call.Repeats = true, string(r.bytes())
 	case samePayers:
 		call.Payers = *payers
 	case ownPayers:

@@ -25,7 +25,7 @@ func (m *Match) finish(why Outcome, text string) {
 	}
 	m.outcome = why
 	last := m.describe()
-	last.Pending.Calls = append(m.core.unhandledRefusals(), last.Pending.Calls...)
+	last.Pending.Calls = slices.Concat(m.core.keptGrants(), m.core.unhandledRefusals(), last.Pending.Calls)
 	m.publish(last, partState)
 	m.outlet.until(math.MaxUint32) // of the tick that failed
 	refusal := RefusedOver

@@ -131,7 +131,7 @@ func TestFormat8HasAFieldForEverything(t *testing.T) {
 			rec := journal.Record{Tick: c.tick + 1, Events: []journal.Event{{Kind: journal.EventPause}}}
 			ok(t, loaded.Apply(&rec))
 			m, kept := structs.State[mint](loaded.world), len(loaded.unfinished(true))-game.MaxPendingWrites
-			for _, call := range loaded.Calls() {
+			for _, call := range append(loaded.keptGrants(), loaded.Calls()...) {
 				if call.Service == game.GrantService {
 					kept++
 				}

@@ -57,10 +57,10 @@ type progress struct {
 	storedSaves []storedSave // derived from Saves
 }
 
-// forget removes the events and calls of a tick that has failed.
+// forget removes the events and calls of a tick that has failed. The repeat of a grant is owed nevertheless.
 func (p *progress) forget(tick uint32) {
 	p.Events = slices.DeleteFunc(p.Events, func(e Emitted) bool { return e.Tick == tick })
-	p.Calls = slices.DeleteFunc(p.Calls, func(c Call) bool { return c.Tick == tick })
+	p.Calls = slices.DeleteFunc(p.Calls, func(c Call) bool { return c.Tick == tick && c.Repeats == "" })
 }
 
 // idle reports whether the outbox has no entry of any kind.

@@ -146,7 +146,7 @@ func (c *Core) handAnswers() (answers []game.Answer) {
 			pending = append(pending, call)
 		case call.Service == game.BoardService: // the game is not told
 		case !c.causes.Skips(id):
-			answers = append(answers, call.answer())
+			answers = append(answers, c.answerOf(&call))
 			c.handAnswer(&call, id)
 			if c.causes.Declined(id) != 0 {
 				c.causes.Skipped[id] = call.detail()

@@ -197,6 +197,8 @@ func (m *match) newWaiting(due, id uint32, u unhandled) timer {
 		value, at := w.value()
 		*value, w.Marks = calls.SplitMarks(*value, at)
 		w.Answer.Reply, w.ReplyMarks = journal.SplitMarks(w.Answer.Reply)
+	} else {
+		w.Attempt = ""
 	}
 	data, _ := json.Marshal(w) // plain data
 	x.Event = string(data)

@@ -131,9 +131,11 @@ func (m *match) rescueGrant(u *unhandled) bool {
 			return false
 		}
 		if u.waited {
-			m.resendGrant(g, refund, why)
+			m.resendGrant(g, refund, why, u.Attempt)
 			break
 		}
+		refused, _ := errors.AsType[calls.Error](u.err)
+		u.Attempt = refused.Attempt
 		m.setAside(u, u.err)
 		if crowded {
 			m.causes.RetryIn(m.tick.ticks(resendSeconds))
@@ -147,7 +149,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		if why == journal.RefusedNoPlayer {
 			g.From = "" // the node has stored the save that lacks the value
 		}
-		m.resendGrant(g, refund, why)
+		m.resendGrant(g, refund, why, "")
 	default:
 		return false
 	}
@@ -155,7 +157,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 }
 
 // resendGrant repeats or refunds a grant. Only the store's refusals have a code, and they follow a stored payment.
-func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal) {
+func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal, attempt string) {
 	if why == 0 || !m.deferred.Format8 || m.recorder() == nil {
 		m.sendGrant(g, refund)
 		return
@@ -165,7 +167,21 @@ func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal) {
 	m.sendGrant(g, refund)
 	if pending.CallCount() > call {
 		pending.MarkPaid(call)
+		if host, ok := pending.(calls.Refunder); ok {
+			host.MarkRepeat(attempt)
+		}
 	}
+}
+
+// KeptGrants tells package loop which grants rescueGrant would repeat if the match went on.
+func (m *match) KeptGrants() (list []calls.KeptGrant) {
+	for _, u := range m.allUnhandled() {
+		if g, ok := u.Answer.Grant(); ok && u.Attempt != "" {
+			refund := string(u.Answer.Note) == refundNote
+			list = append(list, calls.KeptGrant{Call: g.Call(), Repeats: u.Attempt, Refund: refund})
+		}
+	}
+	return list
 }
 
 // declineInvocation fails a method, or leaves a grant in the store.

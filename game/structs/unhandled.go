@@ -24,6 +24,9 @@ type unhandled struct {
 	Transfer game.Transfer `json:",omitzero"`
 	Arrival  game.Arrival  `json:",omitzero"`
 
+	// Attempt is the calls.Error.Attempt of a grant that waits to be repeated. From journal.Format8 on.
+	Attempt string `json:",omitempty"`
+
 	err    error
 	waited bool
 }
@@ -101,9 +104,18 @@ func (u *unhandled) value() (field *[]byte, at int) {
 func (u *unhandled) notice() cause.Notice {
 	n := cause.Notice{What: fmt.Sprint(u.Trigger, " ", u.Name), Data: string(u.data())}
 	if g, ok := u.Answer.Grant(); ok {
-		n.Data += " for " + g.To
+		n.Data = describeGrant(g)
 	}
 	return n
+}
+
+// describeGrant returns the value and the players of a grant, for the log.
+func describeGrant(g game.Grant) string {
+	text := string(g.Data) + " for " + g.To
+	if g.From != "" {
+		text += " from " + g.From
+	}
+	return text
 }
 
 // obstacle returns why this version cannot handle an event, or nil.
@@ -201,7 +213,7 @@ func (m *match) handleByDefault(u *unhandled) {
 		}
 	case u.Trigger == onGrantOutcome:
 		g, _ := u.Answer.Grant()
-		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", u.err, "lost", string(g.Data))
+		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", u.err, "lost", string(g.Data), "from", g.From)
 	case u.err != nil:
 		m.tick.Log("call or transfer failed", "name", u.Name, "err", u.err)
 		m.tellTravelers(u)

@@ -70,18 +70,34 @@ func (m *match) wait(x timer, n cause.Notice, why error) {
 	m.notify(n)
 }
 
-// Unfinished tells package loop which overdue events end with the round, or with the match.
+// Unfinished tells package loop which overdue events end with the round, or with the match. KeptGrants do not.
 func (m *match) Unfinished(tick uint32, now game.Time, matchEnds bool) (list []cause.Notice) {
 	for _, x := range m.release.Timers {
 		due := x.Due <= tick || x.date() != 0 && x.date() <= now
-		if due && !m.retired(x) && (matchEnds || !x.isUnhandled()) {
+		if due && !m.retired(x) && !x.isUnhandled() {
 			list = append(list, x.notice())
 		}
 	}
-	for _, r := range m.deferred.Refused {
-		if g, ok := r.call().Grant(); ok && matchEnds && r.isQueued() {
-			list = append(list, cause.Notice{What: "grant " + g.Kind, Data: string(g.Data) + " for " + g.To})
+	if !matchEnds {
+		return list
+	}
+	for _, u := range m.allUnhandled() {
+		if u.Attempt == "" {
+			list = append(list, u.notice())
 		}
+	}
+	for _, r := range m.deferred.Refused {
+		if g, ok := r.call().Grant(); ok {
+			list = append(list, cause.Notice{What: "grant " + g.Kind, Data: describeGrant(g)})
+		}
+	}
+	return list
+}
+
+// allUnhandled returns the answers, outcomes and arrivals that wait, also those that the next Step would try again.
+func (m *match) allUnhandled() (list []*unhandled) {
+	for _, x := range onlyUnhandled(slices.Concat(m.deferred.Timers, m.release.Timers)) {
+		list = append(list, x.unhandled())
 	}
 	return list
 }

@@ -37,6 +37,9 @@ func (o Outbox) Width() int { return o.progress.DB.Width() }
 
 // storeKey returns the key under which the store has the effect of a call.
 func storeKey(m *host.Match, c loop.Call) string {
+	if c.Repeats != "" {
+		return fmt.Sprintf("repeat %s %s %s", m.ID(), c.Repeats, c.Request)
+	}
 	tick := c.Tick        // a restored match may repeat a number
 	if m.Config().World { // its owner tells calls apart, and putting it back changes their ticks
 		tick = 0

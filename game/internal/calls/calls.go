@@ -23,10 +23,19 @@ type GrantQueue interface {
 	RequestBytes() int
 }
 
-// A Refunder is a host whose store can refund a grant.
+// A Refunder is a host whose store can refund or keep a grant.
 type Refunder interface {
 	// MarkRefund sets loop.Call.Refund and loop.Call.Handled for the last call.
 	MarkRefund(handled bool)
+	// MarkRepeat sets loop.Call.Repeats for the last call, which is paid.
+	MarkRepeat(attempt string)
+}
+
+// A KeptGrant is the next attempt at a refused grant. Its fields are those of loop.Call.
+type KeptGrant struct {
+	game.Call
+	Repeats string
+	Refund  bool
 }
 
 // Reasons for which a grant is refused, as the texts of the store begin.
@@ -111,6 +120,8 @@ type Error struct {
 	Text string
 	Kind error // one of the two, or nil
 	Code journal.Refusal
+
+	Attempt string // identifies a refused grant, for loop.Call.Repeats
 }
 
 func (e Error) Error() string { return e.Text }

@@ -155,15 +155,21 @@ func (s *Service) AddSpooled(ctx context.Context, timeout time.Duration, x store
 	case rescued:
 	case Refusal:
 		s.noteRefusal(x, "the spool", why)
-		if x.Orphan && store.Refusal(why).Rescuable() { // as its match would have, for support
-			data, _ := store.SplitNote(x.Data)
-			s.cfg.Log.Warn("grant failed after its match had ended", "grant", x.Kind, "from", x.From, "to", x.Player,
-				"err", why, "lost", string(data))
+		if x.Orphan && store.Refusal(why).Rescuable() {
+			s.logOf(x, "lost").Warn("grant failed after its match had ended", "err", why)
+		} else {
+			s.logOf(x, "data").Info("grant refused", "err", why)
 		}
 	default:
 		return err
 	}
 	return nil
+}
+
+// logOf returns a log with what support needs to make up for a grant. key is that of the value.
+func (s *Service) logOf(x store.Sending, key string) *slog.Logger {
+	data, _ := store.SplitNote(x.Data)
+	return s.cfg.Log.With("grant", x.Kind, "from", x.From, "to", x.Player, key, string(data))
 }
 
 func (s *Service) noteRefusal(x store.Sending, source string, why Refusal) {
@@ -180,7 +186,7 @@ func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.G
 		return database.ErrDown
 	}
 	if cfg := m.Config(); cfg.Game.Saves && !cfg.World {
-		switch err := s.db.AsCall(ctx, func() error { return s.cfg.Saves.StoreFor(ctx, m, c) }); {
+		switch err := s.cfg.Saves.StoreFor(ctx, m, c); {
 		case errors.Is(err, saves.ErrLeaseLost):
 			x.Refusal = store.StaleSave
 		case err != nil:
@@ -190,6 +196,9 @@ func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.G
 	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, database.Timeout, x) })
 	if why, ok := errors.AsType[Refusal](err); ok {
 		s.noteRefusal(x, "match "+m.ID(), why)
+		if !c.Paid || store.Refusal(why) == store.NoPlayer { // or else it was logged before, and waits again
+			s.logOf(x, "data").Info("grant refused", "match", m.ID(), "payers", c.Payers, "err", why)
+		}
 	}
 	if r, ok := errors.AsType[rescued](err); ok {
 		s.noteRefusal(x, "match "+m.ID(), r.why)

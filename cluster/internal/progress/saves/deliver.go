@@ -260,17 +260,11 @@ func (s *Service) replicate(ctx context.Context, list []*spooled) {
 	nodes = nodes[:min(len(nodes), copies)]
 	all := strings.Join(nodes, " ")
 	for _, batch := range copyBatches(s.spool.uncopied(list, all)) {
-		writes := make([]write, len(batch))
-		for i, w := range batch {
-			writes[i] = w.write
-		}
 		var took []string
 		for _, node := range nodes {
-			call, cancel := context.WithTimeout(ctx, peers.CallTime)
-			if _, err := peers.Call[peers.Nothing](call, s.cfg.Peers, node, "store_keep", writes); err == nil {
+			if s.copyTo(ctx, node, batch) == nil {
 				took = append(took, node)
 			}
-			cancel()
 		}
 		if s.spool.copied(batch, strings.Join(took, " ")); len(took) == 0 && len(nodes) > 0 {
 			return
@@ -278,7 +272,22 @@ func (s *Service) replicate(ctx context.Context, list []*spooled) {
 	}
 }
 
-// copyBatches divides writes among calls. The largest come last, since a link may refuse them every time.
+// copyTo sends one of copyBatches to a node.
+func (s *Service) copyTo(ctx context.Context, node string, batch []*spooled) error {
+	if w := batch[0]; w.Ledger != nil && w.size > copyBytes {
+		return s.copyInParts(ctx, node, w.write)
+	}
+	writes := make([]write, len(batch))
+	for i, w := range batch {
+		writes[i] = w.write
+	}
+	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
+	defer cancel()
+	_, err := peers.Call[peers.Nothing](ctx, s.cfg.Peers, node, "store_keep", writes)
+	return err
+}
+
+// copyBatches divides writes among calls. The largest come last, since they are the most likely to fail.
 func copyBatches(list []*spooled) (batches [][]*spooled) {
 	var large [][]*spooled
 	bytes := 0

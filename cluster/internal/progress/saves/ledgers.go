@@ -187,16 +187,21 @@ func (s *Service) applyLedger(ctx context.Context, timeout time.Duration, w *spo
 			return err
 		}
 	}
+	type payment struct {
+		store.Payment
+		save int
+	}
+	forfeited := map[payment]bool{} // each decision may write the ledger
 	for n := int(w.decided.Load()); n < len(l.Grants); n++ {
 		g := l.Grants[n]
 		for _, k := range g.Payers {
-			if receipts[k].Leased {
-				continue
+			p := payment{g.Payment, k}
+			if _, decided := forfeited[p]; !decided && !receipts[k].Leased {
+				if forfeited[p], err = s.decide(ctx, timeout, l.saveWrite(k), g.Payment, absent); err != nil {
+					return err
+				}
 			}
-			switch forfeited, err := s.decide(ctx, timeout, l.saveWrite(k), g.Payment, absent); {
-			case err != nil:
-				return err
-			case forfeited:
+			if forfeited[p] {
 				g.Refusal = store.StaleSave
 			}
 		}

@@ -3,6 +3,7 @@ package saves
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 	"weak"
@@ -100,9 +101,47 @@ func (s *Service) paymentIn(m *host.Match, i *loop.Info, x loop.Save) store.Paym
 	return store.Payment{}
 }
 
+// paymentTurn lets the grants of a match store their payments one at a time, since the first writes the ledger of all.
+type paymentTurn struct {
+	turn    *database.Turns         // guards the following
+	info    weak.Pointer[loop.Info] // with the next one, decided starts over
+	decided map[string]error        // results of storeFor that are final, by tick and payers
+}
+
+func (s *Service) paymentTurnOf(match string) (p *paymentTurn) {
+	s.paying.update(match, func(old *paymentTurn) *paymentTurn {
+		if p = old; p == nil {
+			p = &paymentTurn{turn: database.NewTurns(1)}
+		}
+		return p
+	})
+	return p
+}
+
 // StoreFor is StoreSaves for a grant, which needs only what its tick has changed in the saves that may have paid. After
-// ErrLeaseLost, the seats whose payments are not stored can never write their saves again.
+// ErrLeaseLost, the seats whose payments are not stored can never write their saves again. It takes one turn of
+// database.DB.AsCall for all grants of a match.
 func (s *Service) StoreFor(ctx context.Context, m *host.Match, c loop.Call) error {
+	p := s.paymentTurnOf(m.ID())
+	if p.turn.Acquire(ctx, database.MaxTimeout) != nil {
+		return database.ErrDown
+	}
+	defer p.turn.Release()
+	if i := m.Info(); p.info.Value() != i {
+		p.info, p.decided = weak.Make(i), map[string]error{}
+	}
+	key := fmt.Sprintf("%d %q", c.Tick, payersOf(c))
+	if err, ok := p.decided[key]; ok {
+		return err
+	}
+	err := s.db.AsCall(ctx, func() error { return s.storeFor(ctx, m, c) })
+	if err == nil || errors.Is(err, ErrLeaseLost) {
+		p.decided[key] = err
+	}
+	return err
+}
+
+func (s *Service) storeFor(ctx context.Context, m *host.Match, c loop.Call) error {
 	lost, payers := false, payersOf(c)
 	err := s.storeSaves(ctx, m, c.Tick, nil, func(i *loop.Info, w write) error {
 		x := w.Save

@@ -93,6 +93,8 @@ func (s *Service) isVoid(x *store.Save) bool { return x.Held && !s.hasSeat(x) }
 func (s *Service) compareSaves(ctx context.Context) {
 	s.unfreed.expire()
 	s.payers.expire()
+	s.paying.expire()
+	s.parts.expire()
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))

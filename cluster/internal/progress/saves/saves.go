@@ -55,9 +55,12 @@ type Service struct {
 	players *identity.Registry
 
 	// These lock themselves.
-	freeing   *database.Turns           // held by free
-	unfreed   notes[string, time.Time]  // by world: when free has failed
-	payers    notes[string, payerIndex] // by match
+	freeing   *database.Turns             // held by free
+	unfreed   notes[string, time.Time]    // by world: when free has failed
+	payers    notes[string, payerIndex]   // by match
+	paying    notes[string, *paymentTurn] // by match
+	copying   *database.Turns             // held by copyInParts
+	parts     notes[string, []byte]       // by node: what has come of a write that it copies in parts
 	spool     *spool
 	arrivals  arrivals
 	confirmed confirmedSaves
@@ -81,7 +84,7 @@ func Open(db *database.DB, cfg Config) (*Service, error) {
 		return nil, err
 	}
 	spool.confirmed = cfg.Confirmed
-	return &Service{cfg: cfg, db: db, spool: spool, freeing: database.NewTurns(1),
+	return &Service{cfg: cfg, db: db, spool: spool, freeing: database.NewTurns(1), copying: database.NewTurns(1),
 		arrivals: arrivals{settling: database.NewTurns(1)}}, nil
 }
 
@@ -93,6 +96,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
 		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),
 		"store_evict": peers.Handle(s.handleEvict), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
+		"store_keep_part": peers.Handle(s.handleKeepPart),
 	})
 }
 

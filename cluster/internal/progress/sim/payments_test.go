@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/cluster/link"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -57,6 +58,9 @@ func stall(style string) game.Def {
 			m.Asked = m.Guests[0].Number
 			for k := 0; crowded && k < game.MaxPendingWrites; k++ {
 				steps.SendFrom(t, "", "no such player", 0)
+			}
+			for k := 0; style == "bulky" && k < link.MaxBody/game.MaxGrantData; k++ {
+				structs.Grant[string]{Name: "letter"}.SendFrom(t, "", "no such player", strings.Repeat("x", 4000))
 			}
 			if style == "joint" {
 				m.Guests[1].Bag.Steps -= 5
@@ -194,9 +198,6 @@ func TestSimQueuedGrantStandsOrFallsWithItsPayment(t *testing.T) {
 		{"crowded unnamed", []string{"close2", "pay", "close1"}, [2]int32{95, 110}},
 	} {
 		t.Run(fmt.Sprint(c.style, c.steps), func(t *testing.T) {
-			if testing.Short() && c.steps[0] == "change2" {
-				t.Skip("each of 4,096 grants tries to write the save")
-			}
 			simtest.Seeds(t, 1, func(sim *simtest.World) {
 				if got := payWithTwoTabs(sim, c.style, c.steps); got != c.want {
 					sim.T.Errorf("the players have %v, want %v", got, c.want)
@@ -239,6 +240,20 @@ func TestSimGrantOutlivesItsMatchAndItsNode(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSimLedgerThatExceedsACallOutlivesItsNode(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := openStall(sim, 3, "bulky to gb")
+		_, v := w.Stay("ga", "stall", "north")
+		w.Stay("gb", "stall", "north")
+		w.endInOutage(v, func() { askFair(w, v, payStall, struct{}{}) })
+		w.Stay("gb", "stall", "east")
+		w.Endure(5 * time.Second)
+		if got := w.balances(); got != [2]int32{90, 110} {
+			w.T.Errorf("the players have %v", got)
+		}
+	})
 }
 
 func TestSimSpooledGrantsKeepTheirOrder(t *testing.T) {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,4 +82,43 @@ func (w *fairWorld) wantRefund() {
 	if got := w.balances()[0]; got != 100 {
 		w.T.Errorf("the sender has %d", got)
 	}
+}
+
+// No game accepts the grant until long after its match has ended.
+func TestSimKeptGrantOutlivesItsMatch(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		style := "closed"
+		w := openFair(sim, 1, false, func(c *cluster.Config) { c.Games = append(slices.Clip(c.Games), stall(style)) })
+		_, v := w.Stay("ga", "stall", "north")
+		w.Stay("gb", "stall", "north")
+		askFair(w, v, payStall, struct{}{})
+		w.Endure(3 * time.Second)
+		if w.hostOf(v).Host.Get(*v.Match.Load()).Info().Waiting != 1 {
+			w.T.Fatal("the match does not keep the grant")
+		}
+		if err := w.End(w.hostOf(v), *v.Match.Load(), "{}"); err != nil {
+			w.T.Fatal(err)
+		}
+		w.Endure(5 * time.Second)
+		data := w.ShutDown(0, w.Alive()...)
+		style = "hungry"
+		w.Boot(data[0])
+		w.Stay("gb", "stall", "east")
+		w.Endure(5 * time.Second)
+		if got := w.balances(); got != [2]int32{90, 110} {
+			w.T.Errorf("the players have %v", got)
+		}
+	})
+}
+
+func TestSimRefusalThatIsLeftToTheGameIsLogged(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := openStall(sim, 1, "handled to nobody")
+		_, v := w.Stay("ga", "stall", "north")
+		askFair(w, v, payStall, struct{}{})
+		w.Endure(2 * time.Second)
+		if !strings.Contains(sim.Log.String(), "grant=steps from=ga to=nobody data=10") {
+			w.T.Error("the log lacks the players or the value")
+		}
+	})
 }

@@ -1,0 +1,62 @@
+package loop
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
+	for _, why := range []string{calls.NoKind, calls.TooMany} {
+		inVault(t, why, func(t *testing.T, v *vaultRig) {
+			v.play("timer", "earn gift")
+			v.resolve(nil, storeRefusal(why))
+			var state []byte
+			ok(t, v.Look(func(uint32, game.Match) { state = slices.Clone(v.core.Save()) }))
+			stop(v.Match)
+			last, lost := v.Info().Pending.Calls, strings.Contains(v.log.String(), "event lost")
+			if lost == v.core.has(journal.Format8) || lost != (len(last) == 0) {
+				t.Fatalf("pending: %+v; log: %s", last, &v.log)
+			}
+			if lost {
+				return
+			}
+			c, err := Upgrade(v.core.def, v.core.head, state) // the end is undone
+			ok(t, err)
+			ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
+			ok(t, c.Load(slices.Clone(c.Save())))
+			c.progress.forget(c.tick)
+			same := func(a, b Call) bool {
+				return a.Repeats != "" && a.Repeats == b.Repeats && bytes.Equal(a.Request, b.Request) &&
+					a.Paid && b.Paid && a.Refund && b.Refund
+			}
+			if !slices.EqualFunc(last, c.progress.Calls, same) || len(c.keptGrants()) > 0 {
+				t.Errorf("the end has sent %+v, and the match %+v", last, c.progress.Calls)
+			}
+		})
+	}
+}
+
+func TestNewOwnerAsksAgainAboutAnUnhandledRefusal(t *testing.T) {
+	for format, want := range map[journal.Format]int{journal.Format7: 0, journal.Format8: 1} {
+		cfg := busyConfig(0)
+		cfg.Format, cfg.Dispatch = format, func() {}
+		m, err := newMatch(cfg, newLedger(nil))
+		ok(t, err)
+		m.step(0, true)
+		m.core.addCall(game.Grant{Kind: "gold", From: "a", To: "b"}.Call())
+		ok(t, m.core.noteAnswer(&journal.Event{Number: m.core.progress.lastCall, Data: []byte{byte(callRefused)},
+			Refusal: journal.RefusedNoPlayer}))
+		m.announceOwner()
+		m.step(0, true)
+		list := slices.DeleteFunc(m.describe().Pending.Calls, func(c Call) bool { return !c.Paid })
+		if len(list) != want {
+			t.Errorf("format %v: pending %+v", format, list)
+		}
+	}
+}

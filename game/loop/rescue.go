@@ -27,7 +27,7 @@ func (c *Core) answerOf(call *Call) game.Answer {
 	a := call.answer()
 	if err, ok := a.Err.(calls.Error); ok && call.refusedByStore() && c.tracksRefusals() {
 		err.Attempt = call.attempt()
-		a.Err = err
+		a.Err, c.mustSync, c.lastRefusal = err, true, c.tick
 	}
 	return a
 }
@@ -58,7 +58,8 @@ func (c *Core) reopenRefusals() {
 	}
 }
 
-// keptGrants returns the last attempts at the grants that the game keeps. They have no tick, and so wait for no sync.
+// keptGrants returns the last attempts at the grants that the game keeps. They wait for the sync of their refusals,
+// or a power loss could bring back the refused calls besides them.
 func (c *Core) keptGrants() (list []Call) {
 	w, ok := c.world.(interface{ KeptGrants() []calls.KeptGrant })
 	if !ok {
@@ -71,7 +72,7 @@ func (c *Core) keptGrants() (list []Call) {
 	for k, g := range w.KeptGrants() {
 		if !pending[g.Repeats] {
 			list = append(list, Call{Call: g.Call, Number: c.progress.lastCall + uint32(k) + 1,
-				Paid: true, Refund: g.Refund, Repeats: g.Repeats})
+				Tick: min(c.lastRefusal, c.tick), Paid: true, Refund: g.Refund, Repeats: g.Repeats})
 		}
 	}
 	return list

@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
@@ -26,7 +27,17 @@ func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
 			if lost {
 				return
 			}
-			c, err := Upgrade(v.core.def, v.core.head, state) // the end is undone
+			if last[0].Tick == 0 {
+				t.Error("the attempt does not wait for the sync of its refusal")
+			}
+			def := v.core.def
+			if why == calls.TooMany {
+				rules := vaultRules()
+				rules.Handlers = append(rules.Handlers, structs.GrantOutcome(refundedGold,
+					func(*vault, *structs.Tick, string, int32, error) { t.Error("a new handler could refund it") }))
+				def = rules.Game().WithDefaults()
+			}
+			c, err := Upgrade(def, v.core.head, state) // the end is undone
 			ok(t, err)
 			ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 			ok(t, c.Load(slices.Clone(c.Save())))

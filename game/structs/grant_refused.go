@@ -25,12 +25,17 @@ func (t *Tick) Grant(g game.Grant) error {
 	return t.Tick.Grant(g)
 }
 
-// sendGrant makes the call of a grant, or queues it while too many are pending.
-func (m *match) sendGrant(g game.Grant, refund bool) {
+func (m *match) grantCall(g game.Grant, refund bool) game.Call {
 	c := g.Call()
 	if refund && m.amended() {
 		c.Note = []byte(refundNote)
 	}
+	return c
+}
+
+// sendGrant makes the call of a grant, or queues it while too many are pending.
+func (m *match) sendGrant(g game.Grant, refund bool) {
+	c := m.grantCall(g, refund)
 	err := m.tick.Tick.Call(c)
 	if err == nil {
 		m.markRefund(c)
@@ -164,7 +169,13 @@ func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal, atte
 	}
 	pending := m.recorder().Calls
 	call := pending.CallCount()
-	m.sendGrant(g, refund)
+	if host, ok := pending.(calls.GrantQueue); ok && attempt != "" { // the list in which it has waited is bounded
+		c := m.grantCall(g, refund)
+		host.QueueGrant(c)
+		m.markRefund(c)
+	} else {
+		m.sendGrant(g, refund)
+	}
 	if pending.CallCount() > call {
 		pending.MarkPaid(call)
 		if host, ok := pending.(calls.Refunder); ok {

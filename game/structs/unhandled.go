@@ -222,6 +222,9 @@ func (m *match) handleByDefault(u *unhandled) {
 
 // resume handles an event that has waited.
 func (m *match) resume(u *unhandled) {
+	if u.Attempt != "" && m.rescueGrant(u) { // even with a new handler: the store may have rescued it already
+		return
+	}
 	left := func(player uint32) bool { return !m.seated(player) }
 	if slices.ContainsFunc(u.Arrival.Players, left) || u.err != nil && slices.ContainsFunc(u.Transfer.Players, left) {
 		n := u.notice()

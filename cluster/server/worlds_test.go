@@ -22,7 +22,10 @@ type field struct {
 var sow = structs.Method[int32, int32]{Name: "sow"}
 
 var fieldGame = structs.Rules[field]{
-	Def: game.Def{Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil }},
+	Def: game.Def{
+		Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil },
+		Hz: 5, // with the race detector, a busy machine has no room for two such worlds at the default rate
+	},
 	Start: func(m *field, _ game.Setup) error {
 		m.Soil = make([]byte, 300<<10)
 		_, err := rand.NewChaCha8([32]byte{}).Read(m.Soil)
@@ -45,7 +48,10 @@ func TestWorldsCommand(t *testing.T) {
 	defer node.Stop(context.Background())
 	wantSown := func(name string, more, want int32) {
 		t.Helper()
-		id, _ := node.Create(t.Context(), cluster.Match{Name: name})
+		id, err := node.Create(t.Context(), cluster.Match{Name: name})
+		if err != nil {
+			t.Fatal(err)
+		}
 		if got, err := cluster.Invoke(t.Context(), node, id, sow, more); got != want {
 			t.Fatalf("%s has %d, want %d: %v", name, got, want, err)
 		}

@@ -31,10 +31,13 @@ type Match struct {
 	Seconds  int32     `show:"all"` // that are left
 	Settings Settings  `show:"all"`
 
+	Leavers  []Player     // the latest, who continue where they stopped if they join again
 	Played   int          // ticks
 	Checksum uint32       // of the level
 	level    *level.Level `save:"-"`
 }
+
+const maxLeavers = 100
 
 // Player is a line of the scoreboard.
 type Player struct {
@@ -42,7 +45,10 @@ type Player struct {
 	Name          string `show:"all"`
 	Team          uint32 `show:"all"`
 	Kills, Deaths int32  `show:"all"`
-	Wait          int32  // ticks until the next spawn
+
+	ID             string // stays the same when they leave and join again, unlike Number
+	Wait           int32  // ticks until the next spawn
+	Wounds, Thrown int32  // the health and grenades that the next spawn lacks, because they have left alive
 }
 
 // Settings say when a round ends.
@@ -117,10 +123,23 @@ func (m *Match) join(t *structs.Tick, p game.Player) {
 		}
 		t.SetTeam(p.Number, p.Team)
 	}
-	m.Players = append(m.Players, Player{Number: p.Number, Name: p.Name, Team: p.Team})
+	var player Player
+	if i := slices.IndexFunc(m.Leavers, func(l Player) bool { return l.ID == p.ID }); i >= 0 {
+		player = m.Leavers[i]
+		m.Leavers = slices.Delete(m.Leavers, i, i+1)
+	}
+	player.Number, player.ID, player.Name, player.Team = p.Number, p.ID, p.Name, p.Team
+	m.Players = append(m.Players, player)
 }
 
-func (m *Match) leave(_ *structs.Tick, number uint32) {
+// leave remembers the player, so that joining again is no way to heal, to rearm, or to reach a spawn sooner.
+func (m *Match) leave(t *structs.Tick, number uint32) {
+	if p := m.player(number); p != nil && p.ID != "" {
+		if s := m.soldier(number); s != nil && m.Begun {
+			p.Wait, p.Wounds, p.Thrown = ticks(t, respawnSeconds), maxHealth-s.Health, grenadesPerLife-s.Grenades
+		}
+		m.Leavers = append(m.Leavers[max(0, len(m.Leavers)+1-maxLeavers):], *p)
+	}
 	m.Players = slices.DeleteFunc(m.Players, func(p Player) bool { return p.Number == number })
 	m.Soldiers = slices.DeleteFunc(m.Soldiers, func(s Soldier) bool { return s.Number == number })
 }
@@ -170,9 +189,10 @@ func (m *Match) spawn(t *structs.Tick, p *Player) {
 		}
 	}
 	m.Soldiers = append(m.Soldiers, Soldier{
-		Number: p.Number, Team: p.Team, Position: best.Position.Up(0.1), Yaw: best.Yaw, Health: maxHealth,
-		Grenades: grenadesPerLife, Born: t.N, Facing: best.Yaw,
+		Number: p.Number, Team: p.Team, Position: best.Position.Up(0.1), Yaw: best.Yaw, Born: t.N, Facing: best.Yaw,
+		Health: maxHealth - p.Wounds, Grenades: grenadesPerLife - p.Thrown,
 	})
+	p.Wounds, p.Thrown = 0, 0
 }
 
 // referee begins and ends the round.

@@ -38,8 +38,8 @@ func duel(t *testing.T, more ...collision.Triangle) (*gametest.Sim, *Match) {
 	floor := collision.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60})
 	wall := collision.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
 	sim, m := play(t, appendSolids([]byte(file), 5, slices.Concat(floor, wall, more)))
-	sim.Join(game.Player{})
-	sim.Join(game.Player{})
+	sim.Join(game.Player{ID: "red"})
+	sim.Join(game.Player{ID: "blue"})
 	sim.Run(20)
 	return sim, m
 }
@@ -64,6 +64,59 @@ func TestShotsOfOneTickKillBothAndBothReturn(t *testing.T) {
 	}
 	if sim.Run(respawnSeconds * sim.Setup.Hz); len(m.Soldiers) != 2 {
 		t.Errorf("%d have spawned again", len(m.Soldiers))
+	}
+}
+
+// rejoin has a player leave and join again, and returns their new number.
+func rejoin(sim *gametest.Sim, number uint32, id string) uint32 {
+	sim.Leave(number)
+	sim.Run(1)
+	number = sim.Join(game.Player{ID: id})
+	sim.Run(1)
+	return number
+}
+
+func TestJoiningAgainDoesNotShortenDeath(t *testing.T) {
+	sim, m := duel(t)
+	sim.Input(1, structs.Sample(Input{Weapon: railgun, Fire: true}))
+	sim.Run(1)
+	sim.Input(1, structs.Sample(Input{}))
+	number := rejoin(sim, 2, "blue")
+	if sim.Run(respawnSeconds*sim.Setup.Hz - 5); m.soldier(number) != nil || m.player(number).Deaths != 1 {
+		t.Fatalf("the player is %+v, and their soldier %+v", m.player(number), m.soldier(number))
+	}
+	if sim.Run(5); m.soldier(number) == nil || m.soldier(number).Health != maxHealth {
+		t.Errorf("after the wait, the soldier is %+v", m.soldier(number))
+	}
+}
+
+func TestJoiningAgainNeitherHealsNorRearms(t *testing.T) {
+	sim, m := duel(t)
+	m.soldier(2).Health, m.soldier(2).Grenades = 30, 0
+	number := rejoin(sim, rejoin(sim, 2, "blue"), "blue")
+	if sim.Run(respawnSeconds*sim.Setup.Hz - 5); m.soldier(number) != nil {
+		t.Fatal("leaving is a quicker way to the spawn than dying")
+	}
+	sim.Run(5)
+	s := m.soldier(number)
+	if s == nil || s.Health != 30 || s.Grenades != 0 {
+		t.Fatalf("the soldier is %+v", s)
+	}
+	s.Position.Y = -1000
+	sim.Run(respawnSeconds*sim.Setup.Hz + 1)
+	if s := m.soldier(number); s == nil || s.Health != maxHealth || s.Grenades != grenadesPerLife {
+		t.Errorf("in the next life, the soldier is %+v", s)
+	}
+}
+
+func TestOnlyTheLatestLeaversAreRemembered(t *testing.T) {
+	sim, m := duel(t)
+	number := uint32(2)
+	for i := range 2 * maxLeavers {
+		number = rejoin(sim, number, fmt.Sprint(i))
+	}
+	if len(m.Leavers) != maxLeavers || m.Leavers[maxLeavers-1].ID != fmt.Sprint(2*maxLeavers-2) {
+		t.Errorf("the leavers are %v", m.Leavers)
 	}
 }
 

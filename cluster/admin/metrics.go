@@ -83,6 +83,7 @@ var (
 	mMerged   = counter("inputs_merged_total",
 		"Accepted input samples that were merged with another sample of the same tick.", "game")
 	mEarly    = counter("inputs_early_total", "Input samples applied at an earlier tick than requested.", "game")
+	mScreens  = counter("inputs_corrected_total", "Input samples whose claimed screen was corrected.", "game")
 	mRefusedI = counter("inputs_refused_total", "Input samples and other player items that were dropped.",
 		"game", "reason")
 	mCommands = counter("commands_total", "Commands applied.", "game")
@@ -184,6 +185,7 @@ func (p putter) game(game string, s *loop.Stats) {
 	p.count(mAppliedI, &s.Applied, game)
 	p.count(mMerged, &s.Merged, game)
 	p.count(mEarly, &s.Early, game)
+	p.count(mScreens, &s.Corrected, game)
 	p.count(mRefusedI, &s.Late, game, "late")
 	p.count(mRefusedI, &s.Duplicate, game, "duplicate")
 	p.count(mRefusedI, &s.Flood, game, "flood")

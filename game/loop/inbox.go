@@ -65,6 +65,9 @@ const (
 	itemGrant  // attach has the lease; data is the id and the grant
 	itemKnock  // attach says who; number is the hold in ticks
 	itemForget // like itemRemove
+	itemTrip   // number is in microseconds
+	itemStall  // likewise
+	itemOverLimit
 )
 
 // item is one thing that somebody left for a match.

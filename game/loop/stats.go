@@ -23,6 +23,7 @@ type Stats struct {
 	Merged     atomic.Uint64 // samples merged into another of the same tick
 	Late       atomic.Uint64 // samples refused: older than 250 ms
 	Early      atomic.Uint64 // samples accepted for an earlier tick than they asked for
+	Corrected  atomic.Uint64 // samples whose claimed screen was far from the one that the game was given
 	Duplicate  atomic.Uint64 // samples ignored: seen before
 	Flood      atomic.Uint64 // samples refused: the player's buffer was full
 	Sequence   atomic.Uint64 // links closed: sequence number out of bounds

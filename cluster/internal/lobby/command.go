@@ -26,6 +26,9 @@ type Command struct {
 
 	Marks  []Mark   `json:"marks,omitempty"`  // may come with Expire
 	Forget []string `json:"forget,omitempty"` // the marks of players, by PlayerKey
+
+	Delete *Deletion `json:"delete,omitempty"` // comes with Forget, which is all that a node of v0.6.0 applies
+	Waits  []Waits   `json:"waits,omitempty"`
 }
 
 // Encode returns what State.Apply takes.
@@ -97,4 +100,6 @@ type Merge struct {
 	Keys         []Key         `json:"keys,omitempty"`
 	Reservations []Reservation `json:"reservations,omitempty"`
 	Marks        []Mark        `json:"marks,omitempty"`
+	Tombstones   []Tombstone   `json:"tombstones,omitempty"`
+	Waits        []Waits       `json:"waits,omitempty"`
 }

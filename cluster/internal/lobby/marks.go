@@ -49,8 +49,17 @@ func (s *State) Marks(player string) []Mark {
 	return s.marksOf(PlayerKey(player))
 }
 
-// Marked returns how many players have marks.
-func (s *State) Marked() int { return len(s.marks.byID) }
+// Marked returns how many players have marks, a tombstone, or a wait from before their deletion.
+func (s *State) Marked() int { return len(s.marks.byID) + len(s.tombstones.byID) + len(s.waits.byID) }
+
+// IsMarked reports whether a player is among those.
+func (s *State) IsMarked(player string) bool {
+	if s.Marked() == 0 {
+		return false
+	}
+	key := PlayerKey(player)
+	return cmp.Or(s.marks.byID[key], s.tombstones.byID[key], s.waits.byID[key]) != nil
+}
 
 func (s *State) marksOf(key string) (list []Mark) {
 	if e := s.marks.byID[key]; e != nil {
@@ -91,26 +100,39 @@ type Standing struct {
 // all ids of each member, and waits is the queue's leaver_wait.
 func (s *State) Standing(t *Ticket, players [][]string, waits []time.Duration) (out Standing, used []Mark) {
 	for _, ids := range players {
-		offences, latest := 0, int64(0)
+		var marks []Mark
+		var end int64
 		for _, id := range ids {
-			for _, k := range s.Marks(id) {
-				switch age := time.Duration(t.Since - k.At); {
-				case k.Queue != t.Queue:
-				case k.Kind == Offence && age < keepOffence:
-					offences, latest = offences+1, max(latest, k.At)
-				case k.Kind == KeptPlace && k.UsedBy == t.Since:
-					out.Credit = max(out.Credit, k.Waited)
-				case k.Kind == KeptPlace && k.UsedBy == 0 && age < keepPlace:
-					k.UsedBy = t.Since
-					out.Credit, used = max(out.Credit, k.Waited), append(used, k)
-				}
+			marks, end = append(marks, s.Marks(id)...), max(end, s.deletedWaitEnd(t.Since, id, t.Queue, waits))
+		}
+		for _, k := range marks {
+			switch {
+			case k.Queue != t.Queue || k.Kind != KeptPlace:
+			case k.UsedBy == t.Since:
+				out.Credit = max(out.Credit, k.Waited)
+			case k.UsedBy == 0 && t.Since-k.At < int64(keepPlace):
+				k.UsedBy = t.Since
+				out.Credit, used = max(out.Credit, k.Waited), append(used, k)
 			}
 		}
-		if n := min(offences, len(waits)); n > 0 && waits[n-1] > 0 {
-			out.Delay = max(out.Delay, time.Duration(latest-t.Since)+waits[n-1])
-		}
+		out.Delay = max(out.Delay, time.Duration(max(end, waitEnd(t.Since, marks, t.Queue, waits))-t.Since))
 	}
 	return out, used
+}
+
+// waitEnd returns when the wait ends that follows from a player's marks at a time, or 0. waits is the queue's
+// leaver_wait.
+func waitEnd(now int64, marks []Mark, queue string, waits []time.Duration) int64 {
+	offences, latest := 0, int64(0)
+	for _, k := range marks {
+		if k.Queue == queue && k.Kind == Offence && now-k.At < int64(keepOffence) {
+			offences, latest = offences+1, max(latest, k.At)
+		}
+	}
+	if n := min(offences, len(waits)); n > 0 && waits[n-1] > 0 {
+		return latest + int64(waits[n-1])
+	}
+	return 0
 }
 
 // Unreviewed returns the tickets that need a call of SetStanding because they or their rules are new, each once.

@@ -136,6 +136,9 @@ func (m *Matcher) fail(now time.Time, p *Proposal, t *Ticket, players []string, 
 	if q.problem != "" { // they may have accepted several times in vain
 		return
 	}
+	if !p.keepsWaiting(t) {
+		return
+	}
 	players = slices.DeleteFunc(slices.Clone(players), func(id string) bool { return !p.asked[id] })
 	if len(p.Rules.LeaverWait) > 0 {
 		for _, id := range players {
@@ -150,6 +153,14 @@ func (m *Matcher) fail(now time.Time, p *Proposal, t *Ticket, players []string, 
 		}
 		m.turnout.count(now, &arrival{ticket: blamed, source: source}, 1)
 	}
+}
+
+// keepsWaiting reports whether a proposal's match has a person who is not in the party of a ticket. A running match
+// has: one that its people have left asks for no players.
+func (p *Proposal) keepsWaiting(t *Ticket) bool {
+	return p.Match != "" || slices.ContainsFunc(p.Held, func(other *Ticket) bool {
+		return other.ID != t.ID && slices.ContainsFunc(other.Members, func(m Member) bool { return !m.Bot })
+	})
 }
 
 // Settle ends the checks that are overdue or pointless. It returns a command for each overdue one, and the tickets

@@ -26,6 +26,54 @@ func newCheck(t *testing.T) *lab {
 	return l
 }
 
+func TestRefusingAMatchWithoutStrangersIsNoOffence(t *testing.T) {
+	bot := add("bot", 4, "bot")
+	bot.Add.Members[0].Bot = true
+	for name, c := range map[string]struct {
+		tickets  []Command
+		backfill bool
+		offence  bool
+	}{
+		"alone":           {tickets: []Command{add("own", 4, "ann")}},
+		"party":           {tickets: []Command{add("own", 4, "ann", "bob")}},
+		"a backend's bot": {tickets: []Command{add("own", 4, "ann"), bot}},
+		"stranger":        {tickets: []Command{add("own", 4, "ann"), add("cy", 4, "cy")}, offence: true},
+		"replacement":     {tickets: []Command{add("own", 4, "ann")}, backfill: true, offence: true},
+	} {
+		for _, declines := range []bool{true, false} {
+			l, rules := newLab(t), matchmaker.DefaultRules()
+			m := l.matcher
+			rules.ReadyCheck, rules.BotsAfter, rules.LeaverWait = time.Second, time.Second, []time.Duration{time.Minute}
+			m.SetRules(l.clock, matchmaker.Rules{Queues: map[string]matchmaker.QueueRules{"q": rules}})
+			for _, cmd := range c.tickets {
+				for i, x := range cmd.Add.Members {
+					cmd.Add.Members[i].CanAccept = !x.Bot
+				}
+				l.want(cmd, nil)
+			}
+			if c.backfill {
+				b := matchmaker.Backfill{Match: "running", Game: "tag", Layout: []int{4}, Open: []int{1}}
+				m.Fill(l.clock, Fill{Queue: "q", Matches: []matchmaker.Backfill{b}})
+			}
+			l.clock = l.clock.Add(rules.BotsAfter)
+			p := l.cycle()[0]
+			m.Ask(l.clock, &p)
+			var ends []Command
+			if declines {
+				ends = append(ends, *m.Decline(l.clock, id("own"), []string{"ann"}))
+			}
+			for i := 0; ends == nil && i < 100; i++ {
+				l.clock = l.clock.Add(CycleEvery)
+				ends, _ = m.Settle(l.clock)
+			}
+			l.want(ends[0], nil)
+			if offence := l.Marks("ann") != nil; offence != c.offence || l.state("own") != matchmaker.Expired {
+				t.Errorf("%s, declines: %t: offence: %t; the ticket is %v", name, declines, offence, l.state("own"))
+			}
+		}
+	}
+}
+
 func TestFullClusterNeitherNagsNorBlames(t *testing.T) {
 	l := newCheck(t)
 	m, began := l.matcher, l.clock

@@ -14,7 +14,7 @@ type snapshot struct {
 	Rules    []byte
 	Waiting  []*Ticket
 
-	Finished, Keys, PendingKeys, Reservations, Requests, Marks []*entry
+	Finished, Keys, PendingKeys, Reservations, Requests, Marks, Tombstones, Waits []*entry
 }
 
 // Snapshot encodes the state. Equal states give equal bytes within a process.
@@ -23,7 +23,8 @@ func (s *State) Snapshot() []byte {
 		Now: s.now, Seq: s.seq, Waiting: s.Waiting(), Finished: slices.Collect(s.finished.all()),
 		Keys: slices.Collect(s.keys.all()), PendingKeys: slices.Collect(s.pendingKeys.all()),
 		Reservations: slices.Collect(s.reservations.all()), Requests: slices.Collect(s.requests.all()),
-		Marks: slices.Collect(s.marks.all()),
+		Marks: slices.Collect(s.marks.all()), Tombstones: slices.Collect(s.tombstones.all()),
+		Waits: slices.Collect(s.waits.all()),
 	}
 	if s.rules != nil {
 		x.HasRules, x.Rules = true, s.rules.File
@@ -48,7 +49,7 @@ func (s *State) Restore(b []byte) error {
 	}
 	for t, entries := range map[*table][]*entry{
 		&s.finished: x.Finished, &s.keys: x.Keys, &s.pendingKeys: x.PendingKeys, &s.reservations: x.Reservations,
-		&s.requests: x.Requests, &s.marks: x.Marks,
+		&s.requests: x.Requests, &s.marks: x.Marks, &s.tombstones: x.Tombstones, &s.waits: x.Waits,
 	} {
 		for _, e := range entries {
 			t.put(e)
@@ -89,6 +90,21 @@ func (s *State) Export() (commands [][]byte) {
 	}
 	for list := range slices.Chunk(marks, perMerge) {
 		commands = append(commands, (&Command{Merge: &Merge{Marks: list}}).Encode())
+	}
+	var tombstones []Tombstone
+	for e := range s.tombstones.all() {
+		t, _ := s.tombstone(e.ID)
+		tombstones = append(tombstones, t)
+	}
+	for list := range slices.Chunk(tombstones, perMerge/maxMarks) {
+		commands = append(commands, (&Command{Merge: &Merge{Tombstones: list}}).Encode())
+	}
+	var waits []Waits
+	for e := range s.waits.all() {
+		waits = append(waits, Waits{e.ID, s.waitsOf(e.ID)})
+	}
+	for list := range slices.Chunk(waits, perMerge) {
+		commands = append(commands, (&Command{Merge: &Merge{Waits: list}}).Encode())
 	}
 	var keys []Key
 	for e := range s.keys.all() {

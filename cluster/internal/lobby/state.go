@@ -52,6 +52,8 @@ type State struct {
 	reservations table // by game and player
 	requests     table // see Command.Request
 	marks        table // by PlayerKey; Data is a list of Mark as JSON
+	tombstones   table // by PlayerKey; Data is the Tombstone as JSON
+	waits        table // by PlayerKey; Data is Waits.Until as JSON
 }
 
 // Apply executes an encoded Command. The result is an error if a command about tickets was refused: ErrKeyReused,
@@ -85,9 +87,16 @@ func (s *State) Apply(command []byte) any {
 		s.sweep(c.Sweep)
 	case c.Merge != nil:
 		s.merge(c.Merge)
+	case c.Delete != nil:
+		s.delete(c.Delete)
 	}
 	for _, k := range c.Marks {
-		s.mark(k)
+		if c.Expire != nil || !s.markDeleted(k) { // with Expire, it is from the ready check of a ticket that still waits
+			s.mark(k)
+		}
+	}
+	for _, w := range c.Waits {
+		s.reduce(w)
 	}
 	for _, key := range c.Forget {
 		delete(s.marks.byID, key)
@@ -251,6 +260,9 @@ func (s *State) sweep(w *Sweep) {
 		}
 	}
 	s.marks.expire(s.now - int64(keepOffence))
+	for _, key := range s.endedWaits(s.now) {
+		s.putWaits(Waits{Player: key})
+	}
 	s.keys.expire(s.now - int64(KeepKey))
 	s.pendingKeys.expire(s.now - int64(keepPending))
 	s.requests.expire(s.now - int64(keepPending))
@@ -271,7 +283,7 @@ func (s *State) Overdue(now int64) (due bool, matches []string) {
 	}
 	return s.finished.due(before) || s.keys.due(now-int64(KeepKey)) || s.pendingKeys.due(now-int64(keepPending)) ||
 		s.requests.due(now-int64(keepPending)) || s.reservations.due(now-int64(ReserveFor)) ||
-		s.marks.due(now-int64(keepOffence)), slices.Compact(matches)
+		s.marks.due(now-int64(keepOffence)) || s.endedWaits(now) != nil, slices.Compact(matches)
 }
 
 func (s *State) merge(m *Merge) {
@@ -295,6 +307,14 @@ func (s *State) merge(m *Merge) {
 	}
 	for _, k := range m.Marks {
 		s.mark(k)
+	}
+	for _, t := range m.Tombstones {
+		have, _ := s.tombstone(t.Player)
+		t.add(have.Offences...)
+		s.putTombstone(t)
+	}
+	for _, w := range m.Waits {
+		s.putWaits(w)
 	}
 	for _, r := range m.Reservations {
 		if have := s.reservations.byID[r.Game+" "+r.Player]; have == nil || have.At < r.At {

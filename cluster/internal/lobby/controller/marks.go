@@ -18,9 +18,9 @@ func (t *term) withState(f func(*lobby.Matcher, *lobby.State)) {
 	})
 }
 
-// marked reports whether a player has marks under this id.
+// marked reports whether a player has marks under this id, or a wait from before their deletion.
 func (t *term) marked(player string) bool {
-	return locked(t.c, func(s *lobby.State) bool { return s.Marks(player) != nil })
+	return locked(t.c, func(s *lobby.State) bool { return s.IsMarked(player) })
 }
 
 // takeReports learns from a node what has become of the players of its matches. It returns once that is committed.
@@ -49,7 +49,7 @@ func (t *term) takeReports(_ context.Context, reports []lobby.Report) (out peers
 			}
 		}
 	}
-	t.review(again)
+	t.review(append(again, locked(t.c, func(s *lobby.State) []*lobby.Ticket { return s.WaitingAgain(marks) })...))
 	return out, nil
 }
 

@@ -186,28 +186,6 @@ func (t *term) cancel(_ context.Context, in cancelRequest) (out peers.Nothing, _
 	return out, err
 }
 
-// Withdraw is for players who are deleted. It forgets their marks, and cancels the tickets that they have made.
-func (c *Controller) Withdraw(ctx context.Context, players []string) error {
-	_, err := ask[peers.Nothing](ctx, c, "lobby_withdraw", players)
-	return err
-}
-
-func (t *term) withdraw(_ context.Context, players []string) (out peers.Nothing, _ error) {
-	for _, id := range players {
-		if t.marked(id) {
-			if _, err := t.commit(lobby.Command{Forget: []string{lobby.PlayerKey(id)}}); err != nil {
-				return out, err
-			}
-		}
-		if x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.WaitingIn(id) }); x != nil && x.Polled {
-			if _, err := t.commit(lobby.Command{Cancel: x.ID}); err != nil {
-				return out, err
-			}
-		}
-	}
-	return out, nil
-}
-
 // Ticket is a ticket as callers see it. Its State may also be matchmaker.Proposed.
 type Ticket struct {
 	lobby.Ticket

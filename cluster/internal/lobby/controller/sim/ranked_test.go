@@ -117,7 +117,7 @@ func TestSimLeaversWait(t *testing.T) {
 		time.Sleep(15 * time.Second)
 
 		_, hangUp := duel(again, cy)
-		dee := v.person("dee").queue(plain)
+		v.person("dee").queue(plain)
 		hangUp()
 		again = ann.queue(plain)
 		again.waitsFor("in_match")
@@ -134,8 +134,32 @@ func TestSimLeaversWait(t *testing.T) {
 		if err := v.front.Lobby.Withdraw(v.ctx, []string{"gann", "account"}); err != nil { // as a deletion does
 			v.T.Fatal(err)
 		}
-		if v.person("account").queue(plain).place().Match != dee.place().Match {
-			v.Fail("they are in different matches")
+		v.front.Identities.Cut(v.ctx, []string{"account"})
+		again = v.person("account").queue(plain)
+		if s := again.waitsFor("leaver_wait"); *s.Estimate < 240 || *s.Estimate > 300 {
+			v.Fail("after the deletion: %s", s.Text)
+		}
+	})
+}
+
+func TestSimDeletionInAMatchKeepsTheWait(t *testing.T) {
+	onOneAndThree(t, `"size":2,"backfill":false,"leaver_wait":["10m"]`, func(v *venue) {
+		ann, bob := v.person("gann"), v.person("bob")
+		mine, theirs := ann.queue(plain), bob.queue(plain)
+		bob.play(theirs.place())
+		leave, _ := ann.play(mine.place())
+		v.front.Identities.Link(v.ctx, "gann", "account", true)
+		time.Sleep(40 * time.Second)
+		if err := v.front.Lobby.Withdraw(v.ctx, []string{"account", "gann"}); err != nil {
+			v.T.Fatal(err)
+		}
+		v.front.Identities.Cut(v.ctx, []string{"account"})
+		again := v.person("account").queue(plain)
+		again.waitsFor("players")
+		leave()
+		time.Sleep(6 * time.Minute)
+		if s := again.waitsFor("leaver_wait"); *s.Estimate < 200 || *s.Estimate > 245 {
+			v.Fail("the wait: %s", s.Text)
 		}
 	})
 }

@@ -164,6 +164,33 @@ func TestSimDeletionInAMatchKeepsTheWait(t *testing.T) {
 	})
 }
 
+func TestSimDeletionThatMissesTheLobbyKeepsTheWait(t *testing.T) {
+	onOneAndThree(t, `"size":2,"backfill":false,"leaver_wait":["10m"]`, func(v *venue) {
+		leader := lobbyOwner(v.World)
+		if leader == v.front { // it always reaches itself
+			return
+		}
+		ann, bob := v.person("gann"), v.person("bob")
+		mine, theirs := ann.queue(plain), bob.queue(plain)
+		bob.play(theirs.place())
+		leave, _ := ann.play(mine.place())
+		time.Sleep(40 * time.Second)
+		leave()
+		v.front.Identities.Link(v.ctx, "gann", "account", true)
+		time.Sleep(5 * time.Second)
+
+		v.LoseHost(leader)
+		ctx, cancel := context.WithTimeout(v.ctx, 100*time.Millisecond)
+		defer cancel()
+		if v.front.Lobby.Withdraw(ctx, []string{"account", "gann"}) == nil {
+			v.Fail("the lobby has answered")
+		}
+		v.front.Identities.Cut(v.ctx, []string{"account"})
+		time.Sleep(15 * time.Second)
+		v.person("account").queue(plain).waitsFor("leaver_wait")
+	})
+}
+
 func TestSimNoShowCostsTheOthersNothing(t *testing.T) {
 	for name, more := range map[string]string{"default": "", "leaver_wait": `,"leaver_wait":["5m"]`} {
 		t.Run(name, func(t *testing.T) {

@@ -124,8 +124,13 @@ func (q *Queue) forget(b *backfill) {
 }
 
 func (b Backfill) check() error {
-	if !validID(b.Match) || b.Game != "" && !validID(b.Game) || b.Region != "" && !validID(b.Region) {
-		return wrong("match", "match, game and region must be at most %d printable ASCII characters", maxText)
+	switch {
+	case !validID(b.Match):
+		return wrong("match", "%s", idFault(b.Match))
+	case b.Game != "" && !validID(b.Game):
+		return wrong("game", "%s", idFault(b.Game))
+	case b.Region != "" && !validID(b.Region):
+		return wrong("region", "%s", idFault(b.Region))
 	}
 	if len(b.Layout) == 0 || len(b.Open) != len(b.Layout) {
 		return wrong("open", "must list the free seats of every team in layout")

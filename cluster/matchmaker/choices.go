@@ -16,7 +16,7 @@ const (
 
 func checkChoices(choices map[string][]string) error {
 	names := slices.Sorted(maps.Keys(choices))
-	if err := checkNames("choices", names, maxChoices); err != nil {
+	if err := checkNames("choices", names, maxChoices, idFault); err != nil {
 		return err
 	}
 	combinations := 1
@@ -24,7 +24,7 @@ func checkChoices(choices map[string][]string) error {
 		if len(choices[name]) == 0 {
 			return wrong("choices."+name, "has no values")
 		}
-		if err := checkNames("choices."+name, choices[name], maxCombinations); err != nil {
+		if err := checkNames("choices."+name, choices[name], maxCombinations, valueFault); err != nil {
 			return err
 		}
 		combinations *= len(choices[name])

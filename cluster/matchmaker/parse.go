@@ -49,7 +49,7 @@ func ParseRules(file []byte) (Rules, error) {
 				case m.key == "*":
 					out.Other = &q
 				case !validID(m.key):
-					p.fail(m.line, name, "a queue's name must be 1 to %d printable ASCII characters", maxText)
+					p.fail(m.line, name, "a queue's name %s", idFault(m.key))
 				default:
 					out.Queues[m.key] = q
 				}

@@ -23,7 +23,7 @@ func checkRoles(roles map[string]int, teams shape) error {
 		return nil
 	}
 	names := slices.Sorted(maps.Keys(roles))
-	if err := checkNames("roles", names, maxRoles); err != nil {
+	if err := checkNames("roles", names, maxRoles, idFault); err != nil {
 		return err
 	}
 	total := 0

@@ -105,7 +105,7 @@ func (r QueueRules) Validate() error {
 	var errs []error
 	bad := func(field, format string, args ...any) { errs = append(errs, wrong(field, format, args...)) }
 	if r.Game != "" && !validID(r.Game) {
-		bad("game", "must be at most %d printable ASCII characters", maxText)
+		bad("game", "%.64q %s", r.Game, idFault(r.Game))
 	}
 	s, err := makeShape(r.Size, r.Teams, r.Layout)
 	if err != nil {
@@ -142,8 +142,8 @@ func (r QueueRules) Validate() error {
 		errs = append(errs, checkRoles(r.Roles, s))
 	}
 	errs = append(errs, checkChoices(r.Choices), checkLeaverWait(r.LeaverWait))
-	errs = append(errs, r.Skill.check("skill"), r.Latency.check("latency_ms"), checkNames("regions", r.Regions, MaxRegions),
-		checkNames("equal", r.Equal, MaxAttributes))
+	errs = append(errs, r.Skill.check("skill"), r.Latency.check("latency_ms"),
+		checkNames("regions", r.Regions, MaxRegions, idFault), checkNames("equal", r.Equal, MaxAttributes, idFault))
 	return errors.Join(errs...)
 }
 
@@ -155,23 +155,6 @@ func checkLeaverWait(waits []time.Duration) error {
 		return wrong("leaver_wait", "each wait must be at least as long as the previous one")
 	case len(waits) > 0 && (waits[0] < 0 || waits[len(waits)-1] > 24*time.Hour):
 		return wrong("leaver_wait", "each wait must be 0s to 24h")
-	}
-	return nil
-}
-
-func checkNames(field string, names []string, most int) error {
-	if len(names) > most {
-		return wrong(field, "has %d entries, the maximum is %d", len(names), most)
-	}
-	for i, n := range names {
-		if !validID(n) {
-			return wrong(field, "%q must be 1 to %d printable ASCII characters", n, maxText)
-		}
-		for _, m := range names[:i] {
-			if n == m {
-				return wrong(field, "%q is listed twice", n)
-			}
-		}
 	}
 	return nil
 }

@@ -1,0 +1,57 @@
+package matchmaker
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestMapsHaveOrdinaryNames(t *testing.T) {
+	for _, name := range []string{"Old Mill", "Château d'If", "東京", `"A" <b> & \c`} {
+		text, _ := json.Marshal(name)
+		rules, err := ParseRules([]byte(`{"queues": {"q": {"size": 1, "choices": {"map": ["Dust", ` + string(text) + `]}}}}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		q, now := New("q", rules.For("q"), "node"), time.Unix(1e9, 0)
+		player := Player{ID: "ann", Choices: map[string][]string{"map": {name}}}
+		if err := q.Add(now, Request{ID: "t", Game: "tag", Players: []Player{player}}); err != nil {
+			t.Fatal(err)
+		}
+		made, _ := q.Cycle(now)
+		var settings struct{ Map string }
+		if err := json.Unmarshal(q.Rules().SettingsWith(made[0].Choices), &settings); err != nil || settings.Map != name {
+			t.Errorf("the game gets %q for %q: %v", settings.Map, name, err)
+		}
+	}
+}
+
+func TestRefusedNamesGiveTheCause(t *testing.T) {
+	for queue, want := range map[string]string{
+		`"q": {"choices": {"map": ["Mill "]}}`:                           `"Mill " must not begin or end with a space`,
+		`"q": {"choices": {"map": ["a\nb"]}}`:                            "contains U+000A",
+		`"q": {"choices": {"map": ["a\u202eb"]}}`:                        "contains U+202E",
+		`"q": {"choices": {"map": [""]}}`:                                "must not be empty",
+		`"q": {"choices": {"map": ["` + strings.Repeat("é", 33) + `"]}}`: "has 66 bytes, the maximum is 64",
+		`"q": {"choices": {"game mode": ["a"]}}`:                         `"game mode" must not contain spaces`,
+		`"q": {"size": 1, "roles": {"main tank": 1}}`:                    `"main tank" must not contain spaces`,
+		`"q": {"regions": ["zürich"]}`:                                   "must be printable ASCII, but contains U+00FC 'ü'",
+		`"q": {"game": "my game"}`:                                       `game: "my game" must not contain spaces`,
+		`"my queue": {}`:                                                 "a queue's name must not contain spaces",
+	} {
+		if _, err := ParseRules([]byte(`{"queues": {` + queue + `}}`)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", queue, err, want)
+		}
+	}
+	for want, p := range map[string]Player{
+		"id must not contain spaces":               {ID: "a b"},
+		`region "us east" must not contain spaces`: {ID: "a", Latency: map[string]int{"us east": 1}},
+		`key "a b" must not contain spaces`:        {ID: "a", Attributes: map[string]string{"a b": ""}},
+		"is not valid UTF-8":                       {ID: "a", Choices: map[string][]string{"map": {"\xff"}}},
+	} {
+		if err := p.check(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: %v, want %s", p, err, want)
+		}
+	}
+}

@@ -8,7 +8,8 @@ public static class Movement
 
     public static void Step(Mygame.PlayerState me, Mygame.PlayerState before, Mygame.PlayerInput input)
     {
-        me.X = Math.Clamp(me.X + (input.X * Speed), 0, Side);
-        me.Y = Math.Clamp(me.Y + (input.Y * Speed), 0, Side);
+        double stride = Speed / Math.Max(1, Math.Sqrt((input.X * input.X) + (input.Y * input.Y)));
+        me.X = Math.Clamp(me.X + (input.X * stride), 0, Side);
+        me.Y = Math.Clamp(me.Y + (input.Y * stride), 0, Side);
     }
 }

@@ -64,10 +64,11 @@ func (m *Match) leave(_ *structs.Tick, number uint32) {
 }
 
 func (m *Match) move(_ *structs.Tick, number uint32, in Input) {
+	stride := speed / max(1, math.Sqrt(in.X*in.X+in.Y*in.Y)) // so that a diagonal is no faster
 	for i := range m.Players {
 		if p := &m.Players[i]; p.Number == number {
-			p.X = min(max(p.X+in.X*speed, 0), side)
-			p.Y = min(max(p.Y+in.Y*speed, 0), side)
+			p.X = min(max(p.X+in.X*stride, 0), side)
+			p.Y = min(max(p.Y+in.Y*stride, 0), side)
 		}
 	}
 }

@@ -296,6 +296,21 @@ func TestAFallenHeroIsNotLeftBehind(t *testing.T) {
 	}
 }
 
+func TestJoiningAgainNeitherHealsNorRevives(t *testing.T) {
+	for _, health := range []int32{0, 2} {
+		w := newParty(t, "ada", "bob")
+		sim, m := w.descend()
+		m.Monsters, m.Heroes[1].Health = nil, health
+		m.Heroes[0].X += 3 // too far away to help
+		sim.Leave(m.Heroes[1].Number)
+		w.Step()
+		sim.Join(game.Player{ID: "bob"})
+		if w.Run(2); len(m.Heroes) != 2 || m.Heroes[1].Health != health {
+			t.Errorf("bob has left with a health of %d, and the heroes are %+v", health, m.Heroes)
+		}
+	}
+}
+
 func TestAFallenHeroWaitsBrieflyForAnOfflineFriend(t *testing.T) {
 	w := newParty(t, "ada", "bob")
 	sim, m := w.descend()

@@ -34,7 +34,8 @@ type Crypt struct {
 	Town  string `round:"keep"` // where the party came from
 	Party string `round:"keep"`
 
-	defeat   uint32 // the id of the latest Defeat timer
+	leavers  []leaver `round:"keep"` // the latest
+	defeat   uint32   // the id of the latest Defeat timer
 	entrance level.Point
 	unplaced []level.Object // until Step can give them ids, and knows the size of the party
 }

@@ -37,9 +37,18 @@ type Hero struct {
 
 	Sheet hero.Sheet `show:"own"`
 
+	id        string // of the player
 	safeUntil uint32 // tick
 	cleared   uint32 // the last floor whose stairs have scored
 }
+
+// leaver is what the crypt remembers of a hero who has left, so that joining again neither heals nor revives them.
+type leaver struct {
+	id                string
+	health, maxHealth int32
+}
+
+const maxLeavers = 32
 
 // Hit is a message that lets pages show a blow.
 type Hit struct {
@@ -86,11 +95,18 @@ func (m *Crypt) join(_ *structs.Tick, p game.Player) {
 		m.Heroes = append(m.Heroes, h)
 	}
 	h := m.hero(p.Number)
-	h.Point, h.Hue, h.Health = m.entrance, hero.Hue(p), min(h.MaxHealth, h.Health+h.MaxHealth/3)
+	h.id, h.Point, h.Hue, h.Health = p.ID, m.entrance, hero.Hue(p), min(h.MaxHealth, h.Health+h.MaxHealth/3)
+	if i := slices.IndexFunc(m.leavers, func(l leaver) bool { return l.id == p.ID }); i >= 0 {
+		h.Health, h.MaxHealth = m.leavers[i].health, m.leavers[i].maxHealth
+		m.leavers = slices.Delete(m.leavers, i, i+1)
+	}
 	m.Move(&h.Point, float64(p.Number%2)*0.8, float64(p.Number/2%2)*0.8)
 }
 
 func (m *Crypt) leave(t *structs.Tick, number uint32) {
+	if h := m.hero(number); h != nil && h.id != "" {
+		m.leavers = append(m.leavers[max(0, len(m.leavers)+1-maxLeavers):], leaver{h.id, h.Health, h.MaxHealth})
+	}
 	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == number })
 	m.checkDefeat(t, 3)
 }

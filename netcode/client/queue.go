@@ -101,7 +101,7 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		var err error
 		sent := time.Now()
 		if ticket == "" {
-			err = s.nearby(ctx, o.body(queue, s.Name), func(body map[string]any) error {
+			err = s.nearby(ctx, true, o.body(queue, s.Name), func(body map[string]any) error {
 				return s.asPlayer(once(entering), http.MethodPost, "v1/queue", body, &t)
 			})
 			ticket = t.ID

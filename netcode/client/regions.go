@@ -103,9 +103,21 @@ func (s *Server) latency() map[string]int64 {
 	return s.measured.latency
 }
 
+// chosenLatency returns the latency to s.Region. Like the server, it ignores the case of the name.
+func (s *Server) chosenLatency() (ms int64, known bool) {
+	for name, ms := range s.latency() {
+		if strings.EqualFold(name, s.Region) {
+			return ms, true
+		}
+	}
+	return 0, false
+}
+
 // nearby sends a request that the server places by latency, and measures the regions if the server asks for that.
-// Latencies that body has already are sent as they are.
-func (s *Server) nearby(ctx context.Context, body map[string]any, send func(body map[string]any) error) error {
+// Latencies that body has already are sent as they are. Only a queue uses the latency of a chosen region, so only then
+// is that measured first.
+func (s *Server) nearby(ctx context.Context, forQueue bool, body map[string]any,
+	send func(body map[string]any) error) error {
 	if body["latency_ms"] != nil {
 		return send(body)
 	}
@@ -124,7 +136,13 @@ func (s *Server) nearby(ctx context.Context, body map[string]any, send func(body
 		return err
 	}
 	if s.Region != "" {
-		return try(map[string]int64{s.Region: s.latency()[s.Region]}, false)
+		if _, known := s.chosenLatency(); forQueue && !known {
+			if _, _ = s.Regions(ctx); ctx.Err() != nil {
+				return ctx.Err()
+			}
+		}
+		ms, _ := s.chosenLatency() // 0 if it cannot be measured
+		return try(map[string]int64{s.Region: ms}, false)
 	}
 	err := try(s.latency(), true)
 	if e, ok := errors.AsType[*ServerError](err); !ok || e.Type != "regions-unmeasured" {

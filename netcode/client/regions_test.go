@@ -158,6 +158,13 @@ func TestRegions(t *testing.T) {
 		f.expect("regions queue[eu:90]")(s.Queue(t.Context(), "q", QueueOptions{}))
 		f.expect("queue[ap:7]")(s.Queue(t.Context(), "q", QueueOptions{Latency: map[string]float64{"ap": 7}}))
 	})
+	testRegions(t, "chosen for a queue", func(t *testing.T, f *fakeRegions, s *Server) {
+		s.Region, f.listStatus = "EU", http.StatusServiceUnavailable
+		f.expect("regions queue[EU:0]")(s.Queue(t.Context(), "q", QueueOptions{}))
+		f.listStatus = 0
+		f.expect("regions queue[EU:90]")(s.Queue(t.Context(), "q", QueueOptions{}))
+		f.expect("queue[EU:90]")(s.Queue(t.Context(), "q", QueueOptions{}))
+	})
 	testRegions(t, "server of v0.5.0", func(t *testing.T, f *fakeRegions, s *Server) {
 		f.old, f.listStatus = true, http.StatusNotFound
 		f.expect("quickplay? quickplay")(s.Quickplay(t.Context(), ""))

@@ -210,7 +210,7 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 	switch path {
 	case "v1/quickplay", "v1/rooms", "v1/enter":
 		err = waitInLine(ctx, func(ctx context.Context, query string) error {
-			return s.nearby(ctx, body, func(body map[string]any) error {
+			return s.nearby(ctx, false, body, func(body map[string]any) error {
 				return s.asPlayer(ctx, http.MethodPost, path+query, body, &answer)
 			})
 		})

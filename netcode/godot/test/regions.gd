@@ -52,7 +52,20 @@ static func run(check: Callable) -> void:
 	server.region = "eu"
 	expect.call(await server.enter(), "quickplay[eu]", "a chosen region is sent alone")
 	expect.call(await server.queue("q", "", {"ap": 7.0}), "queue[ap]", "the caller's latencies win")
+	cluster._measured_until = 0
+	server.leave_queue.call_deferred()
+	left = await server.queue("q")
+	check.call(left.error.type == "cancelled" and " ".join(cluster.asked) == "regions",
+			"nor does one with a chosen region: %s" % [cluster.asked])
+	cluster.asked.clear()
+	cluster._measured_until = 0
+	far.delay_ms = 200
+	server.region = "EU"
+	expect.call(await server.queue("q"), "regions queue[EU]", "a chosen region is measured for a queue")
+	check.call(cluster.latency["EU"] >= 200, "and the result is sent: %s" % cluster.latency)
+	expect.call(await server.queue("q"), "queue[EU]", "it is measured once")
 
+	server.region = "eu"
 	cluster.is_old = true
 	cluster.list_status = 404
 	expect.call(await server.enter(), "quickplay[eu] quickplay", "a server of v0.5.0 refuses a region")
@@ -66,11 +79,12 @@ class FakeCluster extends Session:
 	var regions: Dictionary[String, FakeRegion] = {}
 	var list_status := 200
 	var is_old := false
+	var latency := {} # of the last request
 	var asked: Array[String] = [] # the path, the regions (with ! for 60000 ms), and ? for can_measure
 
 	func _attempt(_method: HTTPClient.Method, path: String, json: String, _bearer: String, _abort: Signal) -> Answer:
 		var fields := Answer.new(JSON.parse_string(json if json else "{}"))
-		var latency := fields.child("latency_ms").fields
+		latency = fields.child("latency_ms").fields
 		var can_measure := fields.flag("can_measure")
 		var names: PackedStringArray = []
 		for name: String in latency:

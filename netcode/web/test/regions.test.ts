@@ -150,6 +150,17 @@ test('a chosen region is sent alone, and the latencies of a caller win', async (
   await c.expect(page.queue('q', { latency: { ap: 7 } }), 'queue{"ap":7}');
 });
 
+test('a queue gets the measured latency of a chosen region', async (t) => {
+  const c = new Cluster(t);
+  const page = c.page();
+  page.region = 'EU';
+  c.listStatus = 503;
+  await c.expect(page.queue('q'), 'regions queue{"EU":0}');
+  c.listStatus = 0;
+  await c.expect(page.queue('q'), 'regions queue{"EU":90}');
+  await c.expect(page.queue('q'), 'queue{"EU":90}');
+});
+
 test('a page that reaches only one address does not offer to measure', async (t) => {
   const c = new Cluster(t);
   await c.expect(c.page({ singleUrl: true }).quickplay(), 'quickplay');

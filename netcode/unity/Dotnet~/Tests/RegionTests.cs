@@ -60,7 +60,15 @@ internal static class RegionTests
         await Expect(server.EnterAsync(), "quickplay[eu]", "a chosen region is sent alone");
         await Expect(server.QueueAsync("q", new() { Latency = { ["ap"] = TimeSpan.Zero } }), "queue[ap]",
             "the caller's latencies win");
+        server.Region = "EU";
+        await Expect(server.QueueAsync("q"), "regions queue[EU]", "a queue is entered although the list fails");
+        http.ListStatus = 200;
+        http.Names.Remove("silent");
+        await Expect(server.QueueAsync("q"), "regions queue[eu]", "a chosen region is measured for a queue");
+        await Expect(server.QueueAsync("q"), "queue[eu]", "and only once");
 
+        now = now.AddMinutes(11);
+        server.Region = "eu";
         (http.IsOld, http.ListStatus) = (true, 404);
         await Expect(server.EnterAsync(), "quickplay[eu] quickplay", "a server of v0.5.0 refuses a region");
         server.Region = "";

@@ -58,8 +58,9 @@ namespace Overtime
         {
             if (Chosen is { Length: > 0 } chosen)
             {
-                RegionLatency only = Remembered().FirstOrDefault(r => r.Name == chosen) ?? new(chosen, TimeSpan.Zero);
-                return await TellAsync(new[] { only }, canMeasure: false);
+                RegionLatency? only = Find(Remembered(), chosen);
+                if (path == "v1/queue") only ??= Find(await TryMeasureAsync(), chosen); // other calls use only the name
+                return await TellAsync(new[] { only ?? new(chosen, TimeSpan.Zero) }, canMeasure: false);
             }
             try
             {
@@ -69,16 +70,7 @@ namespace Overtime
             {
                 // Measure, and ask again.
             }
-            RegionLatency[] all;
-            try
-            {
-                all = await MeasureAsync();
-            }
-            catch (ServerException)
-            {
-                all = Array.Empty<RegionLatency>();
-            }
-            return await TellAsync(all, canMeasure: false);
+            return await TellAsync(await TryMeasureAsync(), canMeasure: false);
 
             async Task<JsonObject> TellAsync(RegionLatency[] regions, bool canMeasure)
             {
@@ -96,6 +88,23 @@ namespace Overtime
             {
                 cancel.ThrowIfCancellationRequested();
                 return session.AsPlayerAsync("POST", path, json, once, game, abortable ? cancel : default);
+            }
+        }
+
+        /// <summary>Like the server, it ignores the case of the name.</summary>
+        private static RegionLatency? Find(RegionLatency[] regions, string name) =>
+            regions.FirstOrDefault(r => string.Equals(r.Name, name, StringComparison.OrdinalIgnoreCase));
+
+        /// <summary>Returns no regions if the server does not list them.</summary>
+        private async Task<RegionLatency[]> TryMeasureAsync()
+        {
+            try
+            {
+                return await MeasureAsync();
+            }
+            catch (ServerException)
+            {
+                return Array.Empty<RegionLatency>();
             }
         }
 

@@ -64,9 +64,14 @@ export class RegionMeter {
 
   /**
    * Makes a request with the latencies as further fields, and measures them if the server asks for that. With a chosen
-   * region, it sends only that one.
+   * region, it sends only that one. Only a queue uses that region's latency, so only then is it measured first.
    */
-  async nearby<T>(request: (fields: Fields) => Promise<T>, chosen: string, canMeasure: boolean): Promise<T> {
+  async nearby<T>(
+    request: (fields: Fields) => Promise<T>,
+    chosen: string,
+    canMeasure: boolean,
+    forQueue: boolean,
+  ): Promise<T> {
     const tell = (fields: Fields) =>
       request(fields).catch((err: unknown) => {
         // Nodes up to version 0.5 refuse fields that they do not know.
@@ -74,7 +79,10 @@ export class RegionMeter {
         if (refused && /field "(can_measure|latency_ms)"/.test(err.message)) return request({});
         throw err;
       });
-    if (chosen) return tell({ latency_ms: { [chosen]: this.remembered()?.[chosen] ?? 0 } });
+    if (chosen) {
+      if (forQueue && canMeasure && this.latencyTo(chosen) === undefined) await this.measure().catch(() => {});
+      return tell({ latency_ms: { [chosen]: this.latencyTo(chosen) ?? 0 } }); // 0 if it cannot be measured
+    }
     if (!canMeasure) return request({});
     try {
       return await tell({ latency_ms: this.remembered(), can_measure: true });
@@ -82,6 +90,11 @@ export class RegionMeter {
       if (!(err instanceof ServerError) || err.type !== 'regions-unmeasured') throw err;
     }
     return tell({ latency_ms: await this.measure().then(() => this.remembered(), () => undefined) });
+  }
+
+  /** Like the server, it ignores the case of the name. */
+  private latencyTo(region: string): number | undefined {
+    return Object.entries(this.remembered() ?? {}).find(([name]) => name.toLowerCase() === region.toLowerCase())?.[1];
   }
 
   private remembered(): Latency | undefined {

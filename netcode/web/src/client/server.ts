@@ -527,7 +527,8 @@ export class Server {
       stopped?.throwIfAborted();
       return this.asPlayer<T>(path, { ...c, body: { ...c.body, ...fields } }, name);
     };
-    return this.meter.nearby(request, this.region, !this.playUrl); // with singleUrl, no region can be reached
+    const canMeasure = !this.playUrl; // with singleUrl, no region can be reached
+    return this.meter.nearby(request, this.region, canMeasure, path === 'v1/queue');
   }
 
   private fresh(a: Answer, named?: string): Place {

@@ -127,7 +127,13 @@ func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_
 		return await as_player(POST, path, body(fields), once, game, abort)
 	var known := _latency_ms if Time.get_unix_time_from_system() < _measured_until else {}
 	if region:
-		return await _post_with({"latency_ms": {region: known.get(region, 0.0)}}, path, fields, once, game, abort)
+		if path == "v1/queue" and _chosen_ms(known) < 0.0: # other calls use only the region's name
+			var listed := await measure()
+			if is_cancelled.is_valid() and is_cancelled.call():
+				return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
+			known = {} if listed.error else listed.fields
+		var only := {region: maxf(_chosen_ms(known), 0.0)}
+		return await _post_with({"latency_ms": only}, path, fields, once, game, abort)
 	var answer := await _post_with({"latency_ms": known, "can_measure": true}, path, fields, once, game, abort)
 	if not answer.error or answer.error.type != "regions-unmeasured":
 		return answer
@@ -135,6 +141,14 @@ func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_
 	if is_cancelled.is_valid() and is_cancelled.call():
 		return answer
 	return await _post_with({"latency_ms": measured.fields}, path, fields, once, game, abort)
+
+
+## Returns the latency of the chosen region, or -1. Like the server, it ignores the case of the name.
+func _chosen_ms(latency_ms: Dictionary) -> float:
+	for name: String in latency_ms:
+		if name.nocasecmp_to(region) == 0:
+			return latency_ms[name]
+	return -1.0
 
 
 ## Returns the latency to each region in ms, as the answer's fields. Concurrent calls share one measurement.

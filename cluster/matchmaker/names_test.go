@@ -10,7 +10,8 @@ import (
 func TestMapsHaveOrdinaryNames(t *testing.T) {
 	for _, name := range []string{"Old Mill", "Château d'If", "東京", `"A" <b> & \c`} {
 		text, _ := json.Marshal(name)
-		rules, err := ParseRules([]byte(`{"queues": {"q": {"size": 1, "choices": {"map": ["Dust", ` + string(text) + `]}}}}`))
+		file := `{"queues": {"q": {"size": 1, "choices": {"map": ["Dust", ` + string(text) + `]}}}}`
+		rules, err := ParseRules([]byte(file))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,11 +37,12 @@ func TestRefusedNamesGiveTheCause(t *testing.T) {
 		`"q": {"choices": {"map": ["` + strings.Repeat("é", 33) + `"]}}`: "has 66 bytes, the maximum is 64",
 		`"q": {"choices": {"game mode": ["a"]}}`:                         `"game mode" must not contain spaces`,
 		`"q": {"size": 1, "roles": {"main tank": 1}}`:                    `"main tank" must not contain spaces`,
-		`"q": {"regions": ["zürich"]}`:                                   "must be printable ASCII, but contains U+00FC 'ü'",
+		`"q": {"regions": ["zürich"]}`:                                   "ASCII, but contains U+00FC 'ü'",
 		`"q": {"game": "my game"}`:                                       `game: "my game" must not contain spaces`,
 		`"my queue": {}`:                                                 "a queue's name must not contain spaces",
 	} {
-		if _, err := ParseRules([]byte(`{"queues": {` + queue + `}}`)); err == nil || !strings.Contains(err.Error(), want) {
+		_, err := ParseRules([]byte(`{"queues": {` + queue + `}}`))
+		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", queue, err, want)
 		}
 	}

@@ -38,8 +38,10 @@
 //
 // Axes 0 and 1 move (a vector longer than 32767 is cut to that length), axis 2 is the aim as a 16-bit binary angle, buttons are
 // [ButtonRifle] and [ButtonRocket]. There are no commands and no messages. The rules bound speed, turn rate and cadence; a client
-// that sends anything else gains nothing. But a player who leaves and joins again is a new one, with full health and without a
-// wait. A copy for competitive play should remember leavers by [game.Player.ID].
+// that sends anything else gains nothing.
+//
+// A player who leaves and joins again is a new one, with full health and without a wait. A copy for competitive play
+// should remember leavers by their ID, as the shooter template does.
 //
 // # Settings and result
 //

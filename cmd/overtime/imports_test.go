@@ -62,7 +62,7 @@ var rules = map[string]rule{
 	"game/tag":     {own: []string{"game"}, not: impure},
 	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
-		"game/internal/past", "game/internal/rope", "game/internal/shortinput", "game/journal"},
+		"game/internal/past", "game/internal/rope", "game/internal/screen", "game/internal/shortinput", "game/journal"},
 		modules: []string{xxhash},
 		not:     []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, not: impure},
@@ -92,6 +92,7 @@ var rules = map[string]rule{
 	"game/internal/hosting":    {own: []string{"game"}, not: impure},
 	"game/internal/shortinput": {own: []string{"game"}, not: impure},
 	"game/internal/rope":       {own: []string{"game"}, not: impure},
+	"game/internal/screen":     {not: impure},
 	"game/internal/past":       {own: []string{"game", "game/internal/hosting"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},

@@ -75,6 +75,9 @@ func (s *Sim) SaveIsEarlier(player uint32) bool { return s.EarlierSaves[player] 
 // RevisedInput returns true, as in every new tick. Package structs calls it.
 func (s *Sim) RevisedInput() bool { return true }
 
+// Repeats returns 0, because a Sim repeats no input. Package structs calls it.
+func (s *Sim) Repeats(uint32) uint32 { return 0 }
+
 // LastInput returns a player's last sample. Package structs calls it.
 func (s *Sim) LastInput(player uint32) (none game.Input) {
 	if i := s.index(player); i >= 0 {

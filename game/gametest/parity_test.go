@@ -53,6 +53,8 @@ type pair struct {
 }
 
 type client struct {
+	lag             uint32 // ticks
+	frac            uint8
 	who             journal.Join
 	link            *int
 	sample, command uint32
@@ -272,10 +274,11 @@ func (p *pair) sendInput() {
 		if !x.Online || x.Spectator || c.link == nil {
 			continue
 		}
-		c.sample++
-		in := game.Input{Seq: c.sample, Buttons: uint16(p.rand.IntN(4)), Frac: uint8(p.rand.IntN(256))}
-		in.Seen = uint32(max(1, int(p.sim.Tick)+1-p.rand.IntN(10)))
+		if c.sample++; c.sample == 1 { // a Sim believes any screen, but a server only one that runs steadily
+			c.lag, c.frac = min(uint32(p.rand.IntN(10)), max(p.sim.Tick, 1)-1), uint8(p.rand.IntN(256))
+		}
+		in := game.Input{Seq: c.sample, Buttons: uint16(p.rand.IntN(4)), Seen: p.sim.Tick - c.lag, Frac: c.frac}
 		p.sim.Input(x.Number, in)
-		p.ok(p.server.Sample(c.link, loop.Sample{Input: in}))
+		p.ok(p.server.Sample(c.link, loop.Sample{Input: in, Ack: in.Seen}))
 	}
 }

@@ -230,8 +230,8 @@ func (s *Sim) Command(player uint32, data []byte) { s.event(game.EventCommand, p
 func (s *Sim) Admin(data []byte) { s.event(game.EventAdmin, 0, data) }
 
 // Input queues a player's input sample for the next tick, and assigns its Seq. If in.Seen is zero or in the future, it
-// is set to the last tick, and an old one is clamped as on a server.
-// Only the newest [game.MaxInputsTick] samples are kept.
+// is set to the last tick. One that is too old is clamped as on a server. Any other stands, whereas a server follows a
+// client's claims only gradually. Only the newest [game.MaxInputsTick] samples are kept.
 func (s *Sim) Input(player uint32, in game.Input) {
 	i := s.index(player)
 	if i < 0 {

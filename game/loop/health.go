@@ -36,6 +36,7 @@ func (p *planner) measure(it *item) {
 	switch h, d := &s.health, time.Duration(it.number)*time.Microsecond; it.kind {
 	case itemTrip:
 		h.trip = max(h.trip, d)
+		s.screen.RoundTrip(d.Seconds())
 	case itemStall:
 		h.stall = max(h.stall, d)
 	case itemOverLimit:

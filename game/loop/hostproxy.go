@@ -81,6 +81,9 @@ func (h HostProxy) SawAt(player, row, tick uint32) []int32 {
 // RevisedInput is for package structs.
 func (h HostProxy) RevisedInput() bool { return hosting.Of(h.To()).RevisedInput() }
 
+// Repeats is for package structs.
+func (h HostProxy) Repeats(player uint32) uint32 { return hosting.Of(h.To()).Repeats(player) }
+
 // LastInput is for package structs.
 func (h HostProxy) LastInput(player uint32) game.Input {
 	return hosting.Of(h.To()).LastInput(player)

@@ -10,6 +10,7 @@ import (
 type Sample struct {
 	game.Input
 	Tick uint32
+	Ack  uint32 // the newest tick that the client had when it sent the sample; 0: unknown
 }
 
 // Bounds of the input buffer.
@@ -45,9 +46,8 @@ const (
 	sampleOutOfBounds
 )
 
-// put takes a sample in while tick now was the last one stepped. What its player saw is at most so many ticks old,
-// or game.MaxLateness.
-func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
+// put takes a sample in while tick now was the last one stepped.
+func (b *inputBuffer) put(s Sample, now uint32, hz int) verdict {
 	if s.Seq <= b.recv {
 		return sampleDuplicate
 	}
@@ -66,10 +66,6 @@ func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
 		s.Tick = now + 1
 	case s.Tick > limit:
 		s.Tick, v = limit, sampleEarly
-	}
-	s.Seen = min(s.Seen, now)
-	if oldest := max(saw, uint32(game.MaxLateness*hz)/1000); now > oldest {
-		s.Seen = max(s.Seen, now-oldest)
 	}
 	b.buf = append(b.buf, s)
 	return v

@@ -13,7 +13,7 @@ func sampleFor(seq, tick uint32) Sample { return Sample{Input: game.Input{Seq: s
 
 func TestSampleWaitsForItsTick(t *testing.T) {
 	var b inputBuffer
-	if v := b.put(sampleFor(1, 6), 0, 30, 0); v != sampleQueued {
+	if v := b.put(sampleFor(1, 6), 0, 30); v != sampleQueued {
 		t.Fatalf("verdict %d", v)
 	}
 	for tick := uint32(1); tick < 6; tick++ {
@@ -37,7 +37,7 @@ func TestLateSample(t *testing.T) {
 			var b inputBuffer
 			const asked = 1000
 			now := uint32(asked + late - 1)
-			b.put(sampleFor(1, asked), now, hz, 0)
+			b.put(sampleFor(1, asked), now, hz)
 			in, _ := b.take(now+1, hz)
 			inTime := late*1000 <= 250*hz
 			if in.Ack != 1 || (len(in.Samples) == 1) != inTime || (in.Late == 1) == inTime {
@@ -56,7 +56,7 @@ func TestNoBacklogAfterAStall(t *testing.T) {
 			for tick := uint32(1); tick <= 3*hz; tick++ {
 				for stalled := tick > hz && tick <= hz+stall; !stalled && sent < tick; {
 					sent++
-					b.put(sampleFor(sent, sent), tick-1, int(hz), 0)
+					b.put(sampleFor(sent, sent), tick-1, int(hz))
 				}
 				b.take(tick, int(hz))
 			}
@@ -69,7 +69,7 @@ func TestNoBacklogAfterAStall(t *testing.T) {
 
 func TestTickZeroMeansTheNext(t *testing.T) {
 	var b inputBuffer
-	b.put(sampleFor(1, 0), 900, 30, 0)
+	b.put(sampleFor(1, 0), 900, 30)
 	if in, _ := b.take(901, 30); len(in.Samples) != 1 || in.Late != 0 {
 		t.Fatalf("%+v", in)
 	}
@@ -78,7 +78,7 @@ func TestTickZeroMeansTheNext(t *testing.T) {
 func TestEarlySampleIsClamped(t *testing.T) {
 	for _, hz := range []int{1, 7, 30, 128} {
 		var b inputBuffer
-		if v := b.put(sampleFor(1, 1<<31), 100, hz, 0); v != sampleEarly {
+		if v := b.put(sampleFor(1, 1<<31), 100, hz); v != sampleEarly {
 			t.Fatalf("verdict %d", v)
 		}
 		wait := uint32(0)
@@ -101,16 +101,16 @@ func TestEarlySampleIsClamped(t *testing.T) {
 
 func TestDuplicatesAreIgnored(t *testing.T) {
 	var b inputBuffer
-	b.put(sampleFor(3, 1), 0, 30, 0)
+	b.put(sampleFor(3, 1), 0, 30)
 	for _, seq := range []uint32{3, 2, 1, 0} {
-		if v := b.put(sampleFor(seq, 1), 0, 30, 0); v != sampleDuplicate {
+		if v := b.put(sampleFor(seq, 1), 0, 30); v != sampleDuplicate {
 			t.Errorf("sample %d after 3: verdict %d", seq, v)
 		}
 	}
 	if in, _ := b.take(1, 30); len(in.Samples) != 1 || in.Late+in.Refused != 0 {
 		t.Fatalf("%+v", in)
 	}
-	if v := b.put(sampleFor(3, 2), 1, 30, 0); v != sampleDuplicate {
+	if v := b.put(sampleFor(3, 2), 1, 30); v != sampleDuplicate {
 		t.Errorf("sample 3 after it was applied: verdict %d", v)
 	}
 }
@@ -119,7 +119,7 @@ func TestFloodIsRefusedAndCounted(t *testing.T) {
 	var b inputBuffer
 	refused := 0
 	for seq := uint32(1); seq <= 100; seq++ {
-		if b.put(sampleFor(seq, 1), 0, 30, 0) == sampleRefused {
+		if b.put(sampleFor(seq, 1), 0, 30) == sampleRefused {
 			refused++
 		}
 	}
@@ -138,22 +138,11 @@ func TestFloodIsRefusedAndCounted(t *testing.T) {
 
 func TestSequenceGap(t *testing.T) {
 	var b inputBuffer
-	if v := b.put(sampleFor(1001, 1), 0, 30, 0); v != sampleOutOfBounds || b.recv != 0 {
+	if v := b.put(sampleFor(1001, 1), 0, 30); v != sampleOutOfBounds || b.recv != 0 {
 		t.Fatalf("a gap of 1000: verdict %d, up to %d", v, b.recv)
 	}
-	if v := b.put(sampleFor(1000, 1), 0, 30, 0); v != sampleQueued {
+	if v := b.put(sampleFor(1000, 1), 0, 30); v != sampleQueued {
 		t.Fatalf("a gap of 999: verdict %d", v)
-	}
-}
-
-func TestSeenIsClampedTo250ms(t *testing.T) {
-	const now, oldest = 100, 100 - 7 // 30 Hz
-	for _, c := range [][2]uint32{{0, oldest}, {92, oldest}, {93, 93}, {100, 100}, {101, 100}, {1 << 31, 100}} {
-		var b inputBuffer
-		b.put(Sample{Input: game.Input{Seq: 1, Seen: c[0]}}, now, 30, 0)
-		if in, _ := b.take(now+1, 30); in.Samples[0].Seen != c[1] {
-			t.Errorf("seen %d became %d, want %d", c[0], in.Samples[0].Seen, c[1])
-		}
 	}
 }
 
@@ -164,7 +153,7 @@ func TestCreditsCatchUp(t *testing.T) {
 		b.take(tick, 30)
 	}
 	for seq := uint32(1); seq <= 20; seq++ {
-		b.put(sampleFor(seq, 0), 30, 30, 0)
+		b.put(sampleFor(seq, 0), 30, 30)
 	}
 	applied := 0
 	for n := uint32(1); n <= 20; n++ {
@@ -190,7 +179,7 @@ func TestTwiceTheSamplesGainNothing(t *testing.T) {
 		for tick := uint32(1); tick <= 3000; tick++ {
 			for range perTick {
 				seq++
-				b.put(sampleFor(seq, tick), tick-1, 30, 0)
+				b.put(sampleFor(seq, tick), tick-1, 30)
 			}
 			in, _ := b.take(tick, 30)
 			samples += len(in.Samples)
@@ -250,7 +239,7 @@ func (a *answers) arrive(now uint32, gap, ahead int) {
 	seq := uint32(max(0, int(a.last)+gap))
 	tick := uint32(max(0, int(now)+ahead))
 	before := a.b
-	v := a.b.put(sampleFor(seq, tick), now, a.hz, 0)
+	v := a.b.put(sampleFor(seq, tick), now, a.hz)
 	if (v == sampleDuplicate) != (seq <= a.last) {
 		a.t.Fatalf("sample %d after %d: verdict %d", seq, a.last, v)
 	}
@@ -337,7 +326,7 @@ func TestRepeatedSamplesHaveARisingSeq(t *testing.T) {
 func TestCatchingUpKeepsPresses(t *testing.T) {
 	b := inputBuffer{credits: maxCredits}
 	for i, buttons := range []uint16{1, 0, 1, 0, 0, 0, 0, 0} {
-		b.put(Sample{game.Input{Seq: uint32(i + 1), Buttons: buttons}, uint32(10 + i)}, 11, 30, 0)
+		b.put(Sample{Input: game.Input{Seq: uint32(i + 1), Buttons: buttons}, Tick: uint32(10 + i)}, 11, 30)
 	}
 	var got [][2]uint32
 	for tick := uint32(12); len(b.buf) > 0; tick++ {

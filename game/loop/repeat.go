@@ -52,6 +52,14 @@ func (c *Core) seenBy(p *player) uint32 {
 	return p.last.Seen + uint32(p.repeats)
 }
 
+// Repeats implements hosting.Extras.
+func (h host) Repeats(player uint32) uint32 {
+	if p := h.c.find(player); p != nil && h.c.has(journal.Format8) {
+		return uint32(p.repeats)
+	}
+	return 0
+}
+
 // LastInput implements hosting.Extras.
 func (h host) LastInput(player uint32) (none game.Input) {
 	p := h.c.find(player)

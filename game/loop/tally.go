@@ -10,7 +10,7 @@ const fewMatches = 8
 
 // tally is what a match has counted and not yet added to its Stats. Owned by the match's goroutine.
 type tally struct {
-	ticks, dropped, quiet, messages                   uint64
+	ticks, dropped, quiet, messages, corrected        uint64
 	applied, merged, late, early, duplicate, commands uint64
 	duration, lateness, gate                          durations
 
@@ -65,6 +65,7 @@ func (t *tally) addTo(s *Stats) {
 	addCount(&s.Merged, t.merged)
 	addCount(&s.Late, t.late)
 	addCount(&s.Early, t.early)
+	addCount(&s.Corrected, t.corrected)
 	addCount(&s.Duplicate, t.duplicate)
 	addCount(&s.Commands, t.commands)
 	t.duration.addTo(&s.Duration)

@@ -77,6 +77,7 @@ func (host) Transfer(game.Transfer) error { return nil }
 func (host) Saw(_, _ uint32) []int32      { return nil }
 func (host) SawAt(_, _, _ uint32) []int32 { return nil }
 func (host) RevisedInput() bool           { return true }
+func (host) Repeats(uint32) uint32        { return 0 }
 func (host) SawByKeyOnly() bool           { return false }
 func (host) Leaver(uint32) game.Player    { return game.Player{} }
 func (host) Causes() any                  { return nil }

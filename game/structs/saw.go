@@ -33,10 +33,13 @@ func Saw[T any](t *Tick, player uint32, element T) T {
 
 // Lag returns how many seconds the interpolated elements on a player's screen were behind this tick, when the player
 // produced its input. The player's predicted element is that far ahead of them, so a [Sees] function has to look that
-// far ahead. Clients can claim any lag, so it is limited to Def.Rewind, and in a game without a list tagged past to
-// about 250 ms. Without input, Lag returns 0.
+// far ahead. The server bounds what a client claims, as it does for [Saw]. Lag is at most Def.Rewind, and in a game
+// without a list tagged past about 250 ms. Without input, Lag returns 0.
 func (t *Tick) Lag(player uint32) float64 {
 	if in, ok := t.Input(player); ok && !t.Predicting {
+		if in.Repeated { // or withholding samples would add to it
+			in.Seen += hosting.Of(t.Host).Repeats(player)
+		}
 		limit := cmp.Or(t.match.rules.Def.Rewind, game.MaxRewind)
 		return min(float64(t.N-min(t.N, in.Seen))/float64(t.Hz), float64(limit)/1000)
 	}

@@ -32,6 +32,8 @@ type Extras interface {
 	RevisedInput() bool
 	// LastInput returns a player's last sample, however old it is.
 	LastInput(player uint32) game.Input
+	// Repeats returns for how many ticks a player's sample has been repeated. It is 0 in a match of an old format.
+	Repeats(player uint32) uint32
 	// SaveIsLater reports whether a later version of the game has written a player's save.
 	SaveIsLater(player uint32) bool
 	// SaveIsEarlier reports whether an earlier one has, so that the fields which it lacks are new.
@@ -64,6 +66,7 @@ func (p partial) SawAt(player, row, tick uint32) []int32 {
 
 func (partial) SawByKeyOnly() bool                 { return false }
 func (partial) RevisedInput() bool                 { return true }
+func (partial) Repeats(uint32) uint32              { return 0 }
 func (partial) LastInput(uint32) game.Input        { return game.Input{} }
 func (partial) SaveIsEarlier(uint32) bool          { return false }
 func (partial) SaveIsLater(uint32) bool            { return false }

@@ -1,0 +1,173 @@
+// Package screen decides which moment of a match was on a player's screen, for lag compensation.
+//
+// Every sample claims such a moment. A client that could choose it for each shot would choose the one at which the
+// target crossed its aim, and a few milliseconds of choice already pay. So the server keeps a clock for each screen.
+// The clock runs with the samples, and a sample gets the clock's time. Its claim only steers the clock for the samples
+// after it, by a limited slew, and no further back than the measured age of the client's acknowledgements explains.
+//
+// The package is pure. Its results are journaled, so a clock is no part of a match's state.
+package screen
+
+import "math"
+
+// What the clients of all releases do. Numbers are seconds unless their comment says otherwise.
+const (
+	leastDelay    = 2     // state frames by which a screen is behind the newest one, on a steady connection
+	mostDelay     = 8     // and on an unsteady one,
+	mostSeconds   = 0.2   // or this, if it is more
+	steadyJitter  = 3     // state frames of jitter that make no screen change its speed by much
+	jitterWindow  = 2.5   // for which a late frame keeps the delay up
+	recovery      = 0.025 // seconds a second by which it shrinks at least after that
+	extrapolation = 3     // state frames beyond the newest, at which a screen stands still
+	longestFrame  = 0.06  // that a running program takes to draw
+	settling      = 0.5   // that a client's clocks take to be set after a failover
+)
+
+// What a client may choose, in seconds.
+const (
+	rounding    = 0.001    // by which a claim may differ from the clock, and stand
+	longTick    = 1.0 / 30 // a press can be a tick old; of that, what exceeds this is too much to estimate
+	frozenShare = 0.08     // seconds a second for which a screen may stand still
+	frozenBurst = 1.0      // the same at once
+)
+
+// Sample is what one sample of input says about time.
+type Sample struct {
+	Seen    uint32 // the claim, as in game.Input
+	Frac    uint8
+	Buttons uint16
+	Tick    uint32 // that it is meant for, above 0
+	Ack     uint32 // the newest tick that the client had; 0: it does not say
+}
+
+// Clock is the clock of one player's screen. It outlasts their connections, and has one owner. Its numbers are ticks.
+type Clock struct {
+	hz, every float64
+	inherited bool
+
+	last    Sample  // with the highest Tick and Ack so far
+	arrived uint32  // the match's last tick when that came
+	settled uint32  // from which on the clock runs by itself; 0 before the first claim
+	at      float64 // the clock's time at the last sample
+	shown   float64 // the moment that this was given
+
+	spare    float64 // time that has passed at the server, and that no sample has used
+	stride   float64 // by which the last sample moved the clock
+	regular  int     // samples in a row that used just the time since the one before
+	stepping bool    // the last claim was of the newest state frame, and one after the claim before
+
+	idle   bool    // the screen stands still
+	drawn  uint32  // the Tick of the first sample with the last claim
+	unfed  float64 // for how long Ack has stood still
+	frozen float64 // what the screen has used of frozenBurst
+
+	reach reach
+	servo servo
+}
+
+// New returns a clock for a match with hz ticks a second, and a state frame at every so many. inherited says that the
+// player has their seat from another node, whose clock is lost: this one is then set by all of their first claims.
+func New(hz, every int, inherited bool) Clock {
+	return Clock{hz: float64(hz), every: float64(max(1, every)), inherited: inherited}
+}
+
+// RoundTrip takes in the seconds that a ping took. It counts only for a client that acknowledges no ticks.
+func (c *Clock) RoundTrip(seconds float64) { c.reach.trip = seconds * c.hz }
+
+// Judge returns the screen of a sample that has arrived after tick now. It must be called once for each sample, in
+// order. corrected says that the claim was further from the result than honest ones usually are.
+func (c *Clock) Judge(s Sample, now uint32) (seen uint32, frac uint8, corrected bool) {
+	if s.Ack < c.last.Ack || s.Ack > now {
+		s.Ack = c.last.Ack
+	}
+	claim := float64(s.Seen) + float64(s.Frac)*c.every/256
+	oldest, newest := c.oldest(s.Ack, now), float64(now)+c.every*255/256
+	c.noteStandstill(s, claim)
+	if c.settled == 0 || now < c.settled {
+		c.at = min(max(claim, oldest), newest)
+		c.shown = c.at
+	} else {
+		passed := c.advance(s, now)
+		c.at = min(max(c.at+passed, oldest), newest)
+		given := min(max(claim, c.at-max(0, 1-longTick*c.hz)-rounding*c.hz, oldest), c.at+rounding*c.hz, newest)
+		if c.mayStandStill(s, passed) && c.idle && s.Seen != 0 {
+			c.shown = min(max(claim, c.shown), given)
+		} else {
+			c.shown = given
+		}
+		if !c.idle || claim > c.at {
+			c.steer(s, claim, given, min(passed, c.frameTime()))
+		}
+	}
+	if c.settled == 0 && s.Seen != 0 {
+		if c.settled = now; c.inherited {
+			c.settled += uint32(math.Ceil(settling * c.hz))
+		}
+	}
+	s.Tick = max(s.Tick, c.last.Tick)
+	c.last, c.arrived = s, now
+	if c.shown == claim {
+		return s.Seen, s.Frac, false
+	}
+	frames, part := math.Modf(math.Round(max(0, c.shown)/c.every*256) / 256)
+	return uint32(frames * c.every), uint8(part * 256), !c.idle && math.Abs(claim-c.shown) > outlier*c.hz
+}
+
+// advance returns how far the screen has moved since the last sample. Samples that were held up keep the distances of
+// their ticks. But a tick is a claim too, so it moves the clock only as far as time has passed here.
+func (c *Clock) advance(s Sample, now uint32) (passed float64) {
+	waited, asked := float64(now-c.arrived), float64(s.Tick)-float64(c.last.Tick)
+	c.spare += waited
+	stepped := c.stepping
+	c.stepping = s.Frac == 0 && s.Seen >= s.Ack && float64(s.Seen)-float64(c.last.Seen) == c.every
+	switch {
+	case stepped && c.stepping: // a program that answers each state frame as it arrives, however late
+		passed = min(c.every, c.spare+min(max(asked, 0), 1))
+	case asked < 1:
+		passed = min(1, c.spare)
+	case asked <= max(longestFrame*c.hz, 2): // one of a slow program may come a tick early
+		passed = min(asked, max(1, c.spare, min(c.stride, c.spare+1)))
+	case longTick*c.hz < 1 && math.Abs(asked-c.spare) <= 1: // its arrival is too coarse a measure
+		passed = asked
+	default: // the client has sent nothing for a while
+		passed = max(1, c.spare)
+	}
+	c.stride, c.spare = passed, max(0, c.spare-passed)
+	if c.regular++; passed != waited {
+		c.regular = 0
+	} else if c.regular >= 3 { // it is no stall: the way has become longer
+		c.spare = 0
+	}
+	return passed
+}
+
+// noteStandstill notices a screen that has no new state frames, or is not drawn. Its claims say nothing about its
+// clock, which runs on.
+func (c *Clock) noteStandstill(s Sample, claim float64) {
+	if s.Seen != c.last.Seen || s.Frac != c.last.Frac {
+		c.idle, c.drawn = false, s.Tick
+	}
+	c.idle = c.idle || s.Seen == 0 || s.Ack != 0 && claim == c.furthest(s.Ack) ||
+		float64(s.Tick)-float64(c.drawn) > c.frameTime()
+}
+
+// frameTime returns the longest time between two moments that a running program shows.
+func (c *Clock) frameTime() float64 { return max(longestFrame*c.hz, c.every) }
+
+// furthest returns the moment at which a screen stands still, if it has no frame after a tick.
+func (c *Clock) furthest(tick uint32) float64 { return float64(tick) + extrapolation*c.every }
+
+// mayStandStill reports whether the screen can have run out of state frames. A client can pretend that, and then
+// choose between two moments, so it holds for only a small share of the time.
+func (c *Clock) mayStandStill(s Sample, passed float64) bool {
+	c.frozen, c.unfed = max(0, c.frozen-frozenShare*passed), c.unfed+passed
+	stood := c.idle && s.Seen == c.last.Seen && c.shown < c.at-passed
+	may := stood || c.last.Ack != 0 && c.furthest(c.last.Ack) < c.at && c.unfed >= extrapolation*c.every
+	if s.Ack != c.last.Ack {
+		c.unfed = 0
+	}
+	if may = may && c.frozen+passed <= frozenBurst*c.hz; may {
+		c.frozen += passed
+	}
+	return may
+}

@@ -1,0 +1,66 @@
+package loop
+
+import (
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// claimTest is a match at 30 Hz whose only player says what they saw.
+type claimTest struct {
+	t *testing.T
+	m *Match
+	l *link
+}
+
+// lag sends a sample that claims a screen so many ticks behind, and returns how far behind the game is told it was.
+func (c *claimTest) lag(claimed uint32) uint32 {
+	now := c.m.Tick()
+	c.l.seat.Sample++
+	ok(c.t, c.m.Sample(c.l, Sample{Input: game.Input{Seq: c.l.seat.Sample, Seen: now - claimed}, Ack: now - 1}))
+	wait(1)
+	return now - c.m.core.players[0].last.Seen
+}
+
+func startClaims(t *testing.T) *claimTest {
+	m, _ := startTest(t, nil)
+	wait(100)
+	return &claimTest{t, m, enter(t, m, "a", who("a"))}
+}
+
+func TestUntrueScreenIsCorrectedAlsoAfterAReconnect(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := startClaims(t)
+		for range 30 {
+			if got := c.lag(3); got != 3 {
+				t.Fatalf("an honest lag of 3 ticks became %d", got)
+			}
+		}
+		for _, back := range []func() Attach{nil, func() Attach { return resume(c.l) }, func() Attach { return who("a") }} {
+			if back != nil {
+				cut(c.m, c.l)
+				c.l = enter(t, c.m, "again", back())
+			}
+			if got := c.lag(7); got > 4 { // a little more than 3 is in the fourth tick
+				t.Errorf("a sudden lag of 7 ticks became %d", got)
+			}
+			for range 10 {
+				c.lag(3)
+			}
+		}
+		stop(c.m)
+		if got, all := c.m.plan.ids["a"].health.corrected, c.m.cfg.Stats.Corrected.Load(); got != 3 || all != 3 {
+			t.Errorf("%d claims of the player count as corrected, and %d of all; want 3", got, all)
+		}
+	})
+}
+
+func TestSeenIsClampedTo250ms(t *testing.T) {
+	for claimed, want := range map[int32]uint32{50: 7, 8: 7, 7: 7, 0: 0, -1: 0, -1 << 31: 0} {
+		bubble(t, func(t *testing.T) {
+			if got := startClaims(t).lag(uint32(claimed)); got != want {
+				t.Errorf("a first claim of %d ticks became %d, want %d", claimed, got, want)
+			}
+		})
+	}
+}

@@ -155,7 +155,8 @@ type aimCase struct {
 
 func TestHonestAimHits(t *testing.T) {
 	cases := []aimCase{{"", 60, 1, 30, false}, {"lossy", 60, 1, 144, true}, {"lossy", 60, 1, 0, false}}
-	for _, r := range [][3]int{{60, 1, 60}, {60, 1, 30}, {30, 1, 144}, {5, 1, 60}, {128, 2, 240}, {60, 3, 60}, {60, 3, 0}} {
+	rates := [][3]int{{60, 1, 60}, {60, 1, 30}, {30, 1, 144}, {5, 1, 60}, {128, 2, 240}, {60, 3, 60}, {60, 3, 0}}
+	for _, r := range rates {
 		if !testing.Short() && !raceDetector {
 			cases = append(cases, aimCase{"", r[0], r[1], r[2], false}, aimCase{"4g", r[0], r[1], r[2], false},
 				aimCase{"lossy", r[0], r[1], r[2], false}, aimCase{"lossy", r[0], r[1], r[2], true})

@@ -36,7 +36,8 @@ func TestUntrueScreenIsCorrectedAlsoAfterAReconnect(t *testing.T) {
 				t.Fatalf("an honest lag of 3 ticks became %d", got)
 			}
 		}
-		for _, back := range []func() Attach{nil, func() Attach { return resume(c.l) }, func() Attach { return who("a") }} {
+		resumes, reloads := func() Attach { return resume(c.l) }, func() Attach { return who("a") }
+		for _, back := range []func() Attach{nil, resumes, reloads} {
 			if back != nil {
 				cut(c.m, c.l)
 				c.l = enter(t, c.m, "again", back())

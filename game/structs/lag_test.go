@@ -21,13 +21,16 @@ func TestWithheldSamplesAddNoLag(t *testing.T) {
 			Input: structs.Input(func(*rangeState, *structs.Tick, uint32, rangeInput) {}),
 			Step:  func(_ *rangeState, t *structs.Tick) { lags = append(lags, t.Lag(1)) },
 		}.Game()
-		core, err := loop.NewCore(def, journal.Header{Game: "range", Version: 1, Hz: 32, Every: 1, Seats: 1, Format: format})
+		head := journal.Header{Game: "range", Version: 1, Hz: 32, Every: 1, Seats: 1, Format: format}
+		core, err := loop.NewCore(def, head)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, rec := range []journal.Record{
-			{Tick: 1, Events: []journal.Event{{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "a"}}}}, {Tick: 2},
-			{Tick: 3, Inputs: []journal.Inputs{{Player: 1, Samples: []game.Input{{Seq: 1, Seen: 1}}}}}, {Tick: 4}, {Tick: 5},
+			{Tick: 1, Events: []journal.Event{{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "a"}}}},
+			{Tick: 2},
+			{Tick: 3, Inputs: []journal.Inputs{{Player: 1, Samples: []game.Input{{Seq: 1, Seen: 1}}}}},
+			{Tick: 4}, {Tick: 5},
 		} {
 			if err := core.Apply(&rec); err != nil {
 				t.Fatal(err)

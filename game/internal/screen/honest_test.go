@@ -124,7 +124,8 @@ func TestHonestProgramsHit(t *testing.T) {
 	for _, rate := range [][2]float64{{5, 1}, {20, 1}, {30, 1}, {60, 1}, {60, 3}, {128, 2}} {
 		for _, fps := range []float64{30, 60, 240} {
 			for _, p := range []program{
-				{}, {timer: true}, {hiccups: true}, {timer: true, hiccups: true}, {loss: 0.02}, {timer: true, loss: 0.02},
+				{}, {timer: true}, {hiccups: true}, {timer: true, hiccups: true},
+				{loss: 0.02}, {timer: true, loss: 0.02},
 			} {
 				p.hz, p.every, p.fps = rate[0], rate[1], fps
 				mostMissed, mostCorrected := 0.01, 0.001

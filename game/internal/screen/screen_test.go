@@ -294,7 +294,7 @@ func TestClaimIsBoundedByTheConnection(t *testing.T) {
 		"late pongs":              {lagAfter(2, func(s *Sample) { s.Seen -= 100 }), near},
 		"late acknowledgements":   {lagAfter(0.1, func(s *Sample) { s.Seen, s.Ack = s.Seen-100, s.Ack-9 }), far},
 		"late pongs, and no acks": {lagAfter(0.4, func(s *Sample) { s.Seen, s.Ack = s.Seen-100, 0 }), far},
-		"acks from the future":    {lagAfter(0.1, func(s *Sample) { s.Seen, s.Ack = s.Seen-100, math.MaxUint32 }), near},
+		"acks from the future":    {lagAfter(0.1, func(s *Sample) { s.Seen, s.Ack = s.Seen-100, 1<<31 }), near},
 	} {
 		if c.lag > c.honest+margin {
 			t.Errorf("with %s the screen is %v ticks behind, and an honest one %v", name, c.lag, c.honest)
@@ -337,5 +337,15 @@ func TestAnySampleGivesAMomentOfTheMatch(t *testing.T) {
 				t.Fatalf("%+v after tick %d: tick %d of clock %+v", s, now, seen, c)
 			}
 		}
+	}
+}
+
+func BenchmarkJudge(b *testing.B) {
+	c, now := New(60, 1, false), uint32(1000)
+	for b.Loop() {
+		now++
+		s := honest(now)
+		s.Frac = uint8(now * 37)
+		c.Judge(s, now)
 	}
 }

@@ -78,7 +78,8 @@ func (c *conn) convertApplied() {
 		WHERE id = CAST(` + key(releasePrefix) + ` AS BIGINT)`)
 	c.exec(`INSERT INTO overtime_board_writes (hash, digest, applied)
 		SELECT ` + key(boardPrefix) + `, round, applied` + from(boardPrefix) + ` ON CONFLICT DO NOTHING`)
-	c.exec(insertRatingChanges+` SELECT `+key(ratingPrefix)+`, round >> 40, (round >> 32) & 255,
+	c.exec(`INSERT INTO overtime_rating_changes (hash, round, reason, old_rating, new_rating, applied)
+		SELECT `+key(ratingPrefix)+`, round >> 40, (round >> 32) & 255,
 		((round >> 16) & 32767) - ((round >> 16) & 32768), (round & 32767) - (round & 32768), applied + $1`+
 		from(ratingPrefix)+` ON CONFLICT DO NOTHING`, backdating.Milliseconds())
 	for _, prefix := range []string{releasePrefix, boardPrefix, ratingPrefix} {

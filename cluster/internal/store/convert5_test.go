@@ -48,7 +48,9 @@ func writeEveryKind(t *testing.T, s *Store) {
 	_, _, err := s.Score(ctx, boardWrite(1))
 	check(t, errors.Join(err, s.Apply(ctx, duel("m", "p", "q"))))
 	check(t, s.update(ctx, func(c *conn) {
-		w := c.layout().insertRatingChanges([]playerChange{RatingChange{9, SameParty, -5, -32768}.of("m", "p")})
+		w := c.layout().insertRatingChanges([]playerChange{
+			{RatingChange: RatingChange{9, SameParty, -5, -32768}, match: "m", player: "p"},
+		})
 		c.insert(w.head, w.rows, w.tail)
 		if c.schema == PreviousSchema {
 			c.exec(`UPDATE overtime_grants SET data = $1 WHERE id >= 100`, noted(`[1]`))

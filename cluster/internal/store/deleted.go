@@ -75,6 +75,9 @@ func (c *conn) deleteRows(player string) {
 	for _, table := range progressTables {
 		c.exec(`DELETE FROM `+table+` WHERE player = $1`, player)
 	}
+	if c.schema > PreviousSchema { // the hash stays, so that a cheater cannot delete their victims' refunds
+		c.exec(`UPDATE overtime_rating_changes SET player = '' WHERE player_hash = $1`, hash([]byte(player)))
+	}
 }
 
 // Visit is a player's entry into a match.
@@ -150,6 +153,9 @@ func (r *Result) players() (ids []*string) {
 	for i := range r.Left {
 		ids = append(ids, &r.Left[i])
 	}
+	for i := range r.Spared {
+		ids = append(ids, &r.Spared[i])
+	}
 	for i := range r.Unrated {
 		ids = append(ids, &r.Unrated[i].Player)
 	}
@@ -159,7 +165,7 @@ func (r *Result) players() (ids []*string) {
 func (r *Result) clone() *Result {
 	out := *r
 	out.Scores, out.Teams, out.Left = slices.Clone(r.Scores), slices.Clone(r.Teams), slices.Clone(r.Left)
-	out.Unrated = slices.Clone(r.Unrated)
+	out.Spared, out.Unrated = slices.Clone(r.Spared), slices.Clone(r.Unrated)
 	for i := range out.Teams {
 		out.Teams[i].Players = slices.Clone(out.Teams[i].Players)
 	}

@@ -119,14 +119,14 @@ func (schema6) insertGrants(c *conn, list []grantRow) bool {
 
 func (schema6) completeGrants(*conn, []Grant) {}
 
-const insertRatingChanges = `INSERT INTO overtime_rating_changes (hash, round, reason, old_rating, new_rating, applied)`
-
 func (schema6) insertRatingChanges(list []playerChange) insertion {
 	var rows [][]any
 	for _, x := range list {
-		rows = append(rows, []any{x.key, x.Round, int(x.Reason), x.Before, x.After, now()})
+		rows = append(rows, []any{x.key(), x.Round, int(x.Reason), x.Before, x.After, now(), x.match,
+			hash([]byte(x.player)), x.rated(), x.queue, x.side, x.change})
 	}
-	return insertion{insertRatingChanges, rows, `ON CONFLICT DO NOTHING`}
+	return insertion{`INSERT INTO overtime_rating_changes (hash, round, reason, old_rating, new_rating, applied,
+		match_id, player_hash, player, queue, side, change)`, rows, `ON CONFLICT DO NOTHING`}
 }
 
 func (schema6) ratingChanges(c *conn, keys []string) (list []RatingChange) {
@@ -164,6 +164,7 @@ func (schema6) readState(state []byte, base bool) ([]byte, bool) { return state,
 
 func (schema6) prune(c *conn) {
 	c.exec(`DELETE FROM overtime_last_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
-	c.exec(`DELETE FROM overtime_rating_changes WHERE applied < $1`, now()-changeLife.Milliseconds())
+	c.exec(`DELETE FROM overtime_rating_changes WHERE applied < $1`, now()-AnnulWithin.Milliseconds())
+	c.exec(`DELETE FROM overtime_annulled WHERE annulled < $1`, now()-appliedLife.Milliseconds())
 	c.exec(`DELETE FROM overtime_board_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
 }

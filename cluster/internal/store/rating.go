@@ -60,10 +60,11 @@ func (r *Result) sides(owners map[string]string) (sides []side, ratings map[stri
 }
 
 // rate updates ratings by the Plackett-Luce model (Weng and Lin, "A Bayesian Approximation Method for Online Ranking",
-// 2011, algorithm 4), with three changes:
+// 2011, algorithm 4), with four changes:
 //   - Teams are scaled to the same size, because a game with uneven teams is assumed to be balanced for them.
-//   - A player who left a team that played on is rated as if that team had come last.
-//   - Players who left gain nothing, nor do the last of those who stayed, unless they share the first rank.
+//   - A player who left is rated as if their team had come last.
+//   - The last of those who stayed gain nothing, unless they share the first rank.
+//   - Those who share the first rank ahead of others lose nothing.
 func rate(sides []side, tau float64) {
 	n := len(sides)
 	members, size, last := make([][]*Rating, n), 0.0, 0
@@ -118,12 +119,14 @@ func rate(sides []side, tau float64) {
 				omegaIfLast -= p / (tied[q] - 1)
 			}
 		}
-		if len(s.stayed) == 0 || s.rank == last && last > 0 {
+		if s.rank == last && last > 0 {
 			omega = min(omega, 0)
+		} else if s.rank == 0 && tied[i] < float64(n) {
+			omega = max(omega, 0)
 		}
 		delta *= math.Pow(math.Sqrt(variance[i])/c, 3)
 		for k, r := range members[i] {
-			if k == len(s.stayed) && k > 0 {
+			if k == len(s.stayed) {
 				omega = min(omega, omegaIfLast)
 			}
 			share := weight[i] * weight[i] * r.Sigma * r.Sigma / variance[i]

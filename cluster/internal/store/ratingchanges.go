@@ -21,6 +21,7 @@ const (
 	UnevenTeams
 	Replacement
 	SameParty
+	Annulled
 )
 
 // Unrated is a player whose rating a round leaves as it is. They may still be in a Team, for the others' ratings.
@@ -36,24 +37,34 @@ type RatingChange struct {
 	Before, After int // if Rated
 }
 
-// changeLife is how long a RatingChange is kept.
+// changeLife is how long schema 5 keeps a RatingChange. Later ones keep it for AnnulWithin.
 const changeLife = 24 * time.Hour
 
-// playerChange is a RatingChange with its changeKey.
+// playerChange is a RatingChange with what an annulment needs. The last three are zero for an unrated player.
 type playerChange struct {
-	key string
 	RatingChange
+	match, player string
+
+	queue  string
+	side   int     // see Rerating
+	change float64 // of Rating.Mu
 }
 
 // changeKey is a hash, so that no row names a player who has been deleted.
 func changeKey(match, player string) string { return hash([]byte(match + " " + player)) }
 
-func (x RatingChange) of(match, player string) playerChange {
-	return playerChange{changeKey(match, player), x}
+// rated returns the player's id if it may be needed for a refund, or else "".
+func (x playerChange) rated() string {
+	if x.Reason != Rated {
+		return ""
+	}
+	return x.player
 }
 
-// RatingChanges returns what the rounds of a match have done to a player within the last day, in their order. ids are
-// all of that player's, at least one.
+func (x playerChange) key() string { return changeKey(x.match, x.player) }
+
+// RatingChanges returns what the rounds of a match have done to a player, in their order. ids are all of that player's,
+// at least one.
 func (s *Store) RatingChanges(ctx context.Context, match string, ids []string) (list []RatingChange, err error) {
 	var keys []string
 	for _, id := range ids {

@@ -29,6 +29,7 @@ type Result struct {
 
 	Left    []string `json:"left,omitempty"`    // players of Teams who left or never came; they are rated as last
 	Absent  []string `json:"absent,omitempty"`  // those of Left who never came
+	Spared  []string `json:"spared,omitempty"`  // players of Teams whose rating may rise, but not fall
 	Lowest  []string `json:"lowest,omitempty"`  // boards on which Score.Best keeps the lower points
 	Private bool     `json:"private,omitempty"` // a backend's match: the entries that it creates are private
 
@@ -104,13 +105,13 @@ func (c *conn) apply(r *Result) (deleted []string) {
 		c.flush()
 	}
 	c.queueDeleted(r, &deleted)
-	ratings, rated := c.ratingWrites(r, owners)
+	ratings, skills := c.ratingWrites(r, owners)
 	c.flush()
 	if claimed == 0 {
 		c.fail(ErrRepeat)
 	}
 	// An absent player has entered no match. If they were deleted, their rating shows that they have played since.
-	active := func(id string) bool { return slices.Contains(r.Absent, id) && rated[owners[id]] }
+	active := func(id string) bool { return slices.Contains(r.Absent, id) && skills[owners[id]].Rounds > 0 }
 	if deleted = slices.DeleteFunc(deleted, active); len(deleted) > 0 {
 		c.fail(ErrDeleted)
 	}
@@ -285,52 +286,6 @@ func (r *Result) scoreWrites(owners map[string]string) (writes []insertion) {
 	return writes
 }
 
-// ratingWrites also returns the owners who have a rating in the queue already.
-func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []insertion, rated map[string]bool) {
-	sides, ratings := r.sides(owners)
-	var changes []playerChange
-	for _, x := range r.Unrated {
-		changes = append(changes, RatingChange{Round: r.Round, Reason: x.Reason}.of(r.Match, x.Player))
-	}
-	if len(sides) < 2 {
-		return []insertion{c.layout().insertRatingChanges(changes)}, nil
-	}
-	rated = map[string]bool{}
-	for ids := range slices.Chunk(slices.Collect(maps.Keys(ratings)), insertBatch) {
-		var id string
-		var x Rating
-		in := parameters(2, len(ids))
-		c.each(`SELECT player, mu, sigma FROM overtime_ratings WHERE queue = $1 AND player IN (`+in+`)`,
-			append([]any{r.Queue}, values(ids)...), []any{&id, &x.Mu, &x.Sigma},
-			func() { *ratings[id], rated[id] = x, true })
-	}
-	before := map[string]int{}
-	for id, x := range ratings {
-		before[id] = x.points()
-	}
-	rate(sides, tau)
-	for _, x := range r.Unrated {
-		delete(ratings, owners[x.Player])
-	}
-	for id, owner := range owners {
-		if x := ratings[owner]; x != nil {
-			changes = append(changes, RatingChange{r.Round, Rated, before[owner], x.points()}.of(r.Match, id))
-		}
-	}
-	var rows, scores [][]any
-	at := now()
-	for id, x := range ratings {
-		rows = append(rows, []any{id, r.Queue, x.Mu, x.Sigma, 1})
-		scores = append(scores, r.scoreRow(id, RatingBoard(r.Queue), int64(x.points()), at))
-	}
-	return []insertion{
-		{`INSERT INTO overtime_ratings AS r (player, queue, mu, sigma, rounds)`, rows,
-			`ON CONFLICT (player, queue) DO UPDATE SET mu = excluded.mu, sigma = excluded.sigma, rounds = r.rounds + 1`},
-		{insertScores, scores, setScore},
-		c.layout().insertRatingChanges(changes),
-	}, rated
-}
-
 // Skill returns a player's rating in a queue, on the matchmaker's scale.
 func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64, err error) {
 	skill = NewRating.Mu
@@ -342,6 +297,9 @@ func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64,
 
 // Prune deletes old records of applied results, grants and deletions.
 func (s *Store) Prune(ctx context.Context) error {
+	if err := s.finishAnnulments(ctx); err != nil {
+		return err
+	}
 	return s.update(ctx, func(c *conn) {
 		c.layout().prune(c)
 		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())

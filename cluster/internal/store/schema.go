@@ -92,7 +92,13 @@ var migrations = []string{`
 	CREATE INDEX overtime_grants_player ON overtime_grants (player, settled, backlog);
 	CREATE TABLE overtime_rating_changes (
 		hash TEXT NOT NULL, round BIGINT NOT NULL, reason BIGINT NOT NULL, old_rating BIGINT NOT NULL,
-		new_rating BIGINT NOT NULL, applied BIGINT NOT NULL, PRIMARY KEY (hash, round));
+		new_rating BIGINT NOT NULL, applied BIGINT NOT NULL, match_id TEXT NOT NULL DEFAULT '',
+		player_hash TEXT NOT NULL DEFAULT '', player TEXT NOT NULL DEFAULT '', queue TEXT NOT NULL DEFAULT '',
+		side BIGINT NOT NULL DEFAULT 0, change DOUBLE PRECISION NOT NULL DEFAULT 0, PRIMARY KEY (hash, round));
+	CREATE INDEX overtime_rating_changes_match ON overtime_rating_changes (match_id);
+	CREATE INDEX overtime_rating_changes_player ON overtime_rating_changes (player_hash);
+	CREATE INDEX overtime_rating_changes_time ON overtime_rating_changes (applied);
+	CREATE TABLE overtime_annulled (match_id TEXT PRIMARY KEY, annulled BIGINT NOT NULL);
 	CREATE TABLE overtime_board_writes (hash TEXT PRIMARY KEY, digest BIGINT NOT NULL, applied BIGINT NOT NULL);
 	CREATE INDEX overtime_board_writes_time ON overtime_board_writes (applied)`,
 }
@@ -123,7 +129,9 @@ var tables = []table{
 	{"overtime_grants", 5, "id, player, game, kind, data, digest, refusal, sent, settled, lease, rival, " +
 		"refusal_code, note, game_versions, backlog, refused_epoch"},
 	{"overtime_deletions", 5, "id, players, deleted, due, any_node"},
-	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied"},
+	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied, match_id, player_hash, " +
+		"player, queue, side, change"},
+	{"overtime_annulled", 6, "match_id, annulled"},
 	{"overtime_board_writes", 6, "hash, digest, applied"},
 	{"overtime_expiry", 6, "counts_from"},
 	{"overtime_last_writes", 6, "lease, match_id, version, applied"},

@@ -92,7 +92,7 @@ func (schema5) insertRatingChanges(list []playerChange) insertion {
 	var rows [][]any
 	for _, x := range list {
 		packed := int64(min(x.Round, 1<<22-1))<<40 | int64(x.Reason)<<32 | short(x.Before)<<16 | short(x.After)
-		rows = append(rows, []any{ratingPrefix + x.key, packed, now() - backdating.Milliseconds()})
+		rows = append(rows, []any{ratingPrefix + x.key(), packed, now() - backdating.Milliseconds()})
 	}
 	return insertion{insertApplied, rows, `ON CONFLICT DO NOTHING`}
 }

@@ -1,0 +1,156 @@
+package store
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+)
+
+func confirmed(t *testing.T, test func(*testing.T, *Store)) {
+	storetest.Both(t, func(t *testing.T, address string) { test(t, open(t, address)) })
+}
+
+func teamRound(match string, round uint32, winners, losers []string) *Result {
+	return &Result{Match: match, Round: round, Queue: "ranked", Teams: []Team{{winners, 0}, {losers, 1}}}
+}
+
+// signs returns whether each player's rating and entry on the board is above, at or below the start.
+func signs(t *testing.T, s *Store, players ...string) (text string) {
+	for _, id := range players {
+		p := profile(t, s, id)
+		mu, rated := p.Ratings["ranked"]
+		if points := p.Scores[RatingBoard("ranked")]; rated && points != min(int64(math.Round(mu)), 1150) {
+			t.Errorf("%s has the rating %v, and %d on the board", id, mu, points)
+		}
+		switch {
+		case !rated || math.Abs(mu-NewRating.Mu) < 1e-6:
+			text += "="
+		case mu > NewRating.Mu:
+			text += "+"
+		default:
+			text += "-"
+		}
+	}
+	return text
+}
+
+func TestAnnulmentRefundsOnce(t *testing.T) {
+	confirmed(t, func(t *testing.T, s *Store) {
+		ctx := t.Context()
+		check(t, s.Apply(ctx, duel("m", "a", "guest")))
+		_, err := s.Move(ctx, "guest", "account", "Ada")
+		check(t, err)
+		var all sync.WaitGroup
+		var made [4][]Refund
+		for i := range made {
+			all.Go(func() { made[i], _ = s.Annul(ctx, "m", nil) })
+		}
+		all.Wait()
+		want := []Refund{{"m", "a", "ranked", -105}, {"m", "account", "ranked", 105}}
+		if got := slices.Concat(made[:]...); !slices.Equal(got, want) {
+			t.Errorf("refunds %v", got)
+		}
+		check(t, s.Apply(ctx, teamRound("m", 2, []string{"a"}, []string{"guest"})))
+		changes, err := s.RatingChanges(ctx, "m", []string{"guest"})
+		check(t, err)
+		if got := signs(t, s, "a", "account"); got != "==" || len(changes) != 2 || changes[0].Reason != Annulled ||
+			changes[1].Reason != Annulled {
+			t.Errorf("ratings %s, changes %v", got, changes)
+		}
+	})
+}
+
+func TestCheatersMatchesRefundTheirVictims(t *testing.T) {
+	confirmed(t, func(t *testing.T, s *Store) {
+		ctx := t.Context()
+		check(t, s.Apply(ctx, teamRound("won", 1, []string{"cheat", "partner"}, []string{"victim", "deleted"})))
+		check(t, s.Apply(ctx, teamRound("lost", 1, []string{"hero"}, []string{"cheat"})))
+		check(t, s.Apply(ctx, teamRound("lost", 2, []string{"x"}, []string{"y"})))
+		check(t, s.Apply(ctx, duel("other", "p", "q")))
+		check(t, s.Delete(ctx, "cheat"))
+		check(t, s.Delete(ctx, "deleted"))
+		matches, err := s.RatedMatches(ctx, []string{"cheat"}, time.Now().Add(-time.Hour))
+		check(t, err)
+		for _, match := range slices.Concat(matches, matches) {
+			_, err := s.Annul(ctx, match, []string{"cheat"})
+			check(t, err)
+		}
+		if got := signs(t, s, "partner", "victim", "hero", "x", "y", "q"); len(matches) != 2 || got != "==++--" {
+			t.Errorf("matches %v, ratings %s", matches, got)
+		}
+		if p := profile(t, s, "deleted"); !p.Seen.IsZero() {
+			t.Errorf("a deleted player is back: %+v", p)
+		}
+		_, err = s.Annul(ctx, "won", nil)
+		if check(t, err); signs(t, s, "partner", "victim") != "==" {
+			t.Error("annulling the whole match has refunded them again")
+		}
+	})
+}
+
+func TestBannedPlayerCostsOpponentsNothing(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		ctx := t.Context()
+		check(t, s.SetBan(ctx, []string{"cheat"}, &Ban{}))
+		check(t, s.SetBan(ctx, []string{"p"}, &Ban{Expires: time.Now().Add(-time.Second)}))
+		check(t, s.Apply(ctx, teamRound("won", 1, []string{"cheat", "partner"}, []string{"victim"})))
+		check(t, s.Apply(ctx, duel("lost", "hero", "cheat")))
+		check(t, s.Apply(ctx, duel("pardoned", "p", "q")))
+		late := duel("replacement", "mate", "other")
+		late.Unrated = []Unrated{{"cheat", Replacement}}
+		check(t, s.Apply(ctx, late))
+		if got := signs(t, s, "partner", "victim", "hero", "cheat", "q", "other"); got != "==+--=" {
+			t.Errorf("ratings %s", got)
+		}
+	})
+}
+
+func TestPruneFinishesAnAnnulment(t *testing.T) {
+	confirmed(t, func(t *testing.T, s *Store) {
+		check(t, s.Apply(t.Context(), duel("m", "a", "b")))
+		check(t, s.update(t.Context(), func(c *conn) { // as if the result had not seen it
+			c.exec(`INSERT INTO overtime_annulled (match_id, annulled) VALUES ('m', $1)`, now())
+		}))
+		check(t, s.Prune(t.Context()))
+		if got := signs(t, s, "a", "b"); got != "==" {
+			t.Errorf("ratings %s", got)
+		}
+	})
+}
+
+func TestSparedPlayerOnlyGains(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		r := teamRound("m", 1, []string{"a", "b"}, []string{"c", "d"})
+		r.Spared = []string{"a", "c"}
+		check(t, s.Apply(t.Context(), r))
+		if got := signs(t, s, "a", "b", "c", "d"); got != "++=-" || len(profile(t, s, "c").Scores) != 1 {
+			t.Errorf("ratings %s", got)
+		}
+	})
+}
+
+func TestWinsAgainstNewPlayersStopAtTheCeiling(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		ctx := t.Context()
+		rating := func(id string) (float64, int64) {
+			p := profile(t, s, id)
+			return p.Ratings["ranked"], p.Scores[RatingBoard("ranked")]
+		}
+		for i := range 20 {
+			check(t, s.Apply(ctx, duel(fmt.Sprint("m", i), "farmer", fmt.Sprint("guest", i))))
+		}
+		if mu, _ := rating("farmer"); mu != provisionalCeiling {
+			t.Errorf("20 wins against new players give %v", mu)
+		}
+		check(t, s.Apply(ctx, duel("upset", "newcomer", "farmer")))
+		check(t, s.Apply(ctx, duel("again", "newcomer", "farmer")))
+		if mu, board := rating("newcomer"); mu <= provisionalCeiling || board != provisionalCeiling {
+			t.Errorf("a newcomer who beats an established player has %v, and %d on the board", mu, board)
+		}
+	})
+}

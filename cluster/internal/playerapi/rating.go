@@ -45,6 +45,7 @@ var unratedReasons = map[store.Reason][2]string{
 	store.UnevenTeams:  {"uneven_teams", "the teams were incomplete"},
 	store.Replacement:  {"replacement", "you joined a match that had already begun"},
 	store.SameParty:    {"same_party", "you played against your own party"},
+	store.Annulled:     {"annulled", "the match was annulled"},
 }
 
 // matchStage is what a player's rating waits for.

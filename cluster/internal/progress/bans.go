@@ -105,8 +105,12 @@ func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) err
 	err := s.DB.Write(ctx, func(ctx context.Context) error {
 		return s.DB.Store.SetBan(ctx, s.players.Related(player), ban)
 	})
-	if err == nil {
-		peers.CallAll[peers.Nothing](ctx, s.cfg.Peers, "store_bans", peers.Nothing{})
+	if err != nil {
+		return err
 	}
+	if ban != nil { // first, since a match may end when it loses the player
+		err = s.annulRunning(ctx, player)
+	}
+	peers.CallAll[peers.Nothing](ctx, s.cfg.Peers, "store_bans", peers.Nothing{})
 	return err
 }

@@ -31,7 +31,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("unbanPlayer", "DELETE /v1/players/{id}/ban", empty, "Lift a player's ban", s.unbanPlayer),
 		admin.Op("getBoard", "GET /v1/boards/{board}", ok, "Read a leaderboard, with all ids and names", s.getBoard),
 	}
-	routes = append(routes, s.supportRoutes()...)
+	routes = slices.Concat(routes, s.supportRoutes(), s.annulRoutes())
 	for i := range routes {
 		routes[i] = routes[i].Fails(admin.ErrUnreachable)
 	}

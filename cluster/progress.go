@@ -132,7 +132,8 @@ func (w *Writes) Rate(queue string) {
 		return
 	}
 	v := w.round.Judge(w.boards.For(w.round.Game).LowerIsBetter)
-	w.result.Queue, w.result.Teams, w.result.Left, w.result.Unrated = queue, v.Teams, v.Left, v.Unrated
+	r := &w.result
+	r.Queue, r.Teams, r.Left, r.Spared, r.Unrated = queue, v.Teams, v.Left, v.Spared, v.Unrated
 }
 
 // Default makes the writes that apply when Config.OnResult is nil: personal bests on the leaderboard that has the

@@ -98,6 +98,21 @@ func (t *Tick) Lineup() (l Lineup) {
 	return l
 }
 
+// Attendant is implemented by a [Host] that supports [Tick.SetAbsent].
+type Attendant interface {
+	SetAbsent(player uint32, absent bool)
+}
+
+// SetAbsent says that a connected player is not playing, for example because they have not moved for a while, or that
+// they are playing again. In a match from a queue, the ticks in between count as if they were disconnected, so an idler
+// becomes a leaver. The player keeps their seat and their Status. The setting lasts across rounds, and has no effect in
+// any other match.
+func (t *Tick) SetAbsent(player uint32, absent bool) {
+	if h, ok := t.Host.(Attendant); ok {
+		h.SetAbsent(player, absent)
+	}
+}
+
 // CallOffRound is [Tick.End] for a round that does not count. Its scores reach no leaderboard, and only players who
 // never came, or were the first to leave, lose rating. It panics unless the game sets Def.Lineup.
 func (t *Tick) CallOffRound(result []byte) {

@@ -33,6 +33,18 @@ func (s *Sim) CallOff(result []byte, match bool) {
 	}
 }
 
+// SetAbsent implements game.Attendant.
+func (s *Sim) SetAbsent(player uint32, absent bool) {
+	if !absent {
+		delete(s.Absent, player)
+	} else if s.reaches(player) && !s.Leaver(player).Spectator {
+		if s.Absent == nil {
+			s.Absent = map[uint32]bool{}
+		}
+		s.Absent[player] = true
+	}
+}
+
 // noteDisconnect tells the lineup that a player has gone in a tick.
 func (s *Sim) noteDisconnect(p game.Player, status game.Status, tick uint32) {
 	s.lineup.Disconnect(p, status, hosting.Moment{Tick: tick, Began: s.began, Hz: s.Setup.Hz, Round: s.Setup.Round,

@@ -49,6 +49,7 @@ type Sim struct {
 	CalledOff bool // the game has called this round or the match off
 
 	FinalScores map[uint32]int32 // the points passed to Tick.FinalScore in this round, by player number
+	Absent      map[uint32]bool  // the numbers of the players whom Tick.SetAbsent has marked
 
 	// Services holds fake services by name, and may be set by a test. Each Step first answers the pending calls to
 	// them.

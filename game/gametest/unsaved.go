@@ -44,7 +44,7 @@ func (s *Sim) fork() Sim {
 	c.Players, c.seats, c.events = slices.Clone(s.Players), slices.Clone(s.seats), slices.Clone(s.events)
 	c.invocations, c.lineup = slices.Clone(s.invocations), hosting.NewLineup(s.lineup.Entries())
 	c.Saves, c.LaterSaves, c.EarlierSaves = maps.Clone(s.Saves), maps.Clone(s.LaterSaves), maps.Clone(s.EarlierSaves)
-	c.FinalScores, c.leavers = maps.Clone(s.FinalScores), maps.Clone(s.leavers)
+	c.FinalScores, c.Absent, c.leavers = maps.Clone(s.FinalScores), maps.Clone(s.Absent), maps.Clone(s.leavers)
 	return c
 }
 

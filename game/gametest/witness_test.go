@@ -101,6 +101,7 @@ func (w *witness) act(t *game.Tick, player uint32) {
 		}
 	case 10:
 		t.FinalScore(player, 1)
+		t.SetAbsent(player, t.N%2 == 0)
 	}
 }
 

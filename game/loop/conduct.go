@@ -3,68 +3,269 @@ package loop
 import (
 	"math"
 	"slices"
-
-	"github.com/overtime-server/overtime/game"
 )
 
-// MissedAmong is the largest number of players among whom a missing one spoils the match. Otherwise a match of a
-// hundred would hardly ever count.
+// MissedAmong is the largest number of players among whom a missing one matters. Otherwise a match of a hundred would
+// hardly ever count.
 const MissedAmong = 16
 
-// NoShows returns the ids of the original players for whom the others have waited in vain: they never came, or only
-// when somebody had waited for game.ArrivalSeconds and given up. spoiled says that they are enough to spoil the match.
-func (i *Info) NoShows() (ids []string, spoiled bool) {
-	gaveUp, originals := uint32(math.MaxUint32), 0
-	for k := range i.Lineup {
-		if e := &i.Lineup[k]; e.Early && e.Since >= uint32(game.ArrivalSeconds*i.Hz) {
-			gaveUp = min(gaveUp, e.Since)
-		}
+// patienceSeconds is how long a player must have been missing, for somebody who ends the contest by leaving to be
+// excused. It cannot be known then whether they would have come.
+const patienceSeconds = 5
+
+// present stands for the tick from which a player is missing who is not.
+const present = math.MaxUint32
+
+// Contest is what the conduct of players is judged by.
+type Contest struct {
+	Attendance []Attendance
+	Hz         int
+	Over       bool // nobody can come back any more
+	CalledOff  bool // by the game
+	Seats      int  // of all teams of an optional contest, which needs them filled; 0 without teams
+}
+
+// Conduct is what follows from a Contest.
+type Conduct struct {
+	Spoiled bool            // it lacked players at its start, was called off, or all left it while nobody led
+	NoShow  bool            // it is spoiled by players who did not come in time
+	Players []PlayerConduct // in the order of Contest.Attendance
+}
+
+// PlayerConduct is the conduct of one player.
+type PlayerConduct struct {
+	Attendance
+	Blamed bool   // they have left while they were bound to stay
+	Last   bool   // they have left when no opponent was there any more
+	Short  uint32 // tick from which their team has lacked players who have left; 0 if it does not
+}
+
+// Contest returns the contest that a round belongs to, as of the end of that round. For Standings without Attendance,
+// it has the latest that the match knows.
+func (i *Info) Contest(s Standings) Contest {
+	c := Contest{Attendance: s.Attendance, Hz: i.Hz, Over: true, CalledOff: s.CalledOff}
+	optional := s.Round > 1 && i.Rounds == 0
+	if c.Attendance == nil {
+		c.Attendance = i.attendance
 	}
-	for _, e := range i.Lineup {
-		if e.Replacement {
+	if c.Attendance == nil {
+		var began uint32
+		if optional {
+			began = i.EndOf(s.Round - 1)
+		}
+		c.Attendance = inferAttendance(i.Lineup, i.Hz, began, s.Tick)
+	}
+	c.Seats = i.Terms.seatsToFill(optional)
+	return c
+}
+
+// seatsToFill returns Contest.Seats.
+func (t *Terms) seatsToFill(optional bool) (n int) {
+	for k := 0; optional && len(t.Teams) > 1 && k < len(t.Teams); k++ {
+		n += t.Teams[k]
+	}
+	return n
+}
+
+// EndOf returns the tick in which a round has ended, or 0 if Results does not have it.
+func (i *Info) EndOf(round uint32) uint32 {
+	if k := slices.IndexFunc(i.Results, func(x RoundResult) bool { return x.Round == round }); k >= 0 {
+		return i.Results[k].Tick
+	}
+	return 0
+}
+
+// Conduct judges the current contest. Blame for an earlier one stays.
+func (i *Info) Conduct() Conduct {
+	contest := i.Contest(Standings{Round: i.Round, Tick: math.MaxUint32, CalledOff: i.CalledOff})
+	contest.Over = i.Concluded
+	c := contest.Judge()
+	for k := range c.Players {
+		c.Players[k].Blamed = c.Players[k].Blamed || c.Players[k].Offender
+	}
+	return c
+}
+
+// Judge says who is to blame. A player who has left is, unless one of these was missing before them:
+//   - enough players to spoil the contest;
+//   - a teammate;
+//   - every opponent.
+func (c Contest) Judge() Conduct {
+	out := Conduct{Players: c.settled()}
+	spoiledAt := c.spoil(&out)
+	if c.Seats > 0 && (c.Seats-count(out.Players, (*PlayerConduct).full))*MissedAmong >= c.Seats {
+		out.Spoiled, spoiledAt = true, 0
+	}
+	teams, last, secondLast := c.teams(out.Players)
+	anybodyCame := slices.ContainsFunc(out.Players, func(p PlayerConduct) bool { return p.Came })
+	for k := range out.Players {
+		p := &out.Players[k]
+		team, opponents := teams[p.Team], last.missing
+		if p.Team == last.team && (p.Team != 0 || k == last.index) {
+			opponents = secondLast.missing
+		}
+		if team.short != present {
+			p.Short = team.short
+		}
+		if !p.Left || p.Part == PartNone {
 			continue
 		}
-		originals++
-		if !e.Bot && (e.Came == 0 || e.Came > gaveUp) {
-			ids = append(ids, e.ID)
-		}
+		p.Last = p.Came && opponents <= p.Away
+		excused := p.Last || spoiledAt < p.Away || team.missing < p.Away
+		p.Blamed = anybodyCame && (!excused || !p.Came)
 	}
-	return ids, len(ids) > 0 && len(ids)*MissedAmong >= originals
+	return out
 }
 
-// Leaver reports whether a player of the lineup is absent, or has left others who were playing a complete match. Only
-// the first of a team to go is a leaver. A player whose seat is held is one only once the match is over.
-func (i *Info) Leaver(id string) bool {
-	e := i.Lineup.Find(id)
+func (p *PlayerConduct) full() bool { return p.Part == PartFull }
+
+func count(players []PlayerConduct, is func(*PlayerConduct) bool) (n int) {
+	for k := range players {
+		if is(&players[k]) {
+			n++
+		}
+	}
+	return n
+}
+
+// settled returns the players with the absences that the end of the contest has made final. A game calls a contest off
+// for those who are missing. One that has run its course has not waited too briefly for those who never came.
+func (c Contest) settled() []PlayerConduct {
+	players := make([]PlayerConduct, len(c.Attendance))
+	ranItsCourse := c.Over && !c.CalledOff && !slices.ContainsFunc(c.Attendance, func(a Attendance) bool {
+		return a.Left && a.Came
+	})
+	for k, a := range c.Attendance {
+		if a.Part == PartFull && a.Away != 0 && !a.Finished {
+			a.Left = a.Left || a.Came && c.CalledOff || !a.Came && ranItsCourse
+		}
+		players[k].Attendance = a
+	}
+	return players
+}
+
+// spoil sets Spoiled and NoShow, and returns the tick after which everybody was free to go.
+func (c Contest) spoil(out *Conduct) (tick uint32) {
+	var late, left []uint32
+	level := true
+	for _, p := range out.Players {
+		if p.late() && (p.Left || c.Over) {
+			late = append(late, c.missingFrom(p.Attendance))
+		}
+		if p.full() && p.Left {
+			left, level = append(left, p.Away), level && p.Level
+		}
+	}
+	size := count(out.Players, (*PlayerConduct).full)
+	tick = enough(late, size)
+	out.NoShow = tick != present
+	neverBegun := c.Over && level && len(left) == size && size > 2 // in a duel, the one who has stayed longer wins
+	if len(left) > 0 && (c.CalledOff || neverBegun) {
+		tick = min(tick, slices.Min(left))
+	}
+	out.Spoiled = tick != present || c.CalledOff
+	return tick
+}
+
+// enough returns the tick from which enough of some number of players are missing to matter.
+func enough(missing []uint32, among int) uint32 {
+	n := max(1, (among+MissedAmong-1)/MissedAmong)
+	if len(missing) < n {
+		return present
+	}
+	slices.Sort(missing)
+	return missing[n-1]
+}
+
+// missingFrom returns the tick from which a player's absence excuses others.
+func (c Contest) missingFrom(a Attendance) uint32 {
 	switch {
-	case e.Bot:
-		return false
-	case e.Came == 0:
-		return e.Status == game.StatusAbsent
-	case !e.Early || e.Finished || e.Status == game.StatusAway && !i.Concluded:
-		return false
+	case a.Away == 0:
+		return present
+	case c.Over && !a.Left && !a.Finished:
+		return a.Away + uint32(patienceSeconds*c.Hz)
 	}
-	if _, spoiled := i.NoShows(); spoiled {
-		return false
-	}
-	opposed := false
-	for _, x := range i.Lineup {
-		mate, stayed := x.Team == e.Team && e.Team != 0, x.Status == game.StatusPlaying || x.Since > e.Since
-		if mate && x.Early && !x.Finished && x.Since < e.Since && len(i.Lineup) <= 2*MissedAmong {
-			return false
-		}
-		opposed = opposed || x.Came != 0 && stayed && !mate && !x.Bot
-	}
-	return opposed
+	return a.Away
 }
 
-// Stranded reports whether a player came to a match that no-shows have spoiled or the game has called off, through no
+// teamAbsence has the ticks from which a team lacks players.
+type teamAbsence struct {
+	missing uint32 // who are away or have left
+	short   uint32 // who have left
+}
+
+// sideAbsence is a team, or the player with an index who has none.
+type sideAbsence struct {
+	team    uint32
+	index   int
+	missing uint32 // the tick from which all of it is
+}
+
+// teams also returns the two sides that were there the longest. Team 0 lacks nobody.
+func (c Contest) teams(players []PlayerConduct) (teams map[uint32]teamAbsence, last, secondLast sideAbsence) {
+	members := map[uint32][]Attendance{}
+	rank := func(s sideAbsence) {
+		if s.missing > last.missing {
+			s, last = last, s
+		}
+		if s.missing > secondLast.missing {
+			secondLast = s
+		}
+	}
+	last.index = -1
+	for k, p := range players {
+		if p.full() && p.Team != 0 {
+			members[p.Team] = append(members[p.Team], p.Attendance)
+		} else if p.full() {
+			rank(sideAbsence{0, k, c.missingFrom(p.Attendance)})
+		}
+	}
+	teams = map[uint32]teamAbsence{}
+	for _, p := range players {
+		if _, done := teams[p.Team]; done {
+			continue
+		}
+		var missing, left []uint32
+		side := sideAbsence{team: p.Team, index: -1}
+		for _, a := range members[p.Team] {
+			if side.missing = max(side.missing, c.missingFrom(a)); a.Left {
+				left = append(left, a.Away)
+			}
+			if a.Left || !a.Finished {
+				missing = append(missing, c.missingFrom(a))
+			}
+		}
+		rank(side)
+		teams[p.Team] = teamAbsence{enough(missing, len(members[p.Team])), enough(left, len(members[p.Team]))}
+	}
+	return teams, last, secondLast
+}
+
+// NoShows returns the ids of the original players for whom the others have waited in vain: they have not come, or too
+// late. spoiled says that they are enough to spoil the match.
+func (i *Info) NoShows() (ids []string, spoiled bool) {
+	players := i.Conduct().Players
+	for _, p := range players {
+		if p.late() {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids, len(ids) > 0 && len(ids)*MissedAmong >= count(players, (*PlayerConduct).full)
+}
+
+// Leaver reports whether a player of the lineup is to blame for leaving, or for not coming; see Contest.Judge.
+func (i *Info) Leaver(id string) bool {
+	return slices.ContainsFunc(i.Conduct().Players, func(p PlayerConduct) bool { return p.ID == id && p.Blamed })
+}
+
+// Stranded reports whether a player came to a match that others have spoiled or the game has called off, through no
 // fault of their own.
 func (i *Info) Stranded(id string) bool {
-	ids, spoiled := i.NoShows()
-	awaited := slices.ContainsFunc(i.Lineup, func(e game.Entry) bool {
-		return e.Status == game.StatusExpected && !e.Replacement && !e.Bot
-	})
-	return i.Lineup.Find(id).Came != 0 && !slices.Contains(ids, id) && !i.Leaver(id) &&
-		(i.CalledOff || spoiled && (!awaited || i.Outcome != 0))
+	c := i.Conduct()
+	return slices.ContainsFunc(c.Players, func(p PlayerConduct) bool { return p.ID == id && i.Strands(c, p) })
+}
+
+// Strands is Stranded for a player of the match's Conduct.
+func (i *Info) Strands(c Conduct, p PlayerConduct) bool {
+	return p.Came && !p.Blamed && (i.CalledOff || c.Spoiled && (i.Round <= 1 || i.Rounds > 0))
 }

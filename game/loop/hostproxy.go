@@ -58,6 +58,9 @@ func (h HostProxy) Save(player uint32, data []byte) { h.tick().Save(player, data
 // FinalScore implements game.Finalizer.
 func (h HostProxy) FinalScore(player uint32, points int32) { h.tick().FinalScore(player, points) }
 
+// SetAbsent implements game.Attendant.
+func (h HostProxy) SetAbsent(player uint32, absent bool) { h.tick().SetAbsent(player, absent) }
+
 // Emit implements game.Emitter.
 func (h HostProxy) Emit(name string, data []byte) { h.tick().Emit(name, data) }
 

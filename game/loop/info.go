@@ -60,6 +60,8 @@ type Info struct {
 	CalledOff bool        // the match, by the game
 	Concluded bool        // the match has stopped, and nothing has cut a round short but its players
 	Scored    bool        // with Concluded: the game has scores
+
+	attendance []Attendance // nil before journal.Format8; see Contest
 }
 
 // Participant is a player or spectator as the API shows them.

@@ -161,7 +161,7 @@ func (l *lineup) keepRound(s Standings) {
 	if !l.terms.RateOnce {
 		return
 	}
-	s.Result = nil
+	s.Result, s.Attendance = nil, nil
 	l.rounds = append(slices.Clip(l.rounds), s)
 	for i, lines := len(l.rounds)-1, 0; i >= 0; i-- {
 		if lines += 1 + len(l.rounds[i].Lines); lines > maxEarlierLines {
@@ -175,6 +175,9 @@ func (l *lineup) keepRound(s Standings) {
 func (c *Core) showLineup(i *Info, stop Outcome) {
 	l := &c.lineup
 	i.Lineup, i.Terms, i.Rounds, i.CalledOff, i.Earlier = l.Entries(), l.terms, c.rounds(), l.calledOff, l.rounds
+	if c.attendance.list != nil {
+		i.attendance = c.attended()
+	}
 	if l.Exists() && c.stopped && (stop == 0 || stop == OverEmpty || stop == OverFinished) {
 		i.Concluded = c.phase == Ended || c.phase == Running && c.deserted()
 		points, _ := c.scoreTable()

@@ -236,8 +236,11 @@ func appendRounds(b []byte, rounds []Standings) []byte {
 	le := binary.LittleEndian
 	b = le.AppendUint32(b, uint32(len(rounds)))
 	for _, s := range rounds {
-		b = append(le.AppendUint32(le.AppendUint32(b, s.Round), s.Tick), flags(s.Scored, s.Abandoned, s.CalledOff))
-		b = appendLines(appendBytes(b, s.Result), s.Lines)
+		b = le.AppendUint32(le.AppendUint32(b, s.Round), s.Tick)
+		b = append(b, flags(s.Scored, s.Abandoned, s.CalledOff, s.Attendance != nil))
+		if b = appendLines(appendBytes(b, s.Result), s.Lines); s.Attendance != nil {
+			b = appendAttendanceList(b, s.Attendance)
+		}
 	}
 	return b
 }
@@ -245,7 +248,11 @@ func appendRounds(b []byte, rounds []Standings) []byte {
 func (r *reader) rounds() (list []Standings) {
 	for n := r.count(17); n > 0; n-- {
 		round, tick, f := r.u32(), r.u32(), r.u8()
-		list = append(list, Standings{round, tick, f&1 != 0, slices.Clone(r.bytes()), r.lines(), f&2 != 0, f&4 != 0})
+		s := Standings{round, tick, f&1 != 0, slices.Clone(r.bytes()), r.lines(), f&2 != 0, f&4 != 0, nil}
+		if f&8 != 0 {
+			s.Attendance = r.attendance()
+		}
+		list = append(list, s)
 	}
 	return list
 }
@@ -255,11 +262,15 @@ func appendLines(b []byte, lines []Standing) []byte {
 	b = le.AppendUint32(b, uint32(len(lines)))
 	for _, s := range lines {
 		b = le.AppendUint32(le.AppendUint32(appendText(appendText(b, s.ID), s.Name), s.Team), uint32(s.Points))
-		if b = append(b, flags(s.Bot, s.Left, s.Unscored, s.Absent, s.Gone != 0, s.Final.Tick != 0)); s.Gone != 0 {
+		b = append(b, flags(s.Bot, s.Left, s.Unscored, s.Absent, s.Gone != 0, s.Final.Tick != 0, s.Carried != 0))
+		if s.Gone != 0 {
 			b = le.AppendUint32(b, s.Gone)
 		}
 		if f := s.Final; f.Tick != 0 {
 			b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, f.Tick), f.Number), f.Next)
+		}
+		if s.Carried != 0 {
+			b = le.AppendUint32(b, uint32(s.Carried))
 		}
 	}
 	return b
@@ -295,6 +306,9 @@ func (r *reader) lines() (lines []Standing) {
 		}
 		if f&32 != 0 {
 			s.Final = Final{r.u32(), r.u32(), r.u32()}
+		}
+		if f&64 != 0 {
+			s.Carried = int32(r.u32())
 		}
 		lines = append(lines, s)
 	}

@@ -82,7 +82,7 @@ func TestPendingIsMatchState(t *testing.T) {
 	want := Pending{
 		Rounds: []Standings{{1, 4, true, []byte("result"), []Standing{
 			{Team: 1, Points: 7}, {ID: "a", Points: 10}, {ID: "no lease"}, {ID: "b", Points: 20, Left: true},
-		}, false, false}},
+		}, false, false, nil}},
 		Saves: []Save{{"a", 11, 2, "old+1", ""}, {"b", 22, 3, "x.", ""}},
 	}
 	if got := c.progress.forStore(); !reflect.DeepEqual(got, want) {

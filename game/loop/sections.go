@@ -36,6 +36,8 @@ var sections = []section{
 	// From Format8 on.
 	{tag: 6, append: (*Core).appendTimeline, load: (*Core).loadTimeline},
 	{tag: 7, append: (*Core).appendRestoreMarks, load: (*Core).loadRestoreMarks},
+	{tag: 8, append: (*Core).appendAttendance, load: (*Core).loadAttendance},
+	{tag: 9, append: (*Core).appendCarried, load: (*Core).loadCarried},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

@@ -23,6 +23,10 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		c.setTimeline(3)
 		c.markRestore()
 		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
+		if format >= journal.Format8 {
+			c.attend()
+			c.carried = carried{{Team: 1, Points: -2}}
+		}
 	}
 	return c
 }

@@ -17,6 +17,8 @@ type Standings struct {
 
 	Abandoned bool // the match stopped during the round, after all players had left. From journal.Format5 on
 	CalledOff bool // by the game. From journal.Format7 on
+
+	Attendance []Attendance // in a match from a queue; see Info.Contest. From journal.Format8 on
 }
 
 // Standing is a player who had a seat during a round, or, without an ID, a team's own score.
@@ -32,6 +34,8 @@ type Standing struct {
 	Absent   bool   // the player was expected and never came; Left is set too
 	Gone     uint32 // with Left: the first tick in which they were no longer connected
 	Final    Final
+
+	Carried int32 // the part of Points that is from earlier rounds. From journal.Format8 on
 }
 
 // Final says when and in which seat game.Tick.FinalScore has fixed a line, which then is not Left. Otherwise it is
@@ -76,7 +80,7 @@ func (s Standing) Merge(other Standing, lowerIsBetter bool) Standing {
 		s, other = other, s
 	}
 	if a, b := int64(s.Points), int64(other.Points); b*b > a*a {
-		s.Points = other.Points
+		s.Points, s.Carried = other.Points, other.Carried
 	}
 	s.Unscored = s.Unscored && other.Unscored
 	return s
@@ -156,6 +160,7 @@ func (h host) FinalScore(number uint32, points int32) {
 	if p == nil || p.who.Spectator || !c.has(journal.Format5) || c.t.Intermission {
 		return
 	}
+	c.attendFinish(number)
 	if c.lineup.Finish(p.who.ID); !c.head.HasStore() {
 		return
 	}
@@ -189,7 +194,7 @@ func (c *Core) addLeaver(line Standing) {
 func (c *Core) line(p *player, table map[uint32]int32) Standing {
 	points, listed := table[p.number]
 	return Standing{ID: p.who.ID, Name: p.who.Name, Team: p.who.Team, Points: points, Bot: p.who.Bot,
-		Unscored: !listed && c.has(journal.Format5)}
+		Unscored: !listed && c.has(journal.Format5), Carried: c.carried.of(game.Score{Player: p.number})}
 }
 
 // scoreTable returns the points by player, and the lines of teams. A game whose Scores panics has no scores.
@@ -205,7 +210,7 @@ func (c *Core) scoreTable() (points map[uint32]int32, teams []Standing) {
 	points = map[uint32]int32{}
 	for _, s := range c.Scores() {
 		if s.Player == 0 {
-			teams = append(teams, Standing{Team: s.Team, Points: s.Points})
+			teams = append(teams, Standing{Team: s.Team, Points: s.Points, Carried: c.carried.of(s)})
 		} else {
 			points[s.Player] = s.Points
 		}
@@ -237,7 +242,10 @@ func (c *Core) closeRound() {
 		g.Rounds = slices.Delete(g.Rounds, 0, 1)
 	}
 	scored := points != nil || slices.ContainsFunc(g.leavers, func(s Standing) bool { return s.Final.Tick != 0 })
-	s := Standings{c.round, c.tick, scored, c.result, append(lines, g.leavers...), !c.roundEnded, c.calledOff}
+	s := Standings{c.round, c.tick, scored, c.result, append(lines, g.leavers...), !c.roundEnded, c.calledOff, nil}
+	if c.attendance.list != nil {
+		s.Attendance = c.attended()
+	}
 	if s.Abandoned {
 		s.Result = nil // it is that of the previous round
 	}

@@ -134,7 +134,7 @@ func TestAbandonedRoundHasStandings(t *testing.T) {
 		{journal.Format5, 2, []Standings{{1, 6, true, nil, []Standing{
 			{Team: 1, Points: 7}, {ID: "b", Points: 20, Left: true, Gone: 2}, {ID: "a", Points: 10, Left: true,
 				Gone: 3},
-		}, true, false}}},
+		}, true, false, nil}}},
 	} {
 		m := newDiaryMatch(t, c.format)
 		m.play(playerEvent(game.EventJoin, 1, "a"), playerEvent(game.EventJoin, 2, "b"))

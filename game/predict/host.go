@@ -67,6 +67,7 @@ func (host) Lineup() game.Lineup          { return nil }
 func (host) Lock(bool)                    {}
 func (host) Emit(string, []byte)          {}
 func (host) FinalScore(uint32, int32)     {}
+func (host) SetAbsent(uint32, bool)       {}
 func (host) Log(string, ...any)           {}
 func (host) Save(uint32, []byte)          {}
 func (host) Saved(uint32) []byte          { return nil }

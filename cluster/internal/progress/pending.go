@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -15,67 +16,98 @@ const maxForfeits = 8
 // pendingRounds returns the rounds of a match that wait for the store. At its end, abandoned ones follow: those that a
 // leaver has cut off, or one for the rating of the whole match.
 func pendingRounds(i *loop.Info, labels map[string]string, players identities, lowerIsBetter bool) (list []*Round) {
-	add := func(s loop.Standings, last bool) {
+	round := func(s loop.Standings, last bool) *Round {
+		info := *i
 		r := &Round{Match: i.ID, Game: i.Game, Labels: labels, Standings: mergeLines(s, players, lowerIsBetter),
-			aliases: aliases(s, players), last: last}
-		r.info, list = mergeLineup(i, r.Lines, players), append(list, r)
-		r.info.Earlier = nil
+			aliases: aliases(s, players), info: &info, began: i.EndOf(s.Round - 1), last: last}
+		info.Earlier = nil
 		for k := 0; last && k < len(i.Earlier); k++ {
-			r.info.Earlier = append(r.info.Earlier, mergeLines(i.Earlier[k], players, lowerIsBetter))
+			info.Earlier = append(info.Earlier, mergeLines(i.Earlier[k], players, lowerIsBetter))
 		}
+		if i.Lineup != nil {
+			r.contest = i.Contest(s)
+			r.mergeAttendance(players)
+		}
+		return r
 	}
 	for _, s := range i.Pending.Rounds {
-		add(s, i.Concluded && s.Tick == i.Tick)
+		list = append(list, round(s, i.Concluded && s.Tick == i.Tick))
 	}
 	if !i.Concluded || i.Terms.Unrated || !i.Scored {
 		return list
 	}
-	rest := loop.Standings{Round: i.Round + 1, Tick: i.Tick, Scored: true, Abandoned: true}
-	for _, e := range i.Lineup {
-		if e.Came != 0 && !e.Replacement {
-			rest.Lines = append(rest.Lines, emptyLine(e, e.Early && (!e.Finished || len(i.Playing) == 0)))
+	rest := loop.Standings{Round: i.Round + 1, Tick: i.Tick, Scored: true, Abandoned: true, CalledOff: i.CalledOff}
+	conduct := round(rest, false).contest.Judge().Players
+	for _, p := range conduct {
+		if p.Came && p.Part == loop.PartFull {
+			x := loop.Standing{ID: p.ID, Name: i.Lineup.Find(p.ID).Name, Team: p.Team, Unscored: true, Left: p.Left}
+			if p.Left {
+				x.Gone = p.Away
+			}
+			rest.Lines = append(rest.Lines, x)
 		}
 	}
-	_, spoiled := i.NoShows()
 	switch {
 	case i.Terms.RateOnce:
 		if len(list) == 0 || !list[len(list)-1].last {
-			add(rest, true)
+			list = append(list, round(rest, true))
 		}
-	case !spoiled && !i.CalledOff && slices.ContainsFunc(rest.Lines, func(x loop.Standing) bool { return x.Left }):
+	case slices.ContainsFunc(conduct, func(p loop.PlayerConduct) bool { return p.Blamed && p.Part == loop.PartFull }):
 		for ; rest.Round <= min(i.Rounds, i.Round+maxForfeits); rest.Round++ {
-			add(rest, false)
+			list = append(list, round(rest, false))
 		}
 	}
 	return list
 }
 
-// mergeLineup returns an Info whose lineup has one entry for each player, under the id of their line.
-func mergeLineup(i *loop.Info, lines []loop.Standing, players identities) *loop.Info {
-	out, index, listed := *i, map[string]int{}, map[string]bool{}
-	for _, x := range lines {
-		listed[x.ID] = true
+// mergeAttendance leaves one Attendance and one entry of the lineup for each player, under the id of their line. A player
+// has left if their line says so: they have had another id or another seat, or the match's format has forgotten it.
+func (r *Round) mergeAttendance(players identities) {
+	lines, index, renamed := map[string]loop.Standing{}, map[string]int{}, map[string]string{}
+	for _, x := range r.Lines {
+		lines[x.ID] = x
 	}
-	out.Lineup = nil
-	for _, e := range i.Lineup {
-		person := slices.Min(players.Related(e.ID))
+	var list []loop.Attendance
+	for _, a := range r.contest.Attendance {
+		person := slices.Min(players.Related(a.ID))
 		k, again := index[person]
-		if !again || listed[e.ID] && listed[out.Lineup[k].ID] { // those keep separate progress
-			index[person], out.Lineup = len(out.Lineup), append(out.Lineup, e)
+		if _, listed := lines[a.ID]; !again || listed && lines[list[k].ID].ID != "" { // those keep separate progress
+			index[person], list = len(list), append(list, a)
 			continue
 		}
-		first := &out.Lineup[k]
-		if listed[e.ID] {
-			first.ID = e.ID
+		first := &list[k]
+		if _, listed := lines[a.ID]; listed {
+			renamed[first.ID], first.ID = a.ID, a.ID
 		}
-		if first.Came == 0 {
-			first.Came = e.Came
-		}
-		if first.Status != game.StatusPlaying && e.Came != 0 {
-			first.Status, first.Since, first.Early, first.Finished = e.Status, e.Since, e.Early, e.Finished
+		if renamed[a.ID] = ""; a.Came && (first.Came && !first.Left || !first.Came && r.cameInTime(a.ID)) {
+			first.Came, first.Finished, first.Away, first.Level, first.Left = true, a.Finished, a.Away, a.Level, a.Left
 		}
 	}
-	return &out
+	played := r.anyPoints()
+	for k := range list {
+		a := &list[k]
+		if x := lines[a.ID]; x.Left && !x.Absent && !a.Left && a.Part != loop.PartNone {
+			a.Left, a.Away = true, max(2, x.Gone)
+		}
+		a.Level = a.Level && !played
+	}
+	r.contest.Attendance = list
+	lineup := r.info.Lineup
+	r.info.Lineup = nil
+	for _, e := range lineup {
+		if id, merged := renamed[e.ID]; !merged || id != "" {
+			e.ID = cmp.Or(id, e.ID)
+			r.info.Lineup = append(r.info.Lineup, e)
+		}
+	}
+}
+
+// cameInTime reports whether a player has come to the match no later than one who is expected may.
+func (r *Round) cameInTime(id string) bool {
+	came := r.info.Lineup.Find(id).Came
+	return !slices.ContainsFunc(r.info.Lineup, func(e game.Entry) bool {
+		return e.Came != 0 && e.Came+uint32(game.ArrivalSeconds*r.info.Hz) < came
+	})
 }
 
 // results returns what the pending rounds of a match write.

@@ -16,6 +16,8 @@ type Round struct {
 	loop.Standings
 
 	info    *loop.Info          // of the match, at the end of the round or soon after
+	contest loop.Contest        // with one Attendance for each player
+	began   uint32              // the tick in which the round before has ended, or 0
 	last    bool                // no round follows
 	aliases map[string][]string // see store.Result
 }
@@ -91,6 +93,7 @@ type side struct {
 	lines   []loop.Standing
 	gone    int64 // the tick in which its last player left, or stayed
 	scored  bool
+	carried bool  // points has some of earlier rounds
 	missing int   // players without a final score, where points are a cost
 	points  int64 // higher is better
 }
@@ -102,6 +105,10 @@ func (a *side) compare(b *side) int {
 	if a.gone != stayed || b.gone != stayed {
 		return cmp.Compare(b.gone, a.gone)
 	}
+	return a.compareScores(b)
+}
+
+func (a *side) compareScores(b *side) int {
 	if a.scored != b.scored {
 		if a.scored {
 			return -1
@@ -129,6 +136,18 @@ func (r *Round) Teams(lowerIsBetter bool) (teams []store.Team, left []string) {
 	if len(sides) > 1 {
 		decided = sides[1].gone
 	}
+	for _, s := range sides {
+		for _, x := range s.lines {
+			if !x.Bot && x.Left && int64(x.Gone) <= decided {
+				left = append(left, x.ID)
+			}
+		}
+	}
+	return ranking(sides, func(x loop.Standing) bool { return !x.Bot }), left
+}
+
+// ranking returns sorted sides as teams of the players who are rated.
+func ranking(sides []*side, rated func(loop.Standing) bool) (teams []store.Team) {
 	rank := 0
 	for i, s := range sides {
 		if i > 0 && sides[i-1].compare(s) != 0 {
@@ -136,18 +155,15 @@ func (r *Round) Teams(lowerIsBetter bool) (teams []store.Team, left []string) {
 		}
 		team := store.Team{Rank: rank}
 		for _, x := range s.lines {
-			if x.Bot {
-				continue
-			}
-			if team.Players = append(team.Players, x.ID); x.Left && int64(x.Gone) <= decided {
-				left = append(left, x.ID)
+			if rated(x) {
+				team.Players = append(team.Players, x.ID)
 			}
 		}
 		if len(team.Players) > 0 {
 			teams = append(teams, team)
 		}
 	}
-	return teams, left
+	return teams
 }
 
 func (r *Round) sides() (sides []*side) {
@@ -177,20 +193,22 @@ func (r *Round) score(sides []*side, lowerIsBetter bool) {
 	if lowerIsBetter {
 		sign = -1
 	}
-	own, earned, negative := map[uint32]int64{}, false, false
+	own, earned, negative := map[uint32]loop.Standing{}, false, false
 	for _, x := range r.Lines {
 		if x.ID == "" && x.Team != 0 {
-			own[x.Team] = sign * int64(x.Points)
+			own[x.Team] = x
 		}
 		earned, negative = earned || x.Points > 0, negative || x.Points < 0
 	}
 	cost := lowerIsBetter || negative && !earned
 	for _, s := range sides {
-		if s.points, s.scored = own[s.lines[0].Team]; s.scored {
+		if x, listed := own[s.lines[0].Team]; listed {
+			s.points, s.scored, s.carried = sign*int64(x.Points), true, x.Carried != 0
 			continue
 		}
 		for _, x := range s.lines {
 			s.points, s.scored = s.points+sign*int64(x.Points), s.scored || !x.Unscored
+			s.carried = s.carried || x.Carried != 0
 			if cost && (x.Left || x.Unscored) {
 				s.missing++
 			}

@@ -25,7 +25,8 @@ import (
 // In players, a bar separates teams, and a plus joins a party. The words of a script are +a (a connects), -a (leaves),
 // ~a (closes the tab), !a (is kicked), ?e2 (is assigned to team 2), a5 (has 5 points), a duration, and the game's end,
 // final, finish, remake and cancel. The pause is 4 s and the seat hold 20 s. Each round of want has the rated players
-// by rank, with a star if they have left, and the others by reason. An operator can halt and resume the match.
+// by rank, with a star if they have left and a plus if they are spared, and the others by reason. An operator can halt
+// and resume the match. za and wa make the game call a absent, and present again.
 type contest struct {
 	name, players string
 	rounds        loop.Rounds
@@ -41,33 +42,41 @@ var contests = []contest{
 	{"quitting a further round", "a b", 0, "+a +b a5 end 20s b1 -a end", "a > b; b > a*"},
 	{"the loser scores when the winner has gone", "a b", 0, "+a +b a5 end 7s ~a b9 end", "a > b; unplayed ab"},
 	{"a further round passes idly", "a b", 0, "+a +b a5 end 25s ~a 21s end", "a > b; unplayed ab"},
-	{"a late replacement", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c9 ?e1 +e end", "ab > cd; uneven abcde"},
+	{"a late replacement", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c9 ?e1 +e end", "ab > cd; unplayed a, uneven bcd, replacement e"},
 	{"one leaves, and the other closes the tab", "a b", 3, "+a +b a5 end -a ~b 6s", "a > b; b > a*; b > a*"},
-	{"the game ends when a tab closes", "a b", 3, "+a +b a5 end 5s b1 ~a finish", "a > b; b > a; b > a*"},
-	{"giving up on the opponent", "a b", 1, "+a 8s -a end", "unplayed ab"},
+	{"offline when the game ends early", "a b", 3, "+a +b a5 end 5s b1 ~a finish", "a > b; b > a"},
+	{"giving up on the opponent", "a b", 1, "+a 8s -a end", "no-show ab"},
 	{"three of four go on", "a b c d", 0, "+a +b +c +d a1 end ~a 5s b2 c1 end", "a > bcd; b > c > d, unplayed a"},
-	{"one against two", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c1 end", "ab > cd; uneven abcd"},
+	{"one against two", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c1 end", "ab > cd; unplayed a, uneven bcd"},
 	{"dodging an opponent", "a b", 1, "+a +b -a -b", "b > a*"},
 	{"the fourth never comes", "a b|c d", 1, "+a +b +c 17s -a -b -c", "d*, no-show abc"},
-	{"they play without the fourth", "a b|c d", 2, "+a +b +c 17s a1 end 5s a1 end", "d*, no-show abc; no-show abcd"},
+	{"they play without the fourth", "a b|c d", 2, "+a +b +c 17s a1 end 5s a1 end",
+		"d*, no-show abc; d*, no-show abc"},
 	{"the fourth goes at once", "a b|c d", 1, "+a +b +c +d -d -a -b -c", "d*, unplayed abc"},
-	{"dodging before all have come", "a b|c d", 1, "+a +c -a end", "a*, unplayed bcd"},
+	{"dodging before all have come", "a b|c d", 1, "+a +c -a end", "a*, no-show bcd"},
 	{"leaving in the pause", "a b", 3, "+a +b a5 end -a 5s b1 end 5s end", "a > b; b > a*; b > a*"},
 	{"both leave in the pause", "a b", 3, "+a +b a5 end ~a ~b", "a > b; b > a*; b > a*"},
 	{"the game ends when one leaves", "a b", 3, "+a +b a5 end 5s -a finish", "a > b; b > a*; b > a*"},
 	{"the game ends at 2:0", "a b", 3, "+a +b a5 end 5s a1 finish", "a > b; a > b"},
 	{"a tab closes before an operator's pause", "a b", 1, "+a +b b5 ~a halt 5s -b 30s resume", "b > a*"},
 	{"a dodger and an operator's pause", "a b|c d", 1, "+a +b +c +d -d ~a halt 30s resume -b -c", "d*, unplayed abc"},
-	{"a kick", "a b|c d", 1, "+a +b +c +d b5 !a end", "a*b > cd"},
-	{"a replacement", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e end", "ab > cd*, replacement e"},
+	{"a kick", "a b|c d", 1, "+a +b +c +d b5 !a end", "a*b+ > cd"},
+	{"a replacement", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e end", "ab > c+d*, replacement e"},
 	{"a replacement in a duel", "a b", 1, "+a +b a1 -b ?e0 +e e9 end", "a > b*, replacement e"},
 	{"a replacement for a whole team", "a|b", 1, "+a +b a1 -b ?e2 +e e9 end", "a > b*, replacement e"},
-	{"a replacement quits", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -e end", "ab > cd*e*"},
+	{"a replacement quits", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -e end", "ab > c+d*, replacement e"},
 	{"a leaver returns to a full team", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -b +d d20 end",
-		"ab* > cd*, replacement e"},
-	{"a party against itself", "a+b", 1, "+a +b a1 -b end", "party ab"},
+		"a+b* > c+d*, replacement e"},
+	{"a party against itself", "a+b", 1, "+a +b a1 -b end", "b*, party a"},
 	{"a party among others", "a+b c d", 1, "+a +b +c +d a3 c2 b1 end", "c > d, party ab"},
 	{"alone", "a", 1, "+a a1 end", "alone a"},
+	{"offline at the final whistle", "a b", 1, "+a +b a9 20s ~a 1s end", "a > b"},
+	{"coming only to a win", "a b|c d", 1, "+a +b +c c9 25s +d end", "d*, no-show abc"},
+	{"a friend stays away from a loss", "a b|c+d", 1, "+a +b +c a9 25s end", "c*d*, no-show ab"},
+	{"a friend stays away from a win", "a b|c+d", 1, "+a +b +c c9 25s end", "d*, no-show abc"},
+	{"a deserted teammate", "a b|c d", 1, "+a +b +c +d a9 -d 20s end", "ab > c+d*"},
+	{"a deserted friend", "a b|c+d", 1, "+a +b +c +d a9 -d 20s end", "ab > cd*"},
+	{"quitting for the team", "a b|c d", 1, "+a +b +c +d a9 20s -d end", "ab > cd*"},
 }
 
 // Format 6 forgets what these need if the match changes its node at the wrong time.
@@ -96,6 +105,33 @@ func TestVerdicts(t *testing.T) {
 	casual.check(t, loop.Config{Terms: loop.Terms{Unrated: true}}, true)
 }
 
+// These need the attendance of format 8.
+func TestVerdictsOfTheWholeMatch(t *testing.T) {
+	for _, c := range []contest{
+		{"an idler", "a b|c d", 1, "+a +b +c +d a9 za 16s end", "a*b+ > cd"},
+		{"a short nap", "a b", 1, "+a +b a9 za 14s wa 5s end", "a > b"},
+		{"an idler's teammate gives up", "a b|c d", 1, "+a +b +c +d c1 za 8s -b 9s end", "cd > a*b+"},
+		{"back for the last second", "a b|c d", 1, "+a +b +c +d c1 -a 15s -b 2s +a end", "cd > a*b+"},
+		{"many short drops", "a b", 1, "+a +b a9 ~a 6s +a ~a 6s +a ~a 6s +a end", "b > a*"},
+		{"the same in a long match", "a b", 1, "+a +b a9 60s ~a 6s +a ~a 6s +a ~a 6s +a end", "a > b"},
+		{"everybody is cut off", "a b", 1, "+a +b a9 ~a ~b 18s +b +a end", "a > b"},
+		{"a leaver returns for the next round", "a b", 2, "+a +b a1 -a +a end 5s a9 end", "b > a*; b > a*"},
+	} {
+		c.check(t, loop.Config{Format: journal.Format8}, true)
+	}
+}
+
+func TestScoresThatCarryOver(t *testing.T) {
+	const comeback = "+a +b a1 end 5s a2 end 5s b1 end 5s b2 end 5s b3 end"
+	cfg := loop.Config{Format: journal.Format8, Game: game.Def{Intermission: true}}
+	contest{"each round", "a b", 5, comeback, "a > b; a > b; b > a; b > a; b > a"}.check(t, cfg, true)
+	contest{"a further round without a point", "a b", 0, "+a +b a5 end 7s ~a -b", "a > b; unplayed ab"}.
+		check(t, cfg, true)
+	cfg.Terms.RateOnce = true
+	contest{"a comeback", "a b", 5, comeback, "b > a"}.check(t, cfg, true)
+	contest{"a total", "a b", 3, "+a +b a1 end 5s b90 end 5s a2 end", "b > a"}.check(t, cfg, true)
+}
+
 func TestMatchIsRatedOnce(t *testing.T) {
 	for _, c := range []contest{
 		{"by rounds won", "a b", 3, "+a +b a1 end 5s b90 end 5s a1 end", "a > b"},
@@ -103,7 +139,7 @@ func TestMatchIsRatedOnce(t *testing.T) {
 		{"a draw", "a b", 2, "+a +b a1 end 5s b1 end", "ab"},
 		{"leaving with a lead", "a b", 3, "+a +b a1 end -a -b", "b > a*"},
 		{"leaving when it is decided", "a b", 3, "+a +b a1 end 5s a1 end -a 5s b1 end", "a > b"},
-		{"closing the tab with a lead", "a b", 3, "+a +b a1 end 5s ~a finish", "b > a*"},
+		{"closing the tab with a lead", "a b", 3, "+a +b a1 end 5s ~a 21s finish", "b > a*"},
 		{"final scores", "a b", 3, "+a +b a1 final end 5s a1 final end -a -b", "a > b"},
 		{"called off when it is decided", "a b", 3, "+a +b a1 end 5s a1 end 5s -b cancel", "a > b"},
 		{"a no-show", "a b", 2, "+a 17s a1 end 5s end", "b*, no-show a"},
@@ -114,7 +150,13 @@ func TestMatchIsRatedOnce(t *testing.T) {
 }
 
 // check plays a contest and, with moves, again with a change of the node after each of its steps.
+// Without a format, it does so in that of the last release and in the latest.
 func (c contest) check(t *testing.T, cfg loop.Config, moves bool) {
+	if cfg.Format == 0 {
+		cfg.Format = journal.Default()
+		c.check(t, cfg, moves)
+		cfg.Format, moves = journal.Latest(), true
+	}
 	steps := strings.Fields(c.script)
 	for move := -1; move < 0 || moves && move < len(steps); move++ {
 		synctest.Test(t, func(inner *testing.T) {
@@ -149,22 +191,32 @@ type contestRun struct {
 	verdicts []string
 }
 
-func (c contest) start(t *testing.T, cfg loop.Config) *contestRun {
-	r := &contestRun{t: t, teams: map[string]uint32{}, links: map[string]*int{}}
-	teams := strings.Split(c.players, "|")
+// lineupOf reads the players of a contest.
+func lineupOf(players string) (lineup game.Lineup, terms loop.Terms) {
+	teams := strings.Split(players, "|")
 	for k, team := range teams {
-		before := len(cfg.Lineup)
+		before := len(lineup)
 		for party := range strings.FieldsSeq(team) {
 			for id := range strings.SplitSeq(party, "+") {
-				r.teams[id] = uint32((k + 1) * min(1, len(teams)-1))
-				cfg.Lineup = append(cfg.Lineup, game.Entry{ID: id, Team: r.teams[id], Party: uint32(len(party) - 1)})
+				lineup = append(lineup, game.Entry{ID: id, Team: uint32((k + 1) * min(1, len(teams)-1)),
+					Party: uint32(len(party) - 1)})
 			}
 		}
-		cfg.Terms.Teams = append(cfg.Terms.Teams, len(cfg.Lineup)-before)
+		terms.Teams = append(terms.Teams, len(lineup)-before)
+	}
+	return lineup, terms
+}
+
+func (c contest) start(t *testing.T, cfg loop.Config) *contestRun {
+	r := &contestRun{t: t, teams: map[string]uint32{}, links: map[string]*int{}}
+	lineup, terms := lineupOf(c.players)
+	cfg.Lineup, cfg.Terms.Teams = lineup, terms.Teams
+	for _, e := range lineup {
+		r.teams[e.ID] = e.Team
 	}
 	cfg.Game = game.Def{Name: "points", Version: 1, Hz: 4, Pause: 4, SeatHold: 20, Lineup: cfg.Game.Lineup,
-		Kinds: []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 1}}}},
-		New:   func(game.Setup) (game.Match, error) { return &pointsGame{}, nil }}
+		Kinds:        []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 1}}}},
+		Intermission: cfg.Game.Intermission, New: newPointsGame}
 	cfg.ID, cfg.Seats, cfg.Rounds, cfg.Progress, cfg.Phase = "m", len(cfg.Lineup), c.rounds, true, 0.5
 	cfg.Record, cfg.Log = &r.record, slog.New(slog.DiscardHandler)
 	var err error
@@ -265,6 +317,8 @@ func describeVerdict(v Verdict) string {
 			}
 			if slices.Contains(v.Left, id) {
 				id += "*"
+			} else if slices.Contains(v.Spared, id) {
+				id += "+"
 			}
 			byRank[team.Rank] = append(byRank[team.Rank], id)
 		}
@@ -297,6 +351,15 @@ func (noSink) Over(loop.Outcome, string)              {}
 // pointsGame does what a contest's script says.
 type pointsGame struct{ Points [8]int32 } // by player number
 
+// newPointsGame keeps the points if the game has an intermission.
+func newPointsGame(s game.Setup) (game.Match, error) {
+	g := &pointsGame{}
+	if s.Previous != nil {
+		return g, g.Load(s.Previous)
+	}
+	return g, nil
+}
+
 func (g *pointsGame) Step(t *game.Tick) {
 	ends := map[string]func([]byte){
 		"end": t.End, "finish": t.Finish, "remake": t.CallOffRound, "cancel": t.CallOffMatch,
@@ -310,6 +373,8 @@ func (g *pointsGame) Step(t *game.Tick) {
 				g.Points[p.Number] = int32(points)
 			} else if string(e.Data) == "final" {
 				t.FinalScore(p.Number, g.Points[p.Number])
+			} else if word := string(e.Data); word == "z"+p.ID || word == "w"+p.ID {
+				t.SetAbsent(p.Number, word[0] == 'z')
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import "github.com/overtime-server/overtime/game"
 // called only during a Step or a migration.
 type Host interface {
 	game.Host
+	game.Attendant
 	game.Caller
 	game.Emitter
 	game.Finalizer

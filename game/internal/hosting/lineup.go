@@ -9,8 +9,8 @@ import (
 // maxFormer bounds the replacements without a seat that a lineup remembers. The oldest give way.
 const maxFormer = 256
 
-// openingSeconds is how long players may take to notice that a further round has begun.
-const openingSeconds = 15
+// OpeningSeconds is how long players may take to notice that a further round has begun.
+const OpeningSeconds = 15
 
 // Lineup keeps a game.Lineup up to date. The zero value is that of a match without one, and ignores its players.
 type Lineup struct {
@@ -153,18 +153,20 @@ func (m Moment) binds() bool {
 	case m.Round == 1 || m.Rounds > 0:
 		return true
 	}
-	return m.Tick >= m.Began+uint32(openingSeconds*m.Hz) || m.Tick > m.Began && m.HasLeader()
+	return m.Tick >= m.Began+uint32(OpeningSeconds*m.Hz) || m.Tick > m.Began && m.HasLeader()
 }
 
 // HasLeader reports whether any player or team is ahead of another in a round. If Scores panics, none is.
 func HasLeader(m game.Match) bool {
 	defer func() { _ = recover() }() // the host reports it when it shows the scores
 	s, ok := m.(game.Scorer)
-	if !ok {
-		return false
-	}
+	return ok && AnyLeads(s.Scores(nil))
+}
+
+// AnyLeads is HasLeader for a score table.
+func AnyLeads(scores []game.Score) bool {
 	points := map[bool][]int32{} // of teams, and of players
-	for _, x := range s.Scores(nil) {
+	for _, x := range scores {
 		points[x.Player == 0] = append(points[x.Player == 0], x.Points)
 	}
 	for _, list := range points {

@@ -54,6 +54,11 @@ func (h *tentative) FinalScore(player uint32, points int32) {
 	h.hold(nil, func([]byte) { h.HostProxy.FinalScore(player, points) })
 }
 
+// SetAbsent implements game.Attendant.
+func (h *tentative) SetAbsent(player uint32, absent bool) {
+	h.hold(nil, func([]byte) { h.HostProxy.SetAbsent(player, absent) })
+}
+
 // Emit implements game.Emitter.
 func (h *tentative) Emit(name string, data []byte) {
 	h.hold(data, func(data []byte) { h.HostProxy.Emit(name, data) })

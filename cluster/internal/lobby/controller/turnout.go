@@ -14,9 +14,8 @@ import (
 )
 
 const (
-	reportTime = 2 * shareEvery  // within which the leader hears that a player has left
-	reportFor  = time.Minute     // after the end of a match, its report is dropped if no leader has taken it
-	shortHold  = 5 * time.Minute // with a longer seat hold, being away is part of the game
+	reportTime = 2 * shareEvery // within which the leader hears that a player has left
+	reportFor  = time.Minute    // after the end of a match, its report is dropped if no leader has taken it
 )
 
 // followed is a match from a queue that runs on this node, or has just ended here. The reporting goroutine owns it.
@@ -60,47 +59,50 @@ func (t *turnout) list() []*followed {
 	return slices.Collect(maps.Values(t.all))
 }
 
-// update reads the lineup.
-func (f *followed) update() {
-	i, was := f.match.Info(), f.read
-	if i == was || was != nil && i.Outcome == was.Outcome && slices.Equal(i.Lineup, was.Lineup) {
+// update reads the conduct of the players. banned says who is banned.
+func (f *followed) update(banned func(player string) bool) {
+	i := f.match.Info()
+	if i == f.read {
 		return
 	}
 	f.read = i
-	if i.Outcome != 0 {
+	if i.Outcome != 0 && f.ended.IsZero() {
 		f.ended = time.Now()
 	}
-	hold := f.match.Config().SeatHold
-	_, spoiled := i.NoShows()
+	conduct, k := i.Conduct(), 0
+	tainted := slices.ContainsFunc(conduct.Players, func(p loop.PlayerConduct) bool { return p.Came && banned(p.ID) })
 	for _, e := range i.Lineup {
-		if p := presence(i, e, spoiled, hold); !loop.IsStandIn(e.ID) && p != f.presence[e.ID] {
+		x := loop.PlayerConduct{}
+		if k < len(conduct.Players) && conduct.Players[k].ID == e.ID {
+			x, k = conduct.Players[k], k+1
+		}
+		stranded := i.Strands(conduct, x) || tainted && x.Came && !banned(x.ID)
+		if p := presence(i, e, x, stranded, f.match.Config().SeatHold); !loop.IsStandIn(e.ID) && p != f.presence[e.ID] {
 			f.presence[e.ID], f.unsent[e.ID] = p, p
 			f.urgent = f.urgent || p == lobby.Stranded || p >= lobby.Away
 		}
 	}
 }
 
-// presence says what an entry of a lineup means to the lobby. hold is the match's seat hold. spoiled is from
-// Info.NoShows, and saves a search of the lineup for each entry.
-func presence(i *loop.Info, e game.Entry, spoiled bool, hold time.Duration) lobby.Presence {
+// presence says what an entry of a lineup means to the lobby. hold is the match's seat hold.
+func presence(i *loop.Info, e game.Entry, x loop.PlayerConduct, stranded bool, hold time.Duration) lobby.Presence {
 	switch {
 	case i.Outcome != 0 && i.Outcome != loop.OverFinished && i.Outcome != loop.OverEmpty:
 		return lobby.Done // the server has moved or ended the match
-	case (spoiled || i.CalledOff) && e.Came != 0 && i.Stranded(e.ID):
+	case stranded:
 		return lobby.Stranded
+	case x.Blamed && x.Came:
+		return lobby.Left
+	case x.Blamed:
+		return lobby.NoShow
 	case e.Status == game.StatusPlaying:
 		return lobby.Playing
-	case i.Leaver(e.ID) && e.Came != 0:
-		return lobby.Left
-	case i.Leaver(e.ID):
-		if !slices.ContainsFunc(i.Lineup, func(x game.Entry) bool { return x.Came != 0 }) {
-			return lobby.Unknown // this node or the lobby may have been out of everybody's reach
-		}
-		return lobby.NoShow
+	case e.Status == game.StatusAbsent:
+		return lobby.Unknown // nobody has come, so this node or the lobby may have been out of everybody's reach
 	case i.Outcome != 0:
 	case e.Status == game.StatusExpected:
 		return lobby.Awaited
-	case e.Status == game.StatusAway && e.Early && !e.Finished && len(i.Playing) > 0 && hold <= shortHold:
+	case e.Status == game.StatusAway && e.Early && !e.Finished && len(i.Playing) > 0 && hold <= loop.CasualSeatHold:
 		return lobby.Away
 	}
 	return lobby.Done
@@ -123,7 +125,7 @@ func (c *Controller) reportTurnout() {
 		var changed []*followed
 		due := time.Since(sent) > time.Second-shareEvery/2
 		for _, f := range c.turnout.list() {
-			f.update()
+			f.update(c.banned)
 			if len(f.unsent) > 0 {
 				changed = append(changed, f)
 				due, f.urgent = due || f.urgent, false

@@ -37,7 +37,10 @@ type Match struct {
 	level    *level.Level `save:"-"`
 }
 
-const maxLeavers = 100
+const (
+	maxLeavers  = 100
+	idleSeconds = 10 // without any input, after which a player counts as absent
+)
 
 // Player is a line of the scoreboard.
 type Player struct {
@@ -48,6 +51,7 @@ type Player struct {
 
 	ID             string // stays the same when they leave and join again, unlike Number
 	Wait           int32  // ticks until the next spawn
+	Idle           int32  // ticks since they last moved, turned or fired
 	Wounds, Thrown int32  // the health and grenades that the next spawn lacks, because they have left alive
 }
 
@@ -156,6 +160,10 @@ func (m *Match) step(t *structs.Tick) {
 		plays := t.Player(p.Number).Online || m.Settings.Ranked // or a team could keep its lead by disconnecting
 		if p.Wait = max(0, p.Wait-1); p.Wait == 0 && m.soldier(p.Number) == nil && plays {
 			m.spawn(t, p)
+		}
+		if m.Begun {
+			p.Idle++
+			t.SetAbsent(p.Number, p.Idle > ticks(t, idleSeconds)) // in a ranked match, they soon count as a leaver
 		}
 	}
 	m.updateSight(t)

@@ -322,3 +322,19 @@ func subdivided(count int) (file []byte) {
 	}
 	return appendSolids(file, len(vertices), all)
 }
+
+func TestIdlerIsAbsentUntilTheyMove(t *testing.T) {
+	sim, _ := duel(t)
+	for i := range (idleSeconds + 1) * sim.Setup.Hz {
+		sim.Input(1, structs.Sample(Input{}))
+		sim.Input(2, structs.Sample(Input{Yaw: float64(i/100) / 10}))
+		sim.Run(1)
+	}
+	if !sim.Absent[1] || sim.Absent[2] {
+		t.Fatalf("one stands still, and the other looks around: absent are %v", sim.Absent)
+	}
+	sim.Input(1, structs.Sample(Input{Jump: true}))
+	if sim.Run(2); sim.Absent[1] {
+		t.Error("they are absent after a jump")
+	}
+}

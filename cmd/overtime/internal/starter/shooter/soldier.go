@@ -86,6 +86,10 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	if s == nil || t.Predicting && s.Health == 0 { // a client knows only its own health, and predicts nobody else
 		return
 	}
+	turns := in.Yaw != s.Yaw && t.N-s.Born > uint32(t.Hz) // at a spawn, the client turns by itself
+	if p := m.player(number); p != nil && (turns || in.Move != [2]float64{} || in.Jump || in.Fire || in.Throw) {
+		p.Idle = 0
+	}
 	s.Yaw, s.Pitch = in.Yaw, min(max(in.Pitch, -maxPitch), maxPitch)
 	if !m.Begun {
 		in = Input{}

@@ -1,0 +1,287 @@
+package progress
+
+import (
+	"bytes"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// These tests play every combination of habits in small matches of 60 s, at one tick a second. The scores do not depend
+// on who is there, so that only the rules can make an absence pay.
+
+// A habit says in which ticks a player connects (+), leaves (-), closes the tab (~) and goes idle (z).
+type habit map[uint32]byte
+
+// Larger matches, and the quick tests, use the first ones.
+var habits = []habit{
+	{1: '+'}, // stays
+	{},
+	{25: '+'},
+	{1: '+', 3: '-'},
+	{1: '+', 22: '~'},
+	{1: '+', 58: '-'},
+	{1: '+', 3: '-', 58: '+'},
+	{1: '+', 24: '-'},
+	{1: '+', 4: 'z'},
+	{1: '+', 36: '~', 44: '+'},
+	{1: '+', 59: '~'},
+	{8: '+'},
+	{58: '+'},
+	{1: '+', 2: '~'},
+	{1: '+', 2: '~', 25: '+'},
+	{1: '+', 31: '-'},
+	{1: '+', 31: '~'},
+	{1: '+', 40: 'z'},
+}
+
+// smallMatch is all that is fixed in a search.
+type smallMatch struct {
+	players  string // as in a contest
+	rounds   loop.Rounds
+	once     bool // it is rated as a whole
+	walkover bool // the game ends when only one side has seats, and is connected
+	points   []int32
+}
+
+// fate is what a match has done to a player.
+type fate struct {
+	change  float64
+	offence bool
+	scored  bool // it has lasted until the points came
+	shutOut bool // somebody else has ended it before they or their party were late
+}
+
+func TestNoAbsencePaysOrPunishesOthers(t *testing.T) {
+	for _, players := range []string{"a b", "a b c", "a+b c", "a b|c d", "a+b|c d"} {
+		for _, mode := range []smallMatch{{rounds: 1}, {rounds: 1, walkover: true}, {rounds: 2},
+			{rounds: 2, once: true}} {
+			for _, points := range [][]int32{{5, 3, 1}, {1, 3, 5}, {3, 3, 1}} {
+				mode := mode
+				mode.players, mode.points = players, points
+				t.Run(fmt.Sprint(mode), func(t *testing.T) {
+					t.Parallel()
+					mode.search(t)
+				})
+			}
+		}
+	}
+}
+
+func (m smallMatch) search(t *testing.T) {
+	lineup, terms := lineupOf(m.players)
+	n := map[int]int{2: len(habits), 3: 12, 4: 8}[len(lineup)]
+	if testing.Short() {
+		n = map[int]int{2: 8, 3: 4, 4: 3}[len(lineup)]
+	}
+	terms.RateOnce = m.once
+	play := m.player(t, lineup, terms)
+	fates := map[[4]int][]fate{}
+	var all [][4]int
+	for k := 0; k < pow(n, len(lineup)); k++ {
+		var chosen [4]int
+		for p := range lineup {
+			chosen[p] = k / pow(n, p) % n
+		}
+		all, fates[chosen] = append(all, chosen), play(chosen)
+	}
+	for _, chosen := range all {
+		if !slices.ContainsFunc(chosen[:len(lineup)], func(h int) bool { return habits[h][1] == '+' }) {
+			continue // nobody is late, since a match begins with its first player
+		}
+		for p, e := range lineup {
+			stayed := chosen // had the player and their party stayed
+			for k, other := range lineup {
+				if k == p || e.Party != 0 && other.Party == e.Party {
+					stayed[k] = 0
+				}
+			}
+			got, complaint := fates[chosen][p], ""
+			switch ifAllStay := fates[[4]int{}][p].change; {
+			case got.change > fates[stayed][p].change+1e-9 && !got.shutOut:
+				complaint = fmt.Sprintf("the absence pays: staying gives %.1f", fates[stayed][p].change)
+			case chosen[p] != 0:
+			case got.offence:
+				complaint = "they have stayed, and have to wait"
+			case got.change < 0 && got.scored && m.leads(lineup, p):
+				complaint = "they have stayed and won"
+			case chosen == stayed && got.change < min(0, ifAllStay)-1e-9:
+				complaint = fmt.Sprintf("they are punished for others: if all stay, they get %.1f", ifAllStay)
+			case chosen == stayed && got.change < 0 && isDeserted(lineup, chosen, p):
+				complaint = "their teammate has missed most of the match"
+			}
+			if chosen[p] == 7 && got.offence && isDeserted(lineup, chosen, p) {
+				complaint = "they have left long after their teammate, and have to wait"
+			}
+			if complaint != "" {
+				t.Fatalf("habits %v: %s gets %.1f; %s", chosen[:len(lineup)], e.ID, got.change, complaint)
+			}
+		}
+	}
+}
+
+// isDeserted reports whether a teammate has come much too late, or has left at once.
+func isDeserted(lineup game.Lineup, chosen [4]int, p int) bool {
+	for k, e := range lineup {
+		if k != p && e.Team != 0 && e.Team == lineup[p].Team && slices.Contains([]int{1, 2, 3, 6, 8}, chosen[k]) {
+			return true
+		}
+	}
+	return false
+}
+
+func (m smallMatch) pointsOf(lineup game.Lineup, p int) int32 {
+	if team := lineup[p].Team; team != 0 {
+		return m.points[team-1]
+	}
+	return m.points[p]
+}
+
+func (m smallMatch) leads(lineup game.Lineup, p int) bool {
+	for k, e := range lineup {
+		if k != p && (e.Team == 0 || e.Team != lineup[p].Team) && m.pointsOf(lineup, k) >= m.pointsOf(lineup, p) {
+			return false
+		}
+	}
+	return true
+}
+
+func pow(n, k int) int {
+	if k == 0 {
+		return 1
+	}
+	return n * pow(n, k-1)
+}
+
+// player returns a function that plays the match with a habit for each player.
+func (m smallMatch) player(t *testing.T, lineup game.Lineup, terms loop.Terms) func([4]int) []fate {
+	var chosen [4]int
+	def := game.Def{Name: "fixed", Version: 1, Hz: 1, Pause: 2, SeatHold: 30,
+		Kinds: []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 1}}}},
+		New:   func(game.Setup) (game.Match, error) { return &fixedGame{m, lineup, &chosen, nil, 0}, nil }}
+	var recording bytes.Buffer
+	cfg := loop.Config{ID: "m", Game: def, Log: slog.New(slog.DiscardHandler), Empty: 1, Stats: new(loop.Stats)}
+	first := cfg
+	first.Lineup, first.Terms, first.Seats, first.Rounds = lineup, terms, len(lineup), m.rounds
+	first.Progress, first.Format, first.Record = true, journal.Latest(), &recording
+	started, err := loop.Start(first, noSink{})
+	must(t, err)
+	started.Retire(loop.OverMoved, "")
+	<-started.Done()
+	reader, err := journal.NewReader(&recording)
+	must(t, err)
+	start, err := reader.Next()
+	must(t, err)
+
+	return func(habitOf [4]int) []fate {
+		chosen = habitOf
+		core, err := loop.NewCore(def, reader.Header())
+		must(t, err)
+		must(t, core.Load(start.State))
+		match, err := loop.ContinueManually(cfg, core)
+		must(t, err)
+		links := make([]*int, len(lineup))
+		for tick := uint32(1); !core.Over() && tick < 200; tick++ {
+			for p, e := range lineup {
+				switch habits[chosen[p]][tick] {
+				case '+':
+					links[p] = new(int)
+					must(t, match.Attach(links[p], loop.Attach{Who: journal.Join{ID: e.ID, Team: e.Team}}))
+				case '-':
+					must(t, match.Leave(links[p]))
+				case '~':
+					match.Detach(links[p])
+				}
+			}
+			match.Step()
+		}
+		return fatesOf(lineup, match.Info())
+	}
+}
+
+// fatesOf rates all rounds of a match. Its players are of unequal skill.
+func fatesOf(lineup game.Lineup, i *loop.Info) []fate {
+	skills, owners := map[string]store.Skill{}, map[string]string{}
+	for p, e := range lineup {
+		skills[e.ID] = store.Skill{Rating: store.Rating{Mu: []float64{1500, 900, 1100, 1000}[p], Sigma: 150}, Rounds: 50}
+		owners[e.ID] = e.ID
+	}
+	fates := make([]fate, len(lineup))
+	for _, round := range pendingRounds(i, nil, unrelated{}, false) {
+		v := round.Judge(false)
+		result := store.Result{Teams: v.Teams, Left: v.Left, Spared: v.Spared, Unrated: v.Unrated}
+		for id, x := range result.Reratings(owners, skills, nil) { // each from the same skills, so that rounds add up
+			fates[id[0]-'a'].change += x.After.Mu - x.Before.Mu
+		}
+	}
+	for p, x := range i.Conduct().Players {
+		fates[p].offence, fates[p].scored = x.Blamed, i.Tick >= 10
+		for k, e := range lineup {
+			mine := k == p || e.Party != 0 && e.Party == x.Party
+			fates[k].shutOut = fates[k].shutOut || mine && !x.Came && i.Tick < game.ArrivalSeconds
+		}
+	}
+	return fates
+}
+
+func must(t *testing.T, err error) {
+	if err != nil {
+		t.Helper()
+		t.Fatal(err)
+	}
+}
+
+// fixedGame has the points of a smallMatch from its tenth tick on.
+type fixedGame struct {
+	smallMatch
+	lineup  game.Lineup
+	chosen  *[4]int
+	players []game.Player
+	tick    uint32
+}
+
+func (g *fixedGame) Step(t *game.Tick) {
+	g.players, g.tick = append(g.players[:0], t.Players...), t.N
+	sides, left := map[string]bool{}, false
+	for _, p := range t.Players {
+		if habits[g.chosen[p.ID[0]-'a']][t.N] == 'z' {
+			t.SetAbsent(p.Number, true)
+		}
+		side := fmt.Sprint(p.Team)
+		if p.Team == 0 {
+			side = p.ID
+		}
+		sides[side] = sides[side] || p.Online
+	}
+	for _, e := range t.Events {
+		left = left || e.Kind == game.EventLeave
+	}
+	alone := slices.Equal(slices.Collect(maps.Values(sides)), []bool{true})
+	if t.N == 60 || t.N == 30 && g.rounds == 2 || g.walkover && left && alone {
+		t.End(nil)
+	}
+}
+
+func (g *fixedGame) Scores(s []game.Score) []game.Score {
+	scored := int32(min(1, g.tick/10))
+	if strings.Contains(g.smallMatch.players, "|") {
+		return append(s, game.Score{Team: 1, Points: scored * g.points[0]},
+			game.Score{Team: 2, Points: scored * g.points[1]})
+	}
+	for _, p := range g.players {
+		s = append(s, game.Score{Player: p.Number, Points: scored * g.points[p.ID[0]-'a']})
+	}
+	return s
+}
+
+func (g *fixedGame) Rows(*game.Rows)      {}
+func (g *fixedGame) Load([]byte) error    { return nil }
+func (g *fixedGame) Save(b []byte) []byte { return b }

@@ -3,8 +3,8 @@ package game
 import "math/bits"
 
 // Rand is a deterministic pseudo-random number generator: the same seed produces the same numbers on every machine. Hi
-// and Lo are its whole state, so it can be saved with a match. It is not cryptographically secure, and not safe for
-// concurrent use.
+// and Lo are its whole state, so it can be saved with a match. It is not safe for concurrent use. By itself it is not
+// cryptographically secure; see [Tick.Shuffle] for what a server adds.
 //
 // The algorithm is PCG-XSL-RR 128/64, from M. O'Neill, "PCG: A Family of Simple Fast Space-Efficient Statistically Good
 // Algorithms for Random Number Generation", 2014.
@@ -44,3 +44,26 @@ func (r *Rand) Range(lo, hi int) int { return lo + r.IntN(hi-lo+1) }
 
 // Chance returns true with probability num/den. It panics if den <= 0.
 func (r *Rand) Chance(num, den int) bool { return r.IntN(den) < num }
+
+// Reseeder is implemented by a [Host] that can give Tick.Rand a new, unpredictable state.
+type Reseeder interface{ Reseed() }
+
+// Shuffle puts n elements in a random order, by calling swap with pairs of their indexes. Use it for a deck of cards, or
+// any other order that must stay secret while players see parts of it.
+//
+// A server gives each match a random key of 256 bits. Every draw of Shuffle comes from that key by a cryptographic
+// function, and so does the state with which Tick.Rand begins each tick. So no card tells anything about another, and
+// no tick's numbers about those of another tick. A match that was created with a seed, or in a cluster whose upgrade
+// from v0.6.0 was not confirmed, has no key: all its numbers follow from the seed.
+func (t *Tick) Shuffle(n int, swap func(i, j int)) {
+	h, reseeds := t.Host.(Reseeder)
+	for i := range n {
+		if reseeds {
+			h.Reseed()
+		}
+		swap(i, t.Rand.IntN(i+1))
+	}
+	if reseeds { // the game's next numbers must not continue from the last draw
+		h.Reseed()
+	}
+}

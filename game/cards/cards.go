@@ -158,10 +158,7 @@ func (m *match) deal(t *game.Tick) {
 }
 
 func (m *match) shuffle(t *game.Tick) {
-	for i := range m.Deck {
-		j := t.Rand.IntN(i + 1)
-		m.Deck[i], m.Deck[j] = m.Deck[j], m.Deck[i]
-	}
+	t.Shuffle(len(m.Deck), func(i, j int) { m.Deck[i], m.Deck[j] = m.Deck[j], m.Deck[i] })
 }
 
 // draw takes a card from the deck. An empty deck is refilled from the pile.

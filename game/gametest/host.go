@@ -121,6 +121,9 @@ func (s *Sim) Save(player uint32, data []byte) {
 	s.Saves[player] = append([]byte(nil), data...)
 }
 
+// Reseed implements game.Reseeder. It does nothing, so that all numbers follow from the seed.
+func (s *Sim) Reseed() {}
+
 // FinalScore implements game.Finalizer.
 func (s *Sim) FinalScore(player uint32, points int32) {
 	if !s.reaches(player) || s.Leaver(player).Spectator || s.stepping && s.handed.Intermission {

@@ -129,6 +129,10 @@ func decodeHeader(b []byte) (Header, error) {
 			h.Name = d.string()
 			d.bad = d.bad || h.Name == ""
 		}
+		if features&featureKey != 0 {
+			n := copy(h.Key[:], d.bytes(uint64(len(h.Key))))
+			d.bad = d.bad || n < len(h.Key) || h.Key == Key{}
+		}
 	}
 	if !d.done() {
 		return Header{}, errContent

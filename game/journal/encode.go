@@ -64,10 +64,19 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.World {
 		features |= featureWorld
 	}
-	if h.Name == "" {
-		return binary.AppendUvarint(b, features)
+	if h.Name != "" {
+		features |= featureName
 	}
-	return appendString(binary.AppendUvarint(b, features|featureName), h.Name)
+	if h.Key != (Key{}) {
+		features |= featureKey
+	}
+	if b = binary.AppendUvarint(b, features); h.Name != "" {
+		b = appendString(b, h.Name)
+	}
+	if features&featureKey != 0 {
+		b = appendBytes(b, h.Key[:])
+	}
+	return b
 }
 
 // The bits of a header's features, from Format5 on.
@@ -77,7 +86,8 @@ const (
 	featureLargeSaves = 1 << 2
 	featureName       = 1 << 3 // it follows the features
 	featureWorld      = 1 << 4
-	knownFeatures     = featureStore | featureOutbox | featureLargeSaves | featureName | featureWorld
+	featureKey        = 1 << 5 // from Format8 on; it follows the name
+	knownFeatures     = featureStore | featureOutbox | featureLargeSaves | featureName | featureWorld | featureKey
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs, sections. The tick is in the block's head.

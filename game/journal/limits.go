@@ -55,6 +55,8 @@ func (h *Header) Validate() error {
 		return fmt.Errorf("journal header: every is %d, must be 1 to 16", h.Every)
 	case h.Seats < 1 || h.Seats > game.MostSeats:
 		return fmt.Errorf("journal header: seats is %d, must be 1 to %d", h.Seats, game.MostSeats)
+	case h.Key != Key{} && h.Format < Format8:
+		return fmt.Errorf("journal header: a key needs format %d", Format8)
 	}
 	return nil
 }

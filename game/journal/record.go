@@ -31,7 +31,12 @@ type Header struct {
 
 	Name  string // of a named match. From Format5 on
 	World bool   // the match sleeps instead of ending when it is empty. From Format5 on
+
+	Key Key // From Format8 on
 }
+
+// Key is the secret from which a match's random numbers follow. If it is zero, they follow from Header.Seed.
+type Key [32]byte
 
 // SaveLimit returns the maximum size of a player's save in the match, in bytes.
 func (h *Header) SaveLimit() int {

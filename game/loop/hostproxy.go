@@ -61,6 +61,13 @@ func (h HostProxy) FinalScore(player uint32, points int32) { h.tick().FinalScore
 // SetAbsent implements game.Attendant.
 func (h HostProxy) SetAbsent(player uint32, absent bool) { h.tick().SetAbsent(player, absent) }
 
+// Reseed implements game.Reseeder.
+func (h HostProxy) Reseed() {
+	if to, ok := h.To().(game.Reseeder); ok {
+		to.Reseed()
+	}
+}
+
 // Emit implements game.Emitter.
 func (h HostProxy) Emit(name string, data []byte) { h.tick().Emit(name, data) }
 

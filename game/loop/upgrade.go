@@ -116,6 +116,8 @@ func (c *Core) migrate(m game.Migration) error {
 	}
 	stopped := c.stopped
 	c.log.on = true
+	c.reseeds = migrationDraws
+	host{c}.Reseed()
 	w.Migrate(&c.t, m)
 	c.t, c.log.on, c.savedFor = game.Tick{}, false, 0
 	if c.ended || c.stopped != stopped || len(c.removed) > 0 {

@@ -68,6 +68,7 @@ func (host) Lock(bool)                    {}
 func (host) Emit(string, []byte)          {}
 func (host) FinalScore(uint32, int32)     {}
 func (host) SetAbsent(uint32, bool)       {}
+func (host) Reseed()                      {}
 func (host) Log(string, ...any)           {}
 func (host) Save(uint32, []byte)          {}
 func (host) Saved(uint32) []byte          { return nil }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/identity"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -158,8 +159,10 @@ func asJSON(result []byte) json.RawMessage {
 	return b
 }
 
-// randomSeed stays below 2^53, so that a script that reads it as a floating-point number can give it back.
-func randomSeed() uint64 { return randomBits() >> 11 }
+func randomKey() (key journal.Key) {
+	_, _ = rand.Read(key[:])
+	return key
+}
 
 func randomBits() uint64 {
 	var b [8]byte

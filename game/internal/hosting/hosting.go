@@ -16,6 +16,7 @@ type Host interface {
 	game.Locker
 	game.Logger
 	game.Referee
+	game.Reseeder
 	game.Rewinder
 	game.Saver
 	game.Transferer

@@ -1,0 +1,43 @@
+package loop
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// game.Rand must keep its two fields and its numbers, because games store it. So a match with a journal.Header.Key does
+// not replace it, but gives it a new state from SHA-256 in counter mode: in every tick, and for every draw of a shuffle.
+
+// migrationDraws is the number of a migration's first draw, beyond those of the tick before it.
+const migrationDraws = 1 << 31
+
+// keyed returns 128 bits that follow from the match's key. Tick 0 is for the seeds of rounds.
+func (c *Core) keyed(round, tick, draw uint32) game.Rand {
+	var block [len(c.head.Key) + 12]byte
+	le := binary.LittleEndian
+	le.AppendUint32(le.AppendUint32(le.AppendUint32(append(block[:0], c.head.Key[:]...), round), tick), draw)
+	sum := sha256.Sum256(block[:])
+	return game.Rand{Hi: le.Uint64(sum[:]), Lo: le.Uint64(sum[8:])}
+}
+
+func (c *Core) hasKey() bool { return c.head.Key != journal.Key{} }
+
+// roundSeed returns game.Setup.Seed.
+func (c *Core) roundSeed(round uint32) uint64 {
+	if c.hasKey() && round > 1 {
+		return c.keyed(round, 0, 0).Hi
+	}
+	return hosting.RoundSeed(c.head.Seed, round)
+}
+
+// Reseed implements game.Reseeder.
+func (h host) Reseed() {
+	if c := h.c; c.hasKey() {
+		c.rand = c.keyed(c.round, c.tick, c.reseeds)
+		c.reseeds++
+	}
+}

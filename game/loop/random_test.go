@@ -1,0 +1,88 @@
+package loop
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// dealer notes the generator's state at the start of each tick, and shuffles.
+type dealer struct {
+	states []game.Rand
+	deck   []int
+}
+
+func (d *dealer) Step(t *game.Tick) {
+	d.states, d.deck = append(d.states, *t.Rand), []int{0, 1, 2}
+	t.Shuffle(len(d.deck), func(i, j int) { d.deck[i], d.deck[j] = d.deck[j], d.deck[i] })
+}
+
+func (d *dealer) Rows(*game.Rows)      {}
+func (d *dealer) Save(b []byte) []byte { return fmt.Append(b, d.deck) }
+func (d *dealer) Load([]byte) error    { return nil }
+
+func newDealer(t *testing.T, key journal.Key) (*Core, *dealer) {
+	d, def := new(dealer), counterDef(nil)
+	def.New, def.Unattended = func(game.Setup) (game.Match, error) { return d, nil }, true
+	c, err := NewCore(def, journal.Header{Game: def.Name, Version: def.Version, Hz: 30, Every: 1, Seats: 4, Seed: 7,
+		Format: journal.Format8, Key: key})
+	ok(t, err)
+	return c, d
+}
+
+func deal(t *testing.T, c *Core) { ok(t, c.Apply(&journal.Record{Tick: c.tick + 1})) }
+
+func TestMatchWithoutAKeyKeepsItsNumbers(t *testing.T) {
+	c, d := newDealer(t, journal.Key{})
+	deal(t, c)
+	deal(t, c)
+	want := game.NewRand(7)
+	first := *want
+	for range d.deck {
+		want.Uint64()
+	}
+	if !slices.Equal(d.states, []game.Rand{first, *want}) {
+		t.Errorf("states %v", d.states)
+	}
+}
+
+func TestKeyedNumbersFollowFromTheKeyAlone(t *testing.T) {
+	c, d := newDealer(t, journal.Key{1})
+	deal(t, c)
+	continued := d.states[0]
+	for range d.deck {
+		continued.Uint64()
+	}
+	if d.states[0] == *game.NewRand(7) || c.rand == continued {
+		t.Error("a shuffle follows from the seed, or from the state at the start of its tick")
+	}
+	standby, copied := newDealer(t, journal.Key{1})
+	ok(t, standby.Load(c.Save()))
+	standby.rand = game.Rand{}
+	deal(t, c)
+	deal(t, standby)
+	if c.Hash() != standby.Hash() || d.states[1] != copied.states[0] {
+		t.Error("a tick's numbers depend on those of the tick before")
+	}
+	other, o := newDealer(t, journal.Key{31: 1})
+	if deal(t, other); o.states[0] == d.states[0] || other.roundSeed(2) == c.roundSeed(2) {
+		t.Error("two keys give the same numbers")
+	}
+}
+
+func TestShuffleIsUniform(t *testing.T) {
+	c, d := newDealer(t, journal.Key{1})
+	counts := map[string]int{}
+	for range 6000 {
+		deal(t, c)
+		counts[fmt.Sprint(d.deck)]++
+	}
+	for order, n := range counts {
+		if len(counts) != 6 || n < 900 || n > 1100 {
+			t.Errorf("%s comes %d times in 6000, among %d orders", order, n, len(counts))
+		}
+	}
+}

@@ -30,7 +30,7 @@ type ratingChange struct {
 	Round  uint32 `json:"round,omitempty" doc:"the last round that this includes"`
 	Before *int   `json:"before,omitempty" doc:"the rating before the first rated round"`
 	After  *int   `json:"after,omitempty" doc:"and after the last one"`
-	Reason string `json:"reason,omitempty" doc:"why it is unrated, as a code"`
+	Reason string `json:"reason,omitempty" doc:"why it is unrated, or why a loss has cost nothing, as a code"`
 	Text   string `json:"text,omitempty" doc:"the same for the player"`
 }
 
@@ -45,6 +45,7 @@ var unratedReasons = map[store.Reason][2]string{
 	store.UnevenTeams:  {"uneven_teams", "the teams were incomplete"},
 	store.Replacement:  {"replacement", "you joined a match that had already begun"},
 	store.SameParty:    {"same_party", "you played against your own party"},
+	store.Spared:       {"teammate_left", "you lose no rating, because a teammate has left"},
 	store.Annulled:     {"annulled", "the match was annulled"},
 }
 
@@ -139,10 +140,11 @@ func (a *API) findRating(ctx context.Context, match, player string) (ratingChang
 func summarize(stage matchStage, changes []store.RatingChange) ratingChange {
 	out, why := ratingChange{Queue: stage.Queue, State: "unrated"}, store.NotPlayed
 	for _, x := range changes {
-		if out.Round = x.Round; x.Reason == store.Rated {
+		if out.Round = x.Round; x.Reason == store.Rated || x.Reason == store.Spared {
 			if out.State, out.After = "rated", new(x.After); out.Before == nil {
 				out.Before = new(x.Before)
 			}
+			out.Reason, out.Text = unratedReasons[x.Reason][0], unratedReasons[x.Reason][1]
 		} else if x.Reason != store.NotPlayed {
 			why = x.Reason
 		}

@@ -146,11 +146,11 @@ func (c *conn) undo(list []playerChange) (refunds []Refund) {
 		}
 	}
 	for who, sum := range sums {
-		var x Skill
-		if c.row(`UPDATE overtime_ratings SET mu = mu + $1 WHERE player = $2 AND queue = $3 RETURNING mu, rounds`,
-			[]any{sum, who.owner, who.queue}, &x.Mu, &x.Rounds) {
+		var x Rating
+		if c.row(`UPDATE overtime_ratings SET mu = mu + $1 WHERE player = $2 AND queue = $3 RETURNING mu`,
+			[]any{sum, who.owner, who.queue}, &x.Mu) {
 			c.queue(`UPDATE overtime_scores SET points = $1 WHERE player = $2 AND board = $3`,
-				x.boardPoints(), who.owner, RatingBoard(who.queue))
+				x.points(), who.owner, RatingBoard(who.queue))
 			refunds = append(refunds, Refund{list[0].match, who.owner, who.queue, int(math.Round(sum))})
 		}
 	}

@@ -24,7 +24,7 @@ func signs(t *testing.T, s *Store, players ...string) (text string) {
 	for _, id := range players {
 		p := profile(t, s, id)
 		mu, rated := p.Ratings["ranked"]
-		if points := p.Scores[RatingBoard("ranked")]; rated && points != min(int64(math.Round(mu)), 1150) {
+		if points := p.Scores[RatingBoard("ranked")]; rated && points != int64(math.Round(mu)) {
 			t.Errorf("%s has the rating %v, and %d on the board", id, mu, points)
 		}
 		switch {
@@ -137,20 +137,18 @@ func TestSparedPlayerOnlyGains(t *testing.T) {
 func TestWinsAgainstNewPlayersStopAtTheCeiling(t *testing.T) {
 	both(t, func(t *testing.T, s *Store) {
 		ctx := t.Context()
-		rating := func(id string) (float64, int64) {
-			p := profile(t, s, id)
-			return p.Ratings["ranked"], p.Scores[RatingBoard("ranked")]
-		}
+		rating := func(id string) float64 { return profile(t, s, id).Ratings["ranked"] }
 		for i := range 20 {
 			check(t, s.Apply(ctx, duel(fmt.Sprint("m", i), "farmer", fmt.Sprint("guest", i))))
 		}
-		if mu, _ := rating("farmer"); mu != provisionalCeiling {
+		if mu := rating("farmer"); mu != provisionalCeiling {
 			t.Errorf("20 wins against new players give %v", mu)
 		}
-		check(t, s.Apply(ctx, duel("upset", "newcomer", "farmer")))
-		check(t, s.Apply(ctx, duel("again", "newcomer", "farmer")))
-		if mu, board := rating("newcomer"); mu <= provisionalCeiling || board != provisionalCeiling {
-			t.Errorf("a newcomer who beats an established player has %v, and %d on the board", mu, board)
+		for i := range establishedAfter + 1 {
+			check(t, s.Apply(ctx, duel(fmt.Sprint("upset", i), "newcomer", "farmer")))
+			if mu := rating("newcomer"); mu > provisionalCeiling != (i == establishedAfter) {
+				t.Errorf("%d wins against an established player give %v", i+1, mu)
+			}
 		}
 	})
 }

@@ -22,6 +22,7 @@ const (
 	Replacement
 	SameParty
 	Annulled
+	Spared // the round counts, but they would have lost without a teammate who had left
 )
 
 // Unrated is a player whose rating a round leaves as it is. They may still be in a Team, for the others' ratings.
@@ -34,7 +35,7 @@ type Unrated struct {
 type RatingChange struct {
 	Round         uint32
 	Reason        Reason
-	Before, After int // if Rated
+	Before, After int // if Rated or Spared
 }
 
 // changeLife is how long schema 5 keeps a RatingChange. Later ones keep it for AnnulWithin.

@@ -6,7 +6,7 @@ import (
 )
 
 // A player is provisional in a queue until they have had establishedAfter rated rounds. New accounts cost nothing, so
-// neither a win against provisional players nor a provisional player's own entry on the board gets above the ceiling.
+// only a round between established players raises a rating above the ceiling.
 const (
 	establishedAfter   = 5
 	provisionalCeiling = 1150
@@ -19,14 +19,6 @@ type Skill struct {
 }
 
 func (s Skill) provisional() bool { return s.Rounds < establishedAfter }
-
-// boardPoints is what the queue's board shows.
-func (s Skill) boardPoints() int64 {
-	if s.provisional() {
-		return int64(min(s.points(), provisionalCeiling))
-	}
-	return int64(s.points())
-}
 
 // Rerating is what a round does to one of its rated players.
 type Rerating struct {
@@ -68,7 +60,9 @@ func (r *Result) Reratings(owners map[string]string, skills map[string]Skill, ba
 	}
 	for id, x := range out {
 		x.After = Skill{*ratings[id], x.Before.Rounds + 1}
-		if free := max(x.Before.Mu, provisionalCeiling); x.After.Mu > free {
+		if free := max(x.Before.Mu, provisionalCeiling); x.Before.provisional() {
+			x.After.Mu = min(x.After.Mu, free)
+		} else if x.After.Mu > free { // in proportion to the opponents who are established
 			own := sides[x.side-1]
 			opponents := len(ratings) - len(own.stayed) - len(own.left)
 			x.After.Mu = free + (x.After.Mu-free)*float64(established[0]-established[x.side])/float64(opponents)
@@ -77,7 +71,7 @@ func (r *Result) Reratings(owners map[string]string, skills map[string]Skill, ba
 		case len(banned) > 0 && owedToCheating(change, cheats[x.side]):
 			x.After.Rating, x.Reason = x.Before.Rating, Annulled
 		case spared[id] && change < 0:
-			x.After.Rating, x.Reason = x.Before.Rating, UnevenTeams
+			x.After.Rating, x.Reason = x.Before.Rating, Spared
 		}
 		out[id] = x
 	}
@@ -122,7 +116,7 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 	at := now()
 	for id, x := range reratings {
 		rows = append(rows, []any{id, r.Queue, x.After.Mu, x.After.Sigma, 1})
-		scores = append(scores, r.scoreRow(id, RatingBoard(r.Queue), x.After.boardPoints(), at))
+		scores = append(scores, r.scoreRow(id, RatingBoard(r.Queue), int64(x.After.points()), at))
 	}
 	return append(writes, insertion{`INSERT INTO overtime_ratings AS r (player, queue, mu, sigma, rounds)`, rows,
 		`ON CONFLICT (player, queue) DO UPDATE SET mu = excluded.mu, sigma = excluded.sigma, rounds = r.rounds + 1`},

@@ -22,6 +22,7 @@ type Contest struct {
 	Hz         int
 	Over       bool // nobody can come back any more
 	CalledOff  bool // by the game
+	Abandoned  bool // it is over because nobody is there
 	Seats      int  // of all teams of an optional contest, which needs them filled; 0 without teams
 }
 
@@ -43,7 +44,8 @@ type PlayerConduct struct {
 // Contest returns the contest that a round belongs to, as of the end of that round. For Standings without Attendance,
 // it has the latest that the match knows.
 func (i *Info) Contest(s Standings) Contest {
-	c := Contest{Attendance: s.Attendance, Hz: i.Hz, Over: true, CalledOff: s.CalledOff}
+	c := Contest{Attendance: s.Attendance, Hz: i.Hz, Over: true, CalledOff: s.CalledOff,
+		Abandoned: i.Concluded && i.Phase == Running}
 	optional := s.Round > 1 && i.Rounds == 0
 	if c.Attendance == nil {
 		c.Attendance = i.attendance
@@ -129,12 +131,11 @@ func count(players []PlayerConduct, is func(*PlayerConduct) bool) (n int) {
 }
 
 // settled returns the players with the absences that the end of the contest has made final. A game calls a contest off
-// for those who are missing. One that has run its course has not waited too briefly for those who never came.
+// for those who are missing. Those who never came have had their chance, unless the game may have ended it for a leaver.
 func (c Contest) settled() []PlayerConduct {
 	players := make([]PlayerConduct, len(c.Attendance))
-	ranItsCourse := c.Over && !c.CalledOff && !slices.ContainsFunc(c.Attendance, func(a Attendance) bool {
-		return a.Left && a.Came
-	})
+	anybodyLeft := slices.ContainsFunc(c.Attendance, func(a Attendance) bool { return a.Left && a.Came })
+	ranItsCourse := c.Over && !c.CalledOff && (c.Abandoned || !anybodyLeft)
 	for k, a := range c.Attendance {
 		if a.Part == PartFull && a.Away != 0 && !a.Finished {
 			a.Left = a.Left || a.Came && c.CalledOff || !a.Came && ranItsCourse

@@ -2,6 +2,8 @@ package loop
 
 import (
 	"encoding/binary"
+	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -52,34 +54,85 @@ func (a *Attendance) late() bool { return a.Part == PartFull && a.Away == 1 }
 type attendance struct {
 	list   []Attendance // in the order of the lineup
 	played uint32       // ticks of the contest in which somebody was connected
+
+	index map[string]int // into list, by id; derived when it is needed
 }
 
 // attend counts a tick. It comes before the game's step, which may remove the scores of those who leave.
 func (c *Core) attend() {
-	if !c.lineup.Exists() || !c.has(journal.Format8) || c.paused {
+	if !c.lineup.Exists() || !c.has(journal.Format8) {
 		return
 	}
 	entries := c.lineup.Entries()
 	c.alignAttendance(entries)
-	connected, k := 0, 0
-	for i := range entries {
-		if e := &entries[i]; !e.Bot {
-			a := &c.attendance.list[k]
-			a.Team, a.Came, k = e.Team, e.Came != 0, k+1
-			if e.Status == game.StatusPlaying && c.phase != Ended {
-				connected++
+	list, connected, gaveUp := c.attendance.list, 0, false
+	followTeams(list, entries)
+	counts := c.phase != Ended && !c.paused
+	for a, e := range withEntries(list, entries) {
+		if a.Came = e.Came != 0; e.Status == game.StatusPlaying {
+			connected++
+		}
+		gaveUp = gaveUp || e.Status == game.StatusGone && e.Since == c.tick
+	}
+	if counts && connected > 0 {
+		c.attendance.played++
+	}
+	for a, e := range withEntries(list, entries) {
+		others := connected > 1 || connected == 1 && e.Status != game.StatusPlaying
+		c.attendOne(a, e, counts && (others || !a.Came && c.attendance.played > 0))
+		a.Left = a.Left || gaveUp && c.overdue(a, e)
+	}
+}
+
+// withEntries yields each Attendance with its entry of the lineup.
+func withEntries(list []Attendance, entries game.Lineup) iter.Seq2[*Attendance, *game.Entry] {
+	return func(yield func(*Attendance, *game.Entry) bool) {
+		for i, k := 0, 0; i < len(entries) && k < len(list); i++ {
+			if entries[i].ID != list[k].ID {
+				continue
+			}
+			if k++; !yield(&list[k-1], &entries[i]) {
+				return
 			}
 		}
 	}
-	if connected > 0 {
-		c.attendance.played++
+}
+
+// overdue reports whether the lineup shows a player as absent who has kept others waiting. They have left, unless they
+// come before they have missed too much, and before anybody gives up on them.
+func (c *Core) overdue(a *Attendance, e *game.Entry) bool {
+	return e.Status == game.StatusAbsent && a.Part != PartNone && a.Missed >= uint32(patienceSeconds*c.head.Hz)
+}
+
+// followTeams takes the teams of seated players from the lineup. The game cannot move those without a seat, so they go
+// along if all others of their team move to the same one. If none of those is seated, they take the number of a team
+// that has taken theirs.
+func followTeams(list []Attendance, entries game.Lineup) {
+	changed := false
+	for a, e := range withEntries(list, entries) {
+		changed = changed || e.Seated() && a.Team != e.Team
 	}
-	k = 0
-	for i := range entries {
-		if e := &entries[i]; !e.Bot {
-			missed := connected > 1 || connected == 1 && e.Status != game.StatusPlaying
-			c.attendOne(&c.attendance.list[k], e, missed || e.Came == 0 && c.attendance.played > 0)
-			k++
+	if !changed {
+		return
+	}
+	moves := map[uint32]uint32{} // a team that splits up stays
+	for a, e := range withEntries(list, entries) {
+		if to, known := moves[a.Team]; e.Seated() && known && to != e.Team {
+			moves[a.Team] = a.Team
+		} else if e.Seated() && !known {
+			moves[a.Team] = e.Team
+		}
+	}
+	for _, from := range slices.Sorted(maps.Keys(moves)) {
+		if _, seated := moves[moves[from]]; !seated && from != 0 {
+			moves[moves[from]] = from
+		}
+	}
+	for a, e := range withEntries(list, entries) {
+		if to, known := moves[a.Team]; e.Seated() {
+			a.Team = e.Team
+		} else if known && a.Team != 0 && a.Came {
+			a.Team = to
 		}
 	}
 }
@@ -98,18 +151,17 @@ func (c *Core) alignAttendance(entries game.Lineup) {
 			continue
 		}
 		for k < len(*list) && (*list)[k].ID != e.ID {
-			*list = slices.Delete(*list, k, k+1)
+			*list, c.attendance.index = slices.Delete(*list, k, k+1), nil
 		}
 		if k++; k <= len(*list) {
 			continue
 		}
-		a := Attendance{ID: e.ID, Party: e.Party}
+		a := Attendance{ID: e.ID, Team: e.Team, Party: e.Party}
 		if e.Replacement {
 			a.Part = PartLate
 		}
-		*list = append(*list, a)
+		*list, c.attendance.index = append(*list, a), nil
 	}
-	*list = (*list)[:k]
 }
 
 // attendOne counts a tick for a player. waiting says that somebody else is connected during a round or, for a player
@@ -121,6 +173,7 @@ func (c *Core) attendOne(a *Attendance, e *game.Entry, waiting bool) {
 	case e.Status == game.StatusPlaying && !a.Idle:
 		if a.Away, a.Level = 0, false; a.Part == PartNone && c.opening() {
 			a.Part = PartFull
+			c.progress.leavers = slices.DeleteFunc(c.progress.leavers, func(s Standing) bool { return s.ID == a.ID })
 		} else if a.Part == PartNone {
 			a.Part = PartLate
 		}
@@ -135,11 +188,12 @@ func (c *Core) attendOne(a *Attendance, e *game.Entry, waiting bool) {
 		return
 	}
 	grace, hold := uint32(game.ArrivalSeconds*c.head.Hz), c.head.SeatHold
-	if waiting && (a.Idle || hold <= ticks(CasualSeatHold, c.head.Hz)) {
+	casual := hold > ticks(CasualSeatHold, c.head.Hz) && !a.Idle
+	if waiting && (!casual || !a.Came) {
 		a.Missed++
 	}
 	tooLong := 3*uint64(a.Missed) > uint64(c.attendance.played) || min(a.Missed, c.tick-a.Away) > hold
-	a.Left = a.Came && !e.Seated() || a.Missed > grace && tooLong
+	a.Left = a.Came && !e.Seated() || !casual && a.Missed > grace && tooLong
 }
 
 // optional reports whether players are free to decline the round.
@@ -172,12 +226,11 @@ func (c *Core) attendNextRound() {
 		return
 	}
 	last := Contest{Attendance: c.attended(), Hz: c.head.Hz, Over: true, Seats: c.lineup.terms.seatsToFill(c.round > 2)}
-	verdict, entries := last.Judge(), c.lineup.Entries()
-	for i := range list {
-		a := &list[i]
+	verdict, k := last.Judge(), 0
+	for a, e := range withEntries(list, c.lineup.Entries()) {
 		*a = Attendance{ID: a.ID, Team: a.Team, Party: a.Party, Came: a.Came, Idle: a.Idle,
-			Offender: a.Offender || verdict.Players[i].Blamed}
-		if a.Idle || entries.Find(a.ID).Status != game.StatusPlaying {
+			Offender: a.Offender || verdict.Players[k].Blamed}
+		if k++; a.Idle || e.Status != game.StatusPlaying {
 			a.Part, a.Away = PartNone, c.tick
 		}
 	}
@@ -186,11 +239,18 @@ func (c *Core) attendNextRound() {
 
 // attendanceOf returns that of a player who has a seat or leaves in this tick, or nil.
 func (c *Core) attendanceOf(number uint32) *Attendance {
-	p := c.presentOrLeaving(number)
-	for i := 0; p != nil && !p.who.Spectator && i < len(c.attendance.list); i++ {
-		if a := &c.attendance.list[i]; a.ID == p.who.ID {
-			return a
+	p, x := c.presentOrLeaving(number), &c.attendance
+	if p == nil || p.who.Spectator || x.list == nil {
+		return nil
+	}
+	if x.index == nil {
+		x.index = make(map[string]int, len(x.list))
+		for i := range x.list {
+			x.index[x.list[i].ID] = i
 		}
+	}
+	if i, listed := x.index[p.who.ID]; listed {
+		return &x.list[i]
 	}
 	return nil
 }
@@ -211,16 +271,12 @@ func (c *Core) attendFinish(number uint32) {
 	}
 }
 
-// attended returns a new list of the contest's attendance so far. A player who is overdue has left, unless they come
-// before they have missed too much.
+// attended returns a new list of the contest's attendance so far.
 func (c *Core) attended() []Attendance {
-	list, k := slices.Clone(c.attendance.list), 0
-	for _, e := range c.lineup.Entries() {
-		if k < len(list) && list[k].ID == e.ID {
-			list[k].Team = e.Team
-			list[k].Left = list[k].Left || e.Status == game.StatusAbsent && list[k].Part != PartNone
-			k++
-		}
+	list, entries := slices.Clone(c.attendance.list), c.lineup.Entries()
+	followTeams(list, entries)
+	for a, e := range withEntries(list, entries) {
+		a.Left = a.Left || c.overdue(a, e)
 	}
 	return list
 }

@@ -38,7 +38,7 @@ type PlayerConduct struct {
 	Attendance
 	Blamed bool   // they have left while they were bound to stay
 	Last   bool   // they have left when no opponent was there any more
-	Short  uint32 // tick from which their team has lacked players who have left; 0 if it does not
+	Short  uint32 // tick from which their team has lacked players, of whom one is to blame; otherwise 0
 }
 
 // Contest returns the contest that a round belongs to, as of the end of that round. For Standings without Attendance,
@@ -99,6 +99,7 @@ func (c Contest) Judge() Conduct {
 		out.Spoiled, spoiledAt = true, 0
 	}
 	teams, last, secondLast := c.teams(out.Players)
+	deserted := map[uint32]bool{}
 	anybodyCame := slices.ContainsFunc(out.Players, func(p PlayerConduct) bool { return p.Came })
 	for k := range out.Players {
 		p := &out.Players[k]
@@ -106,15 +107,18 @@ func (c Contest) Judge() Conduct {
 		if p.Team == last.team && (p.Team != 0 || k == last.index) {
 			opponents = secondLast.missing
 		}
-		if team.short != present {
-			p.Short = team.short
-		}
 		if !p.Left || p.Part == PartNone {
 			continue
 		}
 		p.Last = p.Came && opponents <= p.Away
 		excused := p.Last || spoiledAt < p.Away || team.missing < p.Away
 		p.Blamed = anybodyCame && (!excused || !p.Came)
+		deserted[p.Team] = deserted[p.Team] || p.Blamed && p.full()
+	}
+	for k := range out.Players {
+		if p := &out.Players[k]; deserted[p.Team] && teams[p.Team].short != present {
+			p.Short = teams[p.Team].short
+		}
 	}
 	return out
 }

@@ -93,15 +93,15 @@ func (r *Round) judge(lowerIsBetter bool) (v Verdict) {
 		}
 	}
 	if len(v.Unrated) < len(conduct.Players) {
-		v.Teams = ranking(sides, func(x loop.Standing) bool { return sideOf[x.ID] != nil })
+		v.Teams = ranking(sides, func(x loop.Standing) bool { return !x.Bot })
 	}
 	return v
 }
 
-// rank returns the sides from first to last, and the side of each player who was meant to play the whole round. Others
-// add their points to a team, but do not keep it in the round.
+// rank returns the sides from first to last, and the side of each player who was meant to play the whole round. Those
+// who came later add their points to a team, but do not keep it in the round.
 func (r *Round) rank(players []loop.PlayerConduct, lowerIsBetter bool) ([]*side, map[string]*side) {
-	lines, full, there := map[string]loop.Standing{}, map[string]bool{}, map[string]bool{}
+	lines, apart, there := map[string]loop.Standing{}, map[string]bool{}, map[string]bool{}
 	var table Round
 	for _, x := range r.Lines {
 		if lines[x.ID] = x; x.ID == "" {
@@ -111,10 +111,13 @@ func (r *Round) rank(players []loop.PlayerConduct, lowerIsBetter bool) ([]*side,
 	for _, p := range players {
 		x, listed := lines[p.ID]
 		if !listed {
-			x = loop.Standing{ID: p.ID, Team: p.Team, Unscored: true}
+			x = loop.Standing{ID: p.ID, Unscored: true}
 		}
-		if p.Part == loop.PartFull {
-			full[p.ID], there[p.ID], x.Left, x.Gone = true, !p.Left || p.Last && !p.Blamed, p.Left, p.Away
+		if !listed || x.Left { // their team may have changed sides since
+			x.Team = p.Team
+		}
+		if apart[p.ID] = p.Part != loop.PartLate; p.Part == loop.PartFull {
+			there[p.ID], x.Left, x.Gone = !p.Left || p.Last && !p.Blamed, p.Left, p.Away
 			table.Lines = append(table.Lines, x)
 		}
 	}
@@ -126,7 +129,7 @@ func (r *Round) rank(players []loop.PlayerConduct, lowerIsBetter bool) ([]*side,
 			}
 		}
 		for _, x := range r.Lines {
-			if team := s.lines[0].Team; team != 0 && x.Team == team && x.ID != "" && !full[x.ID] && !x.Absent {
+			if team := s.lines[0].Team; team != 0 && x.Team == team && x.ID != "" && !apart[x.ID] && !x.Absent {
 				s.lines = append(s.lines, x)
 			}
 		}

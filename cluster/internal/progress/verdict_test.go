@@ -115,9 +115,24 @@ func TestVerdictsOfTheWholeMatch(t *testing.T) {
 		{"many short drops", "a b", 1, "+a +b a9 ~a 6s +a ~a 6s +a ~a 6s +a end", "b > a*"},
 		{"the same in a long match", "a b", 1, "+a +b a9 60s ~a 6s +a ~a 6s +a ~a 6s +a end", "a > b"},
 		{"everybody is cut off", "a b", 1, "+a +b a9 ~a ~b 18s +b +a end", "a > b"},
+		{"a party excuses itself", "a+b|c d", 1, "+a +b +c +d c9 60s ~a 6s -b 10s end", "cd > ab"},
+		{"a change of sides", "a b|c d", 2, "+a +b +c +d c9 -a 20s end 5s swap c9 20s end", "cd > a*b+; cd > a*b+"},
+		{"leaving in an operator's pause", "a b", 1, "+a +b a9 20s halt -a 5s -b 5s resume", "b > a*"},
+		{"giving up on an absent player", "a b|c d", 1, "5s +a +b +c 11s -a +d 20s b1 end", "d*, no-show abc"},
+		{"a slow start of all", "a b", 1, "14s +a 8s +b a1 end", "a > b"},
+		{"going and coming while a further round opens", "a b", 0, "+a +b a5 end 5s -a +a a9 20s end", "a > b; a > b"},
 		{"a leaver returns for the next round", "a b", 2, "+a +b a1 -a +a end 5s a9 end", "b > a*; b > a*"},
 	} {
 		c.check(t, loop.Config{Format: journal.Format8}, true)
+	}
+}
+
+func TestChangeOfSidesKeepsALeaverInTheirTeam(t *testing.T) {
+	for _, c := range []contest{
+		{"a duel", "a|b", 3, "+a +b b9 -a end 5s swap b9 end 5s b1 end", "b > a*"},
+		{"teams", "a b|c d", 2, "+a +b +c +d c9 -a 20s end 5s swap c9 20s end", "cd > a*b+"},
+	} {
+		c.check(t, loop.Config{Format: journal.Format8, Terms: loop.Terms{RateOnce: true}}, true)
 	}
 }
 
@@ -373,6 +388,8 @@ func (g *pointsGame) Step(t *game.Tick) {
 				g.Points[p.Number] = int32(points)
 			} else if string(e.Data) == "final" {
 				t.FinalScore(p.Number, g.Points[p.Number])
+			} else if string(e.Data) == "swap" {
+				t.SetTeam(p.Number, 3-p.Team)
 			} else if word := string(e.Data); word == "z"+p.ID || word == "w"+p.ID {
 				t.SetAbsent(p.Number, word[0] == 'z')
 			}

@@ -13,16 +13,22 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 	whole := &Round{info: i, contest: r.contest, Standings: loop.Standings{Round: 1, Tick: r.Tick, Scored: true,
 		Abandoned: r.Abandoned && !r.anyPoints()}}
 	whole.contest.CalledOff = i.CalledOff
-	everybody := make([]loop.PlayerConduct, len(r.contest.Attendance))
-	for k, a := range r.contest.Attendance {
-		everybody[k].Attendance = loop.Attendance{ID: a.ID, Team: a.Team, Part: a.Part}
+	parts := map[string]loop.Part{}
+	for _, a := range r.contest.Attendance {
+		parts[a.ID] = a.Part
 	}
 	carries := false
 	for _, s := range i.Earlier {
 		if s.Abandoned || s.CalledOff {
 			continue
 		}
-		sides, _ := (&Round{Standings: s}).rank(everybody, lowerIsBetter)
+		var players []loop.PlayerConduct
+		for _, x := range s.Lines {
+			if part, listed := parts[x.ID]; listed && !x.Left {
+				players = append(players, loop.PlayerConduct{Attendance: loop.Attendance{ID: x.ID, Part: part}})
+			}
+		}
+		sides, _ := (&Round{Standings: s}).rank(players, lowerIsBetter)
 		if carries = carries || slices.ContainsFunc(sides, func(s *side) bool { return s.carried }); carries {
 			clear(points)
 		}
@@ -32,7 +38,9 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 				beaten = len(sides) - k - 1
 			}
 			for _, x := range sides[k].lines {
-				points[x.ID] += int32(beaten)
+				if !x.Left {
+					points[x.ID] += int32(beaten)
+				}
 				best[k] = max(best[k], points[x.ID])
 			}
 		}

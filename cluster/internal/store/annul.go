@@ -29,7 +29,9 @@ func (c *conn) queueCheating(r *Result, owners map[string]string) (annulled *boo
 	annulled, banned = new(bool), map[string]bool{}
 	ids := slices.Collect(maps.Keys(owners))
 	for _, x := range r.Unrated {
-		ids = append(ids, x.Player)
+		if x.Reason == Replacement { // others may not have played at all
+			ids = append(ids, x.Player)
+		}
 	}
 	for batch := range slices.Chunk(ids, insertBatch) {
 		var id string
@@ -55,8 +57,9 @@ func (s *Store) RatedMatches(ctx context.Context, ids []string, since time.Time)
 	err = s.update(ctx, func(c *conn) {
 		matches = nil
 		var match string
-		args := values(ids)
-		c.exec(`UPDATE overtime_players SET seen = seen WHERE id IN (`+parameters(1, len(args))+`)`, args...)
+		for _, id := range slices.Sorted(slices.Values(ids)) { // unlike lock, this brings no deleted player back
+			c.queue(`UPDATE overtime_players SET seen = seen WHERE id = $1`, id)
+		}
 		c.each(`SELECT match_id FROM overtime_rating_changes WHERE applied >= $1
 			AND player_hash IN (`+parameters(2, len(ids))+`) GROUP BY match_id ORDER BY MAX(applied) DESC`,
 			append([]any{since.UnixMilli()}, values(hashes(ids))...), []any{&match},
@@ -108,7 +111,7 @@ func (c *conn) changesToUndo(match string, cheater []string) (list []playerChang
 	c.each(`SELECT player, player_hash, round, reason, queue, side, change FROM overtime_rating_changes
 		WHERE match_id = $1 ORDER BY round, player`, []any{match},
 		[]any{&x.player, &who, &x.Round, &reason, &x.queue, &x.side, &x.change}, func() {
-			if slices.Contains(cheater, who) {
+			if slices.Contains(cheater, who) && (x.side != 0 || Reason(reason) == Replacement) {
 				cheated[roundSide{x.Round, x.side}], cheated[roundSide{x.Round, -1}] = true, true
 			}
 			if Reason(reason) == Rated && x.player != "" {
@@ -133,13 +136,14 @@ func (c *conn) undo(list []playerChange) (refunds []Refund) {
 		owner string
 		round uint32
 	}
-	sums, counted := map[rating]float64{}, map[ownersRound]bool{} // a player has a row for each of their ids
+	sums, rounds, counted := map[rating]float64{}, map[rating]int{}, map[ownersRound]bool{}
 	for _, x := range list {
 		stands := c.exec(`UPDATE overtime_rating_changes SET reason = $1
 			WHERE hash = $2 AND round = $3 AND reason = $4 AND player <> ''`,
 			int(Annulled), x.key(), x.Round, int(Rated)) == 1
 		if once := (ownersRound{owners[x.player], x.Round}); stands && !counted[once] {
-			counted[once] = true
+			counted[once] = true // a player has a row for each of their ids
+			rounds[rating{once.owner, x.queue}]++
 			sums[rating{once.owner, x.queue}] -= x.change
 		} else if !stands && c.isGone(x.player) { // they were deleted just now, and the lock has made a row
 			c.deleteRows(x.player)
@@ -147,10 +151,10 @@ func (c *conn) undo(list []playerChange) (refunds []Refund) {
 	}
 	for who, sum := range sums {
 		var x Rating
-		if c.row(`UPDATE overtime_ratings SET mu = mu + $1 WHERE player = $2 AND queue = $3 RETURNING mu`,
-			[]any{sum, who.owner, who.queue}, &x.Mu) {
-			c.queue(`UPDATE overtime_scores SET points = $1 WHERE player = $2 AND board = $3`,
-				x.points(), who.owner, RatingBoard(who.queue))
+		if c.row(`UPDATE overtime_ratings SET mu = mu + $1, rounds = rounds - $2 WHERE player = $3 AND queue = $4
+			RETURNING mu`, []any{sum, rounds[who], who.owner, who.queue}, &x.Mu) {
+			c.queue(`UPDATE overtime_scores SET points = $1, rounds = rounds - $2 WHERE player = $3 AND board = $4`,
+				x.points(), rounds[who], who.owner, RatingBoard(who.queue))
 			refunds = append(refunds, Refund{list[0].match, who.owner, who.queue, int(math.Round(sum))})
 		}
 	}

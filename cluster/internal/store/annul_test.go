@@ -104,7 +104,13 @@ func TestBannedPlayerCostsOpponentsNothing(t *testing.T) {
 		late := duel("replacement", "mate", "other")
 		late.Unrated = []Unrated{{"cheat", Replacement}}
 		check(t, s.Apply(ctx, late))
-		if got := signs(t, s, "partner", "victim", "hero", "cheat", "q", "other"); got != "==+--=" {
+		declined := duel("declined", "x", "y")
+		declined.Unrated = []Unrated{{"cheat", NotPlayed}}
+		check(t, s.Apply(ctx, declined))
+		inTeam := teamRound("team", 1, []string{"carried", "cheat"}, []string{"z"})
+		inTeam.Unrated = late.Unrated
+		check(t, s.Apply(ctx, inTeam))
+		if got := signs(t, s, "partner", "victim", "hero", "cheat", "q", "other", "y", "carried"); got != "==+--=-=" {
 			t.Errorf("ratings %s", got)
 		}
 	})

@@ -41,13 +41,13 @@ type RatingChange struct {
 // changeLife is how long schema 5 keeps a RatingChange. Later ones keep it for AnnulWithin.
 const changeLife = 24 * time.Hour
 
-// playerChange is a RatingChange with what an annulment needs. The last three are zero for an unrated player.
+// playerChange is a RatingChange with what an annulment needs.
 type playerChange struct {
 	RatingChange
 	match, player string
 
 	queue  string
-	side   int     // see Rerating
+	side   int     // see Rerating; 0 for a player in no team
 	change float64 // of Rating.Mu
 }
 

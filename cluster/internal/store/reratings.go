@@ -20,10 +20,11 @@ type Skill struct {
 
 func (s Skill) provisional() bool { return s.Rounds < establishedAfter }
 
-// Rerating is what a round does to one of its rated players.
+// Rerating is what a round does to one of the players of its teams.
 type Rerating struct {
 	Before, After Skill
 	Reason        Reason // why their rating stays as it is, or Rated
+	Unrated       bool   // they are in Result.Unrated, so After is Before
 
 	side int // from 1
 }
@@ -76,7 +77,9 @@ func (r *Result) Reratings(owners map[string]string, skills map[string]Skill, ba
 		out[id] = x
 	}
 	for _, x := range r.Unrated {
-		delete(out, owners[x.Player])
+		if was, inTeam := out[owners[x.Player]]; inTeam {
+			out[owners[x.Player]] = Rerating{was.Before, was.Before, x.Reason, true, was.side}
+		}
 	}
 	return out
 }
@@ -89,17 +92,20 @@ func owedToCheating(change float64, onTheirSide bool) bool {
 
 // ratingWrites also returns the owners who have a rating in the queue already.
 func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []insertion, skills map[string]Skill) {
+	var reratings map[string]Rerating
+	annulled := new(bool)
+	if len(r.Teams) > 1 {
+		var banned map[string]bool
+		annulled, banned = c.queueCheating(r, owners)
+		skills = c.skills(r.Queue, slices.Collect(maps.Values(owners)))
+		reratings = r.Reratings(owners, skills, banned)
+	}
 	var changes []playerChange
 	for _, x := range r.Unrated {
 		changes = append(changes, playerChange{RatingChange: RatingChange{Round: r.Round, Reason: x.Reason},
-			match: r.Match, player: x.Player})
+			match: r.Match, player: x.Player, side: reratings[owners[x.Player]].side})
 	}
-	if len(r.Teams) < 2 {
-		return []insertion{c.layout().insertRatingChanges(changes)}, nil
-	}
-	annulled, banned := c.queueCheating(r, owners)
-	skills = c.skills(r.Queue, slices.Collect(maps.Values(owners)))
-	reratings := r.Reratings(owners, skills, banned)
+	maps.DeleteFunc(reratings, func(_ string, x Rerating) bool { return x.Unrated })
 	for id, owner := range owners {
 		if x, rated := reratings[owner]; rated {
 			if *annulled {

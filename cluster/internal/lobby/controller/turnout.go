@@ -70,13 +70,15 @@ func (f *followed) update(banned func(player string) bool) {
 		f.ended = time.Now()
 	}
 	conduct, k := i.Conduct(), 0
-	tainted := slices.ContainsFunc(conduct.Players, func(p loop.PlayerConduct) bool { return p.Came && banned(p.ID) })
+	tainted := slices.ContainsFunc(conduct.Players, func(p loop.PlayerConduct) bool {
+		return p.Came && p.Part != loop.PartNone && banned(p.ID)
+	})
 	for _, e := range i.Lineup {
 		x := loop.PlayerConduct{}
 		if k < len(conduct.Players) && conduct.Players[k].ID == e.ID {
 			x, k = conduct.Players[k], k+1
 		}
-		stranded := i.Strands(conduct, x) || tainted && x.Came && !banned(x.ID)
+		stranded := i.Strands(conduct, x) || tainted && x.Came && x.Part != loop.PartNone && !banned(x.ID)
 		if p := presence(i, e, x, stranded, f.match.Config().SeatHold); !loop.IsStandIn(e.ID) && p != f.presence[e.ID] {
 			f.presence[e.ID], f.unsent[e.ID] = p, p
 			f.urgent = f.urgent || p == lobby.Stranded || p >= lobby.Away

@@ -188,6 +188,7 @@ func (m smallMatch) player(t *testing.T, lineup game.Lineup, terms loop.Terms) f
 		core, err := loop.NewCore(def, reader.Header())
 		must(t, err)
 		must(t, core.Load(start.State))
+		cfg.Awaited = func() bool { return core.Tick() < game.ArrivalSeconds } // as a node's reservations are
 		match, err := loop.ContinueManually(cfg, core)
 		must(t, err)
 		links := make([]*int, len(lineup))

@@ -17,6 +17,7 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 	for _, a := range r.contest.Attendance {
 		parts[a.ID] = a.Part
 	}
+	counts := func(x loop.Standing) bool { return !x.Left || x.Team == 0 } // a leaver's line may have an outdated team
 	carries := false
 	for _, s := range i.Earlier {
 		if s.Abandoned || s.CalledOff {
@@ -24,7 +25,7 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 		}
 		var players []loop.PlayerConduct
 		for _, x := range s.Lines {
-			if part, listed := parts[x.ID]; listed && !x.Left {
+			if part, listed := parts[x.ID]; listed && counts(x) {
 				players = append(players, loop.PlayerConduct{Attendance: loop.Attendance{ID: x.ID, Part: part}})
 			}
 		}
@@ -38,7 +39,7 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 				beaten = len(sides) - k - 1
 			}
 			for _, x := range sides[k].lines {
-				if !x.Left {
+				if counts(x) {
 					points[x.ID] += int32(beaten)
 				}
 				best[k] = max(best[k], points[x.ID])

@@ -60,20 +60,17 @@ func (r *Result) sides(owners map[string]string) (sides []side, ratings map[stri
 }
 
 // rate updates ratings by the Plackett-Luce model (Weng and Lin, "A Bayesian Approximation Method for Online Ranking",
-// 2011, algorithm 4), with four changes:
+// 2011, algorithm 4), with three changes:
 //   - Teams are scaled to the same size, because a game with uneven teams is assumed to be balanced for them.
 //   - A player who left is rated as if their team had come last.
-//   - The last of those who stayed gain nothing, unless they share the first rank.
-//   - Those who share the first rank ahead of others lose nothing.
+//   - Those who share the first rank ahead of others lose nothing, and those who share the last gain nothing.
 func rate(sides []side, tau float64) {
 	n := len(sides)
-	members, size, last := make([][]*Rating, n), 0.0, 0
+	members, size := make([][]*Rating, n), 0.0
+	last := slices.MaxFunc(sides, func(a, b side) int { return a.rank - b.rank }).rank
 	for i, s := range sides {
 		members[i] = slices.Concat(s.stayed, s.left)
 		size += float64(len(members[i])) / float64(n)
-		if len(s.stayed) > 0 {
-			last = max(last, s.rank)
-		}
 	}
 	weight, mu, variance := make([]float64, n), make([]float64, n), make([]float64, n)
 	var c float64
@@ -119,7 +116,7 @@ func rate(sides []side, tau float64) {
 				omegaIfLast -= p / (tied[q] - 1)
 			}
 		}
-		if s.rank == last && last > 0 {
+		if s.rank > 0 && s.rank == last {
 			omega = min(omega, 0)
 		} else if s.rank == 0 && tied[i] < float64(n) {
 			omega = max(omega, 0)

@@ -68,7 +68,7 @@ func TestLeaverIsRatedAsLastUnderAllIDs(t *testing.T) {
 			Teams: []Team{{[]string{"account", "winner", "quitter"}, 0}, {[]string{"loser"}, 1},
 				{[]string{"guest"}, 2}},
 		}))
-		for id, want := range map[string]float64{"winner": 1, "quitter": -1, "loser": 0, "account": -1} {
+		for id, want := range map[string]float64{"winner": 1, "quitter": -1, "loser": 1, "account": -1} {
 			if gain := profile(t, s, id).Ratings["q"] - NewRating.Mu; gain*want <= 0 && gain != want {
 				t.Errorf("%s gains %v", id, gain)
 			}

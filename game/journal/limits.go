@@ -21,6 +21,9 @@ const (
 	mostEvents  = 4 * MaxEvents // of a larger match
 )
 
+// MaxDiagnostics bounds the bytes of Record.Diagnostics.
+const MaxDiagnostics = 1 << 20
+
 // Sizes of Join.Receipts. It has room for all grants that can wait for the store, and as many before those.
 const (
 	ReceiptSize = 8
@@ -65,6 +68,9 @@ func (h *Header) Validate() error {
 func (r *Record) check() error {
 	if len(r.Events) > mostEvents || len(r.Inputs) > MaxInputs || len(r.Inputs) == MaxInputs && r.RevisedInput {
 		return fmt.Errorf("%w: tick %d: %d events, %d inputs", ErrLimit, r.Tick, len(r.Events), len(r.Inputs))
+	}
+	if len(r.Diagnostics) > MaxDiagnostics {
+		return fmt.Errorf("%w: tick %d: %d bytes of diagnostics", ErrLimit, r.Tick, len(r.Diagnostics))
 	}
 	for i := range r.Events {
 		e := &r.Events[i]

@@ -204,6 +204,9 @@ type Record struct {
 	Events []Event
 	Inputs []Inputs // ascending by player; players without samples, answers or acknowledgements are left out
 	Hash   uint64   // 64-bit state hash after the tick
+
+	// Diagnostics, unless empty, replaces those of the match's state; see loop.Match.Diagnostics. From Format8 on.
+	Diagnostics string
 }
 
 // BeyondFormat5 reports whether the record has an event that v0.4.0 cannot apply, although it reads the match's format.

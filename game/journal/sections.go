@@ -21,6 +21,7 @@ type section struct {
 var sections = [...]section{
 	{tag: 1, append: appendEventMarks, decode: decodeEventMarks},
 	{tag: 2, append: appendRefusals, decode: decodeRefusals},
+	{tag: 3, append: appendDiagnostics, decode: decodeDiagnostics},
 }
 
 const sectionHead = 5 // bytes of a tag and a size
@@ -90,3 +91,7 @@ func appendRefusals(b []byte, r *Record) []byte {
 func decodeRefusals(d *decoder, r *Record) {
 	d.eachEvent(r, func(e *Event) { e.Refusal = Refusal(d.byte()) })
 }
+
+func appendDiagnostics(b []byte, r *Record) []byte { return append(b, r.Diagnostics...) }
+
+func decodeDiagnostics(d *decoder, r *Record) { r.Diagnostics = string(d.fixed(len(d.b))) }

@@ -50,6 +50,7 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 	}
 	m.plan.adopt(core.tick + ticks(grace, core.head.Hz))
 	m.plan.allowRollback(cfg.Restored)
+	m.startDiagnostics()
 	m.quietness.spare = ticks(MaxQuiet, core.head.Hz)
 	m.emitted = core.tick - min(core.tick, ticks(grace, core.head.Hz))
 	if cfg.Restored {

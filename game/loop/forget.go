@@ -13,7 +13,8 @@ import (
 const forgetBatch = 32
 
 // Forget is Remove for a player who has been deleted. From journal.Format6 on, a world also forgets that they have left
-// or were kicked. It has no effect on the game's own state. Errors are ErrSize, ErrOver and ErrBusy. Any goroutine.
+// or were kicked. They are removed from Diagnostics, but not from the game's own state. Errors are ErrSize, ErrOver and
+// ErrBusy. Any goroutine.
 func (m *Match) Forget(id, why string) error {
 	return m.put(item{kind: itemForget, id: id, data: []byte(why)})
 }

@@ -13,11 +13,11 @@ const flagHashByParts = 32
 
 func (c *Core) hashesByParts() bool { return c.def.Collections && c.has(journal.Format7) }
 
-// Hash returns the 64-bit state hash of the saved bytes, without the table of large saves. It is XXH64, or two CRCs for
-// a game with game.Def.Collections.
+// Hash returns the 64-bit state hash of the saved bytes, without large saves and diagnostics. It is XXH64, or two CRCs
+// for a game with game.Def.Collections.
 func (c *Core) Hash() uint64 {
 	state := c.state()
-	return c.hash(state, c.large.size)
+	return c.hash(state, c.hashedAt)
 }
 
 // GameHash returns a hash of the game's own part of the state, which does not change merely because ticks pass.
@@ -37,6 +37,9 @@ func (c *Core) hash(s *State, from int) uint64 {
 // bytes alone prove them.
 func StateHash(state []byte) uint64 {
 	if r := (reader{b: state}); hasSaveTable(state) && readSaveTable(&r, func(digest, []byte) {}) {
+		state = r.b
+	}
+	if r := (reader{b: state}); r.diagnostics() != nil && !r.bad {
 		state = r.b
 	}
 	if len(state) > 2 && state[0] >= saveVersionSections && state[2]&flagHashByParts != 0 {

@@ -72,6 +72,7 @@ type Participant struct {
 	Bot       bool   `json:"bot"`
 	Spectator bool   `json:"spectator"`
 	Online    bool   `json:"online" doc:"connected now; otherwise the seat is being held"`
+	PingMS    int    `json:"ping_ms,omitempty" doc:"round trip of a connected player, as last measured"`
 }
 
 // PlayerScore is a line of the score table with the player's name.
@@ -124,7 +125,8 @@ func (m *Match) describe() *Info {
 	i.Leases = make([]uint64, 0, n)
 	for _, p := range c.players {
 		i.Present, i.Leases = append(i.Present, p.who.ID), append(i.Leases, p.who.Lease)
-		i.Roster = append(i.Roster, Participant{p.who.ID, p.who.Name, p.who.Team, p.who.Bot, p.who.Spectator, p.online})
+		i.Roster = append(i.Roster, Participant{p.who.ID, p.who.Name, p.who.Team, p.who.Bot, p.who.Spectator, p.online,
+			m.observer.ping(p)})
 		if p.online {
 			i.Online++
 			if !p.who.Spectator {

@@ -55,6 +55,7 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 		c.later.results = now.later.results
 	}
 	c.later.banned, c.paused, c.revived, c.savedFor = now.later.banned, now.paused, true, 0
+	c.diagnostics = now.diagnostics
 
 	for _, p := range c.parting {
 		p.who.Lease = 0

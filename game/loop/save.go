@@ -21,6 +21,8 @@ const (
 	saveVersionLarge    = 7 // the players' saves, and then a state of another version; see largesaves.go
 	saveVersionSections = 8 // saveVersionBacklog, and then tagged sections; see sections.go
 	saveVersionMarks    = 9 // likewise, with further fields after each save and call; see marks.go
+
+	saveVersionDiagnostics = 128 // diagnostics, and then a state of another version; see diagnostics_state.go
 )
 
 func (c *Core) saveVersion() byte {
@@ -135,6 +137,9 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 	r := reader{b: b}
 	if c.head.LargeSaves && !c.large.load(&r) {
 		return errState
+	}
+	if c.diagnostics = (savedDiagnostics{}); c.has(journal.Format8) {
+		c.diagnostics = newSavedDiagnostics(string(r.diagnostics()))
 	}
 	if v := r.u8(); v != c.saveVersion() {
 		return fmt.Errorf("%w: version %d", errState, v)

@@ -22,6 +22,9 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		c.setTime(1234)
 		c.setTimeline(3)
 		c.markRestore()
+		if c.has(journal.Format8) {
+			c.diagnostics = newSavedDiagnostics("log")
+		}
 		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
 		if format >= journal.Format8 {
 			c.attend()

@@ -57,6 +57,8 @@ func (c *Core) state() *State {
 	if c.head.LargeSaves {
 		b = c.saveTable(old)
 	}
+	b = c.diagnostics.append(b, old)
+	c.hashedAt = len(b)
 	b = c.append(b)
 	c.worldAt = len(b)
 	if w, ok := c.world.(rope.Saver); ok && c.hashesByParts() {

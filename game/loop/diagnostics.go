@@ -1,0 +1,272 @@
+package loop
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/internal/diagnostics"
+)
+
+// A match with Config.Node keeps a diagnostics.Log. This file writes what happens to the players, and journals the log
+// now and then; delays.go writes what happens to the ticks.
+
+const (
+	// After an incident, the log is journaled once a second, unless it is so large that this would exceed a rate.
+	journalRate   = 2048 // bytes a second,
+	ratePerPlayer = 32   // and so many more for each seat that is taken
+	routineFactor = 5    // times less often if only pings have changed
+
+	maxName = 64 // bytes
+)
+
+// observer has the diagnostics of a match.
+type observer struct {
+	mu  sync.Mutex       // guards log, which only the match's goroutine changes
+	log *diagnostics.Log // nil: the match keeps none
+
+	// owned by the match's goroutine; times are since the match's start
+	seats     map[uint32]*observedSeat
+	delays    delays
+	sampled   time.Duration
+	journaled time.Duration
+	size      int // of the log at that time
+	news      news
+	awaits    bool     // players were connected to the previous node, and none has followed yet
+	forgotten []string // ids, in this tick; see Match.Forget
+}
+
+// news says how soon the log has to be journaled.
+type news uint8
+
+const (
+	noNews news = iota
+	routineNews
+	urgentNews
+	immediateNews
+)
+
+type observedSeat struct {
+	*diagnostics.Player
+	seat   *seatOf
+	linked bool  // the player has had a connection on this node
+	ping   int64 // the last one, in ms
+}
+
+// Diagnostics returns the match's diagnostics in an internal encoding, or nil without Config.Node. They include ticks
+// that are not released. Any goroutine.
+func (m *Match) Diagnostics() []byte {
+	o := &m.observer
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.log == nil {
+		return nil
+	}
+	return o.log.Encode()
+}
+
+// Diagnosed returns the ids of the players in Diagnostics: those among ids, or all if that is nil. Any goroutine.
+func (m *Match) Diagnosed(ids []string) (found []string) {
+	o := &m.observer
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.log == nil {
+		return nil
+	}
+	for _, p := range o.log.Players {
+		if ids == nil || slices.Contains(ids, p.ID) {
+			found = append(found, p.ID)
+		}
+	}
+	return found
+}
+
+// startDiagnostics continues the log that the core has, or begins one. The planner must have its seats.
+func (m *Match) startDiagnostics() {
+	if m.cfg.Node == "" {
+		return
+	}
+	o, c, now := &m.observer, m.core, time.Now().UnixMilli()
+	log, err := diagnostics.Decode([]byte(c.diagnostics.data))
+	if err != nil {
+		log = &diagnostics.Log{Game: c.def.Name, From: now, To: now}
+	}
+	var gap int64
+	if o.awaits = slices.ContainsFunc(c.players, func(p *player) bool { return p.online }); o.awaits {
+		if gap = max(1, now-log.To); !m.cfg.LastTick.IsZero() {
+			gap = max(1, (time.Since(m.cfg.LastTick) - m.interval()).Milliseconds())
+		}
+	}
+	log.Local = !c.has(journal.Format8)
+	log.Continue(m.cfg.Node, now, gap)
+	o.log, o.seats, o.news, o.size = log, map[uint32]*observedSeat{}, immediateNews, len(c.diagnostics.data)
+	known := map[string]*diagnostics.Player{}
+	for _, p := range log.Players {
+		known[p.ID], p.Left = p, cmp.Or(p.Left, log.To) // unless they still have a seat
+	}
+	for _, s := range m.plan.seats {
+		o.seat(s, known[s.id], now)
+	}
+	log.Trim(now)
+}
+
+// seat begins to observe a seat. p is what the log has of its player, or nil.
+func (o *observer) seat(s *seatOf, p *diagnostics.Player, now int64) {
+	if s.who.Spectator {
+		return
+	}
+	if p == nil {
+		p = &diagnostics.Player{ID: s.id, Joined: now}
+		o.log.Players = append(o.log.Players, p)
+	}
+	p.Name, p.Bot, p.Left = game.CutText(s.who.Name, maxName), s.who.Bot, 0
+	o.seats[s.number] = &observedSeat{Player: p, seat: s, linked: s.link != nil}
+}
+
+// observePlayers follows a record that was applied, before the planner learns of that.
+func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
+	o, p := &m.observer, &m.plan
+	due := at-o.sampled >= time.Second || m.core.stopped
+	if o.log == nil || !due && len(rec.Events)+len(p.joined)+len(m.core.departed)+len(o.forgotten) == 0 {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	now := time.Now().UnixMilli()
+	if o.log.To = now; due {
+		o.sampled = at
+		o.sample(p.seats, now, at)
+	}
+	for i := range rec.Events {
+		// Whoever has not followed the match to this node has lost their connection by the change of node.
+		if e := &rec.Events[i]; e.Kind == game.EventDrop {
+			if s := o.seats[e.Player]; s != nil && s.linked {
+				o.measure(s, now, at)
+				s.Disconnect(now)
+				o.note(urgentNews)
+			}
+		}
+	}
+	for _, gone := range m.core.departed {
+		if s := o.seats[gone.number]; s != nil {
+			o.measure(s, now, at)
+			s.Left = now
+			delete(o.seats, gone.number)
+			o.note(urgentNews)
+		}
+	}
+	for _, joined := range p.joined {
+		switch s := o.seats[joined.number]; {
+		case s == nil && m.core.find(joined.number) != nil:
+			o.seat(joined, o.log.Find(joined.id), now)
+		case s == nil:
+		case s.linked || s.Disconnected():
+			s.Reconnect(now)
+			s.linked = true
+		case o.awaits && p.grace != 0 && !s.Bot:
+			o.log.Resume(now)
+			s.linked, o.awaits = true, false
+		default:
+			s.linked = true
+		}
+		o.note(urgentNews)
+	}
+	deleted := func(x *diagnostics.Player) bool { return x.Left != 0 && slices.Contains(o.forgotten, x.ID) }
+	if len(o.forgotten) > 0 && o.log.Remove(deleted) {
+		o.note(immediateNews)
+	}
+	o.forgotten = nil
+}
+
+// observeItems finds the players whom the next record forgets.
+func (o *observer) observeItems(items []item) {
+	for i := range items {
+		if items[i].kind == itemForget && o.log != nil {
+			o.forgotten = append(o.forgotten, items[i].id)
+		}
+	}
+}
+
+func (o *observer) note(n news) { o.news = max(o.news, n) }
+
+// sample takes the measurements of all seats.
+func (o *observer) sample(seats []*seatOf, now int64, at time.Duration) {
+	if slices.ContainsFunc(seats, func(s *seatOf) bool { return s.health.stall > 0 }) {
+		var stalls []int64
+		for _, s := range seats {
+			if s.link != nil && !s.who.Bot { // a bot may run on the node
+				stalls = append(stalls, s.health.stall.Milliseconds())
+			}
+		}
+		if length := diagnostics.SharedStall(stalls); length > 0 {
+			o.log.Note(diagnostics.Outage, now, length)
+			o.delays.disturb(time.Duration(length)*time.Millisecond, at)
+			o.note(urgentNews)
+		}
+	}
+	for _, seat := range seats {
+		if s := o.seats[seat.number]; s != nil {
+			o.measure(s, now, at)
+		}
+	}
+}
+
+// measure takes and resets the measurements of a seat. A delay of the match itself shows in them too, so whatever that
+// can explain is left out.
+func (o *observer) measure(s *observedSeat, now int64, at time.Duration) {
+	h, disturbed := s.seat.health, o.delays.disturbance(at)
+	if s.seat.health = (linkHealth{}); h == (linkHealth{}) {
+		return
+	}
+	ping := (h.trip + time.Millisecond - 1).Milliseconds()
+	if disturbed > 0 {
+		ping = min(ping, cmp.Or(s.ping, max(0, ping-disturbed.Milliseconds())))
+	}
+	s.ping = cmp.Or(ping, s.ping)
+	if ping+int64(h.corrected)+int64(h.refused) > 0 {
+		s.Measure(now, ping, int64(h.corrected), int64(h.refused))
+		o.note(routineNews)
+	}
+	if h.stall >= noticeable+2*disturbed && !s.Disconnected() {
+		s.Stall(now, h.stall.Milliseconds())
+		o.note(urgentNews)
+	}
+}
+
+// ping returns the last round trip of a connected player in milliseconds, or 0.
+func (o *observer) ping(p *player) int {
+	if s := o.seats[p.number]; s != nil && p.online {
+		return int(s.ping)
+	}
+	return 0
+}
+
+// journalDiagnostics trims the log and adds it to a record, if that is due. The record stays a quiet one.
+func (m *Match) journalDiagnostics(rec *journal.Record, at time.Duration) {
+	o := &m.observer
+	if o.news == noNews {
+		return
+	}
+	pause := max(time.Second, time.Duration(o.size)*time.Second/time.Duration(journalRate+ratePerPlayer*len(o.seats)))
+	if o.news == routineNews {
+		pause *= routineFactor
+	}
+	if o.news == urgentNews && len(m.plan.links) == 0 { // the match may sleep soon
+		pause = 0
+	}
+	if at-o.journaled < pause && o.news != immediateNews && !m.restsAfter(rec.Tick) {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.journaled, o.news = at, noNews
+	if o.log.Trim(time.Now().UnixMilli()); o.log.Local {
+		return
+	}
+	if data := o.log.Encode(); len(data) <= journal.MaxDiagnostics {
+		rec.Diagnostics, o.size = string(data), len(data)
+	}
+}

@@ -1,0 +1,70 @@
+package loop
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"github.com/cespare/xxhash/v2"
+)
+
+// From journal.Format8 on, a state has the bytes of the last journal.Record.Diagnostics. They follow the table of large
+// saves, and come before the ordinary state:
+//
+//	saveVersionDiagnostics, their XXH64, uint32 size, the bytes
+//
+// The state hash covers only their XXH64, which is in a section. A buffer that is used again keeps them, so a tick
+// neither hashes nor copies them unless they change.
+
+// savedDiagnostics is match state that the core does not look into, and that the game never sees.
+type savedDiagnostics struct {
+	data string
+	sum  uint64
+}
+
+const diagnosticsHead = 1 + 8 + 4
+
+func newSavedDiagnostics(data string) savedDiagnostics {
+	if data == "" {
+		return savedDiagnostics{}
+	}
+	return savedDiagnostics{data, xxhash.Sum64String(data)}
+}
+
+// append appends to b, which may be the beginning of old: an earlier state, or empty.
+func (d *savedDiagnostics) append(b, old []byte) []byte {
+	if d.data == "" {
+		return b
+	}
+	head := [diagnosticsHead]byte{saveVersionDiagnostics}
+	binary.LittleEndian.PutUint64(head[1:], d.sum)
+	binary.LittleEndian.PutUint32(head[9:], uint32(len(d.data)))
+	end := len(b) + len(head) + len(d.data)
+	if end <= len(old) && cap(b) == cap(old) && bytes.HasPrefix(old[len(b):], head[:]) {
+		return b[:end]
+	}
+	return append(append(b, head[:]...), d.data...)
+}
+
+// diagnostics reads them if they come next, and returns nil otherwise.
+func (r *reader) diagnostics() []byte {
+	if len(r.b) == 0 || r.b[0] != saveVersionDiagnostics {
+		return nil
+	}
+	r.u8()
+	sum, data := r.u64(), r.bytes()
+	r.bad = r.bad || len(data) == 0 || xxhash.Sum64(data) != sum
+	return data
+}
+
+func (c *Core) appendDiagnosticsSum(b []byte) []byte {
+	if c.diagnostics.data == "" {
+		return b
+	}
+	return binary.LittleEndian.AppendUint64(b, c.diagnostics.sum)
+}
+
+func (c *Core) loadDiagnosticsSum(r *reader) {
+	if len(r.b) > 0 && r.u64() != c.diagnostics.sum {
+		r.bad = true
+	}
+}

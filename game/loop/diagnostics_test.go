@@ -1,0 +1,180 @@
+package loop
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/internal/diagnostics"
+)
+
+func diagnosed(c *Config) { c.Node, c.Format = "n1", journal.Format8 }
+
+func logOf(t *testing.T, m *Match) *diagnostics.Log {
+	t.Helper()
+	log, err := diagnostics.Decode(m.Diagnostics())
+	ok(t, err)
+	return log
+}
+
+// pinging reports a round trip every second.
+func pinging(m *Match, l *link, seconds int, trip time.Duration) {
+	for range seconds {
+		m.RoundTrip(l, trip)
+		wait(30)
+	}
+}
+
+func TestDelaysHaveTheirCause(t *testing.T) {
+	const delay = 1200 * time.Millisecond
+	type rig struct {
+		m             *Match
+		slow, stopped atomic.Bool
+	}
+	for name, x := range map[string]struct {
+		happen func(*rig)
+		want   diagnostics.Kind
+	}{
+		"slow step":        {func(r *rig) { r.slow.Store(true) }, diagnostics.SlowTick},
+		"frozen in a step": {func(r *rig) { r.stopped.Store(true); r.slow.Store(true) }, diagnostics.LateTick},
+		"frozen between steps": {func(r *rig) {
+			go r.m.Look(func(uint32, game.Match) { time.Sleep(delay) })
+		}, diagnostics.LateTick},
+		"slow disk": {func(r *rig) {
+			r.m.Limit(r.m.tick.Load())
+			time.AfterFunc(delay, func() { r.m.Limit(Solo) })
+		}, diagnostics.HeldOutput},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(t *testing.T) {
+				r := &rig{}
+				r.m, _, _ = startFollowed(t, 0, func(c *Config) {
+					diagnosed(c)
+					c.Game = counterDef(func(*counter, *game.Tick) {
+						if r.slow.Swap(false) {
+							time.Sleep(delay)
+						}
+					})
+					c.Stopped = func(from, to time.Time) (d time.Duration) {
+						if r.stopped.Load() {
+							d = to.Sub(from)
+						}
+						return d
+					}
+				})
+				a := enter(t, r.m, "a", who("a"))
+				pinging(r.m, a, 3, 30*time.Millisecond)
+				x.happen(r)
+				wait(40)
+				r.m.Stalled(a, delay)
+				pinging(r.m, a, 2, delay) // its pong has waited too
+				log := logOf(t, r.m)
+				got := log.Incidents[1:]
+				if len(got) != 1 || got[0].Kind != x.want || got[0].Worst < 1100 || got[0].Worst > 1300 {
+					t.Errorf("the match has %+v", got)
+				}
+				if p := log.Players[0]; len(p.Incidents) != 0 || len(p.Intervals) != 1 || p.Intervals[0].MaxPing != 30 {
+					t.Errorf("the player has %+v", p)
+				}
+			})
+		})
+	}
+}
+
+func TestStallsOfAllPlayersAreAnOutage(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startTest(t, diagnosed)
+		a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
+		m.Stalled(a, time.Second)
+		wait(300)
+		m.Stalled(a, 2*time.Second)
+		m.Stalled(b, 2*time.Second)
+		wait(60)
+		log := logOf(t, m)
+		if len(log.Incidents) != 2 || log.Incidents[1].Kind != diagnostics.Outage || log.Find("a").Stalls != 1 ||
+			log.Find("b").Stalls != 0 {
+			t.Errorf("%+v, %+v, %+v", log, log.Players[0], log.Players[1])
+		}
+	})
+}
+
+func TestDiagnosticsSurviveAFailover(t *testing.T) {
+	for _, format := range []journal.Format{journal.Format7, journal.Format8} {
+		bubble(t, func(t *testing.T) {
+			m, _, f := startFollowed(t, 0, func(c *Config) { c.Node, c.Format = "n1", format })
+			a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
+			enter(t, m, "deleted", who("deleted"))
+			pinging(m, a, 3, 400*time.Millisecond)
+			if got := m.Info().Roster[0].PingMS; got != 400 {
+				t.Errorf("the roster has a ping of %d ms", got)
+			}
+			m.OverLimit(a)
+			cut(m, a)
+			wait(30)
+			enter(t, m, "a again", resume(a))
+			wait(30)
+			ok(t, m.Forget("deleted", ""))
+			wait(3)
+			f.cut = true
+			m.Retire(OverMoved, "")
+			<-m.Done()
+			if bytes.Contains(f.core.Save(), []byte("deleted")) {
+				t.Error("the standby has the deleted player")
+			}
+			if replicated := f.core.diagnostics.data != ""; replicated != (format == journal.Format8) {
+				t.Errorf("format %d: replicated: %t", format, replicated)
+			}
+
+			wait(15)
+			next, _ := takeOver(t, m, f, func(c *Config) { c.Node = "n2" })
+			wait(15)
+			enter(t, next, "b again", resume(b))
+			wait(90) // a does not follow
+			log := logOf(t, next)
+			if x := log.Incidents[len(log.Incidents)-1]; x.Node != "n2" || x.Worst < 950 || x.Worst > 1100 {
+				t.Errorf("the failover is %+v", x)
+			}
+			if !slices.Equal(next.Diagnosed(nil), []string{"a", "b"}) || len(log.Find("b").Incidents) != 0 {
+				t.Errorf("the players are %v, and b has %+v", next.Diagnosed(nil), log.Find("b"))
+			}
+			p := log.Find("a")
+			if log.Local != (format == journal.Format7) || !log.Local && (len(p.Incidents) != 1 || p.Reconnects != 1 ||
+				p.Intervals[0].Ping != 400 || p.Intervals[len(p.Intervals)-1].Refused != 1) {
+				t.Errorf("format %d: local: %t; a has %+v", format, log.Local, p)
+			}
+		})
+	}
+}
+
+func TestDiagnosticsInTheState(t *testing.T) {
+	for _, large := range []bool{false, true} {
+		c := sectionCore(t, journal.Format8, false)
+		c.head.LargeSaves = large
+		var before State
+		hashes := map[uint64]bool{}
+		for _, data := range []string{strings.Repeat("x", 5000), "", "", strings.Repeat("y", 5000), "", "z", "", ""} {
+			c.TakeState(&before)
+			ok(t, c.Apply(&journal.Record{Tick: c.tick + 1, Diagnostics: data}))
+			state := bytes.Clone(c.Save())
+			loaded, err := Upgrade(c.def, c.head, state)
+			ok(t, err)
+			if loaded.diagnostics != c.diagnostics || StateHash(state) != c.Hash() || len(state)-c.hashedAt > 1000 {
+				t.Fatalf("tick %d: %d bytes are hashed, or the state differs", c.tick, len(state)-c.hashedAt)
+			}
+			hashes[c.diagnostics.sum] = true
+			state[c.hashedAt-1]++
+			if err := loaded.Load(state); !errors.Is(err, errState) || StateHash(state) == c.Hash() {
+				t.Fatalf("a damaged state: %v", err)
+			}
+		}
+		if len(hashes) != 3 {
+			t.Errorf("the state has had %d diagnostics", len(hashes))
+		}
+	}
+}

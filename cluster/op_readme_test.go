@@ -62,7 +62,7 @@ func TestReadmeCurls(t *testing.T) {
 		}
 		path, _, _ := strings.Cut(strings.TrimPrefix(url, n.AdminURL()), "?")
 		used[method+" "+strings.NewReplacer("/"+nodetest.Inside(n).ID, "/{id}", "/"+cmp.Or(match, "none"), "/{id}",
-			"/"+cmp.Or(ticket, "none"), "/{id}").Replace(path)] = true
+			"/"+cmp.Or(ticket, "none"), "/{id}", "/p1", "/{id}").Replace(path)] = true
 		var v map[string]any
 		if json.Unmarshal([]byte(answer), &v) == nil {
 			if id, ok := v["match_id"].(string); ok && match == "" {

@@ -60,7 +60,11 @@ func (s *Service) handleForget(ctx context.Context, _ string, in forgetRequest) 
 			return out, err
 		}
 	}
-	return out, s.forget(ctx, s.host.All(), in)
+	err = s.forget(ctx, s.host.All(), in)
+	if s.cfg.Forget != nil { // afterwards, because a match may have ended meanwhile
+		err = cmp.Or(err, s.cfg.Forget(ctx, in.Players))
+	}
+	return out, err
 }
 
 // newcomers returns a function that has the matches forget deleted players which have come to this node since its last
@@ -86,16 +90,17 @@ func (s *Service) newcomers() func(context.Context) {
 	}
 }
 
-// remembered returns the ids that the runtime has in a match.
-func remembered(m *host.Match, i *loop.Info) []string {
-	ids := slices.Clone(i.Present)
+// remembered returns the ids that the runtime has in a match. It may leave out those that are not among some wanted.
+func remembered(m *host.Match, i *loop.Info, wanted []string) []string {
+	ids := append(m.Diagnosed(wanted), i.Present...)
 	if m.Config().World {
 		ids = append(append(ids, i.Leavers...), i.Removed...)
 		for _, in := range i.Inbound {
 			ids = append(ids, in.ID)
 		}
 	}
-	return ids
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // forget removes deleted players from some matches: those of a request or, if it names none, all.
@@ -109,7 +114,7 @@ func (s *Service) forget(ctx context.Context, matches []*host.Match, in forgetRe
 	var ids []string
 	for _, m := range matches {
 		i := m.Info()
-		for _, id := range remembered(m, i) {
+		for _, id := range remembered(m, i, in.Players) {
 			if i.Outcome == 0 && (in.Players == nil || slices.Contains(in.Players, id)) {
 				list, ids = append(list, candidate{m, i, id}), append(ids, id)
 			}

@@ -37,6 +37,8 @@ type Config struct {
 	Deleting func(ctx context.Context, ids []string)
 	// Deleted, if set, is given them afterwards, on some node, until it has returned nil.
 	Deleted func(ctx context.Context, ids []string) error
+	// Forget, if set, is given them on every node. It is called from any goroutine, and again after an error.
+	Forget func(ctx context.Context, ids []string) error
 	// WorldName returns the name of a world without waking it, or "". It is called from any goroutine.
 	WorldName func(ctx context.Context, game, match string) string
 	// ReleaseWorld is that of saves.Config.

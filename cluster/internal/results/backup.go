@@ -35,10 +35,19 @@ type Backup struct {
 	Unused  bool        `json:"unused,omitempty"`
 
 	Ending *netcode.Ending `json:"ending,omitempty"`
+
+	Diagnostics []byte `json:"diagnostics,omitempty"`
 }
 
 func (m Result) backup(deliver bool) Backup {
 	return Backup{Result: m.Match, Spec: m.Spec, Key: m.Key, Deliver: deliver, Unused: m.Unused, Ending: m.Ending}
+}
+
+// backup is Result.backup with the diagnostics.
+func (s *Store) backup(m Result, deliver bool) Backup {
+	b := m.backup(deliver)
+	b.Diagnostics = s.Diagnostics(m.ID)
+	return b
 }
 
 func (b Backup) result() Result {
@@ -167,7 +176,7 @@ func (s *Store) Keep(from string, b Backup) error {
 	if b.Deliver && (s.hook == nil || !s.backups.put(from, m)) {
 		return admin.ErrFull
 	}
-	s.learn(m)
+	s.learn(b)
 	if s.leaving.Load() { // checked last: if it is false, HandOver will see the result
 		return admin.ErrDraining
 	}
@@ -186,7 +195,7 @@ func (s *Store) replicate(m Result, first string, deliver bool) string {
 	if s.peers == nil {
 		return ""
 	}
-	in := m.backup(deliver && s.hook != nil && !m.Unused)
+	in := s.backup(m, deliver && s.hook != nil && !m.Unused)
 	for _, node := range s.backupNodes(m.ID, first) {
 		ctx, cancel := context.WithTimeout(s.life, s.peers.Limit(backupTime, node))
 		err := s.peers.Keep(ctx, node, in)
@@ -227,6 +236,9 @@ func (s *Store) Sync() {
 	s.syncing = true
 	s.work.Go(func() { // ends by itself: calls have limits
 		_ = s.Retry() // a failing disk has been logged
+		if s.recent.diagnosed.expire() {
+			s.file.compact()
+		}
 		if s.peers != nil {
 			s.syncBackups()
 			s.replaceLost()

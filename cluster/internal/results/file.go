@@ -33,6 +33,8 @@ type file struct {
 	log  *slog.Logger
 	out  *disk.Log
 
+	diagnostics func(match string) []byte // that go into the line of a result
+
 	mu      sync.Mutex // guards the following; held while lines are given to out
 	behind  []Result   // that have not been synced, the last keepRecent
 	added   int        // results since the start
@@ -47,7 +49,7 @@ func openFile(cfg Config, r *recent) (*file, error) {
 	if dir == "" {
 		return nil, nil
 	}
-	x := &file{path: filepath.Join(dir, fileName), from: r.kept, log: log}
+	x := &file{path: filepath.Join(dir, fileName), from: r.kept, log: log, diagnostics: r.diagnosed.get}
 	left, _ := filepath.Glob(filepath.Join(dir, ".results*")) // of an earlier release that was killed
 	for _, name := range left {
 		_ = os.Remove(name)
@@ -144,6 +146,22 @@ func (x *file) append(m Result, compact bool) (number uint64, added int) {
 	return x.last, x.added
 }
 
+// compact writes the file anew, without what has been removed from memory. If that fails, the next result does it.
+func (x *file) compact() {
+	if x == nil {
+		return
+	}
+	x.mu.Lock()
+	x.lines, x.last = 0, x.out.Start(x.encode(x.from()))
+	number := x.last
+	x.mu.Unlock()
+	if x.out.Wait(context.Background(), number) != nil {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.lines = keepRecent
+	}
+}
+
 // retry writes what the disk did not take before. It returns how many results are still in memory only, and why.
 func (x *file) retry() (left int, err error) {
 	if x == nil {
@@ -186,6 +204,7 @@ func (x *file) settle(added int, err error) {
 func (x *file) encode(list []Result) []byte {
 	var lines bytes.Buffer
 	for _, m := range list {
+		m.Diagnostics = x.diagnostics(m.ID)
 		if err := json.NewEncoder(&lines).Encode(m.stored()); err != nil {
 			x.log.Error("result is not valid JSON: it will not survive a restart", "match", m.ID, "err", err)
 		}

@@ -60,11 +60,11 @@ func (s *Store) estate() (list []Backup) {
 	}
 	listed := map[subject]bool{}
 	for _, m := range pending {
-		list, listed[subjectOf(m)] = append(list, m.backup(true)), true
+		list, listed[subjectOf(m)] = append(list, s.backup(m, true)), true
 	}
 	for _, m := range slices.Backward(s.recent.kept()) {
 		if !listed[subjectOf(m)] {
-			list = append(list, m.backup(false))
+			list = append(list, s.backup(m, false))
 		}
 	}
 	return list

@@ -26,11 +26,11 @@ func (s *Store) Real(matches []string) (list []Backup) {
 		if !ok || m.Rank().Lost() {
 			continue
 		}
-		size += m.size()
+		size += m.size() + len(s.Diagnostics(id))*4/3
 		if len(list) > 0 && size > pages.MaxBytes {
 			break
 		}
-		list = append(list, m.backup(false))
+		list = append(list, s.backup(m, false))
 	}
 	return list
 }
@@ -46,13 +46,15 @@ func (s *Store) replaceLost() {
 	ctx, cancel := context.WithTimeout(s.life, s.peers.Limit(askTime))
 	defer cancel()
 	for _, b := range s.peers.Real(ctx, lost) {
-		s.learn(b.result())
+		s.learn(b)
 	}
 }
 
 // learn stores a result that another node has. If it replaces lost, this node delivers it too: the receiver may have
 // been sent lost, and the node that should deliver the real result may be gone.
-func (s *Store) learn(m Result) {
+func (s *Store) learn(b Backup) {
+	m := b.result()
+	m.Diagnostics = b.Diagnostics
 	kept, change := s.recent.learn(m)
 	s.announce(kept)
 	if change == found { // before the file, so that a crash in between only repeats this

@@ -101,7 +101,8 @@ func TestFileWithTwoResultsOfAMatch(t *testing.T) {
 	finished.Key = []byte("key")
 	for _, list := range [][]Result{{lost, finished}, {finished, lost}} {
 		dir := t.TempDir()
-		if err := os.WriteFile(filepath.Join(dir, fileName), new(file).encode(list), 0o600); err != nil {
+		lines := (&file{diagnostics: new(diagnosed).get}).encode(list)
+		if err := os.WriteFile(filepath.Join(dir, fileName), lines, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		s, err := Open(Config{Dir: dir})

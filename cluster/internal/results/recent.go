@@ -12,7 +12,8 @@ const keepRecent = 1000
 
 // recent has the last results in memory. It locks itself; the zero value is ready.
 type recent struct {
-	held held // locks itself
+	held      held      // locks itself
+	diagnosed diagnosed // locks itself
 
 	mu    sync.Mutex // guards the following
 	byID  map[string]Result
@@ -108,6 +109,7 @@ func (r *recent) forgetLocked(i int) {
 
 // learn adds a result of another node or an earlier process, and returns the one that counts.
 func (r *recent) learn(m Result) (Result, change) {
+	r.diagnosed.take(&m, foreignWait)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	m, c := r.mergeLocked(m)

@@ -26,6 +26,9 @@ type Result struct {
 	Unused bool `json:"unused,omitempty"` // nobody ever came: it can be asked for, but is in no list and is not delivered
 
 	Ending *netcode.Ending `json:"ending,omitempty"` // for players who had a seat; nil: there were none
+
+	// Diagnostics is set only on its way into the store, and in the file; see Store.Diagnostics.
+	Diagnostics []byte `json:"diagnostics,omitempty"`
 }
 
 // stored is what files hold of a result.
@@ -145,6 +148,7 @@ type End struct {
 // Ended keeps a result, and returns when it survives this node if anything can be done for that: until then the standby must be ready to end
 // the match itself. It returns the result that counts: an earlier one, unless this one beats it.
 func (s *Store) Ended(e End) admin.Match {
+	s.recent.diagnosed.take(&e.Result, 0)
 	kept, change := s.recent.put(e.Result)
 	s.announce(kept)
 	if change == unchanged { // the node where it ended has told before it died

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 )
@@ -41,6 +42,7 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 	for _, id := range deleted {
 		c.exec(dropGrants+`player = $2`, now(), id)
 		c.deleteRows(id)
+		c.deleteDiagnosed(id, math.MaxInt64)
 		c.exec(`DELETE FROM overtime_deleted WHERE hash = $1`, hash([]byte(id)))
 		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, '', 0, $2)`,
 			hash([]byte(id)), now())

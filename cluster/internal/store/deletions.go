@@ -74,7 +74,12 @@ func (s *Store) PostponeDeletion(ctx context.Context, id int64, after time.Durat
 // FinishDeletion removes a Deletion. Call Erase afterwards.
 func (s *Store) FinishDeletion(ctx context.Context, id int64) error {
 	return s.update(ctx, func(c *conn) {
-		c.exec(`DELETE FROM overtime_deletions WHERE id = $1`, id)
+		var players string
+		var deleted int64
+		c.row(`DELETE FROM overtime_deletions WHERE id = $1 RETURNING players, deleted`, []any{id}, &players, &deleted)
+		for player := range strings.FieldsSeq(players) { // AddDiagnostics locks no player, and may have overlapped
+			c.deleteDiagnosed(player, deleted)
+		}
 		c.markUnerased()
 	})
 }

@@ -100,7 +100,13 @@ var migrations = []string{`
 	CREATE INDEX overtime_rating_changes_time ON overtime_rating_changes (applied);
 	CREATE TABLE overtime_annulled (match_id TEXT PRIMARY KEY, annulled BIGINT NOT NULL);
 	CREATE TABLE overtime_board_writes (hash TEXT PRIMARY KEY, digest BIGINT NOT NULL, applied BIGINT NOT NULL);
-	CREATE INDEX overtime_board_writes_time ON overtime_board_writes (applied)`,
+	CREATE INDEX overtime_board_writes_time ON overtime_board_writes (applied);
+	CREATE TABLE overtime_diagnostics (match_id TEXT PRIMARY KEY, ended BIGINT NOT NULL, data BYTEA NOT NULL);
+	CREATE INDEX overtime_diagnostics_time ON overtime_diagnostics (ended);
+	CREATE TABLE overtime_diagnosed (
+		match_id TEXT NOT NULL, player TEXT NOT NULL, joined BIGINT NOT NULL, seen BIGINT NOT NULL,
+		data BYTEA NOT NULL, PRIMARY KEY (match_id, player));
+	CREATE INDEX overtime_diagnosed_player ON overtime_diagnosed (player, seen)`,
 }
 
 type table struct {
@@ -135,6 +141,8 @@ var tables = []table{
 	{"overtime_board_writes", 6, "hash, digest, applied"},
 	{"overtime_expiry", 6, "counts_from"},
 	{"overtime_last_writes", 6, "lease, match_id, version, applied"},
+	{"overtime_diagnostics", 6, "match_id, ended, data"},
+	{"overtime_diagnosed", 6, "match_id, player, joined, seen, data"},
 }
 
 // tablesOf returns the tables that a schema has.

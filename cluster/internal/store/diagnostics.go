@@ -1,0 +1,168 @@
+package store
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/overtime-server/overtime/internal/diagnostics"
+)
+
+// The diagnostics of an ended match are a row of overtime_diagnostics, and a row of overtime_diagnosed for each player.
+// So a deletion only removes rows. The column data is a diagnostics.Log: without players, or with nothing but one.
+// PreviousSchema has no such tables, and the methods here then do nothing.
+
+// HasDiagnostics reports whether the schema has their tables, as of the last query.
+func (s *Store) HasDiagnostics() bool { return s.Schema() > PreviousSchema }
+
+// AddDiagnostics writes the logs of some matches in one transaction, without the players who have been deleted since
+// they joined. It only reads if the store has them all, and replaces a log only by one that ends later.
+func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*diagnostics.Log) error {
+	missing, replaced := maps.Clone(logs), []string{}
+	err := s.view(ctx, func(c *conn) {
+		if c.schema <= PreviousSchema {
+			clear(missing)
+		}
+		for batch := range slices.Chunk(slices.Sorted(maps.Keys(missing)), insertBatch) {
+			var match string
+			var ended int64
+			args := padded(batch)
+			c.each(`SELECT match_id, ended FROM overtime_diagnostics WHERE match_id IN (`+parameters(1, len(args))+`)`,
+				args, []any{&match, &ended}, func() {
+					if ended >= logs[match].To {
+						delete(missing, match)
+					} else {
+						replaced = append(replaced, match)
+					}
+				})
+		}
+	})
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	return s.update(ctx, func(c *conn) {
+		var ids []string
+		for _, log := range missing {
+			for _, p := range log.Players {
+				ids = append(ids, p.ID)
+			}
+		}
+		deleted := c.deletionTimes(ids)
+		var matches, players [][]any
+		for _, match := range slices.Sorted(maps.Keys(missing)) {
+			log := missing[match]
+			matches = append(matches, []any{match, log.To, log.Only().Encode()})
+			for _, p := range log.Players {
+				if own := (diagnostics.Log{Players: []*diagnostics.Player{p}}); p.Joined > deleted[p.ID] {
+					players = append(players, []any{match, p.ID, p.Joined, log.Until(p), own.Encode()})
+				}
+			}
+		}
+		for _, match := range replaced {
+			c.queue(`DELETE FROM overtime_diagnostics WHERE match_id = $1`, match)
+			c.queue(`DELETE FROM overtime_diagnosed WHERE match_id = $1`, match)
+		}
+		c.insert(`INSERT INTO overtime_diagnostics (match_id, ended, data)`, matches, `ON CONFLICT DO NOTHING`)
+		c.insert(`INSERT INTO overtime_diagnosed (match_id, player, joined, seen, data)`, players,
+			`ON CONFLICT DO NOTHING`)
+	})
+}
+
+// DeletionTimes returns when some ids were last deleted, in Unix milliseconds. It leaves out those that never were.
+func (s *Store) DeletionTimes(ctx context.Context, ids []string) (times map[string]int64, err error) {
+	err = s.view(ctx, func(c *conn) { times = c.deletionTimes(ids) })
+	return times, err
+}
+
+func (c *conn) deletionTimes(ids []string) map[string]int64 {
+	byHash, times := map[string]string{}, map[string]int64{}
+	for _, id := range ids {
+		byHash[hash([]byte(id))] = id
+	}
+	for batch := range slices.Chunk(slices.Sorted(maps.Keys(byHash)), insertBatch) {
+		var sum string
+		var deleted int64
+		args := padded(batch)
+		c.each(`SELECT hash, deleted FROM overtime_deleted WHERE match_id = ''
+			AND hash IN (`+parameters(1, len(args))+`)`, args, []any{&sum, &deleted},
+			func() { times[byHash[sum]] = deleted })
+	}
+	return times
+}
+
+// deleteDiagnosed removes a player from the diagnostics of the matches that they joined up to a time.
+func (c *conn) deleteDiagnosed(player string, until int64) {
+	if c.schema > PreviousSchema {
+		c.queue(`DELETE FROM overtime_diagnosed WHERE player = $1 AND joined <= $2`, player, until)
+	}
+}
+
+// Diagnostics returns the log of a match, or nil.
+func (s *Store) Diagnostics(ctx context.Context, match string) (log *diagnostics.Log, err error) {
+	err = s.view(ctx, func(c *conn) {
+		var data []byte
+		if c.schema <= PreviousSchema || !c.row(`SELECT data FROM overtime_diagnostics
+			WHERE match_id = $1 AND ended >= $2`, []any{match, now() - diagnostics.Retention}, &data) {
+			return
+		}
+		log = decodeLog(data)
+		c.each(`SELECT data FROM overtime_diagnosed WHERE match_id = $1 ORDER BY joined, player`, []any{match},
+			[]any{&data}, func() { log.Players = append(log.Players, decodeLog(data).Players...) })
+	})
+	return log, err
+}
+
+// Diagnosed returns the logs of the latest matches in which a player had a seat between two times, by match. They have
+// no other players.
+func (s *Store) Diagnosed(ctx context.Context, ids []string, from, to int64,
+	limit int) (logs map[string]*diagnostics.Log, err error) {
+	logs = map[string]*diagnostics.Log{}
+	err = s.view(ctx, func(c *conn) {
+		if c.schema <= PreviousSchema {
+			return
+		}
+		var match string
+		var head, own []byte
+		args := append([]any{max(from, now()-diagnostics.Retention), to, limit}, padded(ids)...)
+		c.each(`SELECT p.match_id, m.data, p.data
+			FROM overtime_diagnosed p JOIN overtime_diagnostics m ON m.match_id = p.match_id
+			WHERE p.player IN (`+parameters(4, len(args)-3)+`) AND p.seen >= $1 AND p.joined <= $2
+			ORDER BY p.seen DESC LIMIT $3`, args, []any{&match, &head, &own}, func() {
+			if logs[match] == nil {
+				logs[match] = decodeLog(head)
+			}
+			logs[match].Players = append(logs[match].Players, decodeLog(own).Players...)
+		})
+	})
+	return logs, err
+}
+
+// decodeLog returns an empty log for a row that it cannot read, so that it does not hide the others.
+func decodeLog(data []byte) *diagnostics.Log {
+	if log, err := diagnostics.Decode(data); err == nil {
+		return log
+	}
+	return &diagnostics.Log{}
+}
+
+// PruneDiagnostics removes some of the expired logs, and reports whether there may be more. It only reads if there are
+// none.
+func (s *Store) PruneDiagnostics(ctx context.Context) (more bool, err error) {
+	var matches []string
+	err = s.view(ctx, func(c *conn) {
+		if match := ""; c.schema > PreviousSchema {
+			c.each(`SELECT match_id FROM overtime_diagnostics WHERE ended < $1 ORDER BY ended LIMIT $2`,
+				[]any{now() - diagnostics.Retention, insertBatch}, []any{&match},
+				func() { matches = append(matches, match) })
+		}
+	})
+	if err != nil || len(matches) == 0 {
+		return false, err
+	}
+	args := padded(matches)
+	err = s.update(ctx, func(c *conn) {
+		c.exec(`DELETE FROM overtime_diagnostics WHERE match_id IN (`+parameters(1, len(args))+`)`, args...)
+		c.exec(`DELETE FROM overtime_diagnosed WHERE match_id IN (`+parameters(1, len(args))+`)`, args...)
+	})
+	return err == nil && len(matches) == insertBatch, err
+}

@@ -1,0 +1,83 @@
+package store
+
+import (
+	"bytes"
+	"math"
+	"reflect"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/internal/diagnostics"
+)
+
+// logUntil returns the log of a match of a minute.
+func logUntil(ended int64, ids ...string) *diagnostics.Log {
+	l := &diagnostics.Log{Game: "g", From: ended - 60_000, To: ended, Ended: true}
+	l.Note(diagnostics.SlowTick, ended, 1200)
+	for _, id := range ids {
+		p := &diagnostics.Player{ID: id, Name: "'; --", Joined: l.From}
+		p.Measure(ended, 40, 1, 2)
+		l.Players = append(l.Players, p)
+	}
+	return l
+}
+
+func TestDiagnostics(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		ctx, at := t.Context(), now()
+		logs := map[string]*diagnostics.Log{"early": logUntil(at-3_600_000, "a", "b"), "late": logUntil(at, "a2", "b"),
+			"expired": logUntil(at-diagnostics.Retention-1, "a")}
+		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"late": logUntil(at-1, "stale")}))
+		check(t, s.AddDiagnostics(ctx, logs))
+		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"late": logUntil(at-2, "stale")}))
+		found := func(from, to int64, ids ...string) int {
+			list, err := s.Diagnosed(ctx, ids, from, to, 10)
+			check(t, err)
+			return len(list)
+		}
+		got, err := s.Diagnostics(ctx, "late")
+		check(t, err)
+		if s.HasDiagnostics() != (got != nil) || got != nil && !reflect.DeepEqual(got, logs["late"]) {
+			t.Fatalf("schema %d: %+v", s.Schema(), got)
+		}
+		if got != nil && (found(0, at, "a", "a2", "x") != 2 || found(at-1000, at, "b") != 1 ||
+			found(0, at-120_000, "b") != 1) {
+			t.Error("the matches are not found by player and time")
+		}
+
+		x, err := s.DeleteAndNote(ctx, []string{"b"}, false)
+		check(t, err)
+		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"spooled": logUntil(at, "b", "c")}))
+		if n := found(0, math.MaxInt64, "b"); n != 0 {
+			t.Errorf("a deleted player is in %d matches", n)
+		}
+		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"returned": logUntil(now()+61_000, "b")}))
+		check(t, s.FinishDeletion(ctx, x.ID))
+		_, err = s.PruneDiagnostics(ctx)
+		check(t, err)
+		if got == nil {
+			return
+		}
+		var matches, players int
+		check(t, s.view(ctx, func(c *conn) {
+			c.row(`SELECT COUNT(*) FROM overtime_diagnostics`, nil, &matches)
+			c.row(`SELECT COUNT(*) FROM overtime_diagnosed`, nil, &players)
+		}))
+		if matches != 4 || players != 4 || found(0, math.MaxInt64, "b") != 1 {
+			t.Errorf("%d matches and %d players are left", matches, players)
+		}
+	})
+}
+
+func TestDiagnosticsAreExported(t *testing.T) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		from, to, want := open(t, t.TempDir()+"/from.db"), open(t, address), logUntil(now(), "a")
+		check(t, from.AddDiagnostics(t.Context(), map[string]*diagnostics.Log{"m": want}))
+		_, err := Copy(t.Context(), from, to)
+		check(t, err)
+		got, err := open(t, address).Diagnostics(t.Context(), "m")
+		if err != nil || got == nil || !bytes.Equal(got.Encode(), want.Encode()) {
+			t.Errorf("got %+v, %v", got, err)
+		}
+	})
+}

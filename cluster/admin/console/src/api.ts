@@ -59,6 +59,7 @@ export interface Participant {
   bot: boolean;
   spectator: boolean;
   online: boolean;
+  ping_ms?: number;
 }
 
 export interface Match {

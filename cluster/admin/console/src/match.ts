@@ -4,6 +4,7 @@ import { call, type Match, matchPath, type Participant, Refusal, type Score } fr
 import { button, count, duration, el, Facts, link, ms, type Row, Rows, since, text } from './dom.js';
 import { end, kick, pause, tell } from './actions.js';
 import { offers } from './feed.js';
+import { LAG_PATH, lagHash } from './lag.js';
 import { exposed, slow, state } from './matches.js';
 import { playerHash } from './players.js';
 
@@ -40,6 +41,7 @@ function makeSeat(now: () => Match): (first: Seat) => Row<Seat> {
       show(x) {
         p = x;
         const notes = [p.id, p.team > 0 ? `team ${p.team}` : '', p.bot ? 'bot' : '', p.spectator ? 'watches' : '', p.online ? '' : 'away'];
+        if (p.ping_ms) notes.push(`${p.ping_ms} ms`);
         text(name, p.name || p.id);
         text(about, notes.filter(Boolean).join(' · '));
         text(points, p.points === undefined ? '' : `${p.points}`);
@@ -97,9 +99,11 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const result = el('pre');
   const gameState = stateView(id);
   actions.hidden = result.hidden = true;
-  into.replaceChildren(title, el('p', '', is), actions, labels, facts.el,
+  const lag = el('span', 'dim', ' · ', link('Lag timeline', lagHash('match', id)));
+  into.replaceChildren(title, el('p', '', is, lag), actions, labels, facts.el,
     heading, list, result, gameState.el);
   return async () => {
+    lag.hidden = !offers(LAG_PATH); // diagnostics outlast the result
     m = await call<Match>('GET', matchPath(id));
     const over = m.outcome !== undefined;
     const [word, color] = state(m);

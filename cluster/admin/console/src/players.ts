@@ -4,13 +4,15 @@ import { call, type Grant, type GrantKind, type Place, type Player } from './api
 import { ago, button, byId, count, el, link, type Row, Rows, text } from './dom.js';
 import { offers } from './feed.js';
 import { fields, type Opened } from './fields.js';
+import { LAG_PATH, lagHash } from './lag.js';
 import {
   cancelGrant, changeBan, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
 } from './support.js';
 
 byId('player-find').addEventListener('submit', (e) => {
   e.preventDefault();
-  location.hash = `players/${encodeURIComponent(byId<HTMLInputElement>('player-search').value.trim())}`;
+  const query = byId<HTMLInputElement>('player-search').value.trim();
+  location.hash = offers('/v1/players') ? `players/${encodeURIComponent(query)}` : lagHash('player', query);
 });
 
 /** The address of a player's panel. */
@@ -36,11 +38,14 @@ const MOST = 20;
 export function search(query: string, into: HTMLElement): () => Promise<void> {
   const note = el('p', 'dim');
   const rows = new Rows<Player>(el('ul'), (p) => p.player_id, makeFound);
-  into.replaceChildren(el('h2', '', 'Players'), note, rows.el);
+  const lag = el('p', '', link('Look for recent matches of this id', lagHash('player', query)));
+  lag.hidden = true;
+  into.replaceChildren(el('h2', '', 'Players'), note, lag, rows.el);
   return async () => {
     const { players } = await call<{ players: Player[] }>('GET', `v1/players?q=${encodeURIComponent(query)}`);
     if (players.length === 1 && note.isConnected) return location.replace(playerHash(players[0]!.player_id));
     rows.show(players);
+    lag.hidden = players.length > 0 || !offers(LAG_PATH); // the store knows only players with progress
     text(note, players.length === 0 ? `No player is called ${query}. Search for a part of a name, or an id.`
       : `${players.length < MOST ? players.length : `The first ${MOST}`} found for ${query}.`);
   };
@@ -128,13 +133,15 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const delivered = part<Grant>('Delivered grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
   const saves = part<string>('Saves', 'None.', (x) => x, (x) => makeSave(x, () => p));
   const scores = part('Scores and ratings', '', ([board]) => board, makeScore);
-  const all = el('div', 'player', about, banned, el('p', 'actions', give, ban), places.el, grants.el, saves.el,
+  const lag = link('Recent matches and lag', lagHash('player', id));
+  const all = el('div', 'player', about, banned, el('p', 'actions', give, ban, lag), places.el, grants.el, saves.el,
     scores.el, delivered.el);
   all.hidden = give.hidden = true;
   into.replaceChildren(name, all);
   return async () => {
     p = await getPlayer(id);
     all.hidden = false;
+    lag.hidden = !offers(LAG_PATH);
     text(name, nameOf(p));
     const stable = p.stable_id && p.stable_id !== p.player_id ? ` · stable id ${p.stable_id}` : '';
     text(about, `${p.player_id}${stable} · ${seen(p)}`);

@@ -16,7 +16,6 @@ import (
 
 const ownModule = "github.com/overtime-server/overtime/"
 
-const diagnostics = "internal/diagnostics"
 const dungeon = "cmd/overtime/internal/starter/dungeon"
 const shooter = "cmd/overtime/internal/starter/shooter"
 
@@ -57,7 +56,7 @@ const (
 // rules has a line for every package; imports point one way. A package that is not here fails the test: adding one, or
 // an import, is a decision. Tests of a package may import more, see testModules.
 var rules = map[string]rule{
-	diagnostics: {not: impure},
+	"game/internal/diagnostics": {not: impure},
 
 	"game":         {not: impure},
 	"game/arena":   {own: []string{"game"}, not: impure},
@@ -66,7 +65,7 @@ var rules = map[string]rule{
 	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/rope", "game/internal/screen", "game/internal/shortinput", "game/journal",
-		diagnostics},
+		"game/internal/diagnostics"},
 		modules: []string{xxhash},
 		not:     []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, not: impure},
@@ -172,11 +171,11 @@ var rules = map[string]rule{
 	"cluster/internal/modules":              {own: []string{"game", "netcode/web"}, not: []string{"os"}},
 	"cluster/internal/recordings":           {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
 	"cluster/internal/results": {own: []string{"cluster/admin", "cluster/internal/address",
-		"cluster/internal/locator", diagnostics,
+		"cluster/internal/locator",
 		"cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster/internal/host": {own: []string{"cluster/directory", "cluster/internal/epoch", "cluster/internal/identity",
-		"cluster/internal/locator", diagnostics,
+		"cluster/internal/locator",
 		"cluster/internal/backoff", "cluster/internal/names", "cluster/internal/rooms",
 		"cluster/internal/results", "cluster/internal/routing",
 		"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
@@ -250,7 +249,7 @@ var rules = map[string]rule{
 	"cluster/internal/signin/signintest": {},
 	"cluster/internal/store": {
 		own: []string{"cluster/internal/disk", "cluster/internal/epoch", "cluster/internal/names", "game",
-			"cluster/internal/store/fencing", "game/journal", diagnostics},
+			"cluster/internal/store/fencing", "game/journal", "game/loop"},
 		modules: []string{"golang.org/x/text"}},
 	"cluster/internal/store/fencing":   {not: impure},
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
@@ -284,7 +283,7 @@ var rules = map[string]rule{
 	"cluster/internal/diagnose": {own: []string{
 		"cluster/admin", "cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/identity",
 		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/results",
-		"cluster/internal/routing", diagnostics,
+		"cluster/internal/routing", "game/loop",
 	}},
 	"cluster/internal/outbox": {own: []string{
 		"cluster/admin", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/results", "game",

@@ -3,7 +3,7 @@ package loop
 import (
 	"time"
 
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/internal/diagnostics"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/diagnostics"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/internal/diagnostics"
 )
 
 // A match with Config.Node keeps a diagnostics.Log. This file writes what happens to the players, and journals the log

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/diagnostics"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/internal/diagnostics"
 )
 
 func diagnosed(c *Config) { c.Node, c.Format = "n1", journal.Format8 }

@@ -19,7 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Config is what a Service is made from.
@@ -52,7 +52,7 @@ var ErrNone = httpapi.NewProblem(http.StatusNotFound, "no-diagnostics",
 
 // Match returns the diagnostics of a match, running or ended, and wakes it if it sleeps. The caller may change them.
 // Errors are ErrNone, and admin.ErrUnreachable if a node or the database that may have them does not answer.
-func (s *Service) Match(ctx context.Context, match string) (*diagnostics.Log, error) {
+func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, error) {
 	var data []byte
 	node, err := s.cfg.Router.Owner(ctx, match)
 	if err == nil {
@@ -62,7 +62,7 @@ func (s *Service) Match(ctx context.Context, match string) (*diagnostics.Log, er
 	if errors.Is(err, admin.ErrNotFound) || peers.Unsupported(err) {
 		err = nil
 	}
-	log, _ := diagnostics.Decode(data)
+	log, _ := loop.DecodeDiagnostics(data)
 	if log == nil && s.cfg.DB != nil {
 		err = cmp.Or(err, s.cfg.DB.Read(ctx, func(ctx context.Context) (err error) {
 			log, err = s.cfg.DB.Store.Diagnostics(ctx, match)
@@ -72,7 +72,7 @@ func (s *Service) Match(ctx context.Context, match string) (*diagnostics.Log, er
 	if log == nil { // it is changing nodes, or has outlasted its result
 		copies, silent := askAll[[]byte](ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
 		for _, data := range copies {
-			if other, _ := diagnostics.Decode(data); other != nil && (log == nil || other.To > log.To) {
+			if other, _ := loop.DecodeDiagnostics(data); other != nil && (log == nil || other.To > log.To) {
 				log = other
 			}
 		}
@@ -89,7 +89,7 @@ func (s *Service) Match(ctx context.Context, match string) (*diagnostics.Log, er
 
 // Seat returns what the diagnostics of a match have of a player under any of their ids, or nil if the player has had no
 // seat in it.
-func (s *Service) Seat(ctx context.Context, log *diagnostics.Log, player string) *diagnostics.Player {
+func (s *Service) Seat(ctx context.Context, log *loop.Diagnostics, player string) *loop.DiagnosedPlayer {
 	return cmp.Or(log.Find(player), log.Find(s.ids(ctx, player)...))
 }
 
@@ -138,7 +138,7 @@ const MaxMatches = 100
 // Played is a match of a player. Its log has no other players.
 type Played struct {
 	Match string
-	Log   *diagnostics.Log
+	Log   *loop.Diagnostics
 }
 
 func (x Played) until() (last int64) {
@@ -157,7 +157,7 @@ type playerRequest struct {
 // answered, and "store". It wakes no match.
 func (s *Service) Player(ctx context.Context, player string, q Query) (list []Played, silent []string) {
 	in := playerRequest{q, s.ids(ctx, player)}
-	logs := map[string]*diagnostics.Log{}
+	logs := map[string]*loop.Diagnostics{}
 	if s.cfg.DB != nil {
 		err := s.cfg.DB.Read(ctx, func(ctx context.Context) error {
 			stored, err := s.cfg.DB.Store.Diagnosed(ctx, in.IDs, q.From, q.To, q.Limit)
@@ -171,7 +171,7 @@ func (s *Service) Player(ctx context.Context, player string, q Query) (list []Pl
 	parts, missing := askAll[map[string][]byte](ctx, s.cfg.Peers, playerMethod, in)
 	for _, part := range parts {
 		for match, data := range part {
-			if log, _ := diagnostics.Decode(data); log != nil && (logs[match] == nil || log.To > logs[match].To) {
+			if log, _ := loop.DecodeDiagnostics(data); log != nil && (logs[match] == nil || log.To > logs[match].To) {
 				logs[match] = log
 			}
 		}
@@ -190,7 +190,7 @@ func (s *Service) handlePlayer(_ context.Context, _ string, in playerRequest) (m
 		if len(m.Diagnosed(in.IDs)) == 0 {
 			continue
 		}
-		if log, _ := diagnostics.Decode(m.Diagnostics()); log != nil {
+		if log, _ := loop.DecodeDiagnostics(m.Diagnostics()); log != nil {
 			logs[m.ID()] = log
 		}
 	}
@@ -200,10 +200,10 @@ func (s *Service) handlePlayer(_ context.Context, _ string, in playerRequest) (m
 	return out, nil
 }
 
-func (in playerRequest) selectFrom(logs map[string]*diagnostics.Log) (list []Played) {
+func (in playerRequest) selectFrom(logs map[string]*loop.Diagnostics) (list []Played) {
 	for match, log := range logs {
 		log = log.Only(in.IDs...)
-		log.Remove(func(p *diagnostics.Player) bool { return p.Joined > in.To || log.Until(p) < in.From })
+		log.Remove(func(p *loop.DiagnosedPlayer) bool { return p.Joined > in.To || log.Until(p) < in.From })
 		if len(log.Players) > 0 {
 			list = append(list, Played{match, log})
 		}
@@ -216,7 +216,7 @@ func (in playerRequest) selectFrom(logs map[string]*diagnostics.Log) (list []Pla
 
 // hideDeleted removes the players whose deletion a copy has missed, as on a node that was down. While the database is
 // down, it does nothing.
-func (s *Service) hideDeleted(ctx context.Context, logs ...*diagnostics.Log) {
+func (s *Service) hideDeleted(ctx context.Context, logs ...*loop.Diagnostics) {
 	deleted, _ := s.deleted(ctx, logs)
 	for _, log := range logs {
 		log.Remove(deleted)
@@ -224,7 +224,8 @@ func (s *Service) hideDeleted(ctx context.Context, logs ...*diagnostics.Log) {
 }
 
 // deleted returns a function that tells which players of some logs have been deleted since they joined.
-func (s *Service) deleted(ctx context.Context, logs []*diagnostics.Log) (_ func(*diagnostics.Player) bool, err error) {
+func (s *Service) deleted(ctx context.Context,
+	logs []*loop.Diagnostics) (_ func(*loop.DiagnosedPlayer) bool, err error) {
 	var ids []string
 	for _, log := range logs {
 		for _, p := range log.Players {
@@ -238,5 +239,5 @@ func (s *Service) deleted(ctx context.Context, logs []*diagnostics.Log) (_ func(
 			return err
 		})
 	}
-	return func(p *diagnostics.Player) bool { return p.Joined <= times[p.ID] }, err
+	return func(p *loop.DiagnosedPlayer) bool { return p.Joined <= times[p.ID] }, err
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Routes are the operations of the admin API about diagnostics.
@@ -90,9 +90,9 @@ func (s *Service) getPlayer(c *admin.Call, in playerIn) (out playerDiagnostics, 
 		return out, err
 	}
 	list, silent := s.Player(c, in.ID,
-		Query{period.From - diagnostics.Near, period.To + diagnostics.Near, cmp.Or(in.Limit, 20)})
+		Query{period.From - loop.NearIncident, period.To + loop.NearIncident, cmp.Or(in.Limit, 20)})
 	out = playerDiagnostics{Matches: []MatchDiagnostics{}, Missing: silent}
-	var best diagnostics.Verdict
+	var best loop.LagVerdict
 	for _, x := range list {
 		shown := Show(x.Match, x.Log, period)
 		if v := x.Log.Explain(period.From, period.To); out.Verdict == nil || v.Outweighs(best) {

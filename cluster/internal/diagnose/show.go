@@ -3,10 +3,10 @@ package diagnose
 import (
 	"time"
 
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
-// MatchDiagnostics is a diagnostics.Log as the admin API shows it.
+// MatchDiagnostics is a loop.Diagnostics as the admin API shows it.
 type MatchDiagnostics struct {
 	Match   string     `json:"match_id"`
 	Game    string     `json:"game"`
@@ -35,7 +35,7 @@ type LagVerdict struct {
 	To     time.Time `json:"to,omitzero"`
 }
 
-// Incident is a diagnostics.Incident.
+// Incident is a loop.Incident.
 type Incident struct {
 	Kind  string    `json:"kind" enum:"slow_tick,late_tick,held_output,node_change,outage,stall,reconnect,disconnect"`
 	Cause string    `json:"cause" enum:"network,node,game"`
@@ -47,7 +47,7 @@ type Incident struct {
 	Node  string    `json:"node,omitempty" doc:"on which the match ran after a node_change"`
 }
 
-// DiagnosedPlayer is a diagnostics.Player.
+// DiagnosedPlayer is a loop.DiagnosedPlayer.
 type DiagnosedPlayer struct {
 	ID     string    `json:"player_id"`
 	Name   string    `json:"name"`
@@ -64,7 +64,7 @@ type DiagnosedPlayer struct {
 	Incidents []Incident           `json:"incidents" doc:"the most important ones, oldest first"`
 }
 
-// ConnectionInterval is a diagnostics.Interval.
+// ConnectionInterval is a loop.PingInterval.
 type ConnectionInterval struct {
 	From      time.Time `json:"from"`
 	To        time.Time `json:"to"`
@@ -75,7 +75,7 @@ type ConnectionInterval struct {
 }
 
 // Show converts the log of a match, and explains the lag of a period.
-func Show(match string, l *diagnostics.Log, period Period) MatchDiagnostics {
+func Show(match string, l *loop.Diagnostics, period Period) MatchDiagnostics {
 	v := l.Explain(period.From, period.To)
 	out := MatchDiagnostics{
 		Match: match, Game: l.Game, From: timeOf(l.From), To: timeOf(l.To), Ended: l.Ended, Replicated: !l.Local,
@@ -98,7 +98,7 @@ func Show(match string, l *diagnostics.Log, period Period) MatchDiagnostics {
 	return out
 }
 
-func showIncidents(list []diagnostics.Incident) []Incident {
+func showIncidents(list []loop.Incident) []Incident {
 	out := []Incident{}
 	for _, x := range list {
 		out = append(out, Incident{

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Diagnostics need no spool. They wait for the database beside their results, on two nodes and in the data folder, and
@@ -37,9 +37,9 @@ func (s *Service) Flush(ctx context.Context) {
 		return
 	}
 	write := func(batch map[string][]byte) error {
-		logs := map[string]*diagnostics.Log{}
+		logs := map[string]*loop.Diagnostics{}
 		for match, data := range batch {
-			if log, err := diagnostics.Decode(data); err == nil {
+			if log, err := loop.DecodeDiagnostics(data); err == nil {
 				logs[match] = log
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // The diagnostics of a match travel with its result: to the backup node, into the file, and in a handover. In memory
@@ -21,7 +21,7 @@ const (
 // foreignWait is how long the node on which a match has ended has for storing its diagnostics, before others see to it.
 const foreignWait = time.Minute
 
-// diagnosis is an encoded diagnostics.Log, which is never changed in place.
+// diagnosis is an encoded loop.Diagnostics, which is never changed in place.
 type diagnosis struct {
 	match string
 	data  []byte
@@ -40,7 +40,7 @@ type diagnosed struct {
 
 // put keeps diagnostics, unless it has later ones of the match. Those of an ended match are due after a wait.
 func (d *diagnosed) put(match string, data []byte, wait time.Duration) {
-	log, err := diagnostics.Decode(data)
+	log, err := loop.DecodeDiagnostics(data)
 	if err != nil || expired(time.UnixMilli(log.To)) {
 		return
 	}
@@ -72,7 +72,9 @@ func (d *diagnosed) put(match string, data []byte, wait time.Duration) {
 	}
 }
 
-func expired(until time.Time) bool { return time.Since(until) > diagnostics.Retention*time.Millisecond }
+func expired(until time.Time) bool {
+	return time.Since(until) > loop.DiagnosticsRetention*time.Millisecond
+}
 
 func (d *diagnosed) removeLocked(i int) {
 	d.bytes -= len(d.order[i].data)
@@ -105,14 +107,14 @@ func (d *diagnosed) get(match string) []byte {
 	return nil
 }
 
-// Diagnostics returns the encoded diagnostics.Log of a recent match, or nil. It must not be changed.
+// Diagnostics returns the encoded loop.Diagnostics of a recent match, or nil. It must not be changed.
 func (s *Store) Diagnostics(match string) []byte { return s.recent.diagnosed.get(match) }
 
 // KeepDiagnostics keeps those of a match that has left without a result, in memory only.
 func (s *Store) KeepDiagnostics(match string, data []byte) { s.recent.diagnosed.put(match, data, 0) }
 
 // Diagnosed returns the recent diagnostics that have one of some players, or all if ids is nil, by match.
-func (s *Store) Diagnosed(ids []string) map[string]*diagnostics.Log {
+func (s *Store) Diagnosed(ids []string) map[string]*loop.Diagnostics {
 	d := &s.recent.diagnosed
 	d.mu.Lock()
 	list := make([]diagnosis, len(d.order))
@@ -120,12 +122,12 @@ func (s *Store) Diagnosed(ids []string) map[string]*diagnostics.Log {
 		list[i] = *x
 	}
 	d.mu.Unlock()
-	found := map[string]*diagnostics.Log{}
+	found := map[string]*loop.Diagnostics{}
 	for _, x := range list {
 		if ids != nil && !slices.ContainsFunc(ids, func(id string) bool { return bytes.Contains(x.data, []byte(id)) }) {
 			continue
 		}
-		if log, err := diagnostics.Decode(x.data); err == nil && (ids == nil || log.Find(ids...) != nil) {
+		if log, err := loop.DecodeDiagnostics(x.data); err == nil && (ids == nil || log.Find(ids...) != nil) {
 			found[x.match] = log
 		}
 	}
@@ -134,12 +136,12 @@ func (s *Store) Diagnosed(ids []string) map[string]*diagnostics.Log {
 
 // Forget removes the players for whom deleted is true from the diagnostics of some matches, also on the disk. deleted
 // must not call the store.
-func (s *Store) Forget(matches []string, deleted func(*diagnostics.Player) bool) {
+func (s *Store) Forget(matches []string, deleted func(*loop.DiagnosedPlayer) bool) {
 	d, changed := &s.recent.diagnosed, false
 	for _, match := range matches {
 		d.mu.Lock()
 		if x := d.byID[match]; x != nil {
-			if log, err := diagnostics.Decode(x.data); err == nil && log.Remove(deleted) {
+			if log, err := loop.DecodeDiagnostics(x.data); err == nil && log.Remove(deleted) {
 				data := log.Encode()
 				x.data, d.bytes, changed = data, d.bytes+len(data)-len(x.data), true
 			}

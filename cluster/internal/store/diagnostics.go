@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // The diagnostics of an ended match are a row of overtime_diagnostics, and a row of overtime_diagnosed for each player.
-// So a deletion only removes rows. The column data is a diagnostics.Log: without players, or with nothing but one.
+// So a deletion only removes rows. The column data is a loop.Diagnostics: without players, or with nothing but one.
 // PreviousSchema has no such tables, and the methods here then do nothing.
 
 // HasDiagnostics reports whether the schema has their tables, as of the last query.
@@ -17,7 +17,7 @@ func (s *Store) HasDiagnostics() bool { return s.Schema() > PreviousSchema }
 
 // AddDiagnostics writes the logs of some matches in one transaction, without the players who have been deleted since
 // they joined. It only reads if the store has them all, and replaces a log only by one that ends later.
-func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*diagnostics.Log) error {
+func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*loop.Diagnostics) error {
 	missing, replaced := maps.Clone(logs), []string{}
 	err := s.view(ctx, func(c *conn) {
 		if c.schema <= PreviousSchema {
@@ -53,7 +53,7 @@ func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*diagnostics
 			log := missing[match]
 			matches = append(matches, []any{match, log.To, log.Only().Encode()})
 			for _, p := range log.Players {
-				if own := (diagnostics.Log{Players: []*diagnostics.Player{p}}); p.Joined > deleted[p.ID] {
+				if own := (loop.Diagnostics{Players: []*loop.DiagnosedPlayer{p}}); p.Joined > deleted[p.ID] {
 					players = append(players, []any{match, p.ID, p.Joined, log.Until(p), own.Encode()})
 				}
 			}
@@ -98,11 +98,11 @@ func (c *conn) deleteDiagnosed(player string, until int64) {
 }
 
 // Diagnostics returns the log of a match, or nil.
-func (s *Store) Diagnostics(ctx context.Context, match string) (log *diagnostics.Log, err error) {
+func (s *Store) Diagnostics(ctx context.Context, match string) (log *loop.Diagnostics, err error) {
 	err = s.view(ctx, func(c *conn) {
 		var data []byte
 		if c.schema <= PreviousSchema || !c.row(`SELECT data FROM overtime_diagnostics
-			WHERE match_id = $1 AND ended >= $2`, []any{match, now() - diagnostics.Retention}, &data) {
+			WHERE match_id = $1 AND ended >= $2`, []any{match, now() - loop.DiagnosticsRetention}, &data) {
 			return
 		}
 		log = decodeLog(data)
@@ -115,15 +115,15 @@ func (s *Store) Diagnostics(ctx context.Context, match string) (log *diagnostics
 // Diagnosed returns the logs of the latest matches in which a player had a seat between two times, by match. They have
 // no other players.
 func (s *Store) Diagnosed(ctx context.Context, ids []string, from, to int64,
-	limit int) (logs map[string]*diagnostics.Log, err error) {
-	logs = map[string]*diagnostics.Log{}
+	limit int) (logs map[string]*loop.Diagnostics, err error) {
+	logs = map[string]*loop.Diagnostics{}
 	err = s.view(ctx, func(c *conn) {
 		if c.schema <= PreviousSchema {
 			return
 		}
 		var match string
 		var head, own []byte
-		args := append([]any{max(from, now()-diagnostics.Retention), to, limit}, padded(ids)...)
+		args := append([]any{max(from, now()-loop.DiagnosticsRetention), to, limit}, padded(ids)...)
 		c.each(`SELECT p.match_id, m.data, p.data
 			FROM overtime_diagnosed p JOIN overtime_diagnostics m ON m.match_id = p.match_id
 			WHERE p.player IN (`+parameters(4, len(args)-3)+`) AND p.seen >= $1 AND p.joined <= $2
@@ -138,11 +138,11 @@ func (s *Store) Diagnosed(ctx context.Context, ids []string, from, to int64,
 }
 
 // decodeLog returns an empty log for a row that it cannot read, so that it does not hide the others.
-func decodeLog(data []byte) *diagnostics.Log {
-	if log, err := diagnostics.Decode(data); err == nil {
+func decodeLog(data []byte) *loop.Diagnostics {
+	if log, err := loop.DecodeDiagnostics(data); err == nil {
 		return log
 	}
-	return &diagnostics.Log{}
+	return &loop.Diagnostics{}
 }
 
 // PruneDiagnostics removes some of the expired logs, and reports whether there may be more. It only reads if there are
@@ -152,7 +152,7 @@ func (s *Store) PruneDiagnostics(ctx context.Context) (more bool, err error) {
 	err = s.view(ctx, func(c *conn) {
 		if match := ""; c.schema > PreviousSchema {
 			c.each(`SELECT match_id FROM overtime_diagnostics WHERE ended < $1 ORDER BY ended LIMIT $2`,
-				[]any{now() - diagnostics.Retention, insertBatch}, []any{&match},
+				[]any{now() - loop.DiagnosticsRetention, insertBatch}, []any{&match},
 				func() { matches = append(matches, match) })
 		}
 	})

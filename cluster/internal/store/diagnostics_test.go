@@ -7,15 +7,15 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // logUntil returns the log of a match of a minute.
-func logUntil(ended int64, ids ...string) *diagnostics.Log {
-	l := &diagnostics.Log{Game: "g", From: ended - 60_000, To: ended, Ended: true}
-	l.Note(diagnostics.SlowTick, ended, 1200)
+func logUntil(ended int64, ids ...string) *loop.Diagnostics {
+	l := &loop.Diagnostics{Game: "g", From: ended - 60_000, To: ended, Ended: true}
+	l.Continue("node", ended, 1200)
 	for _, id := range ids {
-		p := &diagnostics.Player{ID: id, Name: "'; --", Joined: l.From}
+		p := &loop.DiagnosedPlayer{ID: id, Name: "'; --", Joined: l.From}
 		p.Measure(ended, 40, 1, 2)
 		l.Players = append(l.Players, p)
 	}
@@ -25,11 +25,11 @@ func logUntil(ended int64, ids ...string) *diagnostics.Log {
 func TestDiagnostics(t *testing.T) {
 	both(t, func(t *testing.T, s *Store) {
 		ctx, at := t.Context(), now()
-		logs := map[string]*diagnostics.Log{"early": logUntil(at-3_600_000, "a", "b"), "late": logUntil(at, "a2", "b"),
-			"expired": logUntil(at-diagnostics.Retention-1, "a")}
-		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"late": logUntil(at-1, "stale")}))
+		logs := map[string]*loop.Diagnostics{"early": logUntil(at-3_600_000, "a", "b"), "late": logUntil(at, "a2", "b"),
+			"expired": logUntil(at-loop.DiagnosticsRetention-1, "a")}
+		check(t, s.AddDiagnostics(ctx, map[string]*loop.Diagnostics{"late": logUntil(at-1, "stale")}))
 		check(t, s.AddDiagnostics(ctx, logs))
-		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"late": logUntil(at-2, "stale")}))
+		check(t, s.AddDiagnostics(ctx, map[string]*loop.Diagnostics{"late": logUntil(at-2, "stale")}))
 		found := func(from, to int64, ids ...string) int {
 			list, err := s.Diagnosed(ctx, ids, from, to, 10)
 			check(t, err)
@@ -47,11 +47,11 @@ func TestDiagnostics(t *testing.T) {
 
 		x, err := s.DeleteAndNote(ctx, []string{"b"}, false)
 		check(t, err)
-		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"spooled": logUntil(at, "b", "c")}))
+		check(t, s.AddDiagnostics(ctx, map[string]*loop.Diagnostics{"spooled": logUntil(at, "b", "c")}))
 		if n := found(0, math.MaxInt64, "b"); n != 0 {
 			t.Errorf("a deleted player is in %d matches", n)
 		}
-		check(t, s.AddDiagnostics(ctx, map[string]*diagnostics.Log{"returned": logUntil(now()+61_000, "b")}))
+		check(t, s.AddDiagnostics(ctx, map[string]*loop.Diagnostics{"returned": logUntil(now()+61_000, "b")}))
 		check(t, s.FinishDeletion(ctx, x.ID))
 		_, err = s.PruneDiagnostics(ctx)
 		check(t, err)
@@ -72,7 +72,7 @@ func TestDiagnostics(t *testing.T) {
 func TestDiagnosticsAreExported(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
 		from, to, want := open(t, t.TempDir()+"/from.db"), open(t, address), logUntil(now(), "a")
-		check(t, from.AddDiagnostics(t.Context(), map[string]*diagnostics.Log{"m": want}))
+		check(t, from.AddDiagnostics(t.Context(), map[string]*loop.Diagnostics{"m": want}))
 		_, err := Copy(t.Context(), from, to)
 		check(t, err)
 		got, err := open(t, address).Diagnostics(t.Context(), "m")

@@ -99,6 +99,30 @@ describe('the console', { concurrency: true }, () => {
     }
   });
 
+  test('lag is looked up by match, player and time', async () => {
+    const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'tag' });
+    const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>('POST', `matches/${id}/tokens`,
+      { players: [{ id: 'lagging', name: MARKUP }] });
+    const player = connect({
+      url, token: tokens['lagging']!, socket: (u, protocol) => new WebSocket(u, protocol) as unknown as SocketLike,
+    });
+    const { page, problems } = await open(390, 844);
+    await page.goto(`${server.admin}/#matches/${id}`);
+    await enter(page, READ_KEY);
+    await page.getByRole('link', { name: 'Lag timeline' }).click();
+    await page.getByRole('img', { name: `Connection of ${MARKUP}` }).locator('rect').first().waitFor();
+    await page.getByLabel('Find a player').fill('lagging');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'Recent matches and lag' }).click();
+    await page.locator('.verdict').waitFor();
+    assert.ok(await fits(page));
+    await page.getByLabel('It lagged at').fill('2001-02-03T21:05');
+    await page.getByText('No match is known at that time').waitFor();
+    assert.deepEqual(problems, []);
+    player.leave();
+    await page.close();
+  });
+
   test('an operator looks after a match on a phone', async () => {
     const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'arena', labels: { event: MARKUP } });
     const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>('POST', `matches/${id}/tokens`, { players: [{ id: 'ann', name: MARKUP }, { id: 'bea' }] });

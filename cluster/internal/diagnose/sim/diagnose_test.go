@@ -19,7 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/internal/diagnostics"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // slowGame takes 1.2 s for one tick, on the owner and on the standby.
@@ -264,7 +264,7 @@ func TestSimDeletionReachesAllDiagnostics(t *testing.T) {
 		for line := range bytes.Lines(file) {
 			var result struct{ Diagnostics []byte }
 			_ = json.Unmarshal(line, &result) // ids stays empty otherwise
-			if log, err := diagnostics.Decode(result.Diagnostics); err == nil {
+			if log, err := loop.DecodeDiagnostics(result.Diagnostics); err == nil {
 				for _, p := range log.Players {
 					ids = append(ids, p.ID)
 				}

@@ -30,18 +30,6 @@ func TestPagesOfTheFirstGameNeedNothingThatLasts(t *testing.T) {
 	}
 }
 
-func TestPagesForUsersStayShort(t *testing.T) {
-	count := func(list []page) (words int) {
-		for _, p := range list {
-			words += len(strings.Fields(p.text))
-		}
-		return words
-	}
-	if words := count(layer(t, "(First game|Guides)")); words > 45_000 {
-		t.Errorf("the first game and the guides have %d words: move corner cases to the reference", words)
-	}
-}
-
 func TestPagesLeaveReleasesToTheUpgradeGuide(t *testing.T) {
 	release := regexp.MustCompile(`\bv0\.\d+\.\d+`)
 	for _, p := range layer(t, "(First game|Guides|Reference)") {

@@ -14,6 +14,10 @@ import (
 //
 // The state hash covers only their XXH64, which is in a section. A buffer that is used again keeps them, so a tick
 // neither hashes nor copies them unless they change.
+//
+// They take no room from the game: a core drops them when its state would exceed journal.MaxState with them. A standby
+// does so in the same tick as the owner, because it hashes the state after each. The owner still has the log, and
+// journals it again with its next news.
 
 // savedDiagnostics is match state that the core does not look into, and that the game never sees.
 type savedDiagnostics struct {
@@ -28,6 +32,14 @@ func newSavedDiagnostics(data string) savedDiagnostics {
 		return savedDiagnostics{}
 	}
 	return savedDiagnostics{data, xxhash.Sum64String(data)}
+}
+
+// size returns the bytes that they add to a state, with their section.
+func (d *savedDiagnostics) size() int {
+	if d.data == "" {
+		return 0
+	}
+	return diagnosticsHead + len(d.data) + sectionHead + 8
 }
 
 // append appends to b, which may be the beginning of old: an earlier state, or empty.

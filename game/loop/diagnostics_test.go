@@ -3,6 +3,7 @@ package loop
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -176,5 +177,43 @@ func TestDiagnosticsInTheState(t *testing.T) {
 		if len(hashes) != 3 {
 			t.Errorf("the state has had %d diagnostics", len(hashes))
 		}
+	}
+}
+
+func heapDef(c *Config) {
+	c.Game = game.Def{Name: "heap", Version: 1, New: func(game.Setup) (game.Match, error) { return &heap{}, nil },
+		Kinds: []game.Kind{{Name: "stone", Fields: []game.Field{{Name: "size", Bits: 8}}}}}
+}
+
+func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
+	for _, format := range []journal.Format{journal.Format7, journal.Format8} {
+		bubble(t, func(t *testing.T) {
+			m, s, f := startFollowed(t, 0, func(c *Config) { heapDef(c); c.Node, c.Format = "n1", format })
+			a := enter(t, m, "a", who("a"))
+			pinging(m, a, 2, 400*time.Millisecond)
+			room := journal.MaxState - m.StateSize() + f.core.diagnostics.size()
+			tell(t, m, a, fmt.Sprint("hidden ", room-50))
+			ok(t, m.Pause(false))
+			m.Freeze(m.tick.Load()+1, func(uint32) {}) // which journals the log
+			wait(2)
+			if size := m.StateSize(); s.over != 0 || size < journal.MaxState-50 || size > journal.MaxState {
+				t.Fatalf("format %d: outcome %v with %d bytes", format, s.over, size)
+			}
+			f.cut = true
+			m.Retire(OverMoved, "")
+			<-m.Done()
+
+			f.core.Raise(journal.Format8)
+			next, s := takeOver(t, m, f, func(c *Config) { heapDef(c); c.Node = "n2" })
+			a = enter(t, next, "a again", resume(a))
+			if s.over != 0 || next.StateSize() > journal.MaxState || next.Diagnosed(nil) == nil {
+				t.Fatalf("format %d: outcome %v with %d bytes on the next node", format, s.over, next.StateSize())
+			}
+			tell(t, next, a, fmt.Sprint("hidden ", 50-room))
+			pinging(next, a, 6, 400*time.Millisecond)
+			if stop(next); next.core.diagnostics.data == "" {
+				t.Errorf("format %d: a state that has shrunk lacks the diagnostics", format)
+			}
+		})
 	}
 }

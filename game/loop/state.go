@@ -1,6 +1,9 @@
 package loop
 
-import "github.com/overtime-server/overtime/game/internal/rope"
+import (
+	"github.com/overtime-server/overtime/game/internal/rope"
+	"github.com/overtime-server/overtime/game/journal"
+)
 
 // A State is the saved state of a [Core]. It refers to the game's collections, which are immutable, and encodes them
 // only when its bytes are needed. So keeping the state of every tick costs only what is outside of collections. The
@@ -66,6 +69,10 @@ func (c *Core) state() *State {
 		w.SaveRope(&c.saved.rope)
 	} else {
 		c.saved.rope.Bytes = c.world.Save(b)
+	}
+	if c.saved.Len() > journal.MaxState && c.diagnostics.data != "" { // see diagnostics_state.go
+		c.diagnostics = savedDiagnostics{}
+		return c.state()
 	}
 	c.savedFor = c.tick
 	return &c.saved

@@ -64,7 +64,7 @@ func (s *search) remedy(many bool) (culprits []cause.ID, differs bool) {
 func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 	const room = 1 << 20 // bytes of the state, for the events that would wait
 	for _, id := range s.m.core.causes.CanWait {
-		s.canWait[id] = s.m.before.Len() < journal.MaxState-room
+		s.canWait[id] = s.m.before.Len()-s.m.core.diagnostics.size() < journal.MaxState-room
 	}
 	for _, id := range skips {
 		if f, unsaved := s.unsaved[id]; unsaved {

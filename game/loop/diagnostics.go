@@ -194,10 +194,10 @@ func (o *observer) note(n news) { o.news = max(o.news, n) }
 
 // sample takes the measurements of all seats.
 func (o *observer) sample(seats []*seatOf, now int64, at time.Duration) {
-	if slices.ContainsFunc(seats, func(s *seatOf) bool { return s.health.stall > 0 }) {
+	if slices.ContainsFunc(seats, func(s *seatOf) bool { return s.health.stall > 0 && !s.who.Spectator }) {
 		var stalls []int64
 		for _, s := range seats {
-			if s.link != nil && !s.who.Bot { // a bot may run on the node
+			if s.link != nil && !s.who.Bot && !s.who.Spectator { // a bot may run on the node, and anybody may watch
 				stalls = append(stalls, s.health.stall.Milliseconds())
 			}
 		}

@@ -217,3 +217,29 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 		})
 	}
 }
+
+func TestSpectatorsNeitherFakeNorHideAnOutage(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startTest(t, diagnosed)
+		players := []*link{enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))}
+		var spectators []*link
+		for i := range 8 {
+			w := who(fmt.Sprint("s", i))
+			w.Who.Spectator = true
+			spectators = append(spectators, enter(t, m, w.Who.ID, w))
+		}
+		stall := func(links ...*link) diagnostics.Cause {
+			wait(30 * 70)
+			for _, l := range links {
+				m.Stalled(l, 3*time.Second)
+			}
+			wait(40)
+			now := time.Now().UnixMilli()
+			return logOf(t, m).Explain(now, now).Cause
+		}
+		got := []diagnostics.Cause{stall(players...), stall(spectators...), stall(players[0])}
+		if !slices.Equal(got, []diagnostics.Cause{diagnostics.Node, diagnostics.NoLag, diagnostics.Network}) {
+			t.Errorf("stalls of both players, of all spectators and of one player are due to %v", got)
+		}
+	})
+}

@@ -105,13 +105,17 @@ func (m *Match) startDiagnostics() {
 	o.log, o.seats, o.news, o.size = log, map[uint32]*observedSeat{}, immediateNews, len(c.diagnostics.data)
 	known := map[string]*diagnostics.Player{}
 	for _, p := range log.Players {
-		known[p.ID], p.Left = p, cmp.Or(p.Left, log.To) // unless they still have a seat
+		if known[p.ID] = p; p.Left == 0 && !m.plan.plays(p.ID) {
+			p.Leave(log.To)
+		}
 	}
 	for _, s := range m.plan.seats {
 		o.seat(s, known[s.id], now)
 	}
 	log.Trim(now)
 }
+
+func (p *planner) plays(id string) bool { return p.ids[id] != nil && !p.ids[id].who.Spectator }
 
 // seat begins to observe a seat. p is what the log has of its player, or nil.
 func (o *observer) seat(s *seatOf, p *diagnostics.Player, now int64) {
@@ -123,6 +127,9 @@ func (o *observer) seat(s *seatOf, p *diagnostics.Player, now int64) {
 		o.log.Players = append(o.log.Players, p)
 	}
 	p.Name, p.Bot, p.Left = game.CutText(s.who.Name, maxName), s.who.Bot, 0
+	if !s.away { // the previous node may not have journaled their return
+		p.Offline = 0
+	}
 	o.seats[s.number] = &observedSeat{Player: p, seat: s, linked: s.link != nil}
 }
 
@@ -145,7 +152,12 @@ func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
 		if e := &rec.Events[i]; e.Kind == game.EventDrop {
 			if s := o.seats[e.Player]; s != nil && s.linked {
 				o.measure(s, now, at)
-				s.Disconnect(now)
+				if s.seat.hungUp {
+					s.HangUp(now)
+				} else {
+					s.Disconnect(now)
+				}
+				s.seat.hungUp = false
 				o.note(urgentNews)
 			}
 		}
@@ -153,7 +165,7 @@ func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
 	for _, gone := range m.core.departed {
 		if s := o.seats[gone.number]; s != nil {
 			o.measure(s, now, at)
-			s.Left = now
+			s.Leave(now)
 			delete(o.seats, gone.number)
 			o.note(urgentNews)
 		}

@@ -243,3 +243,51 @@ func TestSpectatorsNeitherFakeNorHideAnOutage(t *testing.T) {
 		}
 	})
 }
+
+func TestDisconnectEndsWithItsSeat(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _, f := startFollowed(t, 0, func(c *Config) { diagnosed(c); c.World, c.Empty = true, -1 })
+		cut(m, enter(t, m, "a", who("a")))
+		wait(30 * 600)
+		a := enter(t, m, "a later", who("a"))
+		wait(30 * 120)
+		m.Stalled(a, 3*time.Second)
+		wait(300)
+		f.cut = true
+		m.Retire(OverMoved, "")
+		<-m.Done()
+		wait(15)
+		next, _ := takeOver(t, m, f, func(c *Config) { c.Node = "n2" })
+		wait(3)
+		enter(t, next, "a again", resume(a))
+		log, now := logOf(t, next), time.Now().UnixMilli()
+		if p, v := log.Find("a"), log.Explain(now, now); p.Stalls != 1 || p.Reconnects != 0 || v.Cause != diagnostics.Node {
+			t.Errorf("%+v: %+v", v, p)
+		}
+	})
+}
+
+func TestHangingUpIsLagOnlyWithAReturn(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startTest(t, diagnosed)
+		closes, returns := enter(t, m, "closes", who("closes")), enter(t, m, "returns", who("returns"))
+		lost := enter(t, m, "lost", who("lost"))
+		wait(30)
+		m.Look(func(uint32, game.Match) { time.Sleep(220 * time.Millisecond) })
+		wait(120)
+		for _, l := range []*link{closes, returns} {
+			l.closed = true
+			m.HangUp(l)
+		}
+		cut(m, lost)
+		wait(29)
+		enter(t, m, "returns again", resume(returns))
+		for id, want := range map[string]string{
+			"closes": "the node ran a tick", "returns": "reconnected after 1.0 s", "lost": "the connection was lost",
+		} {
+			if v := logOf(t, m).Only(id).Explain(0, time.Now().UnixMilli()); !strings.Contains(v.Text, want) {
+				t.Errorf("%s: %+v, want %q", id, v, want)
+			}
+		}
+	})
+}

@@ -53,6 +53,9 @@ func (m *Match) Command(l Link, number uint32, data []byte) error {
 // Detach says that a link is gone. The seat is kept. Always accepted while the match runs, also for a link that was never let in.
 func (m *Match) Detach(l Link) { _ = m.put(item{kind: itemDetach, link: l}) }
 
+// HangUp is Detach for a link that the client has closed in an orderly way. Diagnostics do not take that for lag.
+func (m *Match) HangUp(l Link) { _ = m.put(item{kind: itemDetach, link: l, number: 1}) }
+
 // Leave gives up the seat of a link's player; the sink's Gone answers.
 func (m *Match) Leave(l Link) error { return m.put(item{kind: itemLeave, link: l}) }
 

@@ -58,7 +58,7 @@ func (c *coder) player(p *Player, base int64) {
 	c.text(&p.Name)
 	c.flag(&p.Bot)
 	c.number(&p.Joined, base)
-	c.numbers(&p.Left, &p.Stalls, &p.Reconnects)
+	c.numbers(&p.Left, &p.Offline, &p.Stalls, &p.Reconnects)
 	c.incidents(&p.Incidents, p.Joined)
 	base = p.Joined
 	for i := range length(c, &p.Intervals) {

@@ -72,6 +72,7 @@ type Player struct {
 	Bot      bool
 	Joined   int64 // for the first time
 	Left     int64 // for the last time; 0 while they have a seat
+	Offline  int64 // since when their seat has had no connection; 0 if it has one, or they have left
 
 	Stalls, Reconnects int64 // including those that Incidents no longer has
 

@@ -1,6 +1,9 @@
 package diagnostics
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // maxSilence is the longest time without a measurement that an Interval bridges. An idle match measures rarely.
 const maxSilence = 15 * second
@@ -64,20 +67,26 @@ func (p *Player) Stall(now, length int64) {
 
 // Disconnect notes that the player's connection is lost.
 func (p *Player) Disconnect(now int64) {
-	p.Incidents = append(p.Incidents, Incident{Kind: Disconnect, From: now, To: now, Count: 1})
+	p.Offline, p.Incidents = now, append(p.Incidents, Incident{Kind: Disconnect, From: now, To: now, Count: 1})
 }
 
-// Disconnected reports whether the last thing that the player's connection did was to be lost.
-func (p *Player) Disconnected() bool {
-	return len(p.Incidents) > 0 && p.Incidents[len(p.Incidents)-1].Kind == Disconnect
-}
+// HangUp notes that the player's client has closed its connection. That is no incident unless it reconnects, as one
+// does that has given up on a bad connection.
+func (p *Player) HangUp(now int64) { p.Offline = now }
+
+// Leave notes the end of the player's seat.
+func (p *Player) Leave(now int64) { p.Left, p.Offline = now, 0 }
+
+// Disconnected reports whether the player has a seat without a connection.
+func (p *Player) Disconnected() bool { return p.Offline != 0 }
 
 // Reconnect notes that the player has a new connection for their seat.
 func (p *Player) Reconnect(now int64) {
-	from := now
-	if last := len(p.Incidents) - 1; p.Disconnected() {
-		from, p.Incidents = min(now, p.Incidents[last].From), p.Incidents[:last]
+	if n := len(p.Incidents); n > 0 && p.Incidents[n-1].Kind == Disconnect && p.Incidents[n-1].From == p.Offline {
+		p.Incidents = p.Incidents[:n-1]
 	}
+	from := min(now, cmp.Or(p.Offline, now))
+	p.Offline = 0
 	p.Incidents = append(p.Incidents, Incident{Reconnect, from, now, now - from, now - from, 1, ""})
 	p.Reconnects++
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -27,6 +28,8 @@ const (
 type observer struct {
 	mu  sync.Mutex       // guards log, which only the match's goroutine changes
 	log *diagnostics.Log // nil: the match keeps none
+
+	flush atomic.Bool // see FlushDiagnostics
 
 	// owned by the match's goroutine; times are since the match's start
 	seats     map[uint32]*observedSeat
@@ -83,6 +86,10 @@ func (m *Match) Diagnosed(ids []string) (found []string) {
 	}
 	return found
 }
+
+// FlushDiagnostics has the next tick journal what is new in the diagnostics, for a match that is about to sleep. Any
+// goroutine.
+func (m *Match) FlushDiagnostics() { m.observer.flush.Store(true) }
 
 // startDiagnostics continues the log that the core has, or begins one. The planner must have its seats.
 func (m *Match) startDiagnostics() {
@@ -259,6 +266,7 @@ func (o *observer) ping(p *player) int {
 // journalDiagnostics trims the log and adds it to a record, if that is due. The record stays a quiet one.
 func (m *Match) journalDiagnostics(rec *journal.Record, at time.Duration) {
 	o := &m.observer
+	flush := o.flush.Load() && o.flush.Swap(false)
 	if o.news == noNews {
 		return
 	}
@@ -266,10 +274,7 @@ func (m *Match) journalDiagnostics(rec *journal.Record, at time.Duration) {
 	if o.news == routineNews {
 		pause *= routineFactor
 	}
-	if o.news == urgentNews && len(m.plan.links) == 0 { // the match may sleep soon
-		pause = 0
-	}
-	if at-o.journaled < pause && o.news != immediateNews && !m.restsAfter(rec.Tick) {
+	if at-o.journaled < pause && o.news != immediateNews && !flush && !m.restsAfter(rec.Tick) {
 		return
 	}
 	o.mu.Lock()

@@ -291,3 +291,36 @@ func TestHangingUpIsLagOnlyWithAReturn(t *testing.T) {
 		}
 	})
 }
+
+func TestLoneClientCannotFloodTheJournal(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var records atomic.Int32
+		var last atomic.Value
+		m, _, _ := startFollowed(t, 0, func(c *Config) {
+			diagnosed(c)
+			c.Observe = func(_ *Core, rec *journal.Record) {
+				if rec != nil && rec.Diagnostics != "" {
+					records.Add(1)
+					last.Store(rec.Diagnostics)
+				}
+			}
+		})
+		l := enter(t, m, "a", who("a"))
+		began := time.Now()
+		for i := range 100 {
+			cut(m, l)
+			wait(2)
+			l = enter(t, m, fmt.Sprint("a", i), resume(l))
+		}
+		cut(m, l)
+		if n, took := records.Load(), time.Since(began); n > 2+int32(took.Seconds()) {
+			t.Errorf("the log was journaled %d times in %v", n, took)
+		}
+		m.FlushDiagnostics()
+		wait(1)
+		log, err := diagnostics.Decode([]byte(last.Load().(string)))
+		if ok(t, err); log.Players[0].Reconnects != 100 || !log.Players[0].Disconnected() {
+			t.Errorf("after a flush, the journal has %+v", log.Players[0])
+		}
+	})
+}

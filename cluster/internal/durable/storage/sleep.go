@@ -106,6 +106,7 @@ func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Rec
 	switch {
 	case ready && !t.holding: // the next tick takes what is in the inbox
 		m.HoldOrders()
+		m.FlushDiagnostics()
 		t.holding = true
 	case ready && admit():
 		t.decided = true

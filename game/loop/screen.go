@@ -18,3 +18,14 @@ func (p *planner) judgeScreen(s *seatOf) {
 	oldest := max(p.core.rewind(), uint32(game.MaxLateness*p.core.head.Hz)/1000)
 	x.Seen, x.Frac = min(max(seen, now-min(now, oldest)), now), frac
 }
+
+// resetScreens lets the claims set every clock if the match has just dropped ticks. The screens have run on meanwhile,
+// and now jump back.
+func (p *planner) resetScreens() {
+	if p.tally.dropped == 0 { // it counts those of the last second at most
+		return
+	}
+	for _, s := range p.seats {
+		s.screen.Reset()
+	}
+}

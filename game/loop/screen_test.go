@@ -1,7 +1,9 @@
 package loop
 
 import (
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -52,6 +54,37 @@ func TestUntrueScreenIsCorrectedAlsoAfterAReconnect(t *testing.T) {
 		stop(c.m)
 		if got, all := c.m.plan.ids["a"].health.corrected, c.m.cfg.Stats.Corrected.Load(); got != 3 || all != 3 {
 			t.Errorf("%d claims of the player count as corrected, and %d of all; want 3", got, all)
+		}
+	})
+}
+
+func TestScreenMayJumpOnlyAfterDroppedTicks(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var stall atomic.Int64
+		m, _ := startTest(t, func(cfg *Config) {
+			cfg.Game = counterDef(func(*counter, *game.Tick) { time.Sleep(time.Duration(stall.Swap(0))) })
+		})
+		wait(100)
+		c := &claimTest{t, m, enter(t, m, "a", who("a"))}
+		jump := func() uint32 {
+			for range 10 {
+				c.lag(2)
+			}
+			return c.lag(5)
+		}
+		if got := jump(); got > 3 {
+			t.Errorf("before the stall, a sudden lag of 5 ticks became %d", got)
+		}
+		stall.Store(int64(time.Second))
+		wait(35)
+		if got := jump(); got != 5 {
+			t.Errorf("after the stall, it became %d", got)
+		}
+		for range 90 {
+			c.lag(2)
+		}
+		if got := jump(); got > 3 {
+			t.Errorf("three seconds later, it became %d", got)
 		}
 	})
 }

@@ -67,7 +67,7 @@ func (p program) play(seconds float64) (missed, corrected float64) {
 	const start = 100.0
 	rng := rand.New(rand.NewPCG(1, 1))
 	down, up := wire{rng: rng, loss: p.loss}, wire{rng: rng, loss: p.loss}
-	clock, line := New(int(p.hz), int(p.every), false), timeline{program: p}
+	clock, line := New(int(p.hz), int(p.every)), timeline{program: p}
 	frame := uint32((start - 1) * p.hz / p.every)
 	frame *= uint32(p.every)
 	frameAt := down.arrival(float64(frame) / p.hz)
@@ -121,7 +121,7 @@ func (p program) play(seconds float64) (missed, corrected float64) {
 }
 
 func TestHonestProgramsHit(t *testing.T) {
-	for _, rate := range [][2]float64{{5, 1}, {20, 1}, {30, 1}, {60, 1}, {60, 3}, {128, 2}} {
+	for _, rate := range [][2]float64{{5, 1}, {20, 1}, {30, 1}, {60, 1}, {60, 3}, {128, 1}, {128, 2}} {
 		for _, fps := range []float64{30, 60, 240} {
 			for _, p := range []program{
 				{}, {timer: true}, {hiccups: true}, {timer: true, hiccups: true},
@@ -133,9 +133,9 @@ func TestHonestProgramsHit(t *testing.T) {
 					mostCorrected = 0.025
 				}
 				if p.loss > 0 { // this screen jumps ahead after a second without loss, and the clock never jumps
-					mostMissed = 0.035
+					mostMissed = 0.02
 				}
-				missed, corrected := p.play(300)
+				missed, corrected := p.play(max(300, 7500/p.hz)) // for enough shots
 				t.Logf("%+v: %.1f%% missed, %.1f%% corrected", p, 100*missed, 100*corrected)
 				if missed > mostMissed || corrected > mostCorrected {
 					t.Errorf("%+v: %.1f%% of shots missed, %.1f%% of samples corrected", p, 100*missed, 100*corrected)

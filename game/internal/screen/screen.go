@@ -20,14 +20,13 @@ const (
 	recovery      = 0.025 // seconds a second by which it shrinks at least after that
 	extrapolation = 3     // state frames beyond the newest, at which a screen stands still
 	longestFrame  = 0.06  // that a running program takes to draw
-	settling      = 0.5   // that a client's clocks take to be set after a failover
 )
 
 // What a client may choose, in seconds.
 const (
 	rounding    = 0.001    // by which a claim may differ from the clock, and stand
 	longTick    = 1.0 / 30 // a press can be a tick old; of that, what exceeds this is too much to estimate
-	frozenShare = 0.08     // seconds a second for which a screen may stand still
+	frozenShare = 0.08     // seconds a second for which a screen may stand still, at up to 60 state frames a second
 	frozenBurst = 1.0      // the same at once
 )
 
@@ -43,11 +42,13 @@ type Sample struct {
 // Clock is the clock of one player's screen. It outlasts their connections, and has one owner. Its numbers are ticks.
 type Clock struct {
 	hz, every float64
-	inherited bool
+
+	unset    bool   // it waits for a claim to set it
+	settling uint32 // for how long the claims after that one set it too
+	settled  uint32 // from which on it runs by itself
 
 	last    Sample  // with the highest Tick and Ack so far
 	arrived uint32  // the match's last tick when that came
-	settled uint32  // from which on the clock runs by itself; 0 before the first claim
 	at      float64 // the clock's time at the last sample
 	shown   float64 // the moment that this was given
 
@@ -65,11 +66,14 @@ type Clock struct {
 	servo servo
 }
 
-// New returns a clock for a match with hz ticks a second, and a state frame at every so many. inherited says that the
-// player has their seat from another node, whose clock is lost: this one is then set by all of their first claims.
-func New(hz, every int, inherited bool) Clock {
-	return Clock{hz: float64(hz), every: float64(max(1, every)), inherited: inherited}
+// New returns a clock for a match with hz ticks a second, and a state frame at every so many. The first claim sets it.
+func New(hz, every int) Clock {
+	return Clock{hz: float64(hz), every: float64(max(1, every)), unset: true}
 }
+
+// Reset lets the next claims set the clock, for as long as clients take to set their own. It is for a break in the
+// match's time that no client can cause: a change of its node, or dropped ticks.
+func (c *Clock) Reset() { c.unset, c.settling = true, uint32(math.Ceil(jitterWindow*c.hz)) }
 
 // RoundTrip takes in the seconds that a ping took. It counts only for a client that acknowledges no ticks.
 func (c *Clock) RoundTrip(seconds float64) { c.reach.trip = seconds * c.hz }
@@ -83,25 +87,25 @@ func (c *Clock) Judge(s Sample, now uint32) (seen uint32, frac uint8, corrected 
 	claim := float64(s.Seen) + float64(s.Frac)*c.every/256
 	oldest, newest := c.oldest(s.Ack, now), float64(now)+c.every*255/256
 	c.noteStandstill(s, claim)
-	if c.settled == 0 || now < c.settled {
-		c.at = min(max(claim, oldest), newest)
-		c.shown = c.at
+	// Like a claim, oldest only steers a running clock, because a client can move it with an acknowledgement.
+	target := min(max(claim, oldest), newest)
+	first := c.unset && s.Seen != 0
+	if first {
+		c.unset, c.settled = false, now+c.settling
+	}
+	if first || c.last.Tick == 0 || s.Seen != 0 && now < c.settled {
+		c.at, c.shown, c.spare = target, target, 0
 	} else {
 		passed := c.advance(s, now)
-		c.at = min(max(c.at+passed, oldest), newest)
-		given := min(max(claim, c.at-max(0, 1-longTick*c.hz)-rounding*c.hz, oldest), c.at+rounding*c.hz, newest)
+		c.at = min(c.at+passed, newest)
+		given := min(max(claim, c.at-max(0, 1-longTick*c.hz)-rounding*c.hz), c.at+rounding*c.hz, newest)
 		if c.mayStandStill(s, passed) && c.idle && s.Seen != 0 {
 			c.shown = min(max(claim, c.shown), given)
 		} else {
 			c.shown = given
 		}
-		if !c.idle || claim > c.at {
-			c.steer(s, claim, given, min(passed, c.frameTime()))
-		}
-	}
-	if c.settled == 0 && s.Seen != 0 {
-		if c.settled = now; c.inherited {
-			c.settled += uint32(math.Ceil(settling * c.hz))
+		if !c.idle || target > c.at {
+			c.steer(s, max(claim, oldest), given, min(passed, c.frameTime()))
 		}
 	}
 	s.Tick = max(s.Tick, c.last.Tick)
@@ -125,8 +129,8 @@ func (c *Clock) advance(s Sample, now uint32) (passed float64) {
 		passed = min(c.every, c.spare+min(max(asked, 0), 1))
 	case asked < 1:
 		passed = min(1, c.spare)
-	case asked <= max(longestFrame*c.hz, 2): // one of a slow program may come a tick early
-		passed = min(asked, max(1, c.spare, min(c.stride, c.spare+1)))
+	case asked <= max(longestFrame*c.hz, 2) || waited == 0: // of a running program, or held up with the last
+		passed = min(asked, max(1, c.spare, min(c.stride, c.spare+1))) // one of a slow program may come a tick early
 	case longTick*c.hz < 1 && math.Abs(asked-c.spare) <= 1: // its arrival is too coarse a measure
 		passed = asked
 	default: // the client has sent nothing for a while
@@ -160,7 +164,8 @@ func (c *Clock) furthest(tick uint32) float64 { return float64(tick) + extrapola
 // mayStandStill reports whether the screen can have run out of state frames. A client can pretend that, and then
 // choose between two moments, so it holds for only a small share of the time.
 func (c *Clock) mayStandStill(s Sample, passed float64) bool {
-	c.frozen, c.unfed = max(0, c.frozen-frozenShare*passed), c.unfed+passed
+	share := frozenShare * max(1, c.hz/c.every/60) // more frames lose more packets
+	c.frozen, c.unfed = max(0, c.frozen-share*passed), c.unfed+passed
 	stood := c.idle && s.Seen == c.last.Seen && c.shown < c.at-passed
 	may := stood || c.last.Ack != 0 && c.furthest(c.last.Ack) < c.at && c.unfed >= extrapolation*c.every
 	if s.Ack != c.last.Ack {

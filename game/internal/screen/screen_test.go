@@ -73,7 +73,7 @@ func (d *duel) before(seconds float64) bool { return float64(d.shot-d.now) <= se
 func share(hz int, strategy func(*duel)) float64 {
 	const shots = 2000
 	aim := rand.New(rand.NewPCG(1, 1))
-	d := &duel{hz: hz, clock: New(hz, 1, false), now: 1000, rng: rand.New(rand.NewPCG(2, 2))}
+	d := &duel{hz: hz, clock: New(hz, 1), now: 1000, rng: rand.New(rand.NewPCG(2, 2))}
 	for range shots {
 		d.shot = d.now + uint32(hz+aim.IntN(hz/2))
 		d.fit = moment(honest(d.shot)) + aim.NormFloat64()*aimError/runnerSpeed*float64(hz)
@@ -237,6 +237,16 @@ var assistance = []struct {
 			d.send(honest(d.now))
 		}
 	}},
+	{"fakes a stall of the frames for 100 ms, and fires at the best of them", func(d *duel) {
+		s, held := honest(d.now), uint32(d.hz/10)
+		if frozen := honest(d.shot - held).Seen; d.now == d.shot && d.off(-1, 0) < -0.5 {
+			s.Seen, s.Frac = max(frozen, uint32(math.Round(d.fit))), 0
+			s.Ack = s.Seen - extrapolation
+		} else if s.Ack = s.Seen - extrapolation - 1; s.Seen > frozen && d.now != d.shot {
+			s.Seen, s.Frac, s.Ack = frozen, 0, frozen-extrapolation
+		}
+		d.play(s)
+	}},
 	{"sends every third sample, and fires a tick or two early", func(d *duel) {
 		s := honest(d.now)
 		if d.now == d.shot {
@@ -246,6 +256,25 @@ var assistance = []struct {
 			d.play(d.fitted(s))
 		}
 	}},
+}
+
+// A client can keep its screen at the oldest moment that late acknowledgements allow, and then send a newer one.
+func TestAcknowledgementDoesNotPushTheScreen(t *testing.T) {
+	for _, seen := range []uint32{0, 1} {
+		d := &duel{clock: New(60, 1)}
+		s, before := Sample{Seen: seen}, 0.0
+		for d.now = 1000; d.now <= 1060; d.now++ {
+			if s.Tick, s.Ack = d.now+2, d.now-20; d.now == 1000 {
+				s.Ack = d.now - 1 // the jitter stays at its limit
+			}
+			before = d.send(s)
+		}
+		s.Ack += 10
+		d.send(s)
+		if moved := d.send(s) - before; moved > 2 {
+			t.Errorf("claiming tick %d, the screen has moved by %v ticks in one", seen, moved)
+		}
+	}
 }
 
 func TestUntrueClaimsGainLittle(t *testing.T) {
@@ -270,7 +299,7 @@ func TestUntrueClaimsGainLittle(t *testing.T) {
 
 // lagAfter returns by how many ticks the screen of a client is behind after 20 s, at 30 Hz.
 func lagAfter(trip float64, change func(*Sample)) float64 {
-	d := &duel{clock: New(30, 1, false)}
+	d := &duel{clock: New(30, 1)}
 	d.clock.RoundTrip(trip)
 	var lag float64
 	for d.now = 1000; d.now < 1600; d.now++ {
@@ -308,7 +337,7 @@ func TestClaimIsBoundedByTheConnection(t *testing.T) {
 // Whatever is claimed, the screen of a client with a sample in each tick moves by about a tick.
 func TestScreenChangesGradually(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 3))
-	d := &duel{clock: New(60, 1, false), now: 1000}
+	d := &duel{clock: New(60, 1), now: 1000}
 	last, claim := d.send(honest(d.now)), 0.0
 	for d.now++; d.now < 50_000; d.now++ {
 		if rng.IntN(30) == 0 {
@@ -324,13 +353,29 @@ func TestScreenChangesGradually(t *testing.T) {
 	}
 }
 
+func TestResetLetsClaimsSetTheClockForAWhile(t *testing.T) {
+	d := &duel{clock: New(60, 1), now: 1000}
+	d.send(honest(d.now))
+	d.clock.Reset()
+	for d.now = 2000; d.now < 2200; d.now++ {
+		s := honest(d.now)
+		s.Seen -= d.now % 2 * 3
+		if stands, want := d.send(s) == moment(s), d.now < 2150; stands != want && d.now%2 == 0 {
+			t.Fatalf("tick %d: the claim stands: %v", d.now, stands)
+		}
+	}
+}
+
 func TestAnySampleGivesAMomentOfTheMatch(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 4))
 	for range 300 {
 		every, now := 1+rng.Uint32N(4), rng.Uint32N(3)<<30
-		c := New(1+rng.IntN(128), int(every), rng.IntN(2) == 0)
+		c := New(1+rng.IntN(128), int(every))
 		pick := func() uint32 { return []uint32{0, now, now - rng.Uint32N(20), rng.Uint32()}[rng.IntN(4)] }
 		for range 300 {
+			if rng.IntN(200) == 0 {
+				c.Reset()
+			}
 			now += rng.Uint32N(3) << rng.IntN(8) >> rng.IntN(8)
 			s := Sample{Seen: pick(), Frac: uint8(pick()), Buttons: uint16(pick()), Tick: max(1, pick()), Ack: pick()}
 			if seen, _, _ := c.Judge(s, now); seen > now+every || math.IsNaN(c.at) {
@@ -341,7 +386,7 @@ func TestAnySampleGivesAMomentOfTheMatch(t *testing.T) {
 }
 
 func BenchmarkJudge(b *testing.B) {
-	c, now := New(60, 1, false), uint32(1000)
+	c, now := New(60, 1), uint32(1000)
 	for b.Loop() {
 		now++
 		s := honest(now)

@@ -10,7 +10,7 @@ type slew struct{ slow, patience float64 }
 var steadySlew, unsteadySlew = slew{0.02, 0.4}, slew{0.04, 0.09}
 
 const (
-	fastSlew  = 0.35
+	fastSlew  = 0.5
 	smoothing = 0.04 // seconds: the time constant of the claims' mean
 	outlier   = 0.05 // seconds: a claim that is further off counts as this far, and as corrected
 	pressGain = 0.2  // of one press in the estimate of their age
@@ -43,11 +43,11 @@ func (c *Clock) steer(s Sample, claim, given, passed float64) {
 	if math.Abs(v.mean) <= most {
 		v.strain -= within(v.strain, passed)
 	} else {
-		sign := math.Copysign(1, v.mean)
-		if v.strain*sign >= patience {
+		strain := max(0, v.strain*math.Copysign(1, v.mean)) // that in the other direction is over
+		if strain >= patience {
 			most = fastSlew * passed
 		}
-		v.strain = within(v.strain+sign*passed, patience+unsteadySlew.patience*c.hz)
+		v.strain = math.Copysign(min(strain+passed, patience), v.mean)
 	}
 	step := within(v.mean, most)
 	c.at, v.mean = c.at+step, v.mean-step

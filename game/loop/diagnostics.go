@@ -137,6 +137,7 @@ func (o *observer) seat(s *seatOf, p *diagnostics.Player, now int64) {
 	if !s.away { // the previous node may not have journaled their return
 		p.Offline = 0
 	}
+	p.Sit(s.number)
 	o.seats[s.number] = &observedSeat{Player: p, seat: s, linked: s.link != nil}
 }
 

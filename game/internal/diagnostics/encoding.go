@@ -59,6 +59,12 @@ func (c *coder) player(p *Player, base int64) {
 	c.flag(&p.Bot)
 	c.number(&p.Joined, base)
 	c.numbers(&p.Left, &p.Offline, &p.Stalls, &p.Reconnects)
+	if n := c.count(len(p.Numbers), 1); c.reads && n > 0 {
+		p.Numbers = make([]int64, n)
+	}
+	for i := range p.Numbers {
+		c.number(&p.Numbers[i], 0)
+	}
 	c.incidents(&p.Incidents, p.Joined)
 	base = p.Joined
 	for i := range length(c, &p.Intervals) {

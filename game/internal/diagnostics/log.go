@@ -20,6 +20,7 @@ const (
 
 	maxPerKind  = 32   // incidents of a match
 	maxDeparted = 512  // players who have left; the earliest are dropped
+	maxNumbers  = 32   // of a player; likewise
 	allPlayers  = 2048 // intervals that the players of a log share,
 	leastShare  = 8    // but each gets at least so many,
 	mostShare   = 64   // and at most so many, and half as many incidents
@@ -74,6 +75,8 @@ type Player struct {
 	Left     int64 // for the last time; 0 while they have a seat
 	Offline  int64 // since when their seat has had no connection; 0 if it has one, or they have left
 
+	Numbers []int64 // game.Player.Number of each of their seats, oldest first
+
 	Stalls, Reconnects int64 // including those that Incidents no longer has
 
 	Intervals []Interval // oldest first
@@ -98,6 +101,16 @@ type Log struct {
 func (l *Log) Find(ids ...string) *Player {
 	for _, p := range l.Players {
 		if slices.Contains(ids, p.ID) {
+			return p
+		}
+	}
+	return nil
+}
+
+// Numbered returns the player who has had a seat with a number, or nil.
+func (l *Log) Numbered(number uint32) *Player {
+	for _, p := range slices.Backward(l.Players) {
+		if slices.Contains(p.Numbers, int64(number)) {
 			return p
 		}
 	}

@@ -159,3 +159,16 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestPlayersAreFoundByTheirLatestNumbers(t *testing.T) {
+	l := &Log{Players: []*Player{{ID: "a"}, {ID: "b"}}}
+	l.Players[0].Sit(1)
+	for i := range uint32(maxNumbers + 1) {
+		l.Players[1].Sit(2 + i)
+		l.Players[1].Sit(2 + i) // after a failover
+	}
+	l, err := Decode(l.Encode())
+	if err != nil || l.Numbered(1) != l.Players[0] || l.Numbered(2) != nil || l.Numbered(3) != l.Players[1] {
+		t.Errorf("got %+v, %v", l, err)
+	}
+}

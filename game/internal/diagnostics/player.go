@@ -8,6 +8,13 @@ import (
 // maxSilence is the longest time without a measurement that an Interval bridges. An idle match measures rarely.
 const maxSilence = 15 * second
 
+// Sit notes the number of the player's seat.
+func (p *Player) Sit(number uint32) {
+	if !slices.Contains(p.Numbers, int64(number)) {
+		p.Numbers = append(slices.Delete(p.Numbers, 0, max(0, len(p.Numbers)+1-maxNumbers)), int64(number))
+	}
+}
+
 // Measure adds what was measured of a player's connection in the second before a time. ping is 0 if it is unknown.
 func (p *Player) Measure(now, ping, corrected, refused int64) {
 	x := Interval{max(p.Joined, now-second), now, ping, ping, corrected, refused}

@@ -318,6 +318,9 @@ type Webhook struct {
 
 	// Events also delivers the events of game.Tick.Emit. Their bodies have "type": "event".
 	Events bool
+
+	// Reports also delivers the reports that players make of each other. Their bodies have "type": "report".
+	Reports bool
 }
 
 // TwoNodes is the failover policy for a match that has only an owner and a standby. Without a third node, neither can

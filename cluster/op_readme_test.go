@@ -11,7 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/netcode/client"
 )
 
 // readmeCurls returns the examples of the page on the admin API, as printed.
@@ -40,7 +42,7 @@ func TestReadmeCurls(t *testing.T) {
 	env := append(os.Environ(), "NODE="+nodetest.Inside(n).ID, "no_proxy=*")
 	used := map[string]bool{}
 	setting := strings.Replace(blocks[0], "http://127.0.0.1:8081", n.AdminURL(), 1)
-	match, ticket := "", ""
+	match, ticket, report := "", "", ""
 	for _, block := range blocks[1:] {
 		if match != "" && nodetest.Inside(n).Host.Get(match) == nil && strings.Contains(block, "-X DELETE") {
 			match = nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches", "{}").Field(t, "match_id") // ended by the example before
@@ -48,7 +50,7 @@ func TestReadmeCurls(t *testing.T) {
 		// What curl sends is printed after its answer: method, URL and status.
 		wrapper := `curl() { command curl -w '\n%{method} %{url_effective} %{http_code}' "$@"; }` + "\n"
 		cmd := exec.CommandContext(t.Context(), "bash", "-euc", setting+wrapper+block)
-		cmd.Env = append(env, "MATCH="+match, "TICKET="+ticket)
+		cmd.Env = append(env, "MATCH="+match, "TICKET="+ticket, "REPORT="+report)
 		out, err := cmd.Output()
 		if err != nil {
 			t.Fatalf("%s: %v, %s", block, err, out)
@@ -62,7 +64,7 @@ func TestReadmeCurls(t *testing.T) {
 		}
 		path, _, _ := strings.Cut(strings.TrimPrefix(url, n.AdminURL()), "?")
 		used[method+" "+strings.NewReplacer("/"+nodetest.Inside(n).ID, "/{id}", "/"+cmp.Or(match, "none"), "/{id}",
-			"/"+cmp.Or(ticket, "none"), "/{id}", "/p1", "/{id}").Replace(path)] = true
+			"/"+cmp.Or(ticket, "none"), "/{id}", "/"+cmp.Or(report, "none"), "/{id}", "/p1", "/{id}").Replace(path)] = true
 		var v map[string]any
 		if json.Unmarshal([]byte(answer), &v) == nil {
 			if id, ok := v["match_id"].(string); ok && match == "" {
@@ -73,6 +75,10 @@ func TestReadmeCurls(t *testing.T) {
 			}
 			if tokens, ok := v["tokens"].(map[string]any); ok { // who is removed later must be there
 				nodetest.Join(t, v["url"].(string), tokens["p1"].(string)).Welcomed()
+				reportFirst(t, n, match)
+			}
+			if list, _ := v["reports"].([]any); len(list) > 0 {
+				report = list[0].(map[string]any)["report_id"].(string)
 			}
 		}
 	}
@@ -89,6 +95,24 @@ func TestReadmeCurls(t *testing.T) {
 		if !used[op.Method+" "+op.Path] {
 			t.Errorf("no example for %s %s; there are %v", op.Method, op.Path, used)
 		}
+	}
+}
+
+// reportFirst lets a further player of a match report its first player.
+func reportFirst(t *testing.T, n *cluster.Node, match string) {
+	t.Helper()
+	var issued struct {
+		URL    string
+		Tokens map[string]string
+	}
+	answer := nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches/"+match+"/tokens", `{"players":[{"id":"p2"}]}`)
+	if err := json.Unmarshal(answer.Body, &issued); err != nil {
+		t.Fatal(err)
+	}
+	nodetest.Join(t, issued.URL, issued.Tokens["p2"]).Welcomed()
+	r := client.Report{Match: match, Player: 1, Reason: "cheating", Token: issued.Tokens["p2"]}
+	if err := (&client.Server{URL: n.URL()}).Report(t.Context(), r); err != nil {
+		t.Fatal(err)
 	}
 }
 

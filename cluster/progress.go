@@ -227,8 +227,10 @@ func (n *Node) openProgress() (*progress.Service, error) {
 		Compatible:   n.upgrade.Stage() == upgrade.Unconfirmed,
 		Confirmed:    func() bool { return n.upgrade.Format() == journal.Latest() },
 		ReleaseWorld: func(ctx context.Context, world string) error { return n.worlds.ReleaseSaves(ctx, world) },
-		Forget:       func(ctx context.Context, ids []string) error { return n.diagnostics.Forget(ctx, ids) },
 		Boards:       func() progress.Boards { return n.playerSettings.Load().Boards },
+		Forget: func(ctx context.Context, ids []string) error {
+			return errors.Join(n.diagnostics.Forget(ctx, ids), n.reports.Forget(ctx, ids))
+		},
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()

@@ -47,6 +47,8 @@ var (
 	mRenewalFails = gauge("certificate_renewal_failing",
 		"1 if the last attempt to obtain or read a listener's certificate failed.", "listener")
 
+	mReports = counter("reports_total", "Reports of players, by outcome: accepted, repeated or evicted.", "outcome")
+
 	mMembers = gauge("cluster_members", "Cluster nodes known to this node.", "state")
 	mParts   = gauge("cluster_parts",
 		"Matches in which this node has a role: owner, standby, witness or candidate.", "part")
@@ -98,6 +100,7 @@ func (p putter) cluster(k *Counters) {
 	labelled(p, mCheckpoints, k.Checkpoints)
 	labelled(p, mClaims, k.Claims)
 	labelled(p, mTransfers, k.Transfers)
+	labelled(p, mReports, k.Reports)
 	p.value(mAway, float64(k.FoldersAway))
 	p.value(mFormat, float64(k.MatchFormat))
 	p.value(mUsed, k.CapacityUsed)

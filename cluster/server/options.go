@@ -195,6 +195,8 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 		"`FILE` with the secret that signs webhook requests, at least 16 bytes")
 	f.BoolVar(&o.Webhook.Events, "webhook-events", o.Webhook.Events,
 		"also post the events that games emit to --webhook")
+	f.BoolVar(&o.Webhook.Reports, "webhook-reports", o.Webhook.Reports,
+		"also post the reports that players make of each other to --webhook")
 	f.IntVar(&o.Webhook.AtOnce, "webhook-at-once", cmp.Or(o.Webhook.AtOnce, 2),
 		"maximum number of concurrent webhook requests, 1 to 4")
 }

@@ -285,13 +285,18 @@ var rules = map[string]rule{
 		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/results",
 		"cluster/internal/routing", "game/loop",
 	}},
+	"cluster/internal/reports": {own: []string{
+		"cluster/admin", "cluster/internal/diagnose", "cluster/internal/httpapi", "cluster/internal/identity",
+		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/store", "game/loop",
+		"netcode/token",
+	}},
 	"cluster/internal/outbox": {own: []string{
 		"cluster/admin", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/results", "game",
 		"game/loop",
 	}},
 	"cluster/internal/playerapi": {own: []string{
 		"cluster/internal/locator",
-		"cluster/internal/lockout", "cluster/internal/worlds",
+		"cluster/internal/lockout", "cluster/internal/reports", "cluster/internal/worlds",
 		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
@@ -343,7 +348,7 @@ var rules = map[string]rule{
 		"cluster/internal/disk", "cluster/internal/peers", "cluster/member", "game/journal",
 	}},
 	"cluster": {own: []string{
-		"cluster/internal/upgrade", "cluster/internal/diagnose",
+		"cluster/internal/upgrade", "cluster/internal/diagnose", "cluster/internal/reports",
 		"cluster/internal/memory",
 		"cluster/internal/inside", "cluster/internal/httpapi",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",

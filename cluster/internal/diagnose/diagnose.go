@@ -70,7 +70,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 		}))
 	}
 	if log == nil { // it is changing nodes, or has outlasted its result
-		copies, silent := askAll[[]byte](ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
+		copies, silent := AskAll[[]byte](ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
 		for _, data := range copies {
 			if other, _ := loop.DecodeDiagnostics(data); other != nil && (log == nil || other.To > log.To) {
 				log = other
@@ -98,8 +98,8 @@ func (s *Service) ids(ctx context.Context, player string) []string {
 	return s.cfg.Players.IDs(player)
 }
 
-// askAll is peers.CallAll, for which a node of the previous release has nothing instead of being silent.
-func askAll[Out any](ctx context.Context, p *peers.Peers, method string, in any) (got []Out, silent []string) {
+// AskAll is peers.CallAll, for which a node of the previous release has nothing instead of being silent.
+func AskAll[Out any](ctx context.Context, p *peers.Peers, method string, in any) (got []Out, silent []string) {
 	return peers.AskEach(ctx, p, append(p.Others(), p.ID()), func(ctx context.Context, node string) (Out, error) {
 		out, err := peers.Call[Out](ctx, p, node, method, in)
 		if peers.Unsupported(err) {
@@ -168,7 +168,7 @@ func (s *Service) Player(ctx context.Context, player string, q Query) (list []Pl
 			silent = append(silent, "store")
 		}
 	}
-	parts, missing := askAll[map[string][]byte](ctx, s.cfg.Peers, playerMethod, in)
+	parts, missing := AskAll[map[string][]byte](ctx, s.cfg.Peers, playerMethod, in)
 	for _, part := range parts {
 		for match, data := range part {
 			if log, _ := loop.DecodeDiagnostics(data); log != nil && (logs[match] == nil || log.To > logs[match].To) {

@@ -66,6 +66,8 @@ func (a *API) calls() []call {
 		op(a, "getBoard", "GET /v1/boards/{board}", 200, "Read a leaderboard", "no-store unreachable", a.board),
 		op(a, "getRating", "GET /v1/me/ratings/{match}", 200, "Learn what a match has done to the caller's rating",
 			"no-store not-found unreachable", a.rating),
+		op(a, "report", "POST /v1/reports", 204, "Report another player of the caller's match",
+			"not-found no-such-player banned unreachable", post(a.report)),
 		op(a, "getProfile", "GET /v1/me", 200, "Read the caller's progress", "no-store unreachable", a.profile),
 		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress",
 			"no-store account-required unreachable", a.deleteProfile),

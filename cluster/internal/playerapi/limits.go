@@ -44,6 +44,9 @@ var (
 	// Worlds stay, so they count for longer.
 	playerWorlds  = pace{every: 10 * time.Minute, burst: 10}
 	addressWorlds = pace{every: time.Minute, burst: 200}
+
+	playerReports  = pace{every: time.Minute, burst: 10}
+	addressReports = pace{every: 3 * time.Second, burst: 800}
 )
 
 // Limits are the operator's settings. Zero values stand for the defaults; see cluster.Config.
@@ -70,6 +73,7 @@ func (p pace) spend(full *time.Time) { *full = time.Now().Add(max(0, time.Until(
 // usage is what a player or an address has used. The times are buckets; see pace.wait.
 type usage struct {
 	asked, created, guessed, founded time.Time
+	reported                         time.Time
 	codes                            []string // tried lately by an address, oldest first
 	matches                          []string // ids of the matches that it has started
 	starting                         int      // requests in progress that may start one
@@ -240,6 +244,32 @@ func (l *limits) guess(c caller, code string) (refund func(), err error) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		player.guessed, addr.guessed = player.guessed.Add(-playerCodes.every), addr.guessed.Add(-l.addressCodes.every)
+	}, nil
+}
+
+// report charges for a report. The player's limit also applies on loopback, because it protects those who read reports.
+func (l *limits) report(c caller) (refund func(), err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	_, addr := l.usageLocked(c)
+	player := l.byPlayer.Entry(c.player, tableSize)
+	if wait := playerReports.wait(player.reported); wait > 0 {
+		return nil, l.refuse(wait, "too many reports from this player")
+	}
+	wait := pace{addressReports.every, unreserved(addressReports.burst)}.wait(addr.reported)
+	if wait > 0 && mayUseReserve(player, addr) {
+		wait = addressReports.wait(addr.reported)
+	}
+	if wait > 0 {
+		return nil, l.refuse(wait, "too many reports from this address")
+	}
+	playerReports.spend(&player.reported)
+	addressReports.spend(&addr.reported)
+	return func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		player.reported = player.reported.Add(-playerReports.every)
+		addr.reported = addr.reported.Add(-addressReports.every)
 	}, nil
 }
 

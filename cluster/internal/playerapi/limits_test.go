@@ -121,3 +121,21 @@ func TestMatchLimits(t *testing.T) {
 		wantPassed(t, "an hour later", 1, 1, func(int) bool { return quickplay(0, "") })
 	})
 }
+
+func TestReportLimits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLimits(Limits{}, nil)
+		report := func(c caller) bool {
+			_, err := l.report(c)
+			return err == nil
+		}
+		wantPassed(t, "one player", 10, 100, func(int) bool { return report(pupil(crowd)) })
+		time.Sleep(time.Minute)
+		wantPassed(t, "a minute later", 1, 100, func(int) bool { return report(pupil(crowd)) })
+		time.Sleep(time.Minute)
+		wantPassed(t, "a crowd", 3*crowd, 3*crowd, func(i int) bool { return report(pupil(i % crowd)) })
+		wantPassed(t, "new guests", 0, 100, func(i int) bool { return report(pupil(1000 + i)) })
+		time.Sleep(time.Second)
+		wantPassed(t, "an established player", 1, 1, func(int) bool { return report(pupil(crowd)) })
+	})
+}

@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/reports"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
@@ -42,6 +43,7 @@ type Config struct {
 	Lobby    *controller.Controller
 	Results  *results.Store
 	Worlds   *worlds.Service
+	Reports  *reports.Service
 	Lockouts *lockout.Counter // may be nil
 	Keys     *token.Keyring
 	Log      *slog.Logger

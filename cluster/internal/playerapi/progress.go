@@ -51,6 +51,15 @@ func (a *API) tokenPlayer(r *http.Request) string {
 	return ""
 }
 
+// anyPlayer returns the id in a request's bearer token, which may also be a player token.
+func (a *API) anyPlayer(r *http.Request) (string, error) {
+	if id := a.tokenPlayer(r); id != "" {
+		return id, nil
+	}
+	g, err := a.known(r, "")
+	return g.ID, err
+}
+
 type profile struct {
 	Player  string             `json:"player_id"`
 	Name    string             `json:"name"`

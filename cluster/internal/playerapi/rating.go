@@ -87,13 +87,9 @@ func (a *API) rating(r *http.Request, in ratingQuery) (out ratingChange, err err
 			return out, httpapi.Invalid("wait must be a duration such as 5s")
 		}
 	}
-	player := a.tokenPlayer(r)
-	if player == "" {
-		g, err := a.known(r, "")
-		if err != nil {
-			return out, err
-		}
-		player = g.ID
+	player, err := a.anyPlayer(r)
+	if err != nil {
+		return out, err
 	}
 	if a.cfg.Progress == nil {
 		return out, errNoStore

@@ -19,6 +19,7 @@ const maxTurnstileQueue = 4096
 // polls. Other calls never wait, since they bring a player back to a match or give room up.
 var shedAfter = map[string]time.Duration{
 	"listRooms": listWait, "listResults": listWait, "getBoard": listWait, "getRating": listWait, "getProfile": listWait,
+	"report": listWait,
 
 	"createGuest": entryWait, "signIn": entryWait, "quickplay": entryWait, "enter": entryWait, "createRoom": entryWait,
 	"watch": entryWait, "queue": entryWait,

@@ -34,14 +34,20 @@ func (s *Store) spoolEvent(e Event, settled func()) {
 	w.enqueue(body, copyOf{event: e.Match, settled: settled})
 }
 
-// eventOf returns the match of a stored event, or "" for a result.
-func eventOf(stored []byte) string {
+// eventOf describes a stored event or report. It returns the zero value for a result.
+func eventOf(stored []byte) copyOf {
 	var d struct {
-		Type  string `json:"type"`
-		Match string `json:"match_id"`
+		Type   string `json:"type"`
+		Match  string `json:"match_id"`
+		Report struct {
+			Match string `json:"match_id"`
+		} `json:"report"`
 	}
-	if json.Unmarshal(stored, &d) != nil || d.Type != "event" {
-		return ""
+	switch err := json.Unmarshal(stored, &d); {
+	case err == nil && d.Type == "event":
+		return copyOf{event: d.Match}
+	case err == nil && d.Type == reportType:
+		return copyOf{event: d.Report.Match, report: true}
 	}
-	return d.Match
+	return copyOf{}
 }

@@ -11,7 +11,7 @@ func FuzzSpoolFile(f *testing.F) {
 	f.Add(stored)
 	f.Add([]byte(`{"id":"e1","type":"event","match_id":"m"}`))
 	f.Fuzz(func(t *testing.T, stored []byte) {
-		if eventOf(stored) != "" && !json.Valid(stored) {
+		if eventOf(stored).event != "" && !json.Valid(stored) {
 			t.Error("an event that is not JSON")
 		}
 		id, body, err := outgoing(stored)

@@ -85,7 +85,9 @@ type webhook struct {
 type copyOf struct {
 	subject
 	node  string // "": nowhere
-	event string // instead of the others: the match of an event
+	event string // instead of the others: the match of an event or a report
+
+	report bool
 
 	settled func() // called when an event has been delivered or given up; may be nil
 }
@@ -127,6 +129,7 @@ func openWebhook(cfg Webhook, data string, store *Store, log *slog.Logger) (*web
 		if seq, err := strconv.ParseUint(name, 16, 64); err == nil && seq > 0 {
 			w.seq = max(w.seq, seq)
 			w.evict(w.list.add(time.Now(), seq))
+			w.read(seq) // to know the reports
 		}
 	}
 	go w.run()
@@ -165,7 +168,7 @@ func (w *webhook) add(m Result, backup string) {
 	w.enqueue(body, copyOf{subject: subjectOf(m), node: backup})
 }
 
-// enqueue puts a result or an event into the spool.
+// enqueue puts a result, an event or a report into the spool.
 func (w *webhook) enqueue(body []byte, x copyOf) {
 	w.mu.Lock()
 	w.seq++
@@ -181,8 +184,13 @@ func (w *webhook) enqueue(body []byte, x copyOf) {
 	}
 	w.mu.Lock()
 	w.also[seq] = x
+	report := w.makeRoomLocked()
 	gone := w.list.add(time.Now(), seq)
 	w.mu.Unlock()
+	if report != 0 {
+		w.dropReport()
+		w.forget(report)
+	}
 	w.evict(gone)
 	w.signal()
 }
@@ -389,13 +397,13 @@ func (w *webhook) unreplicated(alive func(node string) bool, most int) (list []u
 // read returns a result that waits.
 func (w *webhook) read(seq uint64) (m Result, ok bool) {
 	body, err := w.spool.Get(spoolName(seq))
-	if match := eventOf(body); match != "" { // of an earlier process
+	if x := eventOf(body); x.event != "" { // of an earlier process
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if w.list.holds(seq) {
-			w.also[seq] = copyOf{event: match}
+			w.also[seq] = x
 		}
-		return Result{Match: admin.Match{ID: match}}, false
+		return Result{Match: admin.Match{ID: x.event}}, false
 	}
 	ok = err == nil && json.Unmarshal(body, &m) == nil && m.ID != ""
 	return m, ok

@@ -63,8 +63,10 @@ func (r *receiver) RoundTrip(q *http.Request) (*http.Response, error) {
 	var m struct {
 		ID    string `json:"id"`
 		Match string `json:"match_id"`
+		Type  string `json:"type"`
 	}
-	if err := json.Unmarshal(body, &m); err != nil || m.Match == "" || q.Method != "POST" || q.Header.Get("Content-Type") != "application/json" {
+	if err := json.Unmarshal(body, &m); err != nil || (m.Match == "") != (m.Type == reportType) ||
+		q.Method != "POST" || q.Header.Get("Content-Type") != "application/json" {
 		r.t.Errorf("%s %v: %s, %v", q.Method, q.Header, body, err)
 	}
 	r.mu.Lock()

@@ -77,8 +77,9 @@ func (s *Store) FinishDeletion(ctx context.Context, id int64) error {
 		var players string
 		var deleted int64
 		c.row(`DELETE FROM overtime_deletions WHERE id = $1 RETURNING players, deleted`, []any{id}, &players, &deleted)
-		for player := range strings.FieldsSeq(players) { // AddDiagnostics locks no player, and may have overlapped
+		for player := range strings.FieldsSeq(players) { // these are added without a lock, and may have overlapped
 			c.deleteDiagnosed(player, deleted)
+			c.deleteFromReports(player, deleted)
 		}
 		c.markUnerased()
 	})

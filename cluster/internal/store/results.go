@@ -295,7 +295,7 @@ func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64,
 	return skill, err
 }
 
-// Prune deletes old records of applied results, grants and deletions.
+// Prune deletes old records of applied results, grants, reports and deletions.
 func (s *Store) Prune(ctx context.Context) error {
 	if err := s.finishAnnulments(ctx); err != nil {
 		return err
@@ -306,5 +306,6 @@ func (s *Store) Prune(ctx context.Context) error {
 		c.exec(`DELETE FROM overtime_deleted WHERE deleted < $1`, now()-deletedLife.Milliseconds())
 		c.pruneMatches()
 		c.pruneGrants()
+		c.pruneReports(maxReports)
 	})
 }

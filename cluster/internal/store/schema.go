@@ -106,7 +106,16 @@ var migrations = []string{`
 	CREATE TABLE overtime_diagnosed (
 		match_id TEXT NOT NULL, player TEXT NOT NULL, joined BIGINT NOT NULL, seen BIGINT NOT NULL,
 		data BYTEA NOT NULL, PRIMARY KEY (match_id, player));
-	CREATE INDEX overtime_diagnosed_player ON overtime_diagnosed (player, seen)`,
+	CREATE INDEX overtime_diagnosed_player ON overtime_diagnosed (player, seen);
+	CREATE TABLE overtime_reports (
+		id TEXT PRIMARY KEY, match_id TEXT NOT NULL, game TEXT NOT NULL, created BIGINT NOT NULL, reason TEXT NOT NULL,
+		message TEXT NOT NULL, player TEXT NOT NULL, player_name TEXT NOT NULL, player_joined BIGINT NOT NULL,
+		reporter TEXT NOT NULL, reporter_name TEXT NOT NULL, reporter_joined BIGINT NOT NULL,
+		player_hash TEXT NOT NULL, diagnostics BYTEA NOT NULL);
+	CREATE INDEX overtime_reports_time ON overtime_reports (created, id);
+	CREATE INDEX overtime_reports_match ON overtime_reports (match_id);
+	CREATE INDEX overtime_reports_player ON overtime_reports (player_hash);
+	CREATE INDEX overtime_reports_reporter ON overtime_reports (reporter)`,
 }
 
 type table struct {
@@ -143,6 +152,7 @@ var tables = []table{
 	{"overtime_last_writes", 6, "lease, match_id, version, applied"},
 	{"overtime_diagnostics", 6, "match_id, ended, data"},
 	{"overtime_diagnosed", 6, "match_id, player, joined, seen, data"},
+	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics"},
 }
 
 // tablesOf returns the tables that a schema has.

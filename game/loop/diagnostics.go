@@ -29,6 +29,8 @@ type observer struct {
 	mu  sync.Mutex       // guards log, which only the match's goroutine changes
 	log *diagnostics.Log // nil: the match keeps none
 
+	deletions map[string]int64 // guarded by mu; see ForgetBefore
+
 	flush atomic.Bool // see FlushDiagnostics
 
 	// owned by the match's goroutine; times are since the match's start
@@ -87,6 +89,21 @@ func (m *Match) Diagnosed(ids []string) (found []string) {
 	return found
 }
 
+// ForgetBefore removes from the diagnostics, within a second, what they have of a player from before their deletion.
+// Unlike Forget, it is for one who has come back. Any goroutine.
+func (m *Match) ForgetBefore(id string, deleted time.Time) {
+	o := &m.observer
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.log == nil || o.log.Find(id) == nil {
+		return
+	}
+	if o.deletions == nil {
+		o.deletions = map[string]int64{}
+	}
+	o.deletions[id] = max(o.deletions[id], deleted.UnixMilli())
+}
+
 // FlushDiagnostics has the next tick journal what is new in the diagnostics, for a match that is about to sleep. Any
 // goroutine.
 func (m *Match) FlushDiagnostics() { m.observer.flush.Store(true) }
@@ -130,8 +147,10 @@ func (o *observer) seat(s *seatOf, p *diagnostics.Player, now int64) {
 		return
 	}
 	if p == nil {
-		p = &diagnostics.Player{ID: s.id, Joined: now}
+		p = &diagnostics.Player{ID: s.id, Joined: now, Seated: now}
 		o.log.Players = append(o.log.Players, p)
+	} else if p.Left != 0 {
+		p.Seated = now
 	}
 	p.Name, p.Bot, p.Left = game.CutText(s.who.Name, maxName), s.who.Bot, 0
 	if !s.away { // the previous node may not have journaled their return
@@ -194,11 +213,24 @@ func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
 		}
 		o.note(urgentNews)
 	}
+	o.forget()
+}
+
+// forget removes what deleted players have left in the log.
+func (o *observer) forget() {
+	if len(o.deletions) > 0 {
+		for _, s := range o.seats {
+			s.Seated = max(s.Seated, o.deletions[s.ID]+1) // whoever may keep their seat stays in the log
+		}
+		if o.log.Forget(o.deletions) {
+			o.note(immediateNews)
+		}
+	}
 	deleted := func(x *diagnostics.Player) bool { return x.Left != 0 && slices.Contains(o.forgotten, x.ID) }
 	if len(o.forgotten) > 0 && o.log.Remove(deleted) {
 		o.note(immediateNews)
 	}
-	o.forgotten = nil
+	o.forgotten, o.deletions = nil, nil
 }
 
 // observeItems finds the players whom the next record forgets.

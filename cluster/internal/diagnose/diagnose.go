@@ -219,25 +219,23 @@ func (in playerRequest) selectFrom(logs map[string]*loop.Diagnostics) (list []Pl
 func (s *Service) hideDeleted(ctx context.Context, logs ...*loop.Diagnostics) {
 	deleted, _ := s.deleted(ctx, logs)
 	for _, log := range logs {
-		log.Remove(deleted)
+		log.Forget(deleted)
 	}
 }
 
-// deleted returns a function that tells which players of some logs have been deleted since they joined.
-func (s *Service) deleted(ctx context.Context,
-	logs []*loop.Diagnostics) (_ func(*loop.DiagnosedPlayer) bool, err error) {
+// deleted returns when the players of some logs were last deleted, for loop.Diagnostics.Forget.
+func (s *Service) deleted(ctx context.Context, logs []*loop.Diagnostics) (times map[string]int64, err error) {
 	var ids []string
 	for _, log := range logs {
 		for _, p := range log.Players {
 			ids = append(ids, p.ID)
 		}
 	}
-	var times map[string]int64
 	if s.cfg.DB != nil && len(ids) > 0 {
 		err = s.cfg.DB.Read(ctx, func(ctx context.Context) (err error) {
 			times, err = s.cfg.DB.Store.DeletionTimes(ctx, ids)
 			return err
 		})
 	}
-	return func(p *loop.DiagnosedPlayer) bool { return p.Joined <= times[p.ID] }, err
+	return times, err
 }

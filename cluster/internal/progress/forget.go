@@ -135,6 +135,8 @@ func (s *Service) forget(ctx context.Context, matches []*host.Match, in forgetRe
 			if x.m.Info().Outcome == 0 { // else it is over, or its next node checks it
 				err = cmp.Or(err, failed)
 			}
+		} else if ok {
+			x.m.ForgetBefore(x.id, t.Time())
 		}
 	}
 	return err

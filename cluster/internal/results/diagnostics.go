@@ -134,14 +134,13 @@ func (s *Store) Diagnosed(ids []string) map[string]*loop.Diagnostics {
 	return found
 }
 
-// Forget removes the players for whom deleted is true from the diagnostics of some matches, also on the disk. deleted
-// must not call the store.
-func (s *Store) Forget(matches []string, deleted func(*loop.DiagnosedPlayer) bool) {
+// Forget is loop.Diagnostics.Forget for some matches, also on the disk.
+func (s *Store) Forget(matches []string, deleted map[string]int64) {
 	d, changed := &s.recent.diagnosed, false
 	for _, match := range matches {
 		d.mu.Lock()
 		if x := d.byID[match]; x != nil {
-			if log, err := loop.DecodeDiagnostics(x.data); err == nil && log.Remove(deleted) {
+			if log, err := loop.DecodeDiagnostics(x.data); err == nil && log.Forget(deleted) {
 				data := log.Encode()
 				x.data, d.bytes, changed = data, d.bytes+len(data)-len(x.data), true
 			}

@@ -106,6 +106,9 @@ type Tombstone struct {
 	Returned []string // the matches that the player has entered since
 }
 
+// Time returns that of the deletion.
+func (t Tombstone) Time() time.Time { return time.UnixMilli(t.deleted) }
+
 // Ends reports whether a lease is from before the deletion.
 func (t Tombstone) Ends(lease int64) bool { return isBefore(lease, t.deleted) }
 

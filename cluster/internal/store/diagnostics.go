@@ -15,8 +15,8 @@ import (
 // HasDiagnostics reports whether the schema has their tables, as of the last query.
 func (s *Store) HasDiagnostics() bool { return s.Schema() > PreviousSchema }
 
-// AddDiagnostics writes the logs of some matches in one transaction, without the players who have been deleted since
-// they joined. It only reads if the store has them all, and replaces a log only by one that ends later.
+// AddDiagnostics writes the logs of some matches in one transaction, and first removes from them what deleted players
+// have left. It only reads if the store has them all, and replaces a log only by one that ends later.
 func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*loop.Diagnostics) error {
 	missing, replaced := maps.Clone(logs), []string{}
 	err := s.view(ctx, func(c *conn) {
@@ -51,11 +51,11 @@ func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*loop.Diagno
 		var matches, players [][]any
 		for _, match := range slices.Sorted(maps.Keys(missing)) {
 			log := missing[match]
+			log.Forget(deleted)
 			matches = append(matches, []any{match, log.To, log.Only().Encode()})
 			for _, p := range log.Players {
-				if own := (loop.Diagnostics{Players: []*loop.DiagnosedPlayer{p}}); p.Joined > deleted[p.ID] {
-					players = append(players, []any{match, p.ID, p.Joined, log.Until(p), own.Encode()})
-				}
+				own := loop.Diagnostics{Players: []*loop.DiagnosedPlayer{p}}
+				players = append(players, []any{match, p.ID, p.Joined, log.Until(p), own.Encode()})
 			}
 		}
 		for _, match := range replaced {

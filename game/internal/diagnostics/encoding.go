@@ -58,6 +58,7 @@ func (c *coder) player(p *Player, base int64) {
 	c.text(&p.Name)
 	c.flag(&p.Bot)
 	c.number(&p.Joined, base)
+	c.number(&p.Seated, p.Joined)
 	c.numbers(&p.Left, &p.Offline, &p.Stalls, &p.Reconnects)
 	if n := c.count(len(p.Numbers), 1); c.reads && n > 0 {
 		p.Numbers = make([]int64, n)

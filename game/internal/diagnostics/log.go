@@ -72,6 +72,7 @@ type Player struct {
 	ID, Name string
 	Bot      bool
 	Joined   int64 // for the first time
+	Seated   int64 // when they last got a seat
 	Left     int64 // for the last time; 0 while they have a seat
 	Offline  int64 // since when their seat has had no connection; 0 if it has one, or they have left
 
@@ -135,6 +136,24 @@ func (l *Log) Remove(gone func(*Player) bool) bool {
 	n := len(l.Players)
 	l.Players = slices.DeleteFunc(l.Players, gone)
 	return len(l.Players) < n
+}
+
+// Forget removes what the log has of players from before their deletions, whose times are given by id, and reports
+// whether there was anything. Whoever has got a seat since then keeps the time in their last one.
+func (l *Log) Forget(deleted map[string]int64) (changed bool) {
+	removed := l.Remove(func(p *Player) bool {
+		at, ok := deleted[p.ID]
+		if !ok || p.Joined > at {
+			return false
+		}
+		if p.Seated <= at {
+			return true
+		}
+		p.restart()
+		changed = true
+		return false
+	})
+	return changed || removed
 }
 
 // Until returns the last time at which a player of the log is known to have had a seat.

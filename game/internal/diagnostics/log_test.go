@@ -172,3 +172,27 @@ func TestPlayersAreFoundByTheirLatestNumbers(t *testing.T) {
 		t.Errorf("got %+v, %v", l, err)
 	}
 }
+
+func TestForgetKeepsWhatFollowsADeletion(t *testing.T) {
+	l := &Log{}
+	for _, id := range []string{"gone", "back", "never deleted"} {
+		p := &Player{ID: id, Joined: minute, Seated: minute, Numbers: []int64{1}}
+		p.Measure(minute+second, 400, 0, 0)
+		p.Stall(minute+second, 500)
+		if id != "gone" {
+			p.Seated = minute + 5*second
+			p.Sit(2)
+			p.Measure(minute+6*second, 400, 0, 0)
+			p.Reconnect(minute + 7*second)
+		}
+		l.Players = append(l.Players, p)
+	}
+	deleted := map[string]int64{"gone": minute + 3*second, "back": minute + 3*second}
+	if !l.Forget(deleted) || l.Forget(deleted) || len(l.Players) != 2 || l.Players[1].Stalls != 1 {
+		t.Fatalf("%+v", l.Players)
+	}
+	if p := l.Find("back"); p.Joined != p.Seated || p.Stalls != 0 || p.Reconnects != 1 || len(p.Incidents) != 1 ||
+		len(p.Intervals) != 1 || p.Intervals[0].From != p.Seated || len(p.Numbers) != 1 || p.Numbers[0] != 2 {
+		t.Errorf("%+v", p)
+	}
+}

@@ -17,8 +17,9 @@ func (p *Player) Sit(number uint32) {
 
 // Measure adds what was measured of a player's connection in the second before a time. ping is 0 if it is unknown.
 func (p *Player) Measure(now, ping, corrected, refused int64) {
-	x := Interval{max(p.Joined, now-second), now, ping, ping, corrected, refused}
-	if n := len(p.Intervals); n > 0 && p.Intervals[n-1].To <= now && now-p.Intervals[n-1].To <= maxSilence {
+	x := Interval{max(p.Joined, p.Seated, now-second), now, ping, ping, corrected, refused}
+	if n := len(p.Intervals); n > 0 && p.Intervals[n-1].From >= p.Seated && p.Intervals[n-1].To <= now &&
+		now-p.Intervals[n-1].To <= maxSilence {
 		last := &p.Intervals[n-1]
 		if x.From = last.To; ping == 0 {
 			x.Ping, x.MaxPing = last.Ping, last.Ping
@@ -96,6 +97,22 @@ func (p *Player) Reconnect(now int64) {
 	p.Offline = 0
 	p.Incidents = append(p.Incidents, Incident{Reconnect, from, now, now - from, now - from, 1, ""})
 	p.Reconnects++
+}
+
+// restart drops everything from before the player's last seat.
+func (p *Player) restart() {
+	p.Intervals = slices.DeleteFunc(p.Intervals, func(x Interval) bool { return x.From < p.Seated })
+	p.Incidents = slices.DeleteFunc(p.Incidents, func(x Incident) bool { return x.To < p.Seated })
+	p.Joined, p.Stalls, p.Reconnects = p.Seated, 0, 0
+	p.Numbers = p.Numbers[max(0, len(p.Numbers)-1):]
+	for _, x := range p.Incidents {
+		switch x.Kind {
+		case Stall:
+			p.Stalls++
+		case Reconnect:
+			p.Reconnects++
+		}
+	}
 }
 
 // leastOutage is longer than the stalls that lost packets cause, which two players often have together.

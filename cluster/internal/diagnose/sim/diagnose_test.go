@@ -295,3 +295,32 @@ func TestSimWorldSleepsWithItsDiagnostics(t *testing.T) {
 		}
 	})
 }
+
+func TestSimDeletedPlayerBeginsAnewInASleepingWorld(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := open(sim, 3)
+		tab, _ := w.Stay("ga", w.Games[0].Name, "north")
+		time.Sleep(10 * time.Second)
+		tab.Cancel()
+		time.Sleep(2 * time.Minute)
+		w.UntilAllSleep()
+		w.Operate(http.StatusNoContent, "DELETE", "/v1/players/ga", nil)
+		deleted := time.Now()
+		time.Sleep(6 * time.Minute)
+		tab, _ = w.Stay("ga", w.Games[0].Name, "north")
+		defer tab.Cancel()
+		time.Sleep(30 * time.Second)
+		for _, outage := range []bool{false, true} { // in which no tombstone hides anything
+			w.SetDatabase(func() { w.Outage = outage })
+			list := matchesOf(sim, "ga")
+			if len(list) != 1 {
+				t.Fatalf("outage %t: found %+v", outage, list)
+			}
+			if p := list[0].Players[0]; p.Joined.Before(deleted) || len(p.Incidents) > 0 || len(p.Intervals) == 0 ||
+				p.Intervals[0].From.Before(deleted) {
+				w.Fail("outage %t: after a deletion at %v: %+v", outage, deleted, p)
+			}
+		}
+		w.SetDatabase(func() { w.Outage = false })
+	})
+}

@@ -236,9 +236,8 @@ func (s *Store) Sync() {
 	s.syncing = true
 	s.work.Go(func() { // ends by itself: calls have limits
 		_ = s.Retry() // a failing disk has been logged
-		if s.recent.diagnosed.expire() {
-			s.file.compact()
-		}
+		s.recent.diagnosed.expire()
+		s.file.expire()
 		if s.peers != nil {
 			s.syncBackups()
 			s.replaceLost()

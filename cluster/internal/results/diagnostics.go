@@ -82,14 +82,24 @@ func (d *diagnosed) removeLocked(i int) {
 	d.order = slices.Delete(d.order, i, i+1)
 }
 
-// expire reports whether it has removed anything.
-func (d *diagnosed) expire() (removed bool) {
+func (d *diagnosed) expire() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for ; len(d.order) > 0 && expired(d.order[0].until); removed = true {
+	for len(d.order) > 0 && expired(d.order[0].until) {
 		d.removeLocked(0)
 	}
-	return removed
+}
+
+// earliest returns the earliest of a time and the ends of the diagnostics of some results. The zero time is none.
+func (d *diagnosed) earliest(first time.Time, list []Result) time.Time {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for i := range list {
+		if x := d.byID[list[i].ID]; x != nil && (first.IsZero() || x.until.Before(first)) {
+			first = x.until
+		}
+	}
+	return first
 }
 
 // take moves the diagnostics of a result here.

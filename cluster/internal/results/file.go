@@ -24,6 +24,9 @@ const fileName = "results.jsonl"
 // maxBacklog bounds the bytes that wait for the disk. It is generous, because those who add results wait too.
 const maxBacklog = 64 << 20
 
+// expiryPause is how long expired diagnostics may stay in the file, so that not each of them has it rewritten.
+const expiryPause = time.Hour
+
 // file keeps results across restarts of the node. After keepRecent lines it is compacted to the results that are still
 // in memory. What a full disk does not take is written when there is room again. A nil *file keeps nothing.
 type file struct {
@@ -33,7 +36,7 @@ type file struct {
 	log  *slog.Logger
 	out  *disk.Log
 
-	diagnostics func(match string) []byte // that go into the line of a result
+	diagnosed *diagnosed // what goes into the line of a result
 
 	mu      sync.Mutex // guards the following; held while lines are given to out
 	behind  []Result   // that have not been synced, the last keepRecent
@@ -41,6 +44,9 @@ type file struct {
 	lines   int        // results since the last compaction
 	last    uint64     // number in out
 	failing bool       // and that was logged
+
+	compacted time.Time
+	oldest    time.Time // the earliest end of the diagnostics in the file; zero: it has none
 }
 
 // openFile reads what an earlier process left into r and goes on from there.
@@ -49,7 +55,7 @@ func openFile(cfg Config, r *recent) (*file, error) {
 	if dir == "" {
 		return nil, nil
 	}
-	x := &file{path: filepath.Join(dir, fileName), from: r.kept, log: log, diagnostics: r.diagnosed.get}
+	x := &file{path: filepath.Join(dir, fileName), from: r.kept, log: log, diagnosed: &r.diagnosed}
 	left, _ := filepath.Glob(filepath.Join(dir, ".results*")) // of an earlier release that was killed
 	for _, name := range left {
 		_ = os.Remove(name)
@@ -63,7 +69,7 @@ func openFile(cfg Config, r *recent) (*file, error) {
 	}
 	x.out = disk.NewLog(disk.LogConfig{Path: x.path, MaxBacklog: maxBacklog, Create: cfg.Create})
 	x.out.Open()
-	x.last = x.out.Start(x.encode(r.kept()))
+	x.compactLocked()
 	if err := x.out.Wait(context.Background(), x.last); disk.Full(err) { // players can play all the same
 		x.settle(0, err)
 	} else if err != nil {
@@ -139,11 +145,31 @@ func (x *file) append(m Result, compact bool) (number uint64, added int) {
 	x.added++
 	x.lines++
 	if compact || x.lines > keepRecent {
-		x.lines, x.last = 0, x.out.Start(x.encode(x.from()))
+		x.compactLocked()
 	} else if len(line) > 0 {
+		x.oldest = x.diagnosed.earliest(x.oldest, []Result{m})
 		x.last = x.out.Append(line, true)
 	}
 	return x.last, x.added
+}
+
+func (x *file) compactLocked() {
+	list := x.from()
+	x.compacted, x.oldest = time.Now(), x.diagnosed.earliest(time.Time{}, list)
+	x.lines, x.last = 0, x.out.Start(x.encode(list))
+}
+
+// expire compacts the file if it has expired diagnostics, but not within expiryPause of the last compaction.
+func (x *file) expire() {
+	if x == nil {
+		return
+	}
+	x.mu.Lock()
+	due := !x.oldest.IsZero() && expired(x.oldest) && time.Since(x.compacted) >= expiryPause
+	x.mu.Unlock()
+	if due {
+		x.compact()
+	}
 }
 
 // compact writes the file anew, without what has been removed from memory. If that fails, the next result does it.
@@ -152,7 +178,7 @@ func (x *file) compact() {
 		return
 	}
 	x.mu.Lock()
-	x.lines, x.last = 0, x.out.Start(x.encode(x.from()))
+	x.compactLocked()
 	number := x.last
 	x.mu.Unlock()
 	if x.out.Wait(context.Background(), number) != nil {
@@ -204,7 +230,7 @@ func (x *file) settle(added int, err error) {
 func (x *file) encode(list []Result) []byte {
 	var lines bytes.Buffer
 	for _, m := range list {
-		m.Diagnostics = x.diagnostics(m.ID)
+		m.Diagnostics = x.diagnosed.get(m.ID)
 		if err := json.NewEncoder(&lines).Encode(m.stored()); err != nil {
 			x.log.Error("result is not valid JSON: it will not survive a restart", "match", m.ID, "err", err)
 		}

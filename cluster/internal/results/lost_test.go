@@ -101,7 +101,7 @@ func TestFileWithTwoResultsOfAMatch(t *testing.T) {
 	finished.Key = []byte("key")
 	for _, list := range [][]Result{{lost, finished}, {finished, lost}} {
 		dir := t.TempDir()
-		lines := (&file{diagnostics: new(diagnosed).get}).encode(list)
+		lines := (&file{diagnosed: new(diagnosed)}).encode(list)
 		if err := os.WriteFile(filepath.Join(dir, fileName), lines, 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -162,6 +162,7 @@ func (p putter) net(k *Counters) {
 	p.count(mErrors, &s.RowsDropped, "rows_dropped")
 	p.count(mErrors, &s.Panics, "connection_panic")
 	p.value(mErrors, float64(s.FarewellsDropped.Load()+k.EndingsDropped), "ending_dropped")
+	p.value(mErrors, float64(k.DiagnosticsDropped), "diagnostics_dropped")
 	for code, n := range s.Closes() {
 		p.value(mCloses, float64(n), strconv.Itoa(int(code)))
 	}

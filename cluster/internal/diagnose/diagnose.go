@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -34,10 +35,13 @@ type Config struct {
 }
 
 // Service is a node's access to diagnostics. Its methods may be called from any goroutine.
-type Service struct{ cfg Config }
+type Service struct {
+	cfg     Config
+	dropped atomic.Uint64
+}
 
 // New makes a Service.
-func New(cfg Config) *Service { return &Service{cfg} }
+func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
 const matchMethod, playerMethod = "diagnostics", "diagnostics_of"
 

@@ -49,10 +49,14 @@ func (s *Service) Flush(ctx context.Context) {
 	for more := true; more; {
 		var dropped int
 		if more, dropped = s.cfg.Results.StoreDiagnostics(write); dropped > 0 {
+			s.dropped.Add(uint64(dropped))
 			s.cfg.Log.Warn("diagnostics of matches dropped before the store had them", "matches", dropped)
 		}
 	}
 }
+
+// Dropped counts the matches whose diagnostics this node has dropped before it knew that the database had them.
+func (s *Service) Dropped() uint64 { return s.dropped.Load() }
 
 func (s *Service) prune(ctx context.Context) {
 	for more := s.cfg.DB.Store.HasDiagnostics(); more; {

@@ -65,11 +65,15 @@ func (d *diagnosed) put(match string, data []byte, wait time.Duration) {
 	}
 	d.order, d.byID[match], d.bytes = slices.Insert(d.order, at, x), x, d.bytes+len(data)
 	for len(d.order) > maxDiagnosed || d.bytes > maxDiagnosedBytes {
-		if !d.order[0].due.IsZero() {
-			d.unstored++
-		}
-		d.removeLocked(0)
+		d.dropOldestLocked()
 	}
+}
+
+func (d *diagnosed) dropOldestLocked() {
+	if !d.order[0].due.IsZero() {
+		d.unstored++
+	}
+	d.removeLocked(0)
 }
 
 func expired(until time.Time) bool {
@@ -86,7 +90,7 @@ func (d *diagnosed) expire() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for len(d.order) > 0 && expired(d.order[0].until) {
-		d.removeLocked(0)
+		d.dropOldestLocked()
 	}
 }
 
@@ -163,8 +167,8 @@ func (s *Store) Forget(matches []string, deleted map[string]int64) {
 }
 
 // StoreDiagnostics gives write some of the diagnostics that are due for the database, by match, and reports whether
-// more may follow at once. If write fails, they stay due. dropped counts those that have had to make room since the
-// last call.
+// more may follow at once. If write fails, they stay due. dropped counts those that have expired or had to make room
+// while they were due, since the last call.
 func (s *Store) StoreDiagnostics(write func(map[string][]byte) error) (more bool, dropped int) {
 	const mostMatches, mostBytes = 200, 256 << 10
 	d, now := &s.recent.diagnosed, time.Now()

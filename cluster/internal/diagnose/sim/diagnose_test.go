@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -320,6 +321,25 @@ func TestSimDeletedPlayerBeginsAnewInASleepingWorld(t *testing.T) {
 				p.Intervals[0].From.Before(deleted) {
 				w.Fail("outage %t: after a deletion at %v: %+v", outage, deleted, p)
 			}
+		}
+		w.SetDatabase(func() { w.Outage = false })
+	})
+}
+
+func TestSimDroppedDiagnosticsAreCounted(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := open(sim, 1)
+		w.SetDatabase(func() { w.Outage = true })
+		time.Sleep(10 * time.Second)
+		n := w.Alive()[0]
+		large := loop.Diagnostics{Game: strings.Repeat("x", 1<<20), To: time.Now().UnixMilli(), Ended: true}
+		for i := range 18 { // of which 15 fit
+			n.Results.KeepDiagnostics(fmt.Sprint("m", i), large.Encode())
+		}
+		time.Sleep(20 * time.Second)
+		const want = `overtime_errors_total{kind="diagnostics_dropped"} 3` + "\n"
+		if got := n.Call(context.Background(), "GET", "/metrics", "", "").Body.String(); !strings.Contains(got, want) {
+			w.Fail("the metrics lack %s", want)
 		}
 		w.SetDatabase(func() { w.Outage = false })
 	})

@@ -3,8 +3,12 @@ package loop
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // From journal.Format8 on, a state has the bytes of the last journal.Record.Diagnostics. They follow the table of large
@@ -25,13 +29,42 @@ type savedDiagnostics struct {
 	sum  uint64
 }
 
-const diagnosticsHead = 1 + 8 + 4
+const (
+	diagnosticsHead = 1 + 8 + 4
+	diagnosticsTag  = 10 // of the section
+)
 
 func newSavedDiagnostics(data string) savedDiagnostics {
 	if data == "" {
 		return savedDiagnostics{}
 	}
 	return savedDiagnostics{data, xxhash.Sum64String(data)}
+}
+
+// WithoutDiagnostics returns a saved state without its diagnostics, and so with another hash. It runs no game logic,
+// and returns state itself if that has none. Errors are about a malformed state.
+func WithoutDiagnostics(head journal.Header, state []byte) ([]byte, error) {
+	if head.Format < journal.Format8 {
+		return state, nil
+	}
+	c := &Core{head: head, def: game.Def{New: newOpaque}}
+	if err := c.Load(state); err != nil || c.diagnostics.data == "" {
+		return state, err
+	}
+	// They are cut out, because a core without its game would not save everything as it was.
+	r := reader{b: state}
+	if head.LargeSaves {
+		readSaveTable(&r, func(digest, []byte) {})
+	}
+	table := state[:len(state)-len(r.b)]
+	r.diagnostics()
+	worldAt := len(r.b) - len(c.world.Save(nil))
+	sum := appendBytes([]byte{diagnosticsTag}, c.appendDiagnosticsSum(nil))
+	at := bytes.LastIndex(r.b[:worldAt], sum) // the sections come last
+	if at < 0 {
+		return state, errState
+	}
+	return slices.Concat(table, r.b[:at], r.b[at+len(sum):]), nil
 }
 
 // size returns the bytes that they add to a state, with their section.

@@ -169,6 +169,10 @@ func TestDiagnosticsInTheState(t *testing.T) {
 				t.Fatalf("tick %d: %d bytes are hashed, or the state differs", c.tick, len(state)-c.hashedAt)
 			}
 			hashes[c.diagnostics.sum] = true
+			loaded.diagnostics, loaded.savedFor = savedDiagnostics{}, 0
+			if bare, err := WithoutDiagnostics(c.head, state); err != nil || !bytes.Equal(bare, loaded.Save()) {
+				t.Fatalf("tick %d: without diagnostics, the state differs otherwise too (%v)", c.tick, err)
+			}
 			state[c.hashedAt-1]++
 			if err := loaded.Load(state); !errors.Is(err, errState) || StateHash(state) == c.Hash() {
 				t.Fatalf("a damaged state: %v", err)
@@ -261,7 +265,8 @@ func TestDisconnectEndsWithItsSeat(t *testing.T) {
 		wait(3)
 		enter(t, next, "a again", resume(a))
 		log, now := logOf(t, next), time.Now().UnixMilli()
-		if p, v := log.Find("a"), log.Explain(now, now); p.Stalls != 1 || p.Reconnects != 0 || v.Cause != diagnostics.Node {
+		p, v := log.Find("a"), log.Explain(now, now)
+		if p.Stalls != 1 || p.Reconnects != 0 || v.Cause != diagnostics.Node {
 			t.Errorf("%+v: %+v", v, p)
 		}
 	})

@@ -38,7 +38,7 @@ var sections = []section{
 	{tag: 7, append: (*Core).appendRestoreMarks, load: (*Core).loadRestoreMarks},
 	{tag: 8, append: (*Core).appendAttendance, load: (*Core).loadAttendance},
 	{tag: 9, append: (*Core).appendCarried, load: (*Core).loadCarried},
-	{tag: 10, append: (*Core).appendDiagnosticsSum, load: (*Core).loadDiagnosticsSum},
+	{tag: diagnosticsTag, append: (*Core).appendDiagnosticsSum, load: (*Core).loadDiagnosticsSum},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

@@ -155,7 +155,7 @@ func (s *Service) snapshot(x storage.Stored) Snapshot {
 	case f.Unreadable != nil:
 		out.File, out.Problem = x.Bytes, f.Unreadable
 	case f.HasState():
-		out.File = f.Standalone()
+		out.File = f.Export(s.node.Host.Games())
 		out.Saved, out.Problem = f.GameState(s.node.Host.Games())
 	}
 	return out

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"database/sql"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/diagnose"
+	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -288,6 +290,13 @@ func TestSimWorldSleepsWithItsDiagnostics(t *testing.T) {
 		w.UntilAllSleep()
 		if list := matchesOf(sim, "ga"); len(list) != 1 || list[0].Ended || w.Awake() != 0 {
 			w.Fail("%d worlds are awake; found %+v", w.Awake(), list)
+		}
+		export := w.Operate(http.StatusOK, "GET", "/v1/worlds/"+*visit.Match.Load()+"/export", nil)
+		file, _ := base64.StdEncoding.DecodeString(export["file"].(string)) // else it does not decode
+		if f, err := matchfile.Decode(file); err != nil {
+			t.Fatal(err)
+		} else if bare, err := loop.WithoutDiagnostics(f.Header, f.State); err != nil || len(bare) != len(f.State) {
+			w.Fail("the export has %d bytes of diagnostics (%v)", len(f.State)-len(bare), err)
 		}
 		w.LoseAll()()
 		time.Sleep(10 * time.Second)

@@ -207,7 +207,9 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 			m.Retire(OverMoved, "")
 			<-m.Done()
 
-			f.core.Raise(journal.Format8)
+			if f.core.Raise(journal.Format8); f.core.head.Format != format {
+				t.Error("a full state was raised")
+			}
 			next, s := takeOver(t, m, f, func(c *Config) { heapDef(c); c.Node = "n2" })
 			a = enter(t, next, "a again", resume(a))
 			if s.over != 0 || next.StateSize() > journal.MaxState || next.Diagnosed(nil) == nil {
@@ -215,7 +217,7 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 			}
 			tell(t, next, a, fmt.Sprint("hidden ", 50-room))
 			pinging(next, a, 6, 400*time.Millisecond)
-			if stop(next); next.core.diagnostics.data == "" {
+			if stop(next); next.core.diagnostics.data == "" && format == journal.Format8 {
 				t.Errorf("format %d: a state that has shrunk lacks the diagnostics", format)
 			}
 		})

@@ -131,7 +131,13 @@ func (c *Core) migrate(m game.Migration) error {
 // reports whether it did. It does nothing for a format before journal.Format5, in which the choice of format also meant
 // a choice of features. The saved state and its hash change, so the journal that follows must begin with a checkpoint.
 // Call it before Continue with Config.Dispatch, with a format that every node knows.
+//
+// A later format needs some more bytes, so a state that is nearly full keeps its own if the game can do with that.
 func (c *Core) Raise(f journal.Format) bool {
+	const room = 1 << 20 // bytes
+	if !c.has(f) && c.has(journal.Format5) && c.state().Len() > journal.MaxState-room {
+		f = c.head.Format
+	}
 	f = max(f, neededFormat(&c.def))
 	large := c.head.LargeSaves || c.def.LargeSaves && c.head.HasStore()
 	if f < journal.Format5 || f > journal.Latest() || c.has(f) && c.head.Outbox && c.head.LargeSaves == large {

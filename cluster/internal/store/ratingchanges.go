@@ -1,9 +1,6 @@
 package store
 
-import (
-	"context"
-	"time"
-)
+import "context"
 
 // Reason says why a round has not changed a player's rating. The numbers are stored.
 type Reason uint8
@@ -37,9 +34,6 @@ type RatingChange struct {
 	Reason        Reason
 	Before, After int // if Rated or Spared
 }
-
-// changeLife is how long schema 5 keeps a RatingChange. Later ones keep it for AnnulWithin.
-const changeLife = 24 * time.Hour
 
 // playerChange is a RatingChange with what an annulment needs.
 type playerChange struct {

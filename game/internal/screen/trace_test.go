@@ -19,7 +19,7 @@ func TestRealClientsHit(t *testing.T) {
 		mostMissed float64
 	}{
 		{"csharp-loss", 60, 0.015},      // the line "lossy" of package relay; its screen jumps ahead now and then
-		{"godot-loss", 128, 0.015},       // the same line
+		{"godot-loss", 128, 0.015},      // the same line
 		{"typescript-stalls", 60, 0.01}, // v0.6.0; it stands still for 200 to 800 ms, every 7 s
 	} {
 		missed := replay(t, "testdata/"+c.name+".txt.gz", c.hz)

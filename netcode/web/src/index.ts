@@ -12,7 +12,9 @@
 //   });
 
 export type { Account, Features, SignInOptions, SignInResult } from './client/account.js';
-export type { Board, BoardEntry, BoardOptions, PageOptions, Profile, RatingChange } from './client/progress.js';
+export type {
+  Board, BoardEntry, BoardOptions, PageOptions, Profile, RatingChange, ReportOptions,
+} from './client/progress.js';
 export type { QueueOptions, QueueStatus, ReadyCheck } from './client/queue.js';
 export type { RegionLatency } from './client/regions.js';
 export type { JoinCodeOptions, OwnMatch, OwnResult, Room, RoomOptions, RoomPage } from './client/rooms.js';

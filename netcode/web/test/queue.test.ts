@@ -107,3 +107,20 @@ test('a rating is awaited while it is pending or a node fails', async () => {
   for (const next of [{ state: 'pending' }, 503, rated] as const) await answer('GET me/ratings/m?wait=5s', next);
   assert.deepEqual(await change, rated);
 });
+
+test('a report is sent as the player or with a token, and does not wait at the rate limit', async () => {
+  const sent: unknown[] = [];
+  const players = { getItem: () => '{"id":"g","token":"guest"}', setItem() {}, removeItem() {} };
+  const fetch = async (url: string, init: RequestInit = {}) => {
+    sent.push([url, new Headers(init.headers).get('Authorization'), JSON.parse(init.body as string)]);
+    return sent.length === 1 ? new Response(null, { status: 204 })
+      : Response.json({ type: 'urn:overtime:problem:rate-limited' }, { status: 429, headers: { 'Retry-After': '1' } });
+  };
+  const server = new Server('http://one/', { players, fetch });
+  await server.report('m', 2, 'aim', { text: '<b>' });
+  await assert.rejects(server.report('m', 3, 'chat', { token: 'own' }), { type: 'rate-limited' });
+  assert.deepEqual(sent, [
+    ['http://one/v1/reports', 'Bearer guest', { match_id: 'm', player_number: 2, reason: 'aim', text: '<b>' }],
+    ['http://one/v1/reports', 'Bearer own', { match_id: 'm', player_number: 3, reason: 'chat' }],
+  ]);
+});

@@ -244,6 +244,17 @@ func get_rating(match_id: String) -> OvertimeRatingChange:
 	return OvertimeRatingChange.new(answer)
 
 
+## Reports another player of a match to the operators, during the match or after it. [param player] is their number in
+## the roster, [param reason] a code of your choice of up to 32 letters, digits and _ . -, and [param text] has up to
+## 500 characters. With a player [param token] from your backend, the report is that player's. It is safe to repeat.
+## At the rate limit it does not wait, but fails with the type rate-limited.
+func report(match_id: String, player: int, reason: String, text := "", token := "") -> OvertimeResult:
+	var json := JSON.stringify({"match_id": match_id, "player_number": player, "reason": reason, "text": text})
+	if token:
+		return OvertimeResult.new(await _session.send(_Session.POST, "v1/reports", json, token, true))
+	return OvertimeResult.new(await _session.as_player(_Session.POST, "v1/reports", json, true))
+
+
 ## Deletes the player's scores, ratings and saves on the server, and forgets their token.
 func delete_profile() -> OvertimeResult:
 	if not _session.token:

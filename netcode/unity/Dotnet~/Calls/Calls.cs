@@ -146,8 +146,14 @@ async Task Ranked()
     Place other = await dee.QueueAsync("raid", new() { Accept = (_, _) => Task.FromResult(true) }), place = await wait;
     Check(prompts.Count == 2 && place.Role == "healer" && other.Role == "tank" && other.Choices["map"] == "mill",
         "the next check leads to a match with roles and choices");
-    await Play(place);
-    (await Play(other)).Command("finish");
+    uint loser = (await Play(place)).Welcome!.Player;
+    Match winner = await Play(other);
+    await cy.ReportAsync(place.MatchId, winner.Welcome!.Player, "cheating", "<b>\"é\"\n\u001b");
+    await new Server(url).ReportAsync(place.MatchId, loser, "chat", token: other.Token);
+    await Refused(cy.ReportAsync(place.MatchId, loser, "chat"), 400, "invalid");
+    await Refused(cy.ReportAsync(place.MatchId, 99, "chat"), 404, "no-such-player");
+    await Refused(ann.ReportAsync(place.MatchId, loser, "chat"), 403, "forbidden");
+    winner.Command("finish");
     RatingChange change = await Rating(cy, place);
     Check(change is { IsRated: true, Queue: "raid", Before: 1000, After: < 1000 }, "the loser's rating falls");
     Check((await cy.GetBoardAsync("rating:raid")).Me != null, "a queue has a board of ratings");

@@ -220,6 +220,26 @@ namespace Overtime
             }
         }
 
+        /// <summary>
+        /// Reports another player of a match to the operators, during the match or after it. It is safe to repeat. At
+        /// the rate limit it does not wait, but throws with the type rate-limited.
+        /// </summary>
+        /// <param name="matchId">A match in which both have had a seat.</param>
+        /// <param name="player">Their <see cref="Member.Number"/>.</param>
+        /// <param name="reason">A code of your choice, of up to 32 letters, digits and _ . -.</param>
+        /// <param name="text">The reporter's own words, up to 500 characters.</param>
+        /// <param name="token">A player token from your backend. The report is then that player's.</param>
+        public Task ReportAsync(string matchId, uint player, string reason, string text = "", string token = "")
+        {
+            string body = Json.Format(new Dictionary<string, object?>
+            {
+                ["match_id"] = matchId, ["player_number"] = (double)player, ["reason"] = reason, ["text"] = text,
+            });
+            return token.Length > 0
+                ? session.SendAsync("POST", "v1/reports", body, token, once: true)
+                : session.AsPlayerAsync("POST", "v1/reports", body, once: true);
+        }
+
         /// <summary>Signs in. All later calls are made as the account.</summary>
         /// <param name="provider">One of <see cref="Features.Providers"/>.</param>
         /// <param name="token">The provider's ID token, or a Steam ticket in hexadecimal.</param>

@@ -15,6 +15,14 @@ export interface BoardOptions extends PageOptions {
   token?: string;
 }
 
+export interface ReportOptions {
+  /** The reporter's own words, up to 500 characters. */
+  text?: string;
+  /** A player token from your backend. The report is then that player's. */
+  token?: string;
+  signal?: AbortSignal;
+}
+
 export interface BoardEntry {
   /** From 1; 0 for the player's own entry beyond rank 10,000, and for those around it. */
   readonly rank: number;

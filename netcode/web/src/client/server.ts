@@ -11,6 +11,7 @@ import { waitInLine, type WaitOptions } from './line.js';
 import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
+  type ReportOptions,
 } from './progress.js';
 import { isCrowded, patiently, type QueueOptions, waitInQueue } from './queue.js';
 import type { Fetch } from './reach.js';
@@ -442,6 +443,17 @@ export class Server {
       const change = await patiently(poll, signal);
       if (change.state !== 'pending') return change;
     }
+  }
+
+  /**
+   * Reports another player of a match to the operators, during the match or after it. player is their number in the
+   * roster, and reason a code of your choice, of up to 32 letters, digits and _ . -. It is safe to repeat. At the rate
+   * limit it does not wait, but rejects with the type rate-limited.
+   */
+  async report(matchId: string, player: number, reason: string, o: ReportOptions = {}): Promise<void> {
+    const { text, token, signal } = o;
+    const c = { body: { match_id: matchId, player_number: player, reason, text }, token, signal, once: true };
+    await (token ? this.json('v1/reports', c) : this.asPlayer('v1/reports', c));
   }
 
   /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */

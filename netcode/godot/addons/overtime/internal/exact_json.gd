@@ -42,6 +42,17 @@ static func stringify(value: Variant) -> String:
 
 
 # literal is the same value with each number as a String.
+## Corrects the output of JSON.stringify, which writes \v and other control characters in ways that JSON does not allow.
+static func escape_controls(json: String) -> String:
+	var parts := json.split("\\\\")
+	for i in parts.size():
+		parts[i] = parts[i].replace("\\v", "\\u000b")
+	json = "\\\\".join(parts)
+	for code in range(1, 32):
+		json = json.replace(char(code), "\\u%04x" % code)
+	return json
+
+
 static func _restore(value: Variant, literal: Variant) -> Variant:
 	if value is Array:
 		var items: Array = value

@@ -170,6 +170,7 @@ func measure() -> Answer:
 ## Makes a request. Unless [param once] is set, it repeats it after status 429. [param abort] ends the open request.
 func send(method: HTTPClient.Method, path: String, json := "", bearer := "", once := false,
 		abort := Signal()) -> Answer:
+	json = Json.escape_controls(json)
 	var answer := await _attempt(method, path, json, bearer, abort)
 	var waited := 0.0
 	while not once and answer.error and answer.error.status == HTTPClient.RESPONSE_TOO_MANY_REQUESTS:

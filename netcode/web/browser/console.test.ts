@@ -14,7 +14,7 @@ import type {
 } from '../../../cluster/admin/console/src/api.js';
 import { differences, merge, parse, stringify } from '../../../cluster/admin/console/src/json.js';
 import { WebSocket } from 'ws';
-import { type Client, connect, type SocketLike } from '../src/index.js';
+import { type Client, connect, Server as PlayerApi, type SocketLike } from '../src/index.js';
 import { repo } from '../test/repo.js';
 import { Server, until } from './rig.js';
 import { launch } from './tab.js';
@@ -120,6 +120,47 @@ describe('the console', { concurrency: true }, () => {
     await page.getByText('No match is known at that time').waitFor();
     assert.deepEqual(problems, []);
     player.leave();
+    await page.close();
+  });
+
+  test('a report leads to a ban and an annulment, and its text stays text', async () => {
+    const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'tag' });
+    const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>('POST', `matches/${id}/tokens`,
+      { players: [{ id: 'cheater', name: MARKUP }, { id: 'victim', name: 'שרה' }] });
+    const players = ['cheater', 'victim'].map((who) => connect({
+      url, token: tokens[who]!, socket: (u, protocol) => new WebSocket(u, protocol) as unknown as SocketLike,
+    }));
+    await until('both players', async () => players.every((p) => p.player > 0));
+    const words = `${MARKUP}\n\u202e\0${'W'.repeat(300)}`;
+    await new PlayerApi(server.url).report(id, players[0]!.player, 'aimbot', { text: words, token: tokens['victim']! });
+
+    const { page, problems } = await open(390, 844);
+    await page.goto(server.admin);
+    await enter(page, KEY);
+    await page.getByRole('link', { name: /^Reports/ }).click();
+    assert.equal(await page.locator('#reports .words').textContent(), words.replace('\u202e\0', '\ufffd\ufffd'));
+    assert.ok(await fits(page), 'the list');
+    await page.getByRole('link', { name: 'Diagnostics' }).click();
+    await page.getByRole('img', { name: `Connection of ${MARKUP}` }).waitFor();
+    assert.ok(await fits(page), 'a report');
+    const panel = page.locator('#panel');
+    await panel.getByRole('link', { name: MARKUP }).first().click();
+    await panel.getByRole('link', { name: '1 report' }).waitFor();
+    await page.getByRole('button', { name: 'Ban' }).click();
+    await page.locator('dialog input').fill('aimbot');
+    await confirm(page, 'Ban', /is banned/);
+    await page.getByRole('button', { name: 'Annul their matches' }).click();
+    await page.locator('dialog input').fill('aimbot');
+    await confirm(page, 'Annul the matches', /Annulled, with 0 refunds/);
+    await panel.getByRole('link', { name: '1 report' }).click();
+    await panel.locator('.report').getByRole('link', { name: id }).click();
+    await panel.getByRole('button', { name: 'Annul', exact: true }).click();
+    await page.locator('dialog input').fill('aimbot');
+    const annulled = page.waitForResponse(`**/v1/matches/${id}/annul`);
+    await page.getByRole('button', { name: 'Annul the match' }).click();
+    assert.equal((await annulled).status(), 200);
+    assert.deepEqual(problems, []);
+    for (const p of players) p.leave();
     await page.close();
   });
 

@@ -48,6 +48,13 @@ interface BoardOptions extends PageOptions {
     /** A player token from your backend. The board is then read as that player, and shows the backend's other players. */
     token?: string;
 }
+interface ReportOptions {
+    /** The reporter's own words, up to 500 characters. */
+    text?: string;
+    /** A player token from your backend. The report is then that player's. */
+    token?: string;
+    signal?: AbortSignal;
+}
 interface BoardEntry {
     /** From 1; 0 for the player's own entry beyond rank 10,000, and for those around it. */
     readonly rank: number;
@@ -996,6 +1003,12 @@ declare class Server {
     rating(matchId: string, { signal }?: {
         signal?: AbortSignal;
     }): Promise<RatingChange>;
+    /**
+     * Reports another player of a match to the operators, during the match or after it. player is their number in the
+     * roster, and reason a code of your choice, of up to 32 letters, digits and _ . -. It is safe to repeat. At the rate
+     * limit it does not wait, but rejects with the type rate-limited.
+     */
+    report(matchId: string, player: number, reason: string, o?: ReportOptions): Promise<void>;
     /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
     deleteProfile(): Promise<void>;
     /**
@@ -1137,4 +1150,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type , type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

@@ -91,6 +91,23 @@ export function end(m: Match): void {
   });
 }
 
+export interface Refunds {
+  refunds: unknown[];
+}
+
+export const refunded = ({ refunds }: Refunds): string => `Annulled, with ${count(refunds.length, 'refund')}.`;
+
+export function annul(match: string): void {
+  ask({
+    title: `Annul match ${match}?`,
+    text: 'All its gains and losses of rating are taken back. If it still runs, its later rounds are not rated.',
+    verb: 'Annul the match',
+    final: true,
+    needsReason: true,
+    run: async ({ order }) => refunded(await order<Refunds>('POST', `${matchPath(match)}/annul`)),
+  });
+}
+
 export function erase(m: Match): void {
   ask({
     title: `Erase ${called(m)} for good?`,

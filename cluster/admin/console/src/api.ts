@@ -210,6 +210,27 @@ export interface Player {
   stable_id?: string;
 }
 
+/** The id and name of a deleted player are empty. */
+export interface Report {
+  report_id: string;
+  match_id: string;
+  game: string;
+  created: string;
+  reason: string;
+  text: string;
+  player_id: string;
+  player_name: string;
+  reporter_id: string;
+  reporter_name: string;
+}
+
+export interface ReportList {
+  reports: Report[];
+  next?: string;
+  stored: boolean;
+  missing?: string[];
+}
+
 /** An answer that is no success, in the words of the server. */
 export class Refusal extends Error {
   constructor(

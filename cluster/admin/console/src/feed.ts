@@ -2,7 +2,7 @@
 
 import {
   call, type Delivery, type Lobby, type Match, type MatchList, type NodeInfo, type NodeProblem, type Queue, Refusal,
-  type Region, type ResultList, type Session, type WorldList,
+  type Region, type ReportList, type ResultList, type Session, type WorldList,
 } from './api.js';
 
 /** A list that is asked for again some time after each answer. */
@@ -115,3 +115,8 @@ export const deliveries = new Feed(async (): Promise<Deliveries> => {
   const { deliveries: list, next } = await call<{ deliveries: Delivery[]; next?: string }>('GET', 'v1/deliveries');
   return { list, more: next !== undefined };
 });
+
+/** The first page of the reports that some parameters of the admin API select. */
+export const reportPage = (query: Record<string, string>): Promise<ReportList> =>
+  call('GET', `v1/reports?${new URLSearchParams({ ...query, limit: '100' })}`);
+export const reports = new Feed(() => reportPage({}));

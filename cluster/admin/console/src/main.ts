@@ -4,7 +4,7 @@
 import { removeDeadNodes } from './actions.js';
 import { forgetKey, hasKey, type Refusal, setKey } from './api.js';
 import { afterChange, sentence } from './ask.js';
-import { byId, count, duration, el, kind, Rows, short, text } from './dom.js';
+import { ago, byId, count, duration, el, kind, Rows, short, text } from './dom.js';
 import * as feed from './feed.js';
 import * as lag from './lag.js';
 import * as match from './match.js';
@@ -13,6 +13,7 @@ import * as nodes from './nodes.js';
 import * as players from './players.js';
 import * as queues from './queues.js';
 import * as regions from './regions.js';
+import * as reports from './reports.js';
 import * as results from './results.js';
 import * as worlds from './worlds.js';
 
@@ -22,7 +23,7 @@ const OTHER_MS = 10_000;
 /** How often the node is asked what it offers, ms. */
 const OFFERS_MS = 60_000;
 
-const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results'] as const;
+const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results', 'reports'] as const;
 type View = (typeof VIEWS)[number];
 
 let view: View = 'nodes';
@@ -105,11 +106,16 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
   tile('results', feed.ended.value?.length, feed.deliveries.value?.list.length
     ? `${feed.deliveries.value.list.length}${feed.deliveries.value.more ? '+' : ''} not delivered`
     : 'ended recently', color('results'));
+  const filed = feed.reports.value;
+  const latest = filed?.reports[0];
+  tile('reports', filed?.reports.length, !filed || feed.reports.trouble || filed.missing ? 'unknown'
+    : filed.next ? 'and more' : latest ? `last ${ago(latest.created)}` : 'by players', '');
 }
 
 /** The list of each view. */
 const FEEDS: Record<View, feed.Feed<unknown>> = {
   nodes: feed.nodes, matches: feed.matches, worlds: feed.worlds, queues: feed.queues, results: feed.ended,
+  reports: feed.reports,
 };
 
 /** Shows everything that is known. */
@@ -127,6 +133,7 @@ function draw(): void {
   byId('player-find').hidden = locked || !(feed.offers('/v1/players') || feed.offers(lag.LAG_PATH));
   byId<HTMLInputElement>('player-search').placeholder = feed.offers('/v1/players') ? 'Player name or id' : 'Player id';
   byId('tile-worlds').hidden = !feed.offers('/v1/worlds');
+  byId('tile-reports').hidden = !feed.offers(reports.REPORTS_PATH);
   if (!feed.nodes.value) return;
   tiles(list, all);
   if (view === 'nodes') nodes.show(list);
@@ -135,6 +142,7 @@ function draw(): void {
   if (view === 'worlds' && feed.worlds.value) worlds.show(feed.worlds.value);
   if (view === 'queues' && feed.queues.value) queues.show(feed.queues.value);
   if (view === 'results' && feed.ended.value) results.show(feed.ended.value, feed.deliveries.value);
+  if (view === 'reports' && feed.reports.value) reports.all.show(feed.reports.value);
 }
 
 const answered = (f: feed.Feed<unknown>): boolean => f.value !== undefined || f.trouble !== undefined;
@@ -186,6 +194,7 @@ function look(): void {
   void follow(feed.queues, pace('queues'));
   void follow(feed.ended, pace('results'));
   void follow(feed.deliveries, pace('results'));
+  if (feed.offers(reports.REPORTS_PATH)) void follow(feed.reports, pace('reports'));
 }
 
 let refreshing = false;
@@ -223,12 +232,14 @@ function open(): void {
   else if (id && name === 'player') refresh = players.panel(id, inside);
   else if (id && name === 'match-lag') refresh = lag.panel('match', id, inside);
   else if (id && name === 'player-lag') refresh = lag.panel('player', id, inside);
+  else if (id && name === 'report') refresh = reports.panel(id, inside);
+  else if (id && name === 'report-list') refresh = reports.listPanel(id, inside);
   else if (id && view === 'worlds') refresh = worlds.panel(id, inside);
   else if (id && view === 'queues') refresh = queues.panel(id, inside);
   else if (id) refresh = match.panel(id, inside);
   panel.hidden = !refresh;
   kind(document.body, 'with-panel', !!refresh);
-  kind(document.body, 'wide-panel', !!refresh && name.endsWith('-lag'));
+  kind(document.body, 'wide-panel', !!refresh && (name.endsWith('-lag') || name === 'report'));
   byId<HTMLAnchorElement>('panel-close').href = `#${view}`;
   panel.scrollTop = 0;
   if (refresh) panel.focus({ preventScroll: true });

@@ -2,7 +2,7 @@
 
 import { call, type Match, matchPath, type Participant, Refusal, type Score } from './api.js';
 import { button, count, duration, el, Facts, link, ms, type Row, Rows, since, text } from './dom.js';
-import { end, kick, pause, tell } from './actions.js';
+import { annul, end, kick, pause, tell } from './actions.js';
 import { offers } from './feed.js';
 import { LAG_PATH, lagHash } from './lag.js';
 import { exposed, slow, state } from './matches.js';
@@ -89,7 +89,9 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const go = button('Pause', '', () => m && pause(m));
   const stop = button('End', 'danger', () => m && end(m));
   const history = link('History', `#worlds/${id}`);
-  const actions = el('p', 'actions', go, button('Message', '', () => m && tell(m)), stop, history);
+  const message = button('Message', '', () => m && tell(m));
+  const undo = button('Annul', 'danger', () => annul(id));
+  const actions = el('p', 'actions', go, message, stop, undo, history);
   const title = el('h2', '', el('code', '', id));
   const facts = new Facts();
   const heading = el('h3');
@@ -98,20 +100,22 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const labels = el('p', 'labels');
   const result = el('pre');
   const gameState = stateView(id);
-  actions.hidden = result.hidden = true;
+  for (const e of [go, message, stop, undo, history, result]) e.hidden = true;
   const lag = el('span', 'dim', ' · ', link('Lag timeline', lagHash('match', id)));
   into.replaceChildren(title, el('p', '', is, lag), actions, labels, facts.el,
     heading, list, result, gameState.el);
   return async () => {
     lag.hidden = !offers(LAG_PATH); // diagnostics outlast the result
+    undo.hidden = !offers('/v1/matches/{id}/annul') || !!m?.world; // and so do ratings
     m = await call<Match>('GET', matchPath(id));
     const over = m.outcome !== undefined;
     const [word, color] = state(m);
     text(is, word);
     is.className = color;
     if (m.name) text(title, m.name);
-    actions.hidden = over;
-    history.hidden = !m.world;
+    go.hidden = message.hidden = stop.hidden = over;
+    undo.hidden ||= !!m.world;
+    history.hidden = over || !m.world;
     text(stop, m.world ? 'Erase' : 'End');
     text(go, m.paused ? 'Resume' : 'Pause');
     if (labels.childElementCount === 0) labels.append(...Object.entries(m.labels ?? {}).map(([k, v]) => el('span', '', `${k}=${v}`)));

@@ -2,11 +2,12 @@
 
 import { call, type Grant, type GrantKind, type Place, type Player } from './api.js';
 import { ago, button, byId, count, el, link, type Row, Rows, text } from './dom.js';
-import { offers } from './feed.js';
+import { offers, reportPage } from './feed.js';
 import { fields, type Opened } from './fields.js';
 import { LAG_PATH, lagHash } from './lag.js';
+import { REPORTS_PATH, reportsHash } from './reports.js';
 import {
-  cancelGrant, changeBan, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
+  annulPlayer, cancelGrant, changeBan, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
 } from './support.js';
 
 byId('player-find').addEventListener('submit', (e) => {
@@ -128,14 +129,16 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const banned = el('p', 'bad');
   const give = button('Send a grant', '', () => sendGrant(p, kinds!));
   const ban = button('Ban', '', () => changeBan(p));
+  const annul = button('Annul their matches', 'danger', () => annulPlayer(p));
+  const reported = link('', reportsHash({ player: id }));
   const places = part<Place>('Where', 'In no match or world.', (x) => x.match_id, makePlace);
   const grants = part<Grant>('Waiting grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
   const delivered = part<Grant>('Delivered grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
   const saves = part<string>('Saves', 'None.', (x) => x, (x) => makeSave(x, () => p));
   const scores = part('Scores and ratings', '', ([board]) => board, makeScore);
   const lag = link('Recent matches and lag', lagHash('player', id));
-  const all = el('div', 'player', about, banned, el('p', 'actions', give, ban, lag), places.el, grants.el, saves.el,
-    scores.el, delivered.el);
+  const all = el('div', 'player', about, banned, el('p', 'actions', give, ban, annul, lag), el('p', '', reported),
+    places.el, grants.el, saves.el, scores.el, delivered.el);
   all.hidden = give.hidden = true;
   into.replaceChildren(name, all);
   return async () => {
@@ -148,6 +151,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     const until = p.ban?.expires ? ` until ${new Date(p.ban.expires).toLocaleString()}` : '';
     text(banned, p.ban ? `Banned${until}${p.ban.reason ? `: ${p.ban.reason}` : ''}` : '');
     text(ban, p.ban ? 'Lift the ban' : 'Ban');
+    annul.hidden = !p.ban || !offers('/v1/players/{id}/annul');
     places.show(p.places ?? p.matches.map((match_id) => ({ match_id })));
     grants.show(p.grants ?? []);
     delivered.show(p.delivered_grants ?? []);
@@ -156,5 +160,8 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     scores.show([...Object.entries(p.scores ?? {}), ...ratings]);
     if (offers('/v1/grant-kinds')) kinds ??= await getGrantKinds();
     give.hidden = !kinds?.length;
+    if (!offers(REPORTS_PATH)) return;
+    const { reports, next, missing } = await reportPage({ player: id });
+    text(reported, `${next || missing ? 'At least ' : ''}${count(reports.length, 'report')}`);
   };
 }

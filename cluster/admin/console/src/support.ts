@@ -1,5 +1,6 @@
 // What an operator can do for a player. Each asks first, and for a reason.
 
+import { type Refunds, refunded } from './actions.js';
 import { type Grant, type GrantKind, type Player, playerPath, Refusal, request } from './api.js';
 import { ask } from './ask.js';
 import { el, labelled, text } from './dom.js';
@@ -52,6 +53,18 @@ export function changeBan(p: Player): void {
     needsReason: true,
     showsReason: true,
     run: ({ order, reason }) => order('POST', path, { reason }).then(() => `${who} is banned.`),
+  });
+}
+
+export function annulPlayer(p: Player): void {
+  ask({
+    title: `Annul the matches of ${nameOf(p)}?`,
+    text: 'In their rounds of the last 14 days, the opponents get back the rating that they have lost, and their own ' +
+      'team gives back what it has gained. No round is refunded twice.',
+    verb: 'Annul the matches',
+    final: true,
+    needsReason: true,
+    run: async ({ order }) => refunded(await order<Refunds>('POST', `${playerPath(p.player_id)}/annul`)),
   });
 }
 

@@ -204,7 +204,7 @@ describe('the console', { concurrency: true }, () => {
     assert.ok(await fits(page), 'a match');
 
     await page.getByRole('link', { name: /^Results/ }).click();
-    await page.locator('#delivery-list').getByText('410 Gone').waitFor();
+    await page.locator('#delivery-list li', { hasText: id }).getByText('410 Gone').waitFor();
     assert.equal(bea.phase, 'ended');
     assert.deepEqual(problems, []);
   });

@@ -41,7 +41,6 @@ static func stringify(value: Variant) -> String:
 	return JSON.stringify(value, "", true, true)
 
 
-# literal is the same value with each number as a String.
 ## Corrects the output of JSON.stringify, which writes \v and other control characters in ways that JSON does not allow.
 static func escape_controls(json: String) -> String:
 	var parts := json.split("\\\\")
@@ -53,6 +52,7 @@ static func escape_controls(json: String) -> String:
 	return json
 
 
+# literal is the same value with each number as a String.
 static func _restore(value: Variant, literal: Variant) -> Variant:
 	if value is Array:
 		var items: Array = value

@@ -48,8 +48,8 @@ func (r *Rand) Chance(num, den int) bool { return r.IntN(den) < num }
 // Reseeder is implemented by a [Host] that can give Tick.Rand a new, unpredictable state.
 type Reseeder interface{ Reseed() }
 
-// Shuffle puts n elements in a random order, by calling swap with pairs of their indexes. Use it for a deck of cards, or
-// any other order that must stay secret while players see parts of it.
+// Shuffle puts n elements in a random order, by calling swap with pairs of their indexes. Use it for a deck of cards,
+// or any other order that must stay secret while players see parts of it.
 //
 // A server gives each match a random key of 256 bits. Every draw of Shuffle comes from that key by a cryptographic
 // function, and so does the state with which Tick.Rand begins each tick. So no card tells anything about another, and

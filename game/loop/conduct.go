@@ -135,7 +135,7 @@ func count(players []PlayerConduct, is func(*PlayerConduct) bool) (n int) {
 }
 
 // settled returns the players with the absences that the end of the contest has made final. A game calls a contest off
-// for those who are missing. Those who never came have had their chance, unless the game may have ended it for a leaver.
+// for those who are missing. Those who never came have had their chance, unless a leaver may have ended it.
 func (c Contest) settled() []PlayerConduct {
 	players := make([]PlayerConduct, len(c.Attendance))
 	anybodyLeft := slices.ContainsFunc(c.Attendance, func(a Attendance) bool { return a.Left && a.Came })

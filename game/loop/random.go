@@ -10,7 +10,7 @@ import (
 )
 
 // game.Rand must keep its two fields and its numbers, because games store it. So a match with a journal.Header.Key does
-// not replace it, but gives it a new state from SHA-256 in counter mode: in every tick, and for every draw of a shuffle.
+// not replace it, but gives it a new state from SHA-256 in counter mode: in each tick, and for each draw of a shuffle.
 
 // migrationDraws is the number of a migration's first draw, beyond those of the tick before it.
 const migrationDraws = 1 << 31

@@ -91,12 +91,6 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 	return log, nil
 }
 
-// Seat returns what the diagnostics of a match have of a player under any of their ids, or nil if the player has had no
-// seat in it.
-func (s *Service) Seat(ctx context.Context, log *loop.Diagnostics, player string) *loop.DiagnosedPlayer {
-	return cmp.Or(log.Find(player), log.Find(s.ids(ctx, player)...))
-}
-
 func (s *Service) ids(ctx context.Context, player string) []string {
 	s.cfg.Players.TryLoad(ctx, player)
 	return s.cfg.Players.IDs(player)

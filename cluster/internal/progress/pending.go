@@ -60,8 +60,8 @@ func pendingRounds(i *loop.Info, labels map[string]string, players identities, l
 	return list
 }
 
-// mergeAttendance leaves one Attendance and one entry of the lineup for each player, under the id of their line. A player
-// has left if their line says so: they have had another id or another seat, or the match's format has forgotten it.
+// mergeAttendance leaves one Attendance and one entry of the lineup for each player, under the id of their line. A
+// player has left if their line says so: they have had another id or seat, or the match's format has forgotten it.
 func (r *Round) mergeAttendance(players identities) {
 	lines, index, renamed := map[string]loop.Standing{}, map[string]int{}, map[string]string{}
 	for _, x := range r.Lines {

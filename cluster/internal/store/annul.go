@@ -10,9 +10,9 @@ import (
 )
 
 // A rated row of overtime_rating_changes has what is needed to undo it. Its reason then becomes Annulled, in the same
-// transaction, so each is undone once. A match that is annulled as a whole also gets a row in overtime_annulled, for the
-// rounds that are still to come. Those of a banned player need none, because a result looks its players up in the bans.
-// The exported methods need a schema above PreviousSchema.
+// transaction, so each is undone once. A match that is annulled as a whole also gets a row in overtime_annulled, for
+// the rounds that are still to come. Those of a banned player need none, because a result looks its players up in the
+// bans. The exported methods need a schema above PreviousSchema.
 
 // AnnulWithin is how long a rated round can be annulled.
 const AnnulWithin = 14 * 24 * time.Hour

@@ -31,7 +31,8 @@ type Rerating struct {
 
 // Reratings returns what a result does, by owner. owners has the owner of each of its ids, skills the owners who have
 // been rated before, and banned those who are banned. It is a pure function.
-func (r *Result) Reratings(owners map[string]string, skills map[string]Skill, banned map[string]bool) map[string]Rerating {
+func (r *Result) Reratings(owners map[string]string, skills map[string]Skill,
+	banned map[string]bool) map[string]Rerating {
 	sides, ratings := r.sides(owners)
 	if len(sides) < 2 {
 		return nil

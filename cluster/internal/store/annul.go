@@ -33,6 +33,11 @@ func (c *conn) queueCheating(r *Result, owners map[string]string) (annulled *boo
 			ids = append(ids, x.Player)
 		}
 	}
+	rated := map[string]string{} // a ban outlasts a deletion, so it counts for the stand-in
+	for k, id := range ids {
+		ids[k] = cmp.Or(r.deleted[id], id)
+		rated[ids[k]] = cmp.Or(owners[id], id)
+	}
 	for batch := range slices.Chunk(ids, insertBatch) {
 		var id string
 		query := `SELECT player FROM overtime_bans WHERE (expires = 0 OR expires > $1)
@@ -44,7 +49,7 @@ func (c *conn) queueCheating(r *Result, owners map[string]string) (annulled *boo
 		}
 		c.queueEach(query, args, []any{&id}, func() {
 			if *annulled = *annulled || id == ""; id != "" {
-				banned[cmp.Or(owners[id], id)] = true
+				banned[rated[id]] = true
 			}
 		})
 	}

@@ -116,6 +116,25 @@ func TestBannedPlayerCostsOpponentsNothing(t *testing.T) {
 	})
 }
 
+func TestCheaterCannotEscapeByDeletingInMidMatch(t *testing.T) {
+	confirmed(t, func(t *testing.T, s *Store) {
+		ctx := t.Context()
+		check(t, s.Delete(ctx, "cheat"))
+		check(t, s.Apply(ctx, teamRound("before", 1, []string{"cheat", "mate"}, []string{"victim"})))
+		check(t, s.SetBan(ctx, []string{"cheat"}, &Ban{}))
+		check(t, s.Apply(ctx, teamRound("after", 1, []string{"cheat", "friend"}, []string{"other"})))
+		matches, err := s.RatedMatches(ctx, []string{"cheat"}, time.Time{})
+		check(t, err)
+		for _, match := range matches {
+			_, err := s.Annul(ctx, match, []string{"cheat"})
+			check(t, err)
+		}
+		if got := signs(t, s, "mate", "victim", "friend", "other", "cheat"); got != "=====" {
+			t.Errorf("ratings %s", got)
+		}
+	})
+}
+
 func TestPruneFinishesAnAnnulment(t *testing.T) {
 	confirmed(t, func(t *testing.T, s *Store) {
 		check(t, s.Apply(t.Context(), duel("m", "a", "b")))

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -168,6 +169,8 @@ func (r *Result) players() (ids []*string) {
 func (r *Result) clone() *Result {
 	out := *r
 	out.Scores, out.Teams, out.Left = slices.Clone(r.Scores), slices.Clone(r.Teams), slices.Clone(r.Left)
+	out.deleted = map[string]string{}
+	maps.Copy(out.deleted, r.deleted)
 	out.Spared, out.Unrated = slices.Clone(r.Spared), slices.Clone(r.Unrated)
 	for i := range out.Teams {
 		out.Teams[i].Players = slices.Clone(out.Teams[i].Players)
@@ -175,8 +178,10 @@ func (r *Result) clone() *Result {
 	return &out
 }
 
-// replace puts a nameless new player in the place of another, so that their opponents are still rated.
+// replace puts a nameless new player in the place of another, so that their opponents are still rated. It needs a
+// clone.
 func (r *Result) replace(player, standIn string) {
+	r.deleted[standIn] = cmp.Or(r.deleted[standIn], player)
 	for _, id := range r.players() {
 		if *id == player {
 			*id = standIn

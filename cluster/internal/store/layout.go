@@ -1,6 +1,9 @@
 package store
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // layout is what differs between the newest schema and the previous one, which is in schema5.go. Its statements must
 // follow conn.holdSchema, as those of Store.update do.
@@ -123,7 +126,7 @@ func (schema6) insertRatingChanges(list []playerChange) insertion {
 	var rows [][]any
 	for _, x := range list {
 		rows = append(rows, []any{x.key(), x.Round, int(x.Reason), x.Before, x.After, now(), x.match,
-			hash([]byte(x.player)), x.rated(), x.queue, x.side, x.change})
+			hash([]byte(cmp.Or(x.deleted, x.player))), x.rated(), x.queue, x.side, x.change})
 	}
 	return insertion{`INSERT INTO overtime_rating_changes (hash, round, reason, old_rating, new_rating, applied,
 		match_id, player_hash, player, queue, side, change)`, rows, `ON CONFLICT DO NOTHING`}

@@ -43,6 +43,8 @@ type playerChange struct {
 	queue  string
 	side   int     // see Rerating; 0 for a player in no team
 	change float64 // of Rating.Mu
+
+	deleted string // the id for which player stands in, or ""
 }
 
 // changeKey is a hash, so that no row names a player who has been deleted.
@@ -50,7 +52,7 @@ func changeKey(match, player string) string { return hash([]byte(match + " " + p
 
 // rated returns the player's id if it may be needed for a refund, or else "".
 func (x playerChange) rated() string {
-	if x.Reason != Rated {
+	if x.Reason != Rated || x.deleted != "" {
 		return ""
 	}
 	return x.player

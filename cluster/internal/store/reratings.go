@@ -104,7 +104,7 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 	var changes []playerChange
 	for _, x := range r.Unrated {
 		changes = append(changes, playerChange{RatingChange: RatingChange{Round: r.Round, Reason: x.Reason},
-			match: r.Match, player: x.Player, side: reratings[owners[x.Player]].side})
+			match: r.Match, player: x.Player, side: reratings[owners[x.Player]].side, deleted: r.deleted[x.Player]})
 	}
 	maps.DeleteFunc(reratings, func(_ string, x Rerating) bool { return x.Unrated })
 	for id, owner := range owners {
@@ -113,7 +113,7 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 				x.Reason = Annulled
 			}
 			changes = append(changes, playerChange{RatingChange{r.Round, x.Reason, x.Before.points(), x.After.points()},
-				r.Match, id, r.Queue, x.side, x.After.Mu - x.Before.Mu})
+				r.Match, id, r.Queue, x.side, x.After.Mu - x.Before.Mu, r.deleted[id]})
 		}
 	}
 	if writes = []insertion{c.layout().insertRatingChanges(changes)}; *annulled {

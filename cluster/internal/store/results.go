@@ -37,6 +37,8 @@ type Result struct {
 
 	// Aliases has the other ids under which a player took part. If one of them is deleted, so is the player's result.
 	Aliases map[string][]string `json:"aliases,omitempty"`
+
+	deleted map[string]string // the id of the deleted player for whom each stand-in is rated; see replace
 }
 
 // Score is a write to a board.

@@ -117,7 +117,10 @@ func join(all []declaration, byName map[string]int, index []byte) ([]byte, error
 	for _, m := range from.FindAllSubmatch(index, -1) {
 		whole := bytes.HasPrefix(m[0], []byte("export type"))
 		for n := range strings.SplitSeq(string(m[1]), ",") {
-			if n = strings.TrimSpace(n); whole {
+			if n = strings.TrimSpace(n); n == "" { // after a trailing comma
+				continue
+			}
+			if whole {
 				n = "type " + n
 			}
 			names = append(names, n)

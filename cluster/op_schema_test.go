@@ -238,6 +238,8 @@ func (o *oracle) text(s nodetest.Object) string {
 		letters = []rune("0123456789")
 	case "^(|[0-9]{1,15}[.][!-~]{0,64})$":
 		return fmt.Sprintf("%d.%s", o.rand.Int64N(1e15), strings.Repeat("m", o.rand.IntN(65)))
+	case "^([0-9]{1,18}-[0-9a-f]{32})?$":
+		return fmt.Sprintf("%d-%032x", o.rand.Int64N(1e18), o.rand.Uint64())
 	case "^[0-9]+(ms|s)$":
 		return fmt.Sprint(o.rand.IntN(4), "ms")
 	default:

@@ -172,7 +172,7 @@ func (x *file) expire() {
 	}
 }
 
-// compact writes the file anew, without what has been removed from memory. If that fails, the next result does it.
+// compact rewrites the file, without what has been removed from memory. If that fails, the next result does it.
 func (x *file) compact() {
 	if x == nil {
 		return

@@ -89,7 +89,7 @@ type Log struct {
 	Game     string
 	From, To int64
 	Ended    bool // the match is over
-	Local    bool // the match's format cannot replicate the log, so it begins anew on each node
+	Local    bool // the match's format cannot replicate the log, so it restarts on each node
 
 	SlowTicks, LateTicks int64 // including those that Incidents no longer has
 	Dropped              int64 // players who have made room for later ones

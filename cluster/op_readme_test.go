@@ -82,19 +82,62 @@ func TestReadmeCurls(t *testing.T) {
 			}
 		}
 	}
-	page, err := os.ReadFile("admin/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, m := range regexp.MustCompile("urn:overtime:problem:([a-z-]+)").FindAllSubmatch(nodetest.Do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").Body, -1) {
-		if !bytes.Contains(page, fmt.Appendf(nil, "`%s`", m[1])) {
-			t.Errorf("the page does not name the problem %s", m[1])
-		}
-	}
 	for _, op := range nodetest.Operations(t, n) {
 		if !used[op.Method+" "+op.Path] {
 			t.Errorf("no example for %s %s; there are %v", op.Method, op.Path, used)
 		}
+	}
+}
+
+// startWithWorlds starts a node that has all operations of the admin API, unless its store is "off".
+func startWithWorlds(t *testing.T, store string) *cluster.Node {
+	return nodetest.Start(t, func(c *cluster.Config) {
+		c.Data, c.Store = t.TempDir(), store
+		c.Games[0].Worlds, c.Games[0].Named = true, func(string) ([]byte, error) { return nil, nil }
+	})
+}
+
+func TestReadmeListsEveryProblem(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("admin/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(page), "\n## Errors\n")
+	document := nodetest.Do(t, "GET", startWithWorlds(t, "").AdminURL()+"/v1/openapi.json", "").Body
+	kinds := map[string]bool{}
+	for _, m := range regexp.MustCompile("urn:overtime:problem:([a-z-]+)").FindAllSubmatch(document, -1) {
+		kinds[string(m[1])] = true
+	}
+	if !kinds["not-banned"] || !kinds["world-exists"] {
+		t.Errorf("the node lacks a store or worlds: %v", kinds)
+	}
+	for kind := range kinds {
+		if !strings.Contains(table, "`"+kind+"`") {
+			t.Errorf("the table of errors lacks %s", kind)
+		}
+	}
+}
+
+// The console offers what the API document has, so those operations must stay out of it.
+func TestOperationsSayThatTheyNeedAStore(t *testing.T) {
+	t.Parallel()
+	bare := startWithWorlds(t, "off")
+	offered, refused := map[string]bool{}, map[string]bool{}
+	for _, op := range nodetest.Operations(t, bare) {
+		offered[op.Method+" "+op.Path] = true
+	}
+	for _, op := range nodetest.Operations(t, startWithWorlds(t, "")) {
+		if name := op.Method + " " + op.Path; !offered[name] {
+			path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(op.Path, "x")
+			body := nodetest.Do(t, op.Method, bare.AdminURL()+path, "").Body
+			if refused[name] = bytes.Contains(body, []byte("problem:no-store")); !refused[name] {
+				t.Errorf("%s: %s", name, body)
+			}
+		}
+	}
+	if !refused["POST /v1/players/{id}/ban"] || !refused["POST /v1/matches/{id}/annul"] {
+		t.Errorf("refused: %v", refused)
 	}
 }
 

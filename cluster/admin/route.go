@@ -129,6 +129,13 @@ func (r Route) Large() Route {
 	return r
 }
 
+// Disabled returns the route as one that this node cannot serve. It is not in the OpenAPI document, and answers every
+// request with err, which is an error as for Fails.
+func (r Route) Disabled(err error) Route {
+	refuse := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { Fail(w, err) })
+	return Raw("", r.method+" "+r.path, "", "", refuse).Only(r.role)
+}
+
 // asList returns the route as one whose answer may be long.
 func (r Route) asList() Route {
 	r.list = true

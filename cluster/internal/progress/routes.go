@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -17,11 +18,11 @@ import (
 // maxFound bounds a search by name.
 const maxFound = 20
 
-// Routes are the operations of the admin API about players. There are none without a store.
+var errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store",
+	"this request needs a store, and the node has none (see --store)")
+
+// Routes are the operations of the admin API about players. Without a store, they only say that they need one.
 func (s *Service) Routes() []admin.Route {
-	if s == nil {
-		return nil
-	}
 	const ok, empty = http.StatusOK, http.StatusNoContent
 	routes := []admin.Route{
 		admin.Op("findPlayers", "GET /v1/players", ok, "Find players by their name or id", s.findPlayers),
@@ -35,8 +36,14 @@ func (s *Service) Routes() []admin.Route {
 	for i := range routes {
 		routes[i] = routes[i].Fails(admin.ErrUnreachable)
 	}
-	return append(routes,
+	routes = append(routes,
 		admin.Op("getStore", "GET /v1/store", ok, "Get the store's status, as seen by this node", s.getStatus))
+	if s == nil {
+		for i := range routes {
+			routes[i] = routes[i].Disabled(errNoStore)
+		}
+	}
+	return routes
 }
 
 type playerPath struct {

@@ -70,19 +70,32 @@ func (f *followed) update(banned func(player string) bool) {
 		f.ended = time.Now()
 	}
 	conduct, k := i.Conduct(), 0
-	tainted := slices.ContainsFunc(conduct.Players, func(p loop.PlayerConduct) bool {
-		return p.Came && p.Part != loop.PartNone && banned(p.ID)
-	})
+	cheated := cheatedIn(conduct, banned)
 	for _, e := range i.Lineup {
 		x := loop.PlayerConduct{}
 		if k < len(conduct.Players) && conduct.Players[k].ID == e.ID {
 			x, k = conduct.Players[k], k+1
 		}
-		stranded := i.Strands(conduct, x) || tainted && x.Came && x.Part != loop.PartNone && !banned(x.ID)
+		stranded := i.Strands(conduct, x) || cheated(x)
 		if p := presence(i, e, x, stranded, f.match.Config().SeatHold); !loop.IsStandIn(e.ID) && p != f.presence[e.ID] {
 			f.presence[e.ID], f.unsent[e.ID] = p, p
 			f.urgent = f.urgent || p == lobby.Stranded || p >= lobby.Away
 		}
+	}
+}
+
+// cheatedIn returns what says whether a player has a banned opponent, and nobody banned on their own side. Those are
+// the players whom the store spares a loss of rating.
+func cheatedIn(c loop.Conduct, banned func(player string) bool) func(loop.PlayerConduct) bool {
+	tookPart := func(p loop.PlayerConduct) bool { return p.Came && p.Part != loop.PartNone }
+	teams := map[uint32]bool{} // of the banned; 0 is no team
+	for _, p := range c.Players {
+		if tookPart(p) && banned(p.ID) {
+			teams[p.Team] = true
+		}
+	}
+	return func(p loop.PlayerConduct) bool {
+		return len(teams) > 0 && tookPart(p) && !banned(p.ID) && (p.Team == 0 || !teams[p.Team])
 	}
 }
 

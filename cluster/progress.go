@@ -231,6 +231,9 @@ func (n *Node) openProgress() (*progress.Service, error) {
 		Forget: func(ctx context.Context, ids []string) error {
 			return errors.Join(n.diagnostics.Forget(ctx, ids), n.reports.Forget(ctx, ids))
 		},
+		Pardon: func(ctx context.Context, match string, players []string) error {
+			return n.lobby.Pardon(ctx, match, players)
+		},
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()

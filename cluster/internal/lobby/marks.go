@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"slices"
@@ -23,6 +24,7 @@ const (
 	Unmarked  MarkKind = iota // removes the mark, as when an absent player comes after all
 	Offence                   // they left, never came, or did not accept
 	KeptPlace                 // their match fell through, and they were not to blame
+	Pardoned                  // it was an offence, but an operator has annulled the match
 )
 
 // Mark is what the lobby remembers about one player's part in one match or ready check.
@@ -88,6 +90,35 @@ func (s *State) mark(k Mark) {
 	s.marks.put(&entry{ID: k.Player, At: max(s.now, k.At), Data: data})
 	s.marks.limit(maxMarked)
 	s.marks.compact()
+}
+
+// Pardon withdraws the offences of some players in a match.
+type Pardon struct {
+	Match   string   `json:"match"`
+	Players []string `json:"players,omitempty"` // none: everybody
+}
+
+// Pardons returns the marks to commit for a Pardon. Without players, it searches all marks.
+func (s *State) Pardons(p Pardon) (marks []Mark) {
+	var list []Mark
+	for _, id := range p.Players {
+		list = append(list, s.Marks(id)...)
+	}
+	if len(p.Players) == 0 {
+		match, _ := json.Marshal(p.Match) // a string
+		for e := range s.marks.all() {
+			if bytes.Contains(e.Data, match) {
+				list = append(list, s.marksOf(e.ID)...)
+			}
+		}
+	}
+	for _, k := range list {
+		if k.Match == p.Match && k.Kind == Offence {
+			k.Kind = Pardoned
+			marks = append(marks, k)
+		}
+	}
+	return marks
 }
 
 // Standing is what the marks of its players mean for a waiting ticket. For a party, the greatest values count.
@@ -174,6 +205,16 @@ func (m *Matcher) Delayed(now time.Time, id string) time.Duration {
 		return max(0, time.Unix(0, m.tickets[id].Since).Add(d).Sub(now))
 	}
 	return 0
+}
+
+// DelayedTickets returns the waiting tickets that have had a wait for leavers, in no order.
+func (m *Matcher) DelayedTickets() (list []*Ticket) {
+	for id, s := range m.standings {
+		if s.Delay > 0 {
+			list = append(list, m.tickets[id])
+		}
+	}
+	return list
 }
 
 // rest keeps a ticket from being matched while it is absent or delayed, and no longer.

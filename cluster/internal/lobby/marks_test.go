@@ -82,3 +82,18 @@ func TestMarksAreStoredWithoutIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestPardonWithdrawsOffencesOfOneMatch(t *testing.T) {
+	l := newLab(t)
+	for _, player := range []string{"ann", "bob"} {
+		for _, match := range []string{"m", "m1", "m2"} {
+			l.note(player, match, Offence, 0)
+		}
+	}
+	l.want(Command{Marks: l.Pardons(Pardon{Match: "m", Players: []string{"ann"}})}, nil)
+	l.wantStanding(Standing{Delay: time.Minute}, "q", []string{"ann"})
+	l.wantStanding(Standing{Delay: 5 * time.Minute}, "q", []string{"bob"})
+	l.want(Command{Marks: l.Pardons(Pardon{Match: "m"})}, nil)
+	l.wantStanding(Standing{Delay: time.Minute}, "q", []string{"ann"})
+	l.wantStanding(Standing{Delay: time.Minute}, "q", []string{"bob"})
+}

@@ -78,7 +78,10 @@ func (m *Matcher) Report(now time.Time, s *State, r Report) (marks []Mark) {
 		case p == Left:
 			k.Kind, valid = Offence, true
 		}
-		if valid && s.markFor(id, r.Match) != k.Kind {
+		if !valid {
+			continue
+		}
+		if was := s.markFor(id, r.Match); was != k.Kind && (was != Pardoned || k.Kind != Offence) {
 			k.Player = PlayerKey(id)
 			marks = append(marks, k)
 		}

@@ -3,7 +3,9 @@ package playerapi_test
 import (
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
@@ -64,4 +66,63 @@ func TestCheatingIsRepaired(t *testing.T) {
 		refunded(ada, first.Match)
 		refunded(bob, second.Match)
 	})
+}
+
+// A leaver's wait ends if and only if their loss is refunded.
+func TestWaitForLeaversFollowsTheRefund(t *testing.T) {
+	for _, how := range []string{"ban opponent", "ban replacement", "annul player", "annul match"} {
+		t.Run(how, func(t *testing.T) {
+			simtest.Loopback(t, func(t *testing.T) {
+				ctx, play := t.Context(), connect(t)
+				n := start(t, cluster.Config{Data: t.TempDir(), Games: []game.Def{visitsGame()},
+					Players: file(t, `{"queues": {"duel": {}}}`),
+					Queues:  file(t, `{"queues": {"duel": {"size": 2, "teams": 2, "leaver_wait": ["10m"]}}}`)})
+				ada := n.player("Ada")
+				_, mine := queue(ctx, ada, "duel", "")
+				_, theirs := queue(ctx, n.player("Opponent"), "duel", "")
+				seat, cheater := play(mine()), play(theirs())
+				time.Sleep(time.Second)
+				seat.leave()
+				time.Sleep(time.Second)
+				if how == "ban replacement" {
+					_, late := queue(ctx, n.player("Replacement"), "duel", "")
+					if cheater = play(late()); cheater.Match != seat.Match {
+						t.Fatal("no replacement has come")
+					}
+				}
+				var reason atomic.Value
+				go func() {
+					_, _ = ada.Queue(ctx, "duel", client.QueueOptions{
+						Status: func(s client.QueueStatus) { reason.Store(s.Reason) }})
+				}()
+				repair := func(path string) {
+					if status, answer := do(t, "POST", n.admin+path, "", "Overtime-Reason", "aimbot"); status/100 != 2 {
+						t.Fatalf("%s: %d %s", path, status, answer)
+					}
+					time.Sleep(4 * time.Second) // the client asks every 3 s
+				}
+				if strings.HasPrefix(how, "ban") {
+					repair("/v1/players/" + cheater.Player + "/ban")
+				}
+				n.event(t, seat.Match, "finish")
+				time.Sleep(3 * time.Second)
+				if strings.HasPrefix(how, "annul") && reason.Load() != "leaver_wait" {
+					t.Fatalf("before the annulment, she waits for %v", reason.Load())
+				}
+				switch how {
+				case "annul player":
+					repair("/v1/players/" + cheater.Player + "/ban")
+					repair("/v1/players/" + cheater.Player + "/annul")
+				case "annul match":
+					repair("/v1/matches/" + seat.Match + "/annul")
+				}
+				x, err := ada.Rating(ctx, seat.Match)
+				check(t, err)
+				want := how != "ban replacement"
+				if (x.Reason == "annulled") != want || (reason.Load() != "leaver_wait") != want {
+					t.Errorf("rating %+v, waiting for %v", x, reason.Load())
+				}
+			})
+		})
+	}
 }

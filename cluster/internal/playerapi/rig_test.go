@@ -221,6 +221,7 @@ type session struct {
 	welcomed   chan struct{}
 	ended      chan error
 	disconnect func() // keeps the seat
+	leave      func() // gives it up
 }
 
 func (s *session) Welcome(*client.Client, *schema.Welcome, bool) {
@@ -237,6 +238,7 @@ func dial(t testing.TB, p client.Place) *session {
 	cfg.Log, cfg.Dial = slog.New(slog.DiscardHandler), nodetest.Net.Dial
 	c, err := client.New(cfg)
 	check(t, err)
+	s.leave = c.Leave
 	go func() { s.ended <- c.Run(ctx) }()
 	return s
 }

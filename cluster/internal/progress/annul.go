@@ -61,7 +61,11 @@ func (s *Service) annulMatch(c *admin.Call, in annulMatchIn) (refundList, error)
 	if err != nil {
 		return refundList{}, err
 	}
-	return s.annul(c, []string{in.ID}, nil)
+	out, err := s.annul(c, []string{in.ID}, nil)
+	if err != nil {
+		return out, err
+	}
+	return out, s.cfg.Pardon(c, in.ID, nil)
 }
 
 type annulSpec struct {
@@ -89,7 +93,11 @@ func (s *Service) annulPlayer(c *admin.Call, in annulPlayerIn) (refundList, erro
 	if err != nil {
 		return refundList{}, err
 	}
-	return s.annul(c, matches, s.players.Related(in.ID))
+	out, err := s.annul(c, matches, s.players.Related(in.ID))
+	if err != nil {
+		return out, err
+	}
+	return out, s.pardonVictims(c, matches)
 }
 
 // annulRunning refunds the rounds that are already rated of the matches that a ban interrupts. The store sees to the
@@ -108,7 +116,31 @@ func (s *Service) annulRunning(ctx context.Context, player string) error {
 	if err == nil {
 		_, err = s.annul(ctx, running, s.players.Related(player))
 	}
+	if err == nil {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		_ = s.pardonVictims(ctx, running) // a ban must not depend on the lobby; annulPlayer does it again
+	}
 	return err
+}
+
+// pardonVictims ends the waits for leaving of those whose losses in some matches have been refunded. It asks the store
+// who they are, so that a repeated request does what a failed one has left.
+func (s *Service) pardonVictims(ctx context.Context, matches []string) error {
+	for _, match := range matches {
+		var victims []string
+		err := s.DB.Read(ctx, func(ctx context.Context) (err error) {
+			victims, err = s.DB.Store.Refunded(ctx, match)
+			return err
+		})
+		if err == nil && len(victims) > 0 {
+			err = s.cfg.Pardon(ctx, match, victims)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *Service) ratedMatches(ctx context.Context, player string, within time.Duration) (ids []string, err error) {

@@ -39,6 +39,8 @@ type Config struct {
 	Deleted func(ctx context.Context, ids []string) error
 	// Forget, if set, is given them on every node. It is called from any goroutine, and again after an error.
 	Forget func(ctx context.Context, ids []string) error
+	// Pardon ends the waits of some players for leaving a match, or with nil of all. It is called from any goroutine.
+	Pardon func(ctx context.Context, match string, players []string) error
 	// WorldName returns the name of a world without waking it, or "". It is called from any goroutine.
 	WorldName func(ctx context.Context, game, match string) string
 	// ReleaseWorld is that of saves.Config.

@@ -81,6 +81,18 @@ func (s *Store) IsRated(ctx context.Context, match string) (found bool, err erro
 	return found, err
 }
 
+// Refunded returns the ids under which players have had a loss in a match that has been undone, now or earlier.
+func (s *Store) Refunded(ctx context.Context, match string) (ids []string, err error) {
+	err = s.view(ctx, func(c *conn) {
+		var id string
+		ids = nil
+		c.each(`SELECT DISTINCT player FROM overtime_rating_changes
+			WHERE match_id = $1 AND reason = $2 AND change < 0 AND player <> ''`, []any{match, int(Annulled)},
+			[]any{&id}, func() { ids = append(ids, id) })
+	})
+	return ids, err
+}
+
 func hashes(ids []string) (list []string) {
 	for _, id := range ids {
 		list = append(list, hash([]byte(id)))

@@ -53,6 +53,29 @@ func (t *term) takeReports(_ context.Context, reports []lobby.Report) (out peers
 	return out, nil
 }
 
+// Pardon withdraws the offences of some players in a match, or with nil those of all, and so ends their waits. It is
+// safe to repeat.
+func (c *Controller) Pardon(ctx context.Context, match string, players []string) error {
+	_, err := ask[peers.Nothing](ctx, c, "lobby_pardon", lobby.Pardon{Match: match, Players: players})
+	return err
+}
+
+func (t *term) pardon(_ context.Context, p lobby.Pardon) (out peers.Nothing, _ error) {
+	marks := locked(t.c, func(s *lobby.State) []lobby.Mark { return s.Pardons(p) })
+	if marks == nil {
+		return out, nil
+	}
+	for list := range slices.Chunk(marks, perCommand) {
+		if err := t.commitMarks(lobby.Command{Marks: list}); err != nil {
+			return out, err
+		}
+	}
+	var delayed []*lobby.Ticket
+	t.match(func(m *lobby.Matcher) { delayed = m.DelayedTickets() })
+	t.review(delayed)
+	return out, nil
+}
+
 // commitMarks commits a command with new marks, and counts them.
 func (t *term) commitMarks(cmd lobby.Command) error {
 	if _, err := t.commit(cmd); err != nil {

@@ -138,3 +138,21 @@ func TestEndedMatchWithdrawsItsSeats(t *testing.T) {
 		}
 	})
 }
+
+func TestPardonOutlastsARepeatedReport(t *testing.T) {
+	inCluster(t, strictQueue, func(c *testCluster) {
+		left := func() {
+			report := []lobby.Report{{Queue: "q", Match: "m", Players: map[string]lobby.Presence{"ann": lobby.Left}}}
+			_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_turnout", report)
+			c.must(err)
+		}
+		left()
+		ann := c.addReady("ann")
+		time.Sleep(time.Second)
+		c.wantCause(ann, lobby.CauseLeaverWait)
+		c.must(c.other.Pardon(c.Context(), "m", nil))
+		left() // by the match's next owner
+		time.Sleep(time.Second)
+		c.wantCause(ann, "players")
+	})
+}

@@ -135,6 +135,30 @@ func TestCheaterCannotEscapeByDeletingInMidMatch(t *testing.T) {
 	})
 }
 
+func TestDeletedAccountLeadsToTheRoundsOfItsGuest(t *testing.T) {
+	const guest = "gaaaaaaaaaaaaaaaa"
+	for _, id := range []string{"account", guest} {
+		confirmed(t, func(t *testing.T, s *Store) {
+			ctx := t.Context()
+			check(t, s.Apply(ctx, teamRound("m", 1, []string{guest, "mate"}, []string{"victim"})))
+			_, err := s.Move(ctx, guest, "account", "Ada")
+			check(t, err)
+			check(t, s.Delete(ctx, "account"))
+			check(t, s.Delete(ctx, "account", guest))
+			matches, err := s.RatedMatches(ctx, []string{id}, time.Time{})
+			check(t, err)
+			_, err = s.Annul(ctx, "m", []string{id})
+			check(t, err)
+			victims, err := s.Refunded(ctx, "m")
+			check(t, err)
+			if got := signs(t, s, "mate", "victim", "account"); got != "===" || len(matches) != 1 ||
+				!slices.Equal(victims, []string{"victim"}) {
+				t.Errorf("by %s: matches %v, ratings %s, victims %v", id, matches, got, victims)
+			}
+		})
+	}
+}
+
 func TestPruneFinishesAnAnnulment(t *testing.T) {
 	confirmed(t, func(t *testing.T, s *Store) {
 		check(t, s.Apply(t.Context(), duel("m", "a", "b")))

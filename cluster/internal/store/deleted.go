@@ -40,6 +40,7 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 		}
 	}
 	deleted = slices.Sorted(maps.Keys(all))
+	c.copyRoundsToAccount(deleted)
 	for _, id := range deleted {
 		c.exec(dropGrants+`player = $2`, now(), id)
 		c.deleteRows(id)
@@ -51,6 +52,21 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 	}
 	c.markUnerased()
 	return deleted
+}
+
+// copyRoundsToAccount lets an annulment find the rounds of an account's guests by the account's id, after a deletion
+// has ended the links between those ids. The copies have only a hash, refund nothing, and expire with their originals.
+func (c *conn) copyRoundsToAccount(ids []string) {
+	guests := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !IsGuest(id) })
+	for _, id := range ids {
+		if c.schema > PreviousSchema && len(guests) > 0 && !IsGuest(id) {
+			c.exec(`INSERT INTO overtime_rating_changes
+				(hash, round, reason, old_rating, new_rating, applied, match_id, player_hash, side)
+				SELECT CAST($1 AS TEXT) || hash, round, reason, 0, 0, applied, match_id, $1, side
+				FROM overtime_rating_changes WHERE player_hash IN (`+parameters(2, len(guests))+`)
+				ON CONFLICT DO NOTHING`, append([]any{hash([]byte(id))}, values(hashes(guests))...)...)
+		}
+	}
 }
 
 // DeletedAt returns when an id was last deleted, or the zero time.

@@ -159,6 +159,12 @@ describe('the console', { concurrency: true }, () => {
     const annulled = page.waitForResponse(`**/v1/matches/${id}/annul`);
     await page.getByRole('button', { name: 'Annul the match' }).click();
     assert.equal((await annulled).status(), 200);
+
+    await fetch(`${server.admin}/v1/players/cheater`,
+      { method: 'DELETE', headers: { Authorization: `Bearer ${KEY}` } });
+    await page.evaluate(() => { location.hash = 'reports'; });
+    await page.getByRole('link', { name: 'annul this match' }).click();
+    await panel.getByRole('button', { name: 'Annul', exact: true }).waitFor();
     assert.deepEqual(problems, []);
     for (const p of players) p.leave();
     await page.close();

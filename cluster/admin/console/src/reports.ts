@@ -23,11 +23,15 @@ function describe(r: Report, about: HTMLElement): HTMLElement[] {
   const words = el('p', 'words', r.text);
   words.dir = 'auto';
   words.hidden = r.text === '';
+  const match = `#matches/${encodeURIComponent(r.match_id)}`;
+  const remedy = el('p', 'dim', 'Their id is gone, but you can still ', link('annul this match', match), '.');
+  remedy.hidden = r.player_id !== '' || !offers('/v1/matches/{id}/annul');
   return [
     el('p', '', person(r.player_id, r.player_name), el('span', 'dim', ' was reported for '), el('code', '', r.reason),
       el('span', 'dim', ' by '), person(r.reporter_id, r.reporter_name)),
     words,
-    el('small', '', about, ` · ${r.game} · `, link(r.match_id, `#matches/${encodeURIComponent(r.match_id)}`)),
+    remedy,
+    el('small', '', about, ` · ${r.game} · `, link(r.match_id, match)),
   ];
 }
 

@@ -43,6 +43,28 @@ func TestQuietMatchMeasuresPings(t *testing.T) {
 	})
 }
 
+func TestQuietMatchNoticesAHeldCommand(t *testing.T) {
+	for way, name := range []string{"to the client", "to the server"} {
+		for _, held := range []time.Duration{0, 800 * time.Millisecond, 1500 * time.Millisecond} {
+			virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+				m := e.match("m", diagnosedCounters)
+				link := &lastMile{rate: 1 << 30}
+				s := link.play(t, ctx, e.dial, e.sessionConfig())
+				defer hangUp(s)
+				after(64500 * time.Millisecond) // between two heartbeats
+				link.with(func() { link.free[way] = time.Now().Add(held) })
+				if err := s.Command([]byte("move")); err != nil {
+					t.Fatal(err)
+				}
+				after(4 * time.Second)
+				if v := lagNow(t, m); (v.Cause == "network") != (held > 0) || held == 0 && v.Cause != "none" {
+					t.Errorf("held for %v on the way %s: %+v", held, name, v)
+				}
+			})
+		}
+	}
+}
+
 func TestClosedTabIsNoLag(t *testing.T) {
 	for code, want := range map[schema.CloseCode]string{
 		schema.CloseNormal: "none", schema.CloseGoingAway: "none", closeAbnormal: "network",

@@ -147,6 +147,13 @@ func (m *Match) chooseReader(x *session) {
 	}
 }
 
+// restingPingDue reports whether a ping is to go with the current frame of a quiet match.
+func (m *Match) restingPingDue(x *session, tick uint32) bool {
+	since := time.Duration(x.Now() - x.lastPing.Load())
+	heartbeat := m.quiet.looked == tick && !m.fan.Changed() // Skip gets no tick with events
+	return since >= restingPingEvery || since >= changePingEvery && !heartbeat
+}
+
 // sendQuiet tells a member that the match has become quiet, or active.
 func (m *Match) sendQuiet(x *session) {
 	q := &m.quiet

@@ -43,3 +43,22 @@ func (w *stallWatch) frame(l *pace.Lag, sent bool) time.Duration {
 	}
 	return d
 }
+
+// transitWatch notices that a client's ping was held up on its way. A quiet match sends too few frames for a stallWatch,
+// but a client pings when the answer to its input or command is late. Pure.
+type transitWatch struct {
+	known   bool
+	transit uint32 // of the last ping in milliseconds, plus the unknown difference between the two clocks
+}
+
+// ping takes the client's clock in milliseconds, and returns how much longer the ping took than the one before, or 0 if
+// that is no stall.
+func (w *transitWatch) ping(sent uint32, arrived time.Duration) time.Duration {
+	before := *w
+	w.known, w.transit = true, uint32(arrived.Milliseconds())-sent
+	d := time.Duration(int32(w.transit-before.transit)) * time.Millisecond
+	if !before.known || d < leastStall || d > silenceLimit { // more is a jump of the client's clock
+		return 0
+	}
+	return d
+}

@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -28,6 +29,19 @@ func longestStall(leaves, flows func(tick uint32) bool) (longest time.Duration) 
 		}
 	}
 	return longest
+}
+
+func TestHeldPingIsAStall(t *testing.T) {
+	var w transitWatch
+	sent := uint32(math.MaxUint32 - 20_000) // the client's clock wraps around
+	for i, c := range []struct{ transit, want time.Duration }{
+		{time.Second, 0}, {50 * time.Millisecond, 0}, {120 * time.Millisecond, 0},
+		{1120 * time.Millisecond, time.Second}, {50 * time.Millisecond, 0}, {time.Hour, 0},
+	} {
+		if d := w.ping(sent+uint32(i)*15_000, time.Duration(i)*15*time.Second+c.transit); d != c.want {
+			t.Errorf("ping %d: a stall of %v, want %v", i, d, c.want)
+		}
+	}
 }
 
 func TestStallIsThePlayersOwn(t *testing.T) {

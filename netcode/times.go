@@ -15,7 +15,9 @@ const (
 	routeTimeout = 2 * time.Second          // for Config.Route, and for connecting to another node's edge
 	resumeLife   = time.Hour                // of a resume token; a fresh one is sent at half of it
 
-	restingPingEvery = 2 * pingEvery // in a quiet match, where a ping goes with the next frame
+	// In a quiet match, a ping goes with the next frame.
+	restingPingEvery = 2 * pingEvery // if that is a heartbeat
+	changePingEvery  = time.Second   // if it has a change or an answer, whose delay the player would notice
 
 	sweepEvery = time.Second // the heartbeats of all connections are looked at
 	unreadFor  = sweepEvery  // without a tick, after which a connection is read by its own goroutine again

@@ -75,6 +75,9 @@ func (c *Client) sendCommands(l *link) {
 		}
 		l.write(c.writer.Commands(first, batch))
 		l.expectFrame()
+		if l.quiet.heartbeat != 0 { // so that the server's diagnostics see if the commands are held up
+			c.sendPing(l, pingLater)
+		}
 		if c.unsent.Add(-int32(len(batch))) == 0 {
 			c.enter(l.ws) // says leave if Leave has waited for this
 		}
@@ -119,12 +122,18 @@ func (c *Client) sendDue(l *link) {
 		l.quiet.ask = false
 		l.write(c.writer.Repeat(c.pending.seq))
 	}
-	now, wait := c.now(), pingLater
+	wait := pingLater
 	if l.quiet.heartbeat != 0 && c.pending.len() == 0 && c.pings >= firstPings {
 		wait = pingQuiet
 	} else if c.pings < len(c.clock.sync) {
 		wait = pingSoon
 	}
+	c.sendPing(l, wait)
+}
+
+// sendPing sends a ping, unless the last one has left less than wait ago or is still on its way.
+func (c *Client) sendPing(l *link, wait time.Duration) {
+	now := c.now()
 	if c.pingAt != 0 && (now-c.pingAt < wait || c.ping != 0 && now-c.pingAt < pingExpiry) {
 		return
 	}

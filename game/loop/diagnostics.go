@@ -121,7 +121,7 @@ func (m *Match) startDiagnostics() {
 	var gap int64
 	if o.awaits = slices.ContainsFunc(c.players, func(p *player) bool { return p.online }); o.awaits {
 		if gap = max(1, now-log.To); !m.cfg.LastTick.IsZero() {
-			gap = max(1, (time.Since(m.cfg.LastTick) - m.interval()).Milliseconds())
+			gap = max(1, min(time.Since(m.cfg.LastTick)-m.interval(), time.Since(m.cfg.OwnerLost)).Milliseconds())
 		}
 	}
 	log.Local = !c.has(journal.Format8)

@@ -51,6 +51,7 @@ type group struct {
 	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it
+	ownerLost        time.Time         // follower: when the owner was last heard before its link broke
 	tickTime         time.Duration     // follower: that its last tick took; 0 before the first
 	batch            []replica.Message // memory of followBatch
 	seeking          bool              // a question for candidates is on its way
@@ -231,6 +232,11 @@ func (g *group) linkLost(peer string, why error) {
 		loss = guard.EOF
 	case errors.Is(why, link.ErrIdle), errors.Is(why, link.ErrReplaced):
 		return // the peer is well
+	}
+	if peer == g.guard.List().Owner && g.ownerLost.Before(g.stepped) { // not again for each dial that fails
+		if g.ownerLost = time.Now(); loss == guard.Silence {
+			g.ownerLost = g.ownerLost.Add(-g.f.peers.Silent(peer))
+		}
 	}
 	g.guard.Down(g.now(), peer, loss)
 }

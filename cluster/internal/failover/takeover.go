@@ -181,7 +181,7 @@ func (g *group) continueMatch(r guard.Record) error {
 	if err != nil {
 		return err
 	}
-	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped}
+	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped, OwnerLost: g.ownerLost}
 	g.config = g.config.WithToken()
 	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {
 		return g.f.host.Continue(cfg, core, g.config, hooks)

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -426,4 +427,23 @@ func TestSimQuietMatchOnDisk(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The standby of a quiet match is up to 3 s behind, but nobody has waited for those ticks.
+func TestSimQuietFailoverIsRecordedFromTheFailure(t *testing.T) {
+	quietCluster(t, func(w *quietWorld) {
+		w.command("show")
+		time.Sleep(2500 * time.Millisecond)
+		failed := time.Now()
+		w.Kill(w.owner())
+		time.Sleep(5 * time.Second)
+		log, err := loop.DecodeDiagnostics(w.owner().Host.Get(w.match.ID).Diagnostics())
+		if err != nil {
+			w.T.Fatal(err)
+		}
+		x := log.Incidents[len(log.Incidents)-1]
+		if x.Node != w.owner().ID || x.From < failed.UnixMilli()-10 || x.Worst > 500 {
+			w.Fail("the owner failed at %d: %+v", failed.UnixMilli(), x)
+		}
+	})
 }

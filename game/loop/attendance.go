@@ -167,6 +167,7 @@ func (c *Core) alignAttendance(entries game.Lineup) {
 // attendOne counts a tick for a player. waiting says that somebody else is connected during a round or, for a player
 // who has not come yet, has been.
 func (c *Core) attendOne(a *Attendance, e *game.Entry, waiting bool) {
+	a.Idle = a.Idle && e.Seated() // the game has said that of a number, and a new seat has another
 	switch {
 	case a.Left:
 		return

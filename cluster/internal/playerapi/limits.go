@@ -248,29 +248,24 @@ func (l *limits) guess(c caller, code string) (refund func(), err error) {
 }
 
 // report charges for a report. The player's limit also applies on loopback, because it protects those who read reports.
-func (l *limits) report(c caller) (refund func(), err error) {
+func (l *limits) report(c caller) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	_, addr := l.usageLocked(c)
 	player := l.byPlayer.Entry(c.player, tableSize)
 	if wait := playerReports.wait(player.reported); wait > 0 {
-		return nil, l.refuse(wait, "too many reports from this player")
+		return l.refuse(wait, "too many reports from this player")
 	}
 	wait := pace{addressReports.every, unreserved(addressReports.burst)}.wait(addr.reported)
 	if wait > 0 && mayUseReserve(player, addr) {
 		wait = addressReports.wait(addr.reported)
 	}
 	if wait > 0 {
-		return nil, l.refuse(wait, "too many reports from this address")
+		return l.refuse(wait, "too many reports from this address")
 	}
 	playerReports.spend(&player.reported)
 	addressReports.spend(&addr.reported)
-	return func() {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		player.reported = player.reported.Add(-playerReports.every)
-		addr.reported = addr.reported.Add(-addressReports.every)
-	}, nil
+	return nil
 }
 
 // prune forgets the matches that no longer count, at most once a second.

@@ -125,10 +125,7 @@ func TestMatchLimits(t *testing.T) {
 func TestReportLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLimits(Limits{}, nil)
-		report := func(c caller) bool {
-			_, err := l.report(c)
-			return err == nil
-		}
+		report := func(c caller) bool { return l.report(c) == nil }
 		wantPassed(t, "one player", 10, 100, func(int) bool { return report(pupil(crowd)) })
 		time.Sleep(time.Minute)
 		wantPassed(t, "a minute later", 1, 100, func(int) bool { return report(pupil(crowd)) })

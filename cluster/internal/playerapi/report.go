@@ -1,10 +1,8 @@
 package playerapi
 
 import (
-	"errors"
 	"net/http"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/reports"
 )
 
@@ -29,14 +27,9 @@ func (a *API) report(r *http.Request, in reportRequest) (none, error) {
 	}
 	c := a.caller(r)
 	c.player = a.cfg.Players.Owner(player)
-	refund, err := a.limits.report(c)
-	if err != nil {
+	// Every request counts, also one that fails: looking for its match asks all nodes, or wakes it.
+	if err := a.limits.report(c); err != nil {
 		return none{}, err
 	}
-	// Other errors count, because looking for a match asks all nodes, or wakes it.
-	added, err := a.cfg.Reports.Add(r.Context(), player, reports.Request(in))
-	if err == nil && !added || errors.Is(err, admin.ErrUnreachable) {
-		refund()
-	}
-	return none{}, err
+	return none{}, a.cfg.Reports.Add(r.Context(), player, reports.Request(in))
 }

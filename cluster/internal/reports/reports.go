@@ -59,13 +59,14 @@ var (
 	errSelf     = httpapi.Invalid("you cannot report yourself")
 )
 
-// Add takes a request that has passed Check. added is false if the reporter has already reported that player in that
+// Add takes a request that has passed Check. It does nothing if the reporter has already reported that player in that
 // match. Errors are an *httpapi.Problem, or wrap admin.ErrUnreachable.
-func (s *Service) Add(ctx context.Context, reporter string, in Request) (added bool, err error) {
+func (s *Service) Add(ctx context.Context, reporter string, in Request) error {
 	r, err := s.compose(ctx, reporter, in)
 	if err != nil {
-		return false, err
+		return err
 	}
+	var added bool
 	if s.usesStore() {
 		added, err = s.addToStore(ctx, r)
 	} else {
@@ -76,7 +77,7 @@ func (s *Service) Add(ctx context.Context, reporter string, in Request) (added b
 	} else if err == nil {
 		s.repeated.Add(1)
 	}
-	return added, err
+	return err
 }
 
 // usesStore is also true while the schema is unknown.

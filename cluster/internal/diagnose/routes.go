@@ -50,9 +50,9 @@ func parsePeriod(at string) (Period, error) {
 }
 
 type matchIn struct {
-	ID     string `path:"id" min:"1" max:"64" doc:"match id"`
+	ID     string `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"match id"`
 	At     string `query:"at" max:"40" doc:"time of the lag, as in RFC 3339, with or without seconds; default: any"`
-	Player string `query:"player" max:"64" doc:"id of the only player to show and to explain the lag of"`
+	Player string `query:"player" max:"64" pattern:"^[!-~]*$" doc:"id of the only player to show and to explain the lag of"`
 }
 
 func (s *Service) getMatch(c *admin.Call, in matchIn) (MatchDiagnostics, error) {

@@ -15,6 +15,8 @@ import (
 const (
 	writeEvery = 5 * time.Second // the matches that have ended in this time share one transaction
 	pruneEvery = time.Minute
+
+	closeWithin = time.Second // a slow database must not use up the time for leaving the cluster
 )
 
 // Start starts the goroutines that use the database, which end with the node.
@@ -25,13 +27,20 @@ func (s *Service) Start() {
 	checked := false // for the deletions that this node has missed while it was down
 	s.cfg.DB.Every(writeEvery, func(ctx context.Context) {
 		checked = checked || s.Forget(ctx, nil) == nil
-		s.Flush(ctx)
+		s.flush(ctx)
 	})
 	s.cfg.DB.Every(pruneEvery, s.prune)
 }
 
-// Flush writes the diagnostics that are due to the database, until that fails.
-func (s *Service) Flush(ctx context.Context) {
+// Close writes the diagnostics that are due, at the node's shutdown.
+func (s *Service) Close(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, closeWithin)
+	defer cancel()
+	s.flush(ctx)
+}
+
+// flush writes the diagnostics that are due to the database, until that fails.
+func (s *Service) flush(ctx context.Context) {
 	db := s.cfg.DB
 	if db == nil || !db.Store.HasDiagnostics() {
 		return

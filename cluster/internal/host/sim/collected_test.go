@@ -191,6 +191,7 @@ func TestSimMatchesAreCollected(t *testing.T) {
 func (s *scene) wantMatchForgotten() {
 	wantForgotten(s.World, s.match,
 		"results.Store.recent",    // a fixed number of results
+		"results.file.diagnosed",  // a pointer into them
 		"durable.historian.turns", // for an hour
 		"storage.Sleep.failed",    // until the next failure
 		"inquiry.roster.passed",   // a fixed number of matches

@@ -71,6 +71,14 @@ func (c *Core) noteCarried(closing []game.Score) {
 	}
 }
 
+// dropCarried is for a state that is imported in an earlier format.
+func (c *Core) dropCarried() {
+	c.carried = nil
+	for i := range c.progress.leavers {
+		c.progress.leavers[i].Carried = 0
+	}
+}
+
 // safeScores returns a copy of the score table, or nil if the game panics over it; Match.scores reports that.
 func (c *Core) safeScores() []game.Score {
 	defer func() { _ = recover() }()

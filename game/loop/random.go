@@ -26,9 +26,18 @@ func (c *Core) keyed(round, tick, draw uint32) game.Rand {
 
 func (c *Core) hasKey() bool { return c.head.Key != journal.Key{} }
 
-// roundSeed returns game.Setup.Seed.
+// renewKey is for a state that begins another life, in which players must not know its numbers from the first.
+func (c *Core) renewKey() {
+	if !c.has(journal.Format8) {
+		c.head.Key = journal.Key{}
+	} else if c.hasKey() {
+		c.head.Key = journal.NewKey()
+	}
+}
+
+// roundSeed returns game.Setup.Seed. That of a world must outlast its key, since New may make a level from it.
 func (c *Core) roundSeed(round uint32) uint64 {
-	if c.hasKey() && round > 1 {
+	if c.hasKey() && round > 1 && !c.head.World {
 		return c.keyed(round, 0, 0).Hi
 	}
 	return hosting.RoundSeed(c.head.Seed, round)

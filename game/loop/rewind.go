@@ -72,6 +72,7 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	g.lastCall, c.arrivals = max(g.lastCall, now.progress.lastCall), now.arrivals
 	c.setTimeline(max(c.arrivals.timeline()+1, head.Epoch)) // the epoch rises even if the state is lost
 	c.adoptFormat()
+	c.renewKey()
 	c.redate()
 	return now.progress.Events, nil
 }

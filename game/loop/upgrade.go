@@ -155,6 +155,9 @@ func (c *Core) Raise(f journal.Format) bool {
 // adoptFormat converts what is not kept alike in all formats, after the match's has changed.
 func (c *Core) adoptFormat() {
 	c.setTimeline(c.arrivals.timeline())
+	if !c.has(journal.Format8) {
+		c.dropCarried()
+	}
 	for i := range c.progress.Calls {
 		if call := &c.progress.Calls[i]; call.status == callRefused && call.code == 0 {
 			call.code = calls.RefusalInText(string(call.reply))

@@ -11,7 +11,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/identity"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -159,10 +158,8 @@ func asJSON(result []byte) json.RawMessage {
 	return b
 }
 
-func randomKey() (key journal.Key) {
-	_, _ = rand.Read(key[:])
-	return key
-}
+// randomSeed stays below 2^53, so that a script that reads it as a floating-point number can give it back.
+func randomSeed() uint64 { return randomBits() >> 11 }
 
 func randomBits() uint64 {
 	var b [8]byte

@@ -78,7 +78,8 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 		emitted, _ = r.core.Replace(head, nil) // which does not fail
 	}
 	f := &File{Header: r.core.Header(), Tick: r.core.Tick()}
-	if f.State, err = Save(r.core); err != nil {
+	f.State, err = Save(r.core)
+	if err = cmp.Or(err, f.Header.Validate()); err != nil {
 		return nil, nil, Unloadable{err}
 	}
 	now, h := time.Now(), &f.Header
@@ -101,7 +102,7 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 func (r *Rewind) AsNew(id string, spec admin.MatchSpec, format journal.Format, store bool) (*File, error) {
 	head := r.core.Header()
 	head.Match, head.Name, head.Epoch, head.Started = id, spec.Name, 1, time.Now().UnixMilli()
-	head.Format = max(format, loop.MinFormat(r.def))
+	head.Format, head.Key = max(format, loop.MinFormat(r.def)), journal.Key{} // Over gives it a key
 	head.Store, head.Outbox, head.LargeSaves = store, true, store && r.def.LargeSaves
 	blank := &File{Description: Description{Spec: spec}, Header: head}
 	err := sandbox.Run(LoadTime, func() error {

@@ -111,7 +111,7 @@ func TestVerdictsOfTheWholeMatch(t *testing.T) {
 	for _, c := range []contest{
 		{"an idler", "a b|c d", 1, "+a +b +c +d a9 za 16s end", "a*b+ > cd"},
 		{"an idler joins again", "a b", 0, "+a +b b5 za -a end 1s +a 16s b1 end", "b > a*; b > a"},
-	{"a short nap", "a b", 1, "+a +b a9 za 14s wa 5s end", "a > b"},
+		{"a short nap", "a b", 1, "+a +b a9 za 14s wa 5s end", "a > b"},
 		{"an idler's teammate gives up", "a b|c d", 1, "+a +b +c +d c1 za 8s -b 9s end", "cd > a*b+"},
 		{"back for the last second", "a b|c d", 1, "+a +b +c +d c1 -a 15s -b 2s +a end", "cd > a*b+"},
 		{"many short drops", "a b", 1, "+a +b a9 ~a 6s +a ~a 6s +a ~a 6s +a end", "b > a*"},

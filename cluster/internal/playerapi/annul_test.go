@@ -68,6 +68,31 @@ func TestCheatingIsRepaired(t *testing.T) {
 	})
 }
 
+func TestBanThatEndsBeforeItsMatchStillProtects(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, play := t.Context(), connect(t)
+		n := start(t, cluster.Config{Data: t.TempDir(), Games: []game.Def{visitsGame()},
+			Players: file(t, `{"queues": {"duel": {}}}`),
+			Queues:  file(t, `{"queues": {"duel": {"size": 2, "teams": 2}}}`)})
+		ada := n.player("Ada")
+		_, mine := queue(ctx, ada, "duel", "")
+		_, theirs := queue(ctx, n.player("Cheater"), "duel", "")
+		seat, cheater := play(mine()), play(theirs())
+		time.Sleep(time.Second)
+		seat.leave()
+		time.Sleep(time.Second)
+		_, late := queue(ctx, n.player("Stays"), "duel", "")
+		play(late())
+		n.operate(t, "POST", "/v1/players/"+cheater.Player+"/ban", `{"seconds":2}`)
+		time.Sleep(5 * time.Second)
+		n.event(t, seat.Match, "finish")
+		time.Sleep(3 * time.Second)
+		if x, err := ada.Rating(ctx, seat.Match); err != nil || x.Reason != "annulled" {
+			t.Errorf("%+v, %v", x, err)
+		}
+	})
+}
+
 // A leaver's wait ends if and only if their loss is refunded.
 func TestWaitForLeaversFollowsTheRefund(t *testing.T) {
 	for _, how := range []string{"ban opponent", "ban replacement", "annul player", "annul match"} {

@@ -100,8 +100,7 @@ func (s *Service) annulPlayer(c *admin.Call, in annulPlayerIn) (refundList, erro
 	return out, s.pardonVictims(c, matches)
 }
 
-// annulRunning refunds the rounds that are already rated of the matches that a ban interrupts. The store sees to the
-// later ones itself.
+// annulRunning is annulInterrupted for the running matches in which a player has been rated, even if they have left.
 func (s *Service) annulRunning(ctx context.Context, player string) error {
 	if !s.canAnnul() {
 		return nil
@@ -113,15 +112,21 @@ func (s *Service) annulRunning(ctx context.Context, player string) error {
 			running = append(running, id)
 		}
 	}
-	if err == nil {
-		_, err = s.annul(ctx, running, s.players.Related(player))
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, time.Second)
-		defer cancel()
-		_ = s.pardonVictims(ctx, running) // a ban must not depend on the lobby; annulPlayer does it again
+	return s.annulInterrupted(ctx, running, player)
+}
+
+// annulInterrupted refunds the victims of a player who is banned in the middle of some matches, also for later rounds.
+func (s *Service) annulInterrupted(ctx context.Context, matches []string, player string) error {
+	if _, err := s.annul(ctx, matches, s.players.Related(player)); err != nil {
+		return err
 	}
-	return err
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	_ = s.pardonVictims(ctx, matches) // a ban must not depend on the lobby; annulPlayer does it again
+	return nil
 }
 
 // pardonVictims ends the waits for leaving of those whose losses in some matches have been refunded. It asks the store

@@ -75,11 +75,19 @@ func (s *Service) refreshBans(ctx context.Context) error {
 	if len(s.bans.Load().players) == 0 {
 		return err
 	}
+	interrupted := map[string][]string{} // matches by player
 	for _, m := range s.host.All() {
 		for _, id := range m.Info().Present {
-			if banned := s.Banned(id); banned != nil {
-				_ = m.Submit(ctx, func() error { return m.Remove(id, banned.Error()) }) // or else the next time
+			banned := s.Banned(id)
+			remove := func() error { return m.Remove(id, banned.Error()) }
+			if banned != nil && m.Submit(ctx, remove) == nil { // or else the next time
+				interrupted[id] = append(interrupted[id], m.ID())
 			}
+		}
+	}
+	for id, matches := range interrupted {
+		if err == nil && s.canAnnul() { // or else they are protected for as long as the ban lasts
+			err = s.annulInterrupted(ctx, matches, id)
 		}
 	}
 	return err

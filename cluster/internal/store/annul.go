@@ -10,9 +10,9 @@ import (
 )
 
 // A rated row of overtime_rating_changes has what is needed to undo it. Its reason then becomes Annulled, in the same
-// transaction, so each is undone once. A match that is annulled as a whole also gets a row in overtime_annulled, for
-// the rounds that are still to come. Those of a banned player need none, because a result looks its players up in the
-// bans. The exported methods need a schema above PreviousSchema.
+// transaction, so each is undone once. For the rounds that are still to come, an annulment leaves a row in
+// overtime_annulled: with the hash of a cheater, whose ban may end before the match does, or with none for the whole
+// match. A result also looks its players up in the bans. The exported methods need a schema above PreviousSchema.
 
 // AnnulWithin is how long a rated round can be annulled.
 const AnnulWithin = 14 * 24 * time.Hour
@@ -40,18 +40,19 @@ func (c *conn) queueCheating(r *Result, owners map[string]string) (annulled *boo
 	}
 	for batch := range slices.Chunk(ids, insertBatch) {
 		var id string
-		query := `SELECT player FROM overtime_bans WHERE (expires = 0 OR expires > $1)
-			AND player IN (` + parameters(2, len(batch)) + `)`
-		args := append([]any{now()}, values(batch)...)
-		if c.schema > PreviousSchema {
-			query += ` UNION ALL SELECT '' FROM overtime_annulled WHERE match_id = ` + parameters(len(args)+1, 1)
-			args = append(args, r.Match)
-		}
-		c.queueEach(query, args, []any{&id}, func() {
-			if *annulled = *annulled || id == ""; id != "" {
-				banned[rated[id]] = true
-			}
-		})
+		c.queueEach(`SELECT player FROM overtime_bans WHERE (expires = 0 OR expires > $1)
+			AND player IN (`+parameters(2, len(batch))+`)`, append([]any{now()}, values(batch)...), []any{&id},
+			func() { banned[rated[id]] = true })
+	}
+	if c.schema > PreviousSchema && len(ids) > 0 {
+		var cheater string
+		c.queueEach(`SELECT player_hash FROM overtime_annulled WHERE match_id = $1`, []any{r.Match}, []any{&cheater},
+			func() {
+				*annulled = *annulled || cheater == ""
+				if k := slices.Index(hashes(ids), cheater); k >= 0 {
+					banned[rated[ids[k]]] = true
+				}
+			})
 	}
 	return annulled, banned
 }
@@ -101,12 +102,16 @@ func hashes(ids []string) (list []string) {
 }
 
 // Annul undoes what a match has done to ratings, and returns what it has changed now. With the ids of a cheater, it
-// undoes only what is owed to them. Without, it undoes everything, and no later round of the match is rated.
+// undoes only what is owed to them, and without everything. The same then holds for the match's later rounds.
 func (s *Store) Annul(ctx context.Context, match string, cheater []string) (refunds []Refund, err error) {
 	err = s.update(ctx, func(c *conn) {
+		marks := slices.Sorted(slices.Values(hashes(cheater)))
 		if cheater == nil {
-			c.exec(`INSERT INTO overtime_annulled (match_id, annulled) VALUES ($1, $2) ON CONFLICT DO NOTHING`,
-				match, now())
+			marks = []string{""}
+		}
+		for _, mark := range marks {
+			c.exec(`INSERT INTO overtime_annulled (match_id, player_hash, annulled) VALUES ($1, $2, $3)
+				ON CONFLICT DO NOTHING`, match, mark, now())
 		}
 		refunds = c.undo(c.changesToUndo(match, hashes(cheater)))
 	})
@@ -187,9 +192,9 @@ func (s *Store) finishAnnulments(ctx context.Context) error {
 	err := s.view(ctx, func(c *conn) {
 		var match string
 		if matches = nil; c.schema > PreviousSchema {
-			c.each(`SELECT match_id FROM overtime_annulled a WHERE EXISTS (SELECT 1 FROM overtime_rating_changes
-				WHERE match_id = a.match_id AND reason = $1 AND player <> '')`, []any{int(Rated)}, []any{&match},
-				func() { matches = append(matches, match) })
+			c.each(`SELECT match_id FROM overtime_annulled a WHERE player_hash = ''
+				AND EXISTS (SELECT 1 FROM overtime_rating_changes WHERE match_id = a.match_id AND reason = $1
+				AND player <> '')`, []any{int(Rated)}, []any{&match}, func() { matches = append(matches, match) })
 		}
 	})
 	for k := 0; err == nil && k < len(matches); k++ {

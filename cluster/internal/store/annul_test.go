@@ -163,7 +163,7 @@ func TestPruneFinishesAnAnnulment(t *testing.T) {
 	confirmed(t, func(t *testing.T, s *Store) {
 		check(t, s.Apply(t.Context(), duel("m", "a", "b")))
 		check(t, s.update(t.Context(), func(c *conn) { // as if the result had not seen it
-			c.exec(`INSERT INTO overtime_annulled (match_id, annulled) VALUES ('m', $1)`, now())
+			c.exec(`INSERT INTO overtime_annulled VALUES ('m', '', $1)`, now())
 		}))
 		check(t, s.Prune(t.Context()))
 		if got := signs(t, s, "a", "b"); got != "==" {

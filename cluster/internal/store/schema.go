@@ -98,7 +98,9 @@ var migrations = []string{`
 	CREATE INDEX overtime_rating_changes_match ON overtime_rating_changes (match_id);
 	CREATE INDEX overtime_rating_changes_player ON overtime_rating_changes (player_hash);
 	CREATE INDEX overtime_rating_changes_time ON overtime_rating_changes (applied);
-	CREATE TABLE overtime_annulled (match_id TEXT PRIMARY KEY, annulled BIGINT NOT NULL);
+	CREATE TABLE overtime_annulled (
+		match_id TEXT NOT NULL, player_hash TEXT NOT NULL, annulled BIGINT NOT NULL,
+		PRIMARY KEY (match_id, player_hash));
 	CREATE TABLE overtime_board_writes (hash TEXT PRIMARY KEY, digest BIGINT NOT NULL, applied BIGINT NOT NULL);
 	CREATE INDEX overtime_board_writes_time ON overtime_board_writes (applied);
 	CREATE TABLE overtime_diagnostics (match_id TEXT PRIMARY KEY, ended BIGINT NOT NULL, data BYTEA NOT NULL);
@@ -146,7 +148,7 @@ var tables = []table{
 	{"overtime_deletions", 5, "id, players, deleted, due, any_node"},
 	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied, match_id, player_hash, " +
 		"player, queue, side, change"},
-	{"overtime_annulled", 6, "match_id, annulled"},
+	{"overtime_annulled", 6, "match_id, player_hash, annulled"},
 	{"overtime_board_writes", 6, "hash, digest, applied"},
 	{"overtime_expiry", 6, "counts_from"},
 	{"overtime_last_writes", 6, "lease, match_id, version, applied"},

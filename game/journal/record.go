@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"crypto/rand"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -38,12 +37,6 @@ type Header struct {
 
 // Key is the secret from which a match's random numbers follow. If it is zero, they follow from Header.Seed.
 type Key [32]byte
-
-// NewKey returns a random key.
-func NewKey() (key Key) {
-	_, _ = rand.Read(key[:]) // never fails
-	return key
-}
 
 // SaveLimit returns the maximum size of a player's save in the match, in bytes.
 func (h *Header) SaveLimit() int {

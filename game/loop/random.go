@@ -27,11 +27,11 @@ func (c *Core) keyed(round, tick, draw uint32) game.Rand {
 func (c *Core) hasKey() bool { return c.head.Key != journal.Key{} }
 
 // renewKey is for a state that begins another life, in which players must not know its numbers from the first.
-func (c *Core) renewKey() {
+func (c *Core) renewKey(key journal.Key) {
 	if !c.has(journal.Format8) {
 		c.head.Key = journal.Key{}
 	} else if c.hasKey() {
-		c.head.Key = journal.NewKey()
+		c.head.Key = key
 	}
 }
 

@@ -81,6 +81,7 @@ func TestImportedWorldGetsANewKey(t *testing.T) {
 		head.Format, head.Key = format, journal.Key{}
 		target, _ := newDealer(t, journal.Key{})
 		target.head = head
+		head.Key = journal.Key{2}
 		_, err := c.Replace(head, target.Save())
 		ok(t, err)
 		newest := format == journal.Format8

@@ -37,7 +37,8 @@ func (c *Core) Vacate(step bool) error {
 // Replace makes an earlier state of a world, after Vacate, the successor of the present one, and runs no game logic.
 // Without a present state, only the identity in head counts. Players who still have a seat in that state get their
 // saves as it has them. Replace returns its events that may not have been delivered, since their ids depend on its
-// ticks. After an error, which is about the present state, the core is unchanged.
+// ticks. After an error, which is about the present state, the core is unchanged. A core with a key takes that of head,
+// which should be new.
 func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	now := &Core{head: head, def: game.Def{New: newOpaque}}
 	if present == nil {
@@ -72,7 +73,7 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	g.lastCall, c.arrivals = max(g.lastCall, now.progress.lastCall), now.arrivals
 	c.setTimeline(max(c.arrivals.timeline()+1, head.Epoch)) // the epoch rises even if the state is lost
 	c.adoptFormat()
-	c.renewKey()
+	c.renewKey(head.Key)
 	c.redate()
 	return now.progress.Events, nil
 }

@@ -2,6 +2,7 @@ package matchfile
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"slices"
 	"time"
@@ -73,6 +74,7 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 	}
 	head.Match, head.Name, head.Epoch = m.ID, cmp.Or(head.Name, m.Name, r.core.Header().Name), max(head.Epoch, m.Epoch)
 	head.Started = cmp.Or(head.Started, r.core.Header().Started)
+	_, _ = rand.Read(head.Key[:]) // never fails
 	emitted, err := r.core.Replace(head, state)
 	if err != nil {
 		emitted, _ = r.core.Replace(head, nil) // which does not fail

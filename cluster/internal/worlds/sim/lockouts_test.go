@@ -243,6 +243,8 @@ func TestSimFailingWorldsConserveGold(t *testing.T) {
 		run := w.MoveGold(func() {
 			time.Sleep(2 * time.Minute)
 			fixed.Store(true)
+			// A world that has just failed may take a minute to stop, and its node then refuses it for 10 s.
+			time.Sleep(70 * time.Second)
 		})
 		failures := uint64(0)
 		for _, n := range w.Alive() {

@@ -72,6 +72,7 @@ var rules = map[string]rule{
 	"game/predict": {own: []string{"game", "game/internal/binding", "game/internal/heapsort", "game/internal/hosting",
 		"game/internal/jsonscan"}, not: impure},
 	"game/internal/binding":  {own: []string{"game", "game/internal/jsonscan"}, not: impure},
+	"game/internal/finding":  {not: impure},
 	"game/internal/heapsort": {not: impure},
 	"game/internal/jsonscan": {not: impure},
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",

@@ -1,0 +1,38 @@
+// Package finding describes a likely mistake in a game. Packages structs and sourcecheck find them, and package
+// gametest reports them.
+package finding
+
+import "fmt"
+
+// A Finding is a likely mistake. Its three texts are single lines without a final period.
+type Finding struct {
+	Rule        string // a short name such as "clock", which //overtime:ignore takes
+	Problem     string // what the game does
+	Consequence string // what players or operators would suffer
+	Fix         string // what to do, in the imperative
+
+	File string // "" if it is unknown
+	Line int    // 0 if it is about the whole file
+
+	// Symbol is the declaration that a finding without a File is about, if there is one.
+	Symbol Symbol
+}
+
+// A Symbol names a declaration as package reflect does.
+type Symbol struct {
+	Package string // the import path
+	Type    string // the name of a type in that package
+	Member  string // a field or method of that type, which may be promoted; "" for the type itself
+}
+
+// String returns three lines, of which the first begins with the position as a compiler writes it.
+func (f Finding) String() string {
+	position := ""
+	switch {
+	case f.Line != 0:
+		position = fmt.Sprintf("%s:%d: ", f.File, f.Line)
+	case f.File != "":
+		position = f.File + ": "
+	}
+	return fmt.Sprintf("%s%s (%s)\n  consequence: %s\n  fix: %s", position, f.Problem, f.Rule, f.Consequence, f.Fix)
+}

@@ -57,6 +57,7 @@ const (
 // an import, is a decision. Tests of a package may import more, see testModules.
 var rules = map[string]rule{
 	"game/internal/diagnostics": {not: impure},
+	"game/internal/sourcecheck": {own: []string{"game/internal/finding"}, not: []string{"net"}},
 
 	"game":         {not: impure},
 	"game/arena":   {own: []string{"game"}, not: impure},

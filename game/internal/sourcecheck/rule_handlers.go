@@ -1,0 +1,81 @@
+package sourcecheck
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+)
+
+// checkLeave reports a Rules.Leave that asks the tick for its player.
+func (c *checker) checkLeave() {
+	for _, f := range c.handlers["Leave"] {
+		if len(f.calls) > 0 { // then the player may still be there
+			continue
+		}
+		for call := range running[*ast.CallExpr](c.Source, f.body) {
+			if c.called(call) == "structs.Tick.Player" && c.variable(call.Args[0]) == parameterFromEnd(f, 1) {
+				c.report(f, call, "leave", "calls "+text(call)+" for the player who has left",
+					"it gets the zero Player, whose ID and Name are empty",
+					"store what you need of the player in the state, in Rules.Join")
+			}
+		}
+	}
+}
+
+// parameterFromEnd returns the last parameter for n = 1. It returns nil if f has too few.
+func parameterFromEnd(f *function, n int) *types.Var {
+	if parameters := f.signature.Params(); parameters.Len() >= n {
+		return parameters.At(parameters.Len() - n)
+	}
+	return nil
+}
+
+// checkRefunds reports a handler that takes back a grant or transfer after any error.
+func (c *checker) checkRefunds() {
+	for _, f := range slices.Concat(c.handlers["structs.Outcome"], c.handlers["structs.GrantOutcome"]) {
+		distinguishes := false
+		for _, id := range each[*ast.Ident](c.follow(f)) {
+			distinguishes = distinguishes || among(id.Name, "ErrCallRefused ErrCallUnknown Is")
+		}
+		failed := func(g guard) bool {
+			return contains(g.Expr, func(e *ast.BinaryExpr) bool {
+				return isError(c.typeOf(e.X)) && c.mentions(e.X, parameterFromEnd(f, 1)) && (e.Op == token.NEQ) == g.holds
+			})
+		}
+		for _, ch := range c.changes(f) {
+			if !distinguishes && ch.adds && ch.value != nil && c.stateFields[ch.field()] &&
+				c.mentions(ch.value, parameterFromEnd(f, 2)) && slices.ContainsFunc(c.guards(ch.at, f.body), failed) {
+				c.report(f, ch.at, "refund", "puts what was sent back into "+text(ch.target)+" after any error",
+					"after game.ErrCallUnknown the receiver may have it too, which duplicates it",
+					"put it back only if errors.Is(err, game.ErrCallRefused)")
+			}
+		}
+	}
+}
+
+// checkDeadlines reports a deadline that ends the round, in a game that cannot postpone it. Other deadlines are mostly
+// cooldowns, which may well expire in a pause.
+func (c *checker) checkDeadlines() {
+	if !c.isFullyKnown() || len(c.handlers["Postpone"]) > 0 {
+		return
+	}
+	isNow := func(e ast.Expr) bool { return fullName(c.object(e)) == "game.N" }
+	isLater := func(from source) bool { return is[*ast.BinaryExpr](from.Expr) && contains(from.Expr, isNow) }
+	for f, call := range each[*ast.CallExpr](c.logic) {
+		if !among(c.called(call), endCalls) {
+			continue
+		}
+		for _, g := range c.guards(call, f.body) {
+			for e := range all[*ast.BinaryExpr](g.Expr) {
+				deadline := c.variable(e.Y)
+				if g.holds && isNow(e.X) && among(e.Op.String(), "> >= ==") && slices.Contains(fieldsOf(c.states[0].Type()), deadline) &&
+					slices.ContainsFunc(c.sources[deadline], isLater) {
+					c.report(f, e, "postpone", "ends the round at the deadline "+text(e.Y)+", but Rules.Postpone is not set",
+						"t.N counts on while an operator has paused the match, so the deadline can pass during the pause",
+						"add the paused ticks to "+text(e.Y)+" in Rules.Postpone, or use a timer of t.After")
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,242 @@
+package sourcecheck
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+)
+
+// A mapLoop is a loop over elements in random order.
+type mapLoop struct {
+	*checker
+	*ast.RangeStmt
+	outer []change // of what outlasts an iteration and does not belong to its element
+}
+
+// loopEffect says how the order of a loop's iterations matters, or returns "".
+func (c *checker) loopEffect(loop *ast.RangeStmt, depth int) string {
+	l := mapLoop{checker: c, RangeStmt: loop}
+	for _, ch := range c.changes(c.functionAt(loop)) {
+		if inside(ch.at.Pos(), loop.Body) && !l.varies(ch.target) && c.place(ch.target).root == ch.root &&
+			ch.root != nil && !inside(ch.root.Pos(), loop) {
+			l.outer = append(l.outer, ch)
+		}
+	}
+	if !l.varies(loop.Body) {
+		return ""
+	}
+	for n := range running[ast.Stmt](c.Source, loop.Body) {
+		if l.exits(n) && l.picks(n) && !l.isUnique(n) && !c.expectsOne(loop) {
+			return "stops at the first element that fits"
+		}
+	}
+	for call := range running[*ast.CallExpr](c.Source, loop.Body) {
+		if among(c.called(call), endCalls) && l.varies(call) && !l.isUnique(call) && !c.expectsOne(loop) {
+			return "takes the result from any element that fits"
+		}
+		if name := c.orderedCall(call, 2); name != "" && !l.runsOnce(call) {
+			return name + " in that order"
+		}
+	}
+	for _, ch := range l.outer {
+		if effect := l.changeEffect(ch, depth); effect != "" && !l.runsOnce(ch.at) {
+			return effect
+		}
+	}
+	return ""
+}
+
+// varies reports whether n depends on the loop's element.
+func (l mapLoop) varies(n ast.Node) bool {
+	return contains(n, func(id *ast.Ident) bool {
+		v := l.variable(id)
+		if v == nil || !inside(v.Pos(), l.RangeStmt) {
+			return false
+		}
+		sources := l.sources[v]
+		return len(sources) != 1 || v.Pos() < l.Body.Pos() || sources[0].End() > id.Pos() || l.varies(sources[0].Expr)
+	})
+}
+
+// exits reports whether n ends the loop.
+func (l mapLoop) exits(n ast.Stmt) bool {
+	if jump, ok := n.(*ast.BranchStmt); ok && jump.Tok == token.BREAK {
+		if jump.Label != nil {
+			return !inside(l.object(jump.Label).Pos(), l.Body)
+		}
+		p := l.parent[n]
+		for is[*ast.BlockStmt](p) || is[*ast.IfStmt](p) {
+			p = l.parent[p]
+		}
+		return p == l.RangeStmt
+	}
+	return is[*ast.ReturnStmt](n) && l.functionAt(n) == l.functionAt(l.RangeStmt)
+}
+
+// picks reports whether the element at which the loop exits is returned, stored or changed.
+func (l mapLoop) picks(exit ast.Stmt) bool {
+	if r, ok := exit.(*ast.ReturnStmt); ok {
+		for _, e := range r.Results {
+			if l.varies(e) && !isError(l.typeOf(e)) && !isBasic(l.typeOf(e), types.IsBoolean) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(l.changes(l.functionAt(exit)), func(ch change) bool {
+		return inside(ch.at.Pos(), l.parent[exit]) && l.varies(ch.at) && !isError(l.typeOf(ch.target))
+	})
+}
+
+// runsOnce reports whether n runs for at most one element.
+func (l mapLoop) runsOnce(n ast.Node) bool {
+	for p := n; p != l.RangeStmt; p = l.parent[p] {
+		if block, ok := p.(*ast.BlockStmt); ok && slices.ContainsFunc(block.List, l.exits) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(l.guards(n, l.Body), func(g guard) bool {
+		return contains(g.Expr, func(e *ast.BinaryExpr) bool {
+			return isEquality(e.Op) && (e.Op == token.EQL) == g.holds && (l.isKey(e.X) || l.isKey(e.Y))
+		})
+	})
+}
+
+// isKey reports whether e differs for all elements.
+func (l mapLoop) isKey(e ast.Expr) bool {
+	return l.varies(e) && (l.Key != nil && l.object(e) == l.object(l.Key) || among(l.lastName(e), "id number name seat"))
+}
+
+// isUnique reports whether the conditions for n may well hold for only one element, as those of a lookup do.
+func (l mapLoop) isUnique(n ast.Node) bool {
+	guards := slices.DeleteFunc(l.guards(n, l.Body), func(g guard) bool { return !l.varies(g.Expr) })
+	if len(guards) == 1 {
+		if e, ok := guards[0].Expr.(*ast.BinaryExpr); ok && isEquality(e.Op) && (l.isKey(e.X) || l.isKey(e.Y)) {
+			return true // also the other one of two players
+		}
+	}
+	return slices.ContainsFunc(guards, func(g guard) bool { return l.identifies(g.Expr, g.holds, 2) })
+}
+
+// identifies reports whether it may single out an element that a condition has the given value.
+func (l mapLoop) identifies(condition ast.Expr, value bool, depth int) bool {
+	switch e := ast.Unparen(condition).(type) {
+	case *ast.UnaryExpr:
+		return l.identifies(e.X, !value, depth)
+	case *ast.BinaryExpr:
+		if e.Op == token.LAND || e.Op == token.LOR {
+			return l.identifies(e.X, value, depth) || l.identifies(e.Y, value, depth) || isInterval(e)
+		}
+		return isEquality(e.Op) && (e.Op == token.EQL) == value && (l.isKey(e.X) ||
+			!among(l.constant(e.Y), `0 ""`) && !l.isAmount(e.X) && l.lastName(e.X) != "team")
+	case *ast.CallExpr:
+		if f := l.callee(e); f != nil && depth > 0 {
+			return slices.ContainsFunc(l.results(f), func(e ast.Expr) bool { return l.identifies(e, value, depth-1) })
+		}
+	}
+	return value && !among(l.lastName(condition), "alive dead ready online active free")
+}
+
+// isInterval reports whether e has a form such as "lo <= x && x < hi". Intervals often do not overlap.
+func isInterval(e *ast.BinaryExpr) bool {
+	a, ok := e.X.(*ast.BinaryExpr)
+	b, ok2 := e.Y.(*ast.BinaryExpr)
+	return ok && ok2 && isOrdering(a.Op) && isOrdering(b.Op) && (text(a.X) == text(b.X) || text(a.Y) == text(b.X))
+}
+
+// orderedCall says what a call does, within depth further calls, whose order can be observed, or returns "".
+func (c *checker) orderedCall(call *ast.CallExpr, depth int) string {
+	switch name := c.called(call); {
+	case name == "game.Tick.Shuffle", strings.HasPrefix(name, "game.Rand.") &&
+		fullName(c.object(c.receiver(call))) == "game.Rand":
+		return "draws random numbers"
+	case name == "game.Tick.NewID":
+		return "takes new ids"
+	case among(name, timerCalls):
+		return "starts timers"
+	case among(name, sendCalls+" game.Tick.Send") && fullName(c.object(call.Args[0])) == "game.All":
+		return "sends messages"
+	}
+	if f := c.callee(call); f != nil && depth > 0 {
+		for inner := range running[*ast.CallExpr](c.Source, f.body) {
+			if effect := c.orderedCall(inner, depth-1); effect != "" {
+				return effect
+			}
+		}
+	}
+	return ""
+}
+
+func (l mapLoop) changeEffect(ch change, depth int) string {
+	t, name := l.typeOf(ch.target), text(ch.target)
+	a, ok := ch.at.(*ast.AssignStmt)
+	switch index, indexed := ch.target.(*ast.IndexExpr); {
+	case is[*ast.IncDecStmt](ch.at) && l.numbersElements(ch):
+		return "numbers the elements with " + name
+	case !ok || !l.varies(ch.value) || l.isTemporary(ch):
+		return ""
+	case has[*types.Slice](t) && is[*ast.CallExpr](ch.value) && strings.Contains(l.lastName(ch.value.(*ast.CallExpr).Fun), "append"):
+		if contains(ch.value, func(*ast.SliceExpr) bool { return true }) { // a deletion, or a buffer
+			return ""
+		}
+		return l.listEffect(ch.target, l.RangeStmt, depth+1)
+	case indexed && l.isOuter(index.Index):
+		return l.listEffect(index.X, l.RangeStmt, depth+1)
+	case ch.adds && isBasic(t, types.IsString):
+		return l.listEffect(ch.target, l.RangeStmt, depth+1)
+	case ch.adds && isBasic(t, types.IsFloat) && !l.isWhole(ch.value):
+		return "adds floats to " + name + ", whose rounding depends on the order"
+	case a.Tok != token.ASSIGN || repeats(ch.value, ch.target) || isError(t) || isBasic(t, types.IsBoolean):
+		return ""
+	case l.isExtreme(ch) || l.handlesTies() || l.isUnique(a) && !l.comparesWithOuter(a) || l.expectsOne(a) && !l.comparesWithOuter(a):
+		return ""
+	}
+	return "that order decides " + name + " if several elements fit or are tied"
+}
+
+// isOuter reports whether n reads something that the loop carries from one iteration to the next.
+func (l mapLoop) isOuter(n ast.Node) bool {
+	return slices.ContainsFunc(l.outer, func(ch change) bool { return !is[*ast.CallExpr](ch.at) && repeats(n, ch.target) })
+}
+
+// isTemporary reports whether a change is to a local variable that nothing reads after the loop.
+func (l mapLoop) isTemporary(ch change) bool {
+	return isLocal(ch.root) && !ch.indirect() &&
+		!slices.ContainsFunc(l.uses[ch.root], func(use *ast.Ident) bool { return use.Pos() > l.End() })
+}
+
+// numbersElements reports whether the value of a counter is assigned to something of the element.
+func (l mapLoop) numbersElements(counter change) bool {
+	resets := slices.ContainsFunc(l.outer, func(ch change) bool { return !ch.adds && text(ch.target) == text(counter.target) })
+	return !resets && contains(l.Body, func(a *ast.AssignStmt) bool {
+		return !is[*ast.Ident](a.Lhs[0]) && l.varies(a.Lhs[0]) && repeats(a.Rhs[0], counter.target)
+	})
+}
+
+// isExtreme reports whether a change keeps a maximum or minimum itself, which is the same whoever has it.
+func (l mapLoop) isExtreme(ch change) bool {
+	return contains(l.Body, func(e *ast.BinaryExpr) bool {
+		pair := func(a, b ast.Expr) bool { return repeats(a, ch.target) && repeats(ch.value, b) }
+		return isOrdering(e.Op) && (pair(e.X, e.Y) || pair(e.Y, e.X))
+	})
+}
+
+func (l mapLoop) comparesWithOuter(n ast.Node) bool {
+	return slices.ContainsFunc(l.guards(n, l.Body), func(g guard) bool {
+		return contains(g.Expr, func(e *ast.BinaryExpr) bool { return isOrdering(e.Op) && l.isOuter(e) })
+	})
+}
+
+// handlesTies reports whether the loop compares an element with the best one for equality, by key, or in a function.
+func (l mapLoop) handlesTies() bool {
+	return contains(l.Body, func(e ast.Expr) bool {
+		switch e := e.(type) {
+		case *ast.BinaryExpr:
+			return (isEquality(e.Op) || isOrdering(e.Op) && (l.isKey(e.X) || l.isKey(e.Y))) && l.varies(e) && l.isOuter(e)
+		case *ast.CallExpr:
+			return !is[*types.Builtin](l.object(e.Fun)) && l.varies(e) && l.isOuter(e)
+		}
+		return false
+	})
+}

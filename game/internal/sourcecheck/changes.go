@@ -151,7 +151,8 @@ func (c *checker) changes(f *function) []change {
 	return list
 }
 
-// coveredBy reports whether ch repeats an earlier change, or writes to memory that this has put in place, such as a clone.
+// coveredBy reports whether ch repeats an earlier change, or writes to memory that this has put in place, such as a
+// clone.
 func (ch change) coveredBy(earlier change) bool {
 	if ch.root != earlier.root || !ch.startsWith(earlier.route) {
 		return false
@@ -175,10 +176,8 @@ func (c *checker) referent(v *types.Var) (p place, ok bool) {
 		return c.elementOf(from.Expr), true
 	}
 	if call, ok := from.Expr.(*ast.CallExpr); ok && c.callee(call) != nil {
-		for _, e := range c.results(c.callee(call)) {
-			if p := c.place(e); isGlobal(p.root) && types.Identical(c.typeOf(e), v.Type()) && len(c.results(c.callee(call))) == 1 {
-				return p, true
-			}
+		if results := c.results(c.callee(call)); len(results) == 1 && isGlobal(c.place(results[0]).root) {
+			return c.place(results[0]), true
 		}
 	}
 	return c.place(from.Expr), true
@@ -210,11 +209,18 @@ func (c *checker) addsTo(value, x ast.Expr) bool {
 		case *ast.SliceExpr:
 			return !e.Slice3 && text(e.X) == text(x)
 		case *ast.CallExpr:
-			return among(c.called(e), "append slices.Insert slices.Delete slices.DeleteFunc") && text(e.Args[0]) == text(x)
+			if receiver := c.receiver(e); receiver != nil {
+				return among(c.lastName(e.Fun), "add sub plus minus") && text(receiver) == text(x)
+			}
+			return among(c.called(e), "append slices.Insert slices.Delete slices.DeleteFunc") &&
+				text(e.Args[0]) == text(x)
 		}
 		return false
 	})
 }
+
+// maxChanges limits the changes to one argument of a call. Their number can double with each level of calls.
+const maxChanges = 32
 
 func (c *checker) changesByCall(call *ast.CallExpr) (list []change) {
 	receiver := c.receiver(call)
@@ -226,13 +232,17 @@ func (c *checker) changesByCall(call *ast.CallExpr) (list []change) {
 	}
 	if f := c.callee(call); f != nil {
 		for parameter, argument := range c.bindings(f, call) {
-			if !is[*types.TypeParam](parameter.Type()) && has[*types.Slice](parameter.Type()) != has[*types.Slice](c.typeOf(argument)) {
+			if !is[*types.TypeParam](parameter.Type()) && has[*types.Slice](parameter.Type()) !=
+				has[*types.Slice](c.typeOf(argument)) {
 				continue // a variadic parameter gets a new slice
 			}
+			first := len(list)
 			for _, ch := range c.changes(f) {
-				if ch.root == parameter && ch.indirect() {
+				if ch.root == parameter && ch.indirect() && len(list)-first < maxChanges {
 					ch.place, ch.at, ch.target, ch.value = passed(argument).then(ch.route...), call, argument, nil
-					list = append(list, ch)
+					if !slices.ContainsFunc(list, ch.coveredBy) {
+						list = append(list, ch)
+					}
 				}
 			}
 		}

@@ -46,7 +46,7 @@ func TestRules(t *testing.T) {
 			}
 		}
 	}
-	for _, state := range []string{"Reach", "Rows", "Calls", "Globals", "Copies", "Order", "Declared", "Unknown"} {
+	for _, state := range strings.Fields("Reach Rows Calls Globals Copies Order Declared Brawl Unknown") {
 		for _, f := range run(t, s, state, true) {
 			if want[line{f.File, f.Line}] != f.Rule {
 				t.Errorf("unexpected in %s: %v", state, f)
@@ -65,7 +65,8 @@ func TestWithoutExact(t *testing.T) {
 	for _, f := range append(run(t, games(t), "Calls", false), run(t, games(t), "Order", false)...) {
 		got = append(got, strings.TrimPrefix(f.Problem, "a function literal "))
 	}
-	want := []string{"uses time.AfterFunc", "uses net/http.Client.Do", "uses database/sql.DB.Exec", "starts a goroutine"}
+	want := []string{"uses time.AfterFunc", "uses net/http.Client.Do", "uses database/sql.DB.Exec",
+		"starts a goroutine"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -89,8 +90,10 @@ func TestLocate(t *testing.T) {
 		line int
 	}{
 		{finding.Finding{Symbol: finding.Symbol{Package: "main", Type: "Reach"}}, "reach.go", 15},
-		{finding.Finding{Symbol: finding.Symbol{Package: s.root.ImportPath, Type: "Reach", Member: "N"}}, "reach.go", 17},
-		{finding.Finding{Symbol: finding.Symbol{Package: "main", Type: "Reach", Member: "Opened"}}, "shared/shared.go", 10},
+		{finding.Finding{Symbol: finding.Symbol{Package: s.root.ImportPath, Type: "Reach", Member: "N"}}, "reach.go",
+			17},
+		{finding.Finding{Symbol: finding.Symbol{Package: "main", Type: "Reach", Member: "Opened"}}, "shared/shared.go",
+			10},
 		{finding.Finding{File: s.root.ImportPath + "/shared/shared.go", Line: 3}, "shared/shared.go", 3},
 	} {
 		if got := s.Locate(test.in); got.File != filepath.Join(s.root.Dir, test.file) || got.Line != test.line {

@@ -84,7 +84,9 @@ func (c *checker) findSettings() (own []setting) {
 	}
 	for _, d := range defs {
 		same, other := c.naming(d, defs)
-		inRules := slices.ContainsFunc(own, func(s setting) bool { return s.field == "Def" && inside(d.value.Pos(), s.value) })
+		inRules := slices.ContainsFunc(own, func(s setting) bool {
+			return s.field == "Def" && inside(d.value.Pos(), s.value)
+		})
 		beside := c.rules == nil && c.fset.File(d.value.Pos()) == c.fset.File(c.states[0].Pos())
 		if same || inRules || beside && !other {
 			own = append(own, d)

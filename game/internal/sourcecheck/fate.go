@@ -28,7 +28,8 @@ type tracker struct {
 
 func (c *checker) track() *tracker { return &tracker{c, map[*types.Var]bool{}, 500} }
 
-// variableFate returns the fate of some nested field of v, or of all of v. If after is not nil, earlier reads do not count.
+// variableFate returns the fate of some nested field of v, or of all of v. If after is not nil, earlier reads do not
+// count.
 func (t *tracker) variableFate(v *types.Var, fields route, after ast.Node) (result fate) {
 	if t.active[v] {
 		return unread
@@ -57,7 +58,11 @@ func (s *Source) mayFollow(use, earlier ast.Node, v *types.Var) bool {
 		switch n := n.(type) {
 		case *ast.ForStmt:
 			body = n.Body
-		case *ast.RangeStmt, *ast.FuncLit:
+		case *ast.RangeStmt:
+			if !inside(use.Pos(), n.X) {
+				body = n
+			}
+		case *ast.FuncLit:
 			body = n
 		}
 		if body != nil && !inside(v.Pos(), body) && inside(use.Pos(), n) {
@@ -95,7 +100,12 @@ func (t *tracker) fate(e ast.Expr, fields route) fate {
 		}
 	case *ast.ParenExpr, *ast.StarExpr, *ast.UnaryExpr:
 		return t.fate(p.(ast.Expr), fields)
-	case *ast.BinaryExpr, *ast.KeyValueExpr, *ast.CompositeLit, *ast.SliceExpr:
+	case *ast.BinaryExpr:
+		if isOrdering(p.Op) && (p.X == e && t.isRival(p.Y) || p.Y == e && t.isRival(p.X)) {
+			return kept
+		}
+		return t.fate(p, nil)
+	case *ast.KeyValueExpr, *ast.CompositeLit, *ast.SliceExpr:
 		return t.fate(p.(ast.Expr), nil)
 	case *ast.IfStmt, *ast.SwitchStmt, *ast.CaseClause:
 		return observed
@@ -115,6 +125,16 @@ func (t *tracker) fate(e ast.Expr, fields route) fate {
 	return kept
 }
 
+// isRival reports whether e is a property of another element. A value that competes with that, such as an attack with
+// a bonus, has served its purpose.
+func (t *tracker) isRival(e ast.Expr) bool {
+	p := t.place(e)
+	return t.stateFields[p.field()] && !t.active[p.root] && !isCoordinate(p.field()) &&
+		!slices.ContainsFunc(t.states, func(s types.Object) bool {
+			return slices.Contains(fieldsOf(s.Type()), p.field())
+		})
+}
+
 func (t *tracker) assignedFate(a *ast.AssignStmt, e ast.Expr, fields route) (result fate) {
 	if slices.Contains(a.Lhs, e) {
 		if p := t.place(e); len(fields) == 0 && len(p.route) > 0 && t.writesThrough(e) {
@@ -132,7 +152,7 @@ func (t *tracker) assignedFate(a *ast.AssignStmt, e ast.Expr, fields route) (res
 			if !repeats(e, target) {
 				result = max(result, t.siblingFate(p, a))
 			}
-		case !isLocal(p.root) || len(p.route) > 0:
+		case !isLocal(p.root) || a.Tok != token.DEFINE:
 			return kept
 		default:
 			result = max(result, t.variableFate(p.root, fields, nil))

@@ -24,7 +24,8 @@ type function struct {
 	calls     []*ast.CallExpr // those that name it
 }
 
-// A source is an expression that is assigned to a variable or field, or to one of its elements, or passed to a parameter.
+// A source is an expression that is assigned to a variable or field, or to one of its elements, or passed to a
+// parameter.
 type source struct {
 	ast.Expr
 	ranged bool // the variable gets the elements of the expression

@@ -55,7 +55,8 @@ func (s *Source) Locate(f finding.Finding) finding.Finding {
 func (s *Source) lookup(symbol finding.Symbol) (found []*types.TypeName) {
 	name, _, _ := strings.Cut(symbol.Type, "[")
 	for _, t := range s.typeNames {
-		if t.Name() == name && (t.Pkg().Path() == symbol.Package || symbol.Package == "main" && t.Pkg().Name() == "main") {
+		if t.Name() == name &&
+			(t.Pkg().Path() == symbol.Package || symbol.Package == "main" && t.Pkg().Name() == "main") {
 			found = append(found, t)
 		}
 	}

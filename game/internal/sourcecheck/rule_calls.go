@@ -34,15 +34,15 @@ var bans = []ban{
 	{"clock", true, names(`time\.(After|AfterFunc|Tick|NewTimer|NewTicker)`),
 		"Go's timers fire outside the tick and are not saved, so a failover or a replay loses them",
 		"start a timer with t.After, or keep a deadline in ticks"},
-	{"random", false, names(`math/rand(/v2)?\.(N|(Int|Uint|Float|Norm|Exp)\w*|Perm|Shuffle|Read|Seed)|crypto/rand\.\w+` +
-		`|github\.com/google/uuid\.New(String|Random|V7)?`),
+	{"random", false, names(`math/rand(/v2)?\.(N|(Int|Uint|Float|Norm|Exp)\w*|Perm|Shuffle|Read|Seed)` +
+		`|crypto/rand\.\w+|github\.com/google/uuid\.New(String|Random|V7)?`),
 		"the result differs in every run, " + diverges,
 		"use t.Rand, t.Shuffle or t.NewID; in Start, use game.NewRand(setup.Seed)"},
 	{"random", false, names(`hash/maphash\.(MakeSeed|String|Bytes|Comparable|Hash\.Sum(64)?)`),
 		"its seed differs in every process, " + diverges, "use hash/fnv"},
 	{"math", false, names(`math\.(A?([sS]in|[cC]os|[tT]an)h?|Atan2|Sincos|Exp|Exp2|Expm1|Pow|Log|Log2|Log10|Log1p` +
 		`|Hypot|Cbrt|Erf\w*|Gamma|Lgamma|[JY][01n])|math/cmplx\.(Abs|Exp|Log|Phase|Polar|Pow|Rect)`),
-		"the last bit differs between processors, so a standby, a replay or a predicting client can drift from the server",
+		"the last bit differs between processors, so a standby, a replay or a predicting client can diverge",
 		"use multiplication, math.Sqrt or a table of constants"},
 	{"log", false, names(`print|println|fmt\.Print\w*|os\.Std(out|err)|log\.(Logger\.)?Print\w*` +
 		`|log/slog\.(Logger\.)?((Debug|Info|Warn|Error)(Context)?|Log|LogAttrs)`),
@@ -50,12 +50,14 @@ var bans = []ban{
 		`use t.Log("message", "key", value)`},
 	{"io", true, names(`os\.Exit|log\.(Logger\.)?Fatal\w*`),
 		"it ends the whole server with all its matches", "return an error, or panic, which affects only this match"},
-	{"io", true, names(`net\.(\w+\.)?(Dial|Listen|Lookup)\w*|net\.\w*[cC]onn\.(Read|Write)\w*|net/smtp\.(SendMail|Dial)` +
-		`|net/http\.(Client\.)?(Get|Head|Post|PostForm|Do)|os/exec\.Command\w*|database/sql\.(Open|(DB|Tx|Conn|Stmt)\.\w+)` +
-		`|github\.com/jackc/pgx.*\.(Exec|Query|QueryRow|Begin)|github\.com/redis/go-redis.*\.cmdable\.\w+|fmt\.Scan\w*`),
+	{"io", true, names(`net\.(\w+\.)?(Dial|Listen|Lookup)\w*|net\.\w*[cC]onn\.(Read|Write)\w*` +
+		`|net/smtp\.(SendMail|Dial)|os/exec\.Command\w*|fmt\.Scan\w*` +
+		`|net/http\.(Client\.)?(Get|Head|Post|PostForm|Do)|database/sql\.(Open|(DB|Tx|Conn|Stmt)\.\w+)` +
+		`|github\.com/jackc/pgx.*\.(Exec|Query|QueryRow|Begin)|github\.com/redis/go-redis.*\.cmdable\.\w+`),
 		"the match stands still until it returns, and it is repeated whenever the tick is run again, as in a replay",
 		useService},
-	{"io", true, names(`(os|io/ioutil)\.(WriteFile|Create\w*|OpenFile|Mkdir\w*|Remove\w*|Rename|File\.(Write\w*|Sync))`),
+	{"io", true, names(`(os|io/ioutil)\.(WriteFile|Create\w*|OpenFile|Mkdir\w*|Remove\w*|Rename` +
+		`|File\.(Write\w*|Sync))`),
 		"the match waits for the disk, and the file stays behind when the match moves to another node", useService},
 	{"io", false, names(`(os|io/ioutil)\.(Open|OpenRoot|ReadFile|ReadDir|Stat|Lstat|DirFS|File\.Read\w*)` +
 		`|path/filepath\.(Glob|Walk|WalkDir)`),
@@ -101,13 +103,15 @@ func (c *checker) checkCalls() {
 func (c *checker) checkInitializer(f *function, use ast.Expr) {
 	for _, from := range c.sources[c.variable(use)] {
 		for id := range all[*ast.Ident](from.Expr) {
-			if !c.applies(id) || from.passed || c.logic.around(id) != nil || c.functionAt(id) != c.functionAt(from.Expr) {
+			if !c.applies(id) || from.passed || c.logic.around(id) != nil || c.functionAt(id) !=
+				c.functionAt(from.Expr) {
 				continue
 			}
 			e := c.qualified(id)
 			b, ok := c.banOf(e)
 			if ok && (e == from.Expr || among(b.rule, "clock random")) && c.track().fate(use, nil) != logged {
-				c.report(f, use, b.rule, "uses "+text(use)+", which comes from "+fullName(c.object(e)), b.consequence, b.fix)
+				c.report(f, use, b.rule, "uses "+text(use)+", which comes from "+fullName(c.object(e)), b.consequence,
+					b.fix)
 			}
 		}
 	}

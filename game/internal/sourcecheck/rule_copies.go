@@ -11,13 +11,6 @@ import (
 
 const changeIsLost = "the change is lost, and the original keeps its old value"
 
-// An origin says how a variable came to be a copy.
-type origin struct {
-	rule, what, fix string
-	implicit        bool // the syntax hides that a part of the state is copied
-	deep            bool // its slices and maps are copies too
-}
-
 // checkCopies reports changes to a copy that is never stored.
 func (c *checker) checkCopies() {
 	reported := map[*types.Var]bool{}
@@ -42,113 +35,32 @@ func (c *checker) checkCopies() {
 		if !p.address || p.root == nil || p.indirect() || reported[p.root] {
 			continue
 		}
-		if o, ok := c.originOf(f, p.root); ok && o.implicit && !c.isStored(p.root, address) && c.isOnlyWritten(address, 3) {
+		if o, ok := c.originOf(f, p.root); ok && o.implicit && !c.isStored(p.root, address) &&
+			c.isOnlyWritten(address, 3) {
 			c.report(f, address, o.rule, fmt.Sprintf("takes the pointer %s, which is used for a change, but %s is %s",
 				text(address), p.root.Name(), o.what), changeIsLost, o.fix)
 		}
 	}
 }
 
-func (c *checker) originOf(f *function, v *types.Var) (o origin, ok bool) {
-	t := v.Type()
-	if has[*types.Pointer](t) || types.IsInterface(t) {
-		return o, false
-	}
-	pointer := v.Name() + " *" + c.typeText(f, t)
-	switch {
-	case v.Kind() == types.RecvVar:
-		return origin{rule: "receiver", what: "a value receiver, and so a copy", implicit: true,
-			fix: "declare the receiver as (" + pointer + ")"}, true
-	case v.Kind() == types.ParamVar && c.logic.isHandler(f) && c.isParameterOf(f, v):
-		return origin{rule: "copy", what: "the handler's own copy",
-			fix: "keep the value in the state, or call a method of the tick, such as t.SetTeam",
-		}, fullName(typeName(t)) == "game.Player"
-	case v.Kind() == types.ParamVar:
-		return origin{rule: "copy", what: "passed by value, and so a copy", implicit: true,
-			fix: "declare the parameter as " + pointer + ", or return the changed value and store it"}, !has[*types.Basic](t)
-	case !isLocal(v) || len(c.sources[v]) == 0:
-		return o, false
-	}
-	from := c.sources[v][0]
-	if other := c.variable(from.Expr); isLocal(other) && !from.ranged && len(c.sources[other]) > 0 {
-		if first := c.sources[other][0]; first.ranged && !inside(v.Pos(), c.parent[first.Expr]) {
-			from = first // the element that a loop has found
-		}
-	}
-	e := ast.Unparen(from.Expr)
-	o = origin{rule: "copy", what: "a copy of " + text(e)}
-	if call, ok := e.(*ast.CallExpr); ok {
-		return c.originOfResult(v, call, from.ranged)
-	}
-	switch index, indexed := e.(*ast.IndexExpr); {
-	case from.ranged && has[*types.Map](c.typeOf(e)):
-		o.what, o.fix = "a copy of a value of "+text(e), fmt.Sprintf("store it afterwards: %s[key] = %s", text(e), v.Name())
-	case from.ranged:
-		o.what = "a copy of an element of " + text(e)
-		o.fix = fmt.Sprintf("point to the element: for i := range %s { %s := &%[1]s[i]; ... }", text(e), v.Name())
-	case indexed && has[*types.Map](c.typeOf(index.X)):
-		o.fix = fmt.Sprintf("store it afterwards: %s = %s", text(e), v.Name())
-	case is[*ast.CompositeLit](e):
-		o.what, o.fix = "not stored after that", "change it first, and then store it"
-		return o, has[*types.Struct](t)
-	case is[*ast.StarExpr](e):
-		o.fix = fmt.Sprintf("store it afterwards: %s = %s", text(e), v.Name())
-	default:
-		o.fix = fmt.Sprintf("point to the original: %s := &%s", v.Name(), text(e))
-	}
-	p := c.place(e)
-	inState := c.stateFields[p.field()] && !isGlobal(p.root)
-	o.implicit = inState && (from.ranged || is[*ast.IndexExpr](e) || isCollection(t))
-	return o, inState || has[*types.Struct](t) && p.root != nil
-}
-
-func (c *checker) isParameterOf(f *function, v *types.Var) bool {
-	return slices.Contains(slices.Collect(f.signature.Params().Variables()), v)
-}
-
-func isCollection(t types.Type) bool { return fullName(typeName(t)) == "structs.Collection" }
-
-func (c *checker) originOfResult(v *types.Var, call *ast.CallExpr, ranged bool) (o origin, ok bool) {
-	o = origin{rule: "copy", what: "a copy that " + text(call.Fun) + " has returned"}
-	switch name := c.called(call); {
-	case !ranged && c.variable(c.target(call)) != v && !has[*types.Struct](v.Type()):
-		return o, false
-	case among(name, "structs.Collection.Get structs.Collection.All structs.Collection.From"):
-		o.fix = fmt.Sprintf("change it in %s.Update, or store it afterwards with %[1]s.Set", text(c.receiver(call)))
-		o.implicit, o.deep = true, true
-		return o, true
-	case name == "structs.Saved":
-		o.fix = fmt.Sprintf("store it afterwards with structs.SetSaved(t, player, %s)", v.Name())
-		o.implicit, o.deep = true, true
-		return o, true
-	case c.callee(call) != nil:
-		o.fix = "have " + text(call.Fun) + " return a pointer into the state, or store the copy afterwards"
-		o.implicit = !ranged && slices.ContainsFunc(c.results(c.callee(call)), func(e ast.Expr) bool {
-			p, ok := c.referent(c.variable(e))
-			if !ok {
-				p = c.place(e)
-			}
-			return isParameter(p.root) && c.stateFields[p.field()] && p.route[len(p.route)-1] == nil
-		})
-	default:
-		o.fix = "change the original, or store the copy afterwards"
-	}
-	return o, has[*types.Struct](v.Type()) && (c.callee(call) != nil ||
-		among(c.called(call), "structs.Saw structs.Tick.Player game.Tick.Player slices.MinFunc slices.MaxFunc "+
-			"slices.Backward slices.All slices.Values maps.All maps.Values"))
-}
-
 // scratchName matches the names by which authors say that a copy is deliberate.
-var scratchName = regexp.MustCompile(`(?i)^(next|ahead|after|future|ghost|probe|trial|try|test|te?mp|scratch|sim|preview` +
-	`|predicted|candidate|moved|would)|copy|clone`)
+var scratchName = regexp.MustCompile(`(?i)^(next|ahead|after|future|ghost|probe|trial|try|test|te?mp` +
+	`|scratch|sim|preview|predicted|candidate|moved|would)|copy|clone`)
 
-// isLost reports whether a change to a copy has no effect, or none but on conditions and messages although it looks like
-// progress of the game.
+// isLost reports whether a change to a copy has no effect, or none but on conditions and messages although it looks
+// like progress of the game.
 func (c *checker) isLost(f *function, ch change, o origin) bool {
 	v := ch.root
-	whole := len(ch.route) == 0 && is[*ast.Ident](ch.target) && ch.value != nil
-	if whole && !ch.adds && !c.replacesElement(ch) || c.isAliased(v) {
+	if is[*ast.Ident](ch.target) && ch.value != nil && !ch.adds && !c.replacesElement(ch) || c.isAliased(v) {
 		return false
+	}
+	if isParameter(v) && slices.Contains(c.states, typeName(v.Type())) && !c.isQuery(f) && !c.isStored(v, nil) {
+		return true
+	}
+	inState := c.stateFields[ch.field()] || isCollection(v.Type()) || isLocal(v) && o.implicit ||
+		slices.ContainsFunc(c.sources[v], func(from source) bool { return c.stateFields[c.variable(from.Expr)] })
+	if !inState && v.Kind() == types.ParamVar && o.implicit {
+		return false // such as the rest of a buffer
 	}
 	deliberate := scratchName.MatchString(v.Name())
 	result := unread
@@ -158,28 +70,40 @@ func (c *checker) isLost(f *function, ch change, o origin) bool {
 		}
 	}
 	if call, ok := ch.at.(*ast.CallExpr); ok {
-		if !o.implicit && !c.stateFields[ch.field()] && ch.by == "" || deliberate && c.callee(call) != nil {
-			return false // a helper object, whose methods have other effects
+		if !inState || deliberate && c.callee(call) != nil || o.fresh && !c.isStored(v, call) {
+			return false // the call is made for its other effects
 		}
 		result = max(result, c.track().fate(call, nil))
 	}
 	if result == unread {
 		return true
 	}
-	inState := c.stateFields[ch.field()] || o.deep || isCollection(v.Type()) || isLocal(v) && is[*ast.IncDecStmt](ch.at)
-	if result == kept || !o.implicit || !ch.adds || !inState || deliberate || isPoint(v.Type()) {
-		return false
+	return result != kept && o.implicit && ch.adds && inState && !deliberate && !c.isCalculation(f, ch, result)
+}
+
+// isCalculation reports whether a copy seems to be changed in order to be read.
+func (c *checker) isCalculation(f *function, ch change, result fate) bool {
+	if isPoint(ch.root.Type()) || c.endsRound(ch.at) {
+		return true
 	}
-	// Code that looks ahead makes the real change too: nearby, or anywhere for a movement.
+	// Code that looks ahead makes the real change too: nearby, or anywhere for a query or a movement.
 	inner := c.functionAt(ch.at)
 	query := result == returned || c.isQuery(inner)
 	for g, other := range c.logic.changes() {
-		if other.adds && other.indirect() && other.root != v && other.at != ch.at && other.field() == ch.field() &&
+		if other.adds && other.indirect() && other.root != ch.root && other.at != ch.at &&
+			other.field() == ch.field() &&
 			!c.isCalledAt(g, ch.at) && (g == f || query || isCoordinate(ch.field())) {
-			return false
+			return true
 		}
 	}
-	return !query || !isCoordinate(ch.field()) && !c.isStored(v, nil) && c.onlyReports(inner, ch)
+	return query && (isCoordinate(ch.field()) || c.isStored(ch.root, nil) || !c.onlyReports(inner, ch))
+}
+
+// endsRound reports whether the block around n always ends the round.
+func (s *Source) endsRound(n ast.Node) bool {
+	return slices.ContainsFunc(enclosing[*ast.BlockStmt](s, n).List, func(statement ast.Stmt) bool {
+		return is[*ast.ExprStmt](statement) && s.callsAny(statement, endCalls)
+	})
 }
 
 func (c *checker) isCalledAt(f *function, n ast.Node) bool {
@@ -245,7 +169,8 @@ var noField = types.NewField(token.NoPos, nil, "_", types.Typ[types.Invalid], fa
 // isStored reports whether v is kept or returned as a whole, other than in the given expression.
 func (c *checker) isStored(v *types.Var, except ast.Node) bool {
 	return slices.ContainsFunc(c.uses[v], func(use *ast.Ident) bool {
-		return !inside(use.Pos(), except) && !is[*ast.BinaryExpr](c.parent[use]) && c.track().fate(use, route{noField}) >= returned
+		return !inside(use.Pos(), except) && !is[*ast.BinaryExpr](c.parent[use]) &&
+			c.track().fate(use, route{noField}) >= returned
 	})
 }
 
@@ -272,12 +197,13 @@ func (c *checker) isOnlyWritten(pointer ast.Expr, depth int) bool {
 			return true
 		}
 	}
-	return !scratchName.MatchString(v.Name()) && !c.isStored(v, nil) && slices.ContainsFunc(c.changes(f), func(ch change) bool {
-		if ch.root != v || len(ch.route) == 0 || ch.route[1:].indirect() {
-			return false
-		}
-		original := c.place(pointer).then(ch.route...)
-		return c.track().variableFate(v, ch.fields(), ch.at) < returned &&
-			c.track().variableFate(original.root, original.fields(), ch.at) < returned
-	})
+	return !scratchName.MatchString(v.Name()) && !c.isStored(v, nil) &&
+		slices.ContainsFunc(c.changes(f), func(ch change) bool {
+			if ch.root != v || len(ch.route) == 0 || ch.route[1:].indirect() {
+				return false
+			}
+			original := c.place(pointer).then(ch.route...)
+			return c.track().variableFate(v, ch.fields(), ch.at) < returned &&
+				c.track().variableFate(original.root, original.fields(), ch.at) < returned
+		})
 }

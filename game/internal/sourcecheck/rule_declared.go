@@ -117,7 +117,8 @@ func (c *checker) checkDeclared() {
 				"pass the type of Rules.Result, or set Rules.Result to a value of type %s")
 		case name == "structs.Service.Call":
 			if service := c.receiver(call); isConcrete(c.typeOf(service)) && d.services.lacks(c.typeOf(service)) {
-				c.report(f, call, "service", "calls the service "+text(service)+", which the game does not declare", panics,
+				c.report(f, call, "service", "calls the service "+text(service)+", which the game does not declare",
+					panics,
 					"add structs.Answer("+text(service)+", ...) to Rules.Handlers, or its name to Def.Services")
 			}
 		case among(name, "structs.Grant.Send structs.Grant.SendFrom"):

@@ -56,9 +56,11 @@ func (c *checker) isSynchronized(f *function, ch change) bool {
 func (c *checker) isRead(v *types.Var) bool {
 	return slices.ContainsFunc(c.uses[v], func(use *ast.Ident) bool {
 		f, statement := c.logic.around(use), enclosing[ast.Stmt](c.Source, use)
-		return f != nil && !c.callsAny(statement, "sync.Mutex.Lock sync.Mutex.Unlock sync.RWMutex.Lock sync.RWMutex.Unlock") &&
+		return f != nil && !c.callsAny(statement,
+			"sync.Mutex.Lock sync.Mutex.Unlock sync.RWMutex.Lock sync.RWMutex.Unlock") &&
 			!slices.ContainsFunc(c.changes(f), func(ch change) bool {
-				return ch.root == v && (ch.at == statement || is[*ast.ExprStmt](statement) && c.parent[ch.at] == statement)
+				return ch.root == v &&
+					(ch.at == statement || is[*ast.ExprStmt](statement) && c.parent[ch.at] == statement)
 			})
 	})
 }
@@ -68,7 +70,8 @@ func (c *checker) isCache(f *function, ch change) bool {
 	if call, ok := ch.at.(*ast.CallExpr); ok && c.callee(call) != nil {
 		f = c.callee(call)
 	}
-	return f.signature.Results().Len() > 0 && !c.logic.isHandler(f) && (!ch.adds || strings.HasSuffix(ch.by, "Store")) &&
+	return f.signature.Results().Len() > 0 && !c.logic.isHandler(f) &&
+		(!ch.adds || strings.HasSuffix(ch.by, "Store")) &&
 		!contains(f.Node, func(id *ast.Ident) bool { return slices.Contains(c.states, c.object(id)) })
 }
 
@@ -107,8 +110,9 @@ func (c *checker) checkSharing(f *function, e ast.Expr) {
 			continue
 		}
 		if inner := rest[:slices.Index(rest, nil)].field(); inner == nil || !c.isReplaced(inner) && c.isPreset(inner) {
-			c.report(f, e, "global", fmt.Sprintf("puts memory of the global variable %s into the state, where %s changes %s",
-				p.root.Name(), g.name, text(ch.target)),
+			c.report(f, e, "global",
+				fmt.Sprintf("puts memory of the global variable %s into the state, where %s changes %s",
+					p.root.Name(), g.name, text(ch.target)),
 				"the change reaches the global variable, and so every other match and round that uses it",
 				"store a copy: use slices.Clone or maps.Clone, also for nested lists, or build the value in a function")
 			return

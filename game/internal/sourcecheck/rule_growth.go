@@ -14,11 +14,12 @@ func (c *checker) checkGrowth() {
 		for f, ch := range command.changes() {
 			list := c.variable(ch.target)
 			if c.called(ch.value) == "append" && ch.adds && ch.indirect() && c.stateFields[list] &&
-				!c.isBounded(list) && !c.limitsItself(command) {
+				!c.endsRound(ch.at) && !c.isBounded(list) && !c.limitsItself(command) {
 				c.report(f, ch.at, "unbounded",
 					"appends to "+text(ch.target)+" for a command, and nothing limits or shortens that list",
 					"one player can repeat the command until the state is too large and ticks fail",
-					fmt.Sprintf("refuse the command when len(%s) has reached a maximum, or drop the oldest element", text(ch.target)))
+					fmt.Sprintf("refuse the command when len(%s) has reached a maximum, or drop the oldest element",
+						text(ch.target)))
 			}
 		}
 	}
@@ -46,7 +47,7 @@ func (c *checker) isBounded(list *types.Var) bool {
 		case *ast.CallExpr:
 			test, ok := c.parent[p].(*ast.BinaryExpr)
 			return c.called(p) == "len" && (!ok || !among(c.constant(test.Y), "0 1")) &&
-				enclosing[*ast.CompositeLit](c.Source, p) == nil
+				enclosing[*ast.CompositeLit](c.Source, p) == nil && !c.isReply(p)
 		}
 		return false
 	})
@@ -56,7 +57,7 @@ func (c *checker) isBounded(list *types.Var) bool {
 func (c *checker) limitsItself(command *logic) bool {
 	for _, ch := range command.changes() {
 		for _, use := range c.uses[ch.field()] {
-			if command.around(use) == nil {
+			if command.around(use) == nil || c.isReply(use) {
 				continue
 			}
 			switch statement := enclosing[ast.Stmt](c.Source, use).(type) {
@@ -71,4 +72,10 @@ func (c *checker) limitsItself(command *logic) bool {
 		}
 	}
 	return false
+}
+
+// isReply reports whether n is part of what a request returns to its player.
+func (c *checker) isReply(n ast.Node) bool {
+	r, ok := enclosing[ast.Stmt](c.Source, n).(*ast.ReturnStmt)
+	return ok && len(r.Results) == 2 && c.logic.isHandler(c.functionAt(n))
 }

@@ -40,7 +40,8 @@ func (c *checker) checkRefunds() {
 		}
 		failed := func(g guard) bool {
 			return contains(g.Expr, func(e *ast.BinaryExpr) bool {
-				return isError(c.typeOf(e.X)) && c.mentions(e.X, parameterFromEnd(f, 1)) && (e.Op == token.NEQ) == g.holds
+				return isError(c.typeOf(e.X)) && c.mentions(e.X, parameterFromEnd(f, 1)) &&
+					(e.Op == token.NEQ) == g.holds
 			})
 		}
 		for _, ch := range c.changes(f) {
@@ -60,8 +61,7 @@ func (c *checker) checkDeadlines() {
 	if !c.isFullyKnown() || len(c.handlers["Postpone"]) > 0 {
 		return
 	}
-	isNow := func(e ast.Expr) bool { return fullName(c.object(e)) == "game.N" }
-	isLater := func(from source) bool { return is[*ast.BinaryExpr](from.Expr) && contains(from.Expr, isNow) }
+	isLater := func(from source) bool { return is[*ast.BinaryExpr](from.Expr) && contains(from.Expr, c.isTickNumber) }
 	for f, call := range each[*ast.CallExpr](c.logic) {
 		if !among(c.called(call), endCalls) {
 			continue
@@ -69,13 +69,17 @@ func (c *checker) checkDeadlines() {
 		for _, g := range c.guards(call, f.body) {
 			for e := range all[*ast.BinaryExpr](g.Expr) {
 				deadline := c.variable(e.Y)
-				if g.holds && isNow(e.X) && among(e.Op.String(), "> >= ==") && slices.Contains(fieldsOf(c.states[0].Type()), deadline) &&
+				if g.holds && c.isTickNumber(e.X) && among(e.Op.String(), "> >= ==") &&
+					slices.Contains(fieldsOf(c.states[0].Type()), deadline) &&
 					slices.ContainsFunc(c.sources[deadline], isLater) {
-					c.report(f, e, "postpone", "ends the round at the deadline "+text(e.Y)+", but Rules.Postpone is not set",
-						"t.N counts on while an operator has paused the match, so the deadline can pass during the pause",
+					c.report(f, e, "postpone",
+						"ends the round at the deadline "+text(e.Y)+", but Rules.Postpone is not set",
+						"t.N counts on during an operator's pause, so the deadline can pass while nobody can play",
 						"add the paused ticks to "+text(e.Y)+" in Rules.Postpone, or use a timer of t.After")
 				}
 			}
 		}
 	}
 }
+
+func (s *Source) isTickNumber(e ast.Expr) bool { return fullName(s.object(e)) == "game.N" }

@@ -48,7 +48,9 @@ func (c *checker) sequenceEffect(e ast.Expr, depth int) string {
 	case *ast.RangeStmt:
 		return c.loopEffect(p, depth+1)
 	case *ast.IndexExpr, *ast.SliceExpr:
-		if !c.expectsOne(e) && enclosing[*ast.ForStmt](c.Source, e) == nil {
+		loop := enclosing[*ast.RangeStmt](c.Source, e)
+		visitsAll := loop != nil && repeats(loop.X, e) || enclosing[*ast.ForStmt](c.Source, e) != nil
+		if !visitsAll && !c.expectsOne(e) {
 			return "picks " + text(p.(ast.Expr)) + " by its position"
 		}
 	case *ast.KeyValueExpr, *ast.CompositeLit:
@@ -94,7 +96,7 @@ func (c *checker) listEffect(list ast.Expr, filled ast.Node, depth int) string {
 	p := c.place(list)
 	if p.field() != nil {
 		if slices.ContainsFunc(f.calls, func(call *ast.CallExpr) bool { return c.sortsAfter(call) }) ||
-			!p.field().Exported() {
+			!p.field().Exported() && !c.stateFields[p.field()] {
 			return ""
 		}
 		return "keeps that order in " + text(list)
@@ -135,16 +137,22 @@ func (c *checker) leavesTies(call *ast.CallExpr) bool {
 }
 
 func (c *checker) isAmount(e ast.Expr) bool {
-	return among(strings.TrimSuffix(c.lastName(e), "s"), "score point kill vote gold coin health hp win count bid level")
+	return among(strings.TrimSuffix(c.lastName(e), "s"),
+		"score point kill vote gold coin health hp win count bid level")
 }
 
-// expectsOne reports whether the function around n, or a caller, compares a count with one. A single match has no order.
+// expectsOne reports whether the function around n, or a caller, compares a count with one. A single match has no
+// order.
 func (c *checker) expectsOne(n ast.Node) bool {
 	tests := func(n ast.Node) bool {
 		f := c.functionAt(n)
-		return f != nil && contains(f.body, func(e *ast.BinaryExpr) bool {
-			return among(e.Op.String()+c.constant(e.Y), "==1 !=1 <=1 >1") && !is[*ast.BinaryExpr](e.X) && text(e.X) != "t.N"
-		}) || f != nil && contains(f.body, func(e *ast.CaseClause) bool { return len(e.List) > 0 && text(e.List[0]) == "1" })
+		return f != nil && contains(f.body, func(e ast.Expr) bool {
+			if test, ok := e.(*ast.BinaryExpr); ok {
+				return among(test.Op.String()+c.constant(test.Y), "==1 !=1 <=1 >1") && !is[*ast.BinaryExpr](test.X) &&
+					!c.isTickNumber(test.X) && isBasic(c.typeOf(test.X), types.IsInteger) && is[*ast.BasicLit](test.Y)
+			}
+			return is[*ast.CaseClause](c.parent[e]) && text(e) == "1"
+		})
 	}
 	return tests(n) || slices.ContainsFunc(c.functionAt(n).calls, func(call *ast.CallExpr) bool { return tests(call) })
 }

@@ -105,7 +105,8 @@ func (l mapLoop) runsOnce(n ast.Node) bool {
 
 // isKey reports whether e differs for all elements.
 func (l mapLoop) isKey(e ast.Expr) bool {
-	return l.varies(e) && (l.Key != nil && l.object(e) == l.object(l.Key) || among(l.lastName(e), "id number name seat"))
+	return l.varies(e) && (l.Key != nil && l.object(e) == l.object(l.Key) ||
+		among(l.lastName(e), "id number name seat"))
 }
 
 // isUnique reports whether the conditions for n may well hold for only one element, as those of a lookup do.
@@ -174,9 +175,11 @@ func (l mapLoop) changeEffect(ch change, depth int) string {
 	switch index, indexed := ch.target.(*ast.IndexExpr); {
 	case is[*ast.IncDecStmt](ch.at) && l.numbersElements(ch):
 		return "numbers the elements with " + name
-	case !ok || !l.varies(ch.value) || l.isTemporary(ch):
+	case ch.adds && isBasic(t, types.IsInteger) && l.rations(ch):
+		return "changes only the first elements, as long as " + name + " allows"
+	case !ok || t == types.Typ[types.Invalid] || !l.varies(ch.value) || l.isTemporary(ch):
 		return ""
-	case has[*types.Slice](t) && is[*ast.CallExpr](ch.value) && strings.Contains(l.lastName(ch.value.(*ast.CallExpr).Fun), "append"):
+	case has[*types.Slice](t) && strings.Contains(strings.ToLower(l.called(ch.value)), "append"):
 		if contains(ch.value, func(*ast.SliceExpr) bool { return true }) { // a deletion, or a buffer
 			return ""
 		}
@@ -189,7 +192,7 @@ func (l mapLoop) changeEffect(ch change, depth int) string {
 		return "adds floats to " + name + ", whose rounding depends on the order"
 	case a.Tok != token.ASSIGN || repeats(ch.value, ch.target) || isError(t) || isBasic(t, types.IsBoolean):
 		return ""
-	case l.isExtreme(ch) || l.handlesTies() || l.isUnique(a) && !l.comparesWithOuter(a) || l.expectsOne(a) && !l.comparesWithOuter(a):
+	case l.isExtreme(ch) || l.handlesTies() || (l.isUnique(a) || l.expectsOne(a)) && !l.comparesWithOuter(a):
 		return ""
 	}
 	return "that order decides " + name + " if several elements fit or are tied"
@@ -197,7 +200,9 @@ func (l mapLoop) changeEffect(ch change, depth int) string {
 
 // isOuter reports whether n reads something that the loop carries from one iteration to the next.
 func (l mapLoop) isOuter(n ast.Node) bool {
-	return slices.ContainsFunc(l.outer, func(ch change) bool { return !is[*ast.CallExpr](ch.at) && repeats(n, ch.target) })
+	return slices.ContainsFunc(l.outer, func(ch change) bool {
+		return !is[*ast.CallExpr](ch.at) && repeats(n, ch.target)
+	})
 }
 
 // isTemporary reports whether a change is to a local variable that nothing reads after the loop.
@@ -208,7 +213,9 @@ func (l mapLoop) isTemporary(ch change) bool {
 
 // numbersElements reports whether the value of a counter is assigned to something of the element.
 func (l mapLoop) numbersElements(counter change) bool {
-	resets := slices.ContainsFunc(l.outer, func(ch change) bool { return !ch.adds && text(ch.target) == text(counter.target) })
+	resets := slices.ContainsFunc(l.outer, func(ch change) bool {
+		return !ch.adds && text(ch.target) == text(counter.target)
+	})
 	return !resets && contains(l.Body, func(a *ast.AssignStmt) bool {
 		return !is[*ast.Ident](a.Lhs[0]) && l.varies(a.Lhs[0]) && repeats(a.Rhs[0], counter.target)
 	})
@@ -217,8 +224,29 @@ func (l mapLoop) numbersElements(counter change) bool {
 // isExtreme reports whether a change keeps a maximum or minimum itself, which is the same whoever has it.
 func (l mapLoop) isExtreme(ch change) bool {
 	return contains(l.Body, func(e *ast.BinaryExpr) bool {
-		pair := func(a, b ast.Expr) bool { return repeats(a, ch.target) && repeats(ch.value, b) }
+		pair := func(a, b ast.Expr) bool {
+			return repeats(a, ch.target) && (repeats(ch.value, b) || l.isOnlyReadAs(ch.root, a))
+		}
 		return isOrdering(e.Op) && (pair(e.X, e.Y) || pair(e.Y, e.X))
+	})
+}
+
+// isOnlyReadAs reports whether the local variable v occurs after the loop only in e, and in comparisons with nil.
+func (l mapLoop) isOnlyReadAs(v *types.Var, e ast.Expr) bool {
+	return isLocal(v) && !slices.ContainsFunc(l.uses[v], func(use *ast.Ident) bool {
+		p, ok := l.parent[use].(ast.Expr)
+		return use.Pos() > l.End() &&
+			(!ok || text(p) != text(e) && !strings.HasSuffix(text(p), "= nil") || l.track().fate(p, nil) == unread)
+	})
+}
+
+// rations reports whether a counter decides how many elements are changed.
+func (l mapLoop) rations(counter change) bool {
+	tested := slices.ContainsFunc(l.guards(counter.at, l.Body), func(g guard) bool {
+		return repeats(g.Expr, counter.target)
+	})
+	return tested && slices.ContainsFunc(l.changes(l.functionAt(counter.at)), func(ch change) bool {
+		return inside(ch.at.Pos(), l.parent[counter.at]) && ch.indirect() && l.varies(ch.target)
 	})
 }
 
@@ -233,7 +261,8 @@ func (l mapLoop) handlesTies() bool {
 	return contains(l.Body, func(e ast.Expr) bool {
 		switch e := e.(type) {
 		case *ast.BinaryExpr:
-			return (isEquality(e.Op) || isOrdering(e.Op) && (l.isKey(e.X) || l.isKey(e.Y))) && l.varies(e) && l.isOuter(e)
+			return (isEquality(e.Op) || isOrdering(e.Op) && (l.isKey(e.X) || l.isKey(e.Y))) && l.varies(e) &&
+				l.isOuter(e)
 		case *ast.CallExpr:
 			return !is[*types.Builtin](l.object(e.Fun)) && l.varies(e) && l.isOuter(e)
 		}

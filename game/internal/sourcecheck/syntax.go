@@ -315,5 +315,7 @@ func (s *Source) guards(n, outer ast.Node) (guards []guard) {
 }
 
 func jumps(b *ast.BlockStmt) bool {
-	return slices.ContainsFunc(b.List, func(s ast.Stmt) bool { return is[*ast.ReturnStmt](s) || is[*ast.BranchStmt](s) })
+	return slices.ContainsFunc(b.List, func(s ast.Stmt) bool {
+		return is[*ast.ReturnStmt](s) || is[*ast.BranchStmt](s)
+	})
 }

@@ -77,13 +77,14 @@ var rules = map[string]rule{
 	"game/internal/heapsort": {not: impure},
 	"game/internal/jsonscan": {not: impure},
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
-		"game/internal/past", "game/internal/shortinput", "game/journal", "game/loop", "game/predict", "game/structs"},
+		"game/internal/past", "game/internal/shortinput", "game/journal", "game/loop", "game/predict", "game/structs",
+		"game/internal/finding", "game/internal/inspect", "game/internal/sourcecheck"},
 		not: []string{"net"}},
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
 			"game/internal/binding", "game/internal/heapsort", "game/internal/jsonscan",
 			"game/internal/hosting", "game/internal/rope", "game/internal/shortinput", "game/structs/internal/btree",
-			"game/structs/internal/maporder"},
+			"game/structs/internal/maporder", "game/internal/finding", "game/internal/inspect"},
 		not: append([]string{"time"}, remote...)},
 	"game/structs/internal/btree":    {own: []string{"game/internal/heapsort"}, not: remote},
 	"game/structs/internal/maporder": {not: append([]string{"time"}, remote...)},
@@ -94,6 +95,7 @@ var rules = map[string]rule{
 
 	"game/internal/calls":      {own: []string{"game", "game/journal"}, not: impure},
 	"game/internal/cause":      {own: []string{"game", "game/internal/hosting", "game/journal"}, not: impure},
+	"game/internal/inspect":    {own: []string{"game/internal/finding"}, not: impure},
 	"game/internal/hosting":    {own: []string{"game"}, not: impure},
 	"game/internal/shortinput": {own: []string{"game"}, not: impure},
 	"game/internal/rope":       {own: []string{"game"}, not: impure},
@@ -350,7 +352,7 @@ var rules = map[string]rule{
 		"cluster/internal/disk", "cluster/internal/peers", "cluster/member", "game/journal",
 	}},
 	"cluster": {own: []string{
-		"cluster/internal/upgrade", "cluster/internal/diagnose", "cluster/internal/reports",
+		"cluster/internal/upgrade", "cluster/internal/diagnose", "cluster/internal/reports", "cluster/internal/rehearsal",
 		"cluster/internal/memory",
 		"cluster/internal/inside", "cluster/internal/httpapi",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",

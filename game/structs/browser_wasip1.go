@@ -125,3 +125,10 @@ func (*match) findLiveSaves()                  {}
 func (*match) endHandler()                     {}
 func (*match) endStep()                        {}
 func (*match) followHost(*game.Tick)           {}
+
+// No test observes a prediction module.
+type observation struct{}
+
+func (*match) beforeRounding() bool          { return true }
+func (*match) noteMessage(game.Channel, any) {}
+func (*match) noteSaw(*table, uint32)        {}

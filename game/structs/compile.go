@@ -13,9 +13,8 @@ const maxInlineArray = 4
 // compiler builds a layout.
 type compiler struct {
 	layout
-	tables     []*table
-	candidates []*viewpoint // in the order of the fields
-	guards     []*guard     // each exists once, so that they compare by pointer
+	tables []*table
+	guards []*guard // each exists once, so that they compare by pointer
 }
 
 // location is where a value is in the element of a table.

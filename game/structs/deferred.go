@@ -235,7 +235,9 @@ func (m *match) invoke(in *game.Invocation) {
 	if h == nil {
 		return
 	}
+	m.beforeRequest(0)
 	reply, err := h.run(m.state, &m.tick, 0, in.Argument)
+	m.afterRequest(h, err)
 	if e, ok := err.(malformed); ok {
 		err = fmt.Errorf("malformed argument: %w", e.cause)
 	}

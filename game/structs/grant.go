@@ -61,7 +61,9 @@ func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, va
 		}
 		return nil, handler((*S)(s), t, player, value)
 	}
-	return Handler[S]{callback: callback{trigger: onGrant, name: g.Name, argument: reflect.TypeFor[T](), run: run}}
+	return Handler[S]{callback: callback{
+		trigger: onGrant, name: g.Name, argument: reflect.TypeFor[T](), run: run, declared: handler,
+	}}
 }
 
 // GrantOutcome declares an optional handler for the grants that the game sends. It runs exactly once for each.

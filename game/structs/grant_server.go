@@ -89,7 +89,9 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 	}
 	before := m.tick.Tick.Saved(player)
 	m.saves.failed, m.subject = nil, player
-	_, err := h.run(m.state, &m.tick, player, g.Data)
+	m.beforeRequest(player)
+	_, refusal := h.run(m.state, &m.tick, player, g.Data)
+	err := refusal
 	if err == nil {
 		err = cmp.Or(m.saves.failed, m.writeLiveSave(player))
 		if f, ok := faultOf(player, err); ok { // so that its other changes are undone too
@@ -102,6 +104,7 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 		return
 	}
 	m.tick.Save(player, before)
+	m.afterRequest(h, refusal)
 }
 
 // RandomGrant returns the data of a grant that the game accepts, with random values, or nil. Package gametest sends

@@ -21,6 +21,7 @@ type callback struct {
 	name        string
 	argument    reflect.Type
 	reply       reflect.Type // nil: there is none
+	declared    any          // the game's function, if it can refuse its event
 	spectators  bool
 	duringPause bool
 	awaits      *service  // that a command leaves its reply to; run then returns the request
@@ -65,7 +66,7 @@ func Command[S, A any](name string, handler func(s *S, t *Tick, player uint32, a
 	h := Request(name, func(s *S, t *Tick, player uint32, argument A) (any, error) {
 		return nil, handler(s, t, player, argument)
 	})
-	h.reply = nil
+	h.reply, h.declared = nil, handler
 	return h
 }
 
@@ -84,6 +85,7 @@ func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32
 	}
 	return Handler[S]{callback: callback{
 		trigger: onCommand, name: name, argument: reflect.TypeFor[A](), reply: reflect.TypeFor[R](), run: run,
+		declared: handler,
 	}}
 }
 

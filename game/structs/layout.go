@@ -42,6 +42,7 @@ type layout struct {
 	cached  bool     // some table is
 
 	bits       keyBits
+	candidates []*viewpoint // all positions of players, in the order of the fields
 	viewpoints []*viewpoint // those that take priority come last
 
 	predictsOthers bool         // some table is tagged predict=all or predict=N

@@ -102,6 +102,7 @@ type match struct {
 	*extras                // of that world
 	*program
 	isolation
+	observation
 	setup   game.Setup // without Previous
 	tick    Tick
 	writer  writer
@@ -182,7 +183,9 @@ func (m *match) Step(t *game.Tick) {
 	if runs {
 		m.advance(t)
 	}
-	m.layout.root.round(m.state, &m.writer.maps)
+	if m.beforeRounding() {
+		m.layout.root.round(m.state, &m.writer.maps)
+	}
 	if !runs {
 		return // a player whose leave waits for a fix stays seated until then
 	}

@@ -141,6 +141,7 @@ func (r *reader) mark(t *table, id uint32) {
 // use the number of the player or the id of the element that causes the message, or 0.
 func (t *Tick) SendPredicted(to game.Channel, key uint32, message any) {
 	b := t.openMessage(message)
+	t.match.noteMessage(to, message)
 	b = strconv.AppendUint(append(b, `,"tick":`...), uint64(t.N), 10)
 	b = strconv.AppendUint(append(b, `,"key":`...), uint64(key), 10)
 	t.buffer = append(b, '}')

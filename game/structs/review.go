@@ -70,9 +70,7 @@ func looseField(list, field string) string {
 // fieldAt returns the field to which a path of saved names leads, or nil.
 func (n *node) fieldAt(path string) *node {
 	for name := range strings.SplitSeq(path, ".") {
-		for n.elem != nil {
-			n = n.elem
-		}
+		n = n.innermost()
 		i := slices.IndexFunc(n.fields, func(f field) bool { return f.savedName() == name })
 		if i < 0 {
 			return nil

@@ -50,6 +50,7 @@ func (t *Tick) rewind(typ reflect.Type, player uint32, elem unsafe.Pointer) {
 	known := false
 	for _, table := range t.layout.past {
 		if table.elem.typ == typ {
+			t.match.noteSaw(table, player)
 			if known = true; t.rewindIn(table, player, elem) {
 				return
 			}

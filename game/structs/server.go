@@ -265,7 +265,10 @@ func splitCommand(data []byte) (name, id, argument []byte, awaited bool) {
 func (m *match) runCommand(h *callback, player uint32, argument []byte) (any, error) {
 	m.tick.sender = player
 	defer func() { m.tick.sender = 0 }()
-	return h.run(m.state, &m.tick, player, argument)
+	m.beforeRequest(player)
+	reply, err := h.run(m.state, &m.tick, player, argument)
+	m.afterRequest(h, err)
+	return reply, err
 }
 
 func (m *match) reply(player uint32, id string, awaited bool, reply any, err error) {
@@ -309,6 +312,7 @@ func (m *match) commandOf(player uint32, name []byte) (*callback, error) {
 // send sends {"type":NAME,"value":...}.
 func (t *Tick) send(to game.Channel, message any) {
 	t.buffer = append(t.openMessage(message), '}')
+	t.match.noteMessage(to, message)
 	t.Tick.Send(to, t.buffer)
 }
 

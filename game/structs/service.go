@@ -102,6 +102,6 @@ func Handle[S, Q, A any](m Method[Q, A], handler func(s *S, t *Tick, argument Q)
 		return Handler[S]{}
 	}
 	h := Request(m.Name, func(s *S, t *Tick, _ uint32, argument Q) (A, error) { return handler(s, t, argument) })
-	h.trigger = onMethod
+	h.trigger, h.declared = onMethod, handler
 	return h
 }

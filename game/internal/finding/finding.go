@@ -2,7 +2,11 @@
 // gametest reports them.
 package finding
 
-import "fmt"
+import (
+	"fmt"
+	"reflect"
+	"strings"
+)
 
 // A Finding is a likely mistake. Its three texts are single lines without a final period.
 type Finding struct {
@@ -23,6 +27,15 @@ type Symbol struct {
 	Package string // the import path
 	Type    string // the name of a type in that package
 	Member  string // a field or method of that type, which may be promoted; "" for the type itself
+}
+
+// SymbolOf returns the symbol of a member of a type, or with "" that of the type. It follows pointers.
+func SymbolOf(t reflect.Type, member string) Symbol {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	name, _, _ := strings.Cut(t.Name(), "[") // without type arguments
+	return Symbol{t.PkgPath(), name, member}
 }
 
 // String returns three lines, of which the first begins with the position as a compiler writes it.

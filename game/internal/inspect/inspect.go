@@ -1,0 +1,82 @@
+// Package inspect declares what package gametest can ask of a match of package structs, in order to find mistakes.
+package inspect
+
+import "github.com/overtime-server/overtime/game/internal/finding"
+
+// Match is a match of package structs. Its methods belong to the goroutine that steps it, and change no state.
+type Match interface {
+	// StateSymbol returns the type of the state.
+	StateSymbol() finding.Symbol
+	// TypeFindings returns the mistakes in the game's types and tags. It knows the types of saves that have been used.
+	TypeFindings() []finding.Finding
+	// StateFindings returns the mistakes that the present state shows.
+	StateFindings() []finding.Finding
+
+	// Observe has the match call o during its later Steps.
+	Observe(o Observer)
+	// VisitRounded reports the floats that are rounded after each tick, in steps of their scale. element tells a
+	// field's elements apart from tick to tick. Of a long list, it reports only the first elements.
+	VisitRounded(visit func(f *Rounded, element uint64, steps, rounded float64))
+	// HasLiveSaves reports whether the players' saves are part of the state.
+	HasLiveSaves() bool
+	// Position returns where the element of a player is. ok is false if they have none with a position.
+	Position(player uint32) (x, y float64, ok bool)
+
+	// Samples returns a value of each type that the game stores as JSON, with data in all fields. The keys are like
+	// "timer Explode". They are stored in games' test data.
+	Samples() map[string]string
+	// Changes compares the game's types with a saved state and the Samples of another build. Either may be nil.
+	Changes(state []byte, samples map[string]string) []Change
+	// NamedScalars returns the named integer and string types among all that the game stores.
+	NamedScalars() []finding.Symbol
+}
+
+// An Observer is told what happens within a Step.
+type Observer interface {
+	// Found reports a mistake, as often as it happens.
+	Found(f finding.Finding)
+	// BeforeRequest precedes a handler that can refuse its event. player is 0 for a method.
+	BeforeRequest(player uint32)
+	// Refused follows if it has. what is like "command buy", and handler is the game's function.
+	Refused(what string, handler any, err error)
+	// Saw reports a call of structs.Saw for an element that the player's client interpolates. pressed says whether
+	// their input has any button down.
+	Saw(player uint32, pressed bool)
+	// BeforeRounding follows the last handler of a Step, and says whether the floats are to be rounded.
+	BeforeRounding() bool
+}
+
+// Rounded is a float field with a scale.
+type Rounded struct {
+	Path   string // from the state, such as Match.Players[].X
+	Symbol finding.Symbol
+	Scale  float64 // steps per unit
+}
+
+// A Change is a difference between the stored types of two builds.
+type Change struct {
+	Kind   ChangeKind
+	Name   string         // a field as Type.Field, or a key of Samples
+	Holder string         // what has the field: State, or a key of Samples
+	Symbol finding.Symbol // the nearest declaration that is left
+	Tag    string         // for FieldRemoved: the key of the tag that keeps the name
+	Detail string         // for Misfit: why
+}
+
+// ChangeKind says what has become of a field or a handler.
+type ChangeKind uint8
+
+// The kinds of changes.
+const (
+	Added ChangeKind = iota
+	FieldRemoved
+	HandlerRemoved
+	Misfit
+)
+
+// Holders of fields.
+const (
+	State       = "state"
+	SavePrefix  = "save " // followed by the name of the type
+	GrantPrefix = "grant "
+)

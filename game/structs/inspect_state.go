@@ -1,0 +1,46 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/finding"
+)
+
+// StateFindings implements inspect.Match.
+func (m *match) StateFindings() (list []finding.Finding) {
+	for _, t := range m.layout.root.children {
+		kept := slices.ContainsFunc(m.kept, func(f field) bool { return f.node == t.of })
+		if !kept || t.of.kind != reflect.Slice || t.key == nil || t.keyIsID {
+			continue
+		}
+		if player := t.repeatedKey(m.state); player != 0 {
+			list = append(list, finding.Finding{
+				Rule: "rejoin", Symbol: m.layout.symbolAt(t.path),
+				Problem: fmt.Sprintf("%s is kept between rounds, and has player %d twice",
+					strings.TrimSuffix(t.path, "[]"), player),
+				Consequence: "Join runs for everybody in each round, so every round adds another copy of each player",
+				Fix:         "in Join, append an element only if the list has none for that player",
+			})
+		}
+	}
+	return list
+}
+
+// repeatedKey returns a number that identifies two elements of a table, or 0.
+func (t *table) repeatedKey(parent unsafe.Pointer) (repeated uint64) {
+	seen := map[uint64]bool{}
+	t.eachIn(parent, func(e entry) {
+		key := t.identify(e, 0)
+		if seen[key] && repeated == 0 {
+			repeated = key
+		}
+		seen[key] = true
+	})
+	return repeated
+}

@@ -1,0 +1,187 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
+)
+
+// This file finds declarations that are valid, but do not do what they seem to. A server must run them, because
+// released games have them.
+
+// TypeFindings implements inspect.Match.
+func (m *match) TypeFindings() []finding.Finding {
+	shownTypes := map[reflect.Type]bool{}
+	m.layout.root.walk(func(t *table) { t.shown.collectTypes(shownTypes) })
+	return slices.Concat(m.scoresFindings(), m.wireFindings(shownTypes), m.listFindings(),
+		m.parentFindings(shownTypes), m.converterFindings())
+}
+
+func (s *shown) collectTypes(types map[reflect.Type]bool) {
+	types[s.typ] = true
+	for _, f := range visibleFields(s.typ) {
+		if f.Anonymous {
+			types[f.Type] = true
+		}
+	}
+	for _, m := range s.members {
+		m.collectTypes(types)
+	}
+}
+
+func (m *match) scoresFindings() []finding.Finding {
+	_, scores := m.typed.(game.Scorer)
+	if _, declared := reflect.TypeOf(m.typed).MethodByName("Scores"); scores || !declared {
+		return nil
+	}
+	name := m.rules.state.Name()
+	return []finding.Finding{{
+		Rule: "scores", Symbol: finding.SymbolOf(m.rules.state, "Scores"),
+		Problem:     name + ".Scores does not have the signature of game.Scorer",
+		Consequence: "the server never calls it, so leaderboards stay empty and no match is rated",
+		Fix:         "declare it as func (m *" + name + ") Scores(scores []game.Score) []game.Score",
+	}}
+}
+
+// wireFindings checks the show tags of messages, results, commands and replies. Those of a type that the state shows
+// are meant for the state, so such a message is judged when it is sent; see noteMessage.
+func (m *match) wireFindings(shownTypes map[reflect.Type]bool) (list []finding.Finding) {
+	m.VisitDeclared(func(role, name string, root reflect.Type) {
+		what := role + " " + name
+		if role == "result" {
+			what = role
+		}
+		m.wire.visitStructs(root, func(t reflect.Type) {
+			if !shownTypes[t] {
+				list = append(list, m.wire.omittedFindings(t, what)...)
+			}
+			for _, f := range m.wire[t] {
+				if f.show.has(wordOwn|wordTeam) && (role == "result" || role == "message" && !shownTypes[t]) {
+					list = append(list, audienceFinding(t, f, what))
+				}
+			}
+		})
+	})
+	return list
+}
+
+func (w wireTypes) visitStructs(t reflect.Type, visit func(reflect.Type)) {
+	switch {
+	case encodesItself(t):
+	case hasElements(t.Kind()) || t.Kind() == reflect.Pointer:
+		w.visitStructs(t.Elem(), visit)
+	case t.Kind() == reflect.Struct:
+		visit(t)
+		for _, f := range w[t] {
+			w.visitStructs(f.typ, visit)
+		}
+	}
+}
+
+func audienceFinding(t reflect.Type, f wireField, what string) finding.Finding {
+	return finding.Finding{
+		Rule: "audience", Symbol: finding.SymbolOf(t, f.goName),
+		Problem: fmt.Sprintf("%s.%s is tagged %s, which has no effect in the %s",
+			t.Name(), f.goName, f.show.only(wordOwn|wordTeam).words.first(), what),
+		Consequence: "everybody who receives the " + what + " can read the field",
+		Fix:         "leave the secret out, and send it in a message of its own to game.Own or game.Team",
+	}
+}
+
+// omittedFindings reports the fields that a struct leaves out although none of its tags names an audience.
+func (w wireTypes) omittedFindings(t reflect.Type, what string) []finding.Finding {
+	sent := w[t]
+	if len(sent) == 0 || slices.ContainsFunc(sent, func(f wireField) bool {
+		return f.show.words == 0 || f.show.has(wordAll|wordOwn|wordTeam) || len(f.index) > 1
+	}) {
+		return nil
+	}
+	var omitted []string
+	for _, f := range storedFields(t) {
+		if !slices.ContainsFunc(sent, func(s wireField) bool { return s.index[0] == f.index[0] }) {
+			omitted = append(omitted, t.FieldByIndex(f.index).Name)
+		}
+	}
+	if omitted == nil {
+		return nil
+	}
+	names := strings.Join(omitted, ", ")
+	return []finding.Finding{{
+		Rule: "untagged", Symbol: finding.SymbolOf(t, omitted[0]),
+		Problem: fmt.Sprintf("%s.%s is tagged %s, and a struct with a show tag sends only its tagged fields",
+			t.Name(), sent[0].goName, sent[0].show.words.first()),
+		Consequence: "in clients, the " + what + " lacks " + names,
+		Fix:         `tag ` + names + ` with show:"all", or with json:"-" what is to stay on the server`,
+	}}
+}
+
+// listFindings reports slices whose elements need an identity.
+func (m *match) listFindings() (list []finding.Finding) {
+	m.layout.root.walk(func(t *table) {
+		if t.of.kind != reflect.Slice || t.key != nil || len(t.shown.members) == 0 || t.shown.tag.has(spatialWords) {
+			return
+		}
+		name := strings.TrimSuffix(t.path, "[]")
+		f := finding.Finding{
+			Rule: "id", Symbol: m.layout.symbolAt(t.path),
+			Fix: "add ID uint32 `show:\"id\"` to " + cmp.Or(t.elem.typ.Name(), "the elements") +
+				" and set it with t.NewID(), or use an array if no element is ever removed",
+		}
+		switch {
+		case t.sees != nil:
+			f.Problem = "Sees hides elements of " + name + ", which have no id"
+			f.Consequence = "clients are sent the elements' indexes, and can count the hidden ones"
+		case slices.ContainsFunc(t.parts, (*part).interpolates):
+			f.Problem = "the elements of " + name + " have linear fields, but no id"
+			f.Consequence = "when one is removed, clients see each later one glide to the place of its neighbour"
+		default:
+			return
+		}
+		list = append(list, f)
+	})
+	return list
+}
+
+func (p *part) interpolates() bool {
+	return slices.ContainsFunc(p.fields[p.meta:], func(f game.Field) bool { return f.Linear })
+}
+
+// parentFindings reports an untagged field whose type has show tags that serve no other purpose. A type of another
+// package, or a save, may have them for another game.
+func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding.Finding) {
+	var walk func(n *node)
+	walk = func(n *node) {
+		for _, f := range n.fields {
+			inner := f.innermost()
+			if _, tagged := lookup(f.tag, "show"); tagged || f.embedded && f.kind == reflect.Struct {
+				walk(inner)
+				continue
+			}
+			tags, _ := members(inner, "")
+			_, isSave := m.saveTypes.Load(reflect.PointerTo(inner.typ))
+			input := m.rules.Input.controls.node
+			hasPurpose := shownTypes[inner.typ] || m.wire[inner.typ] != nil || input != nil && input.typ == inner.typ ||
+				isSave && m.rules.Def.SaveName != "" || inner.typ.Name() != "" && inner.typ.PkgPath() != m.RulesPackage()
+			if len(tags) == 0 || hasPurpose || !unicode.IsUpper([]rune(f.name)[0]) {
+				continue
+			}
+			list = append(list, finding.Finding{
+				Rule: "untagged", Symbol: finding.SymbolOf(n.typ, f.name),
+				Problem: fmt.Sprintf("%s.%s has no show tag, although %s in it has one",
+					n.typ.Name(), f.name, tags[0].name),
+				Consequence: "clients receive nothing of " + f.name,
+				Fix:         `tag ` + f.name + ` too, as with show:"all", or remove the tags within it`,
+			})
+		}
+	}
+	walk(m.layout.state)
+	return list
+}

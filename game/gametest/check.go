@@ -47,6 +47,14 @@ type Options struct {
 	// Saved holds states from Snapshot, at least one for every version in Def.Loads. Include a state of the current
 	// version to detect a change of format without a change of Def.Version.
 	Saved []Saved
+
+	// Strict makes Check and CheckVersions fail the test for a finding, such as a call of time.Now in game logic.
+	// Otherwise they print it as a warning. The comment //overtime:ignore silences the findings of a line.
+	Strict bool
+
+	// Dropped lists the stored data of earlier versions that the game gives up on purpose, by the names in the findings
+	// of CheckVersions, such as "Player.Mana" or "timer Explode".
+	Dropped []string
 }
 
 func (o Options) withDefaults(def game.Def) Options {
@@ -85,19 +93,30 @@ func (o Options) forGame(def game.Def) (_ Options, err error) {
 // largeJSON is the size in bytes from which saving a state as JSON costs more than the rest of a small match's tick.
 const largeJSON = 10_000
 
-// Check runs [Verify] and fails the test if it returns an error. It also logs advice, for example if the game does not
-// set Def.Exact.
+// Check runs [Verify] and fails the test if it returns an error. It also reports findings: likely mistakes in the
+// game's source, types and behaviour, each with its position, consequence and fix. See Options.Strict, and
+// game/CHECKS.md for the list. To read the source, it runs the go command.
+//
+// It also logs advice, for example if the game does not set Def.Exact.
 func Check(t testing.TB, def game.Def, o Options) {
 	t.Helper()
-	var field string
-	var entries int
-	err := verify(def, o, func(m game.Match) {
-		if m, ok := m.(interface{ LargeMap() (string, int) }); ok && field == "" {
-			field, entries = m.LargeMap()
-		}
-	})
+	check(newReporter(t, o), def, o)
+}
+
+// check returns a match that it has played, or nil if Verify fails.
+func check(r *reporter, def game.Def, o Options) game.Match {
+	t := r.t
+	t.Helper()
+	in := &inspection{source: r.source}
+	defer func() { // after a panic, which the findings may explain
+		t.Helper()
+		r.report(in.found...)
+	}()
+	err := verify(def, o, in)
+	r.report(in.found...)
 	if err != nil {
 		t.Fatal(err)
+		return nil
 	}
 	if !def.Exact {
 		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
@@ -109,15 +128,16 @@ func Check(t testing.TB, def game.Def, o Options) {
 				"(see game/ROWS.md)", def.Name, len(s.State)/1000)
 		}
 	}
-	if field != "" {
+	if in.largeMap != "" {
 		t.Logf("game %s: the map %s has %d entries, which are sorted in every tick: a structs.Collection costs only "+
-			"what changes (see game/COLLECTIONS.md)", def.Name, field, entries)
+			"what changes (see game/COLLECTIONS.md)", def.Name, in.largeMap, in.entries)
 	}
-	if o.Lines {
+	if o.Lines && !underDev() {
 		if err := logUnreached(t); err != nil {
 			t.Errorf("cannot list the unreached lines: %v", err)
 		}
 	}
+	return in.played
 }
 
 // Verify plays matches with bots and with random players who join, leave, disconnect, reconnect and send malformed
@@ -136,10 +156,12 @@ func Check(t testing.TB, def game.Def, o Options) {
 //     tolerated.
 //   - If the match is a [game.Sleeper], nothing happens before NextDeadline while no player is connected.
 //   - Matches can continue from the saved states of every version in Def.Loads.
-func Verify(def game.Def, o Options) error { return verify(def, o, func(game.Match) {}) }
+//
+// Verify does not look for the findings of [Check].
+func Verify(def game.Def, o Options) error { return verify(def, o, nil) }
 
-// verify calls played with the match at the end of each run.
-func verify(def game.Def, o Options, played func(game.Match)) error {
+// verify lets an inspection, which may be nil, follow its runs.
+func verify(def game.Def, o Options, in *inspection) error {
 	o, err := o.forGame(def)
 	if err != nil {
 		return err
@@ -149,7 +171,7 @@ func verify(def game.Def, o Options, played func(game.Match)) error {
 		if !def.Intermission { // else the runs reach later rounds by themselves
 			setup.Round = uint32(i + 1)
 		}
-		err := verifyRun(def, setup, o, played)
+		err := verifyRun(def, setup, o, in)
 		if err == nil {
 			err = verifySleep(def, setup, o)
 		}
@@ -174,7 +196,7 @@ type trace struct {
 	rows  [][]byte
 }
 
-func verifyRun(def game.Def, setup game.Setup, o Options, played func(game.Match)) error {
+func verifyRun(def game.Def, setup game.Setup, o Options, in *inspection) error {
 	if def.Static != nil && !bytes.Equal(def.Static(setup), def.Static(setup)) {
 		return errors.New("Def.Static returns different bytes for the same setup")
 	}
@@ -183,11 +205,12 @@ func verifyRun(def game.Def, setup game.Setup, o Options, played func(game.Match
 		return err
 	}
 	var tr trace
+	step := in.beginRun(first)
 	d := newDriver(setup.Seed, o)
 	placed, looked := false, def.Near == game.Interest{}
 	for range o.Ticks {
 		tr.acts = append(tr.acts, d.drive(first))
-		first.Step()
+		step()
 		save := first.Match.Save(nil)
 		if err := checkTick(first, save); err != nil {
 			return fmt.Errorf("tick %d: %w", first.Tick, err)
@@ -196,7 +219,7 @@ func verifyRun(def game.Def, setup game.Setup, o Options, played func(game.Match
 		tr.rows = append(tr.rows, encodeRows(first.Rows, nil))
 		placed, looked = placed || first.Rows.Placed(), looked || first.Rows.Looked()
 	}
-	played(first.Match)
+	in.endRun(def, setup, o)
 	if placed && !looked && def.TypeInfo != "" { // a game on structs
 		return errors.New("near lists are sent to nobody: add an element with a position for each player")
 	}
@@ -210,10 +233,10 @@ func verifyRun(def game.Def, setup game.Setup, o Options, played func(game.Match
 	if !def.Exact {
 		return nil
 	}
-	if err := replay(def, setup, tr, nil); err != nil {
+	if err := replay(def, setup, tr, nil, in); err != nil {
 		return fmt.Errorf("second run: %w", err)
 	}
-	if err := replay(def, setup, tr, d.rand); err != nil {
+	if err := replay(def, setup, tr, d.rand, in); err != nil {
 		return fmt.Errorf("run with saves and loads: %w", err)
 	}
 	return nil
@@ -253,7 +276,7 @@ func checkTick(s *Sim, save []byte) error {
 }
 
 // replay runs a trace again; with rnd it saves and loads into a fresh match at random ticks.
-func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand) error {
+func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand, in *inspection) error {
 	s, err := New(def, setup)
 	if err != nil {
 		return err
@@ -277,6 +300,7 @@ func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand) error {
 			return fmt.Errorf("tick %d: rows differ although the saved bytes are equal: %s", s.Tick,
 				usualCause(&def, true))
 		}
+		in.replayed(s, i, rnd != nil)
 	}
 	return nil
 }

@@ -93,3 +93,31 @@ func fieldOf(path string, a, b any) string {
 	}
 	return fmt.Sprintf("%s, which is %.100v and %.100v", path, a, b)
 }
+
+// withoutEmpty returns a document without its zero members, or nil if nothing else is left. It changes its argument.
+func withoutEmpty(v any) any {
+	switch x := v.(type) {
+	case map[string]any:
+		for name, member := range x {
+			x[name] = withoutEmpty(member)
+			if x[name] == nil {
+				delete(x, name)
+			}
+		}
+		if len(x) == 0 {
+			return nil
+		}
+	case []any:
+		for i := range x {
+			x[i] = withoutEmpty(x[i])
+		}
+		if len(x) == 0 {
+			return nil
+		}
+	default:
+		if v == false || v == "" || v == json.Number("0") {
+			return nil
+		}
+	}
+	return v
+}

@@ -4,8 +4,8 @@
 //
 //	func TestContract(t *testing.T) { gametest.Check(t, mygame.Game(), gametest.Options{}) }
 //
-// To test upgrades, create a saved state of each released version with [Snapshot], keep it as JSON in testdata, and
-// pass it to the tests of later versions in Options.Saved.
+// It also reads the game's source for common mistakes. [CheckVersions] adds the test of upgrades: it keeps a saved
+// state and the stored types of each version in a folder, and compares later versions with them.
 //
 // [Sim] runs one match in memory, a tick at a time, for unit tests, balancing and benchmarks. Its bots see only what
 // their clients would receive. [Cluster] runs several matches that transfer players to each other.

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/inspect"
 )
 
 // NextRound starts the next round. In its first Step, everybody joins again. If the game has Def.Intermission,
@@ -49,4 +51,27 @@ func (d *driver) rounds(s *Sim) {
 	if s.Def.Intermission && s.Ended && d.rand.Chance(1, 20) {
 		d.do(s, act{kind: actNextRound})
 	}
+}
+
+// secondRoundFindings ends a round early, because few games reach their second within a run.
+func secondRoundFindings(def game.Def, setup game.Setup, o Options) (list []finding.Finding) {
+	if !def.Intermission || def.Rounds == 1 {
+		return nil
+	}
+	playUnusual(def, setup, o, func(s *Sim, d *driver) {
+		for range min(o.Ticks, 30) {
+			d.drive(s)
+			s.Step()
+		}
+		if s.NextRound() != nil {
+			return
+		}
+		defer func() { // also if the mistake makes the tick panic
+			if m, ok := s.Match.(inspect.Match); ok {
+				list = m.StateFindings()
+			}
+		}()
+		s.Step()
+	})
+	return list
 }

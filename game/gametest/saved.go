@@ -50,7 +50,8 @@ func Snapshot(def game.Def, o Options) (Saved, error) {
 func verifySaved(def game.Def, o Options) error {
 	for _, v := range def.Loads {
 		if !slices.ContainsFunc(o.Saved, func(k Saved) bool { return k.Version == v }) {
-			return fmt.Errorf("Def.Loads lists version %d, but Options.Saved has no state of that version", v)
+			return fmt.Errorf("Def.Loads lists version %d, but Options.Saved has no state of that version; "+
+				"run CheckVersions once on that version's source, and keep the file that it writes", v)
 		}
 	}
 	for i := range o.Saved {

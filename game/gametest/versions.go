@@ -2,6 +2,7 @@ package gametest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,34 +17,54 @@ import (
 )
 
 // CheckVersions is [Check] with a saved state of each earlier version of the game. It keeps those in a folder of their
-// own, in files such as v1.json, which belong in version control. It keeps the file of the current version up to date,
-// so raise Def.Version before you change a game that has been released.
+// own, in files such as v1.json, which belong in version control. If the test passes, it writes the file of the
+// current version.
 //
-// It also fails if Def.Loads lacks the previous version, whose matches and worlds would then not continue.
+// It also fails if Def.Loads lacks the previous version, whose matches and worlds would then not continue. Its further
+// findings are stored data that this version would lose, such as a renamed field of a save, and stored types that have
+// changed while Def.Version has not. See Options.Strict and Options.Dropped.
 func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 	t.Helper()
-	saved, err := otherVersions(def, dir)
+	files, err := readVersions(def, dir, o.Strict)
 	if err != nil {
 		t.Errorf("game %s: %v", def.Name, err)
 		return
 	}
-	o.Saved = slices.Concat(o.Saved, saved)
-	Check(t, def, o)
-	if t.Failed() {
+	o.Saved = slices.Clip(o.Saved)
+	for _, f := range slices.Backward(files) {
+		if slices.Contains(def.Loads, f.Version) {
+			o.Saved = append(o.Saved, f.Saved)
+		}
+	}
+	r := newReporter(t, o)
+	played := check(r, def, o)
+	if played == nil {
 		return
 	}
-	if err := writeSnapshot(def, o, versionFile(dir, def.Version)); err != nil {
+	b := newBuild(def, played, r.source, o)
+	r.report(b.findings(files)...)
+	if t.Failed() || underDev() {
+		return
+	}
+	if err := b.record(r, o, versionPath(dir, def.Version)); err != nil {
 		t.Errorf("game %s: %v", def.Name, err)
 	}
 }
 
-func versionFile(dir string, version uint32) string {
+// versionFile is what CheckVersions keeps of a version. It can also be read as a Saved.
+type versionFile struct {
+	Saved
+	Storage storage // zero in the files of v0.6.0 and before
+	path    string
+}
+
+func versionPath(dir string, version uint32) string {
 	return filepath.Join(dir, fmt.Sprintf("v%d.json", version))
 }
 
-// otherVersions returns the states in dir of the versions in Def.Loads.
-func otherVersions(def game.Def, dir string) (list []Saved, err error) {
-	path := func(version uint32) string { return versionFile(dir, version) }
+// readVersions returns the files in dir, newest first. Unless strict is set, it skips damaged ones that Def.Loads does
+// not list.
+func readVersions(def game.Def, dir string, strict bool) (list []versionFile, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
@@ -52,52 +73,83 @@ func otherVersions(def game.Def, dir string) (list []Saved, err error) {
 	for _, e := range entries {
 		n, err := strconv.ParseUint(strings.TrimSuffix(strings.TrimPrefix(e.Name(), "v"), ".json"), 10, 32)
 		version := uint32(n)
-		if err != nil || filepath.Base(path(version)) != e.Name() {
+		path := versionPath(dir, version)
+		if err != nil || filepath.Base(path) != e.Name() {
 			continue
 		}
 		if version < def.Version {
 			previous = max(previous, version)
 		}
-		if slices.Contains(def.Loads, version) {
-			k, err := readSaved(path(version))
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, k)
+		if f, err := readVersion(path); err == nil {
+			list = append(list, f)
+		} else if slices.Contains(def.Loads, version) || strict {
+			return nil, err
 		}
 	}
 	if previous != 0 && !def.CanLoad(previous) {
 		return nil, fmt.Errorf("version %d does not load version %d, whose matches and worlds would not continue: "+
-			"add %[2]d to Def.Loads, or delete %s if it has none", def.Version, previous, path(previous))
+			"add %[2]d to Def.Loads, or delete %s if it has none", def.Version, previous, versionPath(dir, previous))
 	}
+	slices.SortFunc(list, func(a, b versionFile) int { return cmp.Compare(b.Version, a.Version) })
 	return list, nil
 }
 
-func readSaved(path string) (k Saved, err error) {
+func readVersion(path string) (f versionFile, err error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return k, err
+		return f, err
 	}
-	if err := json.Unmarshal(data, &k); err != nil {
-		return k, fmt.Errorf("%s: %w", path, err)
+	if err := json.Unmarshal(bytes.TrimPrefix(data, []byte("\ufeff")), &f); err != nil {
+		return f, fmt.Errorf("%s: %w", path, err)
 	}
-	return k, nil
+	f.path = path
+	return f, nil
 }
 
-// writeSnapshot leaves a file alone that is up to date. The state of a game that is not exact differs in every run, so
-// its file counts as up to date while it loads.
-func writeSnapshot(def game.Def, o Options, path string) error {
-	k, err := Snapshot(def, o)
+// record writes the build's file, unless that is up to date. The state of a game that is not exact differs in every
+// run, so it counts as up to date while it loads and has the same fields.
+func (b *build) record(r *reporter, o Options, path string) error {
+	r.t.Helper()
+	k, err := Snapshot(b.def, o)
 	if err != nil {
 		return err
 	}
-	old, err := readSaved(path)
-	if err == nil && (bytes.Equal(old.State, k.State) || !def.Exact && Rehearse(def, old, 0) == nil) {
+	now := versionFile{Saved: k, Storage: b.storage}
+	old, err := readVersion(path)
+	if err != nil {
+		return now.write(path)
+	}
+	if r.source == nil {
+		now.Storage.Enums = old.Storage.Enums
+	}
+	sameTypes := b.sameVersionFindings(&old) == nil
+	switch {
+	case bytes.Equal(old.State, k.State) || sameTypes && !b.def.Exact && Rehearse(b.def, old.Saved, 0) == nil:
+		now.Saved = old.Saved
+	case sameTypes && b.def.Exact && changedField("state", old.State, k.State) != "":
+		r.warn(fmt.Sprintf("%s is updated, because the test's match has played differently. If you have changed "+
+			"the logic since version %d was deployed, raise Def.Version, or standbys and replays will diverge.",
+			path, k.Version))
+	}
+	if bytes.Equal(now.encode(), old.encode()) {
 		return nil
 	}
-	data, _ := json.Marshal(k) // plain data
+	err = now.write(path)
+	if err != nil && bytes.Equal(now.State, old.State) { // a test of v0.6.0 passes in a read-only folder
+		r.warn(err.Error())
+		return nil
+	}
+	return err
+}
+
+func (v *versionFile) encode() []byte {
+	data, _ := json.Marshal(v) // plain data
+	return append(data, '\n')
+}
+
+func (v *versionFile) write(path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(path, append(data, '\n'), 0o644)
+	return os.WriteFile(path, v.encode(), 0o644)
 }

@@ -1,0 +1,293 @@
+package gametest
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/internal/inspect"
+)
+
+const (
+	ruleDropped = "dropped"
+	ruleVersion = "version"
+)
+
+// storage is what a version stores besides its state, and under which names. It is part of games' test data.
+type storage struct {
+	Name     string            `json:",omitempty"` // of the game
+	SaveName string            `json:",omitempty"`
+	Worlds   bool              `json:",omitempty"`
+	Clock    bool              `json:",omitempty"`
+	Samples  map[string]string `json:",omitzero"` // see inspect.Match
+
+	// Enums has the values of the constants of stored types, by type and constant.
+	Enums map[string]map[string]string `json:",omitempty"`
+}
+
+// build is the game under test, as earlier builds are compared with it.
+type build struct {
+	storage
+	def     game.Def
+	match   game.Match
+	enums   map[string]finding.Symbol
+	dropped []string
+}
+
+// newBuild takes a match of a game that has been played. src may be nil.
+func newBuild(def game.Def, match game.Match, src source, o Options) *build {
+	b := &build{def: def, match: match, dropped: o.Dropped, enums: map[string]finding.Symbol{}}
+	b.storage = storage{Name: def.Name, Worlds: def.Worlds, Clock: def.Clock, Enums: map[string]map[string]string{}}
+	if def.Saves {
+		b.SaveName = cmp.Or(def.SaveName, def.Name)
+	}
+	m, ok := match.(inspect.Match)
+	if !ok {
+		return b
+	}
+	b.Samples = m.Samples()
+	if src == nil {
+		return b
+	}
+	for _, t := range m.NamedScalars() {
+		if constants := src.Enum(t); len(constants) > 0 {
+			name := t.Type
+			if t.Package != m.StateSymbol().Package {
+				name = t.Package[strings.LastIndexByte(t.Package, '/')+1:] + "." + name
+			}
+			b.Enums[name], b.enums[name] = constants, t
+		}
+	}
+	return b
+}
+
+// loss is stored data that this build would not read as it was meant.
+type loss struct {
+	name string // for Options.Dropped
+	finding.Finding
+}
+
+// findings compares the build with the files of all versions, newest first.
+func (b *build) findings(files []versionFile) (list []finding.Finding) {
+	accepted := slices.Clone(b.dropped)
+	for _, file := range files {
+		if file.Version == b.def.Version {
+			list = append(list, b.sameVersionFindings(&file)...)
+		}
+		if file.Version >= b.def.Version {
+			continue
+		}
+		losses, _ := b.compare(&file)
+		for _, l := range losses {
+			if slices.ContainsFunc(accepted, func(name string) bool { return sameName(name, l.name) }) {
+				continue
+			}
+			accepted = append(accepted, l.name)
+			l.Rule, l.Problem = ruleDropped, fmt.Sprintf("since version %d, %s", file.Version, l.Problem)
+			l.Fix += fmt.Sprintf("; if the old data is converted or no longer needed, add %q to Options.Dropped", l.name)
+			list = append(list, file.place(l.Finding))
+		}
+	}
+	return list
+}
+
+// sameName takes a field in Go and its member in JSON for one.
+func sameName(a, b string) bool {
+	return strings.EqualFold(strings.ReplaceAll(a, "_", ""), strings.ReplaceAll(b, "_", ""))
+}
+
+// place puts a finding that has no declaration at the file.
+func (v *versionFile) place(f finding.Finding) finding.Finding {
+	if f.Symbol.Type == "" {
+		f.File = v.path
+	}
+	return f
+}
+
+// maxListed is the number of changes that one finding names.
+const maxListed = 6
+
+func (b *build) sameVersionFindings(file *versionFile) []finding.Finding {
+	losses, added := b.compare(file)
+	f := finding.Finding{Rule: ruleVersion}
+	var changes []string
+	note := func(text string, at finding.Symbol) {
+		if !slices.Contains(changes, text) {
+			changes, f.Symbol = append(changes, text), cmp.Or(f.Symbol, at)
+		}
+	}
+	for _, l := range losses {
+		note(l.Problem, l.Symbol)
+		f.Consequence = cmp.Or(f.Consequence, l.Consequence)
+	}
+	for _, c := range added {
+		note(c.Name+" is new", c.Symbol)
+	}
+	if _, err := b.resume(file); err != nil {
+		note(fmt.Sprintf("its state does not continue (%v)", err), stateSymbol(b.match))
+		f.Consequence = "running matches and stored worlds cannot continue"
+	}
+	if changes == nil {
+		return nil
+	}
+	if len(changes) > maxListed {
+		changes = append(changes[:maxListed], "and more")
+	}
+	f.Problem = fmt.Sprintf("the game stores other data, but Def.Version is still %d: %s",
+		file.Version, strings.Join(changes, ", "))
+	f.Consequence = cmp.Or(f.Consequence,
+		"nodes of the old build take over matches of the new one and drop the new data, and saves get no defaults")
+	f.Fix = fmt.Sprintf("if version %d has been deployed, set Def.Version to %d and add %[1]d to Def.Loads; "+
+		"if not, delete %[3]s, which the test then writes again", file.Version, file.Version+1, file.path)
+	return []finding.Finding{file.place(f)}
+}
+
+// resume returns a panic as an error: the file of an unreleased version may be that of quite another game.
+func (b *build) resume(file *versionFile) (s *Sim, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("panic: %v", p)
+		}
+	}()
+	return resume(b.def, &file.Saved)
+}
+
+// compare returns what the build loses of a version's data, and what it adds. Saves and grants outlast Def.Loads.
+func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Change) {
+	loads := b.def.CanLoad(file.Version)
+	var changes []inspect.Change
+	switch m, typed := b.match.(inspect.Match); {
+	case typed && loads:
+		changes = m.Changes(file.State, file.Storage.Samples)
+	case typed:
+		lasting := maps.Clone(file.Storage.Samples)
+		maps.DeleteFunc(lasting, func(key, _ string) bool {
+			return !strings.HasPrefix(key, inspect.SavePrefix) && !strings.HasPrefix(key, inspect.GrantPrefix)
+		})
+		changes = m.Changes(nil, lasting)
+	case loads:
+		changes = b.documentChanges(file)
+	}
+	for _, c := range changes {
+		if c.Kind == inspect.Added {
+			added = append(added, c)
+		} else {
+			losses = append(losses, lossOf(c))
+		}
+	}
+	if loads || file.Storage.SaveName != "" {
+		losses = append(losses, b.enumLosses(&file.Storage)...)
+	}
+	return append(losses, b.definitionLosses(&file.Storage, loads)...), added
+}
+
+func lossOf(c inspect.Change) loss {
+	f := finding.Finding{Symbol: c.Symbol}
+	switch c.Kind {
+	case inspect.FieldRemoved:
+		f.Problem = c.Name + " is renamed or removed"
+		f.Consequence = "its value is lost in each " + c.Holder + " that is stored"
+		if c.Holder == inspect.State {
+			f.Consequence = "running matches and stored worlds lose its value"
+		} else if strings.HasPrefix(c.Holder, inspect.SavePrefix) {
+			f.Consequence = "every player loses that part of their save"
+		}
+		f.Fix = fmt.Sprintf("tag the renamed field `%s:%q`", c.Tag, c.Name[strings.LastIndexByte(c.Name, '.')+1:])
+		if c.Holder != inspect.State {
+			f.Fix += ", and leave any json tag as it was"
+		}
+	case inspect.HandlerRemoved:
+		f.Problem = "the " + c.Name + " is renamed or has no handler"
+		f.Consequence = "those that are pending at the deploy never arrive"
+		f.Fix = "keep a handler under the old name, which can call the new one"
+	default:
+		f.Problem = "the " + c.Name + " has a type that does not fit: " + c.Detail
+		f.Consequence = "stored values cannot be read, and a player with such a save cannot enter"
+		f.Fix = "keep the field's type, add a field with the new type, and convert the value"
+	}
+	return loss{c.Name, f}
+}
+
+func (b *build) enumLosses(old *storage) (list []loss) {
+	for _, enum := range slices.Sorted(maps.Keys(old.Enums)) {
+		for _, name := range slices.Sorted(maps.Keys(old.Enums[enum])) {
+			was, is := old.Enums[enum][name], b.Enums[enum][name]
+			if is == "" || is == was {
+				continue
+			}
+			list = append(list, loss{"constant " + name, finding.Finding{
+				Symbol:      b.enums[enum],
+				Problem:     fmt.Sprintf("the constant %s has changed from %s to %s", name, was, is),
+				Consequence: "stored values of " + enum + " get another meaning",
+				Fix:         "restore its value, and add new constants at the end",
+			}})
+		}
+	}
+	return list
+}
+
+func (b *build) definitionLosses(old *storage, loads bool) (list []loss) {
+	add := func(name, problem, consequence, fix string) {
+		list = append(list, loss{name, finding.Finding{Problem: problem, Consequence: consequence, Fix: fix}})
+	}
+	if old.SaveName != "" && old.SaveName != b.SaveName {
+		add("saves "+old.SaveName, "the saves named "+old.SaveName+" are no longer used",
+			"every player starts without their save", fmt.Sprintf("set Def.Saves, and Def.SaveName to %q", old.SaveName))
+	}
+	if loads && old.Name != "" && old.Name != b.Name {
+		add("game "+old.Name, "the game is no longer named "+old.Name,
+			"its running matches and stored worlds do not continue", "restore Def.Name")
+	}
+	if loads && old.Worlds && !b.Worlds {
+		add("Def.Worlds", "Def.Worlds is turned off", "players cannot enter the stored worlds", "set it again")
+	}
+	if loads && old.Clock && !b.Clock {
+		add("Def.Clock", "Def.Clock is turned off", "timers for dates never run", "set it again")
+	}
+	return list
+}
+
+// documentChanges is inspect.Match.Changes for a game on rows. It loads the state, and sees which names a save has then.
+func (b *build) documentChanges(file *versionFile) (list []inspect.Change) {
+	s, err := b.resume(file)
+	var old, now any
+	if err != nil || !decode(file.State, &old) || !decode(s.Match.Save(nil), &now) {
+		return nil
+	}
+	state, tag := stateSymbol(b.match), "save"
+	if bytes.HasPrefix(bytes.TrimSpace(file.State), []byte("{")) {
+		tag = "json"
+	}
+	for _, name := range missingMembers(state.Type, old, now) {
+		list = append(list,
+			inspect.Change{Kind: inspect.FieldRemoved, Name: name, Holder: inspect.State, Tag: tag, Symbol: state})
+	}
+	for _, name := range missingMembers(state.Type, now, old) {
+		list = append(list, inspect.Change{Name: name, Symbol: state})
+	}
+	return list
+}
+
+// missingMembers returns the paths of the members that a has and b lacks, without indexes and numeric keys.
+func missingMembers(path string, a, b any) (list []string) {
+	other, isObject := b.(map[string]any)
+	for _, key := range keys(a) {
+		inner := path
+		name, _ := key.(string)
+		if strings.Trim(name, "-0123456789") != "" {
+			inner += "." + name
+		}
+		if _, kept := other[name]; isObject && !kept && inner != path {
+			list = append(list, inner)
+		} else {
+			list = append(list, missingMembers(inner, child(a, key), child(b, key))...)
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}

@@ -1,0 +1,36 @@
+package gametest
+
+import (
+	"fmt"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/internal/past"
+)
+
+// rewindMargin is what jitter and the drawn frame take of Def.Rewind, in ms.
+const rewindMargin = 50
+
+// definitionFindings returns the fields of a definition that do not suit its game.
+func definitionFindings(s *Sim) (list []finding.Finding) {
+	def, hz := &s.Def, s.Setup.Hz
+	needed := (2*def.Every+2)*1000/hz + rewindMargin
+	if s.past != nil && int(past.Ticks(*def, hz))*1000/hz <= needed {
+		list = append(list, finding.Finding{
+			Rule: "rewind", Symbol: stateSymbol(s.Match),
+			Problem: fmt.Sprintf("Def.Rewind is %d ms, but at %d Hz a screen is %d ms behind even without a round trip",
+				def.Rewind, hz, needed),
+			Consequence: "lag compensation never reaches back to what a player saw, so everybody has to aim ahead",
+			Fix:         "raise Def.Hz, or set Def.Rewind to that time plus the longest round trip, up to 1000",
+		})
+	}
+	if _, predicted := s.Match.(game.Seer); predicted && def.PublicSettings == nil && len(s.Setup.Settings) > 0 {
+		list = append(list, finding.Finding{
+			Rule: "settings", Symbol: stateSymbol(s.Match),
+			Problem:     "the game has prediction and settings, but no Def.PublicSettings",
+			Consequence: "players are sent all settings, secret ones included",
+			Fix:         `list those that prediction needs, as in PublicSettings: game.OnlySettings("map")`,
+		})
+	}
+	return list
+}

@@ -1,0 +1,116 @@
+package gametest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
+)
+
+// reportVariable is set by "overtime dev". It names a file that gets the findings, which then fail no test. A test
+// writes no other file then.
+const reportVariable = "OVERTIME_GAMETEST_REPORT"
+
+func underDev() bool { return os.Getenv(reportVariable) != "" }
+
+// packageDir is the folder of the package under test, even after a test has changed to another.
+var packageDir, _ = os.Getwd()
+
+// source is the source code of the package under test; see package sourcecheck.
+type source interface {
+	check(def game.Def, state finding.Symbol) []finding.Finding
+	Locate(finding.Finding) finding.Finding
+	Silenced(finding.Finding) bool
+	Enum(finding.Symbol) map[string]string
+}
+
+// reporter passes the findings of one check on to its test.
+type reporter struct {
+	t      testing.TB
+	strict bool
+	source source // nil if it cannot be read
+	seen   []findingKey
+}
+
+// findingKey is what makes two findings the same, whatever values and ticks they name.
+type findingKey struct {
+	rule, file, fix string
+	line            int
+	symbol          finding.Symbol
+}
+
+func newReporter(t testing.TB, o Options) *reporter {
+	t.Helper()
+	r := &reporter{t: t, strict: o.Strict && !underDev()}
+	var err error
+	if r.source, err = loadSource(); err != nil {
+		r.strict = false // no comment could silence a finding
+		r.warn(fmt.Sprintf("the game's source is not checked, and findings are only warnings: %v", err))
+	}
+	return r
+}
+
+func (r *reporter) report(list ...finding.Finding) {
+	r.t.Helper()
+	for _, f := range list {
+		key := findingKey{f.Rule, f.File, f.Fix, f.Line, f.Symbol}
+		if slices.Contains(r.seen, key) {
+			continue
+		}
+		r.seen = append(r.seen, key)
+		if r.source != nil {
+			f = r.source.Locate(f)
+			if r.source.Silenced(f) {
+				continue
+			}
+		}
+		f.File = displayPath(f.File)
+		text := f.String()
+		if f.Line != 0 && f.Rule != ruleDropped && f.Rule != ruleVersion { // whose fixes say what else to do
+			text += "\n  if it is intended: add the comment //overtime:ignore " + f.Rule + " to that line"
+		}
+		if r.strict {
+			r.t.Errorf("\n%s", text)
+		} else {
+			r.warn(text)
+		}
+	}
+}
+
+// warn prints a text even without go test -v.
+func (r *reporter) warn(text string) {
+	r.t.Helper()
+	if underDev() {
+		if err := appendFile(os.Getenv(reportVariable), text+"\n\n"); err != nil {
+			r.t.Error(err)
+		}
+		return
+	}
+	if _, isTest := r.t.(*testing.T); isTest && testing.Testing() && !testing.Verbose() {
+		fmt.Fprintf(os.Stderr, "warning: %s\n", text)
+	} else {
+		r.t.Logf("warning: %s", text)
+	}
+}
+
+func appendFile(path, text string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = f.WriteString(text)
+	return err
+}
+
+// displayPath makes a path relative to the package under test. "overtime dev" has another folder.
+func displayPath(path string) string {
+	if rel, err := filepath.Rel(packageDir, path); err == nil && filepath.IsAbs(path) && !underDev() {
+		return rel
+	}
+	return path
+}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/inside"
+	"github.com/overtime-server/overtime/cluster/internal/rehearsal"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
@@ -543,5 +544,8 @@ func (c *Config) warn() {
 		if is {
 			c.Log.Warn(text)
 		}
+	}
+	for _, text := range rehearsal.SharedSaveLosses(c.Games) {
+		c.Log.Warn(text)
 	}
 }

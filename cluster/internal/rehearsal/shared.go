@@ -1,0 +1,46 @@
+package rehearsal
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/game"
+)
+
+// saveSharer is a match of package structs.
+type saveSharer interface {
+	SaveSample() []byte
+	SaveLacks(save []byte) []string
+}
+
+// SharedSaveLosses describes the games whose structs.PlayerSave lacks fields of another game with the same saves. It
+// runs no game logic. Any goroutine may call it.
+func SharedSaveLosses(games []game.Def) (lines []string) {
+	for _, a := range games {
+		for _, b := range games {
+			if a.Name == b.Name || host.SaveName(a) != host.SaveName(b) {
+				continue
+			}
+			writer, reader := sharerOf(a), sharerOf(b)
+			if writer == nil || reader == nil {
+				continue
+			}
+			if lost := reader.SaveLacks(writer.SaveSample()); lost != nil {
+				lines = append(lines, fmt.Sprintf("game %s shares its saves with %s, but its type lacks %s, which its "+
+					"players lose: give both games one type of save", b.Name, a.Name, strings.Join(lost, ", ")))
+			}
+		}
+	}
+	return lines
+}
+
+func sharerOf(def game.Def) saveSharer {
+	if !def.Saves || def.TypeInfo == "" {
+		return nil
+	}
+	defer func() { _ = recover() }() // a game that wraps its matches may not expect this one
+	m, _ := def.New(game.Setup{Name: typesOnly})
+	s, _ := m.(saveSharer)
+	return s
+}

@@ -129,8 +129,8 @@ test-web:
 
 # Check that every template of overtime new builds and runs, and that overtime dev keeps players
 new:
-	OVERTIME_TEST_NEW=1 go test $(SHORT) ./cmd/overtime -run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevRunsCalls)$$' \
-		-count=1 -timeout 20m
+	OVERTIME_TEST_NEW=1 go test $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
+		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls)$$'
 
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
 engines:

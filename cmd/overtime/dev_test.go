@@ -55,6 +55,28 @@ func TestDevKeepsPlayers(t *testing.T) {
 	}
 }
 
+// Mistakes of each kind of check appear in the terminal while the game goes on, and no file is written.
+func TestDevReportsMistakes(t *testing.T) {
+	compiles(t)
+	g := developGame(t)
+	g.says("check: no mistakes found", 1)
+	g.edit("p := &m.Players[i]\n", "p := m.Players[i]\n",
+		`return errors.New("you need`, "m.Coins = nil\n\treturn errors.New(\"you need")
+	g.says("check: game.go:", 2)
+	g.says("the command shuffle returns the error", 1)
+	g.plays("mistakes")
+	dir := filepath.Dir(g.rules)
+	if _, err := os.Stat(filepath.Join(dir, "testdata")); err == nil {
+		t.Error("the check has recorded a version")
+	}
+
+	if err := os.Remove(filepath.Join(dir, "game_test.go")); err != nil {
+		t.Fatal(err)
+	}
+	g.edit("p.Points--", "p.Points -= int32(math.Sin(p.X))")
+	g.says("math.Sin", 1)
+}
+
 // fetched returns what is at an address, after redirects.
 func fetched(t *testing.T, url string) string {
 	t.Helper()

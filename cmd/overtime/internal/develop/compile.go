@@ -30,9 +30,14 @@ func (d *developer) recompile(ctx context.Context, exe string, needsCgo func() b
 	return goBuild(ctx, d.Project, d.cgo, exe, nil)
 }
 
-// goBuild runs the go command. Unless the program or the environment asks for cgo, it turns that off as overtime build
-// does, which can then use all compiled packages again.
 func goBuild(ctx context.Context, p *project.Project, cgo bool, exe string, overlay map[string][]byte) error {
+	return goFor(p, cgo).Build(ctx, overlay,
+		"-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w", "-o", exe, p.Main)
+}
+
+// goFor returns the go command for a program. Unless the program or the environment asks for cgo, it turns that off as
+// overtime build does, which can then use all compiled packages again.
+func goFor(p *project.Project, cgo bool) project.Go {
 	g := p.ForHost()
 	chosen := ""
 	for _, e := range g.Env {
@@ -43,7 +48,7 @@ func goBuild(ctx context.Context, p *project.Project, cgo bool, exe string, over
 	if !cgo && chosen == "" {
 		g = g.With("CGO_ENABLED=0")
 	}
-	return g.Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w", "-o", exe, p.Main)
+	return g
 }
 
 // cgoOnly holds the standard packages that do not work without cgo. GOFLAGS=-race and its like add the last three.

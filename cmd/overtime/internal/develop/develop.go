@@ -49,7 +49,8 @@ type developer struct {
 	url       string // of the listener
 	reportKey string // secret part of the URL that programs send reports to
 	began     time.Time
-	cgo       bool // the last build needed it; only for the goroutine of watch
+	cgo       bool     // the last build needed it; only for the goroutine of watch
+	findings  []string // of the last check; only for the goroutine of check
 	news      news
 	past      past
 	console   console
@@ -146,12 +147,14 @@ func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 func (d *developer) watch(ctx context.Context) {
 	w := newWatcher(sources{root: d.Project.RealRoot()})
 	defer w.close()
-	var rules background
+	var rules, checks background
 	defer rules.wait()
+	defer checks.wait()
 	tried := sync.OnceFunc(func() { close(d.tried) })
 	reload := false // embedded files have changed since the last build that started
 	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
 		rules.cancel()
+		checks.cancel()
 		var listing sync.WaitGroup
 		cgo := d.cgo
 		listing.Go(func() { // the change may have added imports or embedded files
@@ -168,6 +171,7 @@ func (d *developer) watch(ctx context.Context) {
 			}
 			build, reload = build+1, false
 			rules.start(ctx, d.rewriteRules)
+			checks.start(ctx, d.check)
 		}
 		tried()
 		listing.Wait()

@@ -19,6 +19,10 @@ import (
 type Go struct {
 	Dir string   // working directory; "" is the current one
 	Env []string // NAME=value; nil is the environment of this process
+
+	// Background runs commands at the lowest priority. On Unix, a cancelled one also ends the processes that it has
+	// started.
+	Background bool
 }
 
 // With returns g with additional environment variables, which override those that it has.
@@ -38,7 +42,11 @@ func (g Go) Run(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = g.Dir, g.Env, &stdout, &stderr
-	err := cmd.Run()
+	run := (*exec.Cmd).Run
+	if g.Background {
+		run = runInBackground
+	}
+	err := run(cmd)
 	switch {
 	case ctx.Err() != nil:
 		err = ctx.Err()
@@ -53,20 +61,25 @@ func (g Go) Run(ctx context.Context, args ...string) (string, error) {
 // Build runs go build as if the files in overlay, given by absolute path, had those contents. The source tree is not
 // changed.
 func (g Go) Build(ctx context.Context, overlay map[string][]byte, args ...string) error {
+	_, err := g.RunWithOverlay(ctx, "build", overlay, args...)
+	return err
+}
+
+// RunWithOverlay is Run for a subcommand that sees the files in overlay as Build does.
+func (g Go) RunWithOverlay(ctx context.Context, verb string, overlay map[string][]byte, args ...string) (string, error) {
 	if len(overlay) > 0 {
 		tmp, err := os.MkdirTemp("", "overtime-overlay-")
 		if err != nil {
-			return err
+			return "", err
 		}
 		defer os.RemoveAll(tmp)
 		list, err := writeOverlay(tmp, overlay)
 		if err != nil {
-			return err
+			return "", err
 		}
 		args = append([]string{"-overlay", list}, args...)
 	}
-	_, err := g.Run(ctx, append([]string{"build"}, args...)...)
-	return err
+	return g.Run(ctx, append([]string{verb}, args...)...)
 }
 
 // writeOverlay writes the files to dir and returns the argument for -overlay.
@@ -91,6 +104,7 @@ type Package struct {
 	Name, ImportPath, Dir            string
 	Standard                         bool
 	GoFiles, CgoFiles, EmbedPatterns []string
+	TestGoFiles, XTestGoFiles        []string
 	Imports, Deps                    []string
 	Module                           *Module
 	Error                            *struct{ Err string }
@@ -111,7 +125,8 @@ func (p *Package) Editable() bool {
 
 // List runs go list. Packages with errors are included.
 func (g Go) List(ctx context.Context, args ...string) ([]Package, error) {
-	const fields = "-json=Name,ImportPath,Dir,Standard,GoFiles,CgoFiles,EmbedPatterns,Imports,Deps,Module,Error"
+	const fields = "-json=Name,ImportPath,Dir,Standard,GoFiles,CgoFiles,EmbedPatterns,Imports,Deps,Module,Error," +
+		"TestGoFiles,XTestGoFiles"
 	out, err := g.Run(ctx, append([]string{"list", "-e", fields}, args...)...)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,96 @@
+package develop
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+)
+
+// reportVariable names the file to which package gametest appends its findings, each followed by an empty line.
+const reportVariable = "OVERTIME_GAMETEST_REPORT"
+
+// check runs the game's tests that call gametest.Check, and prints what they find. It starts once a build plays, and
+// uses only the CPU time that is left.
+func (d *developer) check(ctx context.Context) {
+	findings, err := runChecks(ctx, d.Project, d.tmp)
+	if ctx.Err() != nil {
+		return
+	}
+	if err != nil {
+		findings = append(findings, "the game is not checked: "+err.Error())
+	}
+	for _, line := range describeFindings(d.findings, findings) {
+		d.say("", "check: %s", line)
+	}
+	d.findings = append([]string{}, findings...)
+}
+
+// describeFindings shortens the findings that the last check had too. last is nil before the first check.
+func describeFindings(last, now []string) (lines []string) {
+	if len(now) == 0 && (last == nil || len(last) > 0) {
+		return []string{"no mistakes found"}
+	}
+	for _, text := range now {
+		if slices.Contains(last, text) {
+			text, _, _ = strings.Cut(text, "\n")
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}
+
+func runChecks(ctx context.Context, p *project.Project, tmp string) (findings []string, err error) {
+	tmp, err = os.MkdirTemp(tmp, "check-") // also for the go command, which cannot clean up when it is killed
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(tmp)
+	idle := *p
+	idle.Background = true
+	packages, err := idle.Packages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i, test := range findChecks(p, packages) {
+		report := filepath.Join(tmp, fmt.Sprint("report-", i))
+		g := goFor(&idle, needsCgo(packages)).With("GOTMPDIR="+tmp, reportVariable+"="+report)
+		out, failed := g.RunWithOverlay(ctx, "test", test.overlay, "-vet=off", "-count=1", "-timeout=5m",
+			"-buildvcs=false", "-run", "^("+strings.Join(test.names, "|")+")$", test.dir)
+		text, _ := os.ReadFile(report) // there is none without findings
+		list := strings.Split(string(text), "\n\n")
+		if failed != nil && test.overlay == nil { // else the game may only need other options
+			list = append(list, describeFailure(out, failed))
+		}
+		for _, f := range list {
+			f = strings.ReplaceAll(f, p.Root+string(os.PathSeparator), "")
+			if f != "" && !slices.Contains(findings, f) {
+				findings = append(findings, f)
+			}
+		}
+	}
+	return findings, nil
+}
+
+// maxFailureLines is enough for a panic's stack to reach the game's code.
+const maxFailureLines = 24
+
+var (
+	failureStart = regexp.MustCompile(`(?m)^(--- FAIL|panic:|fatal error:)`)
+	testSummary  = regexp.MustCompile(`(?m) \([\d.]+s\)$|^(FAIL|exit status).*\n?`)
+)
+
+// describeFailure picks the cause from the output of go test, without what the game has printed before.
+func describeFailure(out string, err error) string {
+	text := err.Error() // of the compiler
+	if at := failureStart.FindStringIndex(out); at != nil {
+		text = testSummary.ReplaceAllString(out[at[0]:], "")
+	}
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	return "go test fails\n" + strings.Join(lines[:min(len(lines), maxFailureLines)], "\n")
+}

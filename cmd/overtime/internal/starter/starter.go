@@ -144,6 +144,9 @@ func (g *Game) Write() error {
 	for _, dir := range []string{"common", t.Dir} {
 		tree, _ := fs.Sub(files, dir) // the name is valid
 		err := walk(tree, nil, func(name string, content []byte) error {
+			if isCurrentVersion(tree, name) {
+				return nil
+			}
 			if isText(content) {
 				content = []byte(rename.Replace(string(content)))
 			}
@@ -190,6 +193,17 @@ func (g *Game) Write() error {
 		return err
 	}
 	return g.write("go.mod", append(g.goMod(), indirectRequirements(own)...))
+}
+
+// isCurrentVersion reports whether a file is gametest.CheckVersions' record of a template's newest version. A new game
+// has not been deployed, so its first test writes that file for what the author has made of the template by then.
+func isCurrentVersion(tree fs.FS, name string) bool {
+	var version int
+	if _, err := fmt.Sscanf(path.Base(name), "v%d.json", &version); err != nil || !strings.HasPrefix(name, "testdata/") {
+		return false
+	}
+	_, err := fs.Stat(tree, fmt.Sprintf("%s/v%d.json", path.Dir(name), version+1))
+	return err != nil
 }
 
 var requirement = regexp.MustCompile(`(?m)^(?:\t|require )([^\s/]\S* v\S+)(?: //.*)?\r?$`)

@@ -19,11 +19,13 @@ import (
 
 // These also check that each game continues from the states of its earlier versions, which they keep in testdata.
 func TestTown(t *testing.T) {
-	gametest.CheckVersions(t, town.Game(), "testdata/town", gametest.Options{Name: town.Name})
+	gametest.CheckVersions(t, town.Game(), "testdata/town", gametest.Options{
+		Strict: true, Name: town.Name, Dropped: []string{"Villager.descending"},
+	})
 }
 
 func TestCrypt(t *testing.T) {
-	gametest.CheckVersions(t, crypt.Game(), "testdata/crypt", gametest.Options{Players: hero.PartySize})
+	gametest.CheckVersions(t, crypt.Game(), "testdata/crypt", gametest.Options{Strict: true, Players: hero.PartySize})
 }
 
 // world plays the town and its crypts together.

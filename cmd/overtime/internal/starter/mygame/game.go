@@ -93,12 +93,17 @@ func (m *Match) step(t *structs.Tick) {
 	for i := range m.Players {
 		p := &m.Players[i]
 		before := len(m.Coins)
-		m.Coins = slices.DeleteFunc(m.Coins, func(c Coin) bool { return math.Hypot(p.X-c.X, p.Y-c.Y) < reach })
+		m.Coins = slices.DeleteFunc(m.Coins, p.reaches)
 		p.Points += int32(before - len(m.Coins))
 		if p.Points >= goal {
 			t.Finish(Result{Winner: p.Number})
 		}
 	}
+}
+
+func (p *Player) reaches(c Coin) bool {
+	x, y := p.X-c.X, p.Y-c.Y
+	return x*x+y*y < reach*reach
 }
 
 // All randomness comes from t.Rand, so that a standby node computes the same state.

@@ -9,9 +9,9 @@ import (
 )
 
 // Simulated players join, leave and send random commands. The check fails if the game panics or is not deterministic.
-// It also fails if the game cannot continue from its earlier versions, whose states it keeps in testdata.
+// It also fails for common mistakes, and if the game would lose data of its earlier versions, kept in testdata.
 func TestGame(t *testing.T) {
-	gametest.CheckVersions(t, Game(), "testdata", gametest.Options{})
+	gametest.CheckVersions(t, Game(), "testdata", gametest.Options{Strict: true})
 }
 
 func TestBotsPlayToTheEnd(t *testing.T) {

@@ -88,6 +88,9 @@ func installClient(c *server.Call, program, game string, target *engines.Project
 	if done, err = target.Install(); err != nil {
 		return nil, done, err
 	}
+	for _, warning := range done.Warnings {
+		fmt.Fprintln(c.Stderr, "warning:", warning)
+	}
 	return p, done, listIfOutside(p, target.Dir)
 }
 

@@ -84,6 +84,7 @@ func csharpInput(s *source, input []control) {
 		return map[string]string{"f": "Overtime.Controls.Axis", "a": "Overtime.Controls.Angle"}[code] + "(" + name + ")"
 	}, func(name string, bit int) string { return fmt.Sprintf("(%s ? %d : 0)", name, bit) })
 	s.line("\n    /// <summary>Encodes the game's input, for Match.Controls.</summary>")
+	s.line("    /// <remarks>Name the arguments: a new field in the Go struct can shift their positions.</remarks>")
 	s.line("    public static Overtime.Controls Input(%s) =>", strings.Join(parameters, ", "))
 	if extra != "" {
 		extra = ".WithExtra(stackalloc short[] { " + extra + " })"

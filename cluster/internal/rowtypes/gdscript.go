@@ -2,7 +2,6 @@ package rowtypes
 
 import (
 	_ "embed"
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -42,7 +41,7 @@ func GDScript(def game.Def) []byte {
 	s.line("\tOvertimeTypes._register(GAME_NAME, GAME_VERSION, %s, {%s})", quote(m.inputNames),
 		m.contractEntries("\n\t\t%s: %s,", "\n\t"))
 	if len(m.input) > 0 {
-		gdInput(&s, m.input)
+		gdInput(&s, m)
 	}
 	gdTree(&s, m)
 	for _, r := range m.rows {
@@ -50,28 +49,6 @@ func GDScript(def game.Def) []byte {
 	}
 	gdCalls(&s, m.calls)
 	return []byte(s.String())
-}
-
-func gdInput(s *source, input []control) {
-	var list, parameters []string
-	taken := reserve(gdKeywords, gdRowMembers, "input")
-	for _, c := range input {
-		name := taken.unique(identifier(snake(c.words), "value"))
-		zero := map[string]string{"b": "false", "i": "0", "f": "0.0", "a": "0.0"}[c.code]
-		if c.components > 0 {
-			zero = spatialTypes[c.components] + "()"
-		}
-		list, parameters = append(list, name), append(parameters, name+" := "+zero)
-	}
-	axes, extra, buttons := inputArguments(input, list, "%[1]s.%[3]c", func(code, name string) string {
-		return map[string]string{"f": "OvertimeControls.axis", "a": "OvertimeControls.angle"}[code] + "(" + name + ")"
-	}, func(name string, bit int) string { return fmt.Sprintf("(%d if %s else 0)", bit, name) })
-	s.line("\n\n## Encodes the game's input, for [member OvertimeMatch.controls].")
-	s.line("static func input(%s) -> OvertimeControls:", strings.Join(parameters, ", "))
-	if extra != "" {
-		extra = ", [" + extra + "]"
-	}
-	s.line("\treturn OvertimeControls.new(Vector4i(%s), %s%s)", axes, buttons, extra)
 }
 
 func gdRow(s *source, r rowType) {

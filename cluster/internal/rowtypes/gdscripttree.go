@@ -1,7 +1,6 @@
 package rowtypes
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -61,25 +60,6 @@ func gdTree(s *source, m model) {
 	s.line("\n\t## Checks a step function; see [OvertimeStepVectors].")
 	s.line("\tstatic func check_steps(_json: String, _function: Callable) -> String:")
 	s.line("\t\treturn _check_steps(_json, _%s._describe(), _function, _%s)", t.me.class.name, t.input)
-	gdDecodedInput(s, t.input, m.input)
-}
-
-func gdDecodedInput(s *source, name string, input []control) {
-	s.line("\n\nconst %s := _%[1]s\n\n\n## The input of one tick, as the game receives it.\nclass _%[1]s:", name)
-	taken := reserve(gdKeywords, gdObjectMembers)
-	terms := inputTerms(input, inputSyntax{
-		axis: "_controls.axes[%d]", extra: "_controls.get_axis(%d)", buttons: "_controls.buttons",
-		rotation: "_controls._rotation(%d)",
-	})
-	var assignments source
-	for i, c := range input {
-		field := taken.unique(identifier(snake(c.words), "value"))
-		typ := map[string]string{"b": "bool", "i": "int", "f": "float", "a": "float"}[c.code]
-		s.line("\tvar %s: %s", field, cmp.Or(spatialTypes[c.components], typ))
-		assignments.line("\t\t%s = %s", field, terms[i])
-	}
-	s.line("\n\tfunc _init(_controls := OvertimeControls.new()) -> void:")
-	s.WriteString(assignments.String())
 }
 
 func gdMembers(s *source, c *class, members []*node, taken names) {

@@ -50,6 +50,9 @@ type rowType struct {
 	properties []property
 }
 
+// inputClass is the name of the type that has the fields of the input, unless the game has taken it.
+const inputClass = "PlayerInput"
+
 // control is a field of the input of a structs game.
 type control struct {
 	words []string

@@ -64,7 +64,7 @@ func newTree(shape []byte, taken names) *tree {
 	}
 	t := &tree{known: map[string]*class{}, byGo: map[string]*enum{}, taken: taken}
 	t.root = &class{name: taken.unique("State"), goName: root.Type}
-	t.input = taken.unique("PlayerInput")
+	t.input = taken.unique(inputClass)
 	t.root.members = t.members(root, "")
 	t.classes = append(t.classes, t.root)
 	t.chooseMine()

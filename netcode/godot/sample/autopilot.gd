@@ -29,7 +29,11 @@ func _chase() -> OvertimeControls:
 	for coin: Mygame.CoinState in _state.coins if _state.me else []:
 		var to_coin := Vector2(coin.x - _state.me.x, coin.y - _state.me.y)
 		way = to_coin if to_coin.length() < way.length() else way
-	return Mygame.input(way.x / 20, way.y / 20) if way.is_finite() else Mygame.input()
+	var input := Mygame.PlayerInput.new()
+	if way.is_finite():
+		input.x = way.x / 20
+		input.y = way.y / 20
+	return input.to_controls()
 
 
 func _on_status_changed(status: OvertimeStatus) -> void:

@@ -30,7 +30,10 @@ func _ready() -> void:
 	_calls.result_received.connect(_on_result_received)
 	_game.controls = func() -> OvertimeControls:
 		var direction := Input.get_vector("ui_left", "ui_right", "ui_up", "ui_down")
-		return Mygame.input(direction.x, direction.y)
+		var input := Mygame.PlayerInput.new()
+		input.x = direction.x
+		input.y = direction.y
+		return input.to_controls()
 	for argument: String in OS.get_cmdline_user_args():
 		if argument.begins_with("http"):
 			server_url = argument

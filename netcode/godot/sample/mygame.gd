@@ -35,8 +35,33 @@ static func _static_init() -> void:
 	})
 
 
-## Encodes the game's input, for [member OvertimeMatch.controls].
+const PlayerInput := _PlayerInput
+
+
+## The input of one tick. A new one has only zeros.
+class _PlayerInput:
+	var x: float
+	var y: float
+
+	func _init(_controls := OvertimeControls.new()) -> void:
+		x = _controls.axes[0] / 32767.0
+		y = _controls.axes[1] / 32767.0
+
+	## Encodes the input, for [member OvertimeMatch.controls].
+	func to_controls() -> OvertimeControls:
+		return OvertimeControls.new(Vector4i(OvertimeControls.axis(x), OvertimeControls.axis(y), 0, 0), 0)
+
+
+static var _has_warned := false
+
+
+## Encodes the game's input from its fields, in the order of the Go struct.
+## @deprecated: Set the fields of a PlayerInput.new(), and return its to_controls().
 static func input(x := 0.0, y := 0.0) -> OvertimeControls:
+	if not _has_warned and OS.is_debug_build():
+		_has_warned = true
+		push_warning("input() takes its arguments by position, so a new field in the Go struct can shift them. "
+				+ "Set the fields of a PlayerInput.new(), and return its to_controls().")
 	return OvertimeControls.new(Vector4i(OvertimeControls.axis(x), OvertimeControls.axis(y), 0, 0), 0)
 
 
@@ -140,19 +165,6 @@ class _State extends OvertimeStateRoot:
 	## Checks a step function; see [OvertimeStepVectors].
 	static func check_steps(_json: String, _function: Callable) -> String:
 		return _check_steps(_json, _PlayerState._describe(), _function, _PlayerInput)
-
-
-const PlayerInput := _PlayerInput
-
-
-## The input of one tick, as the game receives it.
-class _PlayerInput:
-	var x: float
-	var y: float
-
-	func _init(_controls := OvertimeControls.new()) -> void:
-		x = _controls.axes[0] / 32767.0
-		y = _controls.axes[1] / 32767.0
 
 
 ## A row of the kind "state/players[]".

@@ -88,6 +88,7 @@ public static partial class Drones
 #endif
 
     /// <summary>Encodes the game's input, for Match.Controls.</summary>
+    /// <remarks>Name the arguments: a new field in the Go struct can shift their positions.</remarks>
     public static Overtime.Controls Input(__Vector3 @drift = default, __Quaternion @look = default, __Vector2 @goal = default) =>
         new Overtime.Controls(Overtime.Controls.Axis(__At(@drift, 0)), Overtime.Controls.Axis(__At(@drift, 1)), Overtime.Controls.Axis(__At(@drift, 2)), Overtime.Controls.Axis(__At(@look, 0)), (ushort)(0)).WithExtra(stackalloc short[] { Overtime.Controls.Axis(__At(@look, 1)), Overtime.Controls.Axis(__At(@look, 2)), Overtime.Controls.Axis(__At(@look, 3)), Overtime.Controls.Axis(__At(@goal, 0)), Overtime.Controls.Axis(__At(@goal, 1)) });
 

@@ -54,6 +54,7 @@ public static partial class Fleet
     internal static void __Register() => GameTypes.Register();
 
     /// <summary>Encodes the game's input, for Match.Controls.</summary>
+    /// <remarks>Name the arguments: a new field in the Go struct can shift their positions.</remarks>
     public static Overtime.Controls Input(bool @fire = default, double @thrust = default, double @aim = default, bool @lock = default, short @slot = default) =>
         new Overtime.Controls(Overtime.Controls.Axis(@thrust), Overtime.Controls.Angle(@aim), (@slot), 0, (ushort)((@fire ? 1 : 0) | (@lock ? 2 : 0)));
 

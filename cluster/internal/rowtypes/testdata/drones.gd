@@ -36,8 +36,35 @@ static func _static_init() -> void:
 	})
 
 
-## Encodes the game's input, for [member OvertimeMatch.controls].
+const PlayerInput := _PlayerInput
+
+
+## The input of one tick. A new one has only zeros.
+class _PlayerInput:
+	var drift: Vector3
+	var look: Quaternion
+	var goal: Vector2
+
+	func _init(_controls := OvertimeControls.new()) -> void:
+		drift = Vector3(_controls.axes[0] / 32767.0, _controls.axes[1] / 32767.0, _controls.axes[2] / 32767.0)
+		look = _controls._rotation(3)
+		goal = Vector2(_controls.get_axis(7) / 32767.0, _controls.get_axis(8) / 32767.0)
+
+	## Encodes the input, for [member OvertimeMatch.controls].
+	func to_controls() -> OvertimeControls:
+		return OvertimeControls.new(Vector4i(OvertimeControls.axis(drift.x), OvertimeControls.axis(drift.y), OvertimeControls.axis(drift.z), OvertimeControls.axis(look.x)), 0, [OvertimeControls.axis(look.y), OvertimeControls.axis(look.z), OvertimeControls.axis(look.w), OvertimeControls.axis(goal.x), OvertimeControls.axis(goal.y)])
+
+
+static var _has_warned := false
+
+
+## Encodes the game's input from its fields, in the order of the Go struct.
+## @deprecated: Set the fields of a PlayerInput.new(), and return its to_controls().
 static func input(drift := Vector3(), look := Quaternion(), goal := Vector2()) -> OvertimeControls:
+	if not _has_warned and OS.is_debug_build():
+		_has_warned = true
+		push_warning("input() takes its arguments by position, so a new field in the Go struct can shift them. "
+				+ "Set the fields of a PlayerInput.new(), and return its to_controls().")
 	return OvertimeControls.new(Vector4i(OvertimeControls.axis(drift.x), OvertimeControls.axis(drift.y), OvertimeControls.axis(drift.z), OvertimeControls.axis(look.x)), 0, [OvertimeControls.axis(look.y), OvertimeControls.axis(look.z), OvertimeControls.axis(look.w), OvertimeControls.axis(goal.x), OvertimeControls.axis(goal.y)])
 
 
@@ -112,21 +139,6 @@ class _State extends OvertimeStateRoot:
 	## Checks a step function; see [OvertimeStepVectors].
 	static func check_steps(_json: String, _function: Callable) -> String:
 		return _check_steps(_json, _DroneState._describe(), _function, _PlayerInput)
-
-
-const PlayerInput := _PlayerInput
-
-
-## The input of one tick, as the game receives it.
-class _PlayerInput:
-	var drift: Vector3
-	var look: Quaternion
-	var goal: Vector2
-
-	func _init(_controls := OvertimeControls.new()) -> void:
-		drift = Vector3(_controls.axes[0] / 32767.0, _controls.axes[1] / 32767.0, _controls.axes[2] / 32767.0)
-		look = _controls._rotation(3)
-		goal = Vector2(_controls.get_axis(7) / 32767.0, _controls.get_axis(8) / 32767.0)
 
 
 ## A row of the kind "state/drones[]".

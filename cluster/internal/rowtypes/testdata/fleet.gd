@@ -45,8 +45,39 @@ static func _static_init() -> void:
 	})
 
 
-## Encodes the game's input, for [member OvertimeMatch.controls].
+const PlayerInput := _PlayerInput
+
+
+## The input of one tick. A new one has only zeros.
+class _PlayerInput:
+	var fire: bool
+	var thrust: float
+	var aim: float
+	var lock: bool
+	var slot: int
+
+	func _init(_controls := OvertimeControls.new()) -> void:
+		fire = (_controls.buttons & 1) != 0
+		thrust = _controls.axes[0] / 32767.0
+		aim = _controls.axes[1] / 10430.378350470453
+		lock = (_controls.buttons & 2) != 0
+		slot = _controls.axes[2]
+
+	## Encodes the input, for [member OvertimeMatch.controls].
+	func to_controls() -> OvertimeControls:
+		return OvertimeControls.new(Vector4i(OvertimeControls.axis(thrust), OvertimeControls.angle(aim), (slot), 0), (1 if fire else 0) | (2 if lock else 0))
+
+
+static var _has_warned := false
+
+
+## Encodes the game's input from its fields, in the order of the Go struct.
+## @deprecated: Set the fields of a PlayerInput.new(), and return its to_controls().
 static func input(fire := false, thrust := 0.0, aim := 0.0, lock := false, slot := 0) -> OvertimeControls:
+	if not _has_warned and OS.is_debug_build():
+		_has_warned = true
+		push_warning("input() takes its arguments by position, so a new field in the Go struct can shift them. "
+				+ "Set the fields of a PlayerInput.new(), and return its to_controls().")
 	return OvertimeControls.new(Vector4i(OvertimeControls.axis(thrust), OvertimeControls.angle(aim), (slot), 0), (1 if fire else 0) | (2 if lock else 0))
 
 
@@ -159,25 +190,6 @@ class _State extends OvertimeStateRoot:
 	## Checks a step function; see [OvertimeStepVectors].
 	static func check_steps(_json: String, _function: Callable) -> String:
 		return _check_steps(_json, _ShipState._describe(), _function, _PlayerInput)
-
-
-const PlayerInput := _PlayerInput
-
-
-## The input of one tick, as the game receives it.
-class _PlayerInput:
-	var fire: bool
-	var thrust: float
-	var aim: float
-	var lock: bool
-	var slot: int
-
-	func _init(_controls := OvertimeControls.new()) -> void:
-		fire = (_controls.buttons & 1) != 0
-		thrust = _controls.axes[0] / 32767.0
-		aim = _controls.axes[1] / 10430.378350470453
-		lock = (_controls.buttons & 2) != 0
-		slot = _controls.axes[2]
 
 
 ## A row of the kind "state/ships[]".

@@ -24,6 +24,7 @@ func clientRoots(p *project.Project) []string {
 }
 
 // RewriteTypes updates every file below some folders that "overtime types" has written, and returns those that changed.
+// The error also names the calls in scripts whose arguments the update has shifted.
 func RewriteTypes(dirs []string, generate func(game, lang string) ([]byte, error)) (changed []string, err error) {
 	var errs []error
 	for _, dir := range dirs {
@@ -33,6 +34,9 @@ func RewriteTypes(dirs []string, generate func(game, lang string) ([]byte, error
 			if err == nil && !bytes.Equal(bytes.ReplaceAll(old, []byte("\r\n"), []byte("\n")), types) {
 				if err = os.WriteFile(f.Path, types, 0o644); err == nil {
 					changed = append(changed, f.Path)
+					for _, warning := range engines.ShiftedInput(dir, f.Path, old, types) {
+						errs = append(errs, errors.New(warning))
+					}
 				}
 			}
 			if err != nil {

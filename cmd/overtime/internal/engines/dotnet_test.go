@@ -3,6 +3,7 @@ package engines
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 )
 
@@ -16,7 +17,8 @@ func TestDotNetGetsOnlyTypes(t *testing.T) {
 		t.Fatal(err)
 	}
 	done, err := p.Install()
-	if files, _ := os.ReadDir(p.Dir); err != nil || done != (Installed{Game: "town", Types: "Town.cs"}) || len(files) != 2 {
+	want := Installed{Game: "town", Types: "Town.cs"}
+	if files, _ := os.ReadDir(p.Dir); err != nil || !reflect.DeepEqual(done, want) || len(files) != 2 {
 		t.Errorf("got %+v, %v and %v", done, files, err)
 	}
 }

@@ -94,7 +94,8 @@ type Project struct {
 // Installed names the game and what Install has written, by paths in the project.
 type Installed struct {
 	Game, Types    string
-	Client, Sample string // "" if there is none
+	Client, Sample string   // "" if there is none
+	Warnings       []string // see ShiftedInput
 }
 
 // fileSet has the contents of files by their paths.
@@ -146,6 +147,8 @@ func (p *Project) Install() (done Installed, err error) {
 			return done, err
 		}
 	}
+	old, _ := os.ReadFile(p.path(done.Types)) // a new project has none
+	done.Warnings = ShiftedInput(p.Dir, done.Types, old, p.Types)
 	added[done.Types] = p.Types
 	maps.Copy(added, client)
 	return done, p.write(added)

@@ -31,7 +31,11 @@ func _process(delta: float) -> bool:
 		_timed.instance = _prediction._module._instance
 		_prediction._module._instance = _timed
 	if randi() % 15 == 0:
-		_input = Mygame.input(signf(randf() * 24 - _state.me.x), signf(randf() * 36 - _state.me.y), true)
+		var keys := Mygame.PlayerInput.new()
+		keys.x = signf(randf() * 24 - _state.me.x)
+		keys.y = signf(randf() * 36 - _state.me.y)
+		keys.kick = true
+		_input = keys.to_controls()
 	var report := {"at": start / 1e3, "cost": cost / 1e3, "script": (cost - _timed.spent) / 1e3, "corrections": []}
 	report.merge({"player": _game.player, "tick": _game.tick, "pitch": _state.to_dictionary()})
 	if _tick != _game.tick:

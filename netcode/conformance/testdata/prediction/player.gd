@@ -83,8 +83,15 @@ func _read_input() -> OvertimeControls:
 	var p := _press
 	_press = ""
 	_since_press = 0 if p else _since_press + 1
-	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win",
-			Quaternion.IDENTITY, Vector2(0, -1))
+	var input := Gallery.PlayerInput.new()
+	input.run = _runs
+	input.fire = p == "fire"
+	input.dud = p == "dud"
+	input.slip = p == "slip"
+	input.trap = p == "trap"
+	input.win = p == "win"
+	input.pace = Vector2(0, -1)
+	return input.to_controls()
 
 
 func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:

@@ -125,6 +125,7 @@ public static partial class Tavern
     internal static void __Register() => GameTypes.Register();
 
     /// <summary>Encodes the game's input, for Match.Controls.</summary>
+    /// <remarks>Name the arguments: a new field in the Go struct can shift their positions.</remarks>
     public static Overtime.Controls Input(double @x = default, double @y = default, bool @run = default) =>
         new Overtime.Controls(Overtime.Controls.Axis(@x), Overtime.Controls.Axis(@y), 0, 0, (ushort)((@run ? 1 : 0)));
 

@@ -16,7 +16,7 @@ match.Controls = () =>
 {
     if (state.Me is not { } me || state.Coins.Count == 0) return default;
     Mygame.CoinState coin = state.Coins.OrderBy(c => Math.Pow(c.X - me.X, 2) + Math.Pow(c.Y - me.Y, 2)).First();
-    return Mygame.Input((coin.X - me.X) / 20, (coin.Y - me.Y) / 20);
+    return Mygame.Input(x: (coin.X - me.X) / 20, y: (coin.Y - me.Y) / 20);
 };
 
 while (match.Status.Phase != Phase.Ended)

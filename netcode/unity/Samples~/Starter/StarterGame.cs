@@ -30,10 +30,10 @@ public sealed class StarterGame : MonoBehaviour
         Keyboard keys = Keyboard.current;
         if (keys == null) return default;
         return Mygame.Input(
-            keys.rightArrowKey.ReadValue() - keys.leftArrowKey.ReadValue(),
-            keys.downArrowKey.ReadValue() - keys.upArrowKey.ReadValue());
+            x: keys.rightArrowKey.ReadValue() - keys.leftArrowKey.ReadValue(),
+            y: keys.downArrowKey.ReadValue() - keys.upArrowKey.ReadValue());
 #else
-        return Mygame.Input(Input.GetAxisRaw("Horizontal"), -Input.GetAxisRaw("Vertical"));
+        return Mygame.Input(x: Input.GetAxisRaw("Horizontal"), y: -Input.GetAxisRaw("Vertical"));
 #endif
     }
 

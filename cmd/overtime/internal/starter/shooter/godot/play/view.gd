@@ -58,11 +58,17 @@ func recoil() -> Vector3:
 
 
 func _read_input() -> OvertimeControls:
-	if _menu.visible:
-		return Types.input(Vector2.ZERO, rotation.y, rotation.x)
-	var move := Input.get_vector(&"left", &"right", &"forward", &"back")
-	return Types.input(move, rotation.y, rotation.x, weapon, _is_down(&"jump"), _is_down(&"fire"),
-			Input.is_action_just_pressed(&"throw"), _moment)
+	var input := Types.PlayerInput.new()
+	input.yaw = rotation.y
+	input.pitch = rotation.x
+	if not _menu.visible:
+		input.move = Input.get_vector(&"left", &"right", &"forward", &"back")
+		input.weapon = weapon
+		input.jump = _is_down(&"jump")
+		input.fire = _is_down(&"fire")
+		input.throw = Input.is_action_just_pressed(&"throw")
+		input.moment = _moment
+	return input.to_controls()
 
 
 ## A click can begin and end within one frame.

@@ -7,6 +7,7 @@ import { checkLinks } from './links';
 import { contents, copyPages, REPOSITORY, siteName } from './pages';
 import { indexOptions, rankInSearchBox } from './search/build';
 import { checkSearch } from './search/check';
+import { languageTabs } from './tabs';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const srcDir = fileURLToPath(new URL('../pages', import.meta.url));
@@ -51,7 +52,7 @@ export default defineConfig({
   outDir: `${root}/bin/site`,
   base,
   markdown: {
-    config: likeGitHub,
+    config: (md) => void md.use(likeGitHub).use(languageTabs),
     attrs: { disable: true }, // braces are text, as in /v1/queue/{ticket}
     anchor: { slugify: (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-') },
   },

@@ -1,6 +1,6 @@
 // The examples of the manual.
 
-import { bind, connect, describeWait, type Place, type QueueStatus, Server, type TypedMatch } from './index.js';
+import { bind, CommandError, connect, describeWait, type Place, Server, type TypedMatch } from './index.js';
 
 /** The keys or the touch stick of a page; x and y go from -1 to 1. */
 export interface Stick {
@@ -93,17 +93,31 @@ interface Sketch {
   result: { winner: number };
 }
 
-export async function playSketch(toast: (text: string) => void): Promise<boolean> {
+export async function playSketch(toast: (text: string) => void): Promise<void> {
   type Game = Sketch;
   const match = bind<Game>(connect(await new Server(location.origin).enter()));
   match.subscribe((state) => console.log(state.players.find((p) => p.number === match.player)?.word));
 
   match.on('solved', ({ name, word }) => toast(`${name} guessed ${word}`));
   match.onResult(({ winner }) => toast(winner === match.player ? 'You win!' : 'You lose.'));
+}
 
-  const correct = await match.call('guess', { text: 'giraffe' });
-  match.send('draw', { new: true, points: [10, 20] });
-  return correct;
+export async function enterSketch(url: string): Promise<TypedMatch<Sketch>> {
+  type Game = Sketch;
+  const server = new Server(url);
+  const place = await server.enter({ game: 'sketch' });
+  const match = bind<Game>(connect(place)); // Game is from the generated types
+  return match;
+}
+
+export async function guess(match: TypedMatch<Sketch>, text: string): Promise<void> {
+  try {
+    const correct = await match.call('guess', { text });
+    console.log(correct ? 'Correct!' : 'Try again.');
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    console.log(`${error.code}: ${error.message}`); // refused: you cannot guess now
+  }
 }
 
 /** The commands of the tavern in cluster/example_services_test.go. */
@@ -143,27 +157,6 @@ export async function waitForRoom(server: Server, show: (text: string) => void, 
   return place;
 }
 
-export async function hostRoom(server: Server): Promise<TypedMatch> {
-  const place = await server.createRoom({ name: 'Ada', seats: 4 });
-  const match = bind(connect(place));
-  return match;
-}
-
-export async function joinRoom(server: Server, code: string): Promise<Place> {
-  const place = await server.join({ code, name: 'Bob' });
-  return place;
-}
-
-export async function queueAlone(server: Server, show: (text: string) => void, signal: AbortSignal): Promise<Place> {
-  const place = await server.queue('casual', { onStatus: (s) => show(s.text), signal });
-  return place;
-}
-
-export async function queueAsParty(server: Server, place: Place, onStatus: (s: QueueStatus) => void): Promise<Place> {
-  const next = await server.queue('casual', { party: place.code, onStatus });
-  return next;
-}
-
 export async function queueRanked(
   server: Server,
   askPlayer: (ms: number, over: AbortSignal) => Promise<boolean>,
@@ -177,16 +170,6 @@ export async function queueRanked(
   await new Promise((ended) => connect(place).on('end', ended));
   const rating = await server.rating(place.matchId);
   show(rating.state === 'rated' ? `${rating.before} → ${rating.after}` : rating.text);
-}
-
-export async function signInWithGoogle(server: Server, idToken: string): Promise<void> {
-  await server.signIn('google', idToken, { name: 'Ada' });
-}
-
-export async function logLeaderboard(server: Server): Promise<void> {
-  const { entries, me } = await server.board('trial', { limit: 10 });
-  const nearby = await server.board('trial', { around: 'me' });
-  console.log(entries, me, nearby.entries);
 }
 
 export async function buyPotion(server: Server): Promise<unknown> {

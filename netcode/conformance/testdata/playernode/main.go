@@ -16,6 +16,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/signin/signintest"
+	"github.com/overtime-server/overtime/cluster/playernode/sketch"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -101,6 +102,6 @@ func main() {
 		PublicSettings: func(all []byte) []byte { return all },
 		Kinds:          []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New:            func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },
-	}, echo(), named("town", true), named("channel", false)},
+	}, echo(), named("town", true), named("channel", false), sketch.Game()},
 		Services: []cluster.Service{cluster.Serve(slow, doubleSlowly)}, Handler: routes})
 }

@@ -1,0 +1,66 @@
+// Sign-in, leaderboards and reports, as the manual shows them.
+
+#nullable enable
+using System;
+using System.Threading.Tasks;
+using Overtime;
+
+public static class Player
+{
+    public static async Task SignInAsync(Server server, string idToken)
+    {
+        try
+        {
+            Account account = await server.SignInAsync("google", idToken);
+            Console.WriteLine($"Signed in as {account.Name}.");
+            if (account.KeptProgress) Console.WriteLine("Your progress as a guest now belongs to this account.");
+        }
+        catch (ServerException e)
+        {
+            Console.WriteLine(e.Message);
+        }
+    }
+
+    public static async Task ShowBoardAsync(Server server, string name)
+    {
+        try
+        {
+            Board top = await server.GetBoardAsync(name, limit: 10);
+            foreach (BoardEntry entry in top.Entries) Console.WriteLine($"{entry.Rank}. {entry.Name}: {entry.Points}");
+            if (top.Me == null) return; // the player has no score yet
+
+            Board nearby = await server.GetBoardAroundAsync(name, limit: 5);
+            foreach (BoardEntry entry in nearby.Entries) Console.WriteLine($"Near you: {entry.Name}: {entry.Points}");
+        }
+        catch (ServerException e)
+        {
+            Console.WriteLine(e.Message);
+        }
+    }
+
+    public static async Task ShowRatingAsync(Server server, string matchId)
+    {
+        try
+        {
+            RatingChange rating = await server.GetRatingAsync(matchId);
+            Console.WriteLine(rating.IsRated ? $"Rating: from {rating.Before:0} to {rating.After:0}" : rating.Text);
+        }
+        catch (ServerException e)
+        {
+            Console.WriteLine(e.Message);
+        }
+    }
+
+    public static async Task ReportAsync(Server server, string matchId, Member suspect, string text)
+    {
+        try
+        {
+            await server.ReportAsync(matchId, suspect.Number, "cheating", text);
+            Console.WriteLine($"You have reported {suspect.Name}.");
+        }
+        catch (ServerException e)
+        {
+            Console.WriteLine(e.Message);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+// Sign-in, leaderboards and reports, as the manual shows them. In your project, import from 'overtime-client'.
+import { type Member, type Server, ServerError } from '../src/index.js';
+
+export async function signIn(server: Server, idToken: string): Promise<void> {
+  try {
+    const account = await server.signIn('google', idToken);
+    console.log(`Signed in as ${account.name}.`);
+    if (account.kept) console.log('Your progress as a guest now belongs to this account.');
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    console.log(error.message);
+  }
+}
+
+export async function showBoard(server: Server, name: string): Promise<void> {
+  try {
+    const top = await server.board(name, { limit: 10 });
+    for (const entry of top.entries) console.log(`${entry.rank}. ${entry.name}: ${entry.points}`);
+    if (!top.me) return; // the player has no score yet
+
+    const nearby = await server.board(name, { around: 'me', limit: 5 });
+    for (const entry of nearby.entries) console.log(`Near you: ${entry.name}: ${entry.points}`);
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    console.log(error.message);
+  }
+}
+
+export async function showRating(server: Server, matchId: string): Promise<void> {
+  try {
+    const rating = await server.rating(matchId);
+    console.log(rating.state === 'rated' ? `Rating: from ${rating.before} to ${rating.after}` : rating.text);
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    console.log(error.message);
+  }
+}
+
+export async function report(server: Server, matchId: string, suspect: Member, text: string): Promise<void> {
+  try {
+    await server.report(matchId, suspect.number, 'cheating', { text });
+    console.log(`You have reported ${suspect.name}.`);
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    console.log(error.message);
+  }
+}

@@ -20,15 +20,21 @@ const (
 
 // storage is what a version stores besides its state, and under which names. It is part of games' test data.
 type storage struct {
-	Name     string            `json:",omitempty"` // of the game
-	SaveName string            `json:",omitempty"`
-	Worlds   bool              `json:",omitempty"`
-	Clock    bool              `json:",omitempty"`
-	Samples  map[string]string `json:",omitzero"` // see inspect.Match
+	Name     string                    `json:",omitempty"` // of the game
+	SaveName string                    `json:",omitempty"`
+	Worlds   bool                      `json:",omitempty"`
+	Clock    bool                      `json:",omitempty"`
+	Shapes   map[string]*inspect.Shape `json:",omitzero"` // see inspect.Match
 
 	// Enums has the values of the constants of stored types, by type and constant.
 	Enums map[string]map[string]string `json:",omitempty"`
+
+	// FirstState is the state from before a change of this version that loses data. A test that is not strict passes
+	// then, and replaces the state from which later versions continue.
+	FirstState []byte `json:",omitempty"`
 }
+
+func isSave(key string) bool { return strings.HasPrefix(key, inspect.SavePrefix) }
 
 // build is the game under test, as earlier builds are compared with it.
 type build struct {
@@ -50,7 +56,7 @@ func newBuild(def game.Def, match game.Match, src source, o Options) *build {
 	if !ok {
 		return b
 	}
-	b.Samples = m.Samples()
+	b.Shapes = m.Shapes()
 	if src == nil {
 		return b
 	}
@@ -68,13 +74,14 @@ func newBuild(def game.Def, match game.Match, src source, o Options) *build {
 
 // loss is stored data that this build would not read as it was meant.
 type loss struct {
-	name string // for Options.Dropped
+	name   string // for Options.Dropped
+	ofSave bool
 	finding.Finding
 }
 
 // findings compares the build with the files of all versions, newest first.
 func (b *build) findings(files []versionFile) (list []finding.Finding) {
-	accepted := slices.Clone(b.dropped)
+	var ofSaves, others []loss
 	for _, file := range files {
 		if file.Version == b.def.Version {
 			list = append(list, b.sameVersionFindings(&file)...)
@@ -84,13 +91,20 @@ func (b *build) findings(files []versionFile) (list []finding.Finding) {
 		}
 		losses, _ := b.compare(&file)
 		for _, l := range losses {
-			if slices.ContainsFunc(accepted, func(name string) bool { return sameName(name, l.name) }) {
-				continue
-			}
-			accepted = append(accepted, l.name)
 			l.Rule, l.Problem = ruleDropped, fmt.Sprintf("since version %d, %s", file.Version, l.Problem)
 			l.Fix += fmt.Sprintf("; if the old data is converted or no longer needed, add %q to Options.Dropped", l.name)
-			list = append(list, file.place(l.Finding))
+			l.Finding = file.place(l.Finding)
+			if l.ofSave {
+				ofSaves = append(ofSaves, l)
+			} else {
+				others = append(others, l)
+			}
+		}
+	}
+	handled := slices.Clone(b.dropped)
+	for _, l := range slices.Concat(ofSaves, others) { // a field that is in both has one finding, the graver one
+		if !slices.ContainsFunc(handled, func(name string) bool { return sameName(name, l.name) }) {
+			handled, list = append(handled, l.name), append(list, l.Finding)
 		}
 	}
 	return list
@@ -126,7 +140,11 @@ func (b *build) sameVersionFindings(file *versionFile) []finding.Finding {
 		f.Consequence = cmp.Or(f.Consequence, l.Consequence)
 	}
 	for _, c := range added {
-		note(c.Name+" is new", c.Symbol)
+		if c.Kind == inspect.Widened {
+			note(c.Name+" has changed "+c.Detail, c.Symbol)
+		} else {
+			note(c.Name+" is new", c.Symbol)
+		}
 	}
 	if _, err := b.resume(file); err != nil {
 		note(fmt.Sprintf("its state does not continue (%v)", err), stateSymbol(b.match))
@@ -163,18 +181,20 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 	var changes []inspect.Change
 	switch m, typed := b.match.(inspect.Match); {
 	case typed && loads:
-		changes = m.Changes(file.State, file.Storage.Samples)
+		changes = m.Changes(file.comparedState(), file.Storage.Shapes)
 	case typed:
-		lasting := maps.Clone(file.Storage.Samples)
-		maps.DeleteFunc(lasting, func(key, _ string) bool {
-			return !strings.HasPrefix(key, inspect.SavePrefix) && !strings.HasPrefix(key, inspect.GrantPrefix)
+		lasting := maps.Clone(file.Storage.Shapes)
+		maps.DeleteFunc(lasting, func(key string, _ *inspect.Shape) bool {
+			return !isSave(key) && !strings.HasPrefix(key, inspect.GrantPrefix)
 		})
 		changes = m.Changes(nil, lasting)
 	case loads:
-		changes = b.documentChanges(file)
+		first := *file
+		first.State = file.comparedState()
+		changes = b.documentChanges(&first)
 	}
 	for _, c := range changes {
-		if c.Kind == inspect.Added {
+		if c.Kind == inspect.Added || c.Kind == inspect.Widened {
 			added = append(added, c)
 		} else {
 			losses = append(losses, lossOf(c))
@@ -194,7 +214,7 @@ func lossOf(c inspect.Change) loss {
 		f.Consequence = "its value is lost in each " + c.Holder + " that is stored"
 		if c.Holder == inspect.State {
 			f.Consequence = "running matches and stored worlds lose its value"
-		} else if strings.HasPrefix(c.Holder, inspect.SavePrefix) {
+		} else if isSave(c.Holder) {
 			f.Consequence = "every player loses that part of their save"
 		}
 		f.Fix = fmt.Sprintf("tag the renamed field `%s:%q`", c.Tag, c.Name[strings.LastIndexByte(c.Name, '.')+1:])
@@ -206,11 +226,11 @@ func lossOf(c inspect.Change) loss {
 		f.Consequence = "those that are pending at the deploy never arrive"
 		f.Fix = "keep a handler under the old name, which can call the new one"
 	default:
-		f.Problem = "the " + c.Name + " has a type that does not fit: " + c.Detail
-		f.Consequence = "stored values cannot be read, and a player with such a save cannot enter"
+		f.Problem, c.Name = c.Name+" has changed "+c.Detail, "type of "+c.Name
+		f.Consequence = "a stored " + c.Holder + " whose value does not fit cannot be loaded"
 		f.Fix = "keep the field's type, add a field with the new type, and convert the value"
 	}
-	return loss{c.Name, f}
+	return loss{c.Name, isSave(c.Holder), f}
 }
 
 func (b *build) enumLosses(old *storage) (list []loss) {
@@ -220,7 +240,7 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 			if is == "" || is == was {
 				continue
 			}
-			list = append(list, loss{"constant " + name, finding.Finding{
+			list = append(list, loss{name: "constant " + name, Finding: finding.Finding{
 				Symbol:      b.enums[enum],
 				Problem:     fmt.Sprintf("the constant %s has changed from %s to %s", name, was, is),
 				Consequence: "stored values of " + enum + " get another meaning",
@@ -233,7 +253,8 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 
 func (b *build) definitionLosses(old *storage, loads bool) (list []loss) {
 	add := func(name, problem, consequence, fix string) {
-		list = append(list, loss{name, finding.Finding{Problem: problem, Consequence: consequence, Fix: fix}})
+		f := finding.Finding{Problem: problem, Consequence: consequence, Fix: fix}
+		list = append(list, loss{name: name, Finding: f})
 	}
 	if old.SaveName != "" && old.SaveName != b.SaveName {
 		add("saves "+old.SaveName, "the saves named "+old.SaveName+" are no longer used",
@@ -277,11 +298,8 @@ func (b *build) documentChanges(file *versionFile) (list []inspect.Change) {
 func missingMembers(path string, a, b any) (list []string) {
 	other, isObject := b.(map[string]any)
 	for _, key := range keys(a) {
-		inner := path
+		inner := memberPath(path, key)
 		name, _ := key.(string)
-		if strings.Trim(name, "-0123456789") != "" {
-			inner += "." + name
-		}
 		if _, kept := other[name]; isObject && !kept && inner != path {
 			list = append(list, inner)
 		} else {

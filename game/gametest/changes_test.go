@@ -17,6 +17,8 @@ type (
 	withGold    struct{ Gold int }
 	withCoins   struct{ Coins int }
 	withText    struct{ Gold string }
+	withByte    struct{ Gold uint8 }
+	withFloat   struct{ Gold float64 }
 	withGems    struct{ Gold, Gems int }
 	withOldName struct {
 		Coins int `save:"Gold"`
@@ -73,14 +75,18 @@ func TestChangesOfStoredTypes(t *testing.T) {
 		next     func(uint32) game.Def
 		at, lost string // at is "" if nothing has changed
 	}{
-		"renamed in the state": {release[withCoins, withGold, Sprout], "withCoins", "withCoins.Gold"},
-		"renamed in the save":  {release[withGold, withCoins, Sprout], "withCoins", "withCoins.Gold"},
-		"renamed in both":      {release[withCoins, withCoins, Sprout], "withCoins", "withCoins.Gold"},
-		"renamed with a tag":   {release[withOldName, withOldName, Sprout], "", ""},
-		"another type":         {release[withGold, withText, Sprout], "withText", "save withText"},
-		"renamed timer":        {release[withGold, withGold, Mature], "Mature", "timer Sprout"},
-		"another save name":    {otherSaves, "v1.json", "saves probe"},
-		"added":                {release[withGems, withGold, Sprout], "Gems", ""},
+		"renamed in the state":  {release[withCoins, withGold, Sprout], "withCoins", "withCoins.Gold"},
+		"renamed in the save":   {release[withGold, withCoins, Sprout], "withCoins", "withCoins.Gold"},
+		"renamed in both":       {release[withCoins, withCoins, Sprout], "withCoins", "withCoins.Gold"},
+		"renamed with a tag":    {release[withOldName, withOldName, Sprout], "", ""},
+		"another type":          {release[withGold, withText, Sprout], "withText", "type of withText.Gold"},
+		"narrower in the save":  {release[withGold, withByte, Sprout], "withByte", "type of withByte.Gold"},
+		"narrower in the state": {release[withByte, withGold, Sprout], "withByte", "type of withByte.Gold"},
+		"wider":                 {release[withFloat, withGold, Sprout], "withFloat", ""},
+		"added to the save":     {release[withGold, withGems, Sprout], "Gems", ""},
+		"renamed timer":         {release[withGold, withGold, Mature], "Mature", "timer Sprout"},
+		"another save name":     {otherSaves, "v1.json", "saves probe"},
+		"added":                 {release[withGems, withGold, Sprout], "Gems", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -106,6 +112,38 @@ func TestSavesOutlastLoads(t *testing.T) {
 	next := release[struct{ Other int }, withCoins, Mature]
 	gametest.CheckVersions(&transcript{complaints: complaints{TB: t}}, next(2), dir, gametest.Options{Ticks: 20})
 	checkedIn(t, dir, next(3)).expect(t, "dropped", "withCoins")
+}
+
+func TestLossOutlastsAWarning(t *testing.T) {
+	for _, next := range []func(uint32) game.Def{release[withCoins, withGold, Sprout], release[withGold, withCoins, Sprout]} {
+		dir := t.TempDir()
+		checkedIn(t, dir, firstRelease(1)).expect(t)
+		for range 2 {
+			c := &transcript{complaints: complaints{TB: t}}
+			gametest.CheckVersions(c, next(1), dir, gametest.Options{Runs: 1, Ticks: 20})
+			if c.Failed() || !strings.Contains(c.log, "withCoins.Gold") {
+				t.Fatalf("got %q, and the log %q", c.text, c.log)
+			}
+		}
+		checkedIn(t, dir, next(2)).expect(t, "dropped", "withCoins")
+	}
+}
+
+// relic has no valid zero value.
+type relic struct{ name *string }
+
+func (r relic) MarshalText() ([]byte, error) { return []byte(*r.name), nil }
+
+type trove[T any] struct {
+	Relics []relic
+	Bags   map[string][]T
+}
+
+func TestChangesDeepInASaveWithItsOwnEncoders(t *testing.T) {
+	dir := t.TempDir()
+	checkedIn(t, dir, release[withGold, trove[withGold], Sprout](1)).expect(t)
+	checkedIn(t, dir, release[withGold, trove[withGems], Sprout](1)).expect(t, "version", "Gems")
+	checkedIn(t, dir, release[withGold, trove[withCoins], Sprout](2)).expect(t, "dropped", "withCoins")
 }
 
 func TestRenumberedConstant(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -100,23 +101,35 @@ const largeJSON = 10_000
 // It also logs advice, for example if the game does not set Def.Exact.
 func Check(t testing.TB, def game.Def, o Options) {
 	t.Helper()
-	check(newReporter(t, o), def, o)
+	check(newReporter(t, o), def, o, nil)
 }
 
-// check returns a match that it has played, or nil if Verify fails.
-func check(r *reporter, def game.Def, o Options) game.Match {
+// check calls compare, which may be nil, with a match that it has played.
+func check(r *reporter, def game.Def, o Options, compare func(game.Match) []finding.Finding) {
 	t := r.t
 	t.Helper()
-	in := &inspection{source: r.source}
-	defer func() { // after a panic, which the findings may explain
+	if underDev() {
+		defer limitMemory()()
+	}
+	in := &inspection{}
+	in.readGame(def, o, r.source)
+	r.report(in.found...) // first, because they may explain a panic or an endless loop
+	defer func() {
 		t.Helper()
-		r.report(in.found...)
+		if w := in.observer; w != nil && w.sim.stepping {
+			t.Logf("game %s, seed %d: tick %d panics", def.Name, w.sim.seed, w.sim.Tick)
+		}
 	}()
 	err := verify(def, o, in)
+	if compare != nil && in.played != nil {
+		in.add(compare(in.played))
+	}
 	r.report(in.found...)
+	if in.incomplete != nil {
+		r.warn(fmt.Sprintf("game %s is not fully checked: %v", def.Name, in.incomplete))
+	}
 	if err != nil {
 		t.Fatal(err)
-		return nil
 	}
 	if !def.Exact {
 		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
@@ -137,7 +150,6 @@ func check(r *reporter, def game.Def, o Options) game.Match {
 			t.Errorf("cannot list the unreached lines: %v", err)
 		}
 	}
-	return in.played
 }
 
 // Verify plays matches with bots and with random players who join, leave, disconnect, reconnect and send malformed

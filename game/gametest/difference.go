@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -94,30 +95,48 @@ func fieldOf(path string, a, b any) string {
 	return fmt.Sprintf("%s, which is %.100v and %.100v", path, a, b)
 }
 
-// withoutEmpty returns a document without its zero members, or nil if nothing else is left. It changes its argument.
-func withoutEmpty(v any) any {
-	switch x := v.(type) {
-	case map[string]any:
-		for name, member := range x {
-			x[name] = withoutEmpty(member)
-			if x[name] == nil {
-				delete(x, name)
+// visitChanges reports each value that differs between two states or saves, with its path and its new value. A value
+// that is only created, and stays empty, does not count.
+func visitChanges(root string, before, after []byte, visit func(path string, now any)) {
+	var walk func(path string, a, b any)
+	walk = func(path string, a, b any) {
+		x, _ := a.([]any)
+		y, _ := b.([]any)
+		all := keys(a)
+		for _, key := range keys(b) {
+			if child(a, key) == nil {
+				all = append(all, key)
 			}
 		}
-		if len(x) == 0 {
-			return nil
+		if len(x) != len(y) || all == nil && scalarOf(a) != scalarOf(b) {
+			visit(path, b)
+			return
 		}
-	case []any:
-		for i := range x {
-			x[i] = withoutEmpty(x[i])
-		}
-		if len(x) == 0 {
-			return nil
-		}
-	default:
-		if v == false || v == "" || v == json.Number("0") {
-			return nil
+		for _, key := range all {
+			walk(memberPath(path, key), child(a, key), child(b, key))
 		}
 	}
-	return v
+	var a, b any
+	if !bytes.Equal(before, after) && (len(before) == 0 || decode(before, &a)) && decode(after, &b) {
+		walk(root, a, b)
+	}
+}
+
+// scalarOf returns a bool, number or string that is not zero, and otherwise nil.
+func scalarOf(v any) any {
+	switch v.(type) {
+	case bool, json.Number, string:
+		if v != false && v != "" && v != json.Number("0") {
+			return v
+		}
+	}
+	return nil
+}
+
+// memberPath adds a key to a path, unless it is an index or a number.
+func memberPath(path string, key any) string {
+	if name, _ := key.(string); strings.Trim(name, "-0123456789") != "" {
+		return path + "." + name
+	}
+	return path
 }

@@ -11,18 +11,12 @@ import (
 	"github.com/overtime-server/overtime/game/internal/finding"
 )
 
-// reportVariable is set by "overtime dev". It names a file that gets the findings, which then fail no test. A test
-// writes no other file then.
-const reportVariable = "OVERTIME_GAMETEST_REPORT"
-
-func underDev() bool { return os.Getenv(reportVariable) != "" }
-
 // packageDir is the folder of the package under test, even after a test has changed to another.
 var packageDir, _ = os.Getwd()
 
 // source is the source code of the package under test; see package sourcecheck.
 type source interface {
-	check(def game.Def, state finding.Symbol) []finding.Finding
+	check(def game.Def, state finding.Symbol) ([]finding.Finding, error)
 	Locate(finding.Finding) finding.Finding
 	Silenced(finding.Finding) bool
 	Enum(finding.Symbol) map[string]string
@@ -48,8 +42,7 @@ func newReporter(t testing.TB, o Options) *reporter {
 	r := &reporter{t: t, strict: o.Strict && !underDev()}
 	var err error
 	if r.source, err = loadSource(); err != nil {
-		r.strict = false // no comment could silence a finding
-		r.warn(fmt.Sprintf("the game's source is not checked, and findings are only warnings: %v", err))
+		r.warn(fmt.Sprintf("the game's source is not checked: %v", err))
 	}
 	return r
 }
@@ -70,10 +63,11 @@ func (r *reporter) report(list ...finding.Finding) {
 		}
 		f.File = displayPath(f.File)
 		text := f.String()
-		if f.Line != 0 && f.Rule != ruleDropped && f.Rule != ruleVersion { // whose fixes say what else to do
+		ofVersions := f.Rule == ruleDropped || f.Rule == ruleVersion // these are accepted without a comment
+		if f.Line != 0 && !ofVersions {
 			text += "\n  if it is intended: add the comment //overtime:ignore " + f.Rule + " to that line"
 		}
-		if r.strict {
+		if r.strict && (r.source != nil || ofVersions) {
 			r.t.Errorf("\n%s", text)
 		} else {
 			r.warn(text)
@@ -85,7 +79,7 @@ func (r *reporter) report(list ...finding.Finding) {
 func (r *reporter) warn(text string) {
 	r.t.Helper()
 	if underDev() {
-		if err := appendFile(os.Getenv(reportVariable), text+"\n\n"); err != nil {
+		if err := reportToDev(text); err != nil {
 			r.t.Error(err)
 		}
 		return
@@ -95,16 +89,6 @@ func (r *reporter) warn(text string) {
 	} else {
 		r.t.Logf("warning: %s", text)
 	}
-}
-
-func appendFile(path, text string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	_, err = f.WriteString(text)
-	return err
 }
 
 // displayPath makes a path relative to the package under test. "overtime dev" has another folder.

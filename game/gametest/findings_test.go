@@ -85,6 +85,9 @@ type (
 	hiddenSnow struct {
 		Depth  int32 `show:"all"`
 		Drifts []flake
+		Marks  []struct {
+			ID uint32 `show:"id"`
+		}
 	}
 	Holder struct {
 		Number uint32 `show:"player"`
@@ -138,12 +141,33 @@ func (m *till) browse(*structs.Tick, uint32, struct{}) error {
 }
 
 func chargeSave(_ *till, t *structs.Tick, player uint32, _ struct{}) error {
-	return errors.Join(structs.SetSaved(t, player, struct{ Debt uint32 }{t.N}), errSoldOut)
+	return errors.Join(structs.SetSaved(t, player, struct{ Debt uint32 }{5}), errSoldOut)
+}
+
+func (m *till) throttle(t *structs.Tick, player uint32, _ struct{}) error {
+	if m.Orders == nil {
+		m.Orders = map[uint32]int32{}
+	}
+	m.Orders[player] = int32(t.N) + 10
+	return errSoldOut
+}
+
+func (m *till) preorder(t *structs.Tick, _ uint32, _ struct{}) error {
+	t.After(1, Sprout{})
+	return errSoldOut
+}
+
+type cashier struct{}
+
+func (cashier) overcharge(m *till, _ *structs.Tick, _ uint32, _ struct{}) error {
+	m.Gold--
+	return errSoldOut
 }
 
 func selling(handler func(*till, *structs.Tick, uint32, struct{}) error) game.Def {
 	return ruled(structs.Rules[till]{
 		Def: game.Def{Saves: true}, Commands: []structs.Handler[till]{structs.Command("buy", handler)},
+		Handlers: []structs.Handler[till]{structs.Timer(func(*till, *structs.Tick, Sprout) {})},
 	})
 }
 
@@ -232,12 +256,15 @@ func TestFindings(t *testing.T) {
 		"conversion": {ruled(structs.Rules[bank]{Def: game.Def{Saves: true}, Handlers: []structs.Handler[bank]{
 			structs.PlayerSave(func(m *bank, _ uint32) *pouch { return &m.Pouch }),
 		}}), []string{"conversion", "ConvertOldSave"}},
-		"refusal":          {selling((*till).pay), []string{"refusal", ") pay("}},
-		"refusal and save": {selling(chargeSave), []string{"refusal", "func chargeSave"}},
-		"silenced":         {selling((*till).guess), nil},
-		"empty map":        {selling((*till).browse), nil},
-		"slow rise":        {gauging(func(x, _ float32) float32 { return x + 0.04 }), []string{"rounding", "Level"}},
-		"very slow fall":   {gauging(func(x, _ float32) float32 { return x - 0.0001 }), []string{"rounding", "Level"}},
+		"refusal":           {selling((*till).pay), []string{"refusal", ") pay("}},
+		"refusal and save":  {selling(chargeSave), []string{"refusal", "func chargeSave"}},
+		"method value":      {selling(cashier{}.overcharge), []string{"refusal", ") overcharge("}},
+		"rate limit":        {selling((*till).throttle), nil},
+		"refusal and timer": {selling((*till).preorder), []string{"refusal", ") preorder("}},
+		"silenced":          {selling((*till).guess), nil},
+		"empty map":         {selling((*till).browse), nil},
+		"slow rise":         {gauging(func(x, _ float32) float32 { return x + 0.04 }), []string{"rounding", "Level"}},
+		"very slow fall":    {gauging(func(x, _ float32) float32 { return x - 0.0001 }), []string{"rounding", "Level"}},
 		"rise to a limit": {gauging(func(x, _ float32) float32 { return min(x+0.04, 51) }),
 			[]string{"rounding", "Level"}},
 		"constant":    {gauging(func(_, _ float32) float32 { return 1.0 / 3 }), nil},

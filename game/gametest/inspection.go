@@ -1,6 +1,9 @@
 package gametest
 
 import (
+	"errors"
+	"time"
+
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
@@ -8,9 +11,10 @@ import (
 
 // inspection collects findings and advice from the runs of verify. A nil inspection does nothing.
 type inspection struct {
-	source source // may be nil
 	found  []finding.Finding
 	played game.Match // at the end of the last run
+
+	incomplete error // why some rules have not run
 
 	largeMap string // the first field that is too large for a map
 	entries  int    // of that map
@@ -22,16 +26,29 @@ type inspection struct {
 
 func (in *inspection) add(list []finding.Finding) { in.found = append(in.found, list...) }
 
+// readGame applies the rules that need no tick. src may be nil.
+func (in *inspection) readGame(def game.Def, o Options, src source) {
+	o, err := o.forGame(def)
+	if err != nil {
+		return // verify reports it
+	}
+	s, err := New(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name})
+	if err != nil {
+		return // likewise
+	}
+	if src != nil {
+		in.found, in.incomplete = src.check(s.Def, stateSymbol(s.Match))
+	}
+	if _, typed := s.Match.(inspect.Match); !typed && s.Def.TypeInfo != "" {
+		in.incomplete = errors.New("a type of its own wraps its matches; also check the result of Rules.Game")
+	}
+	in.add(definitionFindings(s))
+}
+
 // beginRun returns the function that steps the run's Sim.
 func (in *inspection) beginRun(s *Sim) (step func()) {
 	if in == nil {
 		return s.Step
-	}
-	if in.observer == nil {
-		if in.source != nil {
-			in.add(in.source.check(s.Def, stateSymbol(s.Match)))
-		}
-		in.add(definitionFindings(s))
 	}
 	in.observer, in.outputs = &observer{sim: s}, nil
 	return func() {
@@ -57,7 +74,26 @@ func (in *inspection) endRun(def game.Def, setup game.Setup, o Options) {
 		in.add(in.observer.rounding.findings(def, setup, o))
 		if first {
 			in.add(secondRoundFindings(def, setup, o))
+			in.tryConversions(m, o)
 		}
+	}
+}
+
+// conversionTimeout bounds the wait for a ConvertOldSave that loops on a save which no player can have.
+const conversionTimeout = 10 * time.Second
+
+func (in *inspection) tryConversions(m inspect.Match, o Options) {
+	numbers := []int{1, 2, 100}
+	if o.Strict { // a zero is the likeliest cause of such a loop
+		numbers = append(numbers, 0, 0)
+	}
+	done := make(chan []finding.Finding, 1)
+	go func() { done <- m.ConversionFindings(numbers) }()
+	select {
+	case list := <-done:
+		in.add(list)
+	case <-time.After(conversionTimeout):
+		in.incomplete = errors.New("its ConvertOldSave does not return for a made-up save, in which any field may be zero")
 	}
 }
 

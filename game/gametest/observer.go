@@ -1,12 +1,9 @@
 package gametest
 
 import (
-	"bytes"
 	"fmt"
 	"reflect"
-	"regexp"
-	"runtime"
-	"strings"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
@@ -20,12 +17,7 @@ type observer struct {
 	found    []finding.Finding
 	rounding rounding
 	shots    shots
-
-	// As they were before the running request.
-	requester   uint32
-	state, save []byte
-	scratch     []byte
-	reported    map[string]bool // requests that have a finding
+	refusals refusals
 }
 
 // step runs a tick of the Sim.
@@ -49,7 +41,7 @@ func (w *observer) findings() []finding.Finding {
 			Fix:         "keep the details in the state, or send them to your backend with t.Emit",
 		})
 	}
-	return append(w.found, w.shots.findings()...)
+	return slices.Concat(w.found, w.refusals.findings(), w.shots.findings())
 }
 
 // Found implements inspect.Observer.
@@ -65,65 +57,10 @@ func (w *observer) BeforeRounding() bool {
 }
 
 // BeforeRequest implements inspect.Observer.
-func (w *observer) BeforeRequest(player uint32) {
-	w.requester, w.state, w.save = player, w.sim.Match.Save(w.state[:0]), w.sim.Saves[player]
-}
+func (w *observer) BeforeRequest(player uint32) { w.refusals.before(w.sim, player) }
 
 // Refused implements inspect.Observer.
-func (w *observer) Refused(what string, handler any, err error) {
-	if w.reported[what] {
-		return
-	}
-	w.scratch = w.sim.Match.Save(w.scratch[:0])
-	changed := changedField("state", w.state, w.scratch)
-	if changed == "" && !w.match.HasLiveSaves() {
-		changed = changedField("save", w.save, w.sim.Saves[w.requester])
-	}
-	if changed == "" {
-		return
-	}
-	if w.reported == nil {
-		w.reported = map[string]bool{}
-	}
-	w.reported[what] = true
-	f := declarationOf(handler)
-	f.Rule = "refusal"
-	f.Problem = fmt.Sprintf("the %s returns the error %.80q after it has changed %s", what, err, changed)
-	f.Consequence = "an error does not undo that change, so whoever is refused still pays or gains"
-	f.Fix = "check everything first, and change the state only after the last return of an error"
-	w.Found(f)
-}
-
-// changedField returns the path of the first value that differs between two states or saves, or "". A value that is
-// only created, and stays empty, does not count.
-func changedField(root string, before, after []byte) string {
-	var a, b any
-	if bytes.Equal(before, after) || len(before) > 0 && !decode(before, &a) || !decode(after, &b) {
-		return ""
-	}
-	a, b = withoutEmpty(a), withoutEmpty(b)
-	if a == nil {
-		a = map[string]any{}
-	}
-	if b == nil {
-		b = map[string]any{}
-	}
-	path, _, _ := strings.Cut(fieldOf(root, a, b), ", which ")
-	return path
-}
-
-var pointerMethod = regexp.MustCompile(`^(.+)\.\(\*(\w+)\)\.(\w+)$`)
-
-// declarationOf returns a finding that has only the position of a function.
-func declarationOf(function any) (f finding.Finding) {
-	fn := runtime.FuncForPC(reflect.ValueOf(function).Pointer())
-	if m := pointerMethod.FindStringSubmatch(fn.Name()); m != nil { // it may be promoted, and have no line of its own
-		f.Symbol = finding.Symbol{Package: strings.ReplaceAll(m[1], "%2e", "."), Type: m[2], Member: m[3]}
-	} else if fn != nil {
-		f.File, f.Line = fn.FileLine(fn.Entry())
-	}
-	return f
-}
+func (w *observer) Refused(r inspect.Refusal) { w.refusals.refused(w.sim, r, w.match.HasLiveSaves()) }
 
 // stateSymbol returns the type that has a game's state.
 func stateSymbol(m game.Match) finding.Symbol {

@@ -28,6 +28,6 @@ func loadSource() (source, error) {
 
 type checkedSource struct{ *sourcecheck.Source }
 
-func (s checkedSource) check(def game.Def, state finding.Symbol) []finding.Finding {
-	return s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact})
+func (s checkedSource) check(def game.Def, state finding.Symbol) ([]finding.Finding, error) {
+	return s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact}), nil
 }

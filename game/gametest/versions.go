@@ -3,9 +3,11 @@ package gametest
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
 )
 
 // CheckVersions is [Check] with a saved state of each earlier version of the game. It keeps those in a folder of their
@@ -37,13 +40,12 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 		}
 	}
 	r := newReporter(t, o)
-	played := check(r, def, o)
-	if played == nil {
-		return
-	}
-	b := newBuild(def, played, r.source, o)
-	r.report(b.findings(files)...)
-	if t.Failed() || underDev() {
+	var b *build
+	check(r, def, o, func(played game.Match) []finding.Finding {
+		b = newBuild(def, played, r.source, o)
+		return b.findings(files)
+	})
+	if b == nil || t.Failed() || underDev() {
 		return
 	}
 	if err := b.record(r, o, versionPath(dir, def.Version)); err != nil {
@@ -56,6 +58,14 @@ type versionFile struct {
 	Saved
 	Storage storage // zero in the files of v0.6.0 and before
 	path    string
+}
+
+// comparedState returns the state whose fields later builds must keep.
+func (v *versionFile) comparedState() []byte {
+	if v.Storage.FirstState != nil {
+		return v.Storage.FirstState
+	}
+	return v.State
 }
 
 func versionPath(dir string, version uint32) string {
@@ -122,11 +132,24 @@ func (b *build) record(r *reporter, o Options, path string) error {
 	if r.source == nil {
 		now.Storage.Enums = old.Storage.Enums
 	}
-	sameTypes := b.sameVersionFindings(&old) == nil
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(b.Shapes)), isSave) && b.def.Saves && b.Shapes != nil {
+		now.Storage.Shapes = maps.Clone(b.Shapes) // this run has not reached the code that reads saves
+		for key, shape := range old.Storage.Shapes {
+			if isSave(key) {
+				now.Storage.Shapes[key] = shape
+			}
+		}
+	}
+	if losses, _ := b.compare(&old); losses != nil { // so that the warning stays until the author acts on it
+		now.Storage = old.Storage
+		now.Storage.FirstState = old.comparedState()
+	}
+	sameTypes, diverged := b.sameVersionFindings(&old) == nil, false
+	visitChanges("", old.State, k.State, func(string, any) { diverged = true })
 	switch {
 	case bytes.Equal(old.State, k.State) || sameTypes && !b.def.Exact && Rehearse(b.def, old.Saved, 0) == nil:
 		now.Saved = old.Saved
-	case sameTypes && b.def.Exact && changedField("state", old.State, k.State) != "":
+	case sameTypes && b.def.Exact && diverged:
 		r.warn(fmt.Sprintf("%s is updated, because the test's match has played differently. If you have changed "+
 			"the logic since version %d was deployed, raise Def.Version, or standbys and replays will diverge.",
 			path, k.Version))
@@ -151,5 +174,10 @@ func (v *versionFile) write(path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(path, v.encode(), 0o644)
+	temporary := path + "." + rand.Text() // a parallel test may be reading the file
+	defer os.Remove(temporary)
+	if err := os.WriteFile(temporary, v.encode(), 0o644); err != nil {
+		return err
+	}
+	return os.Rename(temporary, path)
 }

@@ -19,6 +19,7 @@ var _ inspect.Match = (*match)(nil)
 // observation is zero on a server.
 type observation struct {
 	observer      inspect.Observer
+	timersBefore  int // the running request
 	roundedFields map[*column]*inspect.Rounded
 }
 
@@ -33,13 +34,16 @@ func (m *match) HasLiveSaves() bool { return m.playerSave != nil }
 
 func (m *match) beforeRequest(player uint32) {
 	if m.observer != nil {
+		m.timersBefore = len(m.deferred.Timers)
 		m.observer.BeforeRequest(player)
 	}
 }
 
 func (m *match) afterRequest(h *callback, err error) {
 	if m.observer != nil && err != nil {
-		m.observer.Refused(h.title(), h.declared, err)
+		m.observer.Refused(inspect.Refusal{
+			What: h.title(), Handler: h.declared, Err: err, ChangedTimers: len(m.deferred.Timers) != m.timersBefore,
+		})
 	}
 }
 

@@ -3,7 +3,6 @@
 package structs
 
 import (
-	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -15,44 +14,43 @@ import (
 
 // Changes implements inspect.Match. Fields are matched by the code that loads them. Unlike Losses, it does not ask
 // whether they hold data: real matches fill fields that a simulated one leaves empty.
-func (m *match) Changes(state []byte, samples map[string]string) (list []inspect.Change) {
+func (m *match) Changes(state []byte, shapes map[string]*inspect.Shape) (list []inspect.Change) {
 	types, old := m.storedTypes(), m.runningTimers(state)
-	maps.Copy(old, samples)
+	maps.Copy(old, shapes)
 	for _, key := range slices.Sorted(maps.Keys(old)) {
-		data := []byte(old[key])
 		switch t := types[key]; {
 		case t != nil:
-			list = append(list, valueChanges(key, t, data, samples[key] != "")...)
+			list = append(list, shapeChanges(key, old[key], t)...)
 		case strings.HasPrefix(key, inspect.SavePrefix):
-			list = append(list, renamedSaveChanges(types, data)...)
+			list = append(list, renamedSaveChanges(types, old[key])...)
 		case !m.readsInStep(key):
 			list = append(list, inspect.Change{Kind: inspect.HandlerRemoved, Name: key, Symbol: successor(key, types, old)})
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(types)) {
-		if samples != nil && old[key] == "" && !strings.HasPrefix(key, inspect.SavePrefix) {
-			list = append(list, inspect.Change{Name: key, Symbol: finding.SymbolOf(types[key], "")})
+		if shapes != nil && old[key] == nil && !strings.HasPrefix(key, inspect.SavePrefix) {
+			list = append(list, inspect.Change{Kind: inspect.Added, Name: key, Symbol: finding.SymbolOf(types[key], "")})
 		}
 	}
 	s, d := open(state)
 	if d.err == nil && s.bind(m.full.root, m.full.name) == nil { // else it does not load, which the caller sees
-		list = s.appendChanges(list)
+		list = s.appendChanges(list, inspect.Change{Name: inspect.State, Holder: inspect.State})
 	}
 	return list
 }
 
 // successor returns the type of a new handler of the same kind as a removed one, as the place to look at.
-func successor(key string, types map[string]reflect.Type, old map[string]string) (none finding.Symbol) {
+func successor(key string, types map[string]reflect.Type, old map[string]*inspect.Shape) (none finding.Symbol) {
 	kind := key[:strings.LastIndexByte(key, ' ')+1]
 	for _, other := range slices.Sorted(maps.Keys(types)) {
-		if strings.HasPrefix(other, kind) && old[other] == "" {
+		if strings.HasPrefix(other, kind) && old[other] == nil {
 			return finding.SymbolOf(types[other], "")
 		}
 	}
 	return none
 }
 
-// readsInStep reports whether the definition accepts the events of a key of Samples, with or without a handler.
+// readsInStep reports whether the definition accepts the events of a key of Shapes, with or without a handler.
 func (m *match) readsInStep(key string) bool {
 	name, def := key[strings.LastIndexByte(key, ' ')+1:], &m.rules.Def
 	switch trigger(strings.TrimSuffix(key, " "+name)) {
@@ -64,95 +62,59 @@ func (m *match) readsInStep(key string) bool {
 	return false
 }
 
-// runningTimers returns the timers in a saved state as samples.
-func (m *match) runningTimers(state []byte) map[string]string {
-	samples := map[string]string{}
+// runningTimers returns an empty shape for each timer in a saved state.
+func (m *match) runningTimers(state []byte) map[string]*inspect.Shape {
+	shapes := map[string]*inspect.Shape{}
 	_, scratch, was := m.rules.newWorld()
 	if m.full.load(state, scratch) != nil {
-		return samples
+		return shapes
 	}
 	for _, x := range was.deferred.Timers {
 		if !x.isUnhandled() {
-			samples[string(onTimer)+" "+x.name()] = string(x.data())
+			shapes[string(onTimer)+" "+x.name()] = &inspect.Shape{}
 		}
 	}
-	return samples
-}
-
-// valueChanges compares a type with a stored value. If that is complete, what it lacks has been added.
-func valueChanges(key string, t reflect.Type, data []byte, complete bool) (list []inspect.Change) {
-	v := newOf(t)
-	if err := cmp.Or(Unmarshal(data, v), checkArrays(t, data)); err != nil {
-		if own := fullSample(t); Unmarshal(own, newOf(t)) == nil { // else it validates its values
-			return []inspect.Change{{Kind: inspect.Misfit, Name: key, Symbol: finding.SymbolOf(t, ""), Detail: err.Error()}}
-		}
-	}
-	for _, u := range read(t, data).unknown {
-		name := cmp.Or(u.in.Name(), t.Name()) + "." + u.name[strings.LastIndexByte(u.name, '.')+1:]
-		list = append(list, inspect.Change{
-			Kind: inspect.FieldRemoved, Name: name, Holder: key, Tag: "save", Symbol: finding.SymbolOf(u.in, ""),
-		})
-	}
-	if complete {
-		list = appendAbsent(list, pointee(t), adapt(t, data))
-	}
-	return list
-}
-
-// appendAbsent adds the fields of a struct that a sample lacks.
-func appendAbsent(list []inspect.Change, t reflect.Type, data []byte) []inspect.Change {
-	own := fullSample(t)
-	if storedKind(t) != reflect.Struct || len(data) == 0 || data[0] != '{' || own[0] != '{' {
-		return list
-	}
-	was, is := parseObject(data), parseObject(own)
-	for _, f := range storedFields(t) {
-		if name := t.FieldByIndex(f.index).Name; was.get(f.plain, true) == nil && is.get(f.plain, true) != nil {
-			list = append(list, inspect.Change{Name: t.Name() + "." + name, Symbol: finding.SymbolOf(t, name)})
-		}
-	}
-	return list
+	return shapes
 }
 
 // renamedSaveChanges compares a save with the type that keeps the most of it. The name of a save's type is not stored.
-func renamedSaveChanges(types map[string]reflect.Type, data []byte) (fewest []inspect.Change) {
+func renamedSaveChanges(types map[string]reflect.Type, old *inspect.Shape) (fewest []inspect.Change) {
 	first := true
 	for _, key := range slices.Sorted(maps.Keys(types)) {
 		if !strings.HasPrefix(key, inspect.SavePrefix) {
 			continue
 		}
-		if list := valueChanges(key, types[key], data, false); first || len(list) < len(fewest) {
+		if list := shapeChanges(key, old, types[key]); first || len(list) < len(fewest) {
 			fewest, first = list, false
 		}
 	}
 	return fewest
 }
 
-// appendChanges adds the fields that only one side of a bound schema has.
-func (s *schema) appendChanges(list []inspect.Change) []inspect.Change {
-	if s == nil || s.target == nil {
+// appendChanges is appendShapeChanges for a bound schema.
+func (s *schema) appendChanges(list []inspect.Change, at inspect.Change) []inspect.Change {
+	if s == nil || s.target == nil || s.target.typ.PkgPath() == gamePackage {
 		return list
 	}
-	t := s.target.typ
-	owner, _, _ := strings.Cut(cmp.Or(t.Name(), strings.ReplaceAll(s.path, "[]", "")), "[")
+	n := s.target
+	if n.isScalar() || n.kind == reflect.Array && s.kind == reflect.Array {
+		list = appendRetyped(list, storedType{sizedKind(s.kind), s.length}, storedType{sizedKind(n.kind), n.length}, at)
+	}
 	for _, f := range s.fields {
 		switch {
 		case strings.HasPrefix(f.name, "$"): // this package's own
 		case f.target != nil:
-			list = f.appendChanges(list)
+			list = f.appendChanges(list, fieldChange(inspect.Added, at, n.typ, f.path[strings.LastIndexByte(f.path, '.')+1:]))
 		default:
-			list = append(list, inspect.Change{
-				Kind: inspect.FieldRemoved, Name: owner + "." + f.name, Holder: inspect.State, Tag: "save",
-				Symbol: finding.SymbolOf(t, ""),
-			})
+			list = append(list, fieldChange(inspect.FieldRemoved, at, n.typ, f.name))
 		}
 	}
 	for _, f := range s.missing {
-		if !strings.HasPrefix(f.name, "$") && t.PkgPath() != gamePackage {
-			list = append(list, inspect.Change{Name: owner + "." + f.name, Symbol: finding.SymbolOf(t, f.name)})
+		if !strings.HasPrefix(f.name, "$") {
+			list = append(list, fieldChange(inspect.Added, at, n.typ, f.name))
 		}
 	}
-	return s.elem.appendChanges(s.key.appendChanges(list))
+	return s.elem.appendChanges(s.key.appendChanges(list, at), at)
 }
 
 // gamePackage has types whose changes are Overtime's, and not the author's.

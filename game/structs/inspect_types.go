@@ -21,8 +21,7 @@ import (
 func (m *match) TypeFindings() []finding.Finding {
 	shownTypes := map[reflect.Type]bool{}
 	m.layout.root.walk(func(t *table) { t.shown.collectTypes(shownTypes) })
-	return slices.Concat(m.scoresFindings(), m.wireFindings(shownTypes), m.listFindings(),
-		m.parentFindings(shownTypes), m.converterFindings())
+	return slices.Concat(m.scoresFindings(), m.wireFindings(shownTypes), m.listFindings(), m.parentFindings(shownTypes))
 }
 
 func (s *shown) collectTypes(types map[reflect.Type]bool) {
@@ -92,7 +91,7 @@ func audienceFinding(t reflect.Type, f wireField, what string) finding.Finding {
 		Problem: fmt.Sprintf("%s.%s is tagged %s, which has no effect in the %s",
 			t.Name(), f.goName, f.show.only(wordOwn|wordTeam).words.first(), what),
 		Consequence: "everybody who receives the " + what + " can read the field",
-		Fix:         "leave the secret out, and send it in a message of its own to game.Own or game.Team",
+		Fix:         "send the secret to game.Own or game.Team, in a message whose type has no such tag",
 	}
 }
 
@@ -166,6 +165,7 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 				continue
 			}
 			tags, _ := members(inner, "")
+			tags = slices.DeleteFunc(tags, func(m member) bool { return m.show.has(wordID | wordPlayer) }) // for loading too
 			_, isSave := m.saveTypes.Load(reflect.PointerTo(inner.typ))
 			input := m.rules.Input.controls.node
 			hasPurpose := shownTypes[inner.typ] || m.wire[inner.typ] != nil || input != nil && input.typ == inner.typ ||

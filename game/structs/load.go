@@ -140,8 +140,8 @@ func (s *schema) bind(n *node, path string) error {
 	case (s.collection || n.collection != nil) && hasElements(s.kind) && hasElements(n.kind):
 		return s.bindCollection(n, path)
 	case s.kind != n.kind && !(isList(s.kind) && isList(n.kind)):
-		return mistake(path, fmt.Sprintf("it was saved as a %s and is now a %s; rename the field to drop the old value",
-			s.kind, n.kind))
+		return mistake(path, fmt.Sprintf("it was saved as a %s and is now a %s; rename the field to drop the old "+
+			"value, or keep it and convert it into a new field", s.kind, n.kind))
 	case s.kind == reflect.Struct:
 		return s.bindFields(n, path)
 	case s.key != nil:

@@ -218,15 +218,9 @@ type reading struct {
 	saved map[string]string // the note: saved names by path
 
 	adapted []byte
-	unknown []unknownMember
-	bytesAt []string // the paths at which formerBytes has read a string
-	cut     error    // says which array has no room for some data
-}
-
-// unknownMember is a member, named by its path, for which a struct or an array has no place.
-type unknownMember struct {
-	jsonMember
-	in reflect.Type
+	unknown []jsonMember // named by their paths
+	bytesAt []string     // the paths at which formerBytes has read a string
+	cut     error        // says which array has no room for some data
 }
 
 func read(t reflect.Type, data []byte) *reading {
@@ -275,7 +269,7 @@ func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
 			list = append(list, jsonMember{f.plain, r.value(f.typ, m.value, path+m.name+".")})
 			continue
 		}
-		r.unknown = append(r.unknown, unknownMember{jsonMember{path + m.name, m.value}, t})
+		r.unknown = append(r.unknown, jsonMember{path + m.name, m.value})
 		if !slices.ContainsFunc(fields, func(f storedField) bool { return strings.EqualFold(f.plain, saved[i]) }) {
 			list = append(list, jsonMember{saved[i], m.value})
 		}
@@ -287,7 +281,7 @@ func (r *reading) list(t reflect.Type, list [][]byte, path string) []byte {
 	for i, element := range list {
 		if t.Kind() == reflect.Array && i >= t.Len() {
 			name := strings.TrimSuffix(path, ".") + "[" + strconv.Itoa(t.Len()) + ":]"
-			r.unknown = append(r.unknown, unknownMember{jsonMember{name, element}, t})
+			r.unknown = append(r.unknown, jsonMember{name, element})
 			if holdsData(element) {
 				r.cut = fmt.Errorf("%s holds data, and does not fit an array of %d", name, t.Len())
 			}

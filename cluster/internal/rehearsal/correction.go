@@ -11,6 +11,13 @@ import (
 // real name.
 const typesOnly = "\x00types"
 
+// typesOf returns such a match, or nil.
+func typesOf(def game.Def) game.Match {
+	def = def.WithDefaults()
+	m, _ := def.New(game.Setup{Seats: def.Seats, Hz: def.Hz, Name: typesOnly})
+	return m
+}
+
 // SaveLosses describes what a game would drop of a save that an operator has written. The error says that it does not
 // fit. A game that has not shown the type of its saves yet is visited first. For a game that is not on package structs,
 // it returns nothing. Any goroutine may call it.
@@ -22,7 +29,7 @@ func SaveLosses(def game.Def, save []byte) (losses []string, err error) {
 		}
 	}()
 	def = def.WithDefaults()
-	m, _ = def.New(game.Setup{Seats: def.Seats, Hz: def.Hz, Name: typesOnly})
+	m = typesOf(def)
 	r, ok := m.(reviewer)
 	if !ok {
 		return nil, nil

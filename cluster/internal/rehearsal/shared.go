@@ -2,6 +2,7 @@ package rehearsal
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -10,12 +11,12 @@ import (
 
 // saveSharer is a match of package structs.
 type saveSharer interface {
-	SaveSample() []byte
-	SaveLacks(save []byte) []string
+	SaveType() reflect.Type
+	SaveLacks(other reflect.Type) []string
 }
 
-// SharedSaveLosses describes the games whose structs.PlayerSave lacks fields of another game with the same saves. It
-// runs no game logic. Any goroutine may call it.
+// SharedSaveLosses describes the games whose structs.PlayerSave lacks fields of another game with the same saves. Any
+// goroutine may call it.
 func SharedSaveLosses(games []game.Def) (lines []string) {
 	for _, a := range games {
 		for _, b := range games {
@@ -26,7 +27,7 @@ func SharedSaveLosses(games []game.Def) (lines []string) {
 			if writer == nil || reader == nil {
 				continue
 			}
-			if lost := reader.SaveLacks(writer.SaveSample()); lost != nil {
+			if lost := reader.SaveLacks(writer.SaveType()); lost != nil {
 				lines = append(lines, fmt.Sprintf("game %s shares its saves with %s, but its type lacks %s, which its "+
 					"players lose: give both games one type of save", b.Name, a.Name, strings.Join(lost, ", ")))
 			}
@@ -40,7 +41,6 @@ func sharerOf(def game.Def) saveSharer {
 		return nil
 	}
 	defer func() { _ = recover() }() // a game that wraps its matches may not expect this one
-	m, _ := def.New(game.Setup{Name: typesOnly})
-	s, _ := m.(saveSharer)
+	s, _ := typesOf(def).(saveSharer)
 	return s
 }

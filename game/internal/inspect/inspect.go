@@ -9,6 +9,9 @@ type Match interface {
 	StateSymbol() finding.Symbol
 	// TypeFindings returns the mistakes in the game's types and tags. It knows the types of saves that have been used.
 	TypeFindings() []finding.Finding
+	// ConversionFindings tries each ConvertOldSave on saves that it makes up of some numbers; 0 leaves a field empty.
+	// Any goroutine may call it.
+	ConversionFindings(numbers []int) []finding.Finding
 	// StateFindings returns the mistakes that the present state shows.
 	StateFindings() []finding.Finding
 
@@ -22,11 +25,10 @@ type Match interface {
 	// Position returns where the element of a player is. ok is false if they have none with a position.
 	Position(player uint32) (x, y float64, ok bool)
 
-	// Samples returns a value of each type that the game stores as JSON, with data in all fields. The keys are like
-	// "timer Explode". They are stored in games' test data.
-	Samples() map[string]string
-	// Changes compares the game's types with a saved state and the Samples of another build. Either may be nil.
-	Changes(state []byte, samples map[string]string) []Change
+	// Shapes describes each type that the game stores as JSON. The keys are like "timer Explode".
+	Shapes() map[string]*Shape
+	// Changes compares the game's types with a saved state and the Shapes of another build. Either may be nil.
+	Changes(state []byte, shapes map[string]*Shape) []Change
 	// NamedScalars returns the named integer and string types among all that the game stores.
 	NamedScalars() []finding.Symbol
 }
@@ -37,13 +39,21 @@ type Observer interface {
 	Found(f finding.Finding)
 	// BeforeRequest precedes a handler that can refuse its event. player is 0 for a method.
 	BeforeRequest(player uint32)
-	// Refused follows if it has. what is like "command buy", and handler is the game's function.
-	Refused(what string, handler any, err error)
+	// Refused follows if it has.
+	Refused(r Refusal)
 	// Saw reports a call of structs.Saw for an element that the player's client interpolates. pressed says whether
 	// their input has any button down.
 	Saw(player uint32, pressed bool)
 	// BeforeRounding follows the last handler of a Step, and says whether the floats are to be rounded.
 	BeforeRounding() bool
+}
+
+// A Refusal is an error that a handler has returned.
+type Refusal struct {
+	What          string // like "command buy"
+	Handler       any    // the game's function
+	Err           error
+	ChangedTimers bool // it has started or cancelled one
 }
 
 // Rounded is a float field with a scale.
@@ -53,14 +63,25 @@ type Rounded struct {
 	Scale  float64 // steps per unit
 }
 
+// A Shape describes a type as JSON has it. Shapes and their keys are stored in games' test data.
+type Shape struct {
+	Name    string   `json:",omitempty"` // of a field
+	SavedAs string   `json:",omitempty"` // its former name, from a save tag
+	Kind    string   `json:",omitempty"` // as package reflect names it; "" if any value may occur
+	Length  int      `json:",omitempty"` // of an array
+	Fields  []*Shape `json:",omitempty"`
+	Key     *Shape   `json:",omitempty"`
+	Elem    *Shape   `json:",omitempty"`
+}
+
 // A Change is a difference between the stored types of two builds.
 type Change struct {
 	Kind   ChangeKind
-	Name   string         // a field as Type.Field, or a key of Samples
-	Holder string         // what has the field: State, or a key of Samples
+	Name   string         // a field as Type.Field, or a key of Shapes
+	Holder string         // what has the field: State, or a key of Shapes
 	Symbol finding.Symbol // the nearest declaration that is left
 	Tag    string         // for FieldRemoved: the key of the tag that keeps the name
-	Detail string         // for Misfit: why
+	Detail string         // for another type: like "from int8 to int32"
 }
 
 // ChangeKind says what has become of a field or a handler.
@@ -71,7 +92,8 @@ const (
 	Added ChangeKind = iota
 	FieldRemoved
 	HandlerRemoved
-	Misfit
+	Widened  // to a type that holds all values of the old one
+	Narrowed // to any other
 )
 
 // Holders of fields.

@@ -47,7 +47,7 @@ func (s *Source) addConstants(values map[string]string, block *ast.GenDecl, of t
 		}
 	}
 	for i, c := range list {
-		if i < len(list)-1 || len(s.uses[c]) > 0 && !slices.ContainsFunc(s.uses[c], s.isCount) {
+		if i < len(list)-1 || !slices.ContainsFunc(s.uses[c], s.isCount) {
 			values[c.Name()] = c.Val().ExactString()
 		}
 	}

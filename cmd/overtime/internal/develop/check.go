@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
@@ -15,10 +16,14 @@ import (
 // reportVariable names the file to which package gametest appends its findings, each followed by an empty line.
 const reportVariable = "OVERTIME_GAMETEST_REPORT"
 
+const slowCheck = time.Minute
+
 // check runs the game's tests that call gametest.Check, and prints what they find. It starts once a build plays, and
 // uses only the CPU time that is left.
 func (d *developer) check(ctx context.Context) {
+	slow := time.AfterFunc(slowCheck, func() { d.say("", "check: still running; go test -timeout 30s shows where") })
 	findings, err := runChecks(ctx, d.Project, d.tmp)
+	slow.Stop()
 	if ctx.Err() != nil {
 		return
 	}
@@ -60,12 +65,17 @@ func runChecks(ctx context.Context, p *project.Project, tmp string) (findings []
 	for i, test := range findChecks(p, packages) {
 		report := filepath.Join(tmp, fmt.Sprint("report-", i))
 		g := goFor(&idle, needsCgo(packages)).With("GOTMPDIR="+tmp, reportVariable+"="+report)
-		out, failed := g.RunWithOverlay(ctx, "test", test.overlay, "-vet=off", "-count=1", "-timeout=5m",
+		out, failed := g.RunWithOverlay(ctx, "test", test.overlay, "-vet=off", "-count=1", "-timeout=2m",
 			"-buildvcs=false", "-run", "^("+strings.Join(test.names, "|")+")$", test.dir)
 		text, _ := os.ReadFile(report) // there is none without findings
 		list := strings.Split(string(text), "\n\n")
-		if failed != nil && test.overlay == nil { // else the game may only need other options
-			list = append(list, describeFailure(out, failed))
+		switch {
+		case failed == nil:
+		case test.overlay == nil:
+			list = append(list, "go test fails\n"+describeFailure(out, failed))
+		default:
+			list = append(list, "not complete with default options; add a test that calls gametest.CheckVersions\n"+
+				describeFailure(out, failed))
 		}
 		for _, f := range list {
 			f = strings.ReplaceAll(f, p.Root+string(os.PathSeparator), "")
@@ -92,5 +102,5 @@ func describeFailure(out string, err error) string {
 		text = testSummary.ReplaceAllString(out[at[0]:], "")
 	}
 	lines := strings.Split(strings.TrimSpace(text), "\n")
-	return "go test fails\n" + strings.Join(lines[:min(len(lines), maxFailureLines)], "\n")
+	return strings.Join(lines[:min(len(lines), maxFailureLines)], "\n")
 }

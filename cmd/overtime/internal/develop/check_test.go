@@ -43,9 +43,8 @@ func TestRepeatedFindingsTakeOneLine(t *testing.T) {
 
 func TestFailureNamesItsCause(t *testing.T) {
 	for out, want := range map[string]string{
-		"FAIL\tg [build failed]": "go test fails\nundefined: x",
-		"noise\n--- FAIL: TestGame (0.31s)\n  tick 4\nFAIL\nFAIL\tg\t0.4s\nFAIL": "go test fails\n" +
-			"--- FAIL: TestGame\n  tick 4",
+		"FAIL\tg [build failed]": "undefined: x",
+		"noise\n--- FAIL: TestGame (0.31s)\n  tick 4\nFAIL\nFAIL\tg\t0.4s\nFAIL": "--- FAIL: TestGame\n  tick 4",
 	} {
 		if got := describeFailure(out, errors.New("undefined: x")); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -2,6 +2,7 @@ package project
 
 import (
 	"os/exec"
+	"strconv"
 	"syscall"
 	"time"
 )
@@ -11,6 +12,7 @@ const idlePriorityClass = 0x40
 
 func runInBackground(cmd *exec.Cmd) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: idlePriorityClass}
-	cmd.WaitDelay = time.Second // the children of a cancelled command keep its output open
+	cmd.Cancel = func() error { return exec.Command("taskkill", "/T", "/F", "/PID", strconv.Itoa(cmd.Process.Pid)).Run() }
+	cmd.WaitDelay = time.Second // in case that fails
 	return cmd.Run()
 }

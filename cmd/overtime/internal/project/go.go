@@ -20,8 +20,7 @@ type Go struct {
 	Dir string   // working directory; "" is the current one
 	Env []string // NAME=value; nil is the environment of this process
 
-	// Background runs commands at the lowest priority. On Unix, a cancelled one also ends the processes that it has
-	// started.
+	// Background runs commands at the lowest priority. A cancelled one also ends the processes that it has started.
 	Background bool
 }
 

@@ -15,69 +15,9 @@ import (
 	"github.com/overtime-server/overtime/game/internal/inspect"
 )
 
-// A simulated match leaves most fields of a save empty, and few timers running. So tests use made-up values instead.
+// A simulated match has no old saves. So ConvertOldSave is tried on made-up ones.
 
-// storedTypes returns the types that the game stores as JSON, by the keys of Samples.
-func (p *program) storedTypes() map[string]reflect.Type {
-	types := map[string]reflect.Type{}
-	for _, h := range p.rules.Handlers {
-		switch h.trigger {
-		case onTimer, onGrant, onService, onArrival, onOutcome:
-			types[h.title()] = h.argument
-		}
-	}
-	for key := range p.saveTypes.Range {
-		t := pointee(key.(reflect.Type))
-		name := t.Name()
-		if name == "" {
-			name = t.String()
-		}
-		types[inspect.SavePrefix+name] = t
-	}
-	return types
-}
-
-// Samples implements inspect.Match.
-func (m *match) Samples() map[string]string {
-	samples := map[string]string{}
-	for key, t := range m.storedTypes() {
-		samples[key] = string(fullSample(t))
-	}
-	return samples
-}
-
-// SaveSample returns a value of the type of PlayerSave with data in all fields, or nil.
-func (m *match) SaveSample() []byte {
-	if m.playerSave == nil {
-		return nil
-	}
-	return fullSample(m.playerSave.argument)
-}
-
-// SaveLacks returns the members of a save for which the type of PlayerSave, if there is one, has no place.
-func (m *match) SaveLacks(save []byte) []string {
-	if m.playerSave == nil {
-		return nil
-	}
-	return droppedMembers(m.playerSave.argument, save)
-}
-
-func fullSample(t reflect.Type) []byte { return sample(t, func() int { return 1 }) }
-
-// sample returns a stored value whose parts come from next; 0 leaves a part empty. It is null if a part's own encoding
-// fails.
-func sample(t reflect.Type, next func() int) (data []byte) {
-	defer func() {
-		if recover() != nil || data == nil {
-			data = []byte("null")
-		}
-	}()
-	v := reflect.New(t)
-	populate(v.Elem(), next, nil)
-	data, _ = encodeStored(v.Interface())
-	return data
-}
-
+// populate takes the parts of a value from next; 0 leaves a part empty. Values that encode themselves stay empty.
 func populate(v reflect.Value, next func() int, outer []reflect.Type) {
 	t, n := v.Type(), next()
 	kind := storedKind(t)
@@ -86,6 +26,7 @@ func populate(v reflect.Value, next func() int, outer []reflect.Type) {
 	}
 	v, outer = settable(v), append(outer, t)
 	switch {
+	case hasElements(kind) && storedKind(pointee(t.Elem())) == reflect.Invalid:
 	case v.CanInt():
 		v.SetInt(int64(n))
 	case v.CanUint():
@@ -122,7 +63,8 @@ func populate(v reflect.Value, next func() int, outer []reflect.Type) {
 // converterTrials is the number of made-up saves that each ConvertOldSave gets.
 const converterTrials = 100
 
-func (m *match) converterFindings() (list []finding.Finding) {
+// ConversionFindings implements inspect.Match.
+func (m *match) ConversionFindings(numbers []int) (list []finding.Finding) {
 	types := m.storedTypes()
 	for _, key := range slices.Sorted(maps.Keys(types)) {
 		t, r := types[key], game.NewRand(1)
@@ -130,8 +72,9 @@ func (m *match) converterFindings() (list []finding.Finding) {
 			continue
 		}
 		for range converterTrials {
-			once := converted(t, sample(t, func() int { return []int{0, 0, 1, 2, 100}[r.IntN(5)] }))
-			twice := converted(t, once)
+			old := reflect.New(t)
+			populate(old.Elem(), func() int { return numbers[r.IntN(len(numbers))] }, nil)
+			once, twice := convertTwice(old.Interface())
 			if twice == nil || bytes.Equal(once, twice) {
 				continue
 			}
@@ -145,6 +88,15 @@ func (m *match) converterFindings() (list []finding.Finding) {
 		}
 	}
 	return list
+}
+
+// convertTwice returns a save after one load and after two. The second is nil if the game does not accept it.
+func convertTwice(old any) (once, twice []byte) {
+	defer func() { _ = recover() }() // in an encoder that never gets such a value
+	t := reflect.TypeOf(old).Elem()
+	data, _ := marshal(old)
+	once = converted(t, data)
+	return once, converted(t, once)
 }
 
 // converted loads and stores a save. It returns nil if the game does not accept it.

@@ -1,0 +1,101 @@
+package gametest
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/internal/inspect"
+)
+
+// refusals finds handlers that change something and then return an error.
+type refusals struct {
+	// As they were before the running request.
+	player      uint32
+	state, save []byte
+
+	scratch []byte
+	decoded int // bytes so far
+	writes  []*refusedWrite
+}
+
+// maxDecoded bounds the time that a large state takes, in bytes.
+const maxDecoded = 16 << 20
+
+// refusedWrite is a field that a handler has changed before an error.
+type refusedWrite struct {
+	inspect.Refusal
+	field string
+
+	// A field that is always set to the tick plus a constant is a time stamp, as for a rate limit.
+	tick      uint32 // of the first write
+	offset    int64
+	repeated  bool
+	notAlways bool
+}
+
+func (w *refusedWrite) isStamp() bool { return !w.notAlways && (w.repeated || w.offset == 0) }
+
+func (r *refusals) before(s *Sim, player uint32) {
+	r.player, r.state, r.save = player, s.Match.Save(r.state[:0]), s.Saves[player]
+}
+
+func (r *refusals) refused(s *Sim, refusal inspect.Refusal, liveSaves bool) {
+	note := func(field string, value any) {
+		number, _ := value.(json.Number)
+		n, err := number.Int64()
+		offset := n - int64(s.Tick)
+		i := slices.IndexFunc(r.writes, func(w *refusedWrite) bool { return w.What == refusal.What && w.field == field })
+		if i < 0 {
+			i = len(r.writes)
+			r.writes = append(r.writes, &refusedWrite{Refusal: refusal, field: field, tick: s.Tick, offset: offset})
+		}
+		w := r.writes[i]
+		w.repeated, w.notAlways = s.Tick != w.tick, w.notAlways || err != nil || offset != w.offset
+	}
+	r.scratch = s.Match.Save(r.scratch[:0])
+	if !slices.Equal(r.state, r.scratch) && r.decoded < maxDecoded {
+		r.decoded += len(r.state)
+		visitChanges("state", r.state, r.scratch, note)
+	}
+	if !liveSaves {
+		visitChanges("save", r.save, s.Saves[r.player], note)
+	}
+	if refusal.ChangedTimers {
+		note("the timers", nil)
+	}
+}
+
+func (r *refusals) findings() (list []finding.Finding) {
+	for _, w := range r.writes {
+		if w.isStamp() {
+			continue
+		}
+		f := declarationOf(w.Handler)
+		f.Rule = "refusal"
+		f.Problem = fmt.Sprintf("the %s returns the error %.80q after it has changed %s", w.What, w.Err, w.field)
+		f.Consequence = "an error does not undo that change, so whoever is refused still pays or gains"
+		f.Fix = "let the " + w.What + " check everything first, and change the state only after that"
+		list = append(list, f)
+	}
+	return list
+}
+
+// methodName matches pkg.(*T).method, and a method value such as pkg.T.method-fm. Those may have no line of their own.
+var methodName = regexp.MustCompile(`^(.+)\.(?:\(\*(\w+)\)\.(\w+)(?:-fm)?|(\w+)\.(\w+)-fm)$`)
+
+// declarationOf returns a finding that has only the position of a function.
+func declarationOf(function any) (f finding.Finding) {
+	fn := runtime.FuncForPC(reflect.ValueOf(function).Pointer())
+	if m := methodName.FindStringSubmatch(strings.ReplaceAll(fn.Name(), "[...]", "")); m != nil {
+		f.Symbol = finding.Symbol{Package: strings.ReplaceAll(m[1], "%2e", "."), Type: m[2] + m[4], Member: m[3] + m[5]}
+	} else {
+		f.File, f.Line = fn.FileLine(fn.Entry())
+	}
+	return f
+}

@@ -29,5 +29,5 @@ func loadSource() (source, error) {
 type checkedSource struct{ *sourcecheck.Source }
 
 func (s checkedSource) check(def game.Def, state finding.Symbol) ([]finding.Finding, error) {
-	return s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact}), nil
+	return s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact})
 }

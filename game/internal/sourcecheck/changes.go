@@ -165,8 +165,7 @@ func (ch change) coveredBy(earlier change) bool {
 	return fresh && !earlier.adds && rest.indirect() && earlier.at.End() <= ch.at.Pos()
 }
 
-// referent returns the place from which a local variable has its only value, also through a function that returns a
-// part of a global variable.
+// referent returns the place from which a local variable has its only value.
 func (c *checker) referent(v *types.Var) (p place, ok bool) {
 	from, ok := c.onlySource(v)
 	if !ok {
@@ -174,11 +173,6 @@ func (c *checker) referent(v *types.Var) (p place, ok bool) {
 	}
 	if from.ranged {
 		return c.elementOf(from.Expr), true
-	}
-	if call, ok := from.Expr.(*ast.CallExpr); ok && c.callee(call) != nil {
-		if results := c.results(c.callee(call)); len(results) == 1 && isGlobal(c.place(results[0]).root) {
-			return c.place(results[0]), true
-		}
 	}
 	return c.place(from.Expr), true
 }
@@ -200,7 +194,7 @@ func (c *checker) changesAt(n ast.Node) (list []change) {
 	return list
 }
 
-// addsTo reports whether value has a form such as x+1, x[1:] or append(x, y).
+// addsTo reports whether value has a form such as x+1, x[1:], append(x, y), or x.f(y) with a y of the type of x.
 func (c *checker) addsTo(value, x ast.Expr) bool {
 	return contains(value, func(e ast.Expr) bool {
 		switch e := e.(type) {
@@ -210,7 +204,8 @@ func (c *checker) addsTo(value, x ast.Expr) bool {
 			return !e.Slice3 && text(e.X) == text(x)
 		case *ast.CallExpr:
 			if receiver := c.receiver(e); receiver != nil {
-				return among(c.lastName(e.Fun), "add sub plus minus") && text(receiver) == text(x)
+				return text(receiver) == text(x) && len(e.Args) == 1 &&
+					types.Identical(c.typeOf(e.Args[0]), c.typeOf(x))
 			}
 			return among(c.called(e), "append slices.Insert slices.Delete slices.DeleteFunc") &&
 				text(e.Args[0]) == text(x)

@@ -8,8 +8,10 @@ package sourcecheck
 
 import (
 	"cmp"
+	"fmt"
 	"go/ast"
 	"go/types"
+	"runtime/debug"
 	"slices"
 
 	"github.com/overtime-server/overtime/game/internal/finding"
@@ -31,6 +33,7 @@ type checker struct {
 
 	arguments map[*types.Var][]source // of the calls that values has followed, by parameter
 	changed   map[*function][]change  // the results of changes
+	followed  map[ast.Expr]bool       // by the current search for the uses of a list or pointer
 	findings  []finding.Finding
 }
 
@@ -38,8 +41,10 @@ var steps = []func(*checker){
 	(*checker).findLogic,
 	(*checker).checkCalls,
 	(*checker).checkGlobals,
+	(*checker).checkOutsideWrites,
 	(*checker).checkMapOrder,
 	(*checker).checkCopies,
+	(*checker).checkDiscarded,
 	(*checker).checkDeclared,
 	(*checker).checkGrowth,
 	(*checker).checkLeave,
@@ -49,19 +54,18 @@ var steps = []func(*checker){
 
 // Check returns the findings in the logic of g, sorted by position, including those that are [Source.Silenced]. Their
 // files are absolute. A game that is not in the source has none.
-func (s *Source) Check(g Game) []finding.Finding {
-	findings, _ := s.check(g)
-	return findings
-}
-
-// check also returns the panics of its steps. A fault in a rule must not fail the test of a correct game.
-func (s *Source) check(g Game) (_ []finding.Finding, panics []any) {
-	c := &checker{Source: s, game: g, arguments: map[*types.Var][]source{}, changed: map[*function][]change{}}
+//
+// The error reports the first panic of a rule, which is no fault of the game. The other rules still run.
+func (s *Source) Check(g Game) (_ []finding.Finding, err error) {
+	c := &checker{
+		Source: s, game: g,
+		arguments: map[*types.Var][]source{}, changed: map[*function][]change{}, followed: map[ast.Expr]bool{},
+	}
 	for _, step := range steps {
 		func() {
 			defer func() {
 				if p := recover(); p != nil {
-					panics = append(panics, p)
+					err = cmp.Or(err, fmt.Errorf("a source rule panicked: %v\n%s", p, debug.Stack()))
 				}
 			}()
 			step(c)
@@ -71,7 +75,7 @@ func (s *Source) check(g Game) (_ []finding.Finding, panics []any) {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Rule, b.Rule))
 	}
 	slices.SortStableFunc(c.findings, compare)
-	return slices.CompactFunc(c.findings, func(a, b finding.Finding) bool { return compare(a, b) == 0 }), panics
+	return slices.CompactFunc(c.findings, func(a, b finding.Finding) bool { return compare(a, b) == 0 }), err
 }
 
 // report adds a finding at n. The problem continues a sentence that begins with the name of f.
@@ -84,4 +88,11 @@ func (c *checker) report(f *function, n ast.Node, rule, problem, consequence, fi
 	c.findings = append(c.findings, finding.Finding{
 		Rule: rule, Problem: problem, Consequence: consequence, Fix: fix, File: at.Filename, Line: at.Line,
 	})
+}
+
+// firstVisit reports whether the current search has yet to follow e, which must be in the logic.
+func (c *checker) firstVisit(e ast.Expr) bool {
+	seen := c.followed[e]
+	c.followed[e] = true
+	return !seen && c.logic.around(e) != nil
 }

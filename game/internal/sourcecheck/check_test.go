@@ -24,9 +24,9 @@ func games(t *testing.T) *Source {
 func run(t *testing.T, s *Source, state string, exact bool) []finding.Finding {
 	t.Helper()
 	symbol := finding.Symbol{Package: s.root.ImportPath, Type: state}
-	findings, panics := s.check(Game{Name: strings.ToLower(state), State: symbol, Exact: exact})
-	if panics != nil {
-		t.Errorf("%s: panics: %v", state, panics)
+	findings, err := s.Check(Game{Name: strings.ToLower(state), State: symbol, Exact: exact})
+	if err != nil {
+		t.Errorf("%s: %v", state, err)
 	}
 	return findings
 }
@@ -66,7 +66,7 @@ func TestWithoutExact(t *testing.T) {
 		got = append(got, strings.TrimPrefix(f.Problem, "a function literal "))
 	}
 	want := []string{"uses time.AfterFunc", "uses net/http.Client.Do", "uses database/sql.DB.Exec",
-		"starts a goroutine"}
+		"starts a goroutine", "passes nanoseconds to t.After, which takes seconds"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -102,5 +102,26 @@ func TestLocate(t *testing.T) {
 	}
 	if got := s.Locate(finding.Finding{}); got.File != "" {
 		t.Errorf("a finding without a symbol is in %s", got.File)
+	}
+}
+
+func TestPanicOfRule(t *testing.T) {
+	original := steps
+	defer func() { steps = original }()
+	steps = slices.Insert(slices.Clone(steps), 1, func(*checker) { panic("broken rule") })
+	findings, err := games(t).Check(Game{State: finding.Symbol{Package: "main", Type: "Calls"}})
+	if len(findings) == 0 || err == nil || !strings.Contains(err.Error(), "broken rule") {
+		t.Errorf("got %d findings and the error %v", len(findings), err)
+	}
+}
+
+func TestAdvice(t *testing.T) {
+	t.Parallel()
+	for state, want := range map[string]string{"Declared": "a new struct type", "Globals": "changes the field Items"} {
+		if !slices.ContainsFunc(run(t, games(t), state, true), func(f finding.Finding) bool {
+			return strings.Contains(f.Problem+f.Fix, want)
+		}) {
+			t.Errorf("no finding of %s says %q", state, want)
+		}
 	}
 }

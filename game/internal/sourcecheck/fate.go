@@ -50,7 +50,13 @@ func (t *tracker) variableFate(v *types.Var, fields route, after ast.Node) (resu
 // mayFollow reports whether a use of v can see what an earlier statement has written to v.
 func (s *Source) mayFollow(use, earlier ast.Node, v *types.Var) bool {
 	f := s.functionAt(use)
-	if use.Pos() >= earlier.End() || f != s.functionAt(earlier) {
+	if f != s.functionAt(earlier) || enclosing[*ast.DeferStmt](s, use) != nil {
+		return true
+	}
+	if block, ok := s.parent[earlier].(*ast.BlockStmt); ok && !inside(use.Pos(), block) && s.leavesScope(block, v) {
+		return false
+	}
+	if use.Pos() >= earlier.End() {
 		return true
 	}
 	for n := s.parent[earlier]; n != nil; n = s.parent[n] {
@@ -69,8 +75,15 @@ func (s *Source) mayFollow(use, earlier ast.Node, v *types.Var) bool {
 			return true
 		}
 	}
-	return enclosing[*ast.DeferStmt](s, use) != nil ||
-		f != nil && contains(f.body, func(b *ast.BranchStmt) bool { return b.Tok == token.GOTO })
+	return f != nil && contains(f.body, func(b *ast.BranchStmt) bool { return b.Tok == token.GOTO })
+}
+
+// leavesScope reports whether a block always ends the iteration of a range loop that declares v.
+func (s *Source) leavesScope(block *ast.BlockStmt, v *types.Var) bool {
+	loop, inner := enclosing[*ast.RangeStmt](s, block), enclosing[*ast.ForStmt](s, block)
+	return loop != nil && inside(v.Pos(), loop) && (inner == nil || inner.Pos() < loop.Pos()) && jumps(block) &&
+		!contains(block, func(b *ast.BranchStmt) bool { return b.Tok != token.CONTINUE }) &&
+		s.functionAt(loop) == s.functionAt(block)
 }
 
 // fate returns that of some nested field of e, or of all of e.
@@ -107,13 +120,19 @@ func (t *tracker) fate(e ast.Expr, fields route) fate {
 		return t.fate(p, nil)
 	case *ast.KeyValueExpr, *ast.CompositeLit, *ast.SliceExpr:
 		return t.fate(p.(ast.Expr), nil)
-	case *ast.IfStmt, *ast.SwitchStmt, *ast.CaseClause:
+	case *ast.IfStmt:
+		if p.Else == nil && len(p.Body.List) == 1 && is[*ast.ExprStmt](p.Body.List[0]) &&
+			t.callsAny(p.Body, "game.Tick.Log") {
+			return logged
+		}
+		return observed
+	case *ast.SwitchStmt, *ast.CaseClause:
 		return observed
 	case *ast.ExprStmt, *ast.IncDecStmt:
 		return unread
 	case *ast.ReturnStmt:
 		f := t.functionAt(p)
-		if t.logic.isHandler(f) && len(p.Results) == 2 || isError(t.typeOf(e)) {
+		if t.logic.isHandler(f) && len(p.Results) == 2 || isError(t.typeOf(e)) || t.isFilter(f) {
 			return observed
 		}
 		if f != nil && is[*ast.FuncDecl](f.Node) {
@@ -129,10 +148,8 @@ func (t *tracker) fate(e ast.Expr, fields route) fate {
 // a bonus, has served its purpose.
 func (t *tracker) isRival(e ast.Expr) bool {
 	p := t.place(e)
-	return t.stateFields[p.field()] && !t.active[p.root] && !isCoordinate(p.field()) &&
-		!slices.ContainsFunc(t.states, func(s types.Object) bool {
-			return slices.Contains(fieldsOf(s.Type()), p.field())
-		})
+	return t.stateFields[p.field()] && p.root != nil && !t.active[p.root] && !isBasic(t.typeOf(e), types.IsFloat) &&
+		!isGlobal(p.root) && (!slices.Contains(t.states, typeName(p.root.Type())) || t.writesThrough(e))
 }
 
 func (t *tracker) assignedFate(a *ast.AssignStmt, e ast.Expr, fields route) (result fate) {

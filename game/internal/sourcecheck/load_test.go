@@ -31,9 +31,11 @@ var _ = structs.Rules[Match]{Step: func(*Match) { app.Native(); lib.Step(); stru
 
 package lib
 func Step() {
-	println() //overtime:ignore log
+	println() // overtime:ignore log
 	println()
-	//overtime:ignore clock,log it is rare
+	//overtime:ignore clock,log it is rare,
+	// and short
+	//overtime:ignore io
 	println()
 	println() //overtime:ignore clock log is no rule here
 	println() //overtime:ignore
@@ -60,13 +62,17 @@ func TestLoadAndSilence(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []line
-		findings := s.Check(Game{State: finding.Symbol{Package: "app_test", Type: "Match"}, Exact: true})
+		findings, err := s.Check(Game{State: finding.Symbol{Package: "app_test", Type: "Match"}, Exact: true})
+		if err != nil {
+			t.Fatal(err)
+		}
 		for _, f := range findings {
 			if !s.Silenced(f) {
 				got = append(got, line{filepath.Base(f.File), f.Line})
 			}
 		}
-		if want := []line{{"app.go", 3}, {"lib.go", 6}, {"lib.go", 9}}; len(findings) != 6 || !slices.Equal(got, want) {
+		want := []line{{"app.go", 3}, {"lib.go", 6}, {"lib.go", 11}}
+		if len(findings) != 6 || !slices.Equal(got, want) {
 			t.Errorf("got %v of %d findings, want %v of 6", got, len(findings), want)
 		}
 	}

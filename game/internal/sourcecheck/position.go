@@ -63,7 +63,7 @@ func (s *Source) lookup(symbol finding.Symbol) (found []*types.TypeName) {
 	return found
 }
 
-// Silenced reports whether the line of a located finding ends with this comment, or follows a line with nothing else:
+// Silenced reports whether the line of a located finding ends with this comment, or has it in the comments above it:
 //
 //	//overtime:ignore RULE[,RULE] optional reason
 //
@@ -78,7 +78,7 @@ const allRules = "*"
 func (s *Source) readDirectives(file *ast.File, content []byte) {
 	for _, group := range file.Comments {
 		for _, comment := range group.List {
-			words := strings.Fields(strings.ReplaceAll(comment.Text, ", ", ","))
+			words := strings.Fields(strings.ReplaceAll(strings.ReplaceAll(comment.Text, ", ", ","), "// ", "//"))
 			i := slices.Index(words, "//overtime:ignore") // it may follow another comment
 			if i < 0 {
 				continue
@@ -86,7 +86,7 @@ func (s *Source) readDirectives(file *ast.File, content []byte) {
 			at := s.position(comment.Pos())
 			target := line{at.Filename, at.Line}
 			if len(bytes.TrimSpace(content[at.Offset-at.Column+1:at.Offset])) == 0 {
-				target.number++
+				target.number = s.position(group.End()).Line + 1
 			}
 			s.ignored[target] = append(s.ignored[target], strings.Split(append(words, allRules)[i+1], ",")...)
 		}

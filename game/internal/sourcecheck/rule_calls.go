@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/types"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -27,7 +28,7 @@ var bans = []ban{
 	{"clock", false, names(`time\.(Now|Since|Until)`),
 		"the clock differs in every run, " + diverges,
 		"count ticks with t.N, start a timer with t.After, or set Def.Clock and use t.Now for the date"},
-	{"clock", false, names(`time\.(Local|Time\.Local)`),
+	{"clock", false, names(`time\.(Local|Time\.Local|LoadLocation|Unix(Milli|Micro)?)`),
 		"the time zone differs between machines, " + diverges, "use UTC, or a time.FixedZone"},
 	{"clock", true, names(`time\.Sleep`),
 		"the whole match stands still meanwhile", "start a timer with t.After, or keep a deadline in ticks"},
@@ -78,7 +79,7 @@ var portable = map[string]string{
 	"math.Asin": "game.Atan2Float(x, math.Sqrt(1 - x*x))", "math.Acos": "game.Atan2Float(math.Sqrt(1 - x*x), x)",
 }
 
-// checkCalls reports what reaches outside the tick: banned functions, and goroutines.
+// checkCalls reports what reaches outside the tick: banned functions, Go's durations, and goroutines.
 func (c *checker) checkCalls() {
 	for f, id := range each[*ast.Ident](c.logic) {
 		e := c.qualified(id)
@@ -87,6 +88,16 @@ func (c *checker) checkCalls() {
 		}
 		if v := c.variable(e); v != nil && !inside(v.Pos(), f) && (!v.IsField() || holdsCode(v.Type())) {
 			c.checkInitializer(f, e)
+		}
+	}
+	for f, call := range each[*ast.CallExpr](c.logic) {
+		if c.called(call) != "structs.Tick.After" || !c.isWhole(call.Args[0]) {
+			continue
+		}
+		d := call.Args[0].(*ast.CallExpr).Args[0]
+		if fullName(typeName(c.typeOf(d))) == "time.Duration" && !strings.Contains(text(d), "/") {
+			c.report(f, call, "timer", "passes nanoseconds to "+text(call.Fun)+", which takes seconds",
+				"the delay is a billion times too long", "pass ("+text(d)+").Seconds()")
 		}
 	}
 	for f, start := range each[*ast.GoStmt](c.logic) {
@@ -109,7 +120,8 @@ func (c *checker) checkInitializer(f *function, use ast.Expr) {
 			}
 			e := c.qualified(id)
 			b, ok := c.banOf(e)
-			if ok && (e == from.Expr || among(b.rule, "clock random")) && c.track().fate(use, nil) != logged {
+			differs := among(b.rule, "clock random math") || among(fullName(c.object(e)), "os.Getenv os.LookupEnv")
+			if ok && (e == from.Expr || differs) && c.track().fate(use, nil) != logged {
 				c.report(f, use, b.rule, "uses "+text(use)+", which comes from "+fullName(c.object(e)), b.consequence,
 					b.fix)
 			}
@@ -139,6 +151,17 @@ func (c *checker) isHarmless(name string, e ast.Expr) bool {
 	switch {
 	case !ok || call.Fun != e:
 		return false
+	case strings.HasPrefix(name, "time.Unix"): // its result is in the local zone
+		uses := []ast.Node{call}
+		if _, ok := c.onlySource(c.variable(c.target(call))); ok {
+			for _, use := range c.uses[c.variable(c.target(call))] {
+				uses = append(uses, use)
+			}
+		}
+		return !slices.ContainsFunc(uses, func(use ast.Node) bool {
+			method, ok := c.parent[use].(*ast.SelectorExpr)
+			return ok && among(method.Sel.Name, "Date Year Month Day YearDay Weekday ISOWeek Clock Hour Format")
+		})
 	case name == "math.Pow": // for a whole exponent it only multiplies
 		exponent := nth(call.Args, 1)
 		value := c.constant(exponent)

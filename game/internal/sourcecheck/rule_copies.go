@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"slices"
 )
 
@@ -35,20 +34,33 @@ func (c *checker) checkCopies() {
 		if !p.address || p.root == nil || p.indirect() || reported[p.root] {
 			continue
 		}
+		clear(c.followed)
 		if o, ok := c.originOf(f, p.root); ok && o.implicit && !c.isStored(p.root, address) &&
-			c.isOnlyWritten(address, 3) {
+			c.isOnlyWritten(address) {
 			c.report(f, address, o.rule, fmt.Sprintf("takes the pointer %s, which is used for a change, but %s is %s",
 				text(address), p.root.Name(), o.what), changeIsLost, o.fix)
 		}
 	}
 }
 
-// scratchName matches the names by which authors say that a copy is deliberate.
-var scratchName = regexp.MustCompile(`(?i)^(next|ahead|after|future|ghost|probe|trial|try|test|te?mp` +
-	`|scratch|sim|preview|predicted|candidate|moved|would)|copy|clone`)
+// checkDiscarded reports a statement such as v.Add(w), whose method only returns a changed copy of its receiver.
+func (c *checker) checkDiscarded() {
+	for f, call := range each[*ast.CallExpr](c.logic) {
+		g, receiver := c.callee(call), c.receiver(call)
+		if g == nil || receiver == nil || !is[*ast.ExprStmt](c.parent[call]) || g.signature.Results().Len() != 1 {
+			continue
+		}
+		acts := slices.ContainsFunc(c.changes(g), change.indirect) ||
+			contains(g.body, func(*ast.ExprStmt) bool { return true })
+		t := g.signature.Recv().Type()
+		if !acts && !has[*types.Pointer](t) && types.Identical(t, g.signature.Results().At(0).Type()) {
+			c.report(f, call, "copy", "discards the copy that "+text(call.Fun)+" returns", changeIsLost,
+				"store it: "+text(receiver)+" = "+text(call))
+		}
+	}
+}
 
-// isLost reports whether a change to a copy has no effect, or none but on conditions and messages although it looks
-// like progress of the game.
+// isLost reports whether a change to a copy has no effect, or none that lasts.
 func (c *checker) isLost(f *function, ch change, o origin) bool {
 	v := ch.root
 	if is[*ast.Ident](ch.target) && ch.value != nil && !ch.adds && !c.replacesElement(ch) || c.isAliased(v) {
@@ -62,15 +74,15 @@ func (c *checker) isLost(f *function, ch change, o origin) bool {
 	if !inState && v.Kind() == types.ParamVar && o.implicit {
 		return false // such as the rest of a buffer
 	}
-	deliberate := scratchName.MatchString(v.Name())
+	together := slices.DeleteFunc(slices.Clone(c.changes(f)), func(other change) bool {
+		return other.root != v || other.at != ch.at
+	})
 	result := unread
-	for _, other := range c.changes(f) {
-		if other.root == v && (other.at == ch.at || deliberate) {
-			result = max(result, c.track().variableFate(v, other.fields(), other.at))
-		}
+	for _, other := range together {
+		result = max(result, c.track().variableFate(v, other.fields(), ch.at))
 	}
 	if call, ok := ch.at.(*ast.CallExpr); ok {
-		if !inState || deliberate && c.callee(call) != nil || o.fresh && !c.isStored(v, call) {
+		if !inState || o.fresh && !c.isStored(v, call) {
 			return false // the call is made for its other effects
 		}
 		result = max(result, c.track().fate(call, nil))
@@ -78,25 +90,38 @@ func (c *checker) isLost(f *function, ch change, o origin) bool {
 	if result == unread {
 		return true
 	}
-	return result != kept && o.implicit && ch.adds && inState && !deliberate && !c.isCalculation(f, ch, result)
+	return result != kept && o.implicit && ch.adds && inState &&
+		!slices.ContainsFunc(together, func(ch change) bool { return c.isTrial(f, ch, result) })
 }
 
-// isCalculation reports whether a copy seems to be changed in order to be read.
-func (c *checker) isCalculation(f *function, ch change, result fate) bool {
-	if isPoint(ch.root.Type()) || c.endsRound(ch.at) {
-		return true
-	}
-	// Code that looks ahead makes the real change too: nearby, or anywhere for a query or a movement.
-	inner := c.functionAt(ch.at)
-	query := result == returned || c.isQuery(inner)
+// isTrial reports whether a change to a copy, whose outcome is read but not stored, needs no storing.
+func (c *checker) isTrial(f *function, ch change, result fate) bool {
+	field, inner, vector := ch.field(), c.functionAt(ch.at), isVector(ch.root.Type())
+	motion := field != nil && (isBasic(field.Type(), types.IsFloat) || isVector(field.Type()))
+	varies := c.isStored(ch.root, nil) || slices.ContainsFunc(c.sources[field], func(from source) bool {
+		return from.Expr != ch.value && (c.constant(from.Expr) == "" || vector && c.constant(from.Expr) != "0")
+	})
+	counts := is[*ast.IncDecStmt](ch.at)
+	call, _ := ch.at.(*ast.CallExpr)
 	for g, other := range c.logic.changes() {
-		if other.adds && other.indirect() && other.root != ch.root && other.at != ch.at &&
-			other.field() == ch.field() &&
-			!c.isCalledAt(g, ch.at) && (g == f || query || isCoordinate(ch.field())) {
-			return true
+		if !other.adds || other.field() != field || other.root == ch.root || other.at == ch.at ||
+			call != nil && c.callee(call) == g {
+			continue
 		}
+		follows := g == f && other.at.Pos() > ch.at.Pos() && (!counts || ch.root.Parent().Contains(other.at.Pos()))
+		if other.indirect() && (follows || motion) {
+			return true // the original gets the change too
+		}
+		varies = varies || other.indirect() || c.isStored(other.root, nil)
 	}
-	return query && (isCoordinate(ch.field()) || c.isStored(ch.root, nil) || !c.onlyReports(inner, ch))
+	// There is nothing to try out for a field that no other code varies.
+	counts = counts || !vector && !motion && ch.root.Kind() == types.RecvVar &&
+		slices.ContainsFunc(c.results(inner), func(e ast.Expr) bool {
+			return isBasic(c.typeOf(e), types.IsBoolean) || isError(c.typeOf(e))
+		})
+	vector = vector && (!counts || motion || len(fieldsOf(ch.root.Type())) <= 2)
+	query := c.isQuery(inner) && (result == returned || !c.hasEffects(inner, ch.root))
+	return c.endsRound(ch.at) || (vector || query) && (varies || !counts)
 }
 
 // endsRound reports whether the block around n always ends the round.
@@ -106,47 +131,39 @@ func (s *Source) endsRound(n ast.Node) bool {
 	})
 }
 
-func (c *checker) isCalledAt(f *function, n ast.Node) bool {
-	call, ok := n.(*ast.CallExpr)
-	return ok && c.callee(call) == f
-}
-
 // replacesElement reports whether a change assigns to a receiver, or to the value of a range loop.
 func (c *checker) replacesElement(ch change) bool {
 	return ch.root.Kind() == types.RecvVar || isLocal(ch.root) && c.sources[ch.root][0].ranged
 }
 
-// queryName matches the names of functions that ask what a change would do.
-var queryName = regexp.MustCompile(`(?i)(^|\.)(can|could|would|will|is|has|check|valid|preview|quote)|after|with`)
-
-// isQuery reports whether f seems to be called for its result alone.
+// isQuery reports whether f has a result that the logic may use.
 func (c *checker) isQuery(f *function) bool {
-	results := f.signature.Results()
-	if results.Len() == 0 {
-		return false
-	}
-	return queryName.MatchString(f.name) || !isError(results.At(results.Len()-1).Type())
+	uses := func(call *ast.CallExpr) bool { return !is[*ast.ExprStmt](c.parent[call]) }
+	return f.signature.Results().Len() > 0 && !c.logic.isHandler(f) && !c.isFilter(f) &&
+		(len(f.calls) == 0 || slices.ContainsFunc(f.calls, uses))
 }
 
-// onlyReports reports whether f returns the outcome of a change, as in "p.Health -= n; return p.Health <= 0".
-func (c *checker) onlyReports(f *function, ch change) bool {
-	return !queryName.MatchString(f.name) && !slices.ContainsFunc(c.results(f), func(e ast.Expr) bool {
-		if test, ok := e.(*ast.BinaryExpr); ok && isBasic(c.typeOf(e), types.IsBoolean) {
-			return text(test.X) != text(ch.target) || c.constant(test.Y) == ""
-		}
-		return c.constant(e) == "" && (text(e) != text(ch.target) || !is[*ast.IncDecStmt](ch.at))
+// isFilter reports whether f is a literal that selects the elements to delete.
+func (c *checker) isFilter(f *function) bool {
+	return f != nil && among(c.called(c.parent[f.Node]), "slices.DeleteFunc maps.DeleteFunc")
+}
+
+// hasEffects reports whether f sends, ends the round, or changes the state other than through the given variable.
+func (c *checker) hasEffects(f *function, except *types.Var) bool {
+	return c.callsAny(f.body, sendCalls+" "+endCalls) || slices.ContainsFunc(c.changes(f), func(ch change) bool {
+		return ch.root != except && isParameter(ch.root) && ch.indirect() && c.stateFields[ch.field()]
 	})
 }
 
-func isCoordinate(field *types.Var) bool {
-	return field != nil && among(field.Name(), "X Y Z x y z Row Col row col Pos Position")
-}
-
-// isPoint reports whether t is a vector or rectangle. Those are changed in calculations, like numbers.
-func isPoint(t types.Type) bool {
+// isVector reports whether t is an array, or has two to four fields, all of the same signed number type.
+func isVector(t types.Type) bool {
 	fields := fieldsOf(t)
-	return has[*types.Array](t) || slices.ContainsFunc(fields, isCoordinate) && len(fields) <= 4 &&
-		!slices.ContainsFunc(fields, func(f *types.Var) bool { return !isCoordinate(f) && len(f.Name()) > 1 })
+	return has[*types.Array](t) || len(fields) >= 2 && len(fields) <= 4 &&
+		!slices.ContainsFunc(fields, func(f *types.Var) bool {
+			t := f.Type()
+			return !types.Identical(t, fields[0].Type()) ||
+				!isBasic(t, types.IsNumeric) || isBasic(t, types.IsUnsigned)
+		})
 }
 
 // isAliased reports whether a pointer into v may outlive a call, so that v can be read without its name.
@@ -175,16 +192,15 @@ func (c *checker) isStored(v *types.Var, except ast.Node) bool {
 }
 
 // isOnlyWritten reports whether something is changed through a pointer, and then not stored. It follows the pointer
-// through up to depth variables and results.
-func (c *checker) isOnlyWritten(pointer ast.Expr, depth int) bool {
+// through variables and results.
+func (c *checker) isOnlyWritten(pointer ast.Expr) bool {
 	f := c.functionAt(pointer)
-	if depth < 0 || c.logic.around(pointer) == nil {
+	if !c.firstVisit(pointer) {
 		return false
 	}
 	if is[*ast.ReturnStmt](c.parent[pointer]) {
-		return slices.Contains(c.handlers["structs.PlayerSave"], f) || !scratchName.MatchString(f.name) &&
-			!isParameter(c.place(pointer).root) &&
-			slices.ContainsFunc(f.calls, func(call *ast.CallExpr) bool { return c.isOnlyWritten(call, depth-1) })
+		return slices.Contains(c.handlers["structs.PlayerSave"], f) || !isParameter(c.place(pointer).root) &&
+			slices.ContainsFunc(f.calls, func(call *ast.CallExpr) bool { return c.isOnlyWritten(call) })
 	}
 	v := c.variable(c.target(pointer))
 	if !isLocal(v) {
@@ -193,17 +209,18 @@ func (c *checker) isOnlyWritten(pointer ast.Expr, depth int) bool {
 		})
 	}
 	for _, use := range c.uses[v] {
-		if is[*ast.ReturnStmt](c.parent[use]) && c.isOnlyWritten(use, depth-1) {
+		if is[*ast.ReturnStmt](c.parent[use]) && c.isOnlyWritten(use) {
 			return true
 		}
 	}
-	return !scratchName.MatchString(v.Name()) && !c.isStored(v, nil) &&
+	return !c.isStored(v, nil) &&
 		slices.ContainsFunc(c.changes(f), func(ch change) bool {
 			if ch.root != v || len(ch.route) == 0 || ch.route[1:].indirect() {
 				return false
 			}
 			original := c.place(pointer).then(ch.route...)
-			return c.track().variableFate(v, ch.fields(), ch.at) < returned &&
-				c.track().variableFate(original.root, original.fields(), ch.at) < returned
+			result := max(c.track().variableFate(v, ch.fields(), ch.at),
+				c.track().variableFate(original.root, original.fields(), ch.at))
+			return result == unread || result < returned && !c.isTrial(f, ch, result)
 		})
 }

@@ -45,7 +45,10 @@ func isConcrete(t types.Type) bool {
 }
 
 // declarations holds those of all games with the same state, because their modes may share code that only one runs.
-type declarations struct{ messages, results, timers, services typeSet }
+type declarations struct {
+	messages, results, timers, services typeSet
+	serviceNames                        []string // see serviceName
+}
 
 func (c *checker) findDeclarations() (d declarations) {
 	for _, s := range c.rules {
@@ -65,6 +68,7 @@ func (c *checker) findDeclarations() (d declarations) {
 				d.timers.add(c.lastTypeArgument(e.(*ast.CallExpr)))
 			case fullName(typeName(t)) == "structs.Service":
 				d.services.add(t)
+				d.serviceNames = append(d.serviceNames, c.serviceName(e))
 			case t == types.Typ[types.Invalid], fullName(typeName(t)) == "structs.Handler" &&
 				!strings.HasPrefix(name, "structs.") && len(c.sources[c.variable(e)]) == 0:
 				d.timers.open, d.services.open = true, true
@@ -116,7 +120,11 @@ func (c *checker) checkDeclared() {
 				"the clients' generated types describe another result than they receive, so they miss its fields",
 				"pass the type of Rules.Result, or set Rules.Result to a value of type %s")
 		case name == "structs.Service.Call":
-			if service := c.receiver(call); isConcrete(c.typeOf(service)) && d.services.lacks(c.typeOf(service)) {
+			service := c.receiver(call)
+			name := c.serviceName(service)
+			unnamed := name != "" && !d.services.open &&
+				!slices.Contains(d.serviceNames, name) && !slices.Contains(d.serviceNames, "")
+			if unnamed || isConcrete(c.typeOf(service)) && d.services.lacks(c.typeOf(service)) {
 				c.report(f, call, "service", "calls the service "+text(service)+", which the game does not declare",
 					panics,
 					"add structs.Answer("+text(service)+", ...) to Rules.Handlers, or its name to Def.Services")
@@ -127,6 +135,19 @@ func (c *checker) checkDeclared() {
 			c.checkAccepted(f, call, "transfer", "Arrival", "Arrivals")
 		}
 	}
+}
+
+// serviceName returns the constant name of a structs.Service, or "" if that is not known.
+func (c *checker) serviceName(e ast.Expr) string {
+	if sources := c.sources[c.variable(e)]; len(sources) == 1 {
+		e = sources[0].Expr
+	}
+	for pair := range all[*ast.KeyValueExpr](e) {
+		if c.parent[pair] == e && text(pair.Key) == "Name" {
+			return c.constant(pair.Value)
+		}
+	}
+	return ""
 }
 
 // features has the field of game.Def without which a method panics.
@@ -164,7 +185,11 @@ func (c *checker) checkArgument(call *ast.CallExpr, declared *typeSet, rule, pro
 		case f == nil:
 		case isConcrete(t):
 			if name := c.typeText(f, deref(t)); declared.lacks(t) {
-				c.report(f, e, rule, fmt.Sprintf(problem, name), consequence, fmt.Sprintf(fix, name))
+				advice := fmt.Sprintf(fix, name)
+				if has[*types.Signature](t) || rule == "message" && !has[*types.Struct](deref(t)) {
+					advice = "pass the data in a new struct type T, and " + fmt.Sprintf(fix, "T")
+				}
+				c.report(f, e, rule, fmt.Sprintf(problem, name), consequence, advice)
 			}
 		case !contains(f.body, func(*ast.TypeAssertExpr) bool { return true }): // which may sort the values out
 			for _, from := range c.sources[c.variable(e)] {

@@ -3,6 +3,7 @@ package sourcecheck
 import (
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -32,6 +33,66 @@ func (c *checker) checkGlobals() {
 			c.checkSharing(f, e)
 		}
 	}
+}
+
+// checkOutsideWrites reports where the logic reads a global variable that other code changes while matches run.
+func (c *checker) checkOutsideWrites() {
+	if !c.game.Exact {
+		return
+	}
+	for g, ch := range c.follow(c.lateCode()...).changes() {
+		call, _ := ch.at.(*ast.CallExpr)
+		if !isGlobal(ch.root) || c.logic.around(ch.at) != nil ||
+			call != nil && c.callee(call) != nil && c.logic.around(c.callee(call).body) != nil || !c.isRead(ch.root) {
+			continue
+		}
+		for _, use := range c.uses[ch.root] {
+			if f := c.logic.around(use); f != nil && c.track().fate(c.qualified(use), ch.fields()) > logged {
+				c.report(f, use, "global",
+					"reads the global variable "+use.Name+", which "+g.name+" changes while matches run",
+					"the change is not recorded, "+diverges,
+					"keep the value in the state; get it from the match's settings or from a structs.Service")
+			}
+		}
+	}
+}
+
+// lateCode returns what runs after start-up: services, HTTP handlers, and the bodies of periodic loops.
+func (c *checker) lateCode() (late []*function) {
+	for _, f := range c.functions {
+		if c.inTest(f.Pos()) {
+			continue
+		}
+		if contains(f.Node, func(e *ast.SelectorExpr) bool { // by syntax, because package cluster is not loaded
+			p, ok := c.object(e.X).(*types.PkgName)
+			return ok && e.Pos() < f.body.Pos() &&
+				among(p.Imported().Path()+"."+e.Sel.Name, "net/http.ResponseWriter "+overtime+"/cluster.Call")
+		}) {
+			late = append(late, f)
+		}
+		for body := range running[*ast.BlockStmt](c.Source, f.body) {
+			if c.functionAt(body) == f && c.isPeriodic(c.parent[body]) {
+				late = append(late, &function{Node: body, name: f.name, body: body, signature: f.signature})
+			}
+		}
+	}
+	slices.SortFunc(late, func(a, b *function) int { return int(a.Pos() - b.Pos()) })
+	return late
+}
+
+// isPeriodic reports whether n is an endless loop that sleeps or reads a ticker.
+func (s *Source) isPeriodic(n ast.Node) bool {
+	waits := false
+	switch loop := n.(type) {
+	case *ast.RangeStmt:
+		waits = s.typeOf(loop.X).String() == "<-chan time.Time"
+	case *ast.ForStmt:
+		waits = loop.Cond == nil && s.callsAny(loop, "time.Sleep")
+	}
+	return waits && !contains(n, func(n ast.Stmt) bool {
+		jump, ok := n.(*ast.BranchStmt)
+		return is[*ast.ReturnStmt](n) || ok && jump.Tok != token.CONTINUE
+	})
 }
 
 // isShared reports whether v is global, or captured from the function that defines the game. Tests observe their games
@@ -111,8 +172,8 @@ func (c *checker) checkSharing(f *function, e ast.Expr) {
 		}
 		if inner := rest[:slices.Index(rest, nil)].field(); inner == nil || !c.isReplaced(inner) && c.isPreset(inner) {
 			c.report(f, e, "global",
-				fmt.Sprintf("puts memory of the global variable %s into the state, where %s changes %s",
-					p.root.Name(), g.name, text(ch.target)),
+				fmt.Sprintf("puts memory of the global variable %s into the state, where %s changes the field %s",
+					p.root.Name(), g.name, ch.field().Name()),
 				"the change reaches the global variable, and so every other match and round that uses it",
 				"store a copy: use slices.Clone or maps.Clone, also for nested lists, or build the value in a function")
 			return

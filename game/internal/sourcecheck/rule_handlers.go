@@ -36,7 +36,8 @@ func (c *checker) checkRefunds() {
 	for _, f := range slices.Concat(c.handlers["structs.Outcome"], c.handlers["structs.GrantOutcome"]) {
 		distinguishes := false
 		for _, id := range each[*ast.Ident](c.follow(f)) {
-			distinguishes = distinguishes || among(id.Name, "ErrCallRefused ErrCallUnknown Is")
+			distinguishes = distinguishes ||
+				among(fullName(c.object(id)), "game.ErrCallRefused game.ErrCallUnknown errors.Is")
 		}
 		failed := func(g guard) bool {
 			return contains(g.Expr, func(e *ast.BinaryExpr) bool {

@@ -16,10 +16,11 @@ func (c *checker) checkMapOrder() {
 	for f, n := range each[ast.Node](c.logic) {
 		var m ast.Expr
 		var effect string
+		clear(c.followed)
 		if loop, ok := n.(*ast.RangeStmt); ok && has[*types.Map](c.typeOf(loop.X)) {
-			m, effect = loop.X, c.loopEffect(loop, 0)
+			m, effect = loop.X, c.loopEffect(loop)
 		} else if call, ok := n.(*ast.CallExpr); ok && among(c.called(n), "maps.Keys maps.Values maps.All") {
-			m, effect = call.Args[0], c.sequenceEffect(call, 0)
+			m, effect = call.Args[0], c.sequenceEffect(call)
 		}
 		if effect == "" {
 			continue
@@ -33,24 +34,25 @@ func (c *checker) checkMapOrder() {
 	}
 }
 
-// maxDepth limits how many variables, loops and calls an unordered list is followed through.
-const maxDepth = 6
-
 // sequenceEffect says how the order of the list or iterator e matters, or returns "".
-func (c *checker) sequenceEffect(e ast.Expr, depth int) string {
-	if depth > maxDepth || c.logic.around(e) == nil {
+func (c *checker) sequenceEffect(e ast.Expr) string {
+	if !c.firstVisit(e) {
 		return ""
 	}
 	if target := c.target(e); target != nil {
-		return c.listEffect(target, c.parent[e], depth+1)
+		return c.listEffect(target, c.parent[e])
 	}
 	switch p := c.parent[e].(type) {
 	case *ast.RangeStmt:
-		return c.loopEffect(p, depth+1)
+		return c.loopEffect(p)
 	case *ast.IndexExpr, *ast.SliceExpr:
 		loop := enclosing[*ast.RangeStmt](c.Source, e)
 		visitsAll := loop != nil && repeats(loop.X, e) || enclosing[*ast.ForStmt](c.Source, e) != nil
-		if !visitsAll && !c.expectsOne(e) {
+		isOnly := text(p.(ast.Expr)) == text(e)+"[0]" &&
+			contains(c.functionAt(e).body, func(test *ast.BinaryExpr) bool {
+				return text(test.X) == "len("+text(e)+")" && c.constant(test.Y) == "1"
+			})
+		if !visitsAll && !isOnly && !c.expectsOne(e) {
 			return "picks " + text(p.(ast.Expr)) + " by its position"
 		}
 	case *ast.KeyValueExpr, *ast.CompositeLit:
@@ -63,14 +65,14 @@ func (c *checker) sequenceEffect(e ast.Expr, depth int) string {
 			return "returns " + text(e) + " in that order"
 		}
 		for _, call := range f.calls {
-			if effect := c.sequenceEffect(call, depth+1); effect != "" && p.Results[0] == e {
+			if effect := c.sequenceEffect(call); effect != "" && p.Results[0] == e {
 				return effect
 			}
 		}
 	case *ast.CallExpr:
 		switch name := c.called(p); {
 		case among(name, "append slices.Collect slices.AppendSeq slices.Clone slices.Values strings.Join"):
-			return c.sequenceEffect(p, depth+1)
+			return c.sequenceEffect(p)
 		case among(name, sendCalls+" "+endCalls):
 			return "sends " + text(e) + " in that order"
 		case c.leavesTies(p):
@@ -83,7 +85,7 @@ func (c *checker) sequenceEffect(e ast.Expr, depth int) string {
 const keepsTies = "then compares by a value that can be tied"
 
 // listEffect says how the order matters that a statement has given to a variable or field, or returns "".
-func (c *checker) listEffect(list ast.Expr, filled ast.Node, depth int) string {
+func (c *checker) listEffect(list ast.Expr, filled ast.Node) string {
 	f := c.functionAt(filled)
 	for call := range all[*ast.CallExpr](f.body) {
 		if call.Pos() > filled.Pos() && c.sorts(call) && (repeats(call, list) || !is[*ast.Ident](list)) {
@@ -103,7 +105,7 @@ func (c *checker) listEffect(list ast.Expr, filled ast.Node, depth int) string {
 	}
 	for _, use := range c.uses[p.root] {
 		if use.Pos() >= filled.End() && is[*ast.Ident](list) {
-			if effect := c.sequenceEffect(use, depth); effect != "" {
+			if effect := c.sequenceEffect(use); effect != "" {
 				return effect
 			}
 		}
@@ -111,9 +113,18 @@ func (c *checker) listEffect(list ast.Expr, filled ast.Node, depth int) string {
 	return ""
 }
 
+// sorts reports whether a call reaches a sorting function of the library, or swaps elements without drawing lots.
 func (c *checker) sorts(call *ast.CallExpr) bool {
-	named := func(call *ast.CallExpr) bool { return strings.Contains(strings.ToLower(text(call.Fun)), "sort") }
-	return named(call) || c.callee(call) != nil && contains(c.callee(call).body, named)
+	library := func(n ast.Node) bool {
+		return strings.HasPrefix(c.called(n), "sort.") || strings.Contains(c.called(n), "slices.Sort")
+	}
+	for _, n := range each[ast.Node](c.follow(c.callee(call))) {
+		a, ok := n.(*ast.AssignStmt)
+		if library(n) || ok && len(a.Rhs) == 2 && text(a.Lhs[0]) == text(a.Rhs[1]) && c.orderedCall(call, 2) == "" {
+			return true
+		}
+	}
+	return library(call)
 }
 
 func (c *checker) sortsAfter(n ast.Node) bool {
@@ -136,23 +147,35 @@ func (c *checker) leavesTies(call *ast.CallExpr) bool {
 		!contains(compare.body, func(e *ast.BinaryExpr) bool { return !isOrdering(e.Op) && e.Op != token.SUB })
 }
 
+// isAmount reports whether e is a field or element that the logic adds to or subtracts from, so that two can be equal.
 func (c *checker) isAmount(e ast.Expr) bool {
-	return among(strings.TrimSuffix(c.lastName(e), "s"),
-		"score point kill vote gold coin health hp win count bid level")
+	p := c.place(e)
+	if referent, ok := c.referent(c.variable(e)); ok {
+		p = referent
+	}
+	if len(p.route) == 0 || !isBasic(c.typeOf(e), types.IsNumeric) {
+		return false
+	}
+	for _, ch := range c.logic.changes() {
+		if ch.adds && isBasic(c.typeOf(ch.target), types.IsNumeric) && ch.field() == p.field() &&
+			(p.field() != nil || ch.root == p.root) {
+			return true
+		}
+	}
+	return false
 }
 
-// expectsOne reports whether the function around n, or a caller, compares a count with one. A single match has no
-// order.
+// expectsOne reports whether n, or a call of its function, runs only if some count is at most one. A single element has
+// no order.
 func (c *checker) expectsOne(n ast.Node) bool {
-	tests := func(n ast.Node) bool {
-		f := c.functionAt(n)
-		return f != nil && contains(f.body, func(e ast.Expr) bool {
-			if test, ok := e.(*ast.BinaryExpr); ok {
-				return among(test.Op.String()+c.constant(test.Y), "==1 !=1 <=1 >1") && !is[*ast.BinaryExpr](test.X) &&
-					!c.isTickNumber(test.X) && isBasic(c.typeOf(test.X), types.IsInteger) && is[*ast.BasicLit](test.Y)
-			}
-			return is[*ast.CaseClause](c.parent[e]) && text(e) == "1"
+	guarded := func(n ast.Node) bool {
+		return slices.ContainsFunc(c.guards(n, nil), func(g guard) bool {
+			return contains(g.Expr, func(e *ast.BinaryExpr) bool {
+				test := e.Op.String() + text(e.Y)
+				return (g.holds && among(test, "==1 <=1 <2") || !g.holds && among(test, "!=1 >1 >=2")) &&
+					!contains(e.X, c.isTickNumber)
+			})
 		})
 	}
-	return tests(n) || slices.ContainsFunc(c.functionAt(n).calls, func(call *ast.CallExpr) bool { return tests(call) })
+	return guarded(n) || slices.ContainsFunc(c.functionAt(n).calls, func(e *ast.CallExpr) bool { return guarded(e) })
 }

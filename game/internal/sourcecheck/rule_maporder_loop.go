@@ -12,12 +12,18 @@ import (
 type mapLoop struct {
 	*checker
 	*ast.RangeStmt
-	outer []change // of what outlasts an iteration and does not belong to its element
+	invariant map[*types.Var]bool // the variables of the body that do not depend on the element
+	outer     []change            // of what outlasts an iteration and does not belong to its element
 }
 
 // loopEffect says how the order of a loop's iterations matters, or returns "".
-func (c *checker) loopEffect(loop *ast.RangeStmt, depth int) string {
-	l := mapLoop{checker: c, RangeStmt: loop}
+func (c *checker) loopEffect(loop *ast.RangeStmt) string {
+	l := mapLoop{checker: c, RangeStmt: loop, invariant: map[*types.Var]bool{}}
+	for id := range all[*ast.Ident](loop.Body) {
+		if v, ok := c.info.Defs[id].(*types.Var); ok && len(c.sources[v]) == 1 {
+			l.invariant[v] = !l.varies(c.sources[v][0].Expr)
+		}
+	}
 	for _, ch := range c.changes(c.functionAt(loop)) {
 		if inside(ch.at.Pos(), loop.Body) && !l.varies(ch.target) && c.place(ch.target).root == ch.root &&
 			ch.root != nil && !inside(ch.root.Pos(), loop) {
@@ -28,12 +34,12 @@ func (c *checker) loopEffect(loop *ast.RangeStmt, depth int) string {
 		return ""
 	}
 	for n := range running[ast.Stmt](c.Source, loop.Body) {
-		if l.exits(n) && l.picks(n) && !l.isUnique(n) && !c.expectsOne(loop) {
+		if l.exits(n) && l.picks(n) && !l.isUnique(n) {
 			return "stops at the first element that fits"
 		}
 	}
 	for call := range running[*ast.CallExpr](c.Source, loop.Body) {
-		if among(c.called(call), endCalls) && l.varies(call) && !l.isUnique(call) && !c.expectsOne(loop) {
+		if among(c.called(call), endCalls) && l.varies(call) && !l.isUnique(call) {
 			return "takes the result from any element that fits"
 		}
 		if name := c.orderedCall(call, 2); name != "" && !l.runsOnce(call) {
@@ -41,7 +47,7 @@ func (c *checker) loopEffect(loop *ast.RangeStmt, depth int) string {
 		}
 	}
 	for _, ch := range l.outer {
-		if effect := l.changeEffect(ch, depth); effect != "" && !l.runsOnce(ch.at) {
+		if effect := l.changeEffect(ch); effect != "" && !l.runsOnce(ch.at) {
 			return effect
 		}
 	}
@@ -52,11 +58,7 @@ func (c *checker) loopEffect(loop *ast.RangeStmt, depth int) string {
 func (l mapLoop) varies(n ast.Node) bool {
 	return contains(n, func(id *ast.Ident) bool {
 		v := l.variable(id)
-		if v == nil || !inside(v.Pos(), l.RangeStmt) {
-			return false
-		}
-		sources := l.sources[v]
-		return len(sources) != 1 || v.Pos() < l.Body.Pos() || sources[0].End() > id.Pos() || l.varies(sources[0].Expr)
+		return v != nil && inside(v.Pos(), l.RangeStmt) && !l.invariant[v]
 	})
 }
 
@@ -103,10 +105,22 @@ func (l mapLoop) runsOnce(n ast.Node) bool {
 	})
 }
 
-// isKey reports whether e differs for all elements.
+// isKey reports whether e may differ for all elements: it is the key, or a field of a type for ids that is no amount.
 func (l mapLoop) isKey(e ast.Expr) bool {
-	return l.varies(e) && (l.Key != nil && l.object(e) == l.object(l.Key) ||
-		among(l.lastName(e), "id number name seat"))
+	t := l.typeOf(e)
+	fits := isBasic(t, types.IsString|types.IsInteger)
+	if m, ok := l.typeOf(l.X).Underlying().(*types.Map); ok {
+		fits = isBasic(t, types.IsString) || types.Identical(t, m.Key())
+	}
+	return l.varies(e) &&
+		(l.Key != nil && l.object(e) == l.object(l.Key) || is[*ast.SelectorExpr](e) && fits && !l.isAmount(e))
+}
+
+// isCounted reports whether a variable counts how often n runs, so that later code can tell if only one element fits.
+func (l mapLoop) isCounted(n ast.Node) bool {
+	return slices.ContainsFunc(l.outer, func(ch change) bool {
+		return ch.adds && !ch.indirect() && l.parent[ch.at] == l.parent[n] && !l.varies(ch.value) && !l.isTemporary(ch)
+	})
 }
 
 // isUnique reports whether the conditions for n may well hold for only one element, as those of a lookup do.
@@ -117,7 +131,8 @@ func (l mapLoop) isUnique(n ast.Node) bool {
 			return true // also the other one of two players
 		}
 	}
-	return slices.ContainsFunc(guards, func(g guard) bool { return l.identifies(g.Expr, g.holds, 2) })
+	return l.expectsOne(l.RangeStmt) ||
+		slices.ContainsFunc(guards, func(g guard) bool { return l.identifies(g.Expr, g.holds, 2) })
 }
 
 // identifies reports whether it may single out an element that a condition has the given value.
@@ -127,23 +142,32 @@ func (l mapLoop) identifies(condition ast.Expr, value bool, depth int) bool {
 		return l.identifies(e.X, !value, depth)
 	case *ast.BinaryExpr:
 		if e.Op == token.LAND || e.Op == token.LOR {
-			return l.identifies(e.X, value, depth) || l.identifies(e.Y, value, depth) || isInterval(e)
+			return l.identifies(e.X, value, depth) || l.identifies(e.Y, value, depth) || isLocation(e, value)
 		}
-		return isEquality(e.Op) && (e.Op == token.EQL) == value && (l.isKey(e.X) ||
-			!among(l.constant(e.Y), `0 ""`) && !l.isAmount(e.X) && l.lastName(e.X) != "team")
+		own, other := e.X, e.Y
+		if l.varies(other) {
+			own, other = other, own
+		}
+		if half, ok := other.(*ast.BinaryExpr); ok && e.Op == token.GTR && half.Op == token.QUO &&
+			l.constant(half.Y) == "2" {
+			return value // a majority
+		}
+		return isEquality(e.Op) && (e.Op == token.EQL) == value &&
+			(l.isKey(own) || !among(l.constant(other), `0 ""`) && !l.isAmount(own))
 	case *ast.CallExpr:
 		if f := l.callee(e); f != nil && depth > 0 {
 			return slices.ContainsFunc(l.results(f), func(e ast.Expr) bool { return l.identifies(e, value, depth-1) })
 		}
 	}
-	return value && !among(l.lastName(condition), "alive dead ready online active free")
+	return value
 }
 
-// isInterval reports whether e has a form such as "lo <= x && x < hi". Intervals often do not overlap.
-func isInterval(e *ast.BinaryExpr) bool {
+// isLocation reports whether e has a form such as "lo <= x && x < hi" or "p.X == x && p.Y == y".
+func isLocation(e *ast.BinaryExpr, value bool) bool {
 	a, ok := e.X.(*ast.BinaryExpr)
 	b, ok2 := e.Y.(*ast.BinaryExpr)
-	return ok && ok2 && isOrdering(a.Op) && isOrdering(b.Op) && (text(a.X) == text(b.X) || text(a.Y) == text(b.X))
+	return ok && ok2 && (isEquality(a.Op) && a.Op == b.Op && (a.Op == token.EQL) == value ||
+		isOrdering(a.Op) && isOrdering(b.Op) && (text(a.X) == text(b.X) || text(a.Y) == text(b.X)))
 }
 
 // orderedCall says what a call does, within depth further calls, whose order can be observed, or returns "".
@@ -169,30 +193,33 @@ func (c *checker) orderedCall(call *ast.CallExpr, depth int) string {
 	return ""
 }
 
-func (l mapLoop) changeEffect(ch change, depth int) string {
+var appenders = names(`append|(encoding/binary|fmt|slices|strconv)\.(\w+\.)?Append\w*`)
+
+func (l mapLoop) changeEffect(ch change) string {
 	t, name := l.typeOf(ch.target), text(ch.target)
 	a, ok := ch.at.(*ast.AssignStmt)
 	switch index, indexed := ch.target.(*ast.IndexExpr); {
-	case is[*ast.IncDecStmt](ch.at) && l.numbersElements(ch):
-		return "numbers the elements with " + name
+	case (is[*ast.IncDecStmt](ch.at) || ch.adds && is[*ast.SliceExpr](ch.value) && !l.varies(ch.value)) &&
+		l.numbersElements(ch):
+		return "gives each element the next value of " + name
 	case ch.adds && isBasic(t, types.IsInteger) && l.rations(ch):
 		return "changes only the first elements, as long as " + name + " allows"
 	case !ok || t == types.Typ[types.Invalid] || !l.varies(ch.value) || l.isTemporary(ch):
 		return ""
-	case has[*types.Slice](t) && strings.Contains(strings.ToLower(l.called(ch.value)), "append"):
+	case has[*types.Slice](t) && appenders.MatchString(l.called(ch.value)):
 		if contains(ch.value, func(*ast.SliceExpr) bool { return true }) { // a deletion, or a buffer
 			return ""
 		}
-		return l.listEffect(ch.target, l.RangeStmt, depth+1)
+		return l.listEffect(ch.target, l.RangeStmt)
 	case indexed && l.isOuter(index.Index):
-		return l.listEffect(index.X, l.RangeStmt, depth+1)
+		return l.listEffect(index.X, l.RangeStmt)
 	case ch.adds && isBasic(t, types.IsString):
-		return l.listEffect(ch.target, l.RangeStmt, depth+1)
+		return l.listEffect(ch.target, l.RangeStmt)
 	case ch.adds && isBasic(t, types.IsFloat) && !l.isWhole(ch.value):
 		return "adds floats to " + name + ", whose rounding depends on the order"
 	case a.Tok != token.ASSIGN || repeats(ch.value, ch.target) || isError(t) || isBasic(t, types.IsBoolean):
 		return ""
-	case l.isExtreme(ch) || l.handlesTies() || (l.isUnique(a) || l.expectsOne(a)) && !l.comparesWithOuter(a):
+	case l.isExtreme(ch) || l.handlesTies() || (l.isUnique(a) || l.isCounted(a)) && !l.comparesWithOuter(a):
 		return ""
 	}
 	return "that order decides " + name + " if several elements fit or are tied"
@@ -211,7 +238,7 @@ func (l mapLoop) isTemporary(ch change) bool {
 		!slices.ContainsFunc(l.uses[ch.root], func(use *ast.Ident) bool { return use.Pos() > l.End() })
 }
 
-// numbersElements reports whether the value of a counter is assigned to something of the element.
+// numbersElements reports whether the value of a counter or queue is assigned to something of the element.
 func (l mapLoop) numbersElements(counter change) bool {
 	resets := slices.ContainsFunc(l.outer, func(ch change) bool {
 		return !ch.adds && text(ch.target) == text(counter.target)

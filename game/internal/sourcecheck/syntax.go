@@ -137,14 +137,6 @@ func (s *Source) identifier(e ast.Expr) *ast.Ident {
 	return nil
 }
 
-// lastName returns the identifier of e in lower case, or "".
-func (s *Source) lastName(e ast.Expr) string {
-	if id := s.identifier(e); id != nil {
-		return strings.ToLower(id.Name)
-	}
-	return ""
-}
-
 // object returns what e names, without type arguments, or nil.
 func (s *Source) object(e ast.Expr) types.Object {
 	switch o := s.info.ObjectOf(s.identifier(e)).(type) {

@@ -24,6 +24,8 @@ var (
 	files embed.FS
 	db    *sql.DB
 	once  sync.Once
+	hard  = os.Getenv("HARD") != ""
+	sine  = math.Sin(1)
 	now   = time.Now
 	level = sync.OnceValues(func() ([]byte, error) { return os.ReadFile("level") })
 )
@@ -44,6 +46,19 @@ var _ = structs.Rules[Calls]{Step: func(m *Calls, t *structs.Tick) {
 	slog.Info("step")                // want log
 	go func() {}()                   // want goroutine
 
+	date := time.UnixMilli(t.Now()) // want clock
+	m.X = float64(date.Hour())
+	time.LoadLocation("Asia/Tokyo")      // want clock
+	t.After(float64(3*time.Second), nil) // want timer
+	if hard {                            // want io
+		m.X = sine // want math
+	}
+
+	if hard {
+		t.Log("hard")
+	}
+	t.After(float64(time.Minute/time.Second), nil)
+	m.X = float64(time.UnixMilli(t.Now()).UTC().Hour())
 	start := time.Now()
 	m.X = math.Sqrt(math.Pow(m.X, 2)) + time.Second.Seconds() + rand.New(rand.NewPCG(t.Rand.Uint64(), 0)).Float64()
 	files.ReadFile(fmt.Sprint(http.StatusOK))

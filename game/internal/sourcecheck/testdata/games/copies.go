@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -12,6 +13,7 @@ type Copies struct {
 	Hands   map[uint32][]int
 	Trees   structs.Collection[uint32, Player]
 	Cells   []Point
+	Stats   []struct{ Wins, Draws, Losses int }
 	Waits   []int
 	Boss    Player
 	Next, N int
@@ -23,6 +25,7 @@ type Player struct {
 	Point
 	Number                             uint32
 	Points, Health, Gold, Speed, Armor int
+	Shield, Laps                       int
 	Items                              []int
 }
 
@@ -56,6 +59,29 @@ func (p Player) richer() Player {
 func (p Player) canPay(n int) bool {
 	p.Gold -= n
 	return p.Gold >= 0
+}
+
+func (p Player) absorb(n int) bool {
+	p.Shield -= n // want receiver
+	return p.Shield <= 0
+}
+
+func (p Player) lap() int {
+	p.Laps++ // want receiver
+	return p.Laps
+}
+
+func (p *Player) walk() {
+	p.X += p.Speed
+	p.Health--
+}
+
+func (m *Copies) blocked(n uint32) bool {
+	p := m.Players[n]
+	if p.walk(); p.X > 100 {
+		return true
+	}
+	return m.N == 0
 }
 
 func (m *Copies) get(i uint32) Player { return m.Players[i] }
@@ -113,6 +139,31 @@ func (m *Copies) wrong(t *structs.Tick, n uint32, _ struct{}) error {
 			m.Trees.Delete(n)
 		}
 	}
+	if m.Boss.absorb(m.Boss.lap()) {
+		m.Boss.richer() // want copy
+	}
+	for _, ghost := range m.Players {
+		if ghost.Points++; ghost.Points >= m.Boss.Armor { // want copy
+			m.N++
+		}
+	}
+	m.Players = slices.DeleteFunc(m.Players, func(p Player) bool {
+		p.Health-- // want copy
+		return p.Health <= 0
+	})
+	for i, p := range m.Players {
+		if p.Speed > 0 {
+			p.Speed-- // want copy
+			continue
+		}
+		m.Players[i] = p
+	}
+	for _, s := range m.Stats {
+		if s.Wins++; s.Wins >= m.N { // want copy
+			m.N = 0
+		}
+	}
+	m.Stats[n].Wins++
 	buyer := m.get(n)
 	if buyer.Gold -= 5; buyer.Gold < 0 { // want copy
 		return errors.New("too dear")
@@ -160,6 +211,9 @@ func (m *Copies) right(t *structs.Tick, n uint32, in Point) error {
 		if cell.Y++; cell.Y > 20 {
 			m.N = 0
 		}
+	}
+	if !m.blocked(n) {
+		m.Players[n].walk()
 	}
 	stored := m.get(n)
 	stored.Gold++

@@ -21,6 +21,7 @@ type (
 var (
 	shop  = structs.Service[Listed, int]{Name: "shop"}
 	bank  = structs.Service[Unlisted, int]{Name: "bank"}
+	fair  = structs.Service[Listed, int]{Name: "fair"}
 	gift  = structs.Grant[int]{Name: "gift"}
 	prize = structs.Grant[Unlisted]{Name: "prize"}
 	trip  = structs.Transfer[int]{Name: "trip"}
@@ -37,6 +38,8 @@ func (m *Declared) step(t *structs.Tick) {
 	bank.Call(t, Unlisted{})              // want service
 	prize.SendFrom(t, "", "", Unlisted{}) // want grant
 	trip.Send(t, game.Destination{}, 1)   // want transfer
+	fair.Call(t, Listed{})                // want service
+	t.Send(game.All, "hello")             // want message
 	t.Lineup()                            // want def
 	if t.N >= m.Ends {                    // want postpone
 		t.End(nil)

@@ -1,11 +1,15 @@
 package main
 
 import (
+	"context"
 	"math/rand"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -40,6 +44,26 @@ func square(n int) any {
 	return v
 }
 
+var config struct{ Bonus, Stock, Price, Seats, Requests int }
+
+func restock(_ context.Context, _ cluster.Call, n int) (int, error) {
+	config.Stock = n
+	return n, nil
+}
+
+func serve() {
+	config.Seats = 4
+	http.HandleFunc("/bonus", func(http.ResponseWriter, *http.Request) {
+		config.Bonus++
+		config.Requests++
+		metric.Store(0)
+		square(2)
+	})
+	for range time.Tick(time.Hour) {
+		config.Price++
+	}
+}
+
 func globals() game.Def {
 	ticks := 0
 	return structs.Rules[Globals]{
@@ -65,6 +89,11 @@ func globals() game.Def {
 			m.Deck[0], m.Cloned[0] = m.Walls[0], deck[0]
 			first := &m.Kits[0]
 			first.Items["axe"]++
+			m.N += config.Bonus // want global
+			m.N += config.Price // want global
+			m.N += config.Stock // want global
+			m.N += config.Seats
+			t.Log("step", "requests", config.Requests)
 			metric.Add(1)
 			pool.Put(square(m.N))
 			if k := starter; starter.rich() {

@@ -26,6 +26,12 @@ func (m *Order) ids() (ids []uint32) {
 	return ids
 }
 
+func (m *Order) race() {
+	racers := slices.Collect(maps.Values(m.Players)) // want maporder
+	slices.SortFunc(racers, func(a, b *Player) int { return a.Laps - b.Laps })
+	racers[0].Laps++
+}
+
 func (m *Order) wrong(t *structs.Tick) {
 	best := 0
 	for id, points := range m.Points { // want maporder
@@ -64,6 +70,17 @@ func (m *Order) wrong(t *structs.Tick) {
 		p.X = m.N
 		m.N++
 	}
+	if len(m.Points) > 1 {
+		for id, points := range m.Points { // want maporder
+			if points == best {
+				t.Finish(id)
+			}
+		}
+	}
+	for _, p := range m.Players { // want maporder
+		p.Number, m.List = m.List[0], m.List[1:]
+	}
+	m.race()
 	var ranks []uint32
 	for id := range m.Points { // want maporder
 		ranks = append(ranks, id)
@@ -107,6 +124,37 @@ func (m *Order) right(t *structs.Tick, n uint32) {
 		}
 		p.X = t.Rand.IntN(9)
 		break
+	}
+	for id, votes := range m.Points {
+		if votes > len(m.Players)/2 {
+			m.Winner = id
+		}
+	}
+	if len(m.Players) == 1 {
+		for id := range m.Players {
+			t.Finish(id)
+		}
+	}
+	for range m.Points { // the last variable depends on the first in 8^12 ways
+		a := n
+		b := a * a * a * a * a * a * a * a
+		c := b * b * b * b * b * b * b * b
+		d := c * c * c * c * c * c * c * c
+		e := d * d * d * d * d * d * d * d
+		f := e * e * e * e * e * e * e * e
+		g := f * f * f * f * f * f * f * f
+		h := g * g * g * g * g * g * g * g
+		i := h * h * h * h * h * h * h * h
+		j := i * i * i * i * i * i * i * i
+		k := j * j * j * j * j * j * j * j
+		l := k * k * k * k * k * k * k * k
+		z := l * l * l * l * l * l * l * l
+		m.Winner = z
+	}
+	for id, p := range m.Players {
+		if p.X--; p.X == m.N && p.Y == m.N {
+			m.Winner = id
+		}
 	}
 	alive := 0
 	for id, p := range m.Players {

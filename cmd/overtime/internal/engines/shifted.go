@@ -13,6 +13,7 @@ import (
 
 var (
 	inputFunction = regexp.MustCompile(`(?m)^(?:static func input|    public static Overtime.Controls Input)\(.*`)
+	inputAdvice   = regexp.MustCompile(`## @deprecated: (.*)\nstatic func input\(`)
 	parameter     = regexp.MustCompile(`([\pL\pN_]+) :?= `)
 	namedArgument = regexp.MustCompile(`^\s*@?[\pL\pN_]+\s*:[^:]`)
 	notCode       = regexp.MustCompile(`(?:#|//).*|(?s:/\*.*?\*/)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'`)
@@ -26,9 +27,11 @@ func ShiftedInput(root, typesFile string, old, types []byte) (warnings []string)
 	if shifted < 0 {
 		return nil
 	}
-	fix := "set the fields of a PlayerInput.new(), and return its to_controls()"
-	if filepath.Ext(typesFile) == ".cs" {
-		fix = "name the arguments, as in Input(" + after[0] + ": ...)"
+	fix := "Name the arguments, as in Input(" + after[0] + ": ...)."
+	if m := inputAdvice.FindSubmatch(types); m != nil { // GDScript, where the input's class can have another name
+		fix = string(m[1])
+	} else if filepath.Ext(typesFile) != ".cs" { // from a game that is built with an earlier release
+		fix = "Reorder the arguments."
 	}
 	walkOwn(root, func(path string, d fs.DirEntry) {
 		if d.IsDir() || filepath.Ext(path) != filepath.Ext(typesFile) {
@@ -42,7 +45,7 @@ func ShiftedInput(root, typesFile string, old, types []byte) (warnings []string)
 			if countPositional(code[at[1]:]) > shifted {
 				line := 1 + bytes.Count(code[:at[0]], []byte("\n"))
 				warnings = append(warnings, fmt.Sprintf(
-					"%s:%d: the game's input has changed, so argument %d now sets %s instead of %s: %s",
+					"%s:%d: the game's input has changed, so argument %d now sets %s instead of %s. %s",
 					path, line, shifted+1, after[shifted], before[shifted], fix))
 			}
 		}

@@ -273,7 +273,7 @@ func (b *build) definitionLosses(old *storage, loads bool) (list []loss) {
 	return list
 }
 
-// documentChanges is inspect.Match.Changes for a game on rows. It loads the state, and sees which names a save has then.
+// documentChanges is inspect.Match.Changes for a game on rows. It loads the state, and saves it again.
 func (b *build) documentChanges(file *versionFile) (list []inspect.Change) {
 	s, err := b.resume(file)
 	var old, now any

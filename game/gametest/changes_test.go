@@ -115,7 +115,9 @@ func TestSavesOutlastLoads(t *testing.T) {
 }
 
 func TestLossOutlastsAWarning(t *testing.T) {
-	for _, next := range []func(uint32) game.Def{release[withCoins, withGold, Sprout], release[withGold, withCoins, Sprout]} {
+	for _, next := range []func(uint32) game.Def{
+		release[withCoins, withGold, Sprout], release[withGold, withCoins, Sprout],
+	} {
 		dir := t.TempDir()
 		checkedIn(t, dir, firstRelease(1)).expect(t)
 		for range 2 {
@@ -154,7 +156,8 @@ func TestRenumberedConstant(t *testing.T) {
 	if strings.Contains(string(data), `"metals"`) {
 		t.Error("the number of constants is recorded as one of them")
 	}
-	if err := os.WriteFile(path, []byte(strings.Replace(string(data), `"steel":"2"`, `"steel":"1"`, 1)), 0o600); err != nil {
+	data = []byte(strings.Replace(string(data), `"steel":"2"`, `"steel":"1"`, 1))
+	if err := os.WriteFile(path, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	checkedIn(t, dir, firstRelease(2)).expect(t, "dropped", "metal")

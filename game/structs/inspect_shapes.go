@@ -158,7 +158,9 @@ func appendShapeChanges(list []inspect.Change, old *inspect.Shape, t reflect.Typ
 
 // fieldChange returns a change of a field of the struct t, which is the value that outer names.
 func fieldChange(kind inspect.ChangeKind, outer inspect.Change, t reflect.Type, field string) inspect.Change {
-	c := inspect.Change{Kind: kind, Name: outer.Name + "." + field, Holder: outer.Holder, Symbol: outer.Symbol, Tag: "save"}
+	c := inspect.Change{
+		Kind: kind, Name: outer.Name + "." + field, Holder: outer.Holder, Symbol: outer.Symbol, Tag: "save",
+	}
 	if t.Name() != "" {
 		c.Symbol = finding.SymbolOf(t, field)
 		c.Name = c.Symbol.Type + "." + field

@@ -114,11 +114,12 @@ func (c *checker) isTrial(f *function, ch change, result fate) bool {
 		}
 		varies = varies || other.indirect() || c.isStored(other.root, nil)
 	}
+	succeeds := func(e ast.Expr) bool { return isBasic(c.typeOf(e), types.IsBoolean) || isError(c.typeOf(e)) }
+	if !vector && ch.root.Kind() == types.RecvVar && !c.isStored(ch.root, nil) &&
+		(counts || slices.ContainsFunc(c.results(inner), succeeds)) {
+		return false // it reports on a change that it has not made
+	}
 	// There is nothing to try out for a field that no other code varies.
-	counts = counts || !vector && !motion && ch.root.Kind() == types.RecvVar &&
-		slices.ContainsFunc(c.results(inner), func(e ast.Expr) bool {
-			return isBasic(c.typeOf(e), types.IsBoolean) || isError(c.typeOf(e))
-		})
 	vector = vector && (!counts || motion || len(fieldsOf(ch.root.Type())) <= 2)
 	query := c.isQuery(inner) && (result == returned || !c.hasEffects(inner, ch.root))
 	return c.endsRound(ch.at) || (vector || query) && (varies || !counts)

@@ -65,7 +65,9 @@ func (g Go) Build(ctx context.Context, overlay map[string][]byte, args ...string
 }
 
 // RunWithOverlay is Run for a subcommand that sees the files in overlay as Build does.
-func (g Go) RunWithOverlay(ctx context.Context, verb string, overlay map[string][]byte, args ...string) (string, error) {
+func (g Go) RunWithOverlay(ctx context.Context, verb string, overlay map[string][]byte,
+	args ...string,
+) (string, error) {
 	if len(overlay) > 0 {
 		tmp, err := os.MkdirTemp("", "overtime-overlay-")
 		if err != nil {

@@ -57,7 +57,7 @@ func (p Player) richer() Player {
 }
 
 func (p Player) canPay(n int) bool {
-	p.Gold -= n
+	p.Gold -= n // want receiver
 	return p.Gold >= 0
 }
 

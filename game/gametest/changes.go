@@ -28,10 +28,6 @@ type storage struct {
 
 	// Enums has the values of the constants of stored types, by type and constant.
 	Enums map[string]map[string]string `json:",omitempty"`
-
-	// FirstState is the state from before a change of this version that loses data. A test that is not strict passes
-	// then, and replaces the state from which later versions continue.
-	FirstState []byte `json:",omitempty"`
 }
 
 func isSave(key string) bool { return strings.HasPrefix(key, inspect.SavePrefix) }
@@ -81,6 +77,12 @@ type loss struct {
 
 // findings compares the build with the files of all versions, newest first.
 func (b *build) findings(files []versionFile) (list []finding.Finding) {
+	for _, file := range files {
+		if file.Before != nil {
+			file.Before.path = file.path
+			files = append(slices.Clip(files), *file.Before)
+		}
+	}
 	var ofSaves, others []loss
 	for _, file := range files {
 		if file.Version == b.def.Version {
@@ -146,10 +148,6 @@ func (b *build) sameVersionFindings(file *versionFile) []finding.Finding {
 			note(c.Name+" is new", c.Symbol)
 		}
 	}
-	if _, err := b.resume(file); err != nil {
-		note(fmt.Sprintf("its state does not continue (%v)", err), stateSymbol(b.match))
-		f.Consequence = "running matches and stored worlds cannot continue"
-	}
 	if changes == nil {
 		return nil
 	}
@@ -162,26 +160,39 @@ func (b *build) sameVersionFindings(file *versionFile) []finding.Finding {
 		"nodes of the old build take over matches of the new one and drop the new data, and saves get no defaults")
 	f.Fix = fmt.Sprintf("if version %d has been deployed, set Def.Version to %d and add %[1]d to Def.Loads; "+
 		"if not, delete %[3]s, which the test then writes again", file.Version, file.Version+1, file.path)
+	if other := file.Storage.Name; other != "" && other != b.Name {
+		f.Fix = "if " + other + " is another game, give each game a folder of its own; otherwise, " + f.Fix
+	}
 	return []finding.Finding{file.place(f)}
 }
 
-// resume returns a panic as an error: the file of an unreleased version may be that of quite another game.
-func (b *build) resume(file *versionFile) (s *Sim, err error) {
+// reload loads a file's state without migrating it, and saves it again. It returns a panic as an error: the file of an
+// unreleased version may be that of quite another game.
+func (b *build) reload(file *versionFile) (state []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("panic: %v", p)
 		}
 	}()
-	return resume(b.def, &file.Saved)
+	s, err := loadSaved(b.def, &file.Saved)
+	if err != nil {
+		return nil, err
+	}
+	return s.Match.Save(nil), nil
 }
 
 // compare returns what the build loses of a version's data, and what it adds. Saves and grants outlast Def.Loads.
 func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Change) {
 	loads := b.def.CanLoad(file.Version)
+	var reloaded []byte
+	var refusal error
+	if loads {
+		reloaded, refusal = b.reload(file)
+	}
 	var changes []inspect.Change
 	switch m, typed := b.match.(inspect.Match); {
 	case typed && loads:
-		changes = m.Changes(file.comparedState(), file.Storage.Shapes)
+		changes = m.Changes(file.State, file.Storage.Shapes)
 	case typed:
 		lasting := maps.Clone(file.Storage.Shapes)
 		maps.DeleteFunc(lasting, func(key string, _ *inspect.Shape) bool {
@@ -189,9 +200,7 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 		})
 		changes = m.Changes(nil, lasting)
 	case loads:
-		first := *file
-		first.State = file.comparedState()
-		changes = b.documentChanges(&first)
+		changes = b.documentChanges(file.State, reloaded)
 	}
 	for _, c := range changes {
 		if c.Kind == inspect.Added || c.Kind == inspect.Widened {
@@ -199,6 +208,14 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 		} else {
 			losses = append(losses, lossOf(c))
 		}
+	}
+	if refusal != nil {
+		losses = append(losses, loss{name: fmt.Sprint("state of version ", file.Version), Finding: finding.Finding{
+			Symbol:      stateSymbol(b.match),
+			Problem:     fmt.Sprintf("the recorded state is refused (%v)", refusal),
+			Consequence: "running matches and stored worlds cannot continue",
+			Fix:         "undo that change",
+		}})
 	}
 	if loads || file.Storage.SaveName != "" {
 		losses = append(losses, b.enumLosses(&file.Storage)...)
@@ -237,6 +254,10 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 	for _, enum := range slices.Sorted(maps.Keys(old.Enums)) {
 		for _, name := range slices.Sorted(maps.Keys(old.Enums[enum])) {
 			was, is := old.Enums[enum][name], b.Enums[enum][name]
+			if is == "" && strings.HasPrefix(was, `"`) && b.Enums[enum] != nil &&
+				!slices.Contains(slices.Collect(maps.Values(b.Enums[enum])), was) {
+				is = "nothing" // a text has been renamed with its constant, or removed
+			}
 			if is == "" || is == was {
 				continue
 			}
@@ -273,15 +294,14 @@ func (b *build) definitionLosses(old *storage, loads bool) (list []loss) {
 	return list
 }
 
-// documentChanges is inspect.Match.Changes for a game on rows. It loads the state, and saves it again.
-func (b *build) documentChanges(file *versionFile) (list []inspect.Change) {
-	s, err := b.resume(file)
+// documentChanges is inspect.Match.Changes for a game on rows.
+func (b *build) documentChanges(stored, reloaded []byte) (list []inspect.Change) {
 	var old, now any
-	if err != nil || !decode(file.State, &old) || !decode(s.Match.Save(nil), &now) {
+	if !decode(stored, &old) || !decode(reloaded, &now) {
 		return nil
 	}
 	state, tag := stateSymbol(b.match), "save"
-	if bytes.HasPrefix(bytes.TrimSpace(file.State), []byte("{")) {
+	if bytes.HasPrefix(bytes.TrimSpace(stored), []byte("{")) {
 		tag = "json"
 	}
 	for _, name := range missingMembers(state.Type, old, now) {

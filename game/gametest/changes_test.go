@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
@@ -17,6 +18,7 @@ type (
 	withGold    struct{ Gold int }
 	withCoins   struct{ Coins int }
 	withText    struct{ Gold string }
+	withDate    struct{ Gold time.Time }
 	withByte    struct{ Gold uint8 }
 	withFloat   struct{ Gold float64 }
 	withGems    struct{ Gold, Gems int }
@@ -82,6 +84,7 @@ func TestChangesOfStoredTypes(t *testing.T) {
 		"another type":          {release[withGold, withText, Sprout], "withText", "type of withText.Gold"},
 		"narrower in the save":  {release[withGold, withByte, Sprout], "withByte", "type of withByte.Gold"},
 		"narrower in the state": {release[withByte, withGold, Sprout], "withByte", "type of withByte.Gold"},
+		"number to date":        {release[withGold, withDate, Sprout], "withDate", "type of withDate.Gold"},
 		"wider":                 {release[withFloat, withGold, Sprout], "withFloat", ""},
 		"added to the save":     {release[withGold, withGems, Sprout], "Gems", ""},
 		"renamed timer":         {release[withGold, withGold, Mature], "Mature", "timer Sprout"},
@@ -128,7 +131,15 @@ func TestLossOutlastsAWarning(t *testing.T) {
 			}
 		}
 		checkedIn(t, dir, next(2)).expect(t, "dropped", "withCoins")
+		checkedIn(t, dir, firstRelease(2)).expect(t, "dropped", "withGold") // the changed build may be the deployed one
 	}
+}
+
+func TestRefusedStateOutlastsAWarning(t *testing.T) {
+	dir, next := t.TempDir(), release[withText, withGold, Sprout]
+	checkedIn(t, dir, firstRelease(1)).expect(t)
+	gametest.CheckVersions(&transcript{complaints: complaints{TB: t}}, next(1), dir, gametest.Options{Ticks: 20})
+	checkedIn(t, dir, next(2)).expect(t, "dropped", "estate")
 }
 
 // relic has no valid zero value.

@@ -19,6 +19,7 @@ type inspection struct {
 	largeMap string // the first field that is too large for a map
 	entries  int    // of that map
 
+	refusals refusals   // of all runs
 	observer *observer  // of the present run
 	outputs  [][]output // of each of its ticks
 	diverged bool       // a replay has had other outputs
@@ -50,7 +51,7 @@ func (in *inspection) beginRun(s *Sim) (step func()) {
 	if in == nil {
 		return s.Step
 	}
-	in.observer, in.outputs = &observer{sim: s}, nil
+	in.observer, in.outputs = &observer{sim: s, refusals: &in.refusals}, nil
 	return func() {
 		in.observer.step()
 		if s.Def.Exact {
@@ -83,12 +84,8 @@ func (in *inspection) endRun(def game.Def, setup game.Setup, o Options) {
 const conversionTimeout = 10 * time.Second
 
 func (in *inspection) tryConversions(m inspect.Match, o Options) {
-	numbers := []int{1, 2, 100}
-	if o.Strict { // a zero is the likeliest cause of such a loop
-		numbers = append(numbers, 0, 0)
-	}
 	done := make(chan []finding.Finding, 1)
-	go func() { done <- m.ConversionFindings(numbers) }()
+	go func() { done <- m.ConversionFindings(o.Strict || underDev()) }()
 	select {
 	case list := <-done:
 		in.add(list)

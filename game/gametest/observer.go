@@ -3,7 +3,6 @@ package gametest
 import (
 	"fmt"
 	"reflect"
-	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
@@ -17,7 +16,7 @@ type observer struct {
 	found    []finding.Finding
 	rounding rounding
 	shots    shots
-	refusals refusals
+	refusals *refusals
 }
 
 // step runs a tick of the Sim.
@@ -41,7 +40,7 @@ func (w *observer) findings() []finding.Finding {
 			Fix:         "keep the details in the state, or send them to your backend with t.Emit",
 		})
 	}
-	return slices.Concat(w.found, w.refusals.findings(), w.shots.findings())
+	return append(w.found, w.shots.findings()...)
 }
 
 // Found implements inspect.Observer.

@@ -56,7 +56,7 @@ func (r *refusals) refused(s *Sim, refusal inspect.Refusal, liveSaves bool) {
 			r.writes = append(r.writes, &refusedWrite{Refusal: refusal, field: field, tick: s.Tick, offset: offset})
 		}
 		w := r.writes[i]
-		w.repeated, w.notAlways = s.Tick != w.tick, w.notAlways || err != nil || offset != w.offset
+		w.repeated, w.notAlways = w.repeated || s.Tick != w.tick, w.notAlways || err != nil || offset != w.offset
 	}
 	r.scratch = s.Match.Save(r.scratch[:0])
 	if !slices.Equal(r.state, r.scratch) && r.decoded < maxDecoded {

@@ -119,7 +119,7 @@ func (r *rounding) findings(def game.Def, setup game.Setup, o Options) (list []f
 }
 
 func runUnrounded(def game.Def, setup game.Setup, o Options) *rounding {
-	w := &observer{rounding: rounding{off: true}}
+	w := &observer{rounding: rounding{off: true}, refusals: &refusals{}}
 	playUnusual(def, setup, o, func(s *Sim, d *driver) {
 		w.sim = s
 		for range o.Ticks {

@@ -123,8 +123,8 @@ func Rehearse(def game.Def, k Saved, ticks int) error {
 	return nil
 }
 
-// resume makes a Sim that goes on from a saved state.
-func resume(def game.Def, k *Saved) (*Sim, error) {
+// loadSaved makes a Sim whose match has loaded a saved state.
+func loadSaved(def game.Def, k *Saved) (*Sim, error) {
 	setup := k.Setup
 	setup.Saved = savedBy(def, k)
 	s, err := New(def, setup)
@@ -142,6 +142,15 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrLoad, err)
 	}
+	return s, nil
+}
+
+// resume makes a Sim that goes on from a saved state.
+func resume(def game.Def, k *Saved) (*Sim, error) {
+	s, err := loadSaved(def, k)
+	if err != nil {
+		return nil, err
+	}
 	s.Setup.Saved = 0 // what follows is saved by def
 	s.Tick, s.lastID, s.Players = k.Tick, k.LastID, slices.Clone(k.Players)
 	s.seats = make([]seat, len(k.Players))
@@ -149,7 +158,7 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 	for _, p := range k.Players {
 		s.numbers = max(s.numbers, p.Number)
 	}
-	if m, ok := s.Match.(game.Migrator); ok && setup.Saved != 0 {
+	if m, ok := s.Match.(game.Migrator); ok && savedBy(def, k) != 0 {
 		change := game.Migration{From: k.Version, To: def.Version, Hz: cmp.Or(k.Setup.Hz, s.Setup.Hz)}
 		m.Migrate(&game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Host: s, Clock: s.gameClock()}, change)
 	}

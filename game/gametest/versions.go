@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -57,15 +56,12 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 type versionFile struct {
 	Saved
 	Storage storage // zero in the files of v0.6.0 and before
-	path    string
-}
 
-// comparedState returns the state whose fields later builds must keep.
-func (v *versionFile) comparedState() []byte {
-	if v.Storage.FirstState != nil {
-		return v.Storage.FirstState
-	}
-	return v.State
+	// Before is the record from before a change of this version that loses data. A test that is not strict passes
+	// then, and either of the two may be what is deployed.
+	Before *versionFile `json:",omitempty"`
+
+	path string
 }
 
 func versionPath(dir string, version uint32) string {
@@ -132,17 +128,10 @@ func (b *build) record(r *reporter, o Options, path string) error {
 	if r.source == nil {
 		now.Storage.Enums = old.Storage.Enums
 	}
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(b.Shapes)), isSave) && b.def.Saves && b.Shapes != nil {
-		now.Storage.Shapes = maps.Clone(b.Shapes) // this run has not reached the code that reads saves
-		for key, shape := range old.Storage.Shapes {
-			if isSave(key) {
-				now.Storage.Shapes[key] = shape
-			}
-		}
-	}
-	if losses, _ := b.compare(&old); losses != nil { // so that the warning stays until the author acts on it
-		now.Storage = old.Storage
-		now.Storage.FirstState = old.comparedState()
+	now.Storage.keepUnreachedSaves(&old.Storage)
+	now.Before = old.Before
+	if losses, _ := b.compare(&old); losses != nil && old.Before == nil {
+		now.Before = &old
 	}
 	sameTypes, diverged := b.sameVersionFindings(&old) == nil, false
 	visitChanges("", old.State, k.State, func(string, any) { diverged = true })
@@ -163,6 +152,21 @@ func (b *build) record(r *reporter, o Options, path string) error {
 		return nil
 	}
 	return err
+}
+
+// keepUnreachedSaves adds the types of saves that an earlier run has reached and this one has not, unless a new one may
+// have replaced them.
+func (s *storage) keepUnreachedSaves(old *storage) {
+	for key := range s.Shapes {
+		if isSave(key) && old.Shapes[key] == nil {
+			return
+		}
+	}
+	for key, shape := range old.Shapes {
+		if isSave(key) && s.SaveName != "" && s.Shapes != nil && s.Shapes[key] == nil {
+			s.Shapes[key] = shape
+		}
+	}
 }
 
 func (v *versionFile) encode() []byte {

@@ -17,18 +17,20 @@ import (
 func (m *match) Changes(state []byte, shapes map[string]*inspect.Shape) (list []inspect.Change) {
 	types, old := m.storedTypes(), m.runningTimers(state)
 	maps.Copy(old, shapes)
+	added := maps.Clone(types)
+	maps.DeleteFunc(added, func(key string, _ reflect.Type) bool { return old[key] != nil })
 	for _, key := range slices.Sorted(maps.Keys(old)) {
 		switch t := types[key]; {
 		case t != nil:
 			list = append(list, shapeChanges(key, old[key], t)...)
 		case strings.HasPrefix(key, inspect.SavePrefix):
-			list = append(list, renamedSaveChanges(types, old[key])...)
+			list = append(list, renamedSaveChanges(added, old[key])...)
 		case !m.readsInStep(key):
-			list = append(list, inspect.Change{Kind: inspect.HandlerRemoved, Name: key, Symbol: successor(key, types, old)})
+			list = append(list, inspect.Change{Kind: inspect.HandlerRemoved, Name: key, Symbol: successor(key, added)})
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(types)) {
-		if shapes != nil && old[key] == nil && !strings.HasPrefix(key, inspect.SavePrefix) {
+	for _, key := range slices.Sorted(maps.Keys(added)) {
+		if shapes != nil && !strings.HasPrefix(key, inspect.SavePrefix) {
 			list = append(list, inspect.Change{Kind: inspect.Added, Name: key, Symbol: finding.SymbolOf(types[key], "")})
 		}
 	}
@@ -40,10 +42,10 @@ func (m *match) Changes(state []byte, shapes map[string]*inspect.Shape) (list []
 }
 
 // successor returns the type of a new handler of the same kind as a removed one, as the place to look at.
-func successor(key string, types map[string]reflect.Type, old map[string]*inspect.Shape) (none finding.Symbol) {
+func successor(key string, types map[string]reflect.Type) (none finding.Symbol) {
 	kind := key[:strings.LastIndexByte(key, ' ')+1]
 	for _, other := range slices.Sorted(maps.Keys(types)) {
-		if strings.HasPrefix(other, kind) && old[other] == nil {
+		if strings.HasPrefix(other, kind) {
 			return finding.SymbolOf(types[other], "")
 		}
 	}
@@ -77,7 +79,7 @@ func (m *match) runningTimers(state []byte) map[string]*inspect.Shape {
 	return shapes
 }
 
-// renamedSaveChanges compares a save with the type that keeps the most of it. The name of a save's type is not stored.
+// renamedSaveChanges compares a save with the new type that keeps the most of it. Saves do not name their types.
 func renamedSaveChanges(types map[string]reflect.Type, old *inspect.Shape) (fewest []inspect.Change) {
 	first := true
 	for _, key := range slices.Sorted(maps.Keys(types)) {
@@ -97,7 +99,7 @@ func (s *schema) appendChanges(list []inspect.Change, at inspect.Change) []inspe
 		return list
 	}
 	n := s.target
-	if n.isScalar() || n.kind == reflect.Array && s.kind == reflect.Array {
+	if n.isScalar() || n.kind == reflect.Array {
 		list = appendRetyped(list, storedType{sizedKind(s.kind), s.length}, storedType{sizedKind(n.kind), n.length}, at)
 	}
 	for _, f := range s.fields {
@@ -148,8 +150,8 @@ func (m *match) NamedScalars() (list []finding.Symbol) {
 		if n == nil {
 			return
 		}
-		if n.isScalar() {
-			inJSON(n.typ)
+		if (n.isInteger() || n.kind == reflect.String) && n.typ.PkgPath() != "" {
+			list = append(list, finding.SymbolOf(n.typ, ""))
 		}
 		inState(n.key)
 		inState(n.elem)

@@ -18,8 +18,8 @@ import (
 // A simulated match has no old saves. So ConvertOldSave is tried on made-up ones.
 
 // populate takes the parts of a value from next; 0 leaves a part empty. Values that encode themselves stay empty.
-func populate(v reflect.Value, next func() int, outer []reflect.Type) {
-	t, n := v.Type(), next()
+func populate(v reflect.Value, next func(reflect.Kind) int, outer []reflect.Type) {
+	t, n := v.Type(), next(v.Kind())
 	kind := storedKind(t)
 	if kind == reflect.Invalid || slices.Contains(outer, t) || n == 0 && kind != reflect.Struct {
 		return
@@ -64,7 +64,7 @@ func populate(v reflect.Value, next func() int, outer []reflect.Type) {
 const converterTrials = 100
 
 // ConversionFindings implements inspect.Match.
-func (m *match) ConversionFindings(numbers []int) (list []finding.Finding) {
+func (m *match) ConversionFindings(varied bool) (list []finding.Finding) {
 	types := m.storedTypes()
 	for _, key := range slices.Sorted(maps.Keys(types)) {
 		t, r := types[key], game.NewRand(1)
@@ -73,7 +73,15 @@ func (m *match) ConversionFindings(numbers []int) (list []finding.Finding) {
 		}
 		for range converterTrials {
 			old := reflect.New(t)
-			populate(old.Elem(), func() int { return numbers[r.IntN(len(numbers))] }, nil)
+			populate(old.Elem(), func(kind reflect.Kind) int {
+				switch {
+				case varied:
+					return []int{0, 0, 1, 2, 100}[r.IntN(5)]
+				case kind == reflect.String || hasElements(kind):
+					return 0
+				}
+				return 1
+			}, nil)
 			once, twice := convertTwice(old.Interface())
 			if twice == nil || bytes.Equal(once, twice) {
 				continue

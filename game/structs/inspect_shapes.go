@@ -4,6 +4,7 @@ package structs
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -61,7 +62,7 @@ func (m *match) SaveLacks(other reflect.Type) (names []string) {
 
 func storedShape(t reflect.Type, outer []reflect.Type) *inspect.Shape {
 	t = pointee(t)
-	kind := storedKind(t)
+	kind := shapeKind(t)
 	if kind == reflect.Invalid || kind == reflect.Interface || slices.Contains(outer, t) {
 		return &inspect.Shape{}
 	}
@@ -85,6 +86,15 @@ func storedShape(t reflect.Type, outer []reflect.Type) *inspect.Shape {
 		s.Elem = storedShape(t.Elem(), outer)
 	}
 	return s
+}
+
+// shapeKind is storedKind, but knows the types that JSON has as strings.
+func shapeKind(t reflect.Type) reflect.Kind {
+	_, fromText := newOf(t).(interface{ UnmarshalText([]byte) error })
+	if _, fromJSON := newOf(t).(json.Unmarshaler); fromText && (!fromJSON || t.PkgPath() == "time") {
+		return reflect.String
+	}
+	return storedKind(t)
 }
 
 // sizedKind replaces the kinds whose size depends on the machine.
@@ -116,7 +126,7 @@ func shapeChanges(holder string, old *inspect.Shape, t reflect.Type) []inspect.C
 // appendShapeChanges takes the name and the position of the value from at.
 func appendShapeChanges(list []inspect.Change, old *inspect.Shape, t reflect.Type, at inspect.Change) []inspect.Change {
 	t = pointee(t)
-	kind, length := storedKind(t), 0
+	kind, length := shapeKind(t), 0
 	if old == nil || old.Kind == "" || kind == reflect.Invalid || kind == reflect.Interface {
 		return list // it decodes itself, or takes anything
 	}

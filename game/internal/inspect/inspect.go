@@ -9,9 +9,9 @@ type Match interface {
 	StateSymbol() finding.Symbol
 	// TypeFindings returns the mistakes in the game's types and tags. It knows the types of saves that have been used.
 	TypeFindings() []finding.Finding
-	// ConversionFindings tries each ConvertOldSave on saves that it makes up of some numbers; 0 leaves a field empty.
-	// Any goroutine may call it.
-	ConversionFindings(numbers []int) []finding.Finding
+	// ConversionFindings tries each ConvertOldSave on made-up saves. Unless varied is set, all their numbers are 1, and
+	// they have no texts or lists, which a game may not survive. Any goroutine may call it.
+	ConversionFindings(varied bool) []finding.Finding
 	// StateFindings returns the mistakes that the present state shows.
 	StateFindings() []finding.Finding
 

@@ -47,7 +47,8 @@ func (s *Source) addConstants(values map[string]string, block *ast.GenDecl, of t
 		}
 	}
 	for i, c := range list {
-		if i < len(list)-1 || !slices.ContainsFunc(s.uses[c], s.isCount) {
+		if i < len(list)-1 || !slices.ContainsFunc(s.uses[c], s.isCount) ||
+			slices.ContainsFunc(s.uses[c], s.isValue) {
 			values[c.Name()] = c.Val().ExactString()
 		}
 	}
@@ -62,6 +63,17 @@ func (s *Source) isCount(use *ast.Ident) bool {
 		return among(outer.Op.String(), "< >= % -")
 	case *ast.CallExpr:
 		return s.info.Types[outer.Fun].IsType() || text(outer.Fun) == "make"
+	}
+	return false
+}
+
+// isValue reports whether a constant is assigned, or is a case or a key.
+func (s *Source) isValue(use *ast.Ident) bool {
+	switch outer := s.parent[s.qualified(use)].(type) {
+	case *ast.CaseClause, *ast.KeyValueExpr:
+		return true
+	case *ast.AssignStmt:
+		return outer.Tok == token.ASSIGN
 	}
 	return false
 }

@@ -31,6 +31,16 @@ test('a list of plain values reports what enters and leaves it', () => {
   assert.equal(log(), '-8@2 -8@1 -9@0');
 });
 
+test('a list that is watched late reports its elements without another tick', async () => {
+  const client = new FakeClient({ state: ['$input'], 'state/log[]': ['$end', '0', '1'] });
+  const match = client.bind();
+  client.step({ 'state/log[]': [{ id: 1, $end: 2, 0: 7, 1: 8 }] });
+  const added: unknown[] = [];
+  match.onAdd('log', (line) => added.push(line));
+  await Promise.resolve();
+  assert.deepEqual(added, [7, 8]);
+});
+
 test('the edits turn one list into the other, and are the fewest', () => {
   let seed = 1;
   const random = (n: number) => (seed = (seed * 48271) % 0x7fffffff) % n;

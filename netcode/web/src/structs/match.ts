@@ -324,7 +324,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     const paused = client.state.one('overtime.match')?.['state'] === PAUSED;
     const acknowledged = paused ? 0 : (client.state.one('overtime.ack')?.['command'] ?? 0);
     this.calls.expire(acknowledged, client.tick, REPLY_SECONDS * client.welcome!.hz);
-    if (this.lists.size > 0 && !this.drawing && this.state) this.updateLists(this.newestTree!);
+    this.updateUndrawnLists();
     notify(this.subscribers, undefined);
   }
 
@@ -378,8 +378,15 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   }
 
   private watchList(name: string): ListWatch {
-    if (!this.lists.has(name)) this.lists.set(name, new ListWatch(name));
+    if (!this.lists.has(name)) {
+      this.lists.set(name, new ListWatch(name));
+      queueMicrotask(() => this.updateUndrawnLists()); // a quiet match sends no further tick
+    }
     return this.lists.get(name)!;
+  }
+
+  private updateUndrawnLists(): void {
+    if (this.lists.size > 0 && !this.drawing && this.state) this.updateLists(this.newestTree!);
   }
 
   private updateLists(tree: Tree): void {

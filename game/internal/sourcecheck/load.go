@@ -100,6 +100,11 @@ func Load(dir string) (_ *Source, err error) {
 	for _, p := range own {
 		importer{s}.check(p)
 	}
+	for _, p := range s.packages {
+		if p != nil && !p.own {
+			p.files = nil // or each garbage collection of the test would scan their syntax
+		}
+	}
 	s.buildIndex(own)
 	return s, nil
 }

@@ -50,7 +50,7 @@ const keyRows = "tick/duels,tick/20k/3,arena/30x16/3,idle/3"
 // tableRows are the rows of the tables that can be filled on their own.
 var tableRows = map[string]string{
 	"tick": "tick", "arena": "arena", "cores": "cores", "state": "state", "world": "world", "idle": "idle",
-	"headline": "arena/30x16/1,arena/30x16/3,arena/1x1000/1,failover/kill",
+	"headline": "arena/30x16/1,arena/30x16/3,failover/kill",
 }
 
 // tickLoad is the workload of the rows tick/NAME/NODES. Its game is world-WORLD of subject/world.go.

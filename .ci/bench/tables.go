@@ -283,7 +283,6 @@ func headlineTable(all results) string {
 	for _, line := range [][2]string{
 		{"arena/30x16/1", "480 players in matches of 16, on one node"},
 		{"arena/30x16/3", "the same with failover, summed over three nodes"},
-		{"arena/1x1000/1", "1,000 players in one match"},
 	} {
 		t.add(line[1], all[line[0]].or(whole(100*all[line[0]].median("cores"), "% of a core")))
 	}

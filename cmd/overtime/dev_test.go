@@ -98,12 +98,12 @@ func TestDevTimes(t *testing.T) {
 	g := developGame(t)
 	g.plays("before all")
 	var gaps, seen []time.Duration
-	points := "+= int32(before - len(m.Coins))"
+	points := "+= int32"
 	for i := range runs {
 		g.h.gap.Store(0)
 		next := strconv.Itoa(1000 + i)
-		g.edit("p.Points "+points, "p.Points = "+next)
-		points = "= " + next
+		g.edit("p.Points "+points, "p.Points = "+next+" + 0*int32") // the rest of the line uses a variable
+		points = "= " + next + " + 0*int32"
 		saved := time.Now()
 		for end := saved.Add(time.Minute); strconv.Itoa(int(g.h.points.Load())) != next; time.Sleep(time.Millisecond) {
 			if time.Now().After(end) {

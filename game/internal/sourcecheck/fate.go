@@ -105,6 +105,9 @@ func (t *tracker) fate(e ast.Expr, fields route) fate {
 		if call, ok := t.parent[p].(*ast.CallExpr); ok && call.Fun == p {
 			return t.argumentFate(call, e, fields)
 		}
+		if t.callbackIgnores(p, fields) {
+			return unread
+		}
 	case *ast.CallExpr:
 		return t.argumentFate(p, e, fields)
 	case *ast.IndexExpr:
@@ -142,6 +145,14 @@ func (t *tracker) fate(e ast.Expr, fields route) fate {
 		return t.assignedFate(p, e, fields)
 	}
 	return kept
+}
+
+// callbackIgnores reports whether a method value only serves one call, as in slices.DeleteFunc(coins, p.reaches), and
+// does not read some nested field of its receiver.
+func (t *tracker) callbackIgnores(method *ast.SelectorExpr, fields route) bool {
+	f := t.declared[t.object(method)]
+	library, _, _ := strings.Cut(t.called(t.parent[method]), ".")
+	return f != nil && among(library, "slices maps sort") && t.variableFate(f.signature.Recv(), fields, nil) == unread
 }
 
 // isRival reports whether e is a property of another element. A value that competes with that, such as an attack with

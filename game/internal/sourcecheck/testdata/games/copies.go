@@ -31,6 +31,8 @@ type Player struct {
 
 func (p *Player) score() { p.Points++ }
 
+func (p *Player) covers(c Point) bool { return p.X == c.X }
+
 func (p Player) won() bool { return p.Points > 9 }
 
 func (p Player) heal() { p.Health = 100 } // want receiver
@@ -162,6 +164,10 @@ func (m *Copies) wrong(t *structs.Tick, n uint32, _ struct{}) error {
 		if s.Wins++; s.Wins >= m.N { // want copy
 			m.N = 0
 		}
+	}
+	for _, p := range m.Players {
+		m.Cells = slices.DeleteFunc(m.Cells, p.covers)
+		p.Gold++ // want copy
 	}
 	m.Stats[n].Wins++
 	buyer := m.get(n)

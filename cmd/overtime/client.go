@@ -119,11 +119,14 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	if updated {
 		fmt.Fprintln(c.Stderr, "updated the client in", client)
 	}
-	changed, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
+	changed, warnings, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
 		return develop.Types(c.Context, p, "", game, lang)
 	})
 	for _, path := range changed {
 		fmt.Fprintln(c.Stderr, "wrote the types in", path)
+	}
+	for _, warning := range warnings {
+		fmt.Fprintln(c.Stderr, "warning:", warning)
 	}
 	if errors.Is(err, enums.ErrShown) { // the server would build, and have other values than its client
 		return err

@@ -273,11 +273,14 @@ func (d *developer) rewriteClients(ctx context.Context, running *program) {
 	if err != nil && ctx.Err() == nil {
 		d.say("client", "%v", err)
 	}
-	changed, err = RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
+	changed, warnings, err := RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
 		return typesOf(ctx, d.Project, running, game, lang)
 	})
 	for _, path := range changed {
 		d.say("", "wrote the types in %s", path)
+	}
+	for _, warning := range warnings {
+		d.say("types", "%s", warning)
 	}
 	if err != nil && ctx.Err() == nil {
 		d.say("types", "%v", err)

@@ -49,7 +49,7 @@ func TestRewriteTypes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	changed, err := RewriteTypes(clientRoots(&project.Project{Root: root}), generate)
+	changed, _, err := RewriteTypes(clientRoots(&project.Project{Root: root}), generate)
 	if err == nil || !strings.HasSuffix(err.Error(), "a.gd: unknown game") || len(changed) != 4 {
 		t.Errorf("changed %q, %v", changed, err)
 	}

@@ -78,9 +78,9 @@ type loss struct {
 // findings compares the build with the files of all versions, newest first.
 func (b *build) findings(files []versionFile) (list []finding.Finding) {
 	for _, file := range files {
-		if file.Before != nil {
-			file.Before.path = file.path
-			files = append(slices.Clip(files), *file.Before)
+		for before := file.Before; before != nil; before = before.Before {
+			before.path = file.path
+			files = append(slices.Clip(files), *before)
 		}
 	}
 	var ofSaves, others []loss
@@ -210,7 +210,7 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 		}
 	}
 	if refusal != nil {
-		losses = append(losses, loss{name: fmt.Sprint("state of version ", file.Version), Finding: finding.Finding{
+		losses = append(losses, loss{name: stateName(file.Version), Finding: finding.Finding{
 			Symbol:      stateSymbol(b.match),
 			Problem:     fmt.Sprintf("the recorded state is refused (%v)", refusal),
 			Consequence: "running matches and stored worlds cannot continue",
@@ -244,7 +244,7 @@ func lossOf(c inspect.Change) loss {
 		f.Fix = "keep a handler under the old name, which can call the new one"
 	default:
 		f.Problem, c.Name = c.Name+" has changed "+c.Detail, "type of "+c.Name
-		f.Consequence = "a stored " + c.Holder + " whose value does not fit cannot be loaded"
+		f.Consequence = "a stored " + c.Holder + " whose value does not fit is rounded, or cannot be loaded"
 		f.Fix = "keep the field's type, add a field with the new type, and convert the value"
 	}
 	return loss{c.Name, isSave(c.Holder), f}

@@ -15,12 +15,16 @@ import (
 
 // No simulated match puts anything into these fields.
 type (
-	withGold    struct{ Gold int }
-	withCoins   struct{ Coins int }
-	withText    struct{ Gold string }
-	withDate    struct{ Gold time.Time }
-	withByte    struct{ Gold uint8 }
-	withFloat   struct{ Gold float64 }
+	withGold   struct{ Gold int }
+	withCoins  struct{ Coins int }
+	withText   struct{ Gold string }
+	withDate   struct{ Gold time.Time }
+	withByte   struct{ Gold uint8 }
+	withFloat  struct{ Gold float64 }
+	withSingle struct{ Gold float32 }
+	withQuotes struct {
+		Gold int `json:",string"`
+	}
 	withGems    struct{ Gold, Gems int }
 	withOldName struct {
 		Coins int `save:"Gold"`
@@ -85,6 +89,8 @@ func TestChangesOfStoredTypes(t *testing.T) {
 		"narrower in the save":  {release[withGold, withByte, Sprout], "withByte", "type of withByte.Gold"},
 		"narrower in the state": {release[withByte, withGold, Sprout], "withByte", "type of withByte.Gold"},
 		"number to date":        {release[withGold, withDate, Sprout], "withDate", "type of withDate.Gold"},
+		"less precise":          {release[withGold, withSingle, Sprout], "withSingle", "type of withSingle.Gold"},
+		"quoted":                {release[withGold, withQuotes, Sprout], ",string", "type of withQuotes.Gold"},
 		"wider":                 {release[withFloat, withGold, Sprout], "withFloat", ""},
 		"added to the save":     {release[withGold, withGems, Sprout], "Gems", ""},
 		"renamed timer":         {release[withGold, withGold, Mature], "Mature", "timer Sprout"},
@@ -133,6 +139,33 @@ func TestLossOutlastsAWarning(t *testing.T) {
 		checkedIn(t, dir, next(2)).expect(t, "dropped", "withCoins")
 		checkedIn(t, dir, firstRelease(2)).expect(t, "dropped", "withGold") // the changed build may be the deployed one
 	}
+}
+
+func TestSavesAreComparedWithoutLoads(t *testing.T) {
+	dir, next := t.TempDir(), release[withGold, withCoins, Sprout](2)
+	next.Loads = nil
+	checkedIn(t, dir, firstRelease(1)).expect(t)
+	if c := checkedIn(t, dir, next); !strings.Contains(c.text, `"state of version 1" to Options.Dropped`) {
+		t.Errorf("got %q", c.text)
+	}
+	checkedIn(t, dir, next, "state of version 1").expect(t, "dropped", "withCoins")
+}
+
+func TestEveryLossOfAVersionIsKept(t *testing.T) {
+	dir, last := t.TempDir(), release[withGold, Sprout, Sprout]
+	for _, def := range []game.Def{firstRelease(1), release[withGold, withCoins, Sprout](1), last(1)} {
+		gametest.CheckVersions(&transcript{complaints: complaints{TB: t}}, def, dir, gametest.Options{Ticks: 20})
+	}
+	checkedIn(t, dir, last(2), "Sprout.Gold").expect(t, "dropped", "Sprout")
+	checkedIn(t, dir, last(2), "Sprout.Coins").expect(t, "dropped", "Sprout")
+}
+
+func TestAddedFieldKeepsTheStateOfAnInexactGame(t *testing.T) {
+	dir, first, next := t.TempDir(), firstRelease(1), release[withGems, withGold, Sprout](1)
+	first.Exact, next.Exact = false, false
+	checkedIn(t, dir, first).expect(t)
+	gametest.CheckVersions(&transcript{complaints: complaints{TB: t}}, next, dir, gametest.Options{Ticks: 20})
+	checkedIn(t, dir, next).expect(t, "version", "Gems")
 }
 
 func TestRefusedStateOutlastsAWarning(t *testing.T) {
@@ -187,6 +220,9 @@ func TestChangesSinceAReleasedFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkedIn(t, dir, release[withCoins, withGold, Sprout](2)).expect(t, "dropped", "withCoins")
+	if c := checkedIn(t, dir, firstRelease(2)); !strings.Contains(c.log, "saves since version 1 are not checked") {
+		t.Errorf("got the log %q", c.log)
+	}
 	checkedIn(t, dir, firstRelease(1)).expect(t)
 }
 

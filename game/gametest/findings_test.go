@@ -119,6 +119,7 @@ func dealing(to func(player uint32) game.Channel, card int32) game.Def {
 type till struct {
 	Gold     int32 `show:"all"`
 	Attempts int32
+	Reopens  game.Time
 	Orders   map[uint32]int32
 }
 
@@ -149,6 +150,7 @@ func (m *till) throttle(t *structs.Tick, player uint32, _ struct{}) error {
 		m.Orders = map[uint32]int32{}
 	}
 	m.Orders[player] = int32(t.N) + 10
+	m.Reopens = t.Now() + 500
 	return errSoldOut
 }
 
@@ -166,7 +168,7 @@ func (cashier) overcharge(m *till, _ *structs.Tick, _ uint32, _ struct{}) error 
 
 func selling(handler func(*till, *structs.Tick, uint32, struct{}) error) game.Def {
 	return ruled(structs.Rules[till]{
-		Def: game.Def{Saves: true}, Commands: []structs.Handler[till]{structs.Command("buy", handler)},
+		Def: game.Def{Saves: true, Clock: true}, Commands: []structs.Handler[till]{structs.Command("buy", handler)},
 		Handlers: []structs.Handler[till]{structs.Timer(func(*till, *structs.Tick, Sprout) {})},
 	})
 }

@@ -32,14 +32,28 @@ type refusedWrite struct {
 	inspect.Refusal
 	field string
 
-	// A field that is always set to the tick plus a constant is a time stamp, as for a rate limit.
-	tick      uint32 // of the first write
-	offset    int64
-	repeated  bool
-	notAlways bool
+	ofTick, ofTime stamp
 }
 
-func (w *refusedWrite) isStamp() bool { return !w.notAlways && (w.repeated || w.offset == 0) }
+// stamp tells whether a field is always set to a clock plus a constant, as for a rate limit.
+type stamp struct {
+	first, offset int64 // the clock at the first write, and that constant
+	written       bool
+	repeated      bool // at another time
+	refuted       bool
+}
+
+func (s *stamp) note(value any, clock int64) {
+	number, _ := value.(json.Number)
+	n, err := number.Int64()
+	if !s.written {
+		*s = stamp{first: clock, offset: n - clock, written: true}
+	}
+	s.repeated = s.repeated || clock != s.first
+	s.refuted = s.refuted || err != nil || n-clock != s.offset
+}
+
+func (s *stamp) holds() bool { return s.written && !s.refuted && (s.repeated || s.offset == 0) }
 
 func (r *refusals) before(s *Sim, player uint32) {
 	r.player, r.state, r.save = player, s.Match.Save(r.state[:0]), s.Saves[player]
@@ -47,16 +61,15 @@ func (r *refusals) before(s *Sim, player uint32) {
 
 func (r *refusals) refused(s *Sim, refusal inspect.Refusal, liveSaves bool) {
 	note := func(field string, value any) {
-		number, _ := value.(json.Number)
-		n, err := number.Int64()
-		offset := n - int64(s.Tick)
 		i := slices.IndexFunc(r.writes, func(w *refusedWrite) bool { return w.What == refusal.What && w.field == field })
 		if i < 0 {
 			i = len(r.writes)
-			r.writes = append(r.writes, &refusedWrite{Refusal: refusal, field: field, tick: s.Tick, offset: offset})
+			r.writes = append(r.writes, &refusedWrite{Refusal: refusal, field: field})
 		}
-		w := r.writes[i]
-		w.repeated, w.notAlways = w.repeated || s.Tick != w.tick, w.notAlways || err != nil || offset != w.offset
+		r.writes[i].ofTick.note(value, int64(s.Tick))
+		if s.Def.Clock {
+			r.writes[i].ofTime.note(value, int64(s.Now()))
+		}
 	}
 	r.scratch = s.Match.Save(r.scratch[:0])
 	if !slices.Equal(r.state, r.scratch) && r.decoded < maxDecoded {
@@ -73,7 +86,7 @@ func (r *refusals) refused(s *Sim, refusal inspect.Refusal, liveSaves bool) {
 
 func (r *refusals) findings() (list []finding.Finding) {
 	for _, w := range r.writes {
-		if w.isStamp() {
+		if w.ofTick.holds() || w.ofTime.holds() {
 			continue
 		}
 		f := declarationOf(w.Handler)

@@ -27,7 +27,7 @@ import (
 // changed while Def.Version has not. See Options.Strict and Options.Dropped.
 func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 	t.Helper()
-	files, err := readVersions(def, dir, o.Strict)
+	files, err := readVersions(def, dir, o)
 	if err != nil {
 		t.Errorf("game %s: %v", def.Name, err)
 		return
@@ -47,6 +47,10 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 	if b == nil || t.Failed() || underDev() {
 		return
 	}
+	if def.Saves && len(files) > 0 && files[0].Version < def.Version && files[0].Storage.Name == "" {
+		r.warn(fmt.Sprintf("changes to saves since version %d are not checked, because %s has no types; to add them, "+
+			"run this test on that version's source with this release of Overtime", files[0].Version, files[0].path))
+	}
 	if err := b.record(r, o, versionPath(dir, def.Version)); err != nil {
 		t.Errorf("game %s: %v", def.Name, err)
 	}
@@ -58,7 +62,7 @@ type versionFile struct {
 	Storage storage // zero in the files of v0.6.0 and before
 
 	// Before is the record from before a change of this version that loses data. A test that is not strict passes
-	// then, and either of the two may be what is deployed.
+	// then, and any record of this chain may be what is deployed.
 	Before *versionFile `json:",omitempty"`
 
 	path string
@@ -68,9 +72,9 @@ func versionPath(dir string, version uint32) string {
 	return filepath.Join(dir, fmt.Sprintf("v%d.json", version))
 }
 
-// readVersions returns the files in dir, newest first. Unless strict is set, it skips damaged ones that Def.Loads does
-// not list.
-func readVersions(def game.Def, dir string, strict bool) (list []versionFile, err error) {
+// readVersions returns the files in dir, newest first. Unless o.Strict is set, it skips damaged ones that Def.Loads
+// does not list.
+func readVersions(def game.Def, dir string, o Options) (list []versionFile, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
@@ -88,17 +92,21 @@ func readVersions(def game.Def, dir string, strict bool) (list []versionFile, er
 		}
 		if f, err := readVersion(path); err == nil {
 			list = append(list, f)
-		} else if slices.Contains(def.Loads, version) || strict {
+		} else if slices.Contains(def.Loads, version) || o.Strict {
 			return nil, err
 		}
 	}
-	if previous != 0 && !def.CanLoad(previous) {
+	if previous != 0 && !def.CanLoad(previous) && !slices.Contains(o.Dropped, stateName(previous)) {
 		return nil, fmt.Errorf("version %d does not load version %d, whose matches and worlds would not continue: "+
-			"add %[2]d to Def.Loads, or delete %s if it has none", def.Version, previous, versionPath(dir, previous))
+			"add %[2]d to Def.Loads, or %q to Options.Dropped if they may end",
+			def.Version, previous, stateName(previous))
 	}
 	slices.SortFunc(list, func(a, b versionFile) int { return cmp.Compare(b.Version, a.Version) })
 	return list, nil
 }
+
+// stateName stands for the matches and worlds of a version in Options.Dropped.
+func stateName(version uint32) string { return fmt.Sprint("state of version ", version) }
 
 func readVersion(path string) (f versionFile, err error) {
 	data, err := os.ReadFile(path)
@@ -113,7 +121,7 @@ func readVersion(path string) (f versionFile, err error) {
 }
 
 // record writes the build's file, unless that is up to date. The state of a game that is not exact differs in every
-// run, so it counts as up to date while it loads and has the same fields.
+// run, so it counts as up to date while it loads without loss.
 func (b *build) record(r *reporter, o Options, path string) error {
 	r.t.Helper()
 	k, err := Snapshot(b.def, o)
@@ -130,13 +138,16 @@ func (b *build) record(r *reporter, o Options, path string) error {
 	}
 	now.Storage.keepUnreachedSaves(&old.Storage)
 	now.Before = old.Before
-	if losses, _ := b.compare(&old); losses != nil && old.Before == nil {
+	losses, _ := b.compare(&old)
+	if losses != nil {
 		now.Before = &old
 	}
 	sameTypes, diverged := b.sameVersionFindings(&old) == nil, false
 	visitChanges("", old.State, k.State, func(string, any) { diverged = true })
+	sameState := bytes.Equal(old.State, k.State)
+	usable := sameState || !b.def.Exact && Rehearse(b.def, old.Saved, 0) == nil
 	switch {
-	case bytes.Equal(old.State, k.State) || sameTypes && !b.def.Exact && Rehearse(b.def, old.Saved, 0) == nil:
+	case sameState || usable && losses == nil:
 		now.Saved = old.Saved
 	case sameTypes && b.def.Exact && diverged:
 		r.warn(fmt.Sprintf("%s is updated, because the test's match has played differently. If you have changed "+
@@ -147,7 +158,7 @@ func (b *build) record(r *reporter, o Options, path string) error {
 		return nil
 	}
 	err = now.write(path)
-	if err != nil && bytes.Equal(now.State, old.State) { // a test of v0.6.0 passes in a read-only folder
+	if err != nil && usable { // a test of v0.6.0 passes in a read-only folder
 		r.warn(err.Error())
 		return nil
 	}

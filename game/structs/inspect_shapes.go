@@ -71,7 +71,7 @@ func storedShape(t reflect.Type, outer []reflect.Type) *inspect.Shape {
 	case reflect.Struct:
 		for _, f := range storedFields(t) {
 			field := storedShape(f.typ, outer)
-			field.Name = f.plain
+			field.Name, field.Quoted = f.plain, isQuoted(t.FieldByIndex(f.index))
 			if f.name != f.plain {
 				field.SavedAs = f.name
 			}
@@ -86,6 +86,11 @@ func storedShape(t reflect.Type, outer []reflect.Type) *inspect.Shape {
 		s.Elem = storedShape(t.Elem(), outer)
 	}
 	return s
+}
+
+// isQuoted reports whether a field's json tag has the option "string".
+func isQuoted(f reflect.StructField) bool {
+	return slices.Contains(strings.Split(f.Tag.Get("json"), ",")[1:], "string")
 }
 
 // shapeKind is storedKind, but knows the types that JSON has as strings.
@@ -157,10 +162,14 @@ func appendShapeChanges(list []inspect.Change, old *inspect.Shape, t reflect.Typ
 	}
 	for i, f := range fields {
 		inner := fieldChange(inspect.Added, at, t, t.FieldByIndex(f.index).Name)
-		if k := slices.Index(matched, &fields[i]); k >= 0 {
-			list = appendShapeChanges(list, old.Fields[k], f.typ, inner)
-		} else {
+		switch k := slices.Index(matched, &fields[i]); {
+		case k < 0:
 			list = append(list, inner)
+		case old.Fields[k].Quoted != isQuoted(t.FieldByIndex(f.index)):
+			inner.Kind, inner.Detail = inspect.Narrowed, `the option "string" of its json tag`
+			list = append(list, inner)
+		default:
+			list = appendShapeChanges(list, old.Fields[k], f.typ, inner)
 		}
 	}
 	return list
@@ -208,6 +217,8 @@ func (t storedType) holds(old storedType) bool {
 	switch {
 	case old.kind == reflect.Array:
 		return t.kind == reflect.Slice || t.kind == reflect.Array && t.length > old.length
+	case t.kind == reflect.Float32:
+		return from.isInteger() && savedSize(old.kind) <= 2
 	case to.isFloat():
 		return from.isFloat() || from.isInteger()
 	case to.isInteger() && from.isInteger():

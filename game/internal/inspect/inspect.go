@@ -68,6 +68,7 @@ type Shape struct {
 	Name    string   `json:",omitempty"` // of a field
 	SavedAs string   `json:",omitempty"` // its former name, from a save tag
 	Kind    string   `json:",omitempty"` // as package reflect names it; "" if any value may occur
+	Quoted  bool     `json:",omitempty"` // by the option "string" of its json tag
 	Length  int      `json:",omitempty"` // of an array
 	Fields  []*Shape `json:",omitempty"`
 	Key     *Shape   `json:",omitempty"`

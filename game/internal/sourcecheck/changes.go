@@ -267,3 +267,13 @@ func (l *logic) changes() iter.Seq2[*function, change] {
 		}
 	}
 }
+
+// assigns reports whether the logic changes a field, or a part of it.
+func (l *logic) assigns(field *types.Var) bool {
+	for _, ch := range l.changes() {
+		if slices.Contains(ch.route, field) {
+			return true
+		}
+	}
+	return false
+}

@@ -50,6 +50,14 @@ var steps = []func(*checker){
 	(*checker).checkLeave,
 	(*checker).checkRefunds,
 	(*checker).checkDeadlines,
+	(*checker).checkSenders,
+	(*checker).checkLateSaves,
+	(*checker).checkTeams,
+	(*checker).checkScorer,
+	(*checker).checkFieldValues,
+	(*checker).checkInputFields,
+	(*checker).checkRebuilt,
+	(*checker).checkRewinds,
 }
 
 // Check returns the findings in the logic of g, sorted by position, including those that are [Source.Silenced]. Their

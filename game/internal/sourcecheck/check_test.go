@@ -31,10 +31,19 @@ func run(t *testing.T, s *Source, state string, exact bool) []finding.Finding {
 	return findings
 }
 
-// The lines with a comment "want RULE" have that finding, and no others have any.
 func TestRules(t *testing.T) {
 	t.Parallel()
-	s := games(t)
+	expectMarked(t, games(t), "Reach Rows Calls Globals Copies Order Declared Brawl Tagged Unknown")
+	queued, err := Load("testdata/queued") // apart, because no Def of the others may have a lineup
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectMarked(t, queued, "Queued Respectful")
+}
+
+// expectMarked checks that the lines with a comment "want RULE" have that finding, and that no others have any.
+func expectMarked(t *testing.T, s *Source, states string) {
+	t.Helper()
 	want := map[line]string{}
 	for _, p := range s.packages {
 		for _, file := range p.files {
@@ -46,7 +55,7 @@ func TestRules(t *testing.T) {
 			}
 		}
 	}
-	for _, state := range strings.Fields("Reach Rows Calls Globals Copies Order Declared Brawl Unknown") {
+	for _, state := range strings.Fields(states) {
 		for _, f := range run(t, s, state, true) {
 			if want[line{f.File, f.Line}] != f.Rule {
 				t.Errorf("unexpected in %s: %v", state, f)

@@ -3,6 +3,7 @@ package sourcecheck
 import (
 	"go/ast"
 	"go/types"
+	"reflect"
 	"slices"
 	"strconv"
 )
@@ -13,7 +14,9 @@ type definition struct {
 	rules       []setting // of all games with this state
 	tests       bool      // test files take part in it
 	stateFields map[*types.Var]bool
-	handlers    map[string][]*function // by the name of a field, method or constructor, such as "structs.Timer"
+	tags        map[*types.Var]reflect.StructTag // of stateFields
+	enabled     map[string]bool                  // the fields of its Def that are set to true
+	handlers    map[string][]*function           // by field, method or constructor, such as "structs.Timer"
 }
 
 // A setting gives a value to a field of a structs.Rules or a game.Def.
@@ -100,6 +103,7 @@ func (c *checker) findSettings() (own []setting) {
 // findLogic finds the game's handlers, and follows them.
 func (c *checker) findLogic() {
 	c.stateFields, c.handlers = map[*types.Var]bool{}, map[string][]*function{}
+	c.tags, c.enabled = map[*types.Var]reflect.StructTag{}, map[string]bool{}
 	for _, t := range c.lookup(c.game.State) {
 		c.states = append(c.states, t)
 		c.addStateFields(t.Type(), map[types.Type]bool{})
@@ -114,6 +118,9 @@ func (c *checker) findLogic() {
 		}
 	}
 	for _, s := range c.findSettings() {
+		if c.constant(s.value) == "true" && c.applies(s.value) {
+			c.enabled[s.field] = true
+		}
 		if among(s.field, "Def Bot Brain Messages Result TypeScript ClientTypes") {
 			continue
 		}
@@ -175,8 +182,9 @@ func (c *checker) addStateFields(t types.Type, seen map[types.Type]bool) {
 	if container, ok := t.Underlying().(interface{ Elem() types.Type }); ok {
 		c.addStateFields(container.Elem(), seen)
 	}
-	for _, field := range fieldsOf(t) {
+	for i, field := range fieldsOf(t) {
 		if c.isOwn(field) {
+			c.tags[field] = reflect.StructTag(t.Underlying().(*types.Struct).Tag(i))
 			c.stateFields[field] = true
 			c.addStateFields(field.Type(), seen)
 		}

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/types"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -36,6 +37,18 @@ func (c *checker) follow(handlers ...*function) *logic {
 		}
 	}
 	return l
+}
+
+// followAllBut follows the handlers of all roles that are not in a list of words.
+func (c *checker) followAllBut(roles string) *logic {
+	var handlers []*function
+	for _, role := range slices.Sorted(maps.Keys(c.handlers)) {
+		// A handler that is listed for its constructor is also listed for its field.
+		if !among(role, roles) && !strings.HasPrefix(role, "structs.") {
+			handlers = append(handlers, c.handlers[role]...)
+		}
+	}
+	return c.follow(handlers...)
 }
 
 func (l *logic) add(f, caller *function) {

@@ -109,7 +109,11 @@ func (c *checker) isTrial(f *function, ch change, result fate) bool {
 			continue
 		}
 		follows := g == f && other.at.Pos() > ch.at.Pos() && (!counts || ch.root.Parent().Contains(other.at.Pos()))
-		if other.indirect() && (follows || motion) {
+		asked := !counts && c.isQuery(inner) && slices.ContainsFunc(inner.calls, func(call *ast.CallExpr) bool {
+			return c.receiver(call) != nil && repeats(other.target, c.receiver(call)) &&
+				slices.ContainsFunc(c.guards(other.at, g.body), func(by guard) bool { return inside(call.Pos(), by) })
+		})
+		if other.indirect() && (follows || asked || motion) {
 			return true // the original gets the change too
 		}
 		varies = varies || other.indirect() || c.isStored(other.root, nil)

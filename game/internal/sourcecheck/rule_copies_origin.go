@@ -25,7 +25,7 @@ func (c *checker) originOf(f *function, v *types.Var) (o origin, ok bool) {
 	switch {
 	case v.Kind() == types.RecvVar:
 		return origin{rule: "receiver", what: "a value receiver, and so a copy", implicit: true,
-			fix: "declare the receiver as (" + pointer + ")"}, true
+			fix: "declare the receiver as (" + pointer + "); to only try a value out, use a local variable"}, true
 	case v.Kind() == types.ParamVar && c.logic.isHandler(f) && v == parameterFromEnd(f, 1):
 		return origin{rule: "copy", what: "the handler's own copy",
 			fix: "keep the value in the state, or call a method of the tick, such as t.SetTeam",

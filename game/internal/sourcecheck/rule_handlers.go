@@ -84,3 +84,68 @@ func (c *checker) checkDeadlines() {
 }
 
 func (s *Source) isTickNumber(e ast.Expr) bool { return fullName(s.object(e)) == "game.N" }
+
+// checkSenders reports a Grant.Send that no command reaches.
+func (c *checker) checkSenders() {
+	commands := c.follow(c.handlers["Commands"]...)
+	for f, call := range each[*ast.CallExpr](c.logic) {
+		if c.called(call) == "structs.Grant.Send" && commands.around(call) == nil && c.isFullyKnown() {
+			c.report(f, call, "sender", "calls "+text(call.Fun)+" outside a command, so the grant names no sender",
+				"the server has to infer who has paid, and may refund nobody",
+				`call SendFrom with the id of the player who pays, or with "" for a reward`)
+		}
+	}
+}
+
+// checkLateSaves reports a world that writes its players' saves only when they leave.
+func (c *checker) checkLateSaves() {
+	const writes = "structs.SetSaved structs.Tick.Save game.Tick.Save"
+	earlier := slices.ContainsFunc(c.followAllBut("Leave").functions, func(f *function) bool {
+		return c.callsAny(f.body, writes)
+	})
+	if earlier || !c.enabled["Worlds"] || c.handlers["structs.PlayerSave"] != nil || !c.isFullyKnown() {
+		return
+	}
+	for f, call := range each[*ast.CallExpr](c.logic) {
+		if among(c.called(call), writes) {
+			c.report(f, call, "late-save", "writes a player's save, which this world does only in Rules.Leave",
+				"if the world fails, its players are removed without that write, and lose their progress",
+				"write the save in the tick that changes it, or declare it with structs.PlayerSave")
+		}
+	}
+}
+
+// checkTeams reports a Rules.Join that replaces every player's team in a game for queues.
+func (c *checker) checkTeams() {
+	for _, f := range c.handlers["Join"] {
+		informed := false
+		for _, id := range each[*ast.Ident](c.follow(f)) {
+			informed = informed || among(fullName(c.object(id)), "game.Team game.Tick.Lineup")
+		}
+		for call := range running[*ast.CallExpr](c.Source, f.body) {
+			if c.enabled["Lineup"] && !informed && c.guards(call, f.body) == nil &&
+				among(c.called(call), "game.Tick.SetTeam structs.Tick.SetTeam") {
+				c.report(f, call, "team", "sets every player's team, without reading the one that they have",
+					"it replaces the teams of the queue, which keep parties together and balance ratings",
+					"choose a team only if game.Player.Team is 0")
+			}
+		}
+	}
+}
+
+// checkScorer reports an unused method that differs from that of game.Scorer only in its name.
+func (c *checker) checkScorer() {
+	if c.states == nil || c.handlers["Scores"] != nil {
+		return
+	}
+	isTable := func(list *types.Tuple) bool {
+		return list.Len() == 1 && list.At(0).Type().String() == "[]"+gamePath+".Score"
+	}
+	for m := range types.NewMethodSet(types.NewPointer(c.states[0].Type())).Methods() {
+		f := c.declared[m.Obj()]
+		if f != nil && c.uses[m.Obj()] == nil && isTable(f.signature.Params()) && isTable(f.signature.Results()) {
+			c.report(f, f.Node, "scores", "has the signature of game.Scorer, but not its name",
+				"the server never calls it, so leaderboards stay empty and no match is rated", "rename it to Scores")
+		}
+	}
+}

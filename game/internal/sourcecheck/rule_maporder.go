@@ -138,7 +138,13 @@ func (c *checker) leavesTies(call *ast.CallExpr) bool {
 		"slices.SortedStableFunc slices.MaxFunc slices.MinFunc") {
 		return false
 	}
-	if selector, ok := c.parent[call].(*ast.SelectorExpr); ok && c.isAmount(selector) {
+	readsAmount := func(e ast.Expr) bool {
+		selector, ok := c.parent[e].(*ast.SelectorExpr)
+		return ok && c.isAmount(selector)
+	}
+	v := c.variable(c.target(call))
+	if readsAmount(call) ||
+		isLocal(v) && !slices.ContainsFunc(c.uses[v], func(use *ast.Ident) bool { return !readsAmount(use) }) {
 		return false
 	}
 	compare := c.functionOf(nth(call.Args, 1))

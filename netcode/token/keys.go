@@ -82,7 +82,7 @@ func checkKeys(keys []Key) error {
 func LoadOrCreate(path string) ([]Key, error) {
 	file, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
-		if err = create(path); err == nil || errors.Is(err, os.ErrExist) {
+		if err = create(path, os.Link); err == nil || errors.Is(err, os.ErrExist) {
 			file, err = os.ReadFile(path)
 		}
 	}
@@ -94,7 +94,7 @@ func LoadOrCreate(path string) ([]Key, error) {
 
 // create makes the file with its whole content or not at all, and never replaces one: a finished temporary file is
 // linked to its name.
-func create(path string) error {
+func create(path string, link func(from, to string) error) error {
 	dir := filepath.Dir(path)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -108,7 +108,36 @@ func create(path string) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
 	}
-	return os.Link(f.Name(), path)
+	if err := link(f.Name(), path); err == nil || errors.Is(err, os.ErrExist) {
+		return err
+	}
+	return moveUnlessExists(f.Name(), path)
+}
+
+// moveUnlessExists takes the place of a hard link on file systems that have none, such as exFAT. The file's name must
+// be unique. A rename replaces a file, but never a folder with content, so processes compete to rename a folder with
+// their file. Each then tries to move the winner's file to path, which also completes the work of one that was killed.
+func moveUnlessExists(file, path string) error {
+	own, chosen := file+".d", filepath.Join(filepath.Dir(path), "."+filepath.Base(path)+".chosen")
+	if err := os.Mkdir(own, 0o700); err != nil {
+		return err
+	}
+	defer os.RemoveAll(own)
+	if err := os.Rename(file, filepath.Join(own, filepath.Base(file))); err != nil {
+		return err
+	}
+	_ = os.Remove(chosen) // only if it was left empty
+	err := os.Rename(own, chosen)
+	winners, _ := os.ReadDir(chosen) // first: there can be a second winner only once path exists
+	if _, missing := os.Lstat(path); errors.Is(missing, os.ErrNotExist) && len(winners) > 0 {
+		// macOS adds files that begin with "._", which sort before it.
+		err = os.Rename(filepath.Join(chosen, winners[len(winners)-1].Name()), path)
+	}
+	if _, missing := os.Lstat(path); missing != nil {
+		return errors.Join(err, missing)
+	}
+	_ = os.RemoveAll(chosen) // another process may be doing so too
+	return nil
 }
 
 // Derive returns the key of 32 bytes for another purpose than tokens, such as "gossip": what is learnt of one key says nothing

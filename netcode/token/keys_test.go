@@ -104,3 +104,38 @@ func TestLoadOrCreate(t *testing.T) {
 		t.Errorf("a broken file: error %v, it must not be replaced", err)
 	}
 }
+
+func TestCreateWithoutHardLinks(t *testing.T) {
+	noLink := func(_, _ string) error { return errors.ErrUnsupported }
+	for round := range 30 {
+		dir := t.TempDir()
+		path, chosen := filepath.Join(dir, "secret"), filepath.Join(dir, ".secret.chosen")
+		var err error
+		if round%3 > 0 { // a process was killed
+			err = os.Mkdir(chosen, 0o700)
+		}
+		if round%3 > 1 {
+			err = os.WriteFile(filepath.Join(chosen, ".secret-1"), []byte(GenerateKey().Line()), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		var wg sync.WaitGroup
+		got := make([]string, 8)
+		for i := range got {
+			wg.Go(func() {
+				err := create(path, noLink)
+				file, _ := os.ReadFile(path)
+				if _, invalid := ParseKeys(file); err != nil || invalid != nil {
+					t.Error(err, invalid)
+				}
+				got[i] = string(file)
+			})
+		}
+		wg.Wait()
+		files, _ := os.ReadDir(dir)
+		if keys := len(slices.Compact(got)); keys != 1 || len(files) != 1 {
+			t.Fatalf("round %d: %d keys, and the files %v", round, keys, files)
+		}
+	}
+}

@@ -133,14 +133,13 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 			config["Queues"], config["Players"] = l.path("queues.json"), l.path("players.json")
 		}
 		if w.nodes > 1 {
-			free, err := net.Listen("tcp", "127.0.0.1:0")
+			gossip, err := gossipAddress()
 			if err != nil {
 				return nodes, err
 			}
-			_ = free.Close()
-			config["Gossip"], config["Link"], config["Join"] = free.Addr().String(), "127.0.0.1:0", seeds
+			config["Gossip"], config["Link"], config["Join"] = gossip, "127.0.0.1:0", seeds
 			config["SecretFile"] = l.path("secret")
-			seeds = append(seeds, free.Addr().String())
+			seeds = append(seeds, gossip)
 		}
 		p, err := l.start(ctx, w.serverCores(l), s.subject, "node", toJSON(config))
 		if err != nil {
@@ -298,4 +297,18 @@ func scrapeUntil(ctx context.Context, nodes []node, ready func(map[string]float6
 func toJSON(v map[string]any) string {
 	b, _ := json.Marshal(v) // of strings and numbers
 	return string(b)
+}
+
+// gossipAddress returns an address that is free for TCP and UDP.
+func gossipAddress() (string, error) {
+	for {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return "", err
+		}
+		defer l.Close() // until then, it is not handed out again
+		if udp, err := net.ListenPacket("udp", l.Addr().String()); err == nil {
+			return l.Addr().String(), udp.Close()
+		}
+	}
 }

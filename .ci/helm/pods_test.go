@@ -30,14 +30,20 @@ func until(t *testing.T, what string, holds func() bool) {
 	}
 }
 
+// freeAddress returns an address that is free for TCP and UDP.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	for {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close() // until then, it is not handed out again
+		if udp, err := net.ListenPacket("udp", l.Addr().String()); err == nil {
+			udp.Close()
+			return l.Addr().String()
+		}
 	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // start runs a server until the test ends, and returns a function that reads its log.

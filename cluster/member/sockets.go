@@ -16,7 +16,7 @@ const (
 	maxPacket    = 64 << 10
 	packetQueue  = 64      // packets that wait for memberlist; the kernel keeps more
 	kernelBuffer = 2 << 20 // bytes that it is asked to keep
-	portTries    = 10      // to find a port that is free for both protocols
+	portTries    = 4096    // to find a port that is free for both protocols; Windows reserves long runs for UDP alone
 	acceptPause  = 100 * time.Millisecond
 )
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
 import { mkdtempSync, rmSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
@@ -29,10 +30,18 @@ export async function freePort(): Promise<number> {
     });
     if (free) {
       await new Promise((done) => s.close(done));
-      return port;
+      if (await isFreeForUdp(port)) return port; // which gossip needs too
     }
     if (tries >= 100) throw new Error('no free port');
   }
+}
+
+function isFreeForUdp(port: number): Promise<boolean> {
+  const socket = createSocket('udp4');
+  return new Promise((done) => {
+    socket.once('error', () => socket.close(() => done(false)));
+    socket.bind(port, '127.0.0.1', () => socket.close(() => done(true)));
+  });
 }
 
 /** Asks until the answer is not undefined, null, false or an error; fails after a while, saying what it waited for. */

@@ -81,8 +81,8 @@ func (d *Demonstration) proxy(n *Node) (err error) {
 	return nil
 }
 
-// portTries is how often a port that is free for TCP is tried with UDP.
-const portTries = 100
+// portTries is how often a port that is free for TCP is tried with UDP. Windows reserves long runs for UDP alone.
+const portTries = 4096
 
 // listen opens the sockets that others reach the node at. They are open before anybody knows of them, so nobody takes their ports.
 func (w *proxy) listen() error {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os/exec"
 	"slices"
@@ -182,19 +181,6 @@ func (p *program) end(now context.Context) {
 	}
 	_ = p.cmd.Process.Kill()
 	<-p.gone
-}
-
-// freePorts returns addresses of loopback where nobody listens.
-func freePorts(n int) (at []string, err error) {
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer l.Close()
-		at = append(at, l.Addr().String())
-	}
-	return at, nil
 }
 
 // tail keeps the last lines that a program has written. Its methods are called before the program's end by one goroutine, and after it.

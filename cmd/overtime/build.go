@@ -53,7 +53,7 @@ func build(c *server.Call) error {
 	if err != nil {
 		return err
 	}
-	p, err := project.Open(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
+	p, err := openProject(c, cmp.Or(strings.Join(args, ""), "."))
 	if err != nil {
 		return err
 	}

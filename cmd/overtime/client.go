@@ -104,7 +104,7 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	if _, err := os.Stat(filepath.Join(dir, "package.json")); err != nil {
 		return fmt.Errorf("%s is no npm project: it has no package.json", dir)
 	}
-	p, err := project.Open(c.Context, program, c.Env)
+	p, err := openProject(c, program)
 	if err != nil {
 		return err
 	}

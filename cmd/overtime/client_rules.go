@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
 
 	"github.com/overtime-server/overtime/cluster/server"
@@ -45,7 +44,7 @@ func installRules(c *server.Call, p *project.Project, target *engines.Project, d
 	if err := gdextension.FindCompiler(); err != nil && target.Engine == engines.Godot {
 		return "", err
 	}
-	say := func(format string, args ...any) { fmt.Fprintf(c.Stderr, format+"\n", args...) }
+	say := lineWriter(c)
 	say("compiling the prediction module")
 	rules, err := translator.Rules(c.Context, done.Game)
 	if err != nil {

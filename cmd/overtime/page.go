@@ -29,7 +29,7 @@ func makeRules(c *server.Call) error {
 		}
 		*out = filepath.Join(filepath.Dir(exe), "rules")
 	}
-	b := modules.Builder{Go: project.Go{Env: c.Env}}
+	b := modules.Builder{Go: project.Go{Env: c.Env, Progress: lineWriter(c)}}
 	packages, err := b.List(c.Context, patterns...) // tolerates an embedded rules folder that is still empty
 	if err != nil {
 		return err
@@ -75,6 +75,7 @@ func compileModule(c *server.Call, b modules.Builder, pkg *project.Package, name
 	if err != nil {
 		return nil, err
 	}
+	fmt.Fprintf(c.Stderr, "%s: compressing it\n", name)
 	var gz, br bytes.Buffer
 	gzipWriter, _ := gzip.NewWriterLevel(&gz, gzip.BestCompression) // the level is valid
 	for _, w := range []io.WriteCloser{gzipWriter, brotli.NewWriterLevel(&br, brotli.BestCompression)} {

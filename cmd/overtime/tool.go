@@ -76,9 +76,23 @@ func (tool) ServeReplay(c *server.Call, dir, file, listen string, ready func(url
 }
 
 func openToBuild(c *server.Call, dir string) (*project.Project, error) {
-	p, err := project.Open(c.Context, dir, c.Env)
+	p, err := openProject(c, dir)
 	if err == nil {
 		fmt.Fprintf(c.Stderr, "building the game in %s\n", p.Main)
 	}
 	return p, err
+}
+
+// openProject opens a game whose long builds say what they are doing.
+func openProject(c *server.Call, dir string) (*project.Project, error) {
+	p, err := project.Open(c.Context, dir, c.Env)
+	if err != nil {
+		return nil, err
+	}
+	return p.WithProgress(lineWriter(c)), nil
+}
+
+// lineWriter returns a function that prints a line to standard error.
+func lineWriter(c *server.Call) func(format string, args ...any) {
+	return func(format string, args ...any) { fmt.Fprintf(c.Stderr, format+"\n", args...) }
 }

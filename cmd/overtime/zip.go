@@ -33,7 +33,7 @@ func zipClient(c *server.Call) error {
 		return fmt.Errorf("--server: %w", err)
 	}
 	// With --page, the program is only needed for its version.
-	p, noProgram := project.Open(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
+	p, noProgram := openProject(c, cmp.Or(strings.Join(args, ""), "."))
 	if *page == "" {
 		if noProgram != nil {
 			return noProgram

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
@@ -42,12 +43,21 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 	}
 	defer os.RemoveAll(tmp)
 	exe := filepath.Join(tmp, project.Executable("game", runtime.GOOS))
-	source := fmt.Appendf(nil, "package main\n\nimport _ %q\n", project.ServerPackage)
-	overlay := map[string][]byte{filepath.Join(p.Main, "overtime_command.go"): source}
+	var overlay map[string][]byte
+	if !hasCommands(ctx, p) { // otherwise the main package is compiled once, for this and for overtime dev
+		source := fmt.Appendf(nil, "package main\n\nimport _ %q\n", project.ServerPackage)
+		overlay = map[string][]byte{filepath.Join(p.Main, "overtime_command.go"): source}
+	}
 	if err := compile(ctx, p, exe, overlay); err != nil {
 		return 0, err
 	}
 	return c.run(ctx, p, exe)
+}
+
+// hasCommands reports whether a program has package cluster/server. One that calls cluster.Run does not.
+func hasCommands(ctx context.Context, p *project.Project) bool {
+	list, err := p.List(ctx, p.Main)
+	return err == nil && len(list) == 1 && slices.Contains(list[0].Deps, project.ServerPackage)
 }
 
 func (c Command) run(ctx context.Context, p *project.Project, exe string) (exitCode int, err error) {

@@ -41,8 +41,14 @@ func TestNeedsCgo(t *testing.T) {
 	}
 }
 
-// Otherwise overtime build would compile package net again, and all that depends on it.
-func TestCgoIsOffUnlessChosen(t *testing.T) {
+// Otherwise package net would be compiled again, and all that depends on it.
+func TestCgoIsAsInstalledUnlessChosen(t *testing.T) {
+	defer func(was bool) { installedWithCgo = was }(installedWithCgo)
+	installedWithCgo = true
+	if p := module(t, "", "CGO_ENABLED="); !slices.Equal(goFor(p, false).Env, p.ForHost().Env) {
+		t.Error("a command that was installed with cgo overrides the go command's default")
+	}
+	installedWithCgo = false
 	for chosen, want := range map[string]string{"": "0", "1": "1"} {
 		p := module(t, "package main\nfunc main() {}\n", "CGO_ENABLED="+chosen)
 		exe := filepath.Join(p.Root, "game.exe")

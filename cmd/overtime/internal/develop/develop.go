@@ -49,7 +49,7 @@ type developer struct {
 	url       string // of the listener
 	reportKey string // secret part of the URL that programs send reports to
 	began     time.Time
-	cgo       bool     // the last build needed it; only for the goroutine of watch
+	plan      plan     // of the last build; only for the goroutine of watch
 	findings  []string // of the last check; only for the goroutine of check
 	news      news
 	past      past
@@ -75,6 +75,7 @@ func Run(ctx context.Context, c Config) error {
 	defer os.RemoveAll(tmp)
 	d := &developer{Config: c, tmp: tmp, reportKey: rand.Text(), began: time.Now(), moved: make(chan struct{}, 1)}
 	d.tried = make(chan struct{})
+	d.Project = c.Project.WithProgress(func(format string, args ...any) { d.say("", format, args...) })
 	if err := os.WriteFile(d.secret(), []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		return err
 	}
@@ -156,14 +157,14 @@ func (d *developer) watch(ctx context.Context) {
 		rules.cancel()
 		checks.cancel()
 		var listing sync.WaitGroup
-		cgo := d.cgo
+		how := d.plan
 		listing.Go(func() { // the change may have added imports or embedded files
 			if s, err := findSources(ctx, d.Project); err == nil {
 				w.update(s)
-				cgo = s.cgo
+				how = s.plan
 			}
 		})
-		listed := func() bool { listing.Wait(); return cgo }
+		listed := func() plan { listing.Wait(); return how }
 		reload = reload || c.embedded
 		if d.replace(ctx, build, c.seen, listed) {
 			if reload && build > 1 {
@@ -200,14 +201,14 @@ func (d *developer) followLines(ctx context.Context) {
 }
 
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
-func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, needsCgo func() bool) bool {
+func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, planned func() plan) bool {
 	began := time.Now()
 	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
 	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
-	done := d.progress("building the game", d.playing() == nil)
-	err := d.recompile(ctx, exe, needsCgo)
-	done()
-	if err != nil {
+	if d.playing() == nil {
+		d.say("", "building the game")
+	}
+	if err := d.recompile(ctx, exe, planned); err != nil {
 		if ctx.Err() == nil {
 			d.say("build", "%v", err)
 		}
@@ -285,29 +286,6 @@ func (d *developer) rewriteClients(ctx context.Context, running *program) {
 	if err != nil && ctx.Err() == nil {
 		d.say("types", "%v", err)
 	}
-}
-
-// progressEvery is the time between two messages about work that takes long.
-const progressEvery = 10 * time.Second
-
-// progress says that something is being done, at once if announce is set, and again until done is called.
-func (d *developer) progress(what string, announce bool) (done func()) {
-	if announce {
-		d.say("", "%s; the first time can take a minute", what)
-	}
-	stop := make(chan struct{})
-	var reporter sync.WaitGroup
-	reporter.Go(func() {
-		for {
-			select {
-			case <-stop:
-				return
-			case <-time.After(progressEvery):
-				d.say("", "still %s", what)
-			}
-		}
-	})
-	return func() { close(stop); reporter.Wait() }
 }
 
 // playing is the newest program that takes matches; nil before the first. Any goroutine.

@@ -61,9 +61,10 @@ func (d *developer) module(ctx context.Context, hash, hint string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	done := d.progress("compiling the prediction module", !d.compiled)
+	if !d.compiled {
+		d.say("", "compiling the prediction module")
+	}
 	err = modules.Builder{Go: d.Project.Go}.Compile(ctx, pkg, out)
-	done()
 	if err == nil && !d.compiled {
 		d.compiled = true
 		d.say("", "client-side prediction is ready")

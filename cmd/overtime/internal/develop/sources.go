@@ -26,7 +26,7 @@ type sources struct {
 	root   string   // the module: every source file below it counts, also of packages that are not imported yet
 	dirs   []string // folders outside root with packages, a go.mod or a go.work
 	embeds []string // go:embed patterns
-	cgo    bool     // the program needs it
+	plan   plan
 }
 
 // findSources asks the go command what a program is built from.
@@ -36,7 +36,7 @@ func findSources(ctx context.Context, p *project.Project) (sources, error) {
 	if err != nil {
 		return s, err
 	}
-	s.cgo = needsCgo(packages)
+	s.plan = planBuild(packages, ownSource())
 	for _, pkg := range packages {
 		if !pkg.Editable() {
 			continue
@@ -110,9 +110,12 @@ type stamp struct {
 	size, modified int64
 }
 
-// scan returns the stamps of all source files, and the folders that it looked into.
+// scan returns the stamps of all source files, and the folders to watch: those that have such files, or are embedded.
+// Others are left to polling, because Windows cannot rename a folder above a watched one, and macOS needs a descriptor
+// for each file in one.
 func (s *sources) scan() (files map[string]stamp, dirs map[string]bool) {
 	files, dirs = map[string]stamp{}, map[string]bool{}
+	walked := map[string]bool{}
 	walk := func(root string, enter func(name string) bool) {
 		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 			switch {
@@ -120,11 +123,15 @@ func (s *sources) scan() (files map[string]stamp, dirs map[string]bool) {
 			case d.IsDir() && path != root && (!enter(d.Name()) || engines.IsCache(path)):
 				return fs.SkipDir
 			case d.IsDir():
-				dirs[path] = true
+				walked[path] = true
+				if s.role(path) == embedded { // a bundler may have emptied it
+					dirs[path] = true
+				}
 			default:
 				if role := s.role(path); role != unused {
 					if info, err := os.Stat(path); err == nil { // follows links, as the compiler does
 						files[path] = stamp{role, info.Size(), info.ModTime().UnixNano()}
+						dirs[filepath.Dir(path)] = true
 					}
 				}
 			}
@@ -133,7 +140,7 @@ func (s *sources) scan() (files map[string]stamp, dirs map[string]bool) {
 	}
 	walk(s.root, func(name string) bool { return !isIgnoredDir(name) })
 	for _, dir := range s.dirs {
-		if !dirs[dir] {
+		if !walked[dir] {
 			walk(dir+string(os.PathSeparator), func(string) bool { return false }) // the separator follows a link
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -57,9 +56,8 @@ func typesOf(ctx context.Context, p *project.Project, running *program, game, la
 		return enums.Resolve(ctx, p, types)
 	}
 	built := running.exe
-	list, err := p.List(ctx, p.Main)
-	if err != nil || len(list) != 1 || !slices.Contains(list[0].Deps, project.ServerPackage) {
-		built = "" // it calls cluster.Run, and so has no commands
+	if !hasCommands(ctx, p) {
+		built = ""
 	}
 	return Types(ctx, p, built, game, lang)
 }

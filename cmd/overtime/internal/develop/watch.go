@@ -49,12 +49,17 @@ func (w *watcher) close() {
 	}
 }
 
-// scan reads the stamps of the files, and subscribes to the folders that it finds.
+// scan reads the stamps of the files, and subscribes to exactly their folders.
 func (w *watcher) scan() map[string]stamp {
 	began := time.Now()
 	files, dirs := w.sources.scan()
 	w.poll = max(pollEvery, 50*time.Since(began))
 	if w.notify != nil {
+		for dir := range w.dirs {
+			if !dirs[dir] {
+				_ = w.notify.Remove(dir) // fails if the folder is gone
+			}
+		}
 		for dir := range dirs {
 			if !w.dirs[dir] {
 				_ = w.notify.Add(dir) // polling covers a folder that cannot be watched

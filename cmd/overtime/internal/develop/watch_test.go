@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -122,4 +123,38 @@ func TestWatcher(t *testing.T) {
 	w.notify = nil
 	writeFile(t, at("game/web/dist/a.html"), "without notifications")
 	expect("polling", true)
+}
+
+func TestOnlyFoldersWithSourcesAreWatched(t *testing.T) {
+	dir, s := watched(t)
+	writeFile(t, filepath.Join(dir, "game/godot/assets/crate.glb"), "")
+	w := newWatcher(s)
+	defer w.close()
+	expect := func(more ...string) {
+		t.Helper()
+		want := append(more, "game", "game/cmd/server", "game/web", "game/web/dist", "lib")
+		for i := range want {
+			want[i] = filepath.Join(dir, want[i])
+		}
+		slices.Sort(want)
+		if got := slices.Sorted(slices.Values(w.notify.WatchList())); !slices.Equal(got, want) {
+			t.Errorf("watching %q, want %q", got, want)
+		}
+	}
+	expect()
+
+	source := filepath.Join(dir, "game/godot/assets/assets.go")
+	writeFile(t, source, "package assets\n")
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if _, ok := w.wait(ctx); !ok {
+		t.Fatal("the first source file of a folder is not found")
+	}
+	expect("game/godot/assets")
+
+	if err := os.Remove(source); err != nil {
+		t.Fatal(err)
+	}
+	w.scan()
+	expect()
 }

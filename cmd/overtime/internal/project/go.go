@@ -22,6 +22,8 @@ type Go struct {
 
 	// Background runs commands at the lowest priority. A cancelled one also ends the processes that it has started.
 	Background bool
+	// Progress, if not nil, is told every ProgressEvery what a Build is doing. Each Build calls it on a new goroutine.
+	Progress func(format string, args ...any)
 }
 
 // With returns g with additional environment variables, which override those that it has.
@@ -39,8 +41,13 @@ func (g Go) ForHost() Go { return g.With("GOOS="+runtime.GOOS, "GOARCH="+runtime
 // Run returns the standard output of the go command, also after an error. The error is its standard error.
 func (g Go) Run(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
-	var stdout, stderr bytes.Buffer
+	var stdout bytes.Buffer
+	var stderr commandLog
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = g.Dir, g.Env, &stdout, &stderr
+	if args[0] == "build" && g.Progress != nil {
+		cmd.Args, stderr.verbose = slices.Insert(cmd.Args, 2, "-v"), true
+		defer ReportProgress(func() { g.Progress("%s", stderr.status()) })()
+	}
 	run := (*exec.Cmd).Run
 	if g.Background {
 		run = runInBackground
@@ -52,7 +59,7 @@ func (g Go) Run(ctx context.Context, args ...string) (string, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		err = errors.New("the go command is not in PATH: install Go from https://go.dev/dl")
 	case err != nil:
-		err = errors.New(cmp.Or(strings.TrimSpace(stderr.String()), fmt.Sprintf("go %s: %v", args[0], err)))
+		err = errors.New(cmp.Or(strings.TrimSpace(stderr.messages()), fmt.Sprintf("go %s: %v", args[0], err)))
 	}
 	return strings.TrimSpace(stdout.String()), err
 }

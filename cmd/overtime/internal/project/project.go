@@ -31,6 +31,13 @@ type Project struct {
 	Main string // absolute folder of the main package
 }
 
+// WithProgress returns a copy of p with Go.Progress set.
+func (p *Project) WithProgress(say func(format string, args ...any)) *Project {
+	q := *p
+	q.Progress = say
+	return &q
+}
+
 // RealRoot returns Root without symbolic links, for walking and watching it.
 func (p *Project) RealRoot() string {
 	if resolved, err := filepath.EvalSymlinks(p.Root); err == nil {

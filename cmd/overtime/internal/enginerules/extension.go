@@ -5,8 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/gdextension"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 const manifestName = "rules.gdextension"
@@ -58,13 +60,13 @@ func (r *Rules) WriteExtension(ctx context.Context, project string, b Build, say
 		library, _ := os.ReadFile(file)
 		if !source.Matches(library, p, optimized) {
 			say("compiling %s Godot extension of %s for %s", kind, r.Game, p)
-			if library, err = source.Build(ctx, p, optimized); err != nil {
+			if library, err = compile(ctx, source, p, optimized, say); err != nil {
 				return err
 			}
 		}
 		changed, err := replace(file, library)
 		if err == nil {
-			err = r.register(project)
+			err = r.register(project, source)
 		}
 		if err != nil {
 			return err
@@ -78,6 +80,17 @@ func (r *Rules) WriteExtension(ctx context.Context, project string, b Build, say
 			"you export", strings.Join(unfit, ", "))
 	}
 	return nil
+}
+
+// compile builds one library, and reports its progress.
+func compile(ctx context.Context, source *gdextension.Source, p gdextension.Platform, optimized bool,
+	say func(string, ...any),
+) ([]byte, error) {
+	var done atomic.Int32
+	defer project.ReportProgress(func() {
+		say("still building the Godot extension for %s: %d of %d files", p, done.Load(), source.Steps(p))
+	})()
+	return source.Build(ctx, p, optimized, &done)
 }
 
 // unfitForExport names the platforms whose library in a folder is not an optimized build of a source.
@@ -102,9 +115,10 @@ func (r *Rules) builtIn(dir string) (platforms []gdextension.Platform) {
 
 // register writes the manifest, and adds it to Godot's list of extensions. A headless editor that finds a new extension
 // by itself crashes as it exits (godotengine/godot#111048).
-func (r *Rules) register(project string) error {
+func (r *Rules) register(project string, source *gdextension.Source) error {
 	dir := filepath.Join(project, ExtensionDir(r.Game))
-	if _, err := replace(filepath.Join(dir, manifestName), gdextension.Manifest(r.Game, r.builtIn(dir))); err != nil {
+	manifest := gdextension.Manifest(r.Game, r.builtIn(dir), r.unfitForExport(dir, source))
+	if _, err := replace(filepath.Join(dir, manifestName), manifest); err != nil {
 		return err
 	}
 	file := filepath.Join(project, ".godot", "extension_list.cfg")

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -20,8 +21,10 @@ import (
 )
 
 // ErrNoCompiler says that Zig is missing, and how to get it.
-var ErrNoCompiler = errors.New("building the extension for Godot needs the compiler zig, 0.15 or later, in PATH: " +
+var ErrNoCompiler = errors.New("building the extension for Godot needs the compiler zig in PATH (" + testedZig + "): " +
 	"unpack it from https://ziglang.org/download, or run \"brew install zig\" or \"winget install zig.zig\"")
+
+const testedZig = "Overtime is tested with Zig 0.15"
 
 // FindCompiler returns ErrNoCompiler or nil.
 func FindCompiler() error {
@@ -38,8 +41,9 @@ var (
 	optimizedFlags = []string{"-O1"}
 )
 
-// Build returns the library for a platform. It uses all cores, at a low priority.
-func (s *Source) Build(ctx context.Context, p Platform, optimized bool) ([]byte, error) {
+// Build returns the library for a platform. It uses all cores, at a low priority. It counts the files that it has
+// compiled in done, up to Steps.
+func (s *Source) Build(ctx context.Context, p Platform, optimized bool, done *atomic.Int32) ([]byte, error) {
 	if err := FindCompiler(); err != nil {
 		return nil, err
 	}
@@ -55,7 +59,7 @@ func (s *Source) Build(ctx context.Context, p Platform, optimized bool) ([]byte,
 	}
 	libraries := make([][]byte, len(p.archs))
 	for i, arch := range p.archs {
-		if libraries[i], err = s.buildIn(ctx, dir, p, arch, optimized); err != nil {
+		if libraries[i], err = s.buildIn(ctx, dir, p, arch, optimized, done); err != nil {
 			return nil, err
 		}
 	}
@@ -65,9 +69,19 @@ func (s *Source) Build(ctx context.Context, p Platform, optimized bool) ([]byte,
 	return libraries[0], nil
 }
 
-func (s *Source) buildIn(ctx context.Context, dir string, p Platform, arch string, optimized bool) ([]byte, error) {
-	header := fmt.Appendf(nil, "#define CLASS_NAME %q\n#define STAMP %q\n",
-		"OvertimeRules_"+identifier(s.game), s.stamp(arch, optimized))
+// Steps returns the number of files that Build compiles for a platform.
+func (s *Source) Steps(p Platform) int { return len(s.units()) * len(p.archs) }
+
+// units returns the names of the files to compile.
+func (s *Source) units() []string {
+	names := slices.Sorted(maps.Keys(s.files))
+	return slices.DeleteFunc(names, func(name string) bool { return filepath.Ext(name) != ".c" })
+}
+
+func (s *Source) buildIn(ctx context.Context, dir string, p Platform, arch string, optimized bool,
+	done *atomic.Int32,
+) ([]byte, error) {
+	header := fmt.Appendf(nil, "#define GAME %q\n#define STAMP %q\n", identifier(s.game), s.stamp(arch, optimized))
 	if err := os.WriteFile(filepath.Join(dir, "build.h"), header, 0o600); err != nil {
 		return nil, err
 	}
@@ -81,17 +95,17 @@ func (s *Source) buildIn(ctx context.Context, dir string, p Platform, arch strin
 	}, system.link...)
 	jobs, compiling := errgroup.WithContext(ctx)
 	jobs.SetLimit(runtime.GOMAXPROCS(0))
-	for _, name := range slices.Sorted(maps.Keys(s.files)) {
-		if filepath.Ext(name) != ".c" {
-			continue
-		}
+	for _, name := range s.units() {
 		level := quickFlags
 		if optimized || name == "instance.c" { // which is small, and copies memory
 			level = optimizedFlags
 		}
 		// Unlike "zig cc", this is one process, and fills no cache.
 		args := []string{"clang", "-target", arch + "-" + system.clangTarget, "-c", name, "-o", name + ".o"}
-		jobs.Go(func() error { return zig(compiling, dir, slices.Concat(args, compileFlags, level)) })
+		jobs.Go(func() error {
+			defer done.Add(1)
+			return zig(compiling, dir, slices.Concat(args, compileFlags, level))
+		})
 		link = append(link, name+".o")
 	}
 	if err := jobs.Wait(); err != nil {
@@ -108,7 +122,7 @@ func zig(ctx context.Context, dir string, args []string) error {
 	cmd.Dir, cmd.WaitDelay = dir, time.Second
 	out, err := cmd.CombinedOutput()
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("zig %s: %w\n%.2000s", args[0], err, out)
+		return fmt.Errorf("zig %s: %w (%s)\n%.2000s", args[0], err, testedZig, out)
 	}
 	return ctx.Err()
 }

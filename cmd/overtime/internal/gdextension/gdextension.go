@@ -17,6 +17,8 @@ import (
 var (
 	//go:embed c/extension.c
 	extensionSource []byte
+	//go:embed c/editor.h
+	editorHeader []byte
 	//go:embed c/godot.h
 	godotHeader []byte
 )
@@ -34,7 +36,7 @@ func NewSource(game string, p *ir.Program) (*Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	files["extension.c"], files["godot.h"] = extensionSource, godotHeader
+	files["extension.c"], files["editor.h"], files["godot.h"] = extensionSource, editorHeader, godotHeader
 	h := sha256.New()
 	fmt.Fprint(h, game, compileFlags, quickFlags, optimizedFlags, systems)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -59,8 +61,9 @@ func (s *Source) stamp(arch string, optimized bool) string {
 
 func identifier(game string) string { return strings.ReplaceAll(game, "-", "_") }
 
-// Manifest returns the .gdextension file for a folder with the libraries of some platforms.
-func Manifest(game string, platforms []Platform) []byte {
+// Manifest returns the .gdextension file for a folder with the libraries of some platforms. The addon warns of an
+// export for a platform that is named in unfit.
+func Manifest(game string, platforms []Platform, unfit []string) []byte {
 	text := []byte(`; Written by overtime client. Do not edit.
 
 [configuration]
@@ -71,6 +74,9 @@ compatibility_minimum = "4.4"
 `)
 	for _, p := range platforms {
 		text = fmt.Appendf(text, "%s = %q\n", p, p.Library(game))
+	}
+	if len(unfit) > 0 {
+		text = fmt.Appendf(text, "\n[overtime]\nunfit_for_export = %q\n", strings.Join(unfit, ","))
 	}
 	return text
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/translate/ir"
@@ -36,7 +37,7 @@ func TestOptimizedBuildOnAMacIsUniversal(t *testing.T) {
 
 func TestNoCompiler(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	if _, err := new(Source).Build(t.Context(), Platforms[0], false); !errors.Is(err, ErrNoCompiler) {
+	if _, err := new(Source).Build(t.Context(), Platforms[0], false, nil); !errors.Is(err, ErrNoCompiler) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -53,8 +54,12 @@ func TestEveryPlatformLinks(t *testing.T) {
 	must(t, err)
 	for _, p := range Platforms {
 		t.Run(p.String(), func(t *testing.T) {
-			library, err := source.Build(t.Context(), p, false)
+			var done atomic.Int32
+			library, err := source.Build(t.Context(), p, false, &done)
 			must(t, err)
+			if int(done.Load()) != source.Steps(p) {
+				t.Errorf("%d of %d steps are done", done.Load(), source.Steps(p))
+			}
 			if !source.Matches(library, p, false) || source.Matches(library, p, true) {
 				t.Error("the stamp is wrong")
 			}

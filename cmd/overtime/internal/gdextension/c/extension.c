@@ -2,7 +2,8 @@
 //
 //     exchange(request: PackedInt32Array) -> PackedInt32Array   is empty once the instance has failed
 //     failure() -> String                                       says why, or is empty
-#include "build.h" // CLASS_NAME and STAMP
+//     UNOPTIMIZED                                               a constant that only a quick build has
+#include "build.h" // GAME and STAMP
 #include "godot.h"
 #include "rules.h"
 
@@ -17,14 +18,22 @@ int _DllMainCRTStartup(void *module, unsigned reason, void *reserved) { return 1
 
 #define DECLARE(result, name, ...) static result (*name)(__VA_ARGS__);
 GODOT_FUNCTIONS(DECLARE)
+REPLACED_FUNCTIONS(DECLARE)
 
-enum { CLASS, PARENT, EXCHANGE, FAILURE, REQUEST, SIZE, RESIZE, NAMES };
-static const char *const texts[NAMES] = {CLASS_NAME, "RefCounted", "exchange", "failure", "request", "size", "resize"};
+#include "editor.h"
+
+enum { CLASS, PARENT, EXCHANGE, FAILURE, UNOPTIMIZED, REQUEST, SIZE, RESIZE, NAMES };
+static const char *const texts[NAMES] = {
+    "OvertimeRules_" GAME, "RefCounted", "exchange", "failure", "UNOPTIMIZED", "request", "size", "resize",
+};
 static Value names[NAMES], empty;
 static BuiltinMethod size, resize;
 
-void *rules_realloc(void *block, __SIZE_TYPE__ bytes) { return mem_realloc(block, bytes); }
-void rules_free(void *block) { mem_free(block); }
+void *rules_realloc(void *block, __SIZE_TYPE__ bytes) {
+    return mem_realloc ? mem_realloc(block, bytes) : mem_realloc2(block, bytes, 0);
+}
+
+void rules_free(void *block) { mem_realloc ? mem_free(block) : mem_free2(block, 0); }
 
 static void exchange(void *data, void *rules, Value **args, Value *result) {
     Int words, error;
@@ -38,7 +47,7 @@ static void exchange(void *data, void *rules, Value **args, Value *result) {
 static void failure(void *data, void *rules, Value **args, Value *result) {
     char text[2200];
     variant_get_ptr_destructor(TYPE_STRING)(result);
-    string_new_with_utf8_chars_and_len(result, text, rules_failure(rules, text, sizeof text));
+    string_new_with_utf8_chars_and_len2(result, text, rules_failure(rules, text, sizeof text));
 }
 
 // Calls either method with variants. data is its MethodInfo.
@@ -64,7 +73,7 @@ static void call(void *data, void *rules, void **args, Int count, void *result, 
 }
 
 static void *create(void *data, Bool notify) {
-    void *object = classdb_construct_object2(&names[PARENT]);
+    void *object = construct_object(&names[PARENT]);
     object_set_instance(object, &names[CLASS], rules_open());
     return object;
 }
@@ -81,15 +90,20 @@ static MethodInfo methods[2] = {
 };
 
 static void begin(void *library, int level) {
+    if (level == LEVEL_EDITOR) add_plugin(library);
     if (level != LEVEL_SCENE) return;
     for (int i = 0; i < NAMES; i++) string_name_new_with_utf8_chars(&names[i], texts[i]);
     size = variant_get_ptr_builtin_method(WORDS, &names[SIZE], SIZE_HASH);
     resize = variant_get_ptr_builtin_method(WORDS, &names[RESIZE], RESIZE_HASH);
-    classdb_register_extension_class4(library, &names[CLASS], &names[PARENT], &class_info);
+    register_class(library, &names[CLASS], &names[PARENT], &class_info);
     for (int i = 0; i < 2; i++) classdb_register_extension_class_method(library, &names[CLASS], &methods[i]);
+#ifndef __OPTIMIZE__
+    classdb_register_extension_class_integer_constant(library, &names[CLASS], &empty, &names[UNOPTIMIZED], 1, 0);
+#endif
 }
 
 static void end(void *library, int level) {
+    if (level == LEVEL_EDITOR) remove_plugin(library);
     if (level != LEVEL_SCENE) return;
     classdb_unregister_extension_class(library, &names[CLASS]);
     for (int i = 0; i < NAMES; i++) variant_get_ptr_destructor(TYPE_STRING_NAME)(&names[i]);
@@ -98,9 +112,29 @@ static void end(void *library, int level) {
 // Tells the next build whether the library is up to date.
 EXPORT const char overtime_stamp[] = STAMP;
 
+// A Godot that was built with deprecated=no has only the newest version of each function. The oldest is tried first,
+// because Godot logs an error for each name that it lacks, and official builds have all the old ones.
+static Bool find_replaced(void *(*find)(const char *)) {
+    if ((mem_realloc = find("mem_realloc"))) {
+        mem_free = find("mem_free");
+    } else { // since 4.6
+        mem_realloc2 = find("mem_realloc2");
+        mem_free2 = find("mem_free2");
+    }
+    if ((register_class = find("classdb_register_extension_class4")) ||
+        (register_class = find("classdb_register_extension_class5"))) { // since 4.5
+        construct_object = find("classdb_construct_object2");
+    } else { // since 4.7; these belong together, because with them a new object already has a reference
+        register_class = find("classdb_register_extension_class6");
+        construct_object = find("classdb_construct_object3");
+    }
+    return (mem_free || (mem_realloc2 && mem_free2)) && register_class && construct_object;
+}
+
 EXPORT Bool overtime_rules(void *(*find)(const char *), void *library, Initialization *out) {
 #define FIND(result, name, ...) if (!(name = find(#name))) return 0;
     GODOT_FUNCTIONS(FIND)
+    if (!find_replaced(find)) return 0;
     out->level = LEVEL_SCENE;
     out->data = library;
     out->begin = begin;

@@ -7,6 +7,15 @@ var error := ""
 var _instance: RefCounted
 
 
+static func _static_init() -> void:
+	if OS.has_feature("editor"):
+		return
+	for type: String in ClassDB.get_class_list():
+		if type.begins_with(class_of("")) and ClassDB.class_has_integer_constant(type, &"UNOPTIMIZED"):
+			push_warning("overtime: this export has the unoptimized extension %s, so prediction is slow: " % type
+					+ "run overtime client godot with --platforms, and export again")
+
+
 static func class_of(game: String) -> String:
 	return "OvertimeRules_" + game.replace("-", "_")
 

@@ -12,6 +12,7 @@ import { Cluster } from './cluster.js';
 import { importGodot, run, source, tool } from './engines.js';
 import { Network } from './network.js';
 import { freePort, until } from './rig.js';
+import { checkExports } from './shooter-export.js';
 import { createShooter, Shooter } from './shooter.js';
 
 const game = createShooter();
@@ -108,4 +109,9 @@ test('a player who is alone in the queue gets a bot, predicts a grenade, and ret
   const again = start('none', 'returns');
   await until('the same match', () => again.report!.match === player.report!.match);
   assert.deepEqual([...player.errors, ...again.errors], []);
+});
+
+test('a release export predicts, and warns of an unoptimized extension', async () => {
+  for (const p of players) p.child.kill('SIGKILL');
+  await checkExports(game, `http://127.0.0.1:${balancer}`);
 });

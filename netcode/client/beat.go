@@ -15,6 +15,17 @@ type beat struct {
 	stopped bool
 }
 
+// next moves on to the next beat, and returns the time until then.
+func (b *beat) next(c *clock, now time.Duration) time.Duration {
+	interval := time.Second / time.Duration(c.hz)
+	b.due += interval
+	if b.due < now { // the program stood still: those ticks are over
+		b.due = now + interval
+	}
+	c.stalls.running(now, b.due)
+	return b.due - now
+}
+
 // startBeat starts the timer if the handler wants it. Called with turn held.
 func (l *link) startBeat() {
 	c, b := l.c, &l.beat
@@ -22,9 +33,8 @@ func (l *link) startBeat() {
 	if !ok {
 		return
 	}
-	interval := time.Second / time.Duration(c.welcome.Hz)
-	b.due = c.now() + interval
-	b.timer = time.AfterFunc(interval, func() {
+	b.due = c.now()
+	b.timer = time.AfterFunc(b.next(&c.clock, b.due), func() {
 		c.turn.Lock()
 		defer c.turn.Unlock()
 		if b.stopped {
@@ -34,14 +44,11 @@ func (l *link) startBeat() {
 		l.sampled()
 		c.sendDue(l)
 		now := c.now()
-		if now-b.due > stallTime/2 {
+		if now-b.due > lateAfter {
 			l.redundancy.policy.excuse(now) // the program stood still, not the network
 		}
 		l.tendRedundancy()
-		if b.due += interval; b.due < now { // the program stood still: those ticks are over
-			b.due = now + interval
-		}
-		b.timer.Reset(b.due - now)
+		b.timer.Reset(b.next(&c.clock, now))
 	})
 }
 

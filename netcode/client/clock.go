@@ -6,12 +6,16 @@ import (
 )
 
 // clock estimates the server's tick from pongs. Times are durations since the client began. Pure.
+// See netcode/conformance/README.md.
 type clock struct {
 	hz     float64
 	offset float64      // server ticks minus local seconds * hz
 	lead   lead         // over the server's tick
 	sync   [8]syncPoint // the last pongs; the one with the shortest round trip counts
 	syncs  int
+	best   syncPoint
+	trip   time.Duration // the shortest recent round trip, without the program's own delays
+	stalls stalls
 	known  bool          // there was a pong on this connection
 	last   uint32        // tick of the last sample
 	lastAt time.Duration // when it was chosen
@@ -21,6 +25,7 @@ type clock struct {
 type syncPoint struct {
 	rtt    time.Duration
 	offset float64
+	waited time.Duration // for the program, at most
 }
 
 const (
@@ -35,7 +40,7 @@ const (
 
 // start begins anew from the tick in a welcome.
 func (c *clock) start(hz int, tick uint32, now time.Duration) {
-	*c = clock{hz: float64(hz), lead: c.lead, last: c.last}
+	*c = clock{hz: float64(hz), lead: c.lead, last: c.last, trip: c.trip}
 	c.lead.start(hz)
 	c.offset = float64(tick) - c.local(now)
 }
@@ -50,7 +55,7 @@ func (c *clock) now(now time.Duration) float64 { return c.local(now) + c.offset 
 // the server lost ticks, and is forgotten with all the others.
 func (c *clock) pong(now, rtt time.Duration, tick, late float64) {
 	half := rtt.Seconds() / 2 * c.hz
-	p := syncPoint{rtt, tick + half - c.local(now)}
+	p := syncPoint{rtt, tick + half - c.local(now), c.stalls.waited(now)}
 	for _, s := range c.sync[:min(c.syncs, len(c.sync))] {
 		if math.Abs(s.offset-p.offset) > half+s.rtt.Seconds()/2*c.hz+slack {
 			c.syncs = 0
@@ -63,16 +68,20 @@ func (c *clock) pong(now, rtt time.Duration, tick, late float64) {
 	}
 	c.sync[c.syncs%len(c.sync)] = p
 	c.syncs++
-	best := p
+	best, punctual := p, p
 	for _, s := range c.sync[:min(c.syncs, len(c.sync))] {
 		if s.rtt < best.rtt {
 			best = s
 		}
+		if s.waited == 0 && (punctual.waited > 0 || s.rtt < punctual.rtt) {
+			punctual = s
+		}
 	}
-	c.lead.clocked(best.offset - c.offset)
-	c.offset = best.offset
+	c.trip = min(max(c.trip, punctual.rtt-punctual.waited), punctual.rtt)
+	c.lead.clocked(c.syncs == 1 || math.Abs(best.offset-c.best.offset) >= 1)
+	c.best, c.offset = best, best.offset
 	c.lead.slower = min(c.arrival(previous), c.arrival(p)) - c.arrival(best)
-	c.lead.report(late, best.rtt.Seconds()*c.hz)
+	c.lead.report(late, c.trip.Seconds()*c.hz)
 	if !c.known {
 		c.known, c.lead.lived = true, false // so far the round trip was not known: no measure
 	}
@@ -86,31 +95,33 @@ func (c *clock) frame(now time.Duration, tick uint32) {
 	if behind := float64(tick) - c.now(now); behind > 0 {
 		c.offset += behind
 	}
-	c.lead.frame(c.now(now) - float64(tick))
+	c.lead.frame(c.local(now)-float64(tick), c.local(c.stalls.waited(now)))
 }
 
 // rtt returns the shortest of the last round trips, 0 before the first.
-func (c *clock) rtt() time.Duration {
-	var best time.Duration
-	for i, s := range c.sync[:min(c.syncs, len(c.sync))] {
-		if i == 0 || s.rtt < best {
-			best = s.rtt
-		}
+func (c *clock) rtt() time.Duration { return c.trip }
+
+// inputTick returns the tick, with its fraction, that input made now is for.
+func (c *clock) inputTick(now time.Duration) float64 {
+	arrival := c.offset
+	if c.known {
+		arrival = max(arrival, c.arrival(c.best)) // which a pong that is read late does not change
 	}
-	return best
+	return c.lead.at(now, c.local(now)+arrival, c.local(c.trip))
 }
 
 // target returns the tick for a sample that is sent now: the first that the server begins after the sample has arrived, jitter
 // included. Samples of one client never go back, and several sent at once get ticks in a row.
 func (c *clock) target(now time.Duration) uint32 {
-	least := max(0, c.lead.at(now, c.now(now), c.rtt().Seconds()*c.hz)-1)
+	least := max(0, c.inputTick(now)-1)
 	next, most := float64(c.last)+1, least+beyond
 	if c.local(now-c.lastAt) < 0.5 {
 		most = least + ahead
 	}
+	spare := max(0, c.lead.covered(c.local(c.trip))-c.lead.least()) // with more, every sample could be late
 	t := uint32(math.Ceil(least))
 	switch {
-	case next >= least-before && next <= most:
+	case next >= least-min(before, spare) && next <= most:
 		t = c.last + 1
 	case c.last > t && c.last-t <= uint32(c.hz): // further back the match went back in time, or the clock was wrong
 		t = c.last

@@ -23,10 +23,9 @@ type lead struct {
 	// this ping is forgotten, and the jitter only if the downstream latency has risen as much.
 	slower float64
 
-	lived   bool // the next two are set
-	local   time.Duration
-	tick    float64 // at that time
-	resyncs int
+	lived bool // the next two are set
+	local time.Duration
+	tick  float64 // at that time
 
 	late float64 // what the last report said about the newest sample
 }
@@ -58,27 +57,28 @@ func (l *lead) start(hz int) {
 	l.sure = l.jitter
 }
 
-// frame takes in what a frame took to come, by the estimate of the server's clock; a constant error does no harm. The jitter is the
-// quantile that a step up for each longer one and smaller steps down for the others lead to (H. Robbins and S. Monro, "A
-// Stochastic Approximation Method", 1951).
-func (l *lead) frame(took float64) {
+// frame takes in what a frame took to come, and how much of that may be the program's; a constant error does no harm.
+// The jitter is the quantile that a step up for each longer one and smaller steps down for the others lead to
+// (H. Robbins and S. Monro, "A Stochastic Approximation Method", 1951).
+func (l *lead) frame(took, waited float64) {
 	if l.low += forget; !l.heard || took < l.low {
 		l.low, l.heard = took, true
 	}
 	step := -(1 - quantile)
-	if took-l.low > l.jitter {
+	if excess := took - l.low - l.jitter; excess > waited {
 		step = quantile
+	} else if excess > 0 {
+		return // it may have been in time
 	}
 	l.jitter = max(l.of(minJitter), min(l.of(maxJitter), l.jitter+step*l.of(gain)))
 }
 
-// clocked takes in by how much the server's clock turned out to be off. After a stall it is by ticks: then frames did not take as long as it seemed
-// since it was last looked at.
-func (l *lead) clocked(off float64) {
-	if math.Abs(off) < 1 {
-		l.sure = l.jitter
+// clocked notes a pong. If the server's clock has jumped, as after a stall, the frames since the last only seemed late.
+func (l *lead) clocked(jumped bool) {
+	if jumped {
+		l.jitter, l.heard = l.sure, false
 	} else {
-		l.jitter = l.sure
+		l.sure = l.jitter
 	}
 }
 
@@ -99,10 +99,12 @@ func (l *lead) covered(rtt float64) float64 {
 	return min(l.jitter, max(l.of(plainJitter), l.of(maxLag)-rtt-l.screen-l.bias-1))
 }
 
-// at returns the tick that the client lives in, where the server's is known, as is the round trip.
-func (l *lead) at(local time.Duration, server, rtt float64) float64 {
-	least := min(l.slower, l.of(maxJitter)) + l.of(minJitter)
-	goal := server + rtt/2 + max(l.covered(rtt)+l.bias, least) + 1
+// least returns the margin that a sample needs even without jitter.
+func (l *lead) least() float64 { return min(max(0, l.slower), l.of(maxJitter)) + l.of(minJitter) }
+
+// at returns the tick that the client lives in, given the server's when a ping that is sent now arrives.
+func (l *lead) at(local time.Duration, arrival, rtt float64) float64 {
+	goal := arrival + max(l.covered(rtt)+l.bias, l.least()) + 1
 	passed := max(0, l.of(local-l.local))
 	l.tick += passed
 	off := goal - l.tick
@@ -111,7 +113,6 @@ func (l *lead) at(local time.Duration, server, rtt float64) float64 {
 		l.tick, l.lived = goal, true
 	case math.Abs(off) > maxError:
 		l.tick = goal
-		l.resyncs++
 	default:
 		l.tick += max(-maxSpeed*passed, min(maxSpeed*passed, off))
 	}

@@ -81,7 +81,7 @@ func lossyScreen(rtt time.Duration, loss float64) (back int, lags []float64) {
 			back++
 		}
 		c.lead.screen = c.lead.of(p.delay)
-		lags = append(lags, (c.lead.at(now, c.now(now), rtt.Seconds()*30)-p.at)*1000/30)
+		lags = append(lags, (c.inputTick(now)-p.at)*1000/30)
 	}
 	slices.Sort(lags)
 	return back, lags

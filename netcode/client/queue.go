@@ -54,6 +54,9 @@ const (
 	queuePause    = time.Second     // between the requests of a party that gathers, and after a failure
 	queuePatience = time.Minute     // for a server that fails
 	leaveTime     = 2 * time.Second // for each request after the player has given up
+
+	// The refusals for their ping at which a player is measured again: the first, and one about 30 s later.
+	firstRemeasure, lastRemeasure = 1, 11
 )
 
 // body leaves out the options that are not set, because earlier servers refuse them.
@@ -89,7 +92,7 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 	if o.Status != nil {
 		ctx = WithQueueStatus(ctx, o.Status)
 	}
-	failures, full, began := 0, false, time.Now()
+	failures, refusals, full, began := 0, 0, false, time.Now()
 	for ctx.Err() == nil {
 		var t struct {
 			QueueStatus
@@ -110,6 +113,13 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			err = s.asPlayer(once(ctx), http.MethodGet, path, nil, &t)
 			if err == nil || wait == 0 {
 				wait = pollTime(t.Position)
+			}
+		}
+		if t.Hopeless && t.Reason == "ping" && o.Latency == nil {
+			refusals++
+			if s.remeasure(ctx, refusals, ticket, o.Party) {
+				ticket, wait = "", 0
+				continue
 			}
 		}
 		refused, _ := errors.AsType[*ServerError](err)
@@ -142,6 +152,19 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 	}
 	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)
 	return Place{}, ctx.Err()
+}
+
+// remeasure has the next ticket measure the regions again, if that is due after so many refusals for the player's ping.
+// It reports whether it has given up the ticket. That of a party stays, or the wait of the others would end.
+func (s *Server) remeasure(ctx context.Context, refusals int, ticket, party string) bool {
+	if refusals != firstRemeasure && refusals != lastRemeasure {
+		return false
+	}
+	s.measured = nil
+	if party == "" {
+		s.leaveQueue(context.WithoutCancel(ctx), ticket, "")
+	}
+	return party == ""
 }
 
 func ticketExpired(reason, text string) error {

@@ -21,11 +21,13 @@ func (c *Client) receive(l *link, b []byte) {
 		c.malformed(l)
 		return
 	}
+	began := c.now()
 	if schema.IsFrame(&m) {
 		c.frame(l, &m)
 	} else {
 		c.other(l, &m)
 	}
+	c.clock.stalls.worked(began, c.now())
 	c.flush(l)
 }
 
@@ -108,7 +110,7 @@ func (c *Client) apply(l *link, m *wire.ServerMessage) {
 			c.wantKey = 0
 		}
 		l.dog.framed.Store(l.dog.heard.Load())
-		if l.beat.timer != nil && c.now()-l.beat.due > stallTime/2 {
+		if l.beat.timer != nil && c.now()-l.beat.due > lateAfter {
 			l.redundancy.policy.excuse(c.now()) // the program stood still, not the network
 		}
 		l.redundancy.policy.frame(c.now(), res.Tick, uint32(c.welcome.Every), l.dog.every)
@@ -177,7 +179,7 @@ func (c *Client) other(l *link, m *wire.ServerMessage) {
 		c.reliable(m)
 	}
 	if p, ok := schema.ReadPong(m); ok {
-		c.onPong(p)
+		c.onPong(p, c.now())
 	}
 	if t, ok := schema.ReadResume(m); ok {
 		c.resumeBy(t)
@@ -212,16 +214,16 @@ func (c *Client) reliable(m *wire.ServerMessage) {
 	}
 }
 
-func (c *Client) onPong(p schema.Pong) {
+func (c *Client) onPong(p schema.Pong, now time.Duration) {
 	if p.Client != c.ping || c.ping == 0 {
 		return
 	}
 	c.ping = 0
-	now, hz := c.now(), c.clock.hz
+	hz := c.clock.hz
 	trip := max(0, now-c.pingAt-time.Duration(p.HeldMicros)*time.Microsecond)
 	c.clock.pong(now, trip, float64(p.Tick)+float64(p.FracMicros)*hz/1e6, float64(p.LatenessMs)*hz/1e3)
 	c.count.rttNanos.Store(uint64(c.clock.rtt()))
-	c.link.dog.trip.Store(int64(c.clock.rtt()))
+	c.link.dog.trip.Store(int64(c.clock.best.rtt)) // with the program's own delays: a timeout had better be too long
 }
 
 // onWelcome begins to play on a connection, for the first time or again. It returns false for a welcome that makes no sense.

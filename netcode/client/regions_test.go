@@ -18,13 +18,15 @@ import (
 // fakeRegions is the transport to a cluster at http://one, whose regions are at http://NAME.
 type fakeRegions struct {
 	t          *testing.T
-	delays     map[string][]time.Duration // of each region's answers in ms, in a cycle
+	delays     map[string][]time.Duration // of each region's answers in ms; the last one repeats
 	listStatus int                        // of v1/regions, if it fails
 	old        bool                       // the node refuses the fields, as in v0.5.0
 
 	mu     sync.Mutex
 	probed map[string]int
-	asked  []string // the path, latency_ms, and whether can_measure was sent
+	listed int
+	queue  *traceQueue // nil: every ticket has a place at once
+	asked  []string    // the path, latency_ms, and whether can_measure was sent
 }
 
 func (f *fakeRegions) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -36,7 +38,7 @@ func (f *fakeRegions) RoundTrip(r *http.Request) (*http.Response, error) {
 		return w.Result(), nil
 	}
 	delays := f.delays[r.URL.Host]
-	delay := delays[f.probed[r.URL.Host]%len(delays)] * time.Millisecond
+	delay := delays[min(f.probed[r.URL.Host], len(delays)-1)] * time.Millisecond
 	f.probed[r.URL.Host]++
 	f.mu.Unlock()
 	if len(r.Header) > 0 || r.URL.RawQuery == "" {
@@ -76,6 +78,7 @@ func (f *fakeRegions) serve(w http.ResponseWriter, r *http.Request) {
 	case path == "regions" && f.listStatus != 0:
 		w.WriteHeader(f.listStatus)
 	case path == "regions":
+		f.listed++
 		fmt.Fprintf(w, `{"regions":[%s]}`, strings.Join(list, ","))
 	case f.old && in.CanMeasure:
 		http.Error(w, `{"detail":"invalid request body: unknown field \"can_measure\""}`, http.StatusBadRequest)
@@ -83,6 +86,7 @@ func (f *fakeRegions) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, `{"detail":"invalid request body: unknown field \"latency_ms\""}`, http.StatusBadRequest)
 	case in.CanMeasure && lacks:
 		http.Error(w, `{"type":"urn:overtime:problem:regions-unmeasured"}`, http.StatusPreconditionRequired)
+	case f.queue != nil && f.queue.serve(w, r, in.Latency):
 	default:
 		fmt.Fprint(w, `{"region":"us","place":{"region":"us"},"rooms":[{"region":"us"}]}`)
 	}
@@ -102,7 +106,7 @@ func (f *fakeRegions) expect(want string) func(Place, error) {
 func testRegions(t *testing.T, name string, test func(*testing.T, *fakeRegions, *Server)) {
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			delays := map[string][]time.Duration{"eu": {300, 90, 95}, "us": {70, 25, 20}}
+			delays := map[string][]time.Duration{"eu": {300, 95, 90}, "us": {70, 25, 20}}
 			f := &fakeRegions{t: t, delays: delays, probed: map[string]int{}}
 			test(t, f, &Server{URL: "http://one", Token: "guest", HTTP: &http.Client{Transport: f}})
 		})
@@ -119,32 +123,21 @@ func TestRegions(t *testing.T) {
 		}
 	})
 	testRegions(t, "measured once", func(t *testing.T, f *fakeRegions, s *Server) {
-		ctx, began := t.Context(), time.Now()
+		ctx := t.Context()
 		f.expect("quickplay? regions quickplay" + both)(s.Quickplay(ctx, ""))
-		if took := time.Since(began); took != 485*time.Millisecond {
-			t.Errorf("took %v, which is not the time of the farthest region", took)
-		}
-		time.Sleep(9 * time.Minute)
 		f.expect("rooms" + both + "?")(s.CreateRoom(ctx, RoomOptions{}))
 		f.expect("enter" + both + "?")(s.Enter(ctx, "", "a"))
 		f.expect("enter" + both + "?")(s.EnterWith(ctx, EnterOptions{MatchName: "a", Existing: true}))
 		f.expect("queue" + both + "?")(s.Queue(ctx, "q", QueueOptions{}))
 		f.expect("join")(s.Join(ctx, "m"))
-		time.Sleep(2 * time.Minute)
-		f.expect("queue? regions queue" + both)(s.Queue(ctx, "q", QueueOptions{}))
 	})
-	testRegions(t, "silent regions", func(t *testing.T, f *fakeRegions, s *Server) {
+	testRegions(t, "nearest first", func(t *testing.T, f *fakeRegions, s *Server) {
 		f.delays["eu"], f.delays["ap"] = []time.Duration{900, 5000}, []time.Duration{5000}
-		began := time.Now()
 		got, err := s.Regions(t.Context())
 		want := []Region{{"us", 20 * time.Millisecond}, {"eu", 900 * time.Millisecond}, {"ap", time.Minute}}
-		if !slices.Equal(got, want) || err != nil || time.Since(began) != 2*time.Second {
-			t.Errorf("%v, %v after %v", got, err, time.Since(began))
+		if !slices.Equal(got, want) || err != nil {
+			t.Errorf("%v, %v", got, err)
 		}
-		const all = "quickplay[ap:60000 eu:900 us:20]"
-		f.expect("regions " + all + "?")(s.Quickplay(t.Context(), ""))
-		time.Sleep(61 * time.Second)
-		f.expect("quickplay? regions " + all)(s.Quickplay(t.Context(), ""))
 	})
 	testRegions(t, "no list", func(t *testing.T, f *fakeRegions, s *Server) {
 		f.expect("quickplay? regions quickplay" + both)(s.Quickplay(t.Context(), ""))

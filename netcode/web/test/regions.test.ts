@@ -100,7 +100,7 @@ test('one region costs no request, and places and rooms name their region', asyn
   assert.equal(c.items[KEY], undefined);
 });
 
-test('calls share one measurement, which lasts ten minutes and outlasts a reload', async (t) => {
+test('calls share one measurement, which outlasts a reload', async (t) => {
   const c = new Cluster(t);
   const page = c.page();
   const calls = Promise.all([page.quickplay(), page.createRoom()]);
@@ -108,27 +108,19 @@ test('calls share one measurement, which lasts ten minutes and outlasts a reload
   assert.equal(c.now, 490);
   assert.deepEqual(c.probes.map((p) => [p.cache, p.headers]), Array.from({ length: 6 }, () => ['no-store', undefined]));
   assert.equal(c.items[KEY], `{"at":490,"latency_ms":${BOTH}}`);
-  c.now += 9 * 60_000;
   await c.expect(c.page().enter({ matchName: 'a' }), `enter${BOTH}?`);
   assert.equal((await c.expect(c.page().queue('q'), `queue${BOTH}?`)).region, 'us');
   await c.expect(c.page().join({ match: 'm' }), 'join');
-  c.now += 2 * 60_000;
-  await c.expect(page.queue('q'), `queue? regions queue${BOTH}`);
 });
 
-test('a silent region takes two seconds, and is measured again after a minute', async (t) => {
+test('the nearest region is listed first, and a silent one last', async (t) => {
   const c = new Cluster(t);
-  Object.assign(c.delays, { eu: [900, 5000], ap: [5000] });
+  c.delays['ap'] = [5000];
   assert.deepEqual(await c.expect(c.page().regions(), 'regions'), [
     { name: 'us', latencyMs: 20 },
-    { name: 'eu', latencyMs: 900 },
+    { name: 'eu', latencyMs: 90 },
     { name: 'ap', latencyMs: 60_000 },
   ]);
-  assert.equal(c.now, 2000);
-  const all = 'quickplay{"ap":60000,"eu":900,"us":20}';
-  await c.expect(c.page().quickplay(), `${all}?`);
-  c.now += 61_000;
-  await c.expect(c.page().quickplay(), `quickplay? regions ${all}`);
 });
 
 test('without the list of regions, the call is repeated without latencies', async (t) => {

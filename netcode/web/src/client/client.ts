@@ -4,47 +4,36 @@ import { FrameError } from './channel.js';
 import { Clock } from './clock.js';
 import { type Action, OUTDATED } from './close.js';
 import { Connection } from './connection.js';
-import { Emitter, guarded } from './emitter.js';
+import { Emitter } from './emitter.js';
 import { copyOf } from './entity.js';
 import { Entry } from './entry.js';
 import type { Table } from './flat.js';
+import { Forecast } from './forecast.js';
 import type { Foresight } from './foresight.js';
 import { type Earlier, Handover } from './handover.js';
-import { type Controls, encode, type HelloData, type Member, open, type Outgoing, type ServerMessage, type Welcome } from './messages.js';
+import { type Controls, type HelloData, type Member, open, type ServerMessage, type Welcome } from './messages.js';
 import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.js';
-import { Commands, Inbox, Samples } from './outbox.js';
-import { CommandPacer, MESSAGE_MS } from './pacing.js';
+import type { Samples } from './outbox.js';
 import { Picture } from './picture.js';
+import { PING_MS, Pinger } from './pinger.js';
 import { portalServer } from './portal.js';
 import type { Own } from './predict.js';
-import { QuietClock } from './quiet.js';
+import type { QuietClock } from './quiet.js';
 import { REPLACED } from './race.js';
 import { GameRows } from './rows.js';
+import { Sender } from './sender.js';
 import { Counters, type Stats } from './stats.js';
 import { afterEnd, FINE, inDevelopment, type Phase, sameStatus, type Status, type Trouble, trouble, warn } from './status.js';
 import { Steering } from './steering.js';
+import { Ticker } from './ticker.js';
 import { type Anchor, anchorOf, MatchTime, timeAt } from './time.js';
 import type { Entity, View } from './view.js';
 import type { OnRow, OnRowChange } from './watch.js';
 
-/** Time between pings, ms. */
-const PING_MS = 1000;
-/** The same in a quiet match, where they leave with the acknowledgement of a frame. */
-const QUIET_PING_MS = 15_000;
-/** Pings of a connection that leave in any case: the clock needs a few. */
-const FIRST_PINGS = 3;
-/** Time between requests for a keyframe, ms. */
-const KEYFRAME_MS = 1000;
-/** Ticks after which an acknowledgement goes out by itself when no sample carries one. */
-const ACK_TICKS = 2;
-/** The same in bytes of reliable messages: the server takes no commands while many are unacknowledged. */
-const ACK_BYTES = 16 << 10;
 /** For how long a player moves on without a connection, ms: as long as another node may take to go on with the match. */
 const GAP_MS = 1000;
 /** For how long a seat is given up in the background, ms: as long as a server keeps one by default. */
 const LEAVE_MS = 60_000;
-/** At the end, the commands that would leave within this time leave at once, ms: the server's burst has room for them. */
-const LAST_COMMANDS_MS = 100;
 const LEFT = 'you have left the match';
 /** States of the row overtime.match: the rules run; an operator has paused the match. */
 const RUNNING = 1;
@@ -72,31 +61,17 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private readonly entry: Entry;
   private readonly handover: Handover;
   private readonly log: boolean;
-  private samples = new Samples();
-  private commands = new Commands();
-  private readonly pacer = new CommandPacer();
-  private flushTimer: ReturnType<typeof setTimeout> | undefined;
-  private inbox = new Inbox();
+  private readonly sender: Sender;
+  private readonly pinger: Pinger;
+  private readonly ticker: Ticker;
   private readonly picture = new Picture();
   private readonly all = new GameRows(this.picture);
   private clock = new Clock(30);
+  private readonly forecast = new Forecast(() => this.clock, this.picture, this.all);
   private time = new MatchTime();
   private anchor: Anchor | undefined;
   private readonly steering: Steering;
   private lostAt = -GAP_MS; // when a connection that worked was
-  private predictor: (() => Foresight) | undefined; // makes what predict has asked for
-  private runs = false; // the rules do: no pause, no waiting for players
-
-  // The present connection.
-  private keyframeAsked = -Infinity;
-  private ackedTick = 0;
-  private unackedBytes = 0;
-  private quiet = new QuietClock();
-  private pingedAt = -Infinity;
-  private pings = 0;
-  private emitted = 0; // tick of the last event tick
-  private foreseen = 0; // tick of the state that prediction starts from
-  private localTimer: ReturnType<typeof setTimeout> | undefined;
   private closing = false;
   private leaving = false;
   private leaveTimer: ReturnType<typeof setTimeout> | undefined;
@@ -108,7 +83,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.entry = new Entry(o, () => this.has());
     this.connection = new Connection(o, this.entry, {
       broken: () => this.counters.decodeErrors++,
-      probe: () => this.ping(),
+      probe: () => this.pinger.ping(),
       received: (data) => this.received(data),
       lost: (code, text) => this.lost(code, text),
       moved: (to) => this.moved(to),
@@ -116,20 +91,26 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       ended: (code, action, text) => this.ended(code, action, text),
     });
     const now = this.connection.now;
+    this.sender = new Sender(this.connection, this.picture);
+    this.pinger = new Pinger(now, () => this.clock, (ping) => this.sender.acknowledge({ ping }));
+    this.ticker = new Ticker(now, this.picture, this.all, {
+      wanted: () => this.heard('tick'),
+      tick: () => this.emit('tick', this.state),
+    });
     this.steering = new Steering(now, () => this.clock, () => this.samples, {
       // Also for a moment after the connection was lost, for who goes on with the match.
       ready: () => (this.phase === 'playing' ? this.connection.works : now() - this.lostAt < GAP_MS) && !this.welcome!.spectator,
       shown: () => this.picture.shown(now()),
       made: () => {
-        this.flush();
-        this.sendCopy();
+        this.sender.flush();
+        this.sender.sendCopy();
       },
       quiet: () => this.quiet.heartbeat > 0,
-      repeat: (seq) => this.send({ repeat: seq }),
+      repeat: (seq) => this.sender.send({ repeat: seq }),
     });
     this.beatTimer = setInterval(() => {
       this.connection.check();
-      if (!this.resting || this.pings < FIRST_PINGS) this.ping();
+      if (this.connection.works) this.pinger.beat(this.resting);
     }, PING_MS);
     this.handover = (o as Switching).handover ?? new Handover();
     this.handover.whenSettled(() => this.connection.dial());
@@ -140,18 +121,27 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   override on<K extends keyof Events>(sort: K, f: (e: Events[K]) => void): () => void {
     const stop = super.on(sort, f);
     if (sort === 'message') queueMicrotask(() => this.deliver());
-    if (sort === 'tick') this.scheduleLocalFrame();
+    if (sort === 'tick') this.ticker.schedule();
     return stop;
   }
 
   /** Hands on reliable messages, once somebody listens. */
   private deliver(): void {
-    if (this.heard('message')) this.inbox.release().forEach((m) => this.emit('message', m));
+    if (this.heard('message')) this.sender.inbox.release().forEach((m) => this.emit('message', m));
   }
 
   /** Ms of the clock that everything here goes by. */
   private get ms(): number {
     return this.connection.now();
+  }
+
+  /** The prediction module reads this and the next by name; see Playing. */
+  private get samples(): Samples {
+    return this.sender.samples;
+  }
+
+  private get quiet(): QuietClock {
+    return this.ticker.quiet;
   }
 
   /** Number of the player in the match; 0 before the welcome. */
@@ -192,8 +182,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** The same for predicted rows. It is drawnTick while nothing is predicted. */
   get predictedTick(): number {
-    const f = this.foresight;
-    return (this.runs && f && !f.off && this.clock.drawnTick(this.ms, f.inputDelay)) || this.drawnTick;
+    return this.forecast.tick(this.ms) || this.drawnTick;
   }
 
   /** What a field of a row says that holds a text: text(row.question). */
@@ -224,7 +213,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
    */
   sharedRows<K extends keyof G & string>(kind: K, at = this.moment()): readonly Readonly<RowOf<G, K>>[] {
     this.all.warn(kind);
-    return this.shown(kind, at) as unknown as RowOf<G, K>[];
+    return this.forecast.rows(kind, at, this.ms, this.resting) as unknown as RowOf<G, K>[];
   }
 
   /** Calls f for every row of a kind that is there or comes, before rows lists it; returns how to stop that. */
@@ -245,14 +234,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** As rows, for any name: a kind that the match does not have is empty. */
   each(kind: string, at: number): Entity[] {
     this.all.warn(kind);
-    return this.shown(kind, at).map((row) => copyOf(row));
-  }
-
-  private shown(kind: string, at: number): readonly Entity[] {
-    const now = this.ms;
-    const ahead = this.runs ? this.clock.drawnTick(now, this.foresight?.inputDelay) : undefined;
-    if (ahead !== undefined && this.resting && this.tick > this.foreseen) this.foresee(ahead, now, this.was(ahead));
-    return this.all.each(kind, at, ahead, now);
+    return this.forecast.rows(kind, at, this.ms, this.resting).map((row) => copyOf(row));
   }
 
   /**
@@ -266,8 +248,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const rules = own as unknown as Own<Entity>;
     const time = (tick: number) => timeAt(this.anchor, tick, this.clock.hz);
     const hz = () => this.clock.hz;
-    this.predictor = () => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts, time, hz);
-    if (!this.foresight?.whole) this.all.foresight = this.predictor();
+    this.forecast.use(() => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts, time, hz));
   }
 
   /** Also smooths fields of a kind that are not linear (angles). */
@@ -286,8 +267,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered. */
   command(data: Uint8Array | string): number {
-    const number = this.commands.add(typeof data === 'string' ? new TextEncoder().encode(data) : data);
-    this.flush();
+    const number = this.sender.commands.add(typeof data === 'string' ? new TextEncoder().encode(data) : data);
+    this.sender.flush();
     return number;
   }
 
@@ -298,8 +279,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   leave(): void {
     if (this.phase === 'ended') return;
     if (this.connection.works || !this.connection.seated) {
-      this.sendCommands(this.ms + LAST_COMMANDS_MS);
-      this.send({ leave: true });
+      this.sender.sendLastCommands();
+      this.sender.send({ leave: true });
       this.connection.finish(1000, 'stop', LEFT);
       return;
     }
@@ -311,7 +292,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** Ends the client and keeps the seat, for a page that goes away: who comes back within a minute has it again. */
   close(): void {
     this.closing = true;
-    this.sendCommands(this.ms + LAST_COMMANDS_MS);
+    this.sender.sendLastCommands();
     this.connection.finish(1000, 'stop');
   }
 
@@ -393,12 +374,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { epoch } = this.connection;
     const { view } = this.picture;
     const whole = view.whole && view.epoch === epoch;
-    return { epoch, tick: whole ? view.received : 0, viewHash: whole ? view.hash : 0, message: this.inbox.last };
+    return { epoch, tick: whole ? view.received : 0, viewHash: whole ? view.hash : 0, message: this.sender.inbox.last };
   }
 
   private lost(code: number, text: string): void {
     this.steering.stop();
-    this.endQuiet();
+    this.ticker.stop();
     if (this.leaving) return;
     this.lostAt = this.ms;
     this.phaseIs('reconnecting');
@@ -410,20 +391,16 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     if (this.leaving && !this.o.token) this.close(); // see retire: the seat there may be that of the next client
     if (this.leaving) return;
     this.steering.stop();
-    this.endQuiet();
-    if (to.game !== (this.welcome ?? to).game) this.predictor = undefined;
+    this.ticker.stop();
+    this.forecast.moved(to.game !== (this.welcome ?? to).game);
     this.welcome = undefined;
     this.roster = [];
-    this.samples = new Samples();
-    this.commands = new Commands();
-    this.inbox = new Inbox();
+    this.sender.moved();
     this.time = new MatchTime();
     this.lostAt = -Infinity;
-    this.runs = false;
-    this.ackedTick = this.foreseen = 0;
     this.picture.build({ kinds: [], every: 1, hz: 30 });
     this.phaseIs('connecting');
-    this.all.move(this.predictor?.());
+    this.all.move(this.forecast.predictor?.());
     this.emit('roster', this.roster);
     this.emit('moved', to);
     if (this.phase === 'connecting') this.tell(trouble('')); // unless a listener has ended the client
@@ -436,8 +413,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     }
     this.steering.stop();
     clearInterval(this.beatTimer);
-    clearTimeout(this.flushTimer);
-    this.endQuiet();
+    this.sender.stop();
+    this.pinger.stop();
+    this.ticker.stop();
     this.entry.close();
     // A newer client of this tab may have the seat, or take it after a reload.
     if (!this.closing && code !== REPLACED && code !== OUTDATED) this.entry.end();
@@ -480,12 +458,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       const m = open(data);
       if (!this.leaving) this.take(m);
       else if (m.welcome) { // in the background: the seat is back, and given up
-        this.send({ leave: true });
+        this.sender.send({ leave: true });
         this.connection.finish(1000, 'stop');
       }
     } catch (err) {
       this.counters.decodeErrors++;
-      if (err instanceof FrameError) this.askKeyframe();
+      if (err instanceof FrameError) this.sender.askKeyframe();
       else this.connection.cut('bad message');
     }
   }
@@ -506,19 +484,14 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.roster = roster;
       this.emit('roster', roster);
     }
-    for (const x of m.messages) {
-      this.unackedBytes += x.data.length;
-      this.inbox.accept(x);
-      this.deliver();
-    }
-    if (this.unackedBytes >= ACK_BYTES) this.send(this.acks());
+    this.sender.takeMessages(m, () => this.deliver());
     if (pong) {
-      this.clock.pong(pong.client, pong, this.ms);
-      this.connection.tripIs(this.clock.rtt);
+      this.pinger.pong(pong);
+      this.connection.tripIs(this.clock.responseTime);
       this.steering.schedule();
     }
     this.connection.note(m);
-    if (m.bye) this.send(this.acks()); // the close frame waits for this
+    if (m.bye) this.sender.acknowledge(); // the close frame waits for this
     this.entry.renewed(m.move?.token);
     if (standby !== undefined) this.connection.standbyIs(standby);
     const rules = m.table(21); // the game's own: from then on the player's rows are where the controls of this moment take them
@@ -533,22 +506,14 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   private welcomeIn(w: Welcome): void {
     const was = this.welcome;
-    const seat = was?.match === w.match && was.player === w.player;
     this.welcome = w;
     this.connection.pace((1000 * w.every) / w.hz);
     this.connection.standbyIs(w.standby);
     this.entry.game = w.game || undefined;
     this.entry.renewed(w.resume);
-    this.keyframeAsked = -Infinity;
-    this.quiet = new QuietClock(w.hz, w.every);
-    this.pings = this.emitted = 0;
-    this.picture.view.localTick = undefined;
+    this.ticker.restart(w.hz, w.every);
     if (was) this.counters.reconnects++;
-    if (was && !seat) { // what was numbered for another seat means nothing here
-      this.samples = new Samples();
-      this.commands = new Commands();
-    }
-    if (!seat) this.inbox.restart(w.message);
+    this.sender.welcomed(w, was);
     if (!was || meaning(was) !== meaning(w)) {
       this.picture.build(w);
       this.clock = new Clock(w.hz);
@@ -560,13 +525,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.picture.resumed(w.epoch);
     this.clock.restart();
     this.steering.restart();
-    this.samples.restart(w.sample);
-    this.commands.restart(w.command, !seat);
     this.all.know(w.kinds.map((k) => k.name));
     this.handover.welcomed(w.match);
     this.emit('welcome', w);
-    this.ping();
-    this.flush();
+    if (this.connection.works) this.pinger.restart(); // unless a listener has ended the client
+    this.sender.flush();
   }
 
   private frame(m: ServerMessage): void {
@@ -580,94 +543,40 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { view } = this.picture;
     const now = this.ms;
     const done = this.picture.apply(m);
-    if (done.includes('mismatch') || done.includes('ignored')) this.askKeyframe();
+    if (done.includes('mismatch') || done.includes('ignored')) this.sender.askKeyframe();
     if (done.at(-1) !== 'tick') return;
-    const { quiet } = this;
-    view.localTick = undefined; // what follows is about the frame's own tick
-    quiet.frame(view.tick, now);
-    if (quiet.resumed) this.picture.smoother.holdUntil(view.tick);
-    this.picture.timeline.quiet = quiet.heartbeat > 0;
+    const resumeLocalTicks = this.ticker.frame(now);
+    const waited = this.steering.stalls.waited(now);
     this.counters.frames.add(1, now);
-    this.clock.frame(view.tick, now, this.steering.late(now), this.picture.timeline.behind);
-    this.picture.push(now);
+    this.clock.frame(view.tick, now, waited, this.picture.timeline.behind);
+    this.picture.push(now, waited);
     const match = view.one('overtime.match');
     this.anchor = anchorOf(match);
     if (this.anchor) this.time.arrived(timeAt(this.anchor, view.tick, this.clock.hz), now);
-    const ahead = this.clock.drawnTick(now, this.foresight?.inputDelay);
-    const was = ahead !== undefined && this.runs ? this.was(ahead) : undefined; // else it was not on screen
-    const ack = view.one('overtime.ack');
-    if (ack) {
-      this.samples.answered(ack['sample'] ?? 0);
-      this.commands.answered(ack['command'] ?? 0);
-    }
-    this.connection.proved();
-    this.phaseIs('playing');
     const state = match?.['state'];
-    this.runs = state === undefined || state === RUNNING;
-    if (ahead !== undefined) this.foresee(ahead, now, was);
+    this.forecast.frame(now, state === undefined || state === RUNNING, () => {
+      this.sender.dropAnswered();
+      this.connection.proved();
+      this.phaseIs('playing');
+    });
     this.tell(state === PAUSED ? trouble('the match is paused', 0, 'wait') : FINE);
     this.steering.schedule();
-    if (this.resting && now - this.pingedAt >= QUIET_PING_MS) this.ping();
-    if (view.tick - this.ackedTick >= ACK_TICKS) {
-      this.send(this.acks());
-      if (this.samples.unanswered === 0) this.sendCopy(); // else one leaves with every sample
-    }
+    if (this.resting) this.pinger.quietFrame();
+    this.sender.acknowledgeFrame();
     this.tendRedundancy(now);
-    this.flush(); // timers are throttled in a hidden tab
-    if (this.resting) this.connection.rest(quiet.heartbeat);
+    this.sender.flush(); // timers are throttled in a hidden tab
+    if (this.resting) this.connection.rest(this.quiet.heartbeat);
     else this.connection.expectFrame();
-    const reached = quiet.tick(now);
-    if (quiet.heartbeat > 0 || reached > view.tick) view.localTick = () => quiet.tick(this.ms);
+    resumeLocalTicks();
     this.all.update(now);
     this.emit('frame', view);
-    this.emitTick();
+    this.ticker.report();
   }
-
-  private was(ahead: number): unknown {
-    return guarded(() => this.all.foresight?.was(ahead));
-  }
-
-  /** Has prediction start from the newest state. */
-  private foresee(ahead: number, now: number, was: unknown): void {
-    this.foreseen = this.tick;
-    guarded(() => this.all.foresight?.update(this.state, ahead, now, was));
-  }
-
-  // ------------------------------------------------------------------------------------------------- quiet matches
 
   /** Whether the match is idle and the server owes no answer, so that the newest state holds at every tick. */
   get resting(): boolean {
-    const answered = this.samples.unanswered + this.commands.unanswered === 0;
+    const answered = this.samples.unanswered + this.sender.commands.unanswered === 0;
     return this.quiet.heartbeat > 0 && (answered || this.welcome!.spectator);
-  }
-
-  /** A frame that local ones have overtaken is told of with the next of those, so that ticks only go up. */
-  private emitTick(): void {
-    const { tick } = this;
-    const overtaken = tick === this.emitted && this.state.localTick !== undefined;
-    this.emitted = tick;
-    if (!overtaken) this.emit('tick', this.state);
-    this.scheduleLocalFrame(overtaken && this.quiet.heartbeat > 0);
-  }
-
-  /** Sets the timer for the next frame that the server leaves out, if anybody waits for it. */
-  private scheduleLocalFrame(early = false): void {
-    clearTimeout(this.localTimer);
-    const ms = early ? this.quiet.margin / 2 : this.quiet.untilAfter(this.emitted, this.ms);
-    if (ms === undefined || !this.state.localTick || !(this.heard('tick') || this.all.leaving)) return;
-    this.localTimer = setTimeout(() => {
-      if (this.tick === this.emitted) this.quiet.advance();
-      this.all.update(this.ms);
-      this.emitTick();
-    }, ms);
-  }
-
-  /** The connection is over: the tick stands still. */
-  private endQuiet(): void {
-    clearTimeout(this.localTimer);
-    const { state, tick } = this;
-    if (state.localTick) state.localTick = () => tick;
-    this.quiet = new QuietClock();
   }
 
   private tendRedundancy(now: number): void {
@@ -677,55 +586,6 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     if (!this.steering.onTime(now)) redundancy.policy.excuse(now);
     redundancy.policy.noteFrame(now, this.state.received, every, (1000 * every) / hz);
     redundancy.tend(this.entry.resumeToken);
-  }
-
-  private sendCopy(): void {
-    this.connection.redundancy?.sendCopy((seq) => this.samples.after(seq), this.state.received);
-  }
-
-  private askKeyframe(): void {
-    if (this.ms - this.keyframeAsked < KEYFRAME_MS) return;
-    this.keyframeAsked = this.ms;
-    this.send({ keyframe: true });
-  }
-
-  // ------------------------------------------------------------------------------------------------- sending
-
-  private acks(): Outgoing {
-    this.ackedTick = this.state.received;
-    this.unackedBytes = 0;
-    return { ackTick: this.ackedTick, ackMessage: this.inbox.last };
-  }
-
-  private send(o: Outgoing): void {
-    this.connection.send(encode(o));
-    if (o.samples || o.command || o.keyframe) this.connection.expectFrame();
-  }
-
-  /** Sends what is waiting: samples in batches, then commands in order. */
-  private flush(): void {
-    if (!this.connection.works) return;
-    for (let batch = this.samples.take(); batch.length > 0; batch = this.samples.take()) {
-      this.send({ samples: batch, ...this.acks() });
-    }
-    this.sendCommands(this.ms);
-    if (!this.commands.upcoming) return;
-    this.flushTimer ??= setTimeout(() => {
-      this.flushTimer = undefined;
-      this.flush();
-    }, MESSAGE_MS);
-  }
-
-  /** Sends the commands that the pacer allows at a time. */
-  private sendCommands(now: number): void {
-    const next = () => this.pacer.nextMessage(this.commands, this.welcome?.commandRate ?? 0, now);
-    for (let m = next(); m; m = next()) this.send(m);
-  }
-
-  private ping(): void {
-    this.pingedAt = this.ms;
-    this.pings++;
-    this.send({ ping: this.clock.ping(this.ms), ...this.acks() });
   }
 }
 

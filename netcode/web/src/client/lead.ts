@@ -46,22 +46,19 @@ export class Lead {
     return (ms * this.hz) / 1000;
   }
 
-  /** A new connection begins, which may lead elsewhere. */
-  restart(): void {
-    this.low = Infinity;
-  }
-
-  /** Takes in what a frame took to come; a constant error does no harm. */
-  frame(took: number): void {
+  /** Takes in what a frame took to come, and how much of that may be the program's; a constant error does no harm. */
+  frame(took: number, waited: number): void {
     this.low = Math.min(this.low + FORGET, took);
-    const step = took - this.low > this.jitter ? QUANTILE : QUANTILE - 1;
+    const excess = took - this.low - this.jitter;
+    if (excess > 0 && excess <= waited) return; // it may have been in time
+    const step = excess > 0 ? QUANTILE : QUANTILE - 1;
     this.jitter = clamp(this.jitter + step * this.of(GAIN), this.of(MIN_JITTER), this.of(MAX_JITTER));
   }
 
-  /** The server's clock turned out to be off by so much, as after a stall: then frames did not take as long as it seemed since it was last looked at. */
-  clocked(off: number): void {
-    if (Math.abs(off) < 1) this.sure = this.jitter;
-    else this.jitter = this.sure;
+  /** Notes a pong. If the server's clock has jumped, as after a stall, the frames since the last only seemed late. */
+  clocked(jumped: boolean): void {
+    if (jumped) [this.jitter, this.low] = [this.sure, Infinity];
+    else this.sure = this.jitter;
   }
 
   /** Takes in how late the newest controls were. Twice in a row is no stall: the way up is the longer half. */
@@ -80,15 +77,16 @@ export class Lead {
   }
 
   /**
-   * The tick to live in, where the server's is known and the round trip; until then it passes on, and is undefined if it never was. now in ms.
+   * The tick to live in, given the server's tick when a ping that is sent now arrives, and the round trip. While that
+   * is unknown it passes on, and is undefined if it never was known. now in ms.
    */
-  at(now: number, server: number | undefined, trip: number): number | undefined {
+  at(now: number, arrival: number | undefined, trip: number): number | undefined {
     const passed = Math.max(0, this.of(now - this.local));
     this.local = now;
     if (this.tick !== undefined) this.tick += passed;
-    if (server === undefined) return this.tick;
+    if (arrival === undefined) return this.tick;
     const least = Math.min(this.slower, this.of(MAX_JITTER)) + this.of(MIN_JITTER);
-    const goal = server + trip / 2 + Math.max(this.covered(trip) + this.bias, least) + 1;
+    const goal = arrival + Math.max(this.covered(trip) + this.bias, least) + 1;
     const off = goal - (this.tick ??= goal);
     return (this.tick = Math.abs(off) > MAX_ERROR ? goal : this.tick + clamp(off, -MAX_SPEED * passed, MAX_SPEED * passed));
   }

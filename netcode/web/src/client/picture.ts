@@ -55,9 +55,9 @@ export class Picture {
     return this.parts.splice(0).map((part) => this.view.apply(part));
   }
 
-  /** A state frame has completed the view. */
-  push(now: number): void {
-    this.timeline.arrived(this.view.tick, now);
+  /** A state frame has completed the view. It may have waited for the program for so many ms. */
+  push(now: number, waited = 0): void {
+    this.timeline.arrived(this.view.tick, now, waited);
     this.smoother.push(this.view, this.texts.table);
     this.ids.prune((kind, id) => [...this.view.parts].some((c) => c.rows.get(id)?.kind.name === kind));
   }

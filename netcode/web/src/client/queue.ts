@@ -11,6 +11,8 @@ const PATIENCE_MS = 60_000;
 const CAPACITY = 'capacity';
 /** After so many failed requests in a row, a position is no longer shown. */
 export const STALE_AFTER = 5;
+/** The refusals for their ping at which a player is measured again: the first, and one about 30 s later. */
+const REMEASURE_AT = [1, 11];
 
 /** A match has been found, and starts once all its players have accepted. */
 export interface ReadyCheck {
@@ -111,6 +113,7 @@ export async function waitInQueue<P>(
   queue: string,
   { name, party, latency, roles, choices, accept, onStatus }: QueueOptions,
   stop: AbortController,
+  forgetLatency: () => void,
 ): Promise<QueueTicket<P>> {
   const { signal } = stop;
   const body = { queue, name, party, latency_ms: latency, roles, choices, can_accept: accept ? true : undefined };
@@ -120,6 +123,7 @@ export async function waitInQueue<P>(
   let polls = 0;
   let position: number | undefined;
   let failures = 0;
+  let refusals = 0;
   let full = false; // no transient failure ends a wait for room
   const began = Date.now();
   let reached = began;
@@ -156,6 +160,14 @@ export async function waitInQueue<P>(
       signal.throwIfAborted();
       if (t?.place) return t;
       if (t?.state === 'expired') throw expired(t.text, t.reason);
+      if (t?.hopeless && t.reason === 'ping' && !latency && REMEASURE_AT.includes(++refusals)) {
+        forgetLatency();
+        if (!party) { // giving up a party's ticket would end the wait of the others
+          await request(`v1/queue/${id}`, { method: 'DELETE', once: true }).catch(() => undefined);
+          [id, polls] = [undefined, 0];
+          continue;
+        }
+      }
       if (t) {
         reached = Date.now();
         failures = 0;

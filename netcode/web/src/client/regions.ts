@@ -2,14 +2,9 @@
 
 import { type Fields, ServerError } from './http.js';
 import { Kept, type Store } from './keep.js';
+import { probe, UNREACHABLE_MS } from './probe.js';
 import type { Fetch } from './reach.js';
 
-/** Requests to each region; the first includes the handshakes. */
-const PROBES = 3;
-/** The time for all of them, ms. */
-const PROBE_MS = 2000;
-/** The latency of a region that does not answer, ms. */
-const UNREACHABLE_MS = 60_000;
 /** How long a measurement is remembered, and how long if a region did not answer, ms. */
 const MEASURED_MS = 600_000;
 const INCOMPLETE_MS = 60_000;
@@ -47,18 +42,17 @@ export class RegionMeter {
     this.measured = new Kept(store, key);
   }
 
-  /** Measures anew, or joins the measurement that is under way. The nearest region is first. */
+  /** Measures anew, or joins the measurement that is under way. */
   measure(): Promise<RegionLatency[]> {
     return this.measured.once('regions', async () => {
       const { regions } = await this.listRegions().catch((err: unknown) => {
         if (err instanceof ServerError && err.status === 404) return { regions: [] }; // up to version 0.5
         throw err;
       });
-      const all = await Promise.all(
-        regions.map(async ({ name, url }) => ({ name, latencyMs: await probe(this.fetcher, url) })),
-      );
-      this.measured.set({ at: Date.now(), latency_ms: Object.fromEntries(all.map((r) => [r.name, r.latencyMs])) });
-      return all.sort((a, b) => a.latencyMs - b.latencyMs);
+      const probed = await Promise.all(regions.map(({ url }) => probe(this.fetcher, url)));
+      const all = regions.map(({ name }, i) => ({ name, latencyMs: probed[i]!.latencyMs }));
+      if (!probed.some((p) => p.inflated)) this.measured.set({ at: Date.now(), latency_ms: byName(all) });
+      return all;
     });
   }
 
@@ -80,8 +74,9 @@ export class RegionMeter {
         throw err;
       });
     if (chosen) {
-      if (forQueue && canMeasure && this.latencyTo(chosen) === undefined) await this.measure().catch(() => {});
-      return tell({ latency_ms: { [chosen]: this.latencyTo(chosen) ?? 0 } }); // 0 if it cannot be measured
+      let ms = latencyTo(chosen, this.remembered());
+      if (forQueue && canMeasure) ms ??= latencyTo(chosen, await this.tryToMeasure());
+      return tell({ latency_ms: { [chosen]: ms ?? 0 } }); // 0 if it cannot be measured
     }
     if (!canMeasure) return request({});
     try {
@@ -89,12 +84,16 @@ export class RegionMeter {
     } catch (err) {
       if (!(err instanceof ServerError) || err.type !== 'regions-unmeasured') throw err;
     }
-    return tell({ latency_ms: await this.measure().then(() => this.remembered(), () => undefined) });
+    return tell({ latency_ms: await this.tryToMeasure() });
   }
 
-  /** Like the server, it ignores the case of the name. */
-  private latencyTo(region: string): number | undefined {
-    return Object.entries(this.remembered() ?? {}).find(([name]) => name.toLowerCase() === region.toLowerCase())?.[1];
+  /** Has the next request measure again. */
+  forget(): void {
+    this.measured.set(undefined);
+  }
+
+  private tryToMeasure(): Promise<Latency | undefined> {
+    return this.measure().then((all) => (all.length > 0 ? byName(all) : undefined), () => undefined);
   }
 
   private remembered(): Latency | undefined {
@@ -103,21 +102,9 @@ export class RegionMeter {
   }
 }
 
-/** Returns the shortest round trip to an address, ms. */
-async function probe(fetcher: Fetch, url: string): Promise<number> {
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), PROBE_MS);
-  let best = UNREACHABLE_MS;
-  for (let i = 0; i < PROBES && !late.signal.aborted; i++) {
-    try {
-      const began = performance.now();
-      const r = await fetcher(url, { cache: 'no-store', signal: late.signal });
-      if (r.ok) best = Math.min(best, Math.round(performance.now() - began));
-      await r.text(); // so that the connection is kept
-    } catch {
-      // The other requests may still be answered.
-    }
-  }
-  clearTimeout(timer);
-  return best;
+const byName = (all: readonly RegionLatency[]): Latency => Object.fromEntries(all.map((r) => [r.name, r.latencyMs]));
+
+/** Like the server, it ignores the case of the name. */
+function latencyTo(region: string, all: Latency = {}): number | undefined {
+  return Object.entries(all).find(([name]) => name.toLowerCase() === region.toLowerCase())?.[1];
 }

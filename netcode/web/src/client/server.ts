@@ -338,7 +338,7 @@ export class Server {
    * and the list is empty if the server has nothing to choose from.
    */
   async regions(): Promise<RegionLatency[]> {
-    return [...(await this.meter.measure())];
+    return [...(await this.meter.measure())].sort((a, b) => a.latencyMs - b.latencyMs);
   }
 
   /** The matches in which the player has a seat. */
@@ -367,7 +367,7 @@ export class Server {
     o.signal?.addEventListener('abort', abort);
     this.waits.add(leave);
     try {
-      const { place, role, choices } = await waitInQueue<Answer>(request, queue, o, stop);
+      const { place, role, choices } = await waitInQueue<Answer>(request, queue, o, stop, () => this.meter.forget());
       return { ...this.fresh(place!), ...(role && { role }), ...(choices && { choices }) };
     } finally {
       o.signal?.removeEventListener('abort', abort);

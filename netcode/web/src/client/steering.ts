@@ -6,15 +6,8 @@ import { InputLatch, type Reading } from './latch.js';
 import { clamp } from './lead.js';
 import { axesOf, type Controls } from './messages.js';
 import type { Moment, Samples } from './outbox.js';
+import { Stalls } from './stalls.js';
 
-/** A timer that is so much too late, ms, has waited for the program: a page that loads, or a hidden one. */
-const LATE_MS = 60;
-/** A program that stands still more often than so, ms, is a slow one: then its controls must be made earlier, as over a slow network. */
-const SELDOM_MS = 5000;
-/** For how long frames come that have waited, ms. */
-const BURST_MS = 100;
-/** By how much the timer of a program that does not stand still is late at most, ms. */
-const ON_TIME_MS = 30;
 /** Equal samples in a row, after which the server of a quiet match is asked to repeat them. */
 const REPEAT_AFTER = 3;
 /** The longest frame of a page that draws, ms. Every server repeats a sample for longer. */
@@ -45,9 +38,7 @@ export class Steering {
   /** When the page last drew, and the buttons of the last sample if it has had a press since then. */
   private frameAt = -Infinity;
   private spent: number | undefined;
-  private due = Infinity; // when the timer is to run
-  private excused = -Infinity; // when the program last stood still for once
-  private lateAt = -Infinity; // when the timer was last late
+  readonly stalls = new Stalls();
   private tick = 0; // of the last sample
   private last = ''; // its controls
   private streak = 0; // ticks in a row with those
@@ -111,19 +102,12 @@ export class Steering {
     clearTimeout(this.timer);
     this.timer = undefined;
     this.polling = false;
-    this.due = Infinity;
-  }
-
-  /** Whether what is seen now has waited for the program, not for the network. */
-  late(now: number): boolean {
-    if (now - this.due > LATE_MS && now - this.excused > SELDOM_MS) this.excused = now;
-    return now - this.excused < BURST_MS;
+    this.stalls.running(this.now());
   }
 
   /** Whether the program runs on time, so that a frame that comes late has waited for the network. */
   onTime(now: number): boolean {
-    if (now - this.due > ON_TIME_MS) this.lateAt = now;
-    return this.timer !== undefined && now - this.lateAt > BURST_MS;
+    return this.timer !== undefined && this.stalls.waited(now) === 0;
   }
 
   /** Arranges for the next sample. */
@@ -143,15 +127,14 @@ export class Steering {
       this.pollEveryFrame();
       this.latch = new InputLatch(); // what was pressed while nothing could be sent is over
     }
-    this.due = now + wait;
+    this.stalls.running(now, now + wait);
     this.timer = setTimeout(() => this.sample(), wait);
   }
 
   private sample(): void {
     this.timer = undefined;
     const now = this.now();
-    this.late(now); // which notes it
-    this.onTime(now); // and so does this
+    this.stalls.running(now, now); // the page's controls may be slow too
     const t = this.clock().inputTick(now);
     const tick = t === undefined ? 0 : Math.floor(t + 0.05); // a timer may fire a little early
     if (tick > this.tick && this.read && this.events.ready()) {

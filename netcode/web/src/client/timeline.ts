@@ -43,10 +43,12 @@ export class Timeline {
     this.maxDelay = Math.max(MAX_DELAY, MAX_DELAY_MS / this.interval);
   }
 
-  /** Notes that the state of a tick arrived. */
-  arrived(tick: number, now: number): void {
+  /** Notes that the state of a tick is read, which may have waited for the program for so many ms. */
+  arrived(tick: number, now: number, waited = 0): void {
     if (tick < (this.arrivals.at(-1)?.tick ?? 0)) this.restart(); // the match went back
-    this.arrivals.push({ at: now, late: now - (tick * 1000) / this.hz, tick });
+    const took = now - (tick * 1000) / this.hz;
+    const least = this.arrivals.length > 0 ? took - waited : took;
+    this.arrivals.push({ at: now, late: clamp(this.fastest, least, took), tick });
     while (this.arrivals[0]!.at < now - WINDOW_MS) this.arrivals.shift();
     const late = this.arrivals.map((a) => a.late).sort((a, b) => a - b);
     this.fastest = late[0]!;

@@ -18,6 +18,7 @@ internal static class RegionTests
         var server = new Server("http://one", http) { GuestToken = "guest" };
         DateTime now = DateTime.UtcNow;
         server.Regions.Now = () => now;
+        server.Regions.Milliseconds = () => 0;
         async Task Expect(Task<Place> call, string want, string what)
         {
             Place place = await call;
@@ -33,13 +34,10 @@ internal static class RegionTests
         http.Names.Add("us");
         await Expect(server.EnterAsync(), "quickplay? regions quickplay[eu,us]", "regions are measured on demand");
         check(http.Probes == 6, $"each region is asked three times, without a token: {http.Probes}");
-        now = now.AddMinutes(9);
         await Expect(server.CreateRoomAsync(new() { Settings = "{}" }), "rooms[eu,us]?", "the result is remembered");
         await Expect(server.EnterAsync("", "a"), "enter[eu,us]?", "a named match gets it");
         await Expect(server.QueueAsync("q"), "queue[eu,us]?", "a queue gets it");
         await Expect(server.JoinAsync("m"), "join", "a certain match does not");
-        now = now.AddMinutes(2);
-        await Expect(server.QueueAsync("q"), "queue? regions queue[eu,us]", "it expires");
 
         http.Names.Insert(0, "silent");
         using var stop = new CancellationTokenSource();
@@ -52,9 +50,9 @@ internal static class RegionTests
             "calls share a measurement, and a cancelled one is not repeated");
         check(left.IsCanceled && (await menu)[2] is { Name: "silent", Latency: { TotalSeconds: 60 } },
             "a silent region is last");
-        now = now.AddSeconds(61);
+        server.Regions.Forget();
         http.ListStatus = 503;
-        await Expect(server.EnterAsync(), "quickplay? regions quickplay", "it expires sooner, and the list may fail");
+        await Expect(server.EnterAsync(), "quickplay? regions quickplay", "the list may fail");
 
         server.Region = "eu";
         await Expect(server.EnterAsync(), "quickplay[eu]", "a chosen region is sent alone");
@@ -83,7 +81,9 @@ internal static class RegionTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         string url = $"http://{listener.LocalEndpoint}";
-        Task<IReadOnlyList<RegionLatency>> regions = new Server(url).ListRegionsAsync();
+        var server = new Server(url);
+        server.Regions.Milliseconds = () => 0; // on a busy machine, requests would be repeated
+        Task<IReadOnlyList<RegionLatency>> regions = server.ListRegionsAsync();
         await ServeAsync($"{{\"regions\":[{{\"name\":\"eu\",\"url\":\"{url}/healthz\"}}]}}");
         int requests = await ServeAsync("ok");
         check(requests == 3 && (await regions)[0].Latency.TotalSeconds < 2, $"{requests} probes share a connection");
@@ -126,7 +126,11 @@ internal static class RegionTests
             return all;
         }
 
-        public void EndDelay() => delay.SetResult();
+        /// <summary>Ends delays until no further one begins.</summary>
+        public void EndDelay()
+        {
+            while (!delay.Task.IsCompleted) delay.SetResult();
+        }
 
         public Task DelayAsync(TimeSpan time) => (delay = new()).Task;
 

@@ -30,6 +30,7 @@ void Check(bool ok, string what)
 
 Redirects.Run(Check);
 TimelineTests.Run(Check);
+TimingTests.Run(Check);
 PredictionTests.Run(args[0], Check);
 await VersionTests.Run(Check);
 await LineTests.Run(Check);

@@ -408,7 +408,7 @@ namespace Overtime
             if (quiet.Resumed) History!.Hold(state.Tick - (uint)Welcome!.TicksPerFrame);
             History!.Push(state);
             timeline!.Arrived(state.Tick, Now);
-            clock!.Arrived(state.Tick, Now);
+            clock!.Arrived(state.Tick, Now, timeline.Delay);
             Outbox.Acknowledge(BuiltIn(ackKind, "sample") ?? 0, BuiltIn(ackKind, "command") ?? 0);
             uint phase = BuiltIn(matchKind, "state") ?? Running;
             IsRunning = phase == Running;
@@ -489,7 +489,7 @@ namespace Overtime
             if (Now - pingedAt >= (silent ? ProbeInterval : interval))
             {
                 (pingedAt, pings) = (Now, pings + 1);
-                connection.Send(writer.Ping(Clock.Ping(Now)));
+                connection.Send(writer.Ping(Clock.Ping(options.Now()))); // the game's callbacks may have been slow
             }
             while (Outbox.HasUnsentSamples || ackDue || (ackedMessage != lastMessage && Now - ackedAt >= AckDelay))
             {

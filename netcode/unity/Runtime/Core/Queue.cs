@@ -117,6 +117,7 @@ namespace Overtime
     /// <summary>One stay in a queue.</summary>
     internal sealed class QueueTicket
     {
+        private const int FirstRemeasure = 1, LastRemeasure = 11; // refusals for the ping, about 30 s apart
         private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1); // while gathering
 
         private readonly Session session;
@@ -128,7 +129,7 @@ namespace Overtime
         private string seen = ""; // id of the ready check
         private CancellationTokenSource? prompt;
         private string? owner; // token of the player who has gone: only they can give up the ticket
-        private int polls, failures, pollSeconds = LineWait.ShortPoll;
+        private int polls, failures, refusals, pollSeconds = LineWait.ShortPoll;
         private bool isFull; // no transient failure ends a wait for room
 
         public QueueTicket(Session session, string queue, QueueOptions options)
@@ -171,6 +172,7 @@ namespace Overtime
                             throw Expired(ticket.Text("text"), ticket.Text("reason"));
                         failing.Restart();
                         var status = new QueueStatus(ticket);
+                        if (status is { IsHopeless: true, Reason: "ping" } && await RemeasureAsync()) continue;
                         (failures, isFull) = (0, status.Reason == QueueStatus.Capacity);
                         pollSeconds = LineWait.PollSeconds(status.Position);
                         Prompt(ticket.Child("accept").Text("id"), status.ReadyCheck);
@@ -205,6 +207,19 @@ namespace Overtime
 
         private static ServerException Expired(string text, string reason) =>
             new(text, 410, "ticket-expired") { Reason = reason };
+
+        /// <summary>
+        /// Has the next ticket measure the regions again, if that is due. Returns whether it has given up this one.
+        /// </summary>
+        private async Task<bool> RemeasureAsync()
+        {
+            if (hasLatency || ++refusals is not (FirstRemeasure or LastRemeasure)) return false;
+            session.Regions.Forget();
+            if (options.Party.Length > 0) return false; // the wait of the others would end
+            await LeaveAsync();
+            (id, polls) = ("", 0);
+            return true;
+        }
 
         /// <summary>Ends the prompt of a check that is over, and begins that of a new one.</summary>
         private void Prompt(string checkId, ReadyCheck? check)

@@ -24,10 +24,8 @@ namespace Overtime
     /// <summary>Measures the regions, and adds the result to the requests that the server places by latency.</summary>
     internal sealed class RegionMeter
     {
-        private const int Ok = 200, BadRequest = 400, NotFound = 404;
-        private const int Probes = 3; // for each region; the first includes the handshakes
-        private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(2); // for all of them
-        private static readonly TimeSpan Unreachable = TimeSpan.FromMinutes(1);
+        private const int BadRequest = 400, NotFound = 404;
+        private static readonly Stopwatch Uptime = Stopwatch.StartNew();
 
         private readonly Session session;
         private readonly object gate = new();
@@ -41,6 +39,15 @@ namespace Overtime
 
         /// <summary>The wall clock, which also runs while the device sleeps.</summary>
         public Func<DateTime> Now { get; set; } = () => DateTime.UtcNow;
+
+        /// <summary>The monotonic clock that times the requests.</summary>
+        public Func<long> Milliseconds { get; set; } = () => Uptime.ElapsedMilliseconds;
+
+        /// <summary>Has the next request measure again.</summary>
+        public void Forget()
+        {
+            lock (gate) expires = default;
+        }
 
         /// <summary>Measures anew, or joins the measurement that is under way. The nearest region is first.</summary>
         public Task<RegionLatency[]> MeasureAsync()
@@ -123,24 +130,6 @@ namespace Overtime
         private static bool PredatesRegions(ServerException e) => e.Status == BadRequest &&
             (e.Message.Contains("field \"can_measure\"") || e.Message.Contains("field \"latency_ms\""));
 
-        private static async Task<RegionLatency> ProbeAsync(IHttp http, JsonObject region, Task deadline)
-        {
-            TimeSpan best = Unreachable;
-            for (int i = 0; i < Probes && !deadline.IsCompleted; i++)
-            {
-                // A header against caches would cost a WebGL build a preflight request.
-                string url = region.Text("url");
-                url += $"{(url.Contains('?') ? '&' : '?')}t={Guid.NewGuid():N}";
-                if (!Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("http" or "https")) break;
-                var watch = Stopwatch.StartNew();
-                Task<(int Status, string Body)> request = http.SendAsync("GET", uri, null, "");
-                if (await Task.WhenAny(request, deadline) != request) break;
-                TimeSpan took = TimeSpan.FromMilliseconds(watch.ElapsedMilliseconds);
-                if ((await request).Status == Ok && took < best) best = took;
-            }
-            return new RegionLatency(region.Text("name"), best);
-        }
-
         private RegionLatency[] Remembered()
         {
             lock (gate) return Now() < expires ? measured : Array.Empty<RegionLatency>();
@@ -159,11 +148,11 @@ namespace Overtime
             }
             using HttpClient? kept = session.Http is DotNetHttp { KeepsConnections: false } ? new HttpClient() : null;
             IHttp http = kept != null ? new DotNetHttp(kept) : session.Http;
-            Task deadline = listed.Length > 0 ? http.DelayAsync(ProbeTime) : Task.CompletedTask;
-            RegionLatency[] all = await Task.WhenAll(listed.Select(region => ProbeAsync(http, region, deadline)));
-            if (deadline.IsCompleted) await deadline; // throws if the application has quit
-            all = all.OrderBy(r => r.Latency).ToArray();
-            lock (gate) (measured, expires) = (all, Now().AddMinutes(all.Any(r => r.Latency == Unreachable) ? 1 : 10));
+            var probe = new RegionProbe(http, Milliseconds);
+            RegionLatency[] all = (await probe.MeasureAsync(listed)).OrderBy(r => r.Latency).ToArray();
+            if (probe.IsInflated) return all;
+            int minutes = all.Any(r => r.Latency == RegionProbe.Unreachable) ? 1 : 10;
+            lock (gate) (measured, expires) = (all, Now().AddMinutes(minutes));
             return all;
         }
     }

@@ -33,6 +33,9 @@ namespace Overtime
 
         public double Tick { get; private set; }
 
+        /// <summary>By how much the screen should be behind the newest state.</summary>
+        public double Delay { get; private set; }
+
         private double Scale => Math.Max(1, hz / BaseRate / ticksPerFrame);
 
         private double SlowScale => Math.Min(1, hz / SlowRate / ticksPerFrame);
@@ -57,6 +60,7 @@ namespace Overtime
             }
             double delay = Math.Clamp(1 + ((slowest - fastest) / ticksPerFrame), MinDelay, MaxDelay * Scale);
             offset = -fastest - (delay * ticksPerFrame);
+            Delay = delay * ticksPerFrame / hz;
         }
 
         public void Advance(double now)

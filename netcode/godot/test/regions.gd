@@ -29,17 +29,13 @@ static func run(check: Callable) -> void:
 			"the nearest region is first: %s and %s ms" % [regions[0].latency_ms, regions[1].latency_ms])
 	check.call(near.connections == 1 and near.requests.size() == 3 and "Authorization" not in near.requests[0]
 			and near.requests[0] != near.requests[1], "three probes share a connection, and have no token")
-	cluster._measured_until -= 9 * 60
 	expect.call(await server.create_room(), "rooms[eu,us]?", "the result is remembered")
 	expect.call(await server.enter_named("", "a"), "enter[eu,us]?", "a named match gets it")
 	expect.call(await server.queue("q"), "queue[eu,us]?", "a queue gets it")
 	expect.call(await server.join("m"), "join", "a certain match does not")
-	cluster._measured_until -= 2 * 60
-	far.delay_ms = 60_000
-	expect.call(await server.queue("q"), "queue? regions queue[eu!,us]", "it expires, and a region may be silent")
-	cluster._measured_until -= 61
+	cluster.forget_latency()
 	cluster.list_status = 503
-	expect.call(await server.enter(), "quickplay? regions quickplay", "it then expires sooner, and the list may fail")
+	expect.call(await server.enter(), "quickplay? regions quickplay", "the list may fail")
 
 	cluster.list_status = 200
 	far.delay_ms = 0
@@ -52,13 +48,13 @@ static func run(check: Callable) -> void:
 	server.region = "eu"
 	expect.call(await server.enter(), "quickplay[eu]", "a chosen region is sent alone")
 	expect.call(await server.queue("q", "", {"ap": 7.0}), "queue[ap]", "the caller's latencies win")
-	cluster._measured_until = 0
+	cluster.forget_latency()
 	server.leave_queue.call_deferred()
 	left = await server.queue("q")
 	check.call(left.error.type == "cancelled" and " ".join(cluster.asked) == "regions",
 			"nor does one with a chosen region: %s" % [cluster.asked])
 	cluster.asked.clear()
-	cluster._measured_until = 0
+	cluster.forget_latency()
 	far.delay_ms = 200
 	server.region = "EU"
 	expect.call(await server.queue("q"), "regions queue[EU]", "a chosen region is measured for a queue")
@@ -80,7 +76,10 @@ class FakeCluster extends Session:
 	var list_status := 200
 	var is_old := false
 	var latency := {} # of the last request
-	var asked: Array[String] = [] # the path, the regions (with ! for 60000 ms), and ? for can_measure
+	var asked: Array[String] = [] # the path, the regions, and ? for can_measure
+
+	func _now_ms() -> float:
+		return FakeRegion.now_ms()
 
 	func _attempt(_method: HTTPClient.Method, path: String, json: String, _bearer: String, _abort: Signal) -> Answer:
 		var fields := Answer.new(JSON.parse_string(json if json else "{}"))
@@ -88,7 +87,7 @@ class FakeCluster extends Session:
 		var can_measure := fields.flag("can_measure")
 		var names: PackedStringArray = []
 		for name: String in latency:
-			names.append(name + ("!" if latency[name] == 60_000 else ""))
+			names.append(name)
 		path = path.trim_prefix("v1/").get_slice("?", 0)
 		asked.append(path + ("[%s]" % ",".join(names) if names else "") + ("?" if can_measure else ""))
 		await tree().process_frame
@@ -116,6 +115,10 @@ class FakeRegion:
 	var _peer: StreamPeerTCP
 	var _asked_at := -1
 
+	## It counts frames, so that none is long on a busy machine.
+	static func now_ms() -> int:
+		return Engine.get_process_frames() * 10
+
 	func _init(new_delay_ms: int) -> void:
 		delay_ms = new_delay_ms
 		_listener.listen(0, "127.0.0.1")
@@ -131,7 +134,7 @@ class FakeRegion:
 			return
 		if _peer.get_available_bytes() > 0:
 			requests.append(_peer.get_utf8_string(_peer.get_available_bytes()))
-			_asked_at = Time.get_ticks_msec()
-		if _asked_at >= 0 and Time.get_ticks_msec() - _asked_at >= delay_ms:
+			_asked_at = now_ms()
+		if _asked_at >= 0 and now_ms() - _asked_at >= delay_ms:
 			_asked_at = -1
 			_peer.put_data("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".to_utf8_buffer())

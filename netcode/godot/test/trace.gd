@@ -32,7 +32,7 @@ func deliver(step: int) -> void:
 func show(tick: float, predicted_tick: float) -> void:
 	game._timeline._show(tick)
 	game._clock.input_tick = predicted_tick
-	game._show()
+	game._views.show()
 
 
 ## Delivers the steps from first to before end, with two frames after each. It calls [param draw] after every frame.

@@ -22,9 +22,9 @@ static func test_versions(check: Callable) -> void:
 	var place := OvertimePlace.new(OvertimeResult._Answer.new({"url": "ws://one/v1/play", "game": "tavern"}),
 			OvertimeServer.new("http://one"))
 	game.play_at(place)
-	check.call(game._stated_version() == 3, "a match is told the version of its own game")
+	check.call(game._types.stated_version() == 3, "a match is told the version of its own game")
 	game.play("ws://one/v1/play", "token")
-	var lowest := game._stated_version()
+	var lowest := game._types.stated_version()
 	Tavern.State.of(game)
-	check.call(lowest == 1 and game._stated_version() == 3, "an unknown game is told the lowest version in use")
+	check.call(lowest == 1 and game._types.stated_version() == 3, "an unknown game is told the lowest version in use")
 	game.free()

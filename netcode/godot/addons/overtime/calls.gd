@@ -82,10 +82,10 @@ func _send(command: String, argument: Variant, reply: Reply) -> Reply:
 		reply.error = OvertimeError.new(text, 0, "refused")
 	elif not is_instance_valid(_game) or _game.status.phase == OvertimeStatus.Phase.ENDED:
 		reply.error = OvertimeError.new("the client has ended", 0, "ended")
-	elif _game._is_away(_game_name):
+	elif _game._types.is_away(_game_name):
 		reply.error = OvertimeError.new("the player is in another game", 0, "ended")
-	elif _game._check_command(_game_name, command):
-		reply.error = OvertimeError.new(_game._misfit_text, 0, "refused")
+	elif _game._types.check_command(_game_name, command):
+		reply.error = OvertimeError.new(_game._types.misfit_text, 0, "refused")
 	elif not _game.command(data):
 		reply.error = OvertimeError.new("too many commands are waiting", 0, "dropped")
 	else:
@@ -117,7 +117,7 @@ func _on_welcomed(welcome: OvertimeWelcome) -> void:
 		_fail_all("the seat was lost")
 	for reply: Reply in _pending.values():
 		reply._due = 0 # a reply follows the connection's first state
-		_game._check_command(_game_name, reply._command)
+		_game._types.check_command(_game_name, reply._command)
 
 
 func _on_moving() -> void:
@@ -148,7 +148,7 @@ func _on_ticked(tick: int) -> void:
 
 
 func _on_predicted(message: _Messages.Open) -> void:
-	if not _game._is_away(_game_name):
+	if not _game._types.is_away(_game_name):
 		var json: Variant = _Json.parse(message.envelope.get_string_from_utf8())
 		_predicted = message
 		_on_message(_string(_member(json, "type")), _member(json, "value"))
@@ -156,7 +156,7 @@ func _on_predicted(message: _Messages.Open) -> void:
 
 
 func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed: int) -> void:
-	if _game._is_away(_game_name):
+	if _game._types.is_away(_game_name):
 		return
 	for reply: Reply in _pending.values() if missed else []:
 		reply._is_doubtful = true

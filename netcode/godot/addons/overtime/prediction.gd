@@ -157,10 +157,10 @@ func _is_off() -> bool:
 
 
 func _has_step_function() -> bool:
-	for tree: _StateTree in _game._trees.values():
+	for tree: _StateTree in _game._views.trees.values():
 		if tree.has_step_function():
 			return true
-	for list: OvertimeRows in _game._rows.values():
+	for list: OvertimeRows in _game._views.rows.values():
 		if list._store and list._is_predicting():
 			return true
 	return false
@@ -301,8 +301,8 @@ func _take_event(type: int, a: int, b: int, c: int, data: PackedByteArray) -> vo
 
 ## Has a new row of the server continue one that prediction has created.
 func _confirm(store: _RowStore, provisional: int, id: int) -> void:
-	for tree: _StateTree in _game._trees.values():
+	for tree: _StateTree in _game._views.trees.values():
 		tree.confirm(store.kind, provisional, id)
-	for list: OvertimeRows in _game._rows.values():
+	for list: OvertimeRows in _game._views.rows.values():
 		if list._store == store:
 			list._confirm(provisional, id)

@@ -37,7 +37,7 @@ func show(game: OvertimeMatch) -> void:
 	if game._is_resting():
 		_predictor.rest(game.tick)
 	step.borrow(mine.nodes)
-	if not _predictor.show(_shown, game._step_target(), game._outbox, game._input, game._now, game._time):
+	if not _predictor.show(_shown, game._step_target(), game._outbox, game._sampler.input, game._now, game._time):
 		return
 	for part: int in step.offsets.size():
 		if step.has_part[part] and _is_current(mine, part):

@@ -69,7 +69,7 @@ static func frame(game: OvertimeMatch, is_off: bool) -> PackedInt32Array:
 	var resting := game._quiet.tick if game._is_resting() else 0
 	words.insert(0, FRAME)
 	words.append_array([resting, int(is_off)])
-	return words + _input(game._outbox.for_server(game._input))
+	return words + _input(game._outbox.for_server(game._sampler.input))
 
 
 static func message(data: PackedByteArray) -> PackedInt32Array:

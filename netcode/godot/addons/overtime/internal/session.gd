@@ -11,14 +11,14 @@ const Code := preload("close_code.gd")
 const GameTypes := preload("game_types.gd")
 const Json := preload("exact_json.gd")
 const Probe := preload("probe.gd")
+const RegionSamples := preload("region_samples.gd")
 const Request := preload("request.gd")
 
 const GET := HTTPClient.METHOD_GET
 const POST := HTTPClient.METHOD_POST
 const DELETE := HTTPClient.METHOD_DELETE
 const PATIENCE := 60.0 # seconds, with rate limits
-const PROBE_TIME := 2.0 # seconds, as the next two
-const MEASURED_FOR := 600.0
+const MEASURED_FOR := 600.0 # seconds, as the next
 const INCOMPLETE_FOR := 60.0 # if a region did not answer
 const MAX_ERROR_TEXT := 300
 const FAILURES: Dictionary[int, String] = {
@@ -158,13 +158,15 @@ func measure() -> Answer:
 	_measuring = true
 	var answer := await send(GET, "v1/regions")
 	if not answer.error or answer.error.status == HTTPClient.RESPONSE_NOT_FOUND: # as up to v0.5.0
-		_latency_ms = await _probe(answer.list("regions"))
-		var lasts := INCOMPLETE_FOR if Probe.UNREACHABLE_MS in _latency_ms.values() else MEASURED_FOR
-		_measured_until = Time.get_unix_time_from_system() + lasts
-		answer = Answer.new(_latency_ms)
+		answer = Answer.new(await _probe(answer.list("regions")))
 	_measuring = false
 	_measured.emit(answer)
 	return answer
+
+
+## Has the next request measure the regions again.
+func forget_latency() -> void:
+	_measured_until = 0
 
 
 ## Makes a request. Unless [param once] is set, it repeats it after status 429. [param abort] ends the open request.
@@ -192,22 +194,41 @@ func _post_with(added: Dictionary, path: String, fields: Dictionary, once: bool,
 	return answer
 
 
+## Returns the latencies, and remembers them unless long frames may have made one longer.
 func _probe(listed: Array) -> Dictionary:
-	var probes: Dictionary[String, Probe] = {}
+	var all: Dictionary[String, RegionSamples] = {}
 	for item: Variant in listed:
 		var entry := Answer.new(item)
-		probes[entry.text("name")] = Probe.new(entry.text("url"), tls)
-	var running := probes.values()
-	var waited := 0.0
-	while running and waited < PROBE_TIME:
-		var began := Time.get_ticks_usec()
-		await tree().process_frame
-		running = running.filter(func(probe: Probe) -> bool: return probe.poll())
-		waited += minf((Time.get_ticks_usec() - began) / 1e6, Request.LONGEST_FRAME) # the game may be loading
+		all[entry.text("name")] = RegionSamples.new(_new_probe(entry.text("url")), _now_ms())
+	var running := all.values().filter(_poll_region)
+	while running:
+		await _next_frame()
+		running = running.filter(_poll_region)
 	var latency_ms := {}
-	for name: String in probes:
-		latency_ms[name] = probes[name].latency_ms
+	for name: String in all:
+		latency_ms[name] = all[name].latency_ms
+	if not all.values().any(func(samples: RegionSamples) -> bool: return samples.is_inflated()):
+		var lasts := INCOMPLETE_FOR if RegionSamples.UNREACHABLE_MS in latency_ms.values() else MEASURED_FOR
+		_latency_ms = latency_ms
+		_measured_until = Time.get_unix_time_from_system() + lasts
 	return latency_ms
+
+
+func _poll_region(samples: RegionSamples) -> bool:
+	return samples.poll(_now_ms())
+
+
+## Tests replace this and the next two.
+func _new_probe(address: String) -> Probe:
+	return Probe.new(address, tls)
+
+
+func _now_ms() -> float:
+	return Time.get_ticks_usec() / 1000.0
+
+
+func _next_frame() -> void:
+	await tree().process_frame
 
 
 func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: String, abort: Signal) -> Answer:

@@ -38,13 +38,13 @@ func bind() -> void:
 	_own = []
 	_predictor = null
 	_lists = []
-	if _game.welcome == null or _game._is_away(_game_name):
+	if _game.welcome == null or _game._types.is_away(_game_name):
 		return
 	var layout := Layout.of(_game.welcome)
 	var misfits: Array[String] = []
 	var binding := Binding.new(layout, _type, null, misfits) if layout else null
 	if layout == null or misfits:
-		_game._misfit(_game_name, misfits[0] if layout else "the game has no state tree")
+		_game._types.report(_game_name, misfits[0] if layout else "the game has no state tree")
 		return
 	_table = Table.new(binding, _game.welcome, _game._history, root._is_latest, _events)
 	for table: Table in _table.all():

@@ -14,6 +14,7 @@ const Session := preload("session.gd")
 
 const PAUSE := 1.0 # seconds, while a party gathers and after a failure
 const PATIENCE_MS := 60_000 # with a server that fails
+const REMEASURE_AT: Array[int] = [1, 11] # refusals for the ping, about 30 s apart
 
 var _session: Session
 var _party: String
@@ -22,6 +23,7 @@ var _id := ""
 var _seen := "" # id of the ready check
 var _is_prompting := false
 var _polls := 0
+var _refusals := 0
 var _poll_seconds := Line.SHORT_POLL
 var _cancelled := false
 var _owner := "" # token of the player who has gone: only they can give up the ticket
@@ -102,6 +104,8 @@ func _wait() -> Answer:
 			var error := OvertimeError.new(ticket.text("text"), HTTPClient.RESPONSE_GONE, "ticket-expired")
 			error.reason = ticket.text("reason")
 			return Answer.new(error)
+		elif ticket.flag("hopeless") and ticket.text("reason") == "ping" and await _remeasure():
+			continue
 		else:
 			reached = Time.get_ticks_msec()
 			var status := OvertimeQueueStatus.new(ticket)
@@ -116,6 +120,20 @@ func _wait() -> Answer:
 			_pause(maxf(pause, Line.poll_rest(_poll_seconds, (Time.get_ticks_msec() - sent) / 1000.0)))
 			await _polled
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
+
+
+## Has the next ticket measure the regions again, if that is due. Returns whether it has given up this one.
+func _remeasure() -> bool:
+	_refusals += 1
+	if _fields.get("latency_ms") or _refusals not in REMEASURE_AT:
+		return false
+	_session.forget_latency()
+	if _party:
+		return false # the wait of the others would end
+	await _session.send(Session.DELETE, "v1/queue/" + _id, "", _session.token, true)
+	_id = ""
+	_polls = 0
+	return true
 
 
 func _next() -> Answer:

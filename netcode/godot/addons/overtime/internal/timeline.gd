@@ -20,6 +20,8 @@ const GAIN := 0.05
 const MAX_EXTRAPOLATION := 3.0 # state frames
 
 var tick := 0.0
+## By how many seconds the screen should be behind the newest state.
+var behind := 0.0
 ## The last state at or before [member tick], or else the oldest. Null before the first frame.
 var from: Scene
 ## The state after it, or null.
@@ -73,6 +75,7 @@ func arrived(now: float) -> void:
 	var slowest: float = _transits.max()
 	var delay := clampf(1 + (slowest - fastest) / _ticks_per_frame, MIN_DELAY, MAX_DELAY * _scale)
 	_offset = -fastest - delay * _ticks_per_frame
+	behind = delay * _ticks_per_frame / _hz
 
 
 func advance(now: float) -> void:

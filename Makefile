@@ -18,7 +18,7 @@ BROWSER  ?= chromium
 MODULE   := github.com/overtime-server/overtime
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
-PURE     := game|structs|dungeon|shooter|collision|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
+PURE     := game|structs|dungeon|shooter|level|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := NoAbsencePaysOrPunishesOthers|SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
 # Under the race detector, these tests of package cluster have more nodes than a share of one core can keep connected.
@@ -367,8 +367,7 @@ cached-race-rest: INPUTS = packages $(call touched-unless,$(CI_FULL),$(RACE_PACK
 cached-race-alone: INPUTS = packages ./cluster
 cached-race-sim: INPUTS = packages $(SIM_PACKAGES)
 cached-fuzz: INPUTS = packages $(call touched-unless,$(CI_RELEASE),$(FUZZ_PACKAGES))
-cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker \
-	./cmd/overtime/internal/starter/shooter/collision
+cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker ./game/level
 
 cached-%: bin/cached
 	@bin/cached $* $(or $(INPUTS),files) -- $(MAKE) --no-print-directory $*

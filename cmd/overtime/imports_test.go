@@ -447,10 +447,9 @@ var rules = map[string]rule{
 	dungeon + "/hero":  {own: []string{"game", "game/structs"}, not: impure},
 	dungeon + "/level": {not: impure},
 
-	shooter: {own: []string{"cluster", "cluster/server", "game", "game/structs", shooter + "/collision",
-		shooter + "/level"}, modules: []string{sqlite, pgx}},
-	shooter + "/collision": {not: impure},
-	shooter + "/level":     {own: []string{shooter + "/collision"}, not: remote},
+	shooter: {own: []string{"cluster", "cluster/server", "game", "game/level", "game/structs"},
+		modules: []string{sqlite, pgx}},
+	"game/level": {own: []string{"game"}, not: remote},
 
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},

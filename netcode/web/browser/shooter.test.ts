@@ -56,6 +56,27 @@ test('its scripts compile with the warnings of the addon as errors', () => {
   rmSync(path.join(project, 'override.cfg'));
 });
 
+test("the template's level file and its checksum are those of its scene", () => {
+  const files = () => level() + readFileSync(path.join(project, 'level/level.checksum.tres'), 'utf8');
+  const shipped = files();
+  assert.doesNotMatch(godot('-s', 'addons/overtime/level/save.gd'), /ERROR|WARNING/);
+  assert.ok(files() === shipped, 'export the scene, and copy both files into the template');
+});
+
+for (const engine of ['GodotPhysics3D', 'Jolt Physics']) {
+  test(`with ${engine}, Go gets a level as Godot has it, or the export names the node`, (t) => {
+    const [settings, check] = [path.join(project, 'override.cfg'), path.join(game, 'level/yard_test.go')];
+    t.after(() => [settings, check].forEach((file) => rmSync(file)));
+    writeFileSync(settings, `[physics]\n3d/physics_engine="${engine}"\n`);
+    cpSync(source('shooter_levels_test.go'), check);
+    cpSync(source('shooter_levels.gd'), path.join(project, 'levels.gd'));
+    const output = godot('-s', 'levels.gd');
+    assert.doesNotMatch(output, /ERROR/);
+    assert.match(output, /all levels were tried/);
+    run(game, 'go', 'test', '-vet=off', './level');
+  });
+}
+
 test('saving the level exports it, or names the node that is in the way', () => {
   const [solids, markers] = [count('solid'), count('marker')];
   cpSync(source('shooter_editor.gd'), path.join(project, 'edit.gd'));
@@ -64,7 +85,7 @@ test('saving the level exports it, or names the node that is in the way', () => 
   const saved = level();
   assert.match(saved, /^v \S+ 20[5-9]\d\d \S+\nwalk /m, 'bots cannot walk on the platform');
   rmSync(path.join(game, 'level/level.txt'));
-  godot('-s', 'level/save.gd');
+  godot('-s', 'addons/overtime/level/save.gd');
   assert.ok(level() === saved, 'the export without the editor differs');
 });
 
@@ -72,7 +93,11 @@ test('two players queue, play through a killed node, and are rated', async (t) =
   t.after(() => t.diagnostic(JSON.stringify(players.map((p) => [p.report, p.errors.slice(0, 5)]))));
   const file = path.join(game, 'queues.json');
   const config = JSON.parse(readFileSync(file, 'utf8'));
-  Object.assign(config.queues.ranked, { size: 2, settings: { ranked: true, points: 6 } });
+  Object.assign(config.queues.ranked, {
+    size: 2, choices: { level: ['level'] }, settings: { ranked: true, points: 6, seconds: 480 },
+  });
+  const logic = path.join(game, 'game.go'); // short rounds in quick play
+  writeFileSync(logic, readFileSync(logic, 'utf8').replace('Seconds: 480', 'Seconds: 6'));
   writeFileSync(file, JSON.stringify(config));
   run(game, tool, 'build', '--out', 'server');
   command = importGodot(project, 'shooter.gd');
@@ -114,4 +139,16 @@ test('a player who is alone in the queue gets a bot, predicts a grenade, and ret
 test('a release export predicts, and warns of an unoptimized extension', async () => {
   for (const p of players) p.child.kill('SIGKILL');
   await checkExports(game, `http://127.0.0.1:${balancer}`);
+});
+
+test('the level changes between rounds, and a client says if it lacks that level or has another version', async (t) => {
+  for (const p of players) p.child.kill('SIGKILL');
+  const player = start('play_now');
+  t.after(() => t.diagnostic(JSON.stringify(player.report)));
+  await until('an open door in the yard', () => player.report!.level === 'Yard' && player.report!.door > 89, 120_000);
+  assert.deepEqual([player.report!.problem, player.errors], ['', []]);
+  cpSync(path.join(project, 'level/yard.checksum.tres'), path.join(project, 'level/level.checksum.tres'));
+  rmSync(path.join(project, 'level/yard.tscn'));
+  await until('another version', () => /another version of the level "level"/.test(player.report!.problem), 120_000);
+  await until('a missing level', () => /do not have .* "yard"/.test(player.report!.problem), 120_000);
 });

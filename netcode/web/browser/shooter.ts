@@ -16,6 +16,11 @@ export interface Report {
   bots: number;
   /** The menu's text. */
   notice: string;
+  /** The root node of the level on screen, and why that is not the match's level. */
+  level: string;
+  problem: string;
+  /** Degrees by which the level's first door is turned. */
+  door: number;
   shots: number;
   heads: number;
   blasts: number;

@@ -69,9 +69,6 @@ func _aim() -> bool:
 	if not target.is_finite() or target.distance_to(_view.position) < 2:
 		return false
 	_view.look_at(target)
-	for lift: Mygame.LiftState in _state.lifts:
-		if AABB(lift.position - lift.size / 2, lift.size).intersects_segment(_view.position, target):
-			return false
 	var ray := PhysicsRayQueryParameters3D.create(_view.position, target)
 	return _view.get_world_3d().direct_space_state.intersect_ray(ray).is_empty()
 
@@ -87,7 +84,11 @@ func _report() -> void:
 	var corrections := 0
 	for list: OvertimeCorrections in _game.prediction.get_corrections():
 		corrections += list.count if list.list == "soldiers" else 0
+	var stage := _main.get_node("Stage")
+	var level: OvertimeLevel = stage.get_child(0) if stage.get_child_count() else null
 	print(JSON.stringify(_counts.merged({
+		"level": level.name if level else &"", "problem": stage.get(&"problem"),
+		"door": level.get_doors()[0].rotation_degrees.y if level and level.get_doors() else 0.0,
 		"match": _game.welcome.match_id if _game.welcome else "", "epoch": _game.welcome.epoch if _game.welcome else 0,
 		"points": _state.points.max(), "corrections": corrections, "fps": Engine.get_frames_per_second(),
 		"lead": _game.predicted_tick - _game.drawn_tick, "notice": _main.get_node("%Notice").get(&"text"),

@@ -31,7 +31,7 @@ func _initialize() -> void:
 		marker.position = Vector3(marker.position.x / 2, 20.5, 5)
 		marker.rotation.y = PI # so that grenades fly away from the other team
 	EditorInterface.mark_scene_as_unsaved()
-	EditorInterface.open_scene_from_path("res://play/lift.tscn")
+	EditorInterface.open_scene_from_path("res://play/grenade.tscn")
 	await create_timer(1).timeout
 	EditorInterface.save_all_scenes()
 	quit()

@@ -3,14 +3,18 @@ package main
 import (
 	"math"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/level"
+	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
+
+// nearEnough is the distance in metres at which a bot has reached a point of its route.
+const nearEnough = 0.4
 
 // A bot is a client: it knows only what its player is sent, and answers with input.
 type bot struct {
 	*structs.Bot
-	level   *level.Level
+	levels  []*level.Level
+	level   *level.Level // of this round
 	in      Input
 	route   []Vec
 	checked Vec     // its position a second ago
@@ -21,22 +25,36 @@ type bot struct {
 
 func think(view *Match, b *structs.Bot) {
 	if b.Memory == nil {
-		l, err := level.Load(b.Static)
+		levels, err := level.Load(b.Static)
 		if err != nil {
 			return
 		}
-		b.Memory = &bot{Bot: b, level: l}
+		b.Memory = &bot{Bot: b, levels: levels}
 	}
 	self := b.Memory.(*bot)
-	self.in, view.level = Input{Yaw: self.in.Yaw, Pitch: self.in.Pitch}, self.level
-	if me := view.soldier(b.Player); me == nil {
-		self.route = nil
-	} else if enemy := self.target(view, me); enemy != nil {
-		self.fight(me, enemy)
-	} else {
-		self.patrol(me)
+	self.in, view.levels = Input{Yaw: self.in.Yaw, Pitch: self.in.Pitch}, self.levels
+	me := view.soldier(b.Player)
+	if me == nil || self.level != view.level() {
+		self.level, self.route = view.level(), nil
+	}
+	if me != nil {
+		if enemy := self.target(view, me); enemy != nil {
+			self.fight(me, enemy)
+		} else {
+			self.patrol(me)
+		}
+		self.avoidEdges(view.world(), me)
 	}
 	b.Input(self.in)
+}
+
+// avoidEdges stops the bot if its next step or its momentum leads over an edge.
+func (b *bot) avoidEdges(world level.World, me *Soldier) {
+	const brakeSeconds = 0.15 // including the delay of its input
+	if walker.Falls(world, me.Position, b.in.way().Unit().Scale(nearEnough)) ||
+		walker.Falls(world, me.Position, me.Velocity.Scale(brakeSeconds)) {
+		b.in.Move, b.strafe = [2]float64{}, -b.strafe
+	}
 }
 
 // target returns the nearest enemy in plain sight. An unhurt bot does not notice what is behind it.
@@ -58,7 +76,7 @@ func (b *bot) fight(me, enemy *Soldier) {
 		b.miss = Vec{X: b.random(), Y: b.random(), Z: b.random()}.Scale(0.11 * clumsy)
 	}
 	if b.Rand.Chance(2, b.Hz) {
-		b.strafe, b.route = b.random(), b.level.Navigation.Route(me.Position, enemy.Position) // for a chase
+		b.strafe, b.route = b.random(), b.level.Route(me.Position, enemy.Position) // for a chase
 	}
 	way := enemy.Position.Up(bodyHeight * 0.6).Sub(me.eye())
 	b.turn(way.Unit().Add(b.miss))
@@ -72,17 +90,15 @@ func (b *bot) patrol(me *Soldier) {
 	b.watched = 0
 	if b.Tick%uint32(b.Hz) == 0 {
 		if me.Position.Sub(b.checked).Len() < 1 { // it has lost its way
-			b.route, b.in.Jump = nil, true
+			b.route = nil
 		}
 		b.checked = me.Position
 	}
-	for len(b.route) > 0 && b.route[0].Sub(me.Position).Flat().Len() < 0.6 {
+	for len(b.route) > 0 && b.route[0].Sub(me.Position).Flat().Len() < nearEnough {
 		b.route = b.route[1:]
 	}
 	if len(b.route) == 0 {
-		if all := b.level.Navigation.Triangles; len(all) > 0 {
-			b.route = b.level.Navigation.Route(me.Position, all[b.Rand.IntN(len(all))].Center())
-		}
+		b.route = b.level.Route(me.Position, b.level.RandomPoint(me.Position, b.Rand))
 		return
 	}
 	b.turn(b.route[min(2, len(b.route)-1)].Sub(me.Position).Flat())

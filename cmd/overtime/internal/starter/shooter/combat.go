@@ -3,8 +3,8 @@ package main
 import (
 	"slices"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -29,9 +29,9 @@ const (
 )
 
 var (
-	head  = collision.Capsule{Radius: headRadius, Height: 2 * headRadius}
-	torso = collision.Capsule{Radius: bodyRadius, Height: eyeHeight - headRadius}
-	shell = collision.Capsule{Radius: grenadeRadius, Height: 2 * grenadeRadius}
+	head  = level.Capsule{Radius: headRadius, Height: 2 * headRadius}
+	torso = level.Capsule{Radius: bodyRadius, Height: eyeHeight - headRadius}
+	shell = level.Capsule{Radius: grenadeRadius, Height: 2 * grenadeRadius}
 )
 
 // Grenade bounces until its fuse ends.
@@ -157,10 +157,10 @@ func (m *Match) damage(t *structs.Tick, h Hurt, amount int32) {
 
 // updateHealth heals those who have been left alone, and removes the dead.
 func (m *Match) updateHealth(t *structs.Tick) {
-	lifts := m.world()[1:]
+	lifts := m.lifts()
 	for i := range m.Soldiers {
 		s := &m.Soldiers[i]
-		if s.Position.Y < m.level.Bottom-10 || s.isCrushed(lifts) {
+		if s.Position.Y < m.level().Bottom-10 || s.isCrushed(lifts) {
 			m.damage(t, Hurt{Attacker: s.Number, Victim: s.Number, From: s.Position}, maxHealth)
 		}
 		if s.Unhurt++; s.Unhurt > ticks(t, healSeconds) {

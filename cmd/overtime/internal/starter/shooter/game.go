@@ -5,14 +5,13 @@ import (
 	"math"
 	"slices"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/level"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
 // Vec is in metres. As in Godot, Y is up, and a yaw of 0 looks along -Z.
-type Vec = collision.Vec
+type Vec = level.Vec
 
 //overtime:show
 const red, blue = 1, 2
@@ -26,15 +25,17 @@ type Match struct {
 	Soldiers []Soldier `show:"predict,past"` // of the players who are alive; see sight.go
 	Grenades []Grenade `show:"predict=all"`  // everybody sees them in the present, and can dodge
 	Lifts    []Lift    `show:"predict"`
+	Doors    []Door    `show:"predict"`
+	Level    string    `show:"all"` // the name of this round's level
+	Checksum uint32    `show:"all"` // of that level; clients compare it with their scene's
 	Points   [2]int32  `show:"all"` // of red and blue
 	Begun    bool      `show:"all"` // all players of a ranked match have come
 	Seconds  int32     `show:"all"` // that are left
 	Settings Settings  `show:"all"`
 
-	Leavers  []Player     // the latest, who continue where they stopped if they join again
-	Played   int          // ticks
-	Checksum uint32       // of the level
-	level    *level.Level `save:"-"`
+	Leavers []Player       // the latest, who continue where they stopped if they join again
+	Played  int            // ticks
+	levels  []*level.Level `save:"-"` // that the match may play
 }
 
 const (
@@ -55,8 +56,9 @@ type Player struct {
 	Wounds, Thrown int32  // the health and grenades that the next spawn lacks, because they have left alive
 }
 
-// Settings say when a round ends.
+// Settings say where a round is played, and when it ends.
 type Settings struct {
+	Level           string // a name, or several with commas, which take turns; by default all levels
 	Points, Seconds int32
 	Ranked          bool `show:"all"` // it also ends when a team has left
 }
@@ -69,7 +71,7 @@ func Game() game.Def {
 	return structs.Rules[Match]{
 		Def: game.Def{
 			Name: "mygame", Version: 1, Hz: 60, Seats: 10, Exact: true, Lineup: true,
-			Static: func(game.Setup) []byte { return level.File },
+			Static: static,
 		},
 		Settings: structs.Settings(Settings{Points: 50, Seconds: 480}, (*Match).configure),
 		Start:    (*Match).start,
@@ -93,31 +95,20 @@ func (m *Match) configure(s Settings) error {
 }
 
 func (m *Match) start(setup game.Setup) (err error) {
-	if m.level, err = level.Load(setup.Static); err != nil {
+	if m.levels, err = level.Load(setup.Static); err != nil {
 		return err
 	}
-	for _, group := range spawnGroups[red:] {
-		if len(m.spawns(group)) == 0 {
-			return errors.New("the level needs a Marker3D in the group " + group + ", above ground and outside walls")
+	for _, l := range m.levels {
+		for _, group := range spawnGroups[red:] {
+			if len(spawns(l, group)) == 0 {
+				return errors.New("the level " + l.Name + " needs a Marker3D in the group " + group +
+					", above ground and outside walls")
+			}
 		}
 	}
+	m.Level = m.levels[int(setup.Round-1)%len(m.levels)].Name
 	m.fitLevel()
 	return nil
-}
-
-// fitLevel brings the state up to date if the level has changed. Whoever is now inside a wall spawns again.
-func (m *Match) fitLevel() {
-	if m.Checksum == m.level.Checksum {
-		return
-	}
-	m.Checksum, m.Lifts = m.level.Checksum, nil
-	for i, l := range m.level.Lifts {
-		m.Lifts = append(m.Lifts, Lift{ID: uint32(i + 1), Position: l.Start, Size: l.Size})
-	}
-	world := m.world()
-	m.Soldiers = slices.DeleteFunc(m.Soldiers, func(s Soldier) bool {
-		return world.Encloses(s.eye()) || s.isCrushed(world)
-	})
 }
 
 func (m *Match) join(t *structs.Tick, p game.Player) {
@@ -150,6 +141,7 @@ func (m *Match) leave(t *structs.Tick, number uint32) {
 
 func (m *Match) step(t *structs.Tick) {
 	m.moveLifts(t)
+	m.moveDoors(t)
 	m.moveGrenades(t)
 	if t.Predicting { // the rest is up to the server
 		return
@@ -171,9 +163,9 @@ func (m *Match) step(t *structs.Tick) {
 }
 
 // spawns returns the markers of a group that are above ground, and not inside a wall.
-func (m *Match) spawns(group string) []level.Marker {
-	return slices.DeleteFunc(slices.Clone(m.level.Markers[group]), func(marker level.Marker) bool {
-		walls, at := m.world()[:1], marker.Position.Up(bodyRadius)
+func spawns(l *level.Level, group string) []level.Marker {
+	return slices.DeleteFunc(slices.Clone(l.Markers[group]), func(marker level.Marker) bool {
+		walls, at := level.World{{Mesh: l.Mesh}}, marker.Position.Up(bodyRadius)
 		return walls.Encloses(at) || walls.Clear(at, at.Up(-1000))
 	})
 }
@@ -182,14 +174,14 @@ func (m *Match) spawns(group string) []level.Marker {
 func (m *Match) spawn(t *structs.Tick, p *Player) {
 	var best level.Marker
 	bestScore := -1.0
-	for _, marker := range m.spawns(spawnGroups[p.Team]) {
+	for _, marker := range spawns(m.level(), spawnGroups[p.Team]) {
 		score := float64(t.Rand.Range(15, 25)) // metres that are safe enough
 		for _, s := range m.Soldiers {
 			if distance := s.Position.Sub(marker.Position).Len(); s.Team != p.Team || distance < 1 {
 				score = min(score, distance)
 			}
 		}
-		if m.world()[1:].Encloses(marker.Position.Up(bodyRadius)) { // a lift is there now
+		if m.lifts().Encloses(marker.Position.Up(bodyRadius)) { // a lift is there now
 			score = 0
 		}
 		if score > bestScore {

@@ -8,10 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/level"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -33,11 +32,11 @@ func play(t testing.TB, file []byte) (*gametest.Sim, *Match) {
 }
 
 // duel starts a red and a blue player on a floor. Red looks at a lift on the way to blue, and a wall is to their right.
-func duel(t *testing.T, more ...collision.Triangle) (*gametest.Sim, *Match) {
+func duel(t *testing.T, more ...level.Triangle) (*gametest.Sim, *Match) {
 	file := "v 0 0 10000\nv 0 0 -10000\nv 0 -900 0\nv 2000 2000 2000\nv 0 3000 0\n" +
 		"marker 0 0 red_spawn\nmarker 1 0 blue_spawn\nlift 2 3 4 8000\n"
-	floor := collision.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60})
-	wall := collision.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
+	floor := level.Box(Vec{Y: -1}, Vec{X: 60, Y: 2, Z: 60})
+	wall := level.Box(Vec{X: 15}, Vec{X: 20, Y: 20, Z: 1})
 	sim, m := play(t, appendSolids([]byte(file), 5, slices.Concat(floor, wall, more)))
 	sim.Join(game.Player{ID: "red"})
 	sim.Join(game.Player{ID: "blue"})
@@ -46,7 +45,7 @@ func duel(t *testing.T, more ...collision.Triangle) (*gametest.Sim, *Match) {
 }
 
 // appendSolids adds triangles to a level that has some vertices.
-func appendSolids(file []byte, vertices int, triangles []collision.Triangle) []byte {
+func appendSolids(file []byte, vertices int, triangles []level.Triangle) []byte {
 	for _, triangle := range triangles {
 		for _, v := range triangle {
 			file = fmt.Appendf(file, "v %.0f %.0f %.0f\n", v.X*1000, v.Y*1000, v.Z*1000)
@@ -158,9 +157,9 @@ func TestEnemiesWellBehindAWallAreNotSent(t *testing.T) {
 }
 
 func TestEnemiesInAWindowAreSent(t *testing.T) {
-	var frame []collision.Triangle
+	var frame []level.Triangle
 	for _, center := range []Vec{{X: -5.6}, {X: 5.6}, {Y: -4}, {Y: 6.85}} {
-		frame = append(frame, collision.Box(center.Add(Vec{Z: -9}), Vec{X: 10, Y: 10, Z: 0.2})...)
+		frame = append(frame, level.Box(center.Add(Vec{Z: -9}), Vec{X: 10, Y: 10, Z: 0.2})...)
 	}
 	sim, m := duel(t, frame...)
 	if sim.Run(60); !m.seesSoldier(1, m.soldier(2)) || !m.seesSoldier(2, m.soldier(1)) {
@@ -170,16 +169,16 @@ func TestEnemiesInAWindowAreSent(t *testing.T) {
 
 func TestNobodyStaysOrSpawnsInsideANewWall(t *testing.T) {
 	_, m := duel(t)
-	wall := collision.Box(Vec{Z: 10}, Vec{X: 5, Y: 5, Z: 5})
-	m.level, _ = level.Load(appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, wall))
-	if m.fitLevel(); m.soldier(1) != nil || m.soldier(2) == nil || len(m.spawns("red_spawn")) > 0 {
-		t.Errorf("the soldiers are %v, and the spawns %v", m.Soldiers, m.spawns("red_spawn"))
+	wall := level.Box(Vec{Z: 10}, Vec{X: 5, Y: 5, Z: 5})
+	m.levels, _ = level.Load(appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, wall))
+	if m.fitLevel(); m.soldier(1) != nil || m.soldier(2) == nil || len(spawns(m.level(), "red_spawn")) > 0 {
+		t.Errorf("the soldiers are %v, and the spawns %v", m.Soldiers, spawns(m.level(), "red_spawn"))
 	}
 }
 
 func TestHowHighPlayersJump(t *testing.T) {
 	for height, want := range map[float64]bool{1.1: true, 1.6: false} {
-		sim, m := duel(t, collision.Box(Vec{Z: 7}, Vec{X: 9, Y: 2 * height, Z: 2})...)
+		sim, m := duel(t, level.Box(Vec{Z: 7}, Vec{X: 9, Y: 2 * height, Z: 2})...)
 		for range 180 {
 			sim.Input(1, structs.Sample(Input{Move: [2]float64{0, -1}, Jump: true}))
 			sim.Run(1)
@@ -192,7 +191,7 @@ func TestHowHighPlayersJump(t *testing.T) {
 
 func TestRankedBeginsOnlyWithEverybody(t *testing.T) {
 	for _, leaves := range []bool{false, true} {
-		sim, m := play(t, level.File)
+		sim, m := play(t, static(game.Setup{}))
 		m.Settings.Ranked = true
 		sim.Expect(game.Entry{ID: "a", Team: red}, game.Entry{ID: "b", Team: red}, game.Entry{ID: "c", Team: blue})
 		sim.Join(game.Player{ID: "a", Team: red})
@@ -215,7 +214,7 @@ const lagTicks = 12
 
 // A player sees the others as they were some ticks ago, so they must have been sent by then.
 func TestEnemiesAreThereWhenTheCornerIsTurned(t *testing.T) {
-	sim, m := play(t, level.File)
+	sim, m := play(t, static(game.Setup{}))
 	sim.Bots(10, 50)
 	var past []Match
 	var encounters, late, pairs, sent int
@@ -258,11 +257,14 @@ func TestEnemiesAreThereWhenTheCornerIsTurned(t *testing.T) {
 }
 
 func TestBotsFindTheWayFromEverySpawn(t *testing.T) {
-	_, m := play(t, level.File)
-	for _, from := range m.level.Markers[spawnGroups[red]] {
-		for _, to := range m.level.Markers[spawnGroups[blue]] {
-			if m.level.Navigation.Route(from.Position, to.Position) == nil {
-				t.Errorf("no way leads from %v to %v", from.Position, to.Position)
+	_, m := play(t, static(game.Setup{}))
+	for _, l := range m.levels {
+		for _, from := range l.Markers[spawnGroups[red]] {
+			for _, to := range l.Markers[spawnGroups[blue]] {
+				route := l.Route(from.Position, to.Position)
+				if route == nil || route[len(route)-1].Sub(to.Position).Len() > bodyHeight {
+					t.Errorf("%s: no way leads from %v to %v", l.Name, from.Position, to.Position)
+				}
 			}
 		}
 	}
@@ -300,13 +302,16 @@ func BenchmarkTick(b *testing.B) {
 // subdivided returns the level with its longest edges halved until it has so many triangles.
 func subdivided(count int) (file []byte) {
 	var vertices []Vec
-	var all []collision.Triangle
-	for line := range strings.Lines(string(level.File)) {
+	var all []level.Triangle
+	text, _ := levelFiles.ReadFile("level/level.txt")
+	for line := range strings.Lines(string(text)) {
 		var word string
 		var x, y, z int
 		switch _, _ = fmt.Sscan(line, &word, &x, &y, &z); word {
 		case "solid":
-			all = append(all, collision.Triangle{vertices[x], vertices[y], vertices[z]})
+			all = append(all, level.Triangle{vertices[x], vertices[y], vertices[z]})
+			continue
+		case "end":
 			continue
 		case "v":
 			vertices = append(vertices, Vec{X: float64(x), Y: float64(y), Z: float64(z)}.Scale(0.001))
@@ -316,12 +321,12 @@ func subdivided(count int) (file []byte) {
 	for longest := 1000.0; len(all) < count; longest *= 0.95 {
 		for i := 0; i < 3*len(all) && len(all) < count; i++ {
 			if a, b, c := all[i/3][i%3], all[i/3][(i+1)%3], all[i/3][(i+2)%3]; a.Sub(b).Len() > longest {
-				all[i/3] = collision.Triangle{a, a.Lerp(b, 0.5), c}
-				all = append(all, collision.Triangle{a.Lerp(b, 0.5), b, c})
+				all[i/3] = level.Triangle{a, a.Lerp(b, 0.5), c}
+				all = append(all, level.Triangle{a.Lerp(b, 0.5), b, c})
 			}
 		}
 	}
-	return appendSolids(file, len(vertices), all)
+	return append(appendSolids(file, len(vertices), all), "end\n"...)
 }
 
 func TestIdlerIsAbsentUntilTheyMove(t *testing.T) {

@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
+	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -14,6 +14,11 @@ const (
 	sightMargin  = 0.1 // seconds to look ahead beyond the player's lag: for those ticks, and for jitter
 	sightSeconds = 0.5 // for which an enemy is still sent, so that they do not flicker behind a post
 )
+
+var sight = level.Sight{
+	Capsule: walker.Capsule, Eye: eyeHeight, Margin: sightMargin,
+	RunSpeed: runSpeed, JumpSpeed: jumpSpeed, JumpHeight: jumpSpeed * jumpSpeed / (2 * gravity),
+}
 
 // Sighting says that an enemy is sent to a player.
 type Sighting struct{ Enemy, Until uint32 }
@@ -32,60 +37,26 @@ func (m *Match) seesGrenade(number uint32, g *Grenade) bool {
 	if s == nil || s.Team == g.Team {
 		return s != nil || g.Owner == number
 	}
-	walls, at := m.world()[:1], g.Position.Up(2*grenadeRadius)
+	walls, at := m.walls(), g.Position.Up(2*grenadeRadius)
 	const soon = 0.2 // seconds
 	return walls.Clear(s.eye(), at) ||
-		walls.Clear(reach(walls, s.eye(), s.Velocity.Scale(soon)), reach(walls, at, g.Velocity.Scale(soon)))
+		walls.Clear(walls.Reach(s.eye(), s.Velocity.Scale(soon)), walls.Reach(at, g.Velocity.Scale(soon)))
 }
 
 func (m *Match) updateSight(t *structs.Tick) {
-	walls := m.world()[:1] // a lift may be gone in a moment
+	walls := m.walls() // a lift or a door may be gone in a moment
 	for i := range m.Soldiers {
 		s := &m.Soldiers[i]
 		if (t.N+s.Number)%sightEvery != 0 {
 			continue
 		}
 		s.Spotted = slices.DeleteFunc(s.Spotted, func(x Sighting) bool { return t.N >= x.Until })
-		eyes := futureEyes(walls, s, t.Lag(s.Number)+sightMargin)
+		eyes := sight.Eyes(walls, level.Body{Position: s.Position, Velocity: s.Velocity}, t.Lag(s.Number))
 		for j := range m.Soldiers {
-			if enemy := &m.Soldiers[j]; enemy.Team != s.Team && couldSee(walls, eyes, enemy) {
+			if enemy := &m.Soldiers[j]; enemy.Team != s.Team && sight.Sees(walls, eyes, enemy.Position) {
 				s.Spotted = slices.DeleteFunc(s.Spotted, func(x Sighting) bool { return x.Enemy == enemy.Number })
 				s.Spotted = append(s.Spotted, Sighting{enemy.Number, t.N + uint32(ticks(t, sightSeconds))})
 			}
 		}
 	}
-}
-
-// futureEyes returns places from which a soldier may look within some seconds: if they stay, go on, jump, or run off
-// in any direction.
-func futureEyes(walls collision.World, s *Soldier, seconds float64) []Vec {
-	const jumpHeight = jumpSpeed * jumpSpeed / (2 * gravity)
-	ahead, far := s.Velocity.Scale(seconds), runSpeed*seconds
-	eyes := append(make([]Vec, 0, 8), s.eye())
-	for _, way := range [...]Vec{
-		ahead, ahead.Flat().Up(min(jumpHeight, jumpSpeed*seconds)), {X: far}, {X: -far}, {Z: far}, {Z: -far},
-	} {
-		eyes = append(eyes, reach(walls, s.eye(), way))
-	}
-	return eyes
-}
-
-// couldSee tests the head, chest and outline of an enemy. That is wider by what they can run between two tests.
-func couldSee(walls collision.World, eyes []Vec, enemy *Soldier) bool {
-	side := enemy.Position.Sub(eyes[0]).Cross(Vec{Y: 1}).Unit().Scale(bodyRadius + runSpeed*sightMargin)
-	for _, way := range [...]Vec{
-		{}, {Y: 2 * headRadius}, side, side.Scale(-1), {Y: -bodyHeight / 3}, {Y: stepHeight - eyeHeight},
-	} {
-		point := reach(walls, enemy.eye(), way)
-		if slices.ContainsFunc(eyes, func(eye Vec) bool { return walls.Clear(eye, point) }) {
-			return true
-		}
-	}
-	return false
-}
-
-// reach returns the end of a way, or a point just before the wall that blocks it.
-func reach(walls collision.World, from, way Vec) Vec {
-	hit, _ := walls.Raycast(from, from.Add(way))
-	return from.Lerp(hit.Point, 0.99)
 }

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"math"
-
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/shooter/collision"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// Godot gets these for the camera, the models and the navigation mesh. Save the level again after you change them.
+// Godot gets these for the camera, the models and the navigation mesh. Save the levels again after you change them.
 //
 //overtime:show
 const (
@@ -26,8 +24,8 @@ const (
 	gravity             = 20.0
 )
 
-var walker = collision.Walker{
-	Capsule: collision.Capsule{Radius: bodyRadius, Height: bodyHeight},
+var walker = level.Walker{
+	Capsule: level.Capsule{Radius: bodyRadius, Height: bodyHeight},
 	Step:    stepHeight, Slope: game.CosFloat(maxSlope),
 }
 
@@ -39,6 +37,12 @@ type Input struct {
 	Jump, Fire bool
 	Throw      bool  `input:"press"`
 	Moment     int16 // the predicted tick on screen, in momentSteps, modulo 2¹⁶; 0 if unknown
+}
+
+// way returns where the player wants to go, with a length of at most 1.
+func (in Input) way() Vec {
+	forward := direction(in.Yaw, 0)
+	return forward.Cross(Vec{Y: 1}).Scale(in.Move[0]).Sub(forward.Scale(in.Move[1])).Limit(1)
 }
 
 // Soldier is a player's body. Everything that its movement depends on is shown to that player, who predicts it.
@@ -63,16 +67,16 @@ type Soldier struct {
 func (s *Soldier) eye() Vec { return s.Position.Up(eyeHeight) }
 
 // eyeAt returns where the player's camera was when they aimed. At a low frame rate, that is some ticks ago.
-func (s *Soldier) eyeAt(t *structs.Tick, world collision.World, moment int16) Vec {
+func (s *Soldier) eyeAt(t *structs.Tick, world level.World, moment int16) Vec {
 	const longest = 0.07 // seconds; a client can claim any moment
 	age := float64(int16((t.N-1)*momentSteps)-moment) / float64(momentSteps*t.Hz)
 	if moment == 0 {
 		age = 0
 	}
-	return reach(world, s.eye(), s.Velocity.Scale(-min(max(age, -t.Dt), longest)))
+	return world.Reach(s.eye(), s.Velocity.Scale(-min(max(age, -t.Dt), longest)))
 }
 
-func (s *Soldier) isCrushed(world collision.World) bool {
+func (s *Soldier) isCrushed(world level.World) bool {
 	return world.Overlap(walker.Capsule, s.Position).Len() > bodyRadius*3/4
 }
 
@@ -96,8 +100,7 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	}
 	m.useWeapons(t, s, in) // before the move
 
-	forward := direction(s.Yaw, 0)
-	wish := forward.Cross(Vec{Y: 1}).Scale(in.Move[0]).Sub(forward.Scale(in.Move[1])).Limit(1).Scale(runSpeed)
+	wish := in.way().Scale(runSpeed)
 	grip := airGrip
 	if s.Grounded {
 		grip = groundGrip
@@ -106,42 +109,6 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 		s.Velocity.Y, s.Grounded = jumpSpeed, false
 	}
 	s.Velocity = s.Velocity.Add(wish.Sub(s.Velocity.Flat()).Limit(grip * t.Dt)).Up(-gravity * t.Dt)
-	b := walker.Move(m.world(), collision.Body{Position: s.Position, Velocity: s.Velocity, Grounded: s.Grounded}, t.Dt)
+	b := walker.Move(m.world(), level.Body{Position: s.Position, Velocity: s.Velocity, Grounded: s.Grounded}, t.Dt)
 	s.Position, s.Velocity, s.Grounded = b.Position, b.Velocity, b.Grounded
-}
-
-// Lift is the state of the level's lift with the same index. Nobody owns it, so every client predicts it.
-type Lift struct {
-	ID       uint32 `show:"id"`
-	Position Vec    `show:"vector,linear"`
-	Size     Vec    `show:"vector"`
-	Age      int32  `show:"linear"` // ticks
-}
-
-// world returns the level, followed by its lifts.
-func (m *Match) world() collision.World {
-	world := append(make(collision.World, 0, 4), collision.Solid{Mesh: m.level.Mesh})
-	for i := range min(len(m.Lifts), len(m.level.Lifts)) {
-		world = append(world, collision.Solid{Mesh: m.level.Lifts[i].Mesh, Offset: m.Lifts[i].Position})
-	}
-	return world
-}
-
-// moveLifts also carries those who stand on them.
-func (m *Match) moveLifts(t *structs.Tick) {
-	world := m.world()
-	for i, solid := range world[1:] {
-		l, plan := &m.Lifts[i], m.level.Lifts[i]
-		l.Age++
-		period := ticks(t, plan.Seconds)
-		part := 1.5 - math.Abs(float64(4*(l.Age%period))/float64(period)-2) // half of the time is spent at the stops
-		l.Position = plan.Start.Add(plan.Travel.Scale(min(max(part, 0), 1)))
-		for j := range m.Soldiers {
-			s := &m.Soldiers[j]
-			_, rides := collision.World{solid}.Sweep(walker.Capsule, s.Position, Vec{Y: -0.05})
-			if rides && s.Grounded {
-				s.Position = world[:1].Slide(walker.Capsule, s.Position, l.Position.Sub(solid.Offset))
-			}
-		}
-	}
 }

@@ -1,17 +1,12 @@
 @tool
-extends Node3D
-## The root of the level. Saving its scene exports it for the server.
+extends "res://addons/overtime/level/level.gd"
+## The root of each level: an OvertimeLevel whose navigation mesh fits this game's soldiers.
 
-const Export := preload("export.gd")
-
-var _problems := PackedStringArray()
+const Types := preload("res://mygame.gd")
 
 
-func _notification(what: int) -> void:
-	if what == NOTIFICATION_EDITOR_POST_SAVE and owner == null: # not as an instance in another scene
-		_problems = Export.new().write(self)
-		update_configuration_warnings()
-
-
-func _get_configuration_warnings() -> PackedStringArray:
-	return _problems
+func _init() -> void:
+	agent_radius = Types.Constants.BODY_RADIUS
+	agent_height = Types.Constants.BODY_HEIGHT
+	agent_step = Types.Constants.STEP_HEIGHT
+	agent_slope = Types.Constants.MAX_SLOPE

@@ -2,6 +2,7 @@ extends Control
 ## The crosshair, health, points, recent kills, teammates' names and the scoreboard.
 
 const Types := preload("res://mygame.gd")
+const Stage := preload("stage.gd")
 const Teams := preload("teams.gd")
 const View := preload("view.gd")
 
@@ -17,6 +18,7 @@ var _result_seconds := 0 # that were left; the next round has more
 
 @onready var _game: OvertimeMatch = %Match
 @onready var _state := Types.State.of(_game)
+@onready var _stage: Stage = %Stage
 @onready var _view: View = %View
 
 
@@ -47,6 +49,7 @@ func _draw() -> void:
 	if _state.me == null or _result or Input.is_action_pressed(&"scores"):
 		_draw_scoreboard()
 	_text(_headline(), Vector2(size.x / 2, 115), 30)
+	_text(_stage.problem, Vector2(size.x / 2, 78), 20, Color.ORANGE)
 
 
 func _headline() -> String:

@@ -5,10 +5,8 @@ const Types := preload("res://mygame.gd")
 
 var _is_seated := false
 var _queueing: OvertimeServer
-var _map_hash := ""
 
 @onready var _game: OvertimeMatch = $Match
-@onready var _level: Node = $Level
 @onready var _menu: Control = %Menu
 @onready var _notice: Label = %Notice
 @onready var _address: LineEdit = %Address
@@ -81,17 +79,10 @@ func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
 	_notice.text = status.summary
 
 
-func _on_welcomed(welcome: OvertimeWelcome) -> void:
+func _on_welcomed(_welcome: OvertimeWelcome) -> void:
 	if not _is_seated:
 		_is_seated = true
 		_show_menu(false)
-	if _map_hash != welcome.map_hash: # the level may have been saved since it was loaded
-		_map_hash = welcome.map_hash
-		var path := _level.scene_file_path
-		_level.free() # first, so that its meshes leave the cache
-		var scene: PackedScene = ResourceLoader.load(path, "", ResourceLoader.CACHE_MODE_IGNORE)
-		_level = scene.instantiate()
-		add_child(_level)
 
 
 func _on_status_changed(status: OvertimeStatus) -> void:

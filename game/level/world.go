@@ -1,13 +1,7 @@
-package collision
+package level
 
 // A World is all that blocks in one tick, such as the level and its lifts.
 type World []Solid
-
-// A Solid is a mesh that is moved by an offset.
-type Solid struct {
-	Mesh   *Mesh
-	Offset Vec
-}
 
 // A Hit is the first contact on a way.
 type Hit struct {
@@ -22,10 +16,11 @@ func (w World) Raycast(from, to Vec) (hit Hit, ok bool) {
 	hit.Fraction = 1
 	way := to.Sub(from)
 	for _, s := range w {
-		start := from.Sub(s.Offset)
+		r := s.rotation()
+		start, way := r.toMesh(from.Sub(s.Offset)), r.toMesh(way)
 		s.Mesh.trace(box{start, start}, 1e-7, way, hit.Fraction, func(t *Triangle) float64 {
 			if f := t.pierce(start, way); f >= 0 && f < hit.Fraction {
-				hit.Fraction, hit.Normal = f, t.normal()
+				hit.Fraction, hit.Normal = f, r.toWorld(t.normal())
 			}
 			return hit.Fraction
 		})
@@ -41,6 +36,12 @@ func (w World) Raycast(from, to Vec) (hit Hit, ok bool) {
 func (w World) Clear(from, to Vec) bool {
 	_, blocked := w.Raycast(from, to)
 	return !blocked
+}
+
+// Reach returns a point just before the end of a way, or just before what blocks it. Another ray can start there.
+func (w World) Reach(from, way Vec) Vec {
+	hit, _ := w.Raycast(from, from.Add(way))
+	return from.Lerp(hit.Point, 0.99)
 }
 
 // Encloses reports whether a point is inside something. Levels have open and overlapping meshes, so several rays vote.
@@ -76,7 +77,9 @@ func (w World) Sweep(c Capsule, at, way Vec) (hit Hit, ok bool) {
 	reach := c.Radius + skin
 	for _, s := range w {
 		bottom, top := c.axis(at.Sub(s.Offset))
-		s.Mesh.trace(box{bottom, top}, reach, way, hit.Fraction, func(t *Triangle) float64 {
+		r := s.rotation()
+		bottom, top, way := r.toMesh(bottom), r.toMesh(top), r.toMesh(way)
+		s.Mesh.trace(boxOf(bottom, top), reach, way, hit.Fraction, func(t *Triangle) float64 {
 			rest, bounds := way.Scale(hit.Fraction), boxOf(t[:]...)
 			if swept := boxOf(bottom, top, bottom.Add(rest), top.Add(rest)); swept.distance(&bounds) > reach {
 				return hit.Fraction
@@ -89,7 +92,7 @@ func (w World) Sweep(c Capsule, at, way Vec) (hit Hit, ok bool) {
 					break
 				}
 				if room < 1e-4 {
-					hit = Hit{Fraction: f, Point: point.Add(s.Offset), Normal: gap.Unit()}
+					hit = Hit{Fraction: f, Point: r.toWorld(point).Add(s.Offset), Normal: r.toWorld(gap.Unit())}
 					break
 				}
 				f += room / approach
@@ -105,12 +108,14 @@ func (w World) Overlap(c Capsule, at Vec) (out Vec) {
 	nearest := c.Radius
 	for _, s := range w {
 		bottom, top := c.axis(at.Sub(s.Offset))
-		s.Mesh.trace(box{bottom, top}, c.Radius, Vec{}, 1, func(t *Triangle) float64 {
+		r := s.rotation()
+		bottom, top = r.toMesh(bottom), r.toMesh(top)
+		s.Mesh.trace(boxOf(bottom, top), c.Radius, Vec{}, 1, func(t *Triangle) float64 {
 			if _, gap := t.nearest(bottom, top); gap.Len() < nearest {
 				if nearest = gap.Len(); nearest == 0 {
 					gap = t.normal()
 				}
-				out = gap.Unit().Scale(c.Radius - nearest)
+				out = r.toWorld(gap.Unit()).Scale(c.Radius - nearest)
 			}
 			return 1
 		})

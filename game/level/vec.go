@@ -1,9 +1,4 @@
-// Package collision casts rays and moves capsules among triangles. It keeps no state between calls, so it works with
-// prediction and failover, and any goroutine may use it. Lengths are in metres, and Y is up.
-//
-// Results have the same bits on every processor: each product that is added to something is wrapped in float64(),
-// which keeps the compiler from fusing the two operations. Keep to that in game logic, or use the methods of Vec.
-package collision
+package level
 
 import "math"
 
@@ -52,8 +47,8 @@ func (a Vec) Up(y float64) Vec { return Vec{a.X, a.Y + float64(y), a.Z} }
 // Lerp returns the point at a fraction of the way to b.
 func (a Vec) Lerp(b Vec, fraction float64) Vec { return a.Add(b.Sub(a).Scale(fraction)) }
 
-// Nearest returns the point between from and to that is nearest to a.
-func (a Vec) Nearest(from, to Vec) Vec {
+// nearest returns the point between from and to that is nearest to a.
+func (a Vec) nearest(from, to Vec) Vec {
 	d := to.Sub(from)
 	return from.Lerp(to, clamp(a.Sub(from).Dot(d)/max(d.Dot(d), 1e-30)))
 }

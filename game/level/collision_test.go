@@ -1,4 +1,4 @@
-package collision
+package level
 
 import (
 	"encoding/binary"
@@ -141,7 +141,8 @@ func TestRaycastFindsTheNearestTriangle(t *testing.T) {
 	}
 }
 
-// The hash is the same on amd64, arm64 and WebAssembly. Replace it after you have changed this package.
+// The hash is the same on amd64, arm64 and WebAssembly. It is also that of the collision in v0.6.0's shooter template.
+// Games replay their recordings with this package, so a change needs a note in cluster/UPGRADING.md.
 func TestGolden(t *testing.T) {
 	h := fnv.New64a()
 	for seed := range uint64(10) {

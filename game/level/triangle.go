@@ -1,4 +1,4 @@
-package collision
+package level
 
 import "math"
 
@@ -7,14 +7,7 @@ type Triangle [3]Vec
 
 func (t *Triangle) normal() Vec { return t[1].Sub(t[0]).Cross(t[2].Sub(t[0])) }
 
-// Center returns the mean of the corners.
-func (t *Triangle) Center() Vec { return t[0].Add(t[1]).Add(t[2]).Scale(1.0 / 3) }
-
-// Distance returns how far a point is from the triangle.
-func (t *Triangle) Distance(p Vec) float64 {
-	_, gap := t.nearest(p, p)
-	return gap.Len()
-}
+func (t *Triangle) center() Vec { return t[0].Add(t[1]).Add(t[2]).Scale(1.0 / 3) }
 
 // pierce returns the multiple of way at which a line from a point meets the triangle, or infinity.
 func (t *Triangle) pierce(from, way Vec) float64 {
@@ -62,8 +55,8 @@ func (t *Triangle) nearest(a, b Vec) (point, gap Vec) {
 func nearestPair(a, b, c, d Vec) (p, q Vec) {
 	u, v := b.Sub(a), d.Sub(c)
 	n := u.Cross(v)
-	q = a.Lerp(b, clamp(c.Sub(a).Cross(v).Dot(n)/max(n.Dot(n), 1e-30))).Nearest(c, d)
-	return q.Nearest(a, b), q
+	q = a.Lerp(b, clamp(c.Sub(a).Cross(v).Dot(n)/max(n.Dot(n), 1e-30))).nearest(c, d)
+	return q.nearest(a, b), q
 }
 
 // Box returns the triangles of a box around a center.

@@ -1,4 +1,4 @@
-package collision
+package level
 
 import "math"
 

@@ -1,4 +1,4 @@
-package collision
+package level
 
 // A Walker is the shape and the abilities of a character.
 type Walker struct {
@@ -27,6 +27,33 @@ func (c Walker) Move(w World, b Body, dt float64) Body {
 	b.Position, b.Grounded = c.land(w, b.Position, c.Step)
 	b.Velocity.Y = 0
 	return b
+}
+
+// Falls reports whether a character that walks along a way would lose the ground: at an edge that is higher than its
+// step, or down a slope that is too steep. A wall ends the way. The height of the way is ignored. It casts a few rays
+// for each half of the radius, so ask only about the next steps.
+func (c Walker) Falls(w World, at, way Vec) bool {
+	const maxSteps = 1000
+	steps := int(min(2*way.Flat().Len()/c.Radius, maxSteps)) + 1
+	stride, foot := way.Flat().Scale(1/float64(steps)), Capsule{c.Radius / 2, c.Radius}
+	if ground, ok := w.Raycast(at.Up(c.Radius), at.Up(-c.Step)); ok { // a capsule is above a slope or a stair
+		at = ground.Point
+	}
+	reach := c.Step + float64(c.Radius/4)
+	for range steps {
+		next := at.Add(stride)
+		if !w.Clear(at.Up(c.Step+c.Radius), next.Up(c.Step+c.Radius)) {
+			return false
+		}
+		ground, ok := w.Raycast(next.Up(c.Step+c.Radius), next.Up(-reach))
+		if ok && (ground.Normal.Y >= c.Slope || ground.Point.Y >= at.Y) {
+			next = ground.Point
+		} else if _, ok := w.Sweep(foot, next.Up(c.Step), Vec{Y: -reach}); !ok { // it is more than a crack or a bevel
+			return true
+		}
+		at = next
+	}
+	return false
 }
 
 // step lifts a body, moves it and puts it down. That fails if it would stand on something too steep or too high.

@@ -1,0 +1,48 @@
+extends Node
+## Shows the level that the match plays, and moves its lifts and doors.
+
+const Types := preload("res://mygame.gd")
+
+## Says why the player does not see the match's level, or is empty.
+var problem := ""
+
+var _shown: Array = [] # the name and the checksum for which the scene was loaded
+var _lifts: Array[OvertimeLift] = []
+var _doors: Array[OvertimeDoor] = []
+
+@onready var _game: OvertimeMatch = %Match
+@onready var _state := Types.State.of(_game)
+
+
+func _process(_delta: float) -> void:
+	if not _state.is_loaded or not _state.level:
+		return
+	if _shown != [_state.level, _state.checksum]:
+		_shown = [_state.level, _state.checksum]
+		_load("res://level/%s.tscn" % _state.level.validate_filename())
+		if problem:
+			push_warning("overtime: " + problem)
+	for i: int in mini(_lifts.size(), _state.lifts.size()):
+		_lifts[i].global_position = _state.lifts[i].position
+	for i: int in mini(_doors.size(), _state.doors.size()):
+		_doors[i].set_open(_state.doors[i].open)
+
+
+## Reads the scene from its file, which may have been saved since the game started.
+func _load(path: String) -> void:
+	_lifts.clear()
+	_doors.clear()
+	for old: Node in get_children():
+		old.free() # first, so that its meshes leave the cache
+	var remedy := "Save its scene, and rebuild the server." if OS.has_feature("editor") else "Please update the game."
+	problem = "You do not have this match's level, \"%s\". %s" % [_state.level, remedy]
+	if not ResourceLoader.exists(path):
+		return
+	var scene: PackedScene = ResourceLoader.load(path, "", ResourceLoader.CACHE_MODE_IGNORE)
+	var level: OvertimeLevel = scene.instantiate()
+	add_child(level)
+	_lifts = level.get_lifts()
+	_doors = level.get_doors()
+	problem = ""
+	if OvertimeLevel.checksum_of(path) != _state.checksum:
+		problem = "This match has another version of the level \"%s\". %s" % [_state.level, remedy]

@@ -87,10 +87,26 @@ func TestIncompleteFilesAreRefused(t *testing.T) {
 		"": "empty", "# nothing\n": "empty", "overtime-level 2\nend\n": "empty", "overtime-level 3\n": "upgrade",
 		file + file: "damaged", file[len("overtime-level 2"):]: "damaged", "<<<<<<< HEAD\n" + file: "line 1;",
 		strings.Replace(file, " 500 ", " 0 ", 1): "damaged", string(released[:len(released)-2]): "cut off",
+		strings.Replace(file, "solid 3 4 5", "solid 3 4 5 0", 1): "damaged", "again yard\n": "damaged",
 	} {
 		if _, err := Load([]byte(bad)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.30q: got %v, want %q", bad, err, want)
 		}
+	}
+}
+
+func TestReleasedFileCannotLoseASolid(t *testing.T) {
+	solids := released[:bytes.Index(released, []byte("\nwalk"))+1]
+	n := 0
+	for line := range bytes.Lines(solids) {
+		n += len(line)
+		if _, err := Load(solids[:n]); err == nil {
+			t.Fatalf("the first %d bytes are a level", n)
+		}
+	}
+	_, rest, _ := strings.Cut(string(solids), "\n") // as the error says
+	if len(load(t, rest).Mesh.triangles) != len(load(t, string(released)).Mesh.triangles) {
+		t.Error("some solids come after the navigation mesh")
 	}
 }
 
@@ -123,6 +139,7 @@ func TestSettingsChooseLevels(t *testing.T) {
 		{"a", `{"level": "yard", "points": 3}`, "[yard]", false},
 		{"a", `{"level": "yard, Old Mill"}`, "[yard Old Mill]", false},
 		{"a", `{"level": "../b/empty"}`, `choose from ["Old Mill" "yard"]`, true},
+		{"a", `{"level": "` + strings.Repeat("Old Mill,", 999) + `yard, Old Mill"}`, "Mill yard Old Mill]", false},
 		{"a", `{"level": 2}`, "string", true},
 		{"b", `{"level": "empty"}`, "empty.txt is empty", false},
 		{"b", `{"level": "huge"}`, "15 MiB", true},

@@ -3,6 +3,7 @@ package level
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -10,10 +11,12 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// A match's static data has a line "file LENGTH NAME" before the bytes of each file. Def.Static cannot fail, so the
-// data may be the text of an error instead, after one of the other two prefixes.
+// A match's static data has a line "file LENGTH NAME" before the bytes of each file, and a line "again NAME" where a
+// rotation repeats one. Def.Static cannot fail, so the data may be the text of an error instead, after one of the other
+// two prefixes.
 const (
 	filePrefix     = "file "
+	againPrefix    = "again "
 	errorPrefix    = "error "
 	settingsPrefix = "settings "
 )
@@ -32,13 +35,22 @@ func Load(static []byte) ([]*Level, error) {
 	}
 	var levels []*Level
 	for len(static) > 0 || levels == nil {
+		if entry, ok := bytes.CutPrefix(static, []byte(againPrefix)); ok {
+			name, rest, _ := bytes.Cut(entry, []byte("\n"))
+			i := slices.IndexFunc(levels, func(l *Level) bool { return l.Name == string(name) })
+			if i < 0 {
+				return nil, errDamaged
+			}
+			levels, static = append(levels, levels[i]), rest
+			continue
+		}
 		name, file, rest := "", static, []byte(nil)
 		if entry, ok := bytes.CutPrefix(static, []byte(filePrefix)); ok {
 			head, body, _ := bytes.Cut(entry, []byte("\n"))
 			length, title, _ := strings.Cut(string(head), " ")
 			n, err := strconv.Atoi(length)
 			if err != nil || n < 0 || n > len(body) {
-				return nil, errors.New("level: the match's static data is damaged")
+				return nil, errDamaged
 			}
 			name, file, rest = title, body[:n], body[n:]
 		}
@@ -50,6 +62,8 @@ func Load(static []byte) ([]*Level, error) {
 	}
 	return levels, nil
 }
+
+var errDamaged = errors.New("level: the match's static data is damaged")
 
 type settingsError string
 

@@ -46,13 +46,17 @@ func parse(text string) (*Level, error) {
 		}
 		last = word
 	}
-	// The exporter of format 1 ended each line, and wrote no vertex without using it.
-	unfinished := strings.HasPrefix(text, "# Generated") && (last == "v" || !strings.HasSuffix(text, "\n"))
+	// The exporter of format 1 ended each line, and wrote no vertex without using it. Its navigation mesh came last.
+	generated := !p.versioned && strings.HasPrefix(text, "# Generated")
+	unfinished := generated && (last == "v" || !strings.HasSuffix(text, "\n"))
 	switch {
 	case !p.ended && (p.versioned || unfinished):
 		return nil, errors.New("is cut off" + exportAgain)
 	case p.solid == nil:
 		return nil, errors.New("is empty: it has no solid triangle" + exportAgain)
+	case generated && p.navigation.triangles == nil:
+		return nil, errors.New("is cut off, or Godot has baked no navigation mesh" + exportAgain +
+			", or delete its first line to use it as it is")
 	}
 	p.Checksum, p.Mesh = crc32.ChecksumIEEE(plain), NewMesh(p.solid)
 	p.Bottom = p.Mesh.nodes[0].low.Y
@@ -95,7 +99,8 @@ func (p *parser) item(word string) bool {
 	default:
 		return false
 	}
-	return !p.bad
+	named := word == "marker" || word == "area" || word == "door" || word == "lift"
+	return !p.bad && (named || p.rest == "" || !p.versioned) // a fourth corner would be lost
 }
 
 func (p *parser) mover() Mover {

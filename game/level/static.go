@@ -66,10 +66,16 @@ func pack(files fs.FS, folder, setting string) (static []byte) {
 	if setting != "" {
 		names = strings.Split(setting, ",")
 	}
+	packed := map[string]bool{}
 	for _, name := range names {
 		if name = strings.TrimSpace(name); !slices.Contains(all, name) {
 			return fmt.Appendf(nil, settingsPrefix+"there is no level %q; choose from %q", name, all)
 		}
+		if packed[name] {
+			static = append(static, againPrefix+name+"\n"...)
+			continue
+		}
+		packed[name] = true
 		file, err := fs.ReadFile(files, path.Join(folder, name+".txt"))
 		if err != nil {
 			return fmt.Appendf(nil, errorPrefix+"cannot read a level: %v", err)

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, test } from 'node:test';
 import { repo } from '../test/repo.js';
@@ -76,6 +76,28 @@ for (const engine of ['GodotPhysics3D', 'Jolt Physics']) {
     run(game, 'go', 'test', '-vet=off', './level');
   });
 }
+
+test('an export finds levels in subfolders, and reports failed scripts, bad names and lost scenes', (t) => {
+  const [folder, orphan] = [path.join(project, 'more'), path.join(game, 'level/gone.txt')];
+  t.after(() => [folder, orphan].forEach((file) => rmSync(file, { recursive: true })));
+  writeFileSync(orphan, level().replace('level.tscn', 'gone.tscn'));
+  mkdirSync(path.join(folder, 'deep'), { recursive: true });
+  for (const [name, code] of [['fails', '$Absent.free()'], ["king's", 'pass'], ['quits', 'get_tree().quit()']]) {
+    writeFileSync(path.join(folder, `deep/${name}.tscn`), `[gd_scene format=3]
+[sub_resource type="GDScript" id="1"]
+script/source = "extends OvertimeLevel\nfunc _ready(): ${code}"
+[node name="Level" type="Node3D"]
+script = SubResource("1")
+[node name="Floor" type="CSGBox3D" parent="."]
+use_collision = true
+size = Vector3(9, 1, 9)
+`);
+  }
+  const output = godot('-s', 'addons/overtime/level/save.gd', '--', 'level/level.tscn', 'more');
+  for (const want of [/still plays gone.txt/, /runs alone.*fails/, /this name.*king's/, /has quit.*quits/]) {
+    assert.match(output, want);
+  }
+});
 
 test('saving the level exports it, or names the node that is in the way', () => {
   const [solids, markers] = [count('solid'), count('marker')];

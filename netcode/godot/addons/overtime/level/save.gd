@@ -8,6 +8,9 @@ extends SceneTree
 const Export := preload("internal/export.gd")
 const Level := preload("level.gd")
 
+var _is_finished := false
+var _scene := "" # that is being exported
+
 
 func _initialize() -> void:
 	await process_frame
@@ -20,11 +23,20 @@ func _initialize() -> void:
 			status = 1
 		for scene: String in scenes:
 			var job := Export.new()
+			_scene = scene
 			await job.run(scene, root)
 			for problem: String in job.problems:
 				push_error("%s%s (in %s)" % [Level._FAILURE, problem, scene])
 			status = status if job.is_done else 1
+	_is_finished = true
 	quit(status)
+
+
+func _finalize() -> void:
+	if not _is_finished:
+		push_error("%sa script has quit Godot (in %s)" % [Level._FAILURE, _scene if _scene else "an autoload"])
+		Export.remove_checksum(_scene)
+		quit(1)
 
 
 ## A scene that does not load may be a level, so it is included, and fails.
@@ -39,4 +51,7 @@ func _scenes(path: String) -> PackedStringArray:
 				found.append(path.path_join(file))
 			if node:
 				node.free()
+	for folder: String in DirAccess.get_directories_at(path):
+		if not FileAccess.file_exists(path.path_join(folder).path_join(".gdignore")):
+			found.append_array(_scenes(path.path_join(folder)))
 	return found

@@ -16,6 +16,7 @@ var areas: Array[Node3D] = []
 var markers: Array[Node3D] = []
 var walkable := PackedVector3Array() # the faces of the navigation mesh
 var problems := PackedStringArray()
+var warnings := PackedStringArray()
 
 var _shapes := Shapes.new()
 var _places: Dictionary[NodePath, Transform3D] = {}
@@ -65,6 +66,15 @@ func check_at_rest() -> void:
 		var node := level.get_node_or_null(path) as Node3D
 		if node == null or not node.global_transform.is_equal_approx(_places[path]):
 			problems.append("%s: a script or an animation moves it; let the game logic move a lift or a door" % path)
+
+
+## Compares the solids with their faces in another run of the scene.
+func check_same(other: Array[PackedVector3Array]) -> void:
+	for i: int in maxi(solids.size(), other.size()):
+		if i >= mini(solids.size(), other.size()) or solids[i].faces != other[i]:
+			fail(solids[i].node if i < solids.size() else level,
+					"it differs each time the scene runs; give random numbers a fixed seed")
+			return
 
 
 ## Sorted, and without those of Godot itself.
@@ -199,7 +209,7 @@ func _add(node: Node3D, shape: Shape3D, at: Transform3D, holder: Node3D, to: Arr
 
 
 func _warn(node: Node, text: String) -> void:
-	push_warning("overtime: %s: %s" % [path_of(node), text])
+	warnings.append("%s: %s" % [path_of(node), text])
 
 
 ## One shape, in the level's coordinates.

@@ -10,28 +10,72 @@ const Space := preload("space.gd")
 
 const MAX_BYTES := 15 << 20 # as in the Go package
 const CHECKSUM := "[gd_resource type=\"Resource\" format=3]\n\n[resource]\nmetadata/checksum = %d\n"
+const NAME := r"^(?![ .])[\p{L}0-9 !#$&()+.=@\[\]^_{}~-]+(?<! )$" # fits go:embed, and the setting "level"
+# As text, because Godot 4.4 has no Logger, and would report a script file that extends it.
+const LOGGER := """extends Logger
+signal failed(text: String)
+func _log_error(_function: String, file: String, line: int, code: String, _rationale: String, _notify: bool,
+		type: int, _traces: Array[ScriptBacktrace]) -> void:
+	if type == ERROR_TYPE_SCRIPT:
+		failed.emit("%s:%d: %s" % [file, line, code])
+"""
 
 ## What has kept the level from being exported. Its file then stays as it is.
 var problems := PackedStringArray()
 var is_done := false
 
 var _dependencies: Dictionary[String, bool] = {}
+var _first_run: Array[PackedVector3Array] = [] # the faces of each solid
 
 
+## Runs the scene twice, because every client must get the same colliders from its scripts.
 func run(scene_path: String, parent: Node) -> void:
+	var logger := _watch_scripts()
+	await _play(scene_path, parent, _remember)
+	if problems.is_empty():
+		await _play(scene_path, parent, _export)
+	if logger:
+		OS.call(&"remove_logger", logger)
+	if not is_done:
+		remove_checksum(scene_path)
+
+
+## After a failure, the scene is no longer what the server has.
+static func remove_checksum(scene_path: String) -> void:
+	if FileAccess.file_exists(Level._checksum_path(scene_path)):
+		DirAccess.remove_absolute(Level._checksum_path(scene_path))
+
+
+## A script that stops with an error may not have built its colliders.
+func _watch_scripts() -> RefCounted:
+	if not ClassDB.class_exists(&"Logger"):
+		return null
+	var script := GDScript.new()
+	script.source_code = LOGGER
+	script.reload()
+	var logger: RefCounted = script.new()
+	logger.connect(&"failed", _on_script_failed, CONNECT_DEFERRED | CONNECT_ONE_SHOT) # any thread may log
+	OS.call(&"add_logger", logger)
+	return logger
+
+
+func _on_script_failed(text: String) -> void:
+	problems.append("a script must also work when the level runs alone: " + text)
+
+
+func _play(scene_path: String, parent: Node, read: Callable) -> void:
 	var node := instantiate(scene_path)
 	if node is Level:
 		var viewport := SubViewport.new()
 		viewport.own_world_3d = true # without the bodies of autoloads
 		viewport.add_child(node)
 		parent.add_child(viewport)
-		await _export(node as Level)
+		await _settle(node as Level)
+		await read.call(node)
 		viewport.free()
 	elif node:
 		problems.append("%s: the root must be an OvertimeLevel" % node.name)
 		node.free()
-	if not is_done and FileAccess.file_exists(Level._checksum_path(scene_path)):
-		DirAccess.remove_absolute(Level._checksum_path(scene_path)) # the scene is no longer what the server has
 
 
 ## Returns null if a part of the scene does not load. Godot itself would go on without a broken script.
@@ -58,17 +102,27 @@ func _check_dependencies(path: String) -> void:
 			_check_dependencies(ResourceUID.get_id_path(id) if ResourceUID.has_id(id) else parts[-1])
 
 
-func _export(level: Level) -> void:
-	await _settle(level)
+func _remember(level: Level) -> void:
 	var contents := Contents.new(level)
-	var space := Space.new(level, contents.solids)
 	await _settle(level)
 	contents.check_at_rest()
+	problems.append_array(contents.problems)
+	for warning: String in contents.warnings:
+		push_warning("overtime: " + warning)
+	for solid: Contents.Solid in contents.solids:
+		_first_run.append(solid.faces)
+
+
+func _export(level: Level) -> void:
+	var contents := Contents.new(level)
+	contents.check_same(_first_run)
+	var space := Space.new(level, contents.solids)
+	await _settle(level)
 	if contents.problems.is_empty():
 		RayCheck.new(contents, space).run()
 	if contents.problems.is_empty():
 		Navigation.new(contents, space).bake()
-	problems = contents.problems
+	problems.append_array(contents.problems)
 	if problems.is_empty() and contents.walkable:
 		_write(contents)
 
@@ -87,21 +141,33 @@ func _write(contents: Contents) -> void:
 	var path := folder.path_join(name + ".txt")
 	var bytes := LevelFile.new().encode(contents)
 	var other := LevelFile.scene_of(path)
-	if "," in name:
-		problems.append("a level's name cannot have a comma; rename the scene's file")
+	if not RegEx.create_from_string(NAME).search(name):
+		problems.append("the server cannot use this name; name the scene's file with letters, digits, - and _")
+	elif not other and FileAccess.file_exists(path) and FileAccess.get_file_as_bytes(path):
+		problems.append("%s.txt is not the export of a scene; delete that file, or rename the scene" % name)
 	elif other and other.nocasecmp_to(scene) != 0 and ResourceLoader.exists(other):
 		problems.append("%s.txt belongs to %s; rename one of the scenes" % [name, other])
 	elif bytes.size() > MAX_BYTES:
 		var node := contents.largest(func(solid: Contents.Solid) -> float: return solid.faces.size())
-		contents.fail(node, "the level has more than %d MiB, and this node has the most triangles" % (MAX_BYTES >> 20))
+		problems.append("%s: the level has more than %d MiB, and this node has the most triangles"
+				% [contents.path_of(node), MAX_BYTES >> 20])
 	elif _store(path.simplify_path(), bytes):
 		is_done = _store(Level._checksum_path(scene), (CHECKSUM % LevelFile.checksum(bytes)).to_utf8_buffer())
+		_warn_of_orphans(folder)
+
+
+static func _warn_of_orphans(folder: String) -> void:
+	for file: String in DirAccess.get_files_at(folder):
+		var scene := LevelFile.scene_of(folder.path_join(file)) if file.get_extension() == "txt" else ""
+		if scene and not ResourceLoader.exists(scene):
+			push_warning("overtime: the server still plays %s, but %s is gone; delete that file too" % [file, scene])
 
 
 ## Replaces a file in one step, because overtime dev may read it at any time.
 func _store(path: String, bytes: PackedByteArray) -> bool:
 	if FileAccess.file_exists(path) and FileAccess.get_file_as_bytes(path) == bytes:
 		return true
+	DirAccess.make_dir_recursive_absolute(path.get_base_dir())
 	var file := FileAccess.open(path + "~", FileAccess.WRITE)
 	var error := FileAccess.get_open_error()
 	if file:
@@ -110,5 +176,6 @@ func _store(path: String, bytes: PackedByteArray) -> bool:
 		var is_whole := FileAccess.get_file_as_bytes(path + "~") == bytes # close() does not report a full disk
 		error = DirAccess.rename_absolute(path + "~", path) if is_whole else ERR_FILE_CANT_WRITE
 	if error:
+		DirAccess.remove_absolute(path + "~")
 		problems.append("cannot write %s: %s" % [path, error_string(error)])
 	return error == OK

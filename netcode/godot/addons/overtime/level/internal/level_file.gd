@@ -5,6 +5,7 @@ const Contents := preload("contents.gd")
 const Door := preload("../door.gd")
 
 const SOURCE := "# To change this file, save the scene "
+const FORMAT_1 := "# Generated from godot/level/level.tscn."
 
 var _lines := PackedStringArray(["overtime-level 2"])
 var _vertices: Dictionary[Vector3i, int] = {}
@@ -12,8 +13,10 @@ var _vertices: Dictionary[Vector3i, int] = {}
 
 ## Returns the scene from which a file was exported, or "".
 static func scene_of(path: String) -> String:
-	var line := FileAccess.get_file_as_string(path).get_slice("\n", 1) if FileAccess.file_exists(path) else ""
-	return line.trim_prefix(SOURCE).strip_edges() if line.begins_with(SOURCE) else ""
+	var text := FileAccess.get_file_as_string(path) if FileAccess.file_exists(path) else ""
+	if SOURCE in text: # not always in the second line, as after a merge conflict
+		return text.get_slice(SOURCE, 1).get_slice("\n", 0).strip_edges()
+	return "res://level/level.tscn" if FORMAT_1 in text else ""
 
 
 ## Returns the CRC-32. Godot has no function for it, but gzip's trailer begins with it.

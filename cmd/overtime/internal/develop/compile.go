@@ -2,7 +2,6 @@ package develop
 
 import (
 	"context"
-	"maps"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -16,37 +15,24 @@ func compile(ctx context.Context, p *project.Project, exe string, overlay map[st
 	if err != nil {
 		return err
 	}
-	return goBuild(ctx, p, planBuild(packages, ownSource()), exe, overlay)
+	return goBuild(ctx, p, needsCgo(packages), exe, overlay)
 }
 
-// plan says how to build a program so that the go command finds the most in its cache.
-type plan struct {
-	cgo      bool // the program needs it
-	original original
-}
-
-// planBuild takes the program's packages, and the result of ownSource.
-func planBuild(packages []project.Package, source string) plan {
-	return plan{needsCgo(packages), findOriginal(packages, source)}
-}
-
-// recompile is compile for a program whose packages are being listed meanwhile; planned waits for that. Only the first
-// build waits before it starts. The others assume that the plan has not changed, and start again if it has.
-func (d *developer) recompile(ctx context.Context, exe string, planned func() plan) error {
+// recompile is compile for a program whose packages are being listed meanwhile; needsCgo waits for that. Only the first
+// build waits before it starts. The others assume that the answer has not changed, and start again if it has.
+func (d *developer) recompile(ctx context.Context, exe string, needsCgo func() bool) error {
 	if d.playing() != nil {
-		err := goBuild(ctx, d.Project, d.plan, exe, nil)
-		if planned() == d.plan {
+		err := goBuild(ctx, d.Project, d.cgo, exe, nil)
+		if needsCgo() == d.cgo {
 			return err
 		}
 	}
-	d.plan = planned()
-	return goBuild(ctx, d.Project, d.plan, exe, nil)
+	d.cgo = needsCgo()
+	return goBuild(ctx, d.Project, d.cgo, exe, nil)
 }
 
-func goBuild(ctx context.Context, p *project.Project, how plan, exe string, overlay map[string][]byte) error {
-	files := how.original.overlay(p.Root)
-	maps.Copy(files, overlay)
-	return goFor(p, how.cgo).Build(ctx, files,
+func goBuild(ctx context.Context, p *project.Project, cgo bool, exe string, overlay map[string][]byte) error {
+	return goFor(p, cgo).Build(ctx, overlay,
 		"-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w", "-o", exe, p.Main)
 }
 

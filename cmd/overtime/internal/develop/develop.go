@@ -49,7 +49,7 @@ type developer struct {
 	url       string // of the listener
 	reportKey string // secret part of the URL that programs send reports to
 	began     time.Time
-	plan      plan     // of the last build; only for the goroutine of watch
+	cgo       bool     // the last build needed it; only for the goroutine of watch
 	findings  []string // of the last check; only for the goroutine of check
 	news      news
 	past      past
@@ -157,14 +157,14 @@ func (d *developer) watch(ctx context.Context) {
 		rules.cancel()
 		checks.cancel()
 		var listing sync.WaitGroup
-		how := d.plan
+		cgo := d.cgo
 		listing.Go(func() { // the change may have added imports or embedded files
 			if s, err := findSources(ctx, d.Project); err == nil {
 				w.update(s)
-				how = s.plan
+				cgo = s.cgo
 			}
 		})
-		listed := func() plan { listing.Wait(); return how }
+		listed := func() bool { listing.Wait(); return cgo }
 		reload = reload || c.embedded
 		if d.replace(ctx, build, c.seen, listed) {
 			if reload && build > 1 {
@@ -201,14 +201,14 @@ func (d *developer) followLines(ctx context.Context) {
 }
 
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
-func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, planned func() plan) bool {
+func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, needsCgo func() bool) bool {
 	began := time.Now()
 	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
 	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
 	if d.playing() == nil {
 		d.say("", "building the game")
 	}
-	if err := d.recompile(ctx, exe, planned); err != nil {
+	if err := d.recompile(ctx, exe, needsCgo); err != nil {
 		if ctx.Err() == nil {
 			d.say("build", "%v", err)
 		}

@@ -26,7 +26,7 @@ type sources struct {
 	root   string   // the module: every source file below it counts, also of packages that are not imported yet
 	dirs   []string // folders outside root with packages, a go.mod or a go.work
 	embeds []string // go:embed patterns
-	plan   plan
+	cgo    bool     // the program needs it
 }
 
 // findSources asks the go command what a program is built from.
@@ -36,7 +36,7 @@ func findSources(ctx context.Context, p *project.Project) (sources, error) {
 	if err != nil {
 		return s, err
 	}
-	s.plan = planBuild(packages, ownSource())
+	s.cgo = needsCgo(packages)
 	for _, pkg := range packages {
 		if !pkg.Editable() {
 			continue

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -297,6 +297,10 @@ sim:
 	.ci/sim $(or $(PACKAGES),$(NODE_SIMS) ./cluster/internal/playerapi) -run '$(RUN)' -timeout 0 \
 		-simlogs "$(CURDIR)/bin" -simseed $(SEED) -simseeds $(SEEDS)
 
+# Check with the newest Go and Zig (needs Node.js, Godot 4 and micromamba)
+newest:
+	.ci/newest
+
 # Remove the output of builds and tests
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
@@ -323,7 +327,7 @@ ci: CI_BACKGROUND = $(BACKGROUND_STEPS)
 ci-full: CI_STEPS = $(FIRST_STEPS) cached-test-web $(LONG_STEPS) cached-failover $(CLIENT_STEPS)
 ci-full: CI_BACKGROUND = $(BACKGROUND_STEPS) vuln
 ci-release: CI_STEPS = check-tools vuln $(FIRST_STEPS) cached-test-web $(LONG_STEPS) cached-race-alone $(CLIENT_STEPS)
-ci-release: CI_BACKGROUND = $(BACKGROUND_STEPS) $(addprefix cached-,test-repeat test-crashes race-sim cross)
+ci-release: CI_BACKGROUND = $(BACKGROUND_STEPS) $(addprefix cached-,test-repeat test-crashes race-sim cross) newest
 ci-full ci-release: export CI_FULL = 1
 ci-release: export CI_RELEASE = 1
 ci ci-full ci-release: export PACKAGES =

@@ -14,8 +14,9 @@ import (
 // as text, so that make api needs neither .NET nor Godot. Signatures are not compared.
 func (p promises) engines(root string) error {
 	for pattern, add := range map[string]func(source string){
-		"netcode/unity/Runtime/*/*.cs":       p.csharp,
-		"netcode/godot/addons/overtime/*.gd": p.gdscript,
+		"netcode/unity/Runtime/*/*.cs":             p.csharp,
+		"netcode/godot/addons/overtime/*.gd":       p.gdscript,
+		"netcode/godot/addons/overtime/level/*.gd": p.gdscript,
 	} {
 		files, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(files) == 0 {

@@ -15,7 +15,7 @@ import (
 
 // userPackages are the packages that the manual tells users to import. Their API may grow freely.
 var userPackages = []string{
-	"game", "game/structs", "game/gametest", "cluster", "cluster/server", "netcode/client", "bots",
+	"game", "game/structs", "game/gametest", "game/level", "cluster", "cluster/server", "netcode/client", "bots",
 }
 
 // generatedPackage follows schema/protocol.fbs, so nobody chooses its exports.

@@ -125,7 +125,7 @@ func (g *Game) SourceIsTooOld() bool {
 	if g.UsesVite() {
 		needed = "netcode/web/dist/overtime-vite.js"
 	} else if g.UsesGodot() {
-		needed = "netcode/godot/addons/overtime/spawner.gd"
+		needed = "netcode/godot/addons/overtime/level/level.gd"
 	}
 	_, err := os.Stat(filepath.Join(g.Source, filepath.FromSlash(needed)))
 	return err != nil

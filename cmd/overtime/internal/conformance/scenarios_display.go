@@ -22,6 +22,7 @@ type drawn struct {
 
 // watchRunner lets the client settle, and returns what it draws in the next two seconds.
 func watchRunner(d *driver) (list []drawn) {
+	d.await("draw", 0, "nothing was drawn") // a driver may still be loading its prediction
 	d.awaitFrames(scriptHz, "state frames stopped")
 	var first int
 	d.t.locked(func() { first = len(d.all) })

@@ -15,6 +15,7 @@ type clock struct {
 	syncs  int
 	best   syncPoint
 	trip   time.Duration // the shortest recent round trip, without the program's own delays
+	timed  bool          // a pong has ever been read on time
 	stalls stalls
 	known  bool          // there was a pong on this connection
 	last   uint32        // tick of the last sample
@@ -40,7 +41,7 @@ const (
 
 // start begins anew from the tick in a welcome.
 func (c *clock) start(hz int, tick uint32, now time.Duration) {
-	*c = clock{hz: float64(hz), lead: c.lead, last: c.last, trip: c.trip}
+	*c = clock{hz: float64(hz), lead: c.lead, last: c.last, trip: c.trip, timed: c.timed}
 	c.lead.start(hz)
 	c.offset = float64(tick) - c.local(now)
 }
@@ -76,6 +77,10 @@ func (c *clock) pong(now, rtt time.Duration, tick, late float64) {
 		if s.waited == 0 && (punctual.waited > 0 || s.rtt < punctual.rtt) {
 			punctual = s
 		}
+	}
+	c.timed = c.timed || p.waited == 0
+	if !c.timed && c.syncs >= len(c.sync) && c.lead.heard { // the program is always slow, but some frames hardly wait
+		c.trip = time.Duration(max(0, c.arrival(best)+c.lead.low) / c.hz * float64(time.Second))
 	}
 	c.trip = min(max(c.trip, punctual.rtt-punctual.waited), punctual.rtt)
 	c.lead.clocked(c.syncs == 1 || math.Abs(best.offset-c.best.offset) >= 1)

@@ -22,6 +22,7 @@ func (c *Client) receive(l *link, b []byte) {
 		return
 	}
 	began := c.now()
+	c.clock.stalls.reading(began)
 	if schema.IsFrame(&m) {
 		c.frame(l, &m)
 	} else {

@@ -173,22 +173,40 @@ func TestClockTraces(t *testing.T) {
 	}
 }
 
-// A handler without a beat has no timer that could be late.
-func TestSlowHandlerIsNotJitter(t *testing.T) {
+// handlerJitter returns the jitter that a client without a beat finds, given when the frame of each tick arrives and
+// how long its handler takes. All are in ms.
+func handlerJitter(hz int, frame func(tick int) (arrives, takes int)) float64 {
 	var c clock
-	c.start(50, 0, 0)
+	c.start(hz, 0, 0)
 	c.pong(0, 0, 0, 0)
 	var now time.Duration
 	for tick := range 500 {
-		now = max(now, millis(20*tick))
+		arrives, takes := frame(tick)
+		now = max(now, millis(arrives))
+		c.stalls.reading(now)
 		c.frame(now, uint32(tick))
-		if tick%100 < 10 {
-			c.stalls.worked(now, now+millis(80))
-			now += millis(80)
-		}
+		c.stalls.worked(now, now+millis(takes))
+		now += millis(takes)
 	}
-	if c.lead.jitter > c.lead.of(minJitter) {
-		t.Errorf("the jitter is %.2f ticks", c.lead.jitter)
+	return math.Round(c.lead.jitter * 1000 / c.hz)
+}
+
+func TestSlowHandlerIsNotJitter(t *testing.T) {
+	jitter := handlerJitter(50, func(tick int) (arrives, takes int) {
+		if tick%100 < 10 {
+			takes = 80
+		}
+		return 20 * tick, takes
+	})
+	if jitter != 3 {
+		t.Errorf("the jitter is %v ms", jitter)
+	}
+}
+
+func TestSlowHandlerThatKeepsUpHidesNoJitter(t *testing.T) {
+	jitter := handlerJitter(10, func(tick int) (arrives, takes int) { return 100*tick + tick%2*30, 40 })
+	if jitter < 26 || jitter > 34 {
+		t.Errorf("the jitter is %v ms, want about 30", jitter)
 	}
 }
 

@@ -43,7 +43,17 @@ static func run(check: Callable) -> void:
 	var left := await server.queue("q")
 	check.call(left.error.type == "cancelled" and " ".join(cluster.asked) == "queue? regions",
 			"a player who has left does not enter the queue: %s" % [cluster.asked])
+	check.call(cluster._measuring, "nor do they wait for the measurement")
+	await cluster.measure()
 	cluster.asked.clear()
+
+	cluster.forget_latency()
+	cluster.slowness = 10
+	await cluster.measure()
+	cluster.slowness = 1
+	await cluster.post_nearby("v1/quickplay?line=t&wait=3s", {}, true, "")
+	expect.call(await server.enter(), "regions quickplay[eu,us]? quickplay? regions quickplay[eu,us]",
+			"an inflated result serves polls in line, but no other call")
 
 	server.region = "eu"
 	expect.call(await server.enter(), "quickplay[eu]", "a chosen region is sent alone")
@@ -53,6 +63,7 @@ static func run(check: Callable) -> void:
 	left = await server.queue("q")
 	check.call(left.error.type == "cancelled" and " ".join(cluster.asked) == "regions",
 			"nor does one with a chosen region: %s" % [cluster.asked])
+	await cluster.measure()
 	cluster.asked.clear()
 	cluster.forget_latency()
 	far.delay_ms = 200
@@ -75,11 +86,12 @@ class FakeCluster extends Session:
 	var regions: Dictionary[String, FakeRegion] = {}
 	var list_status := 200
 	var is_old := false
+	var slowness := 1 # by which frames are longer
 	var latency := {} # of the last request
 	var asked: Array[String] = [] # the path, the regions, and ? for can_measure
 
 	func _now_ms() -> float:
-		return FakeRegion.now_ms()
+		return FakeRegion.now_ms() * slowness
 
 	func _attempt(_method: HTTPClient.Method, path: String, json: String, _bearer: String, _abort: Signal) -> Answer:
 		var fields := Answer.new(JSON.parse_string(json if json else "{}"))

@@ -974,8 +974,8 @@ declare class Server {
         game?: string;
     }): Promise<RoomPage>;
     /**
-     * Measures the latency to each region, for a menu that sets region. It takes up to two seconds. The nearest is first,
-     * and the list is empty if the server has nothing to choose from.
+     * Measures the latency to each region, for a menu that sets region. It takes up to two seconds, or more while the
+     * game loads. The nearest is first, and the list is empty if the server has nothing to choose from.
      */
     regions(): Promise<RegionLatency[]>;
     /** The matches in which the player has a seat. */

@@ -8,10 +8,10 @@ import { Server } from './subject.js';
 const KEY = 'overtime.regions http://one/';
 const BOTH = '{"eu":90,"us":20}';
 
-const problem = (status: number, type: string, detail = '') =>
-  new Response(JSON.stringify({ type: `urn:overtime:problem:${type}`, detail }), {
+const problem = (status: number, type: string, detail = '', more = {}) =>
+  new Response(JSON.stringify({ type: `urn:overtime:problem:${type}`, detail, ...more }), {
     status,
-    headers: { 'Content-Type': 'application/problem+json' },
+    headers: { 'Content-Type': 'application/problem+json', ...(type === 'full' && { 'Retry-After': '1' }) },
   });
 
 /** A browser, and a cluster at http://one whose regions are at http://NAME. */
@@ -26,6 +26,9 @@ class Cluster {
   readonly probes: RequestInit[] = [];
   private readonly probed: Record<string, number> = {};
   private asked: string[] = [];
+  /** The number of requests that get a place in line. */
+  fullFor = 0;
+  frameMs = 10;
   now = 0;
 
   constructor(private readonly t: TestContext) {
@@ -50,8 +53,8 @@ class Cluster {
       for (let i = 0; i < 10; i++) await turn();
     };
     while (!(await Promise.race([over, idle()]))) {
-      this.now += 10;
-      this.t.mock.timers.tick(10);
+      this.now += this.frameMs;
+      this.t.mock.timers.tick(this.frameMs);
     }
     assert.equal(this.asked.splice(0).join(' '), want);
     return call;
@@ -72,6 +75,7 @@ class Cluster {
       return problem(400, 'invalid', `invalid request body: unknown field "${latency ? 'latency_ms' : 'can_measure'}"`);
     }
     if (can && names.some((name) => latency?.[name] === undefined)) return problem(428, 'regions-unmeasured');
+    if (this.fullFor-- > 0) return problem(503, 'full', '', { line: { token: 't', position: 1 } });
     const place = { match_id: 'm', url: 'ws://one/v1/play', token: 'p', region: 'us' };
     return Response.json({ ...place, ...(path === 'queue' && { place }), rooms: [{ region: 'us' }] });
   };
@@ -82,7 +86,7 @@ class Cluster {
     const count = (this.probed[region] = (this.probed[region] ?? 0) + 1);
     return new Promise((resolve, reject) => {
       setTimeout(() => resolve(new Response('ok')), delays[(count - 1) % delays.length]);
-      init.signal?.addEventListener('abort', () => reject(init.signal?.reason));
+      init.signal!.onabort = () => reject(init.signal?.reason);
     });
   }
 }
@@ -174,4 +178,13 @@ test('a player who gives up during the measurement does not enter the queue', as
   const stop = new AbortController();
   setTimeout(() => stop.abort(new Error('enough')), 100);
   await assert.rejects(c.expect(c.page().queue('q', { signal: stop.signal }), 'queue? regions'), /enough/);
+  assert.equal(c.now, 100);
+});
+
+test('a slow page measures once for all its polls in line, and again for the next call', async (t) => {
+  const c = new Cluster(t);
+  Object.assign(c, { delays: { eu: [20] }, frameMs: 100, fullFor: 2 });
+  const [page, call] = [c.page(), 'quickplay{"eu":100}'];
+  await c.expect(page.quickplay(), `quickplay? regions ${call} ${call}? ${call}?`);
+  await c.expect(page.quickplay(), `quickplay? regions ${call}`);
 });

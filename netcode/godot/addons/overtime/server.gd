@@ -130,7 +130,8 @@ func list_rooms(game := "", after := "", limit := 20) -> OvertimeRoomList:
 	return OvertimeRoomList.new(await _session.read(path))
 
 
-## Measures the latency to each region, for a menu that sets [member region]. It takes up to two seconds.
+## Measures the latency to each region, for a menu that sets [member region]. It takes up to two seconds, or more
+## while the game loads.
 func list_regions() -> OvertimeRegionList:
 	return OvertimeRegionList.new(await _session.measure())
 

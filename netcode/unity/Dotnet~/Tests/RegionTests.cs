@@ -44,8 +44,8 @@ internal static class RegionTests
         Task<Place> first = server.EnterAsync(), left = server.QueueAsync("q", null, stop.Token);
         Task<IReadOnlyList<RegionLatency>> menu = server.ListRegionsAsync();
         stop.Cancel();
+        await Task.WhenAny(left).WaitAsync(TimeSpan.FromMinutes(1)); // before the measurement ends
         http.EndDelay();
-        await Task.WhenAny(left);
         await Expect(first, "quickplay[eu,us]? regions queue[eu,us]? quickplay[eu,silent!,us]",
             "calls share a measurement, and a cancelled one is not repeated");
         check(left.IsCanceled && (await menu)[2] is { Name: "silent", Latency: { TotalSeconds: 60 } },
@@ -64,6 +64,19 @@ internal static class RegionTests
         http.Names.Remove("silent");
         await Expect(server.QueueAsync("q"), "regions queue[eu]", "a chosen region is measured for a queue");
         await Expect(server.QueueAsync("q"), "queue[eu]", "and only once");
+
+        now = now.AddMinutes(11);
+        long ms = 0;
+        (server.Region, server.Regions.Milliseconds) = ("", () => ms);
+        http.Names.Insert(0, "silent");
+        menu = server.ListRegionsAsync();
+        ms += 400; // a long frame
+        http.EndDelay();
+        await menu;
+        http.Names.Remove("silent");
+        await server.Regions.PostAsync("v1/quickplay?line=t&wait=3s", "{}");
+        await Expect(server.EnterAsync(), "regions quickplay[eu,silent!,us]? quickplay? regions quickplay[eu,us]",
+            "an inflated result serves polls in line, but no other call");
 
         now = now.AddMinutes(11);
         server.Region = "eu";

@@ -34,6 +34,7 @@ namespace Overtime
         private double slower; // how much longer than the fastest ping the last two took to reach the server
         private double frame;  // the usual time between two polls, for which a sample that is due may wait
         private double movedAt;
+        private bool isTimed; // a pong has ever been read on time
 
         public Clock(int hz) => this.hz = hz;
 
@@ -94,6 +95,10 @@ namespace Overtime
                 if (p.Trip < best.Trip) best = p;
                 if (p.Waited == 0 && (punctual.Waited > 0 || p.Trip < punctual.Trip)) punctual = p;
             }
+            isTimed |= punctual.Waited == 0;
+            // If the program is always slow, some state frames still hardly wait.
+            if (!isTimed && pongs.Count == KeptPongs && fastestFrame < double.MaxValue)
+                RoundTrip = Math.Max(0, best.Offset + (best.Trip / 2) + fastestFrame);
             RoundTrip = Math.Clamp(RoundTrip, punctual.Trip - punctual.Waited, punctual.Trip);
             // If the server's clock has jumped, as after a stall, the frames since the last pong only seemed late.
             if (pongs.Count > 1 && Math.Abs(best.Offset - before) * hz < 1) sureJitter = jitter;

@@ -32,6 +32,7 @@ namespace Overtime
         private Task<RegionLatency[]>? measuring;
         private RegionLatency[] measured = Array.Empty<RegionLatency>();
         private DateTime expires;
+        private (RegionLatency[] All, DateTime Expires) inflated; // the last that long frames may have distorted
 
         public RegionMeter(Session session) => this.session = session;
 
@@ -65,19 +66,19 @@ namespace Overtime
         {
             if (Chosen is { Length: > 0 } chosen)
             {
-                RegionLatency? only = Find(Remembered(), chosen);
-                if (path == "v1/queue") only ??= Find(await TryMeasureAsync(), chosen); // other calls use only the name
+                RegionLatency? only = Find(Remembered(path), chosen);
+                if (path == "v1/queue") only ??= Find(await TryMeasureAsync(cancel), chosen); // others use its name
                 return await TellAsync(new[] { only ?? new(chosen, TimeSpan.Zero) }, canMeasure: false);
             }
             try
             {
-                return await TellAsync(Remembered(), canMeasure: true);
+                return await TellAsync(Remembered(path), canMeasure: true);
             }
             catch (ServerException e) when (e.Type == "regions-unmeasured")
             {
                 // Measure, and ask again.
             }
-            return await TellAsync(await TryMeasureAsync(), canMeasure: false);
+            return await TellAsync(await TryMeasureAsync(cancel), canMeasure: false);
 
             async Task<JsonObject> TellAsync(RegionLatency[] regions, bool canMeasure)
             {
@@ -103,11 +104,11 @@ namespace Overtime
             regions.FirstOrDefault(r => string.Equals(r.Name, name, StringComparison.OrdinalIgnoreCase));
 
         /// <summary>Returns no regions if the server does not list them.</summary>
-        private async Task<RegionLatency[]> TryMeasureAsync()
+        private async Task<RegionLatency[]> TryMeasureAsync(CancellationToken cancel)
         {
             try
             {
-                return await MeasureAsync();
+                return await await Session.UnlessCancelled(MeasureAsync(), cancel);
             }
             catch (ServerException)
             {
@@ -130,9 +131,15 @@ namespace Overtime
         private static bool PredatesRegions(ServerException e) => e.Status == BadRequest &&
             (e.Message.Contains("field \"can_measure\"") || e.Message.Contains("field \"latency_ms\""));
 
-        private RegionLatency[] Remembered()
+        private RegionLatency[] Remembered(string path)
         {
-            lock (gate) return Now() < expires ? measured : Array.Empty<RegionLatency>();
+            lock (gate)
+            {
+                if (Now() < expires) return measured;
+                // A player in line is passed over while they measure, so their polls make do with an inflated result.
+                bool isPoll = path.Contains("&wait=");
+                return isPoll && Now() < inflated.Expires ? inflated.All : Array.Empty<RegionLatency>();
+            }
         }
 
         private async Task<RegionLatency[]> MeasureAllAsync()
@@ -150,9 +157,12 @@ namespace Overtime
             IHttp http = kept != null ? new DotNetHttp(kept) : session.Http;
             var probe = new RegionProbe(http, Milliseconds);
             RegionLatency[] all = (await probe.MeasureAsync(listed)).OrderBy(r => r.Latency).ToArray();
-            if (probe.IsInflated) return all;
             int minutes = all.Any(r => r.Latency == RegionProbe.Unreachable) ? 1 : 10;
-            lock (gate) (measured, expires) = (all, Now().AddMinutes(minutes));
+            lock (gate)
+            {
+                if (probe.IsInflated) inflated = (all, Now().AddMinutes(1));
+                else (measured, expires) = (all, Now().AddMinutes(minutes));
+            }
             return all;
         }
     }

@@ -166,7 +166,8 @@ namespace Overtime
             new(await session.ReadAsync($"v1/rooms?game={Escape(game)}&{Page(after, limit)}"));
 
         /// <summary>
-        /// Measures the latency to each region, for a menu that sets <see cref="Region"/>. It takes up to two seconds.
+        /// Measures the latency to each region, for a menu that sets <see cref="Region"/>. It takes up to two seconds,
+        /// or more while the game loads.
         /// The nearest is first, and the list is empty if the server has nothing to choose from.
         /// </summary>
         public async Task<IReadOnlyList<RegionLatency>> ListRegionsAsync() => (await Regions.MeasureAsync()).ToArray();

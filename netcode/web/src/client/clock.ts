@@ -26,6 +26,8 @@ export class Clock {
   private readonly lead: Lead;
   /** The shortest round trip in ms as of the last pong, also of an earlier connection. */
   private lastTrip = 0;
+  /** A pong has ever been read on time. */
+  private isTimed = false;
 
   constructor(readonly hz: number) {
     this.lead = new Lead(hz);
@@ -59,6 +61,11 @@ export class Clock {
     if (this.measures.some((m) => Math.abs(m.offset - offset) > (m.rtt + rtt) / 2 + slack)) this.measures = [];
     this.measures.push({ rtt, offset, waited });
     if (this.measures.length > KEEP) this.measures.shift();
+    this.isTimed ||= waited === 0;
+    if (!this.isTimed && this.measures.length === KEEP && this.lead.low < Infinity) {
+      // The program is always slow, but some state frames hardly wait.
+      this.lastTrip = Math.max(0, arrival(this.best[0]!) + (this.lead.low * 1000) / this.hz);
+    }
     this.lead.clocked(this.measures.length === 1 || Math.abs(this.ticks(this.best[0]!.offset - before!.offset)) >= 1);
     this.lastTrip = this.punctual[0]?.rtt ?? clamp(this.lastTrip, rtt - waited, rtt);
     this.lead.slower = this.slower();

@@ -169,3 +169,12 @@ async function send(fetcher: Fetch, url: URL, { method, body, token, signal, own
     clearTimeout(late);
   }
 }
+
+/** Settles like a request, or rejects as soon as the signal is aborted. */
+export function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal!.reason);
+    signal?.addEventListener('abort', abort);
+    void request.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
+  });
+}

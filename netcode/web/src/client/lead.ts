@@ -30,7 +30,8 @@ export class Lead {
    * forgotten, and the jitter only if the downstream latency has risen as much.
    */
   slower = 0;
-  private low = Infinity; // the shortest way that a frame took of late
+  /** The shortest way that a frame took of late. */
+  low = Infinity;
   private jitter: number;
   private sure: number; // the jitter when the server's clock was last what it was thought to be
   private bias = 0; // by which the way up is longer than half a round trip

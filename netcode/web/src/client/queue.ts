@@ -165,6 +165,7 @@ export async function waitInQueue<P>(
         if (!party) { // giving up a party's ticket would end the wait of the others
           await request(`v1/queue/${id}`, { method: 'DELETE', once: true }).catch(() => undefined);
           [id, polls] = [undefined, 0];
+          signal.throwIfAborted();
           continue;
         }
       }

@@ -1,6 +1,6 @@
 // Measures the latency to a cluster's regions, and adds it to the requests that the server places by latency.
 
-import { type Fields, ServerError } from './http.js';
+import { type Fields, ServerError, unlessAborted } from './http.js';
 import { Kept, type Store } from './keep.js';
 import { probe, UNREACHABLE_MS } from './probe.js';
 import type { Fetch } from './reach.js';
@@ -32,6 +32,8 @@ function isCurrent({ at, latency_ms }: Measurement): boolean {
 
 export class RegionMeter {
   private readonly measured: Kept<Measurement>;
+  /** The last one that long frames may have distorted. */
+  private inflated: Measurement | undefined;
 
   constructor(
     private readonly fetcher: Fetch,
@@ -51,7 +53,9 @@ export class RegionMeter {
       });
       const probed = await Promise.all(regions.map(({ url }) => probe(this.fetcher, url)));
       const all = regions.map(({ name }, i) => ({ name, latencyMs: probed[i]!.latencyMs }));
-      if (!probed.some((p) => p.inflated)) this.measured.set({ at: Date.now(), latency_ms: byName(all) });
+      const result = { at: Date.now(), latency_ms: byName(all) };
+      if (probed.some((p) => p.inflated)) this.inflated = result;
+      else this.measured.set(result);
       return all;
     });
   }
@@ -59,12 +63,14 @@ export class RegionMeter {
   /**
    * Makes a request with the latencies as further fields, and measures them if the server asks for that. With a chosen
    * region, it sends only that one. Only a queue uses that region's latency, so only then is it measured first.
+   * The signal ends the wait for a measurement, which goes on for other calls.
    */
   async nearby<T>(
     request: (fields: Fields) => Promise<T>,
     chosen: string,
     canMeasure: boolean,
-    forQueue: boolean,
+    path: string,
+    signal?: AbortSignal,
   ): Promise<T> {
     const tell = (fields: Fields) =>
       request(fields).catch((err: unknown) => {
@@ -75,16 +81,16 @@ export class RegionMeter {
       });
     if (chosen) {
       let ms = latencyTo(chosen, this.remembered());
-      if (forQueue && canMeasure) ms ??= latencyTo(chosen, await this.tryToMeasure());
+      if (path === 'v1/queue' && canMeasure) ms ??= latencyTo(chosen, await this.tryToMeasure(signal));
       return tell({ latency_ms: { [chosen]: ms ?? 0 } }); // 0 if it cannot be measured
     }
     if (!canMeasure) return request({});
     try {
-      return await tell({ latency_ms: this.remembered(), can_measure: true });
+      return await tell({ latency_ms: this.remembered() ?? this.forPoll(path), can_measure: true });
     } catch (err) {
       if (!(err instanceof ServerError) || err.type !== 'regions-unmeasured') throw err;
     }
-    return tell({ latency_ms: await this.tryToMeasure() });
+    return tell({ latency_ms: await this.tryToMeasure(signal) });
   }
 
   /** Has the next request measure again. */
@@ -92,8 +98,16 @@ export class RegionMeter {
     this.measured.set(undefined);
   }
 
-  private tryToMeasure(): Promise<Latency | undefined> {
-    return this.measure().then((all) => (all.length > 0 ? byName(all) : undefined), () => undefined);
+  private tryToMeasure(signal?: AbortSignal): Promise<Latency | undefined> {
+    signal?.throwIfAborted();
+    const latency = this.measure().then((all) => (all.length > 0 ? byName(all) : undefined), () => undefined);
+    return unlessAborted(latency, signal);
+  }
+
+  /** A player in line is passed over while they measure, so their polls make do with an inflated result. */
+  private forPoll(path: string): Latency | undefined {
+    const last = path.includes('&wait=') ? this.inflated : undefined;
+    return last && Math.abs(Date.now() - last.at) < INCOMPLETE_MS ? last.latency_ms : undefined;
   }
 
   private remembered(): Latency | undefined {

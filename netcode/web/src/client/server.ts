@@ -4,7 +4,7 @@ import type { Onward, Options } from './options.js';
 import { SINGLE_URL } from './attempt.js';
 import type { Account, Features, SignInOptions, SignInResult } from './account.js';
 import { isPlayed } from './entry.js';
-import { type Call, call, type Fields, find, pause, post, ServerError, stating } from './http.js';
+import { type Call, call, type Fields, find, pause, post, ServerError, stating, unlessAborted } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
 import { waitInLine, type WaitOptions } from './line.js';
@@ -334,8 +334,8 @@ export class Server {
   }
 
   /**
-   * Measures the latency to each region, for a menu that sets region. It takes up to two seconds. The nearest is first,
-   * and the list is empty if the server has nothing to choose from.
+   * Measures the latency to each region, for a menu that sets region. It takes up to two seconds, or more while the
+   * game loads. The nearest is first, and the list is empty if the server has nothing to choose from.
    */
   async regions(): Promise<RegionLatency[]> {
     return [...(await this.meter.measure())].sort((a, b) => a.latencyMs - b.latencyMs);
@@ -540,7 +540,7 @@ export class Server {
       return this.asPlayer<T>(path, { ...c, body: { ...c.body, ...fields } }, name);
     };
     const canMeasure = !this.playUrl; // with singleUrl, no region can be reached
-    return this.meter.nearby(request, this.region, canMeasure, path === 'v1/queue');
+    return this.meter.nearby(request, this.region, canMeasure, path, stopped ?? c.signal);
   }
 
   private fresh(a: Answer, named?: string): Place {
@@ -653,15 +653,6 @@ function unlessOver(err: unknown): undefined {
 /** Passes every error on but that a seat is gone. */
 function unlessGone(err: unknown): undefined {
   if (!(err instanceof ServerError) || err.outdated || !GONE.includes(err.status)) throw err;
-}
-
-/** Settles like a request, or rejects as soon as the signal is aborted. */
-function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal!.reason);
-    signal?.addEventListener('abort', abort);
-    void request.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
-  });
 }
 
 /** The match that an address invites to, or null. */

@@ -28,6 +28,7 @@ var _hz: float
 var _trips: Array[float] = []
 var _offsets: Array[float] = []
 var _punctual_trips: Array[float] = [] # INF for a pong that may have waited for the program
+var _is_timed := false # a pong has ever been read on time
 var _trip := 0.0 # of the fastest ping, whose estimate is the most accurate
 var _offset := 0.0
 var _fastest_frame := INF
@@ -74,11 +75,15 @@ func pong(bytes: PackedByteArray, at: int, now: float) -> void:
 	_trips.append(trip)
 	_offsets.append(offset)
 	_punctual_trips.append(INF if _waited(now) else trip)
-	var shortest: float = _punctual_trips.min()
-	round_trip = shortest if shortest < INF else clampf(round_trip, trip - _waited(now), trip)
 	var before := _offset
 	_trip = _trips.min()
 	_offset = _offsets[_trips.find(_trip)]
+	var shortest: float = _punctual_trips.min()
+	_is_timed = _is_timed or shortest < INF
+	if not _is_timed and _trips.size() == KEPT_PONGS and _fastest_frame < INF:
+		# The program is always slow, but some state frames hardly wait.
+		round_trip = maxf(0, _offset + _trip / 2 + _fastest_frame)
+	round_trip = shortest if shortest < INF else clampf(round_trip, trip - _waited(now), trip)
 	if _trips.size() > 1 and absf(_offset - before) * _hz < 1:
 		_sure_jitter = _jitter
 	else: # the server's clock has jumped, as after a stall, so the frames since the last pong only seemed late

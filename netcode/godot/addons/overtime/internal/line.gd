@@ -76,4 +76,4 @@ func _repeat(pause: float, path: String, fields: Dictionary, game: String) -> vo
 	await _session.sleep(maxf(0.0, pause))
 	if not _cancelled:
 		_sent = _now()
-		_answered.emit(await _session.post_nearby(path, fields, true, game, Callable(), _aborted))
+		_answered.emit(await _session.post_nearby(path, fields, true, game, func() -> bool: return _cancelled, _aborted))

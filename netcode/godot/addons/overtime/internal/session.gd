@@ -40,6 +40,8 @@ var token: String:
 var _creating_guest := false
 var _measuring := false
 var _latency_ms := {} # by region
+var _inflated_ms := {} # the last latencies that long frames may have distorted
+var _inflated_until := 0.0
 var _measured_until := 0.0 # Unix time, which also passes while the device sleeps
 
 
@@ -126,9 +128,11 @@ func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_
 	if fields.get("latency_ms"):
 		return await as_player(POST, path, body(fields), once, game, abort)
 	var known := _latency_ms if Time.get_unix_time_from_system() < _measured_until else {}
+	if not known and "&wait=" in path and Time.get_unix_time_from_system() < _inflated_until:
+		known = _inflated_ms # a player in line is passed over while they measure
 	if region:
 		if path == "v1/queue" and _chosen_ms(known) < 0.0: # other calls use only the region's name
-			var listed := await measure()
+			var listed := await _measure_unless(is_cancelled)
 			if is_cancelled.is_valid() and is_cancelled.call():
 				return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
 			known = {} if listed.error else listed.fields
@@ -137,10 +141,22 @@ func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_
 	var answer := await _post_with({"latency_ms": known, "can_measure": true}, path, fields, once, game, abort)
 	if not answer.error or answer.error.type != "regions-unmeasured":
 		return answer
-	var measured := await measure()
+	var measured := await _measure_unless(is_cancelled)
 	if is_cancelled.is_valid() and is_cancelled.call():
 		return answer
 	return await _post_with({"latency_ms": measured.fields}, path, fields, once, game, abort)
+
+
+## Returns null as soon as the call is cancelled. The measurement goes on for other calls.
+func _measure_unless(is_cancelled: Callable) -> Answer:
+	if not is_cancelled.is_valid():
+		return await measure()
+	var answers: Array[Answer] = []
+	var run := func() -> void: answers.append(await measure())
+	run.call()
+	while answers.is_empty() and not (is_cancelled.is_valid() and is_cancelled.call()):
+		await tree().process_frame
+	return answers[0] if answers else null
 
 
 ## Returns the latency of the chosen region, or -1. Like the server, it ignores the case of the name.
@@ -211,6 +227,9 @@ func _probe(listed: Array) -> Dictionary:
 		var lasts := INCOMPLETE_FOR if RegionSamples.UNREACHABLE_MS in latency_ms.values() else MEASURED_FOR
 		_latency_ms = latency_ms
 		_measured_until = Time.get_unix_time_from_system() + lasts
+	else:
+		_inflated_ms = latency_ms
+		_inflated_until = Time.get_unix_time_from_system() + INCOMPLETE_FOR
 	return latency_ms
 
 

@@ -112,6 +112,98 @@ test('frames that have waited for the program do not delay the screen', () => {
   assert.equal(line.delay, calm);
 });
 
+/** When the server stands still for once, if it does, ms. */
+const STALL_AT = 30_000;
+
+/**
+ * Plays a minute over a network and returns how late controls were at the 99th percentile, ms, and the extremes of the clock's speed; after is the
+ * median from ten seconds after the stall on.
+ */
+function controls(rttMs: number, jitterMs: number, stallEvery: number, lose = 0, stallMs = 0) {
+  const hz = 30, rnd = random(11), c = new Clock(hz);
+  type Event = { at: number; run: (now: number) => void };
+  const events: Event[] = [];
+  const plan = (at: number, run: (now: number) => void) => {
+    let i = events.length;
+    while (i > 0 && events[i - 1]!.at > at) i--;
+    events.splice(i, 0, { at, run });
+  };
+  const last = [0, 0];
+  const way = (n: 0 | 1, now: number) => {
+    let at = now + rttMs / 2 + (rnd() - 0.5) * jitterMs;
+    if (stallEvery > 0 && at % stallEvery < 200) at += 200 - (at % stallEvery);
+    if (at > STALL_AT && at < STALL_AT + stallMs) at = STALL_AT + stallMs;
+    return (last[n] = Math.max(last[n]!, at));
+  };
+  let lost = 0, newest = 0;
+  const stood = (now: number) => Math.max(0, Math.min(stallMs, now - STALL_AT));
+  const truth = (now: number) => ((now - stood(now) + 50_000) * hz) / 1000 - lost;
+  const late: number[] = [], later: number[] = [];
+  let slow = Infinity, fast = 0, sent = 0, before = 0, resyncs = 0;
+  const ping = (now: number) => {
+    const v = c.ping(now);
+    plan(way(0, now), (up) => {
+      const tick = truth(up), latenessMs = newest;
+      plan(way(1, up), (down) => c.pong(v, { tick: Math.floor(tick), fracUs: ((tick % 1) * 1e6) / hz, latenessMs, heldUs: 0 }, down));
+    });
+    plan(now + 1000, ping);
+  };
+  const tick = (now: number) => {
+    const n = Math.round(truth(now));
+    if (stood(now) === 0 || stood(now) === stallMs) plan(way(1, now), (at) => c.frame(n, at, 0, 0));
+    plan(now + 1000 / hz, tick);
+  };
+  const screen = (now: number) => {
+    const t = c.inputTick(now);
+    if (t !== undefined) {
+      const speed = ((t - before) / 10) * (1000 / hz);
+      if (now > 1000) { slow = Math.min(slow, speed); fast = Math.max(fast, speed); }
+      if (before > 0 && Math.abs(speed - 1) > 0.051) resyncs++;
+      before = t;
+      if (Math.floor(t) > sent) {
+        const aim = (sent = Math.floor(t));
+        plan(way(0, now), (at) => {
+          newest = ((truth(at) - aim) * 1000) / hz;
+          if (now > 15_000) late.push(newest);
+          if (now > STALL_AT + 12_000) later.push(newest);
+        });
+      }
+    }
+    plan(now + 10, screen);
+  };
+  for (const f of [ping, tick, screen]) plan(0, f);
+  for (let e = events.shift()!; e.at < 75_000; e = events.shift()!) {
+    if (e.at > 12_000) lost = lose;
+    e.run(e.at);
+  }
+  const at = (all: number[], share: number) => all.sort((a, b) => a - b)[Math.floor(all.length * share)]!;
+  return { p99: at(late, 0.99), p50: at(late, 0.5), after: at(later, 0.5), slow, fast, resyncs };
+}
+
+test('controls arrive in time over wifi, 4g and a bad network, on a clock that keeps its pace within 5 %', () => {
+  for (const [name, rtt, jitter, stalls] of [['wifi', 20, 8, 60_000], ['4g', 60, 25, 15_000], ['bad', 150, 60, 3000]] as const) {
+    const r = controls(rtt, jitter, stalls);
+    assert.ok(r.p99 < 1000 / 30, `${name}: late by ${r.p99} ms at the 99th percentile`);
+    assert.ok(r.p50 > -230, `${name}: early by ${-r.p50} ms`);
+    assert.ok(r.slow > 0.949 && r.fast < 1.051 && r.resyncs === 0, `${name}: speed ${r.slow} to ${r.fast}, set anew ${r.resyncs} times`);
+  }
+});
+
+test('the clock is set anew only where it is more than 10 ticks off', () => {
+  assert.equal(controls(20, 8, 0, 5).resyncs, 0);
+  assert.equal(controls(20, 8, 0, 40).resyncs, 1);
+});
+
+test('ten seconds after the server stood still controls are made no earlier than if it had not', () => {
+  for (const [rtt, jitter] of [[20, 8], [60, 0], [60, 25], [150, 60]] as const) {
+    const calm = controls(rtt, jitter, 0).after;
+    for (const stall of [300, 700, 1500]) {
+      const { after } = controls(rtt, jitter, 0, 0, stall);
+      assert.ok(after > calm - 10, `${rtt} ms: early by ${-after} ms after a stall of ${stall} ms, by ${-calm} ms without`);
+    }
+  }
+});
+
 /** Plays frames with jitter on a screen of 60 Hz and reports how it looked. */
 function play(jitterMs: number, seconds: number) {
   const rnd = random(7);

@@ -195,7 +195,7 @@ func (s *Source) serve(r *receiver) {
 		s.ask()
 	default:
 		snap := Snapshot{Match: s.cfg.Match, Epoch: s.epoch, Since: s.cfg.Since, Tick: s.save.tick, Hash: s.save.hash,
-			Diff: s.inexact, State: s.save.state.Bytes()}
+			Diff: s.inexact, State: s.save.state.Bytes(), Static: s.cfg.Header.Static}
 		r.phase, r.sent, r.snap, r.retry, r.heard = Loading, true, s.save.tick, 0, s.tick
 		s.cfg.Stats.Snapshots.Add(1)
 		s.cfg.Bulk(r.peer, snap.Append(make([]byte, 0, snapshotRest+snapshotFixed+len(s.cfg.Match)+len(snap.State))))

@@ -65,7 +65,9 @@ func NewSource(cfg SourceConfig) (*Source, error) {
 		return nil, err
 	}
 	s := &Source{cfg: cfg, match: []byte(cfg.Match), epoch: cfg.Epoch, config: cfg.Config, inexact: !cfg.Exact}
-	s.header = journal.AppendHeader(nil, &cfg.Header)
+	head := cfg.Header
+	head.Static = "" // snapshots carry it
+	s.header = journal.AppendHeader(nil, &head)
 	s.tail = tail{maxTicks: cfg.MaxTicks, maxBytes: cfg.MaxBytes}
 	if h := cfg.From; h != nil {
 		s.started, s.tick, s.hash, s.end, s.history = true, h.Tick, h.Hash, h.Tick, h.History

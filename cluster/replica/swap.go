@@ -21,6 +21,7 @@ func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 		return s.ack(dst), nil
 	}
 	def, head := s.def, s.header
+	head.Static = snap.Static
 	s.mu.Unlock()
 	if err != nil {
 		s.cfg.Stats.Refused.Add(1)
@@ -48,7 +49,7 @@ func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 	s.inexact, s.diverged = snap.Diff, false
 	s.history = History{}
 	s.history.Put(s.tick, s.hash)
-	s.head, s.rules = head, def
+	s.head, s.rules, s.header.Static = head, def, head.Static
 	return s.ack(dst), nil
 }
 

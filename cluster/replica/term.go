@@ -25,6 +25,7 @@ func (s *Standby) introduced(m *Message) error {
 	if !ok || !def.CanLoad(head.Version) {
 		return fmt.Errorf("%w: %s version %d", ErrGame, head.Game, head.Version)
 	}
+	head.Static = s.head.Static // of a snapshot; it never changes
 	s.encoded, s.header, s.def = bytes.Clone(m.Header), head, def
 	return nil
 }

@@ -20,6 +20,7 @@ var firstFormats = [256]Format{
 	EventSkip: Format6, EventForget: Format6, EventClock: Format6,
 
 	EventDecline: Format8, EventRedeliver: Format8, EventCaughtUp: Format8, EventRestored: Format8,
+	EventMinClient: Format8,
 }
 
 // Allows reports whether an event of a kind may be written to a journal of this format. Readers must not check it:

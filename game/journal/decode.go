@@ -133,6 +133,9 @@ func decodeHeader(b []byte) (Header, error) {
 			n := copy(h.Key[:], d.bytes(uint64(len(h.Key))))
 			d.bad = d.bad || n < len(h.Key) || h.Key == Key{}
 		}
+		if h.Pinned = features&featurePinned != 0; h.Pinned {
+			h.MinClient, h.Static = d.uint32(), string(d.bytes(MaxDeflatedStatic))
+		}
 	}
 	if !d.done() {
 		return Header{}, errContent

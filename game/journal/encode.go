@@ -70,11 +70,17 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.Key != (Key{}) {
 		features |= featureKey
 	}
+	if h.Pinned {
+		features |= featurePinned
+	}
 	if b = binary.AppendUvarint(b, features); h.Name != "" {
 		b = appendString(b, h.Name)
 	}
 	if features&featureKey != 0 {
 		b = appendBytes(b, h.Key[:])
+	}
+	if h.Pinned {
+		b = appendString(binary.AppendUvarint(b, uint64(h.MinClient)), h.Static)
 	}
 	return b
 }
@@ -87,7 +93,8 @@ const (
 	featureName       = 1 << 3 // it follows the features
 	featureWorld      = 1 << 4
 	featureKey        = 1 << 5 // from Format8 on; it follows the name
-	knownFeatures     = featureStore | featureOutbox | featureLargeSaves | featureName | featureWorld | featureKey
+	featurePinned     = 1 << 6 // from Format8 on; MinClient and Static follow the key
+	knownFeatures     = featurePinned<<1 - 1
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs, sections. The tick is in the block's head.

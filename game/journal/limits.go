@@ -17,8 +17,14 @@ const (
 	MaxReason   = 1 << 10  // bytes of the reason in the end block
 	MaxRecord   = 4 << 20  // bytes of one encoded record
 	MaxState    = 64 << 20 // bytes of one checkpoint
-	maxHeader   = MaxSettings + 5*MaxString
+	maxHeader   = MaxSettings + 5*MaxString + MaxDeflatedStatic
 	mostEvents  = 4 * MaxEvents // of a larger match
+)
+
+// Limits of Header.Static in bytes, before and after its compression.
+const (
+	MaxStatic         = 16 << 20
+	MaxDeflatedStatic = MaxStatic + MaxStatic/256
 )
 
 // MaxDiagnostics bounds the bytes of Record.Diagnostics.
@@ -60,6 +66,10 @@ func (h *Header) Validate() error {
 		return fmt.Errorf("journal header: seats is %d, must be 1 to %d", h.Seats, game.MostSeats)
 	case h.Key != Key{} && h.Format < Format8:
 		return fmt.Errorf("journal header: a key needs format %d", Format8)
+	case h.Pinned && h.Format < Format8:
+		return fmt.Errorf("journal header: a pinned match needs format %d", Format8)
+	case len(h.Static) > MaxDeflatedStatic:
+		return fmt.Errorf("%w: static data of %d bytes", ErrLimit, len(h.Static))
 	}
 	return nil
 }

@@ -33,6 +33,11 @@ type Header struct {
 	World bool   // the match sleeps instead of ending when it is empty. From Format5 on
 
 	Key Key // From Format8 on
+
+	// Pinned says that the match keeps the next two values from its start; see game.Def.Pinned. From Format8 on.
+	Pinned    bool
+	MinClient uint32
+	Static    string // the result of game.Def.Static, compressed with DEFLATE (RFC 1951)
 }
 
 // Key is the secret from which a match's random numbers follow. If it is zero, they follow from Header.Seed.
@@ -147,6 +152,7 @@ const (
 	EventRedeliver // likewise: the events that wait in the game's state are tried again
 	EventCaughtUp  // Player has connected for the first time since the match was restored
 	EventRestored  // the match continues from a stored state, which may be older than what clients have seen
+	EventMinClient // in a match from a queue: Number is the oldest version whose clients may play from now on
 )
 
 // Event is one event of a tick as it is journaled.

@@ -64,7 +64,7 @@ func TestWireRefuses(t *testing.T) {
 	if err := DecodeRecord(long, &r); !errors.Is(err, ErrLimit) {
 		t.Error(err)
 	}
-	if err := DecodeHeader(long[:maxHeader+1], &h); !errors.Is(err, ErrLimit) {
+	if err := DecodeHeader(make([]byte, maxHeader+1), &h); !errors.Is(err, ErrLimit) {
 		t.Error(err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 var lastKinds = map[journal.Format]journal.EventKind{
 	journal.Format1: journal.EventSay, journal.Format2: journal.EventExclude, journal.Format3: journal.EventExclude,
 	journal.Format4: journal.EventStored, journal.Format5: journal.EventRevived, journal.Format6: journal.EventClock,
-	journal.Format7: journal.EventClock, journal.Format8: journal.EventRestored,
+	journal.Format7: journal.EventClock, journal.Format8: journal.EventMinClient,
 }
 
 func TestReleasedFormatsAllowNoLaterEvents(t *testing.T) {

@@ -45,6 +45,9 @@ type Attendance struct {
 	Left   bool   // they have given up their seat, or missed too much; coming back does not undo it
 
 	Offender bool // they were to blame in an earlier contest of the match
+
+	Unchecked bool // the match requires a later client than when they last connected or queued; see lockout.go
+	LockedOut bool // they have been disconnected meanwhile; coming back does not undo it
 }
 
 // late reports whether a player was expected at the start of the match, and has not come, or not in time.
@@ -188,6 +191,7 @@ func (c *Core) attendOne(a *Attendance, e *game.Entry, waiting bool) {
 	if a.Part == PartNone || a.Finished || c.phase == Ended && c.round >= c.rounds() {
 		return
 	}
+	a.LockedOut = a.LockedOut || a.Unchecked && e.Status != game.StatusPlaying && e.Status != game.StatusExpected
 	grace, hold := uint32(game.ArrivalSeconds*c.head.Hz), c.head.SeatHold
 	casual := hold > ticks(CasualSeatHold, c.head.Hz) && !a.Idle
 	if waiting && (!casual || !a.Came) {
@@ -229,7 +233,7 @@ func (c *Core) attendNextRound() {
 	last := Contest{Attendance: c.attended(), Hz: c.head.Hz, Over: true, Seats: c.lineup.terms.seatsToFill(c.round > 2)}
 	verdict, k := last.Judge(), 0
 	for a, e := range withEntries(list, c.lineup.Entries()) {
-		*a = Attendance{ID: a.ID, Team: a.Team, Party: a.Party, Came: a.Came, Idle: a.Idle,
+		*a = Attendance{ID: a.ID, Team: a.Team, Party: a.Party, Came: a.Came, Idle: a.Idle, Unchecked: a.Unchecked,
 			Offender: a.Offender || verdict.Players[k].Blamed}
 		if k++; a.Idle || e.Status != game.StatusPlaying {
 			a.Part, a.Away = PartNone, c.tick
@@ -345,7 +349,8 @@ func appendAttendanceList(b []byte, list []Attendance) []byte {
 		a := &list[i]
 		b = le.AppendUint32(le.AppendUint32(appendText(b, a.ID), a.Team), a.Party)
 		b = le.AppendUint32(le.AppendUint32(b, a.Missed), a.Away)
-		b = append(b, byte(a.Part), flags(a.Came, a.Finished, a.Idle, a.Level, a.Left, a.Offender))
+		b = append(b, byte(a.Part),
+			flags(a.Came, a.Finished, a.Idle, a.Level, a.Left, a.Offender, a.Unchecked, a.LockedOut))
 	}
 	return b
 }
@@ -358,6 +363,7 @@ func (r *reader) attendance() []Attendance {
 		f := r.u8()
 		a.Came, a.Finished, a.Idle, a.Level, a.Left, a.Offender = f&1 != 0, f&2 != 0, f&4 != 0, f&8 != 0, f&16 != 0,
 			f&32 != 0
+		a.Unchecked, a.LockedOut = f&64 != 0, f&128 != 0
 		list[i], r.bad = a, r.bad || a.Part > PartNone
 	}
 	return list

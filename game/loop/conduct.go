@@ -30,6 +30,7 @@ type Contest struct {
 type Conduct struct {
 	Spoiled bool            // it lacked players at its start, was called off, or all left it while nobody led
 	NoShow  bool            // it is spoiled by players who did not come in time
+	Update  bool            // it is spoiled by a release that may have locked players out
 	Players []PlayerConduct // in the order of Contest.Attendance
 }
 
@@ -88,7 +89,8 @@ func (i *Info) Conduct() Conduct {
 	return c
 }
 
-// Judge says who is to blame. A player who has left is, unless one of these was missing before them:
+// Judge says who is to blame. A player who has left is, unless a release has locked them out, or one of these was
+// missing before them:
 //   - enough players to spoil the contest;
 //   - a teammate;
 //   - every opponent.
@@ -112,7 +114,7 @@ func (c Contest) Judge() Conduct {
 		}
 		p.Last = p.Came && opponents <= p.Away
 		excused := p.Last || spoiledAt < p.Away || team.missing < p.Away
-		p.Blamed = anybodyCame && (!excused || !p.Came)
+		p.Blamed = anybodyCame && (!excused || !p.Came) && !c.lockedOut(p.Attendance)
 		deserted[p.Team] = deserted[p.Team] || p.Blamed && p.full()
 	}
 	for k := range out.Players {
@@ -149,7 +151,7 @@ func (c Contest) settled() []PlayerConduct {
 	return players
 }
 
-// spoil sets Spoiled and NoShow, and returns the tick after which everybody was free to go.
+// spoil sets Spoiled, NoShow and Update, and returns the tick after which everybody was free to go.
 func (c Contest) spoil(out *Conduct) (tick uint32) {
 	var late, left []uint32
 	level := true
@@ -167,6 +169,11 @@ func (c Contest) spoil(out *Conduct) (tick uint32) {
 	neverBegun := c.Over && level && len(left) == size && size > 2 // in a duel, the one who has stayed longer wins
 	if len(left) > 0 && (c.CalledOff || neverBegun) {
 		tick = min(tick, slices.Min(left))
+	}
+	for _, p := range out.Players {
+		if c.lockedOut(p.Attendance) {
+			out.Update, tick = true, min(tick, p.Away)
+		}
 	}
 	out.Spoiled = tick != present || c.CalledOff
 	return tick

@@ -48,6 +48,7 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 	if m, err = assemble(cfg, core, sink); err != nil {
 		return nil, err
 	}
+	m.superseded = core.superseded()
 	m.plan.adopt(core.tick + ticks(grace, core.head.Hz))
 	m.plan.allowRollback(cfg.Restored)
 	m.startDiagnostics()
@@ -66,6 +67,9 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 func (c Config) follow(core *Core) (Config, error) {
 	h := &core.head
 	c.Hz, c.Every, c.Seats, c.Seed, c.Settings = h.Hz, h.Every, h.Seats, h.Seed, h.Settings
+	if h.Pinned {
+		c.Game.MinClient = core.minClient()
+	}
 	c.SeatHold = span(h.SeatHold, h.Hz)
 	c.Rounds, c.Pause, c.Format = RoundsOne, 0, max(h.Format, journal.Format1)
 	c.Progress, c.Name, c.World = h.HasStore(), h.Name, h.World

@@ -160,6 +160,9 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventSkip, journal.EventDecline, journal.EventRedeliver:
 		return c.causes.Read(e)
+	case journal.EventMinClient:
+		c.noteMinClient(e.Number)
+		return nil
 	case journal.EventClock:
 		return c.noteClock(e)
 	case journal.EventForget:
@@ -200,6 +203,7 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventSpend:
 		p.generation = e.Number
+		c.noteAnswered(e.Player)
 		return nil
 	case journal.EventStop:
 		c.stopped = true

@@ -39,6 +39,7 @@ var sections = []section{
 	{tag: 8, append: (*Core).appendAttendance, load: (*Core).loadAttendance},
 	{tag: 9, append: (*Core).appendCarried, load: (*Core).loadCarried},
 	{tag: diagnosticsTag, append: (*Core).appendDiagnosticsSum, load: (*Core).loadDiagnosticsSum},
+	{tag: 11, append: (*Core).appendAdmittedClient, load: (*Core).loadAdmittedClient},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

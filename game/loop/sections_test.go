@@ -28,6 +28,7 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
 		if format >= journal.Format8 {
 			c.attend()
+			c.noteMinClient(2)
 			c.carried = carried{{Team: 1, Points: -2}}
 		}
 	}

@@ -40,6 +40,17 @@ func (l Games) Loading(name string, version, rollback uint32, spec admin.MatchSp
 	return def, def.CanLoad(version)
 }
 
+// MinClients returns each game.Def.MinClient that is set, by game.
+func (l Games) MinClients() map[string]uint32 {
+	versions := map[string]uint32{}
+	for _, def := range l {
+		if def.MinClient != 0 {
+			versions[def.Name] = def.MinClient
+		}
+	}
+	return versions
+}
+
 // SaveName returns the name under which a game's saves are stored. The store calls it their game.
 func SaveName(def game.Def) string { return cmp.Or(def.SaveName, def.Name) }
 

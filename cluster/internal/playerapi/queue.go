@@ -132,7 +132,7 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 func (a *API) addTicket(ctx context.Context, queue, room string, party []entrant) (string, error) {
 	add := controller.Add{
 		Queue: queue, Ticket: lobby.TicketID(queue, "", peers.NewID("")), DefaultGame: a.host.Games()[0].Name,
-		Polled: true, PartyRoom: room,
+		Polled: true, PartyRoom: room, MinClients: a.host.Games().MinClients(),
 	}
 	for _, e := range party {
 		add.Members = append(add.Members, e.Member)
@@ -194,6 +194,13 @@ func (a *API) poll(r *http.Request, q pollRequest, player string) (controller.Ti
 	if err = cmp.Or(err, a.checkOwner(t, player)); err != nil || t.Ended != 0 {
 		return t, err
 	}
+	if t.State == matchmaker.Waiting && !q.accept { // a deploy may have raised the minimum meanwhile
+		// If the ticket cannot be removed, it ends because nobody polls it. A match checks the client itself.
+		err := checkClient(r, a.minClient(t.Game))
+		if err != nil && !errors.Is(a.cfg.Lobby.Remove(ctx, t.ID), admin.ErrAssigned) {
+			return t, err
+		}
+	}
 	member, c := t.Members[max(0, a.member(t, player))], a.caller(r)
 	end := a.polls.begin(id, member.ID, c.addr, a.limits.since(c))
 	if end == nil {
@@ -250,12 +257,6 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	}
 	if err != nil {
 		return ticket{}, err
-	}
-	if t.State == matchmaker.Waiting && !q.accept { // a deploy may have raised the minimum meanwhile
-		if err := checkClient(r, a.minClient(t.Game)); err != nil {
-			_ = a.cfg.Lobby.Remove(r.Context(), t.ID) // otherwise it ends because nobody polls it
-			return ticket{}, err
-		}
 	}
 	out := waiting(t.ID)
 	out.Waited = t.Waited.Round(time.Millisecond).Seconds()

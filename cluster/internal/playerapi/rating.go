@@ -47,6 +47,7 @@ var unratedReasons = map[store.Reason][2]string{
 	store.SameParty:    {"same_party", "you played against your own party"},
 	store.Spared:       {"teammate_left", "you lose no rating, because a teammate has left"},
 	store.Annulled:     {"annulled", "the match was annulled"},
+	store.Update:       {"update", "an update of the game interrupted the match"},
 }
 
 // matchStage is what a player's rating waits for.

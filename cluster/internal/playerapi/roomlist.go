@@ -131,7 +131,7 @@ func (a *API) ownRooms(roomQuery) (list []room) {
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
 		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats ||
-			len(i.Playing) == 0 {
+			len(i.Playing) == 0 || m.Superseded() {
 			continue
 		}
 		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool { return !p.Spectator })

@@ -142,6 +142,8 @@ func (r *Round) rank(players []loop.PlayerConduct, lowerIsBetter bool) ([]*side,
 // void returns why the round says nothing about the skill of those who stayed, or store.Rated.
 func (r *Round) void(c loop.Conduct, sides []*side) store.Reason {
 	switch first := sides[0]; {
+	case c.Update:
+		return store.Update
 	case c.NoShow:
 		return store.NoShow
 	case r.contest.CalledOff:

@@ -20,6 +20,7 @@ const (
 	SameParty
 	Annulled
 	Spared // the round counts, but they would have lost without a teammate who had left
+	Update // a release has required a later client in mid-match
 )
 
 // Unrated is a player whose rating a round leaves as it is. They may still be in a Team, for the others' ratings.

@@ -60,9 +60,11 @@ func (s *standby) follow(c *loop.Core, rec *journal.Record) bool {
 		return !s.loading.Load() && len(s.jobs) < maxLag
 	case len(s.jobs) == 0 && s.loading.CompareAndSwap(false, true):
 		header := c.Header()
+		header.Static = "" // the snapshot carries it
 		s.following, s.hash = true, c.Hash()
 		s.jobs <- standbyJob{header: journal.AppendHeader(nil, &header), snapshot: &replica.Snapshot{
 			Match: string(s.match), Epoch: 1, Since: 1, Tick: c.Tick(), Hash: s.hash, State: bytes.Clone(c.Save()),
+			Static: c.Header().Static,
 		}}
 	}
 	return false

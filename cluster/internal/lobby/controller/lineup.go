@@ -71,6 +71,16 @@ func lineupOf(p *lobby.Proposal) (lineup game.Lineup, terms loop.Terms) {
 		Unrated: p.Rules.Rating == matchmaker.RatingNone, RateOnce: p.Rules.Rating == matchmaker.RatingMatch}
 }
 
+// admittedClient returns loop.Config.AdmittedClient for the tickets of a new match.
+func admittedClient(tickets []*lobby.Ticket) (lowest uint32) {
+	for i, x := range tickets {
+		if i == 0 || x.MinClient < lowest {
+			lowest = x.MinClient
+		}
+	}
+	return lowest
+}
+
 // vacancies are the free seats of a match from tickets.
 type vacancies struct {
 	open  []int            // by team

@@ -292,6 +292,7 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 		order.Regions = []string{region}
 	}
 	order.Lineup, order.Terms = lineupOf(p)
+	order.AdmittedClient = admittedClient(p.Held)
 	made, err := c.failover.Create(ctx, order)
 	if err != nil {
 		return "", "", err

@@ -30,6 +30,8 @@ type Add struct {
 	Aliases []string `json:"aliases,omitempty"` // other ids of the members, which must not wait in a ticket either
 
 	PartyRoom string `json:"party_room,omitempty"` // see lobby.Ticket
+
+	MinClients map[string]uint32 `json:"min_clients,omitempty"` // of the asking node, by game; see lobby.Ticket
 }
 
 // retryWindow is how long after its creation a cancelled ticket's request counts as a retry, and not as a new one.
@@ -76,6 +78,7 @@ func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ e
 	if err := t.check(x, r, rules); err != nil && (have == nil || x.Replaces != "") {
 		return nil, explained{err, admin.ErrInvalid}
 	}
+	x.MinClient = in.MinClients[x.Game]
 	result, err := t.commit(lobby.Command{Add: x, Request: in.ID})
 	if refusal, ok := result.(error); ok && !errors.As(refusal, &busy) {
 		err = apiError(refusal)

@@ -3,9 +3,16 @@ extends Node
 
 const Types := preload("res://mygame.gd")
 
-## Says why the player does not see the match's level, or is empty.
-var problem := ""
+## Says how this program's level or logic differs from the match's, or is empty.
+var problem: String:
+	get:
+		if _level_problem or not _game.welcome or _game.welcome.game_version == Types.GAME_VERSION:
+			return _level_problem
+		if _game.welcome.game_version < Types.GAME_VERSION:
+			return "This match runs an earlier version of the game."
+		return "This match runs a later version of the game. Please update after the match."
 
+var _level_problem := ""
 var _shown: Array = [] # the name and the checksum for which the scene was loaded
 var _lifts: Array[OvertimeLift] = []
 var _doors: Array[OvertimeDoor] = []
@@ -34,8 +41,10 @@ func _load(path: String) -> void:
 	_doors.clear()
 	for old: Node in get_children():
 		old.free() # first, so that its meshes leave the cache
-	var remedy := "Save its scene, and rebuild the server." if OS.has_feature("editor") else "Please update the game."
-	problem = "You do not have this match's level, \"%s\". %s" % [_state.level, remedy]
+	var remedy := "Please update the game, or join another match."
+	if OS.has_feature("editor"):
+		remedy = "Save its scene, and rebuild the server."
+	_level_problem = "You do not have this match's level, \"%s\". %s" % [_state.level, remedy]
 	if not ResourceLoader.exists(path):
 		return
 	var scene: PackedScene = ResourceLoader.load(path, "", ResourceLoader.CACHE_MODE_IGNORE)
@@ -43,6 +52,6 @@ func _load(path: String) -> void:
 	add_child(level)
 	_lifts = level.get_lifts()
 	_doors = level.get_doors()
-	problem = ""
+	_level_problem = ""
 	if OvertimeLevel.checksum_of(path) != _state.checksum:
-		problem = "This match has another version of the level \"%s\". %s" % [_state.level, remedy]
+		_level_problem = "This match has another version of the level \"%s\". %s" % [_state.level, remedy]

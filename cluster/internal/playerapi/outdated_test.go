@@ -1,0 +1,189 @@
+package playerapi_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// onLevel shows the first byte of its static data as the score of team 9.
+type onLevel struct {
+	busyMatch
+	level byte
+}
+
+func (m onLevel) Scores(s []game.Score) []game.Score {
+	return append(s, game.Score{Team: 9, Points: int32(m.level)})
+}
+
+// release returns a version of a game that has its own level, of more bytes than fit a message between nodes.
+func release(version uint32) []game.Def {
+	def, level := visitsGame(), make([]byte, 5<<20)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(level)
+	level[0] = byte(100 + version)
+	def.Version, def.MinClient, def.Loads = version, version, []uint32{3 - version}
+	def.Saves, def.Exact, def.Pinned, def.Hz = false, true, true, 10
+	def.Static = func(game.Setup) []byte { return level }
+	def.New = func(s game.Setup) (game.Match, error) {
+		return onLevel{&unsaved{visits{map[uint32]int32{}}}, s.Static[0]}, nil
+	}
+	return []game.Def{def}
+}
+
+type unsaved struct{ visits }
+
+func (*unsaved) Step(*game.Tick) {}
+
+func (n node) playerOf(version uint32, name string) *client.Server {
+	return &client.Server{URL: n.url, Name: name, ClientVersion: version}
+}
+
+// wantOldMatchBesideNewOnes checks a node of version 2, to which Ada's match of version 1 has come.
+func wantOldMatchBesideNewOnes(t *testing.T, n node, ada *client.Server, match string) {
+	t.Helper()
+	ada.URL = n.url
+	connect(t)(ada.Join(t.Context(), match))
+	time.Sleep(2 * time.Second)
+	next := connect(t)(n.playerOf(2, "Bob").Quickplay(t.Context(), "")).Match
+	if next == match {
+		t.Error("quickplay has sent a new client to the old level")
+	}
+	for id, level := range map[string]int{match: 101, next: 102} {
+		got := n.operate(t, "GET", "/v1/matches/"+id, "")
+		if !strings.Contains(got, fmt.Sprint(`"points":`, level)) || !strings.Contains(got, `"game_version":2`) {
+			t.Errorf("want level %d under version 2: %s", level, got)
+		}
+	}
+	_, err := n.playerOf(1, "Cy").Quickplay(t.Context(), "")
+	wantProblem(t, err, "outdated", "")
+	_, err = ada.Join(t.Context(), next)
+	wantProblem(t, err, "outdated", "")
+}
+
+func TestPinnedMatchOutlastsARestartWithARelease(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		cfg := cluster.Config{Games: release(1), Data: t.TempDir(), Durable: true}
+		n := start(t, cfg)
+		ada := n.playerOf(1, "Ada")
+		match := connect(t)(ada.Quickplay(t.Context(), "")).Match
+		n.stop()
+		cfg.Games = release(2)
+		start(t, cfg).stop()
+		wantOldMatchBesideNewOnes(t, start(t, cfg), ada, match)
+	})
+}
+
+func TestPinnedMatchOutlastsARollingRelease(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		cfg := cluster.Config{Games: release(1), SecretFile: file(t, token.GenerateKey().Line()),
+			Gossip: "127.0.0.1:0", Link: "127.0.0.1:0"}
+		var nodes []node
+		add := func() {
+			nodes = append(nodes, start(t, cfg))
+			cfg.Join = []string{nodes[len(nodes)-1].gossip}
+			time.Sleep(10 * time.Second)
+		}
+		for range 3 {
+			add()
+		}
+		ada := nodes[0].playerOf(1, "Ada")
+		s := connect(t)(ada.Quickplay(t.Context(), ""))
+		cfg.Games = release(2)
+		for range 6 { // also between nodes of which none has the old level
+			nodes[0].stop()
+			nodes = slices.Delete(nodes, 0, 1)
+			add()
+		}
+		got := nodes[0].operate(t, "GET", "/v1/matches/"+s.Match, "")
+		if !strings.Contains(got, `"online":true`) || !strings.Contains(got, `"protected":true`) {
+			t.Errorf("want Ada in a protected match: %s", got)
+		}
+		wantOldMatchBesideNewOnes(t, nodes[0], ada, s.Match)
+	})
+}
+
+func TestNobodyLosesRatingToARelease(t *testing.T) {
+	for name, c := range map[string]struct {
+		pinned     bool
+		version    uint32 // of the server that raises the minimum from 1 to 2
+		client     uint32 // with which Ada returns
+		after      time.Duration
+		wantReason string
+	}{
+		"she finishes with her client":  {true, 3, 1, 0, ""},
+		"she has the new client":        {false, 3, 2, 0, ""},
+		"she is locked out":             {false, 3, 1, 0, "update"},
+		"she updates, and returns":      {false, 3, 2, 20 * time.Second, "update"},
+		"only the minimum was released": {false, 2, 1, 0, "update"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simtest.Loopback(t, func(t *testing.T) {
+				def := visitsGame()
+				def.Version, def.Loads, def.MinClient, def.Pinned = 2, []uint32{1}, 1, c.pinned
+				cfg := cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Durable: true,
+					Players: file(t, `{"queues": {"duel": {}}}`)}
+				n := start(t, cfg)
+				ada, bob := n.playerOf(1, "Ada"), n.playerOf(2, "Bobby")
+				_, adaPlace := queue(t.Context(), ada, "duel", "")
+				_, bobPlace := queue(t.Context(), bob, "duel", "")
+				connect(t)(adaPlace())
+				match := connect(t)(bobPlace()).Match
+				time.Sleep(time.Minute)
+				n.stop()
+
+				def.Version, def.Loads, def.MinClient = c.version, []uint32{c.version - 1}, 2
+				cfg.Games = []game.Def{def}
+				n = start(t, cfg)
+				ada.URL, bob.URL, ada.ClientVersion = n.url, n.url, c.client
+				connect(t)(bob.Join(t.Context(), match))
+				time.Sleep(c.after)
+				if place, err := ada.Join(t.Context(), match); c.pinned || c.client == 2 {
+					connect(t)(place, err)
+				} else {
+					wantProblem(t, err, "outdated", "")
+				}
+				time.Sleep(2 * time.Minute)
+				n.event(t, match, "finish")
+				for _, p := range []*client.Server{ada, bob} {
+					x, err := p.Rating(t.Context(), match)
+					if err != nil || x.Reason != c.wantReason || (x.State == "rated") != (c.wantReason == "") {
+						t.Errorf("%s: %+v, %v", p.Name, x, err)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestTicketFromBeforeAReleaseCostsNoRating(t *testing.T) {
+	for minimum, want := range map[uint32]string{1: "no_show", 2: "update"} {
+		simtest.Loopback(t, func(t *testing.T) {
+			def := visitsGame()
+			def.Version, def.MinClient = 2, 1
+			cfg := cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Durable: true,
+				Players: file(t, `{"queues": {"duel": {}}}`)}
+			n := start(t, cfg)
+			n.operate(t, "POST", "/v1/tickets", `{"queue": "duel", "players": [{"id": "ada", "skill": 1000}]}`)
+			n.stop()
+			def.MinClient = minimum
+			cfg.Games = []game.Def{def}
+			n = start(t, cfg)
+			bob := n.playerOf(2, "Bob")
+			match := connect(t)(bob.Queue(t.Context(), "duel", client.QueueOptions{})).Match
+			time.Sleep(time.Minute)
+			n.event(t, match, "finish")
+			if x, err := bob.Rating(t.Context(), match); err != nil || x.Reason != want {
+				t.Errorf("minimum %d: %+v, %v", minimum, x, err)
+			}
+		})
+	}
+}

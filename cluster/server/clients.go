@@ -17,12 +17,14 @@ func checkClients(c *Call) error {
 	if err != nil {
 		return err
 	}
-	games, failed := map[string]contract.Contract{}, 0
-	for _, arg := range args {
-		old, err := c.readContract(arg, *name)
-		if err != nil {
+	released := make([]contract.Contract, len(args))
+	for i, arg := range args {
+		if released[i], err = c.readContract(arg, *name); err != nil {
 			return fmt.Errorf("%s: %v", arg, err) // without the exit code of a game's program
 		}
+	}
+	games, failed := map[string]contract.Contract{}, 0
+	for _, old := range released {
 		current, known := games[old.Game]
 		if !known {
 			if current, err = c.currentContract(old.Game); err != nil {
@@ -30,7 +32,7 @@ func checkClients(c *Call) error {
 			}
 			games[old.Game] = current
 		}
-		if !c.reportBreaks(old, current) {
+		if !c.reportBreaks(old, current, released) {
 			failed++
 		}
 	}
@@ -41,27 +43,51 @@ func checkClients(c *Call) error {
 }
 
 // reportBreaks prints the verdict on one old version, and returns whether its clients work or are refused.
-func (c *Call) reportBreaks(old, current contract.Contract) (ok bool) {
+func (c *Call) reportBreaks(old, current contract.Contract, released []contract.Contract) (ok bool) {
 	say := func(format string, args ...any) { fmt.Fprintln(c.Stdout, escapeControls(fmt.Sprintf(format, args...))) }
 	clients, breaks := fmt.Sprintf("clients of %s version %d", old.Game, old.Version), contract.Breaks(old, current)
-	if old.Version < current.MinClient {
+	refused, keeper := old.Version < current.MinClient, contract.KeptBy(old, current, released)
+	finish := refused && keeper != 0
+	if refused && !finish {
 		say("ok: %s are told to update (Def.MinClient is %d)", clients, current.MinClient)
 		return true
 	}
 	for _, goType := range contract.Unchecked(old, current) {
 		say("warning: the constants of %s are not compared: only the overtime command reads them", goType)
 	}
-	if len(breaks) == 0 {
-		say("ok: %s work with version %d", clients, current.Version)
+	var caveat string
+	warn := func(format string, args ...any) {
+		say("warning: "+format, args...)
+		caveat = "; see the warnings"
+	}
+	if change := contract.LogicChange(old, current); change != "" {
+		warn("%s; installed %s predict with the old logic, and are corrected wherever it differs", change, clients)
+	}
+	switch differs := !refused && contract.StaticDiffers(old, current); {
+	case differs && current.Pinned != nil:
+		breaks = append(breaks, "static: new matches have another level (Def.Static)")
+	case differs:
+		warn("the level (Def.Static) has changed; %s that have their own copy show the old one", clients)
+	}
+	switch {
+	case len(breaks) == 0 && finish:
+		say("ok: %s finish their matches, and are told to update for the next one%s", clients, caveat)
+		return true
+	case len(breaks) == 0:
+		say("ok: %s work with version %d%s", clients, current.Version, caveat)
 		return true
 	}
 	say("%s would break:", clients)
 	for _, line := range breaks {
 		say("  %s", line)
 	}
-	if current.Version > old.Version {
+	switch {
+	case finish:
+		say("their running matches must finish on the old nodes: remove %d from Def.Loads, and drain those nodes",
+			keeper)
+	case current.Version > old.Version:
 		say("to refuse them, set Def.MinClient to %d", old.Version+1)
-	} else {
+	default:
 		say("to refuse them, set Def.Version and Def.MinClient to %d", old.Version+1)
 	}
 	return false

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/contract"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -53,6 +54,40 @@ func TestCheckClients(t *testing.T) {
 		code, out := c.run(c.version, c.minClient, "check-clients", c.old)
 		if code != c.code || !strings.Contains(out, c.want) {
 			t.Errorf("exit code %d, want %d and %q in:\n%s", code, c.code, c.want, out)
+		}
+	}
+}
+
+func TestCheckClientsSeesLevelsAndLogic(t *testing.T) {
+	release := func(version, minClient uint32, level, logic, field string) contract.Contract {
+		return contract.Contract{
+			Game: "duel", Version: version, MinClient: minClient, Pinned: []uint32{version - 1, version},
+			Static: level, Predicts: true, Sources: map[string]string{"move.go": logic, "main.go": "m"},
+			Types: map[string]string{"state." + field: "bool"},
+		}
+	}
+	released := []contract.Contract{release(1, 0, "a", "x", "f"), release(2, 1, "a", "x", "f")}
+	unpinned, unread := release(3, 1, "b", "x", "f"), release(3, 1, "a", "x", "f")
+	unpinned.Pinned, unread.Sources = nil, nil
+	for _, c := range []struct {
+		current contract.Contract
+		ok      bool
+		want    string
+	}{
+		{release(3, 1, "a", "x", "f"), true, "work with version 3\n"},
+		{release(3, 1, "b", "x", "f"), false, "another level (Def.Static)\nto refuse them"},
+		{release(3, 3, "b", "x", "f"), true, "finish their matches, and are told to update for the next one\n"},
+		{release(3, 3, "b", "y", "f"), true, "warning: the code has changed in move.go;"},
+		{release(3, 3, "a", "x", "g"), false, "remove 2 from Def.Loads"},
+		{release(4, 4, "b", "y", "g"), true, "are told to update (Def.MinClient is 4)"},
+		{unpinned, true, "warning: the level (Def.Static) has changed"},
+		{unread, true, "warning: the version has changed"},
+	} {
+		var out bytes.Buffer
+		call := Call{Process: Process{Stdout: &out}}
+		ok := call.reportBreaks(released[0], c.current, released)
+		if ok != c.ok || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%t, want %t and %q in:\n%s", ok, c.ok, c.want, &out)
 		}
 	}
 }

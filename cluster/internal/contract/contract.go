@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf16"
 
@@ -22,6 +23,17 @@ type Contract struct {
 	Game      string `json:"game"`
 	Version   uint32 `json:"version"`
 	MinClient uint32 `json:"min_client"`
+
+	// Pinned lists the versions whose running matches keep their clients: game.Def.Loads, and Version itself. It is
+	// empty without game.Def.Pinned.
+	Pinned []uint32 `json:"pinned,omitempty"`
+
+	// Of a match with the default settings.
+	Static   string `json:"static,omitempty"`   // a checksum of the result of game.Def.Static
+	Predicts bool   `json:"predicts,omitempty"` // clients can run the game's logic
+
+	// Sources has a checksum of each Go file of a game that predicts. The overtime command adds them.
+	Sources map[string]string `json:"sources,omitempty"`
 
 	// Types has the type of each value by its path, such as state.players[].name. A path begins with state, input,
 	// commands, replies, messages or result; in a game on rows, with rows. [] stands for any element of a list or map.
@@ -54,6 +66,10 @@ type Named struct {
 // Of returns the contract of a valid game.
 func Of(def game.Def) Contract {
 	c := Contract{Format: format, Game: def.Name, Version: def.ClientVersion(), MinClient: def.MinClient}
+	if def.Pinned {
+		c.Pinned = append(slices.Clone(def.Loads), c.Version)
+	}
+	c.describeCopies(def)
 	if def.ClientTypes != nil {
 		c.Types, c.Named = def.ClientTypes(), map[string]Named{}
 		for key, goType := range c.Types {

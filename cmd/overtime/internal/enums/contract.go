@@ -22,7 +22,12 @@ func (s *source) literals(goName string) map[string]string {
 	return literals
 }
 
-// resolveContract adds the constants of each named type to a contract, and those of all enums.
+func addMember(contract []byte, name string, value any) []byte {
+	text, _ := json.MarshalIndent(value, "  ", "  ") // strings always encode
+	return fmt.Appendf(nil, "%s,\n  %q: %s\n}\n", bytes.TrimSuffix(contract, []byte("\n}\n")), name, text)
+}
+
+// resolveContract adds the constants of each named type to a contract, those of all enums, and the files' checksums.
 func resolveContract(src *source, file []byte) []byte {
 	if !isContract(file) {
 		return file
@@ -33,8 +38,10 @@ func resolveContract(src *source, file []byte) []byte {
 			enums[goName] = src.literals(goName)
 		}
 	}
-	text, _ := json.MarshalIndent(enums, "  ", "  ") // strings always encode
-	file = fmt.Appendf(nil, "%s,\n  \"enums\": %s\n}\n", bytes.TrimSuffix(file, []byte("\n}\n")), text)
+	if bytes.Contains(file, []byte("\n  \"predicts\": true,")) {
+		file = addMember(file, "sources", src.checksums)
+	}
+	file = addMember(file, "enums", enums)
 	return contractType.ReplaceAllFunc(file, func(line []byte) []byte {
 		m := contractType.FindStringSubmatch(string(line))
 		indent, goName := m[1], m[2]+"."+m[3]

@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
@@ -20,6 +21,7 @@ type source struct {
 	converted map[string]bool           // it converts variables to the type, as it does for an id or a name
 	counted   map[string]bool           // the type has constants that are declared with iota
 	packages  map[string]*types.Package // by import path
+	checksums map[string]string         // of the game's own files, by their path in its module
 	files     *token.FileSet
 }
 
@@ -28,7 +30,7 @@ func load(list []project.Package, paths []string) (*source, error) {
 	s := &source{
 		constants: map[string][]*types.Const{}, computed: map[string]bool{},
 		converted: map[string]bool{}, counted: map[string]bool{},
-		packages: map[string]*types.Package{}, files: token.NewFileSet(),
+		packages: map[string]*types.Package{}, checksums: map[string]string{}, files: token.NewFileSet(),
 	}
 	for _, pkg := range list {
 		if isOwn(pkg) || !pkg.Standard && slices.Contains(paths, pkg.ImportPath) {
@@ -88,6 +90,10 @@ func (s *source) read(pkg project.Package) error {
 		s.constants[typeName(c.Type())] = append(s.constants[typeName(c.Type())], c)
 	}
 	for _, file := range files {
+		if isOwn(pkg) && pkg.Module != nil {
+			name := pkg.ImportPath + "/" + filepath.Base(s.files.File(file.Pos()).Name())
+			s.checksums[strings.TrimPrefix(name, pkg.Module.Path+"/")] = checksum(file)
+		}
 		for node := range ast.Preorder(file) {
 			if e := computedValue(node, info); e != nil {
 				s.computed[typeName(info.TypeOf(e))] = true

@@ -77,10 +77,10 @@ ranked: rules
 rules: build
 	bin/overtime page $(RULES)
 
-# Serve one match with 1,000 seats, in which BOTS (900) bots play
+# Serve one match with 1,000 seats, in which BOTS (900) bots join you
 thousand: BOTS = 900
 thousand: build
-	bin/overtime serve --seats 1000 --bots $(BOTS) --player-rate 1000
+	bin/overtime serve --seats 1000 --bots $(BOTS)
 
 # Run the quick Go tests, and the TypeScript tests if Node.js is installed
 test: test-go test-web

@@ -29,10 +29,6 @@ type Residents struct {
 	cancel context.CancelFunc
 	bots   sync.WaitGroup
 	failed atomic.Bool // it was said that bots do not get in; once is enough
-
-	mu      sync.Mutex         // guards the following
-	session context.Context    // in which the bots may play; it is done while they are away
-	leave   context.CancelFunc // ends it
 }
 
 // Times of a bot's life.
@@ -57,22 +53,10 @@ func ResideTLS(server string, g game.Def, n int, t *tls.Config, log *slog.Logger
 	}
 	var ctx context.Context
 	ctx, b.cancel = context.WithCancel(context.Background())
-	b.session, b.leave = context.WithCancel(context.Background())
 	for i := range n {
 		b.bots.Go(func() { b.play(ctx, i+1) })
 	}
 	return b
-}
-
-// SetAway makes the bots leave their matches and stay away, or lets them return. Any goroutine may call it.
-func (b *Residents) SetAway(away bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if away {
-		b.leave()
-	} else if b.session.Err() != nil {
-		b.session, b.leave = context.WithCancel(context.Background())
-	}
 }
 
 // Stop makes the bots leave. It waits for them for up to 2 seconds, or until the context is done.
@@ -93,32 +77,22 @@ func (b *Residents) Stop(now context.Context) {
 
 // play is one bot: match after match until ctx is over.
 func (b *Residents) play(ctx context.Context, number int) {
+	name := fmt.Sprintf("Bot %d", number)
 	for ctx.Err() == nil {
-		b.playMatch(ctx, number)
+		seat, err := b.quickplay(ctx, name)
+		if err == nil {
+			seat.Seed = uint64(number)
+			err = Play(ctx, seat)
+		} else if ctx.Err() == nil && b.failed.CompareAndSwap(false, true) {
+			b.log.Warn("bots failed to join; retrying", "err", err)
+		}
+		if err != nil && ctx.Err() == nil {
+			b.log.Debug("bot disconnected", "bot", name, "err", err)
+		}
 		select {
 		case <-ctx.Done():
 		case <-time.After(comeBack/4 + rand.N(comeBack*3/4)): // spread, so that many bots do not ask at once
 		}
-	}
-}
-
-// playMatch plays one match, unless the bots are away.
-func (b *Residents) playMatch(life context.Context, number int) {
-	b.mu.Lock()
-	ctx, cancel := context.WithCancel(b.session)
-	b.mu.Unlock()
-	defer cancel()
-	defer context.AfterFunc(life, cancel)()
-	name := fmt.Sprintf("Bot %d", number)
-	seat, err := b.quickplay(ctx, name)
-	if err == nil {
-		seat.Seed = uint64(number)
-		err = Play(ctx, seat)
-	} else if ctx.Err() == nil && b.failed.CompareAndSwap(false, true) {
-		b.log.Warn("bots failed to join; retrying", "err", err)
-	}
-	if err != nil && ctx.Err() == nil {
-		b.log.Debug("bot disconnected", "bot", name, "err", err)
 	}
 }
 

@@ -97,8 +97,8 @@ type Config struct {
 	// appear after Start are loaded too. If it is nil, browsers do not predict.
 	Rules fs.FS
 
-	// Bots is the number of bots that keep playing the first game. They join through quickplay as guests, so Bots
-	// cannot be combined with NoGuests.
+	// Bots is the number of bots in each of this node's quickplay matches of the first game, as far as seats are free.
+	// They give their seats to people, and play only while a person is connected. See also game.Def.Bots.
 	Bots int
 
 	// Data is the data folder, for the node's signing key, match results and other persistent data. Only one process
@@ -295,8 +295,7 @@ type Config struct {
 
 	ahead map[string]string // hashes of the games' rules for browsers, where overtime dev serves them; nil: they are in Rules
 
-	devURL   string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
-	lateBots bool   // Run starts Bots once this is the only node, so that they take the seats of the previous build's
+	devURL string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
 }
 
 // Webhook configures the delivery of match results to a backend. Each result is delivered at least once, in no
@@ -470,7 +469,6 @@ func (c *Config) checkRequired() error {
 		{"advertise", "gossip", c.Advertise != "" && alone},
 		{"advertise-link", "gossip", c.AdvertiseLink != "" && alone},
 		{"route proxy", "gossip", c.Proxy && alone},
-		{"bots", "guests=true, because bots play as guests", c.Bots > 0 && c.NoGuests},
 	} {
 		if r.violated {
 			return fmt.Errorf("--%s requires --%s", r.flag, r.requires)

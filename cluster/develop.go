@@ -70,7 +70,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 				`for which the program must import _ "modernc.org/sqlite"`, "game", g.Name)
 		}
 	}
-	cfg.devURL, cfg.lateBots = o.PlayURL, cfg.Bots > 0 && len(o.Join) > 0
+	cfg.devURL = o.PlayURL
 	cfg.Listen, cfg.Admin, cfg.Gossip, cfg.Link, cfg.Join = o.Listen, o.Admin, o.Gossip, o.Link, o.Join
 	cfg.SecretFile, cfg.Proxy, cfg.Public, cfg.EmptyAfter = o.Secret, true, "", time.Minute
 	cfg.Advertise, cfg.AdvertiseLink, cfg.TLSCert, cfg.TLSKey, cfg.Domains = "", "", "", "", nil

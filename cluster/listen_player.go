@@ -6,15 +6,11 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"strings"
-	"time"
 
-	"github.com/overtime-server/overtime/bots"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/listener/proxies"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
-	"github.com/overtime-server/overtime/cluster/internal/seatbots"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
@@ -48,7 +44,7 @@ func (n *Node) openPlayer() (origins *netcode.Origins, secure *tls.Config, err e
 		Admit: func(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
 			err := n.admit(ctx, m, a)
 			if err == nil && !a.Who.Spectator {
-				n.seatBots.Connecting(m.Match, a.Who.ID)
+				n.seatBots.Connecting(m.Match)
 			}
 			return err
 		},
@@ -73,59 +69,6 @@ func (n *Node) servePlayers(secure *tls.Config) {
 	n.limiter = listener.NewLimiter(n.cfg.env.OpenFiles, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
 	n.player.Limit(n.limiter)
 	n.seatBots = n.newSeatBots()
-}
-
-// botTLS is for the node's own bots. They do not verify certificates: they come by an address that no certificate
-// names, and their tokens give nothing but a bot's seat.
-func botTLS() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }
-
-// startBots sends Config.Bots to the player listener.
-func (n *Node) startBots() *bots.Residents {
-	residents := bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, botTLS(), n.cfg.Log)
-	n.peers.Go(func() { n.yieldToPlayers(residents) })
-	return residents
-}
-
-// botsYieldAfter is longer than the wait of a burst whose cost a node is still measuring.
-const botsYieldAfter = 3 * time.Second
-
-// yieldToPlayers is the goroutine that keeps the node's own bots away while players wait for room.
-func (n *Node) yieldToPlayers(residents *bots.Residents) {
-	for tick, noLine := time.Tick(time.Second), time.Now(); ; {
-		select {
-		case <-n.peers.Life().Done():
-			return
-		case <-tick:
-		}
-		if n.lobby.Waiting() == 0 {
-			noLine = time.Now()
-		}
-		residents.SetAway(time.Since(noLine) > botsYieldAfter)
-	}
-}
-
-// newSeatBots sends the bots of queues' matches to the player listener. They never follow a match to another node,
-// which starts its own.
-func (n *Node) newSeatBots() *seatbots.Runner {
-	local := address.Reachable(n.player.Addr, "")
-	return seatbots.New(seatbots.Config{Life: n.peers.Life(), Keys: n.keys, Seat: bots.Seat{
-		URL: "ws" + strings.TrimPrefix(n.localURL(), "http") + address.PlayPath, TLS: botTLS(), Log: n.cfg.Log,
-		Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return n.cfg.env.Dial(ctx, network, local)
-		},
-	}})
-}
-
-// startBotsWhenAlone waits until no other node is alive, and starts the bots unless ctx is done by then.
-func (n *Node) startBotsWhenAlone(ctx context.Context) {
-	for !n.peers.Joined() || len(n.peers.Others()) > 0 {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(20 * time.Millisecond):
-		}
-	}
-	n.bots = n.startBots()
 }
 
 // behindProxies gives h the address and scheme of the client rather than those of a trusted proxy.

@@ -5,7 +5,7 @@ type Visitor struct {
 	Player // without a Number
 
 	// Free is the number of seats that are neither taken nor reserved for somebody else. A door that refuses strangers
-	// while it is 1 keeps the last seat for the owner.
+	// while it is 1 keeps the last seat for the owner. The seats of bots that give way to people count as free.
 	Free int
 
 	Now Time // with Def.Clock

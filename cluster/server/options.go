@@ -95,7 +95,7 @@ func (o *options) authenticationFlags(f *flag.FlagSet) {
 }
 
 func (o *options) gameFlags(f *flag.FlagSet) {
-	f.IntVar(&o.Bots, "bots", o.Bots, "number of bots that keep playing the first game on this node")
+	f.IntVar(&o.Bots, "bots", o.Bots, "number of bots that join people in each quickplay match of the first game")
 	f.IntVar(&o.seats, "seats", 0, "default number of players per match of the first game; 0 uses the game's own")
 	f.StringVar(&o.Queues, "queues", o.Queues, "`FILE` with the matchmaking queue configuration, reloaded on SIGHUP")
 	f.BoolVar(&o.UnpolledTickets, "unpolled-tickets", o.UnpolledTickets,
@@ -208,7 +208,7 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 	cfg.Version = c.program.version()
 	cfg.Store, cfg.Rooms = cmp.Or(o.store, cfg.Store), cmp.Or(cfg.Rooms, -1)
 	if cfg.NoGuests && !c.given("bots") {
-		cfg.Bots = 0 // the Config's bots are only a default, and they play as guests
+		cfg.Bots = 0 // the Config's bots are only the default of a server for guests
 	}
 	if o.publicBoards {
 		cfg.Boards = map[string]cluster.Board{}

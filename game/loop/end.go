@@ -11,6 +11,7 @@ import (
 // successor would not know.
 func (m *Match) finish(why Outcome, text string) {
 	m.noScores = m.noScores || why == OverFailed // the state is undefined
+	m.noBots = m.noBots || why == OverFailed
 	if m.gate != nil {
 		if why == OverFailed {
 			m.gate.frame, m.gate.overtaken = nil, nil // their messages are in the state that failed

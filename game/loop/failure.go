@@ -64,7 +64,7 @@ func (m *Match) fail(s *search, err error) bool {
 		why += " at " + p.where()
 	}
 	m.failure = failure{why: game.CutText(why, maxFailure), tick: s.rec.Tick, active: s.rec.Tick}
-	m.noScores = true
+	m.noScores, m.noBots = true, true
 	log, event, attrs := m.cfg.Log, errorEvent(err), m.errorAttrs(s.rec.Tick, err)
 	switch {
 	case s.broken != nil:

@@ -51,6 +51,9 @@ type Info struct {
 
 	Waiting int // events that wait until the game can handle them
 
+	WantedBots int // by game.Def.Bots, from 0 to Seats
+	fillers    int // of Taken; see Claimed
+
 	Rounds uint32 // after which the match is over; 0: no limit
 
 	// Of a match from a queue; not to be changed.
@@ -111,6 +114,7 @@ func (m *Match) describe() *Info {
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
 	i.LaterVersion = hosting.LaterVersion(c.world)
+	i.WantedBots = m.wantedBots()
 	c.showArrivals(i)
 	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))
 	for _, s := range c.progress.leavers {
@@ -127,6 +131,9 @@ func (m *Match) describe() *Info {
 		i.Present, i.Leases = append(i.Present, p.who.ID), append(i.Leases, p.who.Lease)
 		i.Roster = append(i.Roster, Participant{p.who.ID, p.who.Name, p.who.Team, p.who.Bot, p.who.Spectator, p.online,
 			m.observer.ping(p)})
+		if IsFiller(p.who.ID) && !p.who.Spectator {
+			i.fillers++
+		}
 		if p.online {
 			i.Online++
 			if !p.who.Spectator {

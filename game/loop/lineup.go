@@ -33,7 +33,7 @@ const standInPrefix = "overtime-bot-"
 // StandInID returns the id of the nth bot, from 1, that the server plays in a seat for which a queue has found nobody.
 func StandInID(n int) string { return standInPrefix + strconv.Itoa(n) }
 
-// IsStandIn reports whether an id is from StandInID.
+// IsStandIn reports whether an id is from StandInID or FillerID.
 func IsStandIn(id string) bool { return strings.HasPrefix(id, standInPrefix) }
 
 // maxEarlierLines bounds the lines of lineup.rounds. The oldest rounds give way.

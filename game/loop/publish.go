@@ -154,7 +154,7 @@ func (m *Match) changed(rec *journal.Record) bool {
 	if m.owesInfo() || m.infos.newest.Locked != m.core.later.locked || m.core.moved {
 		return true
 	}
-	if m.infos.newest.Paused != m.core.paused {
+	if m.infos.newest.Paused != m.core.paused || m.infos.newest.WantedBots != m.wantedBots() {
 		return true
 	}
 	if m.core.since == rec.Tick || len(m.core.removed) > 0 || m.failure.halted && m.failure.tick == rec.Tick {

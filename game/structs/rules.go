@@ -92,6 +92,9 @@ type Rules[S any] struct {
 	// If it is nil, bots send random input.
 	Bot func(view *S, b *Bot)
 
+	// Bots returns how many bots the server should keep in the match; see game.Def.Bots. It must not change s.
+	Bots func(s *S) int
+
 	// InputDelay is the time in ms, up to 200, after which a predicting client shows the effect of its player's input.
 	// It predicts that much less far, which makes corrections smaller. The delay is rounded to whole ticks, and is never
 	// more than a round trip and a tick. The default is none.
@@ -148,6 +151,9 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.Postpone; f != nil {
 		u.Postpone = func(s unsafe.Pointer, ticks uint32) { f((*S)(s), ticks) }
+	}
+	if f := r.Bots; f != nil {
+		u.Def.Bots = func(m game.Match) int { return f(State[S](m)) }
 	}
 	if f := r.Bot; f != nil {
 		u.Bot = func(view unsafe.Pointer, b *Bot) { f((*S)(view), b) }

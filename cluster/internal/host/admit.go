@@ -105,7 +105,7 @@ func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 	case i.Outcome != 0:
 		return admin.ErrOver
 	}
-	needed, free := 0, i.Seats-i.Taken-len(pending)
+	needed, free := 0, i.Seats-i.Claimed()-len(pending)
 	for _, w := range wanted {
 		switch {
 		case i.Seated(w.Player):
@@ -115,7 +115,7 @@ func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 			return admin.ErrLocked
 		case !Reserved(pending, w.Player):
 			needed++
-		case i.Taken >= i.Seats: // a backend's token, which needs no reservation, has taken the seat
+		case i.Claimed() >= i.Seats: // a backend's token, which needs no reservation, has taken the seat
 			return admin.ErrMatchFull
 		}
 	}

@@ -118,30 +118,3 @@ func TestHandlerHasRateLimit(t *testing.T) {
 		}
 	})
 }
-
-func TestBotsPlayWithAnyCertificate(t *testing.T) {
-	cert, key, _ := nodetest.WriteCertificate(t)
-	n := nodetest.Start(t, func(c *cluster.Config) { c.TLSCert, c.TLSKey, c.Bots = cert, key, 1 })
-	nodetest.Eventually(t, "the bot plays", func() bool {
-		var list struct{ Matches []struct{ Online int } }
-		_ = json.Unmarshal(nodetest.Do(t, "GET", n.AdminURL()+"/v1/matches", "").Body, &list)
-		return len(list.Matches) == 1 && list.Matches[0].Online == 1
-	})
-}
-
-func TestBotsGiveTheirRoomToPlayersInLine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes 10 s")
-	}
-	t.Parallel()
-	n := nodetest.Start(t, func(c *cluster.Config) { c.Bots, c.MaxMatches, c.EmptyAfter = 1, 1, time.Second })
-	botPlays := func() bool {
-		var list struct{ Matches []struct{ Online int } }
-		_ = json.Unmarshal(nodetest.Do(t, "GET", n.AdminURL()+"/v1/matches", "").Body, &list)
-		return len(list.Matches) == 1 && list.Matches[0].Online == 1
-	}
-	nodetest.Eventually(t, "the bot plays", botPlays)
-	room := nodetest.Do(t, "POST", n.URL()+"/v1/rooms?line=new&wait=30s", "{}").Field(t, "match_id")
-	nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches/"+room+"/end", `{"result":{}}`)
-	nodetest.Eventually(t, "the bot plays again", botPlays)
-}

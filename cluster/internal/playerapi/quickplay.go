@@ -47,7 +47,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		}
 		return seat(a.openSeat(r, where, in))
 	})
-	if asked.Bot && lockout.Of(err) == lockout.ServerFull { // such as the node's own, which ask again and again
+	if asked.Bot && lockout.Of(err) == lockout.ServerFull { // such as those of bots.Reside, which ask again and again
 		err = lockout.Mark("", err)
 	}
 	return place, err

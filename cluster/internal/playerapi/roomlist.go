@@ -130,12 +130,12 @@ func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) ([]room, err
 func (a *API) ownRooms(roomQuery) (list []room) {
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
-		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats ||
-			len(i.Playing) == 0 || m.Superseded() {
+		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Claimed() >= i.Seats ||
+			len(i.Playing) == 0 || i.Claimed() == 0 || m.Superseded() {
 			continue
 		}
-		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool { return !p.Spectator })
-		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Taken, Seats: i.Seats}
+		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool { return !p.Spectator && !loop.IsFiller(p.ID) })
+		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Claimed(), Seats: i.Seats}
 		x.Region = a.peers.Meta().Region
 		def, err := a.host.Games().Find(i.Game)
 		declared := err == nil && def.PublicSettings != nil // without it, the match calls all its settings public

@@ -1,5 +1,5 @@
-// Package seatbots plays the seats that a queue has given to bots. They are the same clients as those of --bots, but
-// follow a match's lineup instead of asking for quickplay.
+// Package seatbots runs the server's own bots: those to which a queue has given seats, and the filler bots of --bots
+// and game.Def.Bots, which give way to people. All are ordinary clients.
 //
 // The bots of a match run on its owner. They connect when a person does, and disconnect without giving up their seats
 // when the people or the match have gone. So they need no state of their own for a failover, a migration or a restart,
@@ -9,24 +9,24 @@ package seatbots
 import (
 	"context"
 	"hash/crc32"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/bots"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
 const (
-	arrivalEvery = 20 * time.Millisecond // in place of checkEvery, until the first person is in
-	checkEvery   = 500 * time.Millisecond
-	waitAway     = 30 * time.Second // for which bots play on while all people are disconnected
-	retryAfter   = time.Second
-	attempts     = 3 // of a bot that the match turns away; its client outlasts transient failures by itself
-	tokenLife    = time.Hour
-	skill        = 50
+	checkGap   = 20 * time.Millisecond  // between two checks of a match, however often it changes
+	checkEvery = 500 * time.Millisecond // while people are there, even if it does not change
+	waitGone   = 2 * time.Second        // for which bots play on without people, as during a reload
+	waitAway   = 30 * time.Second       // the same, while a queue's match holds a person's seat
+	retryAfter = time.Second            // if a match turns a bot away; its client outlasts transient failures by itself
+	maxRetry   = 30 * time.Second       // up to which that time doubles
+	warnAfter  = 3                      // attempts
+	tokenLife  = time.Hour
+	skill      = 50
 )
 
 // Config configures a Runner.
@@ -34,103 +34,121 @@ type Config struct {
 	Life context.Context // ends all bots
 	Keys *token.Keyring
 	Seat bots.Seat // how bots reach this node, and their log
+
+	// Game is the name of the game whose matches may get fillers without game.Def.Bots, or "".
+	Game string
+
+	// Quota is called from many goroutines. It reports false while the match is arriving at the node or leaving it.
+	Quota func(*loop.Info) (Quota, bool)
 }
 
 // A Runner runs the bots of one node's matches. It is safe for concurrent use.
 type Runner struct {
-	cfg Config
-
-	mu      sync.Mutex
-	visited map[*loop.Match]time.Time // when a person was last there, for the matches whose bots run
+	cfg      Config
+	followed sync.Map // the set of *loop.Match for which follow runs
 }
 
 // New returns a Runner without bots.
-func New(cfg Config) *Runner { return &Runner{cfg: cfg, visited: map[*loop.Match]time.Time{}} }
+func New(cfg Config) *Runner { return &Runner{cfg: cfg} }
 
-// Connecting starts the bots of a match unless they are running, if id is not one of them. It does not block.
-func (r *Runner) Connecting(m *loop.Match, id string) {
-	var seats []game.Entry
-	for _, e := range m.Info().Lineup {
-		if loop.IsStandIn(e.ID) {
-			seats = append(seats, e)
+// Connecting tells the Runner that a player is about to connect to a match. It does not block.
+func (r *Runner) Connecting(m *loop.Match) {
+	i := m.Info()
+	hasFillers := i.Game == r.cfg.Game || m.Config().Game.Bots != nil || i.Claimed() < i.Taken
+	if len(i.Lineup) == 0 && hasFillers || len(queueSeats(i.Lineup)) > 0 {
+		if _, running := r.followed.LoadOrStore(m, true); !running {
+			go r.follow(m)
 		}
 	}
-	if loop.IsStandIn(id) || len(seats) == 0 {
-		return
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if _, running := r.visited[m]; !running {
-		go r.run(m, seats)
-	}
-	r.visited[m] = time.Now()
 }
 
-// run keeps a match's bots playing for as long as they are wanted. It does not wait for them, because a game's bot
+// follow starts and stops a match's bots until it leaves the node. It does not wait for them, because a game's bot
 // logic may hang.
-func (r *Runner) run(m *loop.Match, seats []game.Entry) {
+func (r *Runner) follow(m *loop.Match) {
+	defer r.followed.Delete(m)
 	ctx, cancel := context.WithCancel(r.cfg.Life)
 	defer cancel()
-	check := time.NewTicker(arrivalEvery)
-	defer check.Stop()
+	c := crew{cfg: &r.cfg, match: m, playing: map[string]context.CancelFunc{}}
 	for {
-		var lineup game.Lineup // stays empty if the match or the node has gone
-		select {
-		case <-check.C:
-			lineup = m.Info().Lineup
-		case <-m.Done():
-		case <-ctx.Done():
+		changed := m.Changed()
+		var again <-chan time.Time
+		if c.update(ctx) {
+			again = time.After(checkEvery)
 		}
-		if !r.wanted(m, lineup) {
+		select {
+		case <-changed:
+		case <-again:
+		case <-m.Done():
+			return
+		case <-ctx.Done():
 			return
 		}
-		if len(seats) > 0 && slices.ContainsFunc(lineup, isPlayingPerson) { // not sooner: the game might lock them out
-			for _, e := range seats {
-				go r.play(ctx, m, e)
-			}
-			seats = nil
-			check.Reset(checkEvery)
+		select {
+		case <-time.After(checkGap):
+		case <-m.Done():
+			return
+		case <-ctx.Done():
+			return
 		}
 	}
 }
 
-func isPlayingPerson(e game.Entry) bool {
-	return e.Status == game.StatusPlaying && !loop.IsStandIn(e.ID)
+// crew is the bots of one match. Only follow's goroutine changes it.
+type crew struct {
+	cfg     *Config
+	match   *loop.Match
+	playing map[string]context.CancelFunc // by id
+	visited time.Time                     // when a person was last there
 }
 
-// wanted reports whether a match's bots have somebody to play with, and otherwise forgets the match.
-func (r *Runner) wanted(m *loop.Match, lineup game.Lineup) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	var patience time.Duration
-	for _, e := range lineup {
-		switch {
-		case loop.IsStandIn(e.ID):
-		case e.Status == game.StatusPlaying:
-			r.visited[m] = time.Now()
-			return true
-		case e.Status == game.StatusAway, e.Status == game.StatusExpected:
-			patience = waitAway
-		default: // a latecomer may be connecting right now
-			patience = max(patience, 4*checkEvery)
+// update makes those bots play that the match needs now. It reports false if only a change of the match can alter that.
+func (c *crew) update(ctx context.Context) bool {
+	i := c.match.Info()
+	if !hasPerson(i) { // no bot comes first: the game might lock people out
+		if alone := time.Since(c.visited); alone >= waitAway || alone >= waitGone && !awaitsPerson(i.Lineup) {
+			c.assign(ctx, nil)
+		}
+		return len(c.playing) > 0
+	}
+	c.visited = time.Now()
+	if len(i.Lineup) > 0 {
+		c.assign(ctx, queueSeats(i.Lineup))
+	} else if quota, known := c.cfg.Quota(i); known {
+		wanted, surplus := fillerSeats(i, quota)
+		for _, id := range surplus {
+			_ = c.match.Remove(id, "left") // or else at the next update
+		}
+		c.assign(ctx, wanted)
+	}
+	return true
+}
+
+// assign starts the wanted bots, and disconnects all others.
+func (c *crew) assign(ctx context.Context, wanted seats) {
+	for id, stop := range c.playing {
+		if _, stays := wanted[id]; !stays {
+			stop()
+			delete(c.playing, id)
 		}
 	}
-	if time.Since(r.visited[m]) < patience {
-		return true
+	for id, who := range wanted {
+		if c.playing[id] == nil {
+			life, stop := context.WithCancel(ctx)
+			c.playing[id] = stop
+			go c.play(life, who)
+		}
 	}
-	delete(r.visited, m)
-	return false
 }
 
-// play plays one seat until ctx ends, or the game or an operator takes the seat away.
-func (r *Runner) play(ctx context.Context, m *loop.Match, e game.Entry) {
-	seat := r.cfg.Seat
+// play plays one seat until ctx ends.
+func (c *crew) play(ctx context.Context, who loop.Participant) {
+	seat, m := c.cfg.Seat, c.match
 	seat.Def, seat.Skill, seat.Keep = m.Config().Game, skill, true
-	seat.Seed = uint64(crc32.ChecksumIEEE([]byte(m.ID() + e.ID)))
-	for attempt := 1; mayPlay(m.Info().Lineup.Find(e.ID)); attempt++ {
+	seat.Seed = uint64(crc32.ChecksumIEEE([]byte(m.ID() + who.ID)))
+	for attempt, wait := 1, retryAfter; ; attempt, wait = attempt+1, min(2*wait, maxRetry) {
 		var err error
-		seat.Token, err = r.cfg.Keys.SignPlayer(token.Player{
-			Match: m.ID(), ID: e.ID, Name: e.Name, Team: e.Team, Bot: true, Expiry: time.Now().Add(tokenLife),
+		seat.Token, err = c.cfg.Keys.SignPlayer(token.Player{
+			Match: m.ID(), ID: who.ID, Name: who.Name, Team: who.Team, Bot: true, Expiry: time.Now().Add(tokenLife),
 		})
 		if err == nil {
 			err = bots.Play(ctx, seat)
@@ -138,15 +156,10 @@ func (r *Runner) play(ctx context.Context, m *loop.Match, e game.Entry) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(retryAfter):
+		case <-time.After(wait):
 		}
-		if attempt == attempts {
+		if attempt == warnAfter {
 			seat.Log.Warn("a bot cannot take its seat", "match", m.ID(), "err", err)
-			return
 		}
 	}
-}
-
-func mayPlay(e game.Entry) bool {
-	return e.Seated() || e.Status == game.StatusExpected || e.Status == game.StatusAbsent
 }

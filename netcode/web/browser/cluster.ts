@@ -23,7 +23,7 @@ export class Cluster {
   private readonly dir = mkdtempSync(path.join(tmpdir(), 'overtime-cluster-'));
   private readonly nodes: Node[] = [];
 
-  /** The first node has some bots. */
+  /** Quickplay matches have some bots. */
   constructor(
     private readonly network: Network,
     private readonly bots = 3,
@@ -83,12 +83,12 @@ export class Cluster {
       all.push({ outside: await freePort(), inside: await freePort(), admin: await freePort(), gossip: await freePort(), link: await freePort() });
     }
     const at = (port: number) => `127.0.0.1:${port}`;
-    for (const [i, p] of all.entries()) {
+    for (const p of all) {
       await this.network.link(p.outside, p.inside);
       const url = `http://${at(p.outside)}`;
       const args = [
         'serve', '--listen', at(p.inside), '--admin', at(p.admin), '--public-url', url, '--gossip', at(p.gossip), '--link', at(p.link), '--secret-file', keys,
-        '--join', all.map((x) => at(x.gossip)).join(), '--origins', all.map((x) => `http://${at(x.outside)}`).join(), '--bots', String(i === 0 ? this.bots : 0),
+        '--join', all.map((x) => at(x.gossip)).join(), '--origins', all.map((x) => `http://${at(x.outside)}`).join(), '--bots', String(this.bots),
       ];
       this.nodes.push({ url, admin: `http://${at(p.admin)}`, args, child: undefined });
     }

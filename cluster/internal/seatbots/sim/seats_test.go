@@ -121,9 +121,11 @@ func (d *doubles) start() []string {
 	return seats
 }
 
-func (d *doubles) owner() *simtest.Node {
-	for _, n := range d.Alive() {
-		if n.Host.Get(d.match) != nil {
+func (d *doubles) owner() *simtest.Node { return ownerOf(d.World, d.match) }
+
+func ownerOf(w *simtest.World, match string) *simtest.Node {
+	for _, n := range w.Alive() {
+		if n.Host.Get(match) != nil {
 			return n
 		}
 	}

@@ -158,6 +158,23 @@ test('a player who is alone in the queue gets a bot, predicts a grenade, and ret
   assert.deepEqual([...player.errors, ...again.errors], []);
 });
 
+test('friends meet in a room, pick teams, play against bots, and return to the room', async (t) => {
+  for (const p of players.splice(0)) p.child.kill('SIGKILL');
+  t.after(() => t.diagnostic(JSON.stringify(players.map((p) => [p.report, p.errors.slice(0, 5)]))));
+  const host = start('create_room', 'AddBot@1', 'AddBot@2', 'AddBot@2', 'RemoveBot@3', 'Start@2');
+  await until('a bot', () => host.report!.blue.length === 1);
+  assert.deepEqual([host.report!.begun, host.report!.menu], [false, true]);
+  const friend = start('join_room', `code=${host.report!.code}`);
+  await until('the round', () => players.every((p) => p.report!.begun && !p.report!.menu && p.report!.bots === 2));
+  await until('the room again', () => friend.report!.menu && friend.report!.blue.length === 2, 120_000);
+  assert.match(friend.report!.blue.join(), /^Bot \d,Bot \d$/);
+  const rival = start('join_room', `code=${host.report!.code}`, 'JoinBlue@3');
+  await until('the picked team', () => rival.report!.blue.some((name) => name.endsWith('(you)')));
+  host.child.kill('SIGKILL');
+  await until('the next host', () => friend.report!.red.some((name) => name.endsWith('(you) (host)')));
+  assert.deepEqual(players.flatMap((p) => p.errors), []);
+});
+
 test('a release export predicts, and warns of an unoptimized extension', async () => {
   for (const p of players) p.child.kill('SIGKILL');
   await checkExports(game, `http://127.0.0.1:${balancer}`);

@@ -14,6 +14,13 @@ export interface Report {
   /** Of the leading team. */
   points: number;
   bots: number;
+  begun: boolean;
+  /** Whether the menu is open, and the room code in it. */
+  menu: boolean;
+  code: string;
+  /** The names on the room's screen. */
+  red: string[];
+  blue: string[];
   /** The menu's text. */
   notice: string;
   /** The root node of the level on screen, and why that is not the match's level. */

@@ -1,7 +1,8 @@
 extends SceneTree
 ## Plays the shooter template through its own scene and input actions, and reports twice a second. The arguments are
 ## the server's address, the menu's method, the frame rate, and any of these: "runs", "shoots", "waits" for a failover
-## after the first point, and "returns" as the player of the last run.
+## after the first point, and "returns" as the player of the last run. "code=CODE" types a room's code, and
+## "BUTTON@N" presses a button of the room once it lists N names in red; those come in order.
 
 var _args := OS.get_cmdline_user_args()
 var _main: Node
@@ -11,6 +12,7 @@ var _state: Mygame.State
 var _counts := {"shots": 0, "heads": 0, "blasts": 0, "early": 0, "misplaced": 0}
 var _reported := 0
 var _first_epoch := 0
+var _presses: Array[String] = []
 
 
 func _initialize() -> void:
@@ -28,6 +30,11 @@ func _initialize() -> void:
 	grenades.spawned.connect(func(_node: Node, grenade: Mygame.GrenadeState) -> void:
 		_counts.early += int(grenade.owner == _game.player and Mygame.State.latest(_game).grenades.is_empty()))
 	process_frame.connect(_on_frame) # before any node, as input events are
+	for arg: String in _args:
+		if arg.begins_with("code="):
+			_main.get_node("%Code").set(&"text", arg.trim_prefix("code="))
+		elif "@" in arg:
+			_presses.append(arg)
 	if _args[1] != "none":
 		_main.call(_args[1])
 
@@ -52,6 +59,21 @@ func _on_frame() -> void:
 	if now > _reported + 500:
 		_reported = now
 		_report()
+		_press_next()
+
+
+func _press_next() -> void:
+	if _presses and _listed("Red").size() == _presses[0].get_slice("@", 1).to_int():
+		var button: Button = _main.get_node("Room").find_child(_presses[0].get_slice("@", 0))
+		if button.is_visible_in_tree():
+			button.pressed.emit()
+			_presses.remove_at(0)
+
+
+## Returns the names that the room shows for a team.
+func _listed(team: String) -> PackedStringArray:
+	var list: Label = _main.get_node("Room/%" + team)
+	return list.text.split("\n", false) if list.is_visible_in_tree() else PackedStringArray()
 
 
 ## Aims at the nearest head as it was drawn, and returns whether that is in the open.
@@ -92,5 +114,7 @@ func _report() -> void:
 		"match": _game.welcome.match_id if _game.welcome else "", "epoch": _game.welcome.epoch if _game.welcome else 0,
 		"points": _state.points.max(), "corrections": corrections, "fps": Engine.get_frames_per_second(),
 		"lead": _game.predicted_tick - _game.drawn_tick, "notice": _main.get_node("%Notice").get(&"text"),
+		"code": _main.get_node("%Code").get(&"text"), "red": _listed("Red"), "blue": _listed("Blue"),
+		"menu": _main.get_node("%Menu").get(&"visible"), "begun": _state.begun,
 		"bots": _game.roster.filter(func(member: OvertimeMember) -> bool: return member.is_bot).size(),
 	})))

@@ -34,12 +34,12 @@ var (
 	shell = level.Capsule{Radius: grenadeRadius, Height: 2 * grenadeRadius}
 )
 
-// Grenade bounces until its fuse ends.
+// Grenade bounces until its fuse ends. Its Position is its lowest point, which rounding brings to rest.
 type Grenade struct {
 	ID       uint32 `show:"id"`
 	Owner    uint32 `show:"owner"`
 	Team     uint32 `show:"all"`
-	Position Vec    `show:"vector,linear"` // of its lowest point
+	Position Vec    `show:"vector,linear"` //overtime:ignore rounding
 	Velocity Vec    `show:"vector"`
 	Fuse     int32  `show:"all"` // ticks
 }

@@ -29,11 +29,13 @@ type Match struct {
 	Level    string    `show:"all"` // the name of this round's level
 	Checksum uint32    `show:"all"` // of that level; clients compare it with their scene's
 	Points   [2]int32  `show:"all"` // of red and blue
-	Begun    bool      `show:"all"` // all players of a ranked match have come
+	Begun    bool      `show:"all"` // all players of a ranked match have come, or a room's host has started
+	Host     uint32    `show:"all"` // of a room that has not begun
 	Seconds  int32     `show:"all"` // that are left
 	Settings Settings  `show:"all"`
 
 	Leavers []Player       // the latest, who continue where they stopped if they join again
+	Bots    int            `round:"keep"` // that the host of a room has asked for
 	Played  int            // ticks
 	levels  []*level.Level `save:"-"` // that the match may play
 }
@@ -61,6 +63,7 @@ type Settings struct {
 	Level           string // a name, or several with commas, which take turns; by default all levels
 	Points, Seconds int32
 	Ranked          bool `show:"all"` // it also ends when a team has left
+	Room            bool `show:"all"` // see room.go
 }
 
 // Result names the winning team, or 0 for a draw or a match that was called off.
@@ -70,8 +73,8 @@ type Result struct{ Winner uint32 }
 func Game() game.Def {
 	return structs.Rules[Match]{
 		Def: game.Def{
-			Name: "mygame", Version: 1, Hz: 60, Seats: 10, Exact: true, Lineup: true,
-			Static: static,
+			Name: "mygame", Version: 1, Hz: 60, Seats: 2 * teamSize, Exact: true, Lineup: true,
+			Static: static, Room: roomSettings,
 		},
 		Settings: structs.Settings(Settings{Points: 50, Seconds: 480}, (*Match).configure),
 		Start:    (*Match).start,
@@ -84,6 +87,13 @@ func Game() game.Def {
 		Messages: []any{Shot{}, Hurt{}, Kill{}, Blast{}},
 		Result:   Result{},
 		Bot:      think,
+		Bots:     (*Match).wantedBots,
+		Commands: []structs.Handler[Match]{
+			structs.Command("pickTeam", (*Match).pickTeam),
+			hostCommand("addBot", (*Match).addBot),
+			hostCommand("removeBot", (*Match).removeBot),
+			hostCommand("start", (*Match).begin),
+		},
 	}.Game()
 }
 
@@ -146,6 +156,10 @@ func (m *Match) step(t *structs.Tick) {
 	if t.Predicting { // the rest is up to the server
 		return
 	}
+	if m.Settings.Room && !m.Begun {
+		m.Host = t.RoomHost()
+		m.balanceBots(t)
+	}
 	m.updateHealth(t)
 	for i := range m.Players {
 		p := &m.Players[i]
@@ -199,7 +213,7 @@ func (m *Match) spawn(t *structs.Tick, p *Player) {
 func (m *Match) referee(t *structs.Tick) {
 	if !m.Begun {
 		lineup := t.Lineup()
-		m.Begun = !m.Settings.Ranked || lineup.Count(game.StatusExpected) == 0
+		m.Begun = !m.Settings.Room && (!m.Settings.Ranked || lineup.Count(game.StatusExpected) == 0)
 		seated := lineup.Count(game.StatusPlaying) + lineup.Count(game.StatusAway)
 		if m.Begun && m.Settings.Ranked && seated < len(lineup) {
 			t.CallOffMatch(Result{})

@@ -27,7 +27,7 @@ func main() {
 	server.Main(cluster.Config{
 		Games:   []game.Def{Game()},
 		Page:    page,
-		Bots:    7,      // in quick play; --bots 0 turns them off
+		Bots:    9,      // in quick play, where people replace them; --bots 0 turns them off
 		Data:    "data", // a single node keeps the ratings there
 		Queues:  "env:DEFAULT_QUEUES",
 		Players: "env:DEFAULT_PLAYERS",

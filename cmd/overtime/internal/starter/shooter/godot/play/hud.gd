@@ -56,7 +56,7 @@ func _headline() -> String:
 	if _result or _game.status.text:
 		return _result if _result else _game.status.text
 	if not _state.begun:
-		return "Waiting for the other players"
+		return "" if _state.settings.room else "Waiting for the other players"
 	return "Eliminated by " + _player(_killer).name if _state.me == null and _killer else ""
 
 

@@ -2,6 +2,7 @@ extends Node
 ## The menu, and the way into and out of a match. After "--", the command line may have the server's address.
 
 const Types := preload("res://mygame.gd")
+const Room := preload("room.gd")
 
 var _is_seated := false
 var _queueing: OvertimeServer
@@ -11,8 +12,10 @@ var _queueing: OvertimeServer
 @onready var _notice: Label = %Notice
 @onready var _address: LineEdit = %Address
 @onready var _name: LineEdit = %Name
+@onready var _code: LineEdit = %Code
+@onready var _room: Room = $Room
 @onready var _play: Button = $Menu/Items/Play
-@onready var _ranked: Button = $Menu/Items/Ranked
+@onready var _ways_in: Array[Button] = [$Menu/Items/Ranked, $Menu/Items/Create, $Menu/Items/Friends/Join]
 
 
 func _ready() -> void:
@@ -36,24 +39,20 @@ func _unhandled_input(event: InputEvent) -> void:
 func play_now() -> void:
 	if not await _return_to_match():
 		leave()
+		_show_code("")
 		await _game.enter(_address.text)
 
 
 func play_ranked() -> void:
-	if await _return_to_match() or _queueing:
-		return
-	leave()
-	var server := _game.server_at(_address.text)
-	_queueing = server
-	_notice.text = "Searching"
-	server.queue_status_changed.connect(_on_queue_status_changed)
-	var place := await server.queue("ranked")
-	server.queue_status_changed.disconnect(_on_queue_status_changed)
-	_queueing = null
-	if place.error:
-		_notice.text = place.error.text
-	else:
-		_game.play_at(place)
+	await _find(func(server: OvertimeServer) -> OvertimePlace: return await server.queue("ranked"))
+
+
+func create_room() -> void:
+	await _find(func(server: OvertimeServer) -> OvertimePlace: return await server.create_room())
+
+
+func join_room() -> void:
+	await _find(func(server: OvertimeServer) -> OvertimePlace: return await server.join_code(_code.text))
 
 
 ## Leaves the match, the queue or the line.
@@ -64,15 +63,45 @@ func leave() -> void:
 	_game.leave()
 
 
+## Plays at the place that [param ask] gets from the server, which may take a wait in a queue or in line.
+func _find(ask: Callable) -> void:
+	if await _return_to_match() or _queueing:
+		return
+	leave()
+	var server := _game.server_at(_address.text)
+	_queueing = server
+	_notice.text = "Searching"
+	server.queue_status_changed.connect(_on_queue_status_changed)
+	var place: OvertimePlace = await ask.call(server)
+	server.queue_status_changed.disconnect(_on_queue_status_changed)
+	_queueing = null
+	if place.error:
+		_notice.text = place.error.text
+	else:
+		_show_code(place.code)
+		_game.play_at(place)
+
+
 ## Returns whether the player has a seat, as they may also have after a crash or a restart.
 func _return_to_match() -> bool:
 	var server := _game.server_at(_address.text)
 	if server.guest_token and not _is_seated:
 		var seats := await server.list_matches()
 		if seats.matches and not _queueing and _game.status.phase == OvertimeStatus.Phase.ENDED:
+			_show_code(seats.matches[0].code)
 			await _game.join(_address.text, seats.matches[0].match_id)
 	_show_menu(not _is_seated)
 	return _game.status.phase != OvertimeStatus.Phase.ENDED
+
+
+func _show_code(code: String) -> void:
+	_room.code = code
+	_code.text = code # where the player can copy it
+
+
+func _on_room_visibility_changed() -> void:
+	if _is_seated:
+		_show_menu(_room.visible)
 
 
 func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
@@ -106,8 +135,10 @@ func _show_rating(ending: OvertimeStatus) -> void:
 
 
 func _show_menu(is_shown: bool) -> void:
-	_menu.visible = is_shown
+	_menu.visible = is_shown or _room.visible
 	_play.text = "Resume" if _is_seated else "Play now"
-	_ranked.disabled = _is_seated
+	for button: Button in _ways_in:
+		button.disabled = _is_seated
+	_code.editable = not _is_seated
 	_address.editable = not _is_seated
-	Input.mouse_mode = Input.MOUSE_MODE_VISIBLE if is_shown else Input.MOUSE_MODE_CAPTURED
+	Input.mouse_mode = Input.MOUSE_MODE_VISIBLE if _menu.visible else Input.MOUSE_MODE_CAPTURED

@@ -74,7 +74,7 @@ func Game() game.Def {
 	return structs.Rules[Match]{
 		Def: game.Def{
 			Name: "mygame", Version: 1, Hz: 60, Seats: 2 * teamSize, Exact: true, Lineup: true,
-			Static: static, Room: roomSettings,
+			Static: static, Pinned: true, Room: roomSettings,
 		},
 		Settings: structs.Settings(Settings{Points: 50, Seconds: 480}, (*Match).configure),
 		Start:    (*Match).start,

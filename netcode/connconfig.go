@@ -123,7 +123,7 @@ func (noSession) Range(func(string, any) bool) {}
 // WrapListener prepares l for player connections: what it accepts can later be switched to writes that never block
 // (see [Hijack]). With t it serves TLS, with records of full size so that a frame is one record and one write.
 func WrapListener(l net.Listener, cfg *ConnConfig, t *tls.Config) net.Listener {
-	return (&listener{Listener: l, cfg: cfg, wrap: socket.New}).withTLS(t)
+	return (&listener{Listener: l, cfg: cfg, wrap: socket.New, players: true}).withTLS(t)
 }
 
 // WrapNodeListener is [WrapListener] for the few busy connections between nodes. It makes their system calls cheaper.
@@ -148,6 +148,8 @@ type listener struct {
 	net.Listener
 	cfg  *ConnConfig
 	wrap func(net.Conn) *socket.Conn
+
+	players bool // and not other nodes
 }
 
 func (l *listener) Accept() (net.Conn, error) {
@@ -157,6 +159,9 @@ func (l *listener) Accept() (net.Conn, error) {
 	}
 	if t, ok := c.(*net.TCPConn); ok {
 		socket.SetOptions(t, l.cfg.NotSentLowat, l.cfg.UserTimeout)
+		if l.players {
+			socket.RetransmitSooner(t)
+		}
 	}
 	return l.wrap(c), nil
 }

@@ -49,11 +49,26 @@ func (c *Conn) waitForMatch() {
 	}
 }
 
-// reclaim gives a connection back to its goroutine that the match should read and does not. Called by the sweeper.
+// reclaim gives a connection back to its goroutine that the match should read and does not. Any goroutine.
 func (c *Conn) reclaim() {
-	if c.sock.Handoff.Waiting() && c.Now()-c.looked.Load() > int64(unreadFor) {
+	if c.sock.Handoff.Waiting() && c.Now()-c.looked.Load() >= int64(unreadFor) {
 		c.sock.Handoff.Recall()
 	}
+}
+
+// expectTick has the match's connections reclaimed unless it reads them again in time.
+func (m *Match) expectTick() {
+	if m.overdue != nil {
+		m.overdue.Reset(unreadFor)
+		return
+	}
+	m.overdue = time.AfterFunc(unreadFor, func() {
+		m.mains.mu.Lock()
+		defer m.mains.mu.Unlock()
+		for _, main := range m.mains.byID {
+			main.x.reclaim()
+		}
+	})
 }
 
 // clockCheck watches the wall clock, which the kernel's time stamps are of.

@@ -20,5 +20,8 @@ const (
 	changePingEvery  = time.Second   // if it has a change or an answer, whose delay the player would notice
 
 	sweepEvery = time.Second // the heartbeats of all connections are looked at
-	unreadFor  = sweepEvery  // without a tick, after which a connection is read by its own goroutine again
+
+	// Without a tick for so long, a connection is read by its own goroutine again. That must answer a client's probe
+	// before the client replaces the connection, which it begins after 210 ms at the earliest.
+	unreadFor = 150 * time.Millisecond
 )

@@ -9,6 +9,9 @@ type loss struct {
 	until   uint32 // the link counts as lossy before this
 	prompt  uint32 // when an acknowledgement last came without having waited in a queue
 	trickle int    // acknowledgements since then, in a row, that were late and came one by one
+
+	acked     uint32 // when the last acknowledgement came
+	recovered uint32 // by when TCP has recovered from the last outage
 }
 
 const (
@@ -20,10 +23,14 @@ const (
 	stallTime    = 500 * time.Millisecond
 	stallTrips   = 8
 	trickleLimit = 8 // and so it has after so many late acknowledgements that came one by one
+
+	outageTime   = 300 * time.Millisecond // without any acknowledgement, after prompt ones
+	recoveryTime = 2 * time.Second        // after an outage, in which the connections' retransmission timers fire
 )
 
 // acknowledged takes in how many frames were acknowledged at once, and how long the newest of them took.
 func (o *loss) acknowledged(l *Lag, frames int, took uint32, rtt time.Duration) {
+	o.acked = l.Tick
 	if l.Redundant || frames >= burstFrames && uint32(frames)*l.Every >= l.ticks(burstTime) {
 		o.until = l.Tick + lossyFor*l.Hz
 	}
@@ -42,3 +49,15 @@ func (o *loss) seen(l *Lag) bool { return l.Redundant || l.Tick < o.until }
 func (o *loss) explains(l *Lag, rtt time.Duration) bool {
 	return o.seen(l) && o.trickle < trickleLimit && l.Tick-o.prompt < l.ticks(stallTime+stallTrips*rtt)
 }
+
+// waiting is called at each state frame for which acknowledgements are outstanding.
+func (o *loss) waiting(l *Lag) {
+	limit := l.ticks(outageTime)
+	if o.prompt != 0 && o.acked < o.prompt+limit && l.Tick >= max(o.acked, o.prompt)+limit {
+		o.recovered = l.Tick + l.ticks(recoveryTime)
+	}
+}
+
+// outage reports whether the link has stopped altogether, or has just come back. That says nothing about its
+// bandwidth.
+func (o *loss) outage(l *Lag) bool { return l.Tick < o.recovered }

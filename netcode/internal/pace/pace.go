@@ -106,6 +106,9 @@ const (
 func (p *Pace) Next(l Lag, frame uint32) Decision {
 	p.note(&l, frame)
 	wait, step := p.wait(&l), Divisors[p.step]
+	if wait > 0 {
+		p.loss.waiting(&l)
+	}
 	silent := p.seen == 0 && p.first != 0 && p.ntrips > 0 && l.Tick-p.first > l.ticks(p.rtt+startTime)
 	p.probe.next(&l, p.rtt, silent)
 	if silent && p.probe.verdict != flows {
@@ -122,6 +125,9 @@ func (p *Pace) Next(l Lag, frame uint32) Decision {
 		return Skip
 	}
 	if l.Busy || p.late(&l, wait) || p.probe.verdict == stuck {
+		if p.step == 0 && p.loss.outage(&l) {
+			return p.hold(&l)
+		}
 		return p.miss(&l)
 	}
 	if p.empties(&l, wait) {

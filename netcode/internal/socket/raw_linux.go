@@ -13,9 +13,28 @@ import (
 
 // Socket options that package syscall does not name; the numbers are the same on every architecture (linux/tcp.h).
 const (
-	tcpUserTimeout  = 18
-	tcpNotSentLowat = 25
+	tcpThinLinearTimeouts = 16
+	tcpUserTimeout        = 18
+	tcpNotSentLowat       = 25
+	tcpRTOMinMicros       = 45 // since Linux 6.15
 )
+
+// minRTO is the least time that TCP adds to the round trip before it repeats a packet, instead of 200 ms. It is above
+// the 40 ms by which Linux delays an acknowledgement. A peer that waits longer may get a lone packet twice.
+const minRTO = 50 * time.Millisecond
+
+// RetransmitSooner shortens the wait after an outage on a player's link: the retransmission timeout starts lower, and
+// does not double at first while few packets are in flight. An option that the kernel lacks is left out.
+func RetransmitSooner(c *net.TCPConn) {
+	raw, err := c.SyscallConn()
+	if err != nil {
+		return
+	}
+	_ = raw.Control(func(fd uintptr) {
+		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpThinLinearTimeouts, 1)
+		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpRTOMinMicros, int(minRTO.Microseconds()))
+	})
+}
 
 // SetOptions prepares an accepted TCP connection: no Nagle delay; at most lowat bytes that TCP has not sent yet,
 // so that a slow reader shows after some KB instead of 4 MB; data that nobody acknowledges for userTimeout ends the

@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// RetransmitSooner does nothing: its options are Linux's.
+func RetransmitSooner(*net.TCPConn) {}
+
 // SetOptions sets what every system has: no Nagle delay.
 func SetOptions(c *net.TCPConn, _ int, _ time.Duration) { _ = c.SetNoDelay(true) }
 

@@ -235,25 +235,28 @@ func aimAfterStalls(t *testing.T, w *town, hz int, outage time.Duration) {
 	}
 	defer hangUp(s)
 	// The shots count from when the player sees the match move again.
-	judge := func(what string) {
+	judge := func(what string, onTheirWay time.Duration) {
 		for i, tick := 0, s.Tick(); i < 3; {
 			if aimPerfectly(s, rng, 60, time.Millisecond); s.Tick() != tick {
 				i, tick = i+1, s.Tick()
 			}
 		}
-		aimPerfectly(s, rng, 60, 150*time.Millisecond) // earlier ones are still on their way
+		aimPerfectly(s, rng, 60, onTheirWay) // of earlier ones
 		tally.reset()
 		aimPerfectly(s, rng, 60, time.Second)
 		t.Log("after", what)
-		tally.check(t, 0)
+		if tally.check(t, 0); tally.hits < tally.shots*8/10 {
+			t.Error("too few shots hit")
+		}
 		aimPerfectly(s, rng, 60, 10*time.Second)
 	}
-	judge("the join")
+	const usual = 150 * time.Millisecond
+	judge("the join", usual)
 	time.Sleep(outage)
-	judge("a stall of the program")
+	judge("a stall of the program", usual)
 	tally.stall.Store(int64(outage))
 	aimPerfectly(s, rng, 60, outage)
-	judge("a stall of the game")
+	judge("a stall of the game", usual+200*time.Millisecond) // those at the frozen picture are early, and wait 250 ms
 
 	w.kill("a", standby)
 	w.answer("b", func(ctx context.Context, _ string, _ uint32) (Route, error) {
@@ -272,5 +275,5 @@ func aimAfterStalls(t *testing.T, w *town, hz int, outage time.Duration) {
 	if _, err := w.edges["b"].srv.Continue(cfg, core); err != nil {
 		t.Fatal(err)
 	}
-	judge("a failover")
+	judge("a failover", usual)
 }

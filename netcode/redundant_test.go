@@ -25,6 +25,9 @@ type lastMile struct {
 	free  [2]time.Time
 	dials int
 	gaps  []time.Duration // between state frames
+
+	heldUntil time.Time // nothing passes before
+	deaf      int       // so many of the first connections bring the client nothing
 }
 
 func (l *lastMile) with(f func()) {
@@ -33,7 +36,7 @@ func (l *lastMile) with(f func()) {
 	f()
 }
 
-func (l *lastMile) carry(ctx context.Context, from, to net.Conn, way int) {
+func (l *lastMile) carry(ctx context.Context, from, to net.Conn, way, number int) {
 	type packet struct {
 		due  time.Time
 		data []byte
@@ -57,7 +60,10 @@ func (l *lastMile) carry(ctx context.Context, from, to net.Conn, way int) {
 			return
 		}
 		l.with(func() {
-			due := time.Now()
+			if way == 0 && number <= l.deaf {
+				return
+			}
+			due := time.Now().Add(max(0, time.Until(l.heldUntil)))
 			if l.rate > 0 {
 				due = due.Add(max(0, time.Until(l.free[way])) + time.Duration(n+52)*time.Second/time.Duration(l.rate))
 				l.free[way] = due
@@ -78,10 +84,11 @@ func (l *lastMile) dialer(ctx context.Context, dial dialer) dialer {
 		if err != nil {
 			return nil, err
 		}
-		l.with(func() { l.dials++ })
+		var number int
+		l.with(func() { l.dials++; number = l.dials })
 		near, far := net.Pipe()
-		go l.carry(ctx, c, far, 0)
-		go l.carry(ctx, far, c, 1)
+		go l.carry(ctx, c, far, 0, number)
+		go l.carry(ctx, far, c, 1, number)
 		return near, nil
 	}
 }

@@ -6,9 +6,8 @@ import (
 )
 
 const (
-	keptScenes       = 32 // as in the clients
-	maxExtrapolation = 3  // state frames
-	maxIdleRows      = 1024
+	keptScenes  = 32 // as in the clients
+	maxIdleRows = 1024
 )
 
 // history has the last states as an undo log, so that blending knows where the client interpolates a row.
@@ -83,9 +82,10 @@ func (s *Screen) interpolate(v *vector, t *track, moment float64) []float64 {
 	row, passed := t.kind.load(v, from), max(0, moment-float64(w.scenes[scene].tick))
 	if scene == len(w.scenes)-1 {
 		newest := w.find(t)
+		limit := float64(max(3, s.match.Setup.Hz/int(every)/10)) // state frames, as in the clients
 		for i := range row {
 			if t.kind.fields[i].Linear {
-				row[i] += t.kind.displacement(newest, i) * min(maxExtrapolation, passed/every)
+				row[i] += t.kind.displacement(newest, i) * min(limit, passed/every)
 			}
 		}
 		return row

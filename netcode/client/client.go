@@ -89,6 +89,10 @@ type Client struct {
 	transfers int             // since state last came
 	arriving  bool            // the player was transferred, and the new match has not welcomed them yet
 
+	// What a connection leaves to the next one.
+	dialsRefilledAt time.Duration // see silence
+	redundantUntil  time.Duration // until when redundant connections are wanted
+
 	clockField        int  // see findClock
 	skippedPrediction bool // and that was logged
 
@@ -148,6 +152,7 @@ func (c *Client) now() time.Duration { return time.Since(c.start) + 1 }
 //   - [ErrGaveUp] or [ErrRefused] if the client cannot connect or reconnect.
 func (c *Client) Run(ctx context.Context) error {
 	err := c.run(ctx)
+	c.spare.close()
 	c.over(err)
 	return err
 }
@@ -160,6 +165,9 @@ func (c *Client) run(ctx context.Context) error {
 		end := c.connect(ctx, attempt)
 		if err := ctx.Err(); err != nil {
 			return err
+		}
+		if !end.welcomed {
+			c.spare.close()
 		}
 		followed := c.follow(end.onward)
 		if c.isLeaving() {
@@ -188,7 +196,7 @@ func (c *Client) run(ctx context.Context) error {
 			c.cfg.Log.Debug("connection lost", "code", uint16(end.code), "err", end.err)
 		}
 		pause := time.Duration(0)
-		if step.wait >= 0 {
+		if step.wait >= 0 && c.spare.address() == "" {
 			limited := wait
 			limited.most = min(wait.most, wait.outageLimit(c.now()-plan.since))
 			pause = limited.wait(step.wait)

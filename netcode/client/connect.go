@@ -39,7 +39,8 @@ func (c *Client) connectTo(ctx context.Context, to []target) ending {
 	if len(to) > 1 {
 		return c.race(ctx, to)
 	}
-	l := &link{c: c, addr: to[0].addr, hello: c.hello()}
+	l := c.linkTo(to[0].addr)
+	l.hello = c.hello()
 	defer c.hold(nil, nil)
 	if status, err := l.dial(ctx); err != nil {
 		return c.failed(ending{err: err, refused: status})
@@ -130,6 +131,10 @@ func (c *Client) targets(ctx context.Context, attempt int) (to []target, unknown
 		add(c.move.URL, 0)
 		after = headStart
 	}
+	if open := c.spare.address(); open != "" {
+		add(open, after)
+		after = headStart
+	}
 	other, last := c.stoodBy, c.url
 	if last == "" {
 		last = c.cfg.URL
@@ -159,6 +164,13 @@ func (c *Client) targets(ctx context.Context, attempt int) (to []target, unknown
 
 // dial connects and shakes hands. status is the HTTP status of a refusal.
 func (l *link) dial(ctx context.Context) (status int, err error) {
+	if l.ws != nil { // it was the spare
+		if l.race == nil && !l.c.hold(l.raw, l.ws) {
+			l.raw.Close()
+			return 0, net.ErrClosed
+		}
+		return 0, nil
+	}
 	cfg := &l.c.cfg
 	u, err := parse(l.addr)
 	if err != nil {
@@ -166,14 +178,12 @@ func (l *link) dial(ctx context.Context) (status int, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, cfg.DialTimeout)
 	defer cancel()
-	raw := l.c.spare.take(l.addr)
-	if raw == nil {
-		if raw, err = cfg.Dial(ctx, "tcp", hostPort(u)); err != nil {
-			return 0, fmt.Errorf("dial: %w", err)
-		}
+	raw, err := cfg.Dial(ctx, "tcp", hostPort(u))
+	if err != nil {
+		return 0, fmt.Errorf("dial: %w", err)
 	}
 	l.raw = raw
-	alone := l.race == nil && l.main == nil
+	alone := l.race == nil && l.main == nil && !l.beside
 	if alone && !l.c.hold(raw, nil) {
 		raw.Close()
 		return 0, net.ErrClosed

@@ -17,6 +17,7 @@ type link struct {
 	// static after the handshake
 	c       *Client
 	race    *race // nil: it is the only one being tried
+	beside  bool  // it was dialled beside a silent one
 	addr    string
 	hello   schema.Hello
 	raw     net.Conn
@@ -102,6 +103,8 @@ func (l *link) OnPong(*gws.Conn, []byte) { l.watch() }
 // OnMessage takes one message.
 func (l *link) OnMessage(_ *gws.Conn, msg *gws.Message) {
 	defer msg.Close()
+	l.dog.handling.Store(true)
+	defer l.dog.handling.Store(false)
 	l.c.turn.Lock()
 	defer l.c.turn.Unlock()
 	deflated := l.sock.popDeflated()
@@ -192,7 +195,7 @@ func (l *link) hangUp() {
 // which nothing goes, ends.
 func (l *link) watch() {
 	now := l.c.now()
-	l.dog.heard.Store(int64(now))
+	l.dog.heard(now)
 	if l.main == nil {
 		l.c.heard.Store(int64(now))
 	}

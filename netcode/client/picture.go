@@ -21,7 +21,8 @@ const (
 	slower      = 0.04
 	slewFrom    = 5 // state frames by which it may be off before it runs off its speed by slew
 	slew        = 0.25
-	extrapolate = 3 // state frames for which linear fields go on when nothing new has come
+
+	leastExtrapolation = 3 // state frames
 )
 
 // picture keeps the last states of a match and gives the one in between: linear fields, and others that the game names, move smoothly, the rest
@@ -96,7 +97,8 @@ func (p *picture) pass(now time.Duration) {
 	target := (now.Seconds() - late[0] - delay*frame) * p.hz
 	step := (now - p.moved).Seconds() * p.hz
 	off := (target - p.at - step) / p.every
-	visible := float64(p.states[len(p.states)-1].tick) + extrapolate*p.every // beyond it the picture is the same
+	// After lost ticks the screen goes back to here. Further ahead it would be past the server, and shots would miss.
+	visible := float64(p.states[len(p.states)-1].tick) + leastExtrapolation*p.every
 	switch {
 	case !p.running || off > most:
 		p.at, p.running = target, true
@@ -109,6 +111,11 @@ func (p *picture) pass(now time.Duration) {
 	}
 	p.moved = now
 	p.delay = time.Duration(max(0, now.Seconds()-late[0]-p.at/p.hz) * float64(time.Second))
+}
+
+// extrapolation returns the state frames for which linear fields go on when nothing new has come: those of 100 ms.
+func (p *picture) extrapolation() float64 {
+	return max(leastExtrapolation, math.Floor(p.hz/p.every/10))
 }
 
 // seen returns what an input reports: the moment that was drawn last.
@@ -149,7 +156,7 @@ func (p *picture) around() (a, b *state, t float64) {
 	a = &p.states[i]
 	since := max(0, p.at-float64(a.tick))
 	if i == n-1 {
-		return a, nil, min(extrapolate, since/p.every)
+		return a, nil, min(p.extrapolation(), since/p.every)
 	}
 	b = &p.states[i+1]
 	return a, b, since / float64(b.tick-a.tick)

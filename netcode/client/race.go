@@ -135,11 +135,15 @@ func (r *race) run(ctx context.Context, t target, rng *rand.Rand) (e ending) {
 	defer func() { r.change(addr, "") }()
 	wait := backoff{raceWait, raceMost, rng}
 	pause := t.after + time.Duration(rng.Int64N(int64(raceJitter)))
+	if r.c.spare.address() == addr {
+		pause = t.after
+	}
 	for try, moves := 0, 0; ; try++ {
 		if !sleep(ctx, pause) {
 			return e
 		}
-		l := &link{c: r.c, race: r, addr: addr, hello: r.hello}
+		l := r.c.linkTo(addr)
+		l.race, l.hello = r, r.hello
 		if n := l.try(ctx); ctx.Err() == nil || n.welcomed {
 			e = n
 		}

@@ -262,43 +262,35 @@ func TestOutcome(t *testing.T) {
 // TestWatchdog: on duty it asks before it judges, and blames nobody for the time in which it did not run itself.
 func TestWatchdog(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var d watchdog
-		d.standby.Store(true)
 		now, probed, stalled := time.Second, time.Duration(0), false
-		d.heard.Store(int64(now))
-		d.framed.Store(int64(now))
-		d.due = now
-		for range 50 {
-			if rapid.IntRange(0, 2).Draw(t, "comes") == 0 {
-				d.heard.Store(int64(now))
+		d := watchdog{silence: silence{standby: true, random: func() float64 { return 0 }}, due: now}
+		d.heard(now)
+		d.frame(now)
+		for range 100 {
+			if rapid.IntRange(0, 9).Draw(t, "comes") == 9 {
+				d.heard(now)
 				probed = 0
 				if rapid.Bool().Draw(t, "frame") {
-					d.framed.Store(int64(now))
+					d.frame(now)
 				}
 			}
-			quiet, frameless := now-time.Duration(d.heard.Load()), now-time.Duration(d.framed.Load())
-			next, probe, lost := d.look(now)
-			if lost && (stalled || frameless < frameMost && (quiet < quietMost || probed == 0 || now-probed < probeAfter)) {
-				t.Fatalf("lost after %v, %v without a frame, asked %v ago, stalled %v", quiet, frameless, now-probed, stalled)
+			todo, next := d.look(now)
+			if frameless := now - d.framed; (todo == dropConnection) != (!stalled && frameless >= frameMost) {
+				t.Fatalf("remedy %d after %v without a frame, stalled %v", todo, frameless, stalled)
 			}
-			if !lost && !stalled && frameless >= frameMost {
-				t.Fatalf("%v without a frame is borne", frameless)
+			wait, dials := map[remedy]time.Duration{dialSame: earlyAfter, dialAll: standbyAfter}[todo]
+			if dials && (stalled || probed == 0 || now-probed < wait) {
+				t.Fatalf("remedy %d, asked %v ago, stalled %v", todo, now-probed, stalled)
 			}
-			if lost {
-				return
-			}
-			if probe {
+			if todo == sendProbe {
 				probed = now
 			}
-			if next < time.Millisecond || next > quietMost {
+			if next < time.Millisecond || next > probeAfter {
 				t.Fatalf("comes again after %v", next)
 			}
 			d.due = now + next
 			late := time.Duration(rapid.SampledFrom([]int{0, 0, 0, 50, 900}).Draw(t, "late ms")) * time.Millisecond
-			if stalled = late > stall; stalled {
-				probed = 0
-			}
-			now = d.due + late
+			stalled, now = late > stall, d.due+late
 		}
 	})
 }
@@ -309,7 +301,7 @@ func TestSilenceThatPasses(t *testing.T) {
 	for _, c := range []struct {
 		rtt, stall time.Duration
 		down       bool
-	}{{200 * time.Millisecond, 1200 * time.Millisecond, false}, {20 * time.Millisecond, 1800 * time.Millisecond, true}} {
+	}{{200 * time.Millisecond, 650 * time.Millisecond, false}, {20 * time.Millisecond, 1800 * time.Millisecond, true}} {
 		bubble(t, func(s *server, n *network, _ *Config) { s.standby, n.rtt = standbyURL, c.rtt },
 			func(s *server, n *network, _ *player, cl *Client, _ chan error) {
 				pass(3 * time.Second)

@@ -110,7 +110,9 @@ func (c *Client) apply(l *link, m *wire.ServerMessage) {
 			c.count.keyframes.Add(1)
 			c.wantKey = 0
 		}
-		l.dog.framed.Store(l.dog.heard.Load())
+		if l.dog.frame(c.now()) {
+			c.pingAt, c.ping = 0, 0
+		}
 		if l.beat.timer != nil && c.now()-l.beat.due > lateAfter {
 			l.redundancy.policy.excuse(c.now()) // the program stood still, not the network
 		}
@@ -224,7 +226,7 @@ func (c *Client) onPong(p schema.Pong, now time.Duration) {
 	trip := max(0, now-c.pingAt-time.Duration(p.HeldMicros)*time.Microsecond)
 	c.clock.pong(now, trip, float64(p.Tick)+float64(p.FracMicros)*hz/1e6, float64(p.LatenessMs)*hz/1e3)
 	c.count.rttNanos.Store(uint64(c.clock.rtt()))
-	c.link.dog.trip.Store(int64(c.clock.best.rtt)) // with the program's own delays: a timeout had better be too long
+	c.link.dog.setTrip(c.clock.best.rtt) // with the program's own delays: a timeout had better be too long
 }
 
 // onWelcome begins to play on a connection, for the first time or again. It returns false for a welcome that makes no sense.
@@ -255,6 +257,8 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	now := c.now()
 	l.welcomed, l.welcomedAt, l.window.size = true, now, int(w.Window)
 	c.count.connects.Add(1)
+	c.spare.close()
+	l.redundancy.policy.until = c.redundantUntil
 	c.clock.start(int(w.Hz), w.Tick, now)
 	c.ack = findAck(w.Kinds)
 	c.matchKind = slices.IndexFunc(w.Kinds, func(k schema.Kind) bool { return k.Name == "overtime.match" })

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"sync/atomic"
+	"time"
 
 	"github.com/overtime-server/overtime/schema"
 )
@@ -31,19 +32,43 @@ func (m *meter) Write(p []byte) (int, error) {
 // compression costs 554 KiB a connection; the handler asks for it with popDeflated. It also refuses a declared length that no message may have,
 // before gws computes with it.
 //
-// It is used by the reading goroutine only, but for Write and Close.
+// It is used by the reading goroutine only, but for Write, Close and retire.
 type socket struct {
 	net.Conn
 	deflate  bool // permessage-deflate was negotiated
 	frames   scanner
 	deflated []bool // of data messages whose first header has passed; bounded by the headers of one read
 	popped   int
+	retired  atomic.Bool
 }
 
 var errFrame = errors.New("client: frame too large")
 
+// retire ends the connection for gws, but leaves it open and tells the server nothing.
+func (s *socket) retire() {
+	s.retired.Store(true)
+	s.SetDeadline(time.Unix(1, 0)) // ends the calls that are under way
+}
+
+func (s *socket) Write(p []byte) (int, error) {
+	if s.retired.Load() {
+		return 0, net.ErrClosed
+	}
+	return s.Conn.Write(p)
+}
+
+func (s *socket) Close() error {
+	if s.retired.Load() {
+		return nil
+	}
+	return s.Conn.Close()
+}
+
 // Read reads for gws.
 func (s *socket) Read(p []byte) (int, error) {
+	if s.retired.Load() {
+		return 0, net.ErrClosed
+	}
 	n, err := s.Conn.Read(p)
 	if !s.scan(p[:n]) {
 		return 0, errFrame

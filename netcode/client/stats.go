@@ -32,7 +32,7 @@ type Stats struct {
 	Reconnects        uint64 // accepted connections after the first
 	Moves             uint64 // redirects to another node
 	Races             uint64 // attempts in which several nodes were tried at once
-	Silences          uint64 // silent connections that were dropped in order to try the standby
+	Silences          uint64 // silent connections that were dropped or replaced
 	Stale             uint64 // connections dropped because the node had an old epoch
 	FailedAttempts    uint64 // connection attempts that were not accepted
 

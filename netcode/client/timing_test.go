@@ -289,3 +289,70 @@ func TestRegionTraces(t *testing.T) {
 		})
 	}
 }
+
+type silencePhase struct {
+	Ms, Interval, Frames, Look        int
+	RoundTrip                         int `json:"round_trip"`
+	Standby, Copies, Answers, Excused bool
+	Expect                            traceBounds
+}
+
+type silenceReplay struct {
+	silencePhase
+	rule                      silence
+	now, pongAt, excusedUntil time.Duration
+}
+
+func (r *silenceReplay) play() map[string][]float64 {
+	s, seen := &r.rule, map[string][]float64{"probes": {0}, "dials": {0}}
+	s.interval, s.trip, s.standby = millis(r.Interval), millis(r.RoundTrip), r.Standby
+	if r.Excused {
+		r.excusedUntil = r.now + millis(r.Ms)
+	}
+	for ms := r.Look; ms <= r.Ms; ms += r.Look {
+		r.now += millis(r.Look)
+		framed := r.Frames > 0 && ms%r.Frames == 0
+		if framed && !r.Copies || r.Answers && r.now == r.pongAt {
+			s.heard(r.now)
+		}
+		if framed && s.frame(r.now, r.excusedUntil) {
+			seen["probes"][0]++
+		}
+		switch todo := s.look(r.now, r.excusedUntil); todo {
+		case sendProbe:
+			seen["probes"][0]++
+			r.pongAt = r.now + s.trip
+		case dialSame, dialAll:
+			seen["dials"][0]++
+			name := map[remedy]string{dialSame: "early", dialAll: "all"}[todo]
+			seen[name] = append(seen[name], float64(ms))
+		}
+	}
+	seen["grace"] = []float64{float64(s.grace().Milliseconds())}
+	return seen
+}
+
+func TestSilenceTraces(t *testing.T) {
+	var file struct {
+		Defaults silencePhase
+		Traces   []struct {
+			Name   string
+			Phases []json.RawMessage
+		}
+	}
+	readTraces(t, "../conformance/testdata/silence.json", &file)
+	for _, trace := range file.Traces {
+		t.Run(trace.Name, func(t *testing.T) {
+			for _, random := range []float64{0, 1} {
+				r := silenceReplay{silencePhase: file.Defaults, rule: silence{random: func() float64 { return random }}}
+				for i, phase := range trace.Phases {
+					r.Expect = nil
+					if err := json.Unmarshal(phase, &r.silencePhase); err != nil {
+						t.Fatal(err)
+					}
+					r.Expect.check(t, i+1, r.play())
+				}
+			}
+		})
+	}
+}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -9,31 +10,19 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Limits of the watchdog for matches of many state frames a second; where they are rarer, they grow with the time between two.
-// They also grow with the round trip, because TCP takes several to repeat a lost packet.
 const (
-	probeAfter = 350 * time.Millisecond // of silence: a ping asks whether the other side is there
-	probeEvery = 600 * time.Millisecond // between two pings: servers take two control frames a second
-	quietMost  = 700 * time.Millisecond // of silence, in spite of the ping: it is not
-	aloneMost  = 2 * time.Second        // the same without a standby: only the way there can have changed
 	frameMost  = 2 * time.Second        // without a state frame, though something answers: it does not own the match any more
+	frameTrips = 6                      // round trips added to that, because TCP takes several to repeat a lost packet
 	stall      = 200 * time.Millisecond // by which a timer is late when this program, and not the network, stood still
 
 	transferPing = 2 * time.Second // between pings during a transfer, which show the server that the client is there
-
-	quietTrips = 3 // round trips added to the limit of silence, and twice as many to frameMost
 )
 
-// watchdog gives a connection up long before TCP does: at once where a standby was named, later where there is nowhere else to go but
-// the same node by another way. Between its rounds it costs nothing but a timer.
+// watchdog replaces a dead connection long before TCP gives it up. Between its rounds it costs nothing but a timer.
 type watchdog struct {
 	// shared
-	standby atomic.Bool              // there is another node to go to
-	heard   atomic.Int64             // when anything came, as time since the client began
-	framed  atomic.Int64             // when the last state frame came
-	off     atomic.Bool              // the connection has ended, or was given up
-	trip    atomic.Int64             // round trip, ns
-	others  atomic.Pointer[[]string] // addresses to connect to when this connection is silent
+	off      atomic.Bool // the connection has ended, or was given up
+	handling atomic.Bool // the reader has a message, so a slow handler keeps it from reading the next
 
 	restUntil     atomic.Int64 // silence before this time does not count: the match is quiet
 	transferUntil atomic.Int64 // nor before this one: a large message is on its way
@@ -45,70 +34,105 @@ type watchdog struct {
 	cancel context.CancelFunc
 	timer  *time.Timer // set once, by the goroutine that serves the connection
 
-	mu     sync.Mutex    // guards the following, and resetting the timer
-	due    time.Duration // when the timer was to run
-	probed time.Duration // when the ping left; 0: none is on its way
-	pinged time.Duration // when the last ping left
+	mu          sync.Mutex // guards the following, and resetting the timer
+	silence     silence
+	addrs       []string           // to dial when this connection is silent; the first is its own
+	cancelDials context.CancelFunc // nil: nothing is being dialled
+	framed      time.Duration      // when the last state frame came
+	due         time.Duration      // when the timer was to run
+	pinged      time.Duration      // when the last ping of a transfer left
 }
 
 // guard puts the watchdog on duty. Called by the goroutine that serves the connection.
 func (l *link) guard(standby bool) {
-	d := &l.dog
+	d, s := &l.dog, &l.dog.silence
 	now := l.c.now()
-	if standby != d.standby.Load() {
-		d.framed.Store(int64(now))
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if standby != s.standby {
+		d.framed = now
 	}
-	d.standby.Store(standby)
-	others := []string{l.addr}
+	s.standby, d.addrs = standby, []string{l.addr}
 	if standby {
-		others = append(others, l.c.stoodBy)
+		d.addrs = append(d.addrs, l.c.stoodBy)
 	}
-	d.others.Store(&others)
 	if d.timer == nil {
 		d.ctx, d.cancel = context.WithCancel(context.Background())
-		d.trip.Store(int64(l.c.count.rttNanos.Load()))
 		d.every = time.Second * time.Duration(max(1, l.c.welcome.Every)) / time.Duration(l.c.welcome.Hz)
-		d.silent = l.c.cfg.Silence
-		d.framed.Store(int64(now))
-		d.due = now + probeAfter
-		d.timer = time.AfterFunc(time.Hour, l.round)
-		d.timer.Reset(probeAfter) // not before round can see the timer
+		d.silent, d.framed, d.due = l.c.cfg.Silence, now, now+probeAfter
+		s.random = rand.New(rand.NewPCG(l.c.cfg.Seed, uint64(now))).Float64
+		s.interval, s.trip = d.every, time.Duration(l.c.count.rttNanos.Load())
+		s.frameAt, s.refilledAt = now, l.c.dialsRefilledAt
+		d.timer = time.AfterFunc(probeAfter, l.round)
 	}
 }
 
 // unguard ends the watchdog with its connection.
 func (l *link) unguard() {
-	l.dog.off.Store(true)
-	if l.dog.timer != nil {
-		l.dog.timer.Stop()
-		l.dog.cancel()
+	d := &l.dog
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.off.Store(true)
+	if d.timer != nil {
+		d.timer.Stop()
+		d.cancel()
+		l.c.dialsRefilledAt = d.silence.refilledAt
+	}
+}
+
+// heard notes that anything has come.
+func (d *watchdog) heard(now time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.silence.heard(now)
+	d.stopDials()
+}
+
+// frame notes that a state frame has come, and reports whether the clock needs a ping.
+func (d *watchdog) frame(now time.Duration) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.framed = now
+	return d.silence.frame(now, d.excusedUntil())
+}
+
+func (d *watchdog) setTrip(trip time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.silence.trip = trip
+}
+
+// stopDials is called with mu held.
+func (d *watchdog) stopDials() {
+	if d.cancelDials != nil {
+		d.cancelDials()
+		d.cancelDials = nil
 	}
 }
 
 // round looks at the connection, and comes again when there may be something to see.
 func (l *link) round() {
 	d := &l.dog
-	now := l.c.now()
 	if d.off.Load() {
 		return
 	}
 	d.mu.Lock()
-	next, probe, lost := d.look(now)
-	if lost {
-		next = probeAfter
-	}
+	now := l.c.now()
+	todo, next := d.look(now)
 	d.due = now + next
 	d.timer.Reset(next)
+	switch todo {
+	case dialSame:
+		l.dialBeside(d.addrs[:1])
+	case dialAll:
+		l.dialBeside(d.addrs)
+	}
 	d.mu.Unlock()
-	if _, _, frameless := d.limits(); lost && d.since(&d.framed, now) >= frameless {
-		l.giveUp()
-		return
-	}
-	if lost {
-		l.replace()
-	}
-	if probe {
+	switch todo {
+	case sendProbe:
 		_ = l.ws.WritePing(nil) // fails only where the connection is gone, which its reader reports
+	case dropConnection:
+		l.giveUp()
 	}
 }
 
@@ -122,9 +146,9 @@ func (d *watchdog) wake(now time.Duration) {
 	}
 }
 
-// since returns how long ago something last came, not counting a rest. It is negative during one.
-func (d *watchdog) since(last *atomic.Int64, now time.Duration) time.Duration {
-	return now - time.Duration(max(last.Load(), d.restUntil.Load(), d.transferUntil.Load()))
+// excusedUntil returns the time before which silence does not count.
+func (d *watchdog) excusedUntil() time.Duration {
+	return time.Duration(max(d.restUntil.Load(), d.transferUntil.Load()))
 }
 
 // beginTransfer allows a slow link the time for bytes that the server has announced. Called with turn held.
@@ -157,46 +181,30 @@ func (l *link) giveUp() {
 	}
 }
 
-// limits returns after how much silence to ask, after how much to give up, and for how long there may be no state frame.
-func (d *watchdog) limits() (ask, quiet, frameless time.Duration) {
-	ask = max(probeAfter, d.every*3/2)
-	trips := quietTrips * time.Duration(d.trip.Load())
-	if d.standby.Load() {
-		return ask, ask + quietMost - probeAfter + trips, max(frameMost, 4*d.every) + 2*trips
+// frameLimit returns for how long there may be no state frame.
+func (d *watchdog) frameLimit() time.Duration {
+	if d.silence.standby {
+		return max(frameMost, 4*d.every) + frameTrips*d.silence.trip
 	}
-	return ask, max(aloneMost, ask+quietMost+trips), max(d.silent, 4*d.every)
+	return max(d.silent, 4*d.every)
 }
 
-// look decides. Times are durations since the client began.
-func (d *watchdog) look(now time.Duration) (next time.Duration, probe, lost bool) {
-	ask, most, frameless := d.limits()
-	heard := time.Duration(d.heard.Load())
-	quiet := d.since(&d.heard, now)
-	if heard > d.probed {
-		d.probed = 0 // it was answered
-	}
+// look decides, and returns the time until the next look. Times are durations since the client began.
+func (d *watchdog) look(now time.Duration) (todo remedy, next time.Duration) {
+	excused := d.excusedUntil()
 	switch {
 	case now-d.due > stall: // what came meanwhile was not read either
-		d.probed = 0
-		return ask, false, false
+		return keepWaiting, probeAfter
 	case time.Duration(d.transferUntil.Load()) > now: // the server's pings wait behind the transfer
-		if probe = now-max(time.Duration(d.transferFrom.Load()), d.pinged) >= transferPing; probe {
-			d.pinged = now
+		if now-max(time.Duration(d.transferFrom.Load()), d.pinged) >= transferPing {
+			d.pinged, todo = now, sendProbe
 		}
-		d.probed = 0
-		return ask, probe, false
-	case d.since(&d.framed, now) >= frameless:
-		return 0, false, true
-	case quiet < ask:
-		d.probed = 0
-		return ask - quiet, false, false
-	case d.probed == 0 && d.pinged != 0 && now-d.pinged < probeEvery:
-		return probeEvery - (now - d.pinged), false, false
-	case d.probed == 0:
-		d.probed, d.pinged = now, now
-		return max(most-quiet, probeAfter), true, false
-	case quiet >= most && now-d.probed >= probeAfter:
-		return 0, false, true
+		return todo, probeAfter
+	case now-max(d.framed, excused) >= d.frameLimit():
+		return dropConnection, probeAfter
+	case d.handling.Load():
+		return keepWaiting, maxStep / 2
 	}
-	return max(most-quiet, time.Millisecond), false, false
+	todo = d.silence.look(now, excused)
+	return todo, max(time.Millisecond, d.silence.nextLook(now, excused))
 }

@@ -13,6 +13,9 @@ static func run(check: Callable) -> void:
 	_stall(policy, 60)
 	var closes := policy.is_wanted(61) and policy.is_wanted(120) and not policy.is_wanted(121)
 	check.call(closes, "they close after a calm minute")
+	var next := LossPolicy.new()
+	next.inherit(policy, 70)
+	check.call(next.is_wanted(70) and not next.is_wanted(121), "they outlast a reconnect")
 
 	var now := 200.0
 	for rest: int in [20, 80, 320, 1280, 1800, 1800]:

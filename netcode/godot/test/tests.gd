@@ -45,6 +45,7 @@ func _initialize() -> void:
 	await Line.run(_check)
 	await Regions.run(_check)
 	Timing.test_clock(_read("netcode/conformance/testdata/clock.json"), _check)
+	Timing.test_silence(_read("netcode/conformance/testdata/silence.json"), _check)
 	await Timing.test_regions(_read("netcode/conformance/testdata/regions.json"), _check)
 	_test_late_receivers()
 	_test_prediction_ends()

@@ -3,6 +3,7 @@ extends RefCounted
 
 const Clock := preload("../addons/overtime/internal/clock.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
+const Silence := preload("../addons/overtime/internal/silence.gd")
 
 
 static func test_clock(json: String, check: Callable) -> void:
@@ -15,6 +16,18 @@ static func test_clock(json: String, check: Callable) -> void:
 			for phase: Dictionary in trace.phases:
 				faults += _faults(phase, replay.play(phase))
 			check.call(faults == "", "%s, at %d Hz%s" % [trace.name, hz, faults])
+
+
+static func test_silence(json: String, check: Callable) -> void:
+	var file: Dictionary = JSON.parse_string(json)
+	var defaults: Dictionary = file.defaults
+	for trace: Dictionary in file.traces:
+		var faults := ""
+		for random: float in [0.0, 1.0]:
+			var replay := SilenceReplay.new(random, defaults)
+			for phase: Dictionary in trace.phases:
+				faults += _faults(phase, replay.play(phase))
+		check.call(faults == "", trace.name + faults)
 
 
 static func test_regions(json: String, check: Callable) -> void:
@@ -36,6 +49,46 @@ static func _faults(step: Dictionary, seen: Dictionary) -> String:
 		if values.is_empty() or values.min() < bounds[0] or values.max() > bounds[1]:
 			faults += "; %s is %s to %s, not %s" % [name, values.min(), values.max(), bounds]
 	return faults
+
+
+class SilenceReplay:
+	var _rule: Silence
+	var _conditions: Dictionary
+	var _now := 0
+	var _pong_at := 0
+	var _excused_until := 0.0 # seconds
+
+	func _init(random: float, defaults: Dictionary) -> void:
+		_rule = Silence.new(func() -> float: return random)
+		_conditions = defaults
+
+	func play(phase: Dictionary) -> Dictionary:
+		_conditions = _conditions.merged(phase, true)
+		var look: int = _conditions.look
+		var frames: int = _conditions.frames
+		var trip: int = _conditions.round_trip
+		var standby: bool = _conditions.standby
+		var seen := {"probes": 0, "dials": 0, "early": [], "all": []}
+		_rule.interval = _conditions.interval / 1000.0
+		_rule.trip = trip / 1000.0
+		if _conditions.excused:
+			_excused_until = (_now + phase.ms) / 1000.0
+		for ms: int in range(look, phase.ms + 1, look):
+			_now += look
+			var framed := frames > 0 and ms % frames == 0
+			if (framed and not _conditions.copies) or (_conditions.answers and _now == _pong_at):
+				_rule.heard(_now / 1000.0)
+			if framed and _rule.frame(_now / 1000.0, _excused_until):
+				seen.probes += 1
+			var remedy := _rule.look(_now / 1000.0, _excused_until, standby)
+			if remedy == Silence.Remedy.PROBE:
+				seen.probes += 1
+				_pong_at = _now + trip
+			elif remedy != Silence.Remedy.WAIT:
+				seen.dials += 1
+				seen["early" if remedy == Silence.Remedy.DIAL else "all"] += [ms]
+		seen.grace = roundf(_rule.grace() * 1000)
+		return seen
 
 
 class ClockReplay:

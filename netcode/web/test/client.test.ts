@@ -156,9 +156,10 @@ test('one sample a tick, for ticks ahead of the server, acknowledging what came'
   assert.deepEqual(r.socket.samples(), [], 'no clock yet');
   r.pongs();
   r.socket.say(messages([{ number: 1, text: 'a' }]));
+  const { socket } = r;
   r.pass(1000);
-  const sent = r.socket.sent.filter((m) => m.samplesLength() > 0);
-  const seqs = r.socket.samples();
+  const sent = socket.sent.filter((m) => m.samplesLength() > 0);
+  const seqs = socket.samples();
   assert.ok(seqs.length >= 29 && seqs.length <= 31, `${seqs.length} samples in a second`);
   assert.deepEqual(seqs, seqs.map((_, i) => i + 1));
   const s = sent[0]!.samples(0)!;
@@ -225,16 +226,30 @@ test('a silent connection is asked, then another one is made beside it, which ta
   const r = new Rig(t).join();
   const old = r.socket;
   old.sent.length = 0;
-  r.pass(800);
+  r.pass(200);
   assert.ok(old.sent.some((m) => m.ping() !== 0));
   assert.equal(r.sockets.length, 1);
-  r.pass(800);
+  r.pass(100);
   assert.equal(r.sockets.length, 2);
-  assert.deepEqual([r.client.phase, old.closedWith, r.client.status.next], ['playing', undefined, 'connect']);
+  assert.deepEqual([r.client.phase, old.closedWith, r.client.status.next], ['playing', undefined, 'play']);
   r.socket.open();
-  assert.deepEqual([r.client.phase, old.closedWith, r.socket.hello()!.resume()], ['reconnecting', 1000, 'r1']);
+  assert.deepEqual([r.client.phase, old.closedWith, r.socket.hello()!.resume()], ['reconnecting', undefined, 'r1']);
+  old.lose(4005); // the server replaces it, and so the game sees no disconnect
   r.join();
-  assert.equal(r.client.phase, 'playing');
+  assert.deepEqual([r.client.phase, old.closedWith], ['playing', 1000]);
+});
+
+test('a stalled server gets three dials in 5 s, and no hello if it answers the last one first', (t) => {
+  const r = new Rig(t).join();
+  const old = r.socket;
+  r.pass(5000);
+  assert.deepEqual([r.client.phase, r.client.status.next], ['playing', 'connect']);
+  r.socket.open();
+  r.pass(150);
+  old.say(frame({ tick: 101 }));
+  r.pass(100);
+  assert.deepEqual(r.sockets.slice(1).map((s) => [s.closedWith, s.sent.length]), Array(3).fill([1000, 0]));
+  assert.deepEqual([r.log, r.client.status.text], [['playing'], '']);
 });
 
 test('a silent connection that speaks again is kept', (t) => {
@@ -248,7 +263,7 @@ test('a silent connection that speaks again is kept', (t) => {
   assert.deepEqual([r.client.tick, r.client.status.text, r.log], [101, '', ['playing']]);
   r.pass(300);
   old.say(frame({ tick: 102 }));
-  assert.equal(r.sockets.length, 2);
+  assert.equal(r.sockets.length, 3);
 });
 
 test('a connection that stays silent is given up, though no other can be made', (t) => {

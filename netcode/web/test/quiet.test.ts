@@ -69,9 +69,9 @@ test('a frame that local ones have overtaken is told of soon, and the tick does 
 
 test('a missing heartbeat is noticed, and a missing answer much sooner', (t) => {
   const idle = resting(t);
-  idle.pass(3300);
+  idle.pass(3200);
   assert.equal(idle.sockets.length, 1);
-  idle.pass(600);
+  idle.pass(400);
   assert.ok(idle.sockets.length > 1);
   idle.client.close();
   t.mock.timers.reset();
@@ -79,23 +79,24 @@ test('a missing heartbeat is noticed, and a missing answer much sooner', (t) => 
   const acting = resting(t);
   acting.pass(200);
   acting.client.command('draw');
-  acting.pass(900);
+  acting.pass(600);
   assert.ok(acting.sockets.length > 1);
 });
 
 test('unchanged controls are left to the server until they change, or the match is active', (t) => {
   const r = resting(t);
+  const { socket } = r;
   let buttons = 1;
   r.client.controls(() => ({ axes: [300], buttons }));
-  const repeats = () => r.socket.sent.map((m) => m.repeat()).filter((seq) => seq > 0);
+  const repeats = () => socket.sent.map((m) => m.repeat()).filter((seq) => seq > 0);
   r.pass(300);
-  assert.deepEqual([r.socket.samples(), repeats()], [[1, 2, 3], [3]]);
+  assert.deepEqual([socket.samples(), repeats()], [[1, 2, 3], [3]]);
   buttons = 0;
   r.pass(300);
-  assert.deepEqual([r.socket.samples(), repeats()], [[1, 2, 3, 4, 5, 6], [3, 6]]);
-  r.socket.say(quiet(0), frame({ tick: 119, base: 18 }));
+  assert.deepEqual([socket.samples(), repeats()], [[1, 2, 3, 4, 5, 6], [3, 6]]);
+  socket.say(quiet(0), frame({ tick: 119, base: 18 }));
   r.pass(300);
-  assert.equal(r.socket.samples().length, 15);
+  assert.equal(socket.samples().length, 15);
 });
 
 test('a change after a quiet time takes one frame on screen', () => {

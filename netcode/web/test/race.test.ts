@@ -114,18 +114,27 @@ test('where nobody knows more, others are asked', async (t) => {
 test('a silent owner is left for the standby, after it was asked', (t) => {
   const r = new Rig(t).join({ standby: TWO });
   const owner = r.socket;
-  r.pass(300);
+  r.pass(100);
   owner.say(frame({ tick: 101 }));
   owner.sent.length = 0;
   r.pass(600);
   assert.ok(owner.sent.some((m) => m.ping() !== 0));
-  assert.equal(r.client.phase, 'playing');
-  r.pass(500);
-  assert.deepEqual(r.sockets.slice(1).map((s) => s.url).sort(), [ONE, TWO]);
-  assert.equal(owner.closedWith, undefined);
+  assert.deepEqual([r.client.phase, r.sockets.map((s) => s.url)], ['playing', [ONE, ONE]]);
+  r.pass(300);
+  assert.deepEqual(r.sockets.slice(2).map((s) => s.url).sort(), [ONE, TWO]);
   to(r, TWO).open();
-  assert.equal(r.client.phase, 'reconnecting');
+  r.pass(100);
+  assert.deepEqual([r.client.phase, owner.closedWith], ['reconnecting', undefined]);
+  to(r, TWO).say(welcome({ kinds, epoch: 2 }));
   assert.equal(owner.closedWith, 1000);
+});
+
+test('the standby is tried at once if the owner closes during an early dial', (t) => {
+  const r = new Rig(t).join({ standby: TWO });
+  r.pass(300);
+  r.sockets[0]!.lose();
+  r.pass(50);
+  assert.deepEqual(r.sockets.slice(2).map((s) => s.url).sort(), [ONE, TWO]);
 });
 
 test('an owner that speaks again before another socket opens is kept', (t) => {
@@ -133,24 +142,26 @@ test('an owner that speaks again before another socket opens is kept', (t) => {
   const owner = r.socket;
   r.pass(1100);
   owner.say(frame({ tick: 101 }));
-  assert.deepEqual(r.sockets.map((s) => s.closedWith), [undefined, 1000, 1000]);
+  assert.deepEqual(r.sockets.map((s) => s.closedWith), [undefined, 1000, 1000, 1000]);
   assert.deepEqual([r.log, r.client.status.text], [['playing'], '']);
 });
 
 test('the limit of silence grows with the round trip', (t) => {
   const r = new Rig(t).join({ standby: TWO });
   r.pongs(200);
-  r.pass(1250);
+  r.pass(550);
   assert.equal(r.sockets.length, 1);
+  r.pass(700);
+  assert.equal(r.sockets.length, 2);
   r.pass(300);
-  assert.equal(r.sockets.length, 3);
+  assert.equal(r.sockets.length, 4);
 });
 
 test('a silent owner is left for who stood by before, too', (t) => {
   const r = new Rig(t).join({ standby: TWO });
   r.socket.say(standby(''));
   r.pass(1100);
-  assert.deepEqual(r.sockets.slice(1).map((s) => s.url).sort(), [ONE, TWO]);
+  assert.deepEqual(r.sockets.slice(2).map((s) => s.url).sort(), [ONE, TWO]);
 });
 
 test('an owner that answers but shows nothing is left later', (t) => {
@@ -170,9 +181,9 @@ test('an owner that answers but shows nothing is left later', (t) => {
 test('a program that stood still does not blame the owner', (t) => {
   const r = new Rig(t).join({ standby: TWO });
   r.now += 1500; // no timer ran
-  r.pass(350);
+  r.pass(200);
   r.socket.say(frame({ tick: 101 }));
-  r.pass(350);
+  r.pass(200);
   assert.equal(r.sockets.length, 1);
 });
 

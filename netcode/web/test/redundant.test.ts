@@ -112,3 +112,12 @@ test('whatever copies are lost, repeated or cut off, every message comes once an
   }
   assert.ok(got.length >= 5000 && got.every((n, i) => n === i));
 });
+
+test('redundant connections open again at once after a reconnect', (t) => {
+  const link = new Link(t);
+  link.stallTwice();
+  link.main.lose();
+  link.r.pass(5);
+  link.r.join({ redundancy: true }, link.tick + 1);
+  assert.equal(link.extras.length, 1 + 3);
+});

@@ -93,3 +93,13 @@ test('says which state is on screen', () => {
   s.push(v);
   assert.deepEqual(s.shown(17), { shown: 16, frac: 128 }); // between frames that were left out
 });
+
+test('extrapolates for 100 ms, and for at least three state frames', () => {
+  for (const [hz, every, ticks] of [[10, 1, 3], [60, 1, 6], [60, 3, 9], [128, 1, 12]] as const) {
+    const s = new Smoother(every, undefined, hz);
+    const v = new Lenient(kinds, every);
+    v.apply(open(frame({ tick: 30, keyframe: true })));
+    s.push(v);
+    assert.equal(s.shown(100).shown, 30 + ticks);
+  }
+});

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { Client } from '../src/client/client.js';
-import { bye, frame, welcome } from './frames.js';
+import { bye, follows, frame, welcome } from './frames.js';
 import { FakeSocket, kinds, Rig } from './rig.js';
 
 /** A player in the match a. */
@@ -86,6 +86,7 @@ for (const [code, ...onward] of [[4006], [4014, 'b', 'game', 'token']] as const)
     r.socket.open();
     r.socket.say(bye(code, '', ...onward));
     r.socket.lose(code);
+    r.sockets[1]!.say(follows(2000)); // so that the new client does not dial
     r.pass(500);
     assert.equal(r.sockets.length, 3);
   });

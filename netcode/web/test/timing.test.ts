@@ -6,6 +6,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { Clock } from '../src/client/clock.js';
 import { Samples } from '../src/client/outbox.js';
 import { Pinger } from '../src/client/pinger.js';
+import { Silence } from '../src/client/silence.js';
 import { Steering } from '../src/client/steering.js';
 import { repo } from './repo.js';
 import { Server } from './subject.js';
@@ -193,4 +194,36 @@ for (const { name, hz: rates, phases } of clocks.traces) {
 }
 for (const { name, calls } of read<{ traces: { name: string; calls: Call[] }[] }>('regions.json').traces) {
   test(name, (t) => replayRegions(t, calls));
+}
+
+type SilentLink = Record<'interval' | 'round_trip' | 'frames' | 'look', number> &
+  Record<'standby' | 'copies' | 'answers' | 'excused', boolean>;
+type SilencePhase = Partial<SilentLink> & { ms: number; expect?: Bounds };
+
+function replaySilence(random: number, c: SilentLink, phases: SilencePhase[]): void {
+  const rule = new Silence(() => random);
+  let [now, pongAt, excusedUntil] = [0, 0, 0];
+  for (const [i, phase] of phases.entries()) {
+    c = { ...c, ...phase };
+    [rule.interval, rule.trip, rule.standby] = [c.interval, c.round_trip, c.standby];
+    if (c.excused) excusedUntil = now + phase.ms;
+    const times: Record<'probe' | 'dial' | 'dial all', number[]> = { probe: [], dial: [], 'dial all': [] };
+    for (let ms = c.look; ms <= phase.ms; ms += c.look) {
+      now += c.look;
+      const framed = c.frames > 0 && ms % c.frames === 0;
+      if ((framed && !c.copies) || (c.answers && now === pongAt)) rule.heard(now);
+      if (framed && rule.frame(now, excusedUntil)) times.probe.push(ms);
+      const remedy = rule.look(now, excusedUntil);
+      if (remedy) times[remedy].push(ms);
+      if (remedy === 'probe') pongAt = now + c.round_trip;
+    }
+    const { probe, dial: early, 'dial all': all } = times;
+    const dials = early.length + all.length;
+    check(i + 1, phase.expect ?? {}, { probes: probe.length, dials, early, all, grace: rule.grace });
+  }
+}
+
+const silences = read<{ defaults: SilentLink; traces: { name: string; phases: SilencePhase[] }[] }>('silence.json');
+for (const { name, phases } of silences.traces) {
+  test(name, () => [0, 1].forEach((random) => replaySilence(random, silences.defaults, phases)));
 }

@@ -37,14 +37,14 @@ test('waits for an announced transfer, and for no longer', (t) => {
 test('a state frame ends a transfer', (t) => {
   const r = new Rig(t).join();
   r.socket.say(follows(1_000_000), frame({ tick: 101 }));
-  r.pass(1500);
+  r.pass(500);
   assert.equal(r.sockets.length, 2);
 });
 
 test('the time that a page takes for a large state is not silence of the server', (t) => {
   const r = new Rig(t).join();
-  r.pass(995); // the client checks for silence once per second
   const { socket } = r;
+  r.pass(995); // the client checks for silence once per second
   const stop = r.client.on('frame', () => (r.now += 7000));
   socket.say(follows(1_000_000), frame({ tick: 101 }));
   stop();

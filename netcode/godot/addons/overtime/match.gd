@@ -375,7 +375,6 @@ func _on_moved(match_id: String, game: String) -> void:
 
 func _on_received(message: _Reader) -> void:
 	_now = Time.get_ticks_usec() / 1e6 # a slow receiver must not make later messages look early
-	_sender.heard_at = _now
 	if message.field(message.root, _Reader.HEAD, 2):
 		_apply_frame(message)
 		return
@@ -384,6 +383,7 @@ func _on_received(message: _Reader) -> void:
 	var pong := message.field(message.root, _Reader.PONG, 16)
 	if pong:
 		_clock.pong(message.bytes, pong, _now)
+		_connection.set_round_trip(_clock.round_trip)
 	for text: int in message.list(message.root, _Reader.TEXTS):
 		_history.texts.define(message.u32(text, 0), message.text(text, 1))
 	var rules := message.child(message.root, _Reader.RULES)
@@ -405,7 +405,8 @@ func _on_refused(error: OvertimeError) -> void:
 
 
 func _on_troubled(code: int, text: String) -> void:
-	_tell(_Phase.RECONNECTING if _seating.seated else _Phase.CONNECTING, _Next.CONNECT, text, code)
+	var phase := _Phase.RECONNECTING if _seating.seated else _Phase.CONNECTING
+	_tell(status.phase if _connection.is_open() else phase, _Next.CONNECT, text, code)
 
 
 func _on_ended(code: int, text: String) -> void:

@@ -12,6 +12,9 @@ internal static class LossTests
         check(!policy.IsWanted(32), "stalls that are 31 s apart open no redundant connections");
         Stall(policy, 60);
         check(policy.IsWanted(61) && policy.IsWanted(120) && !policy.IsWanted(121), "they close after a calm minute");
+        var next = new LossPolicy();
+        next.Inherit(policy, 70);
+        check(next.IsWanted(70) && !next.IsWanted(121), "they outlast a reconnect");
 
         double now = 200;
         foreach (double rest in new[] { 20, 80, 320, 1280, 1800, 1800 })

@@ -18,6 +18,12 @@ internal static class TimingTests
             foreach (int hz in Integers(trace, "hz"))
                 Replay(trace, "phases", $", at {hz} Hz", new ClockReplay(hz, clocks.Child("defaults")).Play);
         }
+        JsonObject silences = Read("silence.json");
+        foreach (JsonObject trace in silences.List("traces", t => t))
+        {
+            for (int random = 0; random <= 1; random++)
+                Replay(trace, "phases", $", with {random}", new SilenceReplay(random, silences.Child("defaults")).Play);
+        }
         foreach (JsonObject trace in Read("regions.json").List("traces", t => t))
             Replay(trace, "calls", "", new RegionReplay().Play);
 
@@ -44,6 +50,35 @@ internal static class TimingTests
 
     private static int[] Integers(JsonObject o, string name) =>
         ((List<object?>)o.Child(name).Value!).Select(n => (int)Json.ToDouble(n)).ToArray();
+
+    private sealed class SilenceReplay
+    {
+        private readonly Silence rule;
+        private readonly Dictionary<string, object?> settings;
+        private double now, pongAt, excusedUntil;
+
+        public SilenceReplay(double random, JsonObject defaults) =>
+            (rule, settings) = (new Silence(() => random), new((Dictionary<string, object?>)defaults.Value!));
+
+        public Seen Play(JsonObject phase)
+        {
+            foreach (var (name, value) in (Dictionary<string, object?>)phase.Value!) settings[name] = value;
+            var (c, seen, probes) = (new JsonObject(settings), new Seen(), 0);
+            (rule.Interval, rule.Trip) = (c.Number("interval") / 1000, c.Number("round_trip") / 1000);
+            if (c.Flag("excused")) excusedUntil = now + c.Number("ms");
+            for (double ms = c.Number("look"); ms <= c.Number("ms"); ms += c.Number("look"))
+            {
+                now += c.Number("look");
+                bool framed = c.Number("frames") > 0 && ms % c.Number("frames") == 0;
+                if ((framed && !c.Flag("copies")) || (c.Flag("answers") && now == pongAt)) rule.Heard(now / 1000);
+                if (framed && rule.Frame(now / 1000, excusedUntil / 1000)) probes++;
+                Remedy remedy = rule.Look(now / 1000, excusedUntil / 1000, c.Flag("standby"));
+                if (remedy == Remedy.Probe) (probes, pongAt) = (probes + 1, now + c.Number("round_trip"));
+                else if (remedy != Remedy.Wait) seen.Add((remedy == Remedy.Dial ? "early" : "all", ms));
+            }
+            return new Seen(seen) { ("dials", seen.Count), ("probes", probes), ("grace", rule.Grace * 1000) };
+        }
+    }
 
     private sealed class ClockReplay
     {

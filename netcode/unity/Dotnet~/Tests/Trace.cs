@@ -14,7 +14,7 @@ internal sealed class Trace : IDisposable
     {
         var options = new MatchOptions
         {
-            Now = () => Now, CreateSocket = _ => socket = new(), OnException = onException,
+            Now = () => Now, CreateSocket = _ => Dial(), OnException = onException,
         };
         Match = new Match(new Place("ws://127.0.0.1:1/v1/play", "token"), options) { Controls = () => default };
     }
@@ -46,6 +46,12 @@ internal sealed class Trace : IDisposable
         Match.Dispose();
         socket.Dispose();
     }
+
+    /// <summary>A recording answers no probe, so a dial beside its connection is refused.</summary>
+    private ScriptedSocket Dial() =>
+        Match.Welcome == null || socket.State == SocketState.Closed
+            ? socket = new()
+            : new() { State = SocketState.Closed };
 
     internal sealed record Step(double Time, bool Welcome, byte[][] Messages, uint Tick, bool Held, Result[] Rows);
 

@@ -16,6 +16,9 @@ namespace Overtime
         /// <exception cref="InvalidDataException">The message is malformed.</exception>
         void Received(in Table message);
 
+        /// <summary>Asks the server for a sign of life.</summary>
+        void Probe();
+
         /// <summary>Something is wrong, and the connection is dealing with it.</summary>
         void Troubled(int code, string text);
 
@@ -32,7 +35,7 @@ namespace Overtime
     internal sealed class Connection
     {
         private const double WelcomeTimeout = 8;
-        private const double SilenceWithStandby = 0.7, SilenceAlone = 3, NoFramesWithStandby = 2;
+        private const double LongestSilence = 6, NoFramesWithStandby = 2;
         private const double Stall = 0.3;      // a longer gap between polls says nothing about the server
         private const double Hitch = 0.05;     // a longer gap between polls looks like packet loss
         private const double DoubtUnknown = 3; // after a loss, a node may not know the match yet
@@ -42,13 +45,14 @@ namespace Overtime
         private const double SlowestRate = 2000, LongestTransfer = 300; // of announced bytes; the rate is per second
         private const int MaxLinks = 6;
         private const int MaxTransfers = 8; // without a state in between; more are a loop
-        private const string NoHelloReason = "no hello";
+        private const string NoHelloReason = "no hello", NotResponding = "the server is not responding";
 
         private readonly IConnectionOwner owner;
         private readonly MatchOptions options;
         private readonly Random random = new(Guid.NewGuid().GetHashCode());
         private readonly List<Link> candidates = new();
         private Link? active;
+        private Link? retired; // silent, but open until the next welcome, so that the game sees no disconnect
         private Task<string>? locating;
         private bool unlocated; // the issuer has last said that the match does not run
         private Task<Place>? renewing;
@@ -57,11 +61,16 @@ namespace Overtime
         private int echoes;
         private int ticksPerFrame;
         private int setbacks, transfers; // connections and transfers since state last arrived
-        private double now, lostAt, welcomedAt, heardAt, frameAt, locatedAt, frameInterval;
+        private double now, lostAt, welcomedAt, heardAt, frameAt, locatedAt;
         private double transferUntil; // by when the bytes that the server has announced must have arrived
 
-        public Connection(Place place, MatchOptions options, IConnectionOwner owner) =>
+        public Connection(Place place, MatchOptions options, IConnectionOwner owner)
+        {
             (Place, this.options, this.owner, now) = (place, options, owner, double.NaN);
+            Silence = new Silence(random.NextDouble);
+        }
+
+        public Silence Silence { get; }
 
         /// <summary>The address and the newest tokens.</summary>
         public Place Place { get; private set; }
@@ -81,7 +90,7 @@ namespace Overtime
         public double RestUntil { get; set; }
 
         /// <summary>Silence before this time does not count, because of a quiet match or a large transfer.</summary>
-        public double ExcusedUntil => Math.Max(RestUntil, transferUntil);
+        private double ExcusedUntil => Math.Max(RestUntil, transferUntil);
 
         private bool HasStandby => standby.Length > 0 && standby != Place.Url;
 
@@ -90,8 +99,9 @@ namespace Overtime
         /// <summary>Notes that a state frame was applied.</summary>
         public void Progressed(uint tick)
         {
+            if (Silence.Frame(now, ExcusedUntil)) owner.Probe();
             (frameAt, transferUntil, setbacks, transfers, renewed) = (now, now, 0, 0, false);
-            Redundancy.Policy.NoteFrame(now, tick, ticksPerFrame, frameInterval);
+            Redundancy.Policy.NoteFrame(now, tick, ticksPerFrame, Silence.Interval);
         }
 
         public void Poll(double time)
@@ -130,7 +140,8 @@ namespace Overtime
             {
                 while (active == link && socket.TryReceive(out var bytes))
                 {
-                    heardAt = now;
+                    Silence.Heard(heardAt = now);
+                    CloseCandidates();
                     Redundancy.Policy.NoteMessage(now, bytes.Length);
                     if (Redundancy.Order.Direct()) Receive(link, bytes);
                 }
@@ -141,11 +152,55 @@ namespace Overtime
                 Lose($"the server sent a malformed message: {e.Message}");
             }
             if (active != link) return;
-            double patience = Math.Max(HasStandby ? SilenceWithStandby : SilenceAlone, 3 * frameInterval);
+            double frameLimit = Math.Max(NoFramesWithStandby, 4 * Silence.Interval) + (6 * Silence.Trip);
             if (closed) Lose("");
-            else if (now - Math.Max(heardAt, ExcusedUntil) > patience) Lose("the server is not responding");
-            else if (HasStandby && now - Math.Max(frameAt, ExcusedUntil) > patience + NoFramesWithStandby)
+            else if (now - Math.Max(heardAt, ExcusedUntil) > Math.Max(LongestSilence, frameLimit)) Lose(NotResponding);
+            else if (HasStandby && now - Math.Max(frameAt, ExcusedUntil) > frameLimit)
                 Lose("the server sends no state");
+            else WatchSilence();
+        }
+
+        /// <summary>Dials beside a silent connection, and gives it up once another one is open.</summary>
+        private void WatchSilence()
+        {
+            Remedy remedy = Silence.Look(now, ExcusedUntil, HasStandby);
+            if (remedy == Remedy.Probe) owner.Probe();
+            if (remedy == Remedy.Dial) Try(Place.Url, lostAt = now);
+            if (remedy == Remedy.DialAll)
+            {
+                CloseCandidates();
+                Race(lostAt = now);
+                owner.Troubled(CloseCode.None, NotResponding);
+            }
+            bool replaces = false;
+            foreach (Link link in candidates) replaces |= PollBeside(link);
+            if (!replaces) return;
+            (retired, active, lostAt) = (active, null, now);
+            Redundancy.Close();
+            Race(now + HeadStart);
+            owner.Troubled(CloseCode.None, NotResponding);
+            PollCandidates();
+        }
+
+        /// <summary>Returns whether a link is ready to take the place of the silent connection.</summary>
+        private bool PollBeside(Link link)
+        {
+            SocketState? state = Dial(link)?.State;
+            if (state == SocketState.Open) link.GreetAt ??= now + Silence.Grace;
+            if (state == SocketState.Closed)
+            {
+                link.Close();
+                link.Due = now + Backoff(++link.Failures);
+            }
+            return now >= link.GreetAt;
+        }
+
+        /// <summary>Returns the link's socket, which it creates when that is due.</summary>
+        private ISocket? Dial(Link link)
+        {
+            if (link.Socket == null && now >= link.Due)
+                (link.Socket, link.Due) = (options.CreateSocket(new Uri(link.Url)), now + WelcomeTimeout);
+            return link.Socket;
         }
 
         private void PollRedundant(Link link)
@@ -271,12 +326,8 @@ namespace Overtime
 
         private void PollCandidate(Link link)
         {
-            if (link.Socket == null)
-            {
-                if (now < link.Due) return;
-                (link.Socket, link.Due) = (options.CreateSocket(new Uri(link.Url)), now + WelcomeTimeout);
-            }
-            SocketState state = link.Socket.State;
+            if (Dial(link) == null) return;
+            SocketState state = link.Socket!.State;
             if (state == SocketState.Open && !link.Greeted)
             {
                 bool resume = Place.Resume.Length > 0;
@@ -295,7 +346,7 @@ namespace Overtime
                     else Fail(link, "the node no longer owns the match");
                     return;
                 }
-                if (state == SocketState.Closed || now > link.Due) Fail(link, "the server is not responding");
+                if (state == SocketState.Closed || now > link.Due) Fail(link, NotResponding);
             }
             catch (InvalidDataException e)
             {
@@ -310,10 +361,13 @@ namespace Overtime
             CloseAll();
             (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
             RestUntil = transferUntil = welcomedAt = heardAt = frameAt = now;
-            frameInterval = (double)welcome.TicksPerFrame / welcome.TicksPerSecond;
+            Silence.Heard(now);
+            Silence.Interval = (double)welcome.TicksPerFrame / welcome.TicksPerSecond;
             ticksPerFrame = welcome.TicksPerFrame;
             bool allowed = options.Redundancy && welcome.Redundancy && !welcome.IsSpectator;
+            LossPolicy before = Redundancy.Policy;
             Redundancy = new Redundancy(allowed ? () => options.CreateSocket(new Uri(link.Url)) : null);
+            Redundancy.Policy.Inherit(before, now);
             KeepToken(welcome.Resume);
             KeepStandby(welcome.Standby);
             owner.Welcomed(welcome);
@@ -409,8 +463,14 @@ namespace Overtime
         private void CloseAll()
         {
             active?.Close();
-            active = null;
+            retired?.Close();
+            active = retired = null;
             Redundancy.Close();
+            CloseCandidates();
+        }
+
+        private void CloseCandidates()
+        {
             foreach (Link link in candidates) link.Close();
             candidates.Clear();
         }

@@ -11,8 +11,6 @@ namespace Overtime
     /// </summary>
     internal sealed class Interpolator
     {
-        public const double MaxExtrapolation = 3; // state frames
-
         private readonly List<int> invalid = new(); // slots to load again
         private readonly List<(int Position, double Start, double Step)> motions = new();
         private int[] blended = Array.Empty<int>(); // the fields that are interpolated
@@ -23,6 +21,10 @@ namespace Overtime
         public Interpolator(RowList rows) => Rows = rows;
 
         public RowList Rows { get; }
+
+        /// <summary>The state frames for which rows move on without a newer one: 100 ms, and at least 3.</summary>
+        public static int MaxExtrapolation(Welcome welcome) =>
+            Math.Max(3, welcome.TicksPerSecond / welcome.TicksPerFrame / 10);
 
         /// <summary>Interpolates some fields in addition to the linear ones.</summary>
         public void Smooth(HashSet<string> names)
@@ -50,8 +52,9 @@ namespace Overtime
         public void Invalidate(int slot) => invalid.Add(slot);
 
         /// <summary>Shows the known rows as they are at a tick.</summary>
-        public void Show(History history, RowStore store, bool[] known, double tick, int ticksPerFrame)
+        public void Show(History history, RowStore store, bool[] known, double tick, Welcome welcome)
         {
+            int ticksPerFrame = welcome.TicksPerFrame;
             (Scene from, Scene? to) = history.Around(tick);
             double frames = to == null ? 1 : (double)(to.Value.Tick - from.Tick) / ticksPerFrame;
             bool loadsAll = scene < history.Oldest || Rows.IsEdited;
@@ -75,7 +78,7 @@ namespace Overtime
 
             if (!isPlanned) Plan(store, frames);
             double passed = Math.Max(0, tick - from.Tick) / ticksPerFrame;
-            Move(isBlending ? passed / frames : Math.Min(passed, MaxExtrapolation));
+            Move(isBlending ? passed / frames : Math.Min(passed, MaxExtrapolation(welcome)));
         }
 
         private void Load(RowStore store, bool[] known, int slot, long number)

@@ -9,6 +9,7 @@ namespace Overtime
         public readonly string Url;
         public ISocket? Socket;
         public double Due;       // without a socket: when to dial; with one: when to give up waiting for the welcome
+        public double? GreetAt;  // if it has opened beside a silent connection: when it takes that one's place
         public int Failures;
         public bool Greeted;     // the hello is sent
         public bool DeniesMatch; // its last answer was that the match is unknown
@@ -44,6 +45,7 @@ namespace Overtime
             string text = byeReason.Length > 0 ? byeReason : closed ? Socket!.CloseReason : "";
             if (code == CloseCode.Moved && moveUrl.Length > 0) text = moveUrl;
             Socket?.Dispose();
+            GreetAt = null;
             (Socket, Greeted, Onward, byeCode, byeReason, moveUrl) = (null, false, null, 0, "", "");
             return (code is CloseCode.Normal or 1005 or 1006 ? CloseCode.None : code, text);
         }

@@ -23,6 +23,12 @@ namespace Overtime
         private uint frameTick;
         private bool frameEndedPause;
 
+        /// <summary>Goes on from the policy of the previous connection, which a long drop may have ended.</summary>
+        public void Inherit(LossPolicy before, double now)
+        {
+            if (before.IsWanted(now)) wantedUntil = before.wantedUntil;
+        }
+
         /// <summary>Notes the size of a message of the main connection.</summary>
         public void NoteMessage(double now, int size)
         {

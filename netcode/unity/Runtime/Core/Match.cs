@@ -13,7 +13,7 @@ namespace Overtime
     /// </summary>
     public sealed partial class Match : IDisposable, IConnectionOwner
     {
-        private const double PingInterval = 1, ProbeInterval = 0.25, KeyframeInterval = 1; // seconds
+        private const double PingInterval = 1, KeyframeInterval = 1; // seconds
         private const double InputAfterLoss = 1; // seconds for which the player moves on, as a failover is that quick
         private const double AckDelay = 0.04;    // seconds that an acknowledgement waits for a sample to carry it
         private const double QuietPingInterval = 15; // seconds, after the first pings of a connection
@@ -36,7 +36,7 @@ namespace Overtime
         private Quiet quiet = new(1, 1);
         private int ackKind, matchKind, unackedBytes, pings;
         private uint lastMessage, ackedMessage, ackedTick, sampledTick;
-        private double ackedAt, pingedAt, heardAt, frameAt, keyframeAskedAt;
+        private double ackedAt, pingedAt, frameAt, keyframeAskedAt;
         private bool polling, ackDue;
         private uint? chosenVersion;
 
@@ -299,7 +299,7 @@ namespace Overtime
             timeline!.Restart();
             clock!.Restart();
             History!.Texts.Clear();
-            (ackedMessage, ackedTick, sampledTick, pings, heardAt) = (0, 0, 0, 0, Now);
+            (ackedMessage, ackedTick, sampledTick, pings) = (0, 0, 0, 0);
             quiet = new Quiet(welcome.TicksPerSecond, welcome.TicksPerFrame);
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
             EndIfMisfit();
@@ -312,14 +312,18 @@ namespace Overtime
 
         void IConnectionOwner.Received(in Table message)
         {
-            heardAt = Now = options.Now(); // a slow callback must not make later messages look early
+            Now = options.Now(); // a slow callback must not make later messages look early
             if (message.Has(Slot.Head))
             {
                 ApplyFrame(message);
                 return;
             }
             if (message.Has(Slot.Quiet)) quiet.Heartbeat = message.U16(Slot.Quiet) / 1000.0;
-            if (message.Has(Slot.Pong)) clock!.Pong(message.Struct(Slot.Pong, 16), Now);
+            if (message.Has(Slot.Pong))
+            {
+                clock!.Pong(message.Struct(Slot.Pong, 16), Now);
+                connection.Silence.Trip = clock.RoundTrip;
+            }
             for (int i = 0, n = message.Count(Slot.Texts, Limits.Messages); i < n; i++)
             {
                 Table text = message.Element(Slot.Texts, i);
@@ -355,8 +359,13 @@ namespace Overtime
             Tell(new Status(Phase.Connecting, NextStep.Connect));
         }
 
-        void IConnectionOwner.Troubled(int code, string text) =>
-            Tell(new Status(Welcome == null ? Phase.Connecting : Phase.Reconnecting, NextStep.Connect, text, code));
+        void IConnectionOwner.Probe() => pingedAt = double.NegativeInfinity;
+
+        void IConnectionOwner.Troubled(int code, string text)
+        {
+            Phase phase = connection.IsOpen ? Status.Phase : Welcome == null ? Phase.Connecting : Phase.Reconnecting;
+            Tell(new Status(phase, NextStep.Connect, text, code));
+        }
 
         void IConnectionOwner.Ended(int code, string text)
         {
@@ -476,7 +485,7 @@ namespace Overtime
         {
             (Scene from, Scene? to) = History!.Around(DrawnTick);
             double frames = Math.Max(0, DrawnTick - from.Tick) / Welcome!.TicksPerFrame; // some may be left out
-            if (to == null) frames = Math.Min(frames, Interpolator.MaxExtrapolation);
+            if (to == null) frames = Math.Min(frames, Interpolator.MaxExtrapolation(Welcome));
             uint shown = from.Tick + ((uint)frames * (uint)Welcome.TicksPerFrame);
             latch.Observe(new Sample { Shown = shown, Fraction = (byte)(frames % 1 * 256), Input = input });
         }
@@ -484,9 +493,8 @@ namespace Overtime
         private void Flush()
         {
             if (!connection.IsOpen) return;
-            bool silent = Now - Math.Max(heardAt, connection.ExcusedUntil) > ProbeInterval;
             double interval = IsResting && pings >= FirstPings ? QuietPingInterval : PingInterval;
-            if (Now - pingedAt >= (silent ? ProbeInterval : interval))
+            if (Now - pingedAt >= interval)
             {
                 (pingedAt, pings) = (Now, pings + 1);
                 connection.Send(writer.Ping(Clock.Ping(options.Now()))); // the game's callbacks may have been slow

@@ -222,7 +222,7 @@ namespace Overtime
         {
             if (!drawn || store == null) return;
             Reserve();
-            screen.Show(match.History!, store, known, match.DrawnTick, match.Welcome!.TicksPerFrame);
+            screen.Show(match.History!, store, known, match.DrawnTick, match.Welcome!);
             if (predictor?.Show(screen.Rows) is >= 0 and int slot) screen.Invalidate(slot);
         }
 

@@ -33,6 +33,8 @@ export interface AttemptEvents {
   make(url: string): SocketLike;
   /** Resolves when it is worth making a socket; undefined: at once. */
   ready(url: string): Promise<unknown> | undefined;
+  /** For how many ms a socket that has opened waits with its hello. */
+  grace(): number;
   /** The socket is open and is about to say hello. */
   opened(): void;
   /** The first message of a connection. */
@@ -62,6 +64,7 @@ export class Attempt {
   greeted = false;
   private ws: SocketLike | undefined;
   private playing = false;
+  private retired = false;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private dials = 0;
   private bye: ServerMessage['bye'];
@@ -91,6 +94,13 @@ export class Attempt {
   /** Breaks the connection off; this is reported. */
   cut(reason: string): void {
     this.over(1006, reason);
+  }
+
+  /** Reports nothing more, but leaves the socket open until drop. */
+  retire(): void {
+    if (!this.ws) return;
+    this.ws.onmessage = this.ws.onclose = null;
+    this.retired = true;
   }
 
   /** Lets go without a report, and without waiting for the other side's answer, which may never come. */
@@ -129,10 +139,15 @@ export class Attempt {
     this.bye = undefined;
     this.moveTo = '';
     ws.binaryType = 'arraybuffer';
-    ws.onopen = () => {
+    const greet = () => {
       this.events.opened();
       this.greeted = true;
       this.send(this.events.hello());
+    };
+    ws.onopen = () => {
+      const ms = this.events.grace();
+      if (ms > 0) this.timer = setTimeout(greet, ms);
+      else greet();
     };
     ws.onmessage = ({ data }: { data: unknown }) => {
       if (data instanceof ArrayBuffer && (this.playing || this.admit(data))) this.events.received(data);
@@ -162,7 +177,7 @@ export class Attempt {
 
   private over(code: number, reason: string): void {
     const { ws, bye, playing } = this;
-    if (!ws) return;
+    if (!ws || this.retired) return;
     this.drop();
     this.playing = false;
     const late = code === 4001 && reason === NO_HELLO; // the hello did not get there in time: that says nothing about the token

@@ -12,6 +12,7 @@ import { Plain } from './plain.js';
 import { isFinal, Race, REPLACED, type Target, UNKNOWN } from './race.js';
 import { answers, ask, type Fetch, nobody } from './reach.js';
 import { Redundancy } from './redundant.js';
+import { STANDBY_MS } from './silence.js';
 import type { SocketLike } from './socket.js';
 import { type Trouble, trouble } from './status.js';
 import { Watchdog } from './watchdog.js';
@@ -87,7 +88,10 @@ export class Connection {
   private readonly fetcher: Fetch | undefined;
   private readonly plain: Plain;
   private active: Attempt | undefined;
+  /** A silent connection stays open until the next one is welcomed, so that the game sees no disconnect. */
+  private retired: Attempt | undefined;
   private race: Race | undefined;
+  private early = false; // the last dial beside a silent connection was an early one, of which the player is not told
   private url: string;
   private everIn: boolean; // a server has let us in, on this page or the one before
   private standby = ''; // named last
@@ -101,7 +105,7 @@ export class Connection {
   private replaced = 0; // refusals with 4005 since the last welcome
   private slow = 0; // races in a row that were too short for an address to answer
   private transfers = 0; // since state last came
-  private since = 0; // when the present attempts began, or the connection was made
+  private since = 0; // when the connection was made
   private lostAt: number;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private tellTimer: ReturnType<typeof setTimeout> | undefined;
@@ -117,13 +121,13 @@ export class Connection {
     this.fetcher = o.fetch ?? (o.socket || typeof fetch !== 'function' ? undefined : (url, init) => fetch(url, init));
     this.watchdog = new Watchdog(this.now, {
       probe: () => events.probe(),
-      silent: () => this.silent(),
+      silent: (early) => this.silent(early),
       heard: () => this.heardAgain(),
       blind: () => {
         if (this.elsewhere) this.cut('no frames');
         else events.trouble(trouble('the match has stalled on the server', 0, 'wait'));
       },
-    });
+    }, this.random);
     this.url = String(o.url ?? '').replace(/^http/, 'ws');
     this.everIn = entry.resumes;
     this.plain = new Plain(host(this.url));
@@ -191,12 +195,12 @@ export class Connection {
 
   /** The round trip as the client measures it, ms. */
   tripIs(ms: number): void {
-    this.watchdog.tripMs = ms;
+    this.watchdog.rule.trip = ms;
   }
 
   /** State frames come so far apart, ms. */
   pace(ms: number): void {
-    this.watchdog.every = ms;
+    this.watchdog.rule.interval = ms;
   }
 
   /** State arrives: the next loss starts with a quick attempt again. */
@@ -245,6 +249,7 @@ export class Connection {
     clearTimeout(this.tellTimer);
     this.race?.drop();
     this.active?.drop();
+    this.retired?.drop();
     this.redundancy?.stop();
     this.active = this.race = undefined;
     this.watchdog.stop();
@@ -272,9 +277,8 @@ export class Connection {
   private begin(targets: readonly Target[] = [{ url: this.url, after: 0 }]): void {
     clearTimeout(this.timer);
     this.race?.drop();
-    this.since = this.now();
     const beside = this.active; // it is silent: the new one takes its place when it is open, if it has not spoken until then
-    const trips = TRIPS * this.watchdog.tripMs;
+    const trips = TRIPS * this.watchdog.rule.trip;
     const limit = targets.length > 1 ? Math.max(RACE_MS, trips) * 2 ** this.slow : Math.max(WELCOME_MS, 2 * trips);
     this.rounds++;
     this.tellLater(() => deviceOffline() ?? `${host(targets[0]!.url)} has not responded yet`, TELL_MS);
@@ -283,8 +287,12 @@ export class Connection {
       make: (url) => this.make(this.plain.address(url)),
       // After a failure a server that fetch can ask must answer before a socket is made: browsers make those wait that failed before.
       ready: (url) => (this.reachable && this.rounds > 1 && this.fetcher ? answers(this.fetcher, url) : this.plain.loading),
+      grace: () => (this.active ? this.watchdog.rule.grace : 0),
       opened: () => {
-        if (beside && this.active === beside) this.lose(0, '');
+        if (!beside || this.active !== beside) return;
+        beside.retire();
+        this.retired = beside;
+        this.lose(0, '');
       },
       hello: () => this.entry.hello(),
       token: (resume) => this.entry.renewed(resume),
@@ -321,11 +329,14 @@ export class Connection {
     this.raced = this.race!.contested;
     this.race!.drop(a);
     this.race = undefined;
+    this.retired?.drop();
     this.active = a;
+    const before = this.redundancy?.policy;
     this.redundancy = new Redundancy(this.now, {
       makeSocket: () => this.make(this.plain.address(a.url)),
       received: (data) => this.events.received(data),
     });
+    if (before) this.redundancy.policy.inherit(before, this.now());
     this.url = a.url;
     this.everIn = true;
     this.replaced = 0;
@@ -341,6 +352,7 @@ export class Connection {
     const echo = race.contested && this.replaced <= MAX_ECHOES;
     const failures = all.map((f) => (echo && f.code === REPLACED ? BROKEN : f));
     this.race = undefined;
+    this.retired?.drop();
     this.slow = race.answered ? 0 : this.slow + 1;
     clearTimeout(this.tellTimer);
     if (this.follow(failures.find((f) => f.onward)?.onward)) return;
@@ -415,9 +427,13 @@ export class Connection {
   // ------------------------------------------------------------------------------------------------- coming back
 
   /** The other side does not answer any more: another node may have the match, or the way there has changed. */
-  private silent(): void {
-    this.events.trouble(trouble(this.silence()));
-    this.begin(this.targets()); // the silent connection stays until another one opens
+  private silent(early: boolean): void {
+    [this.early, this.rounds] = [early, 0];
+    // A standby opens at once even if the owner has only stalled, so an early dial holds it back.
+    const after = STANDBY_MS + this.watchdog.rule.trip;
+    const staggered = (t: Target) => (t.url === this.url ? { ...t, jittered: true } : { ...t, after });
+    this.begin(early ? this.targets().map(staggered) : this.targets()); // the silent one stays until another opens
+    if (!early) this.events.trouble(trouble(this.silence()));
   }
 
   /** What was silent speaks again: what was tried beside it is not needed. */
@@ -428,12 +444,11 @@ export class Connection {
     this.race?.drop();
     this.race = undefined;
     this.rounds = 0;
-    this.events.trouble();
+    if (!this.early) this.events.trouble();
   }
 
   /** Lets go of the connection on which we played. */
   private lose(code: number, text: string): void {
-    this.active?.drop();
     this.redundancy?.stop();
     this.active = undefined;
     this.watchdog.stop();
@@ -452,7 +467,12 @@ export class Connection {
       this.finish(code, action, text);
       return;
     }
+    if (this.early || moveTo) { // that race holds the standby back, or lacks the new address
+      this.race?.drop();
+      this.race = undefined;
+    }
     const beside = this.race;
+    clearTimeout(this.timer);
     this.lose(code === 1006 ? 0 : code, text);
     if (this.over || beside) return; // the next one is on its way
     if (moveTo) this.begin(this.targets(moveTo));

@@ -29,6 +29,11 @@ export class LossPolicy {
   private restMs = 0;
   private restUntil = 0;
 
+  /** Goes on from the policy of the previous connection, which a long drop may have ended. */
+  inherit(before: LossPolicy, now: number): void {
+    if (before.wanted(now)) this.wantedUntil = before.wantedUntil;
+  }
+
   /** Notes the size of a message of the main connection. */
   noteMessage(now: number, size: number): void {
     if (size >= Math.max(LARGE_MESSAGE, 4 * this.usualSize)) this.excuse(now, LARGE_MS);

@@ -31,7 +31,7 @@ export class Picture {
   build(w: Pick<Welcome, 'kinds' | 'every' | 'hz'>): void {
     const { checks, mismatches } = this.view; // go on
     this.view = Object.assign(new View(w.kinds, w.every, this.ids, this.texts), { checks, mismatches });
-    this.smoother = new Smoother(w.every, this.smoother.extra);
+    this.smoother = new Smoother(w.every, this.smoother.extra, w.hz);
     this.timeline = new Timeline(w.hz, w.every);
   }
 

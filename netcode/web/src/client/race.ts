@@ -16,6 +16,8 @@ export const REPLACED = 4005;
 export interface Target {
   readonly url: string;
   readonly after: number;
+  /** The caller has spread the clients already. */
+  readonly jittered?: boolean;
 }
 
 export interface RaceEvents extends Omit<AttemptEvents, 'welcomed' | 'failed'> {
@@ -51,7 +53,8 @@ export class Race {
     this.contested = targets.length > 1;
     this.timer = setTimeout(() => this.settle(), limitMs);
     this.trying = targets.map((t) => this.attempt(t.url));
-    this.trying.forEach((a, i) => a.start(targets[i]!.after + (this.contested ? random() * JITTER_MS : 0)));
+    const delay = (t: Target) => t.after + (this.contested && !t.jittered ? random() * JITTER_MS : 0);
+    this.trying.forEach((a, i) => a.start(delay(targets[i]!)));
   }
 
   /** Whether a server may have given us a seat meanwhile. */

@@ -10,8 +10,12 @@ import type { View } from './view.js';
 
 /** Snapshots kept; at 30 frames a second about a second, more than the longest delay. */
 const KEEP = 32;
-/** State frames for which a row goes on along its last displacement when no newer frame came. */
-export const EXTRAPOLATE = 3;
+export const MIN_EXTRAPOLATION = 3;
+
+/** State frames for which a row goes on along its last displacement when no newer frame came: 100 ms, at least 3. */
+export function extrapolation(hz: number, every: number): number {
+  return Math.max(MIN_EXTRAPOLATION, Math.floor(hz / every / 10));
+}
 
 /** One complete state. */
 export interface Snapshot {
@@ -47,6 +51,7 @@ export class Smoother {
     private readonly every: number,
     /** Fields by kind that are smoothed though they are not linear. */
     readonly extra = new Map<string, string[]>(),
+    private readonly hz = 30,
   ) {}
 
   /** Also smooths a field that is not linear, an angle for instance. Fields that wrap take the short way round. */
@@ -123,7 +128,7 @@ export class Smoother {
     const i = Math.max(0, this.snaps.findLastIndex((s) => s.tick <= at));
     const [a, b] = this.snaps.slice(i, i + 2);
     const past = Math.max(0, at - (a?.tick ?? at));
-    return [a, b, b ? past / (b.tick - a!.tick) : Math.min(EXTRAPOLATE, past / this.every)];
+    return [a, b, b ? past / (b.tick - a!.tick) : Math.min(extrapolation(this.hz, this.every), past / this.every)];
   }
 
   /** The row a on its way to b, which is so many frames later; without any frames: on along its last displacement. */

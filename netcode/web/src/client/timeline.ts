@@ -4,7 +4,7 @@
 // a long stall.
 
 import { clamp } from './lead.js';
-import { EXTRAPOLATE } from './smooth.js';
+import { MIN_EXTRAPOLATION } from './smooth.js';
 
 /** Frames whose arrival is remembered. */
 const WINDOW_MS = 2000;
@@ -63,8 +63,9 @@ export class Timeline {
     const target = ((now - this.fastest - this.delay * this.interval) * this.hz) / 1000;
     const step = (Math.max(0, now - this.movedAt) * this.hz) / 1000;
     const error = (target - this.position - step) / this.every; // state frames
-    // If the server has lost ticks, the clock goes back, but only beyond the extrapolation, where the picture is the same.
-    const visible = this.arrivals.at(-1)!.tick + EXTRAPOLATE * this.every;
+    // If the server has lost ticks, the clock goes back to here. That changes the picture little, if at all, and
+    // further ahead it would be past the server, where shots miss.
+    const visible = this.arrivals.at(-1)!.tick + MIN_EXTRAPOLATION * this.every;
     if (this.movedAt < 0 || error > this.maxDelay) this.position = target;
     else if (error < -this.maxDelay && this.position > visible) this.position = Math.max(target, visible);
     else if (Math.abs(error) > SLEW_FROM) this.position += step * (1 + Math.sign(error) * SLEW);

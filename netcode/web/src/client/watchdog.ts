@@ -1,17 +1,12 @@
 // Notices that a connection is dead long before TCP does.
 
-/** Silence after which the other side is asked whether it is there, and after which it is not, ms; more where frames are rare. */
-const PROBE_MS = 350;
-const QUIET_MS = 700;
-/** Time between two looks, ms. */
-const LOOK_MS = 175;
-/** The same where there is no other node to go to: then only the network can have changed. */
-const ALONE_MS = 1000;
+import { Silence } from './silence.js';
+
 /** Time without a state frame, though something answers, ms: that node does not own the match any more. */
 const FRAME_MS = 2000;
-/** Round trips added to the limit of silence, and twice as many to FRAME_MS: TCP takes several to repeat a packet. */
-const QUIET_TRIPS = 3;
-/** A round that comes so much too late, ms, judges nothing: the program stood still, or the tab is in the background. */
+/** Round trips added to it: TCP takes several to repeat a packet. */
+const FRAME_TRIPS = 6;
+/** A longer delay of a look, ms, does not count: the program stood still, or the tab is in the background. */
 const STALL_MS = 200;
 /** What an announced transfer may take: a millisecond for so many bytes, and at most so many ms. */
 const SLOWEST_BYTES_PER_MS = 2;
@@ -20,8 +15,8 @@ const LONGEST_TRANSFER_MS = 300_000;
 export interface WatchdogEvents {
   /** Ask the other side whether it is there. */
   probe(): void;
-  /** Nothing has come in spite of it. Said once, until something comes. */
-  silent(): void;
+  /** Nothing has come in spite of it: dial again. An early dial is often needless. */
+  silent(early: boolean): void;
   /** Something comes again after silent. */
   heard(): void;
   /** The other side answers, but shows nothing of the match. */
@@ -29,20 +24,13 @@ export interface WatchdogEvents {
 }
 
 export class Watchdog {
-  /** How far apart state frames are, ms. */
-  every = 33;
-  /** Round trip, ms. */
-  tripMs = 0;
-  private timer: ReturnType<typeof setInterval> | undefined;
-  /** When anything came last. */
-  private heard = 0;
+  readonly rule: Silence;
+  private timer: ReturnType<typeof setTimeout> | undefined;
   private framed = 0;
-  private round = 0;
-  private probed = false;
-  private probedAt = 0;
+  private due = 0;
   private told = false;
-  /** There is another node to go to. */
-  private standby = false;
+  /** When the connection began, or the last rest ended. */
+  private watchedSince = 0;
   /** The match is quiet, and the timer waits for its heartbeat to be due. */
   private resting = false;
   /** Until when a large message may take to arrive. */
@@ -51,12 +39,14 @@ export class Watchdog {
   constructor(
     private readonly now: () => number,
     private readonly events: WatchdogEvents,
-  ) {}
+    random: () => number,
+  ) {
+    this.rule = new Silence(random);
+  }
 
   /** Anything has come. */
   hears(): void {
-    this.heard = this.now();
-    this.probed = false;
+    this.rule.heard(this.now());
     if (this.told) this.events.heard();
     this.told = false;
   }
@@ -64,6 +54,7 @@ export class Watchdog {
   /** A state frame has come. */
   frame(): void {
     this.framed = this.now();
+    if (this.rule.frame(this.framed, this.excusedUntil)) this.events.probe();
     this.transferUntil = 0;
   }
 
@@ -74,38 +65,37 @@ export class Watchdog {
 
   /** For how many ms nothing has come that should have. */
   get silence(): number {
-    return this.now() - Math.max(this.heard, this.transferUntil);
+    return this.now() - Math.max(this.rule.heardAt, this.watchedSince, this.transferUntil);
+  }
+
+  private get excusedUntil(): number {
+    return this.resting ? Infinity : Math.max(this.watchedSince, this.transferUntil);
   }
 
   /** Begins to watch a connection. */
   guard(standby: boolean): void {
-    if (standby !== this.standby) this.framed = this.now();
-    this.standby = standby;
-    if (this.timer !== undefined) return;
-    this.heard = this.framed = this.round = this.now();
-    this.probed = this.told = false;
-    this.timer = setInterval(() => this.look(), LOOK_MS);
+    if (standby !== this.rule.standby) this.framed = this.now();
+    this.rule.standby = standby;
+    if (this.timer === undefined) this.watch();
   }
 
   /** Nothing need come for so many ms. */
   rest(ms: number): void {
     if (this.timer === undefined) return;
-    this.stop();
+    clearTimeout(this.timer);
     this.resting = true;
     this.timer = setTimeout(() => this.wake(), ms);
   }
 
   /** Ends a rest: silence counts from now on. */
   wake(): void {
-    if (!this.resting) return;
-    this.stop();
-    this.guard(this.standby);
+    if (this.resting) this.watch();
   }
 
   /** The connection is over. */
   stop(): void {
-    (this.resting ? clearTimeout : clearInterval)(this.timer);
-    this.resting = false;
+    clearTimeout(this.timer);
+    this.resting = this.told = false;
     this.timer = undefined;
   }
 
@@ -114,35 +104,39 @@ export class Watchdog {
     if (this.timer === undefined) return;
     this.wake();
     this.transferUntil = 0;
-    this.probed = true;
-    this.probedAt = this.now();
-    this.heard = Math.min(this.heard, this.now() - PROBE_MS);
+    this.rule.probe(this.now());
+    this.schedule();
     this.events.probe();
+  }
+
+  private watch(): void {
+    this.resting = false;
+    this.watchedSince = this.framed = this.now();
+    this.schedule();
+  }
+
+  private schedule(): void {
+    const ms = Math.max(1, Math.ceil(this.rule.nextLook(this.now(), this.excusedUntil)));
+    this.due = this.now() + ms;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => this.look(), ms);
   }
 
   private look(): void {
     const now = this.now();
-    const late = now - this.round > LOOK_MS + STALL_MS;
-    this.round = now;
-    if (late) {
-      this.probed = false;
-      return;
-    }
-    const quiet = this.silence;
+    const { standby, interval, trip } = this.rule;
+    if (now - this.due > STALL_MS) this.framed = Math.min(now, this.framed + now - this.due);
     const frameless = now - Math.max(this.framed, this.transferUntil);
-    const probe = Math.max(PROBE_MS, 1.5 * this.every);
-    const trips = QUIET_TRIPS * this.tripMs;
-    const limit = probe - PROBE_MS + (this.standby ? QUIET_MS + trips : Math.max(ALONE_MS, QUIET_MS + trips));
-    if (this.standby && frameless >= Math.max(FRAME_MS, 4 * this.every) + 2 * trips) {
+    const remedy = this.rule.look(now, this.excusedUntil);
+    this.schedule();
+    if (standby && frameless >= Math.max(FRAME_MS, 4 * interval) + FRAME_TRIPS * trip) {
       this.framed = now;
       this.events.blind();
-    } else if (this.probed && !this.told && quiet >= limit && now - this.probedAt >= PROBE_MS) {
-      this.told = true;
-      this.events.silent();
-    } else if (quiet >= probe && !this.probed) {
-      this.probed = true;
-      this.probedAt = now;
+    } else if (remedy === 'probe') {
       this.events.probe();
+    } else if (remedy) {
+      this.told = true;
+      this.events.silent(remedy === 'dial');
     }
   }
 }

@@ -14,13 +14,13 @@ signal ended(code: int, text: String)
 const Code := preload("close_code.gd")
 const Reader := preload("reader.gd")
 const Redundancy := preload("redundancy.gd")
+const Silence := preload("silence.gd")
 const Socket := preload("socket.gd")
 const Writer := preload("writer.gd")
 
 const WELCOME_TIMEOUT := 8.0
 const CLOSE_TIMEOUT := 2.0
-const SILENCE_WITH_STANDBY := 0.7
-const SILENCE_ALONE := 3.0
+const LONGEST_SILENCE := 6.0
 const NO_FRAMES_WITH_STANDBY := 2.0
 const STALL := 0.3 # a longer gap between polls says nothing about the server
 const HITCH := 0.05 # a longer gap between polls looks like packet loss
@@ -34,6 +34,7 @@ const LONGEST_TRANSFER := 300.0
 const MAX_LINKS := 6
 const MAX_TRANSFERS := 8 # without a state in between; more are a loop
 const MALFORMED := "the server sent a malformed message"
+const NOT_RESPONDING := "the server is not responding"
 const STALE := "the node no longer owns the match"
 
 var url := ""
@@ -51,6 +52,8 @@ var is_spectator := false
 var progress: Callable
 ## Silence before this time does not count, because the match is quiet.
 var rest_until := 0.0
+## The server is to be asked for a sign of life. Whoever sends the ping resets it.
+var is_probe_due := false
 var allows_redundancy := true
 ## The redundant connections of the current connection.
 var redundancy := Redundancy.new()
@@ -61,8 +64,10 @@ var _epoch := 0 # the highest seen; nodes of an earlier one no longer own the ma
 var _standby := ""
 var _active: Socket
 var _held: Socket # see hold
+var _replaced: Socket # silent, but open until the next welcome, so that the game sees no disconnect
 var _candidates: Array[Link] = []
 var _random := RandomNumberGenerator.new()
+var _silence := Silence.new(_random.randf)
 var _raced := false
 var _echoes := 0
 var _renewed := false
@@ -77,7 +82,6 @@ var _frame_at := 0.0
 var _transfer_until := 0.0 # by when the announced bytes must have arrived
 var _locate_at := 0.0
 var _unlocated := "" # the id of the match, if the server has last said that it does not run
-var _frame_interval := 0.0
 var _ticks_per_frame := 1
 
 
@@ -104,9 +108,15 @@ func excused_until() -> float:
 	return maxf(rest_until, _transfer_until)
 
 
+func set_round_trip(seconds: float) -> void:
+	_silence.trip = seconds
+
+
 ## Notes that a state frame was applied.
 func progressed(tick: int) -> void:
-	redundancy.policy.note_frame(_now, tick, _ticks_per_frame, _frame_interval)
+	redundancy.policy.note_frame(_now, tick, _ticks_per_frame, _silence.interval)
+	if _silence.frame(_now, excused_until()):
+		is_probe_due = true
 	_frame_at = _now
 	_transfer_until = _now
 	_setbacks = 0
@@ -176,6 +186,9 @@ func _poll_active(socket: Socket) -> void:
 		if message == null:
 			break
 		_heard_at = _now
+		_silence.heard(_now)
+		if _candidates:
+			_close_candidates()
 		redundancy.policy.note_message(_now, message.bytes.size())
 		if redundancy.order.direct():
 			_receive(socket, message)
@@ -184,13 +197,64 @@ func _poll_active(socket: Socket) -> void:
 	if _active != socket:
 		return
 	var has_standby := _standby != "" and _standby != url
-	var patience := maxf(SILENCE_WITH_STANDBY if has_standby else SILENCE_ALONE, 3 * _frame_interval)
+	var frame_limit := maxf(NO_FRAMES_WITH_STANDBY, 4 * _silence.interval) + 6 * _silence.trip
+	var excused := excused_until()
 	if socket.is_closed():
 		_lose("")
-	elif _now - _heard_at > patience and _now - excused_until() > patience:
-		_lose("the server is not responding")
-	elif has_standby and _now - maxf(_frame_at, excused_until()) > patience + NO_FRAMES_WITH_STANDBY:
+	elif _now - maxf(_heard_at, excused) > maxf(LONGEST_SILENCE, frame_limit):
+		_lose(NOT_RESPONDING)
+	elif has_standby and _now - maxf(_frame_at, excused) > frame_limit:
 		_lose("the server sends no state")
+	else:
+		_watch_silence(_silence.look(_now, excused, has_standby))
+
+
+## Dials beside a silent connection, and gives it up once another one is open.
+func _watch_silence(remedy: Silence.Remedy) -> void:
+	match remedy:
+		Silence.Remedy.PROBE:
+			is_probe_due = true
+		Silence.Remedy.DIAL:
+			_lost_at = _now
+			_try(url, _now)
+		Silence.Remedy.DIAL_ALL:
+			_lost_at = _now
+			_close_candidates()
+			_race(_now)
+			troubled.emit(Code.NONE, NOT_RESPONDING)
+	if not _candidates.any(_poll_beside):
+		return
+	_replaced = _active
+	_active = null
+	_lost_at = _now
+	redundancy.close()
+	_race(_now + HEAD_START)
+	troubled.emit(Code.NONE, NOT_RESPONDING)
+	_poll_candidates()
+
+
+## Returns whether a link is ready to take the place of the silent connection.
+func _poll_beside(link: Link) -> bool:
+	if not _dial(link):
+		return false
+	if link.socket.is_open():
+		link.greet_at = minf(link.greet_at, _now + _silence.grace())
+	elif link.socket.is_closed():
+		_hang_up(link)
+		link.failures += 1
+		link.due = _now + _backoff(link.failures)
+	return _now >= link.greet_at
+
+
+## Creates the link's socket when that is due, and polls it. Returns false if there is none yet.
+func _dial(link: Link) -> bool:
+	if link.socket == null:
+		if _now < link.due:
+			return false
+		link.socket = Socket.new(link.url, tls)
+		link.due = _now + WELCOME_TIMEOUT
+	link.socket.poll()
+	return true
 
 
 func _poll_redundant(socket: Socket) -> void:
@@ -338,13 +402,9 @@ func _poll_candidates() -> void:
 
 
 func _poll_candidate(link: Link) -> void:
-	if link.socket == null:
-		if _now < link.due:
-			return
-		link.socket = Socket.new(link.url, tls)
-		link.due = _now + WELCOME_TIMEOUT
+	if not _dial(link):
+		return
 	var socket := link.socket
-	socket.poll()
 	if socket.is_open() and not link.greeted:
 		link.greeted = true
 		var version: int = client_version.call()
@@ -383,10 +443,13 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	_frame_at = _now
 	rest_until = _now
 	_transfer_until = _now
-	_frame_interval = float(welcome.ticks_per_frame) / welcome.ticks_per_second
+	_silence.heard(_now)
+	_silence.interval = float(welcome.ticks_per_frame) / welcome.ticks_per_second
 	_ticks_per_frame = welcome.ticks_per_frame
 	var allowed := allows_redundancy and welcome.redundancy and not welcome.is_spectator
+	var before := redundancy.policy
 	redundancy = Redundancy.new(url if allowed else "", tls)
+	redundancy.policy.inherit(before, _now)
 	redundancy.retired.connect(_retire)
 	_keep_token(welcome.resume_token)
 	_keep_standby(welcome.standby)
@@ -464,6 +527,7 @@ func _hang_up(link: Link) -> void:
 	_retire(link.socket)
 	link.socket = null
 	link.greeted = false
+	link.greet_at = INF
 
 
 func _retire(socket: Socket) -> void:
@@ -474,8 +538,14 @@ func _retire(socket: Socket) -> void:
 
 func _close_all() -> void:
 	_retire(_active)
+	_retire(_replaced)
 	_active = null
+	_replaced = null
 	redundancy.close()
+	_close_candidates()
+
+
+func _close_candidates() -> void:
 	for link: Link in _candidates:
 		_hang_up(link)
 	_candidates.clear()
@@ -486,6 +556,7 @@ class Link:
 	var url := ""
 	var socket: Socket
 	var due := 0.0 # without a socket: when to dial; with one: when to give up waiting for the welcome
+	var greet_at := INF # if it has opened beside a silent connection: when it takes that one's place
 	var failures := 0
 	var greeted := false
 	var denies_match := false # its last answer was that the match is unknown

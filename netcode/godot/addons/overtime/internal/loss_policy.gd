@@ -2,6 +2,8 @@ extends RefCounted
 ## Decides when redundant connections are wanted. A stall is a state frame that comes late together with the next ones;
 ## a late server leaves frames out instead. Times are in seconds. The values are those of netcode/LOSS.md.
 
+const LossPolicy := preload("loss_policy.gd")
+
 const STALL := 0.06 # by how much a retransmission delays a message at least
 const STALLS_WITHIN := 30.0 # two stalls within this time open the connections
 const CALM := 60.0 # this time without a stall closes them
@@ -21,6 +23,12 @@ var _last_stall := -INF
 var _wanted_until := 0.0
 var _rest := 0.0
 var _rest_until := -INF
+
+
+## Goes on from the policy of the previous connection, which a long drop may have ended.
+func inherit(before: LossPolicy, now: float) -> void:
+	if before.is_wanted(now):
+		_wanted_until = before._wanted_until
 
 
 ## Notes the size of a message of the main connection.

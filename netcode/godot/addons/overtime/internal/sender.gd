@@ -4,8 +4,7 @@ extends RefCounted
 const Clock := preload("clock.gd")
 const Writer := preload("writer.gd")
 
-const PING_INTERVAL := 1.0 # seconds, as the next three
-const PROBE_INTERVAL := 0.25
+const PING_INTERVAL := 1.0 # seconds, as the next two
 const KEYFRAME_INTERVAL := 1.0
 const ACK_DELAY := 0.04 # an acknowledgement waits for a sample to carry it
 const QUIET_PING_INTERVAL := 15.0 # seconds, after the first pings of a connection
@@ -14,7 +13,6 @@ const ACK_TICKS := 2 # the server paces a client that leaves more unacknowledged
 const ACK_BYTES := 16 << 10 # of messages; the server takes no commands at twice as many
 
 var last_message := 0
-var heard_at := 0.0
 
 var _game: OvertimeMatch
 var _acked_message := 0
@@ -34,7 +32,6 @@ func _init(game: OvertimeMatch) -> void:
 ## Starts over for a new connection, on which the reliable messages after a number follow.
 func restart(message: int) -> void:
 	last_message = message
-	heard_at = _game._now
 	_acked_message = 0
 	_acked_tick = 0
 	_pings = 0
@@ -72,7 +69,8 @@ func flush() -> void:
 	var outbox := _game._outbox
 	if not connection.is_open():
 		return
-	if _is_ping_due():
+	if connection.is_probe_due or _is_ping_due():
+		connection.is_probe_due = false
 		_pinged_at = _game._now
 		_pings += 1
 		connection.send(Writer.ping(Clock.ping(Time.get_ticks_usec() / 1e6))) # receivers may have been slow
@@ -92,6 +90,4 @@ func flush() -> void:
 
 func _is_ping_due() -> bool:
 	var since := _game._now - _pinged_at
-	if _game._now - heard_at > PROBE_INTERVAL and _game._now - _game._connection.excused_until() > PROBE_INTERVAL:
-		return since >= PROBE_INTERVAL
 	return since >= PING_INTERVAL and (since >= QUIET_PING_INTERVAL or _pings < FIRST_PINGS or not _game._is_resting())

@@ -17,7 +17,6 @@ const LONG_FRAME := 0.1 # seconds
 const MAX_DRIFT := 0.04
 const CATCH_UP_SPEED := 1.25
 const GAIN := 0.05
-const MAX_EXTRAPOLATION := 3.0 # state frames
 
 var tick := 0.0
 ## By how many seconds the screen should be behind the newest state.
@@ -31,6 +30,7 @@ var _hz: int
 var _ticks_per_frame: int
 var _scale: float # see BASE_RATE
 var _slow_scale: float # see SLOW_RATE
+var _extrapolation: float # state frames for which rows move on without a newer one: 100 ms, and at least 3
 var _history: History
 var _transits: Array[float] = [] # arrival time minus tick, in ticks
 var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
@@ -46,6 +46,7 @@ func _init(history: History, hz: int, ticks_per_frame: int) -> void:
 	_hz = hz
 	_ticks_per_frame = ticks_per_frame
 	_scale = maxf(1, hz / BASE_RATE / ticks_per_frame)
+	_extrapolation = maxf(3, floorf(hz / (10.0 * ticks_per_frame)))
 	_slow_scale = minf(1, hz / SLOW_RATE / ticks_per_frame)
 
 
@@ -105,7 +106,7 @@ func freeze() -> void:
 
 ## The state frames that the picture is beyond [member from]. The server may have left some out.
 func progress() -> float:
-	return clampf((tick - from.tick) / _ticks_per_frame, 0, INF if to else MAX_EXTRAPOLATION) if from else 0.0
+	return clampf((tick - from.tick) / _ticks_per_frame, 0, INF if to else _extrapolation) if from else 0.0
 
 
 ## How far the screen is on the way from [member from] to [member to], from 0 to 1.

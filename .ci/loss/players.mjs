@@ -2,6 +2,8 @@
 import { connect } from 'product/index.ts';
 import { move } from 'product/page/rules.ts';
 
+export { Timeline } from 'product/client/timeline.ts';
+
 export async function play(run, client, WebSocket) {
   const hashes = new Map(); // of complete states, by match and tick
   const from = run.from - Date.now() + performance.now();
@@ -17,6 +19,7 @@ export async function play(run, client, WebSocket) {
         turn: 0,
         frames: 0,
         corrections: 0,
+        copying: 0,
         tick: 0,
         screens: [],
         afterGap: [],
@@ -24,11 +27,11 @@ export async function play(run, client, WebSocket) {
       c.controls(() => ({ axes: [...p.input.axes], buttons: p.input.buttons }));
       c.on('end', (e) => console.error(`path ${seat.path} ended: ${e.code} ${e.text}`));
       c.on('tick', (v) => {
-        if (p.frames++ === 0) {
+        if (p.frames++ === 0 && !run.plain) {
           void c
             .predict('body', {
               mine: (b) => b.id === c.state.one('self')?.body,
-              step: (is, before, controls) => move(run.maps[seat.match], 30, is, before, controls),
+              step: (is, before, controls) => move(run.maps[seat.match], run.hz, is, before, controls),
             })
             .then(() => countCorrections(p));
         }
@@ -62,6 +65,7 @@ export async function play(run, client, WebSocket) {
       input.axes[2] = ((input.axes[2] + p.turn) << 16) >> 16;
       const [now, at] = [performance.now(), c.moment()];
       if (now < from || p.tick === 0) continue;
+      p.copying += c.connection.redundancy?.working > 0;
       p.first ??= counts(p);
       p.screens.push([now - from, p.tick, at, c.clock.inputTick(now)]);
     }
@@ -74,7 +78,7 @@ export async function play(run, client, WebSocket) {
     return {
       path: p.seat.path,
       first: { ...p.first, partial: 0 },
-      last: { ...counts(p), partial },
+      last: { ...counts(p), partial, copying: p.copying },
       screens: p.screens,
     };
   });

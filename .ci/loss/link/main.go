@@ -3,7 +3,8 @@
 //	link SERVER_NAMESPACE CLIENT_NAMESPACE paths.json
 //
 // Path n, from 1, is 10.77.1.n (server) to 10.77.2.n (client) and has conditions of its own. Packets are never reordered.
-// SIGUSR1 resets the counters. SIGTERM prints them as JSON and ends the program, as does half an hour.
+// SIGUSR1 resets the counters and starts the events. SIGTERM prints the counters as JSON and ends the program, as does
+// half an hour.
 package main
 
 import (
@@ -31,6 +32,7 @@ type path struct {
 	Loss   float64 // percent in each direction
 	Burst  float64 // 0: losses are independent; else the mean length in ms of outages that hit both directions
 	Kbit   float64 // 0: no limit
+	events
 
 	Way      [2]way        // down, up
 	from, to time.Duration // the current or next outage
@@ -57,11 +59,11 @@ func (p *path) lost(now time.Duration) bool {
 }
 
 // send returns when a packet arrives, if it does.
-func (p *path) send(side, size int, now time.Duration) (time.Duration, bool) {
+func (p *path) send(side, size int, extra float64, now time.Duration) (time.Duration, bool) {
 	w := &p.Way[side]
 	w.Packets++
 	w.Bytes += size
-	if w.free = max(w.free, now); p.lost(now) || w.free-now > maxQueue {
+	if w.free = max(w.free, now); extra < 0 || p.lost(now) || w.free-now > maxQueue {
 		w.Dropped++
 		return 0, false
 	}
@@ -69,7 +71,7 @@ func (p *path) send(side, size int, now time.Duration) (time.Duration, bool) {
 		w.free += ms(float64(8*size) / p.Kbit)
 		w.Queue = max(w.Queue, w.free-now)
 	}
-	w.last = max(w.last+1, w.free+ms((p.RTT+rand.Float64()*p.Jitter)/2))
+	w.last = max(w.last+1, w.free+ms(extra+(p.RTT+rand.Float64()*p.Jitter)/2))
 	return w.last, true
 }
 
@@ -120,11 +122,15 @@ func main() {
 	text, err := os.ReadFile(os.Args[3])
 	check(err)
 	check(json.Unmarshal(text, &paths))
+	for i := range paths {
+		paths[i].load()
+	}
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, unix.SIGUSR1, unix.SIGTERM)
 	ends := []unix.PollFd{tun(os.Args[1]), tun(os.Args[2])}
 
 	var q queue
+	var began time.Time
 	late := []time.Duration{0} // the link's own error
 	buf := make([]byte, 2048)
 	for start := time.Now(); time.Since(start) < lifetime; {
@@ -132,7 +138,7 @@ func main() {
 			if <-signals == unix.SIGTERM {
 				break
 			}
-			late = late[:1]
+			late, began = late[:1], time.Now()
 			for i := range paths {
 				for s, w := range paths[i].Way {
 					paths[i].Way[s] = way{free: w.free, last: w.last}
@@ -153,7 +159,7 @@ func main() {
 					break
 				}
 				if i := int(buf[19]) - 1; n >= 20 && buf[0]>>4 == 4 && i >= 0 && i < len(paths) {
-					if due, ok := paths[i].send(side, n, now); ok {
+					if due, ok := paths[i].send(side, n, paths[i].delay(side, buf[:n], began), now); ok {
 						heap.Push(&q, packet{due, ends[1-side].Fd, slices.Clone(buf[:n])})
 					}
 				}

@@ -47,7 +47,7 @@ type Attendance struct {
 	Offender bool // they were to blame in an earlier contest of the match
 
 	Unchecked bool // the match requires a later client than when they last connected or queued; see lockout.go
-	LockedOut bool // they have been disconnected meanwhile; coming back does not undo it
+	LockedOut bool // they have been disconnected meanwhile; that also sets Left, so that Away is kept
 }
 
 // late reports whether a player was expected at the start of the match, and has not come, or not in time.
@@ -198,7 +198,7 @@ func (c *Core) attendOne(a *Attendance, e *game.Entry, waiting bool) {
 		a.Missed++
 	}
 	tooLong := 3*uint64(a.Missed) > uint64(c.attendance.played) || min(a.Missed, c.tick-a.Away) > hold
-	a.Left = a.Came && !e.Seated() || !casual && a.Missed > grace && tooLong
+	a.Left = a.LockedOut || a.Came && !e.Seated() || !casual && a.Missed > grace && tooLong
 }
 
 // optional reports whether players are free to decline the round.

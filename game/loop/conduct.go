@@ -172,10 +172,10 @@ func (c Contest) spoil(out *Conduct) (tick uint32) {
 	}
 	for _, p := range out.Players {
 		if c.lockedOut(p.Attendance) {
-			out.Update, tick = true, min(tick, p.Away)
+			out.Update, tick = true, min(tick, c.missingFrom(p.Attendance))
 		}
 	}
-	out.Spoiled = tick != present || c.CalledOff
+	out.Spoiled = tick != present || c.CalledOff || out.Update
 	return tick
 }
 

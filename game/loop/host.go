@@ -188,6 +188,7 @@ func (c *Core) event(e *journal.Event) error {
 		c.lastNum = e.Player
 		c.players = append(c.players, c.newPlayer(e))
 		c.noteJoin(c.players[len(c.players)-1])
+		c.noteAdmitted(e.Player)
 	case game.EventDrop:
 		p.online, p.gone = false, c.tick
 		c.noteDisconnect(p.seat(), game.StatusAway, c.tick)
@@ -203,7 +204,7 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventSpend:
 		p.generation = e.Number
-		c.noteAnswered(e.Player)
+		c.noteAdmitted(e.Player)
 		return nil
 	case journal.EventStop:
 		c.stopped = true

@@ -29,8 +29,8 @@ func (c *Core) noteMinClient(version uint32) {
 	c.admittedClient = version
 }
 
-// noteAnswered follows the first message of a player on a new connection, which has passed the minimum.
-func (c *Core) noteAnswered(number uint32) {
+// noteAdmitted follows a join, or a player's first message on a later connection. Their client has passed the minimum.
+func (c *Core) noteAdmitted(number uint32) {
 	if a := c.attendanceOf(number); a != nil {
 		a.Unchecked = false
 	}

@@ -53,7 +53,8 @@ func (r *Round) Unrated(why store.Reason) (v Verdict) {
 
 // judge ranks the sides, and applies these rules to each player who was meant to play the whole round:
 //   - One who is to blame for leaving is rated as last.
-//   - If the round is void, so is their party, unless it has stayed and won. Nobody else is rated.
+//   - If the round is void, so is their party, unless it has stayed and won, or a release is the cause. Nobody else
+//     is rated.
 //   - Their other teammates lose nothing.
 func (r *Round) judge(lowerIsBetter bool) (v Verdict) {
 	conduct := r.contest.Judge()
@@ -79,7 +80,7 @@ func (r *Round) judge(lowerIsBetter bool) (v Verdict) {
 			why = store.Replacement
 		case p.Part == loop.PartNone:
 			why = store.NotPlayed
-		case p.Blamed, void != store.Rated && blamed[p.Party] && (p.Left || !wins(s, sides)):
+		case p.Blamed, void != store.Rated && void != store.Update && blamed[p.Party] && (p.Left || !wins(s, sides)):
 			v.Left = append(v.Left, p.ID)
 		case void != store.Rated:
 			why = void

@@ -26,7 +26,7 @@ import (
 // ~a (closes the tab), !a (is kicked), ?e2 (is assigned to team 2), a5 (has 5 points), a duration, and the game's end,
 // final, finish, remake and cancel. The pause is 4 s and the seat hold 20 s. Each round of want has the rated players
 // by rank, with a star if they have left and a plus if they are spared, and the others by reason. An operator can halt
-// and resume the match. za and wa make the game call a absent, and present again.
+// and resume the match. za and wa make the game call a absent, and present again. release raises Def.MinClient.
 type contest struct {
 	name, players string
 	rounds        loop.Rounds
@@ -107,6 +107,19 @@ func TestVerdicts(t *testing.T) {
 }
 
 // These need the attendance of format 8.
+func TestVerdictsAfterARelease(t *testing.T) {
+	for _, c := range []contest{
+		{"all come with the new client", "a b", 1, "release +a +b a5 end", "a > b"},
+		{"and one of them quits", "a b", 1, "release +a +b a5 -b end", "a > b*"},
+		{"one cannot come", "a b", 1, "release +a a5 25s end", "update ab"},
+		{"the end comes before an answer", "a b|c d", 1, "+a +b +c +d a5 -d release end", "d*, update abc"},
+		{"a return excuses no earlier leaver", "a b|c d", 1, "+a +b +c +d a5 -d release ~a +a end", "d*, update abc"},
+		{"a leaver's friend is locked out", "a b|c+d", 1, "+a +b +c +d c5 -d release ~c 25s end", "d*, update abc"},
+	} {
+		c.check(t, loop.Config{Format: journal.Latest()}, false)
+	}
+}
+
 func TestVerdictsOfTheWholeMatch(t *testing.T) {
 	for _, c := range []contest{
 		{"an idler", "a b|c d", 1, "+a +b +c +d a9 za 16s end", "a*b+ > cd"},
@@ -275,6 +288,9 @@ func (r *contestRun) do(step string) {
 	default:
 		if step == "halt" || step == "resume" {
 			r.ok(r.m.Pause(step == "halt"))
+		} else if step == "release" {
+			r.cfg.Game.MinClient = 1
+			r.move()
 		} else {
 			r.ok(r.m.Admin([]byte(step)))
 		}
@@ -345,7 +361,8 @@ func describeVerdict(v Verdict) string {
 		ranks = append(ranks, strings.Join(slices.Sorted(slices.Values(byRank[rank])), ""))
 	}
 	text := strings.Join(ranks, " > ")
-	names := strings.Fields("rated unrated unscored bots no-show off unplayed alone uneven replacement party")
+	names := strings.Fields("rated unrated unscored bots no-show off unplayed alone uneven replacement party " +
+		"annulled spared update")
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		text += fmt.Sprintf(", %s %s", names[why], byReason[why])
 	}

@@ -187,3 +187,32 @@ func TestTicketFromBeforeAReleaseCostsNoRating(t *testing.T) {
 		})
 	}
 }
+
+func TestTicketFromBeforeAReleaseReplacesNoLeaver(t *testing.T) {
+	for minimum, want := range map[uint32]bool{1: true, 2: false} {
+		simtest.Loopback(t, func(t *testing.T) {
+			def := visitsGame()
+			def.Version, def.MinClient = 2, 1
+			cfg := cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Durable: true,
+				Players: file(t, `{"queues": {"duel": {}}}`),
+				Queues:  file(t, `{"queues": {"duel": {"size": 2, "timeout": "1h"}}}`)}
+			n := start(t, cfg)
+			ada, bob := n.playerOf(2, "Ada"), n.playerOf(2, "Bobby")
+			_, adaPlace := queue(t.Context(), ada, "duel", "")
+			_, bobPlace := queue(t.Context(), bob, "duel", "")
+			connect(t)(adaPlace())
+			match := connect(t)(bobPlace()).Match
+			n.operate(t, "POST", "/v1/tickets", `{"queue": "duel", "players": [{"id": "cy", "skill": 1000}]}`)
+			n.stop()
+			def.MinClient = minimum
+			cfg.Games = []game.Def{def}
+			n = start(t, cfg)
+			bob.URL = n.url
+			connect(t)(bob.Join(t.Context(), match))
+			time.Sleep(3 * time.Minute) // Ada's seat expires
+			if waiting := n.operate(t, "GET", "/v1/tickets?queue=duel", ""); strings.Contains(waiting, `"cy"`) == want {
+				t.Errorf("minimum %d: want a replacement: %t; waiting: %s", minimum, want, waiting)
+			}
+		})
+	}
+}

@@ -71,7 +71,7 @@ func lineupOf(p *lobby.Proposal) (lineup game.Lineup, terms loop.Terms) {
 		Unrated: p.Rules.Rating == matchmaker.RatingNone, RateOnce: p.Rules.Rating == matchmaker.RatingMatch}
 }
 
-// admittedClient returns loop.Config.AdmittedClient for the tickets of a new match.
+// admittedClient returns loop.Config.AdmittedClient for the tickets of a proposal.
 func admittedClient(tickets []*lobby.Ticket) (lowest uint32) {
 	for i, x := range tickets {
 		if i == 0 || x.MinClient < lowest {

@@ -34,6 +34,9 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	if door := def.Door; door != nil {
 		def.Door = func(m game.Match, v game.Visitor) error { return m.(*guarded).ask(door, v) }
 	}
+	if bots := def.Bots; bots != nil {
+		def.Bots = func(m game.Match) int { return bots(m.(*guarded).Match.Match) }
+	}
 	def.New = func(s game.Setup) (game.Match, error) {
 		own := s
 		if own.Saved != 0 {

@@ -262,6 +262,20 @@ func TestGuardPassesOnDatesAndTheDoor(t *testing.T) {
 	})
 }
 
+func TestGuardPassesOnTheWantedBots(t *testing.T) {
+	def := definition(nil)
+	def.Bots = func(m game.Match) int {
+		if _, own := m.(*rules); own {
+			return 3
+		}
+		return 0
+	}
+	def = Guard(def, order(t, 1), func(_, _ string) {})
+	if m, _ := def.New(game.Setup{}); def.Bots(m) != 3 {
+		t.Error("Def.Bots does not get the game's own match")
+	}
+}
+
 // granting sends a grant in its migration, and may then panic.
 type granting struct {
 	rules

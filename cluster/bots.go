@@ -43,8 +43,22 @@ func (n *Node) botQuota(i *loop.Info) (q seatbots.Quota, known bool) {
 	yields := n.crowded.Load() && !i.Locked // they could not return to a locked match
 	if m.Open() && i.Game == n.cfg.Games[0].Name && !yields {
 		q.Bots += n.cfg.Bots
+		if seated := i.Taken - i.Claimed(); seated < q.Bots && i.Taken < i.Seats && !i.Locked {
+			q.Bots = max(seated, i.WantedBots, q.Bots-n.lockedBots())
+		}
 	}
 	return q, true
+}
+
+// lockedBots returns how many of Config.Bots play in locked matches, where they cannot give way. Other matches get that
+// many fewer. Otherwise people would never meet in a game that locks as soon as it has enough players.
+func (n *Node) lockedBots() (count int) {
+	for _, m := range n.host.All() {
+		if i := m.Info(); i.Locked && m.Open() && len(i.Playing) > 0 {
+			count += max(0, i.Taken-i.Claimed()-i.WantedBots)
+		}
+	}
+	return count
 }
 
 // botsYieldAfter is longer than the wait of a burst whose cost a node is still measuring.

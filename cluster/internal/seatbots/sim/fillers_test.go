@@ -263,3 +263,21 @@ func TestSimBotsGiveTheirRoomToPlayersInLine(t *testing.T) {
 		c.want(ada, "Pb Pb")
 	})
 }
+
+func TestSimLockedMatchesUseUpTheBots(t *testing.T) {
+	simtest.SingleNode(t, 1, func(w *simtest.DiskWorld) {
+		c := &casual{World: w.World}
+		w.Adjust = c.configure
+		w.Boot("")
+		ada := c.enter("ada", "quickplay", object{})
+		c.want(ada, "Pb bb")
+		c.order(ada, `{"locks": true}`)
+		c.want(ada, "Pb bb")
+		bob := c.enter("bob", "quickplay", object{})
+		c.want(bob, "P ")
+		c.enter("cy", "quickplay", object{})
+		c.want(bob, "P P")
+		ada.quit()
+		c.want(bob, "Pb Pb")
+	})
+}

@@ -27,7 +27,7 @@ func (s *Standby) Swap(dst []byte, snap *Snapshot) ([]byte, error) {
 		s.cfg.Stats.Refused.Add(1)
 		return dst, err
 	}
-	core, proof := prove(def, head, snap)
+	core, proof := prove(def, &head, snap)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -84,16 +84,18 @@ type proof struct {
 
 // prove loads a snapshot's state and compares hashes: of the bytes, and, for a game that is still taken for exact, of what is saved
 // after loading them. The core is nil for a game that is not.
-func prove(def game.Def, head journal.Header, snap *Snapshot) (*loop.Core, proof) {
+// It replaces head.Static with the copy that the matches on that level share.
+func prove(def game.Def, head *journal.Header, snap *Snapshot) (*loop.Core, proof) {
 	if h := loop.StateHash(snap.State); h != snap.Hash {
 		return nil, proof{fmt.Errorf("%w: state hash %016x, want %016x", ErrSnapshot, h, snap.Hash), WantSnapshot, 0}
 	}
-	core, err := build(def, head, snap.State)
+	core, err := build(def, *head, snap.State)
 	if err == nil && core.Tick() != snap.Tick {
 		err = fmt.Errorf("%w: state of tick %d, not %d", ErrSnapshot, core.Tick(), snap.Tick)
 	}
 	var saved []byte
 	if err == nil {
+		head.Static = core.Header().Static
 		saved, err = save(core)
 	}
 	switch {

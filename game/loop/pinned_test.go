@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -39,8 +40,12 @@ func TestWhatAMatchKeepsThroughARelease(t *testing.T) {
 		ok(t, err)
 		ok(t, core.pin())
 		ok(t, journal.DecodeHeader(journal.AppendHeader(nil, &core.head), &head))
+		shared := core.head.Static
 		core, err = Upgrade(c.next, head, core.Save())
 		ok(t, err)
+		if head.Pinned && unsafe.StringData(core.head.Static) != unsafe.StringData(shared) {
+			t.Errorf("case %d: the match has its own copy of the static data", i)
+		}
 		if got := fmt.Sprintf("%s %d %t", core.Static(), core.minClient(), core.superseded()); got != c.want {
 			t.Errorf("case %d: %s, want %s", i, got, c.want)
 		}

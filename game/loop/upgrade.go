@@ -31,6 +31,7 @@ func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*C
 	if err != nil {
 		return nil, err
 	}
+	head.Static = c.head.Static // the copy that matches share
 	if saved.Version != def.Version {
 		c.savedBy = saved.Version
 	}

@@ -5,14 +5,22 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"go/types"
+	"slices"
 )
 
-// checksum identifies the code in a file. It ignores comments, layout, and each game.Def, which has the versions.
+// checksum identifies the code in a file. It ignores comments, layout, and the version numbers in a game.Def.
 func checksum(file *ast.File) string {
-	sum := sha256.New()
+	sum, ignored := sha256.New(), map[ast.Node]bool{}
 	ast.Inspect(file, func(node ast.Node) bool {
-		if isDefinition(node) {
+		if ignored[node] {
 			return false
+		}
+		if literal, ok := node.(*ast.CompositeLit); ok && types.ExprString(literal.Type) == "game.Def" {
+			for _, e := range literal.Elts {
+				field, ok := e.(*ast.KeyValueExpr)
+				ignored[e] = ok && slices.Contains(versionFields, types.ExprString(field.Key))
+			}
 		}
 		fmt.Fprintf(sum, "%T %v\n", node, ownText(node))
 		return true
@@ -20,14 +28,7 @@ func checksum(file *ast.File) string {
 	return fmt.Sprintf("%.8x", sum.Sum(nil))
 }
 
-func isDefinition(node ast.Node) bool {
-	literal, ok := node.(*ast.CompositeLit)
-	if !ok {
-		return false
-	}
-	name, ok := literal.Type.(*ast.SelectorExpr)
-	return ok && fmt.Sprint(name.X, name.Sel) == "game Def"
-}
+var versionFields = []string{"Version", "Loads", "MinRollback", "MinClient"}
 
 // ownText returns what a node says besides its type and its children.
 func ownText(node ast.Node) any {

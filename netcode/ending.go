@@ -89,6 +89,9 @@ func (x *session) tellEnding(match string) bool {
 	if i < 0 || e.Seats[i].Message == 0 {
 		return false
 	}
+	if def.Pinned { // the match may have had a lower minimum, and its players need no update to learn the result
+		def.MinClient = 0
+	}
 	seat := e.Seats[i]
 	player := game.Player{Number: seat.Number, Name: seat.Name, Team: seat.Team, Spectator: seat.Spectator}
 	cfg := loop.Config{ID: match, Game: def, Epoch: e.Epoch, Hz: e.Hz, Every: e.Every, Seats: e.MaxSeats}

@@ -216,3 +216,20 @@ func TestTicketFromBeforeAReleaseReplacesNoLeaver(t *testing.T) {
 		})
 	}
 }
+
+func TestOldClientLearnsTheResultOfAPinnedMatch(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		def := visitsGame()
+		def.Pinned = true
+		cfg := cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), SeatHold: time.Hour}
+		n := start(t, cfg)
+		ada, _, place := missedEnd(t, n)
+		n.stop()
+		def.MinClient = 1
+		cfg.Games = []game.Def{def}
+		ada.URL = start(t, cfg).url
+		again, err := ada.Join(t.Context(), place.Match)
+		check(t, err)
+		wantResult(t, again)
+	})
+}

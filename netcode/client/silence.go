@@ -19,7 +19,8 @@ const (
 	standbyAfter = 550 * time.Millisecond // without the probe's answer: all addresses are dialled
 	aloneAfter   = 850 * time.Millisecond // the same without a standby
 	aloneJitter  = 300 * time.Millisecond
-	redialAfter  = 2 * time.Second // doubles
+	maxCredit    = 300 * time.Millisecond // by which standbyAfter is shorter if rare frames delay the probe
+	redialAfter  = 2 * time.Second        // doubles
 	maxGrace     = 200 * time.Millisecond
 
 	never = time.Duration(math.MaxInt64)
@@ -77,7 +78,8 @@ func (s *silence) look(now, excusedUntil time.Duration) remedy {
 	case !s.probing:
 		s.probing, s.nextProbe, s.waited, s.redials = true, now+probeEvery, 0, 0
 		s.earlyAt = max(earlyAfter, 2*s.trip) + s.upTo(earlyJitter)
-		if s.allAt = standbyAfter + 3*s.trip; !s.standby {
+		credit := min(max(0, s.interval*3/2-maxStep), maxCredit)
+		if s.allAt = standbyAfter - credit + 3*s.trip; !s.standby {
 			s.allAt = max(s.allAt, aloneAfter) + s.upTo(aloneJitter)
 		}
 		return sendProbe

@@ -18,6 +18,7 @@ namespace Overtime
         private const double EarlyAfter = 0.1, EarlyJitter = 0.05; // from the probe to the early dial
         private const double EarlyBurst = 3, EarlyEvery = 10; // so many at once, and one more in each such time
         private const double StandbyAfter = 0.55, AloneAfter = 0.85, AloneJitter = 0.3; // until all are dialled
+        private const double MaxCredit = 0.3; // by which StandbyAfter is shorter if rare frames delay the probe
         private const double RedialAfter = 2, MaxGrace = 0.2;
 
         private readonly Func<double> random;
@@ -75,7 +76,7 @@ namespace Overtime
             if (now < nextProbe || now < Math.Max(heardAt, excusedUntil) + limit) return Remedy.Wait;
             (isProbing, nextProbe, waited, redials) = (true, now + ProbeEvery, 0, 0);
             earlyAt = Math.Max(EarlyAfter, 2 * Trip) + (EarlyJitter * random());
-            allAt = StandbyAfter + (3 * Trip);
+            allAt = StandbyAfter - Math.Clamp((1.5 * Interval) - MaxStep, 0, MaxCredit) + (3 * Trip);
             if (!hasStandby) allAt = Math.Max(allAt, AloneAfter) + (AloneJitter * random());
             return Remedy.Probe;
         }

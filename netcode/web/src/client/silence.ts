@@ -17,6 +17,8 @@ const EARLY_EVERY_MS = 10_000;
 export const STANDBY_MS = 550;
 const ALONE_MS = 850;
 const ALONE_JITTER_MS = 300;
+/** The first is shorter by as much as rare frames delay the probe, up to this: a failover must not wait for them. */
+const MAX_CREDIT_MS = 300;
 /** The first wait before they are dialled again. */
 const REDIAL_MS = 2000;
 const MAX_GRACE_MS = 200;
@@ -91,7 +93,8 @@ export class Silence {
     this.probedAt = this.lookedAt = now;
     this.waited = this.redials = 0;
     this.earlyAt = Math.max(EARLY_MS, 2 * this.trip) + EARLY_JITTER_MS * this.random();
-    this.allAt = STANDBY_MS + 3 * this.trip;
+    const credit = Math.min(Math.max(0, 1.5 * this.interval - MAX_STEP_MS), MAX_CREDIT_MS);
+    this.allAt = STANDBY_MS - credit + 3 * this.trip;
     if (!this.standby) this.allAt = Math.max(this.allAt, ALONE_MS) + ALONE_JITTER_MS * this.random();
   }
 

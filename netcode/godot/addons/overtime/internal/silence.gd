@@ -16,6 +16,7 @@ const EARLY_EVERY := 10.0
 const STANDBY_AFTER := 0.55 # from the probe until all addresses are dialled
 const ALONE_AFTER := 0.85 # the same without a standby
 const ALONE_JITTER := 0.3
+const MAX_CREDIT := 0.3 # by which STANDBY_AFTER is shorter if rare frames delay the probe
 const REDIAL_AFTER := 2.0
 const MAX_GRACE := 0.2
 
@@ -93,7 +94,7 @@ func _probe_if_due(now: float, excused_until: float, has_standby: bool) -> Remed
 	_waited = 0.0
 	_redials = 0
 	_early_at = maxf(EARLY_AFTER, 2 * trip) + _up_to(EARLY_JITTER)
-	_all_at = STANDBY_AFTER + 3 * trip
+	_all_at = STANDBY_AFTER - clampf(1.5 * interval - MAX_STEP, 0, MAX_CREDIT) + 3 * trip
 	if not has_standby:
 		_all_at = maxf(_all_at, ALONE_AFTER) + _up_to(ALONE_JITTER)
 	return Remedy.PROBE

@@ -49,15 +49,21 @@ func (c *Conn) waitForMatch() {
 	}
 }
 
-// reclaim gives a connection back to its goroutine that the match should read and does not. Any goroutine.
+// reclaim gives a connection back to its goroutine that the match should read and does not. Called by the sweeper.
 func (c *Conn) reclaim() {
 	if c.sock.Handoff.Waiting() && c.Now()-c.looked.Load() >= int64(unreadFor) {
 		c.sock.Handoff.Recall()
 	}
 }
 
-// expectTick has the match's connections reclaimed unless it reads them again in time.
+// expectTick gives the match's connections back to their goroutines unless it ticks again in time. They stay there
+// until it does.
 func (m *Match) expectTick() {
+	if m.stalled.Swap(false) {
+		for _, x := range m.members {
+			m.chooseReader(x)
+		}
+	}
 	if m.overdue != nil {
 		m.overdue.Reset(unreadFor)
 		return
@@ -66,8 +72,10 @@ func (m *Match) expectTick() {
 		m.mains.mu.Lock()
 		defer m.mains.mu.Unlock()
 		for _, main := range m.mains.byID {
-			main.x.reclaim()
+			main.x.offered.Store(false)
+			main.x.sock.Handoff.Recall()
 		}
+		m.stalled.Store(true)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/schema"
 )
 
 // The old connection still reaches the server here, so closing it early would show as a drop.
@@ -83,5 +84,49 @@ func TestRedundancyOutlastsALongDrop(t *testing.T) {
 					i, s.Redundant.Load(), s.Joined.Load(), s.Closes())
 			}
 		}
+	})
+}
+
+// A connection stays with its goroutine, which answers probes, for as long as its match does not tick.
+func TestStalledMatchKeepsAnswering(t *testing.T) {
+	needsLift(t)
+	e := startTCP(t, nil)
+	defer e.stop()
+	m := e.match("m", nil)
+	c, _, err := e.joined(e.token("m", "a"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	c.SetDeadline(time.Now().Add(patience))
+	c.message(c.w.Ping(1))
+	x := e.session()
+	eventually(t, "the match reads", func() bool { return x.sock.Handoff.Waiting() })
+	ping := func(n uint32) {
+		c.SetDeadline(time.Now().Add(patience))
+		for c.message(c.w.Ping(n)); ; {
+			m, err := c.readMessage()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if p, ok := schema.ReadPong(&m); ok && p.Client == n {
+				time.Sleep(20 * time.Millisecond) // within the rate limit
+				return
+			}
+		}
+	}
+	ping(2)
+	frozen := make(chan struct{})
+	m.Freeze(0, func(uint32) { close(frozen) })
+	<-frozen
+	ping(3)
+	time.Sleep(time.Duration(offerAgain))
+	if ping(4); x.sock.Handoff.Waiting() {
+		t.Error("the connection waits for the frozen match again, so its client would replace it")
+	}
+	m.Thaw()
+	eventually(t, "the match reads again", func() bool {
+		ping(5)
+		return x.sock.Handoff.Waiting()
 	})
 }

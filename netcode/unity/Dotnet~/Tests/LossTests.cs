@@ -1,11 +1,36 @@
 using System;
+using System.Collections.Generic;
 using Overtime;
 
 /// <summary>The times of redundant connections, which are too long for the conformance suite.</summary>
 internal static class LossTests
 {
+    private static void LossReplacesAPendingDial(Action<bool, string> check)
+    {
+        double now = 0;
+        var sockets = new List<ScriptedSocket>();
+        using var s = new ScriptedMatch(options =>
+        {
+            var create = options.CreateSocket;
+            options.Now = () => now;
+            options.CreateSocket = url =>
+            {
+                sockets.Add((ScriptedSocket)create(url));
+                if (sockets.Count > 1) sockets[^1].State = SocketState.Connecting;
+                return sockets[^1];
+            };
+        });
+        s.Play(1);
+        for (; now < 0.5; now += 0.01) s.Match.Poll();
+        check(sockets.Count == 2 && s.Match.Status.Phase == Phase.Playing, "a dial begins beside a silent connection");
+        sockets[0].State = SocketState.Closed;
+        for (; now < 0.6; now += 0.01) s.Match.Poll();
+        check(sockets.Count == 3, "the end of that connection causes a new dial");
+    }
+
     public static void Run(Action<bool, string> check)
     {
+        LossReplacesAPendingDial(check);
         var policy = new LossPolicy();
         Stall(policy, 0);
         Stall(policy, 31);

@@ -267,6 +267,7 @@ namespace Overtime
             if (active == null || Follow(active)) return;
             (int code, string text) = active.Close();
             Redundancy.Close();
+            CloseCandidates(); // they may have left on the old network
             (active, lostAt) = (null, now);
             if (code == CloseCode.Replaced && raced && now - welcomedAt < ReplacedEcho) (code, text) = (0, "");
             if (CloseCode.IsFinal(code))

@@ -14,6 +14,7 @@ type program struct {
 	timer          bool    // it samples by a timer, as browsers do; otherwise in drawn frames
 	loss           float64 // of packets; each holds its direction up for 160 ms
 	hiccups        bool    // it stands still for half a second now and then
+	extrapolates   float64 // seconds, if that is more than three state frames
 }
 
 // wire is one direction of a connection with a round trip of 100 ms. Times are seconds.
@@ -59,7 +60,7 @@ func (l *timeline) draw(now, step float64) float64 {
 	default:
 		l.at += (1 + within(0.05*off/l.every, 0.04)) * step * l.hz
 	}
-	return min(l.at, float64(l.newest)+extrapolation*l.every)
+	return min(l.at, float64(l.newest)+max(extrapolation, math.Floor(l.extrapolates*l.hz/l.every))*l.every)
 }
 
 // play returns the share of shots that miss the runner's head, and of samples that count as corrected.
@@ -126,6 +127,7 @@ func TestHonestProgramsHit(t *testing.T) {
 			for _, p := range []program{
 				{}, {timer: true}, {hiccups: true}, {timer: true, hiccups: true},
 				{loss: 0.02}, {timer: true, loss: 0.02},
+				{loss: 0.02, extrapolates: 0.1}, {timer: true, loss: 0.02, extrapolates: 0.1},
 			} {
 				p.hz, p.every, p.fps = rate[0], rate[1], fps
 				mostMissed, mostCorrected := 0.01, 0.001

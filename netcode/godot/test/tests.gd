@@ -536,6 +536,20 @@ func _test_timeline_after_a_stall() -> void:
 		_check(lag < limits[held],
 				"after a stall that holds %d frames, the screen is at most %.1f ticks behind" % [held, lag])
 	_check(_ticks_until_behind_slower_frames() <= 10, "the screen goes back when frames keep coming later")
+	var behind := _lag_after_a_server_stall()
+	_check(behind > 0 and behind < 2.5, "the screen follows at once a server that has lost 3 s")
+
+
+func _lag_after_a_server_stall() -> float:
+	var history := Timeline.History.new([])
+	history.scenes.append(history.newest)
+	var timeline := Timeline.new(history, 10, 1)
+	for tick: int in range(1, 52):
+		var now := tick / 10.0 + (3 if tick > 50 else 0)
+		history.newest.tick = tick
+		timeline.arrived(now)
+		timeline.advance(now)
+	return 51 - timeline.tick
 
 
 ## Some frames are held up for half a second, and the server leaves out the following ones.

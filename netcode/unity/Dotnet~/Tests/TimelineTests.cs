@@ -14,6 +14,19 @@ internal static class TimelineTests
         double loading = LagAfterSlowStart(isPolled: false, from: 1), stalled = LagAfterSlowStart(true, from: 5);
         check(loading < 2.5, $"at 10 Hz, the screen is at most {loading:F1} ticks behind after a long poll");
         check(stalled < 2.5, $"at 10 Hz, the screen is at most {stalled:F1} ticks behind 4 s after a stall");
+        check(LagAfterServerStall() is > 0 and < 2.5, "the screen follows at once a server that has lost 3 s");
+    }
+
+    private static double LagAfterServerStall()
+    {
+        var timeline = new Timeline(10, 1);
+        for (uint tick = 1; tick <= 51; tick++)
+        {
+            double now = (tick / 10.0) + (tick > 50 ? 3 : 0);
+            timeline.Arrived(tick, now);
+            timeline.Advance(now);
+        }
+        return 51 - timeline.Tick;
     }
 
     /// <summary>

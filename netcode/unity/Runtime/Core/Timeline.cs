@@ -15,6 +15,7 @@ namespace Overtime
         private const int MinTransits = 8, MaxTransits = 64;
         private const double SlowRate = 30; // below which MaxTransits and CatchUpError keep their duration
         private const double LongPoll = 0.1; // seconds
+        private const double MaxGap = 2; // seconds without a frame, after which the earlier ones are out of date
 
         private readonly double[] transits; // arrival time minus tick, in ticks, of the last frames
         private readonly int hz, ticksPerFrame;
@@ -22,7 +23,7 @@ namespace Overtime
         private double overdueSince = double.PositiveInfinity; // the screen has been past each frame that arrived
         private double overdue; // for how long that has gone on, in state frames; a burst takes no time
         private double offset; // from the local time, in ticks, to the tick that should be on screen
-        private double movedAt = double.NaN, polledAt = double.NegativeInfinity;
+        private double movedAt = double.NaN, polledAt = double.NegativeInfinity, arrivedAt;
         private bool hasArrived; // since the last poll
 
         public Timeline(int hz, int ticksPerFrame)
@@ -45,6 +46,8 @@ namespace Overtime
 
         public void Arrived(uint tick, double now)
         {
+            if (now - arrivedAt > MaxGap) Restart();
+            arrivedAt = now;
             overdueSince = Tick > tick ? Math.Min(overdueSince, now) : double.PositiveInfinity;
             overdue = Math.Max(0, now - overdueSince) * hz / ticksPerFrame;
             // The frame before this one has waited for the program, which says nothing about the network.

@@ -14,6 +14,7 @@ const CATCH_UP_ERROR := 2.0
 const BASE_RATE := 40.0 # state frames a second, above which those three keep their duration
 const SLOW_RATE := 30.0 # below which MAX_TRANSITS and CATCH_UP_ERROR keep their duration
 const LONG_FRAME := 0.1 # seconds
+const MAX_GAP := 2.0 # seconds without a frame, after which the earlier ones are out of date
 const MAX_DRIFT := 0.04
 const CATCH_UP_SPEED := 1.25
 const GAIN := 0.05
@@ -37,6 +38,7 @@ var _offset := 0.0 # from the local time, in ticks, to the tick that should be o
 var _overdue_since := INF # the screen has been past each frame that arrived
 var _overdue := 0.0 # for how long that has gone on, in state frames; a burst takes no time
 var _moved_at := -INF
+var _arrived_at := -INF
 var _drawn_at := -INF
 var _has_arrived := false # since then
 
@@ -59,6 +61,9 @@ func restart() -> void:
 
 ## Notes that the history has a new scene.
 func arrived(now: float) -> void:
+	if now - _arrived_at > MAX_GAP:
+		restart()
+	_arrived_at = now
 	var transit := now * _hz - _history.newest.tick
 	if _has_arrived and now - _drawn_at > LONG_FRAME:
 		_transits.pop_back() # that frame has waited for the program, which says nothing about the network

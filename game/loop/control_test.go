@@ -221,3 +221,28 @@ func TestSnapshot(t *testing.T) {
 		}
 	})
 }
+
+// gathering calls a function at the start of each tick.
+type gathering struct {
+	Sink
+	gather func()
+}
+
+func (g gathering) Gather() { g.gather() }
+
+// A stopping node retires the matches that it keeps, and then stops all. A tick may be beginning just then.
+func TestStopDoesNotEndARetiredMatch(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		cfg, started := Config{ID: "m", Game: counterDef(nil), Hz: 30}, make(chan *Match, 1)
+		m, err := Start(cfg, gathering{&sink{t: t, cfg: cfg, began: time.Now()}, func() {
+			m := <-started
+			m.Retire(OverShutdown, "restarting")
+			m.Stop(OverShutdown)
+		}})
+		ok(t, err)
+		started <- m
+		if <-m.Done(); m.core.stopped {
+			t.Error("the state that is kept has ended")
+		}
+	})
+}

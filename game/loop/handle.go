@@ -85,8 +85,11 @@ func (m *Match) Remove(id, why string) error {
 }
 
 // Stop ends the match at the next tick; wait on Done for the end. With OverShutdown that comes within 2 s even if the last tick is never
-// released, or the match is frozen.
+// released, or the match is frozen. It does nothing after Retire, because the match may continue from its state.
 func (m *Match) Stop(why Outcome) {
+	if m.retired.Load() != nil {
+		return
+	}
 	_ = m.put(item{kind: itemStop, number: uint32(why), data: []byte(why.String())})
 	if why == OverShutdown {
 		m.hurry()

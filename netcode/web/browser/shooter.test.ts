@@ -9,7 +9,7 @@ import path from 'node:path';
 import { after, test } from 'node:test';
 import { repo } from '../test/repo.js';
 import { Cluster } from './cluster.js';
-import { importGodot, run, source, tool } from './engines.js';
+import { follow, importGodot, run, source, tool } from './engines.js';
 import { Network } from './network.js';
 import { freePort, until } from './rig.js';
 import { checkExports } from './shooter-export.js';
@@ -178,6 +178,37 @@ test('friends meet in a room, pick teams, play against bots, and return to the r
 test('a release export predicts, and warns of an unoptimized extension', async () => {
   for (const p of players) p.child.kill('SIGKILL');
   await checkExports(game, `http://127.0.0.1:${balancer}`);
+});
+
+test('a match outlasts the release that removes its level, and only the next one needs an update', async (t) => {
+  for (const p of players) p.child.kill('SIGKILL');
+  const logic = path.join(game, 'game.go');
+  const second = 'Version: 2, Loads: []uint32{1}, MinClient: 2';
+  writeFileSync(logic, readFileSync(logic, 'utf8').replace('Version: 1', second));
+  rmSync(path.join(game, 'level/yard.txt'));
+  run(game, tool, 'build', '--prediction=false', '--out', 'second');
+  const address = `127.0.0.1:${await freePort()}`;
+  const serve = async (program: string) => {
+    const flags = ['--listen', address, '--admin', '127.0.0.1:0', '--data', path.join(game, 'single')];
+    const node = follow([path.join(game, program), ...flags], () => {});
+    t.after(() => node.kill('SIGKILL'));
+    await until(program, async () => (await fetch(`http://${address}/readyz`)).ok);
+    return node;
+  };
+  const play = () => players[players.push(new Shooter([...command, `http://${address}`, 'play_now', '30'])) - 1]!;
+  delete process.env['OVERTIME_STORE'];
+  const [old, player] = [await serve('server'), play()];
+  t.after(() => t.diagnostic(JSON.stringify(player.report)));
+  const { match } = await until('bots', () => player.report!.bots > 0 && player.report);
+  old.kill('SIGTERM');
+  await once(old, 'exit');
+  await serve('second');
+  await until('a later version', () => /later version/.test(player.report!.problem));
+  await until('the first level', () => player.report!.level !== 'Yard', 120_000);
+  await until('the yard', () => player.report!.level === 'Yard' && player.report!.bots > 0, 120_000);
+  assert.equal(player.report!.match, match);
+  const late = play();
+  await until('a refusal', () => /too old/.test(late.report!.notice));
 });
 
 test('the level changes between rounds, and a client says if it lacks that level or has another version', async (t) => {

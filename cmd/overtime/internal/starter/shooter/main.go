@@ -29,6 +29,7 @@ func main() {
 		Page:    page,
 		Bots:    9,      // in quick play, where people replace them; --bots 0 turns them off
 		Data:    "data", // a single node keeps the ratings there
+		Durable: true,   // and its running matches, across a restart
 		Queues:  "env:DEFAULT_QUEUES",
 		Players: "env:DEFAULT_PLAYERS",
 	})

@@ -44,6 +44,8 @@ func _load(path: String) -> void:
 	var remedy := "Please update the game, or join another match."
 	if OS.has_feature("editor"):
 		remedy = "Save its scene, and rebuild the server."
+	elif _game.welcome.game_version < Types.GAME_VERSION:
+		remedy = "The server runs an earlier version of the game."
 	_level_problem = "You do not have this match's level, \"%s\". %s" % [_state.level, remedy]
 	if not ResourceLoader.exists(path):
 		return

@@ -14,7 +14,7 @@ type program struct {
 	timer          bool    // it samples by a timer, as browsers do; otherwise in drawn frames
 	loss           float64 // of packets; each holds its direction up for 160 ms
 	hiccups        bool    // it stands still for half a second now and then
-	extrapolates   float64 // seconds, if that is more than three state frames
+	released       bool    // it extrapolates three state frames at any rate, as up to v0.6.0
 }
 
 // wire is one direction of a connection with a round trip of 100 ms. Times are seconds.
@@ -60,7 +60,11 @@ func (l *timeline) draw(now, step float64) float64 {
 	default:
 		l.at += (1 + within(0.05*off/l.every, 0.04)) * step * l.hz
 	}
-	return min(l.at, float64(l.newest)+max(extrapolation, math.Floor(l.extrapolates*l.hz/l.every))*l.every)
+	frames := max(3, math.Floor(l.hz/l.every/10))
+	if l.released {
+		frames = 3
+	}
+	return min(l.at, float64(l.newest)+frames*l.every)
 }
 
 // play returns the share of shots that miss the runner's head, and of samples that count as corrected.
@@ -121,13 +125,30 @@ func (p program) play(seconds float64) (missed, corrected float64) {
 	return missed / shots, corrected / samples
 }
 
+// A shot at a frozen picture is judged there, wherever the client's release ends its extrapolation.
+func TestFrozenScreensAreAccepted(t *testing.T) {
+	for _, c := range []struct{ hz, frames uint32 }{{30, 3}, {60, 3}, {60, 6}, {128, 3}, {128, 12}} {
+		const newest = 2000
+		clock := New(int(c.hz), 1)
+		for now := uint32(1000); now < newest+c.hz/2; now++ {
+			s := honest(now)
+			s.Ack = min(s.Ack, newest)
+			s = claiming(s, min(moment(s), float64(newest+c.frames)))
+			if seen, frac, _ := clock.Judge(s, now); seen != s.Seen || frac != s.Frac {
+				t.Errorf("%+v: a claim of %v is judged at %v", c, moment(s), moment(Sample{Seen: seen, Frac: frac}))
+				break
+			}
+		}
+	}
+}
+
 func TestHonestProgramsHit(t *testing.T) {
 	for _, rate := range [][2]float64{{5, 1}, {20, 1}, {30, 1}, {60, 1}, {60, 3}, {128, 1}, {128, 2}} {
 		for _, fps := range []float64{30, 60, 240} {
 			for _, p := range []program{
 				{}, {timer: true}, {hiccups: true}, {timer: true, hiccups: true},
 				{loss: 0.02}, {timer: true, loss: 0.02},
-				{loss: 0.02, extrapolates: 0.1}, {timer: true, loss: 0.02, extrapolates: 0.1},
+				{loss: 0.02, released: true}, {timer: true, loss: 0.02, released: true},
 			} {
 				p.hz, p.every, p.fps = rate[0], rate[1], fps
 				mostMissed, mostCorrected := 0.01, 0.001

@@ -18,7 +18,7 @@ const (
 	steadyJitter  = 3     // state frames of jitter that make no screen change its speed by much
 	jitterWindow  = 2.5   // for which a late frame keeps the delay up
 	recovery      = 0.025 // seconds a second by which it shrinks at least after that
-	extrapolation = 3     // state frames beyond the newest, at which a screen stands still; see atLimit
+	extrapolation = 3     // state frames beyond the newest, from which on a screen may stand still
 	longestFrame  = 0.06  // that a running program takes to draw
 )
 
@@ -151,22 +151,22 @@ func (c *Clock) noteStandstill(s Sample, claim float64) {
 	if s.Seen != c.last.Seen || s.Frac != c.last.Frac {
 		c.idle, c.drawn = false, s.Tick
 	}
-	c.idle = c.idle || s.Seen == 0 || s.Ack != 0 && c.atLimit(claim, s.Ack) ||
+	c.idle = c.idle || s.Seen == 0 || s.Ack != 0 && c.stopsAt(claim, s.Ack) ||
 		float64(s.Tick)-float64(c.drawn) > c.frameTime()
 }
 
 // frameTime returns the longest time between two moments that a running program shows.
 func (c *Clock) frameTime() float64 { return max(longestFrame*c.hz, c.every) }
 
-// furthest returns the moment at which a screen stands still, if it has no frame after a tick.
-func (c *Clock) furthest(tick uint32) float64 { return float64(tick) + extrapolation*c.every }
-
-// atLimit reports whether a claim is where extrapolation ends. Clients after v0.6.0 go on for the whole state frames of
-// 100 ms, if those are more.
-func (c *Clock) atLimit(claim float64, ack uint32) bool {
-	frames := max(extrapolation, math.Floor(c.hz/c.every/10))
-	return claim == c.furthest(ack) || claim == float64(ack)+frames*c.every
+// stopsAt reports whether a claim is where clients end their extrapolation, if they have no frame after a tick. That is
+// after the whole state frames of 100 ms, but at least three. Up to v0.6.0 it was always three.
+func (c *Clock) stopsAt(claim float64, tick uint32) bool {
+	frames := (claim - float64(tick)) / c.every
+	return frames == extrapolation || frames == max(extrapolation, math.Floor(c.hz/c.every/10))
 }
+
+// furthest returns the first moment at which a screen stands still, if it has no frame after a tick.
+func (c *Clock) furthest(tick uint32) float64 { return float64(tick) + extrapolation*c.every }
 
 // mayStandStill reports whether the screen can have run out of state frames. A client can pretend that, and then
 // choose between two moments, so it holds for only a small share of the time.

@@ -67,7 +67,7 @@ func (r *Round) decide(tick uint32) {
 	r.contest.Attendance = slices.Clone(r.contest.Attendance)
 	for k := range r.contest.Attendance {
 		if a := &r.contest.Attendance[k]; a.Away > tick {
-			a.Away, a.Left = 0, false
+			a.Away, a.Left, a.Unchecked, a.LockedOut = 0, false, false, false
 		}
 	}
 }

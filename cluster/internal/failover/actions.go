@@ -176,7 +176,8 @@ func (g *group) show() {
 	}
 	if p.Text = p.Reason; r.Need == guard.NeedStandby && g.unfit {
 		i := g.running.Header()
-		p.Text = fmt.Sprintf("%s: no other node has game %s version %d", needText(r.Need), i.Game, i.Version)
+		p.Text = fmt.Sprintf("%s: no other node has game %s version %d, unless it drains", needText(r.Need),
+			i.Game, i.Version)
 	}
 	p.Copied = r.Standby != "" && (r.Protected || r.Need == guard.NeedWitness)
 	g.running.SetProtection(p)

@@ -1,10 +1,12 @@
 package playerapi_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -82,32 +84,69 @@ func TestPinnedMatchOutlastsARestartWithARelease(t *testing.T) {
 	})
 }
 
+// fleet is a cluster whose nodes come and go.
+type fleet struct {
+	cfg   cluster.Config
+	nodes []node
+}
+
+func (f *fleet) add(t *testing.T, count int, games []game.Def) {
+	if f.cfg.SecretFile == "" {
+		f.cfg.SecretFile, f.cfg.Gossip, f.cfg.Link = file(t, token.GenerateKey().Line()), "127.0.0.1:0", "127.0.0.1:0"
+	}
+	f.cfg.Games = games
+	for range count {
+		n := start(t, f.cfg)
+		f.nodes, f.cfg.Join = append(f.nodes, n), []string{n.gossip}
+		time.Sleep(10 * time.Second)
+	}
+}
+
+func TestMatchesFinishOnDrainedNodesOfTheirVersion(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		var f fleet
+		f.add(t, 3, release(1))
+		n := f.nodes[0]
+		var old struct{ Nodes []struct{ ID string } }
+		check(t, json.Unmarshal([]byte(n.operate(t, "GET", "/v1/nodes", "")), &old))
+		match := connect(t)(n.playerOf(1, "Ada").Quickplay(t.Context(), "")).Match
+		next := release(2)
+		next[0].Loads = nil
+		f.add(t, 2, next)
+		var drains sync.WaitGroup
+		for _, x := range old.Nodes {
+			drains.Go(func() { n.operate(t, "POST", "/v1/nodes/"+x.ID+"/drain", "") })
+		}
+		drains.Wait()
+		time.Sleep(90 * time.Second)
+		later := connect(t)(f.nodes[3].playerOf(2, "Bob").Quickplay(t.Context(), "")).Match
+		for id, wanted := range map[string][]string{
+			match: {`"game_version":1`, `"online":true`, `"protected":true`}, later: {`"game_version":2`},
+		} {
+			got := n.operate(t, "GET", "/v1/matches/"+id, "")
+			if slices.ContainsFunc(wanted, func(s string) bool { return !strings.Contains(got, s) }) {
+				t.Errorf("want %s in %s", wanted, got)
+			}
+		}
+		n.operate(t, "DELETE", "/v1/matches/"+match, "")
+	})
+}
+
 func TestPinnedMatchOutlastsARollingRelease(t *testing.T) {
 	simtest.Loopback(t, func(t *testing.T) {
-		cfg := cluster.Config{Games: release(1), SecretFile: file(t, token.GenerateKey().Line()),
-			Gossip: "127.0.0.1:0", Link: "127.0.0.1:0"}
-		var nodes []node
-		add := func() {
-			nodes = append(nodes, start(t, cfg))
-			cfg.Join = []string{nodes[len(nodes)-1].gossip}
-			time.Sleep(10 * time.Second)
-		}
-		for range 3 {
-			add()
-		}
-		ada := nodes[0].playerOf(1, "Ada")
+		var f fleet
+		f.add(t, 3, release(1))
+		ada, next := f.nodes[0].playerOf(1, "Ada"), release(2)
 		s := connect(t)(ada.Quickplay(t.Context(), ""))
-		cfg.Games = release(2)
-		for range 6 { // also between nodes of which none has the old level
-			nodes[0].stop()
-			nodes = slices.Delete(nodes, 0, 1)
-			add()
+		for i := range 6 { // also between nodes of which none has the old level
+			f.nodes[i].stop()
+			f.add(t, 1, next)
 		}
-		got := nodes[0].operate(t, "GET", "/v1/matches/"+s.Match, "")
+		got := f.nodes[6].operate(t, "GET", "/v1/matches/"+s.Match, "")
 		if !strings.Contains(got, `"online":true`) || !strings.Contains(got, `"protected":true`) {
 			t.Errorf("want Ada in a protected match: %s", got)
 		}
-		wantOldMatchBesideNewOnes(t, nodes[0], ada, s.Match)
+		wantOldMatchBesideNewOnes(t, f.nodes[6], ada, s.Match)
 	})
 }
 

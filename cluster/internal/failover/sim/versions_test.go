@@ -35,7 +35,7 @@ func TestSimStandbysOfMixedVersions(t *testing.T) {
 		if m := shown(w.Nodes[0], older); m.Standby != w.Nodes[2].ID {
 			w.T.Errorf("the standby of a match of version 1 is %s, want %s", m.Standby, w.Nodes[2].ID)
 		}
-		const why = "no standby: no other node has game tag version 2"
+		const why = "no standby: no other node has game tag version 2, unless it drains"
 		nodetest.Eventually(w.T, "the new match is not protected",
 			func() bool { return shown(w.Nodes[1], newer).Unprotected == why })
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -55,6 +56,8 @@ type diviner struct {
 	shifts []int32
 	frames int
 	wrong  int // views with the own body elsewhere than it is foreseen
+
+	corrected atomic.Int32 // the length of shifts
 }
 
 // Think looks whether a new state has moved what was foreseen, before there are new controls.
@@ -64,6 +67,7 @@ func (d *diviner) Think(v game.View, me uint32) game.Input {
 		if now, here := d.body(d.c, d.tick); d.tick > v.Tick() && here && now != nil && d.was != nil { // else it died, or came back: nobody foresees that
 			if far := game.Length(now[0]-d.was[0], now[1]-d.was[1]); far > 0 {
 				d.shifts = append(d.shifts, far)
+				d.corrected.Add(1)
 			}
 		}
 		d.tick = d.c.Target()
@@ -147,7 +151,19 @@ func TestForesight(t *testing.T) {
 						}
 					})
 				}
-				after(35 * time.Second)
+				// Input is late until the lead has grown by the 50 ms of a longer way, at 5 % and after a round trip.
+				count := func() (n int) {
+					for _, d := range all {
+						n += int(d.corrected.Load())
+					}
+					return n
+				}
+				after(10 * time.Second)
+				before, adapting := count(), 0
+				if after(1500 * time.Millisecond); c.longer != 0 {
+					adapting = count() - before
+				}
+				after(23500 * time.Millisecond)
 				var shifts []int32
 				frames := 0
 				for _, d := range all {
@@ -162,7 +178,8 @@ func TestForesight(t *testing.T) {
 					p95 = shifts[len(shifts)*95/100]
 				}
 				t.Logf("%.1f minutes of play: %.2f corrections a minute, 95 %% of them by at most %d units", minutes, float64(len(shifts))/minutes, p95)
-				if minutes < 3 || float64(len(shifts))/minutes > c.perMinute || p95 > c.p95 {
+				if minutes < 3 || float64(len(shifts)-adapting)/minutes > c.perMinute || adapting > 2*len(all) ||
+					p95 > c.p95 {
 					t.Errorf("corrections %v", shifts)
 				}
 			})

@@ -135,7 +135,7 @@ func overLine(dial dialer, line relay.Profile) dialer {
 
 var steadyLine = relay.Profile{RTT: 60 * time.Millisecond, Jitter: 4 * time.Millisecond}
 
-// check fails a test if the bound on claims has cost more than some points of the hits.
+// check fails a test if the bound on claims has cost more than some points of the hits, or a fifth of the shots miss.
 func (s *tallyOfShots) check(t *testing.T, points float64) {
 	t.Helper()
 	s.mu.Lock()
@@ -144,6 +144,9 @@ func (s *tallyOfShots) check(t *testing.T, points float64) {
 	t.Logf("%.1f%% of %d shots hit, and %.1f%% would if every claim were believed", hits, s.shots, reachable)
 	if s.shots == 0 || reachable == 0 || hits < reachable-points {
 		t.Errorf("want at most %v points less", points)
+	}
+	if s.hits < s.shots*8/10 {
+		t.Error("too few shots hit")
 	}
 }
 
@@ -195,9 +198,7 @@ func (c aimCase) run(t *testing.T, ctx context.Context, e *edge) {
 		aimPerfectly(s, rand.New(rand.NewPCG(1, 2)), c.fps, length)
 		hangUp(s)
 	}
-	if tally.check(t, 1); tally.hits < tally.shots*8/10 {
-		t.Error("too few shots hit")
-	}
+	tally.check(t, 1)
 	if stats := m.Config().Stats; stats.Corrected.Load() > stats.Applied.Load()/100 {
 		t.Errorf("%d of %d samples were corrected", stats.Corrected.Load(), stats.Applied.Load())
 	}
@@ -245,9 +246,7 @@ func aimAfterStalls(t *testing.T, w *town, hz int, outage time.Duration) {
 		tally.reset()
 		aimPerfectly(s, rng, 60, time.Second)
 		t.Log("after", what)
-		if tally.check(t, 0); tally.hits < tally.shots*8/10 {
-			t.Error("too few shots hit")
-		}
+		tally.check(t, 0)
 		aimPerfectly(s, rng, 60, 10*time.Second)
 	}
 	const usual = 150 * time.Millisecond

@@ -93,6 +93,7 @@ func (m *Match) close(text string, refusal Refusal) {
 		}
 	}
 	m.failReplies()
+	m.closeTap()
 	m.sink.Over(m.outcome, text)
 	last := m.core
 	if m.outcome == OverFailed {

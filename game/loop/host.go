@@ -40,6 +40,7 @@ func (h host) Send(to game.Channel, msg []byte) {
 		h.c.remark("game message not sent", "channel %s can only carry rows", to)
 		return
 	}
+	h.c.noteBroadcast(to, MessageGame, msg)
 	own, isOwn := to.IsOwn()
 	team, isTeam := to.IsTeam()
 	for _, p := range h.c.players {
@@ -123,6 +124,7 @@ func (c *Core) end(result []byte) {
 		kept = nil
 	}
 	c.keepResult()
+	c.noteBroadcast(game.All, MessageResult, kept)
 	for _, p := range c.players {
 		c.queue(p, MessageResult, kept)
 	}
@@ -131,6 +133,7 @@ func (c *Core) end(result []byte) {
 // say tells all players what an operator has to say. Bytes beyond game.MaxMessage are cut: the journal may hold more.
 func (c *Core) say(text []byte) {
 	text = text[:min(len(text), game.MaxMessage)]
+	c.noteBroadcast(game.All, MessageAdmin, text)
 	for _, p := range c.players {
 		c.queue(p, MessageAdmin, text)
 	}

@@ -93,12 +93,17 @@ func (m *Match) hasNews(rec *journal.Record) bool {
 	return g != nil && (g.frame != nil || len(g.overtaken) > 0 || len(g.queue) > 0 || g.roster)
 }
 
-// replicate gives a record to the replica, which may hold it back if the tick is quiet.
-func (m *Match) replicate(rec *journal.Record, quiet bool) {
+// mayDefer reports whether the replica may hold a quiet tick back.
+func (m *Match) mayDefer() bool {
 	q := &m.quietness
 	// A replica that owes a release gets every tick: a lost acknowledgement is only made up for by the next one.
-	if quiet && q.replica != nil && q.deferred < ticks(MaxQuiet, m.cfg.Hz) && q.work < maxDeferredWork &&
-		m.gate.recorded >= m.wanted.Load() && !m.snapshot.Load() && m.freeze.Load() == nil && m.gate.open() {
+	return q.replica != nil && q.deferred < ticks(MaxQuiet, m.cfg.Hz) && q.work < maxDeferredWork &&
+		m.gate.recorded >= m.wanted.Load() && !m.snapshot.Load() && m.freeze.Load() == nil && m.gate.open()
+}
+
+// replicate gives a record to the replica.
+func (m *Match) replicate(rec *journal.Record, deferred bool) {
+	if q := &m.quietness; deferred {
 		q.deferred++
 		q.replica.Defer(rec)
 	} else {

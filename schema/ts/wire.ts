@@ -18,4 +18,5 @@ export { Sample } from './wire/sample.js';
 export { ServerMessage } from './wire/server-message.js';
 export { Standby } from './wire/standby.js';
 export { Text } from './wire/text.js';
+export { Viewpoint } from './wire/viewpoint.js';
 export { Welcome } from './wire/welcome.js';

@@ -487,8 +487,21 @@ func (rcv *ServerMessage) MutateFollows(n uint32) bool {
 	return rcv._tab.MutateUint32Slot(54, n)
 }
 
+func (rcv *ServerMessage) Viewpoint(obj *Viewpoint) *Viewpoint {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(56))
+	if o != 0 {
+		x := rcv._tab.Indirect(o + rcv._tab.Pos)
+		if obj == nil {
+			obj = new(Viewpoint)
+		}
+		obj.Init(rcv._tab.Bytes, x)
+		return obj
+	}
+	return nil
+}
+
 func ServerMessageStart(builder *flatbuffers.Builder) {
-	builder.StartObject(26)
+	builder.StartObject(27)
 }
 func ServerMessageAddHead(builder *flatbuffers.Builder, head flatbuffers.UOffsetT) {
 	builder.PrependStructSlot(0, flatbuffers.UOffsetT(head), 0)
@@ -594,6 +607,9 @@ func ServerMessageAddQuiet(builder *flatbuffers.Builder, quiet flatbuffers.UOffs
 }
 func ServerMessageAddFollows(builder *flatbuffers.Builder, follows uint32) {
 	builder.PrependUint32Slot(25, follows, 0)
+}
+func ServerMessageAddViewpoint(builder *flatbuffers.Builder, viewpoint flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(26, flatbuffers.UOffsetT(viewpoint), 0)
 }
 func ServerMessageEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

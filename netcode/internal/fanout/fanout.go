@@ -22,6 +22,7 @@ type Config struct {
 	Atomic     bool // see game.Def
 	MaxPartial int  // members who may have a view of their own
 	Defers     bool // the caller compresses large messages; see Frame.Deferred
+	Lockstep   bool // every member is sent every state frame, so no older base is kept
 	Stats      Stats
 }
 
@@ -74,6 +75,9 @@ type frameContext struct {
 // New returns the fan-out of a match without members.
 func New(c Config) *Fanout {
 	f := &Fanout{Config: c, ring: ringSize(int(max(1, c.Hz/c.Every)), c.Seats)}
+	if c.Lockstep {
+		f.ring = 2
+	}
 	f.all = newStream(c.Tables, game.All, f.ring)
 	return f
 }

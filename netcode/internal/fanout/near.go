@@ -386,13 +386,13 @@ func (f *Fanout) sentNear(p *Member) {
 		s.has = s.next.now.hold()
 		f.near.release(old)
 	} else {
-		f.blind(p)
+		f.Blind(p)
 	}
 	s.next = nil
 }
 
-// blind notes that a member has no rows with a place.
-func (f *Fanout) blind(p *Member) {
+// Blind notes that a member has no rows with a place.
+func (f *Fanout) Blind(p *Member) {
 	if p.sight.has != nil {
 		f.near.release(p.sight.has)
 		p.sight.has = nil
@@ -420,6 +420,6 @@ func (f *Fanout) EachNewInSight(p *Member, each func(kind uint8, row []int32)) {
 
 // leaveNear ends a member's part.
 func (f *Fanout) leaveNear(p *Member) {
-	f.blind(p)
+	f.Blind(p)
 	p.sight.leave()
 }

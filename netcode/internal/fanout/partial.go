@@ -69,7 +69,7 @@ func (f *Fanout) startPartial(p *Member) {
 	if s := p.sight.has; s != nil {
 		v.near.view = delta.NewReduced(s.Snapshot, bound)
 	}
-	f.blind(p)
+	f.Blind(p)
 	if s := p.own.snapshots[p.own.sent]; s != nil {
 		v.own = delta.NewReduced(s, bound)
 	}

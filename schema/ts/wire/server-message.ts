@@ -14,6 +14,7 @@ import { RosterEntry } from './roster-entry.js';
 import { Rules } from './rules.js';
 import { Standby } from './standby.js';
 import { Text } from './text.js';
+import { Viewpoint } from './viewpoint.js';
 import { Welcome } from './welcome.js';
 
 
@@ -237,8 +238,13 @@ follows():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+viewpoint(obj?:Viewpoint):Viewpoint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 56);
+  return offset ? (obj || new Viewpoint()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
+}
+
 static startServerMessage(builder:flatbuffers.Builder) {
-  builder.startObject(26);
+  builder.startObject(27);
 }
 
 static addHead(builder:flatbuffers.Builder, headOffset:flatbuffers.Offset) {
@@ -466,6 +472,10 @@ static addQuiet(builder:flatbuffers.Builder, quietOffset:flatbuffers.Offset) {
 
 static addFollows(builder:flatbuffers.Builder, follows:number) {
   builder.addFieldInt32(25, follows, 0);
+}
+
+static addViewpoint(builder:flatbuffers.Builder, viewpointOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(26, viewpointOffset, 0);
 }
 
 static endServerMessage(builder:flatbuffers.Builder):flatbuffers.Offset {

@@ -124,6 +124,12 @@ type Config struct {
 	// RecordMaxAge is the age at which a recording is deleted. Zero means no limit.
 	RecordMaxAge time.Duration
 
+	// ReplayMaxBytes is the size of the replays in Data above which the oldest are deleted. The default is 10 GB.
+	ReplayMaxBytes int64
+
+	// ReplayMaxAge is the age at which a replay is deleted, unless a report holds it. The default is 7 days.
+	ReplayMaxAge time.Duration
+
 	// Queues names a file with the configuration of the matchmaking queues; see package matchmaker. Without it, every
 	// queue has the default configuration.
 	Queues string
@@ -292,6 +298,7 @@ type Config struct {
 	Log *slog.Logger
 
 	env        inside.Environment
+	devReplays string        // under overtime dev: the folder of this build's replays
 	recordLast time.Duration // of each match Record keeps only so much; 0: all
 
 	ahead map[string]string // hashes of the games' rules for browsers, where overtime dev serves them; nil: they are in Rules
@@ -505,6 +512,8 @@ func (c Config) validate() error {
 		return fmt.Errorf("--region %.64q: want one line of up to 64 characters", c.Region)
 	case c.RecordMaxBytes < 0 || c.RecordMaxAge < 0:
 		return errors.New("--record-max-size and --record-max-age must not be negative")
+	case c.ReplayMaxBytes < 0 || c.ReplayMaxAge < 0:
+		return errors.New("--replay-max-size and --replay-max-age must not be negative")
 	case c.EmptyAfter < 0 || c.SeatHold < 0 || c.StopWithin < 0:
 		return errors.New("--empty-after, --seat-hold and --grace must not be negative")
 	}

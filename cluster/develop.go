@@ -80,6 +80,8 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 			*dir = filepath.Join(*dir, "dev", strconv.Itoa(int(o.Build)))
 		}
 	}
+	cfg.devReplays = filepath.Join(o.States, "replays-"+strconv.Itoa(int(o.Build)))
+	cfg.ReplayMaxBytes = cmp.Or(cfg.ReplayMaxBytes, 50<<20) // each build copies them
 	if cfg.Record == "" {
 		cfg.Record, cfg.recordLast = o.Matches(), time.Minute
 	} else if at, err := filepath.Abs(cfg.Record); err == nil { // the command looks for it there

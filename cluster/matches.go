@@ -23,6 +23,7 @@ type Match struct {
 	Settings []byte            // the game's settings, as JSON
 	Labels   map[string]string // up to 16 labels of your own; "open": "true" admits quickplay players
 	Key      string            // an optional idempotency key: calls with the same key return the same match
+	Replay   bool              // record the match, even without game.Def.Replays
 
 	// Name selects the game's one match with this name; see game.Def.Named. The other options apply only if that match
 	// has to be created.
@@ -65,7 +66,7 @@ var ErrGuestToken = playerapi.ErrGuestToken
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	spec := admin.MatchSpec{
 		Game: m.Game, Seats: m.Seats, Rounds: m.Rounds, PauseSeconds: int(m.Pause / time.Second), Labels: map[string]string{},
-		SeatHoldSeconds: int((m.SeatHold + time.Second - 1) / time.Second), Name: m.Name,
+		SeatHoldSeconds: int((m.SeatHold + time.Second - 1) / time.Second), Name: m.Name, Replay: m.Replay,
 	}
 	maps.Copy(spec.Labels, m.Labels)
 	if len(m.Settings) > 0 {

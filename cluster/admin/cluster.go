@@ -49,6 +49,12 @@ var (
 
 	mReports = counter("reports_total", "Reports of players, by outcome: accepted, repeated or evicted.", "outcome")
 
+	mReplayBytes     = gauge("replay_bytes", "Size of the replays in the data folder.")
+	mReplayUnchecked = gauge("replays_unchecked", "Replays on this node that may lack a second copy.")
+	mReplayTicks     = counter("replay_ticks_lost_total", "Ticks left out of replays because too many waited.")
+	mReplaySegments  = counter("replay_segments_total",
+		"Segments of replays, by outcome: stored, lost, damaged, copied, served or shed.", "outcome")
+
 	mMembers = gauge("cluster_members", "Cluster nodes known to this node.", "state")
 	mParts   = gauge("cluster_parts",
 		"Matches in which this node has a role: owner, standby, witness or candidate.", "part")
@@ -101,6 +107,10 @@ func (p putter) cluster(k *Counters) {
 	labelled(p, mClaims, k.Claims)
 	labelled(p, mTransfers, k.Transfers)
 	labelled(p, mReports, k.Reports)
+	p.value(mReplayBytes, float64(k.Replays.Bytes))
+	p.value(mReplayUnchecked, float64(k.Replays.Unchecked))
+	p.value(mReplayTicks, float64(k.Replays.TicksLost))
+	labelled(p, mReplaySegments, k.Replays.Segments)
 	p.value(mAway, float64(k.FoldersAway))
 	p.value(mFormat, float64(k.MatchFormat))
 	p.value(mUsed, k.CapacityUsed)

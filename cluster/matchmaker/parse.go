@@ -119,6 +119,7 @@ func (p *rulesParser) queue(path string, m memberNode) QueueRules {
 		"tick_hz":       func(s string, n node) { q.TickHz = p.whole(s, n) },
 		"rounds":        func(s string, n node) { q.Rounds = p.whole(s, n) },
 		"pause_seconds": func(s string, n node) { q.PauseSeconds = p.whole(s, n) },
+		"replay":        func(s string, n node) { q.Replay = p.truth(s, n) },
 		"rating":        func(s string, n node) { q.Rating = p.text(s, n) },
 		"ready_check":   func(s string, n node) { q.ReadyCheck = p.duration(s, n) },
 		"max_party":     func(s string, n node) { q.MaxParty = p.whole(s, n) },

@@ -59,6 +59,7 @@ type QueueRules struct {
 	TickHz       int
 	Rounds       int
 	PauseSeconds int
+	Replay       bool
 	Labels       map[string]string
 }
 

@@ -189,6 +189,9 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 	f.Var((*bytesValue)(&o.RecordMaxBytes), "record-max-size",
 		"delete the oldest recordings above this total `SIZE`, such as 20GB")
 	f.Var((*daysValue)(&o.RecordMaxAge), "record-max-age", "delete recordings older than this `TIME`, such as 7d")
+	f.Var((*bytesValue)(&o.ReplayMaxBytes), "replay-max-size",
+		"delete the oldest replays in --data above this total `SIZE`; by default 10GB")
+	f.Var((*daysValue)(&o.ReplayMaxAge), "replay-max-age", "delete replays older than this `TIME`; by default 7d")
 	f.StringVar(&o.Webhook.URL, "webhook", o.Webhook.URL,
 		"`URL` that match results are posted to; requires --data and --webhook-secret-file")
 	f.StringVar(&o.Webhook.SecretFile, "webhook-secret-file", o.Webhook.SecretFile,
@@ -329,6 +332,8 @@ func checkRanges(cfg *cluster.Config) error {
 		return errors.New("--player-rate and --admin-rate must be at least 1")
 	case cfg.RecordMaxBytes > 0 && cfg.RecordMaxBytes < minRecordings:
 		return fmt.Errorf("--record-max-size: %d bytes is too small; add a unit, as in 20GB", cfg.RecordMaxBytes)
+	case cfg.ReplayMaxBytes > 0 && cfg.ReplayMaxBytes < minRecordings:
+		return fmt.Errorf("--replay-max-size: %d bytes is too small; add a unit, as in 20GB", cfg.ReplayMaxBytes)
 	case cfg.StopWithin <= 0:
 		return errors.New("--grace must be greater than 0")
 	case cfg.EmptyAfter <= 0 || cfg.SeatHold <= 0:

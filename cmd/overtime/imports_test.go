@@ -289,7 +289,20 @@ var rules = map[string]rule{
 		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/results",
 		"cluster/internal/routing", "game/loop",
 	}},
+	"cluster/internal/replays/segment": {
+		own: []string{"game", "game/loop", "schema"}, modules: []string{deflate}, not: remote,
+	},
+	"cluster/internal/replays/archive": {own: []string{
+		"cluster/internal/blockfile", "cluster/internal/disk", "cluster/internal/replays/segment",
+	}},
+	"cluster/internal/replays": {own: []string{
+		"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/host",
+		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/locator", "cluster/internal/peers",
+		"cluster/internal/replays/archive", "cluster/internal/replays/segment", "cluster/internal/routing",
+		"cluster/place", "game", "game/journal", "game/loop", "netcode", "netcode/token",
+	}, modules: []string{"golang.org/x/sync"}},
 	"cluster/internal/reports": {own: []string{
+		"cluster/internal/replays",
 		"cluster/admin", "cluster/internal/diagnose", "cluster/internal/httpapi", "cluster/internal/identity",
 		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/store", "game/loop",
 		"netcode/token",
@@ -300,7 +313,7 @@ var rules = map[string]rule{
 	}},
 	"cluster/internal/playerapi": {own: []string{
 		"cluster/internal/locator",
-		"cluster/internal/lockout", "cluster/internal/reports", "cluster/internal/worlds",
+		"cluster/internal/lockout", "cluster/internal/replays", "cluster/internal/reports", "cluster/internal/worlds",
 		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
@@ -353,7 +366,7 @@ var rules = map[string]rule{
 	}},
 	"cluster": {own: []string{
 		"cluster/internal/upgrade", "cluster/internal/diagnose", "cluster/internal/reports", "cluster/internal/rehearsal",
-		"cluster/internal/memory",
+		"cluster/internal/memory", "cluster/internal/replays",
 		"cluster/internal/inside", "cluster/internal/httpapi",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds

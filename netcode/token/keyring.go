@@ -21,7 +21,8 @@ var (
 	kindResume = kind{"o1r.", "resume", 1}
 	kindGuest  = kind{"o1g.", "guest", 2}
 	kindLine   = kind{"o1l.", "line", 3}
-	kinds      = [...]kind{kindPlayer, kindResume, kindGuest, kindLine}
+	kindReplay = kind{"o1w.", "replay", 4}
+	kinds      = [...]kind{kindPlayer, kindResume, kindGuest, kindLine, kindReplay}
 )
 
 // Keyring signs and verifies tokens. It is safe for all goroutines.

@@ -66,12 +66,12 @@ func (s *snapshot) flush() error {
 // first lists what must be read before the rest of a data folder, in order. The lobby refers to matches.
 var first = []string{"lobby.log", matchFolder, "results.jsonl"}
 
-// take leaves out the histories of worlds.
+// take leaves out the histories of worlds, and replays.
 func (s *snapshot) take(dir string) error {
 	if err := s.addAll(dir, dataPrefix, first); err != nil {
 		return err
 	}
-	return s.addFolder(dir, dataPrefix, append([]string{lockName, lostFound, historyFolder}, first...))
+	return s.addFolder(dir, dataPrefix, append([]string{lockName, lostFound, historyFolder, "replays"}, first...))
 }
 
 // addFolder lists a folder until it has nothing new. One listing can miss a file that is being renamed, and a match

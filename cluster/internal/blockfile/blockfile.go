@@ -81,15 +81,21 @@ func Scan(file []byte, magic string, visit func(k Kind, payload []byte) error) e
 	return nil
 }
 
+var errHead = errors.New("block header checksum mismatch")
+
+func validHead(b []byte) bool {
+	return crc32.Checksum(b[:9], castagnoli) == binary.LittleEndian.Uint32(b[9:])
+}
+
 func cut(b []byte) (k Kind, payload []byte, err error) {
 	if len(b) < HeadSize {
 		return 0, nil, ErrTorn
 	}
-	if crc32.Checksum(b[:9], castagnoli) != binary.LittleEndian.Uint32(b[9:]) {
+	if !validHead(b) {
 		if len(bytes.TrimLeft(b, "\x00")) == 0 { // after a power loss the size of a file can be ahead of its data
 			return 0, nil, ErrTorn
 		}
-		return 0, nil, errors.New("block header checksum mismatch")
+		return 0, nil, errHead
 	}
 	end := HeadSize + int64(binary.LittleEndian.Uint32(b))
 	if end > int64(len(b)) {

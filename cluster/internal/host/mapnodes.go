@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// mapKey and its hash are the key of a map in the locator.
-const mapKey = "map "
+// MapKey and its hash are the key of a map in the locator.
+const MapKey = "map "
 
 func (h *Host) hasMap(key string) bool {
-	hash, isMap := strings.CutPrefix(key, mapKey)
+	hash, isMap := strings.CutPrefix(key, MapKey)
 	if !isMap {
 		return false
 	}
@@ -21,7 +21,7 @@ func (h *Host) hasMap(key string) bool {
 
 // MapNodes returns the other nodes that may have a map, in no order.
 func (h *Host) MapNodes(ctx context.Context, hash string) []string {
-	nodes := h.cfg.Locator.Locate(ctx, []string{mapKey + hash})
+	nodes := h.cfg.Locator.Locate(ctx, []string{MapKey + hash})
 	delete(nodes, h.cfg.Peers.ID())
 	return slices.Collect(maps.Keys(nodes))
 }

@@ -68,6 +68,8 @@ func (a *API) calls() []call {
 			"no-store not-found unreachable", a.rating),
 		op(a, "report", "POST /v1/reports", 204, "Report another player of the caller's match",
 			"not-found no-such-player banned unreachable", post(a.report)),
+		op(a, "createReplayLink", "POST /v1/replays", 200, "Get a link to the replay of the caller's match",
+			"no-replay banned unreachable", post(a.replay)),
 		op(a, "getProfile", "GET /v1/me", 200, "Read the caller's progress", "no-store unreachable", a.profile),
 		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress",
 			"no-store account-required unreachable", a.deleteProfile),

@@ -3,6 +3,7 @@ package playerapi
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"net/http"
 	"time"
 
@@ -27,16 +28,18 @@ type gotMap struct {
 // match is on another one, that is asked.
 func (a *API) mapByHash(w http.ResponseWriter, r *http.Request) {
 	hash := r.PathValue("hash")
-	m, _ := a.handleMap(r.Context(), "", askMap{hash})
-	if m.Body == nil {
+	var m gotMap
+	if m.Body, m.Text = a.host.Map(hash); m.Body == nil {
 		if refusal := a.limits.request(a.caller(r), r); refusal != nil { // guesses must not take up all questions
 			refusal.Write(w)
 			return
 		}
-		m = a.mapElsewhere(r.Context(), hash)
+		if m, _ = a.handleMap(r.Context(), "", askMap{hash}); m.Body == nil {
+			m = a.mapElsewhere(r.Context(), hash)
+		}
 	}
 	if m.Body == nil {
-		admin.Problem(w, http.StatusNotFound, "no running match uses this map")
+		admin.Problem(w, http.StatusNotFound, "no running match or replay uses this map")
 		return
 	}
 	h := w.Header()
@@ -64,6 +67,9 @@ func (a *API) mapElsewhere(ctx context.Context, hash string) (m gotMap) {
 }
 
 func (a *API) handleMap(_ context.Context, _ string, in askMap) (got gotMap, err error) {
-	got.Body, got.Text = a.host.Map(in.Hash)
+	if got.Body, got.Text = a.host.Map(in.Hash); got.Body == nil {
+		got.Body = a.cfg.Replays.Map(in.Hash)
+		got.Text = json.Valid(got.Body)
+	}
 	return got, nil
 }

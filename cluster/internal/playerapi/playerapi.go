@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/replays"
 	"github.com/overtime-server/overtime/cluster/internal/reports"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -44,6 +45,7 @@ type Config struct {
 	Results  *results.Store
 	Worlds   *worlds.Service
 	Reports  *reports.Service
+	Replays  *replays.Service
 	Lockouts *lockout.Counter // may be nil
 	Keys     *token.Keyring
 	Log      *slog.Logger
@@ -148,6 +150,8 @@ func (a *API) Handler() http.Handler {
 		cors.ServeHTTP(w, r)
 	})
 	mux.Handle("GET /v1/play", a.cfg.Play)
+	mux.Handle("GET "+replays.Path+"{link}", a.cfg.Replays)
+	mux.Handle("GET "+replays.Path+"{link}/{segment...}", a.cfg.Replays)
 	own := a.cfg.Handler
 	if own == nil && a.cfg.Page != nil {
 		if _, err := fs.Stat(rooted(a.cfg.Page), "index.html"); err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
+	"github.com/overtime-server/overtime/cluster/internal/replays"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -29,6 +30,7 @@ import (
 type Config struct {
 	Peers       *peers.Peers
 	Diagnostics *diagnose.Service
+	Replays     *replays.Service
 	Players     *identity.Registry
 	DB          *database.DB                       // nil: the node has no store
 	Post        func(id, match string, report any) // to the webhook; may be nil
@@ -66,6 +68,7 @@ func (s *Service) Add(ctx context.Context, reporter string, in Request) error {
 	if err != nil {
 		return err
 	}
+	s.cfg.Replays.Hold(ctx, r.Match)
 	var added bool
 	if s.usesStore() {
 		added, err = s.addToStore(ctx, r)

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/diagnose"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/replays"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -25,6 +26,9 @@ func (s *Service) Routes() []admin.Route {
 			"List the reports that players have made of each other, newest first", s.list),
 		admin.Op("getReport", "GET /v1/reports/{id}", http.StatusOK,
 			"Get a report with the diagnostics of both players", s.get).Fails(errNoReport, admin.ErrUnreachable),
+		admin.Op("reviewReport", "POST /v1/reports/{id}/review", http.StatusOK,
+			"Sign a link to the replay of a report, which shows the reported player's screen", s.review).
+			Fails(errNoReport, replays.ErrNoReplay, admin.ErrUnreachable),
 	}
 }
 
@@ -112,4 +116,12 @@ func (s *Service) get(c *admin.Call, in getIn) (Report, error) {
 		return Report{}, peers.Unavailable("no answer from %s", strings.Join(silent, ", "))
 	}
 	return Report{}, errNoReport
+}
+
+func (s *Service) review(c *admin.Call, in getIn) (replays.ReplayLink, error) {
+	r, err := s.get(c, in)
+	if err != nil {
+		return replays.ReplayLink{}, err
+	}
+	return s.cfg.Replays.ReviewLink(c, c.Host, r.Match, r.Player)
 }

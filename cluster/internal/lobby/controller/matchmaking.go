@@ -310,7 +310,7 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
 	spec := admin.MatchSpec{
 		Game: p.Game, Region: p.Region, Settings: p.Rules.SettingsWith(p.Choices), TickHz: p.Rules.TickHz,
-		Rounds: p.Rules.Rounds, PauseSeconds: p.Rules.PauseSeconds, Labels: map[string]string{},
+		Rounds: p.Rules.Rounds, PauseSeconds: p.Rules.PauseSeconds, Replay: p.Rules.Replay, Labels: map[string]string{},
 	}
 	maps.Copy(spec.Labels, p.Rules.Labels)
 	var sizes []string

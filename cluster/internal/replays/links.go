@@ -1,0 +1,174 @@
+package replays
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/address"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
+	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Path is where the links of a player listener begin.
+const Path = "/v1/replays/"
+
+const (
+	linkLife   = 24 * time.Hour
+	maxIDs     = 8               // of one player in a link
+	storedSoon = 6 * time.Second // by when a tick of a running match is in a segment, even if the match is idle
+)
+
+var (
+	// ErrNoReplay is the problem of a match without a replay.
+	ErrNoReplay = httpapi.NewProblem(http.StatusNotFound, "no-replay",
+		"this match was not recorded, or its replay has expired or was deleted")
+	errNoSeat = httpapi.NewProblem(http.StatusForbidden, "forbidden", "you have had no seat in this match")
+)
+
+// ReplayLink lets its bearer watch a match.
+type ReplayLink struct {
+	URL     string    `json:"url" doc:"for a client; its path works on every node, and behind a cache"`
+	Token   string    `json:"token" doc:"the last part of that path"`
+	Page    string    `json:"page_url" doc:"the game's web page, with the token in its fragment"`
+	Expires time.Time `json:"expires"`
+}
+
+// ReplayRequest says what a link allows.
+type ReplayRequest struct {
+	Viewpoints []string `json:"viewpoints,omitempty" max:"16" doc:"such as overview, team-1, player-3, teams or players"`
+	Player     string   `json:"player_id,omitempty" max:"64" doc:"adds the viewpoint of the player with this id"`
+	Delay      int      `json:"delay_seconds,omitempty" min:"0" max:"2592000" doc:"how old a tick must be"`
+	TTL        int      `json:"ttl_seconds,omitempty" min:"0" max:"31536000" doc:"how long the link works; 0: a day"`
+}
+
+// A grant in a token is the id of a viewpoint, one of these groups, or "player:" or "screen:" with a segment.PlayerKey.
+var groups = []string{"players", "screens", "teams"}
+
+// openGrants are those that token.Replay.Open adds.
+var openGrants = []string{"overview", "teams", "players", "public"}
+
+// allowed returns the viewpoints that a link allows, in the order of its grants.
+func allowed(link *token.Replay, v *survey) (list []segment.View) {
+	grants := strings.Fields(link.Grants)
+	if link.Open && v.Ended != 0 {
+		grants = append(grants, openGrants...)
+	}
+	views := slices.SortedFunc(maps.Values(v.views), func(a, b segment.View) int {
+		return cmp.Or(cmp.Compare(len(a.ID), len(b.ID)), cmp.Compare(a.ID, b.ID))
+	})
+	listed := map[string]bool{}
+	for _, grant := range grants {
+		for _, view := range views {
+			if strings.HasPrefix(grant, "screen") {
+				view.ID = strings.Replace(view.ID, "player", "screen", 1)
+			}
+			kind, _, _ := strings.Cut(view.ID, "-")
+			if !listed[view.ID] && (grant == view.ID || grant == kind+"s" || grant == kind+":"+view.Key) {
+				list, listed[view.ID] = append(list, view), true
+			}
+		}
+	}
+	return list
+}
+
+// grantsOf returns the grants for the viewpoints of a player, of the kind "player" or "screen".
+func (s *Service) grantsOf(ctx context.Context, kind, match, player string) (grants []string) {
+	s.cfg.Players.TryLoad(ctx, player)
+	ids := s.cfg.Players.IDs(player)
+	for _, id := range ids[:min(len(ids), maxIDs)] {
+		grants = append(grants, kind+":"+segment.PlayerKey(match, id))
+	}
+	return grants
+}
+
+// whole surveys a replay without a delay, after it has set some marks.
+func (s *Service) whole(ctx context.Context, match string, marks archive.Marks) *survey {
+	return s.survey(ctx, holdingRequest{Match: match, Until: math.MaxInt64, Marks: marks})
+}
+
+// Link returns a link on the node at playURL. Errors are an *httpapi.Problem, or wrap admin.ErrUnreachable.
+func (s *Service) Link(ctx context.Context, playURL, match string, in ReplayRequest) (ReplayLink, error) {
+	var grants []string
+	if in.Player != "" {
+		grants = s.grantsOf(ctx, "player", match, in.Player)
+	}
+	for _, id := range in.Viewpoints {
+		if _, _, ok := parseViewpoint(id); !ok && !slices.Contains(groups, id) {
+			return ReplayLink{}, httpapi.Invalid("viewpoint %.40q: want public, overview, team-N, player-N, screen-N, "+
+				"teams, players or screens", id)
+		}
+	}
+	if grants = append(grants, in.Viewpoints...); len(grants) == 0 {
+		return ReplayLink{}, httpapi.Invalid("viewpoints or player_id is required")
+	}
+	if err := s.whole(ctx, match, archive.Marks{}).check(); err != nil {
+		return ReplayLink{}, err
+	}
+	link := token.Replay{Match: match, Grants: strings.Join(grants, " "), Delay: uint32(in.Delay), Live: true}
+	return s.sign(playURL, link, cmp.Or(time.Duration(in.TTL)*time.Second, linkLife))
+}
+
+// PlayerLink is Link for somebody who has played in the match.
+func (s *Service) PlayerLink(ctx context.Context, playURL, match, player string) (ReplayLink, error) {
+	link := token.Replay{Match: match, Grants: strings.Join(s.grantsOf(ctx, "player", match, player), " ")}
+	for began := time.Now(); ; {
+		v := s.whole(ctx, match, archive.Marks{})
+		switch err := v.check(); {
+		case err != nil:
+			return ReplayLink{}, err
+		case len(allowed(&link, v)) > 0:
+			def, _ := s.cfg.Games.Find(v.spans[0].Game) // a game that is gone opens nothing
+			link.Open = def.OpenReplays
+			return s.sign(playURL, link, linkLife)
+		case !v.more || time.Since(began) >= storedSoon:
+			return ReplayLink{}, cmp.Or(v.incomplete(), error(errNoSeat))
+		}
+		select {
+		case <-ctx.Done():
+			return ReplayLink{}, ctx.Err()
+		case <-time.After(time.Second):
+		}
+	}
+}
+
+// ReviewLink is Link for all viewpoints, beginning with a suspect's screen. host is that of an admin.Call.
+func (s *Service) ReviewLink(ctx context.Context, host, match, suspect string) (ReplayLink, error) {
+	if err := s.whole(ctx, match, archive.Marks{Held: s.now()}).check(); err != nil {
+		return ReplayLink{}, err
+	}
+	grants := slices.Concat(s.grantsOf(ctx, "screen", match, suspect), openGrants, []string{"screens"})
+	return s.sign(s.cfg.PlayURL(host), token.Replay{Match: match, Grants: strings.Join(grants, " ")}, linkLife)
+}
+
+// Hold keeps the replay of a match, if it has one, for archive.HoldFor longer. A node that is away learns of that from
+// the other copy.
+func (s *Service) Hold(ctx context.Context, match string) {
+	if v := s.whole(ctx, match, archive.Marks{Held: s.now()}); len(v.silent) > 0 && s.cfg.Dir != "" {
+		s.report(cannotStore, s.archive.Mark(match, archive.Marks{Held: s.now()}), "match", match)
+		s.announce(match)
+		s.repairs.checkLater(match)
+	}
+}
+
+func (s *Service) sign(playURL string, link token.Replay, life time.Duration) (ReplayLink, error) {
+	link.Expiry = time.Now().Add(life + time.Second - 1).Truncate(time.Second).UTC()
+	signed, err := s.cfg.Keys.SignReplay(link)
+	if err != nil {
+		return ReplayLink{}, httpapi.Invalid("too many viewpoints for one link: use teams, players or screens")
+	}
+	base := baseURL(playURL)
+	return ReplayLink{base + Path + signed, signed, base + "/#replay=" + signed, link.Expiry}, nil
+}
+
+// baseURL returns the URL of the player listener that has a WebSocket URL.
+func baseURL(playURL string) string {
+	return "http" + strings.TrimPrefix(strings.TrimSuffix(playURL, address.PlayPath), "ws")
+}

@@ -1,0 +1,98 @@
+package replays
+
+import (
+	"errors"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode"
+)
+
+// MessageKind is that of a chunk on the links between nodes.
+const MessageKind uint8 = 4
+
+const (
+	maxChunk    = 1 << 20 // bytes; more would delay the journal, so the standby gets such a segment by a repair
+	resendAfter = 250 * time.Millisecond
+)
+
+// CanRecord returns why this node cannot record a match of a format, or nil.
+func (s *Service) CanRecord(format journal.Format) error {
+	switch {
+	case s.cfg.Dir == "":
+		return errors.New("replays need a data folder: start the node with --data")
+	case format < journal.Format8:
+		return errors.New("replays need match format 8: confirm the upgrade of all nodes")
+	}
+	return nil
+}
+
+// Tap is host.Config.Tap.
+func (s *Service) Tap(m *loop.Match, standby func() string) loop.Tap {
+	cfg := m.Config()
+	encoder, err := netcode.NewSceneEncoder(m)
+	if err = errors.Join(err, s.CanRecord(cfg.Format)); err != nil {
+		s.report("match gets no replay", err, "match", cfg.ID)
+		return nil
+	}
+	for _, earlier := range s.runsOf(cfg.ID) {
+		earlier.supersede(m.Info().Tick)
+	}
+	own := &ownRun{mapHash: encoder.Welcome().MapHash, static: m.Static()}
+	own.spills = s.cfg.Peers.Alone() && cfg.Replica != nil
+	return &recorder{
+		service: s, run: s.openRun(cfg.ID, cfg.Epoch, own), standby: standby,
+		writer: segment.NewWriter(encoder, m.PublicSettings(), cfg.Game.MinClient),
+	}
+}
+
+// recorder is the loop.Tap of a match that runs here.
+type recorder struct {
+	service *Service
+	run     *run
+	writer  *segment.Writer
+	standby func() string
+
+	receiver string    // the standby of the last chunk
+	sent     uint32    // last tick that it was sent
+	failed   time.Time // when a chunk could not be sent
+	buffer   []byte
+}
+
+var errBacklog = errors.New("the disk or the standby is a minute behind, or two seconds take more than 64 MiB")
+
+func (r *recorder) Tick(s *loop.Scene) {
+	c := chunk{released: s.Released, records: r.writer.Record(s, r.service.now())}
+	if dropped := r.run.add(c, !s.Deferred); dropped > 0 {
+		r.service.ticksLost.Add(uint64(dropped))
+		r.service.report("a replay loses ticks", errBacklog, "match", r.run.match)
+	}
+	if !s.Deferred && time.Since(r.failed) >= resendAfter {
+		r.send(r.standby())
+	}
+}
+
+func (r *recorder) Close(released uint32, ended bool) {
+	c := chunk{released: released, state: closed}
+	if ended {
+		c.state = over
+	}
+	r.run.add(c, true)
+	r.send(r.receiver)
+}
+
+// send gives a standby the ticks that it lacks.
+func (r *recorder) send(standby string) {
+	if standby != r.receiver {
+		r.receiver, r.sent = standby, 0
+	}
+	if standby == "" || standby == r.service.cfg.Peers.ID() {
+		return
+	}
+	r.buffer, r.sent = r.run.appendChunk(r.buffer[:0], r.sent, maxChunk)
+	if r.service.cfg.Peers.Send(standby, MessageKind, r.buffer) != nil {
+		r.sent, r.failed = 0, time.Now() // earlier ones may be lost too
+	}
+}

@@ -1,0 +1,266 @@
+package replays
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
+	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
+	"github.com/overtime-server/overtime/cluster/place"
+)
+
+const (
+	copyMethod = "replay_copy"
+	copyBatch  = 16 // items
+	copyTime   = 20 * time.Second
+	maxTargets = 3 // nodes that are asked to take a copy
+
+	lookEvery   = 5 * time.Second       // for nodes that have left
+	repairAfter = time.Minute           // that; a node that restarts is usually back by then
+	repairPause = 10 * time.Millisecond // between two replays
+	maxHandOver = 15 * time.Second
+)
+
+// repairs is the set of replays that may lack a second copy. It has at most one entry for each.
+type repairs struct {
+	wake chan struct{} // of size 1
+
+	mu      sync.Mutex      // guards the following
+	urgent  []string        // oldest first
+	queued  map[string]bool // those
+	backlog []string        // due when nothing is urgent
+	later   map[string]bool // the next backlog
+	due     time.Time       // of that
+	busy    int             // 1 while a replay is being repaired
+}
+
+func (q *repairs) pending() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.urgent) + len(q.backlog) + len(q.later) + q.busy
+}
+
+func (s *Service) checkSoon(match string) {
+	if s.cfg.Peers.Alone() {
+		return
+	}
+	q := &s.repairs
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !q.queued[match] {
+		q.urgent, q.queued[match] = append(q.urgent, match), true
+		signal(q.wake)
+	}
+}
+
+func (q *repairs) checkLater(matches ...string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.later) == 0 {
+		q.due = time.Now().Add(repairAfter)
+	}
+	for _, match := range matches {
+		q.later[match] = true
+	}
+}
+
+// next returns the replay to repair now, or "".
+func (q *repairs) next() (match string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.backlog) == 0 && !time.Now().Before(q.due) {
+		q.backlog = slices.Sorted(maps.Keys(q.later))
+		clear(q.later)
+	}
+	switch q.busy = 1; {
+	case len(q.urgent) > 0:
+		match, q.urgent = q.urgent[0], q.urgent[1:]
+		delete(q.queued, match)
+	case len(q.backlog) > 0:
+		match, q.backlog = q.backlog[0], q.backlog[1:]
+	default:
+		q.busy = 0
+	}
+	return match
+}
+
+// maintain is the goroutine that deletes and repairs.
+func (s *Service) maintain() {
+	ctx := s.cfg.Peers.Life()
+	var swept time.Time
+	var known []string
+	for timer := time.NewTimer(0); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.closing:
+			return
+		case <-s.repairs.wake:
+		case <-timer.C:
+		}
+		if time.Since(swept) >= min(time.Minute, s.cfg.MaxAge) {
+			swept = time.Now()
+			s.report("cannot delete old replays", s.archive.Sweep())
+		}
+		others := s.others()
+		left := func(node string) bool { return !slices.Contains(others, node) }
+		if len(known) == 0 && len(others) > 0 || slices.ContainsFunc(known, left) {
+			s.repairs.checkLater(s.archive.Matches()...)
+		}
+		known = others
+		timer.Reset(lookEvery)
+		if match := s.repairs.next(); match != "" {
+			if s.repair(ctx, match) != nil {
+				s.repairs.checkLater(match)
+			}
+			timer.Reset(repairPause)
+		}
+	}
+}
+
+// others returns the other nodes that are alive and do not drain.
+func (s *Service) others() []string {
+	if s.cfg.Peers.Alone() {
+		return nil
+	}
+	return slices.DeleteFunc(s.cfg.Peers.Available(), func(node string) bool { return node == s.cfg.Peers.ID() })
+}
+
+// handOver is the last repair, for a data folder that may not come back.
+func (s *Service) handOver(ctx context.Context) {
+	left := 0
+	for _, match := range s.archive.Matches() {
+		if ctx.Err() != nil || len(s.others()) > 0 && s.repair(ctx, match) != nil {
+			left++
+		}
+	}
+	if left > 0 && len(s.others()) > 0 {
+		s.cfg.Log.Warn("some replays may be only in this node's data folder", "replays", left)
+	}
+}
+
+var errNoTarget = errors.New("no other node takes a copy")
+
+// repair spreads the marks of a replay, and copies what only this node has.
+func (s *Service) repair(ctx context.Context, match string) error {
+	ask := holdingRequest{Match: match, Until: math.MaxInt64}
+	v := s.survey(ctx, ask)
+	if slices.ContainsFunc(v.holders, func(h holder) bool { return h.With(v.Marks) != h.Marks }) {
+		ask.Marks = v.Marks
+		v = s.survey(ctx, ask)
+	}
+	others := s.others()
+	v.holders = slices.DeleteFunc(v.holders, func(h holder) bool { return !slices.Contains(others, h.Node) })
+	lacking, err := s.onlyHere(v)
+	if err != nil || len(lacking) == 0 {
+		return err
+	}
+	for _, node := range s.targets(v, others) {
+		for len(lacking) > 0 {
+			n := min(len(lacking), copyBatch)
+			if s.copyTo(ctx, node, copyRequest{match, s.cfg.Peers.ID(), v.Marks, lacking[:n]}) != nil {
+				break
+			}
+			lacking = lacking[n:]
+		}
+	}
+	if len(lacking) > 0 {
+		return errNoTarget
+	}
+	return nil
+}
+
+// onlyHere lists the items of this node that no holder has, unless one has had to delete them.
+func (s *Service) onlyHere(v *survey) (items []item, err error) {
+	var floor int64
+	for _, h := range v.holders {
+		floor = max(floor, h.Floor)
+	}
+	refs, err := s.archive.Segments(v.match, floor)
+	for _, hash := range s.archive.MapsOf(v.match) {
+		items = append(items, item{Map: hash})
+	}
+	for _, ref := range refs {
+		items = append(items, item{Ref: ref})
+	}
+	return slices.DeleteFunc(items, v.has), err
+}
+
+// targets returns where a copy should go: to a node that has a part of it, or else to one of this region, preferably in
+// another zone.
+func (s *Service) targets(v *survey, others []string) []string {
+	here := s.cfg.Peers.Meta()
+	rank := func(node string) int {
+		switch x, _ := s.cfg.Peers.Node(node); {
+		case slices.ContainsFunc(v.holders, func(h holder) bool { return h.Node == node }):
+			return 0
+		case x.Meta.Region != here.Region:
+			return 3
+		case x.Meta.Zone == here.Zone:
+			return 2
+		}
+		return 1
+	}
+	nodes := slices.DeleteFunc(place.Rendezvous(v.match, others), func(node string) bool {
+		return slices.Contains(v.silent, node)
+	})
+	slices.SortStableFunc(nodes, func(a, b string) int { return cmp.Compare(rank(a), rank(b)) })
+	return nodes[:min(len(nodes), maxTargets)]
+}
+
+// copyRequest asks a node to read items from another one, and to store them.
+type copyRequest struct {
+	Match string        `json:"match"`
+	From  string        `json:"from"`
+	Marks archive.Marks `json:"marks,omitzero"`
+	Items []item        `json:"items"`
+}
+
+func (s *Service) copyTo(ctx context.Context, node string, in copyRequest) error {
+	_, err := peers.CallWithin[peers.Nothing](ctx, copyTime, s.cfg.Peers, node, copyMethod, in)
+	return err
+}
+
+func (s *Service) handleCopy(ctx context.Context, _ string, in copyRequest) (none peers.Nothing, err error) {
+	if s.cfg.Dir == "" {
+		return none, errNoTarget
+	}
+	defer s.announce(in.Match)
+	if err := s.archive.Mark(in.Match, in.Marks); err != nil {
+		return none, err
+	}
+	for _, x := range in.Items {
+		stored, err := s.read(ctx, in.From, in.Match, x)
+		if err == nil {
+			err = s.storeCopy(in.Match, x, stored)
+			s.report(cannotStore, err, "match", in.Match)
+		}
+		if err != nil && !errors.Is(err, segment.ErrDamaged) && !errors.Is(err, archive.ErrMissing) {
+			return none, err
+		}
+	}
+	return none, nil
+}
+
+func (s *Service) storeCopy(match string, x item, stored []byte) error {
+	plain, err := segment.Decompress(stored)
+	if err != nil {
+		return err
+	}
+	if x.Map != "" {
+		return s.archive.PutMap(match, x.Map, stored)
+	}
+	info, err := segment.Describe(plain)
+	if err != nil {
+		return err
+	}
+	s.copied.Add(1)
+	return s.archive.Put(match, &info, stored)
+}

@@ -1,0 +1,206 @@
+package replays
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
+	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
+	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+const (
+	surveyLife  = 500 * time.Millisecond
+	segmentLife = time.Hour // in caches; this bounds how long they outlast a deletion
+	maxCached   = 64 << 10  // bytes of a segment that the node itself keeps
+	serveTime   = 8 * time.Second
+	maxPending  = 64 // segments that are being fetched or prepared; further requests are shed
+)
+
+var (
+	errLink      = httpapi.NewProblem(http.StatusUnauthorized, "unauthorized", "the replay link is invalid")
+	errExpired   = httpapi.NewProblem(http.StatusUnauthorized, "unauthorized", "the replay link has expired")
+	errViewpoint = httpapi.NewProblem(http.StatusForbidden, "forbidden", "the link does not allow this viewpoint")
+	errNoSegment = httpapi.NewProblem(http.StatusNotFound, "no-replay", "this link has no such segment, or not yet")
+	errDamaged   = httpapi.NewProblem(http.StatusInternalServerError, "replay-damaged",
+		"this part of the replay is damaged on every node that has it")
+	errBusy = peers.Unavailable("too many viewers want different segments")
+)
+
+// ServeHTTP answers the GET requests below Path. The response depends on the URL alone, so any cache may share it.
+func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Access-Control-Allow-Origin", "*")
+	signed, rest, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, Path), "/")
+	link, err := s.cfg.Keys.VerifyReplay(signed, time.Now())
+	switch {
+	case errors.Is(err, token.ErrExpired):
+		err = errExpired
+	case err != nil:
+		err = errLink
+	case rest == "":
+		err = s.serveIndex(w, signed, &link)
+	default:
+		err = s.serveSegment(w, rest, &link)
+	}
+	if errors.Is(err, segment.ErrDamaged) {
+		err = errDamaged
+	}
+	if err != nil && !admin.Fail(w, err) {
+		s.report("cannot serve a replay", err, "match", link.Match)
+		admin.Problem(w, http.StatusInternalServerError, "internal error: see the server's log")
+	}
+}
+
+// visible surveys the ticks that are old enough for a link.
+func (s *Service) visible(link *token.Replay, maxAge time.Duration) *survey {
+	v, _ := s.surveys.get(fmt.Sprint(link.Match, " ", link.Delay), maxAge, func() (*survey, bool, error) {
+		ctx, cancel := s.cfg.Peers.Within(serveTime)
+		defer cancel()
+		v := s.survey(ctx, holdingRequest{Match: link.Match, Until: s.now() - 1000*int64(link.Delay)})
+		if !v.more && v.Ended == 0 && len(v.spans) > 0 { // between two owners, asleep, or lost
+			record, known := s.cfg.Router.Record(link.Match)
+			v.more = len(v.silent) > 0 || known && record.Live() || s.cfg.Router.Sleeps(ctx, link.Match)
+		}
+		return v, true, nil
+	})
+	return v
+}
+
+func (s *Service) serveIndex(w http.ResponseWriter, signed string, link *token.Replay) error {
+	v := s.visible(link, surveyLife)
+	if err := v.check(); err != nil {
+		return err
+	}
+	x := newIndex(link, v)
+	if len(x.Viewpoints) == 0 && !x.Live {
+		return httpapi.NewProblem(http.StatusNotFound, "no-replay", "the replay has none of this link's viewpoints")
+	}
+	for _, node := range place.Homes(link.Match, s.others()) {
+		if url := s.cfg.Peers.DirectURL(node); url != "" {
+			x.Alternatives = append(x.Alternatives, baseURL(url)+Path+signed)
+		}
+	}
+	w.Header().Set("Cache-Control", "public, max-age=1")
+	httpapi.JSON(w, http.StatusOK, x)
+	return nil
+}
+
+// parseViewpoint is segment.ParseViewpoint, which also takes a player's screen.
+func parseViewpoint(id string) (v game.Viewpoint, screen, ok bool) {
+	if number, screen := strings.CutPrefix(id, "screen-"); screen {
+		v, ok = segment.ParseViewpoint("player-" + number)
+		return v, true, ok
+	}
+	v, ok = segment.ParseViewpoint(id)
+	return v, false, ok
+}
+
+// parseRef reads EPOCH/FIRST-LAST, in its one spelling.
+func parseRef(path string) (ref archive.Ref, ok bool) {
+	_, _ = fmt.Sscanf(path, "%d/%d-%d", &ref.Epoch, &ref.First, &ref.Last) // the comparison finds any mistake
+	return ref, ref.First <= ref.Last && fmt.Sprintf("%d/%d-%d", ref.Epoch, ref.First, ref.Last) == path
+}
+
+// authorize returns why a link does not get a segment, or nil. v must be visible to that link.
+func authorize(link *token.Replay, v *survey, id string, ref archive.Ref) error {
+	switch err := v.check(); {
+	case err != nil:
+		return err
+	case !v.has(item{Ref: ref}):
+		return cmp.Or(v.incomplete(), error(errNoSegment))
+	case !slices.ContainsFunc(newIndex(link, v).Viewpoints, func(x viewpoint) bool { return x.ID == id }):
+		return errViewpoint
+	}
+	return nil
+}
+
+func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.Replay) error {
+	id, rest, _ := strings.Cut(path, "/")
+	ref, ok := parseRef(rest)
+	if !ok {
+		return errNoSegment
+	}
+	v := s.visible(link, surveyLife)
+	if authorize(link, v, id, ref) != nil { // the viewer may have a newer index from another node
+		time.Sleep(surveyLife / 10)
+		v = s.visible(link, surveyLife/10)
+		if err := authorize(link, v, id, ref); err != nil {
+			return err
+		}
+	}
+	body, err := s.bodies.get(link.Match+" "+path, time.Minute, func() ([]byte, bool, error) {
+		body, err := s.prepare(v, id, ref)
+		return body, len(body) <= maxCached, err
+	})
+	if err != nil {
+		return err
+	}
+	s.served.Add(1)
+	h, life := w.Header(), max(0, min(segmentLife, time.Until(link.Expiry)))
+	h.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, immutable", life/time.Second))
+	h.Set("Content-Type", "application/octet-stream")
+	h.Set("Content-Length", strconv.Itoa(len(body)))
+	h.Set("X-Content-Type-Options", "nosniff")
+	_, _ = w.Write(body) // an error means that nobody listens any more
+	return nil
+}
+
+// prepare returns a segment as a client gets it.
+func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, err error) {
+	defer s.pending.Add(-1)
+	if s.pending.Add(1) > maxPending {
+		s.shed.Add(1)
+		return nil, errBusy
+	}
+	ctx, cancel := s.cfg.Peers.Within(serveTime)
+	defer cancel()
+	at, screen, _ := parseViewpoint(id)
+	track, err := s.track(ctx, v, at, ref)
+	if err == nil && screen {
+		track, err = s.screen(ctx, v, track, ref)
+	}
+	if err == nil {
+		err = s.work(ctx, func() error { body = track.Encode(); return nil })
+	}
+	return body, err
+}
+
+func (s *Service) track(ctx context.Context, v *survey, at game.Viewpoint, ref archive.Ref) (*segment.Track, error) {
+	stored, err := s.fetch(ctx, v, item{Ref: ref})
+	if err != nil {
+		return nil, err
+	}
+	var track *segment.Track
+	err = s.work(ctx, func() error {
+		records, err := segment.Decompress(stored)
+		if err == nil {
+			track, err = segment.Extract(records, at, ref.Last)
+		}
+		return err
+	})
+	return track, err
+}
+
+// work keeps viewers from taking more than a quarter of the cores, or one.
+func (s *Service) work(ctx context.Context, f func() error) error {
+	select {
+	case s.workers <- struct{}{}:
+		defer func() { <-s.workers }()
+		return f()
+	case <-ctx.Done():
+		s.shed.Add(1)
+		return errBusy
+	}
+}

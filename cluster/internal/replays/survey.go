@@ -1,0 +1,230 @@
+package replays
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
+	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
+)
+
+const (
+	holdingMethod = "replay_holding"
+	readMethod    = "replay_read"
+
+	readSize = 128 << 10 // bytes of one answer, which the journals on that link wait behind
+)
+
+type holdingRequest struct {
+	Match string        `json:"match"`
+	Until int64         `json:"until"`
+	Marks archive.Marks `json:"marks,omitzero"` // to set first, if the node has anything of the replay
+}
+
+// holder is a node that has something of a replay.
+type holder struct {
+	archive.Holding
+	Node   string `json:"node,omitempty"`
+	Active bool   `json:"active,omitempty"` // it is recording
+}
+
+func (s *Service) handleHolding(_ context.Context, _ string, in holdingRequest) (h holder, err error) {
+	if !s.has(replayKey + in.Match) {
+		return h, nil
+	}
+	if in.Marks != (archive.Marks{}) {
+		err = s.archive.Mark(in.Match, in.Marks)
+	}
+	if err == nil {
+		h.Node, h.Active = s.cfg.Peers.ID(), slices.ContainsFunc(s.runsOf(in.Match), (*run).active)
+		h.Holding, err = s.archive.Holding(in.Match, in.Until)
+	}
+	s.report("cannot use a stored replay", err, "match", in.Match)
+	return h, err
+}
+
+// A survey is what all nodes have of a replay, up to some time. It does not change.
+type survey struct {
+	archive.Marks
+	match   string
+	holders []holder // this node first
+	silent  []string // nodes that may have more
+	spans   []segment.Span
+	views   map[string]segment.View
+	more    bool // there are later ticks
+}
+
+func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
+	holders, silent := locator.Ask(ctx, s.cfg.Locator, []string{replayKey + in.Match},
+		func(ctx context.Context, node string, _ []string) (holder, error) {
+			h, err := peers.Call[holder](ctx, s.cfg.Peers, node, holdingMethod, in)
+			if peers.Unsupported(err) {
+				err = nil
+			}
+			return h, err
+		})
+	v := &survey{match: in.Match, silent: silent, views: map[string]segment.View{}}
+	for _, h := range holders {
+		switch h.Node {
+		case "":
+			continue
+		case s.cfg.Peers.ID():
+			v.holders = slices.Insert(v.holders, 0, h)
+		default:
+			v.holders = append(v.holders, h)
+		}
+		v.Marks, v.spans, v.more = v.With(h.Marks), append(v.spans, h.Spans...), v.more || h.Later
+		segment.MergeViews(v.views, h.Views)
+	}
+	v.spans = joinSpans(v.spans)
+	v.more = v.more || v.Ended > in.Until ||
+		v.Ended == 0 && slices.ContainsFunc(v.holders, func(h holder) bool { return h.Active })
+	return v
+}
+
+// joinSpans makes one timeline of the spans of all nodes. A later run replaces the ticks from its first one on.
+func joinSpans(all []segment.Span) (joined []segment.Span) {
+	slices.SortFunc(all, func(a, b segment.Span) int {
+		return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.First, b.First))
+	})
+	for _, s := range all {
+		n := len(joined) - 1
+		if n >= 0 && joined[n].Epoch == s.Epoch && joined[n].Last+1 >= s.First {
+			joined[n].Last = max(joined[n].Last, s.Last)
+			continue
+		}
+		for n >= 0 && joined[n].First >= s.First {
+			n--
+		}
+		if n >= 0 {
+			joined[n].Last = min(joined[n].Last, s.First-1)
+		}
+		joined = append(joined[:n+1], s)
+	}
+	return joined
+}
+
+// check returns why there is nothing to watch, or nil.
+func (v *survey) check() error {
+	switch {
+	case v.Deleted != 0:
+		return ErrNoReplay
+	case len(v.spans) > 0 || v.more:
+		return nil
+	}
+	return cmp.Or(v.incomplete(), error(ErrNoReplay))
+}
+
+// incomplete returns an admin.ErrUnreachable if a node has not answered.
+func (v *survey) incomplete() error {
+	if len(v.silent) > 0 {
+		return peers.NoAnswer(v.silent[0])
+	}
+	return nil
+}
+
+// item is a segment of a replay, or else one of its maps.
+type item struct {
+	archive.Ref
+	Map string `json:"map,omitempty"`
+}
+
+func (h *holder) has(x item) bool { return h.Covers(x.Ref) || slices.Contains(h.Maps, x.Map) }
+
+func (v *survey) has(x item) bool {
+	return slices.ContainsFunc(v.holders, func(h holder) bool { return h.has(x) })
+}
+
+type readRequest struct {
+	item
+	Match  string `json:"match"`
+	Offset int    `json:"offset"`
+}
+
+type readResponse struct {
+	Data    []byte `json:"data,omitempty"`
+	Size    int    `json:"size"` // of the whole item; 0: it is not there
+	Damaged bool   `json:"damaged,omitempty"`
+}
+
+func (s *Service) readLocal(match string, x item) ([]byte, error) {
+	if x.Map != "" {
+		return s.archive.Map(x.Map)
+	}
+	stored, err := s.archive.Read(match, x.Ref)
+	if errors.Is(err, segment.ErrDamaged) {
+		s.damaged.Add(1)
+		s.report("a stored replay is damaged", err, "match", match)
+	}
+	return stored, err
+}
+
+func (s *Service) handleRead(_ context.Context, _ string, in readRequest) (readResponse, error) {
+	stored, err := s.readLocal(in.Match, in.item)
+	if damaged := errors.Is(err, segment.ErrDamaged); damaged || errors.Is(err, archive.ErrMissing) {
+		return readResponse{Damaged: damaged}, nil
+	}
+	rest := stored[min(max(in.Offset, 0), len(stored)):]
+	return readResponse{Data: rest[:min(len(rest), readSize)], Size: len(stored)}, err
+}
+
+// read returns an item as a node has stored it. The errors are those of archive.Archive.Read and of peers.Call.
+func (s *Service) read(ctx context.Context, node, match string, x item) (stored []byte, err error) {
+	if node == s.cfg.Peers.ID() {
+		return s.readLocal(match, x)
+	}
+	for {
+		got, err := peers.Call[readResponse](ctx, s.cfg.Peers, node, readMethod, readRequest{x, match, len(stored)})
+		switch stored = append(stored, got.Data...); {
+		case err != nil:
+			return nil, err
+		case got.Damaged:
+			return nil, segment.ErrDamaged
+		case len(got.Data) == 0:
+			return nil, archive.ErrMissing
+		case len(stored) >= got.Size:
+			return stored, nil
+		}
+	}
+}
+
+// fetch is read from the first node that has an intact copy, which then replaces the damaged ones.
+func (s *Service) fetch(ctx context.Context, v *survey, x item) ([]byte, error) {
+	var damaged []string
+	failure := v.incomplete()
+	for _, h := range v.holders {
+		if !h.has(x) {
+			continue
+		}
+		switch stored, err := s.read(ctx, h.Node, v.match, x); {
+		case err == nil:
+			for _, node := range damaged {
+				_ = s.copyTo(ctx, node, copyRequest{Match: v.match, From: h.Node, Items: []item{x}}) // or the next time
+			}
+			return stored, nil
+		case errors.Is(err, segment.ErrDamaged):
+			damaged = append(damaged, h.Node)
+		case !errors.Is(err, archive.ErrMissing):
+			failure = peers.Unavailable("node %s cannot read the replay", h.Node)
+		}
+	}
+	if len(damaged) > 0 {
+		return nil, cmp.Or(failure, segment.ErrDamaged)
+	}
+	return nil, cmp.Or(failure, error(errNoSegment))
+}
+
+// Map returns the static data with a hash from this node's replays, or nil.
+func (s *Service) Map(hash string) []byte {
+	stored, err := s.archive.Map(hash)
+	if err != nil {
+		return nil
+	}
+	static, err := segment.Decompress(stored)
+	s.report("a stored replay is damaged", err, "map", hash)
+	return static
+}

@@ -91,8 +91,8 @@ type ownerTerm struct {
 
 // Kinds of one-way messages on links.
 const (
-	KindOwnership uint8 = 1 // guard.Append
-	KindJournal   uint8 = 2 // replica.Message.Append
+	KindOwnership = peers.KindOwnership // guard.Append
+	KindJournal   = peers.KindJournal   // replica.Message.Append
 )
 
 func (f *Failover) newGroup(match string) *group {

@@ -14,9 +14,8 @@ const (
 	// Patience is how much longer the link of a strained node may be silent.
 	Patience = 5 * time.Second
 
-	strainFor  = 15 * time.Second       // after the last sign
-	lateTimer  = 100 * time.Millisecond // two of the last four timers that are so late are a sign; one is a pause
-	strainKind = 4                      // of the message by which a node says so
+	strainFor = 15 * time.Second       // after the last sign
+	lateTimer = 100 * time.Millisecond // two of the last four timers that are so late are a sign; one is a pause
 )
 
 // strain is guarded by Peers.mu.
@@ -45,7 +44,7 @@ func (p *Peers) NoteStrain(delay time.Duration, overloaded bool) {
 	p.strained.Store(!s.until[p.cfg.ID].IsZero())
 	p.mu.Unlock()
 	for _, node := range linked {
-		_ = p.Send(node, strainKind, nil) // it is repeated in a second
+		_ = p.Send(node, kindStrain, nil) // it is repeated in a second
 	}
 }
 
@@ -54,7 +53,7 @@ func (p *Peers) Strained() bool { return p.strained.Load() }
 
 // receive is the link's Config.Message.
 func (p *Peers) receive(from string, kind uint8, body []byte) {
-	if kind == strainKind {
+	if kind == kindStrain {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.strain.until[from] = time.Now().Add(strainFor)

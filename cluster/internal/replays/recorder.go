@@ -4,14 +4,12 @@ import (
 	"errors"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
-
-// MessageKind is that of a chunk on the links between nodes.
-const MessageKind uint8 = 4
 
 const (
 	maxChunk    = 1 << 20 // bytes; more would delay the journal, so the standby gets such a segment by a repair
@@ -87,12 +85,13 @@ func (r *recorder) Close(released uint32, ended bool) {
 func (r *recorder) send(standby string) {
 	if standby != r.receiver {
 		r.receiver, r.sent = standby, 0
+		r.service.checkSoon(r.run.match) // the one before may have had the second copy
 	}
 	if standby == "" || standby == r.service.cfg.Peers.ID() {
 		return
 	}
 	r.buffer, r.sent = r.run.appendChunk(r.buffer[:0], r.sent, maxChunk)
-	if r.service.cfg.Peers.Send(standby, MessageKind, r.buffer) != nil {
+	if r.service.cfg.Peers.Send(standby, peers.KindReplay, r.buffer) != nil {
 		r.sent, r.failed = 0, time.Now() // earlier ones may be lost too
 	}
 }

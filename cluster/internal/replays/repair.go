@@ -71,6 +71,17 @@ func (q *repairs) checkLater(matches ...string) {
 	}
 }
 
+// checkAll does not let running matches wait: nodes often fail or stop one after another.
+func (s *Service) checkAll() {
+	all := s.archive.Matches()
+	s.repairs.checkLater(all...)
+	for _, match := range all {
+		if record, ok := s.cfg.Router.Record(match); ok && record.Live() {
+			s.checkSoon(match)
+		}
+	}
+}
+
 // next returns the replay to repair now, or "".
 func (q *repairs) next() (match string) {
 	q.mu.Lock()
@@ -112,7 +123,7 @@ func (s *Service) maintain() {
 		others := s.others()
 		left := func(node string) bool { return !slices.Contains(others, node) }
 		if len(known) == 0 && len(others) > 0 || slices.ContainsFunc(known, left) {
-			s.repairs.checkLater(s.archive.Matches()...)
+			s.checkAll()
 		}
 		known = others
 		timer.Reset(lookEvery)

@@ -59,7 +59,7 @@ type ownRun struct {
 	spills  bool // to an archive.TailFile
 }
 
-// Receive takes a message of MessageKind. It does not block.
+// Receive takes a message of peers.KindReplay. It does not block.
 func (s *Service) Receive(b []byte) {
 	if s.cfg.Dir == "" || len(b) < chunkHead || len(b) < chunkHead+int(b[9]) || runState(b[8]) > over {
 		return

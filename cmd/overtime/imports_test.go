@@ -423,7 +423,7 @@ var rules = map[string]rule{
 	},
 	"cmd/overtime/internal/conformance/tavern": {own: []string{"game", "game/structs"}},
 	"cmd/overtime/internal/conformance/traces": {own: []string{"cmd/overtime/internal/conformance/tavern", "game",
-		"game/gametest", "game/loop", "netcode/delta", "schema"}},
+		"game/gametest", "game/loop", "game/structs", "netcode/delta", "schema"}},
 
 	"cmd/overtime/internal/history": {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo": {own: []string{"bots", "cmd/overtime/internal/history",

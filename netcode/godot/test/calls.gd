@@ -378,3 +378,32 @@ func _test_generated_calls() -> void:
 	_check((await calls.send_sum([1])).value == 1, "a call between rounds is answered in the next one")
 	game.close.call_deferred()
 	_check((await calls.send_refuse()).error.type == "ended", "the end of the client ends a command")
+	await _test_replays(game, echoed)
+
+
+func _test_replays(game: OvertimeMatch, echoed: int) -> void:
+	var seat := game.welcome
+	var resume := game.resume_token
+	_refused(await OvertimeServer.new(_url).get_replay_link(seat.match_id), 403, "forbidden")
+	var server := game._connection.server
+	var link := await server.get_replay_link(seat.match_id)
+	var fan := OvertimeServer.new(_url)
+	game.play_at(fan.replay(link.url, "", 0))
+	var replay := game.replay
+	Types.Calls.new(game).node_received.connect(func(_node: Types.NodeValue) -> void: replay.paused = true)
+	replay.speed = 16
+	await _until(func() -> bool: return replay.paused, "a replay has the messages")
+	_check(Types.State.latest(game).echoed == echoed and absi(game.server_time - echoed) < 100, "state and time")
+	_check(game.player == seat.player and game.roster[0].name == seat.name and fan.guest_token == "",
+			"it shows the player's view to anybody with the link")
+	_check((await Types.Calls.new(game).send_win()).error.type == "refused", "it takes no commands")
+	_check(game.resume_token == resume, "it leaves the resume token alone")
+	await _until(func() -> bool: return replay.end > replay.position + 7, "the replay is long enough to seek in")
+	var before := game.tick
+	replay.seek(replay.position + 3)
+	await _until(func() -> bool: return not replay.is_loading and game.tick > before, "a paused replay seeks")
+	game.play_at(fan.replay(link.token.left(-4)))
+	await _until(func() -> bool: return game.status.code == 401, "an invalid link ends the client")
+	game.play_at(await server.enter(Types.GAME_NAME))
+	_check((await Types.Calls.new(game).send_sum([4])).value == 4 and game.replay == null, "the node plays live again")
+	game.close()

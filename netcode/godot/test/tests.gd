@@ -1,6 +1,6 @@
 extends SceneTree
 ## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
-## Its argument is a folder with the folders random, bench and trees from "traces".
+## Its argument is a folder with the folders random, bench, trees and replay from "traces".
 
 const Line := preload("line.gd")
 const Loss := preload("loss.gd")
@@ -8,6 +8,7 @@ const Movement := preload("movement.gd")
 const Outbox := preload("../addons/overtime/internal/outbox.gd")
 const Reader := preload("../addons/overtime/internal/reader.gd")
 const Regions := preload("regions.gd")
+const Replays := preload("replays.gd")
 const RowsModel := preload("rows_model.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
 const State := preload("../addons/overtime/internal/state.gd")
@@ -39,6 +40,7 @@ func _initialize() -> void:
 	_test_state_example()
 	TreeTests.test_other_game(OS.get_cmdline_user_args()[0].path_join("trees"), _check)
 	TreeTests.test_match(OS.get_cmdline_user_args()[0].path_join("trees"), _check)
+	Replays.new(OS.get_cmdline_user_args()[0].path_join("replay"), _check).run()
 	await _test_bad_addresses()
 	await _test_queue_outlasts_failures()
 	await _test_rate_limits()

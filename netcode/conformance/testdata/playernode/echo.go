@@ -49,7 +49,7 @@ func doubleSlowly(_ context.Context, _ cluster.Call, n int32) (int32, error) {
 // echo is a game with every type of command, reply and message, for testing the generated calls.
 func echo() game.Def {
 	return structs.Rules[state]{
-		Def:  game.Def{Name: "echo", Version: 1, Clock: true},
+		Def:  game.Def{Name: "echo", Version: 1, Clock: true, Replays: true},
 		Step: func(*state, *structs.Tick) {},
 		Commands: []structs.Handler[state]{
 			structs.Request("echo", func(s *state, t *structs.Tick, _ uint32, e everything) (everything, error) {

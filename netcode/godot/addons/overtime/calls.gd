@@ -82,6 +82,8 @@ func _send(command: String, argument: Variant, reply: Reply) -> Reply:
 		reply.error = OvertimeError.new(text, 0, "refused")
 	elif not is_instance_valid(_game) or _game.status.phase == OvertimeStatus.Phase.ENDED:
 		reply.error = OvertimeError.new("the client has ended", 0, "ended")
+	elif _game.replay:
+		reply.error = OvertimeError.new("a replay takes no commands", 0, "refused")
 	elif _game._types.is_away(_game_name):
 		reply.error = OvertimeError.new("the player is in another game", 0, "ended")
 	elif _game._types.check_command(_game_name, command):

@@ -93,6 +93,11 @@ var prediction := OvertimePrediction.new(self)
 var status := OvertimeStatus.new(_Phase.ENDED, _Next.JOIN)
 ## The last welcome; null before the first, and from a transfer until the next.
 var welcome: OvertimeWelcome
+## The controls of a place from [method OvertimeServer.replay]; null in a live match.
+var replay: OvertimeReplay:
+	get: return _seating.feed.replay if _seating.feed else null
+## Whom a spectator, a dead player or a replay follows. It does not change [member player].
+var viewpoint := OvertimeViewpoint.new()
 ## Everybody in the match, ascending by number.
 var roster: Array[OvertimeMember] = []
 ## The player's number in the match; 0 before the welcome.
@@ -113,9 +118,9 @@ var predicted_tick: float:
 		return time[1] - minf(_clock.input_delay, time[2] + 1) if prediction.is_active else _clock.input_tick
 ## The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
 ## date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
-## game without Def.Clock.
+## game without Def.Clock. In a replay, it is the time of the tick at the position.
 var server_time: int:
-	get: return _time.at(Time.get_ticks_usec() / 1e6)
+	get: return _time.of_tick(int(replay._tick)) if replay else _time.at(Time.get_ticks_usec() / 1e6)
 ## In a step function: Tick.Now of the tick that it computes, or 0 without Def.Clock.
 var step_time: int:
 	get: return _time.of_tick(_time.step_tick)
@@ -165,6 +170,11 @@ func _process(_delta: float) -> void:
 		return
 	_now = Time.get_ticks_usec() / 1e6
 	var connection := _connection # a signal's receiver may start another one
+	var feed := _seating.feed
+	if feed:
+		connection.poll_closing(_now)
+		feed.poll(_now)
+		return
 	connection.poll(_now)
 	_types.end_if_misfit()
 	_seating.poll()
@@ -240,12 +250,12 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 
 
 ## Sends a command, which the game applies exactly once and in order, even across a failover. Returns false if it is
-## not sent: it is too long, 64 commands are unanswered, or the client has ended.
+## not sent: it is too long, 64 commands are unanswered, or the client has ended or plays a replay.
 func command(data: PackedByteArray) -> bool:
 	if data.size() > MAX_COMMAND:
 		push_error("a command has %d bytes, but at most %d are allowed" % [data.size(), MAX_COMMAND])
 		return false
-	if status.phase == _Phase.ENDED or not _outbox.add_command(data):
+	if status.phase == _Phase.ENDED or replay or not _outbox.add_command(data):
 		return false
 	_sender.flush()
 	return true
@@ -315,6 +325,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	var same_layout := previous != null and previous.layout() == fresh.layout()
 	var is_other_game := welcome != null and welcome.game != fresh.game
 	welcome = fresh
+	viewpoint = OvertimeViewpoint.new()
 	_ack_kind = fresh.find_kind("overtime.ack")
 	_match_kind = fresh.find_kind("overtime.match")
 	_types.welcomed(fresh)
@@ -353,6 +364,7 @@ func _on_moved(match_id: String, game: String) -> void:
 	var connection := _connection # a signal's receiver may end it, or start another one
 	var is_other_game := _types.moved(game)
 	welcome = null
+	viewpoint = OvertimeViewpoint.new()
 	_state = null
 	_history = null
 	_timeline = null
@@ -380,6 +392,9 @@ func _on_received(message: _Reader) -> void:
 		return
 	if message.field(message.root, _Reader.QUIET, 2):
 		_quiet.heartbeat = message.u16(message.root, _Reader.QUIET) / 1000.0
+	var view := message.child(message.root, _Reader.VIEWPOINT)
+	if view:
+		viewpoint = OvertimeViewpoint.new(message.u32(view, 0), message.u32(view, 1), message.u8(view, 2) != 0)
 	var pong := message.field(message.root, _Reader.PONG, 16)
 	if pong:
 		_clock.pong(message.bytes, pong, _now)
@@ -395,9 +410,12 @@ func _on_received(message: _Reader) -> void:
 		var kind := message.u8(entry, 1)
 		var data := message.data(entry, 2, _MAX_MESSAGE_DATA)
 		if number > _sender.last_message and not message.malformed and _connection.is_open():
-			var missed := _sender.take_message(number, data.size())
-			prediction._take_message(kind == MessageKind.GAME, data)
-			message_received.emit(kind, data, missed)
+			_deliver(kind, data, _sender.take_message(number, data.size()))
+
+
+func _deliver(kind: int, data: PackedByteArray, missed: int) -> void:
+	prediction._take_message(kind == MessageKind.GAME, data)
+	message_received.emit(kind, data, missed)
 
 
 func _on_refused(error: OvertimeError) -> void:
@@ -412,6 +430,8 @@ func _on_troubled(code: int, text: String) -> void:
 func _on_ended(code: int, text: String) -> void:
 	_running = false
 	prediction._stop()
+	if replay:
+		replay._is_stopped = true
 	if _seating.survives(code, text):
 		return
 	if _timeline:
@@ -440,7 +460,7 @@ func _apply_roster(message: _Reader) -> void:
 
 func _apply_frame(frame: _Reader) -> void:
 	var applied := _state.apply(frame)
-	if applied == _State.Applied.MALFORMED:
+	if applied == _State.Applied.MALFORMED or (applied == _State.Applied.REFUSED and replay):
 		frame.malformed = true
 	elif applied == _State.Applied.REFUSED:
 		_sender.ask_for_keyframe()

@@ -16,7 +16,7 @@ var region: String
 var role: String
 ## The value of each choice, from a queue that has choices.
 var choices: Dictionary[String, String]
-## The WebSocket address.
+## The WebSocket address, or the link of a replay, which has no token.
 var url: String
 ## The player token.
 var token: String
@@ -26,6 +26,10 @@ var server: OvertimeServer
 @warning_ignore("unused_private_class_variable")
 var _is_named := false # it was asked for by a name
 var _is_spectator: bool
+@warning_ignore_start("unused_private_class_variable")
+var _is_replay := false
+var _replay_viewpoint := ""
+var _replay_position := NAN
 
 
 func _init(answer: _Answer, issuer: OvertimeServer) -> void:

@@ -197,7 +197,7 @@ func _load() -> bool:
 	if _module.error:
 		_fail(_module.error)
 	elif _map_hash and _map == null:
-		_map = _Download.new(_game, _url("maps", _map_hash), _game._connection.tls)
+		_map = _Download.new().start(_game, _url("maps", _map_hash), _game._connection.tls)
 	elif _map and _map.error:
 		_fail("cannot fetch the map: " + _map.error)
 	return is_ready and (_map == null or _map.is_ready)

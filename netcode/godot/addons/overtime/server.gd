@@ -116,6 +116,27 @@ func watch_code(code: String) -> OvertimePlace:
 	return await _place("v1/watch", {"code": code})
 
 
+## Returns a link to the replay of a match in which the player has had a seat. If the match was not recorded, the error
+## has the type no-replay.
+func get_replay_link(match_id: String) -> OvertimeReplayLink:
+	var json := JSON.stringify({"match_id": match_id})
+	return OvertimeReplayLink.new(await _session.as_player(_Session.POST, "v1/replays", json))
+
+
+## Returns the place at which a match plays a replay. It makes no request, and needs neither a player nor an await.
+## [param link] is a link; or for this server its token, or a page's address with #replay=TOKEN. By default the replay
+## has the link's first [param viewpoint], and its [param position] in seconds is where the link starts.
+func replay(link: String, viewpoint := "", position := NAN) -> OvertimePlace:
+	var url := OvertimeReplayLink._resolve(_session.url, link)
+	if not url:
+		return OvertimePlace.new(_Answer.new(OvertimeError.new("this is not a link to a replay", 0, "invalid")), self)
+	var place := OvertimePlace.new(_Answer.new({"url": url}), self)
+	place._is_replay = true
+	place._replay_viewpoint = viewpoint
+	place._replay_position = position
+	return place
+
+
 ## Creates a room, and returns the player's place in it with the [member OvertimePlace.code]. [method list_rooms] shows
 ## a public room. [param seats] is at most the game's own number, which 0 stands for. [param settings] are sent as JSON
 ## to the game's Def.Room.

@@ -274,6 +274,29 @@ async Task GeneratedCalls()
     match.Dispose();
     await Soon(() => late.IsCompleted, "the end of the client ends a command");
     Check(await Failure(late) is CommandException { Failure: CommandFailure.Ended }, "and says so");
+    await Replays(match.Welcome!, echoed);
+}
+
+async Task Replays(Welcome seat, long echoed)
+{
+    await Refused(new Server(url).GetReplayLinkAsync(seat.MatchId), 403, "forbidden");
+    ReplayLink link = await ann.GetReplayLinkAsync(seat.MatchId);
+    var fan = new Server(url);
+    Match match = new(fan.Replay(link.Url, position: 0)), forged = new(fan.Replay(link.Token[..^4]));
+    matches.AddRange(new[] { match, forged });
+    var (replay, heard) = (match.Replay!, "");
+    new Echo.Calls(match).NodeReceived += node => (heard, replay.Paused) = (node.Class, true);
+    replay.Speed = 16;
+    await Soon(() => heard == "a", "a replay has the messages");
+    Check(Echo.State.Latest(match).Echoed == echoed && Math.Abs(match.ServerTime - echoed) < 100, "state and time");
+    Check(match.Player == seat.Player && match.Roster.Single().Name == seat.Name && fan.GuestToken == "" &&
+        link.Expires > DateTimeOffset.Now, "it shows the player's view to anybody with the link");
+    await Soon(() => replay.End > replay.Position + 7, "the replay is long enough to seek in");
+    uint before = match.Tick;
+    replay.Seek(replay.Position + 3);
+    await Soon(() => !replay.IsLoading && match.Tick > before, "a paused replay seeks");
+    await Soon(() => forged.Status.Phase == Phase.Ended, "an invalid link ends the client");
+    Check(forged.Status.Text.Contains("link"), forged.Status.Text);
 }
 
 async Task Switches(string game)

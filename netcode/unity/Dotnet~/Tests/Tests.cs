@@ -1,6 +1,6 @@
 // What "overtime conformance" cannot see from outside. Run it in the root of the repository.
 //
-//   Tests TRACES         runs the tests; TRACES has the folders random, bench and trees from "traces"
+//   Tests TRACES         runs the tests; TRACES has the folders random, bench, trees and replay from "traces"
 //   Tests TRACES bench   runs the benchmark
 //   Tests FOLDER claim   exits with the number of the instance that it gets in that folder
 
@@ -36,6 +36,7 @@ await VersionTests.Run(Check);
 await LineTests.Run(Check);
 await RegionTests.Run(Check);
 TreeTests.Run(Path.Combine(args[0], "trees"), Check);
+new ReplayTests(Path.Combine(args[0], "replay"), Check).Run();
 
 static IEnumerable<Object> Items(Object parent, string name) => ((List<object?>)parent[name]!).Cast<Object>();
 

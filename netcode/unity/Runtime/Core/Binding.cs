@@ -20,6 +20,7 @@ namespace Overtime
         private readonly bool isPartial; // what the layout lacks is left out
         private readonly List<(Cell Cell, StateType Type)> inner = new(); // the nodes from 1 on
         private readonly List<(int Part, Cell Cell, int Node)> optionals = new(); // structs that exist with a part
+        private readonly List<(Cell Cell, StateType Type)> added = new(); // members that a replay lacks
 
         /// <exception cref="MisfitException">The layout lacks something, or has it with another type.</exception>
         public Binding(Layout layout, StateType type, bool isPartial = false, StateType? key = null)
@@ -76,6 +77,11 @@ namespace Overtime
         public void Load(StateNode[] nodes, int part, RowList rows, int row, StateEvents? events)
         {
             foreach (BoundValue v in Values[part]) nodes[v.Cell.Node].Put(v.Cell.Index, v.Read(rows, row), events);
+            foreach (var (cell, type) in added) // the root may have their values from a later part of the replay
+            {
+                if (type.Create == null || type.IsOptional) nodes[cell.Node].Put(cell.Index, type.Zero(), events);
+                else (cell.Read(nodes).Node as StateList)?.Truncate(0, events);
+            }
             foreach (var (inPart, cell, node) in optionals)
             {
                 if (inPart == part) nodes[cell.Node].Put(cell.Index, new StateValue(nodes[node]), events);
@@ -144,11 +150,7 @@ namespace Overtime
             if (!isElement) inner.Add((cell, type));
             int node = isElement ? 0 : inner.Count;
             if (isOptional) scope = new List<int>();
-            for (int i = 0; i < type.Members.Length; i++)
-            {
-                (string name, StateType member) = type.Members[i];
-                if (name != StateRoot.MeName) BindMember(Join(path, name), member, new Cell(node, i), scope);
-            }
+            BindMembers(path, type, node, scope);
             for (int i = 0; type.Shape == Shape.List && Layout.Columns.ContainsKey(Join(path, $"{i}")); i++)
             {
                 BoundValue value = Find(Join(path, $"{i}"), type.Element!, new Cell(node, i));
@@ -156,6 +158,23 @@ namespace Overtime
                 scope?.Add(value.Part);
             }
             if (isOptional) optionals.Add((scope!.FirstOrDefault(), cell, node));
+        }
+
+        /// <summary>What a replay lacks stays empty, unless it has other members: that may be a rename.</summary>
+        private void BindMembers(string path, StateType type, int node, List<int>? scope)
+        {
+            HashSet<string>? recorded = Layout.IsEarlier ? Layout.Members(Join(path, "")) : null;
+            bool mayLack = recorded != null && !Layout.Columns.ContainsKey(path) &&
+                recorded.IsSubsetOf(type.Members.Select(m => m.Name));
+            for (int i = 0; i < type.Members.Length; i++)
+            {
+                (string name, StateType member) = type.Members[i];
+                if (name == StateRoot.MeName) continue;
+                if (mayLack && !recorded!.Contains(name) && (member.Shape != Shape.Struct || member.IsOptional))
+                    added.Add((new Cell(node, i), member));
+                else
+                    BindMember(Join(path, name), member, new Cell(node, i), scope);
+            }
         }
 
         private BoundValue Find(string path, StateType type, Cell cell)

@@ -40,6 +40,17 @@ namespace Overtime
             return null;
         }
 
+        /// <summary>Leaves out what a replay lacks, unless it has something else there: that may be a rename.</summary>
+        public static (string Path, string Type)[] WithoutAdded(
+            (string Path, string Type)[] built, Dictionary<string, string>? served)
+        {
+            if (served == null) return built;
+            var changed = new HashSet<string>(served.Keys.Except(built.Select(b => b.Path)).Select(Parent));
+            return Array.FindAll(built, b => served.ContainsKey(b.Path) || changed.Contains(Parent(b.Path)));
+        }
+
+        private static string Parent(string path) => path[..(path.LastIndexOf('.') + 1)];
+
         private static bool IsWithin(string path, string root) => path.StartsWith(root, StringComparison.Ordinal) &&
             (path.Length == root.Length || path[root.Length] is '.' or '[');
 

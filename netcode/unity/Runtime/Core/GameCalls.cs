@@ -106,6 +106,11 @@ namespace Overtime
                 return Task.FromException<T>(
                     new CommandException($"malformed command: {found}; send a finite number", CommandFailure.Refused));
             }
+            if (match.Replay != null)
+            {
+                return Task.FromException<T>(
+                    new CommandException("a replay takes no commands", CommandFailure.Refused));
+            }
             if (match.IsAway(types))
             {
                 return Task.FromException<T>(

@@ -66,6 +66,8 @@ namespace Overtime
     /// <summary>Makes requests with an <see cref="HttpClient"/>.</summary>
     public sealed class DotNetHttp : IHttp, ICancellableHttp
     {
+        private static readonly Lazy<HttpClient> Downloads = new(() => new()); // a replay makes many
+
         private readonly HttpClient? shared;
 
         /// <summary>Uses the given client, or a new one for each request: a game makes only a few.</summary>
@@ -107,8 +109,10 @@ namespace Overtime
 
         internal async Task<byte[]> DownloadAsync(Uri url)
         {
-            using HttpClient? own = shared == null ? new HttpClient() : null;
-            return await (shared ?? own!).GetByteArrayAsync(url).ConfigureAwait(false);
+            using var response = await (shared ?? Downloads.Value).GetAsync(url).ConfigureAwait(false);
+            byte[] body = await response.Content.ReadAsByteArrayAsync().ConfigureAwait(false);
+            if (response.IsSuccessStatusCode) return body;
+            throw ServerException.Of(url, (int)response.StatusCode, Encoding.UTF8.GetString(body));
         }
     }
 }

@@ -49,8 +49,11 @@ namespace Overtime
         /// <summary>By their paths in an element.</summary>
         public Dictionary<string, Layout> Children { get; } = new();
 
+        /// <summary>Whether it is of a replay that may lack the fields that the game has added since.</summary>
+        public bool IsEarlier { get; private set; }
+
         /// <summary>Returns the root, or null if the game does not use package structs.</summary>
-        public static Layout? Of(Welcome welcome)
+        public static Layout? Of(Welcome welcome, bool isEarlier = false)
         {
             HashSet<string> restricted = new(welcome.Description["restricted"].ToList(kind => kind.Text));
             var all = new Dictionary<string, Layout>();
@@ -62,6 +65,7 @@ namespace Overtime
                 if (!all.TryGetValue(name, out Layout? layout)) continue;
                 if (restricted.Contains(kind.Name)) layout.Restricted.Add(layout.Parts.Count);
                 layout.Add(kind);
+                layout.IsEarlier = isEarlier;
             }
             return all.GetValueOrDefault("state");
         }
@@ -73,6 +77,11 @@ namespace Overtime
             layout.Add(kind);
             return layout;
         }
+
+        /// <summary>Returns the members of the struct whose paths have a prefix.</summary>
+        public HashSet<string> Members(string prefix) => new(Columns.Keys.Concat(Children.Keys)
+            .Where(path => path.StartsWith(prefix, StringComparison.Ordinal) && !path.StartsWith('$'))
+            .Select(path => path[prefix.Length..].Split('.')[0]));
 
         private static Layout Open(string name, Dictionary<string, Layout> all)
         {

@@ -1,6 +1,7 @@
 #nullable enable
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -49,6 +50,9 @@ namespace Overtime
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
             if (place.Issuer is { ChosenVersion: > 0 } issuer) ClientVersion = issuer.ChosenVersion;
             if (this.options.Replaces is Match old) Replace(old);
+            if (place.ReplayStart is not var (viewpoint, position)) return;
+            var source = new ReplaySource(place.Url, DownloadAsync, this.options.GiveUpAfter.TotalSeconds);
+            Replay = new Replay(source, this, viewpoint, position);
         }
 
         /// <summary>The server has let the player in, for the first time or again.</summary>
@@ -108,6 +112,9 @@ namespace Overtime
         /// <summary>The player's number in the match; 0 before the welcome.</summary>
         public uint Player => Welcome?.Player ?? 0;
 
+        /// <summary>Whom a spectator, a dead player or a replay follows. It does not change Player.</summary>
+        public Viewpoint Viewpoint { get; private set; }
+
         /// <summary>Everybody in the match, ascending by number.</summary>
         public IReadOnlyList<Member> Roster => roster.Members;
 
@@ -117,9 +124,9 @@ namespace Overtime
         /// <summary>
         /// The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the
         /// device's date, runs on between frames, and does not go back within a match. It is 0 until the match's first
-        /// state, and in a game without Def.Clock.
+        /// state, and in a game without Def.Clock. In a replay, it is the time of the tick at the position.
         /// </summary>
-        public long ServerTime => Time.At(options.Now());
+        public long ServerTime => Replay != null ? Time.OfTick((long)Replay.Tick) : Time.At(options.Now());
 
         /// <summary>In a step function: Tick.Now of the tick that it computes, or 0 without Def.Clock.</summary>
         public long StepTime { get; internal set; }
@@ -148,7 +155,10 @@ namespace Overtime
         internal Controls Input => latch.Peek().Input;
 
         /// <summary>The tick, with a fraction, at which interpolated elements are drawn in this frame.</summary>
-        public double DrawnTick => Status.Phase == Phase.Ended || timeline == null ? ReceivedTick : timeline.Tick;
+        public double DrawnTick =>
+            Status.Phase == Phase.Ended || timeline == null ? ReceivedTick
+            : Replay != null ? ReplayedTick
+            : timeline.Tick;
 
         /// <summary>The tick that prediction runs to; null while the game logic does not run.</summary>
         internal double? InputTick => IsRunning && Status.Phase != Phase.Ended ? clock?.InputTick : null;
@@ -190,7 +200,7 @@ namespace Overtime
         /// <summary>
         /// Sends a command, which the game applies exactly once and in order, even across a failover.
         /// </summary>
-        /// <returns>False if it was not sent, because 64 commands are unanswered or the client has ended.</returns>
+        /// <returns>False if it was not sent: 64 commands are unanswered, or this has ended or is a replay.</returns>
         /// <exception cref="ArgumentException">The command has more than 1,024 bytes.</exception>
         public bool Command(ReadOnlySpan<byte> data)
         {
@@ -199,7 +209,7 @@ namespace Overtime
                 throw new ArgumentException(
                     $"a command has {data.Length} bytes, but at most {Limits.Command} are allowed", nameof(data));
             }
-            if (Status.Phase == Phase.Ended || !Outbox.TryAdd(data)) return false;
+            if (Status.Phase == Phase.Ended || Replay != null || !Outbox.TryAdd(data)) return false;
             Flush();
             return true;
         }
@@ -231,7 +241,8 @@ namespace Overtime
             {
                 Now = options.Now();
                 EndIfMisfit();
-                if (!AwaitsReplaced()) connection.Poll(Now);
+                if (Replay != null) PollReplay(Replay);
+                else if (!AwaitsReplaced()) connection.Poll(Now);
                 Now = options.Now();
                 while (connection.IsOpen && quiet.Advance(Now)) Callbacks.Raise(Ticked, Tick);
                 clock?.Advance(Now);
@@ -279,10 +290,11 @@ namespace Overtime
             writer.Hello(
                 token, resume, connection.Epoch, state?.Tick ?? 0, state?.Hash ?? 0, lastMessage, ClientVersion);
 
-        void IConnectionOwner.Welcomed(Welcome welcome)
+        void IConnectionOwner.Welcomed(Welcome welcome) => Begin(welcome, Welcome);
+
+        private void Begin(Welcome welcome, Welcome? previous)
         {
-            Welcome? previous = Welcome;
-            (Welcome, game) = (welcome, welcome.Game);
+            (Welcome, game, Viewpoint) = (welcome, welcome.Game, default);
             hasPlayed |= welcome.Sample > 0 || welcome.Command > 0; // in an earlier run
             if (!WasMoved) homeGame = game;
             bool sameSeat = previous?.MatchId == welcome.MatchId && previous.Player == welcome.Player;
@@ -319,6 +331,7 @@ namespace Overtime
                 return;
             }
             if (message.Has(Slot.Quiet)) quiet.Heartbeat = message.U16(Slot.Quiet) / 1000.0;
+            if (message.Has(Slot.Viewpoint)) Viewpoint = new Viewpoint(message.Child(Slot.Viewpoint));
             if (message.Has(Slot.Pong))
             {
                 clock!.Pong(message.Struct(Slot.Pong, 16), Now);
@@ -340,7 +353,7 @@ namespace Overtime
         void IConnectionOwner.Moved(Place place)
         {
             bool isOtherGame = game != null && game != place.Game;
-            (Welcome, game, WasMoved, misfit) = (null, place.Game, true, null);
+            (Welcome, game, WasMoved, misfit, Viewpoint) = (null, place.Game, true, null, default);
             (state, History, timeline, clock, quiet, roster) = (null, null, null, null, new(1, 1), new());
             (lastMessage, unackedBytes, ackDue, IsRunning, Time) = (0, 0, false, false, new());
             Outbox.Clear();
@@ -370,6 +383,7 @@ namespace Overtime
         void IConnectionOwner.Ended(int code, string text)
         {
             Prediction.Stop();
+            Replay?.Stop();
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
             Prediction.Messages.Raise(Callbacks); // no Poll may follow
         }
@@ -402,6 +416,7 @@ namespace Overtime
         private void ApplyFrame(in Table frame)
         {
             Applied applied = state!.Apply(frame);
+            if (applied == Applied.Refused && Replay != null) throw new InvalidDataException("a state is inconsistent");
             if (applied == Applied.Refused && Now - keyframeAskedAt >= KeyframeInterval)
             {
                 keyframeAskedAt = Now;

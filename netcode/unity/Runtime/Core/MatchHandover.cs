@@ -40,7 +40,7 @@ namespace Overtime
             replaced.Clear();
             foreach (Match old in all)
             {
-                if (old.Welcome?.MatchId == matchId) old.Dispose();
+                if (old.Welcome?.MatchId == matchId || Replay != null) old.Dispose();
                 else old.Leave();
             }
         }

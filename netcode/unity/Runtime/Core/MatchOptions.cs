@@ -15,8 +15,8 @@ namespace Overtime
         public Func<Uri, ISocket> CreateSocket { get; set; } = url => new DotNetSocket(url);
 
         /// <summary>
-        /// Downloads the game's map, for prediction; by default with the <see cref="DotNetHttp"/> of the server that
-        /// has issued the place, or a new one.
+        /// Downloads the game's map and replays; by default with the <see cref="DotNetHttp"/> of the server that
+        /// has issued the place, or a new one. A replay takes any exception of your own function for a network failure.
         /// </summary>
         public Func<Uri, Task<byte[]>>? Download { get; set; }
 

@@ -42,9 +42,11 @@ namespace Overtime
             Outbox.Buttons = buttons;
         }
 
-        internal Task<byte[]> DownloadMapAsync()
+        internal Task<byte[]> DownloadMapAsync() =>
+            DownloadAsync(new Uri(new Uri("http" + Place.Url[2..]), "maps/" + Uri.EscapeDataString(Welcome!.MapHash)));
+
+        private Task<byte[]> DownloadAsync(Uri url)
         {
-            var url = new Uri(new Uri("http" + Place.Url[2..]), "maps/" + Uri.EscapeDataString(Welcome!.MapHash));
             var download = options.Download ?? (Place.Issuer?.Http as DotNetHttp ?? new DotNetHttp()).DownloadAsync;
             try
             {

@@ -46,7 +46,8 @@ namespace Overtime
         internal void Misfit(GameTypes? types, string? reason)
         {
             if (reason == null || Welcome == null) return;
-            if (types == null || types.Game != Welcome.Game) Warn($"{reason}; generate the types again");
+            if (types != null && Replay != null) misfit ??= ReplayMisfit(types, reason);
+            else if (types == null || types.Game != Welcome.Game) Warn($"{reason}; generate the types again");
             else if (types.Version > Welcome.GameVersion && Welcome.GameVersion > 0)
                 misfit ??= (CloseCode.None, $"the server has an older version of the game: try again later ({reason})");
             else
@@ -77,8 +78,9 @@ namespace Overtime
             var map = types.Input == Welcome.InputFields ? null : new InputMap(types.Input, Welcome.InputFields);
             if (types.Game == Welcome.Game)
             {
-                Misfit(types, map?.Misfit);
-                Misfit(types, Contract.Misfit(types.Values, Welcome.Types, "state", "messages", "result"));
+                if (Replay == null) Misfit(types, map?.Misfit);
+                var built = Predates(types) ? Contract.WithoutAdded(types.Values, Welcome.Types) : types.Values;
+                Misfit(types, Contract.Misfit(built, Welcome.Types, "state", "messages", "result"));
             }
             Outbox.Bind(types.Input == "" || map?.Misfit != null ? null : map);
         }

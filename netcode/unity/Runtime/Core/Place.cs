@@ -22,7 +22,10 @@ namespace Overtime
             (Url, Token, Resume) = (url, token, resume);
         }
 
-        /// <summary>The WebSocket address.</summary>
+        internal Place(Server issuer, string link, string viewpoint, double? position) =>
+            (Issuer, Url, Token, Resume, ReplayStart) = (issuer, link, "", "", (viewpoint, position));
+
+        /// <summary>The WebSocket address, or the link of a replay, which has no tokens.</summary>
         public string Url { get; private set; }
 
         /// <summary>The player token.</summary>
@@ -51,6 +54,8 @@ namespace Overtime
 
         /// <summary>The value of each choice, from a queue that has choices.</summary>
         public IReadOnlyDictionary<string, string> Choices { get; internal set; } = new Dictionary<string, string>();
+
+        internal (string Viewpoint, double? Position)? ReplayStart { get; }
 
         internal bool IsSpectator { get; set; }
 

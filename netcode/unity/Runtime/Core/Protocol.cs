@@ -7,7 +7,7 @@ namespace Overtime
         public const int Head = 0, Rows = 1, Small = 2, Wide = 3, Channel = 4, Base = 5, Tick = 6, Hash = 7;
         public const int Keyframe = 8, Epoch = 9, Messages = 10, Roster = 11, Pong = 12, Welcome = 13, Resume = 14;
         public const int Move = 15, Bye = 16, Standby = 17, Texts = 18, RosterChanges = 19, RosterGone = 20;
-        public const int Rules = 21, Copies = 22, FirstCopy = 23, Quiet = 24, Follows = 25;
+        public const int Rules = 21, Copies = 22, FirstCopy = 23, Quiet = 24, Follows = 25, Viewpoint = 26;
     }
 
     /// <summary>The protocol's limits, in bytes or elements.</summary>

@@ -143,6 +143,23 @@ namespace Overtime
         /// <summary>Like <see cref="WatchAsync"/>, by a room's code or invite link.</summary>
         public Task<Place> WatchCodeAsync(string code) => PlaceAsync("v1/watch", session.Body(("code", code)));
 
+        /// <summary>
+        /// Returns a link to the replay of a match in which the player has had a seat. If the match was not recorded,
+        /// the exception has the type no-replay.
+        /// </summary>
+        public async Task<ReplayLink> GetReplayLinkAsync(string matchId) =>
+            new(await session.AsPlayerAsync("POST", "v1/replays", $"{{\"match_id\":{Json.Quote(matchId)}}}"));
+
+        /// <summary>
+        /// Returns the place at which a <see cref="Match"/> plays a replay. It makes no request, and needs no player.
+        /// The match's status reports a link that does not work.
+        /// </summary>
+        /// <param name="link">A link; or for this server its token, or a page's address with #replay=TOKEN.</param>
+        /// <param name="viewpoint">An id such as player-3; by default the link's first viewpoint.</param>
+        /// <param name="position">In seconds; by default where the link starts.</param>
+        public Place Replay(string link, string viewpoint = "", double? position = null) =>
+            new(this, ReplayLink.Resolve(address, link), viewpoint, position);
+
         /// <summary>Creates a room, and returns the player's place in it with the <see cref="Place.Code"/>.</summary>
         public Task<Place> CreateRoomAsync(RoomOptions? options = null) =>
             CreateRoomAsync(options, CancellationToken.None);

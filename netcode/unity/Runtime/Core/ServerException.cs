@@ -32,5 +32,29 @@ namespace Overtime
 
         /// <summary>The server's Retry-After in seconds; at least 1, also if it is unknown.</summary>
         internal double RetrySeconds { get; set; } = 1;
+
+        /// <summary>Returns the exception for a problem document.</summary>
+        internal static ServerException Of(Uri url, int status, JsonObject problem)
+        {
+            string detail = problem.Text("detail"), type = problem.Text("type");
+            if (detail.Length == 0) detail = $"{url.Authority} responded with HTTP {status}";
+            return new(detail, status, type[(type.LastIndexOf(':') + 1)..])
+            {
+                Line = problem.Has("line") ? problem.Child("line") : null,
+            };
+        }
+
+        /// <summary>Returns the exception for a failed download, whose body need not be JSON.</summary>
+        internal static ServerException Of(Uri url, int status, string body)
+        {
+            try
+            {
+                return Of(url, status, new JsonObject(Json.Parse(body)));
+            }
+            catch (FormatException)
+            {
+                return Of(url, status, new JsonObject(null));
+            }
+        }
     }
 }

@@ -192,10 +192,7 @@ namespace Overtime
                 throw new ServerException($"{address} is not an Overtime server (HTTP {status})", status, "");
             }
             if (status is >= 200 and < 300) return answer;
-            string detail = answer.Text("detail"), type = answer.Text("type");
-            throw new ServerException(
-                detail.Length > 0 ? detail : $"{address.Authority} responded with HTTP {status}",
-                status, type[(type.LastIndexOf(':') + 1)..]) { Line = answer.Has("line") ? answer.Child("line") : null };
+            throw ServerException.Of(address, status, answer);
         }
 
         /// <summary>Replaces an empty or expired guest token. Concurrent calls get the same new guest.</summary>

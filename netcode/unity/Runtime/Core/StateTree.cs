@@ -39,7 +39,8 @@ namespace Overtime
             if (match.Welcome == null || match.IsAway(Types)) return;
             try
             {
-                Layout layout = Layout.Of(match.Welcome) ?? throw new MisfitException("the game has no state tree");
+                Layout layout = Layout.Of(match.Welcome, match.Predates(Types)) ??
+                    throw new MisfitException("the game has no state tree");
                 table = new StateTable(new Binding(layout, Type), match, IsLatest, events);
                 own = table.All.Where(t => t.Binding.Type.IsMine).OrderByDescending(Rank).ToArray();
             }

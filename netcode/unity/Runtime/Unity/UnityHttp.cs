@@ -47,6 +47,8 @@ namespace Overtime
             request.SendWebRequest().completed += _ =>
             {
                 if (request.result == UnityWebRequest.Result.Success) done.SetResult(request.downloadHandler.data);
+                else if (request.result == UnityWebRequest.Result.ProtocolError)
+                    done.SetException(ServerException.Of(url, (int)request.responseCode, request.downloadHandler.text));
                 else done.SetException(new IOException(request.error));
                 request.Dispose();
             };

@@ -4,8 +4,9 @@
 //	traces random DIR   seeded traces of random edits and faults, with the complete state after each step
 //	traces bench DIR    traces of small and large matches, without the states
 //	traces trees DIR    likewise, of the game tavern
+//	traces replay DIR   the responses of a server with replays of that game, as one JSON object
 //
-// Each file is a JSON array of steps.
+// Each other file is a JSON array of steps.
 package main
 
 import (
@@ -42,21 +43,31 @@ func main() {
 }
 
 func run(args []string) error {
-	sets := map[string]func() map[string][]step{"random": randomTraces, "bench": benchTraces, "trees": treeTraces}
+	sets := map[string]func(dir string) error{
+		"random": writer(randomTraces), "bench": writer(benchTraces), "trees": writer(treeTraces),
+		"replay": writer(replayTraces),
+	}
 	if len(args) != 2 || sets[args[0]] == nil {
-		return fmt.Errorf("got the arguments %q, want random, bench or trees, and a directory", args)
+		return fmt.Errorf("got the arguments %q, want random, bench, trees or replay, and a directory", args)
 	}
 	if err := os.MkdirAll(args[1], 0o755); err != nil {
 		return err
 	}
-	for name, steps := range sets[args[0]]() {
-		data, err := json.Marshal(steps)
-		if err != nil {
-			return err
+	return sets[args[0]](args[1])
+}
+
+// writer returns a function that writes each trace of a set to a file.
+func writer[T any](set func() map[string]T) func(dir string) error {
+	return func(dir string) error {
+		for name, trace := range set() {
+			data, err := json.Marshal(trace)
+			if err != nil {
+				return err
+			}
+			if err := os.WriteFile(filepath.Join(dir, name+".json"), data, 0o644); err != nil {
+				return err
+			}
 		}
-		if err := os.WriteFile(filepath.Join(args[1], name+".json"), data, 0o644); err != nil {
-			return err
-		}
+		return nil
 	}
-	return nil
 }

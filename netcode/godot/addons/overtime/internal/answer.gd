@@ -32,6 +32,12 @@ func as_status(waited: float) -> Answer:
 	return Answer.new(child("line").fields.merged({"reason": "capacity", "text": error.text, "waited_s": waited}))
 
 
+## The error that this problem document from a server describes.
+func as_problem(server: String, status: int) -> OvertimeError:
+	var detail := text("detail") if text("detail") else "%s responded with HTTP %d" % [server, status]
+	return OvertimeError.new(detail, status, text("type").trim_prefix("urn:overtime:problem:"))
+
+
 func text(key: String) -> String:
 	return fields[key] if fields.get(key) is String else ""
 

@@ -29,6 +29,7 @@ var _misfits: Array[String]
 var _is_partial: bool
 var _inner: Array[BoundValue] = [] # the places of the nodes from 1 on
 var _optionals: Dictionary[int, int] = {} # by node: the part with which a struct exists
+var _added: Array[BoundValue] = [] # members that a replay lacks
 
 
 ## It appends to [param misfits] what the layout lacks or has with another type. A partial binding leaves that out.
@@ -77,6 +78,12 @@ func open(element: Variant, around: OvertimeState, is_live: bool) -> Array:
 ## Sets the values of a part from a row, in which the part starts at a field.
 func load_part(nodes: Array, part: int, row: OvertimeRow, offset: int, events: Events) -> void:
 	load_values(nodes, values[part], row, offset, events)
+	for cell: BoundValue in _added: # the root may have their values from a later part of the replay
+		var object: OvertimeState = nodes[cell.node]
+		if cell.type._is_plain() or cell.type._is_optional:
+			object._put(cell.property, cell.type._zero(), events)
+		elif object.get(cell.property):
+			object._member(object.get(cell.property)).truncate(0, events)
 	for node: int in _optionals:
 		if _optionals[node] == part:
 			var parent: OvertimeState = nodes[_inner[node - 1].node]
@@ -175,11 +182,14 @@ func _bind_node(path: String, cell: BoundValue, outer_scope: Variant) -> void:
 	var node := _inner.size() if cell.node >= 0 else 0
 	var parts := []
 	var scope: Variant = parts if is_optional else outer_scope
+	var lacking := _lacking(path, node_type)
 	for member: Array in node_type._members:
 		var name: String = member[0]
 		var property: StringName = member[1]
 		var member_type: OvertimeStateType = member[2]
-		if name != "$me":
+		if name in lacking and (member_type._class == null or member_type._is_optional):
+			_added.append(BoundValue.new(member_type, node, property))
+		elif name != "$me":
 			_bind_member(_join(path, name), BoundValue.new(member_type, node, property), scope)
 	var i := 0
 	while node_type._element and _join(path, str(i)) in layout.columns:
@@ -187,6 +197,17 @@ func _bind_node(path: String, cell: BoundValue, outer_scope: Variant) -> void:
 		i += 1
 	if is_optional:
 		_optionals[node] = parts[0] if parts else 0
+
+
+## Returns the members of a struct that a replay lacks, unless it has other ones: those may have been renamed.
+func _lacking(path: String, struct: OvertimeStateType) -> Array:
+	if not layout.is_earlier or path in layout.columns:
+		return []
+	var recorded := layout.members(_join(path, ""))
+	var built := struct._members.map(func(member: Array) -> String: return member[0])
+	if recorded.any(func(name: String) -> bool: return name not in built):
+		return []
+	return built.filter(func(name: String) -> bool: return name not in recorded and name != "$me")
 
 
 func _add_child(cell: BoundValue, child: Binding) -> void:

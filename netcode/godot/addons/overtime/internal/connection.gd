@@ -124,13 +124,17 @@ func progressed(tick: int) -> void:
 	_renewed = false
 
 
-func poll(now: float) -> void:
-	var gap := now - _now
-	_now = now
+func poll_closing(now: float) -> void:
 	for socket: Socket in closing.keys():
 		socket.poll()
 		if socket.is_closed() or now > closing[socket]:
 			closing.erase(socket)
+
+
+func poll(now: float) -> void:
+	var gap := now - _now
+	_now = now
+	poll_closing(now)
 	if _ended:
 		return
 	if is_nan(gap):

@@ -25,6 +25,20 @@ static func misfit(built: Dictionary, served: Dictionary, roots: Array[String]) 
 	return ""
 
 
+## Leaves out what a replay lacks, unless it has something else there: that may be a rename.
+static func without_added(built: Dictionary, served: Dictionary) -> Dictionary:
+	var changed := served.keys().filter(func(path: String) -> bool: return path not in built).map(_parent)
+	var kept := {}
+	for path: String in built:
+		if path in served or _parent(path) in changed:
+			kept[path] = built[path]
+	return kept
+
+
+static func _parent(path: String) -> String:
+	return path.left(path.rfind(".") + 1)
+
+
 static func _is_within(path: String, root: String) -> bool:
 	return path == root or path.begins_with(root + ".") or path.begins_with(root + "[")
 

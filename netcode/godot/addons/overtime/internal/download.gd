@@ -1,18 +1,22 @@
 extends RefCounted
 ## A file from the server, such as the game's map.
 
+const Download := preload("download.gd")
 const Session := preload("session.gd")
 
 const TIMEOUT := 100.0 # seconds
 
 var is_ready := false
+## The HTTP status, or 0 without a response.
+var status := 0
+## The body, also that of an error.
 var bytes: PackedByteArray
 ## Why it has failed, or empty.
 var error := ""
 
 
-## The request ends with [param parent].
-func _init(parent: Node, url: String, tls: TLSOptions) -> void:
+## Returns this download. The request ends with [param parent].
+func start(parent: Node, url: String, tls: TLSOptions) -> Download:
 	var request := HTTPRequest.new()
 	request.accept_gzip = false # on the web, it would inflate what the browser has inflated
 	request.timeout = TIMEOUT
@@ -24,13 +28,14 @@ func _init(parent: Node, url: String, tls: TLSOptions) -> void:
 	if request.request(url) != OK:
 		error = "no connection"
 		request.queue_free()
+	return self
 
 
-func _on_completed(result: int, status: int, _headers: PackedStringArray, body: PackedByteArray) -> void:
+func _on_completed(result: int, code: int, _headers: PackedStringArray, body: PackedByteArray) -> void:
 	if result != HTTPRequest.RESULT_SUCCESS:
 		error = Session.FAILURES.get(result, "no connection")
-	elif status != HTTPClient.RESPONSE_OK:
-		error = "HTTP %d" % status
-	else:
-		bytes = body
-		is_ready = true
+		return
+	status = code
+	bytes = body
+	is_ready = status == HTTPClient.RESPONSE_OK
+	error = "" if is_ready else "HTTP %d" % status

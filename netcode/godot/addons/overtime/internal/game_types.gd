@@ -36,12 +36,18 @@ static func is_newer(welcome: OvertimeWelcome) -> bool:
 	return _versions.get(welcome.game, 0) > welcome.game_version and welcome.game_version > 0
 
 
+## Whether the server runs a later one.
+static func is_older(welcome: OvertimeWelcome) -> bool:
+	return _versions.get(welcome.game, welcome.game_version) < welcome.game_version
+
+
 ## Returns why the types of the welcome's game do not fit within the roots, such as "messages", or an empty string.
-static func check_values(welcome: OvertimeWelcome, roots: Array[String]) -> String:
+static func check_values(welcome: OvertimeWelcome, roots: Array[String], is_earlier_replay := false) -> String:
 	if welcome.game not in _values or welcome._description.get("types") is not Dictionary:
 		return ""
 	var served: Dictionary = welcome._description.types
-	return Contract.misfit(_values[welcome.game], served, roots)
+	var built := _values[welcome.game]
+	return Contract.misfit(Contract.without_added(built, served) if is_earlier_replay else built, served, roots)
 
 
 ## Returns the input that this program has for a game. A program's only types also serve its variants with other names.

@@ -24,6 +24,8 @@ var restricted := PackedInt32Array()
 var columns: Dictionary[String, Column] = {}
 var part_of: Dictionary[String, int] = {}
 var children: Dictionary[String, Layout] = {}
+## Whether it is of a replay that may lack the fields that the game has added since.
+var is_earlier := false
 
 
 func _init(kind_name: String, mark: String) -> void:
@@ -33,7 +35,7 @@ func _init(kind_name: String, mark: String) -> void:
 
 
 ## Returns the root, or null if the game does not use package structs.
-static func of(welcome: OvertimeWelcome) -> Layout:
+static func of(welcome: OvertimeWelcome, earlier := false) -> Layout:
 	var info := welcome._description
 	var hidden: Array = info.restricted if info.get("restricted") is Array else []
 	var kinds := welcome.kinds.filter(func(kind: OvertimeKind) -> bool: return OvertimeKind._is_of_structs(kind.name))
@@ -44,6 +46,7 @@ static func of(welcome: OvertimeWelcome) -> Layout:
 		var table := kind.name.get_slice("~", 0)
 		if table == kind.name:
 			all[table] = _open(table, all)
+			all[table].is_earlier = earlier
 		if table in all:
 			if kind.name in hidden:
 				all[table].restricted.append(all[table].parts.size())
@@ -58,6 +61,15 @@ func add(kind: OvertimeKind) -> void:
 			columns[column.path] = column
 			part_of[column.path] = parts.size()
 	parts.append(kind)
+
+
+## Returns the members of the struct whose paths have a prefix, some of them repeatedly.
+func members(prefix: String) -> Array[String]:
+	var found: Array[String] = []
+	for path: String in columns.keys() + children.keys():
+		if path.begins_with(prefix) and not path.begins_with("$"):
+			found.append(path.trim_prefix(prefix).get_slice(".", 0))
+	return found
 
 
 ## Whether it has at most one element.

@@ -6,12 +6,14 @@ signal refused(error: OvertimeError)
 
 const Code := preload("close_code.gd")
 const Connection := preload("connection.gd")
+const ReplayFeed := preload("replay_feed.gd")
 const Phase := OvertimeStatus.Phase
 const Next := OvertimeStatus.Next
 
 var current := Connection.new()
 var started := false # that connection has a place to go to
 var seated := false # and has been welcomed there
+var feed: ReplayFeed # if that place is a replay
 var place_game := "" # as the server that has issued the place says
 
 var _game: OvertimeMatch
@@ -34,6 +36,7 @@ func reset() -> Connection:
 	var connection := Connection.new()
 	connection.closing = current.closing # so that a leave is delivered
 	current = connection
+	feed = null
 	place_game = ""
 	_is_named = false
 	started = false
@@ -153,7 +156,11 @@ func _start_next() -> bool:
 		_earlier = current
 		_earlier.hold()
 	var is_unused := not started and _game.status.phase == Phase.CONNECTING
-	return _take(current if is_unused else reset(), place)
+	var resume := current.resume_token
+	var connection := current if is_unused else reset()
+	if place._is_replay:
+		connection.resume_token = resume # the game may store it at each welcome
+	return _take(connection, place)
 
 
 ## Resumes the earlier seat, after the next match has refused the player.
@@ -181,4 +188,10 @@ func _take(connection: Connection, place: OvertimePlace) -> bool:
 		_is_named = place._is_named
 	if connection.tls == null:
 		connection.tls = place.server.tls_options
-	return start(connection, place.url, place.token, "")
+	if not place._is_replay:
+		return start(connection, place.url, place.token, "")
+	if connection != current or _game.status.phase == Phase.ENDED:
+		return false
+	feed = ReplayFeed.new(_game, place)
+	started = true
+	return true

@@ -320,8 +320,7 @@ func _parse(status: int, content: String) -> Answer:
 	var answer := Answer.new(json.data)
 	if status < HTTPClient.RESPONSE_MULTIPLE_CHOICES:
 		return answer
-	var text := answer.text("detail") if answer.text("detail") else "%s responded with HTTP %d" % [url, status]
-	var refusal := Answer.new(OvertimeError.new(text, status, answer.text("type").trim_prefix("urn:overtime:problem:")))
+	var refusal := Answer.new(answer.as_problem(url, status))
 	if refusal.is_crowded() and "line" in answer.fields:
 		refusal.fields = {"line": answer.fields["line"]}
 	return refusal

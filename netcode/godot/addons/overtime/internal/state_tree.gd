@@ -40,7 +40,7 @@ func bind() -> void:
 	_lists = []
 	if _game.welcome == null or _game._types.is_away(_game_name):
 		return
-	var layout := Layout.of(_game.welcome)
+	var layout := Layout.of(_game.welcome, _game._types.predates(_game_name))
 	var misfits: Array[String] = []
 	var binding := Binding.new(layout, _type, null, misfits) if layout else null
 	if layout == null or misfits:

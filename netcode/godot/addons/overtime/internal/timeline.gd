@@ -109,6 +109,11 @@ func freeze() -> void:
 		_show(_history.newest.tick)
 
 
+## Shows a tick that a replay has chosen, or the nearest one that the history has. That must have a scene.
+func show_nearest(at: float) -> void:
+	_show(clampf(at, _history.scenes[0].tick, _history.newest.tick))
+
+
 ## The state frames that the picture is beyond [member from]. The server may have left some out.
 func progress() -> float:
 	return clampf((tick - from.tick) / _ticks_per_frame, 0, INF if to else _extrapolation) if from else 0.0

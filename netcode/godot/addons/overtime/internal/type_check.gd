@@ -49,7 +49,9 @@ func moved(game: String) -> bool:
 ## Reports that types do not fit the server, unless the reason is empty. If they were made from this game, the client
 ## ends during this or the next frame: as outdated, unless the server is the older one.
 func report(game: String, reason: String) -> void:
-	if reason and (not game or game != _game.welcome.game):
+	if reason and game and _game.replay and _game._seating.seated:
+		misfit_text = misfit_text if misfit_text else _replay_misfit(game, reason)
+	elif reason and (not game or game != _game.welcome.game):
 		push_warning("overtime: %s; generate the types again" % reason)
 	elif reason and _game._seating.seated and not misfit_text:
 		misfit_text = "%s (%s)" % [OLDER_SERVER_TEXT if GameTypes.is_newer(_game.welcome) else UPDATE_TEXT, reason]
@@ -88,7 +90,13 @@ func end_if_misfit() -> void:
 		return
 	if not has_played and not was_moved:
 		_game._connection.send(Writer.leave())
-	_game._connection.end(Code.NONE if GameTypes.is_newer(_game.welcome) else Code.OUTDATED, misfit_text)
+	var is_outdated := GameTypes.is_older(_game.welcome) if _game.replay else not GameTypes.is_newer(_game.welcome)
+	_game._connection.end(Code.OUTDATED if is_outdated else Code.NONE, misfit_text)
+
+
+## Whether this is a replay that may lack what was added to a game before its types were made.
+func predates(game: String) -> bool:
+	return _game.replay != null and game == _game.welcome.game and not GameTypes.is_older(_game.welcome)
 
 
 ## Binds the input, and checks what neither trees nor rows can.
@@ -98,6 +106,15 @@ func bind() -> void:
 	var served := _game.welcome._input_fields()
 	var map := GameTypes.InputBinding.new(built, served)
 	if GameTypes.has(_game.welcome.game):
-		report(_game.welcome.game, map.misfit)
-		report(_game.welcome.game, GameTypes.check_values(_game.welcome, ["state", "messages", "result"]))
+		report(_game.welcome.game, "" if _game.replay else map.misfit)
+		var is_earlier := predates(_game.welcome.game)
+		report(_game.welcome.game, GameTypes.check_values(_game.welcome, ["state", "messages", "result"], is_earlier))
 	_game._outbox.bind(map if built and built != served and not map.misfit else null)
+
+
+func _replay_misfit(game: String, reason: String) -> String:
+	if game != _game.welcome.game:
+		return "this replay is of another game, " + _game.welcome.game
+	if GameTypes.is_older(_game.welcome):
+		return "this replay is of a later version of the game: update the game (%s)" % reason
+	return "the game has changed too much to show this replay (%s)" % reason

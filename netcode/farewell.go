@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,6 +34,7 @@ type farewell struct {
 // lastSeat is one player's part of a farewell.
 type lastSeat struct {
 	loop.Seat
+	lens     *loop.Lens    // of the final state; nil: their own view
 	messages []keptMessage // unacknowledged, oldest first
 	state    frames        // of a kicked player: the state that the messages belong to
 }
@@ -101,7 +103,7 @@ func (m *Match) Removed(seat loop.Seat, why string, messages []loop.Message) {
 		addMessage(x.Number, x.Kind, x.Data)
 	}
 	if s := w.seats[seat.ID]; s.Rows != nil { // encoded now, because the rows share their texts with the match
-		to := []recipient{{seat.Player, cohort.Plain}}
+		to := []recipient{{seat.Player, cohort.Plain, nil}}
 		m.finalState(seat.Tick, s.Rows).keyframes(to, &m.writer, func(_ int, f frames) { s.state = f })
 		s.Rows = nil
 		w.size += len(s.state.bytes)
@@ -115,7 +117,10 @@ func (m *Match) Ending(f *loop.Frame) {
 	m.takeRoster(f)
 	w := m.newFarewell(schema.CloseMatchOver, m.Info().Outcome.String())
 	counted := map[unique.Handle[string]]bool{}
-	f.Seats(func(seat loop.Seat) { f.Messages(seat.Player.Number, 0, w.add(seat, counted)) })
+	f.Seats(func(seat loop.Seat) {
+		f.Messages(seat.Player.Number, 0, w.add(seat, counted))
+		w.seats[seat.ID].lens = f.Lens(seat.Player.Number)
+	})
 	if f.State {
 		w.state = m.finalState(f.Tick, f.Rows)
 		w.size += rowBytes * f.Rows.Len()
@@ -153,7 +158,7 @@ func (w *farewell) tell(sessions []*session, about func(*session) (seat *lastSea
 		x.sendBatch(w.opening(x, seat, out))
 		switch last := len(seat.messages) - 1; {
 		case w.state != nil && !hasState:
-			lacking, recipients = append(lacking, x), append(recipients, recipient{seat.Player, x.Class()})
+			lacking, recipients = append(lacking, x), append(recipients, recipient{seat.Player, x.Class(), seat.lens})
 		case last >= 0 && seat.messages[last].number > x.member.sent:
 			w.finish(x, seat, seat.state, out)
 		default:
@@ -189,6 +194,9 @@ func (w *farewell) finish(x *session, seat *lastSeat, state frames, out *schema.
 			x.member.sent = k.number
 		}
 	}
+	if state.count > 0 {
+		x.sendViewpoint(out, cmp.Or(seat.lens, new(loop.Lens)).Shows)
+	}
 	for _, f := range [...]frames{state, frames{}.addMessages(out, unsent)} {
 		x.announce(out, len(f.bytes))
 		x.sendBatch(f)
@@ -201,6 +209,7 @@ func (w *farewell) finish(x *session, seat *lastSeat, state frames, out *schema.
 type recipient struct {
 	game.Player
 	class cohort.Class
+	lens  *loop.Lens
 }
 
 // keyframes calls send with the whole state as each recipient sees it, and the texts that it refers to; send may keep
@@ -216,11 +225,12 @@ func (s *finalState) keyframes(to []recipient, out *schema.ServerWriter, send fu
 	members := make([]fanout.Member, len(to))
 	for i, v := range to {
 		fan.Join(&members[i], v.Number, v.Team, v.Spectator, v.class)
+		fan.Aim(&members[i], v.lens)
 	}
 	fan.Next(s.tick, s.rows)
 	texts.next(s.rows)
 	for i := range to {
-		f := frames{}.addTexts(out, texts.missing(&textsSent{}, &to[i].Player, fan, &members[i], s.rows))
+		f := frames{}.addTexts(out, texts.missing(&textsSent{}, fan, &members[i], s.rows))
 		own, shared, _ := fan.State(&members[i])
 		for _, frame := range [...][]byte{own, shared[0].Bytes, shared[1].Bytes, shared[2].Bytes} {
 			f = frames{append(f.bytes, frame...), f.count + min(len(frame), 1)}

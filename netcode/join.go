@@ -34,7 +34,8 @@ func (x *session) join(h *schema.Hello) {
 		return
 	}
 	x.enter(&entry{match: t.Match, epoch: h.Epoch, attach: loop.Attach{
-		Who: journal.Join{ID: t.ID, Name: t.Name, Team: t.Team, Bot: t.Bot, Spectator: t.Spectator, Claims: t.Claims},
+		Who: journal.Join{ID: t.ID, Name: t.Name, Team: t.Team, Bot: t.Bot, Spectator: t.Spectator, Claims: t.Claims,
+			Watch: journal.Watch(t.Watch)},
 	}})
 }
 

@@ -71,7 +71,7 @@ func (q *quietMode) reset() {
 func (m *Match) Skip(f *loop.Frame) bool {
 	<-m.ready
 	q, r := &m.quiet, &m.roster
-	if !q.unchanged.on || q.owed || r.changes.due || r.lists.due || len(r.lost) > 0 {
+	if !q.unchanged.on || q.owed || r.changes.due || r.lists.due || len(r.lost) > 0 || m.aim(f) {
 		return false
 	}
 	if time.Since(q.sentAt)-time.Duration(f.Tick-q.sent)*time.Second/time.Duration(m.fan.Hz) >= maxLag {
@@ -100,7 +100,7 @@ func (m *Match) canSkip(x *session, f *loop.Frame) bool {
 		gap = m.quiet.heartbeat
 	}
 	if f.Tick-m.quiet.sent >= gap || p.quiet != x.knowsQuiet || !m.fan.Current(&p.fan) || x.wantKey.Load() ||
-		p.standby != m.standby.Load() || p.rules != m.srv.rules.Load() {
+		p.standby != m.standby.Load() || p.rules != m.srv.rules.Load() || p.viewpoint != p.fan.Shows() {
 		return false
 	}
 	none := true

@@ -26,8 +26,8 @@ type SceneEncoder struct {
 type sceneViewer struct {
 	member fanout.Member
 	texts  textsSent
-	team   uint32
-	tick   uint32 // of the last scene that had it
+	shown  game.Viewpoint // as a client knows it
+	tick   uint32         // of the last scene that had it
 }
 
 // NewSceneEncoder returns an encoder for the scenes of a match. The error is that of invalid kinds.
@@ -59,15 +59,16 @@ func (e *SceneEncoder) Next(s *loop.Scene, restart bool) {
 		v, who := e.viewers[view.Viewpoint], &view.Viewer
 		switch {
 		case v == nil:
-			v = new(sceneViewer)
+			v = &sceneViewer{shown: view.Viewpoint}
 			e.viewers[view.Viewpoint] = v
-			e.fan.Join(&v.member, who.Number, who.Team, who.Spectator, cohort.Plain)
-		case restart || v.team != who.Team:
+			e.fan.Join(&v.member, who.Number, who.Team, true, cohort.Plain)
+		case restart:
 			e.fan.Move(&v.member, who.Team)
 			e.fan.Blind(&v.member)
-			v.texts = textsSent{}
+			v.texts, v.shown = textsSent{}, view.Viewpoint
 		}
-		v.team, v.tick = who.Team, s.Tick
+		e.fan.Aim(&v.member, view.Lens)
+		v.tick = s.Tick
 	}
 	if len(e.viewers) > len(s.Views) {
 		for at, v := range e.viewers {
@@ -84,9 +85,15 @@ func (e *SceneEncoder) Next(s *loop.Scene, restart bool) {
 
 // Encode passes the server messages of one view to emit. Call it once for each view after Next. A shared message stays
 // valid until the next scene, and other views may get the same memory. Any other is valid during the call.
+//
+// The caller announces the view's viewpoint at its start and at each restart. Encode announces when it shows another.
 func (e *SceneEncoder) Encode(view *loop.View, emit func(message []byte, shared bool)) {
 	v := e.viewers[view.Viewpoint]
-	e.batch = e.batch.reuse().addTexts(&e.writer, e.texts.missing(&v.texts, &view.Viewer, e.fan, &v.member, e.rows))
+	if shows := v.member.Shows(); shows != v.shown {
+		v.shown = shows
+		emit(e.writer.Viewpoint(schema.Viewpoint(shows)), false)
+	}
+	e.batch = e.batch.reuse().addTexts(&e.writer, e.texts.missing(&v.texts, e.fan, &v.member, e.rows))
 	own, shared, key := e.fan.State(&v.member)
 	for i, rest := range [...][]byte{e.batch.bytes, own, shared[0].Plain, shared[1].Plain, shared[2].Plain} {
 		for len(rest) > 0 {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/internal/blockdiff"
 	"github.com/overtime-server/overtime/netcode/internal/fanout"
 	"github.com/overtime-server/overtime/schema"
@@ -146,21 +145,19 @@ func (m *Match) textFrames(x *session, rows *game.Rows) frames {
 		return frames{}
 	}
 	p := &x.member
-	missing := m.texts.missing(&p.texts, &p.seat.Player, m.fan, &p.fan, rows)
+	missing := m.texts.missing(&p.texts, m.fan, &p.fan, rows)
 	m.textBatch = m.textBatch.reuse().addTexts(&m.writer, missing)
 	return m.textBatch
 }
 
 // missing returns the texts that a player's rows refer to and that are not in sent, and adds them there. The result is
 // valid until the next call.
-func (t *texts) missing(sent *textsSent, seat *game.Player, fan *fanout.Fanout, p *fanout.Member,
-	rows *game.Rows) []schema.Text {
+func (t *texts) missing(sent *textsSent, fan *fanout.Fanout, p *fanout.Member, rows *game.Rows) []schema.Text {
 	if t.fields == nil {
 		return nil
 	}
 	t.batch = t.batch[:0]
-	channels := [...]game.Channel{game.All, game.Team(seat.Team), game.Own(seat.Number), loop.Beside(seat.Number)}
-	for i, c := range channels {
+	for i, c := range p.Channels() {
 		if u := t.channels[c]; u != nil && u.version != sent.versions[i] {
 			sent.versions[i] = u.version
 			t.add(sent, rows, u.numbers...)

@@ -160,7 +160,7 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 //   - Nothing panics, also when the players disconnect, their seats expire, and the timers that they have started fire.
 //     A panic is not recovered.
 //   - Rows pass [game.Rows.Check], and the saved state has at most 64 MiB.
-//   - Rows, Scores, Bots, Door and Save do not change the state.
+//   - Rows, Scores, Bots, Viewpoint, ViewRows, Door and Save do not change the state.
 //   - With Def.Exact, the same events and input produce the same saved state and rows in every tick, even if the match
 //     is saved and loaded into a new one at random ticks.
 //   - Load returns an error for truncated, extended or random data, and never panics. Data with flipped bits may load.
@@ -274,6 +274,9 @@ func checkTick(s *Sim, save []byte) error {
 	if s.Def.Bots != nil {
 		s.Def.Bots(s.Match)
 	}
+	if err := s.checkViews(); err != nil {
+		return err
+	}
 	_ = s.Knock(game.Visitor{Player: game.Player{ID: "stranger", Name: "stranger"}})
 	s.Collect()
 	const prefix = "kept"
@@ -282,7 +285,7 @@ func checkTick(s *Sim, save []byte) error {
 		return errors.New("the match's Save does not append to its argument")
 	}
 	if !bytes.Equal(save, again[len(prefix):]) {
-		return errors.New("calling Rows, Scores, Bots, Door or Save changed the state")
+		return errors.New("calling Rows, Scores, Bots, Viewpoint, ViewRows, Door or Save changed the state")
 	}
 	if !bytes.Equal(image, encodeRows(s.Rows, nil)) {
 		return errors.New("the match's Rows returns different rows when called twice: does it range over a map, " +

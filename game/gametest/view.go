@@ -1,6 +1,12 @@
 package gametest
 
-import "github.com/overtime-server/overtime/game"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+)
 
 // A View is the part of a [Sim] that one player's client receives: the rows in [game.All], in the player's team channel
 // and own channel, and the rows with a position within Def.Near.Reach. It implements [game.View], and always reflects
@@ -8,6 +14,7 @@ import "github.com/overtime-server/overtime/game"
 type View struct {
 	sim    *Sim
 	player uint32
+	from   game.Viewpoint // if player is 0
 }
 
 var (
@@ -15,19 +22,84 @@ var (
 	_ game.Texts = (*View)(nil)
 )
 
-// ViewOf returns a player's view. For a number that is not in the match, the view has only the public rows.
+// ViewOf returns the view of a player or spectator, from the viewpoint that the game gives them. For a number that is
+// not in the match, the view has only the public rows.
 func (s *Sim) ViewOf(player uint32) *View { return &View{sim: s, player: player} }
+
+// ViewFrom returns the view from a viewpoint, as a replay has it. While the match lacks that viewpoint, the view has
+// only the public rows.
+func (s *Sim) ViewFrom(v game.Viewpoint) *View { return &View{sim: s, from: v} }
+
+func (s *Sim) viewpoints() hosting.Viewpoints {
+	return hosting.Viewpoints{Def: &s.Def, Match: s.Match, Find: func(number uint32) (none game.Player) {
+		if p := s.Player(number); p != nil {
+			return *p
+		}
+		return none
+	}}
+}
+
+// Viewpoint returns whose rows the view has now, or zero if it is the player's own or the public one.
+func (v *View) Viewpoint() game.Viewpoint {
+	all := v.sim.viewpoints()
+	switch p := all.Find(v.player); {
+	case p.Spectator:
+		return all.Through(all.Of(p, game.Viewpoint{}))
+	case p.Number != 0:
+		return all.Of(p, game.Viewpoint{})
+	case all.Exists(v.from):
+		return all.Through(v.from)
+	}
+	return game.Viewpoint{}
+}
+
+// viewRows returns the last tick's rows with those of game.Def.ViewRows, and what is wrong with the latter.
+func (s *Sim) viewRows(v game.Viewpoint) (*game.Rows, error) {
+	if s.Def.ViewRows == nil || v.Team == 0 && !v.Overview {
+		return s.Rows, nil
+	}
+	rows := game.NewRows(nil)
+	s.Rows.Copy(rows)
+	s.Def.ViewRows(s.Match, v, rows)
+	err := hosting.CheckViewRows(v, rows.Loose()[s.Rows.Len():])
+	rows.Sort()
+	return rows, cmp.Or(err, rows.Check())
+}
+
+// checkViews asks the game for everybody's viewpoint, and for the rows of all that a replay has.
+func (s *Sim) checkViews() error {
+	views := []game.Viewpoint{{Overview: s.Def.Overview}}
+	for _, p := range s.Players {
+		if views = append(views, s.ViewOf(p.Number).Viewpoint()); s.Def.TeamViews {
+			views = append(views, game.Viewpoint{Team: p.Team})
+		}
+	}
+	for i, v := range views {
+		if slices.Index(views, v) < i {
+			continue
+		}
+		if _, err := s.viewRows(v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // Tick implements game.View.
 func (v *View) Tick() uint32 { return v.sim.Tick }
 
-// Each implements game.View by merging the player's channels.
+// Each implements game.View by merging the player's channels. It panics if Def.ViewRows adds invalid rows.
 func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
-	rows := v.sim.Rows
-	var lists [5][]game.Row
-	var team uint32
-	lists[0] = rows.Channel(game.All)
-	if p := v.sim.Player(v.player); p != nil {
+	at, near := v.Viewpoint(), v.sim.Def.Near
+	rows, err := v.sim.viewRows(at)
+	if err != nil {
+		panic(err)
+	}
+	lists := [5][]game.Row{rows.Channel(game.All)}
+	player, team := cmp.Or(at.Player, v.player), at.Team
+	if at.Team != 0 || at.Overview {
+		lists[1], lists[2] = rows.Channel(game.Team(team)), rows.Channel(at.Channel())
+	} else if p := v.sim.Player(player); p != nil {
 		team = p.Team
 		if p.Team != 0 {
 			lists[1] = rows.Channel(game.Team(p.Team))
@@ -52,7 +124,12 @@ func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
 		}
 		row := lists[next][0]
 		lists[next] = lists[next][1:]
-		if !row.Channel.IsNear() || rows.Sees(v.sim.Def.Near, v.player, team, row) {
+		sees := func(p game.Player) bool {
+			return !p.Spectator && p.Team == team && rows.Sees(near, p.Number, team, row)
+		}
+		switch {
+		case !row.Channel.IsNear(), at.Overview, near == game.Interest{}, at.Team == 0 && rows.Sees(near, player, team, row),
+			at.Team != 0 && slices.ContainsFunc(v.sim.Players, sees):
 			f(row.ID, rows.Values(row))
 		}
 	}

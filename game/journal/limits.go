@@ -86,7 +86,7 @@ func (r *Record) check() error {
 		e := &r.Events[i]
 		if e.Kind == 0 || len(e.Data) > MaxData || len(e.Join.ID) > MaxString || len(e.Join.Name) > MaxString || len(e.Join.Claims) > MaxString ||
 			len(e.Join.Save) > game.MaxLargeSave || len(e.Join.Receipts) > MaxReceipts*ReceiptSize ||
-			len(e.Marks.Names) > MaxData {
+			len(e.Marks.Names) > MaxData || len(e.Join.Watch.Player) > MaxString {
 			return fmt.Errorf("%w: tick %d: event %d of kind %d, %d bytes", ErrLimit, r.Tick, i, e.Kind, len(e.Data))
 		}
 	}

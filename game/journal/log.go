@@ -168,7 +168,7 @@ func (a *arena) add(r *Record) {
 
 // recordBytes is about how much memory a record takes in an arena, on a 64-bit machine.
 func recordBytes(r *Record) int {
-	const record, event, inputs, sample = 80, 168, 48, 40
+	const record, event, inputs, sample = 80, 192, 48, 40
 	n := record + len(r.Events)*event + len(r.Inputs)*inputs + len(r.Diagnostics)
 	for i := range r.Events {
 		n += len(r.Events[i].Data) + len(r.Events[i].Join.ID) + len(r.Events[i].Join.Name) + len(r.Events[i].Join.Claims)

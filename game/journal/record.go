@@ -184,6 +184,8 @@ type Join struct {
 	// From Format6 on: the ids of the latest grants whose effects Save has, oldest first. Each has ReceiptSize bytes,
 	// little-endian.
 	Receipts string
+
+	Watch Watch // from Format8 on
 }
 
 // Inputs is what one player's controls amount to in one tick.

@@ -22,6 +22,7 @@ var sections = [...]section{
 	{tag: 1, append: appendEventMarks, decode: decodeEventMarks},
 	{tag: 2, append: appendRefusals, decode: decodeRefusals},
 	{tag: 3, append: appendDiagnostics, decode: decodeDiagnostics},
+	{tag: 4, append: appendWatches, decode: decodeWatches},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

@@ -80,7 +80,7 @@ func (m *Match) sendFinal() {
 	rows := game.NewRows(nil) // without blocks, since the sink may keep them
 	m.rows.Copy(rows)
 	state := m.finalRows(rows)
-	e.Ending(&Frame{Tick: m.core.tick, State: state, Rows: rows, Roster: true, core: m.core})
+	e.Ending(&Frame{Tick: m.core.tick, State: state, Rows: rows, Roster: true, core: m.core, lenses: m.lenses})
 }
 
 // finalRows collects the rows, because the last tick may have no state frame or have run on another node.
@@ -94,5 +94,6 @@ func (m *Match) finalRows(rows *game.Rows) (ok bool) {
 		}
 	}()
 	m.core.Rows(rows)
+	m.addViews(rows)
 	return true
 }

@@ -53,5 +53,9 @@ func StateHash(state []byte) uint64 {
 func (m *Match) rowsHash() (hash uint64, ok bool) {
 	defer func() { ok = recover() == nil }()
 	m.core.Rows(m.rows)
+	if m.tap != nil {
+		m.tap.collect(m.core)
+	}
+	m.addViews(m.rows)
 	return m.rows.Digest(), true
 }

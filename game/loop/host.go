@@ -40,15 +40,7 @@ func (h host) Send(to game.Channel, msg []byte) {
 		h.c.remark("game message not sent", "channel %s can only carry rows", to)
 		return
 	}
-	h.c.noteBroadcast(to, MessageGame, msg)
-	own, isOwn := to.IsOwn()
-	team, isTeam := to.IsTeam()
-	for _, p := range h.c.players {
-		if isOwn && p.number != own || isTeam && p.who.Team != team {
-			continue
-		}
-		h.c.queue(p, MessageGame, msg)
-	}
+	h.c.send(to, MessageGame, msg)
 }
 
 // SetTeam changes a player's team, which is match state, and their entry in the tick's list.
@@ -124,19 +116,12 @@ func (c *Core) end(result []byte) {
 		kept = nil
 	}
 	c.keepResult()
-	c.noteBroadcast(game.All, MessageResult, kept)
-	for _, p := range c.players {
-		c.queue(p, MessageResult, kept)
-	}
+	c.send(game.All, MessageResult, kept)
 }
 
 // say tells all players what an operator has to say. Bytes beyond game.MaxMessage are cut: the journal may hold more.
 func (c *Core) say(text []byte) {
-	text = text[:min(len(text), game.MaxMessage)]
-	c.noteBroadcast(game.All, MessageAdmin, text)
-	for _, p := range c.players {
-		c.queue(p, MessageAdmin, text)
-	}
+	c.send(game.All, MessageAdmin, text[:min(len(text), game.MaxMessage)])
 }
 
 // anonymous reports whether events of a kind are about no player who is there.

@@ -73,6 +73,9 @@ func (c *Core) seatsTaken() (n int) {
 
 func (c *Core) remove(number uint32) {
 	if p := c.find(number); p != nil {
+		if c.sent.holding {
+			c.queueHeld(p, listener{number: number})
+		}
 		c.departed = append(c.departed, p)
 		c.noteLeave(p)
 		c.noteDisconnect(p.seat(), game.StatusGone, c.tick)

@@ -61,7 +61,7 @@ func (m *Match) isQuiet(rec *journal.Record) bool {
 	}
 	skip := !q.news
 	if skip {
-		m.frame = Frame{Tick: rec.Tick, State: true, Rows: m.rows, core: m.core}
+		m.frame = Frame{Tick: rec.Tick, State: true, Rows: m.rows, core: m.core, lenses: m.lenses}
 		before := q.rows
 		if q.calm == 2 {
 			q.rows = m.rows.Digest()

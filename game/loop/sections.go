@@ -40,6 +40,7 @@ var sections = []section{
 	{tag: 9, append: (*Core).appendCarried, load: (*Core).loadCarried},
 	{tag: diagnosticsTag, append: (*Core).appendDiagnosticsSum, load: (*Core).loadDiagnosticsSum},
 	{tag: 11, append: (*Core).appendAdmittedClient, load: (*Core).loadAdmittedClient},
+	{tag: 12, append: (*Core).appendWatches, load: (*Core).loadWatches},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

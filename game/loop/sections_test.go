@@ -28,6 +28,7 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
 		if format >= journal.Format8 {
 			c.attend()
+			c.players[0].who = journal.Join{Spectator: true, Watch: journal.Watch{Player: "b", Anonymous: true}}
 			c.noteMinClient(2)
 			c.carried = carried{{Team: 1, Points: -2}}
 		}

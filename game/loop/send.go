@@ -12,7 +12,8 @@ func (m *Match) send(last bool) {
 	if !state && !m.core.ended {
 		return
 	}
-	m.frame = Frame{Tick: m.core.tick, State: state, Shed: shed, Rows: m.rows, Roster: m.plan.roster, core: m.core}
+	m.frame = Frame{Tick: m.core.tick, State: state, Shed: shed, Rows: m.rows, Roster: m.plan.roster, core: m.core,
+		lenses: m.lenses}
 	if m.gate != nil && !shed {
 		m.gate.frame, m.gate.since = &m.frame, time.Now()
 		return

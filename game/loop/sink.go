@@ -97,6 +97,7 @@ type Frame struct {
 	Roster    bool       // somebody joined, left, dropped, returned or changed team since the last frame
 	Same      bool       // for QuietSink.Skip only: it dropped the state frame before, which had the same rows
 	core      *Core
+	lenses    *lenses
 	overtaken *overtaken // what it shows of core, which has gone on since; nil: all
 }
 

@@ -1,6 +1,11 @@
 package loop
 
-import "slices"
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
 
 // Seated reports whether a player has a seat, connected or not. A spectator has none.
 func (i *Info) Seated(id string) bool {
@@ -11,7 +16,7 @@ func (i *Info) Seated(id string) bool {
 // RoomToWatch reports whether the match can take another spectator.
 func (i *Info) RoomToWatch() bool { return len(i.Present)-i.Taken < maxSpectators }
 
-// stopWatching removes a spectator who is about to join as a player.
+// stopWatching removes a spectator who is about to join as a player, or with another viewpoint.
 func (p *planner) stopWatching(id string) {
 	s := p.ids[id]
 	if s == nil {
@@ -25,3 +30,42 @@ func (p *planner) stopWatching(id string) {
 
 // visited reports whether anybody but spectators has come. The first player starts the match.
 func (c *Core) visited() bool { return c.lastNum > 0 && (c.phase != Waiting || c.seatsTaken() > 0) }
+
+// displacedText is the reason that an anonymous spectator is given.
+const displacedText = "the match has too many spectators"
+
+// placeToWatch reports whether there is room for a spectator, and who has to leave for that: the anonymous one who has
+// come last gives way to one of the backend.
+func (p *planner) placeToWatch(who *journal.Join) (displaced *seatOf, ok bool) {
+	if p.count(true) < maxSpectators || p.ids[who.ID] != nil {
+		return nil, true
+	}
+	for _, s := range slices.Backward(p.seats) {
+		if s.who.Watch.Anonymous && !who.Watch.Anonymous {
+			return s, true
+		}
+	}
+	return nil, false
+}
+
+func (c *Core) appendWatches(b []byte) []byte {
+	le := binary.LittleEndian
+	for _, p := range c.players {
+		if w := &p.who.Watch; p.who.Spectator && *w != (journal.Watch{}) {
+			b = le.AppendUint32(appendText(le.AppendUint32(b, p.number), w.Player), w.Team)
+			b = append(b, flags(w.Overview, w.Anonymous))
+		}
+	}
+	return b
+}
+
+func (c *Core) loadWatches(r *reader) {
+	for len(r.b) > 0 && !r.bad {
+		p, player, team, f := c.find(r.u32()), string(r.bytes()), r.u32(), r.u8()
+		if p == nil || !p.who.Spectator {
+			r.bad = true
+			return
+		}
+		p.who.Watch = journal.Watch{Player: player, Team: team, Overview: f&1 != 0, Anonymous: f&2 != 0}
+	}
+}

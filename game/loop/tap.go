@@ -22,39 +22,27 @@ type Scene struct {
 	Released uint32     // the last tick that players may see
 	Deferred bool       // the replica holds this tick back
 	Rows     *game.Rows // sorted; nil if the tick has no state frame
-	Views    []View     // those of players ascend by number
+	Views    []View     // the players by number, the teams, the overview and the public view
 }
 
 // A View is the part of a Scene that belongs to one viewpoint.
 type View struct {
 	game.Viewpoint
-	Viewer   game.Player // whose number and team select the rows
+	Viewer   game.Player // the player, or else a spectator whom the match does not have
 	Messages []Message   // of this tick; their numbers mean nothing
 	Lag      uint32      // by how many 256ths of a tick the player's screen was behind, as in Tick.Saw; 0: unknown
+	Lens     *Lens       // nil in the public view; it shows another viewpoint while the player follows one
 }
 
 // publicViewer is a player number that nobody gets.
 const publicViewer = 1<<30 - 1
 
-// broadcast is a message of this tick for more than one player.
-type broadcast struct {
-	to game.Channel
-	Message
-}
-
-// noteBroadcast keeps a message for the viewpoints that have no outbox.
-func (c *Core) noteBroadcast(to game.Channel, kind uint8, data []byte) {
-	if _, own := to.IsOwn(); c.tapped && !own {
-		c.broadcasts = append(c.broadcasts, broadcast{to, Message{Kind: kind, Data: slices.Clone(data)}})
-	}
-}
-
 // tap feeds a Tap. Owned by the match's goroutine.
 type tap struct {
 	Tap
 	scene    Scene
-	messages []Message         // memory of the views
-	passed   map[uint32]uint32 // by player: the number of the last message in a scene
+	messages []Message // memory of the views
+	lenses   []Lens    // likewise
 }
 
 func (m *Match) openTap() {
@@ -65,10 +53,7 @@ func (m *Match) openTap() {
 	if to == nil {
 		return
 	}
-	m.tap, m.core.tapped = &tap{Tap: to, passed: map[uint32]uint32{}}, true
-	for _, p := range m.core.players {
-		m.tap.passed[p.number] = p.out.next
-	}
+	m.tap, m.core.tapped = &tap{Tap: to}, true
 }
 
 // tapTick passes on the tick that was just applied.
@@ -79,7 +64,6 @@ func (m *Match) tapTick(deferred bool) {
 	}
 	s := &t.scene
 	s.Tick, s.Released, s.Deferred, s.Rows = m.core.tick, m.released(), deferred, nil
-	t.collect(m.core)
 	if s.Tick%every == 0 {
 		s.Rows = m.rows
 	}
@@ -95,34 +79,40 @@ func (m *Match) tapTick(deferred bool) {
 	}
 }
 
-// collect fills in the views of the scene.
+// collect fills in the views of the scene. It calls the game.
 func (t *tap) collect(c *Core) {
-	t.scene.Views, t.messages = t.scene.Views[:0], t.messages[:0]
-	for _, r := range c.removed {
-		delete(t.passed, r.Player)
+	t.scene.Views, t.messages, t.lenses = t.scene.Views[:0], t.messages[:0], t.lenses[:0]
+	all := c.viewpoints()
+	add := func(at game.Viewpoint, viewer game.Player, lag uint32) {
+		l, first := listener{at: at, shows: all.Through(at)}, len(t.messages)
+		l.each(c.sent.list, func(x Message) { t.messages = append(t.messages, x) })
+		view := View{Viewpoint: at, Viewer: viewer, Messages: t.messages[first:], Lag: lag}
+		if at != (game.Viewpoint{}) {
+			t.lenses = append(t.lenses, c.lens(l))
+			view.Lens = &t.lenses[len(t.lenses)-1]
+		}
+		t.scene.Views = append(t.scene.Views, view)
 	}
+	var teams []uint32
 	for _, p := range c.players {
 		if p.who.Spectator {
 			continue
 		}
-		first := len(t.messages)
-		if passed := t.passed[p.number]; passed != p.out.next {
-			p.out.after(passed, func(_ uint32, kind uint8, data []byte) {
-				t.messages = append(t.messages, Message{Kind: kind, Data: data})
-			})
-			t.passed[p.number] = p.out.next
-		}
-		t.scene.Views = append(t.scene.Views,
-			View{game.Viewpoint{Player: p.number}, p.seat(), t.messages[first:], c.screenLag(p)})
-	}
-	first := len(t.messages)
-	for _, b := range c.broadcasts {
-		if b.to == game.All || b.to == game.Team(0) {
-			t.messages = append(t.messages, b.Message)
+		add(game.Viewpoint{Player: p.number}, p.seat(), c.screenLag(p))
+		if i, known := slices.BinarySearch(teams, p.who.Team); c.def.TeamViews && !known {
+			teams = slices.Insert(teams, i, p.who.Team)
 		}
 	}
-	t.scene.Views = append(t.scene.Views,
-		View{Viewer: game.Player{Number: publicViewer, Spectator: true}, Messages: t.messages[first:]})
+	for _, team := range teams {
+		if at := (game.Viewpoint{Team: team}); all.Exists(at) {
+			add(at, game.Player{Number: publicViewer, Team: team, Spectator: true}, 0)
+		}
+	}
+	nobody := game.Player{Number: publicViewer, Spectator: true}
+	if c.def.Overview {
+		add(game.Viewpoint{Overview: true}, nobody, 0)
+	}
+	add(game.Viewpoint{}, nobody, 0)
 }
 
 // screenLag returns View.Lag. Unlike seenBy, it leaves no mark in the tick's record.

@@ -365,7 +365,7 @@ func (c *cache) pauses(l *list, length int) bool {
 
 // listOf returns the chunks of a container; nil if its channel can have no blocks.
 func (w *writer) listOf(c *container) *list {
-	to, ok := w.audience(c.parts[0].guard)
+	to, ok := w.audience(c.parts[0])
 	if _, own := to.IsOwn(); !ok || own || c.near && to != game.All {
 		return nil
 	}

@@ -75,6 +75,8 @@ type table struct {
 	viewpoints []*viewpoint
 	sees       seesFunc // nil: the tags alone say who is sent an element
 
+	leadsToSeen, leadsToRevealed bool // it or a table in it has such a function, or private rows in the overview
+
 	packed int // scalars in a row; 0 if elements have rows of their own
 
 	key       *ref // the id or player field
@@ -105,6 +107,8 @@ type part struct {
 	meta    int // columns before the element's own
 	columns []column
 	fields  []game.Field // including the meta columns
+
+	inOverview bool
 }
 
 // shown is a value as clients see it.

@@ -23,7 +23,7 @@ type rules struct {
 	Step               func(s unsafe.Pointer, t *Tick)
 	NextDeadline       func(s unsafe.Pointer) uint32
 	Postpone           func(s unsafe.Pointer, ticks uint32)
-	Messages           []any
+	Messages, Reveal   []any
 	Result             any
 	Look               func(s unsafe.Pointer, from func(player uint32, x, y float64))
 	Bot                func(view unsafe.Pointer, b *Bot)
@@ -110,6 +110,8 @@ type match struct {
 	encoder encoder // for Save
 	loaded  bool    // Rules.Loaded has yet to run
 	foreign []byte  // the state that was just loaded, if it has other fields than this version's
+
+	viewWriter *writer // nil until a viewpoint needs rows
 }
 
 // typesOnly is the name of a match that never runs: a server asks it whether a corrected save fits the game's types.

@@ -88,6 +88,14 @@ type Rules[S any] struct {
 	// none, such as spectators. Look must not change s.
 	Look func(s *S, from func(player uint32, x, y float64))
 
+	// Viewpoint decides whose view a player or spectator is sent, such as a teammate's while they are dead. Return
+	// granted to leave it as it is; see game.Def.Viewpoint. It must not change s.
+	Viewpoint func(s *S, p game.Player, granted game.Viewpoint) game.Viewpoint
+
+	// Reveal holds one value of each struct type whose own and team fields the overview shows; see game.Def.Overview.
+	// The types are S, or the elements of shown slices, arrays, maps and pointers.
+	Reveal []any
+
 	// Bot controls a bot. It is called once per state frame, with the part of the state that the bot's player receives.
 	// If it is nil, bots send random input.
 	Bot func(view *S, b *Bot)
@@ -124,7 +132,7 @@ func (r Rules[S]) Game() game.Def {
 	if inBrowser { // prediction uses nothing else
 		return u.game()
 	}
-	u.Messages, u.Result = r.Messages, r.Result
+	u.Messages, u.Result, u.Reveal = r.Messages, r.Result, r.Reveal
 	for i := range r.Commands {
 		u.Commands = append(u.Commands, r.Commands[i].callback)
 	}
@@ -154,6 +162,11 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.Bots; f != nil {
 		u.Def.Bots = func(m game.Match) int { return f(State[S](m)) }
+	}
+	if f := r.Viewpoint; f != nil {
+		u.Def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
+			return f(State[S](m), p, granted)
+		}
 	}
 	if f := r.Bot; f != nil {
 		u.Bot = func(view unsafe.Pointer, b *Bot) { f((*S)(view), b) }

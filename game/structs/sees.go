@@ -9,7 +9,8 @@ import (
 
 // Sees declares which players receive each element of the struct type E, for line of sight, fog of war or stealth. It
 // applies to every shown slice, array, map and pointer of E, in addition to their tags, and cannot be combined with the
-// tag near. Players always see the elements that have their number in a player field. Spectators see none.
+// tag near. Players always see the elements that have their number in a player field. Spectators see those
+// of their [game.Viewpoint], and otherwise none.
 //
 // The function runs for each player and element in every state frame, so do the cheapest test first. It must not change
 // the state.
@@ -104,11 +105,16 @@ func (w *writer) spanFor(c *container, length int) {
 		if w.at[c.depth] = e; e.value == nil {
 			continue
 		}
-		own := c.owner != nil && c.owner.depth == c.depth && w.at.number(c.owner) == w.viewer
-		if own || c.sees(w.at[0].value, w.viewer, e.value) {
+		if w.isSeenBy(c.table, w.viewer) {
 			w.element(c.table, &c.siblings, i, e)
 		}
 	}
+}
+
+// isSeenBy asks a table's function about the element that is being visited.
+func (w *writer) isSeenBy(t *table, player uint32) bool {
+	own := t.owner != nil && t.owner.depth == t.depth && w.at.number(t.owner) == player
+	return own || t.sees(w.at[0].value, player, w.at[t.depth].value)
 }
 
 // narrow returns the part of an audience that is the viewer.

@@ -50,6 +50,9 @@ func (p *program) prepareServer(def *game.Def) error {
 	if err := errors.Join(p.checkPrediction(), p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
+	if err := p.declareViews(def); err != nil {
+		return err
+	}
 	p.acceptsGrants = len(def.Grants) > 0
 	if err := p.declareFormats(); err != nil {
 		return err

@@ -22,8 +22,9 @@ type Tick struct {
 	sender   uint32 // the player whose command is running, or 0
 }
 
-// Send queues a reliable message for everybody in a channel: game.All, game.Team(n) or game.Own(player). Its type must
-// be in Rules.Messages, or Send panics. The limits of [game.Tick.Send] apply to its JSON.
+// Send queues a reliable message for everybody in a channel: game.All, game.Team(n), game.Own(player), game.TeamView(n)
+// or game.Overview. Its type must be in Rules.Messages, or Send panics. The limits of [game.Tick.Send] apply to its
+// JSON.
 //
 // Of a struct with show tags, only the tagged fields are sent, whatever audience the tags name. Of other structs, all
 // exported fields are sent. The same holds for replies and results.

@@ -22,6 +22,7 @@ type writer struct {
 	x, y       int32                    // of the element that is being visited, in a table that is near
 	received   *keySet                  // in prediction, reader.received; nil on the server
 	viewer     uint32                   // for whom a table with a function of Sees is being written; else 0
+	view       *viewPass                // nil in the writer of the players' rows
 	maps       mapVisitor
 	look       func(player uint32, x, y float64) // for Rules.Look
 
@@ -36,12 +37,16 @@ type channelTable struct {
 	kind    uint8
 }
 
-func (w *writer) write(l *layout, state unsafe.Pointer, seats []seat, r *game.Rows) {
+func (w *writer) begin(l *layout, seats []seat, r *game.Rows) {
 	if w.at == nil {
 		w.at, w.bits, w.eyes = make(cursor, l.depth), l.bits, make([][]eye, len(l.viewpoints))
 		w.look = func(player uint32, x, y float64) { w.rows.Look(player, place(x), place(y)) }
 	}
 	w.rows, w.seats, w.viewer = r, seats, 0
+}
+
+func (w *writer) write(l *layout, state unsafe.Pointer, seats []seat, r *game.Rows) {
+	w.begin(l, seats, r)
 	if r.AcceptsBlocks() && l.cached {
 		w.writeCached(l, state)
 	} else {
@@ -98,7 +103,7 @@ func (w *writer) rankInChannel(t *table, s *siblings, to game.Channel, key uint3
 }
 
 func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
-	if w.predictedOnly && !t.hasPredicted() {
+	if w.predictedOnly && !t.hasPredicted() || !inBrowser && w.view != nil && !w.view.visits(t) {
 		return
 	}
 	w.visits++
@@ -114,6 +119,8 @@ func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 		c.first, length, c.stride = t.slots(parent)
 	}
 	switch {
+	case !inBrowser && t.sees != nil && w.view != nil:
+		w.spanViewed(c, length)
 	case !inBrowser && t.sees != nil && w.received == nil: // prediction has only what the player sees
 		w.spanSeen(c, length)
 	case t.cached && w.viewer == 0 && w.usesCache(t, length):
@@ -175,7 +182,7 @@ func (w *writer) element(t *table, s *siblings, index int, e entry) {
 		return
 	}
 	w.at[t.depth] = e
-	to, ok := w.audience(t.parts[0].guard)
+	to, ok := w.audience(t.parts[0])
 	if !ok {
 		return
 	}
@@ -190,7 +197,7 @@ func (w *writer) element(t *table, s *siblings, index int, e entry) {
 	w.collectEyes(t)
 	for i, p := range t.parts {
 		if i > 0 {
-			if to, ok = w.audience(p.guard); !ok {
+			if to, ok = w.audience(p); !ok {
 				continue
 			}
 		}
@@ -243,7 +250,7 @@ func (w *writer) fill(row []int32, columns []column, elem unsafe.Pointer, privat
 // packed writes a list of scalars, many to a row.
 func (w *writer) packed(t *table, parentKey uint32, first unsafe.Pointer, start, end int) {
 	p := t.parts[0]
-	to, ok := w.audience(p.guard)
+	to, ok := w.audience(p)
 	if !ok {
 		return
 	}
@@ -264,6 +271,9 @@ func (w *writer) packed(t *table, parentKey uint32, first unsafe.Pointer, start,
 }
 
 func (w *writer) put(t *table, to game.Channel, id uint32, kind uint8) []int32 {
+	if v := w.view; !inBrowser && v != nil && to != v.Channel() {
+		return v.discard[:]
+	}
 	if w.lag > 0 {
 		w.lags[id] = w.lag
 	}
@@ -278,12 +288,16 @@ func (w *writer) put(t *table, to game.Channel, id uint32, kind uint8) []int32 {
 	return w.rows.Put(to, id, kind)
 }
 
-// audience returns the channel that a guard lets through; ok is false if that is nobody.
-func (w *writer) audience(g *guard) (to game.Channel, ok bool) {
-	if to, ok = w.guarded(g); ok && !inBrowser && w.viewer != 0 {
+// audience returns the channel that a part's guard lets through; ok is false if that is nobody.
+func (w *writer) audience(p *part) (to game.Channel, ok bool) {
+	switch to, ok = w.guarded(p.guard); {
+	case !ok || inBrowser:
+	case w.viewer != 0:
 		return w.narrow(to)
+	case w.view != nil:
+		return w.view.audience(p, to)
 	}
-	return to, ok && (g == nil || !w.omits(to))
+	return to, ok && (p.guard == nil || !w.omits(to))
 }
 
 func (w *writer) guarded(g *guard) (to game.Channel, ok bool) {

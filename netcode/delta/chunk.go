@@ -50,9 +50,19 @@ type unfilled struct {
 // BuildAll is Build for all rows of the snapshot's channel. The rows of a game.Block cost nothing while it stays the
 // same; see Ring.AddAll. Snapshots that are built from each other share memory, so they must have the same owner.
 func (s *Snapshot) BuildAll(tick, frame uint32, prev *Snapshot, all *game.Rows) {
-	loose, blocks := all.Split(s.channel)
-	if all.Len() > MaxRows && len(loose)+countRows(blocks) > MaxRows {
-		loose, blocks = all.Channel(s.channel), nil
+	s.BuildFrom(tick, frame, prev, all, s.channel, nil)
+}
+
+// BuildFrom is BuildAll with the rows of any channel. edit, if not nil, gets those that are in no block, which it must
+// not change, and returns the ones to take instead, ascending by id.
+func (s *Snapshot) BuildFrom(tick, frame uint32, prev *Snapshot, all *game.Rows, source game.Channel,
+	edit func([]game.Row) []game.Row) {
+	loose, blocks := all.Split(source)
+	if all.Len() >= MaxRows && len(loose)+countRows(blocks) >= MaxRows {
+		loose, blocks = all.Channel(source), nil
+	}
+	if edit != nil {
+		loose = edit(loose)
 	}
 	if s.store == nil && prev != nil {
 		s.store = prev.store

@@ -15,7 +15,7 @@ var (
 	ErrInvalid = errors.New("token: invalid fields")
 )
 
-// MaxSize is the size of the longest token without claims and with a name of at most 24 bytes.
+// MaxSize is the size of the longest token without claims or a viewpoint, and with a name of at most 24 bytes.
 const MaxSize = 512
 
 // maxSize bounds a token in bytes; longer ones are malformed before anything else is looked at. A hello takes as many.
@@ -31,6 +31,27 @@ type Player struct {
 	Spectator bool      // takes no seat
 	Expiry    time.Time // seconds count
 	Claims    string    // what the rules are to know besides: JSON, at most 256 bytes; nodes of the first release refuse a token with any
+	Watch     Watch     // only for a spectator; nodes up to v0.6.0 refuse a token in which it is not zero
+}
+
+// Watch says how a spectator watches. At most one of the first three fields is set.
+type Watch struct {
+	Player   string // the id of the player whom they follow, see ValidID
+	Team     uint32
+	Overview bool
+
+	Anonymous bool // no backend has asked for the token
+}
+
+func (p *Player) validWatch() bool {
+	w := p.Watch
+	switch {
+	case w.Player != "":
+		return p.Spectator && ValidID(w.Player) && w.Team == 0 && !w.Overview
+	case w.Team != 0:
+		return p.Spectator && !w.Overview
+	}
+	return p.Spectator || w == Watch{}
 }
 
 // Resume lets its bearer take back a seat, once: the generation is compared with the one in the match's state.
@@ -54,19 +75,18 @@ const (
 	flagBot       = 1
 	flagSpectator = 2
 	flagClaims    = 4 // claims follow
+
+	flagFollows   = 8  // and then Watch.Player
+	flagTeamView  = 16 // or Watch.Team
+	flagOverview  = 32
+	flagAnonymous = 64
+	allFlags      = 127
 )
 
 // SignPlayer returns the token for p, or ErrInvalid.
 func (k *Keyring) SignPlayer(p Player) (string, error) {
-	if !ValidID(p.Match) || !ValidID(p.ID) || !ValidName(p.Name) || !validClaims(p.Claims) {
+	if !ValidID(p.Match) || !ValidID(p.ID) || !ValidName(p.Name) || !validClaims(p.Claims) || !p.validWatch() {
 		return "", ErrInvalid
-	}
-	var flags uint32
-	if p.Bot {
-		flags |= flagBot
-	}
-	if p.Spectator {
-		flags |= flagSpectator
 	}
 	w := writer{}
 	w.expiry(p.Expiry)
@@ -74,13 +94,26 @@ func (k *Keyring) SignPlayer(p Player) (string, error) {
 	w.text(p.ID)
 	w.text(p.Name)
 	w.number(p.Team)
+	w.number(flagIf(p.Bot, flagBot) | flagIf(p.Spectator, flagSpectator) | flagIf(p.Claims != "", flagClaims) |
+		flagIf(p.Watch.Player != "", flagFollows) | flagIf(p.Watch.Team != 0, flagTeamView) |
+		flagIf(p.Watch.Overview, flagOverview) | flagIf(p.Watch.Anonymous, flagAnonymous))
 	if p.Claims != "" {
-		w.number(flags | flagClaims)
 		w.text(p.Claims)
-	} else {
-		w.number(flags)
+	}
+	if p.Watch.Player != "" {
+		w.text(p.Watch.Player)
+	}
+	if p.Watch.Team != 0 {
+		w.number(p.Watch.Team)
 	}
 	return k.sign(kindPlayer, w)
+}
+
+func flagIf(set bool, flag uint32) uint32 {
+	if set {
+		return flag
+	}
+	return 0
 }
 
 func validClaims(s string) bool { return s == "" || len(s) <= maxClaims && json.Valid([]byte(s)) }
@@ -98,7 +131,15 @@ func (k *Keyring) VerifyPlayer(s string, now time.Time) (Player, error) {
 		p.Claims = r.text()
 		r.bad = r.bad || p.Claims == "" || !validClaims(p.Claims)
 	}
-	if !r.end() || flags > flagBot|flagSpectator|flagClaims {
+	if flags&flagFollows != 0 {
+		p.Watch.Player = r.id()
+	}
+	if flags&flagTeamView != 0 {
+		p.Watch.Team = r.number()
+		r.bad = r.bad || p.Watch.Team == 0
+	}
+	p.Watch.Overview, p.Watch.Anonymous = flags&flagOverview != 0, flags&flagAnonymous != 0
+	if !r.end() || flags > allFlags || !p.validWatch() {
 		return Player{}, ErrMalformed
 	}
 	return p, nil

@@ -174,6 +174,7 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 	if err := host.CheckClaims(g.ID, admin.AnyJSON(asked.Player.Claims)); err != nil {
 		return fmt.Errorf("OnAuth: %v", err) // not the player's mistake
 	}
+	asked.Player.Watch = v.Player.Watch
 	v.Player, v.Skill = asked.Player, asked.Skill
 	v.Player.Spectator = v.Player.Spectator || v.Action == actionWatch // nobody has checked that they may play
 	v.Player.Name = a.guestName(v.Player.Name)

@@ -40,7 +40,7 @@ func (a *API) watch(r *http.Request, in joinRequest) (Place, error) {
 		return Place{}, err
 	}
 	v := Visit{Action: actionWatch, Game: got.Game, Match: match, MatchName: got.Name}
-	v.Player = token.Player{Spectator: true}
+	v.Player = token.Player{Spectator: true, Watch: token.Watch{Anonymous: got.KeepsWatch}}
 	return a.seat(r, g, v, func(who applicant) (string, directory.Record, error) {
 		if who.door != nil {
 			if _, err := a.mayWatch(ctx, match, who); err != nil {
@@ -70,7 +70,7 @@ func (a *API) mayWatch(ctx context.Context, match string, who applicant) (gotAdm
 func admitSpectator(ctx context.Context, m *host.Match, in askAdmit) (got gotAdmit, err error) {
 	i, cfg, id := m.Info(), m.Config(), m.SeatID(in.Player)
 	_, assigned := m.Assigned(in.Player)
-	got = gotAdmit{Game: i.Game, MinClient: cfg.Game.MinClient, Name: cfg.Name}
+	got = gotAdmit{Game: i.Game, MinClient: cfg.Game.MinClient, Name: cfg.Name, KeepsWatch: m.KeepsWatch()}
 	got.Watchable, got.Seated = cfg.Game.Watchable, assigned || i.Seated(id)
 	switch err = m.Admits(in.Player); {
 	case err != nil && !errors.Is(err, admin.ErrLocked) && !errors.Is(err, admin.ErrMatchFull):

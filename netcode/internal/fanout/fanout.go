@@ -56,9 +56,10 @@ type Fanout struct {
 	teamZero bool  // the game has shown rows to Team(0): those without a team share that channel
 
 	enc     delta.Encoder
-	scratch []byte    // deflated payloads
-	ownBuf  []byte    // frame of own rows
-	enters  []*Member // into a group's window
+	scratch []byte     // deflated payloads
+	ownBuf  []byte     // frame of own rows
+	edited  []game.Row // of withOwnAck
+	enters  []*Member  // into a group's window
 }
 
 // frameContext is the state frame at hand.
@@ -101,7 +102,7 @@ func (f *Fanout) Next(tick uint32, rows *game.Rows) {
 		f.teamZero = true
 		for _, p := range f.members {
 			if p.team == game.All {
-				f.Move(p, p.teamNumber)
+				f.Move(p, p.ownTeam)
 			}
 		}
 	}
@@ -276,7 +277,7 @@ func (f *Fanout) Partial() int { return f.partial }
 
 // Join adds a member, who begins with a keyframe. The member's memory is the caller's.
 func (f *Fanout) Join(p *Member, player, team uint32, spectator bool, class cohort.Class) {
-	*p = Member{player: player, teamNumber: team, team: f.teamOf(team), class: class}
+	*p = Member{player: player, spectator: spectator, ownTeam: team, teamNumber: team, team: f.teamOf(team), class: class}
 	if !spectator {
 		p.own.snapshots[0] = delta.NewSnapshot(f.Tables, game.Own(player))
 	}
@@ -297,7 +298,8 @@ func (f *Fanout) Resume(p *Member, epoch, tick, hash, now uint32) {
 
 // Move puts a member into another team: they begin anew with a keyframe of All, which makes the client drop the channel of the old team.
 func (f *Fanout) Move(p *Member, team uint32) {
-	p.teamNumber, p.team = team, f.teamOf(team)
+	p.ownTeam = team
+	p.teamNumber, p.team = p.shownTeam(), f.teamOf(p.shownTeam())
 	f.stopPartial(p)
 	f.enter(p, p.group.step)
 	p.hasAny = false

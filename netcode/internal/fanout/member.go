@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/netcode/internal/pace"
 )
@@ -12,7 +13,10 @@ import (
 // Member is what a Fanout keeps about somebody whom it serves. The zero value is one who has not joined.
 type Member struct {
 	player     uint32
-	teamNumber uint32
+	spectator  bool
+	lens       loop.Lens // zero: they have their own view
+	ownTeam    uint32
+	teamNumber uint32       // whose rows they are sent
 	team       game.Channel // All: none
 	class      cohort.Class
 

@@ -18,8 +18,9 @@ type near struct {
 	teams []*layer // of what only one team may see, with those that its members look from
 	free  []*shot
 
-	nowhere square // of those who look from nowhere
-	crowded bool   // there are so many squares that they have no windows
+	panoramas []*panorama
+	nowhere   square // of those who look from nowhere
+	crowded   bool   // there are so many squares that they have no windows
 }
 
 // layer is the rows with a place of one channel. A team sees from a square what everybody sees there; where there are rows of its own, it has both in a view of
@@ -67,6 +68,8 @@ type sight struct {
 	has  *shot      // what the client has; nil: nothing, or a view of their own
 	next *nearCoded // what State returned
 	eye  interest.Place
+
+	around bool // from and own are those of a panorama
 }
 
 // nextNear takes in the rows with a place of a state frame.
@@ -107,6 +110,7 @@ func (f *Fanout) nextNear() {
 	for _, l := range n.teams {
 		views += f.nextTeam(l)
 	}
+	f.nextPanoramas()
 	n.crowded = views > maxNearWindows || n.crowded && views > maxNearWindows/2
 }
 
@@ -125,7 +129,14 @@ func (f *Fanout) look(p *Member, teams bool) {
 			s.enter(f.near.ofTeam(f, team))
 		}
 	}
-	x, y, ok := f.now.rows.Eye(p.player)
+	if p.hasLens() && p.lens.Shows.Player == 0 {
+		f.lookAround(p)
+		return
+	}
+	if s.around {
+		s.from, s.own, s.around = nil, nil, false
+	}
+	x, y, ok := f.now.rows.Eye(cmp.Or(p.lens.Shows.Player, p.player))
 	if !ok && f.Near != (game.Interest{}) {
 		s.from, s.own = &f.near.nowhere, nil
 		return

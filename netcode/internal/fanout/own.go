@@ -9,7 +9,7 @@ import (
 // ownRows is what a player's Own channel held at the state frames that count: the last one, and the last one that they were sent. Those are
 // the same for who is sent every frame, so the third snapshot is made for slow players only.
 type ownRows struct {
-	snapshots [3]*delta.Snapshot // the first is nil for one who only watches
+	snapshots [3]*delta.Snapshot // the first is nil for a spectator who has followed no player
 	now, sent uint8              // indices
 }
 
@@ -24,25 +24,29 @@ func (o *ownRows) free() (i uint8) {
 // watch takes in a player's own rows of a state frame. That is done for the frames too that they are not sent: a delta over a gap
 // needs to know which rows have been there all the time and how they moved, or it says everything anew.
 func (f *Fanout) watch(p *Member) {
-	if p.own.snapshots[0] == nil {
-		return
+	own, beside := p.sources()
+	switch {
+	case p.own.snapshots[0] == nil:
+	case p.hasLens():
+		f.take(&p.own, game.Own(p.player), own, func(rows []game.Row) []game.Row { return f.withOwnAck(p, rows) })
+	default:
+		f.take(&p.own, game.Own(p.player), own, nil)
 	}
-	f.take(&p.own, game.Own(p.player))
-	beside := loop.Beside(p.player)
-	if p.beside == nil && f.now.beside && len(f.now.rows.Channel(beside)) > 0 {
+	if p.beside == nil && (f.now.beside || p.hasLens()) && len(f.now.rows.Channel(beside)) > 0 {
 		p.beside = new(ownRows)
 	}
 	if p.beside != nil {
-		f.take(p.beside, beside)
+		f.take(p.beside, loop.Beside(p.player), beside, nil)
 	}
 }
 
-func (f *Fanout) take(o *ownRows, channel game.Channel) {
+// take builds the next snapshot of a channel; see delta.Snapshot.BuildFrom.
+func (f *Fanout) take(o *ownRows, channel, source game.Channel, edit func([]game.Row) []game.Row) {
 	i := o.free()
 	if o.snapshots[i] == nil {
 		o.snapshots[i] = delta.NewSnapshot(f.Tables, channel)
 	}
-	o.snapshots[i].BuildAll(f.now.tick, f.now.number, o.snapshots[o.now], f.now.rows)
+	o.snapshots[i].BuildFrom(f.now.tick, f.now.number, o.snapshots[o.now], f.now.rows, source, edit)
 	o.now = i
 }
 

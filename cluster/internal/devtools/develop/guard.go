@@ -37,6 +37,20 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	if bots := def.Bots; bots != nil {
 		def.Bots = func(m game.Match) int { return bots(m.(*guarded).Match.Match) }
 	}
+	if choose := def.Viewpoint; choose != nil {
+		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) (v game.Viewpoint) {
+			defer func() {
+				if what := recover(); what != nil {
+					once("rules", fmt.Sprint("panic in Viewpoint: ", what))
+					v = granted
+				}
+			}()
+			return choose(m.(*guarded).Match.Match, p, granted)
+		}
+	}
+	if add := def.ViewRows; add != nil {
+		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) { add(m.(*guarded).Match.Match, v, r) }
+	}
 	def.New = func(s game.Setup) (game.Match, error) {
 		own := s
 		if own.Saved != 0 {

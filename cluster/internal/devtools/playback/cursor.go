@@ -60,6 +60,11 @@ func newCursor(t *recording) *cursor { return &cursor{t: t, rows: game.NewRows(l
 // make builds the match as it began.
 func (r *cursor) make() error {
 	def, on, core := r.t.def, &current{}, (*loop.Core)(nil)
+	if choose := def.Viewpoint; choose != nil {
+		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
+			return choose(m.(*match).Match.Match, p, granted)
+		}
+	}
 	begin := def.New
 	def.New = func(s game.Setup) (game.Match, error) {
 		m, err := begin(s)

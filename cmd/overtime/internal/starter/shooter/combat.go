@@ -103,6 +103,7 @@ func (m *Match) shoot(t *structs.Tick, s *Soldier, eye Vec, weapon uint8) {
 			t.SendPredicted(game.Own(p.Number), s.Number, shot)
 		}
 	}
+	m.showSpectators(t, s, shot)
 	m.damage(t, hurt, damage)
 }
 

@@ -75,6 +75,7 @@ func Game() game.Def {
 		Def: game.Def{
 			Name: "mygame", Version: 1, Hz: 60, Seats: 2 * teamSize, Exact: true, Lineup: true,
 			Static: static, Pinned: true, Room: roomSettings,
+			TeamViews: true, Overview: true, Replays: true, OpenReplays: true,
 		},
 		Settings: structs.Settings(Settings{Points: 50, Seconds: 480}, (*Match).configure),
 		Start:    (*Match).start,
@@ -94,6 +95,7 @@ func Game() game.Def {
 			hostCommand("removeBot", (*Match).removeBot),
 			hostCommand("start", (*Match).begin),
 		},
+		Viewpoint: (*Match).viewpoint,
 	}.Game()
 }
 

@@ -67,6 +67,27 @@ func TestShotsOfOneTickKillBothAndBothReturn(t *testing.T) {
 	}
 }
 
+func TestTheDeadFollowATeammateButNoEnemy(t *testing.T) {
+	sim, m := duel(t)
+	mate := sim.Join(game.Player{ID: "mate", Team: blue})
+	sim.Run(1)
+	m.soldier(mate).Position.X = -5
+	sim.Input(1, structs.Sample(Input{Weapon: railgun, Fire: true}))
+	sim.Input(2, structs.Sample(Input{Weapon: railgun, Fire: true, Yaw: math.Pi}))
+	sim.Step()
+	for _, to := range []game.Channel{game.Overview, game.TeamView(red), game.TeamView(blue)} {
+		if !slices.ContainsFunc(sim.Sent, func(x gametest.Message) bool { return x.To == to }) {
+			t.Errorf("%s gets no shot", to)
+		}
+	}
+	if ofRed, ofBlue := sim.ViewOf(1).Viewpoint(), sim.ViewOf(2).Viewpoint(); ofRed.Player != 0 || ofBlue.Player != mate {
+		t.Errorf("red has the viewpoint %+v, and blue %+v", ofRed, ofBlue)
+	}
+	if sim.Run(respawnSeconds * sim.Setup.Hz); sim.ViewOf(2).Viewpoint().Player != 0 {
+		t.Error("blue still follows after the spawn")
+	}
+}
+
 // rejoin has a player leave and join again, and returns their new number.
 func rejoin(sim *gametest.Sim, number uint32, id string) uint32 {
 	sim.Leave(number)

@@ -3,6 +3,7 @@ package main
 import (
 	"slices"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/level"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -41,6 +42,29 @@ func (m *Match) seesGrenade(number uint32, g *Grenade) bool {
 	const soon = 0.2 // seconds
 	return walls.Clear(s.eye(), at) ||
 		walls.Clear(walls.Reach(s.eye(), s.Velocity.Scale(soon)), walls.Reach(at, g.Velocity.Scale(soon)))
+}
+
+// viewpoint lets a dead player follow the teammate who has been alive for longest. An enemy's view would give the
+// other team away.
+func (m *Match) viewpoint(p game.Player, granted game.Viewpoint) game.Viewpoint {
+	if !p.Spectator && m.soldier(p.Number) == nil {
+		for _, s := range m.Soldiers {
+			if s.Team == p.Team {
+				return game.Viewpoint{Player: s.Number}
+			}
+		}
+	}
+	return granted
+}
+
+// showSpectators sends a soldier's shot to the overview, and to the coaches of the teams that see the soldier.
+func (m *Match) showSpectators(t *structs.Tick, s *Soldier, shot Shot) {
+	t.Send(game.Overview, shot)
+	for _, team := range [...]uint32{red, blue} {
+		if slices.ContainsFunc(m.Players, func(p Player) bool { return p.Team == team && m.seesSoldier(p.Number, s) }) {
+			t.Send(game.TeamView(team), shot)
+		}
+	}
 }
 
 func (m *Match) updateSight(t *structs.Tick) {

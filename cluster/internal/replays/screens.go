@@ -2,26 +2,60 @@ package replays
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
+	"github.com/overtime-server/overtime/cluster/internal/replays/screen"
 	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 )
 
 // screen turns the track of a player into that of their screen.
 func (s *Service) screen(ctx context.Context, v *survey, now *segment.Track, ref archive.Ref) (*segment.Track, error) {
+	if len(now.Ticks) == 0 {
+		return now, nil
+	}
+	def, err := s.cfg.Games.Find(now.Welcome.Game)
+	if err != nil {
+		return nil, cannotDraw(err)
+	}
+	var before, composed *segment.Track
+	var level []byte
 	if earlier, ok := v.endingAt(ref.First - 1); ok {
-		if _, err := s.track(ctx, v, now.Viewpoint, earlier); err != nil {
+		before, err = s.track(ctx, v, now.Viewpoint, earlier)
+		if err != nil && !errors.Is(err, segment.ErrDamaged) { // which costs only the first moment
 			return nil, err
 		}
 	}
 	if hash := now.Welcome.MapHash; hash != "" {
-		if _, err := s.fetch(ctx, v, item{Map: hash}); err != nil {
+		if level, err = s.fetch(ctx, v, item{Map: hash}); err != nil {
 			return nil, err
 		}
 	}
-	return nil, httpapi.NewProblem(http.StatusUnprocessableEntity, "cannot-draw", "this server cannot make screens")
+	err = s.work(ctx, func() error {
+		err := sandbox.Run(serveTime, func() error {
+			static, err := segment.Decompress(level)
+			if err == nil {
+				composed, err = screen.Compose(sandbox.Unwrapped(def), static, before, now)
+			}
+			return err
+		})
+		if err != nil && !errors.Is(err, segment.ErrDamaged) {
+			return cannotDraw(err)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return composed, nil
+}
+
+func cannotDraw(why error) error {
+	return httpapi.NewProblem(http.StatusUnprocessableEntity, "cannot-draw",
+		"this version of the game cannot draw the player's screen, so watch their viewpoint instead: "+why.Error())
 }
 
 // endingAt returns the segment whose last tick is the given one.

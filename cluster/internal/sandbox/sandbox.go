@@ -73,6 +73,21 @@ func ours(f runtime.Frame) bool {
 // Match passes on whatever a server asks of a match.
 type Match struct{ game.Match }
 
+func (m Match) unwrap() game.Match { return m.Match }
+
+// Unwrapped returns a definition whose New returns the game's own matches, for prediction, which Match hides.
+func Unwrapped(def game.Def) game.Def {
+	create := def.New
+	def.New = func(s game.Setup) (game.Match, error) {
+		m, err := create(s)
+		if wrapper, ok := m.(interface{ unwrap() game.Match }); ok && err == nil {
+			m = wrapper.unwrap()
+		}
+		return m, err
+	}
+	return def
+}
+
 // CanSleep keeps turn-based matches awake. Worlds sleep nevertheless.
 func (m Match) CanSleep() bool { return false }
 

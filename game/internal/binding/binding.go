@@ -67,12 +67,17 @@ func Same(a, b []game.Kind) bool {
 // New binds the kinds of a match to the server's, which are valid and come with a description. The error names what
 // does not fit.
 func New(m game.Match, local, server []game.Kind, description jsonscan.Value) (*Binding, error) {
+	return connect(m, local, server, description, false)
+}
+
+// connect is New, or with partial NewPartial before its check.
+func connect(m game.Match, local, server []game.Kind, description jsonscan.Value, partial bool) (*Binding, error) {
 	tree, isTree := m.(Structs)
 	b := &Binding{local: parse(local, isTree), server: parse(server, isTree), buckets: make([]bucket, len(local)+1)}
 	link(b.local, b.server)
 	link(b.server, b.local)
 	for i := range b.local {
-		if err := b.local[i].bind(); err != nil {
+		if err := b.local[i].bind(partial); err != nil {
 			return nil, err
 		}
 	}
@@ -90,10 +95,10 @@ func New(m game.Match, local, server []game.Kind, description jsonscan.Value) (*
 	keys, ids := tree.PredictedKeys(), description.Get("ids")
 	for i := range b.local {
 		p := &b.local[i]
-		if key, ok := keys[p.Name]; ok && key != ids.Get(p.anchor.Name).Text() {
+		if key, ok := keys[p.Name]; ok && p.anchor != nil && key != ids.Get(p.anchor.Name).Text() {
 			return nil, errors.New("the elements of " + p.Name + " have another id field on the server")
 		}
-		if p.Name == "state" {
+		if p.Name == "state" && !partial {
 			if err := b.bindInput(p.Fields[0].Name, p.anchor.Fields[0].Name); err != nil {
 				return nil, err
 			}
@@ -158,8 +163,11 @@ func link(parts, others []part) {
 }
 
 // bind connects the columns of a local part with the server's.
-func (p *part) bind() error {
+func (p *part) bind(partial bool) error {
 	if len(p.peers) == 0 {
+		if partial {
+			return nil
+		}
 		return errors.New("the server has no " + p.table)
 	}
 	p.anchor = p.peers[0]
@@ -174,7 +182,7 @@ func (p *part) bind() error {
 			}
 		}
 		switch {
-		case c.peer == nil && (c.ignored || c.name == "$at" || p.packed > p.anchor.packed):
+		case c.peer == nil && (partial || c.ignored || c.name == "$at" || p.packed > p.anchor.packed):
 		case c.peer == nil:
 			return errors.New("the server has no field " + c.name + " in " + p.table)
 		case !c.fits(c.peer):

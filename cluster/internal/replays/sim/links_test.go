@@ -115,6 +115,10 @@ func TestSimReportHoldsAReplayUntilItIsDeleted(t *testing.T) {
 		if ids := w.index(link).ids(); !strings.HasPrefix(ids, "screen-3 player-1") {
 			w.Fail("the review has %q", ids)
 		}
+		screen, sent := w.watch(link, "screen-1"), w.watch(link, "player-1")
+		if len(screen.chains) != len(sent.chains) || len(screen.messages) != len(sent.messages) {
+			w.Fail("a screen has %d of %d states, and the messages %q", len(screen.chains), len(sent.chains), screen.messages)
+		}
 
 		away := w.ShutDown(0, w.holders()[0])
 		time.Sleep(5 * time.Second)

@@ -16,6 +16,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
+	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/delta"
 	"github.com/overtime-server/overtime/netcode/token"
 	"github.com/overtime-server/overtime/schema"
@@ -50,6 +51,71 @@ func TestTheModelOfViewpointsFindsFaults(t *testing.T) {
 			t.Errorf("error %v, want one with %q", err, want)
 		}
 	}
+}
+
+// stillLife is a game on rows in which nothing but the spectators' viewpoint changes, every four seconds.
+type stillLife struct{ tick uint32 }
+
+func (m *stillLife) Step(t *game.Tick)    { m.tick = t.N }
+func (m *stillLife) Save(b []byte) []byte { return b }
+func (m *stillLife) Load([]byte) error    { return nil }
+
+func (m *stillLife) Rows(r *game.Rows) {
+	for n := uint32(1); n <= 2; n++ {
+		r.Add(game.Own(n), loop.AckID, 0, int32(n))
+		r.Add(game.Team(n), 1, 0, int32(10*n))
+	}
+}
+
+// The client compresses, and loses its connection once.
+func TestViewpointsOfAQuietGameOnRows(t *testing.T) {
+	steps := []struct {
+		at   game.Viewpoint
+		rows string
+	}{
+		{game.Viewpoint{}, "[]"}, {game.Viewpoint{Player: 1}, "[1 10]"}, {game.Viewpoint{Player: 2}, "[2 10]"},
+		{game.Viewpoint{Team: 2}, "[20 102]"}, {game.Viewpoint{Overview: true}, "[100]"}, {game.Viewpoint{}, "[]"},
+	}
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		e.match("m", func(c *loop.Config) {
+			c.Game = game.Def{
+				Name: "still", Version: 1, Overview: true,
+				Kinds: []game.Kind{{Name: "thing", Fields: []game.Field{{Name: "value", Bits: 8}}}},
+				New:   func(game.Setup) (game.Match, error) { return new(stillLife), nil },
+				Viewpoint: func(m game.Match, p game.Player, v game.Viewpoint) game.Viewpoint {
+					if p.Spectator {
+						v = steps[int(m.(*stillLife).tick)/120%len(steps)].at
+					}
+					return v
+				},
+				ViewRows: func(_ game.Match, v game.Viewpoint, r *game.Rows) { r.Add(v.Channel(), 1, 0, int32(100+v.Team)) },
+			}
+		})
+		for _, id := range []string{"a", "b"} {
+			e.playAs(ctx, e.sign(token.Player{Match: "m", ID: id, Team: 1}), nil, func(c *client.Config) {
+				c.Handler = client.Nop{}
+			})
+			after(time.Second / 10)
+		}
+		var rows []int32
+		w := &walker{onFrame: func(c *client.Client, _ uint32) {
+			rows = nil
+			c.View().Each(0, func(_ uint32, row []int32) { rows = append(rows, row[0]) })
+		}}
+		p := e.playAs(ctx, e.sign(token.Player{Match: "m", ID: "s", Spectator: true}), w, nil)
+		for i, step := range steps {
+			if got := get(w, func() string { return fmt.Sprint(rows) }); got != step.rows {
+				t.Errorf("%+v has the rows %s, want %s", step.at, got, step.rows)
+			}
+			if i == 2 {
+				p.Cut()
+			}
+			after(4 * time.Second)
+		}
+		if s := p.honest(t); s.Frames > 360 {
+			t.Errorf("%d frames: the match was not quiet", s.Frames)
+		}
+	})
 }
 
 // masqueRun is a match, and all that it has sent. It is the match's Tap and its replica.

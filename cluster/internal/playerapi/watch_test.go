@@ -2,7 +2,10 @@ package playerapi_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
@@ -56,5 +59,35 @@ func TestSpectatorByOnAuthHoldsNoSeat(t *testing.T) {
 		connect(t)(coach.Join(ctx, room.Match))
 		connect(t)(n.player("bob").Join(ctx, room.Match))
 		connect(t)(coach.Join(ctx, room.Match)) // after a reload, although the room is full
+	})
+}
+
+func TestBackendsSpectatorDisplacesAnAnonymousOne(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		cfg := cluster.Config{Games: []game.Def{visitsGame()}}
+		cfg.Games[0].Watchable, cfg.OnAuth = true, func(context.Context, *cluster.Visit) error { return nil }
+		ctx, n := t.Context(), startCluster(t, cfg, start)[0]
+		room := connect(t)(n.player("ann").CreateRoom(ctx, client.RoomOptions{}))
+		var newest *session
+		for range 64 {
+			newest = connect(t)(n.player("fan").Watch(ctx, room.Match))
+		}
+		path, body := "/v1/matches/"+room.Match+"/tokens", `{"players":[{"id":"referee",%s}]}`
+		for fields, want := range map[string]string{
+			`"viewpoint":{"team":1}`:                               "only a spectator",
+			`"spectator":true,"viewpoint":{}`:                      "exactly one",
+			`"spectator":true,"viewpoint":{"team":1,"player":"a"}`: "exactly one",
+			`"spectator":true,"viewpoint":{"overview":true}`:       "Def.Overview",
+		} {
+			status, answer := do(t, "POST", n.admin+path, fmt.Sprintf(body, fields))
+			if status != 400 || !strings.Contains(answer, want) {
+				t.Errorf("%s: %d %s", fields, status, answer)
+			}
+		}
+		var got struct{ Tokens map[string]string }
+		answer := n.operate(t, "POST", path, fmt.Sprintf(body, `"spectator":true,"viewpoint":{"team":1}`))
+		err := json.Unmarshal([]byte(answer), &got)
+		connect(t)(client.Place{URL: room.URL, Token: got.Tokens["referee"]}, err)
+		newest.wantEnd(t, "too many spectators")
 	})
 }

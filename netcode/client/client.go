@@ -52,6 +52,8 @@ type Client struct {
 	count counters
 	spare spare // locks itself
 
+	replays bool // it gets its messages from a replay, and its links have no socket
+
 	replaced atomic.Int32 // refusals with 4005 in races since the last welcome
 
 	// Owned by the goroutine that serves: that of Run, or of the runner that has won a race while Run waits for it.
@@ -61,6 +63,7 @@ type Client struct {
 	writer    schema.ClientWriter
 	state     *delta.State
 	welcome   schema.Welcome
+	viewpoint game.Viewpoint
 	resume    string      // newest resume token
 	url       string      // of the last welcome
 	stoodBy   string      // of the node that was named last as a standby
@@ -130,6 +133,10 @@ func New(cfg Config) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
+	return newClient(cfg), nil
+}
+
+func newClient(cfg Config) *Client {
 	return &Client{
 		cfg: cfg.withDefaults(), start: time.Now(), left: make(chan struct{}), token: cfg.Token, resume: cfg.Resume,
 		status: Status{Phase: Connecting, Next: NextConnect},
@@ -138,7 +145,7 @@ func New(cfg Config) (*Client, error) {
 			Player: cfg.place.Player, StableID: cfg.place.StableID, Game: cfg.place.Game,
 			ClientVersion: cfg.ClientVersion,
 		},
-	}, nil
+	}
 }
 
 // now is the time since the client began; never 0.
@@ -277,6 +284,10 @@ func (c *Client) View() game.View {
 
 // Player returns the player's number in the match, or 0 before the first welcome. Call it only from the Handler.
 func (c *Client) Player() uint32 { return c.welcome.Player }
+
+// Viewpoint returns whose view [Client.View] shows: a spectator or a dead player may get that of another player. The
+// zero value is the client's own view, or the public one. Call it only from the Handler.
+func (c *Client) Viewpoint() game.Viewpoint { return c.viewpoint }
 
 // Kind returns the index and description of the kind of row with the given name, and whether it exists. Call it only
 // from the Handler.

@@ -41,6 +41,8 @@ type link struct {
 	texts  []schema.Text // that came since the last tick
 	framed bool          // a tick has been complete
 
+	viewpoint schema.Viewpoint // of the next tick
+
 	dog        watchdog
 	beat       beat
 	quiet      quiet
@@ -212,5 +214,7 @@ func (l *link) watch() {
 func (l *link) fail(code schema.CloseCode) {
 	l.cut = true
 	l.c.cfg.Log.Warn("bad message from the server", "code", uint16(code), "url", l.addr)
-	l.ws.WriteClose(uint16(code), nil)
+	if !l.c.replays {
+		l.ws.WriteClose(uint16(code), nil)
+	}
 }

@@ -81,6 +81,9 @@ func (p *prediction) update(n *news, w *schema.Welcome, now time.Duration, momen
 func (p *prediction) usableChanges(states []arrived) (changes []*stateChange) {
 	for _, a := range states {
 		switch c := a.change; {
+		case a.viewpoint != game.Viewpoint{}: // it is set up again when the player's own view is back
+			p.stop(nil)
+			p.welcome, changes = nil, nil
 		case c == nil:
 		case !c.offered:
 			p.stop(errors.New("the server does not offer it for this game, or has not loaded its module yet"))

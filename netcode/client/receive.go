@@ -58,7 +58,7 @@ func (c *Client) frame(l *link, m *wire.ServerMessage) {
 	for _, x := range l.texts {
 		c.state.SetText(int32(x.ID), x.Text)
 	}
-	l.texts = nil
+	l.texts, c.viewpoint = nil, game.Viewpoint(l.viewpoint)
 	for part := range l.parts.take {
 		if !l.cut {
 			c.apply(l, part)
@@ -81,6 +81,10 @@ func (c *Client) startState(l *link) {
 
 // apply applies the frame of one channel.
 func (c *Client) apply(l *link, m *wire.ServerMessage) {
+	if c.replays {
+		c.applyRecorded(l, m)
+		return
+	}
 	if m.Keyframe() {
 		if m.Epoch() < c.epoch {
 			l.stale()
@@ -118,6 +122,16 @@ func (c *Client) apply(l *link, m *wire.ServerMessage) {
 		}
 		l.redundancy.policy.frame(c.now(), res.Tick, uint32(c.welcome.Every), l.dog.every)
 		c.tick(l, res.Tick)
+	}
+}
+
+// applyRecorded is apply for a replay, which may go back to earlier epochs and cannot ask for a keyframe.
+func (c *Client) applyRecorded(l *link, m *wire.ServerMessage) {
+	if res, err := c.state.Apply(m); err != nil {
+		c.malformed(l)
+	} else if res.Clock {
+		c.readClock(res.Tick)
+		l.show(res.Tick)
 	}
 }
 
@@ -168,16 +182,10 @@ func (c *Client) other(l *link, m *wire.ServerMessage) {
 	if _, settings, ok := schema.ReadRules(m); ok {
 		c.settings, c.knows = settings, true
 	}
-	if m.TextsLength() > 0 && l.welcomed {
-		l.texts = schema.AppendTexts(l.texts, m)
-	}
 	if bytes, ok := schema.ReadFollows(m); ok {
 		l.beginTransfer(bytes)
 	}
-	if all, ok := schema.UpdateRoster(c.roster, m); ok {
-		c.roster = all
-		c.cfg.Handler.Roster(c, c.roster)
-	}
+	c.takeContext(l, m)
 	if m.MessagesLength() > 0 {
 		c.reliable(m)
 	}
@@ -186,6 +194,20 @@ func (c *Client) other(l *link, m *wire.ServerMessage) {
 	}
 	if t, ok := schema.ReadResume(m); ok {
 		c.resumeBy(t)
+	}
+}
+
+// takeContext takes what the following states are read by: the texts, the viewpoint and the roster.
+func (c *Client) takeContext(l *link, m *wire.ServerMessage) {
+	if m.TextsLength() > 0 && l.welcomed {
+		l.texts = schema.AppendTexts(l.texts, m)
+	}
+	if v, ok := schema.ReadViewpoint(m); ok {
+		l.viewpoint = v
+	}
+	if all, ok := schema.UpdateRoster(c.roster, m); ok {
+		c.roster = all
+		c.cfg.Handler.Roster(c, c.roster)
 	}
 }
 
@@ -229,13 +251,11 @@ func (c *Client) onPong(p schema.Pong, now time.Duration) {
 	c.link.dog.setTrip(c.clock.best.rtt) // with the program's own delays: a timeout had better be too long
 }
 
-// onWelcome begins to play on a connection, for the first time or again. It returns false for a welcome that makes no sense.
-func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
-	if l.welcomed || w.Hz == 0 {
+// adopt readies the state for what follows a welcome. It returns false for one that makes no sense.
+func (c *Client) adopt(w *schema.Welcome) bool {
+	if w.Hz == 0 {
 		return false
 	}
-	resumed := c.count.connects.Load() > 0 && !c.arriving
-	c.arriving = false
 	same := w.Match == c.welcome.Match && w.Player == c.welcome.Player
 	if c.state == nil || !same || w.Every != c.welcome.Every || !reflect.DeepEqual(w.Kinds, c.welcome.Kinds) {
 		state, err := delta.NewState(delta.KindsFromWire(w.Kinds), int(w.Every))
@@ -249,7 +269,19 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 		c.pending, c.message = pending{}, w.Message
 		c.changeCommands(func(q *commandQueue) { *q = commandQueue{} })
 	}
-	c.welcome, c.url, c.wantKey, c.ping, c.pingAt = w, c.trying, 0, 0, 0
+	c.welcome = *w
+	c.matchKind = slices.IndexFunc(w.Kinds, func(k schema.Kind) bool { return k.Name == "overtime.match" })
+	c.clockField = findClock(w.Kinds, c.matchKind)
+	return true
+}
+
+// onWelcome begins to play on a connection, for the first time or again. It returns false as adopt does.
+func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
+	if l.welcomed || !c.adopt(&w) {
+		return false
+	}
+	resumed := c.count.connects.Load() > 0 && !c.arriving
+	c.arriving, c.url, c.wantKey, c.ping, c.pingAt = false, c.trying, 0, 0, 0
 	c.epoch = max(c.epoch, w.Epoch)
 	if w.Resume != "" {
 		c.resumeBy(w.Resume)
@@ -261,8 +293,6 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	l.redundancy.policy.until = c.redundantUntil
 	c.clock.start(int(w.Hz), w.Tick, now)
 	c.ack = findAck(w.Kinds)
-	c.matchKind = slices.IndexFunc(w.Kinds, func(k schema.Kind) bool { return k.Name == "overtime.match" })
-	c.clockField = findClock(w.Kinds, c.matchKind)
 	c.answered(now, w.Sample)
 	c.applied(w.Command)
 	c.pending.seq = max(c.pending.seq, w.Sample)

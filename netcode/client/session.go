@@ -36,6 +36,8 @@ type Session struct {
 	welcome *schema.Welcome
 	latest  uint32 // tick
 
+	viewpoint  game.Viewpoint
+	replay     *Replay     // nil in a live match
 	prediction *prediction // nil before Predict
 
 	newest state // owned by the client's goroutine
@@ -69,7 +71,8 @@ type arrived struct {
 	after   time.Duration // the client began
 	resumes bool          // the frames before it were left out, because nothing changed
 
-	change *stateChange // nil unless the session predicts
+	viewpoint game.Viewpoint
+	change    *stateChange // nil unless the session predicts
 }
 
 // A Message is a reliable message from the server.
@@ -127,7 +130,7 @@ func Play(ctx context.Context, p Place) (*Session, error) { return PlayConfig(ct
 
 // PlayConfig is like [Play], but takes a configuration, whose Handler it ignores.
 func PlayConfig(ctx context.Context, cfg Config) (*Session, error) {
-	s := &Session{done: make(chan struct{}), picture: picture{smooth: map[string]map[string]bool{}}}
+	s := newSession()
 	cfg.Handler = (*feeder)(s)
 	c, err := New(cfg)
 	if err != nil {
@@ -145,9 +148,16 @@ func PlayConfig(ctx context.Context, cfg Config) (*Session, error) {
 	return s, nil
 }
 
+func newSession() *Session {
+	return &Session{done: make(chan struct{}), picture: picture{smooth: map[string]map[string]bool{}}}
+}
+
 // Update applies everything that has arrived since the previous call, and advances the interpolation to the current
 // time.
 func (s *Session) Update() {
+	if s.replay != nil {
+		s.stepReplay()
+	}
 	s.mu.Lock()
 	roster, err := s.now.roster, s.now.err
 	if len(s.parting) > 0 {
@@ -158,7 +168,7 @@ func (s *Session) Update() {
 	if s.now.moved != nil { // until now, the loop has steered and commanded for the old match
 		s.client.unsent.Add(-int32(len(s.commands)))
 		s.commands, s.commandBytes, s.input = nil, 0, inputLatch{}
-		s.welcome, s.latest, s.picture = nil, 0, picture{smooth: s.picture.smooth}
+		s.welcome, s.latest, s.viewpoint, s.picture = nil, 0, game.Viewpoint{}, picture{smooth: s.picture.smooth}
 	}
 	s.mu.Unlock()
 	if s.now.roster == nil {
@@ -172,13 +182,17 @@ func (s *Session) Update() {
 		s.picture.start(s.welcome)
 	}
 	for _, a := range s.now.states {
-		s.latest = a.tick
+		s.latest, s.viewpoint = a.tick, a.viewpoint
 		if a.resumes {
 			s.picture.holdUntil(a.tick)
 		}
 		s.picture.push(a.state, a.after)
 	}
 	s.picture.frozen = s.picture.frozen || s.now.ended
+	if s.replay != nil {
+		s.picture.at = s.replayMoment()
+		return
+	}
 	s.picture.pass(s.client.now())
 	if s.prediction != nil {
 		s.updatePrediction()
@@ -202,6 +216,9 @@ func (s *Session) Smooth(kind string, fields ...string) {
 // Control sets the player's input, which is sent once per tick until the next call. A button that is pressed and
 // released between two ticks still counts once. Lag compensation judges it against what [Session.Rows] returned last.
 func (s *Session) Control(in game.Input) {
+	if s.replay != nil {
+		return
+	}
 	in.Seen, in.Frac = s.picture.seen()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -210,8 +227,11 @@ func (s *Session) Control(in game.Input) {
 }
 
 // Command queues a copy of data as a command, which the game applies exactly once and in order. It returns [ErrCommand]
-// if data is too long, and [ErrBusy] if too many commands are waiting.
+// if data is too long, [ErrBusy] if too many commands are waiting, and [ErrReplayCommand] in a replay.
 func (s *Session) Command(data []byte) error {
+	if s.replay != nil {
+		return ErrReplayCommand
+	}
 	if len(data) > game.MaxCommand {
 		return ErrCommand
 	}
@@ -227,6 +247,9 @@ func (s *Session) Command(data []byte) error {
 
 // Tick returns the tick of the newest state frame, 0 before the first.
 func (s *Session) Tick() uint32 { return s.latest }
+
+// Viewpoint returns whose view the newest state shows; see [Client.Viewpoint]. Another's view is not predicted.
+func (s *Session) Viewpoint() game.Viewpoint { return s.viewpoint }
 
 // DrawnTick returns the tick, with a fraction, of the interpolated rows of the last Update.
 func (s *Session) DrawnTick() float64 {
@@ -288,6 +311,9 @@ func (s *Session) Close() {
 	}
 	<-s.done
 	s.cancel()
+	if s.replay != nil {
+		s.endReplay(context.Canceled)
+	}
 }
 
 // feeder is the session as the client's goroutine knows it.
@@ -315,7 +341,9 @@ func (f *feeder) Frame(c *Client, _ uint32) {
 	changes, known := c.state.Changes()
 	f.newest = f.newest.after(c.state, c.welcome.Kinds, changes, known)
 	var change *stateChange
-	if f.predicts.Load() && !c.welcome.Spectator {
+	if c.viewpoint != (game.Viewpoint{}) {
+		f.feed.current.Store(false)
+	} else if f.predicts.Load() && !c.welcome.Spectator {
 		change = f.feed.next(c, changes, known && !f.full())
 	}
 	f.mu.Lock()
@@ -323,7 +351,7 @@ func (f *feeder) Frame(c *Client, _ uint32) {
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]
 	}
-	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes, change})
+	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes, c.viewpoint, change})
 	f.queueCommands(c)
 }
 

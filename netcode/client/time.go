@@ -46,8 +46,14 @@ func (c *Client) Now() game.Time {
 	return c.time.at(c.now())
 }
 
-// Now returns the date and time in the match; see [Client.Now]. It does not depend on Update.
-func (s *Session) Now() game.Time { return s.client.Now() }
+// Now returns the date and time in the match; see [Client.Now]. It does not depend on Update, except in a replay, where
+// it is the time at the position.
+func (s *Session) Now() game.Time {
+	if s.replay != nil {
+		return s.replayTime()
+	}
+	return s.client.Now()
+}
 
 // findClock returns the index of the first of the three fields of a game.Clock in the kind "overtime.match", or -1.
 func findClock(kinds []schema.Kind, match int) int {

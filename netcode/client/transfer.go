@@ -1,6 +1,7 @@
 package client
 
 import (
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -32,6 +33,7 @@ func (c *Client) follow(to onward) bool {
 	c.transfers++
 	c.url, c.token, c.move, c.epoch, c.arriving = to.addr, to.Token, schema.Move{}, 0, true
 	c.welcome = schema.Welcome{Match: to.Match, Game: to.Game, PlayerID: c.Place().Player}
+	c.viewpoint = game.Viewpoint{}
 	c.resumeBy("")
 	c.state, c.roster, c.settings, c.knows, c.pending, c.lastFrame = nil, nil, nil, false, pending{}, 0
 	c.playing, c.lostRaces, c.triedToken, c.triedRenew = false, 0, false, false

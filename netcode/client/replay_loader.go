@@ -1,0 +1,139 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/schema"
+)
+
+const (
+	indexPoll     = time.Second // within nearEnd seconds of the end of a running match
+	slowIndexPoll = 10 * time.Second
+	nearEnd       = 6
+)
+
+// loader gets a playhead what it needs. It belongs to the game loop; each request runs on a goroutine of its own.
+type loader struct {
+	ctx      context.Context
+	http     *http.Client
+	cfg      *Config
+	backoff  backoff
+	links    []string // the first one is in use
+	index    download
+	polled   time.Duration        // when the index last came; 0 before
+	segments map[string]*download // by path
+}
+
+// download is the attempts to get one index or segment.
+type download struct {
+	result chan downloaded // nil between two attempts
+	cancel context.CancelFunc
+	link   string
+
+	err      error // of the last attempt
+	final    bool  // no other follows
+	failures int
+	failedAt time.Duration // the first
+	retryAt  time.Duration
+}
+
+// update hands over what has arrived, and starts or cancels requests.
+func (l *loader) update(h *playhead, now time.Duration) {
+	wait := slowIndexPoll
+	if _, end, _ := h.bounds(); end-h.position < nearEnd {
+		wait = indexPoll
+	}
+	if l.polled == 0 || h.index.Live && now-l.polled >= wait {
+		if got, ok := l.poll(&l.index, nil, false, now); ok {
+			l.polled = now
+			h.setIndex(got.index)
+			for _, link := range got.index.Alternatives {
+				if !slices.Contains(l.links, link) {
+					l.links = append(l.links, link)
+				}
+			}
+		}
+	}
+	missing := slices.DeleteFunc(h.needed(), func(s segment) bool { return s.loaded || l.outdated(&s) })
+	for path, d := range l.segments {
+		if !slices.ContainsFunc(missing, func(s segment) bool { return s.path() == path }) {
+			d.cancel()
+			delete(l.segments, path)
+		}
+	}
+	for _, s := range missing {
+		path := s.path()
+		if l.segments[path] == nil {
+			l.segments[path] = &download{}
+		}
+		if got, ok := l.poll(l.segments[path], &s, h.index.Live, now); ok {
+			h.load(path, got.records)
+			delete(l.segments, path)
+		}
+	}
+}
+
+func (l *loader) outdated(s *segment) bool { return l.cfg.ClientVersion < s.span.MinClient }
+
+// poll starts an attempt if one is due, and returns a successful one. With mayBeEarly it also retries status 404,
+// because the nodes of a running match may briefly disagree about its segments.
+func (l *loader) poll(d *download, s *segment, mayBeEarly bool, now time.Duration) (got downloaded, ok bool) {
+	if d.result == nil && !d.final && now >= d.retryAt {
+		ctx, cancel := context.WithCancel(l.ctx)
+		result, link := make(chan downloaded, 1), l.links[0]
+		d.result, d.cancel, d.link = result, cancel, link
+		go func() {
+			defer cancel()
+			result <- fetchReplay(ctx, l.http, link, s)
+		}()
+	}
+	select {
+	case got = <-d.result:
+	default:
+		return got, false
+	}
+	if got.err == nil {
+		*d = download{}
+		return got, true
+	}
+	if d.failures++; d.failures == 1 {
+		d.failedAt = now
+	}
+	d.result, d.err, d.retryAt = nil, got.err, now+l.backoff.wait(d.failures)
+	switch refused, _ := errors.AsType[*ServerError](d.err); {
+	case errors.Is(d.err, ErrReplayDamaged) || errors.Is(d.err, errReplayIndex):
+		d.final = true
+	case now-d.failedAt > l.cfg.GiveUp:
+		d.final, d.err = true, fmt.Errorf("%w: %w", ErrGaveUp, d.err)
+	case refused != nil && refused.Status <= http.StatusInternalServerError:
+		d.final = refused.Retry == 0 && !(mayBeEarly && refused.Status == http.StatusNotFound)
+		d.retryAt += refused.Retry
+	case l.links[0] == d.link:
+		l.links = append(l.links[1:], d.link)
+	}
+	return got, false
+}
+
+// obstacle returns the failure that playback has to wait for. So all before a bad segment can be watched.
+func (l *loader) obstacle(h *playhead) (final bool, err error) {
+	needed := h.needed()
+	switch _, end, _ := h.bounds(); {
+	case len(needed) > 0 && l.outdated(&needed[0]):
+		return true, &CloseError{schema.CloseVersion, "this client is too old for the replay: update it"}
+	case len(needed) > 0 && !needed[0].loaded:
+		if d := l.segments[needed[0].path()]; d != nil {
+			return d.final, d.err
+		}
+	case !h.showing && l.polled != 0 && !h.index.Live && (len(needed) == 0 || h.empty):
+		detail := fmt.Sprintf("the replay has nothing from the viewpoint %q", h.viewpoint)
+		return true, &ServerError{Status: http.StatusNotFound, Type: "no-replay", Detail: detail}
+	case !h.showing || h.position >= end:
+		return l.index.final, l.index.err
+	}
+	return false, nil
+}

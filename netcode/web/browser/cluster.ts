@@ -35,6 +35,11 @@ export class Cluster {
     return this.nodes.find((n) => n.child)!.url;
   }
 
+  /** The addresses of all nodes. */
+  get urls(): string[] {
+    return this.nodes.map((n) => n.url);
+  }
+
   /** The admin API of a node that runs. */
   get admin(): string {
     return this.nodes.find((n) => n.child)!.admin;

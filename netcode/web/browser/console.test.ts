@@ -139,6 +139,8 @@ describe('the console', { concurrency: true }, () => {
     await enter(page, KEY);
     await page.getByRole('link', { name: /^Reports/ }).click();
     assert.equal(await page.locator('#reports .words').textContent(), words.replace('\u202e\0', '\ufffd\ufffd'));
+    await page.getByRole('button', { name: 'Review' }).click();
+    await page.getByText('There is no replay').waitFor();
     assert.ok(await fits(page), 'the list');
     await page.getByRole('link', { name: 'Diagnostics' }).click();
     await page.getByRole('img', { name: `Connection of ${MARKUP}` }).waitFor();

@@ -24,7 +24,7 @@ const pages: { page: Page; loads: number; player: number }[] = [];
 
 before(async () => {
   execFileSync(binary, ['new', game, '--overtime', repo('.')], { stdio: 'ignore' });
-  edit('page/game.js', 'bind(connect(place))', 'bind(window.match = connect(place))');
+  edit('page/game.js', 'bind(client)', 'bind(window.match = client)');
   edit('game.go', 'goal = 20', 'goal = 60000'); // the match must outlast the test
   edit('game.go', '`show:"predict"`', '`show:"all"` /* not yet */'); // it starts without prediction
   dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0', '--admin', '127.0.0.1:0', '--', '--seats', '16'], {

@@ -1,4 +1,4 @@
-import { type AnyGame, type GameTypes, type Options, type Status, type TypedMatch } from './overtime.js';
+import { type AnyGame, Client, type GameTypes, type Options, type Status, type TypedMatch } from './overtime.js';
 /** What useMatch returns. */
 export interface MatchHandle<G extends GameTypes> {
     /** For send and call; undefined until a place in a match is found. */
@@ -24,9 +24,11 @@ export interface MatchHandle<G extends GameTypes> {
  *
  * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
  * earlier seat is given up if both were entered by name.
+ *
+ * enter may also return a new client from Server.replay or openReplay.
  */
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;
-}) => Options | Promise<Options>, deps?: readonly unknown[]): MatchHandle<G>;
+}) => Options | Client | Promise<Options | Client>, deps?: readonly unknown[]): MatchHandle<G>;
 /** Calls the latest handler for each message of a type, once each. */
 export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;

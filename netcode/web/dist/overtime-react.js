@@ -1,6 +1,6 @@
 // React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { bind, connect, ServerError, } from './overtime.js';
+import { bind, Client, connect, ServerError, } from './overtime.js';
 const CONNECTING = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
 const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true };
 /** The state of the row overtime.match during a round. */
@@ -14,6 +14,8 @@ const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTIN
  *
  * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
  * earlier seat is given up if both were entered by name.
+ *
+ * enter may also return a new client from Server.replay or openReplay.
  */
 export function useMatch(enter, deps = []) {
     const [reported, setReported] = useState();
@@ -58,6 +60,8 @@ function join(enter, last, report) {
     const run = async () => {
         await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
         const place = active ? await enter({ signal: unmounted.signal }) : undefined;
+        if (!active && place instanceof Client)
+            place.close();
         if (!active || !place)
             return;
         const { client } = (stay = last.current = connectAfter(last, place));
@@ -93,7 +97,8 @@ function join(enter, last, report) {
         if (!stay)
             return;
         const { client } = stay;
-        if (game === undefined)
+        const isJoining = game === undefined && !client.replay;
+        if (isJoining)
             client.on('welcome', () => client.close()); // the next client waits for that
         else
             client.close();
@@ -101,6 +106,8 @@ function join(enter, last, report) {
 }
 /** A seat is given up if both its match and the one where the player ends up were entered by name. */
 function connectAfter(last, place) {
+    if (place instanceof Client)
+        return { client: place, named: false };
     const before = last.current;
     const named = place.matchName !== undefined;
     if (!before)

@@ -368,6 +368,13 @@ interface Member {
     readonly bot: boolean;
     readonly spectator: boolean;
 }
+/** Whose view the state shows. At most one field is set; with none, it is the client's own view, or the public one. */
+interface Viewpoint {
+    /** The number of a player, or 0. */
+    readonly player: number;
+    readonly team: number;
+    readonly overview: boolean;
+}
 /** A reliable message: kind 0 is the game's own, 1 the result of a round. */
 interface GameMessage {
     readonly number: number;
@@ -706,6 +713,13 @@ interface Events {
      * state and the unanswered commands of the old match, and connects to the new one.
      */
     moved: Moved;
+    /** The state shows somebody else's view from now on, or the client's own again. */
+    viewpoint: Viewpoint;
+    /**
+     * A replay has dropped its state, to begin at this position: at its start, after a seek and after a change of
+     * viewpoint. Clear what the page has derived from earlier states. A welcome and a frame follow at once.
+     */
+    seek: number;
     end: End;
 }
 /** The kinds of a game with their fields, as "overtime types GAME" writes them. */
@@ -725,6 +739,56 @@ interface Own<T> {
      * numbers, and changes nothing. time is Tick.Now of that tick, or 0 in a game without Def.Clock.
      */
     step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
+}
+/** A viewpoint that a replay's link allows. */
+interface ReplayViewpoint {
+    /** player-N, screen-N, team-N, overview or public. */
+    readonly id: string;
+    /** The player's name, or ''. */
+    readonly name: string;
+    /** When it exists, in seconds since the start of the match. */
+    readonly from: number;
+    readonly to: number;
+}
+/** The right to watch a replay. Anybody who has it can. */
+interface ReplayLink {
+    readonly url: string;
+    /** The end of url, for an address with #replay=TOKEN. */
+    readonly token: string;
+    /** In the format of RFC 3339. */
+    readonly expires: string;
+}
+interface ReplayOptions {
+    /** The id of a viewpoint; by default the link's first. */
+    viewpoint?: string | undefined;
+    /** Where to begin, as for Replay.seek; by default where the link says. */
+    position?: number | undefined;
+    /** The game that the page draws. The replay of another one ends with an error. */
+    game?: string | undefined;
+}
+/** The controls of a replay. Times are seconds since the start of the match, and 0 until the server has responded. */
+interface Replay {
+    paused: boolean;
+    /** 1 is real time. It is kept between 0.1 and 16. */
+    speed: number;
+    readonly position: number;
+    /** The part of the match that the viewpoint has. */
+    readonly start: number;
+    readonly end: number;
+    /** Whether more may follow, so that end grows. */
+    readonly live: boolean;
+    /** Whether it has played to the end. The client keeps the last state, and can seek back. */
+    readonly ended: boolean;
+    readonly viewpoints: readonly ReplayViewpoint[];
+    /** The id of one of viewpoints. Setting any other throws a RangeError. */
+    viewpoint: string;
+    /**
+     * Jumps to a position between start and end, also while paused. The old state stays until the new one has loaded.
+     * While live, a position from end on means the latest one that plays without waiting.
+     */
+    seek(seconds: number): void;
+    /** Ends the client with the status that this page cannot draw the replay, as in reject('it has another level'). */
+    reject(reason: string): void;
 }
 /** A reading of the counters. */
 interface Stats {
@@ -760,16 +824,20 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     /** Undefined until the first welcome, and from a transfer until that of the new match. */
     welcome: Welcome | undefined;
     roster: readonly Member[];
+    /** Whose view the newest state shows. A spectator or a dead player may get that of another player. */
+    viewpoint: Viewpoint;
     constructor(o: Options);
     on<K extends keyof Events>(sort: K, f: (e: Events[K]) => void): () => void;
     /** Number of the player in the match; 0 before the welcome. */
     get player(): number;
+    /** The controls of a client from Server.replay; null in a live match. */
+    get replay(): Replay | null;
     /** Tick of the newest state. It goes on while a quiet match sends nothing. */
     get tick(): number;
     /**
      * The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
      * date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
-     * game without Def.Clock.
+     * game without Def.Clock. In a replay, it is the time at the position.
      */
     now(): number;
     /** The newest state, unsmoothed. */
@@ -817,7 +885,10 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
      * between two ticks counts once; it must have no side effects.
      */
     controls(f: () => Controls): void;
-    /** Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered. */
+    /**
+     * Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered, and in a
+     * replay.
+     */
     command(data: Uint8Array | string): number;
     /**
      * Gives up the seat, whatever the state of the connection: where there is none just now, it is made in the background for that alone. The
@@ -1009,6 +1080,18 @@ declare class Server {
      * limit it does not wait, but rejects with the type rate-limited.
      */
     report(matchId: string, player: number, reason: string, o?: ReportOptions): Promise<void>;
+    /**
+     * A link to the replay of a match in which the player has had a seat. It allows their own viewpoint, and with
+     * Def.OpenReplays all others once the match has ended. It rejects with the type no-replay if there is none.
+     */
+    replayLink(matchId: string, { signal }?: {
+        signal?: AbortSignal;
+    }): Promise<ReplayLink>;
+    /**
+     * Plays a replay, given its link, its URL, or its token on this server. The client is used like that of a live match,
+     * and has the controls as replay. It does not throw: a failure ends the client, with a status that names the cause.
+     */
+    replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o?: ReplayOptions): Client<G>;
     /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
     deleteProfile(): Promise<void>;
     /**
@@ -1031,6 +1114,17 @@ declare class Server {
     /** Where a match is played now. */
     route(match: string): Promise<string>;
 }
+/**
+ * Plays the replay that the page's address names with #replay=TOKEN, and shows its bar. It returns undefined if the
+ * address names none. The token goes only to the given server. Leaving loads the page without the fragment.
+ */
+declare function openReplay<G extends Kinds = AnyKinds>(server: Server, o?: ReplayOptions): Client<G> | undefined;
+/**
+ * Shows the controls and the status of a replay, in place of any earlier bar, until the client is closed. Its button
+ * Leave closes the client and calls onLeave. It returns the element overtime-replay, which the page may style or move.
+ * It throws for a live match.
+ */
+declare function showReplayBar<G extends Kinds>(client: Client<G>, onLeave?: () => void): HTMLElement;
 /** Why a call failed. */
 declare class CommandError extends Error {
     /**
@@ -1106,6 +1200,10 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     constructor(client: Client, game?: string | undefined);
     /** The number of the player in the match; 0 until connected. */
     get player(): number;
+    /** Whose view the state shows; see Client.viewpoint. */
+    get viewpoint(): Viewpoint;
+    /** The controls of a replay; null in a live match. A replay ignores input, and sends no commands. */
+    get replay(): Replay | null;
     /** The date and time in the match, in ms since 1970; see Client.now. It is 0 while the player is in another game. */
     now(): number;
     /**
@@ -1150,4 +1248,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

@@ -2,7 +2,7 @@
 
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import {
-  type AnyGame, bind, type Client, connect, type GameTypes, type Options, type Place, ServerError, type Status,
+  type AnyGame, bind, Client, connect, type GameTypes, type Options, type Place, ServerError, type Status,
   type TypedMatch,
 } from './index.js';
 
@@ -47,9 +47,11 @@ const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTIN
  *
  * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
  * earlier seat is given up if both were entered by name.
+ *
+ * enter may also return a new client from Server.replay or openReplay.
  */
 export function useMatch<G extends GameTypes = AnyGame>(
-  enter: (o: { signal: AbortSignal }) => Options | Promise<Options>,
+  enter: (o: { signal: AbortSignal }) => Options | Client | Promise<Options | Client>,
   deps: readonly unknown[] = [],
 ): MatchHandle<G> {
   const [reported, setReported] = useState<{ key: readonly unknown[]; snapshot: Snapshot<G> }>();
@@ -98,6 +100,7 @@ function join<G extends GameTypes>(
   const run = async () => {
     await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
     const place = active ? await enter({ signal: unmounted.signal }) : undefined;
+    if (!active && place instanceof Client) place.close();
     if (!active || !place) return;
     const { client } = (stay = last.current = connectAfter(last, place));
     const byGame = new Map<string, TypedMatch<G>>();
@@ -128,13 +131,15 @@ function join<G extends GameTypes>(
     unmounted.abort();
     if (!stay) return;
     const { client } = stay;
-    if (game === undefined) client.on('welcome', () => client.close()); // the next client waits for that
+    const isJoining = game === undefined && !client.replay;
+    if (isJoining) client.on('welcome', () => client.close()); // the next client waits for that
     else client.close();
   };
 }
 
 /** A seat is given up if both its match and the one where the player ends up were entered by name. */
-function connectAfter(last: { current: Stay | undefined }, place: Options): Stay {
+function connectAfter(last: { current: Stay | undefined }, place: Options | Client): Stay {
+  if (place instanceof Client) return { client: place, named: false };
   const before = last.current;
   const named = (place as Place).matchName !== undefined;
   if (!before) return { client: connect(place), named };

@@ -3,7 +3,7 @@
 import * as flatbuffers from 'flatbuffers';
 import {
   Bye, ClientMessage, Field, Head, Kind, Message, Move, Pong, Quiet, RosterEntry, Rules, ServerMessage, Standby, Text,
-  Welcome,
+  Viewpoint, Welcome,
 } from '../../../schema/ts/wire.js';
 import { type Kind as ClientKind, fieldOf, Kind as KindTable } from '../src/client/kinds.js';
 
@@ -147,6 +147,14 @@ export function rules(hash: string): ArrayBuffer {
   const at = Rules.createRules(b, b.createString(hash), 0);
   ServerMessage.startServerMessage(b);
   ServerMessage.addRules(b, at);
+  return finish(b, ServerMessage.endServerMessage(b));
+}
+
+export function viewpoint(player: number): ArrayBuffer {
+  const b = new flatbuffers.Builder(64);
+  const at = Viewpoint.createViewpoint(b, player, 0, false);
+  ServerMessage.startServerMessage(b);
+  ServerMessage.addViewpoint(b, at);
   return finish(b, ServerMessage.endServerMessage(b));
 }
 

@@ -1,7 +1,7 @@
 // The reports that players have made of each other: all of them as a view, and some or one in the panel.
 
-import { call, type Report, type ReportList } from './api.js';
-import { ago, byId, el, link, type Row, Rows, text } from './dom.js';
+import { call, Refusal, type Report, type ReportList } from './api.js';
+import { ago, button, byId, el, labelled, link, type Row, Rows, text } from './dom.js';
 import { offers, reportPage } from './feed.js';
 import { lagHash } from './lag.js';
 import { type Diagnostics, timeline } from './timeline.js';
@@ -19,6 +19,24 @@ function person(id: string, name: string): HTMLElement {
   return el('bdi', '', link(name || id, hash));
 }
 
+/** A button that asks for a link to the replay, with the reported player's screen first. */
+function review(r: Report): HTMLElement {
+  const outcome = el('div', 'review');
+  outcome.setAttribute('role', 'status');
+  const ask = async () => {
+    type Link = { url: string; page_url?: string; expires: string };
+    const { url, page_url, expires } = await call<Link>('POST', `v1/reports/${encodeURIComponent(r.report_id)}/review`);
+    const page = Object.assign(link('Watch the replay', page_url ?? ''), { target: '_blank', rel: 'noreferrer' });
+    page.hidden = !/^https?:/.test(page_url ?? '');
+    const address = Object.assign(el('input'), { value: url, readOnly: true, onfocus: () => address.select() });
+    outcome.replaceChildren(page, labelled('Link for a game client', address),
+      el('small', '', `Anybody who has the link can watch until ${new Date(expires).toLocaleString()}.`));
+  };
+  const explain = (err: Error) => text(outcome, err instanceof Refusal && err.kind === 'no-replay'
+    ? 'There is no replay: the match was not recorded, or its replay has expired.' : err.message);
+  return el('div', 'actions', button('Review', '', () => void ask().catch(explain)), outcome);
+}
+
 function describe(r: Report, about: HTMLElement): HTMLElement[] {
   const words = el('p', 'words', r.text);
   words.dir = 'auto';
@@ -32,6 +50,7 @@ function describe(r: Report, about: HTMLElement): HTMLElement[] {
     words,
     remedy,
     el('small', '', about, ` · ${r.game} · `, link(r.match_id, match)),
+    review(r),
   ];
 }
 

@@ -11,15 +11,19 @@ import type { Table } from './flat.js';
 import { Forecast } from './forecast.js';
 import type { Foresight } from './foresight.js';
 import { type Earlier, Handover } from './handover.js';
-import { type Controls, type HelloData, type Member, open, type ServerMessage, type Welcome } from './messages.js';
+import {
+  type Controls, type HelloData, type Member, open, OWN_VIEW, type ServerMessage, type Viewpoint, type Welcome,
+} from './messages.js';
 import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.js';
 import type { Samples } from './outbox.js';
 import { Picture } from './picture.js';
 import { PING_MS, Pinger } from './pinger.js';
+import type { Cue } from './playhead.js';
 import { portalServer } from './portal.js';
 import type { Own } from './predict.js';
 import type { QuietClock } from './quiet.js';
 import { REPLACED } from './race.js';
+import { type Replay, ReplayPlayer, type ReplaySetup } from './replay.js';
 import { GameRows } from './rows.js';
 import { Sender } from './sender.js';
 import { Counters, type Stats } from './stats.js';
@@ -42,6 +46,9 @@ const PAUSED = 3;
 /** The options of a client that takes the place of others. */
 type Switching = Options & { handover?: Handover };
 
+/** The options of a client that plays a replay. It has no tokens, and never dials. */
+export type Replaying = Options & { replay?: ReplaySetup };
+
 /** Joins a match and stays in it: one call, then listen. With types from "overtime types GAME", connect<Game>(...) knows the rows. */
 export function connect<G extends Kinds = AnyKinds>(o: Options): Client<G> {
   return new Client<G>(o);
@@ -55,7 +62,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** Undefined until the first welcome, and from a transfer until that of the new match. */
   welcome: Welcome | undefined;
   roster: readonly Member[] = [];
+  /** Whose view the newest state shows. A spectator or a dead player may get that of another player. */
+  viewpoint = OWN_VIEW;
 
+  private nextViewpoint: Viewpoint | undefined;
+  private readonly playback: ReplayPlayer | undefined;
   private readonly counters = new Counters();
   private readonly connection: Connection;
   private readonly entry: Entry;
@@ -65,7 +76,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private readonly pinger: Pinger;
   private readonly ticker: Ticker;
   private readonly picture = new Picture();
-  private readonly all = new GameRows(this.picture);
+  private readonly all = new GameRows(this.picture, (kind) => this.replay?.reject(`it has no rows of kind ${kind}`));
   private clock = new Clock(30);
   private readonly forecast = new Forecast(() => this.clock, this.picture, this.all);
   private time = new MatchTime();
@@ -113,7 +124,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       if (this.connection.works) this.pinger.beat(this.resting);
     }, PING_MS);
     this.handover = (o as Switching).handover ?? new Handover();
-    this.handover.whenSettled(() => this.connection.dial());
+    const { replay } = o as Replaying;
+    if (replay) this.playback = this.startReplay(replay);
+    else this.handover.whenSettled(() => this.connection.dial());
   }
 
   // ------------------------------------------------------------------------------------------------- for the game
@@ -149,6 +162,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     return this.welcome?.player ?? 0;
   }
 
+  /** The controls of a client from Server.replay; null in a live match. */
+  get replay(): Replay | null {
+    return this.playback ?? null;
+  }
+
   /** Tick of the newest state. It goes on while a quiet match sends nothing. */
   get tick(): number {
     return this.state.tick;
@@ -157,10 +175,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /**
    * The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
    * date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
-   * game without Def.Clock.
+   * game without Def.Clock. In a replay, it is the time at the position.
    */
   now(): number {
-    return this.time.at(this.ms);
+    return this.playback ? timeAt(this.anchor, this.playback.tick, this.clock.hz) : this.time.at(this.ms);
   }
 
   /** The newest state, unsmoothed. */
@@ -172,6 +190,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   moment(): number {
     if (this.steering.reading) return this.picture.onScreen(this.ms); // reading the controls draws nothing
     this.steering.poll(); // the page draws, so its input events have been handled
+    this.playback?.drawing();
     return this.picture.draw(this.ms);
   }
 
@@ -242,6 +261,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
    * it so. The controls are then read for every drawn frame, too. Where the server has the game's own rules for browsers, they do it without this.
    */
   async predict<K extends keyof G & string>(kind: K, own: Own<RowOf<G, K>>): Promise<void> {
+    if (this.playback) return;
     this.all.check(kind);
     const { Predictor } = await import('./predict.js');
     const controls = () => this.steering.controls();
@@ -265,8 +285,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.steering.schedule();
   }
 
-  /** Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered. */
+  /**
+   * Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered, and in a
+   * replay.
+   */
   command(data: Uint8Array | string): number {
+    if (this.playback) return 0;
     const number = this.sender.commands.add(typeof data === 'string' ? new TextEncoder().encode(data) : data);
     this.sender.flush();
     return number;
@@ -395,6 +419,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.forecast.moved(to.game !== (this.welcome ?? to).game);
     this.welcome = undefined;
     this.roster = [];
+    this.viewpoint = OWN_VIEW;
     this.sender.moved();
     this.time = new MatchTime();
     this.lostAt = -Infinity;
@@ -412,6 +437,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       return;
     }
     this.steering.stop();
+    this.playback?.stop();
     clearInterval(this.beatTimer);
     this.sender.stop();
     this.pinger.stop();
@@ -474,16 +500,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       return;
     }
     const { welcome, pong, standby, heartbeatMs } = m;
-    const roster = m.rosterAfter(this.roster);
     if (welcome) this.welcomeIn(welcome);
     if (heartbeatMs !== undefined) this.quiet.heartbeat = heartbeatMs;
     if (heartbeatMs === 0) this.steering.stopRepeating();
-    for (const x of m.texts) this.picture.texts.define(x.id, x.text);
     this.entry.renewed(m.resume);
-    if (roster) {
-      this.roster = roster;
-      this.emit('roster', roster);
-    }
+    this.takeContext(m);
     this.sender.takeMessages(m, () => this.deliver());
     if (pong) {
       this.pinger.pong(pong);
@@ -498,6 +519,25 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     if (rules) void this.loadRules(rules);
   }
 
+  /** Takes what the following states are read by: the texts, the viewpoint and the roster. */
+  private takeContext(m: ServerMessage): void {
+    for (const x of m.texts) this.picture.texts.define(x.id, x.text);
+    this.nextViewpoint = m.viewpoint ?? this.nextViewpoint;
+    const roster = m.rosterAfter(this.roster);
+    if (!roster || (this.playback && same(roster, this.roster))) return; // every segment repeats it
+    this.roster = roster;
+    this.emit('roster', roster);
+  }
+
+  /** A state is complete, from which an announced viewpoint holds. */
+  private takeViewpoint(): void {
+    const next = this.nextViewpoint;
+    if (!next) return;
+    this.nextViewpoint = undefined;
+    this.all.following = !same(next, OWN_VIEW);
+    if (!same(next, this.viewpoint)) this.emit('viewpoint', (this.viewpoint = next));
+  }
+
   private async loadRules(rules: Table): Promise<void> {
     const { match } = this.welcome!;
     const { load } = await import('./predict.js');
@@ -507,12 +547,13 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private welcomeIn(w: Welcome): void {
     const was = this.welcome;
     this.welcome = w;
+    this.nextViewpoint = OWN_VIEW;
     this.connection.pace((1000 * w.every) / w.hz);
     this.connection.standbyIs(w.standby);
     this.entry.game = w.game || undefined;
     this.entry.renewed(w.resume);
     this.ticker.restart(w.hz, w.every);
-    if (was) this.counters.reconnects++;
+    if (was && !this.playback) this.counters.reconnects++;
     this.sender.welcomed(w, was);
     if (!was || meaning(was) !== meaning(w)) {
       this.picture.build(w);
@@ -522,7 +563,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.all.forgetRows();
       this.time = new MatchTime();
     }
-    this.picture.resumed(w.epoch);
+    this.picture.resumed(this.playback ? this.state.epoch : w.epoch); // rows move on from one span to the next
     this.clock.restart();
     this.steering.restart();
     this.all.know(w.kinds.map((k) => k.name));
@@ -550,6 +591,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.counters.frames.add(1, now);
     this.clock.frame(view.tick, now, waited, this.picture.timeline.behind);
     this.picture.push(now, waited);
+    this.takeViewpoint();
+    if (this.phase === 'ended') return; // by a listener
     const match = view.one('overtime.match');
     this.anchor = anchorOf(match);
     if (this.anchor) this.time.arrived(timeAt(this.anchor, view.tick, this.clock.hz), now);
@@ -587,7 +630,56 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     redundancy.policy.noteFrame(now, this.state.received, every, (1000 * every) / hz);
     redundancy.tend(this.entry.resumeToken);
   }
+
+  // ------------------------------------------------------------------------------------------------- replays
+
+  private startReplay(setup: ReplaySetup): ReplayPlayer {
+    const playback = new ReplayPlayer(setup, this.connection.now, {
+      play: (cue) => this.replayRecord(cue),
+      trouble: (t) => this.tell(t),
+      failed: (code, text) => this.connection.finish(code, 'stop', text),
+    });
+    // One state frame behind the position, there is always another to move towards.
+    this.picture.replayed = () => (playback.ended ? Infinity : playback.tick - (this.welcome?.every ?? 0));
+    return playback;
+  }
+
+  private replayRecord({ message: m, restarts, skipped }: Cue): void {
+    if (m.isFrame) return this.replayFrame(m, skipped);
+    const { welcome } = m;
+    if (restarts) {
+      this.picture.build(welcome!);
+      this.sender.inbox.release();
+      this.all.forgetRows();
+      this.emit('seek', this.playback!.position);
+    }
+    if (welcome) this.welcomeIn(welcome);
+    this.takeContext(m);
+    for (const x of skipped ? [] : m.messages) {
+      this.sender.inbox.restart(x.number - 1); // the playhead hands out each once
+      this.sender.inbox.accept(x);
+      this.deliver();
+    }
+  }
+
+  private replayFrame(m: ServerMessage, skipped: boolean): void {
+    const done = this.picture.apply(m);
+    if (done.includes('mismatch') || done.includes('ignored')) throw new FrameError('the frame does not fit');
+    if (done.at(-1) !== 'tick') return;
+    this.picture.push(this.ms);
+    if (skipped) return;
+    this.anchor = anchorOf(this.state.one('overtime.match'));
+    this.phaseIs('playing');
+    this.takeViewpoint();
+    if (this.phase === 'ended') return; // by a listener
+    this.tell();
+    this.all.update(this.ms);
+    this.emit('frame', this.state);
+    this.ticker.report();
+  }
 }
+
+const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
 /** By what states are read. */
 function meaning(w: Welcome): string {

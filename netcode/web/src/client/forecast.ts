@@ -51,12 +51,12 @@ export class Forecast {
     const ahead = this.ahead(now);
     const was = ahead !== undefined && this.runs ? this.was(ahead) : undefined; // else it was not on screen
     settle();
-    this.runs = runs;
+    this.runs = runs && !this.all.following;
     if (ahead !== undefined) this.foresee(ahead, now, was);
   }
 
   private ahead(now: number): number | undefined {
-    return this.clock().drawnTick(now, this.all.foresight?.inputDelay);
+    return this.all.following ? undefined : this.clock().drawnTick(now, this.all.foresight?.inputDelay);
   }
 
   private was(ahead: number): unknown {

@@ -195,6 +195,16 @@ function readMember(e: Table): Member {
   return { number: e.u32(0), name: e.string(1), team: e.u32(2), online: flag(1), bot: flag(2), spectator: flag(4) };
 }
 
+/** Whose view the state shows. At most one field is set; with none, it is the client's own view, or the public one. */
+export interface Viewpoint {
+  /** The number of a player, or 0. */
+  readonly player: number;
+  readonly team: number;
+  readonly overview: boolean;
+}
+
+export const OWN_VIEW: Viewpoint = { player: 0, team: 0, overview: false };
+
 /** The answer to a ping. */
 export interface Pong {
   /** The ping's value. */
@@ -345,6 +355,12 @@ export class ServerMessage extends Table implements Frame {
   /** Bytes of the large state frames or messages that follow; 0 if none are announced. */
   get follows(): number {
     return this.u32(25);
+  }
+
+  /** Whose view the following state frames show; undefined if that has not changed. */
+  get viewpoint(): Viewpoint | undefined {
+    const v = this.table(26);
+    return v && { player: v.u32(0), team: v.u32(1), overview: v.u8(2) !== 0 };
   }
 
   /** Who stands by now; '' for nobody, undefined if that has not changed. */

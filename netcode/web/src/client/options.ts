@@ -2,7 +2,7 @@
 
 import type { Action } from './close.js';
 import type { ConnectionOptions } from './connection.js';
-import type { GameMessage, Member, Welcome } from './messages.js';
+import type { GameMessage, Member, Viewpoint, Welcome } from './messages.js';
 import type { Phase, Status } from './status.js';
 import type { Entity, View } from './view.js';
 
@@ -77,6 +77,13 @@ export interface Events {
    * state and the unanswered commands of the old match, and connects to the new one.
    */
   moved: Moved;
+  /** The state shows somebody else's view from now on, or the client's own again. */
+  viewpoint: Viewpoint;
+  /**
+   * A replay has dropped its state, to begin at this position: at its start, after a seek and after a change of
+   * viewpoint. Clear what the page has derived from earlier states. A welcome and a frame follow at once.
+   */
+  seek: number;
   end: End;
 }
 

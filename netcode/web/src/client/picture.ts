@@ -17,6 +17,8 @@ export class Picture {
   readonly texts = new Texts();
   /** No more states will come: the newest one is on screen, exactly. */
   frozen = false;
+  /** The moment of a replay, in place of the timeline's. */
+  replayed: (() => number) | undefined;
   view = new View([], 1);
   timeline = new Timeline(30, 1);
   smoother = new Smoother(1);
@@ -57,14 +59,16 @@ export class Picture {
 
   /** A state frame has completed the view. It may have waited for the program for so many ms. */
   push(now: number, waited = 0): void {
-    this.timeline.arrived(this.view.tick, now, waited);
+    if (!this.replayed) this.timeline.arrived(this.view.tick, now, waited);
     this.smoother.push(this.view, this.texts.table);
     this.ids.prune((kind, id) => [...this.view.parts].some((c) => c.rows.get(id)?.kind.name === kind));
   }
 
   /** The moment on screen now, in ticks with fraction. */
   moment(now: number): number {
-    return this.frozen ? (this.smoother.newest?.tick ?? 0) : this.timeline.at(now);
+    const newest = this.smoother.newest?.tick ?? 0;
+    if (this.frozen) return newest;
+    return this.replayed ? Math.max(0, Math.min(newest, this.replayed())) : this.timeline.at(now);
   }
 
   /** Like moment, for a frame that the page draws. */

@@ -11,6 +11,8 @@ export class GameRows {
   foresight: Foresight | undefined;
   /** The match and module that are being loaded for that. */
   loading = '';
+  /** The state shows somebody else's view, which is not predicted. */
+  following = false;
   private kinds: readonly string[] | undefined;
   /** The player was transferred, so the page may name the kinds of several games. */
   private moved = false;
@@ -19,7 +21,11 @@ export class GameRows {
   /** Kinds that were asked for in vain. */
   private readonly warned = new Set<string>();
 
-  constructor(private readonly picture: Picture) {}
+  constructor(
+    private readonly picture: Picture,
+    /** Is told of a kind that the page needs and the match does not have. */
+    private readonly lacks?: (kind: string) => void,
+  ) {}
 
   /** The match has these kinds. What is watched already was named before anybody could know. */
   know(kinds: readonly string[]): void {
@@ -28,8 +34,9 @@ export class GameRows {
   }
 
   /** Throws for a kind that the match does not have. */
-  check(kind: string): void {
+  check(kind: string, needed = true): void {
     if (!this.moved && this.kinds?.includes(kind) === false) {
+      if (needed) this.lacks?.(kind);
       throw new Error(`the match has no rows of kind ${kind}; its kinds are ${this.kinds.join(', ')}`);
     }
   }
@@ -37,7 +44,7 @@ export class GameRows {
   /** Says so in the console instead, once. */
   warn(kind: string): void {
     try {
-      if (!this.warned.has(kind)) this.check(kind);
+      if (!this.warned.has(kind)) this.check(kind, false);
     } catch (err) {
       this.warned.add(kind);
       console.warn(`overtime: ${(err as Error).message}`);
@@ -52,7 +59,7 @@ export class GameRows {
     let rows = smoother.each(kind, at);
     if (watch) rows = watch.filter(rows);
     const { foresight } = this;
-    if (foresight && !frozen) {
+    if (foresight && !frozen && !this.following) {
       const all = rows as Entity[];
       rows = guarded(() => (ahead === undefined
         ? foresight.showPaused?.(kind, all, now, at)

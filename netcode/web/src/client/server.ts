@@ -1,8 +1,9 @@
 // A server as a game's page knows it: who the player is there, and which seat this tab has.
 
-import type { Onward, Options } from './options.js';
+import type { AnyKinds, Kinds, Onward, Options } from './options.js';
 import { SINGLE_URL } from './attempt.js';
 import type { Account, Features, SignInOptions, SignInResult } from './account.js';
+import { Client, type Replaying } from './client.js';
 import { isPlayed } from './entry.js';
 import { type Call, call, type Fields, find, pause, post, ServerError, stating, unlessAborted } from './http.js';
 import { stringify } from './json.js';
@@ -16,9 +17,11 @@ import {
 import { isCrowded, patiently, type QueueOptions, waitInQueue } from './queue.js';
 import type { Fetch } from './reach.js';
 import { type RegionLatency, RegionMeter } from './regions.js';
+import type { ReplayLink, ReplayOptions } from './replay.js';
 import {
   type JoinCodeOptions, type Listed, type OwnMatch, type OwnResult, readListed, type RoomOptions, type RoomPage,
 } from './rooms.js';
+import { ReplaySource } from './segments.js';
 
 /** How long a resume token is good for, ms. */
 const SEAT_MS = 3600_000;
@@ -454,6 +457,26 @@ export class Server {
     const { text, token, signal } = o;
     const c = { body: { match_id: matchId, player_number: player, reason, text }, token, signal, once: true };
     await (token ? this.json('v1/reports', c) : this.asPlayer('v1/reports', c));
+  }
+
+  /**
+   * A link to the replay of a match in which the player has had a seat. It allows their own viewpoint, and with
+   * Def.OpenReplays all others once the match has ended. It rejects with the type no-replay if there is none.
+   */
+  async replayLink(matchId: string, { signal }: { signal?: AbortSignal } = {}): Promise<ReplayLink> {
+    const request = () => this.asPlayer<ReplayLink>('v1/replays', { body: { match_id: matchId }, signal });
+    const { url, token, expires } = await patiently(request, signal);
+    return { url, token, expires };
+  }
+
+  /**
+   * Plays a replay, given its link, its URL, or its token on this server. The client is used like that of a live match,
+   * and has the controls as replay. It does not throw: a failure ends the client, with a status that names the cause.
+   */
+  replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o: ReplayOptions = {}): Client<G> {
+    const { url, clientVersion } = this;
+    const source = new ReplaySource(this.fetcher, url, typeof link === 'string' ? link : link.url, !!this.playUrl);
+    return new Client<G>({ url, token: '', clientVersion, replay: { ...o, source, clientVersion } } as Replaying);
   }
 
   /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */

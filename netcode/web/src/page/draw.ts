@@ -177,13 +177,17 @@ export class Renderer {
     this.unit = this.tile / map.tile;
   }
 
-  /** Moves the view: to the player, a little towards where they aim; it stays where they died. */
+  /**
+   * Moves the view: to the player, a little towards where they aim; it stays where they died. A viewpoint without a
+   * player follows the first body.
+   */
   private follow(s: Scene, map: ArenaMap, aim: number, dt: number): void {
     const w = this.canvas.width / this.unit;
     const h = this.canvas.height / this.unit;
     const target = s.me
       ? { x: s.me.x + Math.cos(aim) * w * 0.05, y: s.me.y + Math.sin(aim) * h * 0.07 }
-      : this.focus ?? { x: (map.width * map.tile) / 2, y: (map.height * map.tile) / 2 };
+      : (s.self ? undefined : s.bodies[0]) ?? this.focus ??
+        { x: (map.width * map.tile) / 2, y: (map.height * map.tile) / 2 };
     const from = this.focus ?? target;
     const far = Math.hypot(target.x - from.x, target.y - from.y) > w / 2;
     const t = far ? 1 : 1 - Math.exp(-dt * 14);

@@ -132,7 +132,7 @@ export class Effects {
     for (const r of s.rockets) {
       now.set(r.id, r);
       const was = this.rockets.get(r.id);
-      if (was) this.smoke(was, r);
+      if (was && (was.x !== r.x || was.y !== r.y)) this.smoke(was, r);
     }
     for (const [id, was] of this.rockets) {
       if (!now.has(id)) this.explode(was, s);

@@ -202,12 +202,13 @@ export class Hud {
     text(el('hint'), s.me || state === ENDED ? '' : deathText(s));
     if (this.trouble(client)) return;
     if (state === WAITING && s.phase) this.say('Waiting for players');
-    else if (state === ENDED) this.say(winnerText(s), nextText(s));
+    else if (state === ENDED) this.say(winnerText(s, !client.welcome?.spectator), nextText(s));
     else this.say('');
   }
 
   /** Says what is the matter with the connection, if anything is. */
-  private trouble({ status, phase }: Client<Arena>): boolean {
+  private trouble({ status, phase, replay }: Client<Arena>): boolean {
+    if (replay) return false; // its bar has the status
     if (status.next === 'wait') this.say('Paused', status.text);
     else if (status.text) this.say(phase === 'reconnecting' ? 'Connection lost' : 'Connection trouble',
       `${status.text}; reconnecting…`);
@@ -216,7 +217,7 @@ export class Hud {
 
   /** In place of update while there is no picture yet. */
   wait(client: Client<Arena>): void {
-    if (!this.trouble(client)) this.say('', 'Loading the arena…');
+    if (!this.trouble(client)) this.say('', client.status.text ? '' : 'Loading the arena…');
   }
 
   /** How old what is seen of others is when the player's controls take effect, ms. */
@@ -259,12 +260,12 @@ function deathText(s: Scene): string {
   return [killer && `${killer} got you`, left > 0 && `back in ${left.toFixed(1)} s`].filter(Boolean).join(', ');
 }
 
-function winnerText(s: Scene): string {
+function winnerText(s: Scene, plays: boolean): string {
   const w = s.match?.winner ?? 0;
   if (!w) return 'Draw';
   if ((s.match?.mode ?? 0) === 1) return `${TEAM_NAMES[w] ?? `Team ${w}`} wins`;
   const line = s.scores.find((l) => l.player === w);
-  return line?.me ? 'You win' : `${line?.name ?? `Player ${w}`} wins`;
+  return line?.me && plays ? 'You win' : `${line?.name ?? `Player ${w}`} wins`;
 }
 
 function nextText(s: Scene): string {

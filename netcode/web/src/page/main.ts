@@ -1,7 +1,8 @@
 // The page: joins a match with one click and plays the arena in it.
 
 import {
-  Backoff, type Client, connect, describeWait, type End, fetchMap, type Place, type QueueStatus, Server, ServerError,
+  Backoff, type Client, connect, describeWait, type End, fetchMap, openReplay, type Place, type QueueStatus, Server,
+  ServerError, showReplayBar,
 } from '../index.js';
 import type { Arena } from './arena.js';
 import { Renderer } from './draw.js';
@@ -57,6 +58,11 @@ const social = new Social(server, {
     chosen = true;
     old?.leave();
   },
+  watch(link) {
+    const replay = server.replay<Arena>(link, { game: 'arena' });
+    showReplayBar(replay, () => (data['state'] = 'ended'));
+    show(replay);
+  },
 });
 
 const query = new URLSearchParams(location.search);
@@ -72,6 +78,8 @@ void open();
 
 /** After a reload the match goes on where it was. */
 async function open(): Promise<void> {
+  const replay = openReplay<Arena>(server, { game: 'arena' });
+  if (replay) return show(replay);
   const wasInLine = history.state === IN_LINE;
   if (query.get('match')) {
     notice.textContent = 'You are invited to a match.';
@@ -144,31 +152,42 @@ async function join(find: () => Promise<Place>): Promise<void> {
 }
 
 function start(p: Place): void {
-  search++;
   place = p;
   chosen = false;
   social.moved(p);
   const c = connect<Arena>({ ...p, socket: (url, protocol) => new Line(url, protocol), fetch: (url, init) => fetch(url, init) });
-  client = c;
-  map = undefined;
-  effects = new Effects(renderer.visible);
-  effects.onKill = (k) => hud.kill(k);
-  data['state'] = c.phase;
+  show(c);
   c.on('phase', (phase) => client === c && (data['state'] = phase));
   c.on('status', (s) => {
     if (s.phase === 'connecting' && s.text) notice.textContent = `${s.text}…`;
   });
-  c.on('tick', () => (data['tick'] = String(c.tick)));
   c.on('end', (e) => client === c && ended(e));
+  c.controls(() => input.read());
+}
+
+function clearEffects(): void {
+  effects = new Effects(renderer.visible);
+  effects.onKill = (k) => hud.kill(k);
+}
+
+/** Draws a live match or a replay from now on. */
+function show(c: Client<Arena>): void {
+  search++;
+  client = c;
+  map = undefined;
+  clearEffects();
+  data['state'] = c.replay ? 'replay' : c.phase;
+  c.on('seek', clearEffects);
+  c.on('tick', () => (data['tick'] = String(c.tick)));
   c.on('message', (m) => {
     if (m.kind === FROM_OPERATOR) hud.told(new TextDecoder().decode(m.data));
   });
+  let mapHash: string | undefined;
   c.on('welcome', (w) => {
     data['player'] = String(w.player);
     data['match'] = w.match;
-    if (!map) void loadMap(c, w.mapHash);
+    if (w.mapHash !== mapHash) void loadMap(c, (mapHash = w.mapHash));
   });
-  c.controls(() => input.read());
 }
 
 async function loadMap(c: Client<Arena>, hash: string): Promise<void> {
@@ -176,7 +195,7 @@ async function loadMap(c: Client<Arena>, hash: string): Promise<void> {
   while (client === c && c.phase !== 'ended') {
     try {
       const m = parseMap(await fetchMap(location.href, hash));
-      if (client !== c) return;
+      if (client !== c || c.welcome?.mapHash !== hash) return;
       map = m;
       await c.predict('body', {
         mine: (b) => b.id === c.state.one('self')?.['body'],
@@ -184,6 +203,7 @@ async function loadMap(c: Client<Arena>, hash: string): Promise<void> {
       });
       return;
     } catch (err) {
+      if (err instanceof ServerError && err.status === 404) c.replay?.reject('the server does not have its map');
       console.warn('map:', err);
       await new Promise((done) => setTimeout(done, 300 + backoff.next()));
     }
@@ -234,8 +254,10 @@ function draw(now: number): void {
   if (scene.me) input.origin = renderer.drawnAt(scene.me);
   input.turn();
   effects.watch(scene, map);
-  effects.pass(dt);
-  renderer.paint(scene, map, effects, input.aim, dt);
+  const { replay, viewpoint } = client;
+  if (replay?.paused) effects.shake = 0;
+  effects.pass(replay?.paused ? 0 : dt * (replay?.speed ?? 1));
+  renderer.paint(scene, map, effects, replay || viewpoint.player ? (scene.me?.aim ?? 0) : input.aim, dt);
   minimap.paint(scene, map, now);
   hud.update(scene, client, effects, now);
 }

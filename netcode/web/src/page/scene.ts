@@ -1,6 +1,6 @@
 // The arena as the page shows it at one moment, read from rows by the names of their fields.
 
-import type { Client, Member, RowOf } from '../index.js';
+import type { Client, Member, RowOf, View } from '../index.js';
 import type { Arena } from './arena.js';
 
 /** A row of the arena's. */
@@ -75,8 +75,13 @@ interface Standing extends Pick<Scene, 'pickups' | 'scores' | 'crowd' | 'match' 
 let standing: Standing | undefined;
 /** What it was read from. */
 let from: { readonly client: Client<Arena>; readonly roster: readonly Member[]; readonly tick: number; readonly bodies: number } | undefined;
+/** A replay has another one after every seek. */
+let readView: View | undefined;
 /** The roster by number, made anew when it changes: a thousand entries are too many for every tick. */
 let members = new Map<number, Member>();
+
+/** The player whose view the client has. */
+const followed = (client: Client<Arena>) => client.viewpoint.player || client.player;
 
 /** Reads the scene at a moment (ticks with fraction). */
 export function readScene(client: Client<Arena>, at: number): Scene {
@@ -84,6 +89,8 @@ export function readScene(client: Client<Arena>, at: number): Scene {
   const tick = Math.min(Math.floor(at), client.tick);
   const moving = client.rows('body', at);
   if (from?.roster !== roster) members = new Map(roster.map((m) => [m.number, m]));
+  if (readView !== client.state || client.replay?.ended) standing = undefined;
+  readView = client.state;
   if (!standing || from?.client !== client || from.roster !== roster || stale(from, tick, moving)) {
     standing = readStanding(client, at);
     from = { client, roster, tick, bodies: moving.length };
@@ -100,10 +107,12 @@ function stale(then: { readonly tick: number; readonly bodies: number }, tick: n
 }
 
 function readStanding(client: Client<Arena>, at: number): Standing {
-  const scores = client.rows('score', at).map((r) => ({ body: r.body, line: scoreLine(r, members, client.player) }));
+  const me = followed(client);
+  const scores = client.rows('score', at).map((r) => ({ body: r.body, line: scoreLine(r, members, me) }));
   const near = new Set(scores.map((s) => s.line.player));
   const crowded = client.welcome?.kinds.some((k) => k.name === 'crowd'); // a node of before this page knows no crowds
-  const leaders = !crowded ? [] : client.rows('leader', at).filter((r) => !near.has(r.player)).map((r) => scoreLine({ ...r, body: 0, by: 0, with: 0 }, members, client.player));
+  const leaders = !crowded ? [] : client.rows('leader', at).filter((r) => !near.has(r.player))
+    .map((r) => scoreLine({ ...r, body: 0, by: 0, with: 0 }, members, me));
   return {
     owners: new Map(scores.map((s) => [s.body, s.line])),
     pickups: client.rows('pickup', at),

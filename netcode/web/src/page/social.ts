@@ -1,6 +1,6 @@
 // Rooms, the ranked queue and the leaderboard, on a server that opens that queue to players.
 
-import type { BoardEntry, Place, QueueStatus, RatingChange, Room, Server, WaitOptions } from '../index.js';
+import type { BoardEntry, Place, QueueStatus, RatingChange, ReplayLink, Room, Server, WaitOptions } from '../index.js';
 import { describeWait } from '../index.js';
 import { askReady } from './ready.js';
 
@@ -18,6 +18,7 @@ export interface Game {
   name(): string;
   /** Leaves the current match, if any, and plays this one. */
   play(place: Place): void;
+  watch(link: ReplayLink): void;
 }
 
 const byId = <T extends HTMLElement>(id: string) => document.getElementById(id) as T;
@@ -69,6 +70,7 @@ export class Social {
     });
     byId('ranked').addEventListener('click', () => void this.toggleQueue(undefined));
     byId('party').addEventListener('click', () => void this.toggleQueue(this.party));
+    byId('watch').addEventListener('click', () => void this.watch());
     void this.offer().catch(() => undefined); // a replay has no such calls
   }
 
@@ -83,6 +85,7 @@ export class Social {
     this.rating?.abort();
     byId('rating').textContent = '';
     if (!place && this.isRanked) void this.showRating(this.match!);
+    byId('watch').hidden = !!place || !this.isRanked;
     this.match = place?.matchId;
     this.party = place?.code;
     byId('room').hidden = !this.offered || !this.party;
@@ -114,6 +117,21 @@ export class Social {
     if (signal.aborted) return;
     byId('rating').textContent = text;
     await this.showBoard().catch(() => undefined); // it is read again every few seconds
+  }
+
+  private async watch(): Promise<void> {
+    const button = byId<HTMLButtonElement>('watch');
+    button.disabled = true;
+    try {
+      const link = await this.server.replayLink(this.ranked!);
+      if (button.hidden || document.body.dataset['state'] !== 'ended') return; // the player has moved on
+      this.waiting?.abort();
+      this.game.watch(link);
+    } catch (err) {
+      this.say((err as Error).message);
+    } finally {
+      button.disabled = false;
+    }
   }
 
   private async showRooms(): Promise<void> {

@@ -4,7 +4,8 @@ import type { Client } from '../client/client.js';
 import { guarded } from '../client/emitter.js';
 import type { CorrectionSizes, PredictedMessages } from '../client/foresight.js';
 import { type Bigints, parse, stringify } from '../client/json.js';
-import { type Controls, type GameMessage, MAX_COMMAND, type Welcome } from '../client/messages.js';
+import { type Controls, type GameMessage, MAX_COMMAND, type Viewpoint, type Welcome } from '../client/messages.js';
+import type { Replay } from '../client/replay.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
 import { ListWatch } from './lists.js';
@@ -123,6 +124,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     if (client.welcome) this.welcomed(client.welcome);
     client.on('welcome', (w) => this.welcomed(w));
     client.on('moved', (to) => this.moved(to.game));
+    client.on('seek', () => this.dropState());
     client.on('frame', () => this.here && this.ticked());
     client.on('message', (m) => this.here && this.receive(m));
     // Later, because the client may still have messages to deliver.
@@ -137,6 +139,16 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   /** The number of the player in the match; 0 until connected. */
   get player(): number {
     return this.client.player;
+  }
+
+  /** Whose view the state shows; see Client.viewpoint. */
+  get viewpoint(): Viewpoint {
+    return this.client.viewpoint;
+  }
+
+  /** The controls of a replay; null in a live match. A replay ignores input, and sends no commands. */
+  get replay(): Replay | null {
+    return this.client.replay;
   }
 
   /** The date and time in the match, in ms since 1970; see Client.now. It is 0 while the player is in another game. */
@@ -248,6 +260,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       const number = this.sendCommand(command);
       if (number !== 0) return number;
       if (this.client.phase === 'ended') throw new CommandError('the client has ended', 'ended');
+      if (this.replay) throw new CommandError('a replay takes no commands', 'refused');
       if (!this.here) throw new CommandError('the player is in another game', 'ended');
       throw new CommandError('too many commands are waiting for the server', 'dropped');
     });
@@ -293,9 +306,14 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     if (this.layout) this.game ??= this.current;
     this.current = game;
     this.seatName = '';
-    this.layout = this.builders = this.newestTree = this.drawnTree = this.result = undefined;
-    this.unheard = [];
+    this.layout = undefined;
     this.abandon('the player has moved to another match');
+    this.dropState();
+  }
+
+  private dropState(): void {
+    this.builders = this.newestTree = this.drawnTree = this.result = undefined;
+    this.unheard = [];
     for (const watch of this.lists.values()) watch.clear();
   }
 
@@ -315,7 +333,9 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     this.calls.resumed();
     this.layout = parseLayout(w.kinds, w.description, this.layout);
     if (this.layout !== this.builders?.newest.layout) this.builders = this.layout && this.buildersFor(this.layout);
-    if (!this.layout) throw new Error('bind needs a game of package structs; use the client itself for this one');
+    if (this.layout) return;
+    if (this.replay) this.replay.reject(`its game, ${w.game}, has no typed state`);
+    else throw new Error('bind needs a game of package structs; use the client itself for this one');
   }
 
   private ticked(): void {
@@ -342,7 +362,8 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       const exact = exactValue(m.data, layout?.messageBigints.get(type), value);
       if (tick !== undefined && this.predictedMessages()?.confirm(m.data, exact)) return;
       this.post({ type, value: exact, confirmed: Promise.resolve(exact) });
-    } else if (pending !== undefined) this.calls.defer(pending);
+    } else if (this.replay) return; // the replies to the recorded player's commands
+    else if (pending !== undefined) this.calls.defer(pending);
     else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
     else if (id !== undefined) {
       const read: ReplyReader = (command) => exactValue(m.data, layout?.replyBigints.get(command), value);
@@ -379,7 +400,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
 
   private watchList(name: string): ListWatch {
     if (!this.lists.has(name)) {
-      this.lists.set(name, new ListWatch(name));
+      this.lists.set(name, new ListWatch(name, () => this.replay?.reject(`its state has no list ${name}`)));
       queueMicrotask(() => this.updateUndrawnLists()); // a quiet match sends no further tick
     }
     return this.lists.get(name)!;

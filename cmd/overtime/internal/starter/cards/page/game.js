@@ -1,4 +1,4 @@
-import { connect, describeWait, Server } from '/overtime.js';
+import { connect, describeWait, openReplay, Server } from '/overtime.js';
 
 const element = (id) => document.getElementById(id);
 
@@ -11,12 +11,12 @@ const server = new Server(location.origin, { playerPerTab: true });
 element('again').onclick = () => location.assign(location.pathname);
 element('reload').onclick = () => location.reload();
 const onStatus = (wait) => (element('status').textContent = describeWait(wait)); // in line, while the servers are full
-const place = await server.useServedVersion().then(() => server.enter({ onStatus })).catch((error) => {
+const start = () => openReplay(server) ?? server.enter({ onStatus }).then(connect); // #replay=TOKEN opens a replay
+const match = await server.useServedVersion().then(start).catch((error) => {
   element('status').textContent = error.message;
   element('again').hidden = false;
   throw error;
 });
-const match = connect(place);
 
 match.on('status', (s) => {
   element('status').textContent = s.text === 'finished' ? '' : s.text; // empty while all is well
@@ -29,6 +29,7 @@ match.on('message', (message) => {
   const text = new TextDecoder().decode(message.data);
   element('told').textContent = message.kind === RESULT ? `${JSON.parse(text).name} has won.` : text;
 });
+match.on('seek', () => (element('told').textContent = '')); // in a replay
 
 let shown = '';
 requestAnimationFrame(function draw() {

@@ -1,4 +1,4 @@
-import { bind, connect, describeWait, Server } from '/overtime.js';
+import { bind, connect, describeWait, openReplay, Server } from '/overtime.js';
 
 const field = document.getElementById('field');
 const status = document.getElementById('status');
@@ -13,12 +13,13 @@ const server = new Server(location.origin, { playerPerTab: true });
 again.onclick = () => location.assign(location.pathname);
 reload.onclick = () => location.reload();
 const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
-const place = await server.useServedVersion().then(() => server.enter({ onStatus })).catch((error) => {
+const start = () => openReplay(server) ?? server.enter({ onStatus }).then(connect); // #replay=TOKEN opens a replay
+const client = await server.useServedVersion().then(start).catch((error) => {
   status.textContent = error.message;
   again.hidden = false;
   throw error;
 });
-const match = bind(connect(place));
+const match = bind(client);
 
 match.client.on('status', (s) => {
   if (s.phase === 'ended' && result.textContent) status.textContent = ''; // the result says it all
@@ -31,6 +32,7 @@ match.client.on('status', (s) => {
 match.onResult(({ winner }) => {
   result.textContent = winner === match.player ? 'You win!' : `Player ${winner} wins.`;
 });
+match.client.on('seek', () => (result.textContent = '')); // in a replay
 
 // Send a command. The call fails if its handler in game.go returns an error.
 shuffle.onclick = () => {

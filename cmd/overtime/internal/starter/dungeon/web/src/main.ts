@@ -1,6 +1,8 @@
 // Connects to the town, follows the player into crypts and back, and starts the screen.
 
-import { bind, connect, describeWait, type QueueStatus, Server, ServerError, type TypedMatch } from 'overtime-client';
+import {
+  bind, type Client, connect, describeWait, openReplay, type QueueStatus, Server, ServerError, type TypedMatch,
+} from 'overtime-client';
 import { finishSignIn, playerName } from './account';
 import { input } from './controls';
 import type { Game as Crypt } from './crypt.gen';
@@ -20,7 +22,10 @@ async function play(name: string): Promise<void> {
   const onStatus = (wait: QueueStatus) => (status.textContent = describeWait(wait)); // while the servers are full
   // rejoin leads to the hero's seat in a crypt, which a closed tab or another device may have left.
   const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name, rejoin: ['crypt'], onStatus }));
+  await show(client);
+}
 
+async function show(client: Client): Promise<void> {
   // One client follows all transfers. Each typed match is active while the player is in its game.
   const town: TypedMatch<Town> = bind(client, 'town');
   const crypt: TypedMatch<Crypt> = bind(client, 'crypt');
@@ -44,6 +49,9 @@ async function play(name: string): Promise<void> {
   });
   cancelAnimationFrame(frame);
 }
+
+const replay = openReplay(server); // if the address has #replay=TOKEN
+if (replay) await show(replay); // leaving it loads the page again
 
 await finishSignIn(server).catch(notify);
 const name = server.account?.name ?? (await playerName());

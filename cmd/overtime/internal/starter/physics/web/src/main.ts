@@ -1,4 +1,4 @@
-import { bind, connect, describeWait, type QueueStatus, Server } from 'overtime-client';
+import { bind, connect, describeWait, openReplay, type QueueStatus, Server } from 'overtime-client';
 import Phaser from 'phaser';
 import { type Game, version } from './game.gen'; // overtime dev rewrites it from game.go
 import { HEIGHT, Pitch, WIDTH } from './pitch';
@@ -17,11 +17,12 @@ element('reload').onclick = () => location.reload();
 // After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
 const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
 const onStatus = (wait: QueueStatus) => showStatus(describeWait(wait), false); // in line, while the servers are full
-const place = await server.enter({ onStatus }).catch((error: Error) => {
+// An address with #replay=TOKEN opens a replay.
+const client = openReplay(server) ?? await server.enter({ onStatus }).then(connect, (error: Error) => {
   showStatus(error.message, true);
   throw error;
 });
-const match = bind<Game>(connect(place));
+const match = bind<Game>(client);
 
 match.client.on('status', (s) => showStatus(s.text || (s.next === 'play' ? '' : 'Connecting…'), s.phase === 'ended'));
 match.client.on('status', (s) => (element('reload').hidden = !s.updateAvailable)); // a deploy has raised Def.Version

@@ -1,4 +1,4 @@
-import { describeWait, Server, type TypedMatch } from 'overtime-client';
+import { describeWait, openReplay, Server, type TypedMatch } from 'overtime-client';
 import { useMatch, useMessage } from 'overtime-client/react';
 import { memo, useState } from 'react';
 // overtime dev rewrites this file from game.go.
@@ -10,6 +10,7 @@ const server = new Server(location.origin, { playerPerTab: true, clientVersion: 
 export function App() {
   const [wait, setWait] = useState(''); // in line, while the servers are full
   const enter = ({ signal }: { signal: AbortSignal }) =>
+    openReplay(server) ?? // if the address has #replay=TOKEN
     server.enter({ signal, onStatus: (s) => setWait(describeWait(s)) }).finally(() => setWait(''));
   const { match, state, player, status, result, rejoin } = useMatch<Game>(enter);
   const [notice, setNotice] = useState('');
@@ -75,7 +76,7 @@ function Moves({ match, state: { turn, bid, seconds }, attempt }: MovesProps) {
   if (turn === 0) return <button onClick={() => attempt(match.call('start'))}>Start the game</button>;
   const myTurn = turn === match.player;
   return (
-    <fieldset disabled={!myTurn}>
+    <fieldset disabled={!myTurn || !!match.replay}>
       <h2>{bid ? <>Current bid: {bid.count} × <Die face={bid.face} /></> : 'No bid yet'}</h2>
       <p className="hint">{myTurn ? 'Your turn' : 'Waiting'}, {seconds} s left</p>
       <div className="bids">

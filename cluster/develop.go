@@ -81,7 +81,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 		}
 	}
 	cfg.devReplays = filepath.Join(o.States, "replays-"+strconv.Itoa(int(o.Build)))
-	cfg.ReplayMaxBytes = cmp.Or(cfg.ReplayMaxBytes, 50<<20) // each build copies them
+	cfg.ReplayMaxBytes = cmp.Or(cfg.ReplayMaxBytes, 50<<20) // each build hands them over when it stops
 	if cfg.Record == "" {
 		cfg.Record, cfg.recordLast = o.Matches(), time.Minute
 	} else if at, err := filepath.Abs(cfg.Record); err == nil { // the command looks for it there

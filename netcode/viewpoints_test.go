@@ -220,7 +220,7 @@ func (run *masqueRun) State(c *loop.Core, rec *journal.Record) {
 	run.err = cmp.Or(run.err, err)
 }
 
-func (run *masqueRun) Close(uint32, bool) {}
+func (run *masqueRun) Close(uint32) {}
 
 func (run *masqueRun) Tick(scene *loop.Scene) {
 	restart := scene.Tick%36 == 0

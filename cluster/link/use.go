@@ -104,6 +104,18 @@ func (l *Links) Send(peer string, kind uint8, body []byte) error {
 	return nil
 }
 
+// Queued returns how many bytes wait to be written to a peer.
+func (l *Links) Queued(peer string) int {
+	if p := l.entries()[peer]; p != nil {
+		if c := p.cur.Load(); c != nil {
+			c.out.mu.Lock()
+			defer c.out.mu.Unlock()
+			return len(c.out.buf) + c.out.taken
+		}
+	}
+	return 0
+}
+
 // Watch keeps a connection to the peer up until release is called: it is dialled again with back-off, and silence is
 // noticed. Watches are counted; release may be called more than once. A peer that is not known yet is dialled once it is.
 func (l *Links) Watch(peer string) (release func()) {

@@ -11,9 +11,8 @@ import (
 type Tap interface {
 	// Tick is called for consecutive ticks, each before the replica gets it. The scene is valid during the call.
 	Tick(s *Scene)
-	// Close is the last call. The ticks after released never happened, unless another node continues from them. ended
-	// says that the match is over for good.
-	Close(released uint32, ended bool)
+	// Close is the last call. The ticks after released never happened, unless another node continues from them.
+	Close(released uint32)
 }
 
 // A Scene is one tick for a Tap. A match that ends between two state frames gets scenes up to the next one.
@@ -128,15 +127,13 @@ func (c *Core) screenLag(p *player) uint32 {
 	return lag - min(lag, uint32(p.last.Frac)*uint32(c.head.Every))
 }
 
-// closeTap is called once the outcome is known.
 func (m *Match) closeTap() {
 	if m.tap == nil {
 		return
 	}
 	released := m.released()
-	stopped := m.core.stopped && released >= m.core.tick
-	if stopped {
+	if m.core.stopped && released >= m.core.tick {
 		released = max(released, m.tap.scene.Tick)
 	}
-	m.tap.Close(released, stopped && (m.outcome == OverFinished || m.outcome == OverEmpty))
+	m.tap.Close(released)
 }

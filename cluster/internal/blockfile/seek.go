@@ -1,6 +1,7 @@
 package blockfile
 
 import (
+	"bufio"
 	"encoding/binary"
 	"io"
 )
@@ -43,4 +44,18 @@ func ReadAt(r io.ReaderAt, at, size int64) ([]byte, error) {
 	}
 	_, payload, err := cut(b)
 	return payload, err
+}
+
+// Find returns the first offset from one on at which a block of a kind begins, or else size.
+func Find(r io.ReaderAt, at, size int64, k Kind) int64 {
+	for in := bufio.NewReader(io.NewSectionReader(r, at, size-at)); ; at++ {
+		head, err := in.Peek(HeadSize)
+		if err != nil {
+			return size
+		}
+		if Kind(head[4]) == k && validHead(head) {
+			return at
+		}
+		_, _ = in.Discard(1) // it is buffered
+	}
 }

@@ -35,6 +35,7 @@ type Match struct {
 	keeper     Keeper
 	reserved   *reservations // locks itself
 	players    *identity.Registry
+	recorded   bool          // it wants a replay
 	replicated bool          // other nodes may continue it
 	gone       chan struct{} // closed when the match is over and its result is kept
 	regrouped  chan struct{} // see MembersChanged

@@ -1,7 +1,7 @@
 package replays
 
 import (
-	"slices"
+	"sort"
 
 	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -45,13 +45,13 @@ func newIndex(link *token.Replay, v *survey) *index {
 	x := &index{Match: v.match, Live: v.more, Viewpoints: []viewpoint{}, Spans: []span{}, Alternatives: []string{}}
 	for i, s := range v.spans {
 		at := float64(s.First) / float64(s.Hz)
-		if i > 0 { // a world can change its tick rate
-			at = x.Spans[i-1].position(s.First)
+		if i > 0 { // a world can change its tick rate, and go back
+			at = x.Spans[i-1].position(max(s.First, x.Spans[i-1].Last+1))
 		}
 		x.Game, x.Spans = s.Game, append(x.Spans, span{s.Epoch, s.First, s.Last, at, s.Hz, s.Length, s.MinClient})
 	}
 	for _, view := range allowed(link, v) {
-		x.add(view)
+		x.add(view, v.spans)
 	}
 	if len(x.Viewpoints) > 0 {
 		if x.Start = x.Viewpoints[0].From; x.Live && link.Live {
@@ -62,17 +62,19 @@ func newIndex(link *token.Replay, v *survey) *index {
 }
 
 // add lists a viewpoint as far as the spans have it, so that the index tells nothing of later ticks.
-func (x *index) add(view segment.View) {
-	first := slices.IndexFunc(x.Spans, func(s span) bool { return s.Last >= view.First })
-	last := len(x.Spans) - 1
-	for last >= 0 && x.Spans[last].First > view.Last {
-		last--
-	}
-	if first < 0 || last < first {
+func (x *index) add(view segment.View, spans []segment.Span) {
+	first, last := overlap(view, spans)
+	if first > last {
 		return
 	}
-	from, to := &x.Spans[first], &x.Spans[last]
-	x.Viewpoints = append(x.Viewpoints, viewpoint{
-		view.ID, view.Name, from.position(max(view.First, from.First)), to.position(min(view.Last, to.Last)),
-	})
+	a, b := &spans[first], &spans[last]
+	from, to := uint32(max(view.First, a.At(a.First))), uint32(min(view.Last, b.At(b.Last)))
+	x.Viewpoints = append(x.Viewpoints,
+		viewpoint{view.ID, view.Name, x.Spans[first].position(from), x.Spans[last].position(to)})
+}
+
+// overlap returns the indices of the first and the last span with a viewpoint. Without any, first is the higher.
+func overlap(view segment.View, spans []segment.Span) (first, last int) {
+	return sort.Search(len(spans), func(i int) bool { return spans[i].At(spans[i].Last) >= view.First }),
+		sort.Search(len(spans), func(i int) bool { return spans[i].At(spans[i].First) > view.Last }) - 1
 }

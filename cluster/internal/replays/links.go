@@ -3,7 +3,6 @@ package replays
 import (
 	"cmp"
 	"context"
-	"maps"
 	"math"
 	"net/http"
 	"slices"
@@ -55,28 +54,49 @@ var groups = []string{"players", "screens", "teams"}
 // openGrants are those that token.Replay.Open adds.
 var openGrants = []string{"overview", "teams", "players", "public"}
 
+// grantsNow returns the grants of a link that are in force.
+func grantsNow(link *token.Replay, v *survey) []string {
+	if link.Open && v.over {
+		return append(strings.Fields(link.Grants), openGrants...)
+	}
+	return strings.Fields(link.Grants)
+}
+
+// granted returns the id of the viewpoint that a grant gives of a view, or "".
+func granted(grant string, view segment.View) string {
+	id := view.ID
+	if strings.HasPrefix(grant, "screen") {
+		id = strings.Replace(id, "player", "screen", 1)
+	}
+	if kind, _, _ := strings.Cut(id, "-"); grant == id || grant == kind+"s" || grant == kind+":"+view.Key {
+		return id
+	}
+	return ""
+}
+
 // allowed returns the viewpoints that a link allows, in the order of its grants.
 func allowed(link *token.Replay, v *survey) (list []segment.View) {
-	grants := strings.Fields(link.Grants)
-	if link.Open && v.Ended != 0 {
-		grants = append(grants, openGrants...)
-	}
-	views := slices.SortedFunc(maps.Values(v.views), func(a, b segment.View) int {
-		return cmp.Or(cmp.Compare(len(a.ID), len(b.ID)), cmp.Compare(a.ID, b.ID))
-	})
-	listed := map[string]bool{}
-	for _, grant := range grants {
-		for _, view := range views {
-			if strings.HasPrefix(grant, "screen") {
-				view.ID = strings.Replace(view.ID, "player", "screen", 1)
-			}
-			kind, _, _ := strings.Cut(view.ID, "-")
-			if !listed[view.ID] && (grant == view.ID || grant == kind+"s" || grant == kind+":"+view.Key) {
+	listed := map[string]bool{"": true}
+	for _, grant := range grantsNow(link, v) {
+		first := len(list)
+		for _, view := range v.views {
+			if view.ID = granted(grant, view); !listed[view.ID] {
 				list, listed[view.ID] = append(list, view), true
 			}
 		}
+		slices.SortFunc(list[first:], func(a, b segment.View) int {
+			return cmp.Or(cmp.Compare(len(a.ID), len(b.ID)), cmp.Compare(a.ID, b.ID))
+		})
 	}
 	return list
+}
+
+// allows reports whether the index of a link has a viewpoint.
+func allows(link *token.Replay, v *survey, id string) bool {
+	view, ok := v.views[strings.Replace(id, "screen", "player", 1)]
+	first, last := overlap(view, v.spans)
+	return ok && first <= last &&
+		slices.ContainsFunc(grantsNow(link, v), func(grant string) bool { return granted(grant, view) == id })
 }
 
 // grantsOf returns the grants for the viewpoints of a player, of the kind "player" or "screen".
@@ -89,7 +109,7 @@ func (s *Service) grantsOf(ctx context.Context, kind, match, player string) (gra
 	return grants
 }
 
-// whole surveys a replay without a delay, after it has set some marks.
+// whole surveys a replay without a delay or its views, after it has set some marks.
 func (s *Service) whole(ctx context.Context, match string, marks archive.Marks) *survey {
 	return s.survey(ctx, holdingRequest{Match: match, Until: math.MaxInt64, Marks: marks})
 }
@@ -120,11 +140,11 @@ func (s *Service) Link(ctx context.Context, playURL, match string, in ReplayRequ
 func (s *Service) PlayerLink(ctx context.Context, playURL, match, player string) (ReplayLink, error) {
 	link := token.Replay{Match: match, Grants: strings.Join(s.grantsOf(ctx, "player", match, player), " ")}
 	for began := time.Now(); ; {
-		v := s.whole(ctx, match, archive.Marks{})
+		v := s.survey(ctx, holdingRequest{Match: match, Until: math.MaxInt64, Views: true})
 		switch err := v.check(); {
 		case err != nil:
 			return ReplayLink{}, err
-		case len(allowed(&link, v)) > 0:
+		case len(newIndex(&link, v).Viewpoints) > 0:
 			def, _ := s.cfg.Games.Find(v.spans[0].Game) // a game that is gone opens nothing
 			link.Open = def.OpenReplays
 			return s.sign(playURL, link, linkLife)
@@ -146,16 +166,6 @@ func (s *Service) ReviewLink(ctx context.Context, host, match, suspect string) (
 	}
 	grants := slices.Concat(s.grantsOf(ctx, "screen", match, suspect), openGrants, []string{"screens"})
 	return s.sign(s.cfg.PlayURL(host), token.Replay{Match: match, Grants: strings.Join(grants, " ")}, linkLife)
-}
-
-// Hold keeps the replay of a match, if it has one, for archive.HoldFor longer. A node that is away learns of that from
-// the other copy.
-func (s *Service) Hold(ctx context.Context, match string) {
-	if v := s.whole(ctx, match, archive.Marks{Held: s.now()}); len(v.silent) > 0 && s.cfg.Dir != "" {
-		s.report(cannotStore, s.archive.Mark(match, archive.Marks{Held: s.now()}), "match", match)
-		s.announce(match)
-		s.repairs.checkLater(match)
-	}
 }
 
 func (s *Service) sign(playURL string, link token.Replay, life time.Duration) (ReplayLink, error) {

@@ -12,7 +12,10 @@ import (
 )
 
 const (
-	maxChunk    = 1 << 20 // bytes; more would delay the journal, so the standby gets such a segment by a repair
+	// maxQueued is up to how many bytes chunks may fill a link's queue, where journals wait behind them. What does not
+	// fit reaches the standby by a repair, compressed.
+	maxQueued = 512 << 10
+
 	resendAfter = 250 * time.Millisecond
 )
 
@@ -72,12 +75,8 @@ func (r *recorder) Tick(s *loop.Scene) {
 	}
 }
 
-func (r *recorder) Close(released uint32, ended bool) {
-	c := chunk{released: released, state: closed}
-	if ended {
-		c.state = over
-	}
-	r.run.add(c, true)
+func (r *recorder) Close(released uint32) {
+	r.run.add(chunk{released: released, state: closed}, true)
 	r.send(r.receiver)
 }
 
@@ -90,8 +89,11 @@ func (r *recorder) send(standby string) {
 	if standby == "" || standby == r.service.cfg.Peers.ID() {
 		return
 	}
-	r.buffer, r.sent = r.run.appendChunk(r.buffer[:0], r.sent, maxChunk)
-	if r.service.cfg.Peers.Send(standby, peers.KindReplay, r.buffer) != nil {
+	var whole bool
+	links := r.service.cfg.Peers.Links()
+	r.buffer, r.sent, whole = r.run.appendChunk(r.buffer[:0], r.sent, maxQueued-links.Queued(standby))
+	if err := links.Send(standby, peers.KindReplay, r.buffer); err != nil || !whole {
+		r.run.unsent.Store(r.sent)
 		r.sent, r.failed = 0, time.Now() // earlier ones may be lost too
 	}
 }

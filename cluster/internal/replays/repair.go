@@ -4,10 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
-	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -22,90 +19,17 @@ const (
 	copyTime   = 20 * time.Second
 	maxTargets = 3 // nodes that are asked to take a copy
 
-	lookEvery   = 5 * time.Second       // for nodes that have left
-	repairAfter = time.Minute           // that; a node that restarts is usually back by then
-	repairPause = 10 * time.Millisecond // between two replays
-	maxHandOver = 15 * time.Second
+	lookEvery    = 5 * time.Second       // for nodes that have left
+	repairAfter  = time.Minute           // that; a node that restarts is usually back by then
+	repairPause  = 10 * time.Millisecond // between two replays
+	recheckEvery = time.Hour
+	maxHandOver  = 15 * time.Second
 )
-
-// repairs is the set of replays that may lack a second copy. It has at most one entry for each.
-type repairs struct {
-	wake chan struct{} // of size 1
-
-	mu      sync.Mutex      // guards the following
-	urgent  []string        // oldest first
-	queued  map[string]bool // those
-	backlog []string        // due when nothing is urgent
-	later   map[string]bool // the next backlog
-	due     time.Time       // of that
-	busy    int             // 1 while a replay is being repaired
-}
-
-func (q *repairs) pending() int {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return len(q.urgent) + len(q.backlog) + len(q.later) + q.busy
-}
-
-func (s *Service) checkSoon(match string) {
-	if s.cfg.Peers.Alone() {
-		return
-	}
-	q := &s.repairs
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if !q.queued[match] {
-		q.urgent, q.queued[match] = append(q.urgent, match), true
-		signal(q.wake)
-	}
-}
-
-func (q *repairs) checkLater(matches ...string) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if len(q.later) == 0 {
-		q.due = time.Now().Add(repairAfter)
-	}
-	for _, match := range matches {
-		q.later[match] = true
-	}
-}
-
-// checkAll does not let running matches wait: nodes often fail or stop one after another.
-func (s *Service) checkAll() {
-	all := s.archive.Matches()
-	s.repairs.checkLater(all...)
-	for _, match := range all {
-		if record, ok := s.cfg.Router.Record(match); ok && record.Live() {
-			s.checkSoon(match)
-		}
-	}
-}
-
-// next returns the replay to repair now, or "".
-func (q *repairs) next() (match string) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if len(q.backlog) == 0 && !time.Now().Before(q.due) {
-		q.backlog = slices.Sorted(maps.Keys(q.later))
-		clear(q.later)
-	}
-	switch q.busy = 1; {
-	case len(q.urgent) > 0:
-		match, q.urgent = q.urgent[0], q.urgent[1:]
-		delete(q.queued, match)
-	case len(q.backlog) > 0:
-		match, q.backlog = q.backlog[0], q.backlog[1:]
-	default:
-		q.busy = 0
-	}
-	return match
-}
 
 // maintain is the goroutine that deletes and repairs.
 func (s *Service) maintain() {
 	ctx := s.cfg.Peers.Life()
-	var swept time.Time
+	var swept, checked time.Time
 	var known []string
 	for timer := time.NewTimer(0); ; {
 		select {
@@ -120,12 +44,10 @@ func (s *Service) maintain() {
 			swept = time.Now()
 			s.report("cannot delete old replays", s.archive.Sweep())
 		}
-		others := s.others()
-		left := func(node string) bool { return !slices.Contains(others, node) }
-		if len(known) == 0 && len(others) > 0 || slices.ContainsFunc(known, left) {
-			s.checkAll()
+		if others := s.others(); !slices.Equal(others, known) || len(known) > 0 && time.Since(checked) >= recheckEvery {
+			known, checked = others, time.Now()
+			s.checkAll(others)
 		}
-		known = others
 		timer.Reset(lookEvery)
 		if match := s.repairs.next(); match != "" {
 			if s.repair(ctx, match) != nil {
@@ -147,8 +69,8 @@ func (s *Service) others() []string {
 // handOver is the last repair, for a data folder that may not come back.
 func (s *Service) handOver(ctx context.Context) {
 	left := 0
-	for _, match := range s.archive.Matches() {
-		if ctx.Err() != nil || len(s.others()) > 0 && s.repair(ctx, match) != nil {
+	for _, match := range s.repairs.unconfirmed(s.archive.Matches(), s.others()) {
+		if ctx.Err() != nil || s.repair(ctx, match) != nil {
 			left++
 		}
 	}
@@ -161,29 +83,38 @@ var errNoTarget = errors.New("no other node takes a copy")
 
 // repair spreads the marks of a replay, and copies what only this node has.
 func (s *Service) repair(ctx context.Context, match string) error {
-	ask := holdingRequest{Match: match, Until: math.MaxInt64}
-	v := s.survey(ctx, ask)
-	if slices.ContainsFunc(v.holders, func(h holder) bool { return h.With(v.Marks) != h.Marks }) {
-		ask.Marks = v.Marks
-		v = s.survey(ctx, ask)
-	}
 	others := s.others()
+	if !s.archive.Has(match) {
+		return nil
+	} else if len(others) == 0 {
+		return errNoTarget
+	}
+	v := s.whole(ctx, match, archive.Marks{})
+	if slices.ContainsFunc(v.holders, func(h holder) bool { return h.With(v.Marks) != h.Marks }) {
+		v = s.whole(ctx, match, v.Marks)
+	}
 	v.holders = slices.DeleteFunc(v.holders, func(h holder) bool { return !slices.Contains(others, h.Node) })
 	lacking, err := s.onlyHere(v)
-	if err != nil || len(lacking) == 0 {
+	if err != nil {
 		return err
 	}
-	for _, node := range s.targets(v, others) {
-		for len(lacking) > 0 {
-			n := min(len(lacking), copyBatch)
-			if s.copyTo(ctx, node, copyRequest{match, s.cfg.Peers.ID(), v.Marks, lacking[:n]}) != nil {
-				break
-			}
-			lacking = lacking[n:]
+	var partners []string
+	for _, h := range v.holders {
+		partners = append(partners, h.Node)
+	}
+	for targets := s.targets(v, others); len(lacking) > 0 || len(partners) == 0; { // marks need a copy too
+		if len(targets) == 0 {
+			return errNoTarget
+		}
+		n := min(len(lacking), copyBatch)
+		if s.copyTo(ctx, targets[0], copyRequest{match, s.cfg.Peers.ID(), v.Marks, lacking[:n]}) != nil {
+			targets = targets[1:]
+		} else {
+			lacking, partners = lacking[n:], slices.Compact(append(partners, targets[0]))
 		}
 	}
-	if len(lacking) > 0 {
-		return errNoTarget
+	if s.repairs.confirm(match, partners); len(v.silent) > 0 {
+		s.repairs.checkLater(match) // they may lack a mark
 	}
 	return nil
 }
@@ -244,6 +175,7 @@ func (s *Service) handleCopy(ctx context.Context, _ string, in copyRequest) (non
 		return none, errNoTarget
 	}
 	defer s.announce(in.Match)
+	defer s.repairs.doubt(in.Match)
 	if err := s.archive.Mark(in.Match, in.Marks); err != nil {
 		return none, err
 	}

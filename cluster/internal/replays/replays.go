@@ -56,11 +56,10 @@ type Service struct {
 
 	// each locks itself
 	repairs repairs
+	pending pending
 	surveys cache[*survey]
 	bodies  cache[[]byte]
 	warned  sync.Map // by text: when it was last logged
-
-	pending atomic.Int32 // see maxPending
 
 	stored, lost, damaged, copied, served, shed, ticksLost atomic.Uint64
 
@@ -76,9 +75,14 @@ func New(cfg Config) *Service {
 	s := &Service{cfg: cfg, runs: map[string][]*run{}, closing: make(chan struct{})}
 	s.workers = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/4))
 	s.repairs = repairs{wake: make(chan struct{}, 1), queued: map[string]bool{}, later: map[string]bool{}}
+	s.repairs.partners, s.pending.byMatch = map[string][]string{}, map[string]int{}
 	var err error
 	s.archive, err = archive.Open(archive.Config{
 		Dir: cfg.Dir, MaxBytes: cfg.MaxBytes, MaxAge: cfg.MaxAge, Now: cfg.Peers.Now, Free: disk.Free,
+		Damaged: func(err error) {
+			s.damaged.Add(1)
+			s.report("a stored replay is damaged", err)
+		},
 	})
 	s.report("cannot read the folder of replays", err)
 	cfg.Locator.Keep(s.has)

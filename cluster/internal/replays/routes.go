@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
 )
 
 // Routes are the operations of the admin API about replays.
@@ -32,9 +31,5 @@ type deleteIn struct {
 }
 
 func (s *Service) delete(c *admin.Call, in deleteIn) (admin.Nothing, error) {
-	v := s.whole(c, in.ID, archive.Marks{Deleted: s.now()})
-	if len(v.holders) == 0 {
-		return admin.Nothing{}, v.check()
-	}
-	return admin.Nothing{}, v.incomplete()
+	return admin.Nothing{}, s.Delete(c, in.ID)
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
@@ -23,8 +24,7 @@ type runState uint8
 const (
 	running    runState = iota
 	closed              // no tick follows, but the next owner may release more
-	superseded          // this node has continued the match
-	over                // the match has ended
+	superseded          // a later run has begun
 )
 
 // A chunk is the news of a run. As a message it has the epoch and the released tick (uint32, little-endian), the state
@@ -46,6 +46,8 @@ type run struct {
 	wake  chan struct{} // of size 1
 	done  chan struct{} // closed when the goroutine has ended
 
+	unsent atomic.Uint32 // the last tick that the standby may lack
+
 	mu    sync.Mutex // guards the following
 	tail  segment.Tail
 	state runState
@@ -61,7 +63,7 @@ type ownRun struct {
 
 // Receive takes a message of peers.KindReplay. It does not block.
 func (s *Service) Receive(b []byte) {
-	if s.cfg.Dir == "" || len(b) < chunkHead || len(b) < chunkHead+int(b[9]) || runState(b[8]) > over {
+	if s.cfg.Dir == "" || len(b) < chunkHead || len(b) < chunkHead+int(b[9]) || runState(b[8]) > superseded {
 		return
 	}
 	end := chunkHead + int(b[9])
@@ -71,12 +73,13 @@ func (s *Service) Receive(b []byte) {
 
 // appendChunk appends a message with the records after a tick, or with none if they exceed a limit in bytes. It also
 // returns the newest tick.
-func (r *run) appendChunk(b []byte, after uint32, limit int) (_ []byte, last uint32) {
+func (r *run) appendChunk(b []byte, after uint32, limit int) (_ []byte, last uint32, whole bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b = binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint32(b, r.epoch), r.tail.Release(0))
 	b = append(append(b, byte(r.state), byte(len(r.match))), r.match...)
-	return r.tail.AppendAfter(b, after, limit), r.tail.Last()
+	b, whole = r.tail.AppendAfter(b, after, limit)
+	return b, r.tail.Last(), whole
 }
 
 // add returns how many ticks it has dropped. urgent says that they are about to be released.
@@ -94,11 +97,11 @@ func (r *run) add(c chunk, urgent bool) (dropped int) {
 
 func (r *run) spills() bool { return r.own != nil && r.own.spills }
 
-// supersede says that this node continues the match after a tick.
+// supersede says that a later run continues the match after a tick; 0: that is unknown.
 func (r *run) supersede(tick uint32) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if tick <= r.tail.Last() { // otherwise the match has gone on without this run's last ticks
+	if r.state < superseded && tick <= r.tail.Last() { // otherwise the match has gone on without this run's last ticks
 		r.tail.Release(tick)
 	}
 	r.state = max(r.state, superseded)
@@ -140,6 +143,8 @@ func (s *Service) openRun(match string, epoch uint32, own *ownRun) *run {
 	for _, r := range s.runsOf(match) {
 		if r.epoch == epoch && own == nil {
 			return r
+		} else if r.epoch < epoch {
+			r.supersede(0)
 		}
 	}
 	r := &run{match: match, epoch: epoch, own: own, heard: time.Now()}
@@ -187,16 +192,13 @@ func (s *Service) keep(r *run) {
 		s.spill(r, &file)
 		records, state, finished := r.take(stopping)
 		for ; records != nil; records, state, finished = r.take(stopping) {
-			s.store(r, records)
+			unsent := s.store(r, records) <= r.unsent.Load()
 			file.restart()
 			s.spill(r, &file)
-			if r.own != nil && time.Since(repaired) >= repairEvery || state != running {
+			if r.own != nil && time.Since(repaired) >= repairEvery || unsent || state != running {
 				repaired = time.Now()
 				s.checkSoon(r.match)
 			}
-		}
-		if state == over {
-			s.report(cannotStore, s.archive.Mark(r.match, archive.Marks{Ended: s.now()}), "match", r.match)
 		}
 		if finished {
 			file.Remove()
@@ -221,7 +223,7 @@ func (f *spill) restart() {
 
 func (s *Service) spill(r *run, f *spill) {
 	if r.spills() && !f.failed {
-		f.buffer, f.tick = r.appendChunk(f.buffer[:0], f.tick, segment.MaxSize)
+		f.buffer, f.tick, _ = r.appendChunk(f.buffer[:0], f.tick, segment.MaxSize)
 		err := f.Append(f.buffer)
 		f.failed = err != nil
 		s.report(cannotStore, err, "match", r.match)
@@ -230,7 +232,8 @@ func (s *Service) spill(r *run, f *spill) {
 
 const cannotStore = "cannot store a replay"
 
-func (s *Service) store(r *run, records []byte) {
+// store returns the first tick of the segment.
+func (s *Service) store(r *run, records []byte) (first uint32) {
 	info, err := segment.Describe(records)
 	if err == nil {
 		err = s.archive.Put(r.match, &info, segment.Compress(records))
@@ -238,13 +241,15 @@ func (s *Service) store(r *run, records []byte) {
 	if err != nil {
 		s.lost.Add(1)
 		s.report(cannotStore, err, "match", r.match)
-		return
+		return info.First
 	}
 	s.stored.Add(1)
+	s.repairs.doubt(r.match)
 	if own := r.own; own != nil && own.mapHash != "" && s.archive.LacksMap(r.match, own.mapHash) {
 		s.report(cannotStore, s.archive.PutMap(r.match, own.mapHash, segment.Compress(own.static)), "match", r.match)
 		s.announce(r.match)
 	}
+	return info.First
 }
 
 func signal(c chan<- struct{}) {

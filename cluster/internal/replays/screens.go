@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
@@ -23,7 +24,7 @@ func (s *Service) screen(ctx context.Context, v *survey, now *segment.Track, ref
 	}
 	var before, composed *segment.Track
 	var level []byte
-	if earlier, ok := v.endingAt(ref.First - 1); ok {
+	if earlier, ok := v.before(ref); ok {
 		before, err = s.track(ctx, v, now.Viewpoint, earlier)
 		if err != nil && !errors.Is(err, segment.ErrDamaged) { // which costs only the first moment
 			return nil, err
@@ -58,10 +59,11 @@ func cannotDraw(why error) error {
 		"this version of the game cannot draw the player's screen, so watch their viewpoint instead: "+why.Error())
 }
 
-// endingAt returns the segment whose last tick is the given one.
-func (v *survey) endingAt(tick uint32) (archive.Ref, bool) {
-	for _, s := range v.spans {
-		if s.First <= tick && tick <= s.Last {
+// before returns the segment that another one continues.
+func (v *survey) before(ref archive.Ref) (archive.Ref, bool) {
+	tick := ref.First - 1
+	for _, s := range slices.Backward(v.spans) {
+		if s.Epoch <= ref.Epoch && s.First <= tick && tick <= s.Last {
 			return archive.Ref{Epoch: s.Epoch, First: max(s.First, (tick-1)/s.Length*s.Length+1), Last: tick}, true
 		}
 	}

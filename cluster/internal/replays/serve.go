@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -26,7 +26,9 @@ const (
 	segmentLife = time.Hour // in caches; this bounds how long they outlast a deletion
 	maxCached   = 64 << 10  // bytes of a segment that the node itself keeps
 	serveTime   = 8 * time.Second
-	maxPending  = 64 // segments that are being fetched or prepared; further requests are shed
+
+	// Segments that are being fetched or prepared, in all and of one match. Further requests are shed.
+	maxPending, maxPendingEach = 128, 16
 )
 
 var (
@@ -68,8 +70,8 @@ func (s *Service) visible(link *token.Replay, maxAge time.Duration) *survey {
 	v, _ := s.surveys.get(fmt.Sprint(link.Match, " ", link.Delay), maxAge, func() (*survey, bool, error) {
 		ctx, cancel := s.cfg.Peers.Within(serveTime)
 		defer cancel()
-		v := s.survey(ctx, holdingRequest{Match: link.Match, Until: s.now() - 1000*int64(link.Delay)})
-		if !v.more && v.Ended == 0 && len(v.spans) > 0 { // between two owners, asleep, or lost
+		v := s.survey(ctx, holdingRequest{Match: link.Match, Until: s.now() - 1000*int64(link.Delay), Views: true})
+		if !v.more && !v.over && len(v.spans) > 0 { // between two owners, asleep, or lost
 			record, known := s.cfg.Router.Record(link.Match)
 			v.more = len(v.silent) > 0 || known && record.Live() || s.cfg.Router.Sleeps(ctx, link.Match)
 		}
@@ -120,7 +122,7 @@ func authorize(link *token.Replay, v *survey, id string, ref archive.Ref) error 
 		return err
 	case !v.has(item{Ref: ref}):
 		return cmp.Or(v.incomplete(), error(errNoSegment))
-	case !slices.ContainsFunc(newIndex(link, v).Viewpoints, func(x viewpoint) bool { return x.ID == id }):
+	case !allows(link, v, id):
 		return errViewpoint
 	}
 	return nil
@@ -159,8 +161,8 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 
 // prepare returns a segment as a client gets it.
 func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, err error) {
-	defer s.pending.Add(-1)
-	if s.pending.Add(1) > maxPending {
+	defer s.pending.add(v.match, -1)
+	if !s.pending.add(v.match, 1) {
 		s.shed.Add(1)
 		return nil, errBusy
 	}
@@ -203,4 +205,22 @@ func (s *Service) work(ctx context.Context, f func() error) error {
 		s.shed.Add(1)
 		return errBusy
 	}
+}
+
+// pending counts the calls of prepare. It locks itself.
+type pending struct {
+	mu      sync.Mutex
+	all     int
+	byMatch map[string]int
+}
+
+// add reports whether the counts are within their limits.
+func (p *pending) add(match string, n int) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.all += n
+	if p.byMatch[match] += n; p.byMatch[match] == 0 {
+		delete(p.byMatch, match)
+	}
+	return p.all <= maxPending && p.byMatch[match] <= maxPendingEach
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -16,12 +17,14 @@ const (
 	holdingMethod = "replay_holding"
 	readMethod    = "replay_read"
 
-	readSize = 128 << 10 // bytes of one answer, which the journals on that link wait behind
+	readSize = 128 << 10   // bytes of one answer, which the journals on that link wait behind
+	maxSkew  = time.Second // between the clocks of two nodes
 )
 
 type holdingRequest struct {
 	Match string        `json:"match"`
 	Until int64         `json:"until"`
+	Views bool          `json:"views,omitempty"`
 	Marks archive.Marks `json:"marks,omitzero"` // to set first, if the node has anything of the replay
 }
 
@@ -41,7 +44,7 @@ func (s *Service) handleHolding(_ context.Context, _ string, in holdingRequest) 
 	}
 	if err == nil {
 		h.Node, h.Active = s.cfg.Peers.ID(), slices.ContainsFunc(s.runsOf(in.Match), (*run).active)
-		h.Holding, err = s.archive.Holding(in.Match, in.Until)
+		h.Holding, err = s.archive.Holding(in.Match, in.Until, in.Views)
 	}
 	s.report("cannot use a stored replay", err, "match", in.Match)
 	return h, err
@@ -55,6 +58,7 @@ type survey struct {
 	silent  []string // nodes that may have more
 	spans   []segment.Span
 	views   map[string]segment.View
+	over    bool // the match has ended
 	more    bool // there are later ticks
 }
 
@@ -68,6 +72,7 @@ func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
 			return h, err
 		})
 	v := &survey{match: in.Match, silent: silent, views: map[string]segment.View{}}
+	var newest int64
 	for _, h := range holders {
 		switch h.Node {
 		case "":
@@ -77,16 +82,18 @@ func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
 		default:
 			v.holders = append(v.holders, h)
 		}
-		v.Marks, v.spans, v.more = v.With(h.Marks), append(v.spans, h.Spans...), v.more || h.Later
+		v.Marks, v.spans, v.more = v.With(h.Marks), append(v.spans, h.Spans...), v.more || h.Later || h.Active
+		newest = max(newest, h.Newest)
 		segment.MergeViews(v.views, h.Views)
 	}
 	v.spans = joinSpans(v.spans)
-	v.more = v.more || v.Ended > in.Until ||
-		v.Ended == 0 && slices.ContainsFunc(v.holders, func(h holder) bool { return h.Active })
+	// A match that has a result can still come back, as when the database goes back in time.
+	v.over = v.Ended != 0 && newest <= v.Ended+maxSkew.Milliseconds()
+	v.more = v.more || v.Ended > in.Until
 	return v
 }
 
-// joinSpans makes one timeline of the spans of all nodes. A later run replaces the ticks from its first one on.
+// joinSpans makes one timeline of the spans of all nodes. The ticks of a restored world come again.
 func joinSpans(all []segment.Span) (joined []segment.Span) {
 	slices.SortFunc(all, func(a, b segment.Span) int {
 		return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.First, b.First))
@@ -95,15 +102,9 @@ func joinSpans(all []segment.Span) (joined []segment.Span) {
 		n := len(joined) - 1
 		if n >= 0 && joined[n].Epoch == s.Epoch && joined[n].Last+1 >= s.First {
 			joined[n].Last = max(joined[n].Last, s.Last)
-			continue
+		} else {
+			joined = append(joined, s)
 		}
-		for n >= 0 && joined[n].First >= s.First {
-			n--
-		}
-		if n >= 0 {
-			joined[n].Last = min(joined[n].Last, s.First-1)
-		}
-		joined = append(joined[:n+1], s)
 	}
 	return joined
 }
@@ -153,14 +154,10 @@ type readResponse struct {
 
 func (s *Service) readLocal(match string, x item) ([]byte, error) {
 	if x.Map != "" {
-		return s.archive.Map(x.Map)
+		stored, _, err := s.archive.Map(x.Map)
+		return stored, err
 	}
-	stored, err := s.archive.Read(match, x.Ref)
-	if errors.Is(err, segment.ErrDamaged) {
-		s.damaged.Add(1)
-		s.report("a stored replay is damaged", err, "match", match)
-	}
-	return stored, err
+	return s.archive.Read(match, x.Ref)
 }
 
 func (s *Service) handleRead(_ context.Context, _ string, in readRequest) (readResponse, error) {
@@ -177,7 +174,7 @@ func (s *Service) read(ctx context.Context, node, match string, x item) (stored 
 	if node == s.cfg.Peers.ID() {
 		return s.readLocal(match, x)
 	}
-	for {
+	for size := 0; ; {
 		got, err := peers.Call[readResponse](ctx, s.cfg.Peers, node, readMethod, readRequest{x, match, len(stored)})
 		switch stored = append(stored, got.Data...); {
 		case err != nil:
@@ -186,9 +183,12 @@ func (s *Service) read(ctx context.Context, node, match string, x item) (stored 
 			return nil, segment.ErrDamaged
 		case len(got.Data) == 0:
 			return nil, archive.ErrMissing
+		case size != 0 && got.Size != size: // the segment has grown
+			stored = nil
 		case len(stored) >= got.Size:
 			return stored, nil
 		}
+		size = got.Size
 	}
 }
 
@@ -220,11 +220,6 @@ func (s *Service) fetch(ctx context.Context, v *survey, x item) ([]byte, error) 
 
 // Map returns the static data with a hash from this node's replays, or nil.
 func (s *Service) Map(hash string) []byte {
-	stored, err := s.archive.Map(hash)
-	if err != nil {
-		return nil
-	}
-	static, err := segment.Decompress(stored)
-	s.report("a stored replay is damaged", err, "map", hash)
+	_, static, _ := s.archive.Map(hash)
 	return static
 }

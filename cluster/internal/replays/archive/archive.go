@@ -2,7 +2,7 @@
 //
 // All files are named MATCH.PART.KIND:
 //
-//	MATCH.N.replay    the segments that begin in hour N of the match's ticks; see segments.go
+//	MATCH.N.replay    the segments that begin in hour N of the match's ticks; see index.go
 //	MATCH.HASH.map    the match's static data, compressed like a segment
 //	MATCH.EPOCH.tail  the ticks that are in no segment yet; see tail.go
 //	MATCH.TIME.ended  empty; it and MATCH.TIME.held and MATCH.TIME.deleted are the Marks
@@ -44,6 +44,7 @@ type Config struct {
 	MaxAge   time.Duration
 	Now      func() time.Time
 	Free     func(dir string) (free, size uint64, err error) // see disk.Free
+	Damaged  func(error)                                     // is told of damage in a file; it must not call the archive
 }
 
 // Archive is one node's replays. Its methods may be called from any goroutine. Has, HasMap, MapsOf, Matches and Bytes
@@ -79,7 +80,7 @@ type file struct {
 
 // Marks are the times, in Unix milliseconds, at which something has happened to a replay; 0: it has not.
 type Marks struct {
-	Ended   int64 `json:"ended,omitempty"`   // the match is over for good
+	Ended   int64 `json:"ended,omitempty"`   // the match has got its result
 	Held    int64 `json:"held,omitempty"`    // a player has been reported
 	Deleted int64 `json:"deleted,omitempty"` // by an operator
 }
@@ -88,9 +89,9 @@ func (m *Marks) byKind() map[string]*int64 {
 	return map[string]*int64{kindEnded: &m.Ended, kindHeld: &m.Held, kindDeleted: &m.Deleted}
 }
 
-// With returns m with the marks that only other has.
+// With returns m with the marks that only other has, and with the later end.
 func (m Marks) With(other Marks) Marks {
-	return Marks{cmp.Or(m.Ended, other.Ended), cmp.Or(m.Held, other.Held), cmp.Or(m.Deleted, other.Deleted)}
+	return Marks{max(m.Ended, other.Ended), cmp.Or(m.Held, other.Held), cmp.Or(m.Deleted, other.Deleted)}
 }
 
 // Open lists a folder. After an error, the archive has what could be listed.
@@ -110,8 +111,9 @@ func Open(cfg Config) (*Archive, error) {
 		r, n := a.lock(match, true), name{parts[1], parts[2]}
 		f := file{info.Size(), min(info.ModTime().UnixMilli(), cfg.Now().UnixMilli())}
 		if mark := r.marks.byKind()[n.kind]; mark != nil {
-			*mark, _ = strconv.ParseInt(n.part, 10, 64) // no number is no mark
-			a.note(r, n, file{time: *mark})
+			at, _ := strconv.ParseInt(n.part, 10, 64) // no number is no mark
+			*mark = max(*mark, at)
+			a.note(r, n, file{time: at})
 		} else if n.kind == kindSegments || n.kind == kindMap || n.kind == kindTail {
 			a.note(r, n, f)
 		}
@@ -181,13 +183,13 @@ func (a *Archive) remove(r *replay, n name) error {
 	if err := os.Remove(a.path(r.match, n)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
+	if n.kind == kindSegments && r.index != nil {
+		r.index.forget(n)
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.bytes -= r.files[n].size
-	switch delete(r.files, n); n.kind {
-	case kindSegments:
-		r.index = nil
-	case kindMap:
+	if delete(r.files, n); n.kind == kindMap {
 		if delete(a.maps[n.part], r); len(a.maps[n.part]) == 0 {
 			delete(a.maps, n.part)
 		}

@@ -3,7 +3,10 @@ package archive
 import (
 	"bytes"
 	"errors"
+	"fmt"
+	"maps"
 	"math"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,17 +22,20 @@ const day = 24 * time.Hour
 
 type rig struct {
 	*Archive
-	t     *testing.T
-	now   time.Time
-	taken int64 // of a disk of 1 MB, by others
+	t       *testing.T
+	now     time.Time
+	taken   int64 // of a disk of 1 MB, by others
+	damaged int
+	views   []segment.View // of the next segment
 }
 
 func newRig(t *testing.T, maxBytes int64) *rig {
 	r := &rig{t: t, now: time.Unix(1e9, 0)}
 	r.Archive = &Archive{cfg: Config{
 		Dir: filepath.Join(t.TempDir(), "replays"), MaxBytes: maxBytes, MaxAge: 7 * day,
-		Now:  func() time.Time { return r.now },
-		Free: func(string) (uint64, uint64, error) { return uint64(1e6 - r.taken - r.Bytes()), 1e6, nil },
+		Now:     func() time.Time { return r.now },
+		Free:    func(string) (uint64, uint64, error) { return uint64(1e6 - r.taken - r.Bytes()), 1e6, nil },
+		Damaged: func(error) { r.damaged++ },
 	}}
 	r.reopen()
 	return r
@@ -54,7 +60,7 @@ func body(n uint32) []byte { return bytes.Repeat([]byte{byte(n)}, 1000) }
 func (r *rig) put(match string, n uint32) error {
 	r.now = r.now.Add(2 * time.Second)
 	span := segment.Span{Head: segment.Head{Epoch: 1, Hz: 10, Length: 20}, First: ref(n).First, Last: ref(n).Last}
-	return r.Put(match, &segment.Info{Span: span, Time: r.now.UnixMilli()}, body(n))
+	return r.Put(match, &segment.Info{Span: span, Time: r.now.UnixMilli(), Views: r.views}, body(n))
 }
 
 func (r *rig) want(matches string) {
@@ -152,7 +158,57 @@ func TestADeletedReplayStaysDeleted(t *testing.T) {
 	r.must(errors.Join(r.put("m", 0), r.PutMap("m", "ab", body(1)), r.Mark("m", Marks{Deleted: r.now.UnixMilli()})))
 	r.reopen()
 	r.must(errors.Join(r.Sweep(), r.put("m", 1), r.PutMap("m", "ab", body(1))))
-	if h, _ := r.Holding("m", math.MaxInt64); h.Deleted == 0 || r.Bytes() > 0 {
+	if h, _ := r.Holding("m", math.MaxInt64, false); h.Deleted == 0 || r.Bytes() > 0 {
 		t.Errorf("%+v in %d bytes", h, r.Bytes())
+	}
+}
+
+func TestDamageCostsOneSegment(t *testing.T) {
+	r := newRig(t, 1e6)
+	r.must(errors.Join(r.put("m", 0), r.put("m", 1), r.put("m", 2)))
+	path := r.path("m", fileOf(1, 10))
+	whole, _ := os.ReadFile(path)
+	for at := len(segmentsMagic); at < len(whole); at += 7 {
+		b := slices.Clone(whole)
+		b[at] ^= 1
+		r.must(os.WriteFile(path, b, 0o600))
+		r.reopen()
+		intact := 0
+		r.damaged = 0
+		r.must(r.put("m", 3))
+		for n := range uint32(4) {
+			if got, _ := r.Read("m", ref(n)); bytes.Equal(got, body(n)) {
+				intact++
+			}
+		}
+		if intact != 3 || r.damaged != 1 {
+			t.Fatalf("byte %d: %d segments are intact, and %d reported", at, intact, r.damaged)
+		}
+	}
+}
+
+func TestViewsOutlastARestart(t *testing.T) {
+	r, rng, want := newRig(t, 1e6), rand.New(rand.NewPCG(1, 2)), map[string]segment.View{}
+	for i := range 200 {
+		first, head := 1+rng.Uint32N(1500), segment.Head{Epoch: 1}
+		v := segment.View{ID: fmt.Sprint("player-", i), First: head.At(first), Last: head.At(first + rng.Uint32N(500))}
+		want[v.ID] = v
+	}
+	for n := range uint32(100) {
+		first := (&entry{Ref: ref(n)}).start()
+		r.views = nil
+		for _, v := range want {
+			if v.First, v.Last = max(v.First, first), min(v.Last, first+19); v.First <= v.Last {
+				r.views = append(r.views, v)
+			}
+		}
+		if r.must(r.put("m", n)); n%33 == 0 {
+			r.reopen()
+		}
+	}
+	h, err := r.Holding("m", math.MaxInt64, true)
+	got := map[string]segment.View{}
+	if segment.MergeViews(got, h.Views); !maps.Equal(got, want) {
+		t.Errorf("%v: got %v, want %v", err, got, want)
 	}
 }

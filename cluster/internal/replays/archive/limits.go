@@ -50,13 +50,31 @@ func (a *Archive) makeRoom(size int) error {
 	case limit < 0:
 		return errors.New("the space for replays is too small")
 	case used > limit:
-		return a.sweep(limit - limit/50) // so that it is not needed for every segment
+		a.sweeping.Lock()
+		defer a.sweeping.Unlock()
+		if a.Bytes() > limit { // or another writer has made room
+			return a.evict(limit - limit/50) // so that it is not needed for every segment
+		}
 	}
 	return nil
 }
 
 // Sweep deletes what has expired or exceeds the limit of size. Call it about once a minute.
-func (a *Archive) Sweep() error { return a.sweep(a.cfg.MaxBytes) }
+func (a *Archive) Sweep() error {
+	a.sweeping.Lock()
+	err := a.evict(a.cfg.MaxBytes)
+	a.sweeping.Unlock()
+	a.mu.Lock()
+	all := slices.Collect(maps.Keys(a.replays))
+	a.mu.Unlock()
+	for _, match := range all {
+		if r := a.lock(match, false); r != nil {
+			err = cmp.Or(err, a.tidy(r, false))
+			a.unlock(r)
+		}
+	}
+	return err
+}
 
 type candidate struct {
 	match string
@@ -65,9 +83,8 @@ type candidate struct {
 	expired, held bool
 }
 
-func (a *Archive) sweep(limit int64) (err error) {
-	a.sweeping.Lock()
-	defer a.sweeping.Unlock()
+// evict is called with sweeping held.
+func (a *Archive) evict(limit int64) (err error) {
 	for _, c := range a.candidates(limit) {
 		if !c.expired && a.Bytes() <= limit {
 			continue
@@ -75,15 +92,6 @@ func (a *Archive) sweep(limit int64) (err error) {
 		if r := a.lock(c.match, false); r != nil {
 			r.evicted = max(r.evicted, c.time)
 			err = cmp.Or(err, a.remove(r, c.name), a.tidy(r, true))
-			a.unlock(r)
-		}
-	}
-	a.mu.Lock()
-	all := slices.Collect(maps.Keys(a.replays))
-	a.mu.Unlock()
-	for _, match := range all {
-		if r := a.lock(match, false); r != nil {
-			err = cmp.Or(err, a.tidy(r, false))
 			a.unlock(r)
 		}
 	}

@@ -1,11 +1,14 @@
 package archive
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
+	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
 )
 
 // PutMap stores the static data of a match under its hash, which is hexadecimal.
@@ -28,17 +31,25 @@ func (a *Archive) PutMap(match, hash string, stored []byte) error {
 	return nil
 }
 
-// Map returns what PutMap has stored for any match, or ErrMissing.
-func (a *Archive) Map(hash string) ([]byte, error) {
+// Map returns what PutMap has stored for any match, also decompressed, or ErrMissing. It deletes damaged copies.
+func (a *Archive) Map(hash string) (stored, plain []byte, err error) {
 	a.mu.Lock()
 	users := slices.Collect(maps.Keys(a.maps[hash]))
 	a.mu.Unlock()
 	for _, r := range users {
-		if stored, err := os.ReadFile(a.path(r.match, name{hash, kindMap})); err == nil {
-			return stored, nil
+		n := name{hash, kindMap}
+		if stored, err = os.ReadFile(a.path(r.match, n)); err != nil {
+			continue
+		}
+		if plain, err = segment.Decompress(stored); err == nil {
+			return stored, plain, nil
+		}
+		if r = a.lock(r.match, false); r != nil {
+			a.cfg.Damaged(fmt.Errorf("%s: %w", a.path(r.match, n), errors.Join(err, a.remove(r, n))))
+			a.unlock(r)
 		}
 	}
-	return nil, ErrMissing
+	return nil, nil, ErrMissing
 }
 
 // HasMap reports whether any replay has a map.

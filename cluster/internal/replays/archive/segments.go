@@ -15,126 +15,29 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
 )
 
-// A file of segments is a blockfile with two blocks for each, in any order of ticks. Of two segments that begin at the
-// same tick of a run, the later one counts. The file's time of modification is that of its newest tick.
 const (
-	segmentsMagic = "OTREPLY\x01"
+	infoSize = 256 // bytes that describe a segment, or one of its views, at most
 
-	blockInfo    blockfile.Kind = 1 // segment.Info as JSON
-	blockSegment blockfile.Kind = 2
+	// maxViews bounds a Holding, which has to fit into a call. A world's replay reaches back as far as they do.
+	maxViews = 4096
 )
-
-// Ref names a segment, or its ticks up to Last.
-type Ref struct {
-	Epoch uint32 `json:"epoch"`
-	First uint32 `json:"first"`
-	Last  uint32 `json:"last"`
-}
-
-// index is what the files of a replay hold.
-type index struct {
-	entries []entry // ascending by epoch and first tick
-	heads   map[uint32]segment.Head
-	views   map[string]segment.View
-	ends    map[name]int64 // of the intact part of each file
-}
-
-type entry struct {
-	Ref
-	time    int64
-	at      int64 // of its blockSegment
-	damaged bool
-}
-
-func fileOf(first, hz uint32) name { return name{strconv.Itoa(int(first / hz / 3600)), kindSegments} }
-
-func (x *index) search(ref Ref) (int, bool) {
-	return slices.BinarySearchFunc(x.entries, ref, func(e entry, ref Ref) int {
-		return cmp.Or(cmp.Compare(e.Epoch, ref.Epoch), cmp.Compare(e.First, ref.First))
-	})
-}
-
-func (x *index) find(ref Ref) *entry {
-	if i, ok := x.search(ref); ok && x.entries[i].Last >= ref.Last {
-		return &x.entries[i]
-	}
-	return nil
-}
-
-func (x *index) add(info *segment.Info, at int64) {
-	e := entry{Ref: Ref{info.Epoch, info.First, info.Last}, time: info.Time, at: at}
-	if i, ok := x.search(e.Ref); ok {
-		x.entries[i] = e
-	} else {
-		x.entries = slices.Insert(x.entries, i, e)
-	}
-	x.heads[info.Epoch] = info.Head
-	segment.MergeViews(x.views, info.Views)
-}
-
-// load returns the index of a locked replay.
-func (a *Archive) load(r *replay) (*index, error) {
-	if r.used = a.cfg.Now(); r.index != nil {
-		return r.index, nil
-	}
-	x := &index{heads: map[uint32]segment.Head{}, views: map[string]segment.View{}, ends: map[name]int64{}}
-	older := func(a, b name) int { return cmp.Compare(r.files[a].time, r.files[b].time) }
-	for _, n := range slices.SortedFunc(maps.Keys(r.files), older) {
-		if n.kind != kindSegments {
-			continue
-		}
-		end, err := x.scan(a.path(r.match, n), r.files[n].size)
-		if _, unreadable := errors.AsType[*os.PathError](err); unreadable && !errors.Is(err, os.ErrNotExist) ||
-			errors.Is(err, blockfile.ErrNewer) {
-			return nil, err
-		}
-		x.ends[n] = end // the next segment replaces what is torn or damaged
-	}
-	r.index = x
-	return x, nil
-}
-
-// scan adds the segments of a file without reading their records. It returns where the last intact one ends.
-func (x *index) scan(path string, size int64) (end int64, err error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return 0, err
-	}
-	defer f.Close()
-	if err := blockfile.CheckMagic(f, segmentsMagic); err != nil {
-		return 0, err
-	}
-	for end = int64(len(segmentsMagic)); end < size; {
-		at, err := blockfile.Skip(f, end, size)
-		if err != nil {
-			return end, err
-		}
-		next, err := blockfile.Skip(f, at, size)
-		if err != nil {
-			return end, err
-		}
-		var info segment.Info
-		if b, err := blockfile.ReadAt(f, end, size); err == nil && json.Unmarshal(b, &info) == nil && info.Hz > 0 {
-			x.add(&info, at)
-		}
-		end = next
-	}
-	return end, nil
-}
 
 // Put stores a segment, unless the archive has its ticks or the replay is deleted.
 func (a *Archive) Put(match string, info *segment.Info, stored []byte) error {
-	described, _ := json.Marshal(info) // strings and numbers
-	if err := a.makeRoom(len(segmentsMagic) + 2*blockfile.HeadSize + len(described) + len(stored)); err != nil {
+	if err := a.makeRoom(len(stored) + infoSize*(1+len(info.Views))); err != nil {
 		return err
 	}
 	r, n := a.lock(match, true), fileOf(info.First, info.Hz)
 	defer a.unlock(r)
+	if at := r.marks.Deleted; at != 0 { // the mark must not expire while the match runs
+		a.note(r, name{strconv.FormatInt(at, 10), kindDeleted}, file{time: a.cfg.Now().UnixMilli()})
+		return nil
+	}
 	x, err := a.load(r)
 	if err != nil {
 		return err
 	}
-	if e := x.find(Ref{info.Epoch, info.First, info.Last}); e != nil && !e.damaged || r.marks.Deleted != 0 {
+	if e := x.find(Ref{info.Epoch, info.First, info.Last}); e != nil && !e.damaged {
 		return nil
 	}
 	var b []byte
@@ -142,7 +45,8 @@ func (a *Archive) Put(match string, info *segment.Info, stored []byte) error {
 	if start == 0 {
 		b = []byte(segmentsMagic)
 	}
-	b = blockfile.Append(b, blockInfo, described)
+	description, _ := json.Marshal(describe(info, x.lasts[n])) // strings and numbers
+	b = blockfile.Append(b, blockInfo, description)
 	at := start + int64(len(b))
 	b = blockfile.Append(b, blockSegment, stored)
 	if err := a.writeAt(r, n, start, b, max(info.Time, r.files[n].time)); err != nil {
@@ -203,7 +107,8 @@ func (a *Archive) Read(match string, ref Ref) ([]byte, error) {
 	defer f.Close()
 	stored, err := blockfile.ReadAt(f, e.at, x.ends[n])
 	if e.damaged = err != nil; e.damaged {
-		return nil, fmt.Errorf("%w: %s: at byte %d: %w", segment.ErrDamaged, f.Name(), e.at, err)
+		a.cfg.Damaged(fmt.Errorf("%s: at byte %d: %w", f.Name(), e.at, err))
+		return nil, segment.ErrDamaged
 	}
 	return stored, nil
 }
@@ -211,11 +116,12 @@ func (a *Archive) Read(match string, ref Ref) ([]byte, error) {
 // Holding is what an archive has of a replay, up to some time.
 type Holding struct {
 	Marks
-	Spans []segment.Span `json:"spans,omitempty"` // ascending by epoch and tick
-	Views []segment.View `json:"views,omitempty"` // of all times
-	Maps  []string       `json:"maps,omitempty"`
-	Later bool           `json:"later,omitempty"` // there are segments after that time
-	Floor int64          `json:"floor,omitempty"` // the archive would not keep segments up to this time
+	Spans  []segment.Span `json:"spans,omitempty"` // ascending by epoch and tick
+	Views  []segment.View `json:"views,omitempty"` // of all times
+	Maps   []string       `json:"maps,omitempty"`
+	Later  bool           `json:"later,omitempty"`  // there are segments after that time
+	Newest int64          `json:"newest,omitempty"` // the time of the last segment
+	Floor  int64          `json:"floor,omitempty"`  // the archive would not keep segments up to this time
 }
 
 // Covers reports whether all ticks of a segment are in the spans.
@@ -226,11 +132,21 @@ func (h *Holding) Covers(ref Ref) bool {
 }
 
 // Holding describes the segments of a replay that have ended by a time, in Unix milliseconds.
-func (a *Archive) Holding(match string, until int64) (h Holding, err error) {
+func (a *Archive) Holding(match string, until int64, views bool) (h Holding, err error) {
 	err = a.visit(match, func(r *replay, x *index) {
-		h = Holding{Marks: r.marks, Views: slices.Collect(maps.Values(x.views)), Maps: a.MapsOf(match), Floor: a.floor(r)}
+		h = Holding{Marks: r.marks, Maps: a.MapsOf(match), Floor: a.floor(r)}
+		var hidden segment.Moment
+		if views {
+			h.Views = slices.Collect(maps.Values(x.views))
+		}
+		if len(h.Views) > maxViews {
+			slices.SortFunc(h.Views, func(a, b segment.View) int { return cmp.Compare(b.Last, a.Last) })
+			h.Views, hidden = h.Views[:maxViews], h.Views[maxViews].Last
+		}
 		for _, e := range x.entries {
+			h.Newest = max(h.Newest, e.time)
 			switch n := len(h.Spans) - 1; {
+			case e.start() <= hidden:
 			case e.time > until:
 				h.Later = true
 			case n >= 0 && h.Spans[n].Epoch == e.Epoch && h.Spans[n].Last+1 == e.First:

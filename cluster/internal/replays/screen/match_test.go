@@ -38,7 +38,7 @@ func (*recording) Refused(loop.Link, loop.Refusal)        {}
 func (*recording) Gone(loop.Link, loop.Departure, string) {}
 func (*recording) Frame(*loop.Frame)                      {}
 func (*recording) Over(loop.Outcome, string)              {}
-func (*recording) Close(uint32, bool)                     {}
+func (*recording) Close(uint32)                           {}
 
 func (r *recording) Tick(s *loop.Scene) {
 	if s.Tick%r.length == 1 {

@@ -29,7 +29,7 @@ type Span struct {
 type Info struct {
 	Span
 	Time  int64  `json:"time"` // of its last tick, in Unix milliseconds
-	Views []View `json:"views"`
+	Views []View `json:"views,omitempty"`
 }
 
 // View says at which ticks a viewpoint exists.
@@ -37,9 +37,15 @@ type View struct {
 	ID    string `json:"id"`
 	Name  string `json:"name,omitempty"`
 	Key   string `json:"key,omitempty"` // see PlayerKey
-	First uint32 `json:"first"`
-	Last  uint32 `json:"last"`
+	First Moment `json:"first"`
+	Last  Moment `json:"last"`
 }
+
+// A Moment is a tick of a run: the epoch in its upper half, and the tick in the lower.
+type Moment uint64
+
+// At returns the moment of a tick.
+func (h *Head) At(tick uint32) Moment { return Moment(h.Epoch)<<32 | Moment(tick) }
 
 // MergeViews adds views to a map by their ids. A restored world can give a number to a second player; its viewpoint
 // then has no Key, so that neither sees the other's.
@@ -75,10 +81,10 @@ func Describe(b []byte) (info Info, err error) {
 				i, ok := index[n]
 				if !ok {
 					i, index[n] = len(info.Views), len(info.Views)
-					info.Views = append(info.Views, View{ID: nameOf(n), First: r.tick()})
+					info.Views = append(info.Views, View{ID: nameOf(n), First: info.At(r.tick())})
 				}
 				view = &info.Views[i]
-				view.Last = r.tick()
+				view.Last = info.At(r.tick())
 			case entrySeat:
 				return json.Unmarshal(data, view)
 			}

@@ -87,16 +87,16 @@ func (t *Tail) Take(partial bool) []byte {
 }
 
 // AppendAfter appends the records of the ticks after one, or nothing if they take more than limit bytes.
-func (t *Tail) AppendAfter(b []byte, tick uint32, limit int) []byte {
+func (t *Tail) AppendAfter(b []byte, tick uint32, limit int) (_ []byte, ok bool) {
 	start := len(b)
 	for _, p := range t.pending {
 		rest := p.records[p.offsetAfter(tick):]
 		if limit -= len(rest); limit < 0 {
-			return b[:start]
+			return b[:start], false
 		}
 		b = append(b, rest...)
 	}
-	return b
+	return b, true
 }
 
 func (p *pending) offsetAfter(tick uint32) int {

@@ -15,10 +15,10 @@ func TestSimFormat1Plays(t *testing.T) {
 		w.Boot(w.Backup("testdata/format1"))
 		time.Sleep(20 * time.Second)
 		body := map[string]any{"player_id": "u1"}
-		link := pathOf(w.Operate(http.StatusOK, "POST", "/v1/matches/mu3aim4vahkyhsy72/replay", body))
+		link := pathOf(w.Operate(http.StatusOK, "POST", "/v1/matches/mw4obxxcj6z5kelpy/replay", body))
 		s := w.watch(link, w.index(link).ids())
 		static := w.get(http.StatusOK, "/v1/maps/"+s.welcome.MapHash)
-		if len(s.chains) < 70 || s.chains[73] != 13225906331073308255 || s.welcome.Name != "u1" ||
+		if len(s.chains) < 70 || s.chains[73] != 11488303250628424788 || s.welcome.Name != "u1" ||
 			len(s.messages) == 0 || string(static) != level {
 			w.Fail("the replay has %+v, and the map %q", s, static)
 		}

@@ -130,3 +130,18 @@ func TestSimReportHoldsAReplayUntilItIsDeleted(t *testing.T) {
 		}
 	})
 }
+
+func TestSimDeletionReachesNodesThatAreAllDown(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := begin(sim, 5, nil)
+		w.end(m)
+		link, data := w.link(m, 0, "public"), w.Crash(w.holders()...)
+		time.Sleep(time.Minute)
+		w.Operate(http.StatusNotFound, "DELETE", "/v1/matches/"+m.ID+"/replay", nil)
+		w.BootCluster(data...)
+		w.get(http.StatusNotFound, link)
+		if time.Sleep(2 * time.Minute); len(w.holders()) > 0 {
+			w.Fail("%s still has the replay", w.holders()[0].Name)
+		}
+	})
+}

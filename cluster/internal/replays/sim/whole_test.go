@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -169,6 +170,23 @@ func TestSimMatchDoesNotNeedItsReplay(t *testing.T) {
 		w.CheckPlaying(m, true)
 		if k := w.Hosts(m)[0].Operator.Counters().Replays; k.Segments["lost"] == 0 || k.Segments["stored"] > 0 {
 			w.Fail("the counters are %+v", k)
+		}
+	})
+}
+
+func TestSimLargeSegmentsReachTheStandbyToo(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := record(sim.UseDisks(false), func(c *cluster.Config) {
+			c.Games[0].TypeInfo = "{" + strings.Repeat(" ", 600<<10) + "}" // which each segment begins with
+		})
+		w.Grow(3)
+		time.Sleep(5 * time.Second)
+		m := w.Create(w.AnyNode(w.Rand), 0)
+		time.Sleep(25 * time.Second)
+		w.Kill(w.Hosts(m)[0])
+		time.Sleep(10 * time.Second)
+		if s := w.index(w.link(m, 0, "public")).Spans; len(s) != 2 || s[1].First-s[0].Last > s[0].Length {
+			w.Fail("the spans are %+v", s)
 		}
 	})
 }

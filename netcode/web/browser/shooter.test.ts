@@ -129,7 +129,7 @@ test('two players queue, play through a killed node, and are rated', async (t) =
   await network.link(balancer, () => +new URL(cluster.url).port);
   await until('three nodes', async () => (await admin('nodes')).nodes.length === 3);
 
-  const [hunter, runner] = [queue('shoots', 'waits'), queue('runs')];
+  const [hunter, runner] = [queue('shoots', 'waits', 'replays'), queue('runs')];
   const { match } = await until('a kill', () => hunter.report!.points > 0 && hunter.report);
   await until('prediction', () => runner.report!.lead > 6 && runner.report!.blasts > 0);
   const { owner } = await until('a standby', () => admin(`matches/${match}`).then((m) => m.protected && m));
@@ -141,9 +141,27 @@ test('two players queue, play through a killed node, and are rated', async (t) =
     const { report, errors } = player;
     assert.deepEqual([report!.match, report!.points, report!.misplaced, errors], [match, 6, 0, []]);
     assert.ok(report!.epoch > epoch && Math.sign(+rating[2]! - +rating[1]!) === sign, JSON.stringify(report));
-    player.child.kill('SIGKILL');
   }
+  runner.child.kill('SIGKILL');
   assert.ok(hunter.report!.heads > 0);
+});
+
+test('the winner watches the replay across the killed node, and a visitor opens its link', async (t) => {
+  t.after(() => t.diagnostic(JSON.stringify(players.map((p) => [p.report, p.errors.slice(0, 5)]))));
+  t.after(() => players.forEach((p) => p.child.kill('SIGKILL')));
+  const hunter = players[0]!;
+  writeFileSync(path.join(project, 'watch'), '');
+  const response = await fetch(`${cluster.admin}/v1/matches/${hunter.report!.match}/replay`, {
+    method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"viewpoints": ["players"]}',
+  });
+  const visitor = new Shooter([...command, ((await response.json()) as { page_url: string }).page_url, 'none', '30']);
+  players.push(visitor);
+  await until("a player's eyes", () => visitor.report!.follows, 120_000);
+  await until('the whole replay', () => hunter.report!.replayed.epochs, 180_000);
+  const { epochs, ...seen } = hunter.report!.replayed;
+  assert.deepEqual(seen, { points: 6, rewound: true, overview: true });
+  assert.ok(new Set(epochs).size > 1 && hunter.report!.menu);
+  assert.deepEqual([...hunter.errors, ...visitor.errors], []);
 });
 
 test('a player who is alone in the queue gets a bot, predicts a grenade, and returns after a crash', async () => {

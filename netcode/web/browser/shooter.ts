@@ -28,6 +28,10 @@ export interface Report {
   problem: string;
   /** Degrees by which the level's first door is turned. */
   door: number;
+  /** What the replay has shown; empty until the player has left it. */
+  replayed: { epochs?: number[]; points?: number; rewound?: boolean; overview?: boolean };
+  /** Whether the camera is in the eyes of the viewpoint's player. */
+  follows: boolean;
   shots: number;
   heads: number;
   blasts: number;

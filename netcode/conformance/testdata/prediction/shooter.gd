@@ -2,7 +2,8 @@ extends SceneTree
 ## Plays the shooter template through its own scene and input actions, and reports twice a second. The arguments are
 ## the server's address, the menu's method, the frame rate, and any of these: "runs", "shoots", "waits" for a failover
 ## after the first point, and "returns" as the player of the last run. "code=CODE" types a room's code, and
-## "BUTTON@N" presses a button of the room once it lists N names in red; those come in order.
+## "BUTTON@N" presses a button of the room once it lists N names in red; those come in order. "replays" watches the
+## replay once that is offered and the project has a file "watch".
 
 var _args := OS.get_cmdline_user_args()
 var _main: Node
@@ -12,6 +13,7 @@ var _state: Mygame.State
 var _counts := {"shots": 0, "heads": 0, "blasts": 0, "early": 0, "misplaced": 0}
 var _reported := 0
 var _first_epoch := 0
+var _replayed := {} # what the replay has shown
 var _presses: Array[String] = []
 
 
@@ -37,6 +39,38 @@ func _initialize() -> void:
 			_presses.append(arg)
 	if _args[1] != "none":
 		_main.call(_args[1])
+	if "replays" in _args:
+		_watch_replay()
+
+
+func _until(holds: Callable) -> void:
+	await process_frame
+	while not holds.call():
+		await process_frame
+
+
+func _watch_replay() -> void:
+	var offer: Button = _main.get_node("WatchReplay")
+	await _until(func() -> bool: return offer.visible and FileAccess.file_exists("res://watch"))
+	var seen := {"epochs": []}
+	_game.welcomed.connect(func(welcome: OvertimeWelcome) -> void: seen.epochs.append(welcome.epoch))
+	offer.pressed.emit()
+	var bar: Control = _main.get_node("ReplayBar")
+	await _until(func() -> bool: return bar.visible)
+	var replay := _game.replay
+	replay.speed = 16
+	await _until(func() -> bool: return replay.has_ended)
+	seen.points = _state.points.max()
+	bar.get_node("%Pause").emit_signal(&"pressed") # starts again
+	bar.get_node("%Pause").emit_signal(&"pressed")
+	await _until(func() -> bool: return not replay.is_loading)
+	seen.rewound = replay.paused and _state.points.max() == 0
+	var ids := replay.viewpoints.map(func(viewpoint: OvertimeReplayViewpoint) -> String: return viewpoint.id)
+	bar.get_node("%Viewpoint").emit_signal(&"item_selected", ids.find("overview"))
+	await _until(func() -> bool: return not replay.is_loading)
+	seen.overview = _game.viewpoint.is_overview and _view.position.y > 10
+	bar.get_node("%Leave").emit_signal(&"pressed")
+	_replayed = seen
 
 
 func _on_message(_kind: int, data: PackedByteArray, _missed: int) -> void:
@@ -55,7 +89,7 @@ func _on_frame() -> void:
 	_hold(&"throw", "shoots" not in _args and _game.prediction.is_active and now % 800 < 200)
 	_first_epoch = _first_epoch if _state.points.max() or not _game.welcome else _game.welcome.epoch
 	var waits: bool = "waits" in _args and _state.points.max() and _game.welcome.epoch == _first_epoch
-	_hold(&"fire", "shoots" in _args and not waits and _state.me != null and _aim())
+	_hold(&"fire", "shoots" in _args and not waits and _state.me != null and not _game.replay and _aim())
 	if now > _reported + 500:
 		_reported = now
 		_report()
@@ -116,5 +150,6 @@ func _report() -> void:
 		"lead": _game.predicted_tick - _game.drawn_tick, "notice": _main.get_node("%Notice").get(&"text"),
 		"code": _main.get_node("%Code").get(&"text"), "red": _listed("Red"), "blue": _listed("Blue"),
 		"menu": _main.get_node("%Menu").get(&"visible"), "begun": _state.begun,
+		"replayed": _replayed, "follows": _game.viewpoint.player != 0 and _view.get(&"soldier") != null,
 		"bots": _game.roster.filter(func(member: OvertimeMember) -> bool: return member.is_bot).size(),
 	})))

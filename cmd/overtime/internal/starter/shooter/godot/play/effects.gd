@@ -25,7 +25,7 @@ func _ready() -> void:
 
 
 func _on_shot(shot: Types.ShotValue) -> void:
-	var from := _view.recoil() if shot.player == _game.player else _vector(shot.from) + Vector3.DOWN * 0.3
+	var from := _view.recoil() if _view.is_of(shot.player) else _vector(shot.from) + Vector3.DOWN * 0.3
 	var way := _vector(shot.to) - from
 	var is_rail := shot.weapon == Types.Constants.RAILGUN
 	var color := Color.CYAN if is_rail else Color.GOLD
@@ -43,7 +43,7 @@ func _on_blast(blast: Types.BlastValue) -> void:
 
 
 func _on_hurt(hurt: Types.HurtValue) -> void:
-	if hurt.victim != _game.player:
+	if not _view.is_of(hurt.victim):
 		_play(_hit, _view.position)
 
 
@@ -51,7 +51,7 @@ func _on_kill(kill: Types.KillValue) -> void:
 	for soldier: Types.SoldierState in Types.State.of(_game).soldiers:
 		if soldier.number == kill.victim:
 			_flash(_ball, Transform3D(Basis() * 1.6, soldier.position + Vector3.UP), Color.WHITE, 0.4)
-	if kill.attacker == _game.player and kill.victim != _game.player:
+	if _view.is_of(kill.attacker) and kill.victim != kill.attacker:
 		_play(_kill, _view.position)
 
 

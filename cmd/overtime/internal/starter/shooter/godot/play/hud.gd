@@ -28,6 +28,7 @@ func _ready() -> void:
 	calls.kill_received.connect(_on_kill)
 	calls.result_received.connect(_on_result)
 	_game.status_changed.connect(_on_status_changed)
+	_game.welcomed.connect(_on_welcomed)
 
 
 func _process(delta: float) -> void:
@@ -44,10 +45,13 @@ func _draw() -> void:
 	draw_rect(Rect2(Vector2.ZERO, size), Color(1, 0, 0, 0.2 * _pain))
 	_draw_points()
 	_draw_kills()
-	if _state.me and not _result:
-		_draw_soldier(_state.me)
-	if _state.me == null or _result or Input.is_action_pressed(&"scores"):
+	_draw_names()
+	if _view.soldier and not _result:
+		_draw_soldier(_view.soldier)
+	if (_view.soldier == null and not _game.welcome.is_spectator) or _result or Input.is_action_pressed(&"scores"):
 		_draw_scoreboard()
+	if _result and Input.mouse_mode == Input.MOUSE_MODE_CAPTURED:
+		_text("Press Esc to watch the replay", Vector2(size.x / 2, size.y - 84), 18)
 	_text(_headline(), Vector2(size.x / 2, 115), 30)
 	_text(_stage.problem, Vector2(size.x / 2, 78), 20, Color.ORANGE)
 
@@ -66,7 +70,7 @@ func _draw_points() -> void:
 	_text("%d:%02d" % [_state.seconds / 60.0, _state.seconds % 60], top, 20)
 	for i: int in _state.points.size():
 		_text(str(_state.points[i]), top + Vector2(150 * i - 75, 2), 28, Teams.COLORS[i + 1])
-	_text("%d ms" % (_game.round_trip * 1000), Vector2(16, 26), 14, Color.WHITE, 0)
+	_text("Replay" if _game.replay else "%d ms" % (_game.round_trip * 1000), Vector2(16, 26), 14, Color.WHITE, 0)
 
 
 func _draw_kills() -> void:
@@ -92,11 +96,19 @@ func _draw_soldier(me: Types.SoldierState) -> void:
 	draw_rect(Rect2(23, size.y - 49, 240.0 * health / Types.Constants.MAX_HEALTH, 26), Teams.COLORS[me.team])
 	_text(str(health), Vector2(32, size.y - 29), 20, Color.WHITE, 0)
 	var weapon := "Railgun" if _view.weapon == Types.Constants.RAILGUN else "Rifle"
-	_text("%s    Grenades: %s" % [weapon, me.grenades], size - Vector2(20, 29), 20, Color.WHITE, 1)
+	var title := weapon if _view.is_playing else _player(me.number).name
+	var grenades: int = me.grenades if me.grenades else 0
+	_text("%s    Grenades: %s" % [title, grenades], size - Vector2(20, 29), 20, Color.WHITE, 1)
+
+
+## Those of the teammates, or from a free camera those of all.
+func _draw_names() -> void:
+	var me := _view.soldier
 	for other: Types.SoldierState in _state.soldiers:
 		var above := other.position + Vector3.UP * (Types.Constants.BODY_HEIGHT + 0.2)
-		if other != me and other.team == me.team and not _view.is_position_behind(above):
-			_text(_player(other.number).name, _view.unproject_position(above), 13, Teams.COLORS[me.team].lightened(0.5))
+		if other != me and (me == null or other.team == me.team) and not _view.is_position_behind(above):
+			var color := Teams.COLORS[other.team].lightened(0.5)
+			_text(_player(other.number).name, _view.unproject_position(above), 13, color)
 
 
 func _draw_scoreboard() -> void:
@@ -137,7 +149,7 @@ func _player(number: int) -> Types.PlayerState:
 
 
 func _on_hurt(hurt: Types.HurtValue) -> void:
-	if hurt.victim == _game.player:
+	if _view.is_of(hurt.victim):
 		_pain = 1
 		_attacker = Vector3(hurt.from.x, hurt.from.y, hurt.from.z)
 	else:
@@ -159,5 +171,15 @@ func _on_result(result: Types.ResultValue) -> void:
 
 func _on_status_changed(status: OvertimeStatus) -> void:
 	if status.phase == OvertimeStatus.Phase.CONNECTING: # to another match
-		_result = ""
-		_killer = 0
+		_forget()
+
+
+func _on_welcomed(_welcome: OvertimeWelcome) -> void:
+	if _game.replay: # it may have jumped
+		_forget()
+
+
+func _forget() -> void:
+	_result = ""
+	_killer = 0
+	_kills.clear()

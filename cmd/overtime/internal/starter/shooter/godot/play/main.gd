@@ -1,10 +1,12 @@
 extends Node
-## The menu, and the way into and out of a match. After "--", the command line may have the server's address.
+## The menu, and the way into and out of a match. After "--", the command line may have the server's address, or
+## what [method watch_link] takes.
 
 const Types := preload("res://mygame.gd")
 const Room := preload("room.gd")
 
-var _is_seated := false
+var _is_seated := false # also as a spectator, or in a replay
+var _played := "" # the id of the match whose replay is offered
 var _queueing: OvertimeServer
 
 @onready var _game: OvertimeMatch = $Match
@@ -13,16 +15,26 @@ var _queueing: OvertimeServer
 @onready var _address: LineEdit = %Address
 @onready var _name: LineEdit = %Name
 @onready var _code: LineEdit = %Code
+@onready var _link: LineEdit = %Link
+@onready var _replay: Button = $WatchReplay
 @onready var _room: Room = $Room
 @onready var _play: Button = $Menu/Items/Play
-@onready var _ways_in: Array[Button] = [$Menu/Items/Ranked, $Menu/Items/Create, $Menu/Items/Friends/Join]
+@onready var _ways_in: Array[Button] = [
+	$Menu/Items/Ranked, $Menu/Items/Create, $Menu/Items/Friends/Join, $Menu/Items/Watching/Watch,
+]
 
 
 func _ready() -> void:
-	if OS.get_cmdline_user_args():
-		_address.text = OS.get_cmdline_user_args()[0]
 	_game.welcomed.connect(_on_welcomed)
 	_game.status_changed.connect(_on_status_changed)
+	Types.Calls.new(_game).result_received.connect(_offer_replay.unbind(1))
+	var args := OS.get_cmdline_user_args()
+	if args and ("/v1/" in args[0] or "#replay=" in args[0]):
+		_link.text = " ".join(args)
+		watch_link()
+		return
+	if args:
+		_address.text = args[0]
 	_return_to_match()
 
 
@@ -53,6 +65,30 @@ func create_room() -> void:
 
 func join_room() -> void:
 	await _find(func(server: OvertimeServer) -> OvertimePlace: return await server.join_code(_code.text))
+
+
+func watch_replay() -> void:
+	var before := _game.status
+	var server := _game.server_at(_address.text)
+	var link := await server.get_replay_link(_played)
+	if link.error:
+		_notice.text = link.error.text
+	elif _game.status == before: # or else the player has gone on
+		server.leave_queue()
+		_game.play_at(server.replay(link.url))
+
+
+## Opens a replay's link, or a backend's place for a spectator: its URL, a space, and its token.
+func watch_link() -> void:
+	var words := _link.text.strip_edges().split(" ", false)
+	if _is_seated or words.is_empty():
+		return
+	leave()
+	if words.size() > 1 and words[0].begins_with("ws"):
+		_game.play(words[0], words[1])
+	else:
+		var address := words[0].get_slice("#", 0) if "#" in words[0] else _address.text # the server has the page
+		_game.play_at(OvertimeServer.new(address).replay(words[0]))
 
 
 ## Leaves the match, the queue or the line.
@@ -99,6 +135,12 @@ func _show_code(code: String) -> void:
 	_code.text = code # where the player can copy it
 
 
+func _offer_replay() -> void:
+	if _is_seated and not _game.welcome.is_spectator:
+		_played = _game.welcome.match_id
+		_show_menu(_menu.visible)
+
+
 func _on_room_visibility_changed() -> void:
 	if _is_seated:
 		_show_menu(_room.visible)
@@ -108,7 +150,9 @@ func _on_queue_status_changed(status: OvertimeQueueStatus) -> void:
 	_notice.text = status.summary
 
 
-func _on_welcomed(_welcome: OvertimeWelcome) -> void:
+func _on_welcomed(welcome: OvertimeWelcome) -> void:
+	if welcome.match_id != _played:
+		_played = ""
 	if not _is_seated:
 		_is_seated = true
 		_show_menu(false)
@@ -118,7 +162,8 @@ func _on_status_changed(status: OvertimeStatus) -> void:
 	_notice.text = status.text
 	if status.phase != OvertimeStatus.Phase.ENDED:
 		return
-	var was_ranked := _is_seated and Types.State.of(_game).settings.ranked
+	var was_ranked := _is_seated and not _game.welcome.is_spectator and Types.State.of(_game).settings.ranked
+	_offer_replay()
 	_is_seated = false
 	_show_menu(true)
 	if was_ranked:
@@ -141,4 +186,6 @@ func _show_menu(is_shown: bool) -> void:
 		button.disabled = _is_seated
 	_code.editable = not _is_seated
 	_address.editable = not _is_seated
-	Input.mouse_mode = Input.MOUSE_MODE_VISIBLE if _menu.visible else Input.MOUSE_MODE_CAPTURED
+	var is_watching := _is_seated and _game.welcome.is_spectator
+	_replay.visible = _menu.visible and _played != "" and not is_watching
+	Input.mouse_mode = Input.MOUSE_MODE_VISIBLE if _menu.visible or is_watching else Input.MOUSE_MODE_CAPTURED

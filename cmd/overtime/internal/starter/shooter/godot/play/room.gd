@@ -25,7 +25,7 @@ func _ready() -> void:
 
 func _process(_delta: float) -> void:
 	var is_in_match := _state.is_loaded and game.status.phase != OvertimeStatus.Phase.ENDED
-	visible = is_in_match and _state.settings.room and not _state.begun
+	visible = is_in_match and _state.settings.room and not _state.begun and not game.welcome.is_spectator
 	if not visible:
 		_problem.text = ""
 		return

@@ -6,14 +6,14 @@ const Types := preload("res://mygame.gd")
 ## Says how this program's level or logic differs from the match's, or is empty.
 var problem: String:
 	get:
-		if _level_problem or not _game.welcome or _game.welcome.game_version == Types.GAME_VERSION:
+		if _level_problem or _game.replay or not _game.welcome or _game.welcome.game_version == Types.GAME_VERSION:
 			return _level_problem
 		if _game.welcome.game_version < Types.GAME_VERSION:
 			return "This match runs an earlier version of the game."
 		return "This match runs a later version of the game. Please update after the match."
 
 var _level_problem := ""
-var _shown: Array = [] # the name and the checksum for which the scene was loaded
+var _shown: Array = [] # what the scene was loaded for
 var _lifts: Array[OvertimeLift] = []
 var _doors: Array[OvertimeDoor] = []
 
@@ -24,8 +24,9 @@ var _doors: Array[OvertimeDoor] = []
 func _process(_delta: float) -> void:
 	if not _state.is_loaded or not _state.level:
 		return
-	if _shown != [_state.level, _state.checksum]:
-		_shown = [_state.level, _state.checksum]
+	var wanted := [_state.level, _state.checksum, _game.replay != null]
+	if _shown != wanted:
+		_shown = wanted
 		_load("res://level/%s.tscn" % _state.level.validate_filename())
 		if problem:
 			push_warning("overtime: " + problem)
@@ -42,11 +43,16 @@ func _load(path: String) -> void:
 	for old: Node in get_children():
 		old.free() # first, so that its meshes leave the cache
 	var remedy := "Please update the game, or join another match."
-	if OS.has_feature("editor"):
+	var what := "replay" if _game.replay else "match"
+	if _game.replay:
+		remedy = "It needs version %d of the game." % _game.welcome.game_version
+		if _game.welcome.game_version == Types.GAME_VERSION:
+			remedy = "The players saw other walls."
+	elif OS.has_feature("editor"):
 		remedy = "Save its scene, and rebuild the server."
 	elif _game.welcome.game_version < Types.GAME_VERSION:
 		remedy = "The server runs an earlier version of the game."
-	_level_problem = "You do not have this match's level, \"%s\". %s" % [_state.level, remedy]
+	_level_problem = "You do not have this %s's level, \"%s\". %s" % [what, _state.level, remedy]
 	if not ResourceLoader.exists(path):
 		return
 	var scene: PackedScene = ResourceLoader.load(path, "", ResourceLoader.CACHE_MODE_IGNORE)
@@ -56,4 +62,4 @@ func _load(path: String) -> void:
 	_doors = level.get_doors()
 	_level_problem = ""
 	if OvertimeLevel.checksum_of(path) != _state.checksum:
-		_level_problem = "This match has another version of the level \"%s\". %s" % [_state.level, remedy]
+		_level_problem = "This %s has another version of the level \"%s\". %s" % [what, _state.level, remedy]

@@ -398,7 +398,7 @@ func _test_replays(game: OvertimeMatch, echoed: int) -> void:
 			"it shows the player's view to anybody with the link")
 	_check((await Types.Calls.new(game).send_win()).error.type == "refused", "it takes no commands")
 	_check(game.resume_token == resume, "it leaves the resume token alone")
-	await _until(func() -> bool: return replay.end > replay.position + 7, "the replay is long enough to seek in")
+	await _until(func() -> bool: return replay.end > replay.position + 9, "the replay is long enough to seek in")
 	var before := game.tick
 	replay.seek(replay.position + 3)
 	await _until(func() -> bool: return not replay.is_loading and game.tick > before, "a paused replay seeks")

@@ -14,7 +14,7 @@ const _Source := preload("internal/replay_source.gd")
 
 const _TOLERANCE := _Index.TOLERANCE
 const _LONGEST_STEP := 0.25 # a longer frame of the program does not skip anything
-const _LIVE_MARGIN := 4.0 # behind a growing end: a segment, the index's interval, and two requests
+const _LIVE_MARGIN := 6.0 # behind a growing end: a segment, the index's interval, and caches
 const _NEAR_END := 6.0 # for fetching a live index, as the next two
 const _NEAR_INTERVAL := 1.0
 const _FAR_INTERVAL := 5.0
@@ -75,7 +75,7 @@ func _init(source: _Source) -> void:
 	_source = source
 
 
-## Goes to a position between [member start] and [member end]. It stays 4 s behind an end that grows.
+## Goes to a position between [member start] and [member end]. It stays 6 s behind an end that grows.
 func seek(seconds: float) -> void:
 	if not is_nan(seconds):
 		_position = seconds

@@ -291,7 +291,7 @@ async Task Replays(Welcome seat, long echoed)
     Check(Echo.State.Latest(match).Echoed == echoed && Math.Abs(match.ServerTime - echoed) < 100, "state and time");
     Check(match.Player == seat.Player && match.Roster.Single().Name == seat.Name && fan.GuestToken == "" &&
         link.Expires > DateTimeOffset.Now, "it shows the player's view to anybody with the link");
-    await Soon(() => replay.End > replay.Position + 7, "the replay is long enough to seek in");
+    await Soon(() => replay.End > replay.Position + 9, "the replay is long enough to seek in");
     uint before = match.Tick;
     replay.Seek(replay.Position + 3);
     await Soon(() => !replay.IsLoading && match.Tick > before, "a paused replay seeks");

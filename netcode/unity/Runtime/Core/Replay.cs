@@ -25,7 +25,7 @@ namespace Overtime
         private const double Tolerance = ReplayIndex.Tolerance;
         private const double MinSpeed = 0.1, MaxSpeed = 16;
         private const double LongestStep = 0.25; // a longer frame of the program does not skip anything
-        private const double LiveMargin = 4; // behind a growing end: a segment, the index's interval, and two requests
+        private const double LiveMargin = 6; // behind a growing end: a segment, the index's interval, and caches
         private const double NearEnd = 6, NearInterval = 1, FarInterval = 5; // for fetching a live index
 
         private readonly ReplaySource source;
@@ -98,7 +98,7 @@ namespace Overtime
 
         private bool HasState => !isJump && owner.HasState;
 
-        /// <summary>Goes to a position between Start and End. It stays 4 s behind an end that grows.</summary>
+        /// <summary>Goes to a position between Start and End. It stays 6 s behind an end that grows.</summary>
         public void Seek(double seconds)
         {
             if (double.IsNaN(seconds)) return;

@@ -22,6 +22,7 @@ type Scene struct {
 	Deferred bool       // the replica holds this tick back
 	Rows     *game.Rows // sorted; nil if the tick has no state frame
 	Views    []View     // the players by number, the teams, the overview and the public view
+	Removed  []View     // players whom this tick removes, with the messages to them alone, and without a Lens
 }
 
 // A View is the part of a Scene that belongs to one viewpoint.
@@ -71,6 +72,7 @@ func (m *Match) tapTick(deferred bool) {
 		for i := range s.Views {
 			s.Views[i].Messages = nil
 		}
+		s.Removed = nil
 		if s.Tick++; s.Tick%every == 0 {
 			s.Rows = m.rowsForRemoved()
 		}
@@ -112,6 +114,22 @@ func (t *tap) collect(c *Core) {
 		add(game.Viewpoint{Overview: true}, nobody, 0)
 	}
 	add(game.Viewpoint{}, nobody, 0)
+	t.scene.Removed = c.removedViews()
+}
+
+func (c *Core) removedViews() (views []View) {
+	for _, p := range c.departed {
+		view := View{Viewpoint: game.Viewpoint{Player: p.number}, Viewer: p.seat()}
+		for _, x := range c.sent.list {
+			if x.to == game.Own(p.number) && !x.reply {
+				view.Messages = append(view.Messages, x.Message)
+			}
+		}
+		if len(view.Messages) > 0 && !p.who.Spectator {
+			views = append(views, view)
+		}
+	}
+	return views
 }
 
 // screenLag returns View.Lag. Unlike seenBy, it leaves no mark in the tick's record.

@@ -85,6 +85,9 @@ func (w *Writer) Record(s *loop.Scene, now int64) []byte {
 	for i := range s.Views {
 		w.addView(&s.Views[i], s.Rows != nil)
 	}
+	for i := range s.Removed {
+		w.addView(&s.Removed[i], false)
+	}
 	if s.Tick%w.length == 0 {
 		// A team can come back, and then continues the numbers of its messages.
 		maps.DeleteFunc(w.views, func(at game.Viewpoint, v *viewState) bool {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
 )
 
 func (w world) play(m *simtest.Match) {
@@ -187,6 +188,33 @@ func TestSimLargeSegmentsReachTheStandbyToo(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		if s := w.index(w.link(m, 0, "public")).Spans; len(s) != 2 || s[1].First-s[0].Last > s[0].Length {
 			w.Fail("the spans are %+v", s)
+		}
+	})
+}
+
+// elimination removes everybody in tick 100.
+type elimination struct{ game.Match }
+
+func (e elimination) Step(t *game.Tick) {
+	e.Match.Step(t)
+	for i := 0; i < len(t.Players) && t.N == 100; i++ {
+		t.Send(game.Own(t.Players[i].Number), []byte("7th place"))
+		t.Kick(t.Players[i].Number, "eliminated")
+	}
+}
+
+func TestSimReplayHasTheLastWordsToAPlayer(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := begin(sim, 3, func(c *cluster.Config) {
+			ledger := c.Games[0].New
+			c.Games[0].New = func(s game.Setup) (game.Match, error) {
+				m, err := ledger(s)
+				return elimination{m}, err
+			}
+		})
+		time.Sleep(10 * time.Second)
+		if got := w.watch(w.link(m, 0, "players"), "player-1").messages; slices.Index(got, "7th place") != len(got)-1 {
+			w.Fail("the messages are %q", got)
 		}
 	})
 }

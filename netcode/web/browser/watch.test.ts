@@ -19,8 +19,8 @@ async function picture(page: Page, name: string): Promise<void> {
 }
 
 const progress = (page: Page) => page.evaluate(() => {
-  const { tick, state: { epoch }, player } = overtime.client;
-  return { tick, epoch, player };
+  const { state: { received, epoch }, player } = overtime.client; // in a quiet match, its tick may run ahead
+  return { tick: received, epoch, player };
 });
 
 test('the replay of a ranked match has every tick, although its owner was killed', async (t) => {
@@ -73,7 +73,7 @@ test('the replay of a ranked match has every tick, although its owner was killed
     client.on('end', (e) => fail(new Error(e.text)));
     client.replay!.seek(0);
   }));
-  assert.ok(ticks[0]! < before.tick && ticks.at(-1)! >= final.tick, `from ${ticks[0]} to ${ticks.at(-1)}`);
+  assert.ok(ticks[0]! < before.tick && ticks.at(-1) === final.tick, `from ${ticks[0]} to ${ticks.at(-1)}`);
   assert.deepEqual(ticks, ticks.map((_, i) => ticks[0]! + i));
 
   await viewer.evaluate(() => (overtime.client.replay!.paused = true));
@@ -93,11 +93,15 @@ test('the replay of a ranked match has every tick, although its owner was killed
   await viewer.setViewportSize({ width: 375, height: 667 });
   await viewer.goto((await viewer.getByRole('link', { name: 'Watch the replay' }).getAttribute('href'))!);
   const menu = viewer.getByLabel('Viewpoint');
-  await until("the suspect's screen", async () => (await menu.inputValue()) === `screen-${before.player}`);
+  await viewer.getByLabel('Speed').selectOption('4');
+  await until('the end', () => viewer.evaluate(() => overtime.client.replay!.ended || !!overtime.client.status.code));
+  assert.equal(await viewer.evaluate(() => overtime.client.status.text), '');
+  assert.equal(await menu.inputValue(), `screen-${before.player}`);
   await viewer.evaluate(() => overtime.client.replay!.reject('a test')); // another viewpoint must still open
   await viewer.getByRole('status').getByText(/cannot/).waitFor();
   await menu.selectOption(`player-${before.player}`);
-  await until('the review', () => progress(viewer).then((p) => p.player === before.player && p.tick > before.tick));
+  await until('another client', () => viewer.evaluate(() => overtime.client.phase === 'playing'));
+  assert.equal(await viewer.evaluate(() => overtime.client.replay!.viewpoint), `player-${before.player}`);
   await picture(viewer, 'review-phone');
   assert.deepEqual(errors, []);
 });

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { act, createElement, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { rowHash } from '../src/client/channel.js';
-import type { AnyGame, Options } from '../src/index.js';
+import { type AnyGame, type Client, type Options, Server } from '../src/index.js';
 import { type MatchHandle, useMatch, useMessage } from '../src/react.js';
 import { bye, frame, messages, tables, welcome } from './frames.js';
 import { FakeSocket } from './rig.js';
@@ -14,7 +14,7 @@ const quiet = { addEventListener() {}, removeEventListener() {} };
 const page = { ...quiet, nodeType: 9 };
 Object.assign(globalThis, { IS_REACT_ACT_ENVIRONMENT: true, window: { HTMLIFrameElement: class {}, document: page } });
 
-async function mount(enter: (o: { signal: AbortSignal }) => Promise<Options>) {
+async function mount(enter: (o: { signal: AbortSignal }) => Promise<Options | Client>) {
   const view = { handle: undefined as unknown as MatchHandle<AnyGame>, heard: [] as unknown[] };
   function Game() {
     view.handle = useMatch(enter);
@@ -77,6 +77,16 @@ test('says why no place was found', async () => {
   const { view, unmount } = await mount(() => Promise.reject(new Error('the server is full')));
   assert.deepEqual([view.handle.status.text, view.handle.status.next], ['the server is full', 'join']);
   await unmount();
+});
+
+test('takes the client of a replay, and closes it on unmount', async () => {
+  const server = new Server('http://one', { fetch: async () => Response.json({ live: true }) });
+  const { view, unmount } = await mount(async () => server.replay('token'));
+  const { client } = view.handle.match!;
+  if (!client.status.text) await act(() => new Promise((told) => client.on('status', told)));
+  assert.deepEqual([view.handle.status.next, view.handle.match!.replay?.live], ['wait', true]);
+  await unmount();
+  assert.equal(client.phase, 'ended');
 });
 
 test('aborts the search for a place on unmount', async () => {

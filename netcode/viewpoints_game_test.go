@@ -135,7 +135,8 @@ func (m *masque) step(t *structs.Tick) {
 		case 1: // ids repeat, so keys collide
 			s := name("ghost")
 			traces := []trace{{s + " left", r.Uint64()}, {s + " right", r.Uint64()}}
-			m.Ghosts = insertAnywhere(r, m.Ghosts, ghost{upTo(4), somebody(), label(s), traces, r.Uint64() & r.Uint64()})
+			m.Ghosts = insertAnywhere(r, m.Ghosts,
+				ghost{upTo(4), somebody(), label(s), traces, r.Uint64() & r.Uint64()})
 		case 2:
 			m.Carts = insertAnywhere(r, m.Carts, cart{upTo(4), somebody(), x, 0, label(name("cart"))})
 		case 3:
@@ -143,7 +144,8 @@ func (m *masque) step(t *structs.Tick) {
 		case 4:
 			t.SetTeam(somebody(), upTo(2))
 		case 5:
-			choices := []game.Viewpoint{{}, {}, {Player: somebody()}, {Player: upTo(9)}, {Team: upTo(2)}, {Overview: true}}
+			choices := []game.Viewpoint{{}, {}, {Player: somebody()}, {Player: upTo(9)}, {Team: upTo(2)},
+				{Overview: true}}
 			m.Follows[somebody()] = choices[r.IntN(len(choices))]
 		case 6:
 			m.say(t, name("rumor"), slices.Compact([]game.Channel{game.Own(somebody()), game.Own(somebody())})...)
@@ -220,7 +222,9 @@ func (m *masqueTick) labels(v game.Viewpoint, team uint32) (list []string) {
 	}
 	near := func(x int32) bool {
 		return anybody(func(n uint32) bool {
-			return slices.ContainsFunc(m.Guests, func(g guest) bool { return g.Number == n && max(g.X-x, x-g.X) <= masqueReach })
+			return slices.ContainsFunc(m.Guests, func(g guest) bool {
+				return g.Number == n && max(g.X-x, x-g.X) <= masqueReach
+			})
 		})
 	}
 	add := func(label string, shown bool) {

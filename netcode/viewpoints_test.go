@@ -26,6 +26,9 @@ import (
 // A viewpoint has exactly the rows, texts and messages that the model gives it: on a connection, and in a recording
 // from each of its restarts.
 func TestViewpointsShowExactlyWhatTheyMay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays a hundred matches")
+	}
 	rapid.Check(t, func(rt *rapid.T) {
 		flag := func(name string) bool { return rapid.IntRange(0, 2).Draw(rt, name) != 1 }
 		o := masqueOptions{rapid.IntRange(1, 3).Draw(rt, "every"), flag("teams"), flag("overview"), flag("reveal"),
@@ -38,6 +41,9 @@ func TestViewpointsShowExactlyWhatTheyMay(t *testing.T) {
 
 func TestTheModelOfViewpointsFindsFaults(t *testing.T) {
 	o := masqueOptions{Every: 1, TeamViews: true, Overview: true, Reveal: true}
+	if err := playMasque(t, o, o.rules().Game(), 1); err != nil {
+		t.Fatal(err)
+	}
 	for want, change := range map[string]func(*structs.Rules[masque]){
 		"must not have the text": func(r *structs.Rules[masque]) { r.Reveal = append(r.Reveal, guest{}) },
 		"has the rows":           func(r *structs.Rules[masque]) { r.Reveal = nil },
@@ -88,7 +94,9 @@ func TestViewpointsOfAQuietGameOnRows(t *testing.T) {
 					}
 					return v
 				},
-				ViewRows: func(_ game.Match, v game.Viewpoint, r *game.Rows) { r.Add(v.Channel(), 1, 0, int32(100+v.Team)) },
+				ViewRows: func(_ game.Match, v game.Viewpoint, r *game.Rows) {
+					r.Add(v.Channel(), 1, 0, int32(100+v.Team))
+				},
 			}
 		})
 		for _, id := range []string{"a", "b"} {

@@ -293,7 +293,8 @@ var rules = map[string]rule{
 		own: []string{"game", "game/loop", "schema"}, modules: []string{deflate}, not: remote,
 	},
 	"cluster/internal/replays/screen": {
-		own: []string{"cluster/internal/replays/segment", "game", "game/predict", "netcode/delta", "schema"}, not: impure,
+		own: []string{"cluster/internal/replays/segment", "game", "game/predict", "netcode/delta", "schema"},
+		not: impure,
 	},
 	"cluster/internal/replays/archive": {own: []string{
 		"cluster/internal/blockfile", "cluster/internal/disk", "cluster/internal/replays/segment",

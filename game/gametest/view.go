@@ -128,7 +128,8 @@ func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
 			return !p.Spectator && p.Team == team && rows.Sees(near, p.Number, team, row)
 		}
 		switch {
-		case !row.Channel.IsNear(), at.Overview, near == game.Interest{}, at.Team == 0 && rows.Sees(near, player, team, row),
+		case !row.Channel.IsNear(), at.Overview, near == game.Interest{},
+			at.Team == 0 && rows.Sees(near, player, team, row),
 			at.Team != 0 && slices.ContainsFunc(v.sim.Players, sees):
 			f(row.ID, rows.Values(row))
 		}

@@ -29,7 +29,8 @@ func (c *Core) send(to game.Channel, kind uint8, data []byte) {
 	own, isOwn := to.IsOwn()
 	team, isTeam := to.IsTeam()
 	if c.sent.holding || c.tapped {
-		x := sentMessage{Message: Message{Kind: kind, Data: slices.Clone(data)}, to: to, reply: isOwn && c.isReply(data)}
+		x := sentMessage{Message: Message{Kind: kind, Data: slices.Clone(data)}, to: to}
+		x.reply = isOwn && c.isReply(data)
 		for i := 0; isTeam && i < len(c.players); i++ {
 			if p := c.players[i]; p.who.Team == team {
 				x.members = append(x.members, p.number)
@@ -49,7 +50,8 @@ func (c *Core) send(to game.Channel, kind uint8, data []byte) {
 
 // isReply recognizes the replies of package structs by their first key, as clients do.
 func (c *Core) isReply(data []byte) bool {
-	return c.def.TypeInfo != "" && (bytes.HasPrefix(data, []byte(`{"id":`)) || bytes.HasPrefix(data, []byte(`{"pending":`)))
+	return c.def.TypeInfo != "" &&
+		(bytes.HasPrefix(data, []byte(`{"id":`)) || bytes.HasPrefix(data, []byte(`{"pending":`)))
 }
 
 func (c *Core) holdMessages() { c.sent.holding, c.sent.queued = c.hasViewpoints(), len(c.sent.list) }
@@ -132,7 +134,9 @@ func (l *listener) each(list []sentMessage, f func(Message)) {
 	for i := range list {
 		x := &list[i]
 		by := l.pathOf(x)
-		shorter := func(y sentMessage) bool { return y.Kind == x.Kind && bytes.Equal(y.Data, x.Data) && l.pathOf(&y) < by }
+		shorter := func(y sentMessage) bool {
+			return y.Kind == x.Kind && bytes.Equal(y.Data, x.Data) && l.pathOf(&y) < by
+		}
 		if by == direct || by != unreachable && (x.to == game.All || !slices.ContainsFunc(list, shorter)) {
 			f(x.Message)
 		}

@@ -28,7 +28,8 @@ func (l *lenses) of(viewer uint32) *Lens {
 	if l == nil {
 		return nil
 	}
-	if i, ok := slices.BinarySearchFunc(*l, viewer, func(x Lens, n uint32) int { return cmp.Compare(x.viewer, n) }); ok {
+	i, ok := slices.BinarySearchFunc(*l, viewer, func(x Lens, n uint32) int { return cmp.Compare(x.viewer, n) })
+	if ok {
 		return &(*l)[i]
 	}
 	return nil

@@ -30,7 +30,8 @@ func NewMarker(def game.Def, setup game.Setup, kinds []game.Kind, description st
 		return nil, err
 	}
 	if !binding.Same(def.Kinds, kinds) {
-		if m.binding, err = binding.NewPartial(m.player.match, def.Kinds, kinds, jsonscan.Value(description)); err != nil {
+		m.binding, err = binding.NewPartial(m.player.match, def.Kinds, kinds, jsonscan.Value(description))
+		if err != nil {
 			return nil, err
 		}
 		m.binding.Prepare(m.player.match)

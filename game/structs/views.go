@@ -60,7 +60,8 @@ func (t *table) planViews(shown bool, reveal map[reflect.Type]bool) {
 	}
 	for _, child := range t.children {
 		child.planViews(has(child.parts[0]), reveal)
-		t.leadsToSeen, t.leadsToRevealed = t.leadsToSeen || child.leadsToSeen, t.leadsToRevealed || child.leadsToRevealed
+		t.leadsToSeen = t.leadsToSeen || child.leadsToSeen
+		t.leadsToRevealed = t.leadsToRevealed || child.leadsToRevealed
 	}
 }
 

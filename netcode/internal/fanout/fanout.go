@@ -277,7 +277,8 @@ func (f *Fanout) Partial() int { return f.partial }
 
 // Join adds a member, who begins with a keyframe. The member's memory is the caller's.
 func (f *Fanout) Join(p *Member, player, team uint32, spectator bool, class cohort.Class) {
-	*p = Member{player: player, spectator: spectator, ownTeam: team, teamNumber: team, team: f.teamOf(team), class: class}
+	*p = Member{player: player, spectator: spectator, ownTeam: team, teamNumber: team, team: f.teamOf(team),
+		class: class}
 	if !spectator {
 		p.own.snapshots[0] = delta.NewSnapshot(f.Tables, game.Own(player))
 	}

@@ -35,13 +35,15 @@ func Compose(def game.Def, static []byte, before, now *segment.Track) (*segment.
 		return nil, fmt.Errorf("%w: %w", segment.ErrDamaged, err)
 	}
 	h := &history{kinds: kinds, texts: game.NewRows(nil), team: w.Team, reach: reach(def, now)}
-	setup := game.Setup{Hz: int(w.Hz), Seats: max(int(w.Seats), int(w.SeatsWide)), Settings: now.Settings, Static: static}
-	if h.marker, err = predict.NewMarker(def, setup, kinds, w.Description); err != nil && !errors.Is(err, predict.ErrSight) {
+	seats := max(int(w.Seats), int(w.SeatsWide))
+	setup := game.Setup{Hz: int(w.Hz), Seats: seats, Settings: now.Settings, Static: static}
+	h.marker, err = predict.NewMarker(def, setup, kinds, w.Description)
+	if err != nil && !errors.Is(err, predict.ErrSight) {
 		return nil, err
 	}
 	if continues(before, now) {
-		first := now.Ticks[0].Tick
-		if err := h.read(before, first-min(first, h.reach/tickParts+1+uint32(w.Every)), func(int, [][]byte) {}); err != nil {
+		first, needed := now.Ticks[0].Tick, h.reach/tickParts+1+uint32(w.Every)
+		if err := h.read(before, first-min(first, needed), func(int, [][]byte) {}); err != nil {
 			return nil, err
 		}
 	}

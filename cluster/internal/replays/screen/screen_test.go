@@ -136,7 +136,7 @@ func TestScreenHasTargetsWhereSawHadThem(t *testing.T) {
 			sent, screen := compose(t, r, x.today)
 			moved, own := 0, 0
 			for _, s := range r.shots {
-				if screen[s.tick] == nil || len(s.values) == 1 { // between two state frames, or a plan without a position
+				if screen[s.tick] == nil || len(s.values) == 1 { // no state frame, or the part with the plan
 					continue
 				}
 				if got := screen[s.tick][s.row].values; !slices.Equal(got, s.values) {

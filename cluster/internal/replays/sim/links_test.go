@@ -117,7 +117,8 @@ func TestSimReportHoldsAReplayUntilItIsDeleted(t *testing.T) {
 		}
 		screen, sent := w.watch(link, "screen-1"), w.watch(link, "player-1")
 		if len(screen.chains) != len(sent.chains) || len(screen.messages) != len(sent.messages) {
-			w.Fail("a screen has %d of %d states, and the messages %q", len(screen.chains), len(sent.chains), screen.messages)
+			w.Fail("a screen has %d of %d states, and the messages %q",
+				len(screen.chains), len(sent.chains), screen.messages)
 		}
 
 		away := w.ShutDown(0, w.holders()[0])

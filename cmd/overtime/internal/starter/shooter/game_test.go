@@ -80,7 +80,8 @@ func TestTheDeadFollowATeammateButNoEnemy(t *testing.T) {
 			t.Errorf("%s gets no shot", to)
 		}
 	}
-	if ofRed, ofBlue := sim.ViewOf(1).Viewpoint(), sim.ViewOf(2).Viewpoint(); ofRed.Player != 0 || ofBlue.Player != mate {
+	ofRed, ofBlue := sim.ViewOf(1).Viewpoint(), sim.ViewOf(2).Viewpoint()
+	if ofRed.Player != 0 || ofBlue.Player != mate {
 		t.Errorf("red has the viewpoint %+v, and blue %+v", ofRed, ofBlue)
 	}
 	if sim.Run(respawnSeconds * sim.Setup.Hz); sim.ViewOf(2).Viewpoint().Player != 0 {

@@ -23,14 +23,16 @@ process.on('exit', () => {
 });
 
 function start(program, ...args) {
-  children.push(spawn(program, args, { stdio: 'ignore' }));
+  children.push(spawn(program, args, { stdio: ['ignore', 'ignore', program === 'nginx' ? 'inherit' : 'ignore'] }));
   return children.at(-1);
 }
 
+let lastPort = 21000; // below those that the system gives to outgoing connections
+
 async function freeAddress() {
-  const server = net.createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
+  const port = ++lastPort;
+  const server = net.createServer().listen(port, '127.0.0.1');
+  if (!(await once(server, 'listening').catch(() => false))) return freeAddress();
   await once(server.close(), 'close');
   return `127.0.0.1:${port}`;
 }
@@ -60,7 +62,7 @@ async function cluster(program) {
   await sleep(8000);
   const { matches } = await (await fetch(`http://${admin}/v1/matches`)).json();
   if (matches[0]?.online !== 10 || !matches[0].protected) throw new Error(`not playing: ${JSON.stringify(matches)}`);
-  return { nodes, match: matches[0].match_id, segments: 0, failures: 0 };
+  return { nodes, match: matches[0].match_id, segments: 0 };
 }
 
 /** Lets viewers follow the overview through nginx, as the manual configures it. */
@@ -71,9 +73,10 @@ async function watch(c, viewers, signal) {
     .replace('listen 80', `listen ${address}`)
     .replace('127.0.0.1:8080', c.nodes[0].listen);
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((x) => `${x}_temp_path ${prefix}/${x};`);
-  fs.writeFileSync(`${prefix}/conf`, `daemon off; master_process off; pid ${prefix}/pid;
+  const user = process.getuid() === 0 ? 'user root;' : ''; // the default group may not exist
+  fs.writeFileSync(`${prefix}/conf`, `${user} daemon off; master_process off; pid ${prefix}/pid;
     events { worker_connections 4096; } http { access_log off; ${paths.join(' ')} ${site} }`);
-  start('nginx', '-p', prefix, '-e', `${prefix}/log`, '-c', `${prefix}/conf`);
+  start('nginx', '-p', prefix, '-e', 'stderr', '-c', `${prefix}/conf`);
   const body = JSON.stringify({ viewpoints: ['overview'], delay_seconds: 2 });
   const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
   const { token } = await (await fetch(`http://${c.nodes[0].admin}/v1/matches/${c.match}/replay`, request)).json();
@@ -92,7 +95,7 @@ async function watch(c, viewers, signal) {
       }
     }
   };
-  for (let i = 0; i < viewers; i++) follow(i).catch(() => c.failures++);
+  for (let i = 0; i < viewers; i++) follow(i).catch((error) => (c.failure ??= error));
   await sleep(5000);
 }
 
@@ -115,7 +118,7 @@ async function compare(name, programs, viewers) {
     await sleep(seconds * 1000);
     const perMinute = (now, was) => Object.keys(now).map((k) => [k, +(((now[k] - was[k]) * 60) / seconds).toFixed(2)]);
     const [a, b] = pair.map((c, i) => Object.fromEntries(perMinute(sample(c), before[i])));
-    if (pair.some((c) => c.failures > 0)) throw new Error('a viewer has failed');
+    for (const c of pair) if (c.failure) throw c.failure;
     end.abort();
     stopAll();
     console.log(`${name}, a minute: ${JSON.stringify(a)} and ${JSON.stringify(b)}`);

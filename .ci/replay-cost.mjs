@@ -122,6 +122,7 @@ async function compare(name, programs, viewers) {
     end.abort();
     stopAll();
     console.log(`${name}, a minute: ${JSON.stringify(a)} and ${JSON.stringify(b)}`);
+    if (viewers.some((count, i) => [a, b][i].segments < 27 * count)) throw new Error('the viewers have fallen behind');
     ratios.push(b.cpuSeconds / a.cpuSeconds);
   }
   console.log(`${name}: ${ratios.toSorted((a, b) => a - b)[rounds >> 1].toFixed(2)} times the CPU`);

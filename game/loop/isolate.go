@@ -257,6 +257,7 @@ func (m *Match) report() {
 		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,
 			"tick", m.core.tick, "name", d.Name, "lost", loggedData(d.Lost))
 	}
+	m.reportViewpointPanic()
 	for _, r := range m.core.remarks {
 		if m.faults.logged[r.kind] {
 			continue

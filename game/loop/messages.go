@@ -2,6 +2,7 @@ package loop
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -15,6 +16,9 @@ type tickMessages struct {
 	list    []sentMessage
 	holding bool
 	queued  int // those before this index were not held
+
+	byPlayer   []uint64   // ascending: the player of an Own channel, or else 0, above each index of list
+	deliveries []delivery // memory of each
 }
 
 type sentMessage struct {
@@ -48,7 +52,8 @@ func (c *Core) send(to game.Channel, kind uint8, data []byte) {
 	}
 }
 
-// isReply recognizes the replies of package structs by their first key, as clients do.
+// isReply recognizes the replies of package structs by their first key, as clients do. A follower's client would take
+// any such message for the reply to a command of its own.
 func (c *Core) isReply(data []byte) bool {
 	return c.def.TypeInfo != "" &&
 		(bytes.HasPrefix(data, []byte(`{"id":`)) || bytes.HasPrefix(data, []byte(`{"pending":`)))
@@ -68,7 +73,7 @@ func (c *Core) releaseMessages() {
 }
 
 func (c *Core) queueHeld(p *player, l listener) {
-	l.each(c.sent.list[c.sent.queued:], func(x Message) { c.queue(p, x.Kind, x.Data) })
+	c.sent.each(l, c.sent.queued, func(x Message) { c.queue(p, x.Kind, x.Data) })
 }
 
 // reaches reports whether the message is addressed to a player or spectator.
@@ -128,17 +133,70 @@ func (l *listener) pathOf(x *sentMessage) path {
 	return unreachable
 }
 
-// each calls f for those of a tick's messages that the listener gets, in order. It leaves out the copies of what they
-// get by a shorter path, since games send one event to each player who can see it.
-func (l *listener) each(list []sentMessage, f func(Message)) {
-	for i := range list {
-		x := &list[i]
-		by := l.pathOf(x)
-		shorter := func(y sentMessage) bool {
-			return y.Kind == x.Kind && bytes.Equal(y.Data, x.Data) && l.pathOf(&y) < by
-		}
-		if by == direct || by != unreachable && (x.to == game.All || !slices.ContainsFunc(list, shorter)) {
-			f(x.Message)
+// A delivery is a message on its way to one listener.
+type delivery struct {
+	index int // in tickMessages.list
+	by    path
+}
+
+// each calls f for the messages from an index on that a listener gets, in order.
+func (t *tickMessages) each(l listener, from int, f func(Message)) {
+	if from == len(t.list) {
+		return
+	}
+	found, players := t.deliveries[:0], [...]uint32{0, l.number, l.at.Player, l.shows.Player}
+	slices.Sort(players[:])
+	for _, player := range slices.Compact(players[:]) {
+		for _, key := range t.addressedTo(player, from) {
+			i := int(uint32(key))
+			if by := l.pathOf(&t.list[i]); by != unreachable {
+				found = append(found, delivery{i, by})
+			}
 		}
 	}
+	t.deliveries = t.withoutCopies(found)
+	slices.SortFunc(t.deliveries, func(a, b delivery) int { return a.index - b.index })
+	for _, d := range t.deliveries {
+		f(t.list[d.index].Message)
+	}
+}
+
+// addressedTo returns the part of byPlayer for one player, from an index of the list on.
+func (t *tickMessages) addressedTo(player uint32, from int) []uint64 {
+	if len(t.byPlayer) < len(t.list) {
+		for i := len(t.byPlayer); i < len(t.list); i++ {
+			key := uint64(i)
+			if own, ok := t.list[i].to.IsOwn(); ok {
+				key |= uint64(own) << 32
+			}
+			t.byPlayer = append(t.byPlayer, key)
+		}
+		slices.Sort(t.byPlayer)
+	}
+	first, _ := slices.BinarySearch(t.byPlayer, uint64(player)<<32|uint64(from))
+	end, _ := slices.BinarySearch(t.byPlayer, uint64(player+1)<<32)
+	return t.byPlayer[first:end]
+}
+
+// withoutCopies removes the copies of what comes by a shorter path, since games send one event to each player who can
+// see it. It changes the order.
+func (t *tickMessages) withoutCopies(found []delivery) []delivery {
+	if !slices.ContainsFunc(found, func(d delivery) bool { return d.by != found[0].by }) {
+		return found
+	}
+	content := func(a, b delivery) int {
+		x, y := &t.list[a.index], &t.list[b.index]
+		return cmp.Or(cmp.Compare(x.Kind, y.Kind), bytes.Compare(x.Data, y.Data))
+	}
+	slices.SortFunc(found, func(a, b delivery) int { return cmp.Or(content(a, b), cmp.Compare(a.by, b.by)) })
+	kept, shortest := found[:0], found[0]
+	for _, d := range found {
+		if content(d, shortest) != 0 {
+			shortest = d
+		}
+		if d.by == shortest.by || t.list[d.index].to == game.All {
+			kept = append(kept, d)
+		}
+	}
+	return kept
 }

@@ -83,13 +83,13 @@ func (m *Match) tapTick(deferred bool) {
 // collect fills in the views of the scene. It calls the game.
 func (t *tap) collect(c *Core) {
 	t.scene.Views, t.messages, t.lenses = t.scene.Views[:0], t.messages[:0], t.lenses[:0]
-	all := c.viewpoints()
+	all, eyes := c.viewpoints(), teamEyes{}
 	add := func(at game.Viewpoint, viewer game.Player, lag uint32) {
 		l, first := listener{at: at, shows: all.Through(at)}, len(t.messages)
-		l.each(c.sent.list, func(x Message) { t.messages = append(t.messages, x) })
+		c.sent.each(l, 0, func(x Message) { t.messages = append(t.messages, x) })
 		view := View{Viewpoint: at, Viewer: viewer, Messages: t.messages[first:], Lag: lag}
 		if at != (game.Viewpoint{}) {
-			t.lenses = append(t.lenses, c.lens(l))
+			t.lenses = append(t.lenses, c.lens(l, eyes))
 			view.Lens = &t.lenses[len(t.lenses)-1]
 		}
 		t.scene.Views = append(t.scene.Views, view)

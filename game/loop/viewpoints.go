@@ -2,6 +2,7 @@ package loop
 
 import (
 	"cmp"
+	"fmt"
 	"runtime/debug"
 	"slices"
 
@@ -47,7 +48,20 @@ func (c *Core) viewpoints() hosting.Viewpoints {
 			return p.seat()
 		}
 		return none
+	}, Panicked: func(p game.Player, what any) {
+		if c.viewpointPanic == "" {
+			c.viewpointPanic = fmt.Sprintf("player %d: %v\n%s", p.Number, what, debug.Stack())
+		}
 	}}
+}
+
+// reportViewpointPanic logs and counts the first one, even if it was on the standby.
+func (m *Match) reportViewpointPanic() {
+	const fault = "game logic panicked in Viewpoint"
+	if text := m.core.viewpointPanic; text != "" && !m.faults.logged[fault] {
+		m.cfg.Stats.Panics.Add(1)
+		m.core.remark(fault, "%s", text)
+	}
 }
 
 // hasViewpoints reports whether anybody may have another view than their own.
@@ -74,16 +88,25 @@ func (c *Core) listener(all hosting.Viewpoints, p *player) listener {
 	return l
 }
 
-func (c *Core) lens(l listener) Lens {
+// teamEyes has Lens.Eyes by team, for the lenses of one tick. It is filled when the first one needs it.
+type teamEyes map[uint32][]uint32
+
+func (c *Core) lens(l listener, eyes teamEyes) Lens {
 	lens := Lens{Shows: l.shows, Team: l.shows.Team, viewer: l.number}
 	if l.shows.Player != 0 {
 		lens.Team = c.find(l.shows.Player).who.Team
 	}
-	for i := 0; l.shows.Team != 0 && i < len(c.players); i++ {
-		if p := c.players[i]; p.who.Team == lens.Team && !p.who.Spectator {
-			lens.Eyes = append(lens.Eyes, p.number)
+	if l.shows.Team == 0 {
+		return lens
+	}
+	if len(eyes) == 0 {
+		for _, p := range c.players {
+			if !p.who.Spectator {
+				eyes[p.who.Team] = append(eyes[p.who.Team], p.number)
+			}
 		}
 	}
+	lens.Eyes = eyes[lens.Team]
 	return lens
 }
 
@@ -99,10 +122,10 @@ func (m *Match) addViews(rows *game.Rows) {
 	}
 	if m.lenses = nil; c.hasViewpoints() {
 		var list lenses
-		all := c.viewpoints()
+		all, eyes := c.viewpoints(), teamEyes{}
 		for _, p := range c.players {
 			if l := c.listener(all, p); l.shows != (game.Viewpoint{}) {
-				list = append(list, c.lens(l))
+				list = append(list, c.lens(l, eyes))
 				want(l.shows)
 			}
 		}

@@ -11,6 +11,9 @@ type Viewpoints struct {
 	Def   *game.Def
 	Match game.Match
 	Find  func(number uint32) game.Player // returns the zero Player for an unknown number
+
+	// Panicked, if not nil, is told of a panic in Def.Viewpoint, which then leaves p with their own view.
+	Panicked func(p game.Player, what any)
 }
 
 // Of returns the viewpoint of a player or spectator, whose token may name one. Zero is their own view.
@@ -25,13 +28,25 @@ func (x Viewpoints) Of(p game.Player, token game.Viewpoint) (v game.Viewpoint) {
 	if x.Def.Viewpoint == nil {
 		return v
 	}
-	switch chosen := x.Def.Viewpoint(x.Match, p, v); {
+	switch chosen := x.choose(p, v); {
 	case chosen == game.Viewpoint{}, chosen == game.Viewpoint{Player: p.Number}:
 		return game.Viewpoint{}
 	case x.Exists(chosen):
 		return chosen
 	}
 	return v
+}
+
+// choose does not fall back on granted, which the game may have meant to withhold.
+func (x Viewpoints) choose(p game.Player, granted game.Viewpoint) game.Viewpoint {
+	if x.Panicked != nil {
+		defer func() {
+			if what := recover(); what != nil {
+				x.Panicked(p, what)
+			}
+		}()
+	}
+	return x.Def.Viewpoint(x.Match, p, granted)
 }
 
 // Through returns whose rows a spectator at a viewpoint gets: a player whom they follow may follow somebody else.

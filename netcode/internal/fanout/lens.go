@@ -83,10 +83,10 @@ func (f *Fanout) withOwnAck(p *Member, rows []game.Row) []game.Row {
 // panorama takes the place of a square for a team's viewpoint or the overview.
 type panorama struct {
 	lens      loop.Lens
-	all, own  square // as sight.from and sight.own
-	team      *layer // as sight.team
-	eyes      []interest.Place
-	lookedFor bool // in this state frame
+	all, own  square           // as sight.from and sight.own
+	team      *layer           // as sight.team
+	eyes      []interest.Place // ascending by X
+	lookedFor bool             // in this state frame
 }
 
 // lookAround is look for a member at a panorama.
@@ -123,6 +123,7 @@ func (x *panorama) next(f *Fanout) {
 			x.eyes = append(x.eyes, interest.Place{X: eyeX, Y: eyeY})
 		}
 	}
+	slices.SortFunc(x.eyes, func(a, b interest.Place) int { return cmp.Compare(a.X, b.X) })
 	x.all.Rows, x.own.Rows = x.pick(x.all.Rows[:0], &n.layer, f.Near), x.own.Rows[:0]
 	if x.team != nil {
 		x.own.Rows = x.pick(x.own.Rows, x.team, f.Near)
@@ -142,11 +143,7 @@ func (x *panorama) next(f *Fanout) {
 func (x *panorama) pick(rows []int32, l *layer, near game.Interest) []int32 {
 	slots, everything := l.resting.slots, x.lens.Shows.Overview || near == game.Interest{}
 	for i, at := range l.places {
-		reaches := func(eye interest.Place) bool {
-			dx, dy := int64(at.X)-int64(eye.X), int64(at.Y)-int64(eye.Y)
-			return max(dx, -dx, dy, -dy) <= int64(near.Reach)
-		}
-		if (i >= len(slots) || slots[i].used) && (everything || slices.ContainsFunc(x.eyes, reaches)) {
+		if (i >= len(slots) || slots[i].used) && (everything || x.reaches(at, int64(near.Reach))) {
 			rows = append(rows, int32(i))
 		}
 	}
@@ -155,4 +152,16 @@ func (x *panorama) pick(rows []int32, l *layer, near game.Interest) []int32 {
 		slices.SortFunc(rows, func(a, b int32) int { return cmp.Compare(id(a), id(b)) })
 	}
 	return rows
+}
+
+func (x *panorama) reaches(at interest.Place, reach int64) bool {
+	i, _ := slices.BinarySearchFunc(x.eyes, int64(at.X)-reach, func(eye interest.Place, left int64) int {
+		return cmp.Compare(int64(eye.X), left)
+	})
+	for ; i < len(x.eyes) && int64(x.eyes[i].X) <= int64(at.X)+reach; i++ {
+		if dy := int64(at.Y) - int64(x.eyes[i].Y); max(dy, -dy) <= reach {
+			return true
+		}
+	}
+	return false
 }

@@ -38,18 +38,21 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 		def.Bots = func(m game.Match) int { return bots(m.(*guarded).Match.Match) }
 	}
 	if choose := def.Viewpoint; choose != nil {
-		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) (v game.Viewpoint) {
-			defer func() {
-				if what := recover(); what != nil {
-					once("rules", fmt.Sprint("panic in Viewpoint: ", what))
-					v = granted
-				}
-			}()
-			return choose(m.(*guarded).Match.Match, p, granted)
+		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
+			var v game.Viewpoint
+			if !m.(*guarded).callView("Viewpoint", func(m game.Match) { v = choose(m, p, granted) }) {
+				return game.Viewpoint{}
+			}
+			return v
 		}
 	}
 	if add := def.ViewRows; add != nil {
-		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) { add(m.(*guarded).Match.Match, v, r) }
+		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) {
+			// The trial has rows of its own, to which it may go on writing if it hangs.
+			if g := m.(*guarded); g.callView("ViewRows", func(m game.Match) { add(m, v, game.NewRows(kinds)) }) {
+				add(g.Match.Match, v, r)
+			}
+		}
 	}
 	def.New = func(s game.Setup) (game.Match, error) {
 		own := s
@@ -100,6 +103,8 @@ type guarded struct {
 	look    string // where the author sees what led to a failure; "" if nowhere
 	keep    func(t *game.Tick, state []byte)
 	held    held
+
+	viewsHang bool // Viewpoint or ViewRows has not returned
 }
 
 // Step implements game.Match.
@@ -107,6 +112,7 @@ func (g *guarded) Step(t *game.Tick) {
 	if n := rounds.Load(); n != g.round && !g.world {
 		if m, err := g.begin(); err == nil {
 			g.Match, g.write, g.round, g.anew, g.still, g.last = m, nil, n, true, false, nil
+			g.viewsHang = false
 		}
 	}
 	if g.still {
@@ -139,20 +145,36 @@ func (g *guarded) Step(t *game.Tick) {
 
 // ask calls the game's door. One that fails refuses, and one that hangs also pauses the match.
 func (g *guarded) ask(door func(game.Match, game.Visitor) error, v game.Visitor) error {
+	var refusal error
+	if g.call("Door", func(m game.Match) { refusal = door(m, v) }) != nil {
+		return errors.New("an error in the game keeps you from joining")
+	}
+	return refusal
+}
+
+// call runs a function that reads the game's match. It tells the author of a panic, and pauses the match if f hangs.
+func (g *guarded) call(name string, f func(game.Match)) error {
 	if g.last == nil {
 		g.last = g.Match.Save(nil)
 	}
-	m, refusal := g.Match.Match, make(chan error, 1)
-	err := sandbox.Run(stuck, func() error { refusal <- door(m, v); return nil })
-	switch {
-	case err == nil:
-		return <-refusal
-	case errors.Is(err, sandbox.ErrStuck):
-		g.pause(fmt.Errorf("in Door: %w", err))
-	default:
-		g.say("rules", "Door: "+err.Error())
+	m := g.Match.Match
+	err := sandbox.Run(stuck, func() error { f(m); return nil })
+	if errors.Is(err, sandbox.ErrStuck) {
+		g.pause(fmt.Errorf("in %s: %w", name, err))
+	} else if err != nil {
+		g.say("rules", name+": "+err.Error())
 	}
-	return errors.New("an error in the game keeps you from joining")
+	return err
+}
+
+// callView is call for what runs in every tick, even of a paused match, and so may hang only once.
+func (g *guarded) callView(name string, f func(game.Match)) (ok bool) {
+	if g.viewsHang {
+		return false
+	}
+	err := g.call(name, f)
+	g.viewsHang = errors.Is(err, sandbox.ErrStuck)
+	return err == nil
 }
 
 // Migrate implements game.Migrator. After a failure the migration is left to the next build.

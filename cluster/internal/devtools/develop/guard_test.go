@@ -262,6 +262,37 @@ func TestGuardPassesOnDatesAndTheDoor(t *testing.T) {
 	})
 }
 
+func TestGuardSurvivesTheFunctionsOfViewpoints(t *testing.T) {
+	fine, panics, hangs := func() {}, func() { panic("oops") }, func() { time.Sleep(2 * stuck) }
+	for want, x := range map[string]struct {
+		choose, add func()
+		overview    bool
+		rows        int
+	}{
+		"Viewpoint: panic: oops": {panics, fine, false, 2}, "in Viewpoint": {hangs, fine, false, 0},
+		"ViewRows: panic: oops": {fine, panics, true, 0}, "in ViewRows": {fine, hangs, false, 0},
+	} {
+		def, o := definition(nil), order(t, 1)
+		def.Viewpoint = func(_ game.Match, _ game.Player, v game.Viewpoint) game.Viewpoint { x.choose(); return v }
+		def.ViewRows = func(m game.Match, _ game.Viewpoint, r *game.Rows) { x.add(); m.(*rules).Rows(r) }
+		synctest.Test(t, func(t *testing.T) {
+			said, rows, began := make(chan string, 2), game.NewRows(def.Kinds), time.Now()
+			def := Guard(def, o, func(_, text string) { said <- text })
+			m, _ := def.New(game.Setup{})
+			var v game.Viewpoint
+			for range 2 {
+				v = def.Viewpoint(m, game.Player{}, game.Viewpoint{Overview: true})
+				def.ViewRows(m, v, rows)
+			}
+			text, took := <-said, time.Since(began)
+			if !strings.Contains(text, want) || v.Overview != x.overview || rows.Len() != x.rows || took > stuck {
+				t.Errorf("%s: %+v and %d rows after %v, and the author is told %q", want, v, rows.Len(), took, text)
+			}
+			time.Sleep(2 * stuck)
+		})
+	}
+}
+
 func TestGuardPassesOnTheWantedBots(t *testing.T) {
 	def := definition(nil)
 	def.Bots = func(m game.Match) int {

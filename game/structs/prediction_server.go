@@ -106,3 +106,32 @@ func (t *table) axes(p *part) (list []axis) {
 	}
 	return list
 }
+
+// DecidesPrediction reports whether a field says whose an element is, or how far from the player; see
+// binding.NewPartial. Rules.Look may read any field.
+func (m *seer) DecidesPrediction(kind uint8, field int) bool {
+	nearby := m.layout.predictsNearby
+	return nearby && m.rules.Look != nil || m.layout.root.decidesPrediction(kind, field, nearby)
+}
+
+func (t *table) decidesPrediction(kind uint8, field int, nearby bool) bool {
+	for _, p := range t.parts {
+		if p.kind != kind {
+			continue
+		}
+		i := field - p.meta
+		if i < 0 || i >= len(p.columns) || nearby && t.center[0] == nil {
+			return true
+		}
+		is := func(r *ref) bool {
+			return r != nil && !r.inKey && r.depth == t.depth && r.offset == p.columns[i].offset
+		}
+		return t.hasOwner(is) || nearby && (is(t.center[0]) || is(t.center[1]))
+	}
+	return slices.ContainsFunc(t.children, func(c *table) bool { return c.decidesPrediction(kind, field, nearby) })
+}
+
+// hasOwner reports whether f accepts the owner of this table or of one in it.
+func (t *table) hasOwner(f func(*ref) bool) bool {
+	return f(t.owner) || slices.ContainsFunc(t.children, func(c *table) bool { return c.hasOwner(f) })
+}

@@ -9,8 +9,8 @@ import (
 )
 
 // NewPartial is New for logic that only reads the rows of an earlier version, and takes no input. What those lack stays
-// zero. But a predicted table that has both lost and gained something may have been renamed, and is an error: the logic
-// could then mistake whose its elements are.
+// zero. But it is an error if a predicted table, or a field that decides which of its elements are predicted, may have
+// been renamed. In a game on rows, any field may decide that.
 func NewPartial(m game.Match, local, server []game.Kind, description jsonscan.Value) (*Binding, error) {
 	b, err := connect(m, local, server, description, true)
 	if err != nil {
@@ -19,6 +19,13 @@ func NewPartial(m game.Match, local, server []game.Kind, description jsonscan.Va
 	var predicted map[string]string
 	if tree, ok := m.(Structs); ok {
 		predicted = tree.PredictedKeys()
+	}
+	every := func(uint8, int) bool { return true }
+	decides := every
+	if tree, ok := m.(interface {
+		DecidesPrediction(kind uint8, field int) bool
+	}); ok {
+		decides = tree.DecidesPrediction
 	}
 	for i := range b.local {
 		p := &b.local[i]
@@ -30,18 +37,19 @@ func NewPartial(m game.Match, local, server []game.Kind, description jsonscan.Va
 				return nil, errors.New(p.table + " has taken the place of " + other.table)
 			}
 		}
-		if gained, lost := unbound(b.local, p.table), unbound(b.server, p.table); gained != "" && lost != "" {
+		gained, lost := unbound(b.local, p.table, decides), unbound(b.server, p.table, every)
+		if gained != "" && lost != "" {
 			return nil, errors.New("the field " + gained + " of " + p.table + " has taken the place of " + lost)
 		}
 	}
 	return b, nil
 }
 
-// unbound returns the name of a game's field in a table that the other side lacks, or "".
-func unbound(parts []part, table string) string {
+// unbound returns the name of a game's field in a table that counts and that the other side lacks, or "".
+func unbound(parts []part, table string, counts func(kind uint8, field int) bool) string {
 	for i := range parts {
 		for _, c := range parts[i].columns {
-			if parts[i].table == table && c.peer == nil && !strings.HasPrefix(c.name, "$") {
+			if parts[i].table == table && c.peer == nil && !strings.HasPrefix(c.name, "$") && counts(uint8(i), c.index) {
 				return c.name
 			}
 		}

@@ -36,7 +36,7 @@ type (
 		Gunners gunners `show:"predict=4,past"`
 	}
 
-	// nextGallery has more fields, and a list that changes the ids of all rows.
+	// nextGallery has more fields, a renamed one, and a list that changes the ids of all rows.
 	nextGallery struct {
 		Drones []struct {
 			ID uint32  `show:"id"`
@@ -46,12 +46,25 @@ type (
 			Armor  int32   `show:"all"`
 			Number uint32  `show:"player"`
 			X, Y   float64 `show:"linear"`
-			Yaw    float64 `show:"angle,linear"`
+			Facing float64 `show:"angle,linear"`
 			Name   string  `show:"all"`
 			Plan   int32   `show:"team"`
 			Shots  int32   `show:"own"`
 			Ammo   int32   `show:"own"`
 		} `show:"predict,past"`
+	}
+	renamedOwner struct {
+		Gunners []struct {
+			Number uint32 `show:"id"`
+			Holder uint32 `show:"owner"`
+		} `show:"predict"`
+	}
+	renamedPosition struct {
+		Gunners []struct {
+			Number uint32  `show:"player"`
+			East   float64 `show:"x,linear"`
+			Y      float64 `show:"linear"`
+		} `show:"predict=4"`
 	}
 	renamedGallery struct {
 		Soldiers gunners `show:"predict,past"`
@@ -222,6 +235,7 @@ func TestWhatCannotBeDrawnIsAnError(t *testing.T) {
 	inSee.New = func(game.Setup) (game.Match, error) { return panicking{}, nil }
 	for want, def := range map[string]game.Def{
 		"broken New": inNew, "broken See": inSee, "the place of state/gunners": structs.Rules[renamedGallery]{}.Game(),
+		"field holder": structs.Rules[renamedOwner]{}.Game(), "field east": structs.Rules[renamedPosition]{}.Game(),
 	} {
 		if _, err := Compose(def, nil, nil, r.track(t, 1)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want one with %q", err, want)

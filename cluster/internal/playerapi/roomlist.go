@@ -134,7 +134,9 @@ func (a *API) ownRooms(roomQuery) (list []room) {
 			len(i.Playing) == 0 || i.Claimed() == 0 || m.Superseded() {
 			continue
 		}
-		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool { return !p.Spectator && !loop.IsFiller(p.ID) })
+		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool {
+			return !p.Spectator && !loop.IsFiller(p.ID)
+		})
 		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Claimed(), Seats: i.Seats}
 		x.Region = a.peers.Meta().Region
 		def, err := a.host.Games().Find(i.Game)

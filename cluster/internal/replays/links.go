@@ -42,7 +42,7 @@ type ReplayLink struct {
 
 // ReplayRequest says what a link allows.
 type ReplayRequest struct {
-	Viewpoints []string `json:"viewpoints,omitempty" max:"16" doc:"such as overview, team-1, player-3, teams or players"`
+	Viewpoints []string `json:"viewpoints,omitempty" max:"16" doc:"such as overview, team-1, player-3 or players"`
 	Player     string   `json:"player_id,omitempty" max:"64" doc:"adds the viewpoint of the player with this id"`
 	Delay      int      `json:"delay_seconds,omitempty" min:"0" max:"2592000" doc:"how old a tick must be"`
 	TTL        int      `json:"ttl_seconds,omitempty" min:"0" max:"31536000" doc:"how long the link works; 0: a day"`
@@ -93,7 +93,7 @@ func allowed(link *token.Replay, v *survey) (list []segment.View) {
 
 // allows reports whether the index of a link has a viewpoint.
 func allows(link *token.Replay, v *survey, id string) bool {
-	view, ok := v.views[strings.Replace(id, "screen", "player", 1)]
+	view, ok := v.view(id)
 	first, last := overlap(view, v.spans)
 	return ok && first <= last &&
 		slices.ContainsFunc(grantsNow(link, v), func(grant string) bool { return granted(grant, view) == id })

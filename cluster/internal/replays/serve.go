@@ -161,6 +161,10 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 
 // prepare returns a segment as a client gets it.
 func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, err error) {
+	run := segment.Head{Epoch: ref.Epoch}
+	if view, _ := v.view(id); view.Last < run.At(ref.First) || view.First > run.At(ref.Last) {
+		return new(segment.Track).Encode(), nil // whoever had that number then, the link was not checked for them
+	}
 	defer s.pending.add(v.match, -1)
 	if !s.pending.add(v.match, 1) {
 		s.shed.Add(1)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/locator"
@@ -107,6 +108,12 @@ func joinSpans(all []segment.Span) (joined []segment.Span) {
 		}
 	}
 	return joined
+}
+
+// view returns the view that a viewpoint is made from.
+func (v *survey) view(id string) (segment.View, bool) {
+	view, ok := v.views[strings.Replace(id, "screen", "player", 1)]
+	return view, ok
 }
 
 // check returns why there is nothing to watch, or nil.

@@ -44,7 +44,7 @@ type Config struct {
 	MaxAge   time.Duration
 	Now      func() time.Time
 	Free     func(dir string) (free, size uint64, err error) // see disk.Free
-	Damaged  func(error)                                     // is told of damage in a file; it must not call the archive
+	Damaged  func(error)                                     // is told of damage; must not call the archive
 }
 
 // Archive is one node's replays. Its methods may be called from any goroutine. Has, HasMap, MapsOf, Matches and Bytes

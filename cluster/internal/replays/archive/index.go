@@ -55,7 +55,7 @@ func describe(info, previous *segment.Info) described {
 }
 
 func (d described) expand(previous *segment.Info) *segment.Info {
-	if listed := d.Views; previous != nil && d.Continues {
+	if listed := d.Views; previous != nil && d.Continues && previous.Epoch == d.Epoch {
 		for _, v := range previous.Views { // after damage, that is an earlier segment
 			if v.Last == previous.At(previous.Last) &&
 				!slices.ContainsFunc(listed, func(x segment.View) bool { return x.ID == v.ID }) {

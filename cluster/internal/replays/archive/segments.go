@@ -131,7 +131,8 @@ func (h *Holding) Covers(ref Ref) bool {
 	})
 }
 
-// Holding describes the segments of a replay that have ended by a time, in Unix milliseconds.
+// Holding describes the segments of a replay that have ended by a time, in Unix milliseconds. Without views, it is for
+// a repair, and leaves out damaged segments.
 func (a *Archive) Holding(match string, until int64, views bool) (h Holding, err error) {
 	err = a.visit(match, func(r *replay, x *index) {
 		h = Holding{Marks: r.marks, Maps: a.MapsOf(match), Floor: a.floor(r)}
@@ -146,7 +147,7 @@ func (a *Archive) Holding(match string, until int64, views bool) (h Holding, err
 		for _, e := range x.entries {
 			h.Newest = max(h.Newest, e.time)
 			switch n := len(h.Spans) - 1; {
-			case e.start() <= hidden:
+			case e.start() <= hidden, e.damaged && !views:
 			case e.time > until:
 				h.Later = true
 			case n >= 0 && h.Spans[n].Epoch == e.Epoch && h.Spans[n].Last+1 == e.First:

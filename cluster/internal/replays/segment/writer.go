@@ -66,7 +66,7 @@ func PlayerKey(match, player string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
-// Record returns the record of the next tick, which ran at a time in Unix milliseconds. It is valid until the next call.
+// Record returns the record of the next tick, which ran at a time in Unix ms. It is valid until the next call.
 func (w *Writer) Record(s *loop.Scene, now int64) []byte {
 	var flags byte
 	w.out = append(w.out[:0], make([]byte, recordHead)...)

@@ -111,7 +111,8 @@ func TestSimReportHoldsAReplayUntilItIsDeleted(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		w.get(http.StatusNotFound, expiring)
 		report := w.Operate(http.StatusOK, "GET", "/v1/reports", nil)["reports"].([]any)[0].(map[string]any)
-		link := pathOf(w.Operate(http.StatusOK, "POST", fmt.Sprint("/v1/reports/", report["report_id"], "/review"), nil))
+		review := fmt.Sprint("/v1/reports/", report["report_id"], "/review")
+		link := pathOf(w.Operate(http.StatusOK, "POST", review, nil))
 		if ids := w.index(link).ids(); !strings.HasPrefix(ids, "screen-3 player-1") {
 			w.Fail("the review has %q", ids)
 		}

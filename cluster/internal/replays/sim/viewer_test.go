@@ -165,7 +165,7 @@ func (w world) wantWhole(m *simtest.Match) {
 		}
 	}
 	if n := len(s.messages); n != p.Replies+1 || s.messages[n-1] != simtest.OverMessage || len(p.Frames) < 10 {
-		w.Fail("the player got %d frames, %d replies and the result, the replay %q", len(p.Frames), p.Replies, s.messages)
+		w.Fail("the player got %d frames and %d replies, the replay %q", len(p.Frames), p.Replies, s.messages)
 	}
 	if got := w.get(http.StatusOK, "/v1/maps/"+s.welcome.MapHash); string(got) != level {
 		w.Fail("the map is %q", got)

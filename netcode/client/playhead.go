@@ -92,10 +92,12 @@ type playhead struct {
 	showing     bool // the last seek, or the start, has led to a state
 	empty       bool // it has found none
 	rolling     bool // the position has moved since
+	detoured    bool // it has met a segment without a state
 	steppedBack bool
 	exhausted   bool
 
-	epoch, played uint32 // the last tick whose records were handed out; 0 if a welcome is due
+	epoch, played uint32 // the last tick whose records were handed out; 0 after a seek
+	needsWelcome  bool
 
 	buffering bool // it waits to get some distance from the end of a running match
 	buffered  float64
@@ -117,7 +119,17 @@ func (x *replayIndex) find(viewpoint string) int {
 
 func (h *playhead) ended() bool {
 	_, to, _ := h.bounds()
-	return h.exhausted && !h.index.Live && h.position >= to
+	return h.exhausted && !h.grows() && h.position >= to
+}
+
+// grows reports whether more of the viewpoint may follow. That of a player who has left ends before the match.
+func (h *playhead) grows() bool {
+	_, to, ok := h.bounds()
+	if !ok || !h.index.Live {
+		return h.index.Live
+	}
+	last := h.index.Spans[len(h.index.Spans)-1]
+	return to > last.position(last.Last)-1
 }
 
 func (h *playhead) setIndex(x replayIndex) {
@@ -140,16 +152,21 @@ func (h *playhead) setViewpoint(id string) {
 		return
 	}
 	if h.viewpoint, h.loaded = id, nil; h.placed {
-		h.seek(h.position)
+		h.jump(h.position)
 	}
 }
 
+// seek stays some way behind an end that grows.
 func (h *playhead) seek(position float64) {
-	from, to, ok := h.bounds()
-	h.requested, h.placed = position, ok
-	if h.index.Live && position >= to {
-		position = to - liveMargin
+	if _, to, ok := h.bounds(); ok && h.grows() {
+		position = min(position, to-liveMargin)
 	}
+	h.jump(position)
+}
+
+func (h *playhead) jump(position float64) {
+	from, to, ok := h.bounds()
+	h.requested, h.placed, h.detoured = position, ok, false
 	h.position = max(from, min(to, position))
 	h.showing, h.empty, h.rolling, h.steppedBack, h.exhausted = false, false, false, false, false
 	h.played, h.buffering, h.buffered = 0, true, 0
@@ -171,6 +188,15 @@ func (h *playhead) needed() (all []segment) {
 	return all
 }
 
+// missing returns the segments to fetch. A seek with a detour has taken two already.
+func (h *playhead) missing() []segment {
+	all := h.needed()
+	if h.detoured && !h.rolling {
+		all = all[:min(1, len(all))]
+	}
+	return slices.DeleteFunc(all, func(s segment) bool { return s.loaded })
+}
+
 // load takes a segment, and forgets those that are no longer needed.
 func (h *playhead) load(path string, records []record) {
 	needed := h.needed()
@@ -183,10 +209,16 @@ func (h *playhead) load(path string, records []record) {
 }
 
 // advance moves on, as far as the loaded segments reach.
-func (h *playhead) advance(seconds float64) (due []cue) {
+func (h *playhead) advance(seconds, speed float64) (due []cue) {
 	start, end, _ := h.bounds()
-	if !h.showing || h.buffers(seconds, end-h.position) {
+	available := math.Inf(1)
+	if h.grows() {
+		available = end - h.position
+	}
+	if !h.showing || h.buffers(seconds, available) {
 		seconds = 0
+	} else {
+		seconds = min(seconds*speed, max(seconds, available-liveMargin))
 	}
 	h.rolling = h.rolling || seconds > 0
 	for needed := h.needed(); len(needed) > 0 && needed[0].loaded; needed = h.needed() {
@@ -195,10 +227,13 @@ func (h *playhead) advance(seconds float64) (due []cue) {
 			if h.empty = isLast && h.steppedBack; h.empty {
 				break
 			}
-			if h.position = s.to(); isLast {
-				h.position, h.steppedBack = max(start, s.from()-1/float64(s.span.Hz)), true
+			if h.position, h.detoured = s.to(), true; isLast {
+				h.position, h.steppedBack = max(start, h.before(s)), true
 			}
 			continue
+		}
+		if !h.showing && h.steppedBack {
+			seconds = math.Inf(1) // to the end, for its messages
 		}
 		from, limit := max(h.position, s.from()), s.to() // skips a gap
 		if isLast {
@@ -217,12 +252,23 @@ func (h *playhead) advance(seconds float64) (due []cue) {
 	return due
 }
 
+// before returns the position of the last recorded tick before a segment, or 0.
+func (h *playhead) before(s *segment) float64 {
+	if s.first > s.span.First {
+		return s.span.position(s.first - 1)
+	}
+	if i := slices.Index(h.index.Spans, s.span) - 1; i >= 0 {
+		return h.index.Spans[i].position(h.index.Spans[i].Last)
+	}
+	return 0
+}
+
 // buffers makes one longer wait at the end of a running match, which saves a short one before every segment.
 func (h *playhead) buffers(seconds, available float64) bool {
 	if available > 0 {
 		h.buffered += seconds
 	}
-	h.buffering = h.buffering && h.index.Live && available+h.buffered < liveMargin
+	h.buffering = h.buffering && available+h.buffered < liveMargin
 	return h.buffering
 }
 
@@ -232,20 +278,20 @@ func (h *playhead) appendCues(due []cue, s *segment, through bool) []cue {
 	if through {
 		reached = min(s.last, uint32(math.Round(h.tick)))
 	}
-	continues := h.played != 0 && h.epoch == s.span.Epoch && s.first <= h.played+1
-	after, until := h.played, max(reached, h.played)
-	if !continues { // a welcome comes with its first state, so that there is always something to draw
-		after, until = 0, max(reached, s.firstState())
+	if h.played == 0 || h.epoch != s.span.Epoch || s.first > h.played+1 {
+		h.played, h.needsWelcome = 0, true
 	}
-	before := len(due)
+	after, until := h.played, max(reached, h.played)
+	welcomes := h.needsWelcome && s.firstState() != 0
+	if welcomes { // only with its first state, so that there is always something to draw
+		after, until, h.needsWelcome = 0, max(reached, s.firstState()), false
+	}
 	for i := range s.records {
-		if r := &s.records[i]; r.tick > after && r.tick <= until && (i > 0 || !continues) {
+		if r := &s.records[i]; r.tick > after && r.tick <= until && (i > 0 || welcomes) {
 			due = append(due, cue{&r.message, !h.showing && i == 0, !h.showing && r.tick < reached})
 		}
 	}
-	if h.epoch, h.played, h.showing = s.span.Epoch, until, true; !continues && len(due) == before {
-		h.played = 0
-	}
+	h.epoch, h.played, h.showing = s.span.Epoch, until, true
 	return due
 }
 

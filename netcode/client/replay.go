@@ -54,12 +54,16 @@ type ReplayOptions struct {
 	Check func(w *schema.Welcome) error
 }
 
-var replayLinkPattern = regexp.MustCompile(`^(https?://[^?#]+/v1/replays/)?[\w-][\w.~-]*$`)
+var (
+	replayLinkPattern = regexp.MustCompile(`^(https?://[^?#]+/v1/replays/)?[\w-][\w.~-]*$`)
+	replayPagePattern = regexp.MustCompile(`^.*[#&]replay=([\w.~-]+)(&.*)?$`)
+)
 
-// Replay plays a replay, given its URL or its token on this server. It fails only for a malformed link, and does not
-// wait for the server. Use the session as one from [Play]; its controls are [Session.Replay]. It ignores input,
-// predicts nothing, and makes progress only in [Session.Update].
+// Replay plays a replay, given its URL; or for this server its token, or a page's address with #replay=TOKEN. It fails
+// only for a malformed link, and does not wait for the server. Use the session as one from [Play]; its controls are
+// [Session.Replay]. It ignores input, predicts nothing, and makes progress only in [Session.Update].
 func (s *Server) Replay(ctx context.Context, link string, o ReplayOptions) (*Session, error) {
+	link = replayPagePattern.ReplaceAllString(link, "$1")
 	switch parts := replayLinkPattern.FindStringSubmatch(link); {
 	case parts == nil:
 		return nil, errors.New("client: the link to the replay is malformed")
@@ -80,7 +84,7 @@ func (s *Server) Replay(ctx context.Context, link string, o ReplayOptions) (*Ses
 		loader: loader{
 			ctx: ctx, http: cmp.Or(s.HTTP, &http.Client{Timeout: 10 * time.Second}), cfg: &c.cfg,
 			backoff: backoff{c.cfg.BackOff, c.cfg.MaxBackOff, rand.New(rand.NewPCG(rand.Uint64(), 1))},
-			links:   []string{link}, segments: map[string]*download{},
+			links:   []string{link}, link: link, segments: map[string]*download{},
 		},
 	}
 	return session, nil
@@ -120,7 +124,7 @@ func (r *Replay) SetPaused(paused bool) { r.paused = paused }
 // Speed returns the speed; 1 is real time.
 func (r *Replay) Speed() float64 { return r.speed }
 
-// SetSpeed sets the speed, which it keeps between 0.1 and 16.
+// SetSpeed sets the speed, which it keeps between 0.1 and 16. Near a live end, the replay plays no faster than 1.
 func (r *Replay) SetSpeed(speed float64) {
 	if !math.IsNaN(speed) {
 		r.speed = max(0.1, min(16, speed))
@@ -149,7 +153,7 @@ func (r *Replay) Live() bool { return r.head.index.Live }
 func (r *Replay) Ended() bool { return r.head.ended() }
 
 // Seek jumps to a position between Start and End, also while paused. The old state stays until the new one has loaded.
-// While Live, a position from End on means the latest one that plays without waiting.
+// It stays 6 s behind an End that grows.
 func (r *Replay) Seek(position time.Duration) { r.head.seek(position.Seconds() + 1e-9) } // so that End is the end
 
 // Jumped reports whether the last Update has dropped the state to begin at another position or viewpoint, or at the

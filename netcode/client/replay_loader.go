@@ -12,9 +12,12 @@ import (
 )
 
 const (
-	indexPoll     = time.Second // within nearEnd seconds of the end of a running match
-	slowIndexPoll = 10 * time.Second
+	indexPoll     = time.Second // within nearEnd seconds of an end that moves
+	slowIndexPoll = 5 * time.Second
 	nearEnd       = 6
+	idleEnd       = 30 * time.Second // after which an end no longer counts as moving
+	nodeGrace     = 10 * time.Second // for which a node may shed load or lack a new segment
+	awayFor       = time.Minute      // then the link's own host is tried again, which may be a cache
 )
 
 // loader gets a playhead what it needs. It belongs to the game loop; each request runs on a goroutine of its own.
@@ -23,7 +26,11 @@ type loader struct {
 	http     *http.Client
 	cfg      *Config
 	backoff  backoff
-	links    []string // the first one is in use
+	links    []string      // the given one, and its alternatives
+	link     string        // in use
+	switched time.Duration // to that one
+	end      float64       // of the viewpoint
+	moved    time.Duration // when that last changed
 	index    download
 	polled   time.Duration        // when the index last came; 0 before
 	segments map[string]*download // by path
@@ -44,13 +51,19 @@ type download struct {
 
 // update hands over what has arrived, and starts or cancels requests.
 func (l *loader) update(h *playhead, now time.Duration) {
+	if now-l.switched > awayFor {
+		l.link = l.links[0]
+	}
+	if _, end, _ := h.bounds(); end != l.end {
+		l.end, l.moved = end, now
+	}
 	wait := slowIndexPoll
-	if _, end, _ := h.bounds(); end-h.position < nearEnd {
+	if l.end-h.position < nearEnd && now-l.moved < idleEnd {
 		wait = indexPoll
 	}
 	if l.polled == 0 || h.index.Live && now-l.polled >= wait {
 		if got, ok := l.poll(&l.index, nil, false, now); ok {
-			l.polled = now
+			l.polled, l.links = now, l.links[:1]
 			h.setIndex(got.index)
 			for _, link := range got.index.Alternatives {
 				if !slices.Contains(l.links, link) {
@@ -59,7 +72,7 @@ func (l *loader) update(h *playhead, now time.Duration) {
 			}
 		}
 	}
-	missing := slices.DeleteFunc(h.needed(), func(s segment) bool { return s.loaded || l.outdated(&s) })
+	missing := slices.DeleteFunc(h.missing(), func(s segment) bool { return l.outdated(&s) })
 	for path, d := range l.segments {
 		if !slices.ContainsFunc(missing, func(s segment) bool { return s.path() == path }) {
 			d.cancel()
@@ -85,7 +98,7 @@ func (l *loader) outdated(s *segment) bool { return l.cfg.ClientVersion < s.span
 func (l *loader) poll(d *download, s *segment, mayBeEarly bool, now time.Duration) (got downloaded, ok bool) {
 	if d.result == nil && !d.final && now >= d.retryAt {
 		ctx, cancel := context.WithCancel(l.ctx)
-		result, link := make(chan downloaded, 1), l.links[0]
+		result, link := make(chan downloaded, 1), l.link
 		d.result, d.cancel, d.link = result, cancel, link
 		go func() {
 			defer cancel()
@@ -105,16 +118,19 @@ func (l *loader) poll(d *download, s *segment, mayBeEarly bool, now time.Duratio
 		d.failedAt = now
 	}
 	d.result, d.err, d.retryAt = nil, got.err, now+l.backoff.wait(d.failures)
+	recent := now-d.failedAt < nodeGrace
 	switch refused, _ := errors.AsType[*ServerError](d.err); {
 	case errors.Is(d.err, ErrReplayDamaged) || errors.Is(d.err, errReplayIndex):
 		d.final = true
 	case now-d.failedAt > l.cfg.GiveUp:
 		d.final, d.err = true, fmt.Errorf("%w: %w", ErrGaveUp, d.err)
-	case refused != nil && refused.Status <= http.StatusInternalServerError:
-		d.final = refused.Retry == 0 && !(mayBeEarly && refused.Status == http.StatusNotFound)
+	case refused != nil && refused.Status < http.StatusInternalServerError:
+		d.final = refused.Retry == 0 && !(mayBeEarly && recent && refused.Status == http.StatusNotFound)
 		d.retryAt += refused.Retry
-	case l.links[0] == d.link:
-		l.links = append(l.links[1:], d.link)
+	case refused != nil && refused.Status == http.StatusServiceUnavailable && refused.Type != "" && recent:
+		d.retryAt += refused.Retry
+	case l.link == d.link:
+		l.link, l.switched = l.links[(slices.Index(l.links, l.link)+1)%len(l.links)], now
 	}
 	return got, false
 }

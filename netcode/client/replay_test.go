@@ -51,7 +51,7 @@ func newCinema(t *testing.T, every uint32, spans ...replaySpan) *cinema {
 func (c *cinema) open(o ReplayOptions) *Replay {
 	server := Server{URL: "http://a", HTTP: &http.Client{Transport: c}, ClientVersion: 2}
 	var err error
-	if c.Session, err = server.Replay(c.t.Context(), "secret", o); err != nil {
+	if c.Session, err = server.Replay(c.t.Context(), "http://page/#replay=secret", o); err != nil {
 		c.t.Fatal(err)
 	}
 	c.t.Cleanup(c.Close)
@@ -74,7 +74,7 @@ func (c *cinema) RoundTrip(r *http.Request) (*http.Response, error) {
 	} else {
 		json.NewEncoder(w).Encode(replayIndex{
 			Live: c.live, Spans: c.spans(), Alternatives: []string{"http://b/v1/replays/secret"},
-			Viewpoints: []indexViewpoint{{ID: "player-1", To: 1000}, {ID: "player-2", To: 1000}},
+			Viewpoints: []indexViewpoint{{ID: "player-1", To: 1e6}, {ID: "player-2", To: 4}},
 		})
 	}
 	if c.tamper != nil {
@@ -199,7 +199,7 @@ func TestReplaySeeksWhilePaused(t *testing.T) {
 		for _, step := range []struct {
 			seconds      float64
 			player, tick uint32
-		}{{15.05, 1, 450}, {3.05, 1, 90}, {3.05, 2, 90}, {99, 2, 600}, {-1, 1, 3}} {
+		}{{15.05, 1, 450}, {3.05, 1, 90}, {3.05, 2, 90}, {-1, 1, 3}, {99, 1, 600}, {199.5 / 30, 1, 198}} {
 			c.fetched, c.messages = nil, nil
 			r.Seek(duration(step.seconds))
 			err := r.SetViewpoint(fmt.Sprint("player-", step.player))
@@ -212,6 +212,64 @@ func TestReplaySeeksWhilePaused(t *testing.T) {
 		}
 		if r.SetViewpoint("overview") == nil || !errors.Is(c.Command(nil), ErrReplayCommand) {
 			t.Error("an unknown viewpoint or a command was accepted")
+		}
+	})
+}
+
+func TestReplayOfAWorldThatIsRestoredAndSleeps(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCinema(t, 3, spanOf(1, 1, 61), spanOf(2, 31, 90), spanOf(2, 9e6+1, 9e6+1))
+		c.spans()[1].At = 62.0 / 30
+		r := c.open(ReplayOptions{})
+		c.watch(5 * time.Second)
+		c.wantMessages(c.spans()...)
+		r.SetPaused(true)
+		for _, step := range []struct {
+			to   time.Duration // in a segment with only messages
+			tick uint32
+		}{{duration(2.04), 33}, {r.End(), 90}} {
+			c.fetched = nil
+			r.Seek(step.to)
+			if c.watch(time.Second); c.Tick() != step.tick || len(c.fetched) > 2 || r.Ended() != (step.to == r.End()) {
+				t.Errorf("%v: tick %d, %v, %v", step, c.Tick(), c.fetched, c.Err())
+			}
+		}
+	})
+}
+
+func TestReplayNearALiveEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, requests := newCinema(t, 1, spanOf(1, 1, 300)), 0
+		c.live, c.tamper = true, func(*http.Request, *httptest.ResponseRecorder) error { requests++; return nil }
+		r := c.open(ReplayOptions{})
+		r.SetSpeed(4)
+		if c.watch(duration(3.5)); r.Position()/time.Second != 6 {
+			t.Errorf("it has not slowed down: %v", r.Position())
+		}
+		r.SetViewpoint("player-2") // who has left
+		c.watch(idleEnd + time.Second)
+		before := requests
+		if c.watch(2 * slowIndexPoll); !r.Ended() || requests-before != 2 {
+			t.Errorf("ended: %v, with %d requests", r.Ended(), requests-before)
+		}
+	})
+}
+
+func TestReplayPrefersItsOwnHost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, hosts := newCinema(t, 3, spanOf(1, 1, 9000)), ""
+		c.tamper = func(r *http.Request, w *httptest.ResponseRecorder) error {
+			if hosts += r.URL.Host; r.URL.Host == "a" && strings.HasSuffix(r.URL.Path, "/61-120") {
+				w.Code, w.Body = 503, bytes.NewBufferString(`{"type":"x:unavailable"}`)
+			}
+			return nil
+		}
+		c.open(ReplayOptions{})
+		if c.watch(nodeGrace); strings.Contains(hosts, "b") || len(hosts) > 13 {
+			t.Errorf("while it is busy: %s", hosts)
+		}
+		if c.watch(awayFor + 2*nodeGrace); !strings.Contains(hosts, "ba") {
+			t.Errorf("later: %s", hosts)
 		}
 	})
 }

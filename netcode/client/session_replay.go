@@ -15,7 +15,7 @@ import (
 func (s *Session) stepReplay() {
 	r, c := s.replay, s.client
 	now := c.now()
-	seconds := (now - r.stepped).Seconds() * r.speed
+	seconds := (now - r.stepped).Seconds()
 	if r.stepped, r.jumped = now, false; r.paused {
 		seconds = 0
 	}
@@ -24,7 +24,7 @@ func (s *Session) stepReplay() {
 		return
 	}
 	r.loader.update(&r.head, now)
-	for _, due := range r.head.advance(seconds) {
+	for _, due := range r.head.advance(seconds, r.speed) {
 		if err := s.playRecord(due); err != nil {
 			s.endReplay(err)
 			return

@@ -27,6 +27,8 @@ func run() -> void:
 	_test_live_end(1)
 	_test_live_end(4)
 	_test_lost_host()
+	_test_world()
+	_test_load()
 	_test_damage()
 	_fails(Viewer.new(_responses, "renamed"), "has changed too much")
 	_fails(Viewer.new(_responses, "later"), "outdated: this replay is of a later version")
@@ -74,7 +76,7 @@ func _test_seeking() -> void:
 		v.finish_loading()
 		_check.call(v.game.tick == tick and absf(v.state.props[0].x - tick) < 2.01 and v.fetched.size() <= 2,
 				"a paused seek to %.2f s shows tick %d, with %s" % [positions[tick], v.game.tick, v.fetched])
-	_check.call(v.toasts.is_empty(), "a seek skips messages")
+	_check.call(v.toasts == [270, 90], "a seek skips the messages before its tick")
 	_check.call(v.state.moves == 0 and v.state.corner.is_empty(), "what an earlier version lacks is empty")
 	v.replay.viewpoint = v.replay.viewpoints[1].id
 	v.finish_loading()
@@ -93,7 +95,7 @@ func _test_receivers() -> void:
 		elif toast.text == "320":
 			game.play("ws://127.0.0.1:1/v1/play", "token"))
 	v.poll_until(3)
-	_check.call(v.toasts == [10, 20, 310] and game.tick == 310, "a receiver can seek and pause")
+	_check.call(v.toasts == [10, 20, 300, 310] and game.tick == 310, "a receiver can seek and pause")
 	v.replay.paused = false
 	v.poll_until(4)
 	_check.call(game.replay == null and str(game.status) == "connecting" and game.tick == 320, "or go elsewhere")
@@ -125,6 +127,30 @@ func _test_lost_host() -> void:
 	v.down = ["one"]
 	v.poll_until(40)
 	_check.call(v.replay.has_ended and str(v.game.status) == "playing", "and continues on another node")
+
+
+func _test_world() -> void:
+	var v := Viewer.new(_responses, "world")
+	v.poll_until(3)
+	_check.call(v.toasts == [10, 20, 30, 40, 30] and v.replay.has_ended, "a restored world repeats ticks")
+	v.replay.seek(99)
+	v.finish_loading()
+	_check.call(v.replay.has_ended and v.state.moves == 30, "a span without a state keeps the last: %s" % v.game.status)
+
+
+func _test_load() -> void:
+	var v := Viewer.new(_responses, "whole")
+	v.busy = "http://one/v1/replays/" + SECOND
+	v.poll_until(9)
+	_check.call(v.game.tick == 60 and v.fetched.size() < 12, "a viewer waits for a busy host")
+	v.poll_until(25)
+	_check.call(v.game.tick > 60, "but not for ever")
+	v = Viewer.new(_responses, "whole")
+	v.responses["whole"] = _responses["live@1"]
+	v.replay.viewpoint = "overview"
+	v.poll_until(60)
+	_check.call(v.game.status.phase != OvertimeStatus.Phase.ENDED and v.fetched.size() < 40,
+			"it polls slowly for a later viewpoint")
 
 
 func _test_damage() -> void:
@@ -159,6 +185,7 @@ class Viewer:
 	var toasts := []
 	var fetched: Array[String] = []
 	var down: Array[String] = [] # hosts
+	var busy := "" # a URL
 	var now := 0.0
 
 	var _open: Dictionary[Download, Array] = {} # when each is due, and its URL
@@ -205,5 +232,8 @@ class Viewer:
 		var path := url.get_slice("/v1/replays/", 1)
 		var result := HTTPRequest.RESULT_CANT_CONNECT if url.get_slice("/", 2) in down else HTTPRequest.RESULT_SUCCESS
 		var body: PackedByteArray = responses.get(path, '{"detail": "there is no replay"}'.to_utf8_buffer())
-		download._on_completed(result, 200 if path in responses else 404, [], body)
+		if url == busy:
+			download._on_completed(result, 503, [], '{"type": "busy"}'.to_utf8_buffer())
+		else:
+			download._on_completed(result, 200 if path in responses else 404, [], body)
 		_open.erase(download)

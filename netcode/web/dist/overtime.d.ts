@@ -769,7 +769,7 @@ interface ReplayOptions {
 /** The controls of a replay. Times are seconds since the start of the match, and 0 until the server has responded. */
 interface Replay {
     paused: boolean;
-    /** 1 is real time. It is kept between 0.1 and 16. */
+    /** 1 is real time. It is kept between 0.1 and 16. Near a live end, the replay plays no faster than 1. */
     speed: number;
     readonly position: number;
     /** The part of the match that the viewpoint has. */
@@ -784,7 +784,7 @@ interface Replay {
     viewpoint: string;
     /**
      * Jumps to a position between start and end, also while paused. The old state stays until the new one has loaded.
-     * While live, a position from end on means the latest one that plays without waiting.
+     * It stays 6 s behind an end that grows.
      */
     seek(seconds: number): void;
     /** Ends the client with the status that this page cannot draw the replay, as in reject('it has another level'). */
@@ -1088,8 +1088,9 @@ declare class Server {
         signal?: AbortSignal;
     }): Promise<ReplayLink>;
     /**
-     * Plays a replay, given its link, its URL, or its token on this server. The client is used like that of a live match,
-     * and has the controls as replay. It does not throw: a failure ends the client, with a status that names the cause.
+     * Plays a replay, given its link or URL; or for this server its token, or a page's address with #replay=TOKEN. The
+     * client is used like that of a live match, and has the controls as replay. It does not throw: a failure ends the
+     * client, with a status that names the cause.
      */
     replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o?: ReplayOptions): Client<G>;
     /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */

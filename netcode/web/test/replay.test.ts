@@ -40,6 +40,9 @@ const pack = (records: Records) => new Uint8Array(gzipSync(Buffer.concat(
 class Cinema {
   now = 0;
   live = false;
+  /** Of the viewpoints. */
+  end = 1e6;
+  readonly page = new EventTarget();
   tamper: (url: string) => Response | undefined = () => undefined;
   fetched: string[] = [];
   ticks: number[] = [];
@@ -56,8 +59,9 @@ class Cinema {
     link = 'secret',
   ) {
     t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
-    const real = { DecompressionStream, performance };
+    const real = { DecompressionStream, performance, addEventListener: undefined };
     Object.assign(globalThis, {
+      addEventListener: this.page.addEventListener.bind(this.page),
       performance: { now: () => this.now },
       DecompressionStream: function () { // Node's own takes real time, on another thread
         return new TransformStream({ transform: (all: Uint8Array, out) => out.enqueue(gunzipSync(all)) });
@@ -83,7 +87,7 @@ class Cinema {
     await new Promise((done) => setTimeout(done, 40));
     return this.tamper(url) ?? (name ? new Response(pack(record(...name))) : Response.json({
       live: this.live, start: 0, spans: this.spans(this.now), alternatives: ['http://b/v1/replays/secret'],
-      viewpoints: [1, 2].map((n) => ({ id: `player-${n}`, from: 0, to: 1000 })),
+      viewpoints: [1, 2].map((n) => ({ id: `player-${n}`, from: 0, to: this.end })),
     }));
   }
 
@@ -156,10 +160,68 @@ test('a paused replay seeks and changes its viewpoint, with two segments at most
   assert.deepEqual(c.ticks, range(1, 4));
 });
 
-test('a seek to a last segment without a state shows the one before', async (t) => {
-  const c = new Cinema(t, () => [span(1, 1, 61)], { position: Infinity });
-  c.tamper = (url) => (url.endsWith('61-61') ? new Response(pack(record(1, 1, 61, 61).slice(0, 3))) : undefined);
-  assert.deepEqual([(await c.watch(1)).at(-1), c.replay.ended], [600, true]);
+/** Leaves a segment of one tick only its messages. */
+const stateless = (tick: number) => (url: string) => url.endsWith(`/${tick}-${tick}`)
+  ? new Response(pack(record(1, 3, tick, tick).filter((_, i, all) => i < 3 || i === all.length - 1)))
+  : undefined;
+
+for (const spans of [[span(1, 1, 61)], [span(1, 1, 60), span(3, 9e6, 9e6)]]) {
+  const { last } = spans.at(-1)!;
+  test(`a seek to a last segment with only messages, at tick ${last}, shows the state before`, async (t) => {
+    const c = new Cinema(t, () => spans, { position: Infinity });
+    c.tamper = stateless(last);
+    c.replay.paused = true;
+    assert.deepEqual([(await c.watch(1)).at(-1), c.replay.ended, c.heard.at(-1)], [600, true, last]);
+  });
+}
+
+test('a seek to another segment without a state also fetches only two', async (t) => {
+  const c = new Cinema(t, () => [span(1, 1, 61), span(2, 62, 600)], { position: 2.04 }, 'http://page/#replay=secret');
+  c.tamper = stateless(61);
+  c.replay.paused = true;
+  assert.deepEqual([(await c.watch(1)).at(-1), c.fetched.slice(1).length], [620, 2]);
+});
+
+test('a replay repeats the ticks of a restored world', async (t) => {
+  const c = new Cinema(t, () => [span(1, 1, 89), { ...span(2, 31, 70), at: 3 }]);
+  const all = [...range(1, 89), ...range(31, 70)];
+  assert.deepEqual([(await c.watch(5)).at(-1), c.ticks, c.heard, c.replay.ended], [700, all, all, true]);
+});
+
+test('a replay plays without a list that was added since', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const c = new Cinema(t, () => [span(1, 1, 15)]);
+  c.match.onAdd('nets', () => assert.fail());
+  assert.deepEqual([(await c.watch(1)).at(-1), c.client.phase], [150, 'playing']);
+});
+
+test('a viewpoint ends before its running match, and is then polled slowly', async (t) => {
+  const c = Object.assign(new Cinema(t, () => [span(1, 1, 900)]), { live: true, end: 1 });
+  await c.watch(1.5);
+  assert.ok(c.replay.ended);
+  await c.watch(30);
+  c.fetched = [];
+  await c.watch(10);
+  assert.equal(c.fetched.length, 2);
+});
+
+test('a fast replay slows down before a live end', async (t) => {
+  const c = Object.assign(new Cinema(t, () => [span(1, 1, 300)]), { live: true });
+  c.replay.speed = 4;
+  await c.watch(3.5);
+  assert.equal(Math.floor(c.replay.position), 6);
+});
+
+test('a viewer stays with a busy cache, and returns to one that was down', async (t) => {
+  const c = new Cinema(t, () => [span(1, 1, 9000)]);
+  const hosts = () => [...new Set(c.fetched.splice(0).map((url) => new URL(url).host))];
+  c.tamper = (url) => (url.includes('//a/') && url.endsWith('61-120') ? problem(503, 'unavailable') : undefined);
+  await c.watch(9);
+  assert.deepEqual([c.fetched.length < 12, hosts()], [true, ['a']]);
+  await c.watch(15);
+  c.fetched = [];
+  await c.watch(60);
+  assert.deepEqual(hosts(), ['b', 'a']);
 });
 
 test('a replay has ended with its last state, and not before', async (t) => {
@@ -253,7 +315,9 @@ const misfits: [RegExp, { minClient?: number; o?: ReplayOptions; link?: string; 
   [/of the game pong, not chess/, { o: { game: 'chess' } }],
   [/nothing from the viewpoint team-9/, { o: { viewpoint: 'team-9' } }],
   [/malformed/, { link: encodeURIComponent('http://c/v1/replays/secret') }],
-  [/has no list nets/, { use: (c) => c.match.onAdd('nets', () => {}) }],
+  [/of version \d of the game \(no nets\)/, {
+    use: (c) => c.page.dispatchEvent(Object.assign(new Event('error'), { error: new TypeError('no nets') })),
+  }],
   [/has no rows of kind net/, { use: (c) => assert.throws(() => c.client.rows('net')) }],
 ];
 for (const [text, { minClient, o, link, use }] of misfits) {

@@ -15,9 +15,6 @@ const _Source := preload("internal/replay_source.gd")
 const _TOLERANCE := _Index.TOLERANCE
 const _LONGEST_STEP := 0.25 # a longer frame of the program does not skip anything
 const _LIVE_MARGIN := 6.0 # behind a growing end: a segment, the index's interval, and caches
-const _NEAR_END := 6.0 # for fetching a live index, as the next two
-const _NEAR_INTERVAL := 1.0
-const _FAR_INTERVAL := 5.0
 
 ## Stops the position. Seeking and a change of viewpoint still update the state.
 var paused := false
@@ -45,7 +42,7 @@ var is_loading := true
 ## Those that the link allows; empty until the server has answered.
 var viewpoints: Array[OvertimeReplayViewpoint]:
 	get: return _source.index.viewpoints
-## The id of one of the [member viewpoints]. Any other ends the client with an error.
+## The id of one of the [member viewpoints]. Any other ends the client with an error, once the replay is not live.
 var viewpoint := "":
 	set(value):
 		if value != viewpoint:
@@ -95,7 +92,7 @@ func _trouble() -> String:
 ## Plays what is due after some seconds. The source then has the failure, if there is one.
 func _advance(seconds: float) -> void:
 	var passed := minf(seconds, _LONGEST_STEP)
-	_source.advance(passed, _NEAR_INTERVAL if end - _position < _NEAR_END else _FAR_INTERVAL)
+	_source.advance(passed, _position, end)
 	if _source.failure or not _source.index.is_valid or not _find_range():
 		return
 	var jumps := _segment == null
@@ -113,7 +110,7 @@ func _advance(seconds: float) -> void:
 
 
 func _is_growing() -> bool:
-	return is_live and end > _source.index.end - _NEAR_INTERVAL
+	return is_live and end > _source.index.end - 1
 
 
 func _find_range() -> bool:
@@ -124,8 +121,10 @@ func _find_range() -> bool:
 			_position = _position if _has_position else _source.index.start
 			_has_position = true
 			return true
-	if viewpoints or not is_live:
-		_fail("the replay's link has no viewpoint " + viewpoint if viewpoints else "the replay is empty")
+	_range = null
+	is_loading = true
+	if not is_live:
+		_fail("the replay's link has no viewpoint " + viewpoint)
 	return false
 
 
@@ -145,7 +144,7 @@ func _jump() -> bool:
 	if _segment == null:
 		return false
 	_cursor = _segment.start - 2 * _TOLERANCE
-	_skip_until = _position + _TOLERANCE if _position > start + _TOLERANCE else -INF
+	_skip_until = tick.position - _TOLERANCE
 	_played = null
 	_has_state = false
 	_is_jump = true
@@ -192,7 +191,8 @@ func _play(tick: _Index.Tick) -> bool:
 	_position = maxf(_position, tick.position)
 	_tick = tick.number
 	for message: _Reader in _segment.messages.get(tick.number, []):
-		if not _needs_welcome:
+		# A welcome that no state follows would only clear the picture.
+		if not _needs_welcome or (_has_state and not _segment.has_state and not _is_growing()):
 			_reached.emit(message, _cursor <= _skip_until)
 		elif message.field(message.root, _Reader.WELCOME):
 			_began.emit(message, tick.span.min_client, _is_jump)

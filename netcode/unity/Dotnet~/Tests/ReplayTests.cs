@@ -30,6 +30,8 @@ internal sealed class ReplayTests
         FollowsALiveEnd(1);
         FollowsALiveEnd(4);
         OutlastsAHost();
+        PlaysAWorld();
+        SparesTheServer();
         ReportsDamage();
         Fails(new(responses, "renamed"), "has changed too much");
         Fails(new(responses, "later"), "later version", isOutdated: true);
@@ -75,7 +77,7 @@ internal sealed class ReplayTests
             check(v.Match.Tick == tick && Math.Abs(v.State.Props[0].X - tick) < 2.01 && v.Fetched.Count <= 2,
                 $"a paused seek to {to:F2} s shows tick {v.Match.Tick}, with {v.Fetched.Count} segments");
         }
-        check(v.Toasts.Count == 0, "a seek skips messages");
+        check(string.Join(' ', v.Toasts) == "270 90", "a seek skips the messages before its tick");
         check(v.State.Moves == 0 && v.State.Corner.Count == 0, "what an earlier version lacks is empty");
         v.Replay.Viewpoint = v.Replay.Viewpoints[1].Id;
         v.Load();
@@ -92,7 +94,7 @@ internal sealed class ReplayTests
             v.Replay.Paused = toast.Text == "310";
         };
         while (v.Now < 3) v.Poll();
-        check(string.Join(' ', v.Toasts) == "10 20 310" && v.Match.Tick == 310, "a handler can seek and pause");
+        check(string.Join(' ', v.Toasts) == "10 20 300 310" && v.Match.Tick == 310, "a handler can seek and pause");
     }
 
     private void FollowsALiveEnd(double speed)
@@ -121,6 +123,29 @@ internal sealed class ReplayTests
         check(v.Match.Status.Phase == Phase.Reconnecting, $"a replay waits for its server: {v.Match.Status}");
         for (v.Down = "one"; v.Now < 40;) v.Poll();
         check(v.Replay.HasEnded && v.Match.Status.Phase == Phase.Playing, "and continues on another node");
+    }
+
+    private void PlaysAWorld()
+    {
+        var v = new Viewer(responses, "world");
+        while (v.Now < 3) v.Poll();
+        check(string.Join(' ', v.Toasts) == "10 20 30 40 30" && v.Replay.HasEnded, "a restored world repeats ticks");
+        v.Replay.Seek(99);
+        v.Load();
+        check(v.Replay.HasEnded && v.State.Moves == 30, $"a span without a state keeps the last: {v.Match.Status}");
+    }
+
+    private void SparesTheServer()
+    {
+        var v = new Viewer(responses, "whole") { Busy = "http://one/v1/replays/" + Second };
+        while (v.Now < 9) v.Poll();
+        check(v.Match.Tick == 60 && v.Fetched.Count < 12, "a viewer waits for a busy host");
+        while (v.Now < 25) v.Poll();
+        check(v.Match.Tick > 60, "but not for ever");
+        v = new(responses, "live") { Replay = { Viewpoint = "overview" } };
+        v.Responses["live"] = responses["live@1"];
+        while (v.Now < 60) v.Poll();
+        check(v.Match.Status.Phase != Phase.Ended && v.Fetched.Count < 40, "it polls slowly for a later viewpoint");
     }
 
     private void ReportsDamage()
@@ -168,12 +193,14 @@ internal sealed class ReplayTests
         public List<string> Fetched { get; } = new();
         public double Now { get; private set; }
         public string Down { get; set; } = ""; // hosts
+        public string Busy { get; set; } = ""; // a URL
 
         public void Poll()
         {
             for (Now += Frame; open.TryPeek(out var request) && request.Due <= Now; open.Dequeue())
             {
                 if (Down.Contains(request.Url.Host)) request.Body.SetException(new IOException("refused"));
+                else if ($"{request.Url}" == Busy) request.Body.SetException(new ServerException("busy", 503, "busy"));
                 else if (Responses.TryGetValue(PathOf(request.Url), out byte[]? body)) request.Body.SetResult(body);
                 else request.Body.SetException(new ServerException("there is no replay", 404, "no-replay"));
             }

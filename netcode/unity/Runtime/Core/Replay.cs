@@ -26,7 +26,6 @@ namespace Overtime
         private const double MinSpeed = 0.1, MaxSpeed = 16;
         private const double LongestStep = 0.25; // a longer frame of the program does not skip anything
         private const double LiveMargin = 6; // behind a growing end: a segment, the index's interval, and caches
-        private const double NearEnd = 6, NearInterval = 1, FarInterval = 5; // for fetching a live index
 
         private readonly ReplaySource source;
         private readonly IReplayOwner owner;
@@ -77,7 +76,7 @@ namespace Overtime
         /// <summary>Those that the link allows; empty until the server has answered.</summary>
         public IReadOnlyList<ReplayViewpoint> Viewpoints => source.Index?.Viewpoints ?? Array.Empty<ReplayViewpoint>();
 
-        /// <summary>The id of one of the <see cref="Viewpoints"/>. Any other ends the client with an error.</summary>
+        /// <summary>The id of one of the <see cref="Viewpoints"/>. Another is an error once not live.</summary>
         public string Viewpoint
         {
             get => viewpoint;
@@ -94,7 +93,7 @@ namespace Overtime
         internal string? Trouble =>
             !IsLoading ? null : source.Trouble ?? (IsLive && range == null ? "the replay has not begun yet" : null);
 
-        private bool IsGrowing => IsLive && End > source.Index!.End - NearInterval;
+        private bool IsGrowing => IsLive && End > source.Index!.End - 1;
 
         private bool HasState => !isJump && owner.HasState;
 
@@ -113,7 +112,7 @@ namespace Overtime
         internal void Advance(double passed)
         {
             passed = Math.Min(passed, LongestStep);
-            source.Advance(passed, End - Position < NearEnd ? NearInterval : FarInterval);
+            source.Advance(passed, Position, End);
             if (source.Index is not ReplayIndex index || !FindRange(index)) return;
             bool jumps = segment == null;
             if (jumps && !Jump(index)) return;
@@ -127,9 +126,9 @@ namespace Overtime
         private bool FindRange(ReplayIndex index)
         {
             range = Array.Find(index.Viewpoints, v => v.Id == viewpoint || viewpoint == "");
-            if (range == null && index.Viewpoints.Length > 0)
-                throw new ReplayException($"the replay's link has no viewpoint {viewpoint}");
-            if (range == null) return index.IsLive ? false : throw new ReplayException("the replay is empty");
+            IsLoading |= range == null;
+            if (range == null && index.IsLive) return false;
+            if (range == null) throw new ReplayException($"the replay's link has no viewpoint {viewpoint}");
             (viewpoint, Position, hasPosition) = (range.Id, hasPosition ? Position : index.Start, true);
             return true;
         }
@@ -147,7 +146,7 @@ namespace Overtime
                 segment = source.Get(viewpoint, earlier);
             if (segment == null) return false;
             (cursor, played, isJump) = (segment.Start - (2 * Tolerance), null, true);
-            skipUntil = Position > Start + Tolerance ? Position + Tolerance : double.NegativeInfinity;
+            skipUntil = tick.Position - Tolerance;
             (isStarved, isSeek) = (isStarved || isSeek, false);
             return true;
         }
@@ -189,7 +188,7 @@ namespace Overtime
             foreach (ReadOnlyMemory<byte> bytes in segment!.Messages[tick.Number])
             {
                 Table message = Table.Root(bytes.Span);
-                if (!needsWelcome)
+                if (!needsWelcome || (HasState && !segment!.HasState && !IsGrowing)) // no state would follow a welcome
                 {
                     owner.Play(message, cursor <= skipUntil);
                 }

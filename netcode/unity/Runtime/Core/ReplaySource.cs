@@ -24,6 +24,8 @@ namespace Overtime
     {
         private const double Timeout = 10, FirstPause = 0.1, LongestPause = 4;
         private const double AwayFor = 60; // then the link's own host is tried again, which may be a cache
+        private const double NearEnd = 6, NearInterval = 1, FarInterval = 5; // for fetching a live index
+        private const double IdleAfter = 30; // then an end no longer counts as moving
         private const int KeptSegments = 3;
 
         private readonly string link;
@@ -33,7 +35,7 @@ namespace Overtime
         private readonly List<Request> segments = new(); // the last one may be under way
         private Request index = new("");
         private string host;
-        private double now, switchedAt;
+        private double now, switchedAt, lastEnd, movedAt;
 
         public ReplaySource(string link, Func<Uri, Task<byte[]>> download, double patience) =>
             (this.link, host, this.download, this.patience) = (link, link, download, patience);
@@ -43,13 +45,15 @@ namespace Overtime
         /// <summary>Why a request is being repeated; otherwise null.</summary>
         public string? Trouble => segments.LastOrDefault()?.Trouble ?? index.Trouble;
 
-        /// <summary>Lets time pass, and fetches a live index again at an interval.</summary>
+        /// <summary>Lets time pass, and fetches a live index again: more often near an end that moves.</summary>
         /// <exception cref="ReplayException">The index cannot be had.</exception>
-        public void Advance(double passed, double interval)
+        public void Advance(double passed, double position, double end)
         {
             if (link == "") throw new ReplayException("this is not a link to a replay");
             now += passed;
             if (now - switchedAt > AwayFor) host = link;
+            if (end != lastEnd) (lastEnd, movedAt) = (end, now);
+            double interval = end - position < NearEnd && now - movedAt < IdleAfter ? NearInterval : FarInterval;
             if (index.IsDone && Index!.IsLive && now - index.SentAt >= interval) index = new("");
             if (index.IsDone || !Poll(index)) return;
             try
@@ -123,8 +127,10 @@ namespace Overtime
                 return;
             }
             double pause = Math.Clamp(now - r.FailingSince.Value, FirstPause, LongestPause);
-            (r.Trouble, r.Due) = (e.Message, now + (pause * (1 + random.NextDouble()) / 2));
-            if (r.Host != host || Index == null || e.Status is > 0 and < 500) return;
+            bool isBusy = e.Status == 429 || (e.Status == 503 && e.Type != "" && now - r.FailingSince < Timeout);
+            (r.Trouble, r.Due) =
+                (e.Message, now + (isBusy ? e.RetrySeconds : 0) + (pause * (1 + random.NextDouble()) / 2));
+            if (r.Host != host || Index == null || isBusy || isEarly) return;
             string[] hosts = Index.Alternatives.Prepend(link).Distinct().ToArray();
             (host, switchedAt) = (hosts[(Array.IndexOf(hosts, host) + 1) % hosts.Length], now);
         }

@@ -83,10 +83,12 @@ export class Playhead {
   /** The position has moved since the last seek. */
   private rolling = false;
   private exhausted = false;
-  private steppedBack = false;
+  /** Where the seek has gone from a segment without a state. */
+  private detour: 'ahead' | 'back' | undefined;
   private loaded: Segment[] = [];
-  /** The last tick whose records were handed out, unless a welcome is due. */
+  /** The last tick whose records were handed out since the last seek. */
   private played: { epoch: number; tick: number } | undefined;
+  private needsWelcome = false;
   /** For how long it has waited to get some distance from the end of a running match; undefined while it plays. */
   private buffering: number | undefined;
 
@@ -105,7 +107,14 @@ export class Playhead {
 
   /** Whether all was played that there will be. */
   get ended(): boolean {
-    return this.exhausted && !this.index!.live && this.position >= (this.range?.to ?? 0);
+    return this.exhausted && !this.grows && this.position >= (this.range?.to ?? 0);
+  }
+
+  /** Whether more of the viewpoint may follow. That of a player who has left ends before the match. */
+  private get grows(): boolean {
+    const { range, index } = this;
+    const last = index!.spans.at(-1)!;
+    return index!.live && (!range || range.to > positionOf(last, last.last) - 1);
   }
 
   setIndex(index: ReplayIndex): void {
@@ -119,17 +128,19 @@ export class Playhead {
     if (id === this.viewpoint) return;
     this.viewpoint = id;
     this.loaded = [];
-    if (this.placed) this.seek(this.position);
+    if (this.placed) this.seek(this.position, 0);
   }
 
-  seek(position: number): void {
+  /** It stays a margin behind an end that grows. */
+  seek(position: number, margin = LIVE_MARGIN): void {
     const { range } = this;
     this.requested = position;
     this.placed = !!range;
     this.seeking = true;
-    this.isEmpty = this.rolling = this.exhausted = this.steppedBack = false;
+    this.isEmpty = this.rolling = this.exhausted = false;
+    this.detour = undefined;
     if (!range) return;
-    if (this.index!.live && position >= range.to) position = range.to - LIVE_MARGIN;
+    if (this.grows) position = Math.min(position, range.to - margin);
     this.position = clamp(position, range.from, range.to);
     this.played = undefined;
     this.buffering = 0;
@@ -149,27 +160,35 @@ export class Playhead {
     return all;
   }
 
+  /** The segments to fetch. A seek with a detour has taken two already. */
+  get missing(): Segment[] {
+    return this.needed.filter((s, i) => !s.records && (i === 0 || this.rolling || !this.detour));
+  }
+
   /** Takes a segment, and forgets those that are no longer needed. */
   load(path: string, records: readonly SegmentRecord[]): void {
     this.loaded = this.needed.map((s) => (s.path === path ? { ...s, records } : s)).filter((s) => s.records);
   }
 
   /** Moves on, as far as the loaded segments reach. The caller may seek between two cues, which ends them. */
-  *advance(seconds: number): Generator<Cue> {
+  *advance(seconds: number, speed: number): Generator<Cue> {
     const { range } = this;
     if (!range) return;
-    let left = this.seeking || this.buffers(seconds, range.to - this.position) ? 0 : seconds;
+    const available = this.grows ? range.to - this.position : Infinity;
+    const step = Math.min(seconds * speed, Math.max(seconds, available - LIVE_MARGIN));
+    let left = this.seeking || this.buffers(seconds, available) ? 0 : step;
     this.rolling ||= left > 0;
     for (;;) {
       const [segment, next] = this.needed;
       if (!segment?.records) return;
       if (this.seeking && !segment.records.some((r) => r.isState)) { // a neighbor has to give the picture
-        this.isEmpty = !next && this.steppedBack;
+        this.isEmpty = this.detour === 'back' && !next;
         if (this.isEmpty) return;
-        this.steppedBack ||= !next;
-        this.position = next ? segment.to : Math.max(range.from, segment.from - 1 / segment.span.hz);
+        this.detour = next ? (this.detour ?? 'ahead') : 'back';
+        this.position = next ? segment.to : Math.max(range.from, this.before(segment));
         continue;
       }
+      if (this.seeking && this.detour === 'back') left = Infinity; // to the end, for its messages
       const from = Math.max(this.position, segment.from); // skips a gap
       const limit = next ? segment.to : Math.max(from, range.to);
       this.position = Math.min(from + left, limit);
@@ -181,11 +200,18 @@ export class Playhead {
     }
   }
 
+  /** The position of the last recorded tick before a segment, or 0. */
+  private before({ span, first }: Segment): number {
+    if (first > span.first) return positionOf(span, first - 1);
+    const earlier = this.index!.spans.findLast((s) => s.at < span.at);
+    return earlier ? positionOf(earlier, earlier.last) : 0;
+  }
+
   /** One longer wait at the end of a running match saves a short one before every segment. */
   private buffers(seconds: number, available: number): boolean {
     if (this.buffering === undefined) return false;
     if (available > 0) this.buffering += seconds;
-    if (this.index!.live && available + this.buffering < LIVE_MARGIN) return true;
+    if (available + this.buffering < LIVE_MARGIN) return true;
     this.buffering = undefined;
     return false;
   }
@@ -194,13 +220,15 @@ export class Playhead {
     const { seeking, played } = this;
     const tick = (this.tick = tickOf(span, this.position));
     const continues = played?.epoch === span.epoch && first <= played.tick + 1;
-    const after = continues ? played.tick : 0;
     const reached = Math.min(last, isThrough ? Math.round(tick) : wholeTickOf(span, this.position));
     // A welcome comes with its first state, so that there is always something to draw.
-    const until = Math.max(reached, continues ? after : (records.find((r) => r.isState)?.tick ?? 0));
-    const due = records.filter((r, i) => r.tick > after && r.tick <= until && !(continues && i === 0));
+    const welcomeAt = !continues || this.needsWelcome ? records.find((r) => r.isState)?.tick : undefined;
+    this.needsWelcome = (!continues || this.needsWelcome) && !welcomeAt;
+    const after = continues && !welcomeAt ? played.tick : 0;
+    const until = Math.max(reached, welcomeAt ?? after);
+    const due = records.filter((r, i) => r.tick > after && r.tick <= until && (i > 0 || welcomeAt));
     const shown = due.findLast((r) => r.isState);
-    this.played = continues || due.length > 0 ? { epoch: span.epoch, tick: until } : undefined;
+    this.played = { epoch: span.epoch, tick: until };
     this.seeking = false;
     this.exhausted = isEnd && !shown;
     for (const r of due) {

@@ -12,10 +12,14 @@ const MIN_SPEED = 0.1;
 const MAX_SPEED = 16;
 /** The time between two steps of a page that does not draw, ms. */
 const STEP_MS = 16;
-/** The time between two polls of a running match's index, ms: within NEAR_END seconds of its end, and otherwise. */
+/** The time between two polls of a live index, ms: within NEAR_END seconds of an end that moves, and otherwise. */
 const POLL_MS = 1000;
-const SLOW_POLL_MS = 10_000;
+const SLOW_POLL_MS = 5000;
 const NEAR_END = 6;
+/** After so many ms, an end no longer counts as moving. */
+const IDLE_MS = 30_000;
+/** For how long a node may shed load or lack a new segment, ms. */
+const GRACE_MS = 10_000;
 /** For how long a download is retried, ms. */
 const GIVE_UP_MS = 300_000;
 /** The status of the problem cannot-draw. */
@@ -42,7 +46,7 @@ export interface ReplayOptions {
 /** The controls of a replay. Times are seconds since the start of the match, and 0 until the server has responded. */
 export interface Replay {
   paused: boolean;
-  /** 1 is real time. It is kept between 0.1 and 16. */
+  /** 1 is real time. It is kept between 0.1 and 16. Near a live end, the replay plays no faster than 1. */
   speed: number;
   readonly position: number;
   /** The part of the match that the viewpoint has. */
@@ -57,7 +61,7 @@ export interface Replay {
   viewpoint: string;
   /**
    * Jumps to a position between start and end, also while paused. The old state stays until the new one has loaded.
-   * While live, a position from end on means the latest one that plays without waiting.
+   * It stays 6 s behind an end that grows.
    */
   seek(seconds: number): void;
   /** Ends the client with the status that this page cannot draw the replay, as in reject('it has another level'). */
@@ -92,6 +96,7 @@ export class ReplayPlayer implements Replay {
   private rate = 1;
   private steppedAt = 0;
   private stepping = false;
+  private gameVersion = Infinity;
   private timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
@@ -101,6 +106,7 @@ export class ReplayPlayer implements Replay {
   ) {
     this.head = new Playhead(setup.viewpoint ?? '', Number.isNaN(setup.position) ? undefined : setup.position);
     void this.pollIndex();
+    globalThis.addEventListener?.('error', (e) => this.pageFailed(e.error), { signal: this.polling.stop.signal });
   }
 
   get paused(): boolean {
@@ -183,6 +189,13 @@ export class ReplayPlayer implements Replay {
     return this.polling.stop.signal.aborted;
   }
 
+  /** A page has no types at run time, so only its exception shows that it needs a field which a replay lacks. */
+  private pageFailed(error: unknown): void {
+    if (error instanceof TypeError && this.gameVersion < (this.setup.clientVersion ?? 0)) {
+      this.reject(`it is of version ${this.gameVersion} of the game (${error.message})`);
+    }
+  }
+
   private schedule(): void {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
@@ -193,11 +206,11 @@ export class ReplayPlayer implements Replay {
   private step(): void {
     if (this.stepping || this.stopped) return;
     const now = this.now();
-    const seconds = this.isPaused ? 0 : ((now - this.steppedAt) / 1000) * this.rate;
+    const seconds = this.isPaused ? 0 : (now - this.steppedAt) / 1000;
     this.steppedAt = now;
     this.stepping = true;
     try {
-      for (const cue of this.head.advance(seconds)) if (!this.stopped) this.deliver(cue);
+      for (const cue of this.head.advance(seconds, this.rate)) if (!this.stopped) this.deliver(cue);
     } catch {
       this.fail(damaged(this.position));
     }
@@ -209,7 +222,9 @@ export class ReplayPlayer implements Replay {
 
   private deliver(cue: Cue): void {
     const { game } = this.setup;
-    const recorded = cue.message.welcome?.game ?? game;
+    const { welcome } = cue.message;
+    const recorded = welcome?.game ?? game;
+    if (welcome) this.gameVersion = welcome.gameVersion ?? 0;
     if (game && recorded !== game) this.reject(`it is of the game ${recorded}, not ${game}`);
     else this.events.play(cue);
   }
@@ -219,7 +234,7 @@ export class ReplayPlayer implements Replay {
   }
 
   private fetchNeeded(): void {
-    const missing = this.head.needed.filter((s) => !s.records && !this.isOutdated(s));
+    const missing = this.head.missing.filter((s) => !this.isOutdated(s));
     for (const [path, { stop }] of this.downloads) {
       if (missing.some((s) => s.path === path)) continue;
       stop.abort();
@@ -257,11 +272,14 @@ export class ReplayPlayer implements Replay {
 
   private async pollIndex(): Promise<void> {
     const { polling } = this;
+    let movedAt = this.now();
     do {
+      const { end } = this;
       await this.retrying(polling, async (signal) => this.head.setIndex(await this.setup.source.fetchIndex(signal)));
+      if (this.end !== end) movedAt = this.now();
       for (let waited = 0; this.live && waited < SLOW_POLL_MS; waited += POLL_MS) {
         await pause(POLL_MS, polling.stop.signal).catch(() => undefined);
-        if (this.end - this.position < NEAR_END) break;
+        if (this.end - this.position < NEAR_END && this.now() - movedAt < IDLE_MS) break;
       }
     } while (this.live && !polling.gaveUp && !this.stopped);
   }
@@ -271,14 +289,18 @@ export class ReplayPlayer implements Replay {
     const backoff = new Backoff({ maxMs: 4000 });
     const began = this.now();
     while (!signal.aborted) {
+      const server = this.setup.source.choose(this.now());
       const error = (download.error = await attempt(signal).then(() => undefined, (err: ServerError) => err));
+      const isRecent = this.now() - began < GRACE_MS;
       // The nodes of a running match may briefly disagree about its segments.
-      const isEarly = error?.status === 404 && this.live && download !== this.polling;
+      const isEarly = error?.status === 404 && this.live && download !== this.polling && isRecent;
       const isTransient = isEarly || (!!error?.retryMs && error.type !== 'replay-damaged');
       download.gaveUp = !!error && (!isTransient || this.now() - began > GIVE_UP_MS);
       this.step();
-      if (!error || download.gaveUp) return;
-      await pause((error.status === 429 ? error.retryMs : 0) + backoff.next(), signal).catch(() => undefined);
+      if (!error || download.gaveUp || signal.aborted) return;
+      const isBusy = error.status === 429 || (error.status === 503 && error.type !== '' && isRecent);
+      if (!isBusy && !isEarly) this.setup.source.avoid(server, this.now());
+      await pause((isBusy ? error.retryMs : 0) + backoff.next(), signal).catch(() => undefined);
     }
   }
 }

@@ -9,17 +9,21 @@ const MAX_SEGMENT_BYTES = 64 << 20;
 const HEADER_BYTES = 8;
 /** The timeout of a whole download, ms. */
 const DOWNLOAD_MS = 30_000;
+/** After so many ms at another node, the link's own host is tried again, which may be a cache. */
+const AWAY_MS = 60_000;
 /** The server, which a bare token lacks, and the token. */
 const LINK = /^(?:(https?:\/\/[^?#]+\/)v1\/replays\/)?([\w-][\w.~-]*)$/;
 
 export const damaged = (position: number): ServerError =>
   new ServerError(`the replay is damaged at ${position.toFixed(0)} s`, 500, 'replay-damaged', 0);
 
-/** Its methods throw a ServerError. After a transient one, the next call goes to another node. */
+/** Its downloads throw a ServerError. */
 export class ReplaySource {
   private readonly token: string | undefined;
-  /** Base addresses. The first one is in use. */
+  /** Base addresses. The first one is the link's own. */
   private servers: string[];
+  private current: string;
+  private switchedAt = 0;
 
   constructor(
     private readonly fetcher: Fetch,
@@ -27,9 +31,22 @@ export class ReplaySource {
     link: string,
     private readonly singleUrl: boolean,
   ) {
-    const [, named = server, token] = LINK.exec(link) ?? [];
-    this.servers = [singleUrl ? server : named];
+    const [, named = server, token] = LINK.exec(/[#&]replay=([\w.~-]+)(?:&|$)/.exec(link)?.[1] ?? link) ?? [];
+    this.servers = [(this.current = singleUrl ? server : named)];
     this.token = token;
+  }
+
+  /** Chooses the server of the next downloads, at a time in ms. */
+  choose(now: number): string {
+    if (now - this.switchedAt > AWAY_MS) this.current = this.servers[0]!;
+    return this.current;
+  }
+
+  /** Goes on to the next server, unless another download has done so. */
+  avoid(server: string, now: number): void {
+    if (server !== this.current) return;
+    this.current = this.servers[this.servers.indexOf(server) + 1] ?? this.servers[0]!;
+    this.switchedAt = now;
   }
 
   async fetchIndex(signal: AbortSignal): Promise<ReplayIndex> {
@@ -37,7 +54,7 @@ export class ReplaySource {
     try {
       const json = JSON.parse(new TextDecoder().decode(body)) as Json;
       const others = ((json['alternatives'] ?? []) as string[]).flatMap((link) => LINK.exec(link)?.[1] ?? []);
-      if (!this.singleUrl) this.servers = [...new Set([...this.servers, ...others])];
+      if (!this.singleUrl) this.servers = [...new Set([this.servers[0]!, ...others])];
       return readIndex(json);
     } catch {
       throw new ServerError('the link does not lead to a valid replay', 0, '', 0);
@@ -55,18 +72,15 @@ export class ReplaySource {
 
   private async download(path: string, signal: AbortSignal): Promise<ArrayBuffer> {
     if (!this.token) throw new ServerError('the link to the replay is malformed', 0, '', 0);
-    const server = this.servers[0]!;
     const request = new AbortController();
     const abort = () => request.abort();
     const timer = setTimeout(abort, DOWNLOAD_MS);
     signal.addEventListener('abort', abort);
     try {
       const options = { signal: request.signal, once: true };
-      return await (await call(this.fetcher, server, `v1/replays/${this.token}${path}`, options)).arrayBuffer();
+      return await (await call(this.fetcher, this.current, `v1/replays/${this.token}${path}`, options)).arrayBuffer();
     } catch (err) {
       const refusal = err instanceof ServerError && err.status !== 0 ? err : undefined;
-      const isDown = !signal.aborted && (!refusal || refusal.status > 500);
-      if (isDown && this.servers[0] === server) this.servers.push(this.servers.shift()!);
       throw refusal ?? new ServerError('the server is not responding', 0, '', 1000);
     } finally {
       clearTimeout(timer);

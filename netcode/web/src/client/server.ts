@@ -470,8 +470,9 @@ export class Server {
   }
 
   /**
-   * Plays a replay, given its link, its URL, or its token on this server. The client is used like that of a live match,
-   * and has the controls as replay. It does not throw: a failure ends the client, with a status that names the cause.
+   * Plays a replay, given its link or URL; or for this server its token, or a page's address with #replay=TOKEN. The
+   * client is used like that of a live match, and has the controls as replay. It does not throw: a failure ends the
+   * client, with a status that names the cause.
    */
   replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o: ReplayOptions = {}): Client<G> {
     const { url, clientVersion } = this;

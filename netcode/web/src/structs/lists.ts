@@ -27,11 +27,7 @@ export class ListWatch {
   private tree: Tree | undefined;
   private warned = false;
 
-  constructor(
-    private readonly path: string,
-    /** Is called once if the state has no such list. */
-    private readonly lacks?: () => void,
-  ) {}
+  constructor(private readonly path: string) {}
 
   /** Calls f for the elements that the other callbacks have been given. */
   replay(f: ElementCallback): void {
@@ -47,7 +43,6 @@ export class ListWatch {
     if (!found && !this.warned) {
       this.warned = true;
       console.warn(`overtime: onAdd and onRemove need a list or map of the state, and ${this.path} is none`);
-      this.lacks?.();
     }
     this.become(found ?? EMPTY);
   }

@@ -400,7 +400,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
 
   private watchList(name: string): ListWatch {
     if (!this.lists.has(name)) {
-      this.lists.set(name, new ListWatch(name, () => this.replay?.reject(`its state has no list ${name}`)));
+      this.lists.set(name, new ListWatch(name));
       queueMicrotask(() => this.updateUndrawnLists()); // a quiet match sends no further tick
     }
     return this.lists.get(name)!;

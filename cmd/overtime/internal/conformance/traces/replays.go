@@ -61,6 +61,8 @@ func replayTraces() map[string]replays {
 	all := replays{}
 	// A release, a failover, a gap, and a last segment without a state.
 	all.add("whole", false, span{old, 1, 100}, span{now, 101, 200}, span{now, 201, 400}, span{now, 461, 601})
+	// A restored world, and a last span without a state.
+	all.add("world", false, span{now, 1, 40}, span{now, 21, 30}, span{now, 901, 901})
 	all.add("renamed", false, span{version("tavern", 1, rest), 1, 10})
 	all.add("later", false, span{version("tavern", tavern.Version+1, rest), 1, 10})
 	all.add("chess", false, span{version("chess", 1, rest), 1, 10})
@@ -79,14 +81,18 @@ func version[S any](name string, number uint32, step func(*S, *structs.Tick), me
 
 func (r replays) add(token string, live bool, spans ...span) {
 	var listed, viewpoints []string
+	var repeated uint32 // ticks
 	for i, s := range spans {
+		if i > 0 && s.first <= spans[i-1].last {
+			repeated += spans[i-1].last + 1 - s.first
+		}
 		listed = append(listed, fmt.Sprintf(
 			`{"epoch": %d, "first": %d, "last": %d, "at": %.4f, "hz": %d, "length": %d, "min_client": %d}`,
-			i+1, s.first, s.last, float64(s.first)/hz, hz, segmentTicks, s.def.MinClient))
+			i+1, s.first, s.last, float64(s.first+repeated)/hz, hz, segmentTicks, s.def.MinClient))
 	}
 	for _, number := range []uint32{1, 2} {
 		viewpoints = append(viewpoints, fmt.Sprintf(`{"id": "player-%d", "from": %.4f, "to": %.4f}`,
-			number, 1.0/hz, float64(spans[len(spans)-1].last)/hz))
+			number, 1.0/hz, float64(spans[len(spans)-1].last+repeated)/hz))
 		for i, s := range spans {
 			for first, last := s.first, uint32(0); first <= s.last; first = last + 1 {
 				last = min(s.last, (first+segmentTicks-1)/segmentTicks*segmentTicks)

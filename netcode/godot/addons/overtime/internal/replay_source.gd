@@ -11,6 +11,11 @@ const TIMEOUT := 10.0
 const FIRST_PAUSE := 0.1
 const LONGEST_PAUSE := 4.0
 const AWAY_FOR := 60.0 # then the link's own host is tried again, which may be a cache
+const BUSY_PAUSE := 1.0
+const NEAR_END := 6.0 # for fetching a live index, as the next two
+const NEAR_INTERVAL := 1.0
+const FAR_INTERVAL := 5.0
+const IDLE_AFTER := 30.0 # then an end no longer counts as moving
 const KEPT_SEGMENTS := 3
 
 ## Not valid until the first one has arrived.
@@ -27,6 +32,8 @@ var _index_request := Request.new()
 var _segments: Array[Request] = [] # the last one may be under way
 var _now := 0.0
 var _switched_at := 0.0
+var _end := 0.0
+var _moved_at := 0.0
 
 
 func _init(link: String, start_download: Callable, patience: float) -> void:
@@ -41,11 +48,15 @@ func trouble() -> String:
 	return _segments[-1].trouble if _segments and _segments[-1].trouble else _index_request.trouble
 
 
-## Lets time pass, and fetches a live index again at an interval.
-func advance(passed: float, interval: float) -> void:
+## Lets time pass, and fetches a live index again: more often near an end that moves.
+func advance(passed: float, position: float, end: float) -> void:
 	_now += passed
 	if _now - _switched_at > AWAY_FOR:
 		_host = _link
+	if end != _end:
+		_end = end
+		_moved_at = _now
+	var interval := NEAR_INTERVAL if end - position < NEAR_END and _now - _moved_at < IDLE_AFTER else FAR_INTERVAL
 	if _index_request.is_done and index.is_live and _now - _index_request.sent_at >= interval:
 		_index_request = Request.new()
 	if _index_request.is_done or not _poll(_index_request):
@@ -131,7 +142,10 @@ func _fail(request: Request, error: OvertimeError) -> void:
 	request.download = null
 	request.trouble = error.text
 	request.due = _now + clampf(failing, FIRST_PAUSE, LONGEST_PAUSE) * randf_range(0.5, 1)
-	if request.host == _host and (error.status == 0 or error.status >= HTTPClient.RESPONSE_INTERNAL_SERVER_ERROR):
+	var is_shed := error.status == HTTPClient.RESPONSE_SERVICE_UNAVAILABLE and error.type != "" and failing < TIMEOUT
+	if is_shed or error.status == HTTPClient.RESPONSE_TOO_MANY_REQUESTS:
+		request.due += BUSY_PAUSE
+	elif request.host == _host and not is_early:
 		var hosts := [_link] + index.alternatives.filter(func(url: Variant) -> bool: return str(url) != _link)
 		_host = str(hosts[(hosts.find(_host) + 1) % hosts.size()])
 		_switched_at = _now

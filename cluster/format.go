@@ -11,6 +11,7 @@ import (
 func (n *Node) openUpgrade() {
 	n.upgrade = upgrade.Open(upgrade.Config{
 		Peers: n.peers, Log: n.cfg.Log, Data: n.cfg.Data, Requested: journal.Format(n.cfg.ConfirmFormat),
+		Development: n.cfg.devURL != "",
 	})
 }
 

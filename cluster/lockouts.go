@@ -47,6 +47,7 @@ func (n *Node) entriesRefused() map[string]uint64 {
 // troubles returns the counters whose recent growth is a problem.
 func (n *Node) troubles() map[string]uint64 {
 	all := n.entriesRefused()
+	all["replay losses"] = n.replays.Losses()
 	for game, s := range n.stats {
 		all["panics of "+game], all["failures of "+game] = s.Panics.Load(), s.Failed.Load()
 		for kind, p := range noticeProblems {
@@ -85,6 +86,9 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 	if count := recent("service panics"); count > 0 {
 		add("game", "panics of services in the last %d minutes: %d (each call may have had its effect; see the log)",
 			minutes, count)
+	}
+	if recent("replay losses") > 0 {
+		add("matches", "parts of replays were not stored in the last %d minutes (the log says why)", minutes)
 	}
 	n.waitingProblems(add)
 	stopped := n.host.Stopped()

@@ -332,8 +332,8 @@ func checkRanges(cfg *cluster.Config) error {
 		return errors.New("--player-rate and --admin-rate must be at least 1")
 	case cfg.RecordMaxBytes > 0 && cfg.RecordMaxBytes < minRecordings:
 		return fmt.Errorf("--record-max-size: %d bytes is too small; add a unit, as in 20GB", cfg.RecordMaxBytes)
-	case cfg.ReplayMaxBytes > 0 && cfg.ReplayMaxBytes < minRecordings:
-		return fmt.Errorf("--replay-max-size: %d bytes is too small; add a unit, as in 20GB", cfg.ReplayMaxBytes)
+	case cfg.ReplayMaxBytes > 0 && cfg.ReplayMaxBytes < 1e6:
+		return fmt.Errorf("--replay-max-size: %d bytes is too small; the minimum is 1MB", cfg.ReplayMaxBytes)
 	case cfg.StopWithin <= 0:
 		return errors.New("--grace must be greater than 0")
 	case cfg.EmptyAfter <= 0 || cfg.SeatHold <= 0:

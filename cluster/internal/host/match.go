@@ -108,15 +108,6 @@ func (m *Match) Protection() (p Protection, ok bool) {
 	return p, false
 }
 
-// standby returns that of Protection. m is nil while the match starts.
-func (m *Match) standby() string {
-	if m == nil {
-		return ""
-	}
-	p, _ := m.Protection()
-	return p.Standby
-}
-
 // Release lets players see ticks up to one: another node has them, or there is none that could continue the match.
 func (m *Match) Release(tick uint32) {
 	m.released.set(tick)

@@ -45,7 +45,7 @@ type ReplayRequest struct {
 	Viewpoints []string `json:"viewpoints,omitempty" max:"16" doc:"such as overview, team-1, player-3 or players"`
 	Player     string   `json:"player_id,omitempty" max:"64" doc:"adds the viewpoint of the player with this id"`
 	Delay      int      `json:"delay_seconds,omitempty" min:"0" max:"2592000" doc:"how old a tick must be"`
-	TTL        int      `json:"ttl_seconds,omitempty" min:"0" max:"31536000" doc:"how long the link works; 0: a day"`
+	TTL        int      `json:"ttl_seconds,omitempty" min:"0" max:"31536000" doc:"default: a day and the delay"`
 }
 
 // A grant in a token is the id of a viewpoint, one of these groups, or "player:" or "screen:" with a segment.PlayerKey.
@@ -87,6 +87,9 @@ func allowed(link *token.Replay, v *survey) (list []segment.View) {
 		slices.SortFunc(list[first:], func(a, b segment.View) int {
 			return cmp.Or(cmp.Compare(len(a.ID), len(b.ID)), cmp.Compare(a.ID, b.ID))
 		})
+		if strings.Contains(grant, ":") { // of one player's seats, the last comes first
+			slices.Reverse(list[first:])
+		}
 	}
 	return list
 }
@@ -133,7 +136,8 @@ func (s *Service) Link(ctx context.Context, playURL, match string, in ReplayRequ
 		return ReplayLink{}, err
 	}
 	link := token.Replay{Match: match, Grants: strings.Join(grants, " "), Delay: uint32(in.Delay), Live: true}
-	return s.sign(playURL, link, cmp.Or(time.Duration(in.TTL)*time.Second, linkLife))
+	life := cmp.Or(time.Duration(in.TTL)*time.Second, linkLife+time.Duration(in.Delay)*time.Second)
+	return s.sign(playURL, link, life)
 }
 
 // PlayerLink is Link for somebody who has played in the match.

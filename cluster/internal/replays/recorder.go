@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
 	"github.com/overtime-server/overtime/game/journal"
@@ -31,7 +32,7 @@ func (s *Service) CanRecord(format journal.Format) error {
 }
 
 // Tap is host.Config.Tap.
-func (s *Service) Tap(m *loop.Match, standby func() string) loop.Tap {
+func (s *Service) Tap(m *loop.Match, hosted func() *host.Match) loop.Tap {
 	cfg := m.Config()
 	encoder, err := netcode.NewSceneEncoder(m)
 	if err = errors.Join(err, s.CanRecord(cfg.Format)); err != nil {
@@ -44,7 +45,7 @@ func (s *Service) Tap(m *loop.Match, standby func() string) loop.Tap {
 	own := &ownRun{mapHash: encoder.Welcome().MapHash, static: m.Static()}
 	own.spills = s.cfg.Peers.Alone() && cfg.Replica != nil
 	return &recorder{
-		service: s, run: s.openRun(cfg.ID, cfg.Epoch, own), standby: standby,
+		service: s, run: s.openRun(cfg.ID, cfg.Epoch, own), hosted: hosted,
 		writer: segment.NewWriter(encoder, m.PublicSettings(), cfg.Game.MinClient),
 	}
 }
@@ -54,7 +55,8 @@ type recorder struct {
 	service *Service
 	run     *run
 	writer  *segment.Writer
-	standby func() string
+	hosted  func() *host.Match
+	last    uint32 // tick
 
 	receiver string    // the standby of the last chunk
 	sent     uint32    // last tick that it was sent
@@ -70,12 +72,17 @@ func (r *recorder) Tick(s *loop.Scene) {
 		r.service.ticksLost.Add(uint64(dropped))
 		r.service.report("a replay loses ticks", errBacklog, "match", r.run.match)
 	}
-	if !s.Deferred && time.Since(r.failed) >= resendAfter {
-		r.send(r.standby())
+	r.last = s.Tick
+	if m := r.hosted(); m != nil && !s.Deferred && time.Since(r.failed) >= resendAfter {
+		p, _ := m.Protection()
+		r.send(p.Standby)
 	}
 }
 
 func (r *recorder) Close(released uint32) {
+	if m := r.hosted(); m != nil && m.Suspends() { // without players, the last seconds have needed no release
+		released = r.last
+	}
 	r.run.add(chunk{released: released, state: closed}, true)
 	r.send(r.receiver)
 }

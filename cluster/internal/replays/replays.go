@@ -156,6 +156,9 @@ func (s *Service) Tally(k *admin.Counters) {
 	}
 }
 
+// Losses counts the segments and ticks that could not be stored.
+func (s *Service) Losses() uint64 { return s.lost.Load() + s.ticksLost.Load() }
+
 // report logs an error, unless it is nil or the same text was logged in the last minute.
 func (s *Service) report(text string, err error, attrs ...any) {
 	if err == nil {

@@ -35,6 +35,8 @@ type Config struct {
 
 	// Requested is --confirm-format, or 0. An earlier format than the newest keeps a new cluster Unconfirmed.
 	Requested journal.Format
+	// Development says that all nodes are builds of one overtime dev, so that none has to be waited for.
+	Development bool
 }
 
 // Database is the store of a node.
@@ -217,8 +219,8 @@ func (t *Tracker) exchange(ctx context.Context) {
 
 func (t *Tracker) hasSurveyed() bool {
 	p := t.cfg.Peers
-	if p.Alone() || !p.Joined() {
-		return p.Alone()
+	if known := p.Alone() || t.cfg.Development; known || !p.Joined() {
+		return known
 	}
 	if t.joined.IsZero() {
 		t.joined = time.Now()

@@ -136,7 +136,8 @@ func TestAFileThatIsCutOffGoesOn(t *testing.T) {
 		r.must(r.put("m", 2))
 		r.want("m")
 		got, _ := r.Segments("m", 0)
-		if b, err := r.Read("m", ref(2)); !slices.Equal(got, want) || !bytes.Equal(b, body(2)) {
+		if b, err := r.Read("m", ref(2)); !slices.Equal(got, want) || !bytes.Equal(b, body(2)) ||
+			size > 8 && r.damaged != 1 {
 			t.Fatalf("cut at %d: %v, %v", size, got, err)
 		}
 	}

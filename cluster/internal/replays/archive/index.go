@@ -164,6 +164,9 @@ func (a *Archive) scan(r *replay, x *index, n name) error {
 		case err == nil:
 			at, x.ends[n] = next, next
 		case errors.Is(err, io.EOF), errors.Is(err, blockfile.ErrTorn):
+			if at < size {
+				a.cfg.Damaged(fmt.Errorf("%s: at byte %d: %w", f.Name(), at, blockfile.ErrTorn))
+			}
 			return nil
 		case unreadable, errors.Is(err, blockfile.ErrNewer):
 			return err

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/cards"
 )
 
 func (w world) play(m *simtest.Match) {
@@ -172,6 +174,9 @@ func TestSimMatchDoesNotNeedItsReplay(t *testing.T) {
 		if k := w.Hosts(m)[0].Operator.Counters().Replays; k.Segments["lost"] == 0 || k.Segments["stored"] > 0 {
 			w.Fail("the counters are %+v", k)
 		}
+		if problems := fmt.Sprint(w.Problems(w.Hosts(m)[0])); !strings.Contains(problems, "replays") {
+			w.Fail("the problems are %s", problems)
+		}
 	})
 }
 
@@ -215,6 +220,25 @@ func TestSimReplayHasTheLastWordsToAPlayer(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		if got := w.watch(w.link(m, 0, "players"), "player-1").messages; slices.Index(got, "7th place") != len(got)-1 {
 			w.Fail("the messages are %q", got)
+		}
+	})
+}
+
+func TestSimReplayIsWholeUpToASleep(t *testing.T) {
+	simtest.SingleNode(t, 1, func(disks *simtest.DiskWorld) {
+		w := record(disks, func(c *cluster.Config) {
+			c.Games[0], c.SeatHold, c.EmptyAfter = cards.Game(), 0, 0
+			c.Games[0].Replays = true
+		})
+		n := w.Boot("")
+		_, made := w.Call(n, "POST", "/v1/matches", "", simtest.SlowGame)
+		m := &simtest.Match{ID: made["match_id"].(string)}
+		running := n.Host.Get(m.ID)
+		time.Sleep(time.Minute)
+		last := running.Tick()
+		x := w.index(w.link(m, 0, "public"))
+		if simtest.CountSleeping(n.Node) != 1 || !x.Live || x.Spans[0].Last != last {
+			w.Fail("the match sleeps after tick %d, and the index is %+v", last, x)
 		}
 	})
 }

@@ -24,7 +24,7 @@ import (
 
 const screenFrame = 10 * time.Millisecond
 
-// cinema serves a replay at 30 Hz, and watches it. Each state has a ball at x = 10 × tick, and each tick has a message.
+// cinema serves a replay at 30 Hz, and watches it. Each state has a ball at x = 10 × tick, and each tick a message.
 // From epoch 3 on, the ball is of another kind number.
 type cinema struct {
 	*Session

@@ -386,6 +386,7 @@ func _test_replays(game: OvertimeMatch, echoed: int) -> void:
 	var resume := game.resume_token
 	_refused(await OvertimeServer.new(_url).get_replay_link(seat.match_id), 403, "forbidden")
 	var server := game._connection.server
+	_refused(await server.get_replay_link(seat.match_id, "wrong"), 401, "unauthorized")
 	var link := await server.get_replay_link(seat.match_id)
 	var fan := OvertimeServer.new(_url)
 	game.play_at(fan.replay(link.url, "", 0))

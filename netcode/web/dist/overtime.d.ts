@@ -1083,8 +1083,10 @@ declare class Server {
     /**
      * A link to the replay of a match in which the player has had a seat. It allows their own viewpoint, and with
      * Def.OpenReplays all others once the match has ended. It rejects with the type no-replay if there is none.
+     * If your backend issues player tokens, pass one for that match as token.
      */
-    replayLink(matchId: string, { signal }?: {
+    replayLink(matchId: string, o?: {
+        token?: string;
         signal?: AbortSignal;
     }): Promise<ReplayLink>;
     /**

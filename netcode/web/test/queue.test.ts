@@ -124,3 +124,9 @@ test('a report is sent as the player or with a token, and does not wait at the r
     ['http://one/v1/reports', 'Bearer own', { match_id: 'm', player_number: 3, reason: 'chat' }],
   ]);
 });
+
+test("a replay link can be requested with a backend's player token", async () => {
+  const fetch = async (_: unknown, init?: RequestInit) =>
+    Response.json({ token: new Headers(init?.headers).get('Authorization') });
+  assert.equal((await new Server('http://one/', { fetch }).replayLink('m', { token: 'own' })).token, 'Bearer own');
+});

@@ -117,9 +117,11 @@ func watch_code(code: String) -> OvertimePlace:
 
 
 ## Returns a link to the replay of a match in which the player has had a seat. If the match was not recorded, the error
-## has the type no-replay.
-func get_replay_link(match_id: String) -> OvertimeReplayLink:
+## has the type no-replay. If your backend issues player tokens, pass one for that match as [param token].
+func get_replay_link(match_id: String, token := "") -> OvertimeReplayLink:
 	var json := JSON.stringify({"match_id": match_id})
+	if token:
+		return OvertimeReplayLink.new(await _session.send(_Session.POST, "v1/replays", json, token))
 	return OvertimeReplayLink.new(await _session.as_player(_Session.POST, "v1/replays", json))
 
 

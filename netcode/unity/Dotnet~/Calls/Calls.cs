@@ -280,6 +280,7 @@ async Task GeneratedCalls()
 async Task Replays(Welcome seat, long echoed)
 {
     await Refused(new Server(url).GetReplayLinkAsync(seat.MatchId), 403, "forbidden");
+    await Refused(ann.GetReplayLinkAsync(seat.MatchId, "wrong"), 401, "unauthorized");
     ReplayLink link = await ann.GetReplayLinkAsync(seat.MatchId);
     var fan = new Server(url);
     Match match = new(fan.Replay(link.Url, position: 0)), forged = new(fan.Replay(link.Token[..^4]));

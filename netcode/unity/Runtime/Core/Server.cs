@@ -147,8 +147,15 @@ namespace Overtime
         /// Returns a link to the replay of a match in which the player has had a seat. If the match was not recorded,
         /// the exception has the type no-replay.
         /// </summary>
-        public async Task<ReplayLink> GetReplayLinkAsync(string matchId) =>
-            new(await session.AsPlayerAsync("POST", "v1/replays", $"{{\"match_id\":{Json.Quote(matchId)}}}"));
+        /// <param name="matchId">The id of the match.</param>
+        /// <param name="token">A player token for that match, if your backend issues them.</param>
+        public async Task<ReplayLink> GetReplayLinkAsync(string matchId, string token = "")
+        {
+            string body = $"{{\"match_id\":{Json.Quote(matchId)}}}";
+            return new(await (token.Length > 0
+                ? session.SendAsync("POST", "v1/replays", body, token)
+                : session.AsPlayerAsync("POST", "v1/replays", body)));
+        }
 
         /// <summary>
         /// Returns the place at which a <see cref="Match"/> plays a replay. It makes no request, and needs no player.

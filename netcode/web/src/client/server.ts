@@ -462,10 +462,13 @@ export class Server {
   /**
    * A link to the replay of a match in which the player has had a seat. It allows their own viewpoint, and with
    * Def.OpenReplays all others once the match has ended. It rejects with the type no-replay if there is none.
+   * If your backend issues player tokens, pass one for that match as token.
    */
-  async replayLink(matchId: string, { signal }: { signal?: AbortSignal } = {}): Promise<ReplayLink> {
-    const request = () => this.asPlayer<ReplayLink>('v1/replays', { body: { match_id: matchId }, signal });
-    const { url, token, expires } = await patiently(request, signal);
+  async replayLink(matchId: string, o: { token?: string; signal?: AbortSignal } = {}): Promise<ReplayLink> {
+    const c = { body: { match_id: matchId }, token: o.token, signal: o.signal };
+    const request = () =>
+      o.token ? this.json<ReplayLink>('v1/replays', c) : this.asPlayer<ReplayLink>('v1/replays', c);
+    const { url, token, expires } = await patiently(request, o.signal);
     return { url, token, expires };
   }
 

@@ -136,7 +136,7 @@ func (m *masque) step(t *structs.Tick) {
 			s := name("ghost")
 			traces := []trace{{s + " left", r.Uint64()}, {s + " right", r.Uint64()}}
 			m.Ghosts = insertAnywhere(r, m.Ghosts,
-				ghost{upTo(4), somebody(), label(s), traces, r.Uint64() & r.Uint64()})
+				ghost{upTo(4), somebody(), label(s), traces, r.Uint64() & ^r.Uint64()})
 		case 2:
 			m.Carts = insertAnywhere(r, m.Carts, cart{upTo(4), somebody(), x, 0, label(name("cart"))})
 		case 3:

@@ -37,7 +37,7 @@ func TestReadmeCurls(t *testing.T) {
 			t.Skip(err)
 		}
 	}
-	n := nodetest.Start(t, func(c *cluster.Config) { c.Data, c.Store, c.Games[0].Replays = t.TempDir(), "off", true })
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Data, c.Store, c.Games[1].Replays = t.TempDir(), "off", true })
 	blocks := readmeCurls(t)
 	env := append(os.Environ(), "NODE="+nodetest.Inside(n).ID, "no_proxy=*")
 	used := map[string]bool{}

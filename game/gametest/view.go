@@ -41,6 +41,9 @@ func (s *Sim) viewpoints() hosting.Viewpoints {
 
 // Viewpoint returns whose rows the view has now, or zero if it is the player's own or the public one.
 func (v *View) Viewpoint() game.Viewpoint {
+	if def := &v.sim.Def; def.Viewpoint == nil && !def.TeamViews && v.from == (game.Viewpoint{}) {
+		return v.from // without an allocation
+	}
 	all := v.sim.viewpoints()
 	switch p := all.Find(v.player); {
 	case p.Spectator:

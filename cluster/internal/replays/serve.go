@@ -142,10 +142,7 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 			return err
 		}
 	}
-	body, err := s.bodies.get(link.Match+" "+path, time.Minute, func() ([]byte, bool, error) {
-		body, err := s.prepare(v, id, ref)
-		return body, len(body) <= maxCached, err
-	})
+	body, err := s.body(v, id, ref)
 	if err != nil {
 		return err
 	}
@@ -159,12 +156,21 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 	return nil
 }
 
-// prepare returns a segment as a client gets it.
-func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, err error) {
+// body returns a segment as a client gets it. It is empty outside the ticks that the viewpoint is listed with: whoever
+// had that number then, the link was not checked for them.
+func (s *Service) body(v *survey, id string, ref archive.Ref) ([]byte, error) {
 	run := segment.Head{Epoch: ref.Epoch}
 	if view, _ := v.view(id); view.Last < run.At(ref.First) || view.First > run.At(ref.Last) {
-		return new(segment.Track).Encode(), nil // whoever had that number then, the link was not checked for them
+		return new(segment.Track).Encode(), v.incomplete() // a silent node may list more
 	}
+	return s.bodies.get(fmt.Sprintln(v.match, id, ref), time.Minute, func() ([]byte, bool, error) {
+		body, err := s.prepare(v, id, ref)
+		return body, len(body) <= maxCached, err
+	})
+}
+
+// prepare makes a body that is not cached.
+func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, err error) {
 	defer s.pending.add(v.match, -1)
 	if !s.pending.add(v.match, 1) {
 		s.shed.Add(1)

@@ -147,3 +147,17 @@ func TestSimDeletionReachesNodesThatAreAllDown(t *testing.T) {
 		}
 	})
 }
+
+func TestSimALostMatchOpensNothing(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := begin(sim, 3, func(c *cluster.Config) { c.Games[0].OpenReplays = true })
+		w.TakeSeat(w.AnyNode(w.Rand), m.ID, "late")
+		_, answer := w.Ask(w.AnyNode(w.Rand), "late", "POST", "/v1/replays", map[string]string{"match_id": m.ID})
+		w.BootCluster(w.Crash(w.Alive()...)...)
+		time.Sleep(2 * time.Minute)
+		outcome := w.Operate(http.StatusOK, "GET", "/v1/matches/"+m.ID, nil)["outcome"]
+		if x := w.index(pathOf(answer)); outcome != "lost" || x.ids() != "player-3" || x.Live {
+			w.Fail("the outcome is %v, and the index %+v", outcome, x)
+		}
+	})
+}

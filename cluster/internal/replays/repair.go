@@ -23,6 +23,7 @@ const (
 	repairAfter  = time.Minute           // that; a node that restarts is usually back by then
 	repairPause  = 10 * time.Millisecond // between two replays
 	recheckEvery = time.Hour
+	confirmedFor = 24 * time.Hour // a node does not tell the others when it loses a copy
 	maxHandOver  = 15 * time.Second
 )
 
@@ -66,11 +67,17 @@ func (s *Service) others() []string {
 	return slices.DeleteFunc(s.cfg.Peers.Available(), func(node string) bool { return node == s.cfg.Peers.ID() })
 }
 
-// handOver is the last repair, for a data folder that may not come back.
+// handOver is the last repair, for a data folder that may not come back. Replays with a confirmed copy come last.
 func (s *Service) handOver(ctx context.Context) {
-	left := 0
-	for _, match := range s.repairs.unconfirmed(s.archive.Matches(), s.others()) {
+	all, tried, left := s.archive.Matches(), map[string]bool{}, 0
+	for _, match := range s.repairs.unconfirmed(all, s.others()) {
+		tried[match] = true
 		if ctx.Err() != nil || s.repair(ctx, match) != nil {
+			left++
+		}
+	}
+	for _, match := range all {
+		if ctx.Err() == nil && !tried[match] && s.repair(ctx, match) != nil && ctx.Err() == nil {
 			left++
 		}
 	}

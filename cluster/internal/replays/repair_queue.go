@@ -20,8 +20,13 @@ type repairs struct {
 	busy    int             // 1 while a replay is being repaired
 	backoff time.Duration   // added to repairAfter while no node comes or goes
 
-	// partners has the nodes on which the last repair of each replay has found it. The list is empty during a repair.
-	partners map[string][]string
+	copies map[string]confirmation // by match; zero during a repair
+}
+
+// confirmation says on which other nodes a repair has found a replay, and when.
+type confirmation struct {
+	partners []string
+	at       time.Time
 }
 
 func (q *repairs) pending() int {
@@ -34,15 +39,15 @@ func (q *repairs) pending() int {
 func (q *repairs) doubt(match string) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	delete(q.partners, match)
+	delete(q.copies, match)
 }
 
 // confirm ends a repair that next has begun, unless there is doubt since.
 func (q *repairs) confirm(match string, partners []string) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if _, ok := q.partners[match]; ok {
-		q.partners[match] = partners
+	if _, ok := q.copies[match]; ok {
+		q.copies[match] = confirmation{partners, time.Now()}
 	}
 }
 
@@ -50,15 +55,15 @@ func (q *repairs) confirm(match string, partners []string) {
 func (q *repairs) unconfirmed(all, nodes []string) (matches []string) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	confirmed := map[string][]string{}
+	confirmed := map[string]confirmation{}
 	for _, match := range all {
-		if partners := q.partners[match]; len(partners) > 0 && within(partners, nodes) {
-			confirmed[match] = partners
+		if c := q.copies[match]; time.Since(c.at) < confirmedFor && within(c.partners, nodes) {
+			confirmed[match] = c
 		} else {
 			matches = append(matches, match)
 		}
 	}
-	q.partners = confirmed
+	q.copies = confirmed
 	return matches
 }
 
@@ -84,7 +89,7 @@ func (s *Service) checkSoon(match string) {
 	q := &s.repairs
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if delete(q.partners, match); !q.queued[match] {
+	if delete(q.copies, match); !q.queued[match] {
 		q.urgent, q.queued[match] = append(q.urgent, match), true
 		signal(q.wake)
 	}
@@ -130,6 +135,6 @@ func (q *repairs) next() (match string) {
 		q.busy = 0
 		return ""
 	}
-	q.partners[match] = nil
+	q.copies[match] = confirmation{}
 	return match
 }

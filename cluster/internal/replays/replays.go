@@ -75,7 +75,7 @@ func New(cfg Config) *Service {
 	s := &Service{cfg: cfg, runs: map[string][]*run{}, closing: make(chan struct{})}
 	s.workers = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/4))
 	s.repairs = repairs{wake: make(chan struct{}, 1), queued: map[string]bool{}, later: map[string]bool{}}
-	s.repairs.partners, s.pending.byMatch = map[string][]string{}, map[string]int{}
+	s.repairs.copies, s.pending.byMatch = map[string]confirmation{}, map[string]int{}
 	var err error
 	s.archive, err = archive.Open(archive.Config{
 		Dir: cfg.Dir, MaxBytes: cfg.MaxBytes, MaxAge: cfg.MaxAge, Now: cfg.Peers.Now, Free: disk.Free,

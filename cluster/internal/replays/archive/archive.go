@@ -113,7 +113,7 @@ func Open(cfg Config) (*Archive, error) {
 		if mark := r.marks.byKind()[n.kind]; mark != nil {
 			at, _ := strconv.ParseInt(n.part, 10, 64) // no number is no mark
 			*mark = max(*mark, at)
-			a.note(r, n, file{time: at})
+			a.note(r, n, file{time: max(at, f.time)})
 		} else if n.kind == kindSegments || n.kind == kindMap || n.kind == kindTail {
 			a.note(r, n, f)
 		}
@@ -211,17 +211,24 @@ func (a *Archive) Mark(match string, marks Marks) (err error) {
 		}
 	}
 	for kind, at := range r.marks.byKind() {
-		if *at == 0 {
-			continue
+		if *at != 0 {
+			err = errors.Join(err, a.writeMark(r, kind, *at, *at))
 		}
-		n := name{strconv.FormatInt(*at, 10), kind}
-		a.note(r, n, file{time: *at})
-		f, failed := a.create(match, n, 0)
-		if failed == nil {
-			failed = f.Close()
-		}
-		err = errors.Join(err, failed)
 	}
+	return err
+}
+
+// writeMark stores a mark of a locked replay. Its age counts from since, or from a later time that it has had.
+func (a *Archive) writeMark(r *replay, kind string, at, since int64) error {
+	n := name{strconv.FormatInt(at, 10), kind}
+	since = max(since, r.files[n].time)
+	a.note(r, n, file{time: since})
+	f, err := a.create(r.match, n, 0)
+	if err != nil {
+		return err
+	}
+	err = f.Close()
+	_ = os.Chtimes(f.Name(), time.Time{}, time.UnixMilli(since)) // without it, a restart counts from its creation
 	return err
 }
 

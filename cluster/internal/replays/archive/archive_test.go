@@ -164,6 +164,24 @@ func TestADeletedReplayStaysDeleted(t *testing.T) {
 	}
 }
 
+func TestADeletionLastsAsLongAsItsMatchRuns(t *testing.T) {
+	r := newRig(t, 1e6)
+	marks := Marks{Deleted: r.now.UnixMilli()}
+	r.must(r.Mark("m", marks))
+	for n := range uint32(5) {
+		r.now = r.now.Add(20 * day)
+		r.reopen()
+		r.must(errors.Join(r.Mark("m", marks), r.Sweep(), r.put("m", n)))
+		if r.Bytes() > 0 {
+			t.Fatalf("segment %d is stored", n)
+		}
+	}
+	r.now = r.now.Add(38 * day)
+	r.reopen()
+	r.must(r.Sweep())
+	r.want("")
+}
+
 func TestDamageCostsOneSegment(t *testing.T) {
 	r := newRig(t, 1e6)
 	r.must(errors.Join(r.put("m", 0), r.put("m", 1), r.put("m", 2)))

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/blockfile"
@@ -30,8 +29,7 @@ func (a *Archive) Put(match string, info *segment.Info, stored []byte) error {
 	r, n := a.lock(match, true), fileOf(info.First, info.Hz)
 	defer a.unlock(r)
 	if at := r.marks.Deleted; at != 0 { // the mark must not expire while the match runs
-		a.note(r, name{strconv.FormatInt(at, 10), kindDeleted}, file{time: a.cfg.Now().UnixMilli()})
-		return nil
+		return a.writeMark(r, kindDeleted, at, a.cfg.Now().UnixMilli())
 	}
 	x, err := a.load(r)
 	if err != nil {

@@ -135,6 +135,19 @@ func TestSimReplayOutlastsItsNodes(t *testing.T) {
 	})
 }
 
+func TestSimStoppingNodeChecksConfirmedCopies(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := begin(sim, 3, nil)
+		w.end(m)
+		time.Sleep(10 * time.Minute) // the copies are confirmed, and their indexes no longer in memory
+		holders := w.holders()
+		w.must(os.Truncate(files(holders[1], "replay")[0], 100))
+		w.ShutDown(0, holders[0])
+		time.Sleep(10 * time.Second)
+		w.wantWhole(m)
+	})
+}
+
 func TestSimDamageIsRepairedOrNamed(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w, m := begin(sim, 3, nil)

@@ -33,6 +33,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
+          check-latest: true # the runner's own copy may lack security fixes
           cache-dependency-path: |
             go.sum
             .ci/go.sum

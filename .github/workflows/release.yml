@@ -26,6 +26,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
+          check-latest: true # the runner's own copy may lack security fixes
       - uses: goreleaser/goreleaser-action@v6
         with:
           version: "~> v2"

@@ -22,7 +22,8 @@ import (
 // many times faster.
 func SaveJSON(b []byte, m any) []byte {
 	state := marshal(m)
-	if bytes.Contains(state, []byte(`\ufffd`)) { // how encoding/json writes a byte that is not UTF-8
+	// encoding/json replaces a byte that is not UTF-8 with U+FFFD, which Go 1.26 escapes and Go 1.27 does not.
+	if bytes.Contains(state, []byte(`\ufffd`)) || bytes.Contains(state, []byte("\ufffd")) {
 		if escaped, ok := escapeStrings(m); ok {
 			return append(append(b, escapedMark), marshal(escaped)...)
 		}

@@ -72,6 +72,10 @@ func readJSON(src []byte) (node, error) {
 	if errors.As(err, &known) {
 		return node{}, err
 	}
+	// From Go 1.27 on, Token may report a truncated file as a syntax error. Decode does not.
+	if whole := json.NewDecoder(bytes.NewReader(src)).Decode(new(json.RawMessage)); whole == io.ErrUnexpectedEOF {
+		err = whole
+	}
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
 		return node{}, &LineError{Line: 1 + bytes.Count(src[:min(max(int(syntax.Offset)-1, 0), len(src))], []byte{'\n'}), Text: syntax.Error()}

@@ -4,9 +4,12 @@ package structs
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
+	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -28,14 +31,43 @@ func decodeJSON(data []byte, v any) error {
 	case *json.SyntaxError:
 		return errNotJSON
 	case *json.UnmarshalTypeError:
-		field := "the value"
-		if err.Field != "" {
-			field = lowerCamel(err.Field[strings.LastIndexByte(err.Field, '.')+1:])
-		}
+		field := cmp.Or(lowerCamel(lastField(reflect.TypeOf(v), err.Field)), "the value")
 		return errors.New(field + " must be of type " + err.Type.Kind().String())
 	}
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
 		return errNotJSON
 	}
 	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field, or a type's own decoder
+}
+
+// lastField returns the name of the last struct field on the path of a [json.UnmarshalTypeError], or "". From Go 1.27
+// on, that path also has indexes and map keys, and spells names as the input does.
+func lastField(t reflect.Type, path string) (name string) {
+	for step := range strings.SplitSeq(path, ".") {
+		t = innermost(t)
+		switch storedKind(t) {
+		case reflect.Invalid: // it decodes itself, so its fields are unknown
+			name = step
+		case reflect.Struct:
+			fields := storedFields(t)
+			i := slices.IndexFunc(fields, func(f storedField) bool { return f.plain == step })
+			if i < 0 {
+				i = slices.IndexFunc(fields, func(f storedField) bool { return strings.EqualFold(f.plain, step) })
+			}
+			if i >= 0 {
+				name, t = fields[i].plain, fields[i].typ
+			}
+		}
+	}
+	return name
+}
+
+// innermost returns the type within all pointers, lists and maps.
+func innermost(t reflect.Type) reflect.Type {
+	containers := []reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map}
+	var seen []reflect.Type
+	for slices.Contains(containers, storedKind(t)) && !slices.Contains(seen, t) {
+		t, seen = t.Elem(), append(seen, t)
+	}
+	return t
 }

@@ -21,8 +21,8 @@ GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .
 PURE     := game|structs|dungeon|shooter|level|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := NoAbsencePaysOrPunishesOthers|SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
-# Under the race detector, these tests of package cluster have more nodes than a share of one core can keep connected.
-ALONE := UpgradeOfManyNodes
+# Under the race detector, these tests of package cluster have more nodes or matches than a share of one core can run.
+ALONE := UpgradeOfManyNodes|OverloadedClusterRecovers
 
 # The packages whose tests match a regular expression. With -short, property tests run only a part of their checks.
 packages-with = $(sort $(patsubst %/,./%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=node_modules \

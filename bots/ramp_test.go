@@ -98,14 +98,20 @@ func TestRampsMerge(t *testing.T) {
 	}
 }
 
-// slowed is a match whose ticks take long once two steps have kept the limit.
+// slowed is a match whose ticks take long once six players have joined the server. Any earlier, the server might refuse
+// their match.
 type slowed struct {
 	game.Match
-	kept *atomic.Int32
+	joined *atomic.Int32
 }
 
 func (m slowed) Step(t *game.Tick) {
-	if m.kept.Load() >= 2 {
+	for _, e := range t.Events {
+		if e.Kind == game.EventJoin {
+			m.joined.Add(1)
+		}
+	}
+	if m.joined.Load() >= 6 {
 		time.Sleep(400 * time.Millisecond)
 	}
 	m.Match.Step(t)
@@ -116,18 +122,13 @@ func TestRampFindsTheLimit(t *testing.T) {
 		t.Skip("load test: make test-long")
 	}
 	t.Parallel()
-	g, kept := tag.Game(), new(atomic.Int32)
+	g, joined := tag.Game(), new(atomic.Int32)
 	g.New = func(s game.Setup) (game.Match, error) {
 		m, err := tag.Game().New(s)
-		return slowed{m, kept}, err
+		return slowed{m, joined}, err
 	}
 	cfg := rampTarget(t, g, 0)
 	cfg.Duration = time.Second
-	cfg.Progress = writer(func(line []byte) {
-		if bytes.Contains(line, []byte("within the limit")) {
-			kept.Add(1)
-		}
-	})
 	got, _, ok := runRamp(t.Context(), t, bots.Ramp{Step: 1, MaxGap: 350 * time.Millisecond}, cfg)
 	n := len(got.Steps)
 	if !ok || got.Result.Players != 4 || n < 4 || got.Steps[n-2].Problem == "" || got.Steps[n-1].Players != 6 ||

@@ -47,7 +47,7 @@ $(SAME_FLAGS): export CGO_ENABLED ?= 0
 
 # List the targets
 help:
-	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:[^=]*$$/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# /{c=""}' Makefile
+	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:[^=]*$$/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# |: .*=/{c=""}' Makefile
 
 # Build bin/overtime (needs only Go)
 build:

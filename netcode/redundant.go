@@ -180,7 +180,7 @@ func (x *session) receiveRedundant(msg *wire.ClientMessage) {
 // sendCopies gives one of a member's redundant connections its turn. If the member is behind in spite of them, the
 // link has no room for the copies, and they end.
 func (m *Match) sendCopies(x *session) {
-	if x.member.fan.Slow() {
+	if x.member.fan.Crowded() {
 		m.mains.unlink(x, true)
 		return
 	}

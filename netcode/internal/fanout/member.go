@@ -47,6 +47,9 @@ func (p *Member) Decision() pace.Decision { return p.what }
 // Slow reports whether the member's link has no room for what they are sent.
 func (p *Member) Slow() bool { return p.pace.Slow() }
 
+// Crowded reports whether the member's link has no room for their redundant connections.
+func (p *Member) Crowded() bool { return p.pace.Crowded() }
+
 // Ping reports whether a ping is to leave before this state frame.
 func (p *Member) Ping() bool { return p.pace.Ping() }
 

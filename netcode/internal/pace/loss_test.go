@@ -24,3 +24,30 @@ func TestPaceLossyAndSlow(t *testing.T) {
 		t.Errorf("age p50 %v, p99 %v ms", quantile(ages, 0.5), quantile(ages, 0.99))
 	}
 }
+
+func TestOnlyLaterMissesCountAgainstRedundantConnections(t *testing.T) {
+	for _, stall := range []int{5, 8} { // frames; the second lowers the rate
+		var p Pace
+		l := Lag{Every: 1, Hz: 30, Trip: time.Millisecond}
+		run := func(frames int, busy, redundant bool) (crowded bool) {
+			for range frames {
+				l.Tick, l.Busy, l.Redundant = l.Tick+1, busy, redundant
+				if p.Next(l, l.Tick) == Send {
+					l.Seen = l.Tick
+				}
+				crowded = crowded || p.Crowded()
+			}
+			return crowded
+		}
+		run(30, false, false)
+		if run(stall, true, false); !p.Slow() {
+			t.Fatalf("a stall of %d frames is not noticed", stall)
+		}
+		if run(150, false, true) || p.Slow() {
+			t.Errorf("a stall of %d frames counts against the connections that open after it", stall)
+		}
+		if !run(3, true, true) || run(1, false, false) {
+			t.Error("later misses must count, and only until the connections close")
+		}
+	}
+}

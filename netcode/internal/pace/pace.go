@@ -36,6 +36,9 @@ type Pace struct {
 	drain  uint32        // until when nothing is sent before all has arrived, so that such a ping can leave
 	longer time.Duration // that the last such ping took, if it took longer than any before; 0: it did not
 
+	copyMisses int  // like misses, but only since redundant connections have opened
+	crowded    bool // see Crowded
+
 	loss  loss
 	probe probe // of clients that cannot be judged by their acknowledgements
 
@@ -152,6 +155,11 @@ func (p *Pace) Step() int { return p.step }
 // Slow reports whether the rate is lowered, or three frames were missed in a short time.
 func (p *Pace) Slow() bool { return p.step > 0 || p.misses > 2*missWeight }
 
+// Crowded reports whether the link has no room for its redundant connections: rows are left out, or, since they have
+// opened, three frames were missed in a short time or the rate has failed to rise. The frames that were missed in the
+// stalls that made the client open them do not count.
+func (p *Pace) Crowded() bool { return p.crowded || p.budget != nil }
+
 // Ping reports whether a ping is to leave before the frame just decided about.
 func (p *Pace) Ping() bool { return p.ask }
 
@@ -165,6 +173,9 @@ func (p *Pace) note(l *Lag, frame uint32) {
 		p.budget.full <<= min(frame-p.frame, 64)
 	}
 	p.frame = frame
+	if !l.Redundant {
+		p.copyMisses, p.crowded = 0, false
+	}
 	if l.Trip != 0 {
 		p.trip = l.Trip
 		if p.loss.seen(l) && p.ntrips > 0 {
@@ -285,6 +296,10 @@ func (p *Pace) hold(l *Lag) Decision {
 func (p *Pace) miss(l *Lag) Decision {
 	p.misses += missWeight
 	failed := l.Tick < p.trial
+	if l.Redundant {
+		p.copyMisses += missWeight
+		p.crowded = p.crowded || failed || p.copyMisses > 2*missWeight
+	}
 	if failed {
 		p.pause = min(2*p.pause, longPause*l.Hz)
 	}
@@ -300,7 +315,7 @@ func (p *Pace) miss(l *Lag) Decision {
 
 // hit sends a frame, and raises the rate where it can.
 func (p *Pace) hit(l *Lag) {
-	p.behind, p.misses = 0, max(0, p.misses-1)
+	p.behind, p.misses, p.copyMisses = 0, max(0, p.misses-1), max(0, p.copyMisses-1)
 	p.left(l)
 	switch {
 	case p.step == 0 && l.Tick >= p.trial:

@@ -35,6 +35,9 @@ func TestOnlyLaterMissesCountAgainstRedundantConnections(t *testing.T) {
 				if p.Next(l, l.Tick) == Send {
 					l.Seen = l.Tick
 				}
+				if p.MayBePartial() && !p.Partial() {
+					p.StartPartial()
+				}
 				crowded = crowded || p.Crowded()
 			}
 			return crowded
@@ -48,6 +51,22 @@ func TestOnlyLaterMissesCountAgainstRedundantConnections(t *testing.T) {
 		}
 		if !run(3, true, true) || run(1, false, false) {
 			t.Error("later misses must count, and only until the connections close")
+		}
+	}
+}
+
+func TestANarrowLinkHasNoRoomForRedundantConnections(t *testing.T) {
+	var p Pace
+	budget := p.StartPartial()
+	l := Lag{Every: 1, Hz: 30, Trip: time.Millisecond}
+	for l.Tick = 1; l.Tick <= 120; l.Tick++ {
+		l.Redundant = l.Tick == 120
+		if p.Next(l, l.Tick) == Send {
+			l.Seen = l.Tick
+			budget.Sent(firstSize, 1)
+		}
+		if p.Crowded() != l.Redundant {
+			t.Fatalf("tick %d: crowded is %v", l.Tick, p.Crowded())
 		}
 	}
 }

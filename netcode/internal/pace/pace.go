@@ -155,10 +155,10 @@ func (p *Pace) Step() int { return p.step }
 // Slow reports whether the rate is lowered, or three frames were missed in a short time.
 func (p *Pace) Slow() bool { return p.step > 0 || p.misses > 2*missWeight }
 
-// Crowded reports whether the link has no room for its redundant connections: rows are left out, or, since they have
-// opened, three frames were missed in a short time or the rate has failed to rise. The frames that were missed in the
-// stalls that made the client open them do not count.
-func (p *Pace) Crowded() bool { return p.crowded || p.budget != nil }
+// Crowded reports whether the link has no room for its redundant connections: rows are left out for longer than after a
+// stall, or, since they have opened, three frames were missed in a short time or the rate has failed to rise. The
+// frames that were missed in the stalls that made the client open them do not count.
+func (p *Pace) Crowded() bool { return p.crowded }
 
 // Ping reports whether a ping is to leave before the frame just decided about.
 func (p *Pace) Ping() bool { return p.ask }

@@ -85,6 +85,9 @@ func (p *Pace) StartPartial() *Budget {
 func (p *Pace) sendPartial(l *Lag, wait uint32) Decision {
 	b := p.budget
 	b.look(l)
+	if l.Redundant && l.Tick-b.from > (shortPause+1)*l.Hz { // a stall's budget ends with the first try
+		p.crowded = true
+	}
 	switch {
 	case l.Busy, wait >= l.ticks(p.rtt+partialWait), p.probe.verdict == stuck, p.empties(l, wait):
 		return p.hold(l)

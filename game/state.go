@@ -23,7 +23,7 @@ import (
 func SaveJSON(b []byte, m any) []byte {
 	state := marshal(m)
 	// encoding/json replaces a byte that is not UTF-8 with U+FFFD, which Go 1.26 escapes and Go 1.27 does not.
-	if bytes.Contains(state, []byte(`\ufffd`)) || bytes.Contains(state, []byte("\ufffd")) {
+	if bytes.Contains(state, bytes.Trim(marshal("\xff"), `"`)) {
 		if escaped, ok := escapeStrings(m); ok {
 			return append(append(b, escapedMark), marshal(escaped)...)
 		}

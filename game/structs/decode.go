@@ -40,14 +40,20 @@ func decodeJSON(data []byte, v any) error {
 	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field, or a type's own decoder
 }
 
-// lastField returns the name of the last struct field on the path of a [json.UnmarshalTypeError], or "". From Go 1.27
-// on, that path also has indexes and map keys, and spells names as the input does.
+// lastField returns the name of the last struct field on the path of a [json.UnmarshalTypeError], or "".
 func lastField(t reflect.Type, path string) (name string) {
+	if !pathsFollowInput() {
+		return path[strings.LastIndexByte(path, '.')+1:]
+	}
 	for step := range strings.SplitSeq(path, ".") {
-		t = innermost(t)
+		for storedKind(t) == reflect.Pointer {
+			t = t.Elem()
+		}
 		switch storedKind(t) {
 		case reflect.Invalid: // it decodes itself, so its fields are unknown
 			name = step
+		case reflect.Slice, reflect.Array, reflect.Map:
+			t = t.Elem()
 		case reflect.Struct:
 			fields := storedFields(t)
 			i := slices.IndexFunc(fields, func(f storedField) bool { return f.plain == step })
@@ -62,12 +68,9 @@ func lastField(t reflect.Type, path string) (name string) {
 	return name
 }
 
-// innermost returns the type within all pointers, lists and maps.
-func innermost(t reflect.Type) reflect.Type {
-	containers := []reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map}
-	var seen []reflect.Type
-	for slices.Contains(containers, storedKind(t)) && !slices.Contains(seen, t) {
-		t, seen = t.Elem(), append(seen, t)
-	}
-	return t
+// pathsFollowInput reports whether such a path also has indexes and map keys, and spells names as the input does, as it
+// does from Go 1.27 on.
+func pathsFollowInput() bool {
+	err, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal([]byte(`[0]`), new([]bool)))
+	return ok && err.Field != ""
 }

@@ -4,8 +4,11 @@ import "testing"
 
 // The texts are those of v0.6.0 with Go 1.26. make newest runs this test with a later Go.
 func TestDecodingErrorsNameTheField(t *testing.T) {
-	type item struct{ Sizes []int8 }
-	type Base struct{ Gold int32 }
+	type item struct {
+		Name  string
+		Sizes []int8
+	}
+	type Base struct{ Base, Gold int32 }
 	type tree []tree
 	type order struct {
 		Base
@@ -24,6 +27,7 @@ func TestDecodingErrorsNameTheField(t *testing.T) {
 		`[{"items":[{},1]}]`:                       "items must be of type struct",
 		`[{"items":[{"sizes":[1,300]}]}]`:          "sizes must be of type int8",
 		`[{"byName":{"a.b":{"sizes":["large"]}}}]`: "sizes must be of type int8",
+		`[{"byName":{"name":{"sizes":["big"]}}}]`:  "sizes must be of type int8",
 		`[{"counts":{"gold":"x"}}]`:                "counts must be of type int32",
 		`[{"tree":[[1]]}]`:                         "tree must be of type slice",
 	} {

@@ -118,12 +118,15 @@ func TestSimReplayOutlastsItsNodes(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w, m := begin(sim, 4, nil)
 		w.end(m)
-		for _, n := range w.holders() {
-			if copied := n.Operator.Counters().Replays.Segments["copied"]; copied > 1 {
-				w.Fail("without a fault, %s has needed %d copies", n.Name, copied)
+		first := w.holders()
+		// The standby gets every segment from the stream. The checks after the first and the last one may reach it
+		// before it has stored them, and then copy them too.
+		for _, n := range first {
+			got, other := n.Operator.Counters().Replays.Segments, first[0].Operator.Counters().Replays.Segments
+			if got["stored"] != other["stored"] || got["copied"] > 2 {
+				w.Fail("without a fault, %s has the segments %v, and %s has %v", n.Name, got, first[0].Name, other)
 			}
 		}
-		first := w.holders()
 		for _, n := range first {
 			w.Kill(n)
 			w.Boot("")

@@ -25,6 +25,7 @@ const (
 	recheckEvery = time.Hour
 	confirmedFor = 24 * time.Hour // a node does not tell the others when it loses a copy
 	maxHandOver  = 15 * time.Second
+	lastRecheck  = time.Second // of that, for replays with a confirmed copy
 )
 
 // maintain is the goroutine that deletes and repairs.
@@ -76,8 +77,12 @@ func (s *Service) handOver(ctx context.Context) {
 			left++
 		}
 	}
+	start := time.Now()
 	for _, match := range all {
-		if ctx.Err() == nil && !tried[match] && s.repair(ctx, match) != nil && ctx.Err() == nil {
+		if ctx.Err() != nil || time.Since(start) >= lastRecheck {
+			break
+		}
+		if !tried[match] && s.repair(ctx, match) != nil && ctx.Err() == nil {
 			left++
 		}
 	}

@@ -36,8 +36,8 @@ type ReplayLink struct {
 }
 
 // ReplayLink returns a link to the replay of a match in which the player has had a seat. It allows their own viewpoint,
-// and with Def.OpenReplays all others once the match has ended. Without a replay, the error has the type "no-replay".
-// If your backend issues player tokens, use a Server whose Token is one for that match.
+// and with Def.OpenReplays all others once the match has ended, unless the server has lost it. Without a replay, the
+// error has the type "no-replay". If your backend issues player tokens, use a Server whose Token is one for that match.
 func (s *Server) ReplayLink(ctx context.Context, match string) (ReplayLink, error) {
 	var link ReplayLink
 	err := s.asPlayer(ctx, http.MethodPost, "v1/replays", map[string]string{"match_id": match}, &link)

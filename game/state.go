@@ -22,13 +22,20 @@ import (
 // many times faster.
 func SaveJSON(b []byte, m any) []byte {
 	state := marshal(m)
-	// encoding/json replaces a byte that is not UTF-8 with U+FFFD, which Go 1.26 escapes and Go 1.27 does not.
-	if bytes.Contains(state, bytes.Trim(marshal("\xff"), `"`)) {
+	if mayHaveLostBytes(state) {
 		if escaped, ok := escapeStrings(m); ok {
 			return append(append(b, escapedMark), marshal(escaped)...)
 		}
 	}
 	return append(b, state...)
+}
+
+// mayHaveLostBytes reports whether JSON has what encoding/json writes for a byte that is not UTF-8. That is U+FFFD,
+// which Go 1.26 escapes and Go 1.27 does not.
+func mayHaveLostBytes(state []byte) bool {
+	plain := []byte("\ufffd")
+	return bytes.Contains(state, []byte(`\ufffd`)) ||
+		bytes.Contains(state, plain) && bytes.Contains(marshal("\xff"), plain)
 }
 
 func marshal(m any) []byte {

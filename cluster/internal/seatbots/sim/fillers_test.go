@@ -81,12 +81,29 @@ type person struct {
 	Match            string `json:"match_id"`
 	URL, Token, Code string
 	quit             func() // closes the connection
+	sender           sender
+}
+
+// sender sends the test's commands, which only a client's Handler may do.
+type sender struct {
+	client.Nop
+	commands chan string
+	errors   chan error
+}
+
+func (s sender) Frame(c *client.Client, _ uint32) {
+	select {
+	case text := <-s.commands:
+		s.errors <- c.Command([]byte(text))
+	default:
+	}
 }
 
 // enter asks the player API for a place, and connects there.
 func (c *casual) enter(name, route string, request object) *person {
 	c.T.Helper()
 	who, ready := new(person), make(chan error)
+	who.sender = sender{commands: make(chan string), errors: make(chan error)}
 	connect := func(p *simtest.Player) error {
 		body, _ := json.Marshal(request)
 		web := http.Client{Transport: &http.Transport{DialContext: p.Machine.Dial, DisableKeepAlives: true}}
@@ -100,7 +117,7 @@ func (c *casual) enter(name, route string, request object) *person {
 		}
 		p.Match = &simtest.Match{ID: who.Match}
 		who.Client, err = client.New(client.Config{
-			URL: who.URL, Token: who.Token, Handler: client.Nop{}, Dial: p.Machine.Dial, Locate: p.Locate,
+			URL: who.URL, Token: who.Token, Handler: who.sender, Dial: p.Machine.Dial, Locate: p.Locate,
 		})
 		return err
 	}
@@ -119,7 +136,12 @@ func (c *casual) enter(name, route string, request object) *person {
 
 func (c *casual) order(p *person, text string) {
 	c.T.Helper()
-	if err := p.Command([]byte("order " + text)); err != nil {
+	select {
+	case p.sender.commands <- "order " + text:
+	case <-time.After(10 * time.Second):
+		c.T.Fatal("the client gets no frames")
+	}
+	if err := <-p.sender.errors; err != nil {
 		c.T.Fatal(err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -25,7 +26,7 @@ const (
 	recheckEvery = time.Hour
 	confirmedFor = 24 * time.Hour // a node does not tell the others when it loses a copy
 	maxHandOver  = 15 * time.Second
-	lastRecheck  = time.Second // of that, for replays with a confirmed copy
+	sampleTime   = time.Second // of that, to test whether confirmed copies still exist
 )
 
 // maintain is the goroutine that deletes and repairs.
@@ -52,7 +53,7 @@ func (s *Service) maintain() {
 		}
 		timer.Reset(lookEvery)
 		if match := s.repairs.next(); match != "" {
-			if s.repair(ctx, match) != nil {
+			if _, err := s.repair(ctx, match); err != nil {
 				s.repairs.checkLater(match)
 			}
 			timer.Reset(repairPause)
@@ -68,38 +69,51 @@ func (s *Service) others() []string {
 	return slices.DeleteFunc(s.cfg.Peers.Available(), func(node string) bool { return node == s.cfg.Peers.ID() })
 }
 
-// handOver is the last repair, for a data folder that may not come back. Replays with a confirmed copy come last.
+// handOver is the last repair, for a data folder that may not come back. It skips the replays with a confirmed copy if
+// a sample of them is intact.
 func (s *Service) handOver(ctx context.Context) {
 	all, tried, left := s.archive.Matches(), map[string]bool{}, 0
-	for _, match := range s.repairs.unconfirmed(all, s.others()) {
-		tried[match] = true
-		if ctx.Err() != nil || s.repair(ctx, match) != nil {
-			left++
+	repairAll := func(matches []string) {
+		for _, match := range matches {
+			tried[match] = true
+			if _, err := s.repair(ctx, match); err != nil {
+				left++
+			}
 		}
 	}
-	start := time.Now()
-	for _, match := range all {
-		if ctx.Err() != nil || time.Since(start) >= lastRecheck {
-			break
-		}
-		if !tried[match] && s.repair(ctx, match) != nil && ctx.Err() == nil {
-			left++
-		}
+	repairAll(s.repairs.unconfirmed(all, s.others()))
+	confirmed := slices.DeleteFunc(all, func(match string) bool { return tried[match] })
+	if s.sampleFails(ctx, confirmed) {
+		repairAll(confirmed)
 	}
 	if left > 0 && len(s.others()) > 0 {
 		s.cfg.Log.Warn("some replays may be only in this node's data folder", "replays", left)
 	}
 }
 
+// sampleFails repairs random replays for sampleTime, and reports whether one had no copy on a node that answers.
+func (s *Service) sampleFails(ctx context.Context, matches []string) bool {
+	start := time.Now()
+	for _, i := range rand.Perm(len(matches)) {
+		if ctx.Err() != nil || time.Since(start) >= sampleTime {
+			break
+		}
+		if missing, err := s.repair(ctx, matches[i]); missing || err != nil && ctx.Err() == nil {
+			return true
+		}
+	}
+	return false
+}
+
 var errNoTarget = errors.New("no other node takes a copy")
 
-// repair spreads the marks of a replay, and copies what only this node has.
-func (s *Service) repair(ctx context.Context, match string) error {
+// repair spreads the marks of a replay, and copies what only this node has. It reports whether there was any.
+func (s *Service) repair(ctx context.Context, match string) (missing bool, err error) {
 	others := s.others()
-	if !s.archive.Has(match) {
-		return nil
+	if ctx.Err() != nil || !s.archive.Has(match) {
+		return false, ctx.Err()
 	} else if len(others) == 0 {
-		return errNoTarget
+		return false, errNoTarget
 	}
 	v := s.whole(ctx, match, archive.Marks{})
 	if slices.ContainsFunc(v.holders, func(h holder) bool { return h.With(v.Marks) != h.Marks }) {
@@ -108,15 +122,17 @@ func (s *Service) repair(ctx context.Context, match string) error {
 	v.holders = slices.DeleteFunc(v.holders, func(h holder) bool { return !slices.Contains(others, h.Node) })
 	lacking, err := s.onlyHere(v)
 	if err != nil {
-		return err
+		return false, err
 	}
 	var partners []string
 	for _, h := range v.holders {
 		partners = append(partners, h.Node)
 	}
+	// An interrupted survey proves nothing.
+	missing = (len(lacking) > 0 || len(partners) == 0) && ctx.Err() == nil
 	for targets := s.targets(v, others); len(lacking) > 0 || len(partners) == 0; { // marks need a copy too
 		if len(targets) == 0 {
-			return errNoTarget
+			return missing, errNoTarget
 		}
 		n := min(len(lacking), copyBatch)
 		if s.copyTo(ctx, targets[0], copyRequest{match, s.cfg.Peers.ID(), v.Marks, lacking[:n]}) != nil {
@@ -128,7 +144,7 @@ func (s *Service) repair(ctx context.Context, match string) error {
 	if s.repairs.confirm(match, partners); len(v.silent) > 0 {
 		s.repairs.checkLater(match) // they may lack a mark
 	}
-	return nil
+	return missing, nil
 }
 
 // onlyHere lists the items of this node that no holder has, unless one has had to delete them.

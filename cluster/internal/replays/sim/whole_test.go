@@ -139,16 +139,38 @@ func TestSimReplayOutlastsItsNodes(t *testing.T) {
 }
 
 func TestSimStoppingNodeChecksConfirmedCopies(t *testing.T) {
-	simtest.Run(t, 1, func(sim *simtest.World) {
+	const trip = 200 * time.Millisecond // so that the sample has only a few of the replays
+	stop := func(sim *simtest.World, lost bool) {
 		w, m := begin(sim, 3, nil)
-		w.end(m)
-		time.Sleep(10 * time.Minute) // the copies are confirmed, and their indexes no longer in memory
-		holders := w.holders()
-		w.must(os.Truncate(files(holders[1], "replay")[0], 100))
-		w.ShutDown(0, holders[0])
+		nodes := w.Alive()
+		for w.end(m); len(files(nodes[0], "replay")) < 20; w.end(m) {
+			m = w.Create(nodes[0], 1)
+			time.Sleep(time.Second)
+		}
+		distant := w.Boot("")        // a new node makes the others confirm their copies
+		time.Sleep(10 * time.Minute) // their indexes are no longer in memory
+		for _, file := range append(files(nodes[1], "replay"), files(nodes[2], "replay")...) {
+			twin := filepath.Join(nodes[0].Config.Data, "replays", filepath.Base(file))
+			if _, err := os.Stat(twin); lost && err == nil {
+				w.must(os.Truncate(file, 100))
+			}
+		}
+		w.Net.Delay(nodes[0].Machine, distant.Machine, trip/2)
+		start := time.Now()
+		w.ShutDown(0, nodes[0])
+		if took := time.Since(start); !lost && took >= 20*trip {
+			w.Fail("no copy is missing, but the node takes %v to stop", took)
+		}
 		time.Sleep(10 * time.Second)
-		w.wantWhole(m)
-	})
+		for _, m := range w.Matches {
+			w.wantWhole(m)
+		}
+	}
+	for _, copies := range []string{"intact", "lost"} {
+		t.Run(copies, func(t *testing.T) {
+			simtest.Run(t, 1, func(sim *simtest.World) { stop(sim, copies == "lost") })
+		})
+	}
 }
 
 func TestSimDamageIsRepairedOrNamed(t *testing.T) {

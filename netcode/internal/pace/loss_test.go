@@ -55,18 +55,30 @@ func TestOnlyLaterMissesCountAgainstRedundantConnections(t *testing.T) {
 	}
 }
 
-func TestANarrowLinkHasNoRoomForRedundantConnections(t *testing.T) {
-	var p Pace
-	budget := p.StartPartial()
-	l := Lag{Every: 1, Hz: 30, Trip: time.Millisecond}
-	for l.Tick = 1; l.Tick <= 120; l.Tick++ {
-		l.Redundant = l.Tick == 120
-		if p.Next(l, l.Tick) == Send {
-			l.Seen = l.Tick
-			budget.Sent(firstSize, 1)
-		}
-		if p.Crowded() != l.Redundant {
-			t.Fatalf("tick %d: crowded is %v", l.Tick, p.Crowded())
+// A stall can leave a partial view behind, whose budget takes many seconds to grow. That is no sign of a narrow link.
+func TestOnlyLateFramesOfAPartialViewCountAgainstRedundantConnections(t *testing.T) {
+	const whole = 400 // bytes of a frame with all rows
+	for _, hz := range []uint32{5, 30} {
+		for _, carried := range []int{100, whole} {
+			var p Pace
+			budget, sent, late := p.StartPartial(), 0, 0
+			l := Lag{Every: 1, Hz: hz, Trip: time.Millisecond}
+			for l.Tick = 1; l.Tick <= 90*hz && !p.Crowded(); l.Tick++ {
+				l.Redundant = sent >= 10
+				if p.Next(l, l.Tick) != Send {
+					continue
+				}
+				size := min(whole, int(budget.Room()))
+				budget.Sent(size, whole-size)
+				l.Seen, l.Bytes, l.Took = l.Tick, l.Bytes+uint64(size), partialWait/2
+				if sent++; sent <= 5 || carried == whole && sent%40 <= 1 || size > carried { // stalls, or a queue
+					l.Took, late = 2*partialWait, late+1
+				}
+			}
+			if narrow := carried < whole; p.Crowded() != narrow || p.Partial() != narrow || narrow && late != 5+3 {
+				t.Errorf("%d Hz, room for %d bytes: crowded is %v and partial is %v after %d late frames",
+					hz, carried, p.Crowded(), p.Partial(), late)
+			}
 		}
 	}
 }

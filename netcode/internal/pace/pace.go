@@ -36,8 +36,8 @@ type Pace struct {
 	drain  uint32        // until when nothing is sent before all has arrived, so that such a ping can leave
 	longer time.Duration // that the last such ping took, if it took longer than any before; 0: it did not
 
-	copyMisses int  // like misses, but only since redundant connections have opened
-	crowded    bool // see Crowded
+	copyMisses float64 // like misses, but only since redundant connections have opened
+	crowded    bool    // see Crowded
 
 	loss  loss
 	probe probe // of clients that cannot be judged by their acknowledgements
@@ -155,10 +155,18 @@ func (p *Pace) Step() int { return p.step }
 // Slow reports whether the rate is lowered, or three frames were missed in a short time.
 func (p *Pace) Slow() bool { return p.step > 0 || p.misses > 2*missWeight }
 
-// Crowded reports whether the link has no room for its redundant connections: rows are left out for longer than after a
-// stall, or, since they have opened, three frames were missed in a short time or the rate has failed to rise. The
-// frames that were missed in the stalls that made the client open them do not count.
+// Crowded reports whether the link has no room for its redundant connections: since they have opened, three frames were
+// missed, or late in a partial view, within a short time, or the rate has failed to rise. The frames that were
+// missed in the stalls that made the client open them do not count.
 func (p *Pace) Crowded() bool { return p.crowded }
+
+// countAgainstCopies records a missed or late frame for Crowded.
+func (p *Pace) countAgainstCopies(l *Lag, failedTrial bool) {
+	if l.Redundant {
+		p.copyMisses += missWeight
+		p.crowded = p.crowded || failedTrial || p.copyMisses > 2*missWeight
+	}
+}
 
 // Ping reports whether a ping is to leave before the frame just decided about.
 func (p *Pace) Ping() bool { return p.ask }
@@ -203,7 +211,11 @@ func (p *Pace) note(l *Lag, frame uint32) {
 	p.probe.acknowledged(l, p.took, p.trip)
 	if p.budget != nil && seen >= p.budget.from {
 		n := p.frame - seen/l.Every
-		p.budget.acknowledged(l.Took, p.rtt, n < 64 && p.budget.full>>n&1 != 0)
+		if late := p.budget.acknowledged(l.Took, p.rtt, n < 64 && p.budget.full>>n&1 != 0); !late {
+			p.copyMisses = max(0, p.copyMisses-partialDecay)
+		} else { // frames are too far apart here to tell an outage from a queue
+			p.countAgainstCopies(l, false)
+		}
 	}
 }
 
@@ -296,10 +308,7 @@ func (p *Pace) hold(l *Lag) Decision {
 func (p *Pace) miss(l *Lag) Decision {
 	p.misses += missWeight
 	failed := l.Tick < p.trial
-	if l.Redundant {
-		p.copyMisses += missWeight
-		p.crowded = p.crowded || failed || p.copyMisses > 2*missWeight
-	}
+	p.countAgainstCopies(l, failed)
 	if failed {
 		p.pause = min(2*p.pause, longPause*l.Hz)
 	}

@@ -25,6 +25,7 @@ const (
 	firstSize    = 40                     // bytes
 	leastSize    = 26                     // bytes
 	mostSize     = 2048                   // bytes
+	partialDecay = 0.25                   // of copyMisses per prompt frame; one late frame in five must add up
 	partialFill  = 0.875                  // of a frame's size, that there must be room for: smaller frames that take partialWait each would fill the line
 )
 
@@ -58,7 +59,8 @@ func (b *Budget) Sent(bytes, left int) {
 }
 
 // acknowledged takes in how long a frame took, there and back. Frames that do not fill their size are no reason for a larger one.
-func (b *Budget) acknowledged(took, rtt time.Duration, full bool) {
+// It reports whether the frame was late.
+func (b *Budget) acknowledged(took, rtt time.Duration, full bool) (late bool) {
 	switch took -= rtt; {
 	case took > partialWait:
 		b.size -= b.size / 8
@@ -68,6 +70,7 @@ func (b *Budget) acknowledged(took, rtt time.Duration, full bool) {
 		b.size += b.size / 32
 	}
 	b.size = max(leastSize, min(b.size, mostSize))
+	return took > partialWait
 }
 
 // StartPartial has the connection sent some rows only, within the budget that it returns.
@@ -85,9 +88,6 @@ func (p *Pace) StartPartial() *Budget {
 func (p *Pace) sendPartial(l *Lag, wait uint32) Decision {
 	b := p.budget
 	b.look(l)
-	if l.Redundant && l.Tick-b.from > (shortPause+1)*l.Hz { // a stall's budget ends with the first try
-		p.crowded = true
-	}
 	switch {
 	case l.Busy, wait >= l.ticks(p.rtt+partialWait), p.probe.verdict == stuck, p.empties(l, wait):
 		return p.hold(l)

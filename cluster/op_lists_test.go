@@ -92,7 +92,11 @@ func TestOperatorSeesWhoPlays(t *testing.T) {
 	enter(t, n, match, "ann")
 	nodetest.Eventually(t, "the match shows its player", func() bool {
 		m := show(t, n, match)
-		return slices.Equal(m.Roster, []loop.Participant{{ID: "ann", Online: true}}) && m.TickMS > 0 && m.TickMaxMS >= m.TickMS
+		if len(m.Roster) == 0 || m.Roster[0].PingMS <= 0 {
+			return false
+		}
+		want := []loop.Participant{{ID: "ann", Online: true, PingMS: m.Roster[0].PingMS}}
+		return slices.Equal(m.Roster, want) && m.TickMS > 0 && m.TickMaxMS >= m.TickMS
 	})
 	if a := nodetest.Do(t, "GET", n.AdminURL()+"/v1/matches", ""); strings.Contains(string(a.Body), "roster") || !strings.Contains(string(a.Body), `"scores":[{`) {
 		t.Errorf("list: %s", a.Body)

@@ -48,12 +48,12 @@ func routeTo(node string, r *guard.Record, zones map[string]string) route {
 	switch zone := zones[node]; {
 	case node == r.Standby:
 		return routeHandover
+	case zone == zones[r.Standby] && zone != zones[r.Owner]: // even if it is the witness
+		return routeViaStandby
 	case node == r.Witness:
 		return routeWitness
 	case zone == zones[r.Owner]:
 		return routeDirect
-	case zone == zones[r.Standby]:
-		return routeViaStandby
 	case zone == zones[r.Witness]:
 		return routeSharedZone
 	}
@@ -144,7 +144,7 @@ func (b *rebalancer) movable(reports []scheduler.Report, standby string) (list [
 			way := routeTo(to, r, b.region.Zones)
 			if byNode[to].Versions[rules.Game] != rules.Version || byNode[to].Short && way != routeHandover ||
 				way == routeViaStandby && b.region.Stable > regroupTime ||
-				way == routeWitness && b.f.predatesResigning(to) {
+				to == r.Witness && b.f.predatesResigning(to) {
 				return -1
 			}
 			return int(way)

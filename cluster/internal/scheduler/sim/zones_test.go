@@ -73,6 +73,32 @@ func TestSimZones(t *testing.T) {
 	})
 }
 
+// The new node becomes the witness of every match, in the standby's zone, and then takes its share of the matches.
+func TestSimRebalancingKeepsStateInTwoZones(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		growZones(w, "ab")
+		for range 9 {
+			w.CreateOn(w.Nodes[0], 1)
+		}
+		time.Sleep(2 * time.Second)
+		growZones(w, "b")
+		for range 60 {
+			time.Sleep(500 * time.Millisecond)
+			for _, m := range w.Matches {
+				if z := zonesOf(w, m); len(z) == 3 && z[0] == z[1] {
+					w.Fail("match %s is in the zones %q", m.ID, z)
+					return
+				}
+			}
+		}
+		if n := w.Nodes[2].Host.Count(); n < 2 {
+			w.Fail("the new node owns %d of 9 matches", n)
+		}
+		w.Eventually(time.Second, func() bool { return w.Passes(w.CheckHistories) })
+		w.CheckHistories()
+	})
+}
+
 // Each attempt with a standby that is too far away costs the players a gap, so it must not be repeated at a fixed rate.
 func TestSimDistantZoneIsRarelyTried(t *testing.T) {
 	if testing.Short() {

@@ -28,7 +28,7 @@ func (s *Scheduler) Respread(standbyID, witnessID string) (standby bool, better 
 	}
 	others := func(avoid []string) (ids []string) {
 		for _, x := range nodes {
-			if !x.Draining && x.ID != witnessID && !slices.Contains(avoid, x.Zone) {
+			if !x.Draining && !slices.Contains(avoid, x.Zone) {
 				ids = append(ids, x.ID)
 			}
 		}

@@ -99,11 +99,40 @@ func TestSimRebalancingKeepsStateInTwoZones(t *testing.T) {
 	})
 }
 
+// If the witness is the only node in another zone, it changes seats with the standby.
+func TestSimLoneNodeOfAZoneBecomesTheStandby(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		growZones(w, "aa")
+		m := w.Create(w.Nodes[0], 1)
+		wantTwoZones := func(when string) {
+			time.Sleep(25 * time.Second)
+			if z := zonesOf(w, m); len(z) != 3 || z[0] == z[1] {
+				w.Fail("%s: the match is in the zones %q", when, z)
+			}
+			w.CheckPlaying(m, true)
+		}
+		time.Sleep(2 * time.Second)
+		growZones(w, "b")
+		wantTwoZones("after the node has joined")
+		w.StopAll(w.Nodes[2])
+		time.Sleep(5 * time.Second)
+		growZones(w, "b")
+		wantTwoZones("after it was replaced")
+		w.Eventually(time.Second, func() bool { return w.Passes(w.CheckHistories) })
+		w.CheckHistories()
+	})
+}
+
 // Each attempt with a standby that is too far away costs the players a gap, so it must not be repeated at a fixed rate.
 func TestSimDistantZoneIsRarelyTried(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates six minutes")
 	}
+	t.Run("spare nodes", func(t *testing.T) { tryDistantZone(t, "aaa", "bb") })
+	t.Run("only the witness", func(t *testing.T) { tryDistantZone(t, "aa", "b") })
+}
+
+func tryDistantZone(t *testing.T, nearZones, farZones string) {
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 		const near, far = time.Millisecond, 65 * time.Millisecond
 		var joined atomic.Bool
@@ -115,11 +144,11 @@ func TestSimDistantZoneIsRarelyTried(t *testing.T) {
 			nearWays[way] = true
 			return near
 		})
-		growZones(w, "aaa")
+		growZones(w, nearZones)
 		m := w.Create(w.Nodes[0], 1)
 		time.Sleep(3 * time.Second)
 		joined.Store(true)
-		growZones(w, "bb")
+		growZones(w, farZones)
 		time.Sleep(100 * time.Second)
 		before := w.Laggards()
 		time.Sleep(3 * time.Minute)

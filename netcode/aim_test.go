@@ -29,6 +29,7 @@ type gallery struct {
 
 type tallyOfShots struct {
 	stall atomic.Int64 // ns for which the next tick stands still
+	lag   atomic.Int64 // ms by which the screen of the last input was behind its tick
 
 	mu          fenced
 	shots, hits int
@@ -41,6 +42,9 @@ func (g *gallery) Step(t *game.Tick) {
 	g.tick = t.N
 	time.Sleep(time.Duration(g.stall.Swap(0)))
 	in, ok := t.Input(1)
+	if ok {
+		g.lag.Store(int64(t.N-in.Seen) * 1000 / int64(g.hz))
+	}
 	pressed := in.Buttons != 0 && !g.held
 	if g.held = in.Buttons != 0; !ok || !pressed {
 		return
@@ -248,6 +252,9 @@ func aimAfterStalls(t *testing.T, w *town, hz int, outage time.Duration) {
 		t.Log("after", what)
 		tally.check(t, 0)
 		aimPerfectly(s, rng, 60, 10*time.Second)
+		if lag := tally.lag.Load(); lag > 250 { // the line and the interpolation take up to 200 ms
+			t.Errorf("10 s later, input is still applied %d ms after its screen", lag)
+		}
 	}
 	const usual = 150 * time.Millisecond
 	judge("the join", usual)

@@ -40,6 +40,7 @@
 // A token bucket keeps players from getting more simulated time than real time. Each tick adds one credit, up to 8 or
 // 250 ms' worth if that is more, and each applied sample costs one. A tick applies at most two samples, which together
 // count as one tick of time. If there is none, the last one is repeated for 8 ticks, and then the input is neutral.
+// Once a backlog has lacked credits for 250 ms, its older samples are dropped as late, unless they change a button.
 //
 // Every sample is acknowledged as applied, merged, late or refused. The player's row of kind [KindAck] has the sequence
 // number of the last one.

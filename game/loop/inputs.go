@@ -27,12 +27,14 @@ type inputBuffer struct {
 	recv    uint32 // highest sequence number taken or refused
 	ack     uint32 // last one answered
 	credits int
+	starved uint32   // consecutive ticks that have left a due sample without a credit
 	buf     []Sample // ascending by Seq
 	refused uint16   // since the last take
 	taken   [game.MaxInputsTick]game.Input
 	last    game.Input // the last sample that was applied or late
 	repeat  uint32     // sequence number of the sample that the player wants repeated; 0: none
 	given   uint32     // Seq of the last sample that the game was given
+	buttons uint16     // of that sample
 }
 
 // verdict is what became of a sample on arrival.
@@ -77,10 +79,13 @@ func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
 	// With too few credits for the samples of a stall, a backlog would remain and delay every later sample.
 	b.credits = min(b.credits+1, max(maxCredits, int(oldest)+1))
 	n, used, held := 0, 0, b.last.Buttons
-	for ; n < len(b.buf) && b.buf[n].Tick <= tick; n++ {
+	for ; b.due(n, tick); n++ {
 		s := &b.buf[n]
 		switch {
 		case tick-s.Tick > oldest:
+			in.Late++
+		case b.starved > oldest && s.Buttons == b.last.Buttons && s.Buttons == b.buttons && b.due(n+1, tick):
+			// Samples and credits come at the same rate, so a surplus, as after lost ticks, never drains by itself.
 			in.Late++
 		case used > 0 && !hosting.SharesTick(held, b.last.Buttons, s.Buttons, tick-s.Tick, uint32(hz)):
 			goto done
@@ -94,6 +99,11 @@ func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
 		b.ack, b.last = s.Seq, s.Input
 	}
 done:
+	if b.credits == 0 && b.due(n, tick) {
+		b.starved++
+	} else {
+		b.starved = 0
+	}
 	b.buf = append(b.buf[:0], b.buf[n:]...)
 	if len(b.buf) == 0 {
 		b.ack = b.recv
@@ -105,6 +115,9 @@ done:
 	b.refused = 0
 	return in, used > 0 || in.Late > 0 || in.Refused > 0
 }
+
+// due reports whether there is a sample at index i whose tick has come.
+func (b *inputBuffer) due(i int, tick uint32) bool { return i < len(b.buf) && b.buf[i].Tick <= tick }
 
 // repeats reports whether the last sample is to be applied again; see Match.Repeat.
 func (b *inputBuffer) repeats() bool { return b.repeat != 0 && b.repeat == b.last.Seq }
@@ -119,7 +132,7 @@ func (b *inputBuffer) again(now uint32) []game.Input {
 // give numbers a sample for the game. A repetition counts as a sample, so the game's numbers can be ahead of the
 // client's.
 func (b *inputBuffer) give(in game.Input) game.Input {
-	b.given = max(in.Seq, b.given+1)
+	b.given, b.buttons = max(in.Seq, b.given+1), in.Buttons
 	in.Seq = b.given
 	return in
 }

@@ -67,6 +67,60 @@ func TestNoBacklogAfterAStall(t *testing.T) {
 	}
 }
 
+// A match that loses ticks, or a client whose clock is fast, leaves more samples than credits. They must not delay all
+// later samples, and a surplus that fits into 250 ms costs no press.
+func TestNoBacklogAfterSurplusSamples(t *testing.T) {
+	for _, hz := range []uint32{10, 30, 60, game.MaxHz} {
+		for surplus := range 2 * hz {
+			var b inputBuffer
+			var sent, changes uint32
+			var held uint16
+			for tick := uint32(1); tick <= 3*hz; tick++ {
+				for sent < tick || tick > hz && sent < tick+surplus {
+					sent++
+					b.put(Sample{Input: game.Input{Seq: sent, Buttons: uint16(sent / 3 % 2)}}, tick-1, int(hz))
+				}
+				in, _ := b.take(tick, int(hz))
+				for _, s := range in.Samples {
+					changes, held = changes+uint32(held^s.Buttons), s.Buttons
+				}
+			}
+			if b.ack != sent {
+				t.Fatalf("%d Hz, %d samples too many: samples stay %d ticks late", hz, surplus, sent-b.ack)
+			}
+			if surplus <= hz/4 && changes != sent/3 {
+				t.Fatalf("%d Hz, %d samples too many: %d of %d presses and releases", hz, surplus, changes, sent/3)
+			}
+		}
+	}
+}
+
+// The game sees a press whose first sample is too late, although the others differ from that one in nothing.
+func TestDroppingASurplusKeepsTheRestOfAPress(t *testing.T) {
+	b := inputBuffer{starved: 30}
+	for i, buttons := range []uint16{1, 1, 1, 0, 0} {
+		b.put(Sample{Input: game.Input{Seq: uint32(i + 1), Buttons: buttons}, Tick: uint32(92 + i)}, 99, 30)
+	}
+	if in, _ := b.take(100, 30); len(in.Samples) != 1 || in.Samples[0].Seq != 2 || in.Late != 2 {
+		t.Errorf("%+v, want sample 2, and the two around it dropped", in)
+	}
+}
+
+// A client that sends its samples in batches has a backlog most of the time, but no surplus.
+func TestBatchesLoseNoSample(t *testing.T) {
+	for batch := uint32(1); batch <= maxCredits; batch++ {
+		var b inputBuffer
+		for now := range uint32(100) {
+			for i := uint32(1); now%batch == 0 && i <= batch; i++ {
+				b.put(sampleFor(now+i, 0), now, 30)
+			}
+			if in, _ := b.take(now+1, 30); len(in.Samples) != 1 || in.Late != 0 {
+				t.Fatalf("batches of %d, tick %d: %+v", batch, now+1, in)
+			}
+		}
+	}
+}
+
 func TestTickZeroMeansTheNext(t *testing.T) {
 	var b inputBuffer
 	b.put(sampleFor(1, 0), 900, 30)

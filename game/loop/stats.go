@@ -21,7 +21,7 @@ type Stats struct {
 
 	Applied    atomic.Uint64 // samples applied, merged ones included
 	Merged     atomic.Uint64 // samples merged into another of the same tick
-	Late       atomic.Uint64 // samples refused: older than 250 ms
+	Late       atomic.Uint64 // samples refused: older than 250 ms, or the surplus of a backlog
 	Early      atomic.Uint64 // samples accepted for an earlier tick than they asked for
 	Corrected  atomic.Uint64 // samples whose claimed screen was far from the one that the game was given
 	Duplicate  atomic.Uint64 // samples ignored: seen before

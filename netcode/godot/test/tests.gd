@@ -11,6 +11,7 @@ const Regions := preload("regions.gd")
 const Replays := preload("replays.gd")
 const RowsModel := preload("rows_model.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
+const Socket := preload("../addons/overtime/internal/socket.gd")
 const State := preload("../addons/overtime/internal/state.gd")
 const Timeline := preload("../addons/overtime/internal/timeline.gd")
 const Timing := preload("timing.gd")
@@ -56,6 +57,7 @@ func _initialize() -> void:
 	_test_lost_seats()
 	await _test_inflated_responses()
 	await _test_timeouts()
+	await _test_close_keeps_unread_messages()
 	_test_new_lists()
 	_test_unheld_calls()
 	_test_printing()
@@ -451,6 +453,35 @@ func _test_timeouts() -> void:
 	for frame: int in 100:
 		request.count_frame(0.1)
 	_check(results.size() == 1 and "timeout" in results[0].error.text, "it times out after ten seconds of short ones")
+
+
+## A server that repeats a bye sends it right after the welcome, and closes while the game still handles the welcome.
+func _test_close_keeps_unread_messages() -> void:
+	var listener := TCPServer.new()
+	listener.listen(0, "127.0.0.1")
+	var socket := Socket.new("ws://127.0.0.1:%d" % listener.get_local_port(), null)
+	var server := WebSocketPeer.new()
+	server.supported_protocols = ["overtime.v1"]
+	while not socket.is_open() and not socket.is_closed():
+		await process_frame
+		if listener.is_connection_available():
+			server.accept_stream(listener.take_connection())
+		server.poll()
+		socket.poll()
+	server.send("the welcome".to_utf8_buffer())
+	server.send("the last bye".to_utf8_buffer())
+	OS.delay_msec(50)
+	var received: Array[String] = []
+	while not socket.is_closed():
+		socket.poll()
+		var message := socket.receive()
+		if message:
+			received.append(message.bytes.get_string_from_utf8())
+			server.close(4014)
+		server.poll()
+		OS.delay_msec(50)
+	_check(received == ["the welcome", "the last bye"], "a close frame discards no message of an earlier poll")
+	_check(socket.close_code() == 4014, "the close frame is read afterwards")
 
 
 func _test_new_lists() -> void:

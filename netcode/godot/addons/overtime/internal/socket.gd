@@ -35,8 +35,10 @@ func _init(url: String, tls: TLSOptions, inbound_bytes := INBOUND_BYTES) -> void
 	_peer.connect_to_url(url, tls) # a failure leaves it closed
 
 
+## Does nothing while messages wait for [method receive]: the engine would drop them if it read a close frame.
 func poll() -> void:
-	_peer.poll()
+	if not is_open() or _peer.get_available_packet_count() == 0:
+		_peer.poll()
 
 
 func is_open() -> bool:

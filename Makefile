@@ -17,7 +17,7 @@ FAULT    ?= kill
 BROWSER  ?= chromium
 MODULE   := github.com/overtime-server/overtime
 RULES    := ./game/arena ./game/tag
-GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
+GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm .ci/statements
 PURE     := game|structs|dungeon|shooter|level|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := NoAbsencePaysOrPunishesOthers|SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
@@ -121,7 +121,7 @@ test-rest:
 
 # Test the programs behind make benchmarks and make ci
 test-tools:
-	go test -C .ci -count=1 $(SHORT) ./bench ./cached ./repeatable
+	go test -C .ci -count=1 $(SHORT) ./bench ./cached ./repeatable ./statements
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -182,10 +182,11 @@ failover:
 fuzz:
 	.ci/fuzz $(FUZZTIME) $(or $(PACKAGES),$(FUZZ_PACKAGES))
 
-# Run gofmt, go vet, staticcheck and oxlint, and check the manual (needs Node.js)
+# Run gofmt, .ci/statements, go vet, staticcheck and oxlint, and check the manual (needs Node.js)
 lint: .ci/node_modules/.package-lock.json
 	@bad=$$(find $(GODIRS) -name node_modules -prune -o -name '*.go' -print0 | xargs -0 gofmt -l) && \
 	if [ -n "$$bad" ]; then echo "not formatted by gofmt:"; echo "$$bad"; exit 1; fi
+	go run -C .ci ./statements
 	go vet ./...
 	go vet -C .ci ./...
 	go build -C .ci -o ../bin/staticcheck honnef.co/go/tools/cmd/staticcheck

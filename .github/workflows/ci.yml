@@ -28,7 +28,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the upgrade tests build earlier releases from the history
+          fetch-depth: 0 # the upgrade tests build earlier releases, and make lint compares with one
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:

@@ -168,12 +168,10 @@ func TestOperations(t *testing.T) {
 	}
 }
 
-const first release = "332c350"
-
 // The released declarations are changed here, so that what there is now breaks them.
 func TestGoBreaks(t *testing.T) {
 	t.Chdir("..")
-	file := change(t, first.path(goFile), filepath.Join(t.TempDir(), "go.txtar"),
+	file := change(t, goFile, filepath.Join(t.TempDir(), "go.txtar"),
 		"const MaxSeats = ", "const Gone = 1\nconst MaxSeats = 1 + ",
 		"type Brain interface{ Think(v View, me uint32) Input }", "type Brain interface{}",
 		"type Seat struct {", "type Seat struct { Lost int\n",
@@ -195,26 +193,28 @@ func TestGoBreaks(t *testing.T) {
 
 func TestWebBreaks(t *testing.T) {
 	t.Chdir("..")
-	top, err := os.MkdirTemp("api", "web")
+	dir, err := os.MkdirTemp("api", "web") // as deep as the original, so that its imports lead to the client
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer os.RemoveAll(top)
-	dir := filepath.Join(top, "release") // as deep as a release, so that its imports lead to the client
-	if err := os.CopyFS(dir, os.DirFS(first.path())); err != nil {
+	defer os.RemoveAll(dir)
+	if err := os.CopyFS(dir, os.DirFS(releases)); err != nil {
 		t.Fatal(err)
 	}
-	change(t, first.path(webFile), filepath.Join(dir, "web.d.ts"),
+	change(t, webFile, filepath.Join(dir, "web.d.ts"),
 		"    next(): number;", "    next(): string;",
 		"export interface Welcome {", "export interface Welcome { readonly lost: string;",
 		"    giveUpMs?: number;", "    giveUpMs?: string;",
+		"export interface BackoffOptions {", "export interface BackoffOptions { optional?: number;",
 		"'ended';", "'gone';")
 	got, err := webBreaks(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := strings.Join(got, "\n")
-	for _, want := range []string{"'typeof Backoff'", "'lost'", "'giveUpMs' are incompatible", "\"ended\""} {
+	for _, want := range []string{
+		"'typeof Backoff'", "'lost'", "'giveUpMs' are incompatible", `"ended"`, `"optional"`,
+	} {
 		if !strings.Contains(all, want) {
 			t.Errorf("nothing about %s in %s", want, all)
 		}

@@ -22,7 +22,7 @@ var userPackages = []string{
 const generatedPackage = "schema/wire"
 
 // checkExports fails for exports outside userPackages that no release has and that exportFile does not list.
-func checkExports(all []release) error {
+func checkExports() error {
 	listed, err := readAllowed(exportFile)
 	if err != nil {
 		return err
@@ -31,15 +31,11 @@ func checkExports(all []release) error {
 	if err != nil {
 		return err
 	}
-	var released []txtar.File
-	for _, r := range all {
-		a, err := txtar.ParseFile(r.path(goFile))
-		if err != nil {
-			return err
-		}
-		released = append(released, a.Files...)
+	released, err := txtar.ParseFile(goFile)
+	if err != nil {
+		return err
 	}
-	added, err := newExports(released, now.Files)
+	added, err := newExports(released.Files, now.Files)
 	if err != nil {
 		return err
 	}

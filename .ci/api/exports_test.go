@@ -14,9 +14,7 @@ package loop
 type Config struct{ Hz int }
 type Replica interface{ Record() }
 func (c *Config) Validate() {}
--- game/loop/loop.go --
-package loop
-const OfALaterRelease = 1
+const Released = 1
 `))
 	now := txtar.Parse([]byte(`
 -- game/game.go --
@@ -27,7 +25,7 @@ package wire
 func Generated() {}
 -- game/loop/loop.go --
 package loop
-const OfALaterRelease, Limit = 1, 2
+const Released, Limit = 1, 2
 var ErrNew error
 type Config struct{ Hz, Field int; *sync.Mutex; _ int }
 type Replica interface{ Record(); Flush() }

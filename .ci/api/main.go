@@ -6,7 +6,7 @@
 // The types that a game can keep in its state cannot even gain a field; see layouts.
 //
 //	go run -C .ci ./api                  compares, see make api
-//	go run -C .ci ./api -write COMMIT    records the checkout as a release, in released/COMMIT
+//	go run -C .ci ./api -write COMMIT    records the checkout as a release, in released
 package main
 
 import (
@@ -24,7 +24,7 @@ import (
 
 // Paths below the folder .ci, in which the program runs.
 const (
-	releases   = "api/released" // a folder for each release, named after its commit
+	releases   = "api/released" // the promises, and a folder for each release, named after its commit
 	allowFile  = "api/allowed.txt"
 	exportFile = "api/exports.txt"
 )
@@ -61,13 +61,9 @@ func compare(ctx context.Context, binary string) error {
 	if err != nil {
 		return err
 	}
-	var breaks []string
-	for _, r := range all {
-		more, err := r.breaks(ctx, now)
-		if err != nil {
-			return fmt.Errorf("release %s: %w", r, err)
-		}
-		breaks = append(breaks, more...)
+	breaks, err := broken(ctx, now)
+	if err != nil {
+		return err
 	}
 	slices.Sort(breaks)
 	if list := allow.filter(slices.Compact(breaks)); len(list) > 0 {
@@ -79,7 +75,7 @@ func compare(ctx context.Context, binary string) error {
 		return fmt.Errorf("%s has entries that match no breaking change; remove them: %s",
 			allowFile, strings.Join(list, "; "))
 	}
-	if err := checkExports(all); err != nil {
+	if err := checkExports(); err != nil {
 		return err
 	}
 	fmt.Printf("compatible with these releases: %s\n", all)

@@ -9,16 +9,18 @@ import (
 	"slices"
 )
 
-// release is the commit of a release. Its folder holds what it promised.
+// What the last release promised. That includes the promises of all earlier ones, because a release is recorded only if
+// it keeps them. The check.ts and tsconfig.json beside these files are written by hand.
+const (
+	goFile      = releases + "/go.txtar"
+	webFile     = releases + "/web.d.ts"
+	promiseFile = releases + "/promises.txt"
+)
+
+// release is the commit of a release. Its folder holds its browser client.
 type release string
 
-// Files in the folder of a release. Its check.ts and tsconfig.json are written by hand.
-const (
-	goFile      = "go.txtar"
-	webFile     = "web.d.ts"
-	promiseFile = "promises.txt"
-	clientDir   = "client" // overtime.js, and the modules that it loads
-)
+const clientDir = "client" // overtime.js, and the modules that it loads
 
 func (r release) path(names ...string) string {
 	return filepath.Join(releases, string(r), filepath.Join(names...))
@@ -31,7 +33,9 @@ func allReleases() (all []release, err error) {
 		return nil, err
 	}
 	for _, e := range entries {
-		all = append(all, release(e.Name()))
+		if e.IsDir() {
+			all = append(all, release(e.Name()))
+		}
 	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%s contains no release", releases)
@@ -39,8 +43,12 @@ func allReleases() (all []release, err error) {
 	return all, nil
 }
 
-// record writes what the checkout promises into the release's folder.
+// record keeps the checkout's browser client, and replaces the released promises by those of the checkout. It writes
+// nothing if the checkout breaks one.
 func (r release) record(ctx context.Context, binary string) error {
+	if err := compare(ctx, binary); err != nil {
+		return err
+	}
 	modules, err := filepath.Glob(filepath.Join(filepath.Dir(served), "overtime*.js"))
 	if err = errors.Join(err, os.MkdirAll(r.path(clientDir), 0o755)); err != nil {
 		return err
@@ -59,22 +67,22 @@ func (r release) record(ctx context.Context, binary string) error {
 		return err
 	}
 	return errors.Join(
-		now.write(r.path(promiseFile)),
-		writeGo("..", r.path(goFile)),
-		writeWeb("../netcode/web/build/netcode/web/src", r.path(webFile)),
+		now.write(promiseFile),
+		writeGo("..", goFile),
+		writeWeb("../netcode/web/build/netcode/web/src", webFile),
 	)
 }
 
-// breaks lists the promises of the release that the checkout does not keep.
-func (r release) breaks(ctx context.Context, now promises) ([]string, error) {
-	old, err := readPromises(r.path(promiseFile))
+// broken lists the released promises that the checkout does not keep.
+func broken(ctx context.Context, now promises) ([]string, error) {
+	old, err := readPromises(promiseFile)
 	if err != nil {
 		return nil, err
 	}
-	inGo, err := goBreaks("..", r.path(goFile))
+	inGo, err := goBreaks("..", goFile)
 	if err != nil {
 		return nil, err
 	}
-	inWeb, err := webBreaks(ctx, r.path())
+	inWeb, err := webBreaks(ctx, releases)
 	return slices.Concat(old.breaks(now), inGo, inWeb), err
 }

@@ -45,7 +45,7 @@ var (
 // comments and private members.
 func writeWeb(src, file string) error {
 	var b strings.Builder
-	fmt.Fprintln(&b, "import type { ServerMessage } from '../../../../schema/ts/wire.js';")
+	fmt.Fprintln(&b, "import type { ServerMessage } from '../../../schema/ts/wire.js';")
 	seen := map[string]bool{}
 	var add func(name string) error
 	add = func(name string) error {

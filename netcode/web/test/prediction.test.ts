@@ -89,27 +89,29 @@ const released = (commit: string) => repo(`.ci/api/released/${commit}/client/ove
 
 test('the client predicts, also after a panic and a failover', (t) => predictsThroughFaults(t, current));
 test('so does the bundle', async (t) => predictsThroughFaults(t, await import(repo('netcode/web/dist/overtime.js'))));
-for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e', '89a9763b']) {
+for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e', '89a9763b', '4e77b4b4']) {
   test(`so does the client of ${commit}`, async (t) => predictsThroughFaults(t, await import(released(commit))));
 }
 
-test('an open tab of the last release predicts with the code that a newer server gives it', async (t) => {
-  const dir = mkdtempSync(path.join(tmpdir(), 'overtime-tab-'));
-  t.after(() => rmSync(dir, { recursive: true }));
-  writeFileSync(path.join(dir, 'package.json'), '{"type":"module"}');
-  copyFileSync(released('89a9763b'), path.join(dir, 'overtime.js'));
-  copyFileSync(repo('netcode/web/dist/overtime-predict.js'), path.join(dir, 'overtime-predict.js'));
-  const library = await import(path.join(dir, 'overtime.js'));
-  await t.test('rows', (t) => predictsThroughFaults(t, library));
-  await t.test('messages', async (t) => {
-    const m = play(t, library);
-    await m.load();
-    const { heard, confirm } = shoot(m, library);
-    confirm();
-    await turn();
-    assert.deepEqual(heard, ['early', 'late']);
+for (const commit of ['89a9763b', '4e77b4b4']) {
+  test(`an open tab of ${commit} predicts with the code that a newer server gives it`, async (t) => {
+    const dir = mkdtempSync(path.join(tmpdir(), 'overtime-tab-'));
+    t.after(() => rmSync(dir, { recursive: true }));
+    writeFileSync(path.join(dir, 'package.json'), '{"type":"module"}');
+    copyFileSync(released(commit), path.join(dir, 'overtime.js'));
+    copyFileSync(repo('netcode/web/dist/overtime-predict.js'), path.join(dir, 'overtime-predict.js'));
+    const library = await import(path.join(dir, 'overtime.js'));
+    await t.test('rows', (t) => predictsThroughFaults(t, library));
+    await t.test('messages', async (t) => {
+      const m = play(t, library);
+      await m.load();
+      const { heard, confirm } = shoot(m, library);
+      confirm();
+      await turn();
+      assert.deepEqual(heard, ['early', 'late']);
+    });
   });
-});
+}
 
 for (const when of ['at once', 'during a reload', 'after a reload', 'never', 'never, as the client ends']) {
   test(`a predicted message comes once, and is confirmed ${when}`, async (t) => {

@@ -1,9 +1,10 @@
-import type { ServerMessage } from '../../../../schema/ts/wire.js';
+import type { ServerMessage } from '../../../schema/ts/wire.js';
 export interface Account {
     readonly playerId: string;
     readonly name: string;
 }
 export interface SignInResult extends Account {
+    readonly stableId: string;
     kept: boolean;
     readonly accessToken?: string;
 }
@@ -33,9 +34,15 @@ export interface BoardOptions extends PageOptions {
     around?: 'me';
     token?: string;
 }
+export interface ReportOptions {
+    text?: string;
+    token?: string;
+    signal?: AbortSignal;
+}
 export interface BoardEntry {
     readonly rank: number;
     readonly playerId: string;
+    readonly stableId?: string;
     readonly name: string;
     readonly points: number;
     readonly rounds: number;
@@ -47,23 +54,35 @@ export interface Board {
 }
 export interface Profile {
     readonly playerId: string;
+    readonly stableId: string;
     readonly name: string;
     readonly account: boolean;
     readonly scores: Readonly<Record<string, number>>;
     readonly ratings: Readonly<Record<string, number>>;
     readonly saves: Readonly<Record<string, Uint8Array>>;
 }
-type Sent<T> = Omit<T, 'playerId' | 'saves'> & {
+export interface RatingChange {
+    readonly queue: string;
+    readonly state: 'rated' | 'unrated';
+    readonly round?: number;
+    readonly before?: number;
+    readonly after?: number;
+    readonly reason?: string;
+    readonly text?: string;
+}
+type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & {
     player_id: string;
+    stable_id?: string;
+};
+type SentProfile = Sent<Profile> & {
+    saves: Record<string, string>;
 };
 export declare function readBoard(b: {
     entries: Sent<BoardEntry>[];
     me?: Sent<BoardEntry>;
     next?: string;
 }): Board;
-export declare function readProfile({ player_id: playerId, ...p }: Sent<Profile> & {
-    saves: Record<string, string>;
-}): Profile;
+export declare function readProfile({ player_id: playerId, stable_id: stableId, ...p }: SentProfile): Profile;
 export declare function query(values: Record<string, string | number | undefined>): string;
 export {};
 export interface Answer {
@@ -76,23 +95,36 @@ export declare function beside(url: string, path: string): string;
 export declare function answers(fetcher: Fetch, url: string): Promise<boolean>;
 export declare function ask(fetcher: Fetch, url: string): Promise<Answer>;
 export declare const isType: (r: Response, type: string) => boolean;
-export declare function problem(r: Response): Promise<{
+export interface Problem {
     text: string;
     type: string;
-}>;
+    line?: {
+        token: string;
+        position?: number;
+        guest_token?: string;
+    } | undefined;
+}
+export declare function problem(r: Response): Promise<Problem>;
 export declare const nobody: (host: string, status: number) => string;
 export declare class ServerError extends Error {
     readonly status: number;
     readonly type: string;
     readonly retryMs: number;
+    readonly reason?: string | undefined;
     readonly name = "ServerError";
     constructor(
     message: string, 
     status: number, 
     type: string, 
-    retryMs: number);
+    retryMs: number, 
+    reason?: string | undefined);
     get outdated(): boolean;
 }
+export declare const lines: WeakMap<ServerError, {
+    token: string;
+    position?: number;
+    guest_token?: string;
+} | undefined>;
 export interface Call {
     method?: string;
     body?: object;
@@ -105,15 +137,125 @@ export declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
 export declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
 export declare function stating(path: string, version: number | undefined): string;
 export type Fields = Readonly<Record<string, unknown>>;
-export declare function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal): Promise<T>;
+export declare function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal, once?: boolean): Promise<T>;
 export declare function find(fetcher: Fetch, base: string | URL, match: string): Promise<string>;
-export interface RoomOptions {
+export declare function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T>;
+export declare const PAUSE_MS = 1000;
+export declare const STALE_AFTER = 5;
+export interface ReadyCheck {
+    readonly leftMs: number;
+    readonly accepted: number;
+    readonly players: number;
+    readonly mine: boolean;
+}
+export interface QueueStatus {
+    readonly state: 'gathering' | 'waiting';
+    readonly text: string;
+    readonly waitedMs: number;
+    readonly reason?: string;
+    readonly estimateMs?: number;
+    readonly position?: number;
+    readonly region?: string;
+    readonly hopeless?: boolean;
+    readonly accept?: ReadyCheck;
+}
+export interface QueueOptions {
+    name?: string;
+    party?: string | undefined;
+    latency?: Readonly<Record<string, number>>;
+    roles?: readonly string[];
+    choices?: Readonly<Record<string, readonly string[]>>;
+    accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
+interface QueueTicket<P> {
+    ticket_id?: string;
+    state: QueueStatus['state'] | 'accepting' | 'assigned' | 'expired';
+    text: string;
+    waited_s: number;
+    reason?: string;
+    estimate_s?: number;
+    position?: number;
+    region?: string;
+    hopeless?: boolean;
+    accept?: Omit<ReadyCheck, 'leftMs'> & {
+        id: string;
+        left_s: number;
+    };
+    place?: P;
+    role?: string;
+    choices?: Record<string, string>;
+}
+export declare function refusalStatus(err: ServerError, began: number): QueueStatus;
+export declare function waitInQueue<P>(request: (path: string, c: Call) => Promise<QueueTicket<P>>, queue: string, { name, party, latency, roles, choices, accept, onStatus }: QueueOptions, stop: AbortController, forgetLatency: () => void): Promise<QueueTicket<P>>;
+export declare const isCrowded: (err: ServerError) => boolean;
+export declare function retryPause(last: ServerError, failures: number, keepPlace: boolean): number;
+export declare function patiently<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T>;
+export declare const pollSeconds: (position?: number) => number;
+export declare const pollRest: (position: number | undefined, sent: number) => number;
+export {};
+export interface Store {
+    getItem(key: string): string | null;
+    setItem(key: string, value: string): void;
+    removeItem(key: string): void;
+}
+export interface Guest {
+    readonly id: string;
+    readonly token: string;
+}
+export interface Seat {
+    readonly match: string;
+    readonly url: string;
+    readonly token: string;
+    readonly resume: string;
+    readonly at: number;
+    readonly game?: string | undefined;
+    readonly player?: string | undefined;
+    readonly stableId?: string | undefined;
+    readonly owner?: string | undefined;
+    readonly spectator?: boolean | undefined;
+    readonly code?: string | undefined;
+    readonly region?: string | undefined;
+    readonly named?: string | undefined;
+    readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;
+}
+export declare class Kept<T extends object> {
+    constructor(store: () => Store | undefined, key: string, 
+    valid?: (v: T) => boolean);
+    get(): T | undefined;
+    set(v: T | undefined): void;
+    once<R>(name: string, request: () => Promise<R>): Promise<R>;
+}
+export declare const tab: () => Store | undefined;
+export declare const browser: () => Store | undefined;
+export interface RegionLatency {
+    readonly name: string;
+    readonly latencyMs: number;
+}
+export declare class RegionMeter {
+    constructor(fetcher: Fetch, listRegions: () => Promise<{
+        regions: {
+            name: string;
+            url: string;
+        }[];
+    }>, store: () => Store | undefined, key: string);
+    measure(): Promise<RegionLatency[]>;
+    nearby<T>(request: (fields: Fields) => Promise<T>, chosen: string, canMeasure: boolean, path: string, signal?: AbortSignal): Promise<T>;
+    forget(): void;
+}
+export interface WaitOptions {
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
+export declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
+export declare function waitInLine<T>(request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>, { signal, onStatus }: WaitOptions, superseded?: AbortSignal): Promise<T>;
+export interface RoomOptions extends WaitOptions {
     game?: string;
     name?: string;
     public?: boolean;
     seats?: number;
     settings?: unknown;
-    signal?: AbortSignal;
 }
 export interface JoinCodeOptions {
     code: string;
@@ -127,6 +269,7 @@ export interface Room {
     readonly players: number;
     readonly seats: number;
     readonly settings?: unknown;
+    readonly region?: string;
 }
 export interface RoomPage {
     readonly rooms: readonly Room[];
@@ -155,27 +298,6 @@ export type Listed<T> = Omit<T, 'match'> & {
 export declare function readListed<T extends {
     match: string;
 }>(list: Listed<T>[]): T[];
-export interface QueueStatus {
-    readonly state: 'gathering' | 'waiting';
-    readonly text: string;
-    readonly waitedMs: number;
-}
-export interface QueueOptions {
-    name?: string;
-    party?: string | undefined;
-    latency?: Readonly<Record<string, number>>;
-    onStatus?: (status: QueueStatus) => void;
-    signal?: AbortSignal;
-}
-interface QueueTicket<P> {
-    ticket_id?: string;
-    state: QueueStatus['state'] | 'assigned' | 'expired';
-    text: string;
-    waited_s: number;
-    place?: P;
-}
-export declare function waitInQueue<P>(request: (path: string, c: Call) => Promise<QueueTicket<P>>, queue: string, { name, party, latency, onStatus, signal }: QueueOptions): Promise<P>;
-export {};
 export interface BackoffOptions {
     firstMs?: number;
     maxMs?: number;
@@ -275,6 +397,7 @@ export interface Outgoing {
 }
 export declare function encode(o: Outgoing): Uint8Array<ArrayBuffer>;
 export declare const axis: (v?: number) => number;
+export declare const axesOf: ({ axes }: Controls) => number[];
 export interface Welcome {
     readonly match: string;
     readonly player: number;
@@ -309,6 +432,12 @@ export interface Member {
     readonly bot: boolean;
     readonly spectator: boolean;
 }
+export interface Viewpoint {
+    readonly player: number;
+    readonly team: number;
+    readonly overview: boolean;
+}
+export declare const OWN_VIEW: Viewpoint;
 export interface Pong {
     client: number;
     tick: number;
@@ -374,6 +503,7 @@ export declare class ServerMessage extends Table implements Frame {
     get firstCopy(): number;
     get heartbeatMs(): number | undefined;
     get follows(): number;
+    get viewpoint(): Viewpoint | undefined;
     get standby(): string | undefined;
 }
 export declare function open(data: ArrayBuffer | Uint8Array): ServerMessage;
@@ -402,6 +532,7 @@ export declare class RowTable implements Rows {
     compare(later: RowTable, f: (was: Row | undefined, is: Row | undefined) => void): void;
 }
 export declare function tableOf(rows: Rows): RowTable;
+export declare function sortedTable(rows: readonly Row[]): RowTable;
 export declare function isMoving({ moved }: Row): boolean;
 export declare class FrameError extends Error {
 }
@@ -441,15 +572,118 @@ export declare function guarded<T>(f: () => T): T | undefined;
 export declare class Emitter<E> {
     on<K extends keyof E>(sort: K, f: (e: E[K]) => void): () => void;
 }
+export type TextTable = ReadonlyMap<number, number>;
+export declare class Texts {
+    get table(): TextTable;
+    define(id: number, text: string): void;
+    lookUp(value: number): string;
+    reconnect(shown?: TextTable): void;
+}
+export interface Entity {
+    readonly id: number;
+    readonly [field: string]: number;
+}
+export declare function plainObject<T>(shape: object): Record<string, T>;
+export declare function entity(row: Row, of?: (value: number, f: Field, i: number) => number, texts?: TextTable, id?: number): Entity;
+export interface CachingRow extends Row {
+    shared?: Entity | undefined;
+}
+export declare function sharedEntity(row: CachingRow, texts: TextTable | undefined): Entity;
+export declare function idOf(e: Entity): number;
+export declare function copyOf(e: Entity, id?: number): Entity;
+export declare function byId(a: Entity, b: Entity): number;
+export declare function indexOfId(list: readonly Entity[], id: number, from?: number): number;
+export declare function withId(list: readonly Entity[], id: number): Entity[];
+export declare function replaced(list: readonly Entity[], ids: readonly number[], added: readonly Entity[]): readonly Entity[];
+export declare function difference(before: readonly Entity[], after: readonly Entity[]): [gone: Entity[], came: Entity[]];
+export declare function ascending(a: number, b: number): number;
+export declare class Ids {
+    get empty(): boolean;
+    confirm(kind: string, server: number, predicted: number): void;
+    toPage(kind: string, server: number): number;
+    toServer(id: number): number;
+    rename(kind: string, rows: readonly Entity[]): readonly Entity[];
+    prune(exists: (kind: string, server: number) => boolean): void;
+}
+export type Applied = 'part' | 'tick' | 'mismatch' | 'ignored';
+export declare class View {
+    readonly kinds: readonly Kind[];
+    epoch: number;
+    checks: number;
+    mismatches: number;
+    constructor(kinds: readonly Kind[], 
+    every: number, ids?: Ids, texts?: Texts);
+    get textTable(): TextTable;
+    localTick: (() => number) | undefined;
+    get tick(): number;
+    get received(): number;
+    get hash(): number;
+    get whole(): boolean;
+    apply(m: Frame): Applied;
+    resumed(): void;
+    reset(): void;
+    get parts(): Iterable<Readonly<Channel>>;
+    rows(): Generator<{
+        channel: number;
+        row: Row;
+    }>;
+    each(kind: string): Entity[];
+    sharedRows(kind: string): readonly Entity[];
+    one(kind: string, id?: number): Entity | undefined;
+}
+export declare function channelSort(number: number): 'all' | 'own' | 'team';
+export interface Foresight {
+    readonly corrections: number;
+    readonly whole: boolean;
+    off: boolean;
+    was(ahead: number): unknown;
+    update(v: View, ahead: number, now: number, was: unknown): void;
+    show(kind: string, rows: Entity[], ahead: number, now: number, at?: number): Entity[];
+    readonly inputDelay?: number;
+    readonly buttons?: number;
+    showPaused?(kind: string, rows: Entity[], now: number, at?: number): Entity[];
+    sizes?(): CorrectionSizes[];
+    sent?(): readonly SentAhead[];
+    readonly messages?: PredictedMessages;
+}
+export interface CorrectionSizes {
+    readonly list: string;
+    readonly others: boolean;
+    readonly count: number;
+    readonly total: number;
+    readonly largest: number;
+    readonly teleports: number;
+}
+export interface SentAhead {
+    readonly type: string;
+    readonly key: number;
+    readonly tick: number;
+    readonly data: Uint8Array;
+}
+export interface PredictedMessages {
+    take(deliver: (data: Uint8Array, confirmed: Promise<unknown>) => void): void;
+    confirm(data: Uint8Array, value: unknown): boolean;
+    withdraw(): void;
+}
 export type Action = 'resume' | 'backoff' | 'move' | 'retry' | 'lobby' | 'stop';
 export declare const OUTDATED = 4012;
 export declare function actionFor(code: number): Action;
 export declare function closeText(code: number): string;
+export declare function isPlayed(seat: {
+    token: string;
+    resume: string;
+}): boolean;
 export declare class Entry {
     game: string | undefined;
     constructor(o: Options, 
     has: () => HelloData);
+    leadsTo(seat: {
+        token: string;
+        resume: string;
+    }): boolean;
+    close(): void;
     get resumes(): boolean;
+    get held(): boolean;
     get resumeToken(): string;
     get selfServed(): boolean;
     get locate(): Options['locate'];
@@ -462,6 +696,7 @@ export declare class Entry {
     another(): Promise<string> | undefined;
 }
 export declare class LossPolicy {
+    inherit(before: LossPolicy, now: number): void;
     noteMessage(now: number, size: number): void;
     noteFrame(now: number, tick: number, every: number, intervalMs: number): void;
     compared(now: number, ahead: boolean): void;
@@ -543,6 +778,9 @@ export declare class Connection {
     constructor(o: ConnectionOptions, entry: Entry, events: ConnectionEvents);
     get works(): boolean;
     get seated(): boolean;
+    get greeted(): boolean;
+    get trying(): boolean;
+    get address(): string;
     dial(): void;
     send(data: Uint8Array<ArrayBuffer>): void;
     cut(reason: string): void;
@@ -556,65 +794,6 @@ export declare class Connection {
     check(): void;
     finish(code: number, action: Action, text?: string): void;
 }
-export type TextTable = ReadonlyMap<number, number>;
-export declare class Texts {
-    get table(): TextTable;
-    define(id: number, text: string): void;
-    lookUp(value: number): string;
-    reconnect(shown?: TextTable): void;
-}
-export interface Entity {
-    readonly id: number;
-    readonly [field: string]: number;
-}
-export declare function entity(row: Row, of?: (value: number, f: Field, i: number) => number, texts?: TextTable, id?: number): Entity;
-export interface CachingRow extends Row {
-    shared?: Entity | undefined;
-}
-export declare function sharedEntity(row: CachingRow, texts: TextTable | undefined): Entity;
-export declare function idOf(e: Entity): number;
-export declare function copyOf(e: Entity, id?: number): Entity;
-export declare function byId(a: Entity, b: Entity): number;
-export declare function indexOfId(list: readonly Entity[], id: number, from?: number): number;
-export declare function withId(list: readonly Entity[], id: number): Entity[];
-export declare function replaced(list: readonly Entity[], ids: readonly number[], added: readonly Entity[]): readonly Entity[];
-export declare function difference(before: readonly Entity[], after: readonly Entity[]): [gone: Entity[], came: Entity[]];
-export declare function ascending(a: number, b: number): number;
-export declare class Ids {
-    get empty(): boolean;
-    confirm(kind: string, server: number, predicted: number): void;
-    toPage(kind: string, server: number): number;
-    toServer(id: number): number;
-    rename(kind: string, rows: readonly Entity[]): readonly Entity[];
-    prune(exists: (kind: string, server: number) => boolean): void;
-}
-export type Applied = 'part' | 'tick' | 'mismatch' | 'ignored';
-export declare class View {
-    readonly kinds: readonly Kind[];
-    epoch: number;
-    checks: number;
-    mismatches: number;
-    constructor(kinds: readonly Kind[], 
-    every: number, ids?: Ids, texts?: Texts);
-    get textTable(): TextTable;
-    localTick: (() => number) | undefined;
-    get tick(): number;
-    get received(): number;
-    get hash(): number;
-    get whole(): boolean;
-    apply(m: Frame): Applied;
-    resumed(): void;
-    reset(): void;
-    get parts(): Iterable<Readonly<Channel>>;
-    rows(): Generator<{
-        channel: number;
-        row: Row;
-    }>;
-    each(kind: string): Entity[];
-    sharedRows(kind: string): readonly Entity[];
-    one(kind: string, id?: number): Entity | undefined;
-}
-export declare function channelSort(number: number): 'all' | 'own' | 'team';
 export interface Options extends ConnectionOptions {
     token: string;
     resume?: string;
@@ -651,6 +830,8 @@ export interface Events {
     message: GameMessage;
     roster: readonly Member[];
     moved: Moved;
+    viewpoint: Viewpoint;
+    seek: number;
     end: End;
 }
 export type Kinds = object;
@@ -693,35 +874,186 @@ export declare class Inbox {
     restart(last: number): void;
 }
 export {};
-export interface Player {
-    here(): boolean;
-    roster(): readonly Member[];
-    samples(): Pick<Samples, 'done' | 'after'>;
-    controls(): Controls;
-    readonly picture?: Playing['picture'];
-}
 export interface Exports {
     memory: WebAssembly.Memory;
     version?(): number;
     _initialize(): void;
     room(words: number): number;
-    setup(): number;
-    see(): void;
-    patch?(): void;
-    play(to: number): number;
+    exchange(): number;
     result(): number;
 }
+export declare function instantiate(module: WebAssembly.Module): Promise<Exports>;
+export declare const OP: {
+    readonly setup: 1;
+    readonly rows: 2;
+    readonly state: 3;
+    readonly samples: 4;
+    readonly frame: 5;
+    readonly message: 6;
+    readonly figures: 7;
+    readonly inspect: 8;
+    readonly adopt: 9;
+    readonly sent: 10;
+};
+export declare class ModuleRequest {
+    readonly words: number[];
+    constructor(...words: number[]);
+    put(...words: number[]): this;
+    all(words: ArrayLike<number>): this;
+    floats(...values: number[]): this;
+    bytes(bytes: Uint8Array): this;
+    text(text: string): this;
+    input(c: Controls): this;
+    send(x: Exports): ModuleAnswer;
+}
+export declare class ModuleAnswer {
+    constructor(words: Int32Array);
+    next(): number;
+    take(count: number): ModuleAnswer;
+    float(): number;
+    bytes(): Uint8Array;
+    text(): string;
+    list<T>(item: () => T): T[];
+}
+export declare class RowSet {
+    readonly kinds: readonly Kind[];
+    readonly texts?: TextTable | undefined;
+    readonly channels: readonly number[];
+    readonly tables: readonly RowTable[];
+    constructor(kinds: readonly Kind[], channels: Iterable<Readonly<Channel>>, 
+    texts?: TextTable | undefined);
+    find(kind: string, id: number, f: (row: Row, channel: number) => void): void;
+    rowsOf(channel: number): RowTable;
+    changedSince(earlier: RowSet, kind: string): readonly number[];
+}
+export declare class Listing {
+    constructor(kind: string);
+    of(state: RowSet): readonly Entity[];
+}
+export declare function ensure<K, V>(map: Map<K, V>, key: K, make: () => V): V;
+export declare const MIN_EXTRAPOLATION = 3;
+export declare function extrapolation(hz: number, every: number): number;
+export interface Snapshot {
+    tick: number;
+    rows: RowSet;
+}
+export declare class Smoother {
+    readonly extra: Map<string, string[]>;
+    constructor(
+    every: number, 
+    extra?: Map<string, string[]>, hz?: number);
+    also(kind: string, ...fields: string[]): void;
+    get newest(): Snapshot | undefined;
+    push(v: View, texts?: TextTable): void;
+    holdUntil(tick: number): void;
+    each(kind: string, at: number): readonly Entity[];
+    shown(at: number): {
+        shown: number;
+        frac: number;
+    };
+}
+export declare class Timeline {
+    delay: number;
+    underruns: number;
+    quiet: boolean;
+    constructor(hz: number, every: number);
+    arrived(tick: number, now: number, waited?: number): void;
+    at(now: number): number;
+    get behind(): number;
+    restart(): void;
+}
+export declare class Picture {
+    readonly ids: Ids;
+    readonly texts: Texts;
+    frozen: boolean;
+    replayed: (() => number) | undefined;
+    view: View;
+    timeline: Timeline;
+    smoother: Smoother;
+    build(w: Pick<Welcome, 'kinds' | 'every' | 'hz'>): void;
+    resumed(epoch: number): void;
+    apply(m: Frame): Applied[];
+    push(now: number, waited?: number): void;
+    moment(now: number): number;
+    draw(now: number): number;
+    onScreen(now: number): number;
+    shown(now: number): {
+        shown: number;
+        frac: number;
+    };
+}
 export interface Playing {
+    readonly welcome: Welcome | undefined;
+    readonly roster: readonly Member[];
+    readonly state: View;
+    readonly samples: Samples;
+    readonly steering: {
+        controls(): Controls;
+    };
+    readonly picture: Pick<Picture, 'ids' | 'texts' | 'moment'>;
+    readonly quiet?: {
+        readonly resumed: boolean;
+    };
+    on(event: 'welcome' | 'frame', f: () => void): () => void;
+}
+export declare function signature(w: Welcome): string;
+export declare function setupRequest(w: Welcome, map: Uint8Array, settings: Uint8Array): ModuleRequest;
+export declare function timed(op: number, now: number, ahead: number): ModuleRequest;
+export declare function stateRequest(c: Playing, now: number, ahead: number, texts: readonly number[]): ModuleRequest;
+export declare class Overrides {
+    readonly kind: Kind;
+    shown: readonly Entity[];
+    constructor(kind: Kind);
+    has(id: number): boolean;
+    set(id: number, mode: number, from: ModuleAnswer, texts: TextTable | undefined): void;
+    over(interpolated: readonly Entity[], confirmed: Ids): readonly Entity[];
+}
+export interface Inspection {
+    readonly elements: readonly {
+        drawn: number[];
+        server: number[] | undefined;
+        predicted: boolean;
+    }[];
+    readonly recent: readonly {
+        from: number[];
+        to: number[];
+        at: number;
+    }[];
+    readonly now: number;
+    readonly aheadMs: number;
+}
+export declare function inspected(a: ModuleAnswer, kinds: readonly Overrides[], newest: View): Partial<Inspection>;
+export declare class Unconfirmed implements PredictedMessages {
+    readonly open: Map<number, {
+        readonly data: Uint8Array;
+        settle?: (value: unknown) => void;
+    }>;
+    pair: (data: Uint8Array) => number;
+    take(deliver: (data: Uint8Array, confirmed: Promise<unknown>) => void): void;
+    confirm(data: Uint8Array, value: unknown): boolean;
+    withdraw(): void;
+    settle(handle: number, value: unknown): boolean;
+}
+export declare class Prediction implements Foresight {
+    corrections: number;
+    readonly whole = true;
+    off: boolean;
+    readonly inputDelay: number;
+    readonly messages: Unconfirmed;
+    retired: boolean;
+    constructor(x: Exports, c: Playing, w: Welcome, setup: () => ModuleRequest, earlier?: Prediction);
+    get buttons(): number;
+    was(): void;
+    update(v: View, ahead: number, now: number): void;
+    show(kind: string, rows: Entity[], ahead: number, now: number, at?: number): Entity[];
+    showPaused(kind: string, rows: Entity[], now: number, at?: number): Entity[];
+    sizes(): CorrectionSizes[];
+    sent(): readonly SentAhead[];
+    inspect(): Inspection;
+}
+export interface Loading extends Playing {
     readonly o: {
         rules?: boolean;
-    };
-    readonly welcome: Welcome;
-    readonly roster: readonly Member[];
-    readonly samples: Samples;
-    readonly steering: Pick<Player, 'controls'>;
-    readonly picture: {
-        readonly ids: Ids;
-        readonly texts: Texts;
     };
     readonly connection: {
         readonly url: string;
@@ -729,40 +1061,144 @@ export interface Playing {
     readonly all: {
         foresight: Foresight | undefined;
         loading?: string;
+        prediction?: Prediction;
     };
 }
-export declare function load(c: Playing, message: Table): Promise<void>;
-export declare class Ahead implements Foresight {
-    corrections: number;
-    whole: boolean;
-    off: boolean;
-    constructor(x: Exports, w: Pick<Welcome, 'hz' | 'kinds' | 'player'>, player: Player, 
-    kinds: number);
-    was(ahead: number): Map<number, Entity>;
-    update(v: View, ahead: number, now: number, before: unknown): void;
-    show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
-}
+export declare function load(c: Loading, message: Table): Promise<void>;
 export interface Own<T> {
     mine(row: T): boolean;
-    step(row: T, before: T, controls: Required<Controls>): Partial<T>;
-}
-export interface Foresight {
-    readonly corrections: number;
-    readonly whole: boolean;
-    off: boolean;
-    was(ahead: number): unknown;
-    update(v: View, ahead: number, now: number, was: unknown): void;
-    show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
+    step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
 }
 export declare class Predictor implements Foresight {
     readonly kind: string;
     corrections: number;
     whole: boolean;
     off: boolean;
-    constructor(kind: string, own: Own<Entity>, samples: () => Samples, controls: () => Controls, texts?: Texts | undefined);
+    constructor(kind: string, own: Own<Entity>, samples: () => Samples, controls: () => Controls, texts?: Texts | undefined, timeOf?: (tick: number) => number, hz?: () => number);
     was(ahead: number): Entity | undefined;
     update(v: View, ahead: number, now: number, before: unknown): void;
     show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
+}
+export interface ReplayViewpoint {
+    readonly id: string;
+    readonly name: string;
+    readonly from: number;
+    readonly to: number;
+}
+export interface Span {
+    readonly epoch: number;
+    readonly first: number;
+    readonly last: number;
+    readonly at: number;
+    readonly hz: number;
+    readonly length: number;
+    readonly minClient: number;
+}
+export interface ReplayIndex {
+    readonly live: boolean;
+    readonly start: number;
+    readonly viewpoints: readonly ReplayViewpoint[];
+    readonly spans: readonly Span[];
+}
+export interface Segment {
+    readonly path: string;
+    readonly span: Span;
+    readonly first: number;
+    readonly last: number;
+    readonly from: number;
+    readonly to: number;
+    readonly records: readonly SegmentRecord[] | undefined;
+}
+export interface SegmentRecord {
+    readonly tick: number;
+    readonly message: ServerMessage;
+    readonly isState: boolean;
+}
+export interface Cue {
+    readonly message: ServerMessage;
+    readonly restarts: boolean;
+    readonly skipped: boolean;
+}
+export declare class Playhead {
+    viewpoint: string;
+    index: ReplayIndex | undefined;
+    position: number;
+    tick: number;
+    seeking: boolean;
+    isEmpty: boolean;
+    constructor(viewpoint: string, requested: number | undefined);
+    get range(): {
+        from: number;
+        to: number;
+    } | undefined;
+    get ended(): boolean;
+    setIndex(index: ReplayIndex): void;
+    setViewpoint(id: string): void;
+    seek(position: number, margin?: number): void;
+    get needed(): Segment[];
+    get missing(): Segment[];
+    load(path: string, records: readonly SegmentRecord[]): void;
+    advance(seconds: number, speed: number): Generator<Cue>;
+}
+export declare const damaged: (position: number) => ServerError;
+export declare class ReplaySource {
+    constructor(fetcher: Fetch, server: string, link: string, singleUrl: boolean);
+    choose(now: number): string;
+    avoid(server: string, now: number): void;
+    fetchIndex(signal: AbortSignal): Promise<ReplayIndex>;
+    fetchSegment(segment: Segment, signal: AbortSignal): Promise<SegmentRecord[]>;
+}
+export interface ReplayLink {
+    readonly url: string;
+    readonly token: string;
+    readonly expires: string;
+}
+export interface ReplayOptions {
+    viewpoint?: string | undefined;
+    position?: number | undefined;
+    game?: string | undefined;
+}
+export interface Replay {
+    paused: boolean;
+    speed: number;
+    readonly position: number;
+    readonly start: number;
+    readonly end: number;
+    readonly live: boolean;
+    readonly ended: boolean;
+    readonly viewpoints: readonly ReplayViewpoint[];
+    viewpoint: string;
+    seek(seconds: number): void;
+    reject(reason: string): void;
+}
+export interface ReplaySetup extends ReplayOptions {
+    readonly source: ReplaySource;
+    readonly clientVersion: number | undefined;
+}
+export interface ReplayEvents {
+    play(cue: Cue): void;
+    trouble(t: Trouble): void;
+    failed(code: number, text: string): void;
+}
+export declare class ReplayPlayer implements Replay {
+    constructor(setup: ReplaySetup, now: () => number, events: ReplayEvents);
+    get paused(): boolean;
+    set paused(paused: boolean);
+    get speed(): number;
+    set speed(speed: number);
+    get position(): number;
+    get start(): number;
+    get end(): number;
+    get live(): boolean;
+    get ended(): boolean;
+    get viewpoints(): readonly ReplayViewpoint[];
+    get viewpoint(): string;
+    set viewpoint(id: string);
+    get tick(): number;
+    seek(seconds: number): void;
+    reject(reason: string): void;
+    drawing(): void;
+    stop(): void;
 }
 declare class Rate {
     add(n: number, now: number): void;
@@ -789,41 +1225,6 @@ export declare class Counters {
     reconnects: number;
 }
 export {};
-export declare class RowSet {
-    readonly texts?: TextTable | undefined;
-    readonly channels: readonly number[];
-    readonly tables: readonly RowTable[];
-    constructor(channels: Iterable<Readonly<Channel>>, 
-    texts?: TextTable | undefined);
-    find(kind: string, id: number, f: (row: Row, channel: number) => void): void;
-    rowsOf(channel: number): RowTable;
-    changedSince(earlier: RowSet, kind: string): readonly number[];
-}
-export declare class Listing {
-    constructor(kind: string);
-    of(state: RowSet): readonly Entity[];
-}
-export declare function ensure<K, V>(map: Map<K, V>, key: K, make: () => V): V;
-export declare const EXTRAPOLATE = 3;
-export interface Snapshot {
-    tick: number;
-    rows: RowSet;
-}
-export declare class Smoother {
-    readonly extra: Map<string, string[]>;
-    constructor(
-    every: number, 
-    extra?: Map<string, string[]>);
-    also(kind: string, ...fields: string[]): void;
-    get newest(): Snapshot | undefined;
-    push(v: View, texts?: TextTable): void;
-    holdUntil(tick: number): void;
-    each(kind: string, at: number): readonly Entity[];
-    shown(at: number): {
-        shown: number;
-        frac: number;
-    };
-}
 export type OnRow<T> = (row: T, id: number) => void;
 export type OnRowChange<T> = (row: T, before: T, id: number) => void;
 export interface Listener {
@@ -841,18 +1242,26 @@ export declare class Watch {
     removeRows(all: boolean): void;
     dispatch(): void;
 }
+export type Replaying = Options & {
+    replay?: ReplaySetup;
+};
 export declare function connect<G extends Kinds = AnyKinds>(o: Options): Client<G>;
 export declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     phase: Phase;
     status: Status;
     welcome: Welcome | undefined;
     roster: readonly Member[];
+    viewpoint: Viewpoint;
     constructor(o: Options);
     on<K extends keyof Events>(sort: K, f: (e: Events[K]) => void): () => void;
     get player(): number;
+    get replay(): Replay | null;
     get tick(): number;
+    now(): number;
     get state(): View;
     moment(): number;
+    get drawnTick(): number;
+    get predictedTick(): number;
     text(value: number): string;
     serverId(id: number): number;
     rows<K extends keyof G & string>(kind: K, at?: number): RowOf<G, K>[];
@@ -867,53 +1276,23 @@ export declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> 
     command(data: Uint8Array | string): number;
     leave(): void;
     close(): void;
+    switchTo<H extends Kinds = AnyKinds>(o: Options, keepSeat?: (welcome: Welcome) => boolean): Client<H>;
     get foresight(): Foresight | undefined;
     cut(): void;
     stats(): Stats;
+    get resting(): boolean;
 }
-export interface Store {
-    getItem(key: string): string | null;
-    setItem(key: string, value: string): void;
-    removeItem(key: string): void;
-}
-export interface Guest {
-    readonly id: string;
-    readonly token: string;
-}
-export interface Seat {
-    readonly match: string;
-    readonly url: string;
-    readonly token: string;
-    readonly resume: string;
-    readonly at: number;
-    readonly game?: string | undefined;
-    readonly player?: string | undefined;
-    readonly owner?: string | undefined;
-    readonly code?: string | undefined;
-    readonly named?: string | undefined;
-    readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;
-}
-export declare class Kept<T extends object> {
-    constructor(store: () => Store | undefined, key: string, 
-    valid?: (v: T) => boolean);
-    get(): T | undefined;
-    set(v: T | undefined): void;
-    once<R>(name: string, request: () => Promise<R>): Promise<R>;
-}
-export declare const tab: () => Store | undefined;
-export declare const browser: () => Store | undefined;
 export interface Ticket {
     readonly url: string;
     readonly token: string;
     readonly matchId: string;
     readonly clientVersion?: number;
 }
-export interface QuickplayOptions {
+export interface QuickplayOptions extends WaitOptions {
     game?: string;
     token?: string;
     name?: string;
     clientVersion?: number;
-    signal?: AbortSignal;
 }
 export declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
 export declare function route(base: string | URL, matchId: string): Promise<string>;
@@ -926,13 +1305,14 @@ export interface ServerOptions {
     singleUrl?: boolean;
     fetch?: Fetch;
 }
-export interface PlayOptions {
+export interface PlayOptions extends WaitOptions {
     game?: string;
     name?: string;
-    signal?: AbortSignal;
 }
 export interface EnterOptions extends PlayOptions {
     matchName?: string;
+    existing?: boolean;
+    rejoin?: readonly string[];
 }
 export interface JoinOptions {
     match: string;
@@ -943,18 +1323,26 @@ export interface Place extends Options {
     readonly matchId: string;
     readonly link: string;
     readonly code?: string;
+    readonly region?: string;
+    readonly matchName?: string;
+    readonly stableId?: string;
+    readonly role?: string;
+    readonly choices?: Readonly<Record<string, string>>;
 }
 export declare class Server {
     readonly url: string;
+    region: string;
     constructor(base: string | URL, o?: ServerOptions);
     useServedVersion(game?: string): Promise<this>;
     enter(o?: EnterOptions): Promise<Place>;
     quickplay(o?: PlayOptions): Promise<Place>;
     join(o: JoinOptions | JoinCodeOptions): Promise<Place>;
+    watch(o: JoinOptions | JoinCodeOptions): Promise<Place>;
     createRoom(o?: RoomOptions): Promise<Place>;
     rooms(o?: PageOptions & {
         game?: string;
     }): Promise<RoomPage>;
+    regions(): Promise<RegionLatency[]>;
     matches(): Promise<OwnMatch[]>;
     results<R = unknown>(): Promise<OwnResult<R>[]>;
     queue(queue: string, o?: QueueOptions): Promise<Place>;
@@ -964,6 +1352,15 @@ export declare class Server {
     signOut(): void;
     board(name: string, o?: BoardOptions): Promise<Board>;
     profile(): Promise<Profile>;
+    rating(matchId: string, { signal }?: {
+        signal?: AbortSignal;
+    }): Promise<RatingChange>;
+    report(matchId: string, player: number, reason: string, o?: ReportOptions): Promise<void>;
+    replayLink(matchId: string, o?: {
+        token?: string;
+        signal?: AbortSignal;
+    }): Promise<ReplayLink>;
+    replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o?: ReplayOptions): Client<G>;
     deleteProfile(): Promise<void>;
     from(path: string, o?: Omit<PlayOptions, 'game'>): Promise<Place>;
     fetch<T = unknown>(path: string, body?: object, o?: Omit<PlayOptions, 'game'>): Promise<T>;
@@ -971,6 +1368,8 @@ export declare class Server {
     resume(): Promise<Place | undefined>;
     route(match: string): Promise<string>;
 }
+export declare function openReplay<G extends Kinds = AnyKinds>(server: Server, o?: ReplayOptions): Client<G> | undefined;
+export declare function showReplayBar<G extends Kinds>(client: Client<G>, onLeave?: () => void): HTMLElement;
 export declare class CommandError extends Error {
     readonly code: 'refused' | 'dropped' | 'ended';
     readonly name = "CommandError";
@@ -1011,21 +1410,31 @@ export type ReplyOf<C> = C extends {
 } ? R : never;
 export type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L];
 export type KeyOf<L> = unknown extends L ? number | string : string extends keyof L ? string : number;
+export type WithCommands<C> = {
+    [K in keyof C]: (one: {
+        send: (name: K, ...argument: ArgumentOf<C[K]>) => boolean;
+        call: (name: K, ...argument: ArgumentOf<C[K]>) => Promise<ReplyOf<C[K]>>;
+    }) => void;
+}[keyof C] extends (all: infer All) => void ? All : never;
 export declare function bind<G extends GameTypes = AnyGame>(client: Client, game?: string): TypedMatch<G>;
 export declare class TypedMatch<G extends GameTypes = AnyGame> {
     readonly client: Client;
     result: G['result'] | undefined;
     constructor(client: Client, game?: string | undefined);
     get player(): number;
+    get viewpoint(): Viewpoint;
+    get replay(): Replay | null;
+    now(): number;
     get state(): G['state'] | undefined;
     frame(at?: number): G['state'] | undefined;
+    corrections(): CorrectionSizes[];
     subscribe(f: (state: G['state']) => void): () => void;
     onAdd<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>, key: KeyOf<G['state'][K]>) => void): () => void;
     onRemove<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>, key: KeyOf<G['state'][K]>) => void): () => void;
     input(f: () => G['input']): void;
     send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean;
     call<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): Promise<ReplyOf<G['commands'][K]>>;
-    on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K]) => void): () => void;
+    on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): () => void;
     onResult(f: (result: G['result']) => void): () => void;
 }
 export interface MatchHandle<G extends GameTypes> {
@@ -1039,5 +1448,12 @@ export interface MatchHandle<G extends GameTypes> {
 }
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;
-}) => Options | Promise<Options>, deps?: readonly unknown[]): MatchHandle<G>;
-export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K]) => void): void;
+}) => Options | Client | Promise<Options | Client>, deps?: readonly unknown[]): MatchHandle<G>;
+export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;
+export interface PluginOptions {
+    readonly program?: string;
+    readonly args?: readonly string[];
+}
+export default function overtime(options?: PluginOptions): {
+    name: string;
+};

@@ -1,8 +1,9 @@
-// Compiles if the client's exports can be used wherever those of this release were. A missing name, a new required
+// Compiles if the client's exports can be used wherever those of any release were. A missing name, a new required
 // option, a result without a field and a new value in a union are errors here.
 
-import * as now from '../../../../netcode/web/src/index.js';
-import * as react from '../../../../netcode/web/src/react.js';
+import * as now from '../../../netcode/web/src/index.js';
+import * as react from '../../../netcode/web/src/react.js';
+import type * as vite from '../../../netcode/web/build/netcode/web/src/vite.js';
 import type * as old from './web.js';
 
 /** Values: what is exported now stands in for what was. */
@@ -22,18 +23,32 @@ export const values = [
   same<typeof old.ServerError>(now.ServerError),
   same<typeof old.CommandError>(now.CommandError),
   same<typeof old.TypedMatch>(now.TypedMatch),
+  same<typeof old.describeWait>(now.describeWait),
   same<Bind>(now.bind),
-  same<typeof old.useMatch>(react.useMatch),
+  same<OpenReplay>(now.openReplay),
+  same<ShowReplayBar>(now.showReplayBar),
+  same<UseMatch>(react.useMatch),
   same<UseMessage>(react.useMessage),
 ];
 
 // These take a class with private members, which only the current client can have created.
 type Bind = <G extends old.GameTypes = old.AnyGame>(client: now.Client) => old.TypedMatch<G>;
+type OpenReplay = <G extends old.Kinds = old.AnyKinds>(
+  server: now.Server,
+  o?: old.ReplayOptions,
+) => old.Client<G> | undefined;
+type ShowReplayBar = <G extends old.Kinds>(client: now.Client<G>, onLeave?: () => void) => HTMLElement;
+type UseMatch = <G extends old.GameTypes = old.AnyGame>(
+  enter: (o: { signal: AbortSignal }) => old.Options | now.Client | Promise<old.Options | now.Client>,
+  deps?: readonly unknown[],
+) => old.MatchHandle<G>;
 type UseMessage = <G extends old.GameTypes, K extends keyof G['messages'] & string>(
   match: now.TypedMatch<G> | undefined,
   type: K,
-  handler: (message: G['messages'][K]) => void,
+  handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void,
 ) => void;
+
+type Commands = old.AnyGame['commands'];
 
 interface Ball {
   x: number;
@@ -64,6 +79,12 @@ export const given = {
   queueOptions: (x: old.QueueOptions): now.QueueOptions => x,
   roomOptions: (x: old.RoomOptions): now.RoomOptions => x,
   gameTypes: (x: old.GameTypes): now.GameTypes => x,
+  boardOptions: (x: old.BoardOptions): now.BoardOptions => x,
+  enterOptions: (x: old.EnterOptions): now.EnterOptions => x,
+  pluginOptions: (x: old.PluginOptions): vite.PluginOptions => x,
+  reportOptions: (x: old.ReportOptions): now.ReportOptions => x,
+  waitOptions: (x: old.WaitOptions): now.WaitOptions => x,
+  replayOptions: (x: old.ReplayOptions): now.ReplayOptions => x,
 };
 
 /** What a program gets from the client: all that was there is there, and nothing that it does not know. */
@@ -99,4 +120,26 @@ export const got = {
   roomPage: (x: now.RoomPage): old.RoomPage => x,
   anyGame: (x: now.AnyGame): old.AnyGame => x,
   matchHandle: (x: react.MatchHandle<now.AnyGame>): old.MatchHandle<old.AnyGame> => x,
+  signInResult: (x: now.SignInResult): old.SignInResult => x,
+  ownResult: (x: now.OwnResult): old.OwnResult => x,
+  moved: (x: now.Moved): old.Moved => x,
+  onward: (x: now.Onward): old.Onward => x,
+  correctionSizes: (x: now.CorrectionSizes): old.CorrectionSizes => x,
+  sentAhead: (x: now.SentAhead): old.SentAhead => x,
+  plugin: (x: typeof vite.default): typeof old.default => x,
+  withCommands: (x: now.WithCommands<Commands>): old.WithCommands<Commands> => x,
+  ratingChange: (x: now.RatingChange): old.RatingChange => x,
+  readyCheck: (x: now.ReadyCheck): old.ReadyCheck => x,
+  regionLatency: (x: now.RegionLatency): old.RegionLatency => x,
+  viewpoint: (x: now.Viewpoint): old.Viewpoint => x,
+  replay: (x: now.Replay): old.Replay => x,
+  replayLink: (x: now.ReplayLink): old.ReplayLink => x,
+  replayViewpoint: (x: now.ReplayViewpoint): old.ReplayViewpoint => x,
 };
+
+type Missing<Old, Now> = Exclude<keyof Old, keyof Now>;
+type Lost<T> = { [K in keyof T]: T[K] extends (x: infer Old) => infer Now ? Missing<Old, Now> : never }[keyof T];
+type Dropped<T> = { [K in keyof T]: T[K] extends (x: infer Now) => infer Old ? Missing<Old, Now> : never }[keyof T];
+
+/** Optional members stay too. Otherwise the next release's record would lack them, and they could return changed. */
+export const removed = (name: Lost<typeof given> | Dropped<typeof got>): never => name;

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -17,7 +17,7 @@ FAULT    ?= kill
 BROWSER  ?= chromium
 MODULE   := github.com/overtime-server/overtime
 RULES    := ./game/arena ./game/tag
-GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm .ci/statements
+GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm .ci/statements .ci/watchdog
 PURE     := game|structs|dungeon|shooter|level|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := NoAbsencePaysOrPunishesOthers|SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
@@ -44,6 +44,13 @@ STORE_PACKAGES = $(patsubst $(MODULE)/%.test,./%,$(filter %.test,$(shell go list
 SAME_FLAGS := run test-go test-store test-web test-long test-sim test-rest ci ci-full ci-release
 $(SAME_FLAGS): export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 $(SAME_FLAGS): export CGO_ENABLED ?= 0
+
+# With this flag, go test ends a test that hangs. .ci/gotest and .ci/sim have it built in.
+WATCHED := -exec "'$(CURDIR)/bin/watchdog'"
+test-tools new acme helm helm-install lint api: bin/watchdog
+
+# These searches have hundreds of runs in one subtest.
+sim test-crashes: export HANG_AFTER ?= 30m
 
 # List the targets
 help:
@@ -97,13 +104,13 @@ test-store:
 # Run all tests of the packages that have long ones: simulations, model checks, load tests and clusters of processes
 test-long: test-tools test-sim test-rest
 
-# The simulations of whole nodes run on the patched runtime, so that a failure repeats.
+# With Go 1.26, the simulations of whole nodes run on the patched runtime, so that a failure repeats.
 # Run the part of make test-long that needs no real time: the folders named sim, and the other tests named TestSim...
 test-sim: SELECTED = $(or $(PACKAGES),$(LONG_SIMS))
 test-sim:
 	$(if $(filter %/sim,$(SELECTED)),.ci/sim -shuffle=on $(filter %/sim,$(SELECTED)))
-	$(if $(filter-out %/sim,$(SELECTED)),go test -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m \
-		-run '^TestSim[A-Z]' $(filter-out %/sim,$(SELECTED)))
+	$(if $(filter-out %/sim,$(SELECTED)),PACKAGES="$(filter-out %/sim,$(SELECTED))" \
+		.ci/gotest -timeout 80m -run '^TestSim[A-Z]')
 
 # Run a sample of the simulations, or those that match RUN, twice with SEEDS (3) seeds, and compare their traces
 test-repeat: SEEDS = 3
@@ -121,7 +128,7 @@ test-rest:
 
 # Test the programs behind make benchmarks and make ci
 test-tools:
-	go test -C .ci -count=1 $(SHORT) ./bench ./cached ./repeatable ./statements
+	go test -C .ci $(WATCHED) -count=1 $(SHORT) ./bench ./cached ./repeatable ./statements ./watchdog
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -129,7 +136,7 @@ test-web:
 
 # Check that every template of overtime new builds and runs, and that overtime dev keeps players
 new:
-	OVERTIME_TEST_NEW=1 go test $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
+	OVERTIME_TEST_NEW=1 go test $(WATCHED) $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
 		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls)$$'
 
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
@@ -142,17 +149,17 @@ engines-bench:
 
 # Obtain and renew a certificate with --domain from Pebble, a test CA on loopback
 acme:
-	go test -C .ci -count=1 ./acme
+	go test -C .ci $(WATCHED) -count=1 ./acme
 
 # Lint the Helm chart and run nodes with its manifests; installs Helm if it is missing
 helm:
 	.ci/helm/tools lint
-	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 ./helm
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci $(WATCHED) -count=1 ./helm
 
 # Install and upgrade the chart on a Kubernetes API server on loopback (from conda-forge; needs micromamba)
 helm-install:
 	.ci/helm/tools install
-	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -v ./helm -run TestInstall -install
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci $(WATCHED) -count=1 -v ./helm -run TestInstall -install
 
 # Run the Go tests with the race detector (needs gcc); SHORT=-short runs the quick ones, LONG= also the longest
 race: race-sim race-rest race-alone
@@ -170,8 +177,8 @@ race-alone:
 
 # Run the part of make race that needs no real time: the tests named TestSim...
 race-sim:
-	CGO_ENABLED=1 GOGC=400 RACE_PROCS=1 go test -race $(SHORT) -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" \
-		-timeout 80m -run '^Test(Sim[A-Z]|Released)' -skip '^Test($(LONG))$$' $(or $(PACKAGES),$(SIM_PACKAGES))
+	PACKAGES="$(or $(PACKAGES),$(SIM_PACKAGES))" CGO_ENABLED=1 RACE_PROCS=1 \
+		.ci/gotest -race $(SHORT) -timeout 80m -run '^Test(Sim[A-Z]|Released)' -skip '^Test($(LONG))$$'
 
 # Kill, restart and freeze real nodes that run with the race detector; this is one test of make race
 failover:
@@ -194,7 +201,7 @@ lint: .ci/node_modules/.package-lock.json
 	cd .ci && ../bin/staticcheck ./...
 	git ls-files '*.ts' '*.tsx' '*.mjs' ':!*/dist/*' ':!schema/ts' ':!.ci/api/released' | \
 		xargs .ci/node_modules/.bin/oxlint --config .ci/oxlint.json
-	go test -C .ci -count=1 ./pages
+	go test -C .ci $(WATCHED) -count=1 ./pages
 
 # Check the dependencies for known vulnerabilities, if the database is reachable
 vuln:
@@ -216,7 +223,7 @@ determinism:
 api: build .ci/node_modules/.package-lock.json
 	go build -C .ci -o ../bin/apidiff golang.org/x/exp/cmd/apidiff
 	.ci/web build
-	go test -C .ci -count=1 ./api
+	go test -C .ci $(WATCHED) -count=1 ./api
 	go run -C .ci ./api
 
 # Generate the Go and TypeScript code for schema/protocol.fbs (needs Node.js)
@@ -380,3 +387,7 @@ cached-%: bin/cached
 
 bin/cached:
 	@go build -C .ci -o ../bin/cached ./cached
+
+# Its flags are always the same, so that no step replaces it while another runs it.
+bin/watchdog:
+	@CGO_ENABLED=0 GOFLAGS='-trimpath -gcflags=all=-dwarf=false -buildvcs=false' go build -C .ci -o ../$@ ./watchdog

@@ -81,7 +81,8 @@ func (g graph) inputs(dir string, files []file) ([]file, error) {
 		case g[in] != nil && path.Ext(name) == ".go":
 			return named || startsPrograms || imported[in]
 		}
-		return reached || imported[in] || in == "." || in == ".ci" || strings.HasPrefix(name, ".ci/repeatable/")
+		runsTests := in == ".ci" || in == ".ci/watchdog" || strings.HasPrefix(name, ".ci/repeatable/")
+		return reached || imported[in] || in == "." || runsTests
 	}
 	return slices.DeleteFunc(slices.Clone(files), func(f file) bool { return !isInput(f.path) }), err
 }

@@ -4,6 +4,8 @@
 //
 // FOLDER/overlay.json replaces some files of the Go runtime with patched copies; GOROOT is only read. The patched
 // runtime has predictable random numbers, so it is for test binaries alone. .ci/sim builds them.
+//
+// With a Go that the patches are not for, it says so, writes nothing, and succeeds.
 package main
 
 import (
@@ -31,17 +33,14 @@ func run(args []string) error {
 	if len(args) != 1 {
 		return errors.New("usage: repeatable FOLDER")
 	}
-	if version.Lang(runtime.Version()) != release {
-		return fmt.Errorf("the patches are for %s, not %s; plain go test runs the simulations without repeating them",
-			release, runtime.Version())
-	}
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
 		return fmt.Errorf("go env GOROOT: %w", err)
 	}
 	source := filepath.Join(strings.TrimSpace(string(root)), "src")
-	if strings.Contains(source, "toolchain@") {
-		return fmt.Errorf("go allows no overlay for a toolchain that it has downloaded: install %s", release)
+	if reason := obstacle(runtime.Version(), source); reason != "" {
+		fmt.Fprintf(os.Stderr, "repeatable: simulations will not repeat from their seeds: %s\n", reason)
+		return nil
 	}
 	files, err := apply(os.DirFS(source), patches)
 	if err != nil {
@@ -53,6 +52,17 @@ func run(args []string) error {
 		return err
 	}
 	return write(folder, source, files)
+}
+
+// obstacle says why the runtime of a Go, whose source is in a folder, cannot be patched, or returns "".
+func obstacle(goVersion, source string) string {
+	switch {
+	case version.Lang(goVersion) != release:
+		return fmt.Sprintf("the patches are for %s, not %s", release, goVersion)
+	case strings.Contains(source, "toolchain@"):
+		return "go allows no overlay for a toolchain that it has downloaded; install " + release
+	}
+	return ""
 }
 
 // apply returns the patched files by their names in source.

@@ -23,3 +23,18 @@ func TestPatchesApplyExactlyOrFail(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheInstalledReleaseIsPatched(t *testing.T) {
+	for _, test := range []struct {
+		version, source string
+		patched         bool
+	}{
+		{release + ".8", "/usr/local/go/src", true},
+		{release + ".8", "/go/pkg/mod/golang.org/toolchain@v0.0.1/src", false},
+		{"go1.99.0", "/usr/local/go/src", false},
+	} {
+		if reason := obstacle(test.version, test.source); (reason == "") != test.patched {
+			t.Errorf("%s in %s: got %q", test.version, test.source, reason)
+		}
+	}
+}

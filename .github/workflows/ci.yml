@@ -24,6 +24,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        go: ["1.26", "1.27"]
         part: [1, 2, 3, 4, 5, 6] # each runs its share of the steps
     steps:
       - uses: actions/checkout@v4
@@ -32,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:
-          go-version: "1.26"
+          go-version: ${{ matrix.go }}
           check-latest: true # the runner's own copy may lack security fixes
           cache-dependency-path: |
             go.sum
@@ -46,7 +47,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # the image's test needs a user namespace
       - run: |
           if git cat-file -e "$BEFORE" 2>/dev/null; then export SINCE=$BEFORE; fi # all commits of a push
-          .ci/run "$TARGET" CI_PART=${{ matrix.part }}/${{ strategy.job-total }}
+          .ci/run "$TARGET" CI_PART=${{ matrix.part }}/6
         env:
           BEFORE: ${{ github.event_name == 'push' && github.event.before || '' }}
           TARGET: ${{ inputs.target || (github.event_name == 'pull_request' && 'ci' || 'ci-full') }}

@@ -1,6 +1,6 @@
 # docker build -t mygame .
 # docker run -p 8080:8080 -v mygame-data:/data mygame
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN go tool overtime build --release --out /out/mygame && mkdir /out/data

@@ -1,6 +1,6 @@
 # docker build -t mygame .
 # docker run -p 8080:8080 -v mygame-data:/data mygame
-FROM golang:1.26 AS source
+FROM golang:1.27 AS source
 WORKDIR /src
 COPY . .
 ENV CGO_ENABLED=0

@@ -36,7 +36,7 @@ var bans = []ban{
 		"Go's timers fire outside the tick and are not saved, so a failover or a replay loses them",
 		"start a timer with t.After, or keep a deadline in ticks"},
 	{"random", false, names(`math/rand(/v2)?\.(N|(Int|Uint|Float|Norm|Exp)\w*|Perm|Shuffle|Read|Seed)` +
-		`|crypto/rand\.\w+|github\.com/google/uuid\.New(String|Random|V7)?`),
+		`|crypto/rand\.\w+|uuid\.New(V4|V7)?|github\.com/google/uuid\.New(String|Random|V7)?`),
 		"the result differs in every run, " + diverges,
 		"use t.Rand, t.Shuffle or t.NewID; in Start, use game.NewRand(setup.Seed)"},
 	{"random", false, names(`hash/maphash\.(MakeSeed|String|Bytes|Comparable|Hash\.Sum(64)?)`),

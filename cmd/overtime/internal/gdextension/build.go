@@ -22,7 +22,7 @@ import (
 
 // ErrNoCompiler says that Zig is missing, and how to get it.
 var ErrNoCompiler = errors.New("building the extension for Godot needs the compiler zig in PATH (" + testedZig + "): " +
-	"unpack it from https://ziglang.org/download, or run \"brew install zig\" or \"winget install zig.zig\"")
+	"unpack that version from https://ziglang.org/download; a package manager may install a later one")
 
 const testedZig = "Overtime is tested with Zig 0.15"
 

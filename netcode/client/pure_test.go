@@ -170,8 +170,10 @@ func TestAccepted(t *testing.T) {
 		"permessage-deflate; server_no_context_takeover; client_no_context_takeover":  "on",
 		"permessage-deflate;server_no_context_takeover; server_max_window_bits=10":    "on",
 		`permessage-deflate; server_no_context_takeover; server_max_window_bits="15"`: "on",
-		"permessage-deflate":                                                        "on",
-		"permessage-deflate; client_no_context_takeover":                            "on",
+
+		"permessage-deflate":                             "on",
+		"permessage-deflate; client_no_context_takeover": "on",
+
 		"permessage-deflate; server_no_context_takeover; client_max_window_bits=12": "error",
 		"permessage-deflate; server_no_context_takeover; server_max_window_bits=16": "error",
 		"permessage-deflate; server_no_context_takeover; server_max_window_bits":    "error",

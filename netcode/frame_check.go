@@ -51,10 +51,10 @@ const (
 	maxHeader  = 14
 )
 
-// frameChecker checks the frames of one client as they stream by, before the WebSocket library sees a byte of them: a frame
-// with a 64-bit length and its top bit set ends any process that lets it through to gws, and floods of frames that never
-// become a message would pass below every limit of the session. Its verdict does not depend on how the stream is cut
-// into chunks. It belongs to the connection's reading goroutine and allocates nothing but for a close frame.
+// frameChecker checks the frames of one client as they stream by, before the WebSocket library sees a byte of them:
+// floods of frames that never become a message would pass below every limit of the session. Its verdict does not depend
+// on how the stream is cut into chunks. It belongs to the connection's reading goroutine and allocates nothing but for
+// a close frame.
 type frameChecker struct {
 	limits  *checkerLimits
 	deflate bool // RSV1 was negotiated

@@ -106,6 +106,11 @@ type slowed struct {
 }
 
 func (m slowed) Step(t *game.Tick) {
+	for _, e := range t.Events {
+		if e.Kind == game.EventJoin {
+			m.joined.Add(1)
+		}
+	}
 	if m.joined.Load() >= 6 {
 		time.Sleep(400 * time.Millisecond)
 	}
@@ -123,12 +128,7 @@ func TestRampFindsTheLimit(t *testing.T) {
 		return slowed{m, joined}, err
 	}
 	cfg := rampTarget(t, g, 0)
-	client := tag.Game() // the bots count themselves: the server's game also sees the players of its trial
-	client.Brain = func(s game.BrainSetup) game.Brain {
-		joined.Add(1)
-		return g.Brain(s)
-	}
-	cfg.Duration, cfg.Games[g.Name] = time.Second, client
+	cfg.Duration = time.Second
 	got, _, ok := runRamp(t.Context(), t, bots.Ramp{Step: 1, MaxGap: 350 * time.Millisecond}, cfg)
 	n := len(got.Steps)
 	if !ok || got.Result.Players != 4 || n < 4 || got.Steps[n-2].Problem == "" || got.Steps[n-1].Players != 6 ||

@@ -83,6 +83,7 @@ func TestRun(t *testing.T) {
 		t.Skip("load test: make test-long")
 	}
 	t.Parallel()
+	n := node(t)
 	played := func(s float64, _ int) bool { return s > 1 }
 	for name, x := range map[string]struct {
 		churn   float64
@@ -99,7 +100,7 @@ func TestRun(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cfg := config(node(t)) // on a busy machine, one node does not admit the matches of all runs
+			cfg := config(n)
 			cfg.Churn, cfg.Network = x.churn, x.network
 			if name == "light" {
 				cfg.Light, cfg.Matches, cfg.Players = true, 1, 16

@@ -32,6 +32,7 @@ func TestOverloadedClusterRecovers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("keeps a core busy for some seconds")
 	}
+	t.Setenv("TEST_REAL_CPU", "1")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	const matches = 30
 	var cost atomic.Int64

@@ -78,6 +78,9 @@ func SystemMemory() int64 { return int64(min(machine.Own().Memory, 1<<62)) }
 
 // SystemCPU returns how many cores' worth of CPU time the process may use, and a new meter for it.
 func SystemCPU() (cores float64, meter loop.CPUMeter) {
+	if machine.Fixed() {
+		return machine.FixedCores, machine.FixedMeter{}
+	}
 	cores = float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU()))
 	return min(cores, cmp.Or(machine.Own().Quota, cores)), machine.NewMeter()
 }

@@ -91,7 +91,8 @@ func New(cfg Config) (*Server, error) {
 	s.lateEntries.limit, s.lateEntries.size = entryLimit, maxPendingRoutes
 	s.lateResumes.limit, s.lateResumes.size = entryLimit, maxPendingRoutes
 	if cfg.Alarm != nil { // so the server runs on Linux, and not in a test's virtual time
-		s.governor.SetMeter(machine.NewMeter())
+		_, meter := SystemCPU()
+		s.governor.SetMeter(meter)
 	} else {
 		s.governor.SetQuota(machine.Own().Quota)
 	}

@@ -22,10 +22,7 @@ type field struct {
 var sow = structs.Method[int32, int32]{Name: "sow"}
 
 var fieldGame = structs.Rules[field]{
-	Def: game.Def{
-		Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil },
-		Hz: 5, // with the race detector, a busy machine has no room for two such worlds at the default rate
-	},
+	Def: game.Def{Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil }},
 	Start: func(m *field, _ game.Setup) error {
 		m.Soil = make([]byte, 300<<10)
 		_, err := rand.NewChaCha8([32]byte{}).Read(m.Soil)

@@ -18,10 +18,13 @@ type Sleeper interface {
 	NextDeadline() uint32
 }
 
+// sleepChooser is a Sleeper that may opt out.
+type sleepChooser interface{ CanSleep() bool }
+
 // AsSleeper returns m as a [Sleeper], and reports whether it can sleep. A type that implements Sleeper on behalf of
 // several games can opt out with a method CanSleep() bool that returns false.
 func AsSleeper(m Match) (Sleeper, bool) {
-	if w, ok := m.(interface{ CanSleep() bool }); ok && !w.CanSleep() {
+	if w, ok := m.(sleepChooser); ok && !w.CanSleep() {
 		return nil, false
 	}
 	s, ok := m.(Sleeper)

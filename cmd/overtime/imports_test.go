@@ -66,7 +66,7 @@ var rules = map[string]rule{
 	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/rope", "game/internal/screen", "game/internal/shortinput", "game/journal",
-		"game/internal/diagnostics"},
+		"game/internal/diagnostics", "game/internal/running"},
 		modules: []string{xxhash},
 		not:     []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, not: impure},
@@ -78,13 +78,15 @@ var rules = map[string]rule{
 	"game/internal/jsonscan": {not: impure},
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/shortinput", "game/journal", "game/loop", "game/predict", "game/structs",
-		"game/internal/finding", "game/internal/inspect", "game/internal/sourcecheck"},
+		"game/internal/finding", "game/internal/inspect", "game/internal/sourcecheck", "game/internal/binding",
+		"game/internal/running"},
 		not: []string{"net"}},
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
 			"game/internal/binding", "game/internal/heapsort", "game/internal/jsonscan",
 			"game/internal/hosting", "game/internal/rope", "game/internal/shortinput", "game/structs/internal/btree",
-			"game/structs/internal/maporder", "game/internal/finding", "game/internal/inspect"},
+			"game/structs/internal/maporder", "game/internal/finding", "game/internal/inspect",
+			"game/internal/running"},
 		not: append([]string{"time"}, remote...)},
 	"game/structs/internal/btree":    {own: []string{"game/internal/heapsort"}, not: remote},
 	"game/structs/internal/maporder": {not: append([]string{"time"}, remote...)},
@@ -95,12 +97,15 @@ var rules = map[string]rule{
 
 	"game/internal/calls":      {own: []string{"game", "game/journal"}, not: impure},
 	"game/internal/cause":      {own: []string{"game", "game/internal/hosting", "game/journal"}, not: impure},
-	"game/internal/inspect":    {own: []string{"game/internal/finding"}, not: impure},
+	"game/internal/inspect":    {own: []string{"game", "game/internal/finding"}, not: impure},
 	"game/internal/hosting":    {own: []string{"game"}, not: impure},
 	"game/internal/shortinput": {own: []string{"game"}, not: impure},
 	"game/internal/rope":       {own: []string{"game"}, not: impure},
 	"game/internal/screen":     {not: impure},
 	"game/internal/past":       {own: []string{"game", "game/internal/hosting"}, not: impure},
+
+	"game/internal/running": {own: []string{"game", "game/internal/calls", "game/internal/cause",
+		"game/internal/hosting", "game/journal"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
 	"schema":      {own: []string{"schema/wire"}, modules: []string{flatbuffers}, not: remote},
@@ -172,7 +177,7 @@ var rules = map[string]rule{
 	"cluster/internal/files":                {own: []string{"cluster/admin", "cluster/internal/disk", "cluster/internal/peers", "cluster/internal/text", "cluster/matchmaker", "game", "netcode/token"}},
 	"cluster/internal/listener/certificate": {own: []string{"cluster/internal/text"}},
 	"cluster/internal/listener/autotls":     {own: []string{"cluster/internal/disk"}, modules: []string{"golang.org/x/crypto/acme"}},
-	"cluster/internal/modules":              {own: []string{"game", "netcode/web"}, not: []string{"os"}},
+	"cluster/internal/modules":              {own: []string{"game", "game/structs", "netcode/web"}, not: []string{"os"}},
 	"cluster/internal/recordings":           {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
 	"cluster/internal/results": {own: []string{"cluster/admin", "cluster/internal/address",
 		"cluster/internal/locator",
@@ -407,11 +412,11 @@ var rules = map[string]rule{
 	"cluster/internal/seatbots": {own: []string{"bots", "game", "game/loop", "netcode/token"}},
 
 	"cluster/internal/rehearsal": {own: []string{"cluster/internal/host", "cluster/internal/matchfile",
-		"cluster/internal/sandbox", "cluster/internal/store", "game", "game/journal", "game/loop"},
+		"cluster/internal/sandbox", "cluster/internal/store", "game", "game/journal", "game/loop", "game/structs"},
 		not: []string{"net", "os"}},
 
 	"cluster/internal/contract": {own: []string{"game"}, not: remote},
-	"cluster/internal/rowtypes": {own: []string{"game", "game/loop"}, not: remote},
+	"cluster/internal/rowtypes": {own: []string{"game", "game/loop", "game/structs"}, not: remote},
 
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",

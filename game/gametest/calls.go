@@ -52,14 +52,18 @@ func (s *Sim) Call(c game.Call) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
 	}
+	s.addCall(c)
+	return nil
+}
+
+func (s *Sim) addCall(c game.Call) {
 	s.called++
 	if w, ok := c.BoardWrite(); ok {
 		s.BoardWrites, s.writes = append(s.BoardWrites, w), append(s.writes, c)
-		return nil
+		return
 	}
 	c.Request, c.Note = slices.Clone(c.Request), slices.Clone(c.Note)
 	s.Calls, s.callNumbers = append(s.Calls, Call{c, s.Tick}), append(s.callNumbers, s.called)
-	return nil
 }
 
 // Answer removes Calls[i], and queues its answer for the next tick. As on a server, the game gets only the text of err,
@@ -147,9 +151,7 @@ func (d *driver) answer(s *Sim) {
 		}
 		a := act{kind: actAnswer, call: d.rand.IntN(len(s.Calls))}
 		call := &s.Calls[a.call]
-		typed, ok := s.Match.(interface {
-			RandomReply(string, *game.Rand) []byte
-		})
+		typed, ok := structs.Inspect(s.Match)
 		switch fake := d.services[call.Service]; {
 		case d.rand.Chance(1, 4):
 			a.err = []error{errors.New("the service failed"), game.ErrCallRefused, game.ErrCallUnknown}[d.rand.IntN(3)]
@@ -162,9 +164,7 @@ func (d *driver) answer(s *Sim) {
 		}
 		d.do(s, a)
 	}
-	if typed, ok := s.Match.(interface {
-		RandomInvocation(*game.Rand) (string, []byte)
-	}); ok && s.Tick%16 == 0 {
+	if typed, ok := structs.Inspect(s.Match); ok && s.Tick%16 == 0 {
 		if method, argument := typed.RandomInvocation(d.rand); method != "" {
 			d.do(s, act{kind: actInvoke, method: method, data: argument})
 		}

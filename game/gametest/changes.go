@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 const (
@@ -48,7 +49,7 @@ func newBuild(def game.Def, match game.Match, src source, o Options) *build {
 	if def.Saves {
 		b.SaveName = cmp.Or(def.SaveName, def.Name)
 	}
-	m, ok := match.(inspect.Match)
+	m, ok := structs.Inspect(match)
 	if !ok {
 		return b
 	}
@@ -190,7 +191,7 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 		reloaded, refusal = b.reload(file)
 	}
 	var changes []inspect.Change
-	switch m, typed := b.match.(inspect.Match); {
+	switch m, typed := structs.Inspect(b.match); {
 	case typed && loads:
 		changes = m.Changes(file.State, file.Storage.Shapes)
 	case typed:

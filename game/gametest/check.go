@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -268,7 +269,7 @@ func checkTick(s *Sim, save []byte) error {
 			len(save), journal.MaxState)
 	}
 	image := encodeRows(s.Rows, nil)
-	if sc, ok := s.Match.(game.Scorer); ok {
+	if sc, ok := hosting.Find[game.Scorer](s.Match); ok {
 		sc.Scores(nil)
 	}
 	if s.Def.Bots != nil {

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // DefaultTime is when a [Sim] and a [Cluster] start: on Monday, 2029-01-01 at 12:00 UTC.
@@ -34,14 +35,14 @@ func (s *Sim) gameClock() game.Clock {
 }
 
 func (s *Sim) nextDate() game.Time {
-	if m, ok := s.Match.(game.DateSleeper); ok && s.Def.Clock {
+	if m, ok := hosting.Find[game.DateSleeper](s.Match); ok && s.Def.Clock {
 		return m.NextDate()
 	}
 	return 0
 }
 
 func (s *Sim) nextDeadline() uint32 {
-	if m, ok := s.Match.(game.Sleeper); ok {
+	if m, ok := hosting.Find[game.Sleeper](s.Match); ok {
 		return m.NextDeadline()
 	}
 	return 0

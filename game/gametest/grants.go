@@ -97,9 +97,7 @@ func (d *driver) grant(s *Sim) {
 	}
 	p := s.Players[d.rand.IntN(len(s.Players))]
 	g := game.Grant{Kind: s.Def.Grants[d.rand.IntN(len(s.Def.Grants))].Name, Data: d.garbage(200)}
-	if typed, ok := s.Match.(interface {
-		RandomGrant(string, *game.Rand) []byte
-	}); ok {
+	if typed, ok := structs.Inspect(s.Match); ok {
 		g.Data = typed.RandomGrant(g.Kind, d.rand)
 	}
 	if !p.Spectator {

@@ -8,8 +8,10 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/binding"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/predict"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // A wrong prediction is not always a mistake: no client knows the server's random numbers, its timers or what enemies
@@ -118,16 +120,11 @@ func (f *foresight) moves(c column) bool {
 	return c.field != exists && f.def.Kinds[c.kind].Fields[c.field].Linear
 }
 
-// describer is a match of package structs.
-type describer interface {
-	DescribeColumn(kind uint8, field int, value int32) (goPath, text string)
-}
-
 // describe words a mismatch, for a game on structs with the names of its Go fields.
 func (f *foresight) describe(m mismatch) string {
 	kind := f.def.Kinds[m.kind]
 	name, want, got := fmt.Sprintf("row %d of kind %s", m.id, kind.Name), fmt.Sprint(m.want), fmt.Sprint(m.got)
-	if d, ok := f.sim.Match.(describer); ok {
+	if d, ok := structs.Inspect(f.sim.Match); ok {
 		_, got = d.DescribeColumn(m.kind, m.field, m.got)
 		if name, want = d.DescribeColumn(m.kind, m.field, m.want); m.field == exists {
 			name = "an element of " + name
@@ -272,6 +269,9 @@ func (q *inquiry) try(e trial) (o *outcome) {
 	}
 	def.New = func(s game.Setup) (_ game.Match, err error) {
 		subject.Match, err = q.def.New(s)
+		if typed, ok := subject.Match.(binding.Predictor); ok {
+			return typedSubject{subject, typed}, err
+		}
 		return subject, err
 	}
 	p, err := predict.New(def, setup)
@@ -294,19 +294,16 @@ type subject struct {
 	err     error
 }
 
+// typedSubject is a subject on package structs.
+type typedSubject struct {
+	*subject
+	binding.Predictor
+}
+
 // See implements game.Seer.
 func (s *subject) See(sight *game.Sight) {
 	if s.Match.(game.Seer).See(sight); s.state != nil && s.draws == nil {
 		s.err = s.Match.Load(s.state)
-	}
-}
-
-// PredictedRows passes on what package predict prefers to Rows.
-func (s *subject) PredictedRows(r *game.Rows) {
-	if m, ok := s.Match.(interface{ PredictedRows(*game.Rows) }); ok {
-		m.PredictedRows(r)
-	} else {
-		s.Match.Rows(r)
 	}
 }
 
@@ -402,7 +399,7 @@ func (q *inquiry) advice(m mismatch) string {
 
 // adviceAbout says that the client lacks a part of the state, which is nil if it is unknown.
 func (q *inquiry) adviceAbout(at statePath) string {
-	_, onStructs := q.sim.Match.(describer)
+	_, onStructs := structs.Inspect(q.sim.Match)
 	path := at.String()
 	switch {
 	case onStructs && path != "":

@@ -7,6 +7,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
+	"github.com/overtime-server/overtime/game/internal/running"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // inspection collects findings and advice from the runs of verify. A nil inspection does nothing.
@@ -40,7 +42,7 @@ func (in *inspection) readGame(def game.Def, o Options, src source) {
 	if src != nil {
 		in.found, in.incomplete = src.check(s.Def, stateSymbol(s.Match))
 	}
-	if _, typed := s.Match.(inspect.Match); !typed && s.Def.TypeInfo != "" {
+	if _, typed := structs.Inspect(s.Match); !typed && s.Def.TypeInfo != "" {
 		in.incomplete = errors.New("a type of its own wraps its matches; also check the result of Rules.Game")
 	}
 	in.add(definitionFindings(s))
@@ -67,10 +69,10 @@ func (in *inspection) endRun(def game.Def, setup game.Setup, o Options) {
 	first := in.played == nil
 	in.played = in.observer.sim.Match
 	in.add(in.observer.findings())
-	if m, ok := in.played.(interface{ LargeMap() (string, int) }); ok && in.largeMap == "" {
+	if m, ok := running.Of(in.played); ok && in.largeMap == "" {
 		in.largeMap, in.entries = m.LargeMap()
 	}
-	if m, ok := in.played.(inspect.Match); ok {
+	if m, ok := structs.Inspect(in.played); ok {
 		in.add(m.TypeFindings())
 		in.add(in.observer.rounding.findings(def, setup, o))
 		if first {

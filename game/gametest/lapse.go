@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // Bounds of lapseSeats.
@@ -35,7 +37,7 @@ func (s *Sim) lapseSeats() {
 		}
 	}
 	hz, last := uint32(s.Setup.Hz), uint32(0)
-	if m, ok := s.Match.(interface{ LastTimerDue() uint32 }); ok {
+	if m, ok := structs.Inspect(s.Match); ok {
 		last = m.LastTimerDue()
 	}
 	stays := slices.IndexFunc(s.Players, func(p game.Player) bool { return !p.Spectator })
@@ -43,7 +45,7 @@ func (s *Sim) lapseSeats() {
 	step(min(max(last-min(last, s.Tick), minLapse*hz), maxLapse*hz))
 	lapse(slices.Clone(s.Players))
 	step(hz)
-	if sleeper, ok := s.Match.(game.Sleeper); ok && s.Def.Worlds { // a world sleeps until its later timers
+	if sleeper, ok := hosting.Find[game.Sleeper](s.Match); ok && s.Def.Worlds { // a world sleeps until its later timers
 		for n := 0; n < maxWakings && s.Tick < last && !s.Ended && sleeper.NextDeadline() != 0; n++ {
 			s.Tick = max(s.Tick, sleeper.NextDeadline()-1)
 			s.Step()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // Leave removes a player from the match. As on a server, a player whose command waits for a service, or may be about
@@ -35,7 +36,7 @@ func (s *Sim) finishLeaves() {
 
 // mayAwait reports whether a player waits for a call, or the next tick has a command of theirs that may make one.
 func (s *Sim) mayAwait(player uint32) bool {
-	if _, ok := s.Match.(game.Awaiter); !ok || len(s.Def.Services) == 0 {
+	if _, ok := hosting.Find[game.Awaiter](s.Match); !ok || len(s.Def.Services) == 0 {
 		return false
 	}
 	return s.awaited([]uint32{player}, s.called) || slices.ContainsFunc(s.events, func(e game.Event) bool {
@@ -55,7 +56,7 @@ func (s *Sim) delaysTransfer() bool {
 // awaited reports whether any of some players waits for a recent call, up to a number, whose answer the game has yet to
 // get.
 func (s *Sim) awaited(players []uint32, last int) bool {
-	w, ok := s.Match.(game.Awaiter)
+	w, ok := hosting.Find[game.Awaiter](s.Match)
 	keeps := func(call game.Call, tick uint32) bool {
 		return ok && calls.KeepsSeat(s.Tick-tick, s.Setup.Hz) && slices.Contains(players, w.AwaitedBy(call))
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // observer watches one run for mistakes that break no requirement of Verify.
@@ -21,7 +22,7 @@ type observer struct {
 
 // step runs a tick of the Sim.
 func (w *observer) step() {
-	w.match, _ = w.sim.Match.(inspect.Match)
+	w.match, _ = structs.Inspect(w.sim.Match)
 	if w.match != nil {
 		w.match.Observe(w)
 		defer w.match.Observe(nil)
@@ -63,7 +64,7 @@ func (w *observer) Refused(r inspect.Refusal) { w.refusals.refused(w.sim, r, w.m
 
 // stateSymbol returns the type that has a game's state.
 func stateSymbol(m game.Match) finding.Symbol {
-	if m, ok := m.(inspect.Match); ok {
+	if m, ok := structs.Inspect(m); ok {
 		return m.StateSymbol()
 	}
 	return finding.SymbolOf(reflect.TypeOf(m), "")

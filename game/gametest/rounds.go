@@ -7,7 +7,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/hosting"
-	"github.com/overtime-server/overtime/game/internal/inspect"
+	"github.com/overtime-server/overtime/game/internal/running"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // NextRound starts the next round. In its first Step, everybody joins again. If the game has Def.Intermission,
@@ -26,7 +27,7 @@ func (s *Sim) NextRound() error {
 		}
 		s.Tick--
 	}
-	next.Previous = hosting.Previous(&s.Def, s.Match)
+	next.Previous = running.Previous(&s.Def, s.Match)
 	m, err := s.Def.New(next)
 	if err != nil {
 		return fmt.Errorf("new round: %w", err)
@@ -67,7 +68,7 @@ func secondRoundFindings(def game.Def, setup game.Setup, o Options) (list []find
 			return
 		}
 		defer func() { // also if the mistake makes the tick panic
-			if m, ok := s.Match.(inspect.Match); ok {
+			if m, ok := structs.Inspect(s.Match); ok {
 				list = m.StateFindings()
 			}
 		}()

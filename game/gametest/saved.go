@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/shortinput"
 )
 
@@ -158,7 +159,7 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 	for _, p := range k.Players {
 		s.numbers = max(s.numbers, p.Number)
 	}
-	if m, ok := s.Match.(game.Migrator); ok && savedBy(def, k) != 0 {
+	if m, ok := hosting.Find[game.Migrator](s.Match); ok && savedBy(def, k) != 0 {
 		change := game.Migration{From: k.Version, To: def.Version, Hz: cmp.Or(k.Setup.Hz, s.Setup.Hz)}
 		m.Migrate(&game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Host: s, Clock: s.gameClock()}, change)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // act is one thing that a driver did to a Sim before a tick. A list of them replays into another Sim.
@@ -134,7 +135,7 @@ func (d *driver) talk(s *Sim, number uint32) {
 
 // command returns now and then a command that the game understands. Games of package structs make their own.
 func (d *driver) command(s *Sim, number uint32) []byte {
-	typed, ok := s.Match.(interface{ RandomCommand(*game.Rand) []byte })
+	typed, ok := structs.Inspect(s.Match)
 	switch {
 	case d.say == nil && !ok || !d.rand.Chance(1, 8):
 		return nil

@@ -67,7 +67,7 @@ func (m *runners) Load(b []byte) error {
 	return json.Unmarshal(b, m)
 }
 
-func running(mistake string) game.Def {
+func runnersWith(mistake string) game.Def {
 	return game.Def{
 		Name: "runners", Version: 1, Exact: true,
 		Kinds: []game.Kind{{Name: "runner", Fields: []game.Field{{Name: "number", Bits: 32}, {Name: "x", Bits: 12, Wrap: true, Linear: true}, {Name: "breath", Bits: 8}}}},
@@ -78,12 +78,12 @@ func running(mistake string) game.Def {
 // A See that does not bring back what Step needs is found, and the field is named.
 func TestSeeIsProven(t *testing.T) {
 	for mistake, want := range map[string]string{"": "", "rows": ".All[0].Breath", "nobody": "Sight.Mine", "push": "runner.x"} {
-		err := Verify(running(mistake), Options{Runs: 1, Ticks: 100})
+		err := Verify(runnersWith(mistake), Options{Runs: 1, Ticks: 100})
 		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("mistake %q: %v, want %q", mistake, err, want)
 		}
 	}
-	if err := Verify(running("push"), Options{Runs: 1, Ticks: 100, Contact: true}); err != nil {
+	if err := Verify(runnersWith("push"), Options{Runs: 1, Ticks: 100, Contact: true}); err != nil {
 		t.Errorf("players who push each other: %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // Transfer implements game.Transferer, with the limits of a server. The transfer waits in Transfers.
@@ -113,9 +114,7 @@ func (d *driver) transfer(s *Sim) {
 	}
 	if kinds := s.Def.Arrivals; len(kinds) > 0 && d.rand.Chance(1, 40) {
 		a := act{kind: actArrive, method: kinds[d.rand.IntN(len(kinds))], data: d.garbage(200)}
-		if typed, ok := s.Match.(interface {
-			RandomArrival(string, *game.Rand) []byte
-		}); ok {
+		if typed, ok := structs.Inspect(s.Match); ok {
 			a.data = typed.RandomArrival(a.method, d.rand)
 		}
 		if len(s.Players) < s.Setup.Seats && d.rand.Chance(1, 2) {

@@ -9,12 +9,13 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // stepSaved runs the game. As a server does, it runs the tick again without the events whose saves cannot be written.
 func (s *Sim) stepSaved() {
 	s.causes.Watched, s.unsaved = nil, nil
-	if _, typed := s.Match.(interface{ RulesPackage() string }); !typed || !s.Def.Saves {
+	if _, typed := structs.Inspect(s.Match); !typed || !s.Def.Saves {
 		s.stepGame(nil)
 		return
 	}
@@ -114,6 +115,20 @@ func (s simCalls) SetSender(index int, request []byte, _ []string) { s.Calls[ind
 // CallCount implements cause.Calls.
 func (s simCalls) CallCount() int { return len(s.Calls) }
 
+// QueueGrant implements cause.Calls.
+func (s simCalls) QueueGrant(c game.Call) { s.addCall(c) }
+
+// RequestBytes implements cause.Calls.
+func (s simCalls) RequestBytes() (n int) {
+	for i := range s.Calls {
+		n += len(s.Calls[i].Request)
+	}
+	return n
+}
+
 func (simCalls) SharesSaves() bool { return false }
 
-func (simCalls) MarkPaid(int) {}
+// The marks are for the store, which a Sim does not have.
+func (simCalls) MarkPaid(int)      {}
+func (simCalls) MarkRefund(bool)   {}
+func (simCalls) MarkRepeat(string) {}

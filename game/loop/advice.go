@@ -1,6 +1,10 @@
 package loop
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/overtime-server/overtime/game/internal/running"
+)
 
 // largeJSON is the size in bytes from which saving a state as JSON costs more than the rest of a small match's tick.
 const largeJSON = 10_000
@@ -18,7 +22,7 @@ func (m *Match) reportLargeJSON() {
 
 // reportLargeMap points to structs.Collection, likewise.
 func (m *Match) reportLargeMap() {
-	w, ok := m.core.world.(interface{ LargeMap() (string, int) })
+	w, ok := running.Of(m.core.world)
 	if !ok {
 		return
 	}

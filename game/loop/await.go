@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -17,7 +18,7 @@ import (
 // awaits reports whether a player waits for a recent call whose number is below a limit.
 func (c *Core) awaits(player, below uint32) bool {
 	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
-	w, ok := c.world.(game.Awaiter)
+	w, ok := hosting.Find[game.Awaiter](c.world)
 	return ok && slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
 		return call.Number < below && calls.KeepsSeat(c.tick-call.Tick, c.head.Hz) && stage(&call.Call) == 0 &&
 			w.AwaitedBy(call.Call) == player
@@ -36,7 +37,7 @@ func (c *Core) delays(call *Call) bool {
 
 // mayAwait reports whether a player waits for a call, or the record has a command of theirs that may make one.
 func (p *planner) mayAwait(s *seatOf) bool {
-	if _, ok := p.core.world.(game.Awaiter); !ok || len(p.core.def.Services) == 0 {
+	if _, ok := hosting.Find[game.Awaiter](p.core.world); !ok || len(p.core.def.Services) == 0 {
 		return false
 	}
 	known := p.core.find(s.number)

@@ -134,7 +134,7 @@ func (h host) SetSender(index int, request []byte, payers []string) {
 // MarkPaid implements cause.Calls.
 func (h host) MarkPaid(index int) { h.c.progress.Calls[index].Paid = true }
 
-// MarkRefund implements calls.Refunder.
+// MarkRefund implements cause.Calls.
 func (h host) MarkRefund(handled bool) {
 	last := &h.c.progress.Calls[len(h.c.progress.Calls)-1]
 	last.Refund, last.Handled = true, handled
@@ -163,10 +163,10 @@ func (c *Core) hasPayment(x Save) bool {
 // CallCount implements cause.Calls.
 func (h host) CallCount() int { return len(h.c.progress.Calls) }
 
-// QueueGrant implements calls.GrantQueue.
+// QueueGrant implements cause.Calls.
 func (h host) QueueGrant(call game.Call) { h.c.addCall(call) }
 
-// RequestBytes implements calls.GrantQueue.
+// RequestBytes implements cause.Calls.
 func (h host) RequestBytes() (n int) {
 	for i := range h.c.progress.Calls {
 		n += len(h.c.progress.Calls[i].Request)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -126,7 +127,7 @@ func (c *Core) noteClock(e *journal.Event) error {
 
 // tickOfNextDate returns the tick in which a game.DateSleeper has something to do, or math.MaxUint32.
 func (c *Core) tickOfNextDate() uint32 {
-	w, ok := c.world.(game.DateSleeper)
+	w, ok := hosting.Find[game.DateSleeper](c.world)
 	if !ok || !c.def.Clock || c.paused {
 		return math.MaxUint32
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/running"
 )
 
 // Info is what the API shows of a match.
@@ -113,7 +113,7 @@ func (m *Match) describe() *Info {
 		TickTime: m.load.took, TickMost: m.load.slowest(), Waiting: c.Waiting(),
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
-	i.LaterVersion = hosting.LaterVersion(c.world)
+	i.LaterVersion = running.LaterVersion(c.world)
 	i.WantedBots = m.wantedBots()
 	c.showArrivals(i)
 	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -42,9 +43,7 @@ func (c *Core) notify(n Notice) { c.causes.Notices = append(c.causes.Notices, n)
 
 // unfinished returns the events that are lost because they still wait at the end of the round, or of the match.
 func (c *Core) unfinished(matchEnds bool) []Notice {
-	w, ok := c.world.(interface {
-		Unfinished(tick uint32, now game.Time, matchEnds bool) []Notice
-	})
+	w, ok := running.Of(c.world)
 	if !ok {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -59,7 +60,7 @@ func (c *Core) notePause(e *journal.Event) {
 	if c.until != 0 {
 		c.until++
 	}
-	if w, ok := c.world.(game.Postponer); ok && !c.fresh && !c.causes.Halted() {
+	if w, ok := hosting.Find[game.Postponer](c.world); ok && !c.fresh && !c.causes.Halted() {
 		w.Postpone(1)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -32,7 +33,7 @@ func (c *Core) answerOf(call *Call) game.Answer {
 	return a
 }
 
-// MarkRepeat implements calls.Refunder.
+// MarkRepeat implements cause.Calls.
 func (h host) MarkRepeat(attempt string) {
 	h.c.progress.Calls[len(h.c.progress.Calls)-1].Repeats = attempt
 }
@@ -61,7 +62,7 @@ func (c *Core) reopenRefusals() {
 // keptGrants returns the last attempts at the grants that the game keeps. They wait for the sync of their refusals,
 // or a power loss could bring back the refused calls besides them.
 func (c *Core) keptGrants() (list []Call) {
-	w, ok := c.world.(interface{ KeptGrants() []calls.KeptGrant })
+	w, ok := running.Of(c.world)
 	if !ok {
 		return nil
 	}

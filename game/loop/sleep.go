@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/running"
 )
 
 // CanSleep reports whether the match is a world, or its game is a game.Sleeper.
@@ -39,7 +40,7 @@ func (c *Core) tickOfNextRetry() uint32 {
 		return math.MaxUint32
 	}
 	sleep := retrySleep
-	if hosting.LaterVersion(c.world) != 0 {
+	if running.LaterVersion(c.world) != 0 {
 		sleep = rolledBackSleep
 	}
 	return c.tick + min(ticks(sleep, c.head.Hz), math.MaxUint32-c.tick)
@@ -67,7 +68,7 @@ func (c *Core) idleTicks() uint32 {
 	if !kept { // it is about to stop as empty
 		return 0
 	}
-	if w, ok := c.world.(game.Sleeper); ok {
+	if w, ok := hosting.Find[game.Sleeper](c.world); ok {
 		if at := w.NextDeadline(); at != 0 {
 			until = min(until, at)
 		}

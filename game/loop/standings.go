@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -204,7 +205,7 @@ func (c *Core) scoreTable() (points map[uint32]int32, teams []Standing) {
 			points, teams = nil, nil
 		}
 	}()
-	if _, ok := c.world.(game.Scorer); !ok {
+	if _, ok := hosting.Find[game.Scorer](c.world); !ok {
 		return nil, nil
 	}
 	points = map[uint32]int32{}

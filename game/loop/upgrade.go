@@ -6,6 +6,8 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -106,7 +108,7 @@ func (c *Core) convertTicks(oldHz int) {
 
 // migrate runs a game.Migrator. Its log lines are printed if the match continues from this core.
 func (c *Core) migrate(m game.Migration) error {
-	w, ok := c.world.(game.Migrator)
+	w, ok := hosting.Find[game.Migrator](c.world)
 	if !ok {
 		return nil
 	}
@@ -164,7 +166,7 @@ func (c *Core) adoptFormat() {
 			call.code = calls.RefusalInText(string(call.reply))
 		}
 	}
-	if w, ok := c.world.(interface{ UseFormat(journal.Format) }); ok { // see package structs
+	if w, ok := running.Of(c.world); ok {
 		w.UseFormat(c.head.Format)
 	}
 }

@@ -52,6 +52,7 @@ const Made = 1 << 31
 // Player plays one match ahead. It has one owner.
 type Player struct {
 	match   game.Match
+	typed   binding.Predictor // the same match; nil in a game on rows
 	seer    game.Seer
 	tick    game.Tick
 	rand    game.Rand
@@ -90,18 +91,6 @@ type mark struct {
 	lag   [2]float32
 }
 
-// lagger is a match of package structs.
-type lagger interface {
-	// Lags returns the map in which each call of PredictedRows leaves Row.Lag by id. It is nil if that is always 0.
-	Lags() map[uint32]float32
-}
-
-// maker is a match of package structs.
-type maker interface {
-	// MadeOwners returns the owner of each element with a provisional id in the last call of See, by that id.
-	MadeOwners() map[uint32]uint32
-}
-
 // New returns a player of a match with the setup that the server's has, but for the seed. Errors: ErrSight, and those of Def.New.
 func New(def game.Def, s game.Setup) (*Player, error) {
 	p := &Player{create: def.New, setup: s, hz: uint32(s.Hz), ids: madeIDs{}, moved: make([]int32, game.MaxFields)}
@@ -128,6 +117,7 @@ func (p *Player) newMatch() error {
 		p.binding.Prepare(m)
 	}
 	p.match, p.seer, p.plan = m, seer, nil
+	p.typed, _ = m.(binding.Predictor)
 	return nil
 }
 
@@ -140,7 +130,7 @@ func (p *Player) Play(s *State, to uint32, now game.Input) []Row {
 		p.restart(s)
 	}
 	p.run(s, to)
-	if m, ok := p.match.(maker); ok && p.made && s.WithOthers && len(s.Inputs) > 0 && p.ids.settle(m.MadeOwners()) {
+	if p.typed != nil && p.made && s.WithOthers && len(s.Inputs) > 0 && p.ids.settle(p.typed.MadeOwners()) {
 		p.restart(s)
 		p.run(s, to)
 	}
@@ -236,8 +226,8 @@ func (p *Player) step(s *State) {
 
 func (p *Player) collect(r *game.Rows) {
 	r.Reset()
-	if m, ok := p.match.(interface{ PredictedRows(*game.Rows) }); ok { // of package structs
-		m.PredictedRows(r)
+	if p.typed != nil {
+		p.typed.PredictedRows(r)
 	} else {
 		p.match.Rows(r)
 	}
@@ -248,8 +238,8 @@ func (p *Player) collect(r *game.Rows) {
 func (p *Player) noteMarks(s *State) {
 	p.marks, p.lags = p.marks[:0], nil
 	p.add(s, &s.Sight, 0)
-	if m, ok := p.match.(lagger); ok && s.WithOthers {
-		p.lags = m.Lags()
+	if p.typed != nil && s.WithOthers {
+		p.lags = p.typed.Lags()
 	}
 	if p.lags != nil || p.binding != nil {
 		p.collect(p.is)

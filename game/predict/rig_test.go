@@ -111,7 +111,13 @@ func (m *toy) Rows(rows *game.Rows) {
 	}
 }
 
-func (m *toy) Lags() map[uint32]float32 { return m.lags }
+// The toy has lags, which only a binding.Predictor is asked for.
+func (m *toy) Lags() map[uint32]float32       { return m.lags }
+func (m *toy) PredictedRows(rows *game.Rows)  { m.Rows(rows) }
+func (*toy) MadeOwners() map[uint32]uint32    { return nil }
+func (*toy) UseExtendedKeys()                 {}
+func (*toy) PredictedKeys() map[string]string { return nil }
+func (*toy) PredictsOthers() bool             { return true }
 
 // rig is a client of the toy game at 10 Hz. Its clock is that of Frame.Input, unless a test skews it.
 type rig struct {

@@ -139,7 +139,7 @@ func (s *Screen) open(def *game.Def) error {
 	if ms := int(min(prediction.Get("inputDelay").Number(), 1000)); ms > 0 {
 		s.inputDelay = hosting.DelayTicks(ms, m.Setup.Hz)
 	}
-	if tree, ok := s.logic.player.match.(binding.Structs); !ok || tree.PredictsOthers() {
+	if typed := s.logic.player.typed; typed == nil || typed.PredictsOthers() {
 		s.button = uint16(prediction.Get("button").Number())
 	}
 	return nil

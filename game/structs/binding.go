@@ -1,20 +1,22 @@
 package structs
 
-import "github.com/overtime-server/overtime/game/internal/binding"
+import (
+	"github.com/overtime-server/overtime/game/internal/binding"
+)
 
-var _ binding.Structs = (*seer)(nil)
+var _ binding.Predictor = (*seer)(nil)
 
-// UseExtendedKeys implements binding.Structs. It is called before the first See.
+// UseExtendedKeys implements binding.Predictor. It is called before the first See.
 func (m *seer) UseExtendedKeys() {
 	p, l := *m.program, *m.layout // other matches share them
 	l.bits = extendedKeyBits
 	p.layout, m.tick.layout, m.program = &l, &l, &p
 }
 
-// PredictsOthers implements binding.Structs.
+// PredictsOthers implements binding.Predictor.
 func (m *seer) PredictsOthers() bool { return m.layout.predictsOthers }
 
-// PredictedKeys implements binding.Structs.
+// PredictedKeys implements binding.Predictor.
 func (m *seer) PredictedKeys() map[string]string {
 	keys := map[string]string{}
 	m.layout.root.addPredictedKeys(keys)

@@ -51,8 +51,10 @@ func marshal(v any) ([]byte, error) {
 	return appendString(nil, string(text)), err
 }
 
-func (*program) prepareServer(*game.Def) error     { return nil }
-func (*match) handleEvents(*game.Tick) bool        { return true }
+func (*program) prepareServer(*game.Def) error { return nil }
+func (*match) handleEvents(*game.Tick) bool    { return true }
+func isUnstarted(*game.Setup) bool             { return false }
+
 func (*match) Save(b []byte) []byte                { return b }
 func (*match) Load([]byte) error                   { return errBrowser }
 func (*Tick) send(game.Channel, any)               {}

@@ -71,8 +71,6 @@ func (n *node) differ(a, b unsafe.Pointer) bool {
 	return !bytes.Equal(run(nil, steps, a, 1, 0, e), run(nil, steps, b, 1, 0, e))
 }
 
-var _ rope.Saver = (*match)(nil)
-
 // SaveRope implements rope.Saver.
 func (m *match) SaveRope(r *rope.Rope) {
 	m.encoder.rope = r
@@ -89,9 +87,7 @@ func (m *match) Restore(create func(game.Setup) (game.Match, error), setup game.
 	} else if created, err := create(setup); err == nil {
 		restored = created
 	}
-	if to, ok := restored.(interface {
-		succeed(*match, []byte, []rope.Piece) bool
-	}); ok && to.succeed(m, b, pieces) {
+	if to := matchOf(restored); to != nil && to.succeed(m, b, pieces) {
 		return restored
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/internal/inspect"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -231,7 +232,7 @@ func clientsView[C any](t *testing.T, objects C) string {
 		Start: func(s *holder[C], _ game.Setup) error { s.Objects = objects; return nil },
 	})
 	sim := play(t, def, 0)
-	_, shape, _ := strings.Cut(string(sim.Match.(interface{ StateShape() []byte }).StateShape()), "Members")
+	_, shape, _ := strings.Cut(string(sim.Match.(inspect.Match).StateShape()), "Members")
 	return fmt.Sprint(def.Kinds, def.TypeInfo, string(def.TypeScript()), def.ClientTypes(), shape, sightOf(sim, 1).Rows)
 }
 

@@ -6,7 +6,7 @@ import "strconv"
 
 // DescribeColumn is for the messages of package gametest. It returns the Go field behind a field of a kind, and a value
 // of it as text. For a field that has none, such as -1, it returns the container.
-func (m *seer) DescribeColumn(kind uint8, field int, value int32) (goPath, text string) {
+func (m *match) DescribeColumn(kind uint8, field int, value int32) (goPath, text string) {
 	t, p := m.layout.root.partOfKind(kind)
 	text = strconv.Itoa(int(value))
 	if field < p.meta || field-p.meta >= len(p.columns) {

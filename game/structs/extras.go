@@ -42,7 +42,7 @@ func (n *node) beforeFormat8() {
 	}
 }
 
-// followHost begins a Step or a migration. A wrapper of the match hides UseFormat from its host.
+// followHost begins a Step or a migration. A user's wrapper of the match hides UseFormat from its host.
 func (m *match) followHost(t *game.Tick) {
 	tracker := cause.Of(t)
 	if tracker == nil {

@@ -52,10 +52,8 @@ func (m *match) markRefund(c game.Call) {
 	if string(c.Note) != refundNote || !m.deferred.Format8 || m.recorder() == nil {
 		return
 	}
-	if host, ok := m.recorder().Calls.(calls.Refunder); ok {
-		g, _ := c.Grant()
-		host.MarkRefund(m.handler(onGrantOutcome, g.Kind) != nil)
-	}
+	g, _ := c.Grant()
+	m.recorder().Calls.MarkRefund(m.handler(onGrantOutcome, g.Kind) != nil)
 }
 
 // handlerError returns an error as a handler gets it. A GrantOutcome that a new version of the game has added must not
@@ -74,7 +72,7 @@ func (m *match) queueGrant(c game.Call) bool {
 		if b.requests == 0 {
 			b.requests = host.RequestBytes()
 		}
-		if m.recorder().Calls.CallCount() >= game.MaxPendingWrites+maxTimers ||
+		if host.CallCount() >= game.MaxPendingWrites+maxTimers ||
 			b.requests+len(c.Request) > calls.MaxPendingWriteData+maxWaitingBytes {
 			return false
 		}
@@ -93,15 +91,12 @@ func (m *match) queueGrant(c game.Call) bool {
 
 // hostQueue returns the host if a payment can fail there. Its node must then see a grant from the tick of the payment
 // on, to keep the paying saves. It returns nil while grants that were queued in an earlier format have to go first.
-func (m *match) hostQueue() calls.GrantQueue {
+func (m *match) hostQueue() cause.Calls {
 	r := m.recorder()
-	if r == nil || !m.deferred.Format8 || !m.rules.Def.Saves || m.backlog.grants > 0 {
+	if r == nil || !m.deferred.Format8 || !m.rules.Def.Saves || m.backlog.grants > 0 || !r.Calls.SharesSaves() {
 		return nil
 	}
-	if host, ok := r.Calls.(calls.GrantQueue); ok && r.Calls.SharesSaves() {
-		return host
-	}
-	return nil
+	return r.Calls
 }
 
 // sendQueuedGrants begins a Step, so that they go before its own.
@@ -169,18 +164,16 @@ func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal, atte
 	}
 	pending := m.recorder().Calls
 	call := pending.CallCount()
-	if host, ok := pending.(calls.GrantQueue); ok && attempt != "" { // the list in which it has waited is bounded
+	if attempt != "" { // the list in which it has waited is bounded
 		c := m.grantCall(g, refund)
-		host.QueueGrant(c)
+		pending.QueueGrant(c)
 		m.markRefund(c)
 	} else {
 		m.sendGrant(g, refund)
 	}
 	if pending.CallCount() > call {
 		pending.MarkPaid(call)
-		if host, ok := pending.(calls.Refunder); ok {
-			host.MarkRepeat(attempt)
-		}
+		pending.MarkRepeat(attempt)
 	}
 }
 

@@ -14,8 +14,6 @@ import (
 
 // This file lets package gametest watch a match from within its Step.
 
-var _ inspect.Match = (*match)(nil)
-
 // observation is zero on a server.
 type observation struct {
 	observer      inspect.Observer

@@ -103,7 +103,7 @@ type match struct {
 	*program
 	isolation
 	observation
-	setup   game.Setup // without Previous
+	setup   game.Setup // without the state of the previous round
 	tick    Tick
 	writer  writer
 	saves   liveSaves
@@ -113,9 +113,6 @@ type match struct {
 
 	viewWriter *writer // nil until a viewpoint needs rows
 }
-
-// typesOnly is the name of a match that never runs: a server asks it whether a corrected save fits the game's types.
-const typesOnly = "\x00types"
 
 // blankMatch returns a match with the zero state.
 func (p *program) blankMatch(setup game.Setup) *match {
@@ -137,7 +134,8 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	}
 	setup.Round = max(setup.Round, 1)
 	m := p.blankMatch(setup)
-	if !inBrowser && setup.Name == typesOnly {
+	if !inBrowser && isUnstarted(&setup) {
+		m.setup = setup
 		return m, nil
 	}
 	if apply := p.rules.Settings.apply; apply != nil {
@@ -244,7 +242,16 @@ func (m *match) writeRows(w *writer, r *game.Rows) {
 	}
 }
 
-func (m *match) current() any { return m.typed }
+// matchOf returns the match of this package that m is, or nil.
+func matchOf(m game.Match) *match {
+	switch m := m.(type) {
+	case *match:
+		return m
+	case *seer:
+		return m.match
+	}
+	return nil
+}
 
 // seer is a match with predicted tables.
 type seer struct {

@@ -183,8 +183,8 @@ type world[S any] struct {
 // State returns a pointer to the state of m, or nil if m is not a match of a game built by Rules[S]. It is meant for
 // tests, which pass it the Match field of a gametest.Sim.
 func State[S any](m game.Match) *S {
-	if m, ok := m.(interface{ current() any }); ok {
-		s, _ := m.current().(*S)
+	if own := matchOf(m); own != nil {
+		s, _ := own.typed.(*S)
 		return s
 	}
 	return nil

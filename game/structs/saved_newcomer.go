@@ -63,7 +63,7 @@ func (m *match) reloadLiveSaves(earlier []byte, forwards bool) {
 			continue
 		}
 		defaults := live
-		if x, ok := scratch.(joiner); ok {
+		if x := matchOf(scratch); x != nil {
 			if made := x.newcomer(*m.tick.Tick, m.tick.Tick.Player(s.Number)); made != nil {
 				defaults = made
 			}
@@ -85,10 +85,6 @@ func (m *match) reloadLiveSaves(earlier []byte, forwards bool) {
 			panic(err) // the match stays as it was
 		}
 	}
-}
-
-type joiner interface {
-	newcomer(t game.Tick, p game.Player) any
 }
 
 func addressOf(pointer any) unsafe.Pointer { return reflect.ValueOf(pointer).UnsafePointer() }

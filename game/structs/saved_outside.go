@@ -43,8 +43,8 @@ func defaultSave(def game.Def, save any) bool {
 	if def.TypeInfo == "" { // a game on rows
 		return false
 	}
-	m, _ := def.New(game.Setup{Name: typesOnly})
-	x, ok := m.(interface{ FirstSave() []byte })
+	m, _ := Unstarted(def).New(game.Setup{})
+	x, ok := Inspect(m)
 	return ok && unmarshal(x.FirstSave(), save) == nil
 }
 
@@ -59,23 +59,24 @@ func (m *match) FirstSave() []byte {
 // makeFirstSave does without Start if that fails, as it may without the name or the settings of a real match.
 func (p *program) makeFirstSave() (data []byte) {
 	def, player := p.rules.Def.WithDefaults(), game.Player{Number: 1}
-	try := func(name string) {
+	try := func(previous []byte) {
 		defer func() { _ = recover() }() // then there is no data
-		m, err := p.newMatch(game.Setup{Name: name, Seats: def.Seats, Hz: def.Hz})
+		created, err := p.newMatch(game.Setup{Seats: def.Seats, Hz: def.Hz, Previous: previous})
 		if err != nil {
 			return
 		}
-		if name == typesOnly {
-			makeMaps(reflect.ValueOf(m.(*match).typed))
+		m := matchOf(created)
+		if isUnstarted(&m.setup) {
+			makeMaps(reflect.ValueOf(m.typed))
 		}
 		t := game.Tick{N: 1, Rand: game.NewRand(1), Players: []game.Player{player}, Clock: game.Clock{Hz: def.Hz}}
-		if made := m.(joiner).newcomer(t, player); made != nil {
+		if made := m.newcomer(t, player); made != nil {
 			data, _ = encodeStored(made) // likewise
 		}
 	}
-	try("")
+	try(nil)
 	if data == nil {
-		try(typesOnly)
+		try(noStart[:0])
 	}
 	return data
 }

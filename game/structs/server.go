@@ -67,7 +67,7 @@ func (p *program) prepareServer(def *game.Def) error {
 		}
 	}
 	if r.Door != nil {
-		def.Door = func(m game.Match, v game.Visitor) error { return m.(interface{ door(game.Visitor) error }).door(v) }
+		def.Door = func(m game.Match, v game.Visitor) error { return matchOf(m).door(v) }
 	}
 	if r.Bot != nil {
 		def.Brain = p.newBrain

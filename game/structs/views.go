@@ -36,11 +36,7 @@ func (p *program) declareViews(def *game.Def) error {
 		}
 	}
 	if root := p.layout.root; root.leadsToSeen || root.leadsToRevealed {
-		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) {
-			m.(interface {
-				viewRows(game.Viewpoint, *game.Rows)
-			}).viewRows(v, r)
-		}
+		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) { matchOf(m).viewRows(v, r) }
 	}
 	return nil
 }

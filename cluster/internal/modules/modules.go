@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
@@ -239,7 +240,7 @@ func Package(g game.Def) (at string) {
 	if _, ok := m.(game.Seer); !ok {
 		return ""
 	}
-	if m, ok := m.(interface{ RulesPackage() string }); ok { // a match of package structs
+	if m, ok := structs.Inspect(m); ok {
 		return m.RulesPackage()
 	}
 	t := reflect.TypeOf(m)

@@ -4,17 +4,15 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
-// typesOnly is the name for which package structs makes a match without its settings and its Start, which may need a
-// real name.
-const typesOnly = "\x00types"
-
-// typesOf returns such a match, or nil.
+// typesOf returns a match to ask about the types of a game, or nil.
 func typesOf(def game.Def) game.Match {
 	def = def.WithDefaults()
-	m, _ := def.New(game.Setup{Seats: def.Seats, Hz: def.Hz, Name: typesOnly})
+	m, _ := structs.Unstarted(def).New(game.Setup{Seats: def.Seats, Hz: def.Hz})
 	return m
 }
 
@@ -28,19 +26,14 @@ func SaveLosses(def game.Def, save []byte) (losses []string, err error) {
 			err = fmt.Errorf("loading it panics: %v", p)
 		}
 	}()
-	def = def.WithDefaults()
+	def = sandbox.Unwrapped(def.WithDefaults()) // overtime dev must not report or keep these visits
 	m = typesOf(def)
-	r, ok := m.(reviewer)
+	r, ok := structs.Inspect(m)
 	if !ok {
 		return nil, nil
 	}
-	unstarted := def
-	unstarted.New = func(s game.Setup) (game.Match, error) {
-		s.Name = typesOnly
-		return def.New(s)
-	}
 	losses, checked, err := r.SaveLosses(save)
-	for _, d := range []game.Def{def, unstarted} {
+	for _, d := range []game.Def{def, structs.Unstarted(def)} {
 		if checked {
 			break
 		}

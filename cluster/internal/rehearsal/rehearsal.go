@@ -11,9 +11,10 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
-// reviewer is a match of package structs, which knows what its stored values contain.
+// reviewer is what a rehearsal uses of the result of structs.Inspect.
 type reviewer interface {
 	Losses(stored []byte) []string
 	EventLosses(event any) []string
@@ -23,7 +24,7 @@ type reviewer interface {
 }
 
 func (s *stage) reviewer() (r reviewer, ok bool) {
-	s.core.Look(func(_ uint32, m game.Match) { r, ok = m.(reviewer) })
+	s.core.Look(func(_ uint32, m game.Match) { r, ok = structs.Inspect(m) })
 	return r, ok
 }
 

@@ -7,9 +7,10 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
-// saveSharer is a match of package structs.
+// saveSharer is what this file uses of the result of structs.Inspect.
 type saveSharer interface {
 	SaveType() reflect.Type
 	SaveLacks(other reflect.Type) []string
@@ -41,6 +42,6 @@ func sharerOf(def game.Def) saveSharer {
 		return nil
 	}
 	defer func() { _ = recover() }() // a game that wraps its matches may not expect this one
-	s, _ := typesOf(def).(saveSharer)
+	s, _ := structs.Inspect(typesOf(def))
 	return s
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -204,7 +205,7 @@ func (s *stage) aftermath() error {
 // nextDate returns the game's next date, or 0.
 func (s *stage) nextDate() (date game.Time) {
 	s.core.Look(func(_ uint32, m game.Match) {
-		if w, ok := m.(game.DateSleeper); ok && s.def.Clock {
+		if w, ok := sandbox.Own(m).(game.DateSleeper); ok && s.def.Clock {
 			date = w.NextDate()
 		}
 	})

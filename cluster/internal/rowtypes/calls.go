@@ -7,9 +7,10 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
-// declarer is implemented by the matches of package structs.
+// declarer is what this package uses of the result of structs.Inspect.
 type declarer interface {
 	VisitDeclared(visit func(role, name string, t reflect.Type))
 	VisitFields(t reflect.Type, visit func(name string, t reflect.Type))
@@ -68,7 +69,7 @@ func newCalls(def game.Def, taken names) *calls {
 		return c
 	}
 	var ok bool
-	if c.match, ok = m.(declarer); !ok {
+	if c.match, ok = structs.Inspect(m); !ok {
 		return c
 	}
 	c.match.VisitDeclared(func(role, name string, t reflect.Type) {

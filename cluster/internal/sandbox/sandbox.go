@@ -1,8 +1,8 @@
 // Package sandbox runs the rules of a game for programs that outlive them: while a game is developed, and in a replay with a page, rules that
 // panic or loop for ever are an everyday thing.
 //
-// [Run] calls rules, and gives them up. [Match] wraps them without hiding their optional interfaces, as loop.HostProxy
-// wraps their host.
+// [Run] calls rules, and gives them up. [Match] wraps them without hiding what their host asks of them, as
+// loop.HostProxy wraps their host.
 package sandbox
 
 import (
@@ -70,99 +70,31 @@ func ours(f runtime.Frame) bool {
 	return false
 }
 
-// Match passes on whatever a server asks of a match.
+// Match is embedded by every wrapper of a game's match. Hosts look through it for the optional methods that the wrapper
+// lacks, so it passes none on. hosting.Find does that, and lists what stays hidden on purpose.
 type Match struct{ game.Match }
 
-func (m Match) unwrap() game.Match { return m.Match }
+// wrapper is hosting.Wrapper, which this package cannot import.
+type wrapper interface{ Sandboxed() game.Match }
 
-// Unwrapped returns a definition whose New returns the game's own matches, for prediction, which Match hides.
+// Sandboxed implements hosting.Wrapper.
+func (m Match) Sandboxed() game.Match { return m.Match }
+
+// Own returns the game's own match, whether or not m wraps it.
+func Own(m game.Match) game.Match {
+	if w, ok := m.(wrapper); ok {
+		return Own(w.Sandboxed())
+	}
+	return m
+}
+
+// Unwrapped returns a definition whose New returns the game's own matches. It is for prediction, which Match hides, and
+// for trials whose failures are not the author's concern.
 func Unwrapped(def game.Def) game.Def {
 	create := def.New
 	def.New = func(s game.Setup) (game.Match, error) {
 		m, err := create(s)
-		if wrapper, ok := m.(interface{ unwrap() game.Match }); ok && err == nil {
-			m = wrapper.unwrap()
-		}
-		return m, err
+		return Own(m), err
 	}
 	return def
-}
-
-// CanSleep keeps turn-based matches awake. Worlds sleep nevertheless.
-func (m Match) CanSleep() bool { return false }
-
-// NextDeadline implements game.Sleeper, for worlds.
-func (m Match) NextDeadline() uint32 {
-	if x, ok := m.Match.(game.Sleeper); ok {
-		return x.NextDeadline()
-	}
-	return 0
-}
-
-// Postpone implements game.Postponer.
-func (m Match) Postpone(ticks uint32) {
-	if x, ok := m.Match.(game.Postponer); ok {
-		x.Postpone(ticks)
-	}
-}
-
-// Migrate implements game.Migrator.
-func (m Match) Migrate(t *game.Tick, change game.Migration) {
-	if x, ok := m.Match.(game.Migrator); ok {
-		x.Migrate(t, change)
-	}
-}
-
-// Scores implements game.Scorer.
-func (m Match) Scores(s []game.Score) []game.Score {
-	if x, ok := m.Match.(game.Scorer); ok {
-		return x.Scores(s)
-	}
-	return s
-}
-
-// NextDate implements game.DateSleeper.
-func (m Match) NextDate() game.Time {
-	if x, ok := m.Match.(game.DateSleeper); ok {
-		return x.NextDate()
-	}
-	return 0
-}
-
-// KeepsLaterFields passes on whether the state has fields of a later version, which must outlast the round.
-func (m Match) KeepsLaterFields() bool {
-	x, ok := m.Match.(interface{ KeepsLaterFields() bool })
-	return ok && x.KeepsLaterFields()
-}
-
-// FirstSave passes on the save of a new player, or nil.
-func (m Match) FirstSave() []byte {
-	if x, ok := m.Match.(interface{ FirstSave() []byte }); ok {
-		return x.FirstSave()
-	}
-	return nil
-}
-
-// RolledBackFrom passes on which later version has run the match, or 0.
-func (m Match) RolledBackFrom() uint32 {
-	if x, ok := m.Match.(interface{ RolledBackFrom() uint32 }); ok {
-		return x.RolledBackFrom()
-	}
-	return 0
-}
-
-// AwaitedBy implements game.Awaiter.
-func (m Match) AwaitedBy(c game.Call) uint32 {
-	if x, ok := m.Match.(game.Awaiter); ok {
-		return x.AwaitedBy(c)
-	}
-	return 0
-}
-
-// LargeMap passes on which map of the state is slow, or "".
-func (m Match) LargeMap() (field string, entries int) {
-	if x, ok := m.Match.(interface{ LargeMap() (string, int) }); ok {
-		return x.LargeMap()
-	}
-	return "", 0
 }

@@ -5,9 +5,10 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
-	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -37,18 +38,32 @@ func TestRun(t *testing.T) {
 	})
 }
 
-// Match has the methods of every optional interface that package loop looks for in Core.world.
-func TestNothingOptionalIsHidden(t *testing.T) {
-	names := optional(t, "game/loop", "world")
-	if len(names) == 0 {
-		t.Error("package loop looks for no optional interface: does this test still find them?")
-	}
-	for _, name := range names {
-		for _, method := range methods(t, name) {
-			if _, ok := reflect.TypeFor[Match]().MethodByName(method); !ok {
-				t.Errorf("Match lacks the method %s of game.%s", method, name)
-			}
+// A host that asserts the type of a game.Match does not look through Match. It takes hosting.Find, or Own.
+func TestNothingIsHiddenByMistake(t *testing.T) {
+	hidden := []string{"game.Seer", "binding.Predictor", "rope.Saver", "Idler"} // on purpose; see hosting.Find
+	ofWrappers := []string{"staller"}
+	found := 0
+	for _, dir := range []string{"game/loop", "game/gametest", "game/internal/*", "cluster/internal/rehearsal"} {
+		for _, f := range parsed(t, dir) {
+			ast.Inspect(f, func(n ast.Node) bool {
+				a, ok := n.(*ast.TypeAssertExpr)
+				if !ok || a.Type == nil {
+					return true
+				}
+				from, ok := a.X.(*ast.SelectorExpr)
+				if !ok || !slices.Contains([]string{"world", "Match", "match"}, from.Sel.Name) {
+					return true
+				}
+				found++
+				if name := types.ExprString(a.Type); !slices.Contains(slices.Concat(hidden, ofWrappers), name) {
+					t.Errorf("%s: %s does not look through wrappers", dir, types.ExprString(a))
+				}
+				return true
+			})
 		}
+	}
+	if found == 0 {
+		t.Error("no host asserts the type of a match: does this test still find them?")
 	}
 }
 
@@ -74,39 +89,4 @@ func parsed(t *testing.T, dir string) (files []*ast.File) {
 		files = append(files, f)
 	}
 	return files
-}
-
-// optional lists the interfaces of package game that the code of a package looks for in what a field holds.
-func optional(t *testing.T, dir, field string) (names []string) {
-	for _, f := range parsed(t, dir) {
-		ast.Inspect(f, func(n ast.Node) bool {
-			a, ok := n.(*ast.TypeAssertExpr)
-			if !ok {
-				return true
-			}
-			if from, ok := a.X.(*ast.SelectorExpr); !ok || from.Sel.Name != field {
-				return true
-			}
-			if x, ok := a.Type.(*ast.SelectorExpr); ok && x.X.(*ast.Ident).Name == "game" {
-				names = append(names, x.Sel.Name)
-			}
-			return true
-		})
-	}
-	return names
-}
-
-// methods lists those of an interface of package game.
-func methods(t *testing.T, name string) (list []string) {
-	for _, f := range parsed(t, "game") {
-		if o := f.Scope.Lookup(name); o != nil {
-			for _, m := range o.Decl.(*ast.TypeSpec).Type.(*ast.InterfaceType).Methods.List {
-				list = append(list, m.Names[0].Name)
-			}
-		}
-	}
-	if list == nil {
-		t.Errorf("package game has no interface %s with methods", name)
-	}
-	return list
 }

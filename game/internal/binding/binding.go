@@ -11,8 +11,15 @@ import (
 	"github.com/overtime-server/overtime/game/internal/jsonscan"
 )
 
-// Structs is a match of package structs.
-type Structs interface {
+// Predictor is what prediction asks of a match of package structs, besides game.Seer. See hosting.Find for the other
+// things that a host may ask.
+type Predictor interface {
+	// PredictedRows is Rows for only the predicted tables and those that they are in.
+	PredictedRows(r *game.Rows)
+	// Lags returns the map in which each call of PredictedRows leaves predict.Row.Lag by id, or nil if that is always 0.
+	Lags() map[uint32]float32
+	// MadeOwners returns the owner of each element with a provisional id in the last call of See, by that id.
+	MadeOwners() map[uint32]uint32
 	// UseExtendedKeys makes the match form its ids as a game with more than game.MaxKinds kinds does.
 	UseExtendedKeys()
 	// PredictedKeys returns the name of the id field, or "", of each table that is or contains a predicted one.
@@ -72,7 +79,7 @@ func New(m game.Match, local, server []game.Kind, description jsonscan.Value) (*
 
 // connect is New, or with partial NewPartial before its check.
 func connect(m game.Match, local, server []game.Kind, description jsonscan.Value, partial bool) (*Binding, error) {
-	tree, isTree := m.(Structs)
+	tree, isTree := m.(Predictor)
 	b := &Binding{local: parse(local, isTree), server: parse(server, isTree), buckets: make([]bucket, len(local)+1)}
 	link(b.local, b.server)
 	link(b.server, b.local)
@@ -110,7 +117,7 @@ func connect(m game.Match, local, server []game.Kind, description jsonscan.Value
 // Prepare adapts a new match to the server's ids.
 func (b *Binding) Prepare(m game.Match) {
 	if b.keyBits == ExtendedKeyBits {
-		m.(Structs).UseExtendedKeys()
+		m.(Predictor).UseExtendedKeys()
 	}
 }
 

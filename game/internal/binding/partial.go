@@ -8,6 +8,12 @@ import (
 	"github.com/overtime-server/overtime/game/internal/jsonscan"
 )
 
+// A Decider is a Predictor outside of a prediction module, which leaves this method out for its size.
+type Decider interface {
+	// DecidesPrediction reports whether a field decides which elements are predicted.
+	DecidesPrediction(kind uint8, field int) bool
+}
+
 // NewPartial is New for logic that only reads the rows of an earlier version, and takes no input. What those lack stays
 // zero. But it is an error if a predicted table, or a field that decides which of its elements are predicted, may have
 // been renamed. In a game on rows, any field may decide that.
@@ -17,14 +23,12 @@ func NewPartial(m game.Match, local, server []game.Kind, description jsonscan.Va
 		return nil, err
 	}
 	var predicted map[string]string
-	if tree, ok := m.(Structs); ok {
+	if tree, ok := m.(Predictor); ok {
 		predicted = tree.PredictedKeys()
 	}
 	every := func(uint8, int) bool { return true }
 	decides := every
-	if tree, ok := m.(interface {
-		DecidesPrediction(kind uint8, field int) bool
-	}); ok {
+	if tree, ok := m.(Decider); ok {
 		decides = tree.DecidesPrediction
 	}
 	for i := range b.local {

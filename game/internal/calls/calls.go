@@ -15,22 +15,6 @@ import (
 // ErrCrowded is wrapped by the error of Admit for a call that fits once others are answered.
 var ErrCrowded = errors.New("too many calls are waiting")
 
-// A GrantQueue is a host that can keep grants pending beyond the limits of Admit. Its caller bounds them.
-type GrantQueue interface {
-	// QueueGrant adds a call that has failed with ErrCrowded, and keeps its bytes.
-	QueueGrant(game.Call)
-	// RequestBytes returns the size of all pending requests.
-	RequestBytes() int
-}
-
-// A Refunder is a host whose store can refund or keep a grant.
-type Refunder interface {
-	// MarkRefund sets loop.Call.Refund and loop.Call.Handled for the last call.
-	MarkRefund(handled bool)
-	// MarkRepeat sets loop.Call.Repeats for the last call, which is paid.
-	MarkRepeat(attempt string)
-}
-
 // A KeptGrant is the next attempt at a refused grant. Its fields are those of loop.Call.
 type KeptGrant struct {
 	game.Call

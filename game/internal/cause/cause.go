@@ -108,8 +108,16 @@ type Calls interface {
 	SetSender(index int, request []byte, payers []string)
 	// MarkPaid sets loop.Call.Paid for the grant at an index.
 	MarkPaid(index int)
+	// MarkRefund sets loop.Call.Refund and loop.Call.Handled for the last call.
+	MarkRefund(handled bool)
+	// MarkRepeat sets loop.Call.Repeats for the last call, which is paid.
+	MarkRepeat(attempt string)
+	// QueueGrant adds a grant beyond the limits of calls.Admit, and keeps its bytes. The caller bounds such grants.
+	QueueGrant(game.Call)
 	// CallCount returns their number.
 	CallCount() int
+	// RequestBytes returns the size of all their requests.
+	RequestBytes() int
 }
 
 // A Tracker follows the events of one tick. It belongs to the goroutine that runs the tick. A nil Tracker skips

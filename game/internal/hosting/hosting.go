@@ -1,5 +1,6 @@
 // Package hosting declares everything that game logic can ask of its host. Every host in this module implements Host,
-// so that the compiler finds one that lacks a method. Only users' own hosts rely on the defaults.
+// so that the compiler finds one that lacks a method. Only users' own hosts rely on the defaults. For the other
+// direction, see Find.
 package hosting
 
 import "github.com/overtime-server/overtime/game"

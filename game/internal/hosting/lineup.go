@@ -159,7 +159,7 @@ func (m Moment) binds() bool {
 // HasLeader reports whether any player or team is ahead of another in a round. If Scores panics, none is.
 func HasLeader(m game.Match) bool {
 	defer func() { _ = recover() }() // the host reports it when it shows the scores
-	s, ok := m.(game.Scorer)
+	s, ok := Find[game.Scorer](m)
 	return ok && AnyLeads(s.Scores(nil))
 }
 

@@ -1,7 +1,12 @@
-// Package inspect declares what package gametest can ask of a match of package structs, in order to find mistakes.
+// Package inspect declares what package gametest and the server's tools can ask of a match of package structs. See
+// hosting.Find for the other things that a host may ask.
 package inspect
 
-import "github.com/overtime-server/overtime/game/internal/finding"
+import (
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
+	"reflect"
+)
 
 // Match is a match of package structs. Its methods belong to the goroutine that steps it, and change no state.
 type Match interface {
@@ -31,6 +36,46 @@ type Match interface {
 	Changes(state []byte, shapes map[string]*Shape) []Change
 	// NamedScalars returns the named integer and string types among all that the game stores.
 	NamedScalars() []finding.Symbol
+
+	// RulesPackage returns the import path of the game, from which its prediction module is built.
+	RulesPackage() string
+	// DescribeColumn returns the Go field behind a field of a kind, and a value of it as text.
+	DescribeColumn(kind uint8, field int, value int32) (goPath, text string)
+	// LastTimerDue returns the tick by which all timers that count ticks have fired, or 0.
+	LastTimerDue() uint32
+	// RowsWriter returns a function like Rows with a cache of its own.
+	RowsWriter() func(*game.Rows)
+
+	// These return well-formed events with random values.
+	RandomCommand(r *game.Rand) []byte
+	RandomReply(service string, r *game.Rand) []byte
+	RandomInvocation(r *game.Rand) (method string, argument []byte)
+	RandomGrant(kind string, r *game.Rand) []byte
+	RandomArrival(kind string, r *game.Rand) []byte
+
+	// CommandNames returns the names of the game's commands.
+	CommandNames() []string
+	// VisitDeclared reports the types that are sent as JSON.
+	VisitDeclared(visit func(role, name string, t reflect.Type))
+	// VisitFields reports the fields of such a struct that are sent, with their names in JSON.
+	VisitFields(t reflect.Type, visit func(name string, t reflect.Type))
+	// StateShape describes the state as clients see it, in JSON.
+	StateShape() []byte
+
+	// Losses describes what this version has dropped of the stored state that it has loaded.
+	Losses(stored []byte) []string
+	// RollbackLosses describes what would not survive a rollback to the version that has stored a state.
+	RollbackLosses(stored []byte) ([]string, error)
+	// EventLosses describes what the game would drop of an answer, an arrival, an outcome or a grant.
+	EventLosses(event any) []string
+	// SaveLosses describes what it would drop of a save. checked is false if it has not shown the type of its saves.
+	SaveLosses(save []byte) (lines []string, checked bool, err error)
+	// SaveType returns the type of structs.PlayerSave, or nil.
+	SaveType() reflect.Type
+	// SaveLacks returns the fields of another game's SaveType for which this game's has no place.
+	SaveLacks(other reflect.Type) []string
+	// FirstSave returns the save of a new player, or nil.
+	FirstSave() []byte
 }
 
 // An Observer is told what happens within a Step.

@@ -20,6 +20,7 @@ import (
 const stuck = time.Second
 
 // Guard returns a definition whose matches survive what authors do. say tells them what happened, once each; any goroutine calls it.
+// Its functions also take the bare matches of sandbox.Unwrapped.
 func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	inner, kinds, version, name := def.New, def.Kinds, def.Version, def.Name
 	def = def.WithBuild(o.Build)
@@ -32,15 +33,24 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 		}
 	}
 	if door := def.Door; door != nil {
-		def.Door = func(m game.Match, v game.Visitor) error { return m.(*guarded).ask(door, v) }
+		def.Door = func(m game.Match, v game.Visitor) error {
+			if g, ok := m.(*guarded); ok {
+				return g.ask(door, v)
+			}
+			return door(m, v)
+		}
 	}
 	if bots := def.Bots; bots != nil {
-		def.Bots = func(m game.Match) int { return bots(m.(*guarded).Match.Match) }
+		def.Bots = func(m game.Match) int { return bots(sandbox.Own(m)) }
 	}
 	if choose := def.Viewpoint; choose != nil {
 		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
+			g, ok := m.(*guarded)
+			if !ok {
+				return choose(m, p, granted)
+			}
 			var v game.Viewpoint
-			if !m.(*guarded).callView("Viewpoint", func(m game.Match) { v = choose(m, p, granted) }) {
+			if !g.callView("Viewpoint", func(m game.Match) { v = choose(m, p, granted) }) {
 				return game.Viewpoint{}
 			}
 			return v
@@ -49,8 +59,9 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	if add := def.ViewRows; add != nil {
 		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) {
 			// The trial has rows of its own, to which it may go on writing if it hangs.
-			if g := m.(*guarded); g.callView("ViewRows", func(m game.Match) { add(m, v, game.NewRows(kinds)) }) {
-				add(g.Match.Match, v, r)
+			g, ok := m.(*guarded)
+			if !ok || g.callView("ViewRows", func(m game.Match) { add(m, v, game.NewRows(kinds)) }) {
+				add(sandbox.Own(m), v, r)
 			}
 		}
 	}
@@ -184,7 +195,9 @@ func (g *guarded) Migrate(t *game.Tick, change game.Migration) {
 	g.last = m.Save(nil)
 	state, err := g.attempt(&own, func(t *game.Tick) {
 		t.Host.(*tentative).migrates = true
-		m.Migrate(t, change)
+		if migrator, ok := m.Match.(game.Migrator); ok {
+			migrator.Migrate(t, change)
+		}
 	})
 	if err != nil {
 		g.pause(err)
@@ -249,7 +262,7 @@ func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 
 // rowsWriter returns a function that puts a match's rows, and leaves the rows that it keeps for the loop alone.
 func rowsWriter(m game.Match) func(*game.Rows) {
-	if w, ok := m.(interface{ RowsWriter() func(*game.Rows) }); ok {
+	if w, ok := structs.Inspect(m); ok {
 		write := w.RowsWriter()
 		return func(r *game.Rows) {
 			r.AcceptBlocks()

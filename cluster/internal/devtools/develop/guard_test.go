@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
 )
@@ -246,7 +247,8 @@ func TestGuardPassesOnDatesAndTheDoor(t *testing.T) {
 		said := make(chan string, 2)
 		def := Guard(def, o, func(_, text string) { said <- text })
 		m, _ := def.New(game.Setup{})
-		if m.(game.DateSleeper).NextDate() != 5 || m.(game.Awaiter).AwaitedBy(game.Call{}) != 6 {
+		own := sandbox.Own(m)
+		if own.(game.DateSleeper).NextDate() != 5 || own.(game.Awaiter).AwaitedBy(game.Call{}) != 6 {
 			t.Error("the guard hides a method")
 		}
 		if err := def.Door(m, game.Visitor{}); err.Error() != "tick 0" {

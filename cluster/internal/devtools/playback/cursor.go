@@ -62,7 +62,7 @@ func (r *cursor) make() error {
 	def, on, core := r.t.def, &current{}, (*loop.Core)(nil)
 	if choose := def.Viewpoint; choose != nil {
 		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
-			return choose(m.(*match).Match.Match, p, granted)
+			return choose(sandbox.Own(m), p, granted)
 		}
 	}
 	begin := def.New

@@ -176,6 +176,7 @@ func TestGoBreaks(t *testing.T) {
 		"type Brain interface{ Think(v View, me uint32) Input }", "type Brain interface{}",
 		"type Seat struct {", "type Seat struct { Lost int\n",
 		"const EventJoin EventKind = 1", "const EventJoin EventKind = 9",
+		"type Traveler struct {", "type Traveler struct { Lost int\n", // which is an alias by now
 	)
 	got, err := goBreaks("..", file)
 	if err != nil {
@@ -183,7 +184,7 @@ func TestGoBreaks(t *testing.T) {
 	}
 	for _, want := range []string{
 		"game.Gone: removed", "game.MaxSeats: value changed", "game.EventJoin: value changed",
-		"game.Brain.Think: added", "bots.Seat.Lost: removed",
+		"game.Brain.Think: added", "bots.Seat.Lost: removed", "loop.Traveler.Lost: removed",
 	} {
 		if !slices.ContainsFunc(got, func(s string) bool { return strings.Contains(s, want) }) {
 			t.Errorf("nothing about %s in %q", want, got)

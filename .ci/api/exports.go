@@ -27,11 +27,11 @@ func checkExports() error {
 	if err != nil {
 		return err
 	}
-	now, err := goDeclarations("..")
+	released, err := txtar.ParseFile(goFile)
 	if err != nil {
 		return err
 	}
-	released, err := txtar.ParseFile(goFile)
+	now, err := goDeclarations("..", released)
 	if err != nil {
 		return err
 	}

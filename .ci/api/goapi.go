@@ -23,39 +23,53 @@ const module = "github.com/overtime-server/overtime"
 
 // goBreaks compares the exported Go API with that of the declarations in a file made by writeGo. Each break is a line of apidiff.
 func goBreaks(root, released string) (breaks []string, err error) {
-	dir, err := os.MkdirTemp("", "released")
+	dir, err := os.MkdirTemp("", "api")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	a, err := txtar.ParseFile(released)
+	before, err := txtar.ParseFile(released)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range []string{"go.mod", "go.sum"} { // what the API takes from other modules is compared by name
-		data, err := os.ReadFile(filepath.Join(root, name))
-		if err != nil {
-			return nil, err
-		}
-		a.Files = append(a.Files, txtar.File{Name: name, Data: data})
-	}
-	for _, f := range a.Files {
-		to := filepath.Join(dir, f.Name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, f.Data, 0o644)); err != nil {
-			return nil, err
-		}
-	}
-	old := filepath.Join(dir, "released.export")
-	if _, err := apidiff(dir, "-w", old, module); err != nil {
+	now, err := goDeclarations(root, before)
+	if err != nil {
 		return nil, err
 	}
-	out, err := apidiff(root, "-incompatible", old, module)
+	beforeDir, nowDir := filepath.Join(dir, "released"), filepath.Join(dir, "now")
+	if err := errors.Join(writeModule(root, beforeDir, before), writeModule(root, nowDir, now)); err != nil {
+		return nil, err
+	}
+	old := filepath.Join(dir, "released.export")
+	if _, err := apidiff(beforeDir, "-w", old, module); err != nil {
+		return nil, err
+	}
+	out, err := apidiff(nowDir, "-incompatible", old, module)
 	for line := range strings.Lines(out) {
 		if text, ok := strings.CutPrefix(strings.TrimSpace(line), "- "); ok {
 			breaks = append(breaks, "go "+text)
 		}
 	}
 	return breaks, err
+}
+
+// writeModule makes a folder with declarations, and with the dependencies of the module in root.
+func writeModule(root, dir string, a *txtar.Archive) error {
+	files := slices.Clone(a.Files)
+	for _, name := range []string{"go.mod", "go.sum"} { // what the API takes from other modules is compared by name
+		data, err := os.ReadFile(filepath.Join(root, name))
+		if err != nil {
+			return err
+		}
+		files = append(files, txtar.File{Name: name, Data: data})
+	}
+	for _, f := range files {
+		to := filepath.Join(dir, f.Name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, f.Data, 0o644)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func apidiff(dir string, args ...string) (string, error) {
@@ -72,9 +86,13 @@ func apidiff(dir string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// writeGo writes the module's goDeclarations to a file.
+// writeGo replaces the last release's goDeclarations in a file by the module's.
 func writeGo(root, file string) error {
-	a, err := goDeclarations(root)
+	released, err := txtar.ParseFile(file)
+	if err != nil {
+		return err
+	}
+	a, err := goDeclarations(root, released)
 	if err != nil {
 		return err
 	}
@@ -82,8 +100,9 @@ func writeGo(root, file string) error {
 }
 
 // goDeclarations returns all that the module exports, without comments, bodies and unexported fields. So that it
-// compiles, it includes the internal packages whose types those declarations name.
-func goDeclarations(root string) (*txtar.Archive, error) {
+// compiles, it includes the internal packages whose types those declarations name. A type that has moved to an internal
+// package stands where the released declarations have it; see movedTypes.
+func goDeclarations(root string, released *txtar.Archive) (*txtar.Archive, error) {
 	cfg := &packages.Config{Dir: root, Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps}
 	list, err := packages.Load(cfg, "./...")
 	if err != nil {
@@ -99,11 +118,11 @@ func goDeclarations(root string) (*txtar.Archive, error) {
 		if p.Name == "main" {
 			continue
 		}
-		src, err := declarations(p.Types)
+		file := txtar.File{Name: path + "/" + p.Name + ".go"}
+		file.Data, err = declarations(p.Types, movedTypes(p.Types, file.Name, released))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		file := txtar.File{Name: path + "/" + p.Name + ".go", Data: src}
 		if isInternal(file) {
 			internal = append(internal, file)
 		} else {
@@ -124,16 +143,40 @@ func goDeclarations(root string) (*txtar.Archive, error) {
 
 func isInternal(f txtar.File) bool { return strings.Contains("/"+f.Name, "/internal/") }
 
+// movedTypes returns the aliases of a package for which a released file defines a type, if they stand for an internal
+// type of the same name. Programs cannot name that, so to them nothing has changed, but apidiff would see another type.
+func movedTypes(pkg *types.Package, file string, released *txtar.Archive) map[string]*types.Named {
+	i := slices.IndexFunc(released.Files, func(f txtar.File) bool { return f.Name == file })
+	if i < 0 || isInternal(released.Files[i]) {
+		return nil
+	}
+	has := func(text string) bool { return bytes.Contains(released.Files[i].Data, []byte(text)) }
+	moved := map[string]*types.Named{}
+	for _, name := range pkg.Scope().Names() {
+		o, isType := pkg.Scope().Lookup(name).(*types.TypeName)
+		if !isType || !o.IsAlias() || !has("\ntype "+name+" ") || has("\ntype "+name+" =") {
+			continue
+		}
+		n, named := types.Unalias(o.Type()).(*types.Named)
+		if named && n.Obj().Name() == name && n.Obj().Pkg() != nil &&
+			strings.Contains(n.Obj().Pkg().Path(), "/internal/") {
+			moved[name] = n
+		}
+	}
+	return moved
+}
+
 // printer writes the declarations of one package.
 type printer struct {
 	strings.Builder
 	pkg     *types.Package
-	imports map[string]string // path by name
-	hidden  []*types.TypeName // unexported types that exported ones need
+	imports map[string]string       // path by name
+	hidden  []*types.TypeName       // unexported types that exported ones need
+	moved   map[string]*types.Named // see movedTypes
 }
 
-func declarations(pkg *types.Package) ([]byte, error) {
-	p := &printer{pkg: pkg, imports: map[string]string{}}
+func declarations(pkg *types.Package, moved map[string]*types.Named) ([]byte, error) {
+	p := &printer{pkg: pkg, imports: map[string]string{}, moved: moved}
 	for _, name := range pkg.Scope().Names() {
 		if o := pkg.Scope().Lookup(name); o.Exported() {
 			p.object(o)
@@ -155,10 +198,15 @@ func declarations(pkg *types.Package) ([]byte, error) {
 	return format.Source([]byte(head + p.String()))
 }
 
-// name qualifies what is from other packages.
+// name qualifies what is from other packages. All that a moved type names in its package must have moved with it.
 func (p *printer) name(other *types.Package) string {
 	if other == p.pkg {
 		return ""
+	}
+	for _, n := range p.moved {
+		if n.Obj().Pkg() == other {
+			return ""
+		}
 	}
 	name := other.Name()
 	for n := 2; p.imports[name] != "" && p.imports[name] != other.Path(); n++ {
@@ -241,11 +289,11 @@ func (p *printer) function(receiver string, f *types.Func) {
 }
 
 func (p *printer) typeName(o *types.TypeName) {
-	if a, ok := o.Type().(*types.Alias); ok {
+	if a, ok := o.Type().(*types.Alias); ok && p.moved[o.Name()] == nil {
 		fmt.Fprintf(p, "type %s = %s\n", o.Name(), p.text(a.Rhs()))
 		return
 	}
-	n := o.Type().(*types.Named)
+	n := types.Unalias(o.Type()).(*types.Named)
 	params := ""
 	for t := range n.TypeParams().TypeParams() {
 		params += t.Obj().Name() + " " + p.text(t.Constraint()) + ","

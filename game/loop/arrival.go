@@ -2,111 +2,27 @@ package loop
 
 import (
 	"cmp"
-	"encoding/binary"
 	"errors"
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A match answers an offer once, and keeps a receipt so that a repeated offer gets the same answer. An accepted
-// transfer is a pending call in StageArrive, which reserves its seats. Answering that call seats the players and hands
-// the data to the game. That happens at once unless saves have to be loaded, which the sender must first let go of.
-//
-// Receipts are numbered by a serial. When one is dropped, a delayed copy of its offer must not be accepted again. So an
-// offer has a serial that is lower than its receipt's, and is stale if that is below the highest dropped one. A sender
-// that is still waiting renews the serial, and its receipt, which it has not settled, cannot have been dropped.
-
-const (
-	maxSettled   = 64   // receipts that are kept so that offers are rarely stale
-	maxUnsettled = 1024 // beyond, those of senders that do not last are dropped, and then offers have to wait
-
-	// inboundFor is how long a player who has not followed a transfer is led to it.
-	inboundFor = 5 * time.Minute
-)
+// This file is the receiver of a transfer. The planner decides about an offer, and package pending keeps the decision.
 
 // Errors of the Reply to an offer, besides a refusal, which wraps game.ErrCallRefused.
 var (
 	// ErrStale means that the offer has to be repeated with a serial of now.
-	ErrStale = errors.New("the offer is too old")
+	ErrStale = pending.ErrStale
 	// ErrForgotten wraps game.ErrCallUnknown.
-	ErrForgotten = fmt.Errorf("%w: the match no longer knows whether it has accepted the transfer", game.ErrCallUnknown)
+	ErrForgotten = pending.ErrForgotten
 )
 
-type receipt struct {
-	key, refusal     string
-	serial           uint32
-	lasting, settled bool
-}
-
-// inbound is a player who has been seated by a transfer, and has not connected yet.
-type inbound struct {
-	Traveler
-	from game.Origin // without its Name
-	tick uint32
-}
-
-// arrivals is the state of a receiver. It is saved only once there has been an offer.
-type arrivals struct {
-	serial    uint32 // of the newest receipt
-	stale     uint32 // the highest serial of a receipt that was dropped
-	forgotten uint32 // and of one that was dropped unsettled
-	receipts  []receipt
-	inbound   []inbound
-
-	restores uint32 // Emitted.Timeline, from journal.Format8 on
-}
-
 // Inbound is a player who is on the way from another match.
-type Inbound struct {
-	Traveler
-	From   game.Origin // without its Name
-	Seated bool        // false while their save is being loaded
-}
-
-func (a *arrivals) find(key string) *receipt {
-	if i := slices.IndexFunc(a.receipts, func(r receipt) bool { return r.key == key }); i >= 0 {
-		return &a.receipts[i]
-	}
-	return nil
-}
-
-// outdate raises the serial of a receipt above that of an offer.
-func (a *arrivals) outdate(r *receipt, offer uint32) {
-	r.serial = max(r.serial, offer+1)
-	a.serial = max(a.serial, r.serial)
-}
-
-func (a *arrivals) count(f func(receipt) bool) (n int) {
-	for _, r := range a.receipts {
-		if f(r) {
-			n++
-		}
-	}
-	return n
-}
-
-// trim drops the oldest receipts that are beyond their bounds.
-func (a *arrivals) trim() {
-	settled := a.count(func(r receipt) bool { return r.settled })
-	unsettled := len(a.receipts) - settled
-	a.receipts = slices.DeleteFunc(a.receipts, func(r receipt) bool {
-		switch {
-		case r.settled && settled > maxSettled:
-			settled--
-		case !r.settled && !r.lasting && unsettled > maxUnsettled:
-			unsettled, a.forgotten = unsettled-1, max(a.forgotten, r.serial)
-		default:
-			return false
-		}
-		a.stale = max(a.stale, r.serial)
-		return true
-	})
-}
+type Inbound = pending.Inbound
 
 // Offer offers a match a transfer in StageOffer. The channel gets one Reply, as for Invoke. Its error is nil if the
 // match accepts, ErrBusy if the offer is to be repeated, ErrStale, ErrForgotten or a refusal. Acceptance and refusal
@@ -137,53 +53,41 @@ func (m *Match) Arrive(call uint32, players []journal.Join) (<-chan Reply, error
 
 // offer decides about an offer, and journals the decision.
 func (p *planner) offer(it *item) error {
-	c, a := p.core, &p.core.arrivals
 	x, err := ParseTransfer(it.data)
 	if err != nil {
 		return err
 	}
-	known := a.find(x.Target.Key)
-	_, repeated := p.offers[x.Target.Key]
-	switch {
-	case repeated:
+	known, refusal, err := p.core.pending.Review(&x)
+	if _, repeated := p.offers[x.Target.Key]; repeated || errors.Is(err, pending.ErrCrowded) {
 		return ErrBusy
-	case known != nil:
-		x.refusal = known.refusal
-	case !x.Lasting && x.Oldest < a.forgotten:
-		return ErrForgotten
-	case x.Target.Serial < a.stale:
-		return ErrStale
-	case c.crowded(StageArrive) || a.count(func(r receipt) bool { return r.lasting && !r.settled }) >= maxUnsettled:
-		return ErrBusy
-	default:
-		x.refusal = p.refuse(&x)
+	}
+	if err != nil {
+		return err
+	}
+	if !known {
+		refusal = p.refuse(&x)
 	}
 	if p.offers == nil {
 		p.offers = map[string]int{}
 	}
 	p.offers[x.Target.Key] = len(p.decided)
-	loads := c.loadsSaves(&x)
-	e := journal.Event{Kind: journal.EventOffer, Data: x.Append(nil)}
-	if !loads {
-		e.Number = 1 // the players join in this record
-	}
-	if p.event(e); x.refusal != "" {
-		return calls.Error{Text: x.refusal, Kind: game.ErrCallRefused}
+	loads := p.core.loadsSaves() && pending.HasPeople(&x)
+	p.event(pending.OfferEvent(x, refusal, !loads))
+	if refusal != "" {
+		return calls.Error{Text: refusal, Kind: game.ErrCallRefused}
 	}
 	for _, who := range it.joins {
-		if known == nil && loads {
+		if !known && loads {
 			p.reserved = append(p.reserved, who.ID)
-		} else if known == nil {
+		} else if !known {
 			p.seatOffline(who)
 		}
 	}
 	return nil
 }
 
-// loadsSaves reports whether the players of an accepted transfer wait for Match.Arrive.
-func (c *Core) loadsSaves(x *Transfer) bool {
-	return c.def.Saves && c.head.HasStore() && slices.ContainsFunc(x.Players, func(t Traveler) bool { return !t.Bot })
-}
+// loadsSaves reports whether the people of an accepted transfer wait for Match.Arrive.
+func (c *Core) loadsSaves() bool { return c.def.Saves && c.head.HasStore() }
 
 // refuse returns why a new offer cannot be accepted, or "".
 func (p *planner) refuse(x *Transfer) string {
@@ -240,10 +144,7 @@ func (p *planner) seatOffline(who journal.Join) {
 }
 
 func (p *planner) arrive(it *item) error {
-	pending := slices.ContainsFunc(p.core.progress.Calls, func(c Call) bool {
-		return c.Number == it.number && !c.answered()
-	})
-	if !pending {
+	if !p.core.pending.Waits(it.number) {
 		return nil
 	}
 	for _, who := range it.joins {
@@ -254,80 +155,22 @@ func (p *planner) arrive(it *item) error {
 	for _, who := range it.joins {
 		p.seatOffline(who)
 	}
-	p.event(journal.Event{Kind: journal.EventAnswer, Number: it.number, Data: []byte{byte(callReplied)}})
+	p.event(journal.Event{Kind: journal.EventAnswer, Number: it.number, Data: pending.EncodeAnswer(nil, nil)})
 	return nil
 }
 
-// noteOffer applies a journal.EventOffer.
-func (c *Core) noteOffer(e *journal.Event) error {
-	x, err := ParseTransfer(e.Data)
-	if err != nil {
-		return fmt.Errorf("tick %d: %w", c.tick, err)
-	}
-	a := &c.arrivals
-	c.mustSync, c.outboxChanged = true, true
-	if known := a.find(x.Target.Key); known != nil {
-		a.outdate(known, x.Target.Serial)
-		return nil
-	}
-	a.receipts = append(a.receipts, receipt{x.Target.Key, x.refusal, a.serial + 1, x.Lasting, false})
-	if a.outdate(&a.receipts[len(a.receipts)-1], x.Target.Serial); x.refusal != "" {
-		return nil
-	}
-	x.Stage = StageArrive
-	if c.addCall(c.transferCall(&x)); e.Number == 1 {
-		c.progress.Calls[len(c.progress.Calls)-1].status = callReplied
-	}
-	for _, p := range x.Players {
-		a.inbound = slices.DeleteFunc(a.inbound, func(in inbound) bool { return in.ID == p.ID })
-		a.inbound = append(a.inbound, inbound{p, game.Origin{Match: x.From.Match, Game: x.From.Game}, c.tick})
-	}
-	return nil
-}
-
-// noteSettled applies a journal.EventSettle.
-func (c *Core) noteSettled(e *journal.Event) {
-	if r := c.arrivals.find(string(e.Data)); r != nil {
-		r.settled, c.outboxChanged = true, true
-		c.arrivals.outdate(r, e.Number)
-	}
-}
-
-// arriving returns the ids of the players for whom seats are reserved.
-func (c *Core) arriving() (ids []string) {
-	for i := range c.progress.Calls {
-		if call := &c.progress.Calls[i]; stage(&call.Call) == StageArrive && !call.answered() {
-			x, _ := ParseTransfer(call.Request)
-			for _, p := range x.Players {
-				ids = append(ids, p.ID)
-			}
-		}
-	}
-	return ids
-}
-
-func (c *Core) findID(id string) *player {
-	if i := slices.IndexFunc(c.players, func(p *player) bool { return p.who.ID == id }); i >= 0 {
-		return c.players[i]
-	}
-	return nil
-}
-
-// tidyArrivals follows the events of a tick.
-func (c *Core) tidyArrivals(rec *journal.Record) {
-	a := &c.arrivals
-	if c.outboxChanged {
-		a.trim()
-	}
-	if len(a.inbound) == 0 || len(rec.Events) == 0 && c.tick%uint32(c.head.Hz) != 0 {
+// expireInbound follows the events of a tick. Without any, it looks once a second.
+func (c *Core) expireInbound(rec *journal.Record) {
+	if !c.pending.HasInbound() || len(rec.Events) == 0 && c.tick%uint32(c.head.Hz) != 0 {
 		return
 	}
-	arriving := c.arriving()
-	a.inbound = slices.DeleteFunc(a.inbound, func(in inbound) bool {
-		p := c.findID(in.ID)
-		return !slices.Contains(arriving, in.ID) &&
-			(p == nil || p.online && in.tick < c.tick || c.tick-in.tick >= ticks(inboundFor, c.head.Hz))
-	})
+	var present []game.Player
+	for _, in := range c.pending.Inbound() {
+		if p := c.findID(in.ID); p != nil {
+			present = append(present, p.seat())
+		}
+	}
+	c.pending.ExpireInbound(c.facts(), present)
 }
 
 func (c *Core) arrival(x *Transfer) game.Arrival {
@@ -342,40 +185,9 @@ func (c *Core) arrival(x *Transfer) game.Arrival {
 
 // showArrivals fills in the fields of an Info that are about transfers to the match.
 func (c *Core) showArrivals(i *Info) {
-	i.Serial = c.arrivals.serial
-	for _, in := range c.arrivals.inbound {
-		i.Inbound = append(i.Inbound, Inbound{in.Traveler, in.from, c.findID(in.ID) != nil})
+	i.Serial = c.pending.Serial()
+	i.Inbound, i.Unsettled = c.pending.Inbound(), c.pending.Unsettled()
+	for k := range i.Inbound {
+		i.Inbound[k].Seated = c.findID(i.Inbound[k].ID) != nil
 	}
-	for x := range c.transfers(StageArrive) {
-		if r := c.arrivals.find(x.Target.Key); r != nil && !r.settled {
-			i.Unsettled = append(i.Unsettled, r.key)
-		}
-	}
-}
-
-func (a *arrivals) append(b []byte) []byte {
-	le := binary.LittleEndian
-	b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, a.serial), a.stale), a.forgotten)
-	b = le.AppendUint32(b, uint32(len(a.receipts)))
-	for _, r := range a.receipts {
-		b = append(le.AppendUint32(appendText(appendText(b, r.key), r.refusal), r.serial), flags(r.lasting, r.settled))
-	}
-	b = le.AppendUint32(b, uint32(len(a.inbound)))
-	for _, in := range a.inbound {
-		b = le.AppendUint32(appendText(appendText(in.append(b), in.from.Match), in.from.Game), in.tick)
-	}
-	return b
-}
-
-func (r *reader) arrivals() arrivals {
-	a := arrivals{serial: r.u32(), stale: r.u32(), forgotten: r.u32()}
-	for n := r.count(13); n > 0; n-- {
-		key, refusal, serial, f := string(r.bytes()), string(r.bytes()), r.u32(), r.u8()
-		a.receipts = append(a.receipts, receipt{key, refusal, serial, f&1 != 0, f&2 != 0})
-	}
-	for n := r.count(12); n > 0; n-- {
-		who, from := r.traveler(), game.Origin{Match: string(r.bytes()), Game: string(r.bytes())}
-		a.inbound = append(a.inbound, inbound{who, from, r.u32()})
-	}
-	return a
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -19,20 +19,22 @@ import (
 func (c *Core) awaits(player, below uint32) bool {
 	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
 	w, ok := hosting.Find[game.Awaiter](c.world)
-	return ok && slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
-		return call.Number < below && calls.KeepsSeat(c.tick-call.Tick, c.head.Hz) && stage(&call.Call) == 0 &&
-			w.AwaitedBy(call.Call) == player
-	})
+	if !ok {
+		return false
+	}
+	for call := range c.pending.Recent(c.facts(), below) {
+		if w.AwaitedBy(call) == player {
+			return true
+		}
+	}
+	return false
 }
 
 // delays reports whether a call is a stage of a transfer that the node must not start yet. Only earlier calls count, so
 // one that has started is never held back again.
-func (c *Core) delays(call *Call) bool {
-	if s := stage(&call.Call); s != StageFind && s != StageOffer || len(c.def.Services) == 0 {
-		return false
-	}
-	x, _ := ParseTransfer(call.Request)
-	return slices.ContainsFunc(x.Players, func(t Traveler) bool { return c.awaits(t.Number, call.Number) })
+func (c *Core) delays(call Call) bool {
+	waits := func(t Traveler) bool { return c.awaits(t.Number, call.Number) }
+	return len(c.def.Services) > 0 && slices.ContainsFunc(pending.Departing(&call.Call), waits)
 }
 
 // mayAwait reports whether a player waits for a call, or the record has a command of theirs that may make one.

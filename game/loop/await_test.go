@@ -3,11 +3,13 @@ package loop
 import (
 	"slices"
 	"testing"
+
+	"github.com/overtime-server/overtime/game/internal/pending"
 )
 
 func pendingStages(m *Match) (stages []Stage) {
 	for _, call := range m.Info().Pending.Calls {
-		stages = append(stages, stage(&call.Call))
+		stages = append(stages, pending.StageOf(&call.Call))
 	}
 	return stages
 }

@@ -3,7 +3,8 @@ package loop
 import (
 	"encoding/binary"
 
-	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 )
 
 // An outbox has a regular size, beyond which its oldest messages are dropped and counted. From journal.Format5 on, it
@@ -25,7 +26,7 @@ const (
 
 // mostKept returns the regular number of messages in an outbox.
 func (c *Core) mostKept() int {
-	if c.has(journal.Format2) {
+	if c.has(behavior.LongOutbox) {
 		return maxKeptLater
 	}
 	return maxKept
@@ -38,19 +39,19 @@ func (o *outbox) backlog() int { return max(0, len(o.buf)-maxKeptBytes) }
 func (c *Core) queue(p *player, kind uint8, data []byte) {
 	before := p.out.backlog()
 	p.out.push(kind, data)
-	if !c.has(journal.Format5) {
-		c.lost += p.out.trim(c.mostKept(), maxKeptBytes)
+	if !c.has(behavior.Backlogs) {
+		c.cur.lost += p.out.trim(c.mostKept(), maxKeptBytes)
 		return
 	}
 	if p.out.backlog() == 0 {
 		return
 	}
-	if c.backlog < 0 {
-		c.backlog = c.totalBacklog()
+	if c.cur.backlog < 0 {
+		c.cur.backlog = c.totalBacklog()
 	} else {
-		c.backlog += p.out.backlog() - before
+		c.cur.backlog += p.out.backlog() - before
 	}
-	if c.backlog > maxBacklogBytes {
+	if c.cur.backlog > maxBacklogBytes {
 		c.dropLargestBacklogs()
 	}
 }
@@ -77,7 +78,7 @@ func (c *Core) totalBacklog() (bytes int) {
 
 // dropLargestBacklogs brings the backlogs within their bound.
 func (c *Core) dropLargestBacklogs() {
-	for c.backlog = c.totalBacklog(); c.backlog > maxBacklogBytes; {
+	for c.cur.backlog = c.totalBacklog(); c.cur.backlog > maxBacklogBytes; {
 		var first *player // an absent player's goes before any other
 		for _, p := range c.players {
 			if p.out.backlog() > 0 && (first == nil || first.online && !p.online ||
@@ -86,15 +87,15 @@ func (c *Core) dropLargestBacklogs() {
 			}
 		}
 		largest := &first.out
-		c.backlog -= largest.backlog()
-		c.lost += largest.trim(maxKeptLater, maxKeptBytes)
+		c.cur.backlog -= largest.backlog()
+		c.cur.lost += largest.trim(maxKeptLater, maxKeptBytes)
 		c.remark("game messages lost", "more than %d bytes are waiting for players", maxBacklogBytes)
 	}
 }
 
 // expireBacklogs drops the backlogs of players who have stopped acknowledging. It is called at the end of each tick.
 func (c *Core) expireBacklogs() {
-	if !c.has(journal.Format5) {
+	if !c.has(behavior.Backlogs) {
 		return
 	}
 	for _, p := range c.players {
@@ -103,7 +104,7 @@ func (c *Core) expireBacklogs() {
 		case o.overSince == 0:
 			o.overSince = c.tick
 		case c.tick-o.overSince >= backlogSeconds*uint32(c.head.Hz):
-			c.lost += o.trim(maxKeptLater, maxKeptBytes)
+			c.cur.lost += o.trim(maxKeptLater, maxKeptBytes)
 		}
 	}
 }
@@ -123,11 +124,12 @@ func (c *Core) appendBacklogs(b []byte) []byte {
 	return b
 }
 
-func (c *Core) loadBacklogs(r *reader) {
-	for n := r.count(8); n > 0 && !r.bad; n-- {
-		p := c.find(r.u32())
-		if r.bad = p == nil; !r.bad {
-			p.out.overSince = r.u32()
+func (c *Core) loadBacklogs(r *codec.Reader) {
+	for n := r.Count(8); n > 0 && !r.Failed(); n-- {
+		p := c.find(r.Uint32())
+		r.Require(p != nil)
+		if p != nil {
+			p.out.overSince = r.Uint32()
 		}
 	}
 }

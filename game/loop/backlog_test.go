@@ -80,8 +80,8 @@ func TestBacklogsAreBoundedTogether(t *testing.T) {
 	}
 	for record.Tick = 1; record.Tick <= 10; record.Tick++ {
 		ok(t, c.Apply(&record))
-		if backlog := c.totalBacklog(); backlog > maxBacklogBytes || (record.Tick == 1) != (c.lost == 0) {
-			t.Fatalf("tick %d: a backlog of %d bytes, %d messages lost", record.Tick, backlog, c.lost)
+		if backlog := c.totalBacklog(); backlog > maxBacklogBytes || (record.Tick == 1) != (c.cur.lost == 0) {
+			t.Fatalf("tick %d: a backlog of %d bytes, %d messages lost", record.Tick, backlog, c.cur.lost)
 		}
 		record.Events = record.Events[len(record.Events)-100:]
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -147,17 +149,22 @@ func (c *Core) appendAnchor(b []byte) []byte {
 	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(b, a.tick), uint64(a.time))
 }
 
-func (c *Core) loadAnchor(r *reader) { c.anchor = anchor{r.u32(), game.Time(r.u64())} }
+func (c *Core) loadAnchor(r *codec.Reader) { c.anchor = anchor{r.Uint32(), game.Time(r.Uint64())} }
 
 // neededFormat returns the lowest format that has all that a game uses.
 func neededFormat(def *game.Def) journal.Format {
-	if def.Lineup || def.Collections || def.ExtraAxes {
-		return journal.Format7
+	var f journal.Format
+	need := func(uses bool, b behavior.Behavior) {
+		if uses {
+			f = max(f, b.Format())
+		}
 	}
-	if def.Clock || len(def.Grants) > 0 {
-		return journal.Format6
-	}
-	return 0
+	need(def.Clock, behavior.Clock)
+	need(len(def.Grants) > 0, behavior.GrantReceipts)
+	need(def.Lineup, behavior.FullLineup)
+	need(def.Collections, behavior.Collections)
+	need(def.ExtraAxes, behavior.ExtraAxes)
+	return f
 }
 
 // MinFormat returns the format that the matches of a game have at least, whatever Config.Format says, or 0.

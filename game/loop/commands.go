@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -137,7 +138,7 @@ func (p *planner) outboxFull(s *seatOf) bool {
 		return false // they join with this record
 	}
 	messages, bytes := c.out.left(s.message)
-	if p.core.has(journal.Format5) {
+	if p.core.has(behavior.Backlogs) {
 		return messages >= maxKeptLater || bytes >= maxKeptBytes
 	}
 	return messages >= p.core.mostKept()/2 || bytes+messageHeader+game.MaxSend > maxKeptBytes

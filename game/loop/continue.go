@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -38,8 +39,10 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		}
 	}()
 	// v0.5.0 started matches in Format5, and gave them the events of Format6, with which they survive panics.
-	if core.head.Format == journal.Format5 && cmp.Or(cfg.Format, journal.Default()) > journal.Format5 {
-		core.head.Format, core.savedFor = journal.Format6, 0
+	isolation := behavior.PanicIsolation
+	lacks := core.has(behavior.OptionalFeatures) && !core.has(isolation)
+	if lacks && isolation.In(cmp.Or(cfg.Format, journal.Default())) {
+		core.head.Format, core.savedFor = isolation.Format(), 0
 	}
 	if cfg, err = cfg.follow(core); err != nil {
 		return nil, err
@@ -71,7 +74,8 @@ func (c Config) follow(core *Core) (Config, error) {
 		c.Game.MinClient = core.minClient()
 	}
 	c.SeatHold = span(h.SeatHold, h.Hz)
-	c.Rounds, c.Pause, c.Format = RoundsOne, 0, max(h.Format, journal.Format1)
+	c.Rounds, c.Pause = RoundsOne, 0
+	c.Format = max(h.Format, 1) // the first has no number in a header, and 0 would mean the default
 	c.Progress, c.Name, c.World = h.HasStore(), h.Name, h.World
 	if h.Pause >= 0 {
 		c.Rounds, c.Pause = RoundsEndless, span(uint32(h.Pause), h.Hz)

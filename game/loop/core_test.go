@@ -185,8 +185,9 @@ func TestKickByTheRules(t *testing.T) {
 	ok(t, err)
 	apply(t, c, join(1, 1, journal.Join{ID: "a"}, journal.Join{ID: "b"}),
 		journal.Record{Tick: 2, Inputs: []journal.Inputs{{Player: 2, Ack: 1, Samples: []game.Input{{Seq: 1}}}}})
-	if want := []Removal{{Player: 2, Kicked: true, Why: "out"}}; !slices.Equal(c.removed, want) || inputs != 1 || c.find(2) != nil {
-		t.Errorf("removed %+v, %d inputs in their last tick", c.removed, inputs)
+	want := []Removal{{Player: 2, Kicked: true, Why: "out"}}
+	if !slices.Equal(c.cur.removed, want) || inputs != 1 || c.find(2) != nil {
+		t.Errorf("removed %+v, %d inputs in their last tick", c.cur.removed, inputs)
 	}
 	idle(t, c, 2)
 	if !slices.Equal(left, []uint32{3, 2}) || players != 1 {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/codec"
 )
 
 // counter is a game for tests. It counts what it is given and digests everything that a Step can see, so that its state, and
@@ -79,9 +80,10 @@ func (c *counter) Step(t *game.Tick) {
 		}
 	}
 	for _, p := range t.Players {
-		c.see(uint64(p.Number), uint64(p.Team), uint64(flags(p.Online, p.Bot, p.Spectator)), uint64(len(p.Name)))
+		c.see(uint64(p.Number), uint64(p.Team), uint64(codec.Flags(p.Online, p.Bot, p.Spectator)), uint64(len(p.Name)))
 		for _, in := range t.Inputs(p.Number) {
-			c.see(uint64(in.Seq), uint64(in.Seen), uint64(in.Frac), uint64(in.Buttons), uint64(flags(in.Repeated)))
+			c.see(uint64(in.Seq), uint64(in.Seen), uint64(in.Frac), uint64(in.Buttons),
+				uint64(codec.Flags(in.Repeated)))
 			for _, a := range in.Axes {
 				c.see(uint64(a))
 			}

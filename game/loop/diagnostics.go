@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/diagnostics"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -124,7 +125,7 @@ func (m *Match) startDiagnostics() {
 			gap = max(1, min(time.Since(m.cfg.LastTick)-m.interval(), time.Since(m.cfg.OwnerLost)).Milliseconds())
 		}
 	}
-	log.Local = !c.has(journal.Format8)
+	log.Local = !c.has(behavior.Diagnostics)
 	log.Continue(m.cfg.Node, now, gap)
 	o.log, o.seats, o.news, o.size = log, map[uint32]*observedSeat{}, immediateNews, len(c.diagnostics.data)
 	known := map[string]*diagnostics.Player{}
@@ -164,7 +165,7 @@ func (o *observer) seat(s *seatOf, p *diagnostics.Player, now int64) {
 func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
 	o, p := &m.observer, &m.plan
 	due := at-o.sampled >= time.Second || m.core.stopped
-	if o.log == nil || !due && len(rec.Events)+len(p.joined)+len(m.core.departed)+len(o.forgotten) == 0 {
+	if o.log == nil || !due && len(rec.Events)+len(p.joined)+len(m.core.cur.departed)+len(o.forgotten) == 0 {
 		return
 	}
 	o.mu.Lock()
@@ -189,7 +190,7 @@ func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
 			}
 		}
 	}
-	for _, gone := range m.core.departed {
+	for _, gone := range m.core.cur.departed {
 		if s := o.seats[gone.number]; s != nil {
 			o.measure(s, now, at)
 			s.Leave(now)

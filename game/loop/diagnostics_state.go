@@ -8,6 +8,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -44,7 +46,7 @@ func newSavedDiagnostics(data string) savedDiagnostics {
 // WithoutDiagnostics returns a saved state without its diagnostics, and so with another hash. It runs no game logic,
 // and returns state itself if that has none. Errors are about a malformed state.
 func WithoutDiagnostics(head journal.Header, state []byte) ([]byte, error) {
-	if head.Format < journal.Format8 {
+	if !behavior.Diagnostics.In(head.Format) {
 		return state, nil
 	}
 	c := &Core{head: head, def: game.Def{New: newOpaque}}
@@ -52,19 +54,16 @@ func WithoutDiagnostics(head journal.Header, state []byte) ([]byte, error) {
 		return state, err
 	}
 	// They are cut out, because a core without its game would not save everything as it was.
-	r := reader{b: state}
-	if head.LargeSaves {
-		readSaveTable(&r, func(digest, []byte) {})
-	}
-	table := state[:len(state)-len(r.b)]
-	r.diagnostics()
-	worldAt := len(r.b) - len(c.world.Save(nil))
-	sum := appendBytes([]byte{diagnosticsTag}, c.appendDiagnosticsSum(nil))
-	at := bytes.LastIndex(r.b[:worldAt], sum) // the sections come last
+	r := codec.NewReader(codec.CutTable(state))
+	table := state[:len(state)-r.Len()]
+	readDiagnostics(&r)
+	worldAt := r.Len() - len(c.world.Save(nil))
+	sum := codec.AppendBytes([]byte{diagnosticsTag}, c.appendDiagnosticsSum(nil))
+	at := bytes.LastIndex(r.Rest()[:worldAt], sum) // the sections come last
 	if at < 0 {
 		return state, errState
 	}
-	return slices.Concat(table, r.b[:at], r.b[at+len(sum):]), nil
+	return slices.Concat(table, r.Rest()[:at], r.Rest()[at+len(sum):]), nil
 }
 
 // size returns the bytes that they add to a state, with their section.
@@ -90,14 +89,14 @@ func (d *savedDiagnostics) append(b, old []byte) []byte {
 	return append(append(b, head[:]...), d.data...)
 }
 
-// diagnostics reads them if they come next, and returns nil otherwise.
-func (r *reader) diagnostics() []byte {
-	if len(r.b) == 0 || r.b[0] != saveVersionDiagnostics {
+// readDiagnostics reads them if they come next, and returns nil otherwise.
+func readDiagnostics(r *codec.Reader) []byte {
+	if r.Len() == 0 || r.Rest()[0] != saveVersionDiagnostics {
 		return nil
 	}
-	r.u8()
-	sum, data := r.u64(), r.bytes()
-	r.bad = r.bad || len(data) == 0 || xxhash.Sum64(data) != sum
+	r.Byte()
+	sum, data := r.Uint64(), r.Bytes()
+	r.Require(len(data) > 0 && xxhash.Sum64(data) == sum)
 	return data
 }
 
@@ -108,8 +107,6 @@ func (c *Core) appendDiagnosticsSum(b []byte) []byte {
 	return binary.LittleEndian.AppendUint64(b, c.diagnostics.sum)
 }
 
-func (c *Core) loadDiagnosticsSum(r *reader) {
-	if len(r.b) > 0 && r.u64() != c.diagnostics.sum {
-		r.bad = true
-	}
+func (c *Core) loadDiagnosticsSum(r *codec.Reader) {
+	r.Require(r.Len() == 0 || r.Uint64() == c.diagnostics.sum)
 }

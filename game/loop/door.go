@@ -90,7 +90,7 @@ func (c *Core) awaitsStandIn(id string) bool {
 	if !IsStandIn(id) {
 		return false
 	}
-	status := c.lineup.Entries().Find(id).Status
+	status := c.contest.Lineup().Find(id).Status
 	return status == game.StatusExpected || status == game.StatusAbsent
 }
 

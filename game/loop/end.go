@@ -26,7 +26,7 @@ func (m *Match) finish(why Outcome, text string) {
 	}
 	m.outcome = why
 	last := m.describe()
-	last.Pending.Calls = slices.Concat(m.core.keptGrants(), m.core.unhandledRefusals(), last.Pending.Calls)
+	last.Pending.Calls = append(m.core.lastGrants(), last.Pending.Calls...)
 	m.publish(last, partState)
 	m.outlet.until(math.MaxUint32) // of the tick that failed
 	refusal := RefusedOver
@@ -74,10 +74,10 @@ func (m *Match) abandon() {
 	}
 	m.outcome = why
 	last := *m.Info()
-	stored := m.core.progress.upTo(released, last.Pending) // a tick that only saves has no Info of its own
+	stored := m.core.pending.UpTo(released, last.Pending) // a tick that only saves has no Info of its own
 	last.Outcome, last.Pending.Rounds, last.Pending.Saves = why, stored.Rounds, stored.Saves
 	if len(last.Pending.Calls) == 0 && !m.cfg.World { // see publishFirst; no payment may leave without its grant
-		last.Pending.Saves = slices.DeleteFunc(last.Pending.Saves, m.core.hasPayment)
+		last.Pending.Saves = slices.DeleteFunc(last.Pending.Saves, m.core.pending.HasPayment)
 	}
 	m.publish(&last, 0)
 	m.close(text, RefusedMoved)

@@ -26,7 +26,7 @@ func Evict(def game.Def, head journal.Header, state []byte, later []journal.Join
 	for _, who := range later {
 		c.queueSave(&player{who: who})
 	}
-	return c.Save(), c.progress.Saves, nil
+	return c.Save(), c.pending.ForStore().Saves, nil
 }
 
 func newOpaque(game.Setup) (game.Match, error) { return new(opaque), nil }

@@ -3,7 +3,6 @@ package loop
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -41,10 +40,7 @@ func (f *failure) over(c *Core) bool {
 	if !f.halted {
 		return false
 	}
-	busy := !c.progress.Empty() || len(c.progress.Events) > 0 || c.tick-f.active < ticks(haltQuiet, c.head.Hz) ||
-		slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
-			return !call.answered() && stage(&call.Call) != StageArrive
-		})
+	busy := c.pending.AwaitsNode() || c.tick-f.active < ticks(haltQuiet, c.head.Hz)
 	return !busy || c.tick-f.tick >= ticks(maxHalt, c.head.Hz)
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -81,7 +82,7 @@ func (f *farmRig) fix() *farmRig {
 func (f *farmRig) arrive(id string) {
 	f.t.Helper()
 	calls := f.Info().Pending.Calls
-	i := slices.IndexFunc(calls, func(c Call) bool { return stage(&c.Call) == StageArrive })
+	i := slices.IndexFunc(calls, func(c Call) bool { return pending.StageOf(&c.Call) == StageArrive })
 	if i < 0 {
 		f.t.Fatalf("no arrival is pending: %+v", calls)
 	}

@@ -42,11 +42,11 @@ func (p *player) lastSeat(tick uint32) Seat {
 // removed tells the sink of a player whom the last tick kicked. rows returns the state of that tick.
 func (p *planner) removed(r Removal, rows func() *game.Rows) {
 	_, ok := p.out.sink.(Ender)
-	i := slices.IndexFunc(p.core.departed, func(x *player) bool { return x.number == r.Player })
+	i := slices.IndexFunc(p.core.cur.departed, func(x *player) bool { return x.number == r.Player })
 	if !ok || !r.Kicked && r.To.Match == "" || i < 0 {
 		return
 	}
-	gone := p.core.departed[i]
+	gone := p.core.cur.departed[i]
 	var messages []Message
 	gone.out.after(0, func(number uint32, kind uint8, data []byte) {
 		messages = append(messages, Message{number, kind, slices.Clone(data)})

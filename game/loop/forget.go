@@ -26,20 +26,13 @@ func (p *planner) forgetPlayer(id string, why []byte) {
 	}
 }
 
-func (s Standing) unscoredLeaver() bool { return s.Unscored && s.Final.Tick == 0 }
-
 // forgetLeavers is called once a second in a world.
 func (p *planner) forgetLeavers() {
-	count := 0
-	for _, s := range p.core.progress.leavers {
-		if s.unscoredLeaver() {
-			count++
-		}
-	}
+	count := p.core.contest.UnscoredLeavers()
 	if count < forgetBatch && (count == 0 || len(p.links) > 0) {
 		return
 	}
-	if _, teams := p.core.scoreTable(); len(teams) == 0 { // else the leavers share their teams' scores
+	if !p.core.contest.ScoresTeams(p.core.contestTick()) { // else the leavers share their teams' scores
 		p.event(journal.Event{Kind: journal.EventForget})
 	}
 }
@@ -47,11 +40,12 @@ func (p *planner) forgetLeavers() {
 // noteForget applies a journal.EventForget.
 func (c *Core) noteForget(id string) {
 	if id == "" {
-		c.progress.leavers = slices.DeleteFunc(c.progress.leavers, Standing.unscoredLeaver)
+		c.contest.ForgetUnscored()
 		return
 	}
-	c.progress.leavers = slices.DeleteFunc(c.progress.leavers, func(s Standing) bool { return s.ID == id })
-	c.leaving = slices.DeleteFunc(c.leaving, func(x leaving) bool { return x.line.ID == id })
+	for _, p := range c.parts() {
+		p.Forget(id)
+	}
+	c.cur.contest.Forget(id)
 	c.later.banned = slices.DeleteFunc(c.later.banned, func(other string) bool { return other == id })
-	c.arrivals.inbound = slices.DeleteFunc(c.arrivals.inbound, func(in inbound) bool { return in.ID == id })
 }

@@ -62,8 +62,9 @@ func TestRaise(t *testing.T) {
 		}
 		stored := format == journal.Format4
 		if got := loaded.find(1).out.list(0); len(got) != 1 || got[0].text != "won" || loaded.Round() != 2 ||
-			loaded.head.HasStore() != stored || loaded.progress.Empty() == stored || loaded.past == nil {
-			t.Errorf("format %d: messages %v, round %d, pending %v", format, got, loaded.Round(), loaded.progress)
+			loaded.head.HasStore() != stored || loaded.pending.AwaitsStore() != stored || loaded.past == nil {
+			t.Errorf("format %d: messages %v, round %d, pending %v", format, got, loaded.Round(),
+				loaded.pending.ForStore())
 		}
 	}
 }

@@ -7,6 +7,9 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -89,49 +92,35 @@ func (c *Core) keepReceipt(in *game.Invocation) {
 	all := p.who.Receipts + receiptOf(in)
 	p.who.Receipts = all[max(0, len(all)-journal.MaxReceipts*journal.ReceiptSize):]
 	c.queueSave(p)
-	c.mustSync = c.mustSync || !c.head.World // its save waits for that, as any save of a world does
-}
-
-// receiptLists yields the receipts of all saves of the match.
-func (c *Core) receiptLists(yield func(*string) bool) {
-	for _, list := range [...][]*player{c.players, c.parting} {
-		for _, p := range list {
-			if !yield(&p.who.Receipts) {
-				return
-			}
-		}
-	}
-	for i := range c.progress.Saves {
-		if !yield(&c.progress.Saves[i].Receipts) {
-			return
-		}
+	if !c.head.World { // its save waits for that, as any save of a world does
+		c.cur.effects |= pending.Sync
 	}
 }
 
 func (c *Core) hasReceipts() bool {
-	if !c.has(journal.Format6) {
-		return false
-	}
-	for list := range c.receiptLists {
-		if *list != "" {
-			return true
-		}
-	}
-	return false
+	has := func(p *player) bool { return p.who.Receipts != "" }
+	return c.has(behavior.GrantReceipts) &&
+		(slices.ContainsFunc(c.players, has) || slices.ContainsFunc(c.parting, has) || c.pending.HasReceipts())
 }
 
+// appendReceipts writes those of all saves of the match, unless none has any.
 func (c *Core) appendReceipts(b []byte) []byte {
 	if !c.hasReceipts() {
 		return b
 	}
-	for list := range c.receiptLists {
-		b = appendText(b, *list)
+	for _, list := range [...][]*player{c.players, c.parting} {
+		for _, p := range list {
+			b = codec.AppendText(b, p.who.Receipts)
+		}
 	}
-	return b
+	return c.pending.Append(b, pending.SlotReceipts, c.layout())
 }
 
-func (c *Core) loadReceipts(r *reader) {
-	for list := range c.receiptLists {
-		*list = string(r.bytes())
+func (c *Core) loadReceipts(r *codec.Reader) {
+	for _, list := range [...][]*player{c.players, c.parting} {
+		for _, p := range list {
+			p.who.Receipts = r.Text()
+		}
 	}
+	c.pending.Load(r, pending.SlotReceipts, c.layout())
 }

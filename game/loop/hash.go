@@ -3,15 +3,16 @@ package loop
 import (
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/rope"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // flagHashByParts is a bit of the flag byte from saveVersionSections on. It says that the state hash is a
 // rope.Hash instead of XXH64.
 const flagHashByParts = 32
 
-func (c *Core) hashesByParts() bool { return c.def.Collections && c.has(journal.Format7) }
+func (c *Core) hashesByParts() bool { return c.def.Collections && c.has(behavior.Collections) }
 
 // Hash returns the 64-bit state hash of the saved bytes, without large saves and diagnostics. It is XXH64, or two CRCs
 // for a game with game.Def.Collections.
@@ -36,11 +37,9 @@ func (c *Core) hash(s *State, from int) uint64 {
 // StateHash is the 64-bit state hash of saved bytes: what [Core.Hash] returns for those of [Core.Save]. It lets a holder of
 // bytes alone prove them.
 func StateHash(state []byte) uint64 {
-	if r := (reader{b: state}); hasSaveTable(state) && readSaveTable(&r, func(digest, []byte) {}) {
-		state = r.b
-	}
-	if r := (reader{b: state}); r.diagnostics() != nil && !r.bad {
-		state = r.b
+	state = codec.CutTable(state)
+	if r := codec.NewReader(state); readDiagnostics(&r) != nil && !r.Failed() {
+		state = r.Rest()
 	}
 	if len(state) > 2 && state[0] >= saveVersionSections && state[2]&flagHashByParts != 0 {
 		return uint64(rope.Hash(0).Update(state))

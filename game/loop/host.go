@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -31,7 +32,7 @@ func (h host) NewID() uint32 { h.c.lastID++; return h.c.lastID }
 // Send queues a reliable message for everybody in a channel.
 func (h host) Send(to game.Channel, msg []byte) {
 	switch {
-	case !h.c.has(journal.Format2) && len(msg) > game.MaxMessage:
+	case !h.c.has(behavior.LargeMessages) && len(msg) > game.MaxMessage:
 		panic(fmt.Sprintf("game %s: message is %d bytes, the maximum is %d", h.c.def.Name, len(msg), game.MaxMessage))
 	case len(msg) > game.MaxSend:
 		h.c.remark("game message not sent", "%d bytes, the maximum is %d", len(msg), game.MaxSend)
@@ -49,11 +50,11 @@ func (h host) SetTeam(number, team uint32) {
 	if p == nil || p.who.Team == team {
 		return
 	}
-	p.who.Team, h.c.moved = team, true
-	h.c.lineup.SetTeam(p.seat())
-	for i := range h.c.seats {
-		if h.c.seats[i].Number == number {
-			h.c.seats[i].Team = team
+	p.who.Team, h.c.cur.moved = team, true
+	h.c.contest.SetTeam(p.seat())
+	for i := range h.c.cur.seats {
+		if h.c.cur.seats[i].Number == number {
+			h.c.cur.seats[i].Team = team
 		}
 	}
 }
@@ -61,15 +62,15 @@ func (h host) SetTeam(number, team uint32) {
 // Kick marks a player to be removed at the end of this tick. The first reason counts.
 func (h host) Kick(number uint32, why string) {
 	marked := func(r Removal) bool { return r.Player == number }
-	if h.c.find(number) != nil && !slices.ContainsFunc(h.c.removed, marked) {
-		h.c.removed = append(h.c.removed, Removal{Player: number, Kicked: true, Why: why})
+	if h.c.find(number) != nil && !slices.ContainsFunc(h.c.cur.removed, marked) {
+		h.c.cur.removed = append(h.c.cur.removed, Removal{Player: number, Kicked: true, Why: why})
 	}
 }
 
 // End ends the round with a result.
 func (h host) End(result []byte) {
 	c := h.c
-	if c.t.Intermission && c.until != 0 {
+	if c.cur.step.Intermission && c.until != 0 {
 		c.until = min(c.until, c.afterNextFrame())
 	}
 	if c.phase != Running {
@@ -81,7 +82,7 @@ func (h host) End(result []byte) {
 		return
 	}
 	c.until = c.tick + max(1, uint32(c.head.Pause))
-	if c.has(journal.Format5) { // the result comes with a state frame of its round
+	if c.has(behavior.FrameBeforeRound) { // the result comes with a state frame of its round
 		c.until = max(c.until, c.afterNextFrame())
 	}
 }
@@ -98,7 +99,7 @@ func (h host) Finish(result []byte) {
 		h.c.end(result)
 		h.c.stopped = true
 	}
-	h.c.stopped = h.c.stopped || h.c.t.Intermission
+	h.c.stopped = h.c.stopped || h.c.cur.step.Intermission
 }
 
 // Lock lets nobody new in, or lets them in again.
@@ -106,10 +107,10 @@ func (h host) Lock(on bool) { h.c.later.locked = on }
 
 // end ends the round with a result and tells the players.
 func (c *Core) end(result []byte) {
-	c.roundEnded = c.roundEnded || c.phase == Running
+	c.cur.roundEnded = c.cur.roundEnded || c.phase == Running
 	c.enter(Ended)
 	c.result = slices.Clone(result)
-	c.ended = true
+	c.cur.ended = true
 	kept := c.result
 	if len(kept) > maxResult {
 		c.remark("result too large to send to players", "%d bytes, the maximum is %d", len(kept), maxResult)
@@ -149,7 +150,7 @@ func (c *Core) event(e *journal.Event) error {
 	case journal.EventSkip, journal.EventDecline, journal.EventRedeliver:
 		return c.causes.Read(e)
 	case journal.EventMinClient:
-		c.noteMinClient(e.Number)
+		c.contest.ChangeMinClient(c.contestTick(), e.Number)
 		return nil
 	case journal.EventClock:
 		return c.noteClock(e)
@@ -159,10 +160,10 @@ func (c *Core) event(e *journal.Event) error {
 	}
 	p := c.find(e.Player)
 	if e.Kind == journal.EventExclude {
-		c.excluded = append(c.excluded, e.Player)
+		c.cur.excluded = append(c.cur.excluded, e.Player)
 		return nil
 	}
-	if len(c.excluded) > 0 && slices.Contains(c.excluded, e.Player) {
+	if len(c.cur.excluded) > 0 && slices.Contains(c.cur.excluded, e.Player) {
 		return c.withhold(p, e)
 	}
 	if p == nil && !anonymous(e.Kind) {
@@ -174,15 +175,16 @@ func (c *Core) event(e *journal.Event) error {
 			return fmt.Errorf("tick %d: join as player %d after %d", c.tick, e.Player, c.lastNum)
 		}
 		c.lastNum = e.Player
-		c.players = append(c.players, c.newPlayer(e))
-		c.noteJoin(c.players[len(c.players)-1])
-		c.noteAdmitted(e.Player)
+		p = c.newPlayer(e)
+		c.players = append(c.players, p)
+		c.resumeSave(p)
+		c.contest.Join(c.contestTick(), p.seat())
 	case game.EventDrop:
 		p.online, p.gone = false, c.tick
-		c.noteDisconnect(p.seat(), game.StatusAway, c.tick)
+		c.contest.Drop(c.contestTick(), p.seat())
 	case game.EventReturn:
 		p.online, p.gone = true, 0
-		c.lineup.Connect(p.seat(), c.tick)
+		c.contest.Return(c.contestTick(), p.seat())
 	case game.EventLeave:
 		c.leave(e.Player, Removal{Player: e.Player, Why: string(e.Data)})
 		return nil
@@ -192,7 +194,7 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventSpend:
 		p.generation = e.Number
-		c.noteAdmitted(e.Player)
+		c.contest.Admit(p.seat())
 		return nil
 	case journal.EventStop:
 		c.stopped = true
@@ -210,7 +212,7 @@ func (c *Core) event(e *journal.Event) error {
 		p.restored = restoreMark{}
 		return nil
 	case journal.EventStored:
-		c.progress.stored(e.Number)
+		c.pending.Stored(e.Number)
 		return nil
 	case journal.EventExpect:
 		c.noteAssigned(e)
@@ -220,16 +222,16 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case game.EventCommand:
 		p.command = e.Number
-		if c.void {
+		if c.cur.void {
 			return nil
 		}
 	case game.EventAdmin:
-		if c.void {
+		if c.cur.void {
 			return nil
 		}
 	default:
 		return fmt.Errorf("tick %d: unknown event %d", c.tick, e.Kind)
 	}
-	c.evs = append(c.evs, game.Event{Kind: e.Kind, Player: e.Player, Data: e.Data})
+	c.cur.events = append(c.cur.events, game.Event{Kind: e.Kind, Player: e.Player, Data: e.Data})
 	return nil
 }

@@ -64,7 +64,7 @@ type Info struct {
 	Concluded bool        // the match has stopped, and nothing has cut a round short but its players
 	Scored    bool        // with Concluded: the game has scores
 
-	attendance []Attendance // nil before journal.Format8; see Contest
+	attendance []Attendance // nil without behavior.Attendance; see Contest
 }
 
 // Participant is a player or spectator as the API shows them.
@@ -112,12 +112,12 @@ func (m *Match) describe() *Info {
 		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum,
 		TickTime: m.load.took, TickMost: m.load.slowest(), Waiting: c.Waiting(),
 	}
-	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
+	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.pending.ForStore())
 	i.LaterVersion = running.LaterVersion(c.world)
 	i.WantedBots = m.wantedBots()
 	c.showArrivals(i)
 	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))
-	for _, s := range c.progress.leavers {
+	for s := range c.contest.Leavers() {
 		if s.Absent {
 			i.Expected = append(i.Expected, Participant{ID: s.ID, Name: s.Name, Team: s.Team, Bot: s.Bot})
 		} else {

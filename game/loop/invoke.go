@@ -63,7 +63,7 @@ func (c *Core) noteInvocation(e *journal.Event) error {
 	if int64(e.Number) > int64(len(e.Data)) {
 		return fmt.Errorf("tick %d: malformed invocation", c.tick)
 	}
-	c.invocations = append(c.invocations,
+	c.cur.invocations = append(c.cur.invocations,
 		game.Invocation{Method: string(e.Data[:e.Number]), Argument: e.Data[e.Number:]})
 	return nil
 }
@@ -71,29 +71,29 @@ func (c *Core) noteInvocation(e *journal.Event) error {
 // collectReplies keeps what a Step has replied. Errors are reduced to their texts: their methods are game logic, which
 // may panic only in a tick.
 func (c *Core) collectReplies() {
-	for i, in := range c.t.Invocations {
+	for i, in := range c.cur.step.Invocations {
 		if in.Err != nil {
 			in.Err = errors.New(calls.Flatten(in.Err).Text)
 		}
-		c.invocations[c.causes.At(cause.Invocations, i).Number] = in
+		c.cur.invocations[c.causes.At(cause.Invocations, i).Number] = in
 		c.keepReceipt(&in)
 	}
 }
 
 // replyTo returns the outcome of an invocation of the last tick.
 func (c *Core) replyTo(index int) Reply {
-	in := &c.invocations[index]
+	in := &c.cur.invocations[index]
 	why := "it has no method " + in.Method
 	switch {
 	case c.causes.Skips(methodID(index)):
 		why = "it panicked, or its state grew too large"
 	case c.stalled() || c.causes.Halted():
 		why = "its game logic has failed, and the match waits for a fix"
-	case !c.stepped && c.paused:
+	case !c.cur.stepped && c.paused:
 		why = "the match is paused"
-	case !c.stepped && c.phase == Waiting:
+	case !c.cur.stepped && c.phase == Waiting:
 		why = "the match waits for its first player"
-	case !c.stepped:
+	case !c.cur.stepped:
 		why = "the round is over"
 	case in.Err != nil:
 		return Reply{Err: in.Err}
@@ -113,8 +113,8 @@ func (m *Match) holdReplies() {
 		m.replies = append(m.replies, heldReply{r, to})
 	}
 	for key, i := range m.plan.offers {
-		if r := m.core.arrivals.find(key); r != nil && r.refusal != "" { // see refuseOffers
-			m.plan.decided[i].Err = calls.Error{Text: r.refusal, Kind: game.ErrCallRefused}
+		if refusal := m.core.pending.Refusal(key); refusal != "" { // see refuseOffers
+			m.plan.decided[i].Err = calls.Error{Text: refusal, Kind: game.ErrCallRefused}
 		}
 	}
 	m.replies, m.plan.invokers, m.plan.decided = append(m.replies, m.plan.decided...), nil, nil

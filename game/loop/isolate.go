@@ -86,7 +86,7 @@ func (e *panicError) where() string {
 // cannot continue.
 func (m *Match) apply(rec *journal.Record) bool {
 	m.core.TakeState(&m.before)
-	m.lineup = m.core.lineup.Entries()
+	m.lineup = m.core.contest.Lineup()
 	if m.failure.halted {
 		return m.applyHalted(rec)
 	}
@@ -253,12 +253,12 @@ func (m *Match) blame(number uint32, runs int) {
 // report logs what the tick may have lost, and what is wrong with the rules, once for each kind.
 func (m *Match) report() {
 	m.reportNotices(m.core.Notices())
-	for _, d := range m.core.stranded {
+	for _, d := range m.core.cur.stranded {
 		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,
 			"tick", m.core.tick, "name", d.Name, "lost", loggedData(d.Lost))
 	}
 	m.reportViewpointPanic()
-	for _, r := range m.core.remarks {
+	for _, r := range m.core.cur.remarks {
 		if m.faults.logged[r.kind] {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -61,7 +62,8 @@ func TestLargeSavesInReusedBuffers(t *testing.T) {
 			t.Fatalf("tick %d does not load: %v", c.tick, err)
 		}
 		same := func(a, b *player) bool { return a.who.Save == b.who.Save }
-		if !slices.EqualFunc(c.players, other.players, same) || !slices.Equal(c.progress.Saves, other.progress.Saves) {
+		if !slices.EqualFunc(c.players, other.players, same) ||
+			!slices.Equal(c.pending.ForStore().Saves, other.pending.ForStore().Saves) {
 			t.Fatalf("tick %d loads other saves", c.tick)
 		}
 		if standby = CopyState(standby, state); !bytes.Equal(standby, state) {
@@ -82,17 +84,18 @@ func TestTicksLeaveLargeSavesAlone(t *testing.T) {
 		tick(joinWithSave(c, strings.Repeat(fmt.Sprint(i), 60_000)))
 	}
 	tick()
-	c.large.hashed, c.large.copied = 0, 0
+	hashedBefore, copiedBefore := c.saveTable.Work()
 	for range 10 {
 		tick()
 	}
-	if hashed := len(c.Save()) - c.large.size; c.large.hashed+c.large.copied > 0 || hashed > 2000 {
+	covered := len(codec.CutTable(c.Save()))
+	if hashed, copied := c.saveTable.Work(); hashed > hashedBefore || copied > copiedBefore || covered > 2000 {
 		t.Errorf("%d bytes of saves hashed, %d copied; the state hash covers %d",
-			c.large.hashed, c.large.copied, hashed)
+			hashed-hashedBefore, copied-copiedBefore, covered)
 	}
 	tick(journal.Event{Kind: game.EventCommand, Player: 1, Number: 1, Data: []byte("x")})
-	if c.large.hashed != 60_001 {
-		t.Errorf("one changed save: %d bytes hashed", c.large.hashed)
+	if hashed, _ := c.saveTable.Work(); hashed-hashedBefore != 60_001 {
+		t.Errorf("one changed save: %d bytes hashed", hashed-hashedBefore)
 	}
 
 	damaged := slices.Clone(c.Save())

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -31,9 +33,6 @@ const (
 	maxResultBytes = 256 << 10 // of all results
 )
 
-// has reports whether the match is of a format or a later one.
-func (c *Core) has(f journal.Format) bool { return c.head.Format >= f }
-
 // newPlayer makes the player that a join brings.
 func (c *Core) newPlayer(e *journal.Event) *player {
 	return &player{number: e.Player, who: e.Join, online: true, generation: 1}
@@ -45,8 +44,8 @@ func (c *Core) ban(number uint32) {
 	if p == nil || slices.Contains(c.later.banned, p.who.ID) {
 		return
 	}
-	if c.savesOriginal() && len(c.later.banned) == maxBanned-1 { // it is the oldest of the list
-		c.lineup.original = ""
+	if c.contest.OriginalLineup(c.head.Format) != "" && len(c.later.banned) == maxBanned-1 {
+		c.contest.DropOriginalLineup() // it is the oldest of the list
 	}
 	if len(c.later.banned) == maxBanned {
 		c.later.banned = slices.Delete(c.later.banned, 0, 1)
@@ -82,14 +81,14 @@ func (c *Core) keepResult() {
 
 // holdBetween keeps commands and admin events of a time in which no round runs for the first step of the next one.
 func (c *Core) holdBetween() {
-	if !c.has(journal.Format2) {
+	if !c.has(behavior.HeldCommands) {
 		return
 	}
 	if c.starts() && !c.paused {
 		c.release()
 		return
 	}
-	for _, e := range c.evs {
+	for _, e := range c.cur.events {
 		if fromOutside(e) {
 			c.keepData(e)
 		}
@@ -106,15 +105,16 @@ func (c *Core) withhold(p *player, e *journal.Event) error {
 		c.ban(e.Player)
 		c.remove(e.Player)
 		c.later.locked = c.later.locked || !c.head.World // which would stay locked for ever
-		c.removed = append(c.removed, Removal{Player: e.Player, Kicked: true, Why: "the game cannot take another player"})
+		c.cur.removed = append(c.cur.removed,
+			Removal{Player: e.Player, Kicked: true, Why: "the game cannot take another player"})
 	case p == nil: // came with this tick
 	case e.Kind == game.EventCommand:
 		p.command = e.Number
 	default:
-		keep := c.evs
-		c.excluded = slices.DeleteFunc(c.excluded, func(n uint32) bool { return n == e.Player })
+		keep := c.cur.events
+		c.cur.excluded = slices.DeleteFunc(c.cur.excluded, func(n uint32) bool { return n == e.Player })
 		err := c.event(e)
-		c.excluded, c.evs = append(c.excluded, e.Player), keep
+		c.cur.excluded, c.cur.events = append(c.cur.excluded, e.Player), keep
 		return err
 	}
 	return nil
@@ -125,45 +125,45 @@ type remark struct{ kind, text string }
 
 // remark notes something for the log.
 func (c *Core) remark(kind, format string, args ...any) {
-	if len(c.remarks) < 16 {
-		c.remarks = append(c.remarks, remark{kind, fmt.Sprintf(format, args...)})
+	if len(c.cur.remarks) < 16 {
+		c.cur.remarks = append(c.cur.remarks, remark{kind, fmt.Sprintf(format, args...)})
 	}
 }
 
 func (c *Core) appendLater(b []byte) []byte {
 	le := binary.LittleEndian
-	b = append(b, flags(c.later.locked))
-	if c.savesOriginal() {
-		b = appendText(le.AppendUint32(b, uint32(1+len(c.later.banned))), c.lineup.original)
+	b = append(b, codec.Flags(c.later.locked))
+	if original := c.contest.OriginalLineup(c.head.Format); original != "" {
+		b = codec.AppendText(le.AppendUint32(b, uint32(1+len(c.later.banned))), original)
 	} else {
 		b = le.AppendUint32(b, uint32(len(c.later.banned)))
 	}
 	for _, id := range c.later.banned {
-		b = appendBytes(b, []byte(id))
+		b = codec.AppendBytes(b, []byte(id))
 	}
 	b = le.AppendUint32(b, uint32(len(c.later.results)))
 	for _, r := range c.later.results {
 		b = le.AppendUint32(b, r.Round)
 		b = le.AppendUint32(b, r.Tick)
-		b = appendBytes(b, r.Result)
+		b = codec.AppendBytes(b, r.Result)
 	}
 	for _, p := range c.players {
-		b = appendBytes(b, []byte(p.who.Claims))
+		b = codec.AppendBytes(b, []byte(p.who.Claims))
 	}
 	return b
 }
 
-func (c *Core) loadLater(r *reader) {
-	l := later{locked: r.u8()&1 != 0}
-	for n := r.count(4); n > 0; n-- {
-		l.banned = append(l.banned, string(r.bytes()))
+func (c *Core) loadLater(r *codec.Reader) {
+	l := later{locked: r.Byte()&1 != 0}
+	for n := r.Count(4); n > 0; n-- {
+		l.banned = append(l.banned, r.Text())
 	}
-	for n := r.count(12); n > 0; n-- {
-		l.results = append(l.results, RoundResult{Round: r.u32(), Tick: r.u32(), Result: slices.Clone(r.bytes())})
+	for n := r.Count(12); n > 0; n-- {
+		l.results = append(l.results, RoundResult{Round: r.Uint32(), Tick: r.Uint32(), Result: slices.Clone(r.Bytes())})
 	}
 	for _, p := range c.players {
-		p.who.Claims = string(r.bytes())
+		p.who.Claims = r.Text()
 	}
-	r.bad = r.bad || len(l.banned) > maxBanned || len(l.results) > maxResults
+	r.Require(len(l.banned) <= maxBanned && len(l.results) <= maxResults)
 	c.later = l
 }

@@ -5,6 +5,9 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -29,7 +32,7 @@ func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
 func (p *planner) revoke(lease uint64, evict bool) {
 	p.revoked = append(p.revoked[max(0, len(p.revoked)+1-maxRevoked):], lease)
 	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease })
-	if i >= 0 && evict && !slices.Contains(p.core.moving(), p.seats[i].number) {
+	if i >= 0 && evict && !slices.Contains(p.core.pending.Moving(), p.seats[i].number) {
 		p.evict(p.seats[i], "you have entered another match")
 	}
 	p.event(journal.Event{Kind: journal.EventSync})
@@ -48,24 +51,27 @@ func (p *planner) mayHold(who journal.Join) bool {
 // tick later after Tick.Kick, and may be much later in a paused match. Until then the player is parting, and the match
 // keeps their save and its lease.
 func (c *Core) returnLeases() {
-	if len(c.parting)+len(c.departed) == 0 {
+	if len(c.parting)+len(c.cur.departed) == 0 {
 		return
 	}
-	gone := slices.Concat(c.parting, c.departed)
+	gone := slices.Concat(c.parting, c.cur.departed)
 	c.parting = nil
 	for _, p := range gone {
 		leaves := func(e game.Event) bool { return e.Kind == game.EventLeave && e.Player == p.number }
 		waits := slices.ContainsFunc(c.late, leaves) || slices.ContainsFunc(c.kept, leaves)
 		switch {
 		case p.who.Lease == 0:
-		case waits && !c.stopped && !c.causes.Halted() && c.has(journal.Format5):
+		case waits && !c.stopped && !c.causes.Halted() && c.has(behavior.PartingSaves):
 			c.parting = append(c.parting, p)
 		case c.head.World:
 			c.queueSave(p)
-			c.mustSync, c.outboxChanged = true, true
+			c.cur.effects |= pending.Changed | pending.Sync
 		}
 	}
 }
+
+// partingLayout has no table: the saves of parting players stand in their places, however large.
+func (c *Core) partingLayout() codec.Layout { return codec.Layout{Format: c.head.Format} }
 
 // appendParting appends nothing if nobody is parting; a flag of the state says whether anybody is.
 func (c *Core) appendParting(b []byte) []byte {
@@ -75,18 +81,18 @@ func (c *Core) appendParting(b []byte) []byte {
 	le := binary.LittleEndian
 	b = le.AppendUint32(b, uint32(len(c.parting)))
 	for _, p := range c.parting {
-		save := c.seatedSave(p)
-		b = appendText(appendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.ID), save.plain)
-		b = c.appendMarks(b, save)
+		b = codec.AppendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.ID)
+		b = c.partingLayout().AppendSave(b, &p.stored, p.who.Save)
 	}
 	return b
 }
 
-func (c *Core) loadParting(r *reader) {
+func (c *Core) loadParting(r *codec.Reader) {
 	c.parting = nil
-	for n := r.count(20); n > 0; n-- {
-		p := &player{number: r.u32()}
-		p.who.Lease, p.who.ID, p.who.Save = r.u64(), string(r.bytes()), c.loadMarks(r, string(r.bytes()))
+	for n := r.Count(20); n > 0; n-- {
+		p := &player{number: r.Uint32()}
+		p.who.Lease, p.who.ID = r.Uint64(), r.Text()
+		p.who.Save = c.partingLayout().LoadSave(r)
 		c.parting = append(c.parting, p)
 	}
 }

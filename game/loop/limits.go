@@ -45,7 +45,7 @@ func (m *Match) checkLimits(collected bool) error {
 	if !collected {
 		// Counting now blames the tick that added the rows, not the next state frame. Without a command, it is enough
 		// that each new row takes at least a byte.
-		commands := slices.ContainsFunc(m.core.evs, fromOutside)
+		commands := slices.ContainsFunc(m.core.cur.events, fromOutside)
 		if grown := size.bytes - m.size.bytes; !commands && (grown <= 0 || m.size.rows+grown <= game.MaxRows) {
 			return nil
 		}

@@ -6,20 +6,23 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
 func newPlannedMatch(t *testing.T, format journal.Format) *diaryMatch {
 	m := newDiaryMatch(t, format)
 	m.head.Hz = 1
-	m.planLineup(game.Lineup{{ID: "a", Team: 1}, {ID: "b", Team: 1}, {ID: "c", Team: 2}, {ID: "d", Team: 2}}, Terms{})
+	lineup := game.Lineup{{ID: "a", Team: 1}, {ID: "b", Team: 1}, {ID: "c", Team: 2}, {ID: "d", Team: 2}}
+	m.contest.Plan(format, lineup, Terms{}, 0)
 	return m
 }
 
 func (m *diaryMatch) come(ids ...string) {
 	for _, id := range ids {
 		e := playerEvent(game.EventJoin, m.lastNum+1, id)
-		e.Join.Team = m.lineup.Entries().Find(id).Team
+		e.Join.Team = m.contest.Lineup().Find(id).Team
 		m.play(e)
 	}
 }
@@ -59,7 +62,7 @@ func TestLeaversAndStrandedPlayers(t *testing.T) {
 // v0.5.0 takes the original lineup for the oldest kicked player.
 func TestLineupOfFormat6HashesLikeAKick(t *testing.T) {
 	m, old := newPlannedMatch(t, journal.Format6), newPlannedMatch(t, journal.Format6)
-	old.later.banned, old.lineup = []string{old.lineup.original}, lineup{}
+	old.later.banned, old.contest = []string{old.contest.OriginalLineup(journal.Format6)}, contest.State{}
 	m.head.Store, old.head.Store = false, false
 	for n := uint32(1); n < maxBanned+3; n++ {
 		rec := journal.Record{Tick: n, Events: []journal.Event{
@@ -69,7 +72,7 @@ func TestLineupOfFormat6HashesLikeAKick(t *testing.T) {
 			t.Fatalf("the states differ after %d kicks", n)
 		}
 	}
-	if n := len(m.lineup.Entries()); n > 300 {
+	if n := len(m.contest.Lineup()); n > 300 {
 		t.Errorf("the lineup has grown to %d entries", n)
 	}
 }
@@ -85,7 +88,8 @@ func TestVersionThatAddsTheLineupContinuesAMatch(t *testing.T) {
 	}
 	m.Core = c
 	m.play()
-	if l := m.lineup.Entries(); !m.has(journal.Format7) || l.Count(game.StatusExpected) != 3 || l[0].Number != 1 {
+	l := m.contest.Lineup()
+	if !m.has(behavior.FullLineup) || l.Count(game.StatusExpected) != 3 || l[0].Number != 1 {
 		t.Errorf("format %d, lineup %+v", m.head.Format, l)
 	}
 }

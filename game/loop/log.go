@@ -9,12 +9,11 @@ import (
 // maxLogRate is how many lines of game.Tick.Log a match prints per second.
 const maxLogRate = 100
 
-// gameLog collects the lines of game.Tick.Log for the owner of a match. It is not match state.
+// gameLog limits the lines of game.Tick.Log for the owner of a match. It is not match state.
 type gameLog struct {
 	on      bool
-	lines   []logLine // of the tick in progress
-	second  uint32    // of game time
-	printed int       // in that second
+	second  uint32 // of game time
+	printed int    // in that second
 }
 
 type logLine struct {
@@ -31,7 +30,7 @@ func (h host) Log(message string, args ...any) {
 	if second := h.c.tick / uint32(h.c.head.Hz); second != l.second {
 		l.second, l.printed = second, 0
 	}
-	if l.printed+len(l.lines) >= maxLogRate {
+	if l.printed+len(h.c.cur.logLines) >= maxLogRate {
 		h.c.remark("game log lines dropped", "the maximum is %d per second", maxLogRate)
 		return
 	}
@@ -41,16 +40,16 @@ func (h host) Log(message string, args ...any) {
 			args[i] = fmt.Sprintf("%+v", arg)
 		}
 	}
-	l.lines = append(l.lines, logLine{message, args})
+	h.c.cur.logLines = append(h.c.cur.logLines, logLine{message, args})
 }
 
 // PrintLog prints the lines that the game has logged since the last call. Those of a migration are kept for it, and
 // those of ticks only in a core that a Match runs.
 func (c *Core) PrintLog(log *slog.Logger) {
-	l := &c.log
-	for _, line := range l.lines {
+	for _, line := range c.cur.logLines {
 		attrs := []any{"match", c.head.Match, "game", c.def.Name, "tick", c.tick}
 		log.Info(line.message, append(attrs, line.args...)...)
 	}
-	l.printed, l.lines = l.printed+len(l.lines), nil
+	c.log.printed += len(c.cur.logLines)
+	c.cur.logLines = nil
 }

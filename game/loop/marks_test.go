@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -63,7 +64,7 @@ func mintCore(t *testing.T, format journal.Format, large bool) (c *Core, records
 	c, err := NewCore(def, journal.Header{Game: "mint", Version: 1, Hz: 30, Every: 1, Seats: 2, Format: format,
 		Store: true, Outbox: true, LargeSaves: large})
 	ok(t, err)
-	c.setTimeline(2)
+	setTimeline(c, 2)
 	step := func(events ...journal.Event) {
 		p := planner{core: c, rec: journal.Record{Tick: c.tick + 1}}
 		for _, e := range events {
@@ -76,7 +77,7 @@ func mintCore(t *testing.T, format journal.Format, large bool) (c *Core, records
 	}
 	later := journal.Marks{Names: "Cash,Gold", Version: 2}.Attach([]byte(`{"Cash":7}`))
 	answer := func(call uint32) journal.Event {
-		return journal.Event{Kind: journal.EventAnswer, Number: call, Data: append([]byte{byte(callReplied)}, later...)}
+		return journal.Event{Kind: journal.EventAnswer, Number: call, Data: pending.EncodeAnswer(later, nil)}
 	}
 	delivery := binary.LittleEndian.AppendUint64([]byte(game.GrantService+"\x01\x00\x00\x00"), 0x0a0a)
 	delivery = append(delivery, game.Grant{Kind: "coins", To: "a", Data: later}.Call().Request...)
@@ -87,7 +88,7 @@ func mintCore(t *testing.T, format journal.Format, large bool) (c *Core, records
 	step(journal.Event{Kind: journal.EventPause, Number: 1}, answer(2),
 		journal.Event{Kind: journal.EventOffer, Data: offer.Append(nil)},
 		journal.Event{Kind: journal.EventAnswer, Number: 4, Refusal: journal.RefusedNoKind,
-			Data: append([]byte{byte(callRefused)}, calls.NoKind...)})
+			Data: pending.EncodeAnswer(nil, calls.Error{Text: calls.NoKind, Kind: game.ErrCallRefused})})
 	return c, records
 }
 
@@ -96,7 +97,7 @@ func disguises(stored []byte) (found []string) {
 	for _, text := range regexp.MustCompile(`"(?:Request|Reply|Data)":"([^"]+)"`).FindAllSubmatch(stored, -1) {
 		stored, _ = base64.StdEncoding.AppendDecode(slices.Clip(stored), text[1])
 	}
-	for _, s := range []string{"{\t\r\r", "}\r\r", "$unhandled", "$transfer", "@987654321", "are pending", timelineKey} {
+	for _, s := range []string{"{\t\r\r", "}\r\r", "$unhandled", "$transfer", "@987654321", "are pending", "timeline"} {
 		if bytes.Contains(stored, []byte(s)) {
 			found = append(found, s)
 		}
@@ -124,14 +125,14 @@ func TestFormat8HasAFieldForEverything(t *testing.T) {
 			if c == born { // its queued grant is among its calls
 				want = slices.Insert(slices.Clone(before), len(before)/2, before[len(before)/2])
 			}
-			if loaded.Hash() != StateHash(c.Save()) || loaded.arrivals.timeline() != 2 ||
+			if loaded.Hash() != StateHash(c.Save()) || loaded.pending.Timeline() != 2 ||
 				!slices.EqualFunc(loaded.Calls(), want, sameRequest) {
 				t.Error("the loaded state differs, or a call has another request and so another key")
 			}
 			rec := journal.Record{Tick: c.tick + 1, Events: []journal.Event{{Kind: journal.EventPause}}}
 			ok(t, loaded.Apply(&rec))
 			m, kept := structs.State[mint](loaded.world), len(loaded.unfinished(true))-game.MaxPendingWrites
-			for _, call := range append(loaded.keptGrants(), loaded.Calls()...) {
+			for _, call := range append(loaded.lastGrants(), loaded.Calls()...) {
 				if call.Service == game.GrantService {
 					kept++
 				}

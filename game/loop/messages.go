@@ -32,7 +32,7 @@ type sentMessage struct {
 func (c *Core) send(to game.Channel, kind uint8, data []byte) {
 	own, isOwn := to.IsOwn()
 	team, isTeam := to.IsTeam()
-	if c.sent.holding || c.tapped {
+	if c.cur.sent.holding || c.tapped {
 		x := sentMessage{Message: Message{Kind: kind, Data: slices.Clone(data)}, to: to}
 		x.reply = isOwn && c.isReply(data)
 		for i := 0; isTeam && i < len(c.players); i++ {
@@ -40,9 +40,9 @@ func (c *Core) send(to game.Channel, kind uint8, data []byte) {
 				x.members = append(x.members, p.number)
 			}
 		}
-		c.sent.list = append(c.sent.list, x)
+		c.cur.sent.list = append(c.cur.sent.list, x)
 	}
-	if _, isView := to.Viewpoint(); isView || c.sent.holding {
+	if _, isView := to.Viewpoint(); isView || c.cur.sent.holding {
 		return
 	}
 	for _, p := range c.players {
@@ -59,21 +59,23 @@ func (c *Core) isReply(data []byte) bool {
 		(bytes.HasPrefix(data, []byte(`{"id":`)) || bytes.HasPrefix(data, []byte(`{"pending":`)))
 }
 
-func (c *Core) holdMessages() { c.sent.holding, c.sent.queued = c.hasViewpoints(), len(c.sent.list) }
+func (c *Core) holdMessages() {
+	c.cur.sent.holding, c.cur.sent.queued = c.hasViewpoints(), len(c.cur.sent.list)
+}
 
 // releaseMessages queues the held messages for everybody.
 func (c *Core) releaseMessages() {
-	if c.sent.holding && len(c.sent.list) > c.sent.queued {
+	if c.cur.sent.holding && len(c.cur.sent.list) > c.cur.sent.queued {
 		all := c.viewpoints()
 		for _, p := range c.players {
 			c.queueHeld(p, c.listener(all, p))
 		}
 	}
-	c.sent.holding = false
+	c.cur.sent.holding = false
 }
 
 func (c *Core) queueHeld(p *player, l listener) {
-	c.sent.each(l, c.sent.queued, func(x Message) { c.queue(p, x.Kind, x.Data) })
+	c.cur.sent.each(l, c.cur.sent.queued, func(x Message) { c.queue(p, x.Kind, x.Data) })
 }
 
 // reaches reports whether the message is addressed to a player or spectator.

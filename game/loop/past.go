@@ -2,13 +2,14 @@ package loop
 
 import (
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/past"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // startPast begins to remember rows for lag compensation, if the game and the format of the match allow it.
 func (c *Core) startPast() {
-	if c.past != nil || !c.has(journal.Format3) {
+	if c.past != nil || !c.has(behavior.LagCompensation) {
 		return
 	}
 	if c.past = past.New(c.def, c.head.Hz, c.head.Every); c.past != nil {
@@ -69,14 +70,14 @@ func (h host) SawAt(player, row, tick uint32) []int32 {
 
 // SawByKeyOnly tells package structs that the match has a format in which structs.Saw does not compare ids. Its hashes
 // must stay those of earlier releases.
-func (h host) SawByKeyOnly() bool { return !h.c.has(journal.Format5) }
+func (h host) SawByKeyOnly() bool { return !h.c.has(behavior.DistinctSeenIDs) }
 
 // appendPast writes what is remembered, or nothing.
 func (c *Core) appendPast(b []byte) []byte {
 	if c.past == nil {
-		return appendBytes(b, nil)
+		return codec.AppendBytes(b, nil)
 	}
-	return appendBytes(b, c.past.Saved())
+	return codec.AppendBytes(b, c.past.Saved())
 }
 
 // loadPast takes up what a match remembered. Other rules than its own forget it: their rows may be others.

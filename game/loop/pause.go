@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -47,16 +48,7 @@ func (c *Core) notePause(e *journal.Event) {
 			p.gone++
 		}
 	}
-	c.lineup.Postpone()
-	for i := range c.progress.leavers { // the order of leaving decides ranks, so they move with those who are away
-		x := &c.progress.leavers[i]
-		if x.Gone != 0 {
-			x.Gone++
-		}
-		if x.Final.Tick != 0 {
-			x.Final.Tick++
-		}
-	}
+	c.contest.Postpone()
 	if c.until != 0 {
 		c.until++
 	}
@@ -80,21 +72,21 @@ func (c *Core) hold() {
 
 // release puts the events that have waited before those of this tick.
 func (c *Core) release() {
-	if c.void {
+	if c.cur.void {
 		c.kept = slices.DeleteFunc(c.kept, fromOutside)
 	}
 	if len(c.heldCommands()) > 0 {
 		c.kept = slices.DeleteFunc(c.kept, func(e game.Event) bool {
-			return e.Kind == game.EventCommand && slices.Contains(c.excluded, e.Player)
+			return e.Kind == game.EventCommand && slices.Contains(c.cur.excluded, e.Player)
 		})
 	}
-	c.evs = slices.Insert(c.evs, 0, c.kept...)
+	c.cur.events = slices.Insert(c.cur.events, 0, c.kept...)
 	c.kept = nil
 }
 
 // heldCommands returns the events that wait, if journal.EventExclude applies to the commands among them.
 func (c *Core) heldCommands() []game.Event {
-	if !c.has(journal.Format5) {
+	if !c.has(behavior.ExcludeHeldCommands) {
 		return nil
 	}
 	return c.kept
@@ -105,7 +97,7 @@ func fromOutside(e game.Event) bool { return e.Kind == game.EventCommand || e.Ki
 
 // keep moves the events of a paused tick to where the first tick after the pause finds them.
 func (c *Core) keep() {
-	for _, e := range c.evs {
+	for _, e := range c.cur.events {
 		switch e.Kind {
 		case game.EventLeave:
 			c.keepLeave(e)
@@ -117,7 +109,7 @@ func (c *Core) keep() {
 			c.keepData(e)
 		}
 	}
-	c.evs = c.evs[:0]
+	c.cur.events = c.cur.events[:0]
 }
 
 // keepLeave forgets what a player did during the pause. Whom the rules never saw join, they do not see leave.

@@ -80,21 +80,21 @@ func TestPendingIsMatchState(t *testing.T) {
 	apply(journal.Event{Kind: game.EventLeave, Player: 2})
 	apply(journal.Event{Kind: game.EventAdmin})
 	want := Pending{
-		Rounds: []Standings{{1, 4, true, []byte("result"), []Standing{
+		Rounds: []Standings{{Round: 1, Tick: 4, Scored: true, Result: []byte("result"), Lines: []Standing{
 			{Team: 1, Points: 7}, {ID: "a", Points: 10}, {ID: "no lease"}, {ID: "b", Points: 20, Left: true},
-		}, false, false, nil}},
-		Saves: []Save{{"a", 11, 2, "old+1", ""}, {"b", 22, 3, "x.", ""}},
+		}}},
+		Saves: []Save{{ID: "a", Lease: 11, Tick: 2, Data: "old+1"}, {ID: "b", Lease: 22, Tick: 3, Data: "x."}},
 	}
-	if got := c.progress.forStore(); !reflect.DeepEqual(got, want) {
+	if got := c.pending.ForStore(); !reflect.DeepEqual(got, want) {
 		t.Errorf("pending %+v\nwant %+v", got, want)
 	}
 	apply(join(4, "b", "stale", 22), journal.Event{Kind: journal.EventStored, Number: 2})
-	if got := c.find(4).who.Save; got != "x." || len(c.progress.Saves) != 1 || len(c.progress.Rounds) != 1 {
-		t.Errorf("save %q, pending %+v", got, c.progress.Pending)
+	if got, p := c.find(4).who.Save, c.pending.ForStore(); got != "x." || len(p.Saves) != 1 || len(p.Rounds) != 1 {
+		t.Errorf("save %q, pending %+v", got, c.pending.ForStore())
 	}
 	apply(journal.Event{Kind: journal.EventStored, Number: 4}, journal.Event{Kind: journal.EventFinish})
-	if !c.progress.Empty() {
-		t.Errorf("pending %+v", c.progress.Pending)
+	if c.pending.AwaitsStore() {
+		t.Errorf("pending %+v", c.pending.ForStore())
 	}
 
 	// Records and states of this format are stored, so their bytes must not change.
@@ -115,8 +115,8 @@ func TestSaveWithoutALeaseIsLogged(t *testing.T) {
 				{Kind: game.EventCommand, Player: 1, Number: 1, Data: []byte("x")},
 			}})
 		}
-		if err != nil || (len(c.remarks) == 0) != bot {
-			t.Errorf("bot %v: remarks %v, error %v", bot, c.remarks, err)
+		if err != nil || (len(c.cur.remarks) == 0) != bot {
+			t.Errorf("bot %v: remarks %v, error %v", bot, c.cur.remarks, err)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -17,7 +18,7 @@ import (
 
 // pin completes the header of a new match. Named matches are not pinned, because new clients must enter them too.
 func (c *Core) pin() error {
-	if !c.def.Pinned || c.head.Name != "" || !c.has(journal.Format8) {
+	if !c.def.Pinned || c.head.Name != "" || !c.has(behavior.PinnedLevels) {
 		return nil
 	}
 	if len(c.static) > journal.MaxStatic {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -30,7 +31,7 @@ type player struct {
 	out      outbox // reliable messages not yet acknowledged
 	restored restoreMark
 
-	stored storedSave // derived from who.Save
+	stored codec.SaveCache // derived from who.Save
 
 	// this tick only, not saved
 	now  [game.MaxInputsTick]game.Input
@@ -61,6 +62,23 @@ func (c *Core) find(number uint32) *player {
 	return c.players[i]
 }
 
+// presentOrLeaving also finds a player whose game.EventLeave is in this tick.
+func (c *Core) presentOrLeaving(number uint32) *player {
+	for _, list := range [...][]*player{c.cur.departed, c.parting} {
+		if i := slices.IndexFunc(list, func(p *player) bool { return p.number == number }); i >= 0 {
+			return list[i]
+		}
+	}
+	return c.find(number)
+}
+
+func (c *Core) findID(id string) *player {
+	if i := slices.IndexFunc(c.players, func(p *player) bool { return p.who.ID == id }); i >= 0 {
+		return c.players[i]
+	}
+	return nil
+}
+
 // seatsTaken counts players that are not spectators.
 func (c *Core) seatsTaken() (n int) {
 	for _, p := range c.players {
@@ -73,12 +91,11 @@ func (c *Core) seatsTaken() (n int) {
 
 func (c *Core) remove(number uint32) {
 	if p := c.find(number); p != nil {
-		if c.sent.holding {
+		if c.cur.sent.holding {
 			c.queueHeld(p, listener{number: number})
 		}
-		c.departed = append(c.departed, p)
-		c.noteLeave(p)
-		c.noteDisconnect(p.seat(), game.StatusGone, c.tick)
+		c.cur.departed = append(c.cur.departed, p)
+		c.contest.Leave(c.contestTick(), p.seat(), p.gone, c.lastNum+1)
 	}
 	c.players = slices.DeleteFunc(c.players, func(p *player) bool { return p.number == number })
 }

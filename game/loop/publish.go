@@ -104,7 +104,7 @@ func (q *infoQueue) pop(released uint32) (i *Info, parts infoParts, covered uint
 func (m *Match) publishFirst() {
 	i := m.describe()
 	m.infos.newest = i
-	if !m.core.progress.idle() {
+	if !m.core.pending.Idle() {
 		m.infos.push(i, partOutbox, m.core.tick)
 	}
 	first := *i
@@ -120,7 +120,7 @@ func (m *Match) noteTick(rec *journal.Record) {
 	if periodic || m.changed(rec) {
 		q.due |= partState
 	}
-	if m.core.outboxChanged || q.delayed {
+	if m.core.changedOutbox() || q.delayed {
 		q.due |= partOutbox
 	}
 	if periodic || q.due != 0 && m.quietness.deferred == 0 {
@@ -151,16 +151,16 @@ func (m *Match) holdInfo() {
 
 // changed reports whether a tick needs an Info of its own.
 func (m *Match) changed(rec *journal.Record) bool {
-	if m.owesInfo() || m.infos.newest.Locked != m.core.later.locked || m.core.moved {
+	if m.owesInfo() || m.infos.newest.Locked != m.core.later.locked || m.core.cur.moved {
 		return true
 	}
 	if m.infos.newest.Paused != m.core.paused || m.infos.newest.WantedBots != m.wantedBots() {
 		return true
 	}
-	if m.core.since == rec.Tick || len(m.core.removed) > 0 || m.failure.halted && m.failure.tick == rec.Tick {
+	if m.core.since == rec.Tick || len(m.core.cur.removed) > 0 || m.failure.halted && m.failure.tick == rec.Tick {
 		return true
 	}
-	if c := m.core; c.outboxChanged && c.def.Saves && !c.head.World && (c.awaitsTransfers() || c.sentGrant()) {
+	if m.core.changedOutbox() && m.core.def.Saves && !m.core.head.World && m.core.pending.AwaitsTransfers() {
 		return true // a transfer or a grant waits for the saves of this tick
 	}
 	for i := range rec.Events {

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -219,8 +220,9 @@ func TestLastInfoHasNoPaymentWithoutItsGrant(t *testing.T) {
 	m, err := newMatch(cfg, newLedger(nil))
 	ok(t, err)
 	m.step(0, true)
-	m.core.addCall(game.Grant{Kind: "gold", From: "a", To: "b"}.Call())
-	m.core.progress.Saves = []Save{{ID: "a", Lease: 1, Tick: 1}, {ID: "b", Lease: 2, Tick: 1}}
+	sendGold(m.core)
+	m.core.queueSave(&player{who: journal.Join{ID: "a", Lease: 1}})
+	m.core.queueSave(&player{who: journal.Join{ID: "b", Lease: 2}})
 	m.publishFirst()
 	m.abandon()
 	if p := m.Info().Pending; len(p.Calls) != 0 || len(p.Saves) != 1 || p.Saves[0].ID != "b" {
@@ -232,11 +234,10 @@ func TestLastInfoHasTheRefusalsThatNoStepHasSeen(t *testing.T) {
 	m, err := newMatch(busyConfig(0), newLedger(nil))
 	ok(t, err)
 	for range 2 {
-		m.core.addCall(game.Grant{Kind: "gold", From: "a", To: "b"}.Call())
+		sendGold(m.core)
 	}
-	ok(t, m.core.noteAnswer(&journal.Event{Number: 1, Data: []byte{byte(callReplied)}}))
-	ok(t, m.core.noteAnswer(&journal.Event{Number: 2, Data: []byte{byte(callRefused)},
-		Refusal: journal.RefusedNoPlayer}))
+	answerCall(t, m.core, 1, nil)
+	answerCall(t, m.core, 2, storeRefusal(calls.NoPlayer))
 	m.finish(OverFinished, "")
 	if list := m.Info().Pending.Calls; len(list) != 1 || list[0].Number != 2 || !list[0].Paid {
 		t.Errorf("pending: %+v", list)

@@ -84,10 +84,10 @@ func (m *Match) hasNews(rec *journal.Record) bool {
 	c, g := m.core, m.gate
 	events := len(rec.Events) > 1 || len(rec.Events) == 1 && !rec.Postpones() // a paused match may be quiet
 	if events || len(m.plan.joined) > 0 || m.plan.roster || m.changed(rec) ||
-		c.ended || c.stopped || m.plan.owesAnswers() {
+		c.cur.ended || c.stopped || m.plan.owesAnswers() {
 		return true
 	}
-	if len(c.EmittedAfter(c.tick-1)) > 0 || c.outboxChanged || !c.progress.Empty() {
+	if len(c.EmittedAfter(c.tick-1)) > 0 || c.changedOutbox() || c.pending.AwaitsStore() {
 		return true
 	}
 	return g != nil && (g.frame != nil || len(g.overtaken) > 0 || len(g.queue) > 0 || g.roster)

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -28,7 +29,7 @@ func (c *Core) hasKey() bool { return c.head.Key != journal.Key{} }
 
 // renewKey is for a state that begins another life, in which players must not know its numbers from the first.
 func (c *Core) renewKey(key journal.Key) {
-	if !c.has(journal.Format8) {
+	if !c.has(behavior.KeyedRandom) {
 		c.head.Key = journal.Key{}
 	} else if c.hasKey() {
 		c.head.Key = key
@@ -46,7 +47,7 @@ func (c *Core) roundSeed(round uint32) uint64 {
 // Reseed implements game.Reseeder.
 func (h host) Reseed() {
 	if c := h.c; c.hasKey() {
-		c.rand = c.keyed(c.round, c.tick, c.reseeds)
-		c.reseeds++
+		c.rand = c.keyed(c.round, c.tick, c.cur.reseeds)
+		c.cur.reseeds++
 	}
 }

@@ -76,7 +76,8 @@ func TestKeyedNumbersFollowFromTheKeyAlone(t *testing.T) {
 func TestImportedWorldGetsANewKey(t *testing.T) {
 	for _, format := range []journal.Format{journal.Format7, journal.Format8} {
 		c, _ := newDealer(t, journal.Key{1})
-		c.head.World, c.carried = true, carried{{Team: 1, Points: 2}}
+		c.head.World = true
+		carryScore(c)
 		seed, head := c.roundSeed(2), c.Header()
 		head.Format, head.Key = format, journal.Key{}
 		target, _ := newDealer(t, journal.Key{})
@@ -85,8 +86,8 @@ func TestImportedWorldGetsANewKey(t *testing.T) {
 		_, err := c.Replace(head, target.Save())
 		ok(t, err)
 		newest := format == journal.Format8
-		if c.hasKey() != newest || c.head.Key == (journal.Key{1}) || (c.carried != nil) != newest {
-			t.Errorf("format %d has the key %x, and carries %v", format, c.head.Key, c.carried)
+		if c.hasKey() != newest || c.head.Key == (journal.Key{1}) || carriesScores(c) != newest {
+			t.Errorf("format %d has the key %x, and carries %v", format, c.head.Key, carriesScores(c))
 		}
 		if c.roundSeed(2) != seed {
 			t.Errorf("format %d: the seed of a round has changed", format)

@@ -23,7 +23,7 @@ func (r *recorder) open(w io.Writer, c *Core) error {
 	r.spool = journal.NewSpool(w, spoolLimit)
 	var err error
 	r.w, err = journal.NewWriter(r.spool, c.head)
-	if err == nil && (c.tick > 0 || c.lineup.Exists()) {
+	if err == nil && (c.tick > 0 || c.contest.HasLineup()) {
 		err = r.w.WriteCheckpoint(c.tick, c.Save())
 	}
 	if err != nil {

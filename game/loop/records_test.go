@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -68,7 +69,8 @@ func (s *script) tick() journal.Record {
 		rec.Events = append(rec.Events, journal.Event{Kind: game.EventAdmin, Data: []byte("shrink the world")})
 	}
 	if s.chance(4, "pause") || s.core.paused && s.chance(20, "go on") {
-		rec.Events = append(rec.Events, journal.Event{Kind: journal.EventPause, Number: uint32(flags(!s.core.paused))})
+		rec.Events = append(rec.Events,
+			journal.Event{Kind: journal.EventPause, Number: uint32(codec.Flags(!s.core.paused))})
 	}
 	for _, p := range s.core.players {
 		if !gone[p.number] && s.chance(60, "inputs") {

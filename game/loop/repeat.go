@@ -5,9 +5,10 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/hosting"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // This file says what the game gets for a player who has no sample in a tick.
@@ -17,11 +18,11 @@ const slowestScreen = 30
 
 // RevisedInput implements hosting.Extras.
 func (h host) RevisedInput() bool {
-	if h.c.has(journal.Format8) {
+	if h.c.has(behavior.RevisedInput) {
 		return true
 	}
-	h.c.revisedInput = h.c.revisedInput || h.c.causes.New
-	return h.c.revisedInput
+	h.c.cur.revisedInput = h.c.cur.revisedInput || h.c.causes.New
+	return h.c.cur.revisedInput
 }
 
 // setSamples sets a player's samples for this tick from what the record holds, or from a repetition of the last.
@@ -54,7 +55,7 @@ func (c *Core) seenBy(p *player) uint32 {
 
 // Repeats implements hosting.Extras.
 func (h host) Repeats(player uint32) uint32 {
-	if p := h.c.find(player); p != nil && h.c.has(journal.Format8) {
+	if p := h.c.find(player); p != nil && h.c.has(behavior.RepeatCounts) {
 		return uint32(p.repeats)
 	}
 	return 0
@@ -85,10 +86,10 @@ func (c *Core) appendExtraAxes(b []byte) []byte {
 	return b
 }
 
-func (c *Core) loadExtraAxes(r *reader) {
+func (c *Core) loadExtraAxes(r *codec.Reader) {
 	for _, p := range c.players {
 		for i := range p.last.Extra {
-			p.last.Extra[i] = int16(r.u16())
+			p.last.Extra[i] = int16(r.Uint16())
 		}
 	}
 }

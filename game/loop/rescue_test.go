@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
@@ -21,7 +22,7 @@ func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
 			ok(t, v.Look(func(uint32, game.Match) { state = slices.Clone(v.core.Save()) }))
 			stop(v.Match)
 			last, lost := v.Info().Pending.Calls, strings.Contains(v.log.String(), "event lost")
-			if lost == v.core.has(journal.Format8) || lost != (len(last) == 0) {
+			if lost == v.core.has(behavior.RescuedRefusals) || lost != (len(last) == 0) {
 				t.Fatalf("pending: %+v; log: %s", last, &v.log)
 			}
 			if lost {
@@ -41,13 +42,13 @@ func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
 			ok(t, err)
 			ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 			ok(t, c.Load(slices.Clone(c.Save())))
-			c.progress.forget(c.tick)
+			c.pending.Retract(c.tick)
 			same := func(a, b Call) bool {
 				return a.Repeats != "" && a.Repeats == b.Repeats && bytes.Equal(a.Request, b.Request) &&
 					a.Paid && b.Paid && a.Refund && b.Refund
 			}
-			if !slices.EqualFunc(last, c.progress.Calls, same) || len(c.keptGrants()) > 0 {
-				t.Errorf("the end has sent %+v, and the match %+v", last, c.progress.Calls)
+			if !slices.EqualFunc(last, c.Calls(), same) || len(c.lastGrants()) > 0 {
+				t.Errorf("the end has sent %+v, and the match %+v", last, c.Calls())
 			}
 		})
 	}
@@ -60,9 +61,8 @@ func TestNewOwnerAsksAgainAboutAnUnhandledRefusal(t *testing.T) {
 		m, err := newMatch(cfg, newLedger(nil))
 		ok(t, err)
 		m.step(0, true)
-		m.core.addCall(game.Grant{Kind: "gold", From: "a", To: "b"}.Call())
-		ok(t, m.core.noteAnswer(&journal.Event{Number: m.core.progress.lastCall, Data: []byte{byte(callRefused)},
-			Refusal: journal.RefusedNoPlayer}))
+		sendGold(m.core)
+		answerCall(t, m.core, lastCall(m.core), storeRefusal(calls.NoPlayer))
 		m.announceOwner()
 		m.step(0, true)
 		list := slices.DeleteFunc(m.describe().Pending.Calls, func(c Call) bool { return !c.Paid })

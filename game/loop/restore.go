@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -28,11 +29,11 @@ func (c *Core) Header() journal.Header { return c.head }
 // NextPlayer returns the number of the next player who joins.
 func (c *Core) NextPlayer() uint32 { return c.lastNum + 1 }
 
-// Calls returns the pending calls, which must not be changed. The slice is valid until the next Apply.
-func (c *Core) Calls() []Call { return c.progress.Calls }
+// Calls returns the pending calls, whose bytes must not be changed.
+func (c *Core) Calls() []Call { return c.pending.Calls() }
 
 // RoundEnded reports whether the last tick ended a round or the match.
-func (c *Core) RoundEnded() bool { return c.ended || c.stopped }
+func (c *Core) RoundEnded() bool { return c.cur.ended || c.stopped }
 
 // Core returns the state of a match that has left this node, or nil before Done is closed.
 func (m *Match) Core() *Core {
@@ -94,14 +95,14 @@ func (c *Core) appendRestoreMarks(b []byte) []byte {
 	return b
 }
 
-func (c *Core) loadRestoreMarks(r *reader) {
-	for len(r.b) > 0 && !r.bad {
-		p := c.find(r.u32())
+func (c *Core) loadRestoreMarks(r *codec.Reader) {
+	for r.Len() > 0 && !r.Failed() {
+		p := c.find(r.Uint32())
 		if p == nil {
-			r.bad = true
+			r.Require(false)
 			return
 		}
-		p.restored = restoreMark{true, r.u32(), r.u32()}
+		p.restored = restoreMark{true, r.Uint32(), r.Uint32()}
 	}
 }
 

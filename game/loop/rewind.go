@@ -2,12 +2,12 @@ package loop
 
 import (
 	"cmp"
-	"encoding/binary"
-	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -41,11 +41,13 @@ func (c *Core) Vacate(step bool) error {
 // which should be new.
 func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	now := &Core{head: head, def: game.Def{New: newOpaque}}
-	if present == nil {
-		now.arrivals = c.arrivals
-	} else if err := now.Load(present); err != nil {
-		return nil, err
-	} else {
+	var nowPending *pending.State
+	var nowContest *contest.State
+	if present != nil {
+		if err := now.Load(present); err != nil {
+			return nil, err
+		}
+		nowPending, nowContest = &now.pending, &now.contest
 		c.head.Format, c.head.Store, c.head.Outbox = max(head.Format, neededFormat(&c.def)), head.Store, head.Outbox
 		c.head.LargeSaves = head.LargeSaves || c.head.LargeSaves && head.HasStore()
 	}
@@ -67,111 +69,11 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 		}
 	}
 	now.remarkSaves(head.Version, c.head.Version)
-	g := &c.progress
-	g.Pending = Pending{Rounds: now.progress.Rounds, Saves: now.progress.Saves,
-		Calls: append(givenUp(g.Calls, now.progress.Calls), now.progress.Calls...)}
-	g.lastCall, c.arrivals = max(g.lastCall, now.progress.lastCall), now.arrivals
-	c.setTimeline(max(c.arrivals.timeline()+1, head.Epoch)) // the epoch rises even if the state is lost
+	c.pending.Restore(nowPending, &c.head, c.tick)
+	c.contest.Restore(nowContest, &c.head, c.tick)
 	c.adoptFormat()
 	c.renewKey(head.Key)
-	c.redate()
-	return now.progress.Events, nil
-}
-
-// timelineKey is that of the receipt whose serial is Emitted.Timeline before journal.Format8. It is the first receipt,
-// and is never settled and so never dropped.
-const timelineKey = "timeline"
-
-func (a *arrivals) timeline() uint32 {
-	if len(a.receipts) == 0 || a.receipts[0].key != timelineKey {
-		return a.restores
-	}
-	return a.receipts[0].serial
-}
-
-// setTimeline stores the timeline where the match's format has it.
-func (c *Core) setTimeline(n uint32) {
-	a := &c.arrivals
-	a.receipts = slices.DeleteFunc(a.receipts, func(r receipt) bool { return r.key == timelineKey })
-	if c.has(journal.Format8) || n == 0 {
-		a.restores = n
-		return
-	}
-	a.receipts = slices.Insert(a.receipts, 0, receipt{key: timelineKey, serial: n, lasting: true})
-	a.restores, a.serial = 0, max(a.serial, 1) // else no receipt is saved
-}
-
-func (c *Core) appendTimeline(b []byte) []byte {
-	if c.arrivals.restores == 0 {
-		return b
-	}
-	return binary.LittleEndian.AppendUint32(b, c.arrivals.restores)
-}
-
-func (c *Core) loadTimeline(r *reader) {
-	c.arrivals.restores = r.u32()
-	for i := range c.progress.Events {
-		c.progress.Events[i].Timeline = c.arrivals.timeline()
-	}
-}
-
-// givenUp returns the calls of an earlier state, each with an answer, so that none runs again. It leaves out those that
-// are still pending in the present state, which will get their real answers.
-func givenUp(earlier, present []Call) (list []Call) {
-	pending := map[string]int{}
-	for i := range present {
-		pending[present[i].purpose()]++
-	}
-	for _, call := range earlier {
-		s := stage(&call.Call)
-		if purpose := call.purpose(); pending[purpose] > 0 || s == StageSettle {
-			pending[purpose]--
-			continue
-		}
-		switch {
-		case call.answered():
-		case s == StageArrive: // the sender has let go of the data
-			call.status = callReplied
-		default:
-			call.status, call.reply = callUnknown, []byte("the world was restored to an earlier state")
-		}
-		if s == StageFind || s == StageOffer {
-			x, _ := ParseTransfer(call.Request)
-			x.Stage = stageDone
-			call.Request = x.Append(nil)
-		}
-		list = append(list, call)
-	}
-	return list
-}
-
-// purpose identifies a call by what the game sees of it. A transfer keeps it through its stages.
-func (c *Call) purpose() string {
-	x, err := ParseTransfer(c.Request)
-	switch {
-	case c.Service != TransferService || err != nil:
-		return fmt.Sprintf("%q %q %q", c.Service, c.Request, c.Note)
-	case x.Stage == StageArrive || x.Stage == StageSettle:
-		return fmt.Sprint(x.Stage, x.Target.Key)
-	}
-	return fmt.Sprintf("%q %v %q %v", x.Kind, x.To, x.Data, x.Players)
-}
-
-// redate moves what is pending to the core's tick. It would otherwise wait until its own tick has come again.
-func (c *Core) redate() {
-	g := &c.progress
-	for i := range g.Rounds {
-		g.Rounds[i].Tick = c.tick
-	}
-	for i := range g.Saves {
-		g.Saves[i].Tick = c.tick
-	}
-	for i := range g.Calls {
-		g.Calls[i].Tick = c.tick
-	}
-	for i := range c.arrivals.inbound {
-		c.arrivals.inbound[i].tick = c.tick
-	}
+	return now.pending.Events(), nil
 }
 
 // lastRound returns the highest number that a round has had. It is that of the current round unless the world was put

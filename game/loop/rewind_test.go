@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -52,8 +53,8 @@ func (w timeline) tell(orders string) {
 
 // answer answers the oldest pending call.
 func (w timeline) answer(reply []byte) {
-	w.step(journal.Event{Kind: journal.EventAnswer, Number: w.progress.Calls[0].Number,
-		Data: append([]byte{byte(callReplied)}, reply...)})
+	w.step(journal.Event{Kind: journal.EventAnswer, Number: w.Calls()[0].Number,
+		Data: pending.EncodeAnswer(reply, nil)})
 }
 
 func (w timeline) fork() timeline {
@@ -70,10 +71,8 @@ func (w timeline) replace(now timeline) (timeline, []Emitted) {
 }
 
 func (w timeline) unanswered() (requests []string) {
-	for _, call := range w.progress.Calls {
-		if !call.answered() {
-			requests = append(requests, string(call.Request))
-		}
+	for _, call := range w.pending.Unanswered(0) {
+		requests = append(requests, string(call.Request))
 	}
 	return requests
 }
@@ -101,7 +100,8 @@ func TestReplaceOwesOnlyPresentSaves(t *testing.T) {
 		w, _ := earlier.replace(now)
 		tick := w.tick
 		w.step()
-		if saves := w.progress.Saves; !slices.Equal(saves, []Save{{"bo", 2, tick, want, ""}}) {
+		saves := w.pending.ForStore().Saves
+		if !slices.Equal(saves, []Save{{ID: "bo", Lease: 2, Tick: tick, Data: want}}) {
 			t.Errorf("step %v: the pending saves are %+v", step, saves)
 		}
 		if seen := w.world.(*keeper).seen; len(w.players)+len(w.parting) > 0 || seen[0] != "left 1" || w.lastNum != 2 {
@@ -118,8 +118,8 @@ func TestReplaceRepeatsNothing(t *testing.T) {
 	earlier := now.fork()
 	now.answer(far.Reply())
 	now.answer([]byte("yes"))
-	slow := now.progress.Calls[0]
-	now.progress.Calls = now.progress.Calls[:1] // the transfer has been completed
+	slow := now.Calls()[0]
+	now.pending.Retract(now.tick - 1) // its offer, as if the transfer had been completed
 	now.step(journal.Event{Kind: journal.EventSpooled, Number: now.tick},
 		journal.Event{Kind: journal.EventOffer, Number: 1, Data: gift("received", 0).Append(nil)})
 	now.join("bo", 0)
@@ -127,12 +127,12 @@ func TestReplaceRepeatsNothing(t *testing.T) {
 
 	w, events := earlier.replace(now)
 	w.want("calls that run", w.unanswered(), "slow", "new")
-	kept := w.progress.Calls[2]
-	if kept.Number != slow.Number || kept.Tick > w.tick || w.progress.lastCall != now.progress.lastCall {
-		t.Errorf("the pending call is %+v, and the last number %d", kept, w.progress.lastCall)
+	kept := w.Calls()[2]
+	if kept.Number != slow.Number || kept.Tick > w.tick || lastCall(w.Core) != lastCall(now.Core) {
+		t.Errorf("the pending call is %+v, and the last number %d", kept, lastCall(w.Core))
 	}
-	if len(events) != 1 || events[0].Name != "new" || events[0].Tick != now.tick || len(w.progress.Events) > 0 {
-		t.Errorf("events to deliver: %+v and %+v", events, w.progress.Events)
+	if len(events) != 1 || events[0].Name != "new" || events[0].Tick != now.tick || len(w.pending.Events()) > 0 {
+		t.Errorf("events to deliver: %+v and %+v", events, w.pending.Events())
 	}
 	w.step(journal.Event{Kind: journal.EventOffer, Number: 1, Data: gift("received", 0).Append(nil)})
 	w.want("the game has seen", w.world.(*keeper).seen, "done: unknown", "sent done[]: unknown")
@@ -179,8 +179,8 @@ func TestVacateGivesAPausedWorldOnlyLeaves(t *testing.T) {
 
 	w, _ := earlier.replace(now)
 	w.want("calls that run", w.unanswered(), "farewell")
-	if len(w.progress.Saves) != 2 || !w.paused {
-		t.Errorf("paused %v, with the saves %+v", w.paused, w.progress.Saves)
+	if len(w.pending.ForStore().Saves) != 2 || !w.paused {
+		t.Errorf("paused %v, with the saves %+v", w.paused, w.pending.ForStore().Saves)
 	}
 	w.step(journal.Event{Kind: journal.EventPause})
 	w.want("the restored state has seen", w.world.(*keeper).seen, "left 1", "slow: yes", "got first[] from home",
@@ -194,7 +194,7 @@ func TestReplaceBeginsATimeline(t *testing.T) {
 		now.join("ada", 0)
 		now.tell("emit ripe")
 		for _, w := range []timeline{now, now.fork()} {
-			if events := w.progress.Events; len(events) != 1 || events[0].Timeline != want {
+			if events := w.pending.Events(); len(events) != 1 || events[0].Timeline != want {
 				t.Fatalf("events %+v, want the timeline %d", events, want)
 			}
 		}

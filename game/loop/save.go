@@ -7,6 +7,10 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
+	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/internal/rope"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -18,26 +22,26 @@ const (
 	saveVersionPast     = 4 // and then the past
 	saveVersionProgress = 5 // and then the progress
 	saveVersionBacklog  = 6 // the progress only with a store, and then the backlogs
-	saveVersionLarge    = 7 // the players' saves, and then a state of another version; see largesaves.go
 	saveVersionSections = 8 // saveVersionBacklog, and then tagged sections; see sections.go
-	saveVersionMarks    = 9 // likewise, with further fields after each save and call; see marks.go
+	saveVersionMarks    = 9 // likewise, with further fields after each save and call; see codec.Layout
 
-	saveVersionDiagnostics = 128 // diagnostics, and then a state of another version; see diagnostics_state.go
+	// These precede a state of another version, as does codec.TableVersion, which is 7.
+	saveVersionDiagnostics = 128 // see diagnostics_state.go
 )
 
 func (c *Core) saveVersion() byte {
-	switch {
-	case c.has(journal.Format8):
+	switch format := c.head.Format; {
+	case format >= journal.Format8:
 		return saveVersionMarks
-	case c.has(journal.Format7):
+	case format >= journal.Format7:
 		return saveVersionSections
-	case c.has(journal.Format5):
+	case format >= journal.Format5:
 		return saveVersionBacklog
-	case c.has(journal.Format4):
+	case format >= journal.Format4:
 		return saveVersionProgress
-	case c.has(journal.Format3):
+	case format >= journal.Format3:
 		return saveVersionPast
-	case c.has(journal.Format2):
+	case format >= journal.Format2:
 		return saveVersionLater
 	}
 	return saveVersion
@@ -47,14 +51,15 @@ func (c *Core) saveVersion() byte {
 // tick to tick.
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
-	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
+	format, layout := c.head.Format, c.layout()
+	b = append(b, c.saveVersion(), byte(c.phase), codec.Flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
 	flagsAt := len(b) - 1
 	for _, v := range [...]uint32{c.tick, c.lastID, c.lastNum, c.since, c.until, c.round} {
 		b = le.AppendUint32(b, v)
 	}
 	b = le.AppendUint64(b, c.rand.Hi)
 	b = le.AppendUint64(b, c.rand.Lo)
-	b = appendBytes(b, c.result)
+	b = codec.AppendBytes(b, c.result)
 	b = le.AppendUint32(b, uint32(len(c.late)))
 	for _, e := range c.late { // only EventLeave
 		b = le.AppendUint32(b, e.Player)
@@ -63,28 +68,30 @@ func (c *Core) append(b []byte) []byte {
 	for _, e := range c.kept {
 		b = append(b, byte(e.Kind))
 		b = le.AppendUint32(b, e.Player)
-		b = appendBytes(b, e.Data)
+		b = codec.AppendBytes(b, e.Data)
 	}
 	b = le.AppendUint32(b, uint32(len(c.players)))
 	for _, p := range c.players {
 		b = p.append(b)
 	}
-	if c.has(journal.Format2) {
+	if format >= journal.Format2 {
 		b = c.appendLater(b)
 	}
-	if c.has(journal.Format3) {
+	if format >= journal.Format3 {
 		b = c.appendPast(b)
 	}
 	if c.head.HasStore() {
-		b = c.appendProgress(b)
+		b = c.pending.Append(b, pending.SlotStore, layout)
+		b = c.contest.Append(b, contest.SlotLeavers, layout)
+		b = c.appendSeatedSaves(b, layout)
 	}
-	if c.has(journal.Format5) {
+	if format >= journal.Format5 {
 		b = c.appendBacklogs(b)
 	}
 	if c.head.Outbox {
-		b = c.appendOutbox(b)
+		b = c.pending.Append(b, pending.SlotOutbox, layout)
 	}
-	if c.has(journal.Format7) {
+	if format >= journal.Format7 {
 		b = c.appendSections(b)
 	} else {
 		b = c.appendFlagged(b, flagsAt)
@@ -101,27 +108,14 @@ func (p *player) append(b []byte) []byte {
 		p.last.Seq, p.last.Seen, p.out.next, uint32(p.out.n)} {
 		b = le.AppendUint32(b, v)
 	}
-	b = append(b, flags(p.online, p.who.Bot, p.who.Spectator, p.hasInput), p.repeats, p.last.Frac)
+	b = append(b, codec.Flags(p.online, p.who.Bot, p.who.Spectator, p.hasInput), p.repeats, p.last.Frac)
 	b = le.AppendUint16(b, p.last.Buttons)
 	for _, a := range p.last.Axes {
 		b = le.AppendUint16(b, uint16(a))
 	}
-	b = appendBytes(b, []byte(p.who.ID))
-	b = appendBytes(b, []byte(p.who.Name))
-	return appendBytes(b, p.out.buf)
-}
-
-func appendBytes(b, s []byte) []byte {
-	return append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
-}
-
-func flags(bits ...bool) (f byte) {
-	for i, on := range bits {
-		if on {
-			f |= 1 << i
-		}
-	}
-	return f
+	b = codec.AppendBytes(b, []byte(p.who.ID))
+	b = codec.AppendBytes(b, []byte(p.who.Name))
+	return codec.AppendBytes(b, p.out.buf)
 }
 
 var (
@@ -134,71 +128,75 @@ func (c *Core) Load(b []byte) error { return c.load(b, nil) }
 
 // load is Load for the bytes and pieces of a rope.
 func (c *Core) load(b []byte, pieces []rope.Piece) error {
-	r := reader{b: b}
-	if c.head.LargeSaves && !c.large.load(&r) {
+	r := codec.NewReader(b)
+	format, layout := c.head.Format, c.layout()
+	if c.head.LargeSaves && !c.saveTable.Load(&r) {
 		return errState
 	}
-	if c.diagnostics = (savedDiagnostics{}); c.has(journal.Format8) {
-		c.diagnostics = newSavedDiagnostics(string(r.diagnostics()))
+	c.diagnostics = savedDiagnostics{}
+	if format >= journal.Format8 {
+		c.diagnostics = newSavedDiagnostics(string(readDiagnostics(&r)))
 	}
-	if v := r.u8(); v != c.saveVersion() {
+	if v := r.Byte(); v != c.saveVersion() {
 		return fmt.Errorf("%w: version %d", errState, v)
 	}
-	c.phase = Phase(r.u8())
-	f := r.u8()
+	c.phase = Phase(r.Byte())
+	f := r.Byte()
 	stopped, fresh, paused := f&1 != 0, f&2 != 0, f&4 != 0
 	c.closing, c.revived = f&8 != 0, f&16 != 0
 	for _, v := range [...]*uint32{&c.tick, &c.lastID, &c.lastNum, &c.since, &c.until, &c.round} {
-		*v = r.u32()
+		*v = r.Uint32()
 	}
-	rnd := game.Rand{Hi: r.u64(), Lo: r.u64()}
-	c.result = append([]byte(nil), r.bytes()...)
+	rnd := game.Rand{Hi: r.Uint64(), Lo: r.Uint64()}
+	c.result = append([]byte(nil), r.Bytes()...)
 	c.late = c.late[:0]
-	for n := r.count(4); n > 0; n-- {
-		c.late = append(c.late, game.Event{Kind: game.EventLeave, Player: r.u32()})
+	for n := r.Count(4); n > 0; n-- {
+		c.late = append(c.late, game.Event{Kind: game.EventLeave, Player: r.Uint32()})
 	}
 	c.kept = nil
-	for n := r.count(9); n > 0; n-- {
-		e := game.Event{Kind: game.EventKind(r.u8()), Player: r.u32(), Data: slices.Clone(r.bytes())}
-		r.bad = r.bad || e.Kind < game.EventJoin || e.Kind > game.EventAdmin
+	for n := r.Count(9); n > 0; n-- {
+		e := game.Event{Kind: game.EventKind(r.Byte()), Player: r.Uint32(), Data: slices.Clone(r.Bytes())}
+		r.Require(e.Kind >= game.EventJoin && e.Kind <= game.EventAdmin)
 		c.kept = append(c.kept, e)
 	}
 	c.players = c.players[:0]
-	for n, last := r.count(64), uint32(0); n > 0; n-- {
-		p := r.player()
-		r.bad = r.bad || p.number <= last || p.number > c.lastNum || p.out.n > c.mostKept() && !c.has(journal.Format5)
+	for n, last := r.Count(64), uint32(0); n > 0; n-- {
+		p := readPlayer(&r)
+		r.Require(p.number > last && p.number <= c.lastNum && (p.out.n <= c.mostKept() || c.has(behavior.Backlogs)))
 		last = p.number
 		c.players = append(c.players, p)
 	}
-	if c.has(journal.Format2) {
+	if format >= journal.Format2 {
 		c.loadLater(&r)
 	}
 	var seen []byte
-	if c.has(journal.Format3) {
-		seen = r.bytes()
+	if format >= journal.Format3 {
+		seen = r.Bytes()
 	}
 	if c.head.HasStore() {
-		c.loadProgress(&r)
-		c.large.loaded = nil
+		c.pending.Load(&r, pending.SlotStore, layout)
+		c.contest.Load(&r, contest.SlotLeavers, layout)
+		c.loadSeatedSaves(&r, layout)
+		c.saveTable.EndLoad()
 	}
-	if c.has(journal.Format5) {
+	if format >= journal.Format5 {
 		c.loadBacklogs(&r)
 	}
 	if c.head.Outbox {
-		c.loadOutbox(&r)
+		c.pending.Load(&r, pending.SlotOutbox, layout)
 	}
-	if !c.has(journal.Format7) {
+	if format < journal.Format7 {
 		c.loadFlagged(&r, f)
 	} else if err := c.loadSections(&r); err != nil {
 		return err
 	}
-	if r.bad || c.phase > Ended || c.round == 0 {
+	if r.Failed() || c.phase > Ended || c.round == 0 {
 		return errState
 	}
 	if c.savedBy != 0 && !c.def.CanLoad(0) { // the builds of overtime dev, which load every version, have no order
 		c.remarkSaves(c.savedBy, c.def.Version)
 	}
-	if err := c.loadWorld(r.b, pieces); err != nil {
+	if err := c.loadWorld(r.Rest(), pieces); err != nil {
 		return err
 	}
 	c.stopped, c.fresh, c.paused, c.rand, c.savedFor = stopped, fresh, paused, rnd, 0
@@ -231,66 +229,23 @@ func (c *Core) loadWorld(b []byte, pieces []rope.Piece) error {
 	return errNeedsBytes
 }
 
-// reader takes values off the front of a buffer; after the first short read everything is zero and bad is set.
-type reader struct {
-	b   []byte
-	bad bool
-}
-
-func (r *reader) take(n int) []byte {
-	if n > len(r.b) || r.bad {
-		r.bad = true
-		return zeros[:min(n, len(zeros))]
-	}
-	s := r.b[:n]
-	r.b = r.b[n:]
-	return s
-}
-
-var zeros [8]byte
-
-func (r *reader) u8() byte    { return r.take(1)[0] }
-func (r *reader) u16() uint16 { return binary.LittleEndian.Uint16(r.take(2)) }
-func (r *reader) u32() uint32 { return binary.LittleEndian.Uint32(r.take(4)) }
-func (r *reader) u64() uint64 { return binary.LittleEndian.Uint64(r.take(8)) }
-
-// count reads a number of items of at least size bytes each, and refuses one that cannot fit.
-func (r *reader) count(size int) int {
-	n := int64(r.u32())
-	if n*int64(size) > int64(len(r.b)) {
-		r.bad = true
-	}
-	if r.bad {
-		return 0
-	}
-	return int(n)
-}
-
-func (r *reader) bytes() []byte {
-	n := r.count(1)
-	if n == 0 {
-		return nil
-	}
-	return r.take(n)
-}
-
-func (r *reader) player() *player {
+func readPlayer(r *codec.Reader) *player {
 	p := &player{}
 	var kept uint32
 	for _, v := range [...]*uint32{&p.number, &p.who.Team, &p.gone, &p.generation, &p.command, &p.ack, &p.applied, &p.merged, &p.late, &p.refused,
 		&p.last.Seq, &p.last.Seen, &p.out.next, &kept} {
-		*v = r.u32()
+		*v = r.Uint32()
 	}
-	f := r.u8()
-	p.online, p.who.Bot, p.who.Spectator, p.hasInput = f&1 != 0, f&2 != 0, f&4 != 0, f&8 != 0
-	p.repeats, p.last.Frac, p.last.Buttons = r.u8(), r.u8(), r.u16()
+	r.Flags(&p.online, &p.who.Bot, &p.who.Spectator, &p.hasInput)
+	p.repeats = r.Byte()
+	p.last.Frac, p.last.Buttons = r.Byte(), r.Uint16()
 	for i := range p.last.Axes {
-		p.last.Axes[i] = int16(r.u16())
+		p.last.Axes[i] = int16(r.Uint16())
 	}
-	p.who = journal.Join{ID: string(r.bytes()), Name: string(r.bytes()), Team: p.who.Team, Bot: p.who.Bot, Spectator: p.who.Spectator}
-	p.out.buf = append([]byte(nil), r.bytes()...)
+	p.who.ID, p.who.Name = r.Text(), r.Text()
+	p.out.buf = append([]byte(nil), r.Bytes()...)
 	p.out.n = int(kept)
-	r.bad = r.bad || !p.out.whole()
+	r.Require(p.out.whole())
 	return p
 }
 

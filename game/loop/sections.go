@@ -4,6 +4,9 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/overtime-server/overtime/game/internal/codec"
+	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -11,8 +14,8 @@ import (
 // its tag, a uint32 size and its bytes. The tags ascend, and a zero byte follows the last section.
 //
 // To store something new, add a line to sections. Released nodes do not know it, so it must stay empty in a match of
-// a released format: check Core.has, or derive it from an event that journal.Format.Allows only there. If a game cannot
-// do without it, say so in neededFormat. Core.Replace decides whether it goes back with a restored world.
+// a released format: check a behavior, or derive it from an event that journal.Format.Allows only there. If a game
+// cannot do without it, say so in neededFormat. Core.Replace decides whether it goes back with a restored world.
 //
 // A state with an unknown section is refused, because a node that ignored it would compute other ticks. So once a
 // format is released, further sections need the next one.
@@ -23,24 +26,38 @@ type section struct {
 	// append appends nothing if the section is empty.
 	append func(*Core, []byte) []byte
 	// load replaces the section's state. For an empty section, it gets a reader that yields only zero values.
-	load func(*Core, *reader)
+	load func(*Core, *codec.Reader)
 }
 
 var sections = []section{
 	{tag: 1, flag: 32, append: (*Core).appendParting, load: (*Core).loadParting},
 	{tag: 2, flag: 64, append: (*Core).appendAnchor, load: (*Core).loadAnchor},
 	{tag: 3, flag: 128, append: (*Core).appendReceipts, load: (*Core).loadReceipts},
-	{tag: 4, append: (*Core).appendLineup, load: (*Core).loadLineup},
+	contestSection(4, contest.SlotLineup),
 	{tag: 5, append: (*Core).appendExtraAxes, load: (*Core).loadExtraAxes},
 
 	// From Format8 on.
-	{tag: 6, append: (*Core).appendTimeline, load: (*Core).loadTimeline},
+	pendingSection(6, pending.SlotTimeline),
 	{tag: 7, append: (*Core).appendRestoreMarks, load: (*Core).loadRestoreMarks},
-	{tag: 8, append: (*Core).appendAttendance, load: (*Core).loadAttendance},
-	{tag: 9, append: (*Core).appendCarried, load: (*Core).loadCarried},
+	contestSection(8, contest.SlotAttendance),
+	contestSection(9, contest.SlotCarried),
 	{tag: diagnosticsTag, append: (*Core).appendDiagnosticsSum, load: (*Core).loadDiagnosticsSum},
-	{tag: 11, append: (*Core).appendAdmittedClient, load: (*Core).loadAdmittedClient},
+	contestSection(11, contest.SlotAdmittedClient),
 	{tag: 12, append: (*Core).appendWatches, load: (*Core).loadWatches},
+}
+
+func pendingSection(tag byte, slot pending.Slot) section {
+	return section{tag: tag,
+		append: func(c *Core, b []byte) []byte { return c.pending.Append(b, slot, c.layout()) },
+		load:   func(c *Core, r *codec.Reader) { c.pending.Load(r, slot, c.layout()) },
+	}
+}
+
+func contestSection(tag byte, slot contest.Slot) section {
+	return section{tag: tag,
+		append: func(c *Core, b []byte) []byte { return c.contest.Append(b, slot, c.layout()) },
+		load:   func(c *Core, r *codec.Reader) { c.contest.Load(r, slot, c.layout()) },
+	}
 }
 
 const sectionHead = 5 // bytes of a tag and a size
@@ -59,23 +76,23 @@ func (c *Core) appendSections(b []byte) []byte {
 }
 
 // loadSections returns an error for an unknown section. For a malformed one, it marks the reader as bad.
-func (c *Core) loadSections(r *reader) error {
-	tag := r.u8()
+func (c *Core) loadSections(r *codec.Reader) error {
+	tag := r.Byte()
 	for _, s := range sections {
 		if tag != s.tag {
-			s.load(c, &reader{})
+			s.load(c, &codec.Reader{})
 			continue
 		}
-		body := reader{b: r.bytes()}
+		body := codec.NewReader(r.Bytes())
 		s.load(c, &body)
-		r.bad = r.bad || body.bad || len(body.b) > 0
-		tag = r.u8()
+		r.Require(!body.Failed() && body.Len() == 0)
+		tag = r.Byte()
 	}
 	if tag > sections[len(sections)-1].tag {
 		return fmt.Errorf("%w: the saved state has section %d, which needs a later build of Overtime",
 			journal.ErrVersion, tag)
 	}
-	r.bad = r.bad || tag != 0
+	r.Require(tag == 0)
 	return nil
 }
 
@@ -94,12 +111,12 @@ func (c *Core) appendFlagged(b []byte, flagsAt int) []byte {
 }
 
 // loadFlagged is loadSections before Format7.
-func (c *Core) loadFlagged(r *reader, flags byte) {
+func (c *Core) loadFlagged(r *codec.Reader, flags byte) {
 	for _, s := range sections {
 		if flags&s.flag != 0 {
 			s.load(c, r)
 		} else {
-			s.load(c, &reader{})
+			s.load(c, &codec.Reader{})
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -20,17 +22,17 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		c.parting = []*player{{number: 1, who: journal.Join{ID: "a", Save: "s", Lease: 7, Receipts: "12345678"}}}
 		c.players, c.lastNum = []*player{{number: 2, last: game.Input{Extra: [8]int16{7: -1}}}}, 2
 		c.setTime(1234)
-		c.setTimeline(3)
+		setTimeline(c, 3)
 		c.markRestore()
-		if c.has(journal.Format8) {
+		if c.has(behavior.Diagnostics) {
 			c.diagnostics = newSavedDiagnostics("log")
 		}
-		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
+		c.contest.Plan(format, game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}}, 0)
 		if format >= journal.Format8 {
 			c.attend()
 			c.players[0].who = journal.Join{Spectator: true, Watch: journal.Watch{Player: "b", Anonymous: true}}
-			c.noteMinClient(2)
-			c.carried = carried{{Team: 1, Points: -2}}
+			c.contest.ChangeMinClient(c.contestTick(), 2)
+			carryScore(c)
 		}
 	}
 	return c
@@ -69,7 +71,7 @@ func TestRaiseKeepsSections(t *testing.T) {
 }
 
 func TestBadSectionsAreRefused(t *testing.T) {
-	of := func(tag byte, size int) []byte { return appendBytes([]byte{tag}, make([]byte, size)) }
+	of := func(tag byte, size int) []byte { return codec.AppendBytes([]byte{tag}, make([]byte, size)) }
 	for name, x := range map[string]struct {
 		sections []byte
 		want     error

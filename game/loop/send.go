@@ -5,11 +5,11 @@ import "time"
 // send hands the tick's frame to the sink, or to the gate where there is one. last says that no further tick follows at once.
 func (m *Match) send(last bool) {
 	state := m.core.tick%uint32(m.cfg.Every) == 0
-	shed := state && !last && !m.core.ended
+	shed := state && !last && !m.core.cur.ended
 	if shed {
 		m.cfg.Stats.Shed.Add(1)
 	}
-	if !state && !m.core.ended {
+	if !state && !m.core.cur.ended {
 		return
 	}
 	m.frame = Frame{Tick: m.core.tick, State: state, Shed: shed, Rows: m.rows, Roster: m.plan.roster, core: m.core,

@@ -230,7 +230,7 @@ func TestPaidGrantIsSaved(t *testing.T) {
 	c, _ := mintCore(t, journal.Format8, false)
 	host{c: c}.MarkPaid(0)
 	ok(t, c.Load(slices.Clone(c.Save())))
-	if list := c.progress.Calls; !list[0].Paid || list[1].Paid {
+	if list := c.Calls(); !list[0].Paid || list[1].Paid {
 		t.Errorf("paid: %v, %v", list[0].Paid, list[1].Paid)
 	}
 }
@@ -240,7 +240,7 @@ func TestRefundIsSaved(t *testing.T) {
 		c, _ := mintCore(t, journal.Format8, false)
 		host{c: c}.MarkRefund(handled)
 		ok(t, c.Load(slices.Clone(c.Save())))
-		if last := c.progress.Calls[len(c.progress.Calls)-1]; !last.Refund || last.Handled != handled || last.ReadOnly {
+		if last := c.Calls()[len(c.Calls())-1]; !last.Refund || last.Handled != handled || last.ReadOnly {
 			t.Errorf("handled %t: %+v", handled, last)
 		}
 	}

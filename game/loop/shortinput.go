@@ -4,16 +4,16 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/shortinput"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A match before journal.Format7 may be from a release in which a game.Input was shorter; see package shortinput.
+// A match without behavior.ExtraAxes may be from a release in which a game.Input was shorter; see package shortinput.
 
 // shortState returns the state as such a release would have saved it.
 func (c *Core) shortState() []byte {
 	state := c.Save()
-	if c.has(journal.Format7) {
+	if c.has(behavior.ExtraAxes) {
 		return state
 	}
 	return slices.Concat(state[:c.worldAt], shortinput.Shorten(c.world, state[c.worldAt:]))
@@ -31,7 +31,7 @@ func (c *Core) HasHash(hash uint64) bool {
 
 // loadGame has a new match of the game load its part of a state.
 func (c *Core) loadGame(b []byte) error {
-	if c.has(journal.Format7) || c.def.TypeInfo != "" {
+	if c.has(behavior.ExtraAxes) || c.def.TypeInfo != "" {
 		return c.world.Load(b)
 	}
 	if c.savedBy == 0 { // the layout of another version is not known

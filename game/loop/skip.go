@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -29,9 +30,9 @@ func Withholds(rec *journal.Record) bool {
 
 // trackTick prepares the tracker for a record.
 func (c *Core) trackTick(rec *journal.Record) {
-	c.revisedInput = rec.RevisedInput
 	c.causes.BeginTick(rec.Tick, rec.Hash == 0 && c.head.Format.Allows(journal.EventSkip))
-	if c.causes.Calls, c.causes.SaveLimit = (host{c}), 0; c.def.Saves && c.head.HasStore() {
+	c.causes.Calls, c.causes.SaveLimit = host{c}, 0
+	if c.loadsSaves() {
 		c.causes.SaveLimit = c.head.SaveLimit()
 	}
 }
@@ -52,8 +53,8 @@ func (c *Core) handEvents() {
 	var unjoined []uint32
 	if c.causes.SkipsAny() {
 		unjoined = c.refuseOffers()
-		for i := range c.evs {
-			if id := cause.OfEvent(&c.evs[i], i); id.Kind == cause.Join && c.causes.Skips(id) {
+		for i := range c.cur.events {
+			if id := cause.OfEvent(&c.cur.events[i], i); id.Kind == cause.Join && c.causes.Skips(id) {
 				unjoined = append(unjoined, id.Player)
 				c.causes.Skipped[id] = cause.Detail{}
 				c.keepOut(id.Player)
@@ -63,11 +64,11 @@ func (c *Core) handEvents() {
 	for _, number := range unjoined {
 		if c.find(number) != nil {
 			c.remove(number)
-			c.removed = append(c.removed, Removal{Player: number, Kicked: true, Why: notAdmittedText})
+			c.cur.removed = append(c.cur.removed, Removal{Player: number, Kicked: true, Why: notAdmittedText})
 		}
 	}
-	handed := c.evs[:0]
-	for i, e := range c.evs {
+	handed := c.cur.events[:0]
+	for i, e := range c.cur.events {
 		switch id := cause.OfEvent(&e, i); {
 		case slices.Contains(unjoined, e.Player):
 		case c.causes.Skips(id) && c.causes.Halted(): // the leave waits for the fix that the world needs anyway
@@ -79,13 +80,13 @@ func (c *Core) handEvents() {
 			handed = append(handed, e)
 		}
 	}
-	c.evs = handed
+	c.cur.events = handed
 }
 
 // keepOut keeps quickplay from sending a player, or with cause.Lock anybody, to a match that cannot take them. A world
 // is entered by its name, and would stay closed after a fix.
 func (c *Core) keepOut(number uint32) {
-	if !c.head.World && c.has(journal.Format2) { // before, a restore would not undo it
+	if !c.head.World && c.has(behavior.StoredBans) { // before, a restore would not undo it
 		c.ban(number)
 		c.later.locked = c.later.locked || c.causes.Skips(cause.ID{Kind: cause.Lock})
 	}
@@ -94,137 +95,37 @@ func (c *Core) keepOut(number uint32) {
 // refuseOffers takes back the acceptance of this tick's offers that the game cannot handle, so that their senders keep
 // the data. It returns the players whom those offers have seated.
 func (c *Core) refuseOffers() (seated []uint32) {
-	c.progress.Calls = slices.DeleteFunc(c.progress.Calls, func(call Call) bool {
-		if call.Tick != c.tick || stage(&call.Call) != StageArrive {
-			return false
-		}
-		x, _ := ParseTransfer(call.Request)
-		id, r := call.id(), c.arrivals.find(x.Target.Key)
-		failed := c.causes.Skips(id) || c.causes.Declined(id) != 0
+	for _, x := range c.pending.Acceptances(c.tick) {
+		failed := c.causes.Skips(x.ID) || c.causes.Declined(x.ID) != 0
 		refuse := c.causes.Halted() || failed
 		var newcomers []uint32
-		for _, number := range c.arrival(&x).Players {
-			if number > c.numbered {
+		for _, number := range c.arrival(&x.Transfer).Players {
+			if number > c.cur.numbered {
 				newcomers = append(newcomers, number)
 				refuse = refuse || c.causes.Skips(cause.ID{Kind: cause.Join, Player: number})
 			}
 		}
-		if !refuse || r == nil {
-			return false
-		}
 		if failed {
-			c.causes.Skipped[id] = cause.Detail{Name: x.Kind}
+			c.causes.Skipped[x.ID] = cause.Detail{Name: x.Kind}
 		}
-		r.refusal, seated = calls.RefusedFailed, append(seated, newcomers...)
-		c.arrivals.inbound = slices.DeleteFunc(c.arrivals.inbound, func(in inbound) bool {
-			return in.tick == c.tick && slices.Contains(x.Players, in.Traveler)
-		})
-		return true
-	})
+		if refuse {
+			c.pending.TakeBack(c.tick, x)
+			seated = append(seated, newcomers...)
+		}
+	}
 	return seated
-}
-
-// id identifies the answer of a call.
-func (call *Call) id() cause.ID {
-	kind := cause.Outcome
-	switch stage(&call.Call) {
-	case 0:
-		kind = cause.Answer
-	case StageArrive:
-		kind = cause.Arrival
-	}
-	return cause.ID{Kind: kind, Number: call.Number}
-}
-
-// handAnswers removes the answered calls, and returns their answers for the next Step. A skipped answer or outcome is
-// replaced by an error, which waits for the next tick. If that is skipped too, it is dropped.
-func (c *Core) handAnswers() (answers []game.Answer) {
-	pending := c.progress.Calls[:0]
-	for _, call := range c.progress.Calls {
-		switch id := call.id(); {
-		case !call.answered():
-			pending = append(pending, call)
-		case call.Service == game.BoardService: // the game is not told
-		case !c.causes.Skips(id):
-			answers = append(answers, c.answerOf(&call))
-			c.handAnswer(&call, id)
-			if c.causes.Declined(id) != 0 {
-				c.causes.Skipped[id] = call.detail()
-			} else if c.lacksPlayers(&call) {
-				c.stranded = append(c.stranded, call.detail())
-			}
-		case id.Kind != cause.Arrival && call.status != callPanicked:
-			c.causes.Skipped[id] = call.detail()
-			call.fail()
-			pending = append(pending, call)
-		default:
-			if c.causes.Skipped[id] = call.detail(); id.Kind == cause.Answer {
-				c.causes.Unanswered = append(c.causes.Unanswered, call.answer())
-			}
-		}
-	}
-	clear(c.progress.Calls[len(pending):])
-	c.progress.Calls = pending
-	return answers
-}
-
-// handAnswer notes the list into which handOverTransfers puts an answer.
-func (c *Core) handAnswer(call *Call, id cause.ID) {
-	switch {
-	case id.Kind == cause.Answer:
-		c.causes.Hand(cause.Answers, id)
-	case id.Kind == cause.Outcome:
-		c.causes.Hand(cause.Transferred, id)
-	case call.status == callReplied:
-		c.causes.Hand(cause.Arrivals, id)
-	}
-}
-
-// lacksPlayers reports whether an answer gives the game the data of a transfer after one of its players has gone, so
-// that the game cannot put it into their save.
-func (c *Core) lacksPlayers(call *Call) bool {
-	s := stage(&call.Call)
-	if s != StageArrive && (s != stageDone || call.status != callRefused) {
-		return false
-	}
-	x, _ := ParseTransfer(call.Request)
-	if s == StageArrive {
-		return len(c.arrival(&x).Players) < len(x.Players)
-	}
-	return slices.ContainsFunc(x.Players, func(t Traveler) bool { return c.presentOrLeaving(t.Number) == nil })
-}
-
-// detail describes an answer that the game does not get, or cannot use.
-func (call *Call) detail() cause.Detail {
-	result := "ok"
-	if call.status != callReplied {
-		result = string(call.reply)
-	}
-	if stage(&call.Call) == 0 {
-		return cause.Detail{Name: call.Service, Lost: fmt.Sprintf("request %s; outcome %s", call.Request, result)}
-	}
-	x, _ := ParseTransfer(call.Request)
-	var players []string
-	for _, p := range x.Players {
-		players = append(players, p.ID)
-	}
-	other := fmt.Sprintf("to %s %q; outcome %s", x.To.Game, x.To.Name, result)
-	if x.Stage == StageArrive {
-		other = "from " + x.From.Match
-	}
-	return cause.Detail{Name: x.Kind, Lost: fmt.Sprintf("%s; players %v; data %s", other, players, x.Data)}
 }
 
 // handInvocations returns the invocations for the next Step.
 func (c *Core) handInvocations() (handed []game.Invocation) {
-	for i, in := range c.invocations {
+	for i, in := range c.cur.invocations {
 		if id := methodID(i); c.causes.Skips(id) {
 			detail := cause.Detail{Name: in.Method}
 			if g, _, ok := in.Grant(); ok {
 				detail.Name = fmt.Sprintf("grant %s for %s", g.Kind, g.To)
 			}
 			c.causes.Skipped[id] = detail
-		} else if !c.answerGrant(&c.invocations[i], handed) {
+		} else if !c.answerGrant(&c.cur.invocations[i], handed) {
 			c.causes.Hand(cause.Invocations, id)
 			handed = append(handed, in)
 		}
@@ -238,21 +139,14 @@ func methodID(index int) cause.ID { return cause.ID{Kind: cause.Method, Number: 
 // returned. What the game has not seen waits in the state: leaves, admin events, answers, arrivals and timers.
 func (c *Core) halt() {
 	c.refuseOffers()
-	for i := range c.progress.Calls {
-		if call := &c.progress.Calls[i]; stage(&call.Call) == StageArrive && call.answered() {
-			if x, _ := ParseTransfer(call.Request); c.loadsSaves(&x) { // it seats its players when the game runs again
-				call.status, call.reply, c.outboxChanged = callWaiting, nil, true
-			}
-		}
-	}
-	c.arrivals.inbound = nil
+	c.cur.effects |= c.pending.Halt(c.loadsSaves())
 	for len(c.players) > 0 {
 		number := c.players[len(c.players)-1].number
 		c.leave(number, Removal{Player: number, Why: FailedText, failed: true})
-		c.mustSync = true
+		c.cur.effects |= pending.Sync
 	}
-	all, unseen := slices.Concat(c.kept, c.evs), map[uint32]bool{}
-	c.kept, c.evs = nil, c.evs[:0]
+	all, unseen := slices.Concat(c.kept, c.cur.events), map[uint32]bool{}
+	c.kept, c.cur.events = nil, c.cur.events[:0]
 	for _, e := range all {
 		switch {
 		case e.Kind == game.EventJoin:
@@ -260,13 +154,13 @@ func (c *Core) halt() {
 		case e.Kind == game.EventAdmin:
 			c.keepData(e)
 		case e.Kind == game.EventLeave && !unseen[e.Player]:
-			c.evs = append(c.evs, e)
+			c.cur.events = append(c.cur.events, e)
 		}
 	}
 	if c.causes.Skips(cause.ID{Kind: cause.Farewell}) && c.live() && !c.fresh {
-		c.mustSync = true
+		c.cur.effects |= pending.Sync
 		c.step()
 	} else {
-		c.late = append(c.late, c.evs...)
+		c.late = append(c.late, c.cur.events...)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -52,20 +53,21 @@ func (c *Core) appendWatches(b []byte) []byte {
 	le := binary.LittleEndian
 	for _, p := range c.players {
 		if w := &p.who.Watch; p.who.Spectator && *w != (journal.Watch{}) {
-			b = le.AppendUint32(appendText(le.AppendUint32(b, p.number), w.Player), w.Team)
-			b = append(b, flags(w.Overview, w.Anonymous))
+			b = le.AppendUint32(codec.AppendText(le.AppendUint32(b, p.number), w.Player), w.Team)
+			b = append(b, codec.Flags(w.Overview, w.Anonymous))
 		}
 	}
 	return b
 }
 
-func (c *Core) loadWatches(r *reader) {
-	for len(r.b) > 0 && !r.bad {
-		p, player, team, f := c.find(r.u32()), string(r.bytes()), r.u32(), r.u8()
+func (c *Core) loadWatches(r *codec.Reader) {
+	for r.Len() > 0 && !r.Failed() {
+		p := c.find(r.Uint32())
 		if p == nil || !p.who.Spectator {
-			r.bad = true
+			r.Require(false)
 			return
 		}
-		p.who.Watch = journal.Watch{Player: player, Team: team, Overview: f&1 != 0, Anonymous: f&2 != 0}
+		p.who.Watch = journal.Watch{Player: r.Text(), Team: r.Uint32()}
+		r.Flags(&p.who.Watch.Overview, &p.who.Watch.Anonymous)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -57,7 +58,7 @@ func TestStandingsKeepLeaversAndAbsentPlayers(t *testing.T) {
 		{Team: 1, Points: 7}, {ID: "a", Points: 10}, {ID: "b", Unscored: true},
 		{ID: "absent", Left: true, Unscored: true, Absent: true}, {ID: "b", Points: 20, Left: true, Gone: 3},
 	}
-	if got := m.progress.Rounds[0]; !reflect.DeepEqual(got.Lines, want) || got.Abandoned {
+	if got := m.pending.ForStore().Rounds[0]; !reflect.DeepEqual(got.Lines, want) || got.Abandoned {
 		t.Errorf("standings %+v\nwant %+v", got, want)
 	}
 }
@@ -69,19 +70,20 @@ func TestFinalScore(t *testing.T) {
 		return journal.Event{Kind: game.EventCommand, Player: n, Data: fmt.Appendf(nil, "final %*s", points, "")}
 	}
 	type ticks = [][]journal.Event
+	left := Final{Tick: 2, Number: 1, Next: 2}
 	for _, c := range []struct {
 		name   string
 		format journal.Format
 		ticks  ticks // from the second on
 		want   Standing
 	}{
-		{"then leaving", 5, ticks{{final(1, 5)}, {leave(1)}}, Standing{Points: 5, Final: Final{2, 1, 2}}},
-		{"leaving in the same tick", 5, ticks{{final(1, 5), leave(1)}}, Standing{Points: 5, Final: Final{2, 1, 2}}},
+		{"then leaving", 5, ticks{{final(1, 5)}, {leave(1)}}, Standing{Points: 5, Final: left}},
+		{"leaving in the same tick", 5, ticks{{final(1, 5), leave(1)}}, Standing{Points: 5, Final: left}},
 		{"then dropping", 5, ticks{{final(1, 5), playerEvent(game.EventDrop, 1, "")}, {}, {}},
-			Standing{Points: 5, Final: Final{2, 1, 2}}},
-		{"again", 5, ticks{{final(1, 5)}, {final(1, 4)}}, Standing{Points: 4, Final: Final{2, 1, 0}}},
+			Standing{Points: 5, Final: left}},
+		{"again", 5, ticks{{final(1, 5)}, {final(1, 4)}}, Standing{Points: 4, Final: Final{Tick: 2, Number: 1}}},
 		{"again in a new seat", 5, ticks{{final(1, 5)}, {leave(1), join(2), final(2, 9)}, {final(2, 4)}, {leave(2)}},
-			Standing{Points: 5, Final: Final{2, 1, 2}}},
+			Standing{Points: 5, Final: left}},
 		{"after leaving", 5, ticks{{leave(1)}, {join(2)}, {final(2, 4)}}, Standing{Points: 10, Left: true, Gone: 2}},
 		{"an earlier format", 4, ticks{{final(1, 5)}, {leave(1)}}, Standing{Points: 10, Left: true}},
 	} {
@@ -90,8 +92,9 @@ func TestFinalScore(t *testing.T) {
 		for _, events := range c.ticks {
 			m.play(events...)
 		}
-		if c.want.ID = "a"; !slices.Equal(m.progress.leavers, []Standing{c.want}) {
-			t.Errorf("%s: %+v, want %+v", c.name, m.progress.leavers, c.want)
+		c.want.ID = "a"
+		if !slices.Equal(slices.Collect(m.contest.Leavers()), []Standing{c.want}) {
+			t.Errorf("%s: %+v, want %+v", c.name, slices.Collect(m.contest.Leavers()), c.want)
 		}
 	}
 }
@@ -103,21 +106,22 @@ func TestAbsentFromUnattendedGame(t *testing.T) {
 	m.play(playerEvent(journal.EventExpect, 0, "absent"))
 	m.play(playerEvent(game.EventJoin, 1, "a"))
 	m.play(playerEvent(journal.EventExpect, 0, "backfill"))
-	if got := m.progress.leavers; m.phase != Running || len(got) != 1 || got[0].ID != "absent" {
+	if got := slices.Collect(m.contest.Leavers()); m.phase != Running || len(got) != 1 || got[0].ID != "absent" {
 		t.Errorf("phase %v, leavers %+v", m.phase, got)
 	}
 }
 
 func TestLeaversAreBounded(t *testing.T) {
-	for format, want := range map[journal.Format]int{journal.Format4: minLeavers, journal.Format5: maxLeavers} {
+	for format, want := range map[journal.Format]int{journal.Format4: 16, journal.Format5: contest.MaxLeavers} {
 		m := newDiaryMatch(t, format)
 		m.play(playerEvent(game.EventJoin, 1, "a"))
 		var events []journal.Event
-		for n := uint32(2); n < maxLeavers+50; n++ {
+		for n := uint32(2); n < contest.MaxLeavers+50; n++ {
 			events = append(events, playerEvent(game.EventJoin, n, fmt.Sprint(n)), playerEvent(game.EventLeave, n, ""))
 		}
 		m.play(events...)
-		if got := m.progress.leavers; len(got) != want || (got[0].Points == 20) != (format == journal.Format5) {
+		got := slices.Collect(m.contest.Leavers())
+		if len(got) != want || (got[0].Points == 20) != (format == journal.Format5) {
 			t.Errorf("format %d: %d leavers, the first is %+v", format, len(got), got[0])
 		}
 	}
@@ -131,10 +135,10 @@ func TestAbandonedRoundHasStandings(t *testing.T) {
 	}{
 		{journal.Format4, 2, nil},
 		{journal.Format5, 0, nil},
-		{journal.Format5, 2, []Standings{{1, 6, true, nil, []Standing{
+		{journal.Format5, 2, []Standings{{Round: 1, Tick: 6, Scored: true, Abandoned: true, Lines: []Standing{
 			{Team: 1, Points: 7}, {ID: "b", Points: 20, Left: true, Gone: 2}, {ID: "a", Points: 10, Left: true,
 				Gone: 3},
-		}, true, false, nil}}},
+		}}}},
 	} {
 		m := newDiaryMatch(t, c.format)
 		m.play(playerEvent(game.EventJoin, 1, "a"), playerEvent(game.EventJoin, 2, "b"))
@@ -144,8 +148,8 @@ func TestAbandonedRoundHasStandings(t *testing.T) {
 			m.play()
 		}
 		m.play(journal.Event{Kind: journal.EventStop})
-		if !reflect.DeepEqual(m.progress.Rounds, c.want) {
-			t.Errorf("format %d, after %d ticks: %+v", c.format, c.wait, m.progress.Rounds)
+		if !reflect.DeepEqual(m.pending.ForStore().Rounds, c.want) {
+			t.Errorf("format %d, after %d ticks: %+v", c.format, c.wait, m.pending.ForStore().Rounds)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/rope"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -50,6 +51,10 @@ func (s *State) Set(from *State) {
 	s.rope.Pieces = append(s.rope.Pieces, from.rope.Pieces...)
 }
 
+// CopyState returns a copy of what [Core.Save] has returned, in the memory of old, which is empty or an earlier state.
+// It does not copy large saves that old has already.
+func CopyState(old, state []byte) []byte { return codec.CopyState(old, state) }
+
 // state returns the saved state, which is valid until the next Apply or Load.
 func (c *Core) state() *State {
 	if c.savedFor == c.tick && c.tick != 0 {
@@ -58,7 +63,7 @@ func (c *Core) state() *State {
 	old := c.saved.Swap(nil) // the game may panic, and only a whole state can be used again
 	b := old[:0]
 	if c.head.LargeSaves {
-		b = c.saveTable(old)
+		b = c.appendSaveTable(old)
 	}
 	b = c.diagnostics.append(b, old)
 	c.hashedAt = len(b)

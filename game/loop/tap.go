@@ -86,7 +86,7 @@ func (t *tap) collect(c *Core) {
 	all, eyes := c.viewpoints(), teamEyes{}
 	add := func(at game.Viewpoint, viewer game.Player, lag uint32) {
 		l, first := listener{at: at, shows: all.Through(at)}, len(t.messages)
-		c.sent.each(l, 0, func(x Message) { t.messages = append(t.messages, x) })
+		c.cur.sent.each(l, 0, func(x Message) { t.messages = append(t.messages, x) })
 		view := View{Viewpoint: at, Viewer: viewer, Messages: t.messages[first:], Lag: lag}
 		if at != (game.Viewpoint{}) {
 			t.lenses = append(t.lenses, c.lens(l, eyes))
@@ -118,9 +118,9 @@ func (t *tap) collect(c *Core) {
 }
 
 func (c *Core) removedViews() (views []View) {
-	for _, p := range c.departed {
+	for _, p := range c.cur.departed {
 		view := View{Viewpoint: game.Viewpoint{Player: p.number}, Viewer: p.seat()}
-		for _, x := range c.sent.list {
+		for _, x := range c.cur.sent.list {
 			if x.to == game.Own(p.number) && !x.reply {
 				view.Messages = append(view.Messages, x.Message)
 			}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/pending"
 )
 
 // resolveStage answers the one pending call of a stage, and returns its transfer.
@@ -14,7 +15,7 @@ func resolveStage(t *testing.T, m *Match, s Stage, reply []byte, outcome error) 
 	t.Helper()
 	wait(2)
 	for _, call := range m.Info().Pending.Calls {
-		if stage(&call.Call) == s {
+		if pending.StageOf(&call.Call) == s {
 			x, err := ParseTransfer(call.Request)
 			ok(t, err)
 			ok(t, m.Resolve(call.Number, reply, outcome))
@@ -108,7 +109,7 @@ func TestDelayedOfferIsNotAcceptedAgain(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startScribe(t, nil)
 		var want []string
-		for i := range maxSettled + 2 {
+		for i := range 100 { // more than the settled receipts that a match keeps
 			x := gift(fmt.Sprint(i), m.Info().Serial)
 			wantOffer(t, m, x, nil)
 			ok(t, m.Settle(x.Target))

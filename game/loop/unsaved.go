@@ -25,15 +25,11 @@ const remindEvery = time.Minute
 // checkSaves is called after a tick was applied.
 func (m *Match) checkSaves() error {
 	c := m.core
-	unpaid := func(call Call) bool {
-		g, ok := call.Grant()
-		return ok && call.Tick == c.tick && (g.From == "" || slices.Contains(c.oversized, g.From))
-	}
 	switch {
 	case !m.canSkip() || m.faults.unpreventable == c.tick:
 	case len(c.causes.Faults) > 0:
 		return errUnsaved
-	case len(c.oversized) > 0 && slices.ContainsFunc(c.progress.Calls, unpaid):
+	case len(c.cur.oversized) > 0 && c.pending.SentGrantFrom(c.tick, c.cur.oversized):
 		return errUnpaid
 	}
 	return nil

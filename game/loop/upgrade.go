@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
@@ -70,7 +70,7 @@ func headerUnder(def game.Def, h journal.Header) journal.Header {
 		}
 		h.Seats, h.Hz, h.Every = def.Seats, def.Hz, min(def.Every, def.Hz)
 	}
-	if h.Format >= journal.Format5 { // else it waits for Raise
+	if behavior.OptionalFeatures.In(h.Format) { // else it waits for Raise
 		h.Format = max(h.Format, neededFormat(&def))
 	}
 	h.Version = def.Version
@@ -91,14 +91,8 @@ func (c *Core) convertTicks(oldHz int) {
 		past(&p.gone)
 		past(&p.out.overSince)
 	}
-	for i := range c.arrivals.inbound {
-		past(&c.arrivals.inbound[i].tick)
-	}
-	for i := range c.progress.Calls {
-		call := &c.progress.Calls[i]
-		if age := c.tick - call.Tick; call.Timeout > age {
-			call.Timeout = age + game.ConvertTicks(call.Timeout-age, oldHz, c.head.Hz)
-		}
+	for _, p := range c.parts() {
+		p.ConvertTicks(c.tick, oldHz, c.head.Hz)
 	}
 	if c.until > c.tick {
 		c.until = c.tick + game.ConvertTicks(c.until-c.tick, oldHz, c.head.Hz)
@@ -112,18 +106,19 @@ func (c *Core) migrate(m game.Migration) error {
 	if !ok {
 		return nil
 	}
-	c.seats = c.Players()
-	c.t = game.Tick{N: c.tick, Rand: &c.rand, Players: c.seats, Host: host{c}}
+	c.cur.seats = c.Players()
+	c.cur.step = game.Tick{N: c.tick, Rand: &c.rand, Players: c.cur.seats, Host: host{c}}
 	if c.def.Clock {
-		c.t.Clock = game.Clock{Tick: c.tick, Time: c.estimateNow(), Hz: c.head.Hz}
+		c.cur.step.Clock = game.Clock{Tick: c.tick, Time: c.estimateNow(), Hz: c.head.Hz}
 	}
 	stopped := c.stopped
 	c.log.on = true
-	c.reseeds = migrationDraws
+	c.cur.reseeds = migrationDraws
 	host{c}.Reseed()
-	w.Migrate(&c.t, m)
-	c.t, c.log.on, c.savedFor = game.Tick{}, false, 0
-	if c.ended || c.stopped != stopped || len(c.removed) > 0 {
+	w.Migrate(&c.cur.step, m)
+	c.cur.step = game.Tick{}
+	c.log.on, c.savedFor = false, 0
+	if c.cur.ended || c.stopped != stopped || len(c.cur.removed) > 0 {
 		return fmt.Errorf("game %s: a migration must not end the round or kick a player; start a timer for that",
 			c.def.Name)
 	}
@@ -138,15 +133,16 @@ func (c *Core) migrate(m game.Migration) error {
 // A later format needs some more bytes, so a state that is nearly full keeps its own if the game can do with that.
 func (c *Core) Raise(f journal.Format) bool {
 	const room = 1 << 20 // bytes
-	if !c.has(f) && c.has(journal.Format5) && c.state().Len() > journal.MaxState-room {
+	if c.head.Format < f && c.has(behavior.OptionalFeatures) && c.state().Len() > journal.MaxState-room {
 		f = c.head.Format
 	}
 	f = max(f, neededFormat(&c.def))
 	large := c.head.LargeSaves || c.def.LargeSaves && c.head.HasStore()
-	if f < journal.Format5 || f > journal.Latest() || c.has(f) && c.head.Outbox && c.head.LargeSaves == large {
+	unchanged := c.head.Format >= f && c.head.Outbox && c.head.LargeSaves == large
+	if !behavior.OptionalFeatures.In(f) || f > journal.Latest() || unchanged {
 		return false
 	}
-	if !c.has(f) {
+	if c.head.Format < f {
 		c.head.Format, c.head.Store = f, c.head.HasStore()
 		c.startPast()
 		c.adoptFormat()
@@ -157,14 +153,8 @@ func (c *Core) Raise(f journal.Format) bool {
 
 // adoptFormat converts what is not kept alike in all formats, after the match's has changed.
 func (c *Core) adoptFormat() {
-	c.setTimeline(c.arrivals.timeline())
-	if !c.has(journal.Format8) {
-		c.dropCarried()
-	}
-	for i := range c.progress.Calls {
-		if call := &c.progress.Calls[i]; call.status == callRefused && call.code == 0 {
-			call.code = calls.RefusalInText(string(call.reply))
-		}
+	for _, p := range c.parts() {
+		p.AdoptFormat(c.head.Format)
 	}
 	if w, ok := running.Of(c.world); ok {
 		w.UseFormat(c.head.Format)

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -90,7 +91,7 @@ func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
 		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 		return c
 	}
-	if c := deploy(deploy(deploy(withTimer(t), 2, false), 3, false), 4, true); len(c.progress.Calls) > 0 {
+	if c := deploy(deploy(deploy(withTimer(t), 2, false), 3, false), 4, true); len(c.Calls()) > 0 {
 		t.Error("a timer outlasts two versions without its handler")
 	}
 	for fix := uint32(1); fix <= 3; fix++ {
@@ -111,14 +112,15 @@ func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
 func TestEarlierRecordsKeepTheirResults(t *testing.T) {
 	c := withTimer(t)
 	ok(t, c.Apply(&journal.Record{Tick: 2, Hash: 1}))
-	if g, _ := c.progress.Calls[0].Grant(); g.From != "" {
+	if g, _ := c.Calls()[0].Grant(); g.From != "" {
 		t.Errorf("the grant is from %s", g.From)
 	}
-	refusal := journal.Event{Kind: journal.EventAnswer, Number: 1, Data: []byte{byte(callRefused)}}
+	refused := pending.EncodeAnswer(nil, calls.Error{Kind: game.ErrCallRefused})
+	refusal := journal.Event{Kind: journal.EventAnswer, Number: 1, Data: refused}
 	ok(t, c.Apply(&journal.Record{Tick: 3, Hash: 1, Events: []journal.Event{refusal}}))
 	panicked, skip := withTimer(t), cause.Encode(journal.Format7, []cause.ID{{Kind: cause.Timer, Number: 1}})
 	ok(t, panicked.Apply(&journal.Record{Tick: 2, Hash: 1, Events: skip}))
-	if c.Waiting()+len(c.progress.Calls)+panicked.Waiting() > 0 {
+	if c.Waiting()+len(c.Calls())+panicked.Waiting() > 0 {
 		t.Error("something is kept")
 	}
 }
@@ -220,7 +222,8 @@ func TestWorldWakesForWaitingEvents(t *testing.T) {
 			t.Fatal("a retry keeps an empty match awake")
 		}
 	}
-	c.head.World, c.progress.Saves = true, nil
+	c.head.World = true
+	c.pending.Stored(c.tick)
 	if until := c.IdleUntil(); until == math.MaxUint32 || until < c.tick+ticks(time.Minute, 30) {
 		t.Errorf("it sleeps from tick %d to %d", c.tick, until)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 )
 
 // This file follows what a tick takes from the saves, for the grants that name no sender; see sender.go.
@@ -136,7 +137,7 @@ func (m *match) mayCompareSaves() bool {
 
 // settleEvent follows the handler of a player's event, whose changes of their save make them no sender of later grants.
 func (m *match) settleEvent(e *game.Event) {
-	if !m.deferred.Format8 || e.Kind == game.EventJoin {
+	if !m.has(behavior.GrantPayments) || e.Kind == game.EventJoin {
 		m.settleBalance(e.Player)
 	} else {
 		m.noteSpent(e.Player)
@@ -152,7 +153,7 @@ func (m *match) noteSpent(player uint32) {
 
 // noteNamed keeps what a sender pays in the running handler from counting for other grants.
 func (m *match) noteNamed(player uint32) {
-	if s := &m.saves; m.deferred.Format8 && player != 0 && !slices.Contains(s.named, player) {
+	if s := &m.saves; m.has(behavior.GrantPayments) && player != 0 && !slices.Contains(s.named, player) {
 		s.named = append(s.named, player)
 	}
 }

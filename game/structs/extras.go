@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
@@ -81,6 +82,17 @@ func (m *match) UseFormat(f journal.Format) {
 	}
 	m.dropUnsaved()
 }
+
+// has reports whether the match has a behavior of journal.Format8, as its layout says. The layout does not tell later
+// formats apart, so their behaviors have to be asked of cause.Tracker.Format.
+func (m *match) has(b behavior.Behavior) bool {
+	if b.Format() != journal.Format8 {
+		panic("structs: the layout does not say whether the match has that behavior")
+	}
+	return m.deferred.Format8
+}
+
+func (d *deferred) useLayoutOf(other *deferred) { d.Format8 = other.Format8 }
 
 // savesAll reports whether the state needs the extras that a game without migrations or timers usually does without.
 func (m *match) savesAll() bool {

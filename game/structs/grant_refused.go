@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
@@ -27,7 +28,7 @@ func (t *Tick) Grant(g game.Grant) error {
 
 func (m *match) grantCall(g game.Grant, refund bool) game.Call {
 	c := g.Call()
-	if refund && m.amended() {
+	if refund && m.amended(behavior.Refunds) {
 		c.Note = []byte(refundNote)
 	}
 	return c
@@ -41,7 +42,8 @@ func (m *match) sendGrant(g game.Grant, refund bool) {
 		m.markRefund(c)
 		return
 	}
-	waits := errors.Is(err, calls.ErrCrowded) && m.handler(onGrantOutcome, g.Kind) == nil && m.amended()
+	waits := errors.Is(err, calls.ErrCrowded) && m.handler(onGrantOutcome, g.Kind) == nil &&
+		m.amended(behavior.QueuedGrants)
 	if !waits || !m.queueGrant(c) {
 		m.tick.refuse(c, err)
 	}
@@ -49,7 +51,7 @@ func (m *match) sendGrant(g game.Grant, refund bool) {
 
 // markRefund follows the call of a grant. It lets the store make the refund, which then needs no running match.
 func (m *match) markRefund(c game.Call) {
-	if string(c.Note) != refundNote || !m.deferred.Format8 || m.recorder() == nil {
+	if string(c.Note) != refundNote || !m.has(behavior.StoreRefunds) || m.recorder() == nil {
 		return
 	}
 	g, _ := c.Grant()
@@ -93,7 +95,8 @@ func (m *match) queueGrant(c game.Call) bool {
 // on, to keep the paying saves. It returns nil while grants that were queued in an earlier format have to go first.
 func (m *match) hostQueue() cause.Calls {
 	r := m.recorder()
-	if r == nil || !m.deferred.Format8 || !m.rules.Def.Saves || m.backlog.grants > 0 || !r.Calls.SharesSaves() {
+	if r == nil || !m.has(behavior.GrantPayments) || !m.rules.Def.Saves || m.backlog.grants > 0 ||
+		!r.Calls.SharesSaves() {
 		return nil
 	}
 	return r.Calls
@@ -127,7 +130,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		return false
 	case crowded, why == journal.RefusedNoKind:
 		stepMayRefund := m.rules.Step != nil && !refund && !u.waited // it finds the refusal in Tick.Answers
-		if stepMayRefund || !m.amended() {
+		if stepMayRefund || !m.amended(behavior.RetriedGrants) {
 			return false
 		}
 		if u.waited {
@@ -140,7 +143,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		if crowded {
 			m.causes.RetryIn(m.tick.ticks(resendSeconds))
 		}
-	case refundable && m.amended():
+	case refundable && m.amended(behavior.Refunds):
 		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", u.err.Error())
 		if why == journal.RefusedRefunded {
 			break
@@ -158,7 +161,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 
 // resendGrant repeats or refunds a grant. Only the store's refusals have a code, and they follow a stored payment.
 func (m *match) resendGrant(g game.Grant, refund bool, why journal.Refusal, attempt string) {
-	if why == 0 || !m.deferred.Format8 || m.recorder() == nil {
+	if why == 0 || !m.has(behavior.GrantPayments) || m.recorder() == nil {
 		m.sendGrant(g, refund)
 		return
 	}

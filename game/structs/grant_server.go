@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
@@ -26,7 +27,7 @@ func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
 	oversized := len(g.Data) > game.MaxGrantData && t.match.handler(onGrantOutcome, g.Kind) == nil
-	if oversized && isHandler(t.match.running) && t.match.amended() { // nor could this
+	if oversized && isHandler(t.match.running) && t.match.amended(behavior.OversizedGrantPanic) { // nor could this
 		panic(fmt.Sprintf("structs: the grant has %d bytes, the maximum is %d", len(g.Data), game.MaxGrantData))
 	}
 	m := t.match
@@ -38,11 +39,11 @@ func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 	case t.sender != 0 || !m.rules.Def.Saves || m.saves.blameless == nil: // the last is a migration
 		g.From = t.presentOrLeaving(t.sender).ID
 		m.noteNamed(t.sender)
-		if t.sender != 0 && m.rules.Def.Saves && m.deferred.Format8 && m.recorder() != nil {
+		if t.sender != 0 && m.rules.Def.Saves && m.has(behavior.GrantPayments) && m.recorder() != nil {
 			m.sendCommanded(g, refund)
 			return
 		}
-	case m.deferred.Format8 && m.recorder() != nil:
+	case m.has(behavior.GrantPayments) && m.recorder() != nil:
 		m.sendUnnamed(g, refund)
 		return
 	default:
@@ -83,7 +84,7 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 	if in.Err = m.writeLiveSave(player); in.Err != nil {
 		return
 	}
-	if err := m.readable(g.Data, h.argument); err != nil && m.amended() {
+	if err := m.readable(g.Data, h.argument); err != nil && m.amended(behavior.WaitingEvents) {
 		m.declineInvocation(in, err)
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
@@ -30,7 +31,7 @@ func (m *match) recorder() *cause.Tracker {
 }
 
 // amended is cause.Tracker.Amended.
-func (m *match) amended() bool { return m.recorder().Amended() }
+func (m *match) amended(a behavior.Amendment) bool { return m.recorder().Amended(a) }
 
 // handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
 // game has failed.

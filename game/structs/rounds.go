@@ -70,7 +70,8 @@ func (m *match) carryOver(previous []byte) error {
 		f.value(unsafe.Add(m.state, f.offset)).Set(f.value(unsafe.Add(old, f.offset)))
 	}
 	m.deferred.LastTimer, m.deferred.Refused = extras.deferred.LastTimer, extras.deferred.Refused
-	m.release, m.deferred.Format8 = extras.release, extras.deferred.Format8
+	m.release = extras.release
+	m.deferred.useLayoutOf(&extras.deferred)
 	m.deferred.Timers, m.release.Timers = onlyUnhandled(extras.deferred.Timers), onlyUnhandled(m.release.Timers)
 	m.release.Until, m.release.NewRound = 0, len(m.release.Fields) > 0
 	return nil

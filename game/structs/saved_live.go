@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
@@ -108,7 +109,7 @@ func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) erro
 	if err := m.tick.loadSave(player, stored.Interface()); err != nil {
 		return err
 	}
-	if by != sameVersion && m.amended() {
+	if by != sameVersion && m.amended(behavior.DefaultsForNewSaves) {
 		by.fill(stored.Elem(), reflect.ValueOf(defaults).Elem(), adapt(stored.Type(), data))
 	}
 	reflect.ValueOf(live).Elem().Set(stored.Elem())

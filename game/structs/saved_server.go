@@ -7,6 +7,7 @@ import (
 	"errors"
 	"reflect"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -81,7 +82,7 @@ func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
 	if was, _ := journal.SplitNote(stored); note != "" && bytes.Equal(was, plain) {
 		return stored, nil
 	}
-	if note != "" && (!t.match.amended() || t.match.checkSize(data) != nil) {
+	if note != "" && (!t.match.amended(behavior.RenamedFields) || t.match.checkSize(data) != nil) {
 		return plain, nil
 	}
 	return data, nil
@@ -94,7 +95,7 @@ func (t *Tick) loadSave(player uint32, save any) error {
 		return nil
 	}
 	if t.writerOf(player) == earlierVersion {
-		if err := checkArrays(reflect.TypeOf(save), data); err != nil && t.match.amended() {
+		if err := checkArrays(reflect.TypeOf(save), data); err != nil && t.match.amended(behavior.CheckedArrays) {
 			return err
 		}
 	}

@@ -2,7 +2,10 @@
 
 package structs
 
-import "github.com/overtime-server/overtime/game"
+import (
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
+)
 
 // Before journal.Format8, the sender of a grant outside a command is the one player whose save has lost something since
 // the tick's last grant, or else does so in the rest of the handler. Such matches must have the same hashes on v0.6.0.
@@ -32,7 +35,7 @@ func (m *match) findPayer() string {
 			}
 		}
 	}
-	if count == 0 || count > 1 && payer != m.running.Player || !m.amended() {
+	if count == 0 || count > 1 && payer != m.running.Player || !m.amended(behavior.GuessedSenders) {
 		return ""
 	}
 	return m.tick.presentOrLeaving(payer).ID

@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 )
 
 const inBrowser = false
@@ -341,7 +342,7 @@ func (t *Tick) encodeResult(result any) []byte {
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
 	f := &m.stateFormats
-	if !m.deferred.Format8 {
+	if !m.has(behavior.ExtrasInFields) {
 		f = &m.earlier
 	}
 	if m.savesAll() {

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -49,7 +50,8 @@ func encodeStored(v any) ([]byte, error) {
 // encode is encodeStored in a tick. It leaves the note out rather than exceed a limit, in bytes.
 func (t *Tick) encode(v any, limit int) ([]byte, error) {
 	data, err := encodeStored(v)
-	if plain, note := journal.SplitNote(data); note != "" && (len(data) > limit || !t.match.amended()) {
+	plain, note := journal.SplitNote(data)
+	if note != "" && (len(data) > limit || !t.match.amended(behavior.RenamedFields)) {
 		return plain, nil
 	}
 	return data, err
@@ -73,7 +75,7 @@ func (t *Tick) decode(data []byte, v any) error {
 
 // adapt is the function adapt, except in a tick that v0.5.0 has run without it.
 func (t *Tick) adapt(to reflect.Type, data []byte) []byte {
-	if own := adapt(to, data); bytes.Equal(own, data) || t.match.amended() {
+	if own := adapt(to, data); bytes.Equal(own, data) || t.match.amended(behavior.RenamedFields) {
 		return own
 	}
 	return data

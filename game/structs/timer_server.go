@@ -11,6 +11,7 @@ import (
 	"sort"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
@@ -98,7 +99,7 @@ func (t *Tick) cancelTimer(id uint32) bool {
 	}
 	waiting := t.match.release.Timers
 	i = slices.IndexFunc(waiting, func(x timer) bool { return x.ID == id && !x.isUnhandled() })
-	if i < 0 || !t.match.amended() {
+	if i < 0 || !t.match.amended(behavior.CancelKeptTimers) {
 		return false
 	}
 	t.match.setWaiting(slices.Delete(waiting, i, i+1))
@@ -136,11 +137,11 @@ func (m *match) fire(x timer) {
 	switch err := m.obstacleOf(x); {
 	case m.retired(x):
 		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.name(), "lost", x.Event)
-		if m.amended() {
+		if m.amended(behavior.KeptRetiredTimers) {
 			m.release.Timers = append(m.release.Timers, x) // this version starts no more of them
 		}
 		return
-	case err != nil && m.amended():
+	case err != nil && m.amended(behavior.WaitingEvents):
 		m.wait(x, x.notice(), err)
 		return
 	case x.Due < m.tick.N: // only the game knows whom it was for

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
@@ -27,7 +28,7 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 
 // tellTravelers tells the players of a failed transfer why they stay, when no handler does.
 func (m *match) tellTravelers(u *unhandled) {
-	if u.err == nil || u.waited || len(u.Transfer.Players) == 0 || !m.amended() {
+	if u.err == nil || u.waited || len(u.Transfer.Players) == 0 || !m.amended(behavior.TransferErrors) {
 		return
 	}
 	for _, player := range u.Transfer.Players {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
@@ -69,7 +70,7 @@ func outcomeEvent(r game.TransferResult) *unhandled {
 }
 
 func (m *match) timerFor(u unhandled) timer {
-	if u.Trigger != onGrantOutcome || string(u.Answer.Note) != refundNote || !m.amended() {
+	if u.Trigger != onGrantOutcome || string(u.Answer.Note) != refundNote || !m.amended(behavior.Refunds) {
 		u.Answer.Note = nil // a player who waits is told now
 	}
 	m.deferred.LastTimer++
@@ -160,7 +161,7 @@ func (m *match) needsHandler(u *unhandled) bool {
 func (m *match) deliver(id cause.ID, d cause.Detail, u *unhandled) {
 	d.Waits = m.handler(u.Trigger, u.Name) != nil && !u.mayFail()
 	why := m.run(id, d, func() {
-		if err := m.obstacle(u); err != nil && m.amended() {
+		if err := m.obstacle(u); err != nil && m.amended(behavior.WaitingEvents) {
 			m.setAside(u, err)
 		} else {
 			m.handle(u)
@@ -207,7 +208,7 @@ func (m *match) handleByDefault(u *unhandled) {
 	switch {
 	case u.err == nil && (listed || u.Trigger == onGrantOutcome):
 	case u.Trigger == onGrantOutcome && m.rescueGrant(u):
-	case !listed && !u.waited && m.seemsRolledBack() && !m.amended():
+	case !listed && !u.waited && m.seemsRolledBack() && !m.amended(behavior.WaitingEvents):
 		if len(m.release.Timers) < maxTimers {
 			m.setWaiting(append(m.release.Timers, m.timerFor(*u)))
 		}

@@ -3,7 +3,7 @@ package cause
 import (
 	"math"
 
-	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 )
 
 // The decisions of a record's owner are IDs of the kind Lock with a Number; see Encode. The Numbers are stored.
@@ -62,10 +62,11 @@ func (t *Tracker) DeclinedFor(id ID) uint32 { return t.declined[id].Player }
 // DeclinesAny reports whether the tick declines anything.
 func (t *Tracker) DeclinesAny() bool { return t != nil && len(t.declined) > 0 }
 
-// Amended reports whether the tick may have another result than under v0.5.0. It is false only when a record of an
-// earlier release is replayed, or the match's format cannot record the decision. Ask only where the results differ.
-func (t *Tracker) Amended() bool {
-	return t == nil || t.Format >= journal.Format8 || t.decide(amended, true)
+// Amended reports whether the tick has an amendment, and so another result than under v0.5.0. It is false only when a
+// record of an earlier release is replayed, or the match's format cannot record the decision, which is one for all
+// amendments. Ask only where the results differ.
+func (t *Tracker) Amended(behavior.Amendment) bool {
+	return t == nil || behavior.Amendments.In(t.Format) || t.decide(amended, true)
 }
 
 // decide returns a decision as the record has it, or makes it if the record is new.

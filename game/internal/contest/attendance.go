@@ -1,23 +1,21 @@
-package loop
+package contest
 
 import (
-	"encoding/binary"
 	"iter"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Attendance is counted for a contest: all rounds of a match that has a fixed number of them, or else each round.
 // conduct.go judges it.
 
-// CasualSeatHold is the longest seat hold with which a disconnected player is missed. With a longer one, being away is
-// part of the game.
-const CasualSeatHold = 5 * time.Minute
+// CasualHoldSeconds is the longest seat hold with which a disconnected player is missed. With a longer one, being away
+// is part of the game.
+const CasualHoldSeconds = 5 * 60
 
 // Part says how a player takes part in a contest. The values are stored.
 type Part uint8
@@ -53,37 +51,33 @@ type Attendance struct {
 // late reports whether a player was expected at the start of the match, and has not come, or not in time.
 func (a *Attendance) late() bool { return a.Part == PartFull && a.Away == 1 }
 
-// attendance is match state from journal.Format8 on.
-type attendance struct {
-	list   []Attendance // in the order of the lineup
-	played uint32       // ticks of the contest in which somebody was connected
-
-	index map[string]int // into list, by id; derived when it is needed
-}
-
-// attend counts a tick. It comes before the game's step, which may remove the scores of those who leave.
-func (c *Core) attend() {
-	if !c.lineup.Exists() || !c.has(journal.Format8) {
+// Attend counts a tick. It follows the tick's events, and comes before the game's step, which may remove the scores of
+// those who leave.
+func (s *State) Attend(t *Tick) {
+	s.lineup.Expire(t.N, t.Head.Hz)
+	if !s.lineup.Exists() || !t.has(behavior.Attendance) {
 		return
 	}
-	entries := c.lineup.Entries()
-	c.alignAttendance(entries)
-	list, connected, gaveUp := c.attendance.list, 0, false
+	entries := s.lineup.Entries()
+	s.alignAttendance(t, entries)
+	list := s.attendance
+	connected, gaveUp := 0, false
 	followTeams(list, entries)
-	counts := c.phase != Ended && !c.paused
+	counts := t.Phase != Ended && !t.Paused
 	for a, e := range withEntries(list, entries) {
-		if a.Came = e.Came != 0; e.Status == game.StatusPlaying {
+		a.Came = e.Came != 0
+		if e.Status == game.StatusPlaying {
 			connected++
 		}
-		gaveUp = gaveUp || e.Status == game.StatusGone && e.Since == c.tick
+		gaveUp = gaveUp || e.Status == game.StatusGone && e.Since == t.N
 	}
 	if counts && connected > 0 {
-		c.attendance.played++
+		s.played++
 	}
 	for a, e := range withEntries(list, entries) {
 		others := connected > 1 || connected == 1 && e.Status != game.StatusPlaying
-		c.attendOne(a, e, counts && (others || !a.Came && c.attendance.played > 0))
-		a.Left = a.Left || gaveUp && c.overdue(a, e)
+		s.attendOne(t, a, e, counts && (others || !a.Came && s.played > 0))
+		a.Left = a.Left || gaveUp && t.overdue(a, e)
 	}
 }
 
@@ -94,17 +88,18 @@ func withEntries(list []Attendance, entries game.Lineup) iter.Seq2[*Attendance, 
 			if entries[i].ID != list[k].ID {
 				continue
 			}
-			if k++; !yield(&list[k-1], &entries[i]) {
+			if !yield(&list[k], &entries[i]) {
 				return
 			}
+			k++
 		}
 	}
 }
 
 // overdue reports whether the lineup shows a player as absent who has kept others waiting. They have left, unless they
 // come before they have missed too much, and before anybody gives up on them.
-func (c *Core) overdue(a *Attendance, e *game.Entry) bool {
-	return e.Status == game.StatusAbsent && a.Part != PartNone && a.Missed >= uint32(patienceSeconds*c.head.Hz)
+func (f *Facts) overdue(a *Attendance, e *game.Entry) bool {
+	return e.Status == game.StatusAbsent && a.Part != PartNone && a.Missed >= f.seconds(patienceSeconds)
 }
 
 // followTeams takes the teams of seated players from the lineup. The game cannot move those without a seat, so they go
@@ -141,11 +136,10 @@ func followTeams(list []Attendance, entries game.Lineup) {
 }
 
 // alignAttendance gives each person of the lineup their Attendance, and drops those whom it has forgotten.
-func (c *Core) alignAttendance(entries game.Lineup) {
-	list := &c.attendance.list
-	if *list == nil && c.tick > 1 { // it has had an earlier format
-		*list = inferAttendance(entries, c.head.Hz, c.contestBegan(), c.tick)
-		c.attendance.played = c.tick - c.contestBegan()
+func (s *State) alignAttendance(t *Tick, entries game.Lineup) {
+	if s.attendance == nil && t.N > 1 { // it has had an earlier format
+		s.attendance = InferAttendance(entries, t.Head.Hz, t.contestBegan(), t.N)
+		s.played = t.N - t.contestBegan()
 	}
 	k := 0
 	for i := range entries {
@@ -153,142 +147,149 @@ func (c *Core) alignAttendance(entries game.Lineup) {
 		if e.Bot {
 			continue
 		}
-		for k < len(*list) && (*list)[k].ID != e.ID {
-			*list, c.attendance.index = slices.Delete(*list, k, k+1), nil
+		for k < len(s.attendance) && s.attendance[k].ID != e.ID {
+			s.attendance, s.index = slices.Delete(s.attendance, k, k+1), nil
 		}
-		if k++; k <= len(*list) {
+		k++
+		if k <= len(s.attendance) {
 			continue
 		}
 		a := Attendance{ID: e.ID, Team: e.Team, Party: e.Party}
 		if e.Replacement {
 			a.Part = PartLate
 		}
-		*list, c.attendance.index = append(*list, a), nil
+		s.attendance, s.index = append(s.attendance, a), nil
 	}
 }
 
 // attendOne counts a tick for a player. waiting says that somebody else is connected during a round or, for a player
 // who has not come yet, has been.
-func (c *Core) attendOne(a *Attendance, e *game.Entry, waiting bool) {
+func (s *State) attendOne(t *Tick, a *Attendance, e *game.Entry, waiting bool) {
 	a.Idle = a.Idle && e.Seated() // the game has said that of a number, and a new seat has another
 	switch {
 	case a.Left:
 		return
 	case e.Status == game.StatusPlaying && !a.Idle:
-		if a.Away, a.Level = 0, false; a.Part == PartNone && c.opening() {
+		a.Away, a.Level = 0, false
+		if a.Part == PartNone && s.opening(t) {
 			a.Part = PartFull
-			c.progress.leavers = slices.DeleteFunc(c.progress.leavers, func(s Standing) bool { return s.ID == a.ID })
+			s.leavers = slices.DeleteFunc(s.leavers, func(x Standing) bool { return x.ID == a.ID })
 		} else if a.Part == PartNone {
 			a.Part = PartLate
 		}
 		return
 	case a.Away == 0:
-		a.Away, a.Level = c.tick, c.phase == Waiting || !c.anybodyLeads()
-		if a.Part == PartFull && c.opening() {
+		a.Away, a.Level = t.N, t.Phase == Waiting || !s.anybodyLeads(t)
+		if a.Part == PartFull && s.opening(t) {
 			a.Part = PartNone
 		}
 	}
-	if a.Part == PartNone || a.Finished || c.phase == Ended && c.round >= c.rounds() {
+	if a.Part == PartNone || a.Finished || t.Phase == Ended && t.Round >= Rounds(t.Head) {
 		return
 	}
 	a.LockedOut = a.LockedOut || a.Unchecked && e.Status != game.StatusPlaying && e.Status != game.StatusExpected
-	grace, hold := uint32(game.ArrivalSeconds*c.head.Hz), c.head.SeatHold
-	casual := hold > ticks(CasualSeatHold, c.head.Hz) && !a.Idle
+	grace, hold := t.seconds(game.ArrivalSeconds), t.Head.SeatHold
+	casual := t.casual() && !a.Idle
 	if waiting && (!casual || !a.Came) {
 		a.Missed++
 	}
-	tooLong := 3*uint64(a.Missed) > uint64(c.attendance.played) || min(a.Missed, c.tick-a.Away) > hold
+	tooLong := 3*uint64(a.Missed) > uint64(s.played) || min(a.Missed, t.N-a.Away) > hold
 	a.Left = a.LockedOut || a.Came && !e.Seated() || !casual && a.Missed > grace && tooLong
 }
 
+// casual reports whether being away is part of the game.
+func (f *Facts) casual() bool { return f.Head.SeatHold > f.seconds(CasualHoldSeconds) }
+
 // optional reports whether players are free to decline the round.
-func (c *Core) optional() bool { return c.round > 1 && c.rounds() == 0 }
+func (f *Facts) optional() bool { return f.Round > 1 && Rounds(f.Head) == 0 }
 
 // opening reports whether they still are: it has just begun, and nobody leads.
-func (c *Core) opening() bool {
-	return c.optional() && c.phase == Running && c.tick-c.since < uint32(hosting.OpeningSeconds*c.head.Hz) &&
-		!c.anybodyLeads()
+func (s *State) opening(t *Tick) bool {
+	return t.optional() && t.Phase == Running && t.N-t.Since < t.seconds(hosting.OpeningSeconds) && !s.anybodyLeads(t)
 }
 
 // contestBegan returns the last tick before the contest.
-func (c *Core) contestBegan() uint32 {
-	if c.optional() {
-		return c.previousEnd()
+func (f *Facts) contestBegan() uint32 {
+	if f.optional() {
+		return f.PreviousEnd
 	}
 	return 0
 }
 
 // attendNextRound follows the start of a further round.
-func (c *Core) attendNextRound() {
-	list := c.attendance.list
-	if !c.optional() || list == nil {
+func (s *State) attendNextRound(t *Tick) {
+	list := s.attendance
+	if !t.optional() || list == nil {
 		for i := range list {
 			if a := &list[i]; a.Finished && !a.Left && a.Away != 0 {
-				a.Away = c.tick
+				a.Away = t.N
 			}
 			list[i].Finished = false
 		}
 		return
 	}
-	last := Contest{Attendance: c.attended(), Hz: c.head.Hz, Over: true, Seats: c.lineup.terms.seatsToFill(c.round > 2)}
+	last := Contest{Attendance: s.attended(t), Hz: t.Head.Hz, Over: true, Seats: SeatsToFill(s.terms, t.Round > 2)}
 	verdict, k := last.Judge(), 0
-	for a, e := range withEntries(list, c.lineup.Entries()) {
+	for a, e := range withEntries(list, s.lineup.Entries()) {
 		*a = Attendance{ID: a.ID, Team: a.Team, Party: a.Party, Came: a.Came, Idle: a.Idle, Unchecked: a.Unchecked,
 			Offender: a.Offender || verdict.Players[k].Blamed}
-		if k++; a.Idle || e.Status != game.StatusPlaying {
-			a.Part, a.Away = PartNone, c.tick
+		k++
+		if a.Idle || e.Status != game.StatusPlaying {
+			a.Part, a.Away = PartNone, t.N
 		}
 	}
-	c.attendance.played = 0
+	s.played = 0
 }
 
-// attendanceOf returns that of a player who has a seat or leaves in this tick, or nil.
-func (c *Core) attendanceOf(number uint32) *Attendance {
-	p, x := c.presentOrLeaving(number), &c.attendance
-	if p == nil || p.who.Spectator || x.list == nil {
+// attendanceOf returns that of a player, or nil.
+func (s *State) attendanceOf(p game.Player) *Attendance {
+	if p.Spectator || s.attendance == nil {
 		return nil
 	}
-	if x.index == nil {
-		x.index = make(map[string]int, len(x.list))
-		for i := range x.list {
-			x.index[x.list[i].ID] = i
+	if s.index == nil {
+		s.index = make(map[string]int, len(s.attendance))
+		for i := range s.attendance {
+			s.index[s.attendance[i].ID] = i
 		}
 	}
-	if i, listed := x.index[p.who.ID]; listed {
-		return &x.list[i]
+	if i, listed := s.index[p.ID]; listed {
+		return &s.attendance[i]
 	}
 	return nil
 }
 
-// SetAbsent implements game.Attendant.
-func (h host) SetAbsent(number uint32, absent bool) {
-	if a := h.c.attendanceOf(number); a != nil {
+// SetAbsent notes whether the game takes a player for idle; see game.Tick.SetAbsent.
+func (s *State) SetAbsent(p game.Player, absent bool) {
+	if a := s.attendanceOf(p); a != nil {
 		a.Idle = absent
 	}
 }
 
 // attendFinish notes a final score. It excuses the disconnection during which the game gives it, but no earlier one.
-func (c *Core) attendFinish(number uint32) {
-	if a := c.attendanceOf(number); a != nil && !a.Finished {
-		e := c.lineup.Find(a.ID)
+func (s *State) attendFinish(p game.Player) {
+	if a := s.attendanceOf(p); a != nil && !a.Finished {
+		e := s.lineup.Find(a.ID)
 		a.Finished = true
 		a.Left = a.Left && (a.Idle || e.Status == game.StatusPlaying || e.Since > a.Away)
 	}
 }
 
-// attended returns a new list of the contest's attendance so far.
-func (c *Core) attended() []Attendance {
-	list, entries := slices.Clone(c.attendance.list), c.lineup.Entries()
+// attended returns a new list of the contest's attendance so far, or nil if that is not counted.
+func (s *State) attended(t *Tick) []Attendance {
+	if s.attendance == nil {
+		return nil
+	}
+	list, entries := slices.Clone(s.attendance), s.lineup.Entries()
 	followTeams(list, entries)
 	for a, e := range withEntries(list, entries) {
-		a.Left = a.Left || c.overdue(a, e)
+		a.Left = a.Left || t.overdue(a, e)
 	}
 	return list
 }
 
-// inferAttendance returns what a lineup says about a contest after the tick began, up to the tick end. It is for
+// InferAttendance returns what a lineup says about a contest after the tick began, up to the tick end. It is for
 // formats without attendance, which know only the latest status of each player.
-func inferAttendance(lineup game.Lineup, hz int, began, end uint32) (list []Attendance) {
+func InferAttendance(lineup game.Lineup, hz int, began, end uint32) (list []Attendance) {
 	first := end
 	for _, e := range lineup {
 		if e.Came != 0 {
@@ -312,59 +313,6 @@ func inferAttendance(lineup game.Lineup, hz int, began, end uint32) (list []Atte
 		if !e.Bot {
 			list = append(list, a)
 		}
-	}
-	return list
-}
-
-// anybodyLeads reports whether any player or team has gained more than another in this round.
-func (c *Core) anybodyLeads() bool {
-	if c.carried == nil {
-		return c.hasLeader()
-	}
-	gains := c.safeScores()
-	for i := range gains {
-		gains[i].Points -= c.carried.of(gains[i])
-	}
-	return hosting.AnyLeads(gains)
-}
-
-func (c *Core) appendAttendance(b []byte) []byte {
-	if c.attendance.list == nil {
-		return b
-	}
-	return appendAttendanceList(binary.LittleEndian.AppendUint32(b, c.attendance.played), c.attendance.list)
-}
-
-func (c *Core) loadAttendance(r *reader) {
-	c.attendance = attendance{}
-	if len(r.b) > 0 {
-		c.attendance = attendance{played: r.u32(), list: r.attendance()}
-	}
-}
-
-func appendAttendanceList(b []byte, list []Attendance) []byte {
-	le := binary.LittleEndian
-	b = le.AppendUint32(b, uint32(len(list)))
-	for i := range list {
-		a := &list[i]
-		b = le.AppendUint32(le.AppendUint32(appendText(b, a.ID), a.Team), a.Party)
-		b = le.AppendUint32(le.AppendUint32(b, a.Missed), a.Away)
-		b = append(b, byte(a.Part),
-			flags(a.Came, a.Finished, a.Idle, a.Level, a.Left, a.Offender, a.Unchecked, a.LockedOut))
-	}
-	return b
-}
-
-func (r *reader) attendance() []Attendance {
-	list := make([]Attendance, r.count(22))
-	for i := range list {
-		a := Attendance{ID: string(r.bytes()), Team: r.u32(), Party: r.u32(), Missed: r.u32(), Away: r.u32(),
-			Part: Part(r.u8())}
-		f := r.u8()
-		a.Came, a.Finished, a.Idle, a.Level, a.Left, a.Offender = f&1 != 0, f&2 != 0, f&4 != 0, f&8 != 0, f&16 != 0,
-			f&32 != 0
-		a.Unchecked, a.LockedOut = f&64 != 0, f&128 != 0
-		list[i], r.bad = a, r.bad || a.Part > PartNone
 	}
 	return list
 }

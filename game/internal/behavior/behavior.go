@@ -1,0 +1,95 @@
+// Package behavior names what a match does differently from one format to the next. A match keeps the behaviors of its
+// format for good, because its recordings and its standby must arrive at the same states.
+//
+// Game logic's core asks for a behavior by its name. Only encoders and decoders name formats, and
+// journal.Format.Allows says which events a format has. To change what a match does, add a line with a format that is
+// not released.
+package behavior
+
+import "github.com/overtime-server/overtime/game/journal"
+
+// A Behavior is in one format and all later ones.
+type Behavior journal.Format
+
+// In reports whether a match of a format has the behavior.
+func (b Behavior) In(f journal.Format) bool { return f >= b.Format() }
+
+// Format returns the format that has brought the behavior.
+func (b Behavior) Format() journal.Format { return journal.Format(b) }
+
+// The behaviors, and the formats that have brought them.
+const (
+	Claims           = Behavior(journal.Format2) // the game gets the claims of a player's token
+	FrameEverySecond = Behavior(journal.Format2) // state frames are at most a second apart
+	HeldCommands     = Behavior(journal.Format2) // commands between rounds wait for the next one
+	LargeMessages    = Behavior(journal.Format2) // up to game.MaxSend bytes; a larger one is dropped without a panic
+	LongOutbox       = Behavior(journal.Format2) // a player's outbox keeps 1,024 messages instead of 64
+	ReloadNotice     = Behavior(journal.Format2) // a return says whether the client has started over
+	RoundLimit       = Behavior(journal.Format2) // the header has the format and the number of rounds
+	StoredBans       = Behavior(journal.Format2) // kicks and the lock are part of the state
+
+	LagCompensation = Behavior(journal.Format3) // the match remembers rows for game.Tick.Saw
+
+	Progress = Behavior(journal.Format4) // saves and standings wait for a store
+
+	AbandonedRounds     = Behavior(journal.Format5) // a round that all players leave has standings
+	Backlogs            = Behavior(journal.Format5) // no message is dropped while its player acknowledges
+	DistinctSeenIDs     = Behavior(journal.Format5) // structs.Saw tells colliding ids apart
+	ExcludeHeldCommands = Behavior(journal.Format5) // journal.EventExclude applies to commands that have waited
+	FinalScores         = Behavior(journal.Format5) // game.Tick.FinalScore counts
+	FrameBeforeRound    = Behavior(journal.Format5) // a round starts after a frame has shown the end of the last
+	KeptLeavers         = Behavior(journal.Format5) // leavers keep their lines when they return, with a time
+	Lineups             = Behavior(journal.Format5) // a match from a queue keeps its lineup
+	NamedMatches        = Behavior(journal.Format5) // and worlds
+	OptionalFeatures    = Behavior(journal.Format5) // the header names them, so the format can be raised
+	Outbox              = Behavior(journal.Format5) // calls and emitted events are part of the state
+	PartingSaves        = Behavior(journal.Format5) // a save is kept until the game has seen its player leave
+	UnscoredLines       = Behavior(journal.Format5) // standings say whom the game's score table lacks
+
+	Clock          = Behavior(journal.Format6) // ticks have a time
+	GrantReceipts  = Behavior(journal.Format6) // a save lists the grants that it has got
+	PanicIsolation = Behavior(journal.Format6) // a tick skips only the events on which the game panics
+
+	Collections = Behavior(journal.Format7) // a game with collections is hashed by parts
+	ExtraAxes   = Behavior(journal.Format7) // game.Input has Extra, also where a game stores it
+	FullLineup  = Behavior(journal.Format7) // the state has all of the lineup, and so the game may read it
+	QueueTerms  = Behavior(journal.Format7) // the match keeps roles, choices and how it is rated
+
+	Amendments      = Behavior(journal.Format8) // every Amendment applies, without a note in the record
+	Attendance      = Behavior(journal.Format8) // each tick counts who is missing
+	CarriedScores   = Behavior(journal.Format8) // standings tell the points of earlier rounds apart
+	ClientLockouts  = Behavior(journal.Format8) // players whom a release locks out are excused
+	Diagnostics     = Behavior(journal.Format8) // pings and delays are journaled
+	ExtrasInFields  = Behavior(journal.Format8) // package structs has a field for all that it stores of an event
+	GrantPayments   = Behavior(journal.Format8) // a grant names the saves that have paid for it, or is marked as paid
+	KeyedRandom     = Behavior(journal.Format8) // random numbers follow from the header's key
+	MarksInFields   = Behavior(journal.Format8) // journal.Marks and refusal codes are stored beside their values
+	PinnedLevels    = Behavior(journal.Format8) // the match keeps its static data and its oldest client
+	RepeatCounts    = Behavior(journal.Format8) // the game learns for how long a sample has been repeated
+	RescuedRefusals = Behavior(journal.Format8) // a refused grant outlasts the end of its match
+	RevisedInput    = Behavior(journal.Format8) // always; see journal.Record.RevisedInput
+	StoreRefunds    = Behavior(journal.Format8) // the store makes the refund of a refused grant
+	TimelineInField = Behavior(journal.Format8) // instead of in a receipt
+	Viewpoints      = Behavior(journal.Format8) // a spectator keeps what their token lets them watch
+)
+
+// An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a
+// difference in a tick is noted in its record, and turns all on for that tick; see cause.Tracker.Amended. There will be
+// no further ones.
+type Amendment uint8
+
+// The amendments.
+const (
+	CancelKeptTimers    Amendment = iota // a timer that waits for a later version can be canceled
+	CheckedArrays                        // a save whose array does not fit the game's is refused
+	DefaultsForNewSaves                  // the fields that another version's save lacks keep their defaults
+	GuessedSenders                       // the one player whose save has paid is the sender of a grant
+	KeptRetiredTimers                    // a timer that this version cannot handle is kept for a later one
+	OversizedGrantPanic                  // a handler that sends too large a grant is undone
+	QueuedGrants                         // grants beyond the limit of pending calls wait
+	Refunds                              // a refused grant goes back to its sender
+	RenamedFields                        // stored JSON notes its saved names, and is read by them
+	RetriedGrants                        // a grant that is refused for now is sent again
+	TransferErrors                       // the players of a failed transfer are told why
+	WaitingEvents                        // an event that the game cannot handle waits instead of being lost
+)

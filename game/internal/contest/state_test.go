@@ -1,0 +1,131 @@
+package contest
+
+import (
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/parttest"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// fields says what becomes of each field of a State. "=": it stays; "~": it changes; "0": it is dropped.
+const fields = `
+#                                   stored  format  tick  deleted  restore:  restore:
+#                                   from    change  rate  player   earlier   present
+admittedClient                      8       =       =     =        =         0
+attendance.Away                     8       =       =     =        =         0
+attendance.Came                     8       =       =     =        =         0
+attendance.Finished                 8       =       =     =        =         0
+attendance.ID                       8       =       =     =        =         0
+attendance.Idle                     8       =       =     =        =         0
+attendance.Left                     8       =       =     =        =         0
+attendance.Level                    8       =       =     =        =         0
+attendance.LockedOut                8       =       =     =        =         0
+attendance.Missed                   8       =       =     =        =         0
+attendance.Offender                 8       =       =     =        =         0
+attendance.Part                     8       =       =     =        =         0
+attendance.Party                    8       =       =     =        =         0
+attendance.Team                     8       =       =     =        =         0
+attendance.Unchecked                8       =       =     =        =         0
+calledOff                           7       =       =     =        =         0
+carried.Player                      8       0       =     =        =         0
+carried.Points                      8       0       =     =        =         0
+carried.Team                        8       0       =     =        =         0
+index                               -       =       =     =        =         =  # a cache
+leavers.Absent                      5       =       =     0        =         0
+leavers.Bot                         5       =       =     0        =         0
+leavers.Carried                     8       0       =     0        =         0
+leavers.Final.Next                  5       =       =     0        =         0
+leavers.Final.Number                5       =       =     0        =         0
+leavers.Final.Tick                  5       =       =     0        =         0
+leavers.Gone                        5       =       =     0        =         0
+leavers.ID                          5       =       =     0        =         0
+leavers.Left                        5       =       =     0        =         0
+leavers.Name                        5       =       =     0        =         0
+leavers.Points                      5       =       =     0        =         0
+leavers.Team                        5       =       =     0        =         0
+leavers.Unscored                    5       =       =     0        =         0
+lineup.entries.Bot                  7       =       =     =        =         0
+lineup.entries.Came                 7       =       =     =        =         0
+lineup.entries.Early                7       =       =     =        =         0
+lineup.entries.Finished             7       =       =     =        =         0
+lineup.entries.ID                   7       =       =     =        =         0
+lineup.entries.Name                 7       =       =     =        =         0
+lineup.entries.Number               7       =       =     =        =         0
+lineup.entries.Party                7       =       =     =        =         0
+lineup.entries.Replacement          7       =       =     =        =         0
+lineup.entries.Role                 7       =       =     =        =         0
+lineup.entries.Since                7       =       =     =        =         0
+lineup.entries.Status               7       =       =     =        =         0
+lineup.entries.Team                 7       =       =     =        =         0
+lineup.shared                       -       =       =     =        =         0  # for copy-on-write
+original                            -       =       =     =        =         =  # the match saves it; see original.go
+played                              8       =       =     =        =         0
+rounds.Abandoned                    7       =       =     =        =         0
+rounds.Attendance                   8       =       =     =        =         0
+rounds.CalledOff                    7       =       =     =        =         0
+rounds.Lines                        7       =       =     =        =         0
+rounds.Result                       7       =       =     =        =         0
+rounds.Round                        7       =       =     =        =         0
+rounds.Scored                       7       =       =     =        =         0
+rounds.Tick                         7       =       =     =        =         0
+scores                              -       =       =     =        =         =  # memory
+terms                               7       =       =     =        =         0
+termsJSON                           7       =       =     =        =         0
+`
+
+// fullState has a value in every stored field.
+func fullState() *State {
+	line := Standing{ID: "a", Name: "Ann", Team: 1, Points: -5, Bot: true, Left: true, Unscored: true, Absent: true,
+		Gone: 40, Final: Final{Tick: 41, Number: 1, Next: 3}, Carried: 2}
+	attendance := Attendance{ID: "a", Team: 1, Party: 2, Part: PartLate, Came: true, Finished: true, Idle: true,
+		Missed: 3, Away: 40, Level: true, Left: true, Offender: true, Unchecked: true, LockedOut: true}
+	return &State{
+		lineup: hosting.NewLineup(game.Lineup{{ID: "a", Name: "Ann", Number: 1, Team: 1, Party: 2, Role: "tank",
+			Bot: true, Replacement: true, Status: game.StatusGone, Since: 40, Came: 2, Finished: true, Early: true}}),
+		terms: Terms{Teams: []int{1}, Roles: map[string]int{"tank": 1}, Choices: map[string]string{"map": "dune"},
+			Unrated: true, RateOnce: true},
+		termsJSON: `{"teams":[1],"roles":{"tank":1},"choices":{"map":"dune"},"unrated":true,"rate_once":true}`,
+		rounds: []Standings{{Round: 1, Tick: 30, Scored: true, Result: []byte("1"), Lines: []Standing{line},
+			Abandoned: true, CalledOff: true, Attendance: []Attendance{attendance}}},
+		calledOff: true, attendance: []Attendance{attendance}, played: 50, admittedClient: 2,
+		leavers: []Standing{line}, carried: carried{{Player: 1, Team: 1, Points: 2}},
+	}
+}
+
+func TestEveryFieldHasItsPlace(t *testing.T) {
+	head := &journal.Header{Format: journal.Latest()}
+	parttest.Part[State, Slot]{
+		Full: fullState, Table: fields,
+		Slots: Slots, Append: (*State).Append, Load: (*State).Load, Encoding: "Append and Load in state.go",
+		Released: map[journal.Format]string{
+			5: "684bb8eff65e2c84", 6: "684bb8eff65e2c84", 7: "684bb8eff65e2c84", 8: "684bb8eff65e2c84",
+		},
+		Operations: []parttest.Operation[State]{{
+			Where:    "AdoptFormat in state.go",
+			Question: "An import can lower a world's format. If that does not store the field, it must be dropped.",
+			Apply:    func(s *State) { s.AdoptFormat(journal.Format7) },
+		}, {
+			Where:    "ConvertTicks in state.go",
+			Question: "Does a world have the field, and does it count ticks?",
+			Apply:    func(s *State) { s.ConvertTicks(100, 30, 60) },
+		}, {
+			Where:    "Forget in state.go",
+			Question: `Does a world have the field, and does it hold data of the deleted player "a"?`,
+			Apply:    func(s *State) { s.Forget("a") },
+		}, {
+			Where:    "Restore in state.go, for the earlier state",
+			Question: "Does the field go back with a restored world?",
+			Apply:    func(s *State) { s.Restore(&State{}, head, 100) },
+		}, {
+			Where:    "Restore in state.go, for the present state",
+			Question: "Does a restored world keep the field's present value?",
+			Apply: func(s *State) {
+				present := *s
+				*s = State{}
+				s.Restore(&present, head, 100)
+			},
+		}},
+	}.Check(t)
+}

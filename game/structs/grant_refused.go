@@ -141,7 +141,7 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		u.Attempt = refused.Attempt
 		m.setAside(u, u.err)
 		if crowded {
-			m.causes.RetryIn(m.tick.ticks(resendSeconds))
+			m.recorder().RetryIn(m.tick.ticks(resendSeconds))
 		}
 	case refundable && m.amended(behavior.Refunds):
 		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", u.err.Error())

@@ -22,9 +22,10 @@ type isolation struct {
 	overflows map[uint32]overflow // by player
 }
 
-// recorder returns the tracker that records the decisions of the running Step, or nil. It must not be kept.
+// recorder returns the tracker that records the decisions and notices of the running Step, or nil. It must not be
+// kept. Unlike m.causes, which skips events and runs ticks again, it is there under overtime dev too.
 func (m *match) recorder() *cause.Tracker {
-	if m.causes != nil || m.saves.blameless == nil { // the latter is a migration, which no record has
+	if m.causes != nil || m.saves.blameless == nil || m.tick.Predicting { // the second is a migration
 		return m.causes
 	}
 	return cause.Hidden(m.tick.Tick)
@@ -114,10 +115,11 @@ func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (re
 func (m *match) endStep() {
 	m.closeLedger()
 	m.writeLiveSaves()
-	if m.dropUnsaved(); m.causes != nil {
-		m.causes.Waiting = m.countWaiting().events
+	m.dropUnsaved()
+	if r := m.recorder(); r != nil {
+		r.Waiting = m.countWaiting().events
 		if m.backlog.needsRoom {
-			m.causes.RetryIn(m.tick.ticks(float64(max(retrySeconds, m.causes.Waiting/retriesPerSecond))))
+			r.RetryIn(m.tick.ticks(float64(max(retrySeconds, r.Waiting/retriesPerSecond))))
 		}
 	}
 }

@@ -43,8 +43,8 @@ func (tooLarge) Error() string { return errSaveNotKept.Error() }
 
 func (m *match) checkSize(save []byte) error {
 	limit := game.MaxSave
-	if m.causes != nil {
-		limit = m.causes.SaveLimit
+	if r := m.recorder(); r != nil {
+		limit = r.SaveLimit
 	} else if m.rules.Def.LargeSaves {
 		limit = game.MaxLargeSave
 	}
@@ -259,9 +259,10 @@ func (m *match) checkWatched(id cause.ID, player uint32, live any) {
 
 // notify reports something to the operator.
 func (m *match) notify(n cause.Notice) {
-	if m.causes == nil {
+	r := m.recorder()
+	if r == nil {
 		m.tick.Log(n.Kind.String(), "event", n.What, "err", n.Why)
 		return
 	}
-	m.causes.Notices = append(m.causes.Notices, n)
+	r.Notices = append(r.Notices, n)
 }

@@ -109,7 +109,7 @@ func isUnsaved(why error) bool {
 // retryWaiting starts those waiting timers again that this version can read, if it is time for that.
 func (m *match) retryWaiting() {
 	attended := slices.ContainsFunc(m.tick.Players, func(p game.Player) bool { return p.Online })
-	if !m.causes.Retries(m.countWaiting().events > 0, attended) {
+	if !m.recorder().Retries(m.countWaiting().events > 0, attended) {
 		return
 	}
 	var rest []timer

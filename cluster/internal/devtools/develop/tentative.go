@@ -29,7 +29,7 @@ func (h *tentative) hold(data []byte, effect func(data []byte)) {
 }
 
 // Causes hides the match's tracker: a failed tick waits for a fix instead of skipping an event, and a Step that has
-// been given up must share no memory with the match. Decisions that a replay needs go through the proxy.
+// been given up must share no memory with the match. Decisions and notices go through the proxy.
 func (h *tentative) Causes() any { return h.HostProxy }
 
 // Send implements game.Host.

@@ -9,6 +9,20 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
+// CheckVersions of commit 4e77b4b4 wrote the file, for saves withGold, and again for saves withCoins. Either may have
+// been deployed.
+func TestReleasedStoredTypes(t *testing.T) {
+	for dropped, def := range map[string]game.Def{
+		"withGold": firstRelease(2), "withCoins": release[withGold, withCoins, Sprout](2),
+	} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("testdata/4e77b4b4")); err != nil {
+			t.Fatal(err)
+		}
+		checkedIn(t, dir, def).expect(t, "dropped", dropped)
+	}
+}
+
 // CheckVersions of commit b0b1f30e wrote the file, after 20 ticks of version 1 with a clock.
 func TestReleasedVersionFile(t *testing.T) {
 	dir := t.TempDir()

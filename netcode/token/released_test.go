@@ -39,23 +39,18 @@ func TestOpensWhatWasReleased(t *testing.T) {
 
 // A node of each release created the key file and signed the tokens; see README.md in their folder.
 func TestVerifiesReleasedTokens(t *testing.T) {
-	for _, commit := range []string{"474c762", "ba55478c", "89a9763b"} {
+	for _, commit := range []string{"474c762", "ba55478c", "89a9763b", "4e77b4b4"} {
 		t.Run(commit, func(t *testing.T) { verifyReleasedTokens(t, "../../cluster/testdata/"+commit) })
 	}
 }
 
-func verifyReleasedTokens(t *testing.T, release string) {
-	var names map[string]string
+// openReleased returns the names of a release's samples, and the keys in one of its data folders.
+func openReleased(t *testing.T, release, folder string) (names map[string]string, _ *Keyring) {
 	file, err := os.ReadFile(release + "/names.json")
 	if err := errors.Join(err, json.Unmarshal(file, &names)); err != nil {
 		t.Fatal(err)
 	}
-	match, player, resume := names["running"], names["player token"], names["running resume token"]
-	signed, err := time.Parse(time.RFC3339, names["written"])
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, err = os.ReadFile(release + "/data/secret")
+	file, err = os.ReadFile(filepath.Join(release, folder, "secret"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +58,37 @@ func verifyReleasedTokens(t *testing.T, release string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := newRing(t, keys...)
+	return names, newRing(t, keys...)
+}
+
+func TestVerifiesReleasedViewpointsLinesAndReplays(t *testing.T) {
+	names, k := openReleased(t, "../../cluster/testdata/4e77b4b4", "evidence")
+	signed, err := time.Parse(time.RFC3339, names["evidence:written"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := k.VerifyPlayer(names["evidence:spectator token"], signed)
+	if err != nil || !p.Spectator || p.Watch != (Watch{Player: "ada"}) {
+		t.Errorf("spectator %+v, error %v", p, err)
+	}
+	player, since, err := k.VerifyLine(names["evidence:line token"], signed)
+	if err != nil || player != "di" || since != 946684800123456789 {
+		t.Errorf("%s waits since %d, error %v", player, since, err)
+	}
+	r, err := k.VerifyReplay(names["evidence:reported link"], signed)
+	if err != nil || r.Match != names["evidence:reported"] || r.Grants == "" {
+		t.Errorf("replay %+v, error %v", r, err)
+	}
+}
+
+func verifyReleasedTokens(t *testing.T, release string) {
+	names, k := openReleased(t, release, "data")
+	match := names["running"]
+	player, resume := names["player token"], names["running resume token"]
+	signed, err := time.Parse(time.RFC3339, names["written"])
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, who := range []string{"guest", "account"} {
 		token, id := names[who+" token"], names[who]
 		if g, err := k.VerifyGuest(token, signed); err != nil || g.ID != id || g.Name != "Bo" {

@@ -21,3 +21,19 @@ func TestReleasedEnumsAndConstants(t *testing.T) {
 		t.Errorf("%+v, error %v", got, err)
 	}
 }
+
+// Commit 4e77b4b4 encoded the file from the contract of a pinned game that predicts.
+func TestReleasedChecksums(t *testing.T) {
+	file, err := os.ReadFile("testdata/4e77b4b4/types.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := Contract{
+		Format: 1, Game: "farm", Version: 3, MinClient: 2, Pinned: []uint32{2, 3}, Static: "5f2b8c1d", Predicts: true,
+		Sources: map[string]string{"game.go": "9a41c07e"},
+		Types:   map[string]string{"state": "struct", "state.gold": "int32"},
+	}
+	if got, err := Parse(file); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, error %v", got, err)
+	}
+}

@@ -9,7 +9,8 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// bazaar and joust are the games of testdata/89a9763b, so they must not change. T has the fields that version 3 adds.
+// bazaar and joust are the games of testdata/89a9763b and testdata/4e77b4b4, so they must not change. T has the fields
+// that version 3 adds.
 type bazaar[T any] struct {
 	Traders []bazaarTrader[T] `show:"all"`
 	Notes   []string

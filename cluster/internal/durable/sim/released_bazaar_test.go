@@ -18,19 +18,26 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// These tests open what v0.6.0 stored; see testdata/89a9763b/README.md.
+// These tests open what v0.6.0 and v0.7.0 stored; see README.md in testdata/89a9763b and testdata/4e77b4b4.
 
 // openBazaars runs a test with version 3 of the game, on both databases, with and without a confirmed upgrade. load
 // fills the database, and returns the data folder of a single node.
-func openBazaars(t *testing.T, load func(t *testing.T, address string) string, test func(w *releasedWorlds)) {
-	for name, format := range map[string]journal.Format{"unconfirmed": 0, "confirmed": journal.Latest()} {
+func openBazaars(t *testing.T, load func(r release, t *testing.T, address string) string, test func(*releasedWorlds)) {
+	for name, c := range map[string]struct {
+		release
+		confirm journal.Format
+	}{
+		"v0.6.0 unconfirmed": {sixthRelease, 0},
+		"v0.6.0 confirmed":   {sixthRelease, journal.Latest()},
+		"v0.7.0":             {seventhRelease, 0},
+	} {
 		t.Run(name, func(t *testing.T) {
 			storetest.Both(t, func(t *testing.T, address string) {
-				data := load(t, address)
+				data := load(c.release, t, address)
 				simtest.Run(t, 2, func(sim *simtest.World) {
-					test(sixthRelease.openWorlds(sim, data, address, 0, func(c *cluster.Config) {
-						c.Games, c.Region, c.ConfirmFormat = bazaarGames(3), "eu", int(format)
-						c.Queues = sixthRelease.path("config/competitive.json")
+					test(c.openWorlds(sim, data, address, 0, func(cfg *cluster.Config) {
+						cfg.Games, cfg.Region = bazaarGames(3), "eu"
+						cfg.ConfirmFormat, cfg.Queues = int(c.confirm), c.path("config/competitive.json")
 					}))
 				})
 			})
@@ -91,18 +98,18 @@ func (w *releasedWorlds) checkBazaars() {
 }
 
 func TestSimReleasedBackupOfBazaars(t *testing.T) {
-	openBazaars(t, sixthRelease.restore, (*releasedWorlds).checkBazaars)
+	openBazaars(t, release.restore, (*releasedWorlds).checkBazaars)
 }
 
 func TestSimReleasedCheckpointsOfBazaars(t *testing.T) {
-	openBazaars(t, func(t *testing.T, address string) string {
-		sixthRelease.loadDatabase(t, address)
+	openBazaars(t, func(r release, t *testing.T, address string) string {
+		r.loadDatabase(t, address)
 		return ""
 	}, (*releasedWorlds).checkBazaars)
 }
 
 func TestSimReleasedLineups(t *testing.T) {
-	openBazaars(t, sixthRelease.restore, func(w *releasedWorlds) {
+	openBazaars(t, release.restore, func(w *releasedWorlds) {
 		time.Sleep(time.Second)
 		wantFields(w.DiskWorld, w.node, "/v1/matches/"+w.ids["paused"], `"paused"`)
 		i := w.node.Host.Get(w.ids["paused"]).Info()
@@ -121,7 +128,7 @@ func TestSimReleasedLineups(t *testing.T) {
 
 // Kim's ticket keeps its role and map, and Lou has to wait for having declined.
 func TestSimReleasedWishesAndOffences(t *testing.T) {
-	openBazaars(t, sixthRelease.restore, func(w *releasedWorlds) {
+	openBazaars(t, release.restore, func(w *releasedWorlds) {
 		for _, x := range []struct{ player, state string }{
 			{`{"id":"lou"}`, "waiting"},
 			{`{"id":"max","roles":["squire"],"choices":{"map":["dust"]}}`, "waiting"},
@@ -137,10 +144,12 @@ func TestSimReleasedWishesAndOffences(t *testing.T) {
 }
 
 func TestReleasedRecordingsOfQueues(t *testing.T) {
-	for _, name := range []string{"bazaar.otj", "joust.otj"} {
-		got := replayFile(t, sixthRelease.path(name), bazaarGames(2))
-		if !got.OK || got.Players != 2 || got.End != "finished" {
-			t.Errorf("%s: %+v", name, got)
+	for _, r := range []release{sixthRelease, seventhRelease} {
+		for _, name := range []string{"bazaar.otj", "joust.otj"} {
+			got := replayFile(t, r.path(name), bazaarGames(2))
+			if !got.OK || got.Players != 2 || got.End != "finished" {
+				t.Errorf("%s: %+v", r.path(name), got)
+			}
 		}
 	}
 }

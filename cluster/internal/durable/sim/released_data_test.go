@@ -25,19 +25,36 @@ import (
 type release string
 
 const (
-	thirdRelease  release = "../../../testdata/474c762"
-	fourthRelease release = "../../../testdata/ba55478c"
-	fifthRelease  release = "../../../testdata/b0b1f30e"
-	sixthRelease  release = "../../../testdata/89a9763b"
+	thirdRelease   release = "../../../testdata/474c762"
+	fourthRelease  release = "../../../testdata/ba55478c"
+	fifthRelease   release = "../../../testdata/b0b1f30e"
+	sixthRelease   release = "../../../testdata/89a9763b"
+	seventhRelease release = "../../../testdata/4e77b4b4"
 )
 
 func (r release) path(names ...string) string {
 	return filepath.Join(string(r), filepath.Join(names...))
 }
 
+// format returns the match format that a node keeps on the release's data. Those of v0.7.0 are of new clusters.
+func (r release) format() journal.Format {
+	if r == seventhRelease {
+		return journal.Format8
+	}
+	return journal.Default()
+}
+
+// lastTick returns the tick with which the finished match of the samples has ended.
+func (r release) lastTick() int {
+	if r == seventhRelease {
+		return 63
+	}
+	return 62
+}
+
 // eachRelease runs a test on the samples of the game tally, which these releases wrote in the same way.
 func eachRelease(t *testing.T, test func(t *testing.T, r release)) {
-	for _, r := range []release{thirdRelease, fourthRelease, fifthRelease, sixthRelease} {
+	for _, r := range []release{thirdRelease, fourthRelease, fifthRelease, sixthRelease, seventhRelease} {
 		t.Run(filepath.Base(string(r)), func(t *testing.T) { test(t, r) })
 	}
 }
@@ -102,27 +119,30 @@ func admit(w *simtest.DiskWorld, n *simtest.Node, match, player string) client.C
 }
 
 func TestSimReleasedResults(t *testing.T) {
-	openReleases(t, func(w *simtest.DiskWorld, n *simtest.Node, names map[string]string) {
-		wantFields(w, n, "/v1/matches/"+names["finished"], `"outcome":"finished"`, `"labels":{"mode":"duel"}`,
-			`"rounds":[{"result":3,"round":1,"tick":22},{"result":5,"round":2,"tick":62}]`, `"points":5`)
-		wantFields(w, n, "/v1/matches/"+names["rated"], `"queue":"ranked"`, `"points":101`, `"points":120`)
+	eachRelease(t, func(t *testing.T, r release) { r.open(t, r.checkResults) })
+}
 
-		time.Sleep(5 * time.Second)
-		for match, want := range map[string][]string{
-			"finished": {"added 3", "added 5", "finished"},
-			"rated":    {"added 1", "added 20", "finished"},
-			"running":  {"added 0", "added 11", "added 40"},
-			"sleeping": {"added 7"},
-		} {
-			var got []string
-			for _, b := range w.Delivered(names[match]) {
-				got = append(got, strings.TrimSpace(fmt.Sprintf("%s%s %s", b.Outcome, b.Name, b.Data)))
-			}
-			if slices.Sort(got); !slices.Equal(got, want) {
-				w.T.Errorf("the webhook got %q of the %s match, want %q", got, match, want)
-			}
+func (r release) checkResults(w *simtest.DiskWorld, n *simtest.Node, names map[string]string) {
+	wantFields(w, n, "/v1/matches/"+names["finished"], `"outcome":"finished"`, `"labels":{"mode":"duel"}`,
+		`"points":5`, fmt.Sprintf(`"rounds":[{"result":3,"round":1,"tick":%d},{"result":5,"round":2,"tick":%d}]`,
+			r.lastTick()-40, r.lastTick()))
+	wantFields(w, n, "/v1/matches/"+names["rated"], `"queue":"ranked"`, `"points":101`, `"points":120`)
+
+	time.Sleep(5 * time.Second)
+	for match, want := range map[string][]string{
+		"finished": {"added 3", "added 5", "finished"},
+		"rated":    {"added 1", "added 20", "finished"},
+		"running":  {"added 0", "added 11", "added 40"},
+		"sleeping": {"added 7"},
+	} {
+		var got []string
+		for _, b := range w.Delivered(names[match]) {
+			got = append(got, strings.TrimSpace(fmt.Sprintf("%s%s %s", b.Outcome, b.Name, b.Data)))
 		}
-	})
+		if slices.Sort(got); !slices.Equal(got, want) {
+			w.T.Errorf("the webhook got %q of the %s match, want %q", got, match, want)
+		}
+	}
 }
 
 func TestSimReleasedLobby(t *testing.T) {
@@ -154,19 +174,21 @@ func TestSimReleasedLobby(t *testing.T) {
 
 // A player resumes with the token that the release gave them, and adds to the score that they had.
 func TestSimReleasedMatches(t *testing.T) {
-	openReleases(t, func(w *simtest.DiskWorld, n *simtest.Node, names map[string]string) {
-		wantFields(w, n, "/v1/matches", `"sleeping":true`)
-		for match, want := range map[string][]string{
-			"running":  {`"points":111`, `"round":2`, `"result":40`},
-			"sleeping": {`"points":107`, `"round":1`},
-		} {
-			playTally(w, n, client.Config{Resume: names[match+" resume token"]}, "add 100")
-			wantFields(w, n, "/v1/matches/"+names[match], append(want, `"epoch":2`, `"name":"Ada"`, `"team":2`)...)
-			if head := n.Host.Get(names[match]).Header(); head.Format != journal.Default() || !head.HasStore() {
-				w.T.Errorf("the %s match continues in format %d, with a store: %t", match, head.Format, head.HasStore())
-			}
+	eachRelease(t, func(t *testing.T, r release) { r.open(t, r.checkMatches) })
+}
+
+func (r release) checkMatches(w *simtest.DiskWorld, n *simtest.Node, names map[string]string) {
+	wantFields(w, n, "/v1/matches", `"sleeping":true`)
+	for match, want := range map[string][]string{
+		"running":  {`"points":111`, `"round":2`, `"result":40`},
+		"sleeping": {`"points":107`, `"round":1`},
+	} {
+		playTally(w, n, client.Config{Resume: names[match+" resume token"]}, "add 100")
+		wantFields(w, n, "/v1/matches/"+names[match], append(want, `"epoch":2`, `"name":"Ada"`, `"team":2`)...)
+		if head := n.Host.Get(names[match]).Header(); head.Format != r.format() || !head.HasStore() {
+			w.T.Errorf("the %s match continues in format %d, with a store: %t", match, head.Format, head.HasStore())
 		}
-	})
+	}
 }
 
 func TestSimReleasedParkedMatch(t *testing.T) {
@@ -237,7 +259,8 @@ func replayFile(t *testing.T, name string, games []game.Def) *cluster.ReplayRepo
 func TestReleasedRecordings(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		got := replayFile(t, r.path("tally.otj"), tallyGames())
-		if !got.OK || got.Ticks != 62 || got.Players != 1 || got.Checkpoints == 0 || got.End != "finished" {
+		if !got.OK || int(got.Ticks) != r.lastTick() || got.Players != 1 || got.Checkpoints == 0 ||
+			got.End != "finished" {
 			t.Errorf("%+v", got)
 		}
 	})

@@ -235,9 +235,9 @@ type Config struct {
 	// resume matchmaking after 10 minutes, so each side of a longer network partition has its own lobby.
 	NoForcedRecovery bool
 
-	// ConfirmFormat confirms an upgrade of Overtime if it is the newest match format. Once no node of the previous
-	// release is left, the whole cluster uses that format and the newest SQL schema, for good. Until then, a match gets
-	// the newest format only if its game uses a feature that needs it.
+	// ConfirmFormat confirms an upgrade of Overtime if it is the newest match format. Once all nodes know that format,
+	// the whole cluster uses it and the newest SQL schema, for good. Until then, the cluster keeps its format, and a
+	// match gets a later one only if its game uses a feature that needs it.
 	//
 	// A new cluster needs no confirmation. A lower value makes it start as one that was upgraded.
 	ConfirmFormat int

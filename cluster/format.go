@@ -11,7 +11,7 @@ import (
 func (n *Node) openUpgrade() {
 	n.upgrade = upgrade.Open(upgrade.Config{
 		Peers: n.peers, Log: n.cfg.Log, Data: n.cfg.Data, Requested: journal.Format(n.cfg.ConfirmFormat),
-		Development: n.cfg.devURL != "",
+		Previous: cmp.Or(n.cfg.env.PreviousFormat, previousFormat), Development: n.cfg.devURL != "",
 	})
 }
 

@@ -20,7 +20,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/text"
-	"github.com/overtime-server/overtime/cluster/internal/upgrade"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -224,8 +223,8 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
 		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName, GuestExpiry: c.GuestExpiry,
-		Compatible:   n.upgrade.Stage() == upgrade.Unconfirmed,
-		Confirmed:    func() bool { return n.upgrade.Format() == journal.Latest() },
+		Compatible:   n.upgrade.Unconfirmed(),
+		Confirmed:    func() bool { return n.upgrade.Format() >= journal.Format8 },
 		ReleaseWorld: func(ctx context.Context, world string) error { return n.worlds.ReleaseSaves(ctx, world) },
 		Boards:       func() progress.Boards { return n.playerSettings.Load().Boards },
 		Forget: func(ctx context.Context, ids []string) error {

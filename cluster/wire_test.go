@@ -41,7 +41,7 @@ func TestDistantWireVersions(t *testing.T) {
 	}
 }
 
-// A node before v0.6.0 is refused whichever of the two joins the other, and the log names the next release for it.
+// A node before v0.7.0 is refused whichever of the two joins the other, and the log names the next release for it.
 func TestEarlyReleasesAreRefused(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -50,7 +50,7 @@ func TestEarlyReleasesAreRefused(t *testing.T) {
 		oldJoins     bool
 	}{
 		{1, 0, "v0.3.0", false}, {2, 4, "v0.4.0", false}, {3, 5, "v0.5.0", false}, {3, 5, "v0.5.0", true},
-		{3, 6, "v0.6.0", false}, {3, 6, "v0.6.0", true},
+		{3, 6, "v0.6.0", false}, {3, 6, "v0.6.0", true}, {4, 7, "v0.7.0", false}, {4, 7, "v0.7.0", true},
 	} {
 		var log logtest.Buffer
 		configure := func(c *cluster.Config, old bool) {

@@ -154,7 +154,7 @@ func (s *Standby) Promote() (*loop.Core, Handover, error) {
 		return nil, Handover{}, err
 	}
 	over := Handover{Header: s.head, Tick: s.tick, Hash: s.hash, History: s.history, state: &s.state}
-	over.Inexact = s.diverged || s.inexact && !s.core.Paused() // v0.6.0 sends paused matches as differences
+	over.Inexact = s.diverged || s.inexact
 	if s.core.Raise(format) || s.rules.Version != s.head.Version || s.core.Header().Format != s.head.Format {
 		if err := over.upgrade(s.core); err != nil {
 			s.core = nil

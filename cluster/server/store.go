@@ -48,7 +48,7 @@ func migrate(c *Call) error {
 		fmt.Fprintf(c.Stdout, "migrated the schema from version %d to %d\n", from, to)
 	}
 	if to == store.PreviousSchema {
-		fmt.Fprintf(c.Stdout, "the previous release can still use it: --confirm-format %d confirms the upgrade\n",
+		fmt.Fprintf(c.Stdout, "the schema is still that of v0.6.0: --confirm-format %d confirms the upgrade\n",
 			newest)
 	}
 	if *role != "" {

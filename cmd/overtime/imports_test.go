@@ -285,7 +285,7 @@ var rules = map[string]rule{
 		"cluster/internal/store", "game", "game/loop", "netcode", "netcode/token", "game/journal",
 	}},
 	"cluster/internal/progress/database": {own: []string{
-		"cluster/admin", "cluster/internal/peers", "cluster/internal/store",
+		"cluster/admin", "cluster/internal/peers", "cluster/internal/store", "game/journal",
 	}},
 	"cluster/internal/progress/grants": {own: []string{
 		"cluster/admin", "cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/identity",
@@ -379,7 +379,7 @@ var rules = map[string]rule{
 		"cluster/internal/peers", "cluster/internal/playerapi", "cluster/internal/progress",
 		"cluster/internal/progress/database",
 		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
-		"cluster/internal/worlds", "cluster/member", "game/loop", "netcode", "netcode/token",
+		"cluster/internal/worlds", "cluster/member", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},
 	"cluster/internal/upgrade": {own: []string{
 		"cluster/internal/disk", "cluster/internal/peers", "cluster/member", "game/journal",

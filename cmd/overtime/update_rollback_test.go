@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"crypto/rand"
 	"database/sql"
 	"fmt"
@@ -22,6 +23,30 @@ import (
 type deployment struct {
 	name, exe string
 	flags     []string
+	format    journal.Format // that all nodes then write
+}
+
+// rollout is the deployments of a cluster. The first few only prepare it: players come after those.
+type rollout struct{ before, after []deployment }
+
+// rollouts returns the ways from the previous release to this one and back, by how the cluster has got its format.
+func rollouts(old, this string) map[string]rollout {
+	const confirm = "--confirm-format"
+	upgraded := deployment{"as if upgraded from v0.6.0", old, []string{confirm, "7"}, journal.Format7}
+	keep := func(format journal.Format) []deployment {
+		return []deployment{{"forward", this, nil, format}, {"back", old, nil, format}}
+	}
+	return map[string]rollout{
+		"new": {[]deployment{{"the previous release", old, nil, journal.Format8}}, keep(journal.Format8)},
+		"confirmed": {
+			[]deployment{upgraded, {"confirmed", old, []string{confirm, "8"}, journal.Format8}},
+			keep(journal.Format8),
+		},
+		"unconfirmed": {[]deployment{upgraded}, append(keep(journal.Format7),
+			deployment{"forward, and confirmed", this, []string{confirm, "8"}, journal.Format8},
+			deployment{"back after the confirmation", old, nil, journal.Format8},
+		)},
+	}
 }
 
 // rollback is a single node or a cluster that runs quarryProgram, with everything that it must not lose.
@@ -85,7 +110,15 @@ func (r *rollback) deploy(d deployment) {
 		r.replace(i, d.exe)
 	}
 	r.awaitProtection()
+	for _, want := range []string{
+		fmt.Sprint("overtime_match_format ", d.format), fmt.Sprint("overtime_store_schema ", schemas[d.format]),
+	} {
+		r.awaitMetrics(want, func(metrics []byte) bool { return bytes.Contains(metrics, []byte("\n"+want+"\n")) })
+	}
 }
+
+// schemas has the SQL schema that goes with each match format.
+var schemas = map[journal.Format]int{journal.Format7: 5, journal.Format8: 6}
 
 var someUnprotected = regexp.MustCompile(`(?m)^overtime_matches_unprotected\S* [1-9]`)
 
@@ -94,16 +127,21 @@ func (r *rollback) awaitProtection() {
 	if len(r.nodes) > 1 {
 		r.settle()
 	}
+	r.awaitMetrics("no match is unprotected", func(metrics []byte) bool { return !someUnprotected.Match(metrics) })
+}
+
+// awaitMetrics waits until the metrics of each node are as wanted.
+func (r *rollback) awaitMetrics(what string, wanted func(metrics []byte) bool) {
 	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	for _, n := range r.nodes {
-		within(r.T, "no match is unprotected", func() bool {
+		within(r.T, what, func() bool {
 			resp, err := c.Get("http://" + n.admin + "/metrics")
 			if err != nil {
 				return false
 			}
 			defer resp.Body.Close()
 			metrics, err := io.ReadAll(resp.Body)
-			return err == nil && resp.StatusCode == 200 && !someUnprotected.Match(metrics)
+			return err == nil && resp.StatusCode == 200 && wanted(metrics)
 		})
 	}
 }
@@ -294,9 +332,9 @@ func (r *rollback) wakeSleepers() {
 	}
 }
 
-// forwardAndBack upgrades a single node or a cluster, goes back, upgrades again, and confirms that. Each release
-// continues what the other one has left running or asleep, and nothing is lost or counted twice.
-func forwardAndBack(t *testing.T, old, this string, nodes int) {
+// forwardAndBack takes a single node or a cluster through a rollout. Each release continues what the other one has left
+// running or asleep, and nothing is lost or counted twice.
+func forwardAndBack(t *testing.T, h rollout, nodes int) {
 	r := &rollback{upgrade: newUpgrade(t, nodes), sleeping: map[string]string{}, finished: map[string]string{}}
 	if nodes > 1 {
 		r.store = newSchema(t)
@@ -304,16 +342,13 @@ func forwardAndBack(t *testing.T, old, this string, nodes int) {
 	for range nodes {
 		r.data = append(r.data, t.TempDir())
 	}
-	r.deploy(deployment{name: "the previous release", exe: old})
+	for _, d := range h.before {
+		r.deploy(d)
+	}
 	r.begin()
 	r.play()
 	r.leaveSleepers()
-	for i, d := range []deployment{
-		{name: "forward", exe: this},
-		{name: "back", exe: old},
-		{name: "forward again", exe: this},
-		{name: "confirmed", exe: this, flags: []string{"--confirm-format", fmt.Sprint(journal.Latest())}},
-	} {
+	for i, d := range h.after {
 		r.checkProgress()
 		r.checkMatches(d)
 		r.deploy(d)

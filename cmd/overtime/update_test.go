@@ -20,8 +20,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.6.0.
-const previousRelease = "89a9763b"
+// previousRelease is v0.7.0.
+const previousRelease = "4e77b4b4"
 
 // startQuarry does for a released program what TestMain does for this one.
 const startQuarry = `package main
@@ -245,12 +245,11 @@ func TestUpdateNodeByNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	var tests sync.WaitGroup // they mostly wait, so -parallel need not limit them
-	for name, test := range map[string]func(t *testing.T){
-		"under load":           func(t *testing.T) { upgradeUnderLoad(t, old, this) },
-		"and back on one node": func(t *testing.T) { forwardAndBack(t, old, this, 1) },
-		"and back on three":    func(t *testing.T) { forwardAndBack(t, old, this, 3) },
-	} {
-		tests.Go(func() { t.Run(name, test) })
+	run := func(name string, test func(t *testing.T)) { tests.Go(func() { t.Run(name, test) }) }
+	run("under load", func(t *testing.T) { upgradeUnderLoad(t, old, this) })
+	for name, h := range rollouts(old, this) {
+		run(name+" on one node", func(t *testing.T) { forwardAndBack(t, h, 1) })
+		run(name+" on three", func(t *testing.T) { forwardAndBack(t, h, 3) })
 	}
 	tests.Wait()
 }

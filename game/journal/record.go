@@ -81,8 +81,8 @@ const (
 	// Format7 is the highest format of v0.6.0. The optional parts of its state are tagged sections.
 	Format7 Format = 7
 
-	// Format8 takes every change to stored matches since v0.6.0, which cannot read it. Its records have tagged sections
-	// too, and it has fields for all that earlier formats keep inside other data, such as Marks.
+	// Format8 is the highest format of v0.7.0. Its records have tagged sections too, and it has fields for all that
+	// earlier formats keep inside other data, such as Marks.
 	Format8 Format = 8
 
 	// FormatNewest is the highest format of v0.2.0.
@@ -95,8 +95,9 @@ const (
 // releases.
 func Latest() Format { return Format8 }
 
-// Default returns the highest format that the previous release reads. A match gets a later one only if its game uses a
-// feature that needs it, or an operator has confirmed the upgrade: until then they can go back to that release.
+// Default returns the format of a cluster that began before v0.7.0 and has confirmed no later one. Every cluster can
+// write it, whatever its SQL schema, so it does not rise with releases. A match gets a later one if its cluster began
+// with that or has confirmed it, or if its game uses a feature that needs it.
 func Default() Format { return Format7 }
 
 // EventKind extends game.EventKind by what only the loop sees.

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -42,6 +43,8 @@ type Environment struct {
 	SleepAfter time.Duration         // for which a match without players stays awake
 	// Ahead says how far overtime dev has put the games' clock ahead: at once, and after each jump.
 	Ahead <-chan time.Duration
+
+	PreviousFormat journal.Format // pretends that the previous release knows no later match format
 
 	Frozen func() // blocks while a simulation has the process stopped
 	Moved  func() // is called when a stop has migrated the matches

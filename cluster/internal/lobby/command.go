@@ -27,7 +27,7 @@ type Command struct {
 	Marks  []Mark   `json:"marks,omitempty"`  // may come with Expire
 	Forget []string `json:"forget,omitempty"` // the marks of players, by PlayerKey
 
-	Delete *Deletion `json:"delete,omitempty"` // comes with Forget, which is all that a node of v0.6.0 applies
+	Delete *Deletion `json:"delete,omitempty"` // comes with Forget
 	Waits  []Waits   `json:"waits,omitempty"`
 }
 

@@ -33,8 +33,8 @@ type Ticket struct {
 	Request json.RawMessage `json:"request,omitempty"` // a matchmaker.Request, while it waits
 	Polled  bool            `json:"polled,omitempty"`  // it is matched only while its players poll it
 
-	PartyRoom string `json:"party_room,omitempty"` // the match in which its players have gathered; v0.6.0 drops it
-	MinClient uint32 `json:"min_client,omitempty"` // of its game, on the node that has accepted it; likewise
+	PartyRoom string `json:"party_room,omitempty"` // the match in which its players have gathered
+	MinClient uint32 `json:"min_client,omitempty"` // of its game, on the node that has accepted it
 
 	Replaces string `json:"replaces,omitempty"` // the finished match of an earlier ticket with this id
 	Match    string `json:"match,omitempty"`

@@ -96,7 +96,7 @@ func (a *API) askLister(q roomQuery) []room {
 	others := slices.DeleteFunc(p.Others(), func(node string) bool { return p.Status(node) != peers.Alive })
 	lister := slices.Max(append(others, p.ID()))
 	list, err := peers.CallWithin[[]room](p.Life(), p.Limit(listerTime, others...), p, lister, "room_page", q)
-	if err != nil { // it has failed, or is of v0.6.0
+	if err != nil {
 		return q.cut(a.allRooms())
 	}
 	return list
@@ -114,7 +114,7 @@ func (a *API) allRooms() []room {
 	return list
 }
 
-// gatherRooms merges the pages of all nodes. One of v0.6.0 ignores the query, and sends all its rooms.
+// gatherRooms merges the pages of all nodes.
 func (a *API) gatherRooms(q roomQuery) []room {
 	parts, _ := peers.CallAll[[]room](a.peers.Life(), a.peers, "rooms", q)
 	all := slices.Concat(parts...)

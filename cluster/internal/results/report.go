@@ -10,8 +10,8 @@ const (
 	maxWaitingReports = maxWaiting / 10
 )
 
-// reportDocument is the body of the request, and is stored. It has no match_id of its own, so neither a receiver nor a
-// node of v0.6.0 that finds it in the spool can take it for a result.
+// reportDocument is the body of the request, and is stored. It has no match_id of its own, so that no receiver takes
+// it for a result.
 type reportDocument struct {
 	ID     string `json:"id"` // the same in every repeat
 	Type   string `json:"type"`

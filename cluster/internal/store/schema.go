@@ -1,13 +1,29 @@
 package store
 
-import "slices"
+import (
+	"slices"
 
-// PreviousSchema is that of the previous release. A database keeps it until the upgrade is confirmed.
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// PreviousSchema is that of v0.6.0. A database keeps it until the upgrade is confirmed.
 const PreviousSchema = 5
 
+// MatchFormat returns the match format that came with a schema, or 0 for schema 0. Each new format needs a schema, even
+// an empty one: that is how nodes without data folders remember which format their cluster writes.
+func MatchFormat(schema int) journal.Format {
+	switch {
+	case schema == 0:
+		return 0
+	case schema <= PreviousSchema:
+		return journal.Format7
+	}
+	return journal.Format8
+}
+
 // migrations are numbered from 1. A released one never changes. Those up to PreviousSchema are applied at the first
-// use. The last one is not released: add new tables to it and to the list below, and use them only if Store.Schema is
-// above PreviousSchema. Times are Unix milliseconds.
+// use. Add new tables to a new one and to the list below, and use them only if Store.Schema has reached it.
+// Times are Unix milliseconds.
 var migrations = []string{`
 	CREATE TABLE overtime_players (
 		id TEXT PRIMARY KEY, name TEXT NOT NULL, seen BIGINT NOT NULL, moved_to TEXT NOT NULL DEFAULT '');

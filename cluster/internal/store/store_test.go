@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 func open(t testing.TB, address string) *Store {
@@ -44,6 +45,15 @@ func both(t *testing.T, test func(*testing.T, *Store)) {
 	t.Run("unconfirmed", func(t *testing.T) {
 		storetest.Both(t, func(t *testing.T, address string) { test(t, openUnconfirmed(t, address)) })
 	})
+}
+
+func TestNewestFormatHasItsOwnSchema(t *testing.T) {
+	newest := len(migrations)
+	if MatchFormat(newest) != journal.Latest() || MatchFormat(newest-1) != journal.Latest()-1 ||
+		MatchFormat(PreviousSchema) != journal.Default() {
+		t.Errorf("schema %d has match format %d, and the one before %d",
+			newest, MatchFormat(newest), MatchFormat(newest-1))
+	}
 }
 
 func openUnconfirmed(t testing.TB, address string) *Store {

@@ -17,29 +17,28 @@ const (
 	usedFile = "results.jsonl"
 )
 
-// readFolder returns the stage of a data folder, and whether a file says so.
-func readFolder(dir string) (s Stage, stored bool, err error) {
+// readFolder returns the state of a data folder, and whether a file says so.
+func readFolder(dir string) (s state, stored bool, err error) {
 	path := filepath.Join(dir, stageFile)
 	content, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		for _, name := range []string{usedFile, usedFile + disk.NewSuffix, "matches"} {
 			if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-				return Unconfirmed, false, nil
+				return untracked, false, nil
 			}
 		}
-		return Unknown, false, nil
+		return undecided, false, nil
 	}
-	var r record
 	if err == nil {
-		err = json.Unmarshal(content, &r)
+		err = json.Unmarshal(content, &s)
 	}
 	if err != nil {
-		return Unconfirmed, false, fmt.Errorf("%s: %w", path, err)
+		return untracked, false, fmt.Errorf("%s: %w", path, err)
 	}
-	return r.stage(), true, nil
+	return s.within(journal.Latest()), true, nil
 }
 
-func writeFolder(dir string, s Stage) error {
-	content, _ := json.Marshal(record{journal.Latest(), s}) // plain data
+func writeFolder(dir string, s state) error {
+	content, _ := json.Marshal(s) // plain data
 	return disk.ReplaceBytes(filepath.Join(dir, stageFile), append(content, '\n'))
 }

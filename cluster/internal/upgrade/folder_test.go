@@ -7,20 +7,22 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 func TestFolderDecidesOnASingleNode(t *testing.T) {
 	for _, c := range []struct {
 		file, content string
-		want          Stage
+		want          state
 	}{
-		{"secret", "", Fresh}, // which an operator may have put there
-		{usedFile, "", Unconfirmed},
-		{stageFile, `{"format":8,"stage":0}`, Fresh}, // after a start that has failed
-		{stageFile, `{"format":8,"stage":2}`, Unconfirmed},
-		{stageFile, `{"format":8,"stage":3}`, Confirmed},
-		{stageFile, `{"format":7,"stage":3}`, Unconfirmed},
-		{stageFile, `{"form`, Unconfirmed},
+		{"secret", "", begunWith(journal.Latest())}, // which an operator may have put there
+		{usedFile, "", untracked},
+		{stageFile, `{"format":8,"stage":0}`, begunWith(journal.Latest())}, // after a start that has failed
+		{stageFile, `{"format":8,"stage":1}`, state{8, fresh}},
+		{stageFile, `{"format":8,"stage":2}`, untracked},
+		{stageFile, `{"format":8,"stage":3}`, state{8, confirmed}},
+		{stageFile, `{"format":7,"stage":3}`, untracked},
+		{stageFile, `{"form`, untracked},
 	} {
 		dir := t.TempDir()
 		for _, file := range []string{c.file, usedFile} { // the second start finds a folder that is in use
@@ -30,8 +32,8 @@ func TestFolderDecidesOnASingleNode(t *testing.T) {
 			p := peers.New(peers.Config{ID: "n"})
 			tracker := Open(Config{Peers: p, Log: slog.New(slog.DiscardHandler), Data: dir})
 			tracker.Start(nil)
-			if got := tracker.Stage(); got != c.want {
-				t.Errorf("%+v: stage %d after writing %s", c, got, file)
+			if got := tracker.current(); got != c.want {
+				t.Errorf("%+v: %v after writing %s", c, got, file)
 			}
 			p.Close()
 		}

@@ -1,70 +1,131 @@
-// Package upgrade decides whether a node writes the newest match format and SQL schema, or those that the previous
-// release can read.
+// Package upgrade decides which match format a node writes, and when its database gets the SQL schema of a later one.
+// A new cluster writes the newest format. Any other keeps the one that it has, until an operator confirms a later one.
 //
-// Each node has a Stage, which only rises. It takes the highest that it finds in its data folder, its database and its
-// peers, so a cluster keeps its stage for as long as any of these remains, and needs no vote.
+// Each node has a state, which only rises. It takes the highest that it finds in its data folder, its database and its
+// peers, so a cluster keeps its state for as long as any of these remains, and needs no vote.
 package upgrade
 
-import "github.com/overtime-server/overtime/game/journal"
+import (
+	"cmp"
 
-// Stage is what a node knows about the history of its cluster. The numbers are stored.
-type Stage uint8
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// stage says how a cluster has come by its format. The numbers are stored.
+type stage uint8
 
 // The stages, in their order.
 const (
-	Unknown     Stage = iota // the node has no earlier data, and has yet to hear from its peers or its database
-	Fresh                    // nothing of an earlier release has been found
-	Unconfirmed              // the cluster has run an earlier release, and may go back
-	Confirmed                // an operator has said that it will not
+	unknown     stage = iota // the node has no earlier data, and has yet to hear from its peers or its database
+	fresh                    // the cluster has begun with the format: nothing of an earlier one has been found
+	unconfirmed              // the cluster is older than firstTracked, and still writes journal.Default
+	confirmed                // an operator has asked for the format
 )
 
-// record is a Stage in the data folder, and between nodes.
-type record struct {
-	Format journal.Format `json:"format"` // the newest of the release that the stage is about
-	Stage  Stage          `json:"stage"`
+// firstTracked is the format of v0.7.0, the first release that stores a state.
+const firstTracked = journal.Format8
+
+// state is what a node knows about the history of its cluster, also in the data folder and between nodes.
+//
+// Format is the one that Stage is about, and does not rise with the release: a release takes a format that it lacks for
+// proof that its own is confirmed. It is firstTracked in the stages unknown and unconfirmed.
+type state struct {
+	Format journal.Format `json:"format"`
+	Stage  stage          `json:"stage"`
 }
 
-// stage returns what a record means to this release.
-func (r record) stage() Stage {
-	switch {
-	case r.Format < journal.Latest():
-		return Unconfirmed
-	case r.Format > journal.Latest(): // a later release writes at least the newest formats of this one
-		return Confirmed
+var (
+	undecided = state{firstTracked, unknown}
+	untracked = state{firstTracked, unconfirmed}
+)
+
+// begunWith returns the state of a cluster in which something has a format, if nothing has been confirmed.
+func begunWith(f journal.Format) state {
+	if f < firstTracked {
+		return untracked
 	}
-	return min(r.Stage, Confirmed)
+	return state{f, fresh}
 }
 
-// schema is the state of a node's database.
-type schema uint8
+// within returns what a state from a file or a peer means to a release with a newest format.
+func (s state) within(newest journal.Format) state {
+	switch {
+	case s.Format < firstTracked:
+		return untracked
+	case s.Format > newest:
+		return state{newest, confirmed}
+	}
+	return state{s.Format, min(s.Stage, confirmed)}
+}
 
-const (
-	noDatabase schema = iota
-	unreachable
-	previousSchema
-	newestSchema
-)
+// compare orders states. Of two beginnings the earlier format is higher, because an empty node that joins a cluster
+// may take itself for a new one. Of two confirmations the later format is.
+func (s state) compare(other state) int {
+	if s.Stage == fresh && other.Stage == fresh {
+		return cmp.Compare(other.Format, s.Format)
+	}
+	return cmp.Or(cmp.Compare(s.Stage, other.Stage), cmp.Compare(s.Format, other.Format))
+}
+
+// raise returns the higher of two states.
+func (s state) raise(to state) state {
+	if to.compare(s) > 0 {
+		return to
+	}
+	return s
+}
+
+// writes returns the cluster's format. While that is unknown, it is the one that any cluster can use.
+func (s state) writes() journal.Format {
+	if s.Stage == fresh || s.Stage == confirmed {
+		return s.Format
+	}
+	return journal.Default()
+}
+
+// excludes reports whether a release with a newest format must stay out of the cluster.
+func (s state) excludes(newest journal.Format) bool { return s.Stage == confirmed && newest < s.Format }
+
+// meet returns the state beside nodes that all know a format, and no later one. That bounds the format with which the
+// cluster has begun. It settles no unknown state, since those nodes may be writing an earlier format than they know.
+func (s state) meet(common journal.Format) state {
+	if s.Stage == unknown {
+		return s
+	}
+	return s.raise(begunWith(common))
+}
 
 // facts are what a node has found out.
 type facts struct {
-	requested bool // by --confirm-format
-	recorded  bool // the database has got the newest schema by such a request
-	schema    schema
-	oldPeer   bool // a node of the previous release may be running
-	surveyed  bool // the node has had the chance to meet the others
+	common    journal.Format // the newest that this node and all its peers know
+	requested journal.Format // by --confirm-format, or 0
+	surveyed  bool           // the node has had the chance to meet the others
+
+	database bool           // the node has one
+	schema   journal.Format // the format that came with its schema; 0 while that is not known
+	recorded bool           // it has got that schema at an operator's request
 }
 
-// next returns the stage that follows from some facts, and whether the database is to get the newest schema. Both
-// Confirmed and the migration take a request: a database may have the newest schema just because it is new.
-func (s Stage) next(f facts) (next Stage, migrate bool) {
-	confirm := (f.requested || f.recorded) && f.surveyed && !f.oldPeer
-	switch {
-	case confirm && (f.schema == newestSchema || f.schema == noDatabase):
-		next = Confirmed
-	case f.oldPeer, f.schema == previousSchema:
-		next = Unconfirmed
-	case f.schema == newestSchema, f.schema == noDatabase && f.surveyed:
-		next = Fresh
+// mayConfirm reports whether a request for a format can take effect.
+func (f facts) mayConfirm(format journal.Format) bool {
+	return format >= firstTracked && f.surveyed && format <= f.common
+}
+
+// next returns the state that follows from some facts, and whether the database is to get the schema of the requested
+// format. Both a confirmation and the migration take a request: a database may have a schema just because it is new.
+func (s state) next(f facts) (next state, migrate bool) {
+	if f.schema != 0 || !f.database && f.surveyed {
+		s = s.raise(begunWith(min(cmp.Or(f.schema, f.common), cmp.Or(f.requested, f.common))))
 	}
-	return max(s, next), confirm && f.schema == previousSchema
+	s = s.meet(f.common)
+	if f.recorded && f.mayConfirm(f.schema) {
+		s = s.raise(state{f.schema, confirmed})
+	}
+	if !f.mayConfirm(f.requested) {
+		return s, false
+	}
+	if f.database && f.schema < f.requested {
+		return s, f.schema != 0
+	}
+	return s.raise(state{f.requested, confirmed}), false
 }

@@ -18,7 +18,7 @@ const (
 	method = "upgrade_stage"
 
 	lookEvery    = time.Second
-	retryEvery   = 100 * time.Millisecond // while the stage is Unknown
+	retryEvery   = 100 * time.Millisecond // while the stage is unknown
 	migrateEvery = 10 * time.Second       // after a failure; other queries may wait behind each attempt
 	followTime   = 10 * time.Second       // for a node to learn of a confirmation from both peers and database
 
@@ -33,7 +33,9 @@ type Config struct {
 	Log   *slog.Logger
 	Data  string // the data folder, or ""
 
-	// Requested is --confirm-format, or 0. An earlier format than the newest keeps a new cluster Unconfirmed.
+	// Previous is the newest format of the previous release.
+	Previous journal.Format
+	// Requested is --confirm-format, or 0. A new cluster begins with it.
 	Requested journal.Format
 	// Development says that all nodes are builds of one overtime dev, so that none has to be waited for.
 	Development bool
@@ -41,48 +43,48 @@ type Config struct {
 
 // Database is the store of a node.
 type Database interface {
-	// Schema reports whether the database has the newest schema, and whether that is known yet.
-	Schema() (newest, known bool)
+	// Format returns the match format that came with the database's schema, or 0 if that is not known yet.
+	Format() journal.Format
 	// Confirmed reports whether it has that schema at an operator's request.
 	Confirmed() bool
 	// Confirm gives it the newest schema.
 	Confirm(ctx context.Context) error
 }
 
-// Tracker has the Stage of a node. Its methods may be called from any goroutine.
+// Tracker has the state of a node. Its methods may be called from any goroutine.
 type Tracker struct {
 	cfg  Config
 	db   Database      // static after Start; may be nil
 	wake chan struct{} // room for one
 
 	// These belong to the goroutine that calls look.
-	stored   *Stage           // in the data folder
-	told     map[string]Stage // what each peer has answered
+	stored   *state           // in the data folder
+	told     map[string]state // what each peer has answered
 	joined   time.Time
 	migrated time.Time      // the last attempt
-	agreed   time.Time      // when the stage last matched the schema
+	agreed   time.Time      // when the format last matched the schema
 	logged   journal.Format // as in use
 
 	mu      sync.Mutex // guards the following
-	stage   Stage
+	state   state
 	problem string
 }
 
 // Open reads the data folder. Call it before anything else is written there, and before the node joins.
 func Open(cfg Config) *Tracker {
-	t := &Tracker{cfg: cfg, wake: make(chan struct{}, 1), told: map[string]Stage{}}
+	t := &Tracker{cfg: cfg, wake: make(chan struct{}, 1), told: map[string]state{}, state: undecided}
 	if cfg.Data != "" {
-		stage, stored, err := readFolder(cfg.Data)
+		s, stored, err := readFolder(cfg.Data)
 		if err != nil {
 			cfg.Log.Warn("cannot read whether the upgrade is confirmed: assuming that it is not", "err", err)
 		}
 		if stored {
-			t.stored = &stage
+			t.stored = &s
 		}
-		t.raise(stage)
+		t.raise(s)
 	}
-	if cfg.Requested != 0 && cfg.Requested < journal.Latest() {
-		t.raise(Unconfirmed)
+	if cfg.Requested != 0 && cfg.Requested < firstTracked {
+		t.raise(untracked)
 	}
 	t.store()
 	cfg.Peers.Serve(map[string]peers.Method{method: peers.Handle(t.handleStage)})
@@ -98,7 +100,7 @@ func (t *Tracker) Start(db Database) {
 	t.cfg.Peers.Go(func() {
 		for {
 			pause := lookEvery
-			if t.Stage() == Unknown {
+			if t.current().Stage == unknown {
 				pause = retryEvery
 			}
 			select {
@@ -116,10 +118,7 @@ func (t *Tracker) Start(db Database) {
 
 // ViewChanged must be called with each new view of the cluster. It does not block.
 func (t *Tracker) ViewChanged() {
-	if t.hasOldPeer() {
-		t.raise(Unconfirmed)
-	}
-	if t.Stage() != Confirmed {
+	if t.meetPeers() != (state{journal.Latest(), confirmed}) {
 		t.notify()
 	}
 }
@@ -131,26 +130,25 @@ func (t *Tracker) notify() {
 	}
 }
 
-// Stage returns the node's stage.
-func (t *Tracker) Stage() Stage {
+func (t *Tracker) current() state {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.stage
+	return t.state
 }
+
+// Unconfirmed reports whether the cluster is known to write journal.Default.
+func (t *Tracker) Unconfirmed() bool { return t.current().Stage == unconfirmed }
 
 // Format returns the format that matches get when they start or continue.
 func (t *Tracker) Format() journal.Format {
-	if s := t.Stage(); s == Fresh || s == Confirmed && !t.hasOldPeer() {
-		return journal.Latest()
-	}
-	return journal.Default()
+	return max(min(t.current().writes(), t.commonFormat()), journal.Default())
 }
 
 // Admit returns an error for a node that cannot read what this one has been confirmed to write.
 func (t *Tracker) Admit(m member.Meta) error {
-	if isOld(m) && t.Stage() == Confirmed {
+	if s := t.current(); s.excludes(journal.Format(m.Format)) {
 		return fmt.Errorf("it runs an earlier release of Overtime, which cannot read the confirmed match format %d: "+
-			"upgrade that node, or stop it", journal.Latest())
+			"upgrade that node, or stop it", s.Format)
 	}
 	return nil
 }
@@ -172,45 +170,56 @@ func (t *Tracker) report(problem string) {
 	}
 }
 
-func (t *Tracker) raise(to Stage) {
+func (t *Tracker) raise(to state) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if to > t.stage {
-		t.stage = to
+	if to.compare(t.state) > 0 {
+		t.state = to
 		t.notify()
 	}
 }
 
-func isOld(m member.Meta) bool { return journal.Format(m.Format) < journal.Latest() }
-
-// hasOldPeer also counts silent nodes, for as long as they are in the view.
-func (t *Tracker) hasOldPeer() bool {
-	return slices.ContainsFunc(t.cfg.Peers.View().Nodes, func(x member.Node) bool {
-		return isOld(x.Meta) && t.cfg.Peers.Status(x.ID) != peers.Exited
-	})
-}
-
-func (t *Tracker) handleStage(_ context.Context, _ string, in record) (record, error) {
-	t.raise(in.stage())
-	return record{journal.Latest(), t.Stage()}, nil
-}
-
-// exchange compares stages with the peers that are not known to have this node's.
-func (t *Tracker) exchange(ctx context.Context) {
-	p, own := t.cfg.Peers, t.Stage()
-	nodes := p.Others()
-	maps.DeleteFunc(t.told, func(id string, _ Stage) bool { return !slices.Contains(nodes, id) })
-	nodes = slices.DeleteFunc(nodes, func(id string) bool {
-		x, _ := p.Node(id)
-		theirs, known := t.told[id]
-		return isOld(x.Meta) || known && theirs >= own
-	})
-	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (map[string]Stage, error) {
-		out, err := peers.Call[record](ctx, p, node, method, record{journal.Latest(), own})
-		if err == nil {
-			t.raise(out.stage())
+// commonFormat returns the newest format that all nodes know. It also counts silent ones, while they are in the view.
+func (t *Tracker) commonFormat() journal.Format {
+	common := journal.Latest()
+	for _, x := range t.cfg.Peers.View().Nodes {
+		if f := journal.Format(x.Meta.Format); f < common && t.cfg.Peers.Status(x.ID) != peers.Exited {
+			common = f
 		}
-		return map[string]Stage{node: out.stage()}, err
+	}
+	return common
+}
+
+// meetPeers applies what the view says, and returns the state. Only that may be sent to a peer, which would take the
+// beginning with a format that it lacks for a confirmation.
+func (t *Tracker) meetPeers() state {
+	t.raise(t.current().meet(t.commonFormat()))
+	return t.current()
+}
+
+func (t *Tracker) handleStage(_ context.Context, _ string, in state) (state, error) {
+	t.raise(in.within(journal.Latest()))
+	return t.meetPeers(), nil
+}
+
+// exchange compares states with the peers that are not known to have this node's.
+func (t *Tracker) exchange(ctx context.Context) {
+	p := t.cfg.Peers
+	nodes := p.Others()
+	own := t.meetPeers()
+	maps.DeleteFunc(t.told, func(id string, _ state) bool { return !slices.Contains(nodes, id) })
+	nodes = slices.DeleteFunc(nodes, func(id string) bool {
+		theirs, known := t.told[id]
+		return known && theirs.compare(own) >= 0
+	})
+	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (map[string]state, error) {
+		out, err := peers.Call[state](ctx, p, node, method, own)
+		if err != nil {
+			return nil, err
+		}
+		theirs := out.within(journal.Latest())
+		t.raise(theirs)
+		return map[string]state{node: theirs}, nil
 	})
 	for _, answer := range answers { // the others are asked again
 		maps.Copy(t.told, answer)
@@ -233,41 +242,35 @@ func (t *Tracker) hasSurveyed() bool {
 }
 
 func (t *Tracker) facts() facts {
-	f := facts{requested: t.cfg.Requested == journal.Latest(), surveyed: t.hasSurveyed(), oldPeer: t.hasOldPeer()}
-	if t.db == nil {
-		return f
-	}
-	switch newest, known := t.db.Schema(); {
-	case !known:
-		f.schema = unreachable
-	case newest:
-		f.schema, f.recorded = newestSchema, t.db.Confirmed()
-	default:
-		f.schema = previousSchema
+	f := facts{requested: t.cfg.Requested, surveyed: t.hasSurveyed(), common: t.commonFormat()}
+	if t.db != nil {
+		f.database = true
+		f.schema = t.db.Format()
+		f.recorded = t.db.Confirmed()
 	}
 	return f
 }
 
 func (t *Tracker) look(ctx context.Context) {
 	f := t.facts()
-	next, migrate := t.Stage().next(f)
+	next, migrate := t.current().next(f)
 	t.raise(next)
-	halfway := next == Confirmed && f.schema == previousSchema || next == Unconfirmed && f.schema == newestSchema
+	halfway := f.schema != 0 && f.schema != next.writes()
 	if !halfway {
 		t.agreed = time.Now()
 	}
 	switch {
 	case migrate:
 		t.migrate(ctx)
-	case f.requested && f.oldPeer:
+	case f.requested > f.common:
 		t.report("--confirm-format has no effect until the last node of an earlier release has gone")
-	case halfway && !f.requested && time.Since(t.agreed) > followTime:
+	case halfway && f.requested != journal.Latest() && time.Since(t.agreed) > followTime:
 		t.report(fmt.Sprintf("the match format and the store's schema belong to different releases: check --store, "+
 			"or confirm the upgrade by starting a node with --confirm-format %d", journal.Latest()))
 	default:
 		t.report("")
 	}
-	if members := t.cfg.Peers.Members(); members != nil && t.Stage() == Confirmed {
+	if members := t.cfg.Peers.Members(); members != nil && t.current().excludes(t.cfg.Previous) {
 		members.RaiseWire() // or else a refused node would take this one for a member that it cannot reach
 	}
 	t.store()
@@ -281,16 +284,16 @@ func (t *Tracker) migrate(ctx context.Context) {
 	err := t.db.Confirm(ctx)
 	t.migrated = time.Now()
 	if err == nil {
-		t.raise(Confirmed)
+		t.raise(state{t.cfg.Requested, confirmed})
 	} else if ctx.Err() == nil {
 		t.report(fmt.Sprintf("cannot confirm the upgrade yet; retrying, unless migrate --confirm-format %d does it: %v",
-			journal.Latest(), err))
+			t.cfg.Requested, err))
 	}
 }
 
 // store tries again at the next look after a failure, which the node's other files report.
 func (t *Tracker) store() {
-	s := t.Stage()
+	s := t.current()
 	if t.cfg.Data != "" && (t.stored == nil || *t.stored != s) && writeFolder(t.cfg.Data, s) == nil {
 		t.stored = &s
 	}
@@ -298,13 +301,15 @@ func (t *Tracker) store() {
 
 // logFormat is silent on a node that has only ever had the newest format.
 func (t *Tracker) logFormat() {
-	switch s := t.Stage(); {
-	case s == Unconfirmed && t.logged == 0:
-		t.logged = journal.Default()
-		t.cfg.Log.Info("upgrade not confirmed: writing the formats of the previous release (see --confirm-format)",
-			"format", t.logged)
-	case s == Confirmed && t.logged != journal.Latest() && (t.logged != 0 || t.cfg.Requested != 0):
-		t.logged = journal.Latest()
-		t.cfg.Log.Info("upgrade confirmed: earlier releases cannot use this data", "format", t.logged)
+	s := t.current()
+	switch format := s.writes(); {
+	case s.Stage == unknown || format == t.logged:
+	case format < journal.Latest():
+		t.logged = format
+		t.cfg.Log.Info("upgrade not confirmed: writing the formats of an earlier release (see --confirm-format)",
+			"format", format)
+	case s.Stage == confirmed && (t.logged != 0 || t.cfg.Requested != 0):
+		t.logged = format
+		t.cfg.Log.Info("upgrade confirmed: releases that lack this format cannot use this data", "format", format)
 	}
 }

@@ -49,7 +49,8 @@ func TestSimReleasedReplays(t *testing.T) {
 	openEvidence(t, func(w *simtest.DiskWorld, n *simtest.Node, names map[string]string) {
 		link := "/v1/replays/" + names["evidence:reported link"]
 		status, index := fetch(w, n, link)
-		if status != http.StatusOK || !strings.Contains(index, `"overview"`) || !strings.Contains(index, `"live":false`) {
+		if status != http.StatusOK || !strings.Contains(index, `"overview"`) ||
+			!strings.Contains(index, `"live":false`) {
 			w.T.Errorf("the index: %d %s", status, index)
 		}
 		status, segment := fetch(w, n, link+names["evidence:segment"])

@@ -50,16 +50,14 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 		slices.Sort(want)
 
 		var calls, sent atomic.Int64
-		var released atomic.Pointer[simtest.Node] // answers as v0.6.0 does
+		var failing atomic.Bool // the lister answers with an error
 		synctest.Wait()
 		for _, n := range w.Nodes {
 			methods := n.Players.Methods()
 			for _, name := range []string{"rooms", "room_page"} {
 				count := func(ctx context.Context, from string, body []byte) ([]byte, error) {
-					if released.Load() == n && name == "room_page" {
-						return nil, peers.Unavailable("no such method")
-					} else if released.Load() == n {
-						body = []byte("{}")
+					if failing.Load() && name == "room_page" {
+						return nil, peers.Unavailable("the lister fails")
 					}
 					answer, err := methods[name](ctx, from, body)
 					calls.Add(1)
@@ -81,8 +79,8 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 		byID := slices.SortedFunc(slices.Values(w.Nodes), func(x, y *simtest.Node) int {
 			return strings.Compare(x.ID, y.ID)
 		})
-		for _, old := range []*simtest.Node{nil, byID[1], byID[nodes-1]} { // the last is the lister
-			released.Store(old)
+		for _, fails := range []bool{false, true} {
+			failing.Store(fails)
 			time.Sleep(2 * time.Second)
 			got, next := listedRooms(w, byID[0], "")
 			for next != "" && len(got) <= len(want) {
@@ -94,7 +92,7 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 				w.Fail("the pages have %v, want %v; another game has %v", got, want, other)
 			}
 		}
-		w.Freeze(byID[nodes-1], true)
+		w.Freeze(byID[nodes-1], true) // the lister
 		if page, _ := listedRooms(w, byID[1], ""); len(page) != 2 {
 			w.Fail("without the lister, the page has %v", page)
 		}

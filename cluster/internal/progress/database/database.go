@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Timeouts of queries, from when they have a connection.
@@ -115,7 +116,10 @@ func (db *DB) Schema() (newest, known bool) {
 	return version > store.PreviousSchema, version > 0
 }
 
-// Confirmed reports whether the database has the newest schema at an operator's request.
+// Format returns the match format that came with the database's schema, or 0 if that is not known yet.
+func (db *DB) Format() journal.Format { return store.MatchFormat(db.Store.Schema()) }
+
+// Confirmed reports whether the database has its schema at an operator's request.
 func (db *DB) Confirmed() bool { return db.Store.Confirmed() }
 
 // Confirm gives the database the newest schema. It has no timeout, since the time depends on the number of rows.

@@ -16,7 +16,7 @@ import (
 // rig is a cluster with or without data folders and a store.
 type rig struct {
 	*simtest.RealmWorld
-	old bool // the nodes that start from now on announce the versions of the previous release
+	old bool // the nodes that start from now on announce the versions of a previous release that lacks the newest format
 }
 
 func eachCluster(t *testing.T, test func(w *rig)) {
@@ -42,6 +42,7 @@ func eachCluster(t *testing.T, test func(w *rig)) {
 
 func (w *rig) configure(c *cluster.Config) {
 	c.ConfirmFormat = int(w.Format)
+	nodetest.Env(c).PreviousFormat = journal.Default()
 	if w.old {
 		gossip := nodetest.Env(c).Gossip
 		nodetest.Env(c).Gossip = func(m *member.Config) {
@@ -115,6 +116,33 @@ func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
 			w.Fail("an old node has joined after the confirmation")
 		}
 		w.Kill(old)
+	})
+}
+
+// A confirmation keeps out only a release that lacks the format.
+func TestSimConfirmedClusterAdmitsAReleaseWithItsFormat(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := &rig{RealmWorld: sim.OpenRealm(false, false)}
+		behind := uint8(0)
+		w.Adjust = func(c *cluster.Config) {
+			c.ConfirmFormat = int(w.Format)
+			env := nodetest.Env(c)
+			gossip := env.Gossip
+			env.PreviousFormat = journal.Latest()
+			env.Gossip = func(m *member.Config) {
+				gossip(m)
+				m.Meta.Wire -= behind
+			}
+		}
+		w.Format = journal.Latest()
+		w.Grow(2)
+		w.want(20*time.Second, journal.Latest(), "with the flag")
+		behind, w.Format = 1, 0
+		previous := w.Boot("")
+		w.want(5*time.Second, journal.Latest(), "beside the previous release")
+		if err := previous.Unready(); err != nil || len(previous.Peers.Others()) != 2 {
+			w.Fail("the node of the previous release knows %v: %v", previous.Peers.Others(), err)
+		}
 	})
 }
 

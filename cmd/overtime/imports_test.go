@@ -179,7 +179,7 @@ var rules = map[string]rule{
 	// The work of a node. The lowest is first: each may import those before it.
 	"cluster/internal/disk": {modules: []string{syscalls}, not: []string{"net", "log"}},
 	"cluster/internal/peers": {own: []string{"cluster/admin", "cluster/link", "cluster/member",
-		"cluster/internal/memory", "game/journal", "game/loop"}},
+		"cluster/internal/memory", "game/loop"}},
 	"cluster/internal/locator":              {own: []string{"cluster/admin", "cluster/internal/peers"}},
 	"cluster/internal/pages":                {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
 	"cluster/internal/text":                 {modules: []string{hujson}, not: []string{"net", "log"}},

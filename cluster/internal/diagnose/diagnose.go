@@ -52,7 +52,7 @@ func (s *Service) Methods() map[string]peers.Method {
 
 // ErrNone says that there are no diagnostics of a match.
 var ErrNone = httpapi.NewProblem(http.StatusNotFound, "no-diagnostics",
-	"the match has no diagnostics: it is unknown, had no players, ended too long ago, or runs on an earlier release")
+	"the match has no diagnostics: it is unknown, had no players, or ended too long ago")
 
 // Match returns the diagnostics of a match, running or ended, and wakes it if it sleeps. The caller may change them.
 // Errors are ErrNone, and admin.ErrUnreachable if a node or the database that may have them does not answer.
@@ -63,7 +63,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 		data, err = peers.Call[[]byte](ctx, s.cfg.Peers, cmp.Or(node, s.cfg.Peers.ID()), matchMethod,
 			matchRequest{Match: match, Wake: true})
 	}
-	if errors.Is(err, admin.ErrNotFound) || peers.Unsupported(err) {
+	if errors.Is(err, admin.ErrNotFound) {
 		err = nil
 	}
 	log, _ := loop.DecodeDiagnostics(data)
@@ -74,7 +74,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 		}))
 	}
 	if log == nil { // it is changing nodes, or has outlasted its result
-		copies, silent := AskAll[[]byte](ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
+		copies, silent := peers.CallAll[[]byte](ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
 		for _, data := range copies {
 			if other, _ := loop.DecodeDiagnostics(data); other != nil && (log == nil || other.To > log.To) {
 				log = other
@@ -94,17 +94,6 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 func (s *Service) ids(ctx context.Context, player string) []string {
 	s.cfg.Players.TryLoad(ctx, player)
 	return s.cfg.Players.IDs(player)
-}
-
-// AskAll is peers.CallAll, for which a node of the previous release has nothing instead of being silent.
-func AskAll[Out any](ctx context.Context, p *peers.Peers, method string, in any) (got []Out, silent []string) {
-	return peers.AskEach(ctx, p, append(p.Others(), p.ID()), func(ctx context.Context, node string) (Out, error) {
-		out, err := peers.Call[Out](ctx, p, node, method, in)
-		if peers.Unsupported(err) {
-			err = nil
-		}
-		return out, err
-	})
 }
 
 type matchRequest struct {
@@ -166,7 +155,7 @@ func (s *Service) Player(ctx context.Context, player string, q Query) (list []Pl
 			silent = append(silent, "store")
 		}
 	}
-	parts, missing := AskAll[map[string][]byte](ctx, s.cfg.Peers, playerMethod, in)
+	parts, missing := peers.CallAll[map[string][]byte](ctx, s.cfg.Peers, playerMethod, in)
 	for _, part := range parts {
 		for match, data := range part {
 			if log, _ := loop.DecodeDiagnostics(data); log != nil && (logs[match] == nil || log.To > logs[match].To) {

@@ -34,7 +34,7 @@ func (g *group) seek(want scheduler.Want) {
 		want.Rules, want.Bytes = scheduler.RulesOf(g.running), g.running.StateSize()
 	}
 	allowed := !want.Partner && (want.Only == nil || slices.Contains(want.Only, l.Witness))
-	if allowed && !slices.Contains(silent, l.Witness) && !g.f.predatesResigning(l.Witness) {
+	if allowed && !slices.Contains(silent, l.Witness) {
 		want.Fallback = l.Witness
 	}
 	g.f.peers.Go(func() {

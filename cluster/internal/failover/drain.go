@@ -138,10 +138,6 @@ func (f *Failover) tryMove(ctx context.Context, h *host.Match, skip []string) (u
 		var lacks []string
 		target, lacks, err = f.scheduler.Target(ctx, h, []string{witness})
 		unfit = append(unfit, lacks...)
-		if g := f.get([]byte(h.ID())); g != nil && err == nil && f.predatesResigning(witness) {
-			g.inbox.put(event{kind: eventShrink})
-			err = errors.New("the target node has to leave the list first")
-		}
 	}
 	if err != nil {
 		return unfit, err

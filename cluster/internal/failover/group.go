@@ -189,10 +189,6 @@ func (g *group) handle(now int64, e *event) {
 		}
 	case eventMoveAt:
 		g.guard.MoveAt(now, e.tick)
-	case eventShrink:
-		if !g.leftToStandby() {
-			g.guard.Shrink(now)
-		}
 	case eventExitCheck:
 		g.checkExit(e.check)
 	case eventEvict:

@@ -42,7 +42,6 @@ const (
 	eventEndedElsewhere                      // the directory says that the match is over as of the epoch in tick
 	eventDeclaredLost                        // the directory has this owner as dead in the epoch in tick
 	eventMoveAt                              // the last tick here, of a match that moves
-	eventShrink                              // the match is to continue without its standby and witness
 	eventExitCheck                           // this node wants to exit
 	eventLate                                // it has no time left to migrate another match
 	eventEvict                               // the match is to start again from the disk, with a new group

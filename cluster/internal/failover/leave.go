@@ -16,8 +16,6 @@ const (
 	shutdownTime = 5 * time.Second
 	// voteTime is the most of that which matches get to vote their standby and witness out.
 	voteTime = 2 * time.Second
-	// replaceTime is how long owners of v0.6.0 get to replace a member that leaves, if three nodes stay.
-	replaceTime = 3 * time.Second
 	// handOnTime is what a node needs to migrate a match that has just come to depend on it alone. A short
 	// stop sets aside only a third of its time for that, because it also has to take over from nodes that have died.
 	handOnTime = 2 * time.Second
@@ -48,7 +46,6 @@ func (f *Failover) Leave(ctx context.Context) {
 		check := exitCheck{
 			unmovable: func(h *host.Match) bool { return failed[h] != nil || moving.Err() != nil },
 			stays:     f.scheduler.Stayers(ctx),
-			replace:   time.Since(began) < replaceTime && len(f.peers.Available()) >= 3,
 		}
 		needed, seats := f.needed(ctx, check)
 		if needed { // standbys stay active, because other matches may keep this node for a long time
@@ -175,7 +172,6 @@ func (f *Failover) staying(node string) bool {
 // exitCheck asks a group whether its match survives the exit of this node.
 type exitCheck struct {
 	stays     map[string]bool        // nodes that have just confirmed that they stay
-	replace   bool                   // also wait until an owner that takes no resignations has replaced this node
 	unmovable func(*host.Match) bool // the attempts to migrate a match are over; called by the groups
 	final     bool                   // the node exits if no group objects, so a standby must not take over any more
 	answers   chan exitAnswer        // has room for that of each group
@@ -221,7 +217,7 @@ func (g *group) checkExit(c *exitCheck) {
 	answer := exitAnswer{needed: needed}
 	l, role := g.guard.List(), g.guard.Role()
 	member := role == guard.RoleStandby || role == guard.RoleWitness
-	if member && !g.finished && c.stays[l.Owner] && (c.replace || !g.f.predatesResigning(l.Owner)) {
+	if member && !g.finished && c.stays[l.Owner] {
 		answer.seat = seat{l.Owner, role == guard.RoleStandby}
 	}
 	c.answers <- answer

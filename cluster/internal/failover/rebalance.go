@@ -143,8 +143,7 @@ func (b *rebalancer) movable(reports []scheduler.Report, standby string) (list [
 		m := balance.Match{ID: h.ID(), Weight: 1, Cost: func(to string) int {
 			way := routeTo(to, r, b.region.Zones)
 			if byNode[to].Versions[rules.Game] != rules.Version || byNode[to].Short && way != routeHandover ||
-				way == routeViaStandby && b.region.Stable > regroupTime ||
-				to == r.Witness && b.f.predatesResigning(to) {
+				way == routeViaStandby && b.region.Stable > regroupTime {
 				return -1
 			}
 			return int(way)

@@ -14,15 +14,6 @@ import (
 
 const resignMethod = "resign"
 
-// resignWire is the first version of the protocol between nodes in which members resign, and a witness can take a copy.
-// v0.6.0 has the one before.
-const resignWire = 5
-
-func (f *Failover) predatesResigning(node string) bool {
-	x, ok := f.peers.Node(node)
-	return ok && x.Meta.Wire < resignWire
-}
-
 // resignation asks an owner to do without the caller as a standby, if no other node can take its place.
 type resignation struct {
 	Witness bool `json:"witness,omitempty"` // and as a witness

@@ -53,10 +53,9 @@ func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]b
 	m := p.methods[name]
 	if m == nil {
 		// Nodes of other versions may ask for what this one does not do: to them and their callers it is as if it were not there.
-		return nil, p.errorFor(from, asCallError(Unavailable("node %s %v %s", p.cfg.ID, errNoMethod, name)))
+		return nil, asCallError(Unavailable("node %s %v %s", p.cfg.ID, errNoMethod, name))
 	}
-	answer, err := m(ctx, from, body)
-	return answer, p.errorFor(from, err)
+	return m(ctx, from, body)
 }
 
 // forOperators are the calls by which nodes pass on what operators want. Gossip knows a node that lost its key within seconds, while its link lives on: such a
@@ -93,7 +92,7 @@ func CallWithin[Out any](ctx context.Context, limit time.Duration, p *Peers, nod
 		answer, err = p.links.CallWithin(ctx, p.Limit(max(limit, CallTime), node), node, name, body)
 	}
 	if err != nil {
-		return out, FromCallError(node, p.errorFrom(node, err))
+		return out, FromCallError(node, err)
 	}
 	if err = json.Unmarshal(answer, &out); err != nil {
 		return out, fmt.Errorf("response of node %s to %s: %w", node, name, err)

@@ -2,11 +2,8 @@ package peers
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/memory"
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -54,34 +51,6 @@ func withCause(err error, code string) error {
 	for _, c := range causes {
 		if c.code == code {
 			return errors.Join(err, c.err)
-		}
-	}
-	return err
-}
-
-// The rest of this file serves nodes of v0.6.0, which have the causes only in the texts of errors.
-
-func (p *Peers) lacksCauses(node string) bool {
-	x, _ := p.View().Node(node)
-	return node != p.cfg.ID && journal.Format(x.Meta.Format) < journal.Format8
-}
-
-// errorFor returns the error of a method as its caller understands it.
-func (p *Peers) errorFor(node string, err error) error {
-	if e, ok := errors.AsType[*link.Error](err); ok && p.lacksCauses(node) {
-		code, _, _ := strings.Cut(e.Code, "/")
-		return &link.Error{Code: code, Text: e.Text}
-	}
-	return err
-}
-
-// errorFrom is the reverse of errorFor.
-func (p *Peers) errorFrom(node string, err error) error {
-	if e, ok := errors.AsType[*link.Error](err); ok && p.lacksCauses(node) && !strings.Contains(e.Code, "/") {
-		for _, c := range causes {
-			if strings.Contains(e.Text, c.err.Error()) {
-				return &link.Error{Code: e.Code + "/" + c.code, Text: e.Text}
-			}
 		}
 	}
 	return err

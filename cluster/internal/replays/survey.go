@@ -66,11 +66,7 @@ type survey struct {
 func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
 	holders, silent := locator.Ask(ctx, s.cfg.Locator, []string{replayKey + in.Match},
 		func(ctx context.Context, node string, _ []string) (holder, error) {
-			h, err := peers.Call[holder](ctx, s.cfg.Peers, node, holdingMethod, in)
-			if peers.Unsupported(err) {
-				err = nil
-			}
-			return h, err
+			return peers.Call[holder](ctx, s.cfg.Peers, node, holdingMethod, in)
 		})
 	v := &survey{match: in.Match, silent: silent, views: map[string]segment.View{}}
 	var newest int64

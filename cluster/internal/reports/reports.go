@@ -55,7 +55,7 @@ func (s *Service) Counters() map[string]uint64 {
 
 var (
 	errNoMatch = httpapi.NewProblem(http.StatusNotFound, "not-found",
-		"the match is unknown, has ended too long ago, or runs on an earlier release")
+		"the match is unknown, or has ended too long ago")
 	errNoSeat   = httpapi.NewProblem(http.StatusForbidden, "forbidden", "you have had no seat in this match")
 	errNoPlayer = httpapi.NewProblem(http.StatusNotFound, "no-such-player", "no player of this match has this number")
 	errSelf     = httpapi.Invalid("you cannot report yourself")
@@ -194,7 +194,7 @@ func (s *Service) Methods() map[string]peers.Method {
 
 // find is store.Store.Reports for the store and all nodes. silent names the nodes that have not answered, and "store".
 func (s *Service) find(ctx context.Context, q store.ReportQuery) (list []store.Report, silent []string) {
-	parts, silent := diagnose.AskAll[[]store.Report](ctx, s.cfg.Peers, recentMethod, q)
+	parts, silent := peers.CallAll[[]store.Report](ctx, s.cfg.Peers, recentMethod, q)
 	if s.usesStore() {
 		stored, err := s.stored(ctx, q)
 		if parts = append(parts, stored); err != nil {

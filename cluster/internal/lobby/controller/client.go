@@ -49,7 +49,7 @@ func ask[Out any](ctx context.Context, c *Controller, method string, in any) (ou
 			out, err = peers.Call[Out](attempt, c.peers, leader, method, in)
 			stop()
 			abort()
-			if peers.Unsupported(err) || !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
+			if !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
 				return out, err
 			}
 			if ctx.Err() == nil {

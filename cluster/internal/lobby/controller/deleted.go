@@ -56,7 +56,7 @@ func (c *Controller) tellDeletions() {
 		case d := <-c.untold:
 			for life.Err() == nil {
 				_, err := ask[peers.Nothing](life, c, "lobby_delete", d)
-				if peers.Unsupported(err) || !errors.Is(err, admin.ErrUnreachable) { // a leader of v0.6.0 lacks it
+				if !errors.Is(err, admin.ErrUnreachable) {
 					break
 				}
 				select {

@@ -344,8 +344,8 @@ func (c *Controller) callOwner(ctx context.Context, match, method string, in any
 
 // expect reserves the seats of a proposal in a match, or fails with admin.ErrFull.
 func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal) (url string, err error) {
-	in := expectRequest{Match: match, Seats: seatsOf(p), New: p.Match == ""}
-	if !in.New {
+	in := expectRequest{Match: match, Seats: seatsOf(p)}
+	if p.Match != "" {
 		in.AdmittedClient = new(admittedClient(p.Held))
 	}
 	owner, err := c.callOwner(ctx, match, "ticket_expect", in)

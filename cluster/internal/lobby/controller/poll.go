@@ -8,8 +8,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // errWoken ends a wait for a ticket that has news.
@@ -134,9 +132,6 @@ func (p *poll) read(ctx context.Context, why bool, gap time.Duration) (err error
 		p.c.askStatus(ctx, q)
 		got = <-q.answer
 	}
-	if peers.Unsupported(got.err) {
-		got = p.askEarlierRelease(ctx, why)
-	}
 	switch {
 	case err != nil:
 		return err
@@ -149,18 +144,6 @@ func (p *poll) read(ctx context.Context, why bool, gap time.Duration) (err error
 	p.news = p.ticket.Ended != 0 || p.watch.news(p.ticket.Check)
 	p.c.waits.remember(p.ticket, p.woken)
 	return nil
-}
-
-// askEarlierRelease serves under a leader of v0.6.0.
-func (p *poll) askEarlierRelease(ctx context.Context, why bool) statusResponse {
-	t, err := ask[Ticket](ctx, p.c, "lobby_get", p.id)
-	if why && t.State == matchmaker.Waiting {
-		// Without an explanation, or if the ticket has moved on meanwhile, the reason is a general one.
-		if e, _ := ask[matchmaker.Explanation](ctx, p.c, "lobby_reason", p.id); e.State == t.State.String() {
-			t.Why = e
-		}
-	}
-	return statusResponse{Ticket: &t, err: err}
 }
 
 // result returns the ticket with its times as of now.

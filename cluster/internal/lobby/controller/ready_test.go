@@ -59,17 +59,6 @@ func TestPollWaitsForNewsOfAReadyCheck(t *testing.T) {
 	})
 }
 
-// During an upgrade, the leader may lack a method that other nodes have.
-func TestMethodThatTheLeaderLacksFailsAtOnce(t *testing.T) {
-	inCluster(t, duelQueue, func(c *testCluster) {
-		began := time.Now()
-		_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_future", peers.Nothing{})
-		if took := time.Since(began); !peers.Unsupported(err) || took > time.Second {
-			c.Errorf("%v after %v", err, took)
-		}
-	})
-}
-
 func TestReloadAddsAReadyCheck(t *testing.T) {
 	inCluster(t, strings.Replace(duelQueue, `"size":2`, `"size":4`, 1), func(c *testCluster) {
 		ann, bob := c.add("ann"), c.addReady("bob")

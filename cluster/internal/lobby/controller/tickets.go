@@ -270,18 +270,7 @@ func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Exp
 	return ask[matchmaker.Explanation](ctx, c, "lobby_explain", ticket)
 }
 
-func (t *term) explain(ctx context.Context, id string) (matchmaker.Explanation, error) {
-	return t.explainWith(ctx, id, (*lobby.Matcher).Explain)
-}
-
-// reason serves nodes of v0.6.0.
-func (t *term) reason(ctx context.Context, id string) (matchmaker.Explanation, error) {
-	return t.explainWith(ctx, id, (*lobby.Matcher).Reason)
-}
-
-type explainer func(*lobby.Matcher, time.Time, *lobby.Ticket) matchmaker.Explanation
-
-func (t *term) explainWith(ctx context.Context, id string, f explainer) (out matchmaker.Explanation, err error) {
+func (t *term) explain(ctx context.Context, id string) (out matchmaker.Explanation, err error) {
 	x, err := t.read(id, "")
 	if err != nil {
 		return out, err
@@ -290,7 +279,7 @@ func (t *term) explainWith(ctx context.Context, id string, f explainer) (out mat
 	if t.match(func(m *lobby.Matcher) { absent = m.Absent(id) }); absent { // the caller may be its first poll
 		t.rollCall(ctx, []*lobby.Ticket{x})
 	}
-	t.match(func(m *lobby.Matcher) { out = f(m, t.now(), x) })
+	t.match(func(m *lobby.Matcher) { out = m.Explain(t.now(), x) })
 	return out, nil
 }
 

@@ -179,7 +179,7 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 	}
 	in.Since = 0
 	spot, _, err := c.stand(ctx, in, limit, try)
-	if err != nil && !peers.Unsupported(err) {
+	if err != nil {
 		return unlisted(in)
 	}
 	return spot

@@ -94,7 +94,7 @@ func (n *Node) allowedOrigins(secure bool) (*netcode.Origins, error) {
 	}
 	nodes := playerapi.NewNodeOrigins(n.peers, playerapi.OwnOrigins(n.cfg.Public, n.player.Addr, secure, names))
 	if n.cfg.Gossip != "" {
-		n.peers.Serve(nodes.Methods())
+		n.peers.Serve(nodes.Methods()...)
 		n.peers.Go(func() { nodes.Run(n.peers.Life()) })
 	}
 	return listed.With(nodes.Has), nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -53,22 +54,22 @@ func (o operator) nodeRoutes() []admin.Route {
 }
 
 func (o operator) undrain(c *admin.Call, in nodePath) (admin.Nothing, error) {
-	return admin.Nothing{}, o.callNode(c, in.ID, "undrain")
+	return admin.Nothing{}, o.callNode(c, in.ID, failover.UndrainMethod)
 }
 
 // callNode calls a method without arguments of a node that an operator has named.
-func (o operator) callNode(ctx context.Context, node, method string) error {
+func (o operator) callNode(ctx context.Context, node string, method peers.Method[peers.Nothing, peers.Nothing]) error {
 	if _, ok := o.peers.Node(node); !ok {
 		return admin.ErrNoNode
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
-	_, err := peers.Call[peers.Nothing](ctx, o.peers, node, method, peers.Nothing{})
+	_, err := method.Call(ctx, o.peers, node, peers.Nothing{})
 	return err
 }
 
 func (o operator) listProblems(c *admin.Call, _ struct{}) (problemList, error) {
-	parts, silent := peers.CallAll[[]reportedProblem](c, o.peers, "problems", peers.Nothing{})
+	parts, silent := problemsMethod.CallAll(c, o.peers, peers.Nothing{})
 	all := slices.Concat(parts...)
 	slices.SortFunc(all, func(a, b reportedProblem) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))

@@ -14,8 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/member"
 )
 
-const regionMethod = "region_report"
-
 // maxRoundTrip is a little less than the time in which a probe of package member must be answered.
 const maxRoundTrip = 450 * time.Millisecond
 
@@ -76,7 +74,7 @@ func (o operator) regionRoute() admin.Route {
 }
 
 func (o operator) listRegions(c *admin.Call, _ struct{}) (regionList, error) {
-	reports, silent := peers.CallAll[regionReport](c, o.peers, regionMethod, peers.Nothing{})
+	reports, silent := regionMethod.CallAll(c, o.peers, peers.Nothing{})
 	byRegion := map[string][]regionReport{}
 	for _, r := range reports {
 		byRegion[r.Region] = append(byRegion[r.Region], r)

@@ -43,11 +43,12 @@ type Service struct {
 // New makes a Service.
 func New(cfg Config) *Service { return &Service{cfg: cfg} }
 
-const matchMethod, playerMethod = "diagnostics", "diagnostics_of"
-
 // Methods are what other nodes may call.
-func (s *Service) Methods() map[string]peers.Method {
-	return map[string]peers.Method{matchMethod: peers.Handle(s.handleMatch), playerMethod: peers.Handle(s.handlePlayer)}
+func (s *Service) Methods() []peers.Handler {
+	return []peers.Handler{
+		matchMethod.Handle(s.handleMatch),
+		playerMethod.Handle(s.handlePlayer),
+	}
 }
 
 // ErrNone says that there are no diagnostics of a match.
@@ -60,7 +61,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 	var data []byte
 	node, err := s.cfg.Router.Owner(ctx, match)
 	if err == nil {
-		data, err = peers.Call[[]byte](ctx, s.cfg.Peers, cmp.Or(node, s.cfg.Peers.ID()), matchMethod,
+		data, err = matchMethod.Call(ctx, s.cfg.Peers, cmp.Or(node, s.cfg.Peers.ID()),
 			matchRequest{Match: match, Wake: true})
 	}
 	if errors.Is(err, admin.ErrNotFound) {
@@ -74,7 +75,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 		}))
 	}
 	if log == nil { // it is changing nodes, or has outlasted its result
-		copies, silent := peers.CallAll[[]byte](ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
+		copies, silent := matchMethod.CallAll(ctx, s.cfg.Peers, matchRequest{Match: match})
 		for _, data := range copies {
 			if other, _ := loop.DecodeDiagnostics(data); other != nil && (log == nil || other.To > log.To) {
 				log = other
@@ -155,7 +156,7 @@ func (s *Service) Player(ctx context.Context, player string, q Query) (list []Pl
 			silent = append(silent, "store")
 		}
 	}
-	parts, missing := peers.CallAll[map[string][]byte](ctx, s.cfg.Peers, playerMethod, in)
+	parts, missing := playerMethod.CallAll(ctx, s.cfg.Peers, in)
 	for _, part := range parts {
 		for match, data := range part {
 			if log, _ := loop.DecodeDiagnostics(data); log != nil && (logs[match] == nil || log.To > logs[match].To) {

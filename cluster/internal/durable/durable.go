@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
 	"slices"
 	"time"
 
@@ -117,10 +116,10 @@ func (s *Service) hasRow(ctx context.Context, id string) (bool, error) {
 }
 
 // Methods are what other nodes may call.
-func (s *Service) Methods() map[string]peers.Method {
+func (s *Service) Methods() []peers.Handler {
 	methods := s.inquiry.Methods()
 	if s.rows != nil {
-		maps.Copy(methods, s.rows.Methods())
+		methods = append(methods, s.rows.Methods()...)
 	}
 	return methods
 }

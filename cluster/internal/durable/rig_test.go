@@ -191,11 +191,11 @@ func (r *rig) start(def game.Def) {
 	}
 	r.Service = New(cfg)
 	for _, part := range []interface {
-		Methods() map[string]peers.Method
+		Methods() []peers.Handler
 	}{
 		cfg.Router, cfg.Scheduler, cfg.Failover, r.Service,
 	} {
-		p.Serve(part.Methods())
+		p.Serve(part.Methods()...)
 	}
 	meta := member.Meta{Wire: 1, Format: uint8(journal.Latest())}
 	p.Describe(meta)

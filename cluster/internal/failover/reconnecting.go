@@ -8,8 +8,6 @@ import (
 )
 
 const (
-	reconnectingMethod = "reconnecting"
-
 	// redirectTime is the longest that a stopping node stays up only to redirect players, and how long after a match
 	// has moved they are waited for.
 	redirectTime = 10 * time.Second
@@ -42,7 +40,7 @@ func (f *Failover) playersMayCome(ctx context.Context) bool {
 		}
 		asked++
 		go func() { // ends with ctx
-			players, err := peers.Call[int](ctx, f.peers, node, reconnectingMethod, peers.Nothing{})
+			players, err := reconnectingMethod.Call(ctx, f.peers, node, peers.Nothing{})
 			waits <- players > 0 || err != nil && ctx.Err() != nil // a node that is too busy to answer may have some
 		}()
 	}

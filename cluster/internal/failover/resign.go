@@ -12,8 +12,6 @@ import (
 // A stopping node resigns from its seats in the matches of other nodes, and exits when their owners have voted it out.
 // A list that names an exited node would not survive the crash of either other member.
 
-const resignMethod = "resign"
-
 // resignation asks an owner to do without the caller as a standby, if no other node can take its place.
 type resignation struct {
 	Witness bool `json:"witness,omitempty"` // and as a witness
@@ -34,7 +32,7 @@ func (f *Failover) resign(ctx context.Context, seats []seat) (done bool) {
 		}
 		asked[s.owner] = true
 		all.Go(func() {
-			listed, err := peers.Call[bool](ctx, f.peers, s.owner, resignMethod, request)
+			listed, err := resignMethod.Call(ctx, f.peers, s.owner, request)
 			if listed || err != nil {
 				waits.Store(true)
 			}

@@ -20,7 +20,7 @@ const (
 	callsAtOnce   = 16
 )
 
-// snapshotKind names the call, and the kind of connection, that carries one state.
+// snapshotKind names the kind of connection that carries one state.
 const snapshotKind = "snapshot"
 
 // Stream takes a state over a connection of its own. It runs in a goroutine of the links.
@@ -86,7 +86,7 @@ func (f *Failover) inTurn(slots chan struct{}, peer string, send func() error) e
 func (f *Failover) call(peer string, snapshot []byte) error {
 	ctx, cancel := f.peers.Within(peers.CallTime)
 	defer cancel()
-	_, err := peers.Call[peers.Nothing](ctx, f.peers, peer, snapshotKind, snapshot)
+	_, err := snapshotMethod.Call(ctx, f.peers, peer, snapshot)
 	return err
 }
 

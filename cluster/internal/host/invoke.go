@@ -73,7 +73,7 @@ func (h *Host) Invoke(ctx context.Context, match, method string, argument []byte
 		return nil, fmt.Errorf("%w: match %s: %w", game.ErrCallRefused, match, err)
 	}
 	in := invokeRequest{match, method, argument}
-	out, err := routing.CallOwner[invokeResponse](ctx, h.cfg.Router, match, "invoke", in)
+	out, err := routing.CallOwner(ctx, h.cfg.Router, match, invokeMethod, in)
 	switch {
 	case err == nil && out.Error == nil:
 		return out.Reply, nil

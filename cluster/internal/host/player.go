@@ -9,7 +9,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -21,8 +20,6 @@ import (
 // node answers from its indexes.
 
 const (
-	playerMethod = "player"
-
 	// Bounds of one node's answer.
 	maxOwnMatches     = 200
 	maxOwnResultBytes = 256 << 10
@@ -119,7 +116,7 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 }
 
 func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
-	return peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
+	return playerMethod.Call(ctx, h.cfg.Peers, node, q)
 }
 
 // inTransit returns the matches that have left a node, and in which no answer has a seat.

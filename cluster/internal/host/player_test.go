@@ -23,7 +23,7 @@ func (h *rig) seatsOf(player string) (matches []string) {
 
 func TestWhereaboutsOfAnAssignedPlayer(t *testing.T) {
 	withHost(t, false, func(h *rig) {
-		h.cfg.Peers.Serve(h.Methods())
+		h.cfg.Peers.Serve(h.Methods()...)
 		want := func(player string, matches ...string) {
 			h.t.Helper()
 			if got := h.seatsOf(player); !slices.Equal(got, matches) {

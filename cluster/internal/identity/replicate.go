@@ -26,9 +26,10 @@ type batch struct {
 }
 
 // Methods are what other nodes may call.
-func (r *Registry) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		"identity_add": peers.Handle(r.handleAdd), "identity_list": peers.Handle(r.handleList),
+func (r *Registry) Methods() []peers.Handler {
+	return []peers.Handler{
+		addMethod.Handle(r.handleAdd),
+		listMethod.Handle(r.handleList),
 	}
 }
 
@@ -37,7 +38,7 @@ func (r *Registry) publish(ctx context.Context, links []Link) {
 		return
 	}
 	r.add(links)
-	peers.CallAll[peers.Nothing](ctx, r.cfg.Peers, "identity_add", links) // a silent node fetches them later
+	addMethod.CallAll(ctx, r.cfg.Peers, links) // a silent node fetches them later
 	r.awaitFile(ctx)
 }
 
@@ -71,7 +72,7 @@ func (r *Registry) fetch(node string) {
 	r.mu.Unlock()
 	for more := true; more; {
 		ctx, cancel := r.cfg.Peers.Within(peers.CallTime)
-		got, err := peers.Call[batch](ctx, r.cfg.Peers, node, "identity_list", from)
+		got, err := listMethod.Call(ctx, r.cfg.Peers, node, from)
 		if cancel(); err != nil {
 			return // Run tries again
 		}

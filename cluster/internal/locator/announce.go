@@ -139,7 +139,7 @@ func (x *Index) send(f *feed) bool {
 	}
 	ctx, cancel := x.peers.Within(peers.CallTime)
 	defer cancel()
-	taken, err := peers.Call[bool](ctx, x.peers, f.home, updateMethod, in)
+	taken, err := updateMethod.Call(ctx, x.peers, f.home, in)
 	if taken {
 		return true
 	}

@@ -14,11 +14,6 @@ import (
 // smallCluster is the number of nodes up to which all are asked.
 const smallCluster = 8
 
-const (
-	updateMethod = "locator_update"
-	lookupMethod = "locator_lookup"
-)
-
 // Index is a node's part in locating keys. Its methods may be called from any goroutine.
 type Index struct {
 	// static once the node serves
@@ -68,9 +63,10 @@ func New(p *peers.Peers, alone bool) *Index {
 }
 
 // Methods are what other nodes may call.
-func (x *Index) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		updateMethod: peers.Handle(x.home.handleUpdate), lookupMethod: peers.Handle(x.home.handleLookup),
+func (x *Index) Methods() []peers.Handler {
+	return []peers.Handler{
+		updateMethod.Handle(x.home.handleUpdate),
+		lookupMethod.Handle(x.home.handleLookup),
 	}
 }
 

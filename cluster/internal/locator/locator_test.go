@@ -63,7 +63,7 @@ func (c *cluster) add(mute bool) {
 	n.Keep(func(key string) bool { _, ok := n.keys.Load(key); return ok })
 	n.put(fmt.Sprint("k", len(c.nodes)))
 	if !mute {
-		p.Serve(n.Methods())
+		p.Serve(n.Methods()...)
 	}
 	const port = 7947
 	links, err := listener.Open(func(_, _ string) (net.Listener, error) { return machine.Listen(port), nil }, "", "")

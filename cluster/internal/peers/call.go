@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -21,41 +20,17 @@ const (
 	listTime = 500 * time.Millisecond // how long a node has to add what it has to a list: one that is frozen must not hold the others' answers up
 )
 
-// Method answers one sort of call from another node. Bodies are JSON; the caller has proven that it belongs to the cluster.
-type Method func(ctx context.Context, from string, body []byte) ([]byte, error)
-
-// Nothing is the body of a call or an answer that has nothing to say.
-type Nothing struct{}
-
-// Handle makes a method of a function. Its errors that are those of package admin are so for the caller too.
-func Handle[In, Out any](f func(ctx context.Context, from string, in In) (Out, error)) Method {
-	return func(ctx context.Context, from string, body []byte) ([]byte, error) {
-		var in In
-		if err := json.Unmarshal(body, &in); err != nil {
-			return nil, &link.Error{Code: "malformed", Text: err.Error()}
-		}
-		out, err := f(ctx, from, in)
-		if err != nil {
-			return nil, asCallError(err)
-		}
-		return json.Marshal(out)
-	}
-}
-
-// Serve adds methods that other nodes, and this one, may call. Before Join only.
-func (p *Peers) Serve(methods map[string]Method) { maps.Copy(p.methods, methods) }
-
 // served is the link's Config.Call.
 func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]byte, error) {
 	if from != p.cfg.ID && forOperators[name] && !p.admits(from) {
 		return nil, asCallError(Unavailable("node %s is not a member of the cluster", from))
 	}
-	m := p.methods[name]
-	if m == nil {
+	h, ok := p.handlers[name]
+	if !ok {
 		// Nodes of other versions may ask for what this one does not do: to them and their callers it is as if it were not there.
 		return nil, asCallError(Unavailable("node %s %v %s", p.cfg.ID, errNoMethod, name))
 	}
-	return m(ctx, from, body)
+	return h.serve(ctx, from, body)
 }
 
 // forOperators are the calls by which nodes pass on what operators want. Gossip knows a node that lost its key within seconds, while its link lives on: such a
@@ -68,47 +43,31 @@ func (p *Peers) admits(id string) bool {
 	return ok && x.State == member.Alive
 }
 
-// Call calls a method of a node, which may be this one. Errors that the other node returned are those of package admin again;
-// admin.ErrUnreachable wraps all that went wrong on the way.
-func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (Out, error) {
-	return CallWithin[Out](ctx, 0, p, node, name, in)
-}
-
-// CallWithin is Call for a method that may take longer than CallTime, and that cannot be Patient because it must not be
-// repeated.
-func CallWithin[Out any](ctx context.Context, limit time.Duration, p *Peers, node, name string,
-	in any) (out Out, err error) {
+// call is Method.CallWithin for all types. out is a pointer.
+func (p *Peers) call(ctx context.Context, limit time.Duration, node, name string, in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
-		return out, err
+		return err
 	}
 	var answer []byte
 	switch {
 	case node == p.cfg.ID:
 		answer, err = p.served(ctx, p.cfg.ID, name, body)
 	case p.links == nil:
-		return out, NoAnswer(node)
+		return NoAnswer(node)
 	default:
 		answer, err = p.links.CallWithin(ctx, p.Limit(max(limit, CallTime), node), node, name, body)
 	}
 	if err != nil {
-		return out, FromCallError(node, err)
+		return FromCallError(node, err)
 	}
-	if err = json.Unmarshal(answer, &out); err != nil {
-		return out, fmt.Errorf("response of node %s to %s: %w", node, name, err)
+	if err = json.Unmarshal(answer, out); err != nil {
+		return fmt.Errorf("response of node %s to %s: %w", node, name, err)
 	}
-	return out, nil
+	return nil
 }
 
-// CallAll calls a method of every node that is alive, this one too, and returns the answers that came in time, and which nodes did not answer.
-func CallAll[Out any](ctx context.Context, p *Peers, method string, in any) (got []Out, silent []string) {
-	p.askedAll.Add(1)
-	return AskEach(ctx, p, append(p.Others(), p.cfg.ID), func(ctx context.Context, node string) (Out, error) {
-		return Call[Out](ctx, p, node, method, in)
-	})
-}
-
-// AskEach is CallAll for some nodes, with a function that calls one of them.
+// AskEach is Method.CallAll for some nodes, with a function that calls one of them.
 func AskEach[Out any](ctx context.Context, p *Peers, nodes []string,
 	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
 	outs, errs := make([]Out, len(nodes)), make([]error, len(nodes))

@@ -151,10 +151,10 @@ func (p *Peers) readClocks(nodes []string, base reading) (clocks, known []time.D
 	for _, node := range nodes {
 		asked.Go(func() {
 			if !p.Linked(node) { // the handshake must not count as the way there
-				_, _ = Call[presence](ctx, p, node, "here", Nothing{})
+				_, _ = hereMethod.Call(ctx, p, node, Nothing{})
 			}
 			sent := base.now()
-			got, err := Call[presence](ctx, p, node, "here", Nothing{})
+			got, err := hereMethod.Call(ctx, p, node, Nothing{})
 			middle := sent.Add(base.now().Sub(sent) / 2)
 			mu.Lock()
 			defer mu.Unlock()

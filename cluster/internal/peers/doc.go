@@ -3,5 +3,6 @@
 // connection ended, and gives one answer for both: [Peers.Status].
 //
 // It is the lowest package of a node. What packages above want to hear of are the callbacks of [Config]; what other nodes
-// may call is given to [Peers.Serve]. Work that belongs to the node and not to a request runs on [Peers.Go] and ends with it.
+// may call is declared as a [Method], and its handler is given to [Peers.Serve]. Work that belongs to the node and not
+// to a request runs on [Peers.Go] and ends with it.
 package peers

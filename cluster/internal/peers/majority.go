@@ -174,6 +174,8 @@ const (
 	pingFresh = 3 * time.Second // for which an answer counts
 )
 
+var hereMethod = Declare[Nothing, presence]("here")
+
 // presence is the answer of a node that is asked whether it is there.
 type presence struct {
 	Settled bool `json:"settled,omitempty"` // it sees most of the cluster
@@ -232,7 +234,7 @@ func (p *Peers) pingAll(nodes []string) {
 	var asked sync.WaitGroup
 	for _, id := range nodes {
 		asked.Go(func() {
-			got, err := Call[presence](ctx, p, id, "here", Nothing{})
+			got, err := hereMethod.Call(ctx, p, id, Nothing{})
 			if !errors.Is(err, admin.ErrUnreachable) {
 				p.mu.Lock()
 				p.answers[id] = answer{time.Now(), got}

@@ -24,7 +24,7 @@ type attempt struct {
 
 // Patient lets a method take longer than a call may. If the caller gives up, the work goes on, and the next call with
 // the same body waits for its outcome instead of starting again. An outcome waits for that call for twice CallTime.
-func (p *Peers) Patient(method Method) Method {
+func (p *Peers) Patient(h Handler) Handler {
 	var mu sync.Mutex // guards abandoned
 	abandoned := map[string]*attempt{}
 	start := func(from, key string, body []byte) *attempt {
@@ -32,7 +32,7 @@ func (p *Peers) Patient(method Method) Method {
 		x := &attempt{cancel: cancel, done: make(chan struct{})}
 		go func() { // ends with ctx
 			defer cancel()
-			x.answer, x.err = method(ctx, from, body)
+			x.answer, x.err = h.serve(ctx, from, body)
 			close(x.done)
 			select {
 			case <-ctx.Done():
@@ -46,7 +46,7 @@ func (p *Peers) Patient(method Method) Method {
 		}()
 		return x
 	}
-	return func(ctx context.Context, from string, body []byte) ([]byte, error) {
+	return Handler{h.name, func(ctx context.Context, from string, body []byte) ([]byte, error) {
 		key := string(body)
 		mu.Lock()
 		x := abandoned[key]
@@ -75,5 +75,5 @@ func (p *Peers) Patient(method Method) Method {
 			x.cancel()
 		}
 		return nil, asCallError(Unavailable("the request is still in progress"))
-	}
+	}}
 }

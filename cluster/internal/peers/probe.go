@@ -126,7 +126,7 @@ func (p *Peers) askUntilThere(node string) {
 func (p *Peers) asked(node string) bool {
 	ctx, cancel := p.WithLimit(p.life, probeTime, node)
 	defer cancel()
-	_, err := Call[Nothing](ctx, p, node, "here", Nothing{})
+	_, err := hereMethod.Call(ctx, p, node, Nothing{})
 	answers := !errors.Is(err, admin.ErrUnreachable)
 	p.mu.Lock()
 	defer p.mu.Unlock()

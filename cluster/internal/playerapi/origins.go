@@ -43,9 +43,9 @@ func NewNodeOrigins(p *peers.Peers, own []string) *NodeOrigins {
 }
 
 // Methods are what other nodes may call.
-func (o *NodeOrigins) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		"origins": peers.Handle(func(context.Context, string, peers.Nothing) (map[string]time.Duration, error) {
+func (o *NodeOrigins) Methods() []peers.Handler {
+	return []peers.Handler{
+		originsMethod.Handle(func(context.Context, string, peers.Nothing) (map[string]time.Duration, error) {
 			return o.list(), nil
 		}),
 	}
@@ -110,7 +110,7 @@ func (o *NodeOrigins) fetch(ctx context.Context, n member.Node) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
-	list, err := peers.Call[map[string]time.Duration](ctx, o.peers, n.ID, "origins", peers.Nothing{})
+	list, err := originsMethod.Call(ctx, o.peers, n.ID, peers.Nothing{})
 	for origin, life := range list {
 		o.add(origin, life)
 	}

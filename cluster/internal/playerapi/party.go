@@ -45,7 +45,7 @@ func (a *API) gather(r *http.Request, code string, in askParty) (out ticket, err
 	if in.Match, err = a.findRoom(r, code); err != nil {
 		return out, err
 	}
-	got, err := routing.CallOwner[gotParty](r.Context(), a.router, in.Match, "party", in)
+	got, err := routing.CallOwner(r.Context(), a.router, in.Match, partyMethod, in)
 	switch {
 	case err != nil:
 		return out, err

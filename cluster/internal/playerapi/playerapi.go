@@ -104,12 +104,15 @@ func New(cfg Config) *API {
 }
 
 // Methods are what other nodes may call.
-func (a *API) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		"admit": peers.Handle(a.handleAdmit), "map": peers.Handle(a.handleMap),
-		"room_page": peers.Handle(a.handleRoomPage),
-		"rooms":     peers.Handle(a.handleRooms), "match_stage": peers.Handle(a.handleStage),
-		"party": peers.Handle(a.handleParty), "polled": peers.Handle(a.polls.handle),
+func (a *API) Methods() []peers.Handler {
+	return []peers.Handler{
+		admitMethod.Handle(a.handleAdmit),
+		mapMethod.Handle(a.handleMap),
+		roomPageMethod.Handle(a.handleRoomPage),
+		roomsMethod.Handle(a.handleRooms),
+		matchStageMethod.Handle(a.handleStage),
+		partyMethod.Handle(a.handleParty),
+		controller.PolledMethod.Handle(a.polls.handle),
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -116,7 +115,7 @@ func (a *API) findRating(ctx context.Context, match, player string) (ratingChang
 		owner = a.peers.ID()
 	}
 	if unknown == nil {
-		stage, unknown = peers.Call[matchStage](ctx, a.peers, owner, "match_stage", stageRequest{match, player})
+		stage, unknown = matchStageMethod.Call(ctx, a.peers, owner, stageRequest{match, player})
 	}
 	changes, err := a.cfg.Progress.RatingChanges(ctx, match, player)
 	switch {

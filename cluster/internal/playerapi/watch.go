@@ -55,7 +55,7 @@ func (a *API) watch(r *http.Request, in joinRequest) (Place, error) {
 // mayWatch asks the owner of a match.
 func (a *API) mayWatch(ctx context.Context, match string, who applicant) (gotAdmit, error) {
 	in := askAdmit{Match: match, Player: who.id, Visitor: who.door, Watch: true}
-	got, err := routing.CallOwner[gotAdmit](ctx, a.router, match, "admit", in)
+	got, err := routing.CallOwner(ctx, a.router, match, admitMethod, in)
 	switch {
 	case err != nil:
 	case !got.Watchable:

@@ -119,6 +119,6 @@ func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) err
 	if ban != nil { // first, since a match may end when it loses the player
 		err = s.annulRunning(ctx, player)
 	}
-	peers.CallAll[peers.Nothing](ctx, s.cfg.Peers, "store_bans", peers.Nothing{})
+	bansMethod.CallAll(ctx, s.cfg.Peers, peers.Nothing{})
 	return err
 }

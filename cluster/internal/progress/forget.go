@@ -28,7 +28,7 @@ func (s *Service) tellDeletion(ctx context.Context, in forgetRequest) error {
 	p := s.cfg.Peers
 	nodes := append(p.Others(), p.ID())
 	_, silent := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (bool, error) {
-		if _, err := peers.Call[peers.Nothing](ctx, p, node, "store_forget", in); !peers.Unsupported(err) {
+		if _, err := forgetMethod.Call(ctx, p, node, in); !peers.Unsupported(err) {
 			return true, err
 		}
 		return false, nil // it has no store; its matches forget when they leave it
@@ -45,7 +45,7 @@ func (s *Service) endSessions(ctx context.Context, ids []string) error {
 	for _, id := range ids {
 		for _, seat := range s.host.Whereabouts(ctx, host.PlayerQuery{Player: id, Seats: true}).Seats {
 			in := forgetRequest{Players: ids, Match: seat.Match}
-			_, _ = routing.CallOwner[peers.Nothing](ctx, s.router, in.Match, "store_forget", in) // or at its next wake
+			_, _ = routing.CallOwner(ctx, s.router, in.Match, forgetMethod, in) // or at its next wake
 		}
 	}
 	return err

@@ -110,10 +110,11 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.Saves.Connect(h, r, players)
 	s.Grants = grants.New(s.DB, grants.Config{Peers: s.cfg.Peers, Host: h, Players: players, Saves: s.Saves,
 		Log: s.cfg.Log})
-	s.cfg.Peers.Serve(map[string]peers.Method{
-		"store_bans": peers.Handle(s.handleBans), "store_forget": peers.Handle(s.handleForget),
-		"store_current": peers.Handle(s.handleCurrent),
-	})
+	s.cfg.Peers.Serve(
+		bansMethod.Handle(s.handleBans),
+		forgetMethod.Handle(s.handleForget),
+		currentMethod.Handle(s.handleCurrent),
+	)
 }
 
 // Start starts the goroutines, which end with the node.

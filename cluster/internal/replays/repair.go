@@ -15,7 +15,6 @@ import (
 )
 
 const (
-	copyMethod = "replay_copy"
 	copyBatch  = 16 // items
 	copyTime   = 20 * time.Second
 	maxTargets = 3 // nodes that are asked to take a copy
@@ -194,7 +193,7 @@ type copyRequest struct {
 }
 
 func (s *Service) copyTo(ctx context.Context, node string, in copyRequest) error {
-	_, err := peers.CallWithin[peers.Nothing](ctx, copyTime, s.cfg.Peers, node, copyMethod, in)
+	_, err := copyMethod.CallWithin(ctx, copyTime, s.cfg.Peers, node, in)
 	return err
 }
 

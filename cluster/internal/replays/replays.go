@@ -119,10 +119,11 @@ func (s *Service) has(key string) bool {
 }
 
 // Methods are what other nodes may call.
-func (s *Service) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		holdingMethod: peers.Handle(s.handleHolding), readMethod: peers.Handle(s.handleRead),
-		copyMethod: peers.Handle(s.handleCopy),
+func (s *Service) Methods() []peers.Handler {
+	return []peers.Handler{
+		holdingMethod.Handle(s.handleHolding),
+		readMethod.Handle(s.handleRead),
+		copyMethod.Handle(s.handleCopy),
 	}
 }
 

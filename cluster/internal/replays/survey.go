@@ -15,9 +15,6 @@ import (
 )
 
 const (
-	holdingMethod = "replay_holding"
-	readMethod    = "replay_read"
-
 	readSize = 128 << 10   // bytes of one answer, which the journals on that link wait behind
 	maxSkew  = time.Second // between the clocks of two nodes
 )
@@ -66,7 +63,7 @@ type survey struct {
 func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
 	holders, silent := locator.Ask(ctx, s.cfg.Locator, []string{replayKey + in.Match},
 		func(ctx context.Context, node string, _ []string) (holder, error) {
-			return peers.Call[holder](ctx, s.cfg.Peers, node, holdingMethod, in)
+			return holdingMethod.Call(ctx, s.cfg.Peers, node, in)
 		})
 	v := &survey{match: in.Match, silent: silent, views: map[string]segment.View{}}
 	var newest int64
@@ -172,13 +169,13 @@ func (s *Service) handleRead(_ context.Context, _ string, in readRequest) (readR
 	return readResponse{Data: rest[:min(len(rest), readSize)], Size: len(stored)}, err
 }
 
-// read returns an item as a node has stored it. The errors are those of archive.Archive.Read and of peers.Call.
+// read returns an item as a node has stored it. The errors are those of archive.Archive.Read and of a call.
 func (s *Service) read(ctx context.Context, node, match string, x item) (stored []byte, err error) {
 	if node == s.cfg.Peers.ID() {
 		return s.readLocal(match, x)
 	}
 	for size := 0; ; {
-		got, err := peers.Call[readResponse](ctx, s.cfg.Peers, node, readMethod, readRequest{x, match, len(stored)})
+		got, err := readMethod.Call(ctx, s.cfg.Peers, node, readRequest{x, match, len(stored)})
 		switch stored = append(stored, got.Data...); {
 		case err != nil:
 			return nil, err

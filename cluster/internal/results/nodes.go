@@ -37,40 +37,40 @@ func (p nodes) Staying() (ids []string) {
 }
 
 func (p nodes) Keep(ctx context.Context, node string, b Backup) error {
-	_, err := peers.Call[peers.Nothing](ctx, p.Peers, node, "result_keep", b)
+	_, err := keepMethod.Call(ctx, p.Peers, node, b)
 	return err
 }
 
 func (p nodes) Delivered(ctx context.Context, node string, d Delivered) error {
-	_, err := peers.Call[peers.Nothing](ctx, p.Peers, node, "result_delivered", d)
+	_, err := deliveredMethod.Call(ctx, p.Peers, node, d)
 	return err
 }
 
 func (p nodes) Real(ctx context.Context, matches []string) []Backup {
-	parts, _ := peers.CallAll[[]Backup](ctx, p.Peers, "results_real", matches) // silent nodes are asked the next time
+	parts, _ := realMethod.CallAll(ctx, p.Peers, matches) // silent nodes are asked the next time
 	return slices.Concat(parts...)
 }
 
 func (p nodes) Results(ctx context.Context, q admin.ResultQuery) (pages []Page, silent []string) {
-	return peers.CallAll[Page](ctx, p.Peers, "results", q)
+	return listMethod.CallAll(ctx, p.Peers, q)
 }
 
 // Methods are what other nodes may call of this one.
-func (s *Store) Methods(self string) map[string]peers.Method {
-	return map[string]peers.Method{
-		"results": peers.Handle(func(_ context.Context, _ string, q admin.ResultQuery) (Page, error) {
+func (s *Store) Methods(self string) []peers.Handler {
+	return []peers.Handler{
+		listMethod.Handle(func(_ context.Context, _ string, q admin.ResultQuery) (Page, error) {
 			return s.Page(q), nil
 		}),
-		"results_real": peers.Handle(func(_ context.Context, _ string, matches []string) ([]Backup, error) {
+		realMethod.Handle(func(_ context.Context, _ string, matches []string) ([]Backup, error) {
 			return s.Real(matches), nil
 		}),
-		"deliveries": peers.Handle(func(_ context.Context, _ string, in listDeliveriesIn) ([]Delivery, error) {
+		deliveriesMethod.Handle(func(_ context.Context, _ string, in listDeliveriesIn) ([]Delivery, error) {
 			return s.deliveries(self, in), nil
 		}),
-		"result_keep": peers.Handle(func(_ context.Context, from string, b Backup) (peers.Nothing, error) {
+		keepMethod.Handle(func(_ context.Context, from string, b Backup) (peers.Nothing, error) {
 			return peers.Nothing{}, s.Keep(from, b)
 		}),
-		"result_delivered": peers.Handle(func(_ context.Context, from string, d Delivered) (out peers.Nothing, err error) {
+		deliveredMethod.Handle(func(_ context.Context, from string, d Delivered) (out peers.Nothing, err error) {
 			s.Delivered(from, d)
 			return out, nil
 		}),

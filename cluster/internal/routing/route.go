@@ -77,9 +77,10 @@ func (r *Router) Route(ctx context.Context, match string, epoch uint32) (node st
 
 // CallOwner calls a method of the node that runs a match, and follows the match if it moves meanwhile. It gives up
 // after peers.CallTime. Errors are those of Running and of the method.
-func CallOwner[Out any](ctx context.Context, r *Router, match, method string, in any) (out Out, err error) {
+func CallOwner[In, Out any](ctx context.Context, r *Router, match string, method peers.Method[In, Out],
+	in In) (out Out, err error) {
 	err = Follow(ctx, r, match, func(ctx context.Context, owner string) error {
-		out, err = peers.Call[Out](ctx, r.peers, owner, method, in)
+		out, err = method.Call(ctx, r.peers, owner, in)
 		return err
 	})
 	return out, err

@@ -156,10 +156,12 @@ func (r *Router) Sleeps(ctx context.Context, key string) bool {
 }
 
 // Methods are what other nodes may call.
-func (r *Router) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		"where": peers.Handle(r.handleWhere), "records": peers.Handle(r.handleRecords), "digest": peers.Handle(r.handleDigest),
-		"named": peers.Handle(r.handleNamed),
+func (r *Router) Methods() []peers.Handler {
+	return []peers.Handler{
+		whereMethod.Handle(r.handleWhere),
+		recordsMethod.Handle(r.handleRecords),
+		digestMethod.Handle(r.handleDigest),
+		namedMethod.Handle(r.handleNamed),
 	}
 }
 

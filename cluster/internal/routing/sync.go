@@ -102,13 +102,13 @@ func (r *Router) SyncWith(node string) {
 	r.peers.Go(func() {
 		ctx, cancel := r.peers.Within(peers.CallTime)
 		defer cancel()
-		if b, err := peers.Call[[]byte](ctx, r.peers, node, "digest", struct{}{}); err == nil {
+		if b, err := digestMethod.Call(ctx, r.peers, node, peers.Nothing{}); err == nil {
 			r.Merge(b, false)
 		} // else push/pull does it later
 	})
 }
 
-func (r *Router) handleDigest(context.Context, string, struct{}) ([]byte, error) {
+func (r *Router) handleDigest(context.Context, string, peers.Nothing) ([]byte, error) {
 	return r.State(false), nil
 }
 
@@ -185,7 +185,7 @@ func (r *Router) pulled(owners []string) {
 func (r *Router) fetch(from, owner string) error {
 	for in := (recordsRequest{Owners: []string{owner}, Sums: r.dir.Sums(owner)}); ; {
 		ctx, cancel := r.peers.Within(peers.CallTime)
-		got, err := peers.Call[recordsResponse](ctx, r.peers, from, "records", in)
+		got, err := recordsMethod.Call(ctx, r.peers, from, in)
 		if cancel(); err != nil {
 			return err
 		}

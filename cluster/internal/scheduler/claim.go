@@ -60,12 +60,10 @@ type reservation struct {
 	admitted bool // it is being started, however long that takes
 }
 
-const releaseMethod = "unreserve"
-
 // Release gives up the room that a node keeps for a match. It does not wait. If the node does not hear of it, the
 // room expires.
 func (s *Scheduler) Release(node, match string) {
-	s.peers.Go(func() { _, _ = peers.Call[peers.Nothing](s.peers.Life(), s.peers, node, releaseMethod, match) })
+	s.peers.Go(func() { _, _ = releaseMethod.Call(s.peers.Life(), s.peers, node, match) })
 }
 
 func (s *Scheduler) handleRelease(_ context.Context, _, match string) (out peers.Nothing, _ error) {

@@ -16,11 +16,6 @@ import (
 )
 
 const (
-	surveyMethod = "rebalance_survey"
-	offerMethod  = "rebalance_offer"
-)
-
-const (
 	// RebalanceTime is how long a node waits for a match or copy that it has accepted. A migration takes some ticks,
 	// which at 1 Hz are seconds.
 	RebalanceTime = 20 * time.Second
@@ -109,7 +104,7 @@ func (s *Scheduler) Survey(ctx context.Context, nodes []string) []Report {
 	var all sync.WaitGroup
 	for i, node := range nodes {
 		all.Go(func() {
-			if r, err := peers.Call[Report](ctx, s.peers, node, surveyMethod, peers.Nothing{}); err == nil {
+			if r, err := surveyMethod.Call(ctx, s.peers, node, peers.Nothing{}); err == nil {
 				r.Matches.ID, r.Copies.ID = node, node
 				reports[i] = r
 			}
@@ -176,7 +171,7 @@ func (s *Scheduler) Offer(ctx context.Context, m *host.Match, move balance.Move,
 	if !s.knows(move.To, in.Format) {
 		return false
 	}
-	ok, err := peers.Call[bool](ctx, s.peers, move.To, offerMethod, in)
+	ok, err := offerMethod.Call(ctx, s.peers, move.To, in)
 	return ok && err == nil
 }
 

@@ -16,8 +16,7 @@ import (
 // steps a scratch match, to tell a light game from a heavy one.
 
 const (
-	trialMethod = "trial"
-	trialTime   = 4 * time.Second // with the game's New
+	trialTime = 4 * time.Second // with the game's New
 
 	// untriedCores is the estimate for a game that does not play with the players of a trial, as for lack of a lineup.
 	untriedCores = 1.0 / 32
@@ -82,14 +81,15 @@ func try(cfg loop.Config) (admission.Estimate, bool) {
 }
 
 // callRoom is a call of ask. If the node has to know the cost of the match first, it asks again after a trial.
-func (s *Scheduler) callRoom(ctx context.Context, node, method string, in roomRequest) (roomResponse, error) {
+func (s *Scheduler) callRoom(ctx context.Context, node string, method roomMethod,
+	in roomRequest) (roomResponse, error) {
 	limited, cancel := s.peers.WithLimit(ctx, askTime, node)
 	defer cancel()
-	got, err := peers.Call[roomResponse](limited, s.peers, node, method, in)
+	got, err := method.Call(limited, s.peers, node, in)
 	if err != nil || got.Lacks != admission.Unmeasured || !in.Trial {
 		return got, err
 	}
-	_, err = peers.CallWithin[peers.Nothing](ctx, trialTime+askTime, s.peers, node, trialMethod, in.spec)
+	_, err = trialMethod.CallWithin(ctx, trialTime+askTime, s.peers, node, in.spec)
 	if err != nil {
 		return got, err
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-const (
-	method = "upgrade_stage"
+var stageMethod = peers.Declare[state, state]("upgrade_stage")
 
+const (
 	lookEvery    = time.Second
 	retryEvery   = 100 * time.Millisecond // while the stage is unknown
 	migrateEvery = 10 * time.Second       // after a failure; other queries may wait behind each attempt
@@ -87,7 +87,7 @@ func Open(cfg Config) *Tracker {
 		t.raise(untracked)
 	}
 	t.store()
-	cfg.Peers.Serve(map[string]peers.Method{method: peers.Handle(t.handleStage)})
+	cfg.Peers.Serve(stageMethod.Handle(t.handleStage))
 	return t
 }
 
@@ -213,7 +213,7 @@ func (t *Tracker) exchange(ctx context.Context) {
 		return known && theirs.compare(own) >= 0
 	})
 	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (map[string]state, error) {
-		out, err := peers.Call[state](ctx, p, node, method, own)
+		out, err := stageMethod.Call(ctx, p, node, own)
 		if err != nil {
 			return nil, err
 		}

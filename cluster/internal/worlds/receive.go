@@ -16,10 +16,6 @@ import (
 )
 
 const (
-	serialMethod = "transfer_serial"
-	offerMethod  = "transfer_offer"
-	settleMethod = "transfer_settle"
-
 	// settleTime is how long arriving players wait for their sender to let go of their saves, which it may never do.
 	settleTime = 10 * time.Second
 )

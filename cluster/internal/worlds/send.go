@@ -232,7 +232,7 @@ func (s *Service) findNamed(ctx context.Context, def game.Def, to game.Destinati
 	err = retry(ctx, transient, func() error {
 		rec, err := enter()
 		if match = rec.Match; err == nil {
-			serial, err = routing.CallOwner[uint32](ctx, s.cfg.Router, match, serialMethod, match)
+			serial, err = routing.CallOwner(ctx, s.cfg.Router, match, serialMethod, match)
 		}
 		return err
 	})
@@ -246,7 +246,7 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 	in := offerRequest{x.Target.Match, x.Append(nil), s.cfg.Host.Games().ReleaseOf(m)}
 	var got offerResponse
 	err := s.insist(ctx, in.Match, func(ctx context.Context, owner string) (err error) {
-		got, err = peers.Call[offerResponse](ctx, s.cfg.Peers, owner, offerMethod, in)
+		got, err = offerMethod.Call(ctx, s.cfg.Peers, owner, in)
 		first = first && (gone(err) || errors.Is(err, admin.ErrBusy))
 		return err
 	})
@@ -270,7 +270,7 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 
 func (s *Service) settle(ctx context.Context, target loop.Target) error {
 	return s.insist(ctx, target.Match, func(ctx context.Context, owner string) error {
-		_, err := peers.Call[peers.Nothing](ctx, s.cfg.Peers, owner, settleMethod, target)
+		_, err := settleMethod.Call(ctx, s.cfg.Peers, owner, target)
 		return err
 	})
 }

@@ -64,11 +64,12 @@ type Service struct {
 func New(cfg Config) *Service { return &Service{cfg: cfg, creating: map[string]chan struct{}{}} }
 
 // Methods are what other nodes may call.
-func (s *Service) Methods() map[string]peers.Method {
+func (s *Service) Methods() []peers.Handler {
 	patient := s.cfg.Peers.Patient // they wait for checkpoints
-	return map[string]peers.Method{
-		serialMethod: peers.Handle(s.handleSerial), offerMethod: patient(peers.Handle(s.handleOffer)),
-		settleMethod: patient(peers.Handle(s.handleSettle)),
+	return []peers.Handler{
+		serialMethod.Handle(s.handleSerial),
+		patient(offerMethod.Handle(s.handleOffer)),
+		patient(settleMethod.Handle(s.handleSettle)),
 	}
 }
 

@@ -12,9 +12,8 @@ import (
 )
 
 const (
-	claimMethod = "durable_claim"
-	maxBatch    = 1000                  // questions in one call
-	batchPause  = 20 * time.Millisecond // between two rounds, in which questions gather
+	maxBatch   = 1000                  // questions in one call
+	batchPause = 20 * time.Millisecond // between two rounds, in which questions gather
 	// silentTime is how long a round waits for a node from which nothing has come for as long.
 	silentTime = 400 * time.Millisecond
 	// clockSkew is by how much the clocks of nodes may differ.
@@ -106,7 +105,7 @@ func (b *batcher) call(node string, questions []question) []claim {
 	defer cancel()
 	q := questions[0]
 	q.More = questions[1:]
-	c, err := peers.Call[claim](ctx, b.peers, node, claimMethod, q)
+	c, err := claimMethod.Call(ctx, b.peers, node, q)
 	if err != nil {
 		return nil
 	}

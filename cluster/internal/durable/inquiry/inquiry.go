@@ -74,9 +74,10 @@ func (in *Inquiry) UseFiles(f Files) { in.files = f }
 func (in *Inquiry) Load() { in.roster.load() }
 
 // Methods are what other nodes may call.
-func (in *Inquiry) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		claimMethod: peers.Handle(in.handleClaim), helloMethod: peers.Handle(in.roster.handleHello),
+func (in *Inquiry) Methods() []peers.Handler {
+	return []peers.Handler{
+		claimMethod.Handle(in.handleClaim),
+		helloMethod.Handle(in.roster.handleHello),
 	}
 }
 

@@ -13,8 +13,7 @@ import (
 )
 
 const (
-	rosterFile  = "cluster.json"
-	helloMethod = "durable_hello"
+	rosterFile = "cluster.json"
 	// oldStopFile is what v0.3.0 leaves after a stop of its whole cluster.
 	oldStopFile = "cluster-stopped"
 

@@ -13,8 +13,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-const checkpointMethod = "durable_checkpoint"
-
 // Rewrite implements storage.Store. It takes the row from a running world as a revival does, so it needs no answer from
 // the owner. If there is one, the world loses only the ticks between its checkpoint and that.
 func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) error {
@@ -74,7 +72,7 @@ func (s *Store) askForCheckpoint(ctx context.Context, id string) {
 	if rec, live := s.cfg.Router.Live(ctx, id); live {
 		ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 		defer cancel()
-		_, _ = peers.Call[peers.Nothing](ctx, s.cfg.Peers, rec.Owner, checkpointMethod, id)
+		_, _ = checkpointMethod.Call(ctx, s.cfg.Peers, rec.Owner, id)
 	}
 }
 

@@ -84,9 +84,10 @@ func New(cfg Config) *Store {
 }
 
 // Methods are what other nodes may call.
-func (s *Store) Methods() map[string]peers.Method {
-	return map[string]peers.Method{
-		continueMethod: peers.Handle(s.handleContinue), checkpointMethod: peers.Handle(s.handleCheckpoint),
+func (s *Store) Methods() []peers.Handler {
+	return []peers.Handler{
+		continueMethod.Handle(s.handleContinue),
+		checkpointMethod.Handle(s.handleCheckpoint),
 	}
 }
 

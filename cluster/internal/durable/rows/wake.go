@@ -25,8 +25,6 @@ import (
 )
 
 const (
-	continueMethod = "durable_continue"
-
 	// wakeTime bounds the waking of a match. It goes on when nobody waits any more.
 	wakeTime = matchfile.LoadTime + 10*time.Second
 	// announceTime is how long a lookup waits for the record of a match that another node has just claimed.
@@ -181,7 +179,7 @@ func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (
 	if !row.Asleep {
 		in.Due = row.Due
 	}
-	got, err := peers.Call[continueResponse](ctx, s.cfg.Peers, node, continueMethod, in)
+	got, err := continueMethod.Call(ctx, s.cfg.Peers, node, in)
 	recs, _ := directory.Parse(got.Record) // none if it is malformed
 	switch {
 	case err != nil:

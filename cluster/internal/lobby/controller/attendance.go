@@ -8,10 +8,9 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
-// Poller is one player of a ticket. Every node serves the method "polled", which takes a list of them and returns those
+// Poller is one player of a ticket. Every node serves PolledMethod, which takes a list of them and returns those
 // who have polled it lately.
 type Poller struct {
 	Ticket string `json:"ticket"`
@@ -42,7 +41,7 @@ func (c *Controller) polled(ctx context.Context, node string, keys []string) ([]
 	for i, key := range keys {
 		list[i] = PollerOf(key)
 	}
-	return peers.Call[[]Poller](ctx, c.peers, node, "polled", list)
+	return PolledMethod.Call(ctx, c.peers, node, list)
 }
 
 // attention interprets a response.
@@ -184,7 +183,7 @@ type awaitedRequest struct {
 // Awaited returns those tickets.
 func (c *Controller) Awaited(ctx context.Context, queue string, ids []string) []string {
 	answers, _ := locator.Ask(ctx, c.locator, ids, func(ctx context.Context, node string, _ []string) ([]string, error) {
-		return peers.Call[[]string](ctx, c.peers, node, "ticket_awaited", awaitedRequest{queue, ids})
+		return awaitedMethod.Call(ctx, c.peers, node, awaitedRequest{queue, ids})
 	})
 	return slices.Concat(answers...)
 }

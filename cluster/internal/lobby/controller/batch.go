@@ -120,7 +120,7 @@ func (c *Controller) askStatus(ctx context.Context, list ...question) {
 	for i, q := range list {
 		in[i] = q.statusRequest
 	}
-	out, err := ask[[]statusResponse](ctx, c, "lobby_status", in)
+	out, err := ask(ctx, c, statusMethod, in)
 	for i, q := range list {
 		if i < len(out) {
 			q.answer <- out[i]

@@ -37,7 +37,7 @@ func (e explained) Unwrap() error { return e.kind }
 
 // ask calls a method of the leader, and retries for up to requestTime while the lobby does not serve. Errors are those
 // of package admin. After admin.ErrUnreachable the request may have taken effect.
-func ask[Out any](ctx context.Context, c *Controller, method string, in any) (out Out, err error) {
+func ask[In, Out any](ctx context.Context, c *Controller, method peers.Method[In, Out], in In) (out Out, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
 	began, cause := time.Now(), "the leader is not responding"
@@ -46,7 +46,7 @@ func ask[Out any](ctx context.Context, c *Controller, method string, in any) (ou
 		if leader, tenure := c.group.Leader(); leader != "" {
 			attempt, abort := context.WithCancel(ctx)
 			stop := context.AfterFunc(tenure, abort) // a deposed leader may never answer
-			out, err = peers.Call[Out](attempt, c.peers, leader, method, in)
+			out, err = method.Call(attempt, c.peers, leader, in)
 			stop()
 			abort()
 			if !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
@@ -73,14 +73,16 @@ func ask[Out any](ctx context.Context, c *Controller, method string, in any) (ou
 	}
 }
 
-// lead makes a method that this node serves only while it is the leader and the lobby is complete.
-func lead[In, Out any](c *Controller, f func(*term, context.Context, In) (Out, error)) peers.Method {
-	return leadFor(c, func(t *term, ctx context.Context, _ string, in In) (Out, error) { return f(t, ctx, in) })
+// lead makes a handler that serves only while this node is the leader and the lobby is complete.
+func lead[In, Out any](c *Controller, method peers.Method[In, Out],
+	f func(*term, context.Context, In) (Out, error)) peers.Handler {
+	return leadFor(c, method, func(t *term, ctx context.Context, _ string, in In) (Out, error) { return f(t, ctx, in) })
 }
 
 // leadFor is lead for a function that takes the calling node too.
-func leadFor[In, Out any](c *Controller, f func(*term, context.Context, string, In) (Out, error)) peers.Method {
-	return peers.Handle(func(ctx context.Context, from string, in In) (out Out, err error) {
+func leadFor[In, Out any](c *Controller, method peers.Method[In, Out],
+	f func(*term, context.Context, string, In) (Out, error)) peers.Handler {
+	return method.Handle(func(ctx context.Context, from string, in In) (out Out, err error) {
 		t := c.leading()
 		if t == nil {
 			return out, errNotLeader

@@ -19,7 +19,7 @@ const maxUntold = 1000
 // Withdraw is for all ids of a player who is deleted. It cancels the tickets that they have made, and forgets their
 // marks, except for a wait that is running. If the lobby is unreachable, the marks follow once it is back.
 func (c *Controller) Withdraw(ctx context.Context, players []string) error {
-	_, err := ask[peers.Nothing](ctx, c, "lobby_withdraw", players)
+	_, err := ask(ctx, c, withdrawMethod, players)
 	if errors.Is(err, admin.ErrUnreachable) {
 		select {
 		case c.untold <- c.deletionOf(players):
@@ -55,7 +55,7 @@ func (c *Controller) tellDeletions() {
 			return
 		case d := <-c.untold:
 			for life.Err() == nil {
-				_, err := ask[peers.Nothing](life, c, "lobby_delete", d)
+				_, err := ask(life, c, deleteMethod, d)
 				if !errors.Is(err, admin.ErrUnreachable) {
 					break
 				}

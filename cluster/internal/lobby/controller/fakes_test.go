@@ -140,15 +140,16 @@ func (f *fakeMatches) Refresh(context.Context, string, string) {}
 func (f *fakeMatches) PlayedOn(r directory.Record) (node, next string) { return r.Owner, "" }
 
 // lockedMethod serves a call with the lock held.
-func lockedMethod[In, Out any](f *fakeMatches, handle func(In) (Out, error)) peers.Method {
-	return peers.Handle(func(_ context.Context, _ string, in In) (out Out, err error) {
+func lockedMethod[In, Out any](f *fakeMatches, method peers.Method[In, Out],
+	handle func(In) (Out, error)) peers.Handler {
+	return method.Handle(func(_ context.Context, _ string, in In) (out Out, err error) {
 		f.with(func() { out, err = handle(in) })
 		return out, err
 	})
 }
 
 // methods replace the handlers of local.go on one node.
-func (f *fakeMatches) methods(node string) map[string]peers.Method {
+func (f *fakeMatches) methods(node string) []peers.Handler {
 	local := func(yield func(*fakeMatch) bool) {
 		for _, m := range f.byID {
 			if m.owner == node && m.state == directory.Running && !yield(m) {
@@ -156,11 +157,11 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 			}
 		}
 	}
-	return map[string]peers.Method{
-		"polled": lockedMethod(f, func(list []Poller) ([]Poller, error) {
+	return []peers.Handler{
+		lockedMethod(f, PolledMethod, func(list []Poller) ([]Poller, error) {
 			return slices.DeleteFunc(list, func(p Poller) bool { return node != f.owner || !f.polling[p.Player] }), nil
 		}),
-		"lobby_open": lockedMethod(f, func(openRequest) (list []lobby.OpenMatch, _ error) {
+		lockedMethod(f, openMethod, func(openRequest) (list []lobby.OpenMatch, _ error) {
 			for m := range local {
 				if m.Spec.Labels[host.OpenLabel] != "" {
 					list = append(list, lobby.OpenMatch{Match: m.Match, Game: m.Spec.Game, Seats: openSeats})
@@ -168,13 +169,13 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 			}
 			return list, nil
 		}),
-		"lobby_hold": lockedMethod(f, func(r lobby.Reservation) (out peers.Nothing, err error) {
+		lockedMethod(f, holdMethod, func(r holdRequest) (out peers.Nothing, err error) {
 			if err = f.byID[r.Match].refuses[r.Player]; err == nil { // it has no limit: the leader must count
 				f.byID[r.Match].seats[r.Player] = ""
 			}
 			return out, err
 		}),
-		"ticket_expect": peers.Handle(func(_ context.Context, _ string,
+		expectMethod.Handle(func(_ context.Context, _ string,
 			in expectRequest) (out peers.Nothing, err error) {
 			var delay time.Duration
 			f.with(func() {
@@ -189,14 +190,14 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 			time.Sleep(delay)
 			return out, err
 		}),
-		"ticket_playing": lockedMethod(f, func(playingRequest) (playingResponse, error) {
+		lockedMethod(f, playingMethod, func(playingRequest) (playingResponse, error) {
 			return playingResponse{slices.Clone(f.playing)}, nil
 		}),
-		"ticket_drop": lockedMethod(f, func(in dropRequest) (out peers.Nothing, _ error) {
+		lockedMethod(f, dropMethod, func(in dropRequest) (out peers.Nothing, _ error) {
 			f.byID[in.Match].state = directory.Ended
 			return out, nil
 		}),
-		"lobby_unused": lockedMethod(f, func(peers.Nothing) (map[string]string, error) {
+		lockedMethod(f, unusedMethod, func(peers.Nothing) (map[string]string, error) {
 			unused := map[string]string{}
 			for m := range local {
 				for _, ticket := range m.seats {
@@ -269,8 +270,8 @@ func (c *testCluster) start(id, queues string) *testNode {
 	n.Connect(c.fakeMatches, emptyHost{}, c.fakeMatches, c.fakeMatches)
 	n.UseBans(func(player string) bool { return player == "banned" })
 	n.SetRules([]byte(queues))
-	p.Serve(n.Methods())
-	p.Serve(c.methods(id))
+	p.Serve(n.Methods()...)
+	p.Serve(c.methods(id)...)
 	n.kill = join(c.T, c.net, n.machine, p, "")
 	p.Go(n.Run)
 	return n

@@ -56,7 +56,7 @@ func (t *term) takeReports(_ context.Context, reports []lobby.Report) (out peers
 // Pardon withdraws the offences of some players in a match, or with nil those of all, and so ends their waits. It is
 // safe to repeat.
 func (c *Controller) Pardon(ctx context.Context, match string, players []string) error {
-	_, err := ask[peers.Nothing](ctx, c, "lobby_pardon", lobby.Pardon{Match: match, Players: players})
+	_, err := ask(ctx, c, pardonMethod, lobby.Pardon{Match: match, Players: players})
 	return err
 }
 

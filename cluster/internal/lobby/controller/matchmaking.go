@@ -232,7 +232,7 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 			for _, id := range players {
 				in.Tickets = append(in.Tickets, tickets[id])
 			}
-			return peers.Call[playingResponse](ctx, t.c.peers, node, "ticket_playing", in)
+			return playingMethod.Call(ctx, t.c.peers, node, in)
 		}
 		// A node that does not answer has no players either.
 		answers, _ := locator.Ask(t.ctx, t.c.locator, slices.Collect(maps.Keys(tickets)), ask)
@@ -334,10 +334,11 @@ func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
 }
 
 // callOwner calls the node that runs a match, and returns that node.
-func (c *Controller) callOwner(ctx context.Context, match, method string, in any) (node string, err error) {
+func callOwner[In any](ctx context.Context, c *Controller, match string, method peers.Method[In, peers.Nothing],
+	in In) (node string, err error) {
 	r, err := c.router.Running(ctx, match)
 	if err == nil {
-		_, err = peers.Call[peers.Nothing](ctx, c.peers, r.Owner, method, in)
+		_, err = method.Call(ctx, c.peers, r.Owner, in)
 	}
 	return r.Owner, err
 }
@@ -348,7 +349,7 @@ func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal
 	if p.Match != "" {
 		in.AdmittedClient = new(admittedClient(p.Held))
 	}
-	owner, err := c.callOwner(ctx, match, "ticket_expect", in)
+	owner, err := callOwner(ctx, c, match, expectMethod, in)
 	return c.peers.URL(owner), err
 }
 
@@ -356,7 +357,7 @@ func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal
 func (c *Controller) drop(match string) {
 	ctx, cancel := c.peers.Within(peers.CallTime)
 	defer cancel()
-	_, _ = c.callOwner(ctx, match, "ticket_drop", dropRequest{match})
+	_, _ = callOwner(ctx, c, match, dropMethod, dropRequest{match})
 }
 
 // dropUnused ends the matches that an earlier leader created for tickets that have since ended otherwise.
@@ -364,7 +365,7 @@ func (t *term) dropUnused() {
 	if time.Since(t.began) > unusedFor {
 		return
 	}
-	answers, _ := peers.CallAll[map[string]string](t.ctx, t.c.peers, "lobby_unused", peers.Nothing{})
+	answers, _ := unusedMethod.CallAll(t.ctx, t.c.peers, peers.Nothing{})
 	for _, unused := range answers {
 		for match, ticket := range unused {
 			x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.Ticket(ticket) })

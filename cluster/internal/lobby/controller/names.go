@@ -25,7 +25,7 @@ type Placement struct {
 // one request for a name at a time, and the directory remembers the outcome. Errors are those of creating a match.
 func (c *Controller) CreateNamed(ctx context.Context, prefix string, spec admin.MatchSpec,
 	at Placement) (admin.Created, error) {
-	return ask[admin.Created](ctx, c, "lobby_name", nameRequest{prefix, spec, at})
+	return ask(ctx, c, nameMethod, nameRequest{prefix, spec, at})
 }
 
 func (t *term) name(ctx context.Context, in nameRequest) (admin.Created, error) {

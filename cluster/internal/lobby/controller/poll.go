@@ -17,7 +17,7 @@ var errWoken = errors.New("the ticket has changed")
 // admin.ErrFull if too many requests wait here.
 func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration) (Ticket, error) {
 	if limit == 0 && lobby.ValidTicket(id) {
-		return ask[Ticket](ctx, c, "lobby_get", id)
+		return ask(ctx, c, getMethod, id)
 	}
 	return c.Poll(ctx, id, limit, "", "")
 }

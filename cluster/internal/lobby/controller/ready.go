@@ -23,7 +23,7 @@ func (c *Controller) Answer(ctx context.Context, in Answer) error {
 	if !lobby.ValidTicket(in.Ticket) {
 		return admin.ErrTicket
 	}
-	_, err := ask[peers.Nothing](ctx, c, "lobby_answer", in)
+	_, err := ask(ctx, c, answerMethod, in)
 	return err
 }
 

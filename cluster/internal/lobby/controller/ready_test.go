@@ -77,7 +77,7 @@ func TestNoShowNeedsAnAssignment(t *testing.T) {
 	inCluster(t, strictQueue, func(c *testCluster) {
 		for _, p := range []lobby.Presence{lobby.NoShow, lobby.Left, lobby.Left} {
 			report := []lobby.Report{{Queue: "q", Match: "m", Players: map[string]lobby.Presence{"ann": p}}}
-			_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_turnout", report)
+			_, err := ask(c.Context(), c.other.Controller, turnoutMethod, report)
 			c.must(err)
 			if n := c.leader.Counters().Offences; (n == 1) != (p == lobby.Left) {
 				c.Fatalf("%d offences after the presence %d", n, p)
@@ -103,7 +103,7 @@ func TestRefusedTicketBlocksNoSeat(t *testing.T) {
 		kicked, ann, bob := c.add("kicked"), c.add("ann"), c.add("bob")
 		open := matchmaker.Backfill{Match: match, Game: "duel", Layout: []int{2, 2}, Open: []int{0, 2}}
 		fills := []lobby.Fill{{Queue: "q", Matches: []matchmaker.Backfill{open}}}
-		_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_fills", fills)
+		_, err := ask(c.Context(), c.other.Controller, fillsMethod, fills)
 		c.must(err)
 		c.await(ann, matchmaker.Assigned)
 		c.await(bob, matchmaker.Assigned)
@@ -116,7 +116,7 @@ func TestEndedMatchWithdrawsItsSeats(t *testing.T) {
 		ann := c.add("ann")
 		open := matchmaker.Backfill{Match: "m", Game: "duel", Layout: []int{2, 2}, Open: []int{0, 1}, Barred: []string{"ann"}}
 		fills := []lobby.Fill{{Queue: "q", Matches: []matchmaker.Backfill{open}}}
-		_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_fills", fills)
+		_, err := ask(c.Context(), c.other.Controller, fillsMethod, fills)
 		c.must(err)
 		r := fillReporter{asking: map[string]string{"m": "q"}}
 		for _, want := range []int{1, 0} {
@@ -132,7 +132,7 @@ func TestPardonOutlastsARepeatedReport(t *testing.T) {
 	inCluster(t, strictQueue, func(c *testCluster) {
 		left := func() {
 			report := []lobby.Report{{Queue: "q", Match: "m", Players: map[string]lobby.Presence{"ann": lobby.Left}}}
-			_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_turnout", report)
+			_, err := ask(c.Context(), c.other.Controller, turnoutMethod, report)
 			c.must(err)
 		}
 		left()

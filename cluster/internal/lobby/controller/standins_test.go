@@ -83,10 +83,10 @@ func (w *scaleWorld) start(i int) *scaleNode {
 	n.Controller = New(Config{Peers: p, Locator: x, Log: log, Seeds: i > 0})
 	n.Connect(n.routes, n.emptyHost, n.placement, scaleHost{n.emptyHost, n})
 	n.SetRules([]byte(`{"queues": {"duel": {"game": "duel", "size": 2}}}`))
-	for _, methods := range []map[string]peers.Method{
+	for _, methods := range [][]peers.Handler{
 		n.routes.Methods(), x.Methods(), n.placement.Methods(), n.Methods(), n.standIns(),
 	} {
-		p.Serve(methods)
+		p.Serve(methods...)
 	}
 	n.kill = join(w.t, w.net, machine, p, string(rune('a'+i%3)))
 	p.Go(n.Run)
@@ -127,7 +127,7 @@ func (n *scaleNode) reportArrivals() {
 	var reports []lobby.Report
 	n.with(func() { reports, n.arrivals = n.arrivals, nil })
 	if reports != nil {
-		_, _ = peers.Call[peers.Nothing](n.peers.Life(), n.peers, n.Status().Leader, "lobby_turnout", reports)
+		_, _ = turnoutMethod.Call(n.peers.Life(), n.peers, n.Status().Leader, reports)
 	}
 }
 
@@ -189,7 +189,7 @@ func (h scaleHost) Create(ctx context.Context, o failover.Order) (_ admin.Create
 	if err != nil {
 		return admin.Created{}, err
 	}
-	record, err := peers.Call[[]byte](ctx, h.n.peers, node, "create", o)
+	record, err := createStandIn.Call(ctx, h.n.peers, node, o)
 	h.n.routes.Receive(node, record)
 	return admin.Created{ID: o.Match}, err
 }
@@ -217,7 +217,7 @@ func (n *scaleNode) create(_ context.Context, _ string, o failover.Order) ([]byt
 
 // end ends a match, whose standby then holds the result for its players.
 func (n *scaleNode) end(m *idleMatch) {
-	_, _ = peers.Call[peers.Nothing](n.peers.Life(), n.peers, m.standby, "result_keep", append(m.present, m.id))
+	_, _ = keepStandIn.Call(n.peers.Life(), n.peers, m.standby, append(m.present, m.id))
 	n.with(func() { delete(n.matches, m.id) })
 	n.routes.End(m.id)
 }
@@ -269,31 +269,38 @@ func (n *scaleNode) open(in openRequest) (list []lobby.OpenMatch) {
 	return lobby.Shortlist(list, in.Pending, in.Most)
 }
 
-// answer makes a method that cannot fail.
-func answer[In, Out any](f func(In) Out) peers.Method {
-	return peers.Handle(func(_ context.Context, _ string, in In) (Out, error) { return f(in), nil })
+// These take the place of methods of other packages.
+var (
+	createStandIn = peers.Declare[failover.Order, []byte]("create")
+	playerStandIn = peers.Declare[host.PlayerQuery, host.Whereabouts]("player")
+	keepStandIn   = peers.Declare[[]string, peers.Nothing]("result_keep")
+)
+
+// answer makes a handler that cannot fail.
+func answer[In, Out any](method peers.Method[In, Out], f func(In) Out) peers.Handler {
+	return method.Handle(func(_ context.Context, _ string, in In) (Out, error) { return f(in), nil })
 }
 
-func (n *scaleNode) standIns() map[string]peers.Method {
-	return map[string]peers.Method{
-		"create":     peers.Handle(n.create),
-		"lobby_open": answer(n.open),
-		"lobby_hold": peers.Handle(func(_ context.Context, _ string, r lobby.Reservation) (peers.Nothing, error) {
+func (n *scaleNode) standIns() []peers.Handler {
+	return []peers.Handler{
+		createStandIn.Handle(n.create),
+		answer(openMethod, n.open),
+		holdMethod.Handle(func(_ context.Context, _ string, r holdRequest) (peers.Nothing, error) {
 			n.locator.Note(vacancyKey)
 			return peers.Nothing{}, n.reserve(r.Match, r.Player)
 		}),
-		"ticket_expect": peers.Handle(func(_ context.Context, _ string, in expectRequest) (peers.Nothing, error) {
+		expectMethod.Handle(func(_ context.Context, _ string, in expectRequest) (peers.Nothing, error) {
 			return peers.Nothing{}, n.reserve(in.Match, in.Seats[0].Player, in.Seats[1].Player)
 		}),
-		"player": answer(func(host.PlayerQuery) host.Whereabouts { return host.Whereabouts{} }),
-		"polled": answer(func(list []Poller) []Poller {
+		answer(playerStandIn, func(host.PlayerQuery) host.Whereabouts { return host.Whereabouts{} }),
+		answer(PolledMethod, func(list []Poller) []Poller {
 			list = slices.DeleteFunc(list, func(p Poller) bool { return !n.has(p.Key()) })
 			for i := range list {
 				list[i].Source, list[i].Age = list[i].Player, time.Hour
 			}
 			return list
 		}),
-		"result_keep": answer(func(in []string) peers.Nothing {
+		answer(keepStandIn, func(in []string) peers.Nothing {
 			for _, player := range in[:openSeats] {
 				n.note(player, time.Minute)
 			}
@@ -306,7 +313,7 @@ func (n *scaleNode) standIns() map[string]peers.Method {
 // quickplay does what POST /v1/quickplay does for a player who has played before.
 func (n *scaleNode) quickplay(ctx context.Context, player string) (match string, err error) {
 	locator.Ask(ctx, n.locator, []string{player}, func(ctx context.Context, node string, _ []string) (any, error) {
-		return peers.Call[host.Whereabouts](ctx, n.peers, node, "player", host.PlayerQuery{Player: player, Seats: true})
+		return playerStandIn.Call(ctx, n.peers, node, host.PlayerQuery{Player: player, Seats: true})
 	})
 	return n.Seat(ctx, SeatRequest{Game: "duel", Seats: openSeats, Player: player})
 }

@@ -40,7 +40,7 @@ const retryWindow = time.Minute
 // Add has a party look for a match. A repeat changes nothing. With admin.ErrPlayerBusy it says where a player waits
 // already. Other errors are admin.ErrInvalid, ErrKeyReused and ErrFull, and ErrUnreachable as for every request.
 func (c *Controller) Add(ctx context.Context, in Add) (busy *matchmaker.BusyError, err error) {
-	if busy, err = ask[*matchmaker.BusyError](ctx, c, "lobby_add", in); busy != nil {
+	if busy, err = ask(ctx, c, addMethod, in); busy != nil {
 		err = fmt.Errorf("%w: %s in ticket %s of queue %s", admin.ErrPlayerBusy, busy.Player, busy.Ticket, busy.Queue)
 	}
 	return busy, err
@@ -163,7 +163,7 @@ func (c *Controller) Quit(ctx context.Context, ticket, player string) error {
 	if !lobby.ValidTicket(ticket) {
 		return admin.ErrTicket
 	}
-	_, err := ask[peers.Nothing](ctx, c, "lobby_cancel", cancelRequest{ticket, peers.NewID(""), player})
+	_, err := ask(ctx, c, cancelMethod, cancelRequest{ticket, peers.NewID(""), player})
 	return err
 }
 
@@ -267,7 +267,7 @@ func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Exp
 	if !lobby.ValidTicket(ticket) {
 		return matchmaker.Explanation{}, admin.ErrTicket
 	}
-	return ask[matchmaker.Explanation](ctx, c, "lobby_explain", ticket)
+	return ask(ctx, c, explainMethod, ticket)
 }
 
 func (t *term) explain(ctx context.Context, id string) (out matchmaker.Explanation, err error) {
@@ -301,7 +301,7 @@ type Listed struct {
 
 // List returns a page.
 func (c *Controller) List(ctx context.Context, l List) (Listed, error) {
-	return ask[Listed](ctx, c, "lobby_list", l)
+	return ask(ctx, c, listMethod, l)
 }
 
 func (t *term) list(_ context.Context, l List) (out Listed, err error) {

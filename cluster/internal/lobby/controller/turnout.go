@@ -163,7 +163,7 @@ func (c *Controller) sendReports(changed []*followed) {
 			reports, players = append(reports, r), players+len(f.unsent)
 		}
 		ctx, cancel := c.peers.Within(peers.CallTime)
-		_, err := peers.Call[peers.Nothing](ctx, c.peers, leader, "lobby_turnout", reports)
+		_, err := turnoutMethod.Call(ctx, c.peers, leader, reports)
 		cancel()
 		if err != nil {
 			return

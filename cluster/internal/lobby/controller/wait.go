@@ -184,7 +184,7 @@ type finalsResponse struct {
 func (c *Controller) askFinals() {
 	w := &c.waits
 	for in := (finalsRequest{}); c.peers.Life().Err() == nil; {
-		got, err := ask[finalsResponse](c.peers.Life(), c, "lobby_finals", in)
+		got, err := ask(c.peers.Life(), c, finalsMethod, in)
 		w.mu.Lock()
 		if !got.Known { // they look again, and hear of an outage
 			got.Tickets = slices.Collect(maps.Keys(w.all))

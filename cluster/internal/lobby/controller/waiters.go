@@ -41,8 +41,7 @@ func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (pee
 func (c *Controller) relayLine(node string) {
 	if s := c.lineStatus(); len(s.Closed) > 0 {
 		c.peers.Go(func() { // if this fails, the leader tells it within lineEvery
-			_, _ = peers.Call[peers.Nothing](c.peers.Life(), c.peers, node, "lobby_line",
-				lineNews{LineStatus: s, Relayed: true})
+			_, _ = lineMethod.Call(c.peers.Life(), c.peers, node, lineNews{LineStatus: s, Relayed: true})
 		})
 	}
 }

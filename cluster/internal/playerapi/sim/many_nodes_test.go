@@ -152,13 +152,13 @@ func asked(w *simtest.World, method string, nodes ...*simtest.Node) *atomic.Int3
 	calls := new(atomic.Int32)
 	synctest.Wait()
 	for _, n := range nodes {
-		count := func(_ context.Context, from string, _ []byte) ([]byte, error) {
+		count := func(_ context.Context, from string, _ any) (peers.Nothing, error) {
 			if from != n.ID {
 				calls.Add(1)
 			}
-			return []byte("{}"), nil
+			return peers.Nothing{}, nil
 		}
-		n.Peers.Serve(map[string]peers.Method{method: count})
+		n.Peers.Serve(peers.Declare[any, peers.Nothing](method).Handle(count))
 	}
 	return calls
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,18 +54,20 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 		var failing atomic.Bool // the lister answers with an error
 		synctest.Wait()
 		for _, n := range w.Nodes {
-			methods := n.Players.Methods()
+			original := peers.New(peers.Config{ID: n.ID})
+			original.Serve(n.Players.Methods()...)
 			for _, name := range []string{"rooms", "room_page"} {
-				count := func(ctx context.Context, from string, body []byte) ([]byte, error) {
+				method := peers.Declare[json.RawMessage, json.RawMessage](name)
+				count := func(ctx context.Context, _ string, body json.RawMessage) (json.RawMessage, error) {
 					if failing.Load() && name == "room_page" {
 						return nil, peers.Unavailable("the lister fails")
 					}
-					answer, err := methods[name](ctx, from, body)
+					answer, err := method.Call(ctx, original, n.ID, body)
 					calls.Add(1)
 					sent.Add(int64(bytes.Count(answer, []byte(`"code"`))))
 					return answer, err
 				}
-				n.Peers.Serve(map[string]peers.Method{name: count})
+				n.Peers.Serve(method.Handle(count))
 			}
 		}
 		var readers sync.WaitGroup

@@ -52,7 +52,7 @@ func New(db *database.DB, cfg Config) *Service {
 	if s.acceptsGrants() {
 		s.notices = make(chan string, maxNotices)
 	}
-	cfg.Peers.Serve(map[string]peers.Method{"store_granted": peers.Handle(s.handleGranted)})
+	cfg.Peers.Serve(grantedMethod.Handle(s.handleGranted))
 	return s
 }
 

@@ -283,7 +283,7 @@ func (s *Service) copyTo(ctx context.Context, node string, batch []*spooled) err
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
-	_, err := peers.Call[peers.Nothing](ctx, s.cfg.Peers, node, "store_keep", writes)
+	_, err := keepMethod.Call(ctx, s.cfg.Peers, node, writes)
 	return err
 }
 

@@ -26,7 +26,7 @@ import (
 // reclaim has a match write a save, and returns the player's presence there. A world is woken or revived for that, and
 // releases its lease unless the player has a seat. With in.Evict they lose the seat, unless they are in a transfer.
 func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error) {
-	found, err := routing.CallOwner[presence](ctx, s.router, in.Match, "store_reclaim", in)
+	found, err := routing.CallOwner(ctx, s.router, in.Match, reclaimMethod, in)
 	if names.IsWorld(in.Match) && lockout.Of(err) == lockout.Unloadable && s.free(ctx, in) {
 		return absent, nil
 	}

@@ -167,7 +167,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 		return in.nodes != nil && node != before.Owner && !slices.Contains(in.nodes, node)
 	})
 	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (flushResponse, error) {
-		return peers.Call[flushResponse](ctx, p, node, "store_flush", in)
+		return flushMethod.Call(ctx, p, node, in)
 	})
 	rec, known := s.router.Record(in.Match)
 	reached, found := !known || !rec.Live(), absent

@@ -41,7 +41,7 @@ func (s *Service) copyInParts(ctx context.Context, node string, w write) error {
 		if at+copyBytes >= len(file) {
 			part.Digest, limit = digestOf(file), lastPartTime
 		}
-		_, err = peers.CallWithin[peers.Nothing](ctx, limit, s.cfg.Peers, node, "store_keep_part", part)
+		_, err = keepPartMethod.CallWithin(ctx, limit, s.cfg.Peers, node, part)
 	}
 	return err
 }

@@ -92,12 +92,15 @@ func Open(db *database.DB, cfg Config) (*Service, error) {
 func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Registry) {
 	s.host, s.router, s.players = h, r, players
 	s.announceSaves()
-	s.cfg.Peers.Serve(map[string]peers.Method{
-		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
-		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),
-		"store_evict": peers.Handle(s.handleEvict), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
-		"store_keep_part": peers.Handle(s.handleKeepPart),
-	})
+	s.cfg.Peers.Serve(
+		keepMethod.Handle(s.handleKeep),
+		flushMethod.Handle(s.handleFlush),
+		seatMethod.Handle(s.handleSeat),
+		surveyMethod.Handle(s.handleSurvey),
+		evictMethod.Handle(s.handleEvict),
+		s.cfg.Peers.Patient(reclaimMethod.Handle(s.handleReclaim)),
+		keepPartMethod.Handle(s.handleKeepPart),
+	)
 }
 
 // Start starts the goroutines, which end with the node.

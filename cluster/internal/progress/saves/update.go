@@ -166,7 +166,7 @@ func (s *Service) SeatID(ctx context.Context, match, player string) string {
 	if len(s.players.IDs(player)) < 2 {
 		return player
 	}
-	id, _ := routing.CallOwner[string](ctx, s.router, match, "store_seat", seatRequest{match, player})
+	id, _ := routing.CallOwner(ctx, s.router, match, seatMethod, seatRequest{match, player})
 	return cmp.Or(id, player)
 }
 
@@ -197,7 +197,7 @@ func (s *Service) handleEvict(ctx context.Context, _ string, in seatRequest) (ou
 
 // Evict removes a player from a match, so that their save can be corrected. The match need not exist.
 func (s *Service) Evict(ctx context.Context, match, player string) error {
-	_, err := routing.CallOwner[peers.Nothing](ctx, s.router, match, "store_evict", seatRequest{match, player})
+	_, err := routing.CallOwner(ctx, s.router, match, evictMethod, seatRequest{match, player})
 	if errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) {
 		return nil
 	}

@@ -233,7 +233,7 @@ func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 		})
 		time.Sleep(1100 * time.Millisecond)
 		for _, n := range w.Alive() { // in a larger cluster, a deadline may be given to any node
-			_, _ = peers.Call[any](context.Background(), n.Peers, n.ID, "durable_continue",
+			_, _ = peers.Declare[any, any]("durable_continue").Call(context.Background(), n.Peers, n.ID,
 				map[string]string{"match": ids["north"]})
 		}
 		time.Sleep(2 * store.RenewalLife)
@@ -271,7 +271,8 @@ func TestSimLostSignInIsRepeatedBeforeAResult(t *testing.T) {
 			n.Identities.Link(ctx, "ga", "account", true)
 		})
 		result := store.Result{Match: "m", Round: 1, Scores: []store.Score{{Board: "b", Player: "account", Points: 1}}}
-		_, err := peers.Call[any](ctx, n.Peers, n.ID, "store_keep", []any{map[string]any{"result": result}})
+		keep := peers.Declare[any, any]("store_keep")
+		_, err := keep.Call(ctx, n.Peers, n.ID, []any{map[string]any{"result": result}})
 		if err != nil {
 			w.T.Fatal(err)
 		}
@@ -288,14 +289,17 @@ func TestSimReadingASaveAsksAllNodesOnce(t *testing.T) {
 		w.Grow(3)
 		_, inn := w.Stay("ga", "inn", "north")
 		var flushes atomic.Int32
-		count := func(context.Context, string, []byte) ([]byte, error) { flushes.Add(1); return []byte("{}"), nil }
+		count := func(context.Context, string, any) (peers.Nothing, error) {
+			flushes.Add(1)
+			return peers.Nothing{}, nil
+		}
 		var owner *simtest.Node
 		synctest.Wait()
 		for _, n := range w.Alive() {
 			if n.Host.Get(*inn.Match.Load()) != nil {
 				owner = n
 			} else {
-				n.Peers.Serve(map[string]peers.Method{"store_flush": count})
+				n.Peers.Serve(peers.Declare[any, peers.Nothing]("store_flush").Handle(count))
 			}
 		}
 		for range 2 { // the second waits for the next periodic write

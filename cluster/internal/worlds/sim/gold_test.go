@@ -129,9 +129,11 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 		},
 		"a receiver keeps no receipts": func(w *simtest.RealmWorld) {
 			for _, n := range w.Alive() {
-				offer := n.Worlds.Methods()["transfer_offer"]
-				n.Peers.Serve(map[string]peers.Method{
-					"transfer_offer": func(ctx context.Context, from string, body []byte) ([]byte, error) {
+				original := peers.New(peers.Config{ID: n.ID})
+				original.Serve(n.Worlds.Methods()...)
+				offer := peers.Declare[json.RawMessage, json.RawMessage]("transfer_offer")
+				n.Peers.Serve(
+					offer.Handle(func(ctx context.Context, _ string, body json.RawMessage) (json.RawMessage, error) {
 						var in struct {
 							Match    string `json:"match"`
 							Transfer []byte `json:"transfer"`
@@ -141,9 +143,9 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 						x.Target.Key = rand.Text()
 						in.Transfer = x.Append(nil)
 						body, _ = json.Marshal(in)
-						return offer(ctx, from, body)
-					},
-				})
+						return offer.Call(ctx, original, n.ID, body)
+					}),
+				)
 			}
 			for range 4 {
 				mend := w.DatabaseFaults()[2].Do(w.World)

@@ -1,0 +1,13 @@
+package cluster
+
+import (
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+)
+
+// The methods that nodes call on each other.
+var (
+	problemsMethod = peers.Declare[peers.Nothing, []reportedProblem]("problems")
+	regionMethod   = peers.Declare[peers.Nothing, regionReport]("region_report")
+	httpMethod     = peers.Declare[admin.Request, admin.Response]("http")
+)

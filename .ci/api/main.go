@@ -4,6 +4,7 @@
 // something is gone or has changed. A break that corrects a wrong result is allowed by a line in allowed.txt that gives
 // the reason. Additions pass, but a Go export outside the packages for users needs a line in exports.txt.
 // The types that a game can keep in its state cannot even gain a field; see layouts.
+// The calls between nodes keep their names and their JSON, so that a cluster can upgrade node by node; see calls.
 //
 //	go run -C .ci ./api                  compares, see make api
 //	go run -C .ci ./api -write COMMIT    records the checkout as a release, in released
@@ -89,7 +90,8 @@ func promised(ctx context.Context, binary string) (promises, error) {
 		return nil, err
 	}
 	p := promises{}
-	err = errors.Join(p.wire("../schema/protocol.fbs"), p.flags(binary), p.engines(".."), p.layouts(".."))
+	err = errors.Join(p.wire("../schema/protocol.fbs"), p.flags(binary), p.engines(".."), p.layouts(".."),
+		p.calls(".."))
 	if err != nil {
 		return nil, err
 	}

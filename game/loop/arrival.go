@@ -71,7 +71,7 @@ func (p *planner) offer(it *item) error {
 		p.offers = map[string]int{}
 	}
 	p.offers[x.Target.Key] = len(p.decided)
-	loads := p.core.loadsSaves() && pending.HasPeople(&x)
+	loads := p.core.storesSaves() && pending.HasPeople(&x) // so they wait for Match.Arrive
 	p.event(pending.OfferEvent(x, refusal, !loads))
 	if refusal != "" {
 		return calls.Error{Text: refusal, Kind: game.ErrCallRefused}
@@ -85,9 +85,6 @@ func (p *planner) offer(it *item) error {
 	}
 	return nil
 }
-
-// loadsSaves reports whether the people of an accepted transfer wait for Match.Arrive.
-func (c *Core) loadsSaves() bool { return c.def.Saves && c.head.HasStore() }
 
 // refuse returns why a new offer cannot be accepted, or "".
 func (p *planner) refuse(x *Transfer) string {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
@@ -150,22 +149,3 @@ func (c *Core) appendAnchor(b []byte) []byte {
 }
 
 func (c *Core) loadAnchor(r *codec.Reader) { c.anchor = anchor{r.Uint32(), game.Time(r.Uint64())} }
-
-// neededFormat returns the lowest format that has all that a game uses.
-func neededFormat(def *game.Def) journal.Format {
-	var f journal.Format
-	need := func(uses bool, b behavior.Behavior) {
-		if uses {
-			f = max(f, b.Format())
-		}
-	}
-	need(def.Clock, behavior.Clock)
-	need(len(def.Grants) > 0, behavior.GrantReceipts)
-	need(def.Lineup, behavior.FullLineup)
-	need(def.Collections, behavior.Collections)
-	need(def.ExtraAxes, behavior.ExtraAxes)
-	return f
-}
-
-// MinFormat returns the format that the matches of a game have at least, whatever Config.Format says, or 0.
-func MinFormat(def game.Def) journal.Format { return neededFormat(&def) }

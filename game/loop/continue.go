@@ -1,11 +1,9 @@
 package loop
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
-	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -38,12 +36,7 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 			m, err = nil, fmt.Errorf("game %s: panic: %v", core.def.Name, p)
 		}
 	}()
-	// v0.5.0 started matches in Format5, and gave them the events of Format6, with which they survive panics.
-	isolation := behavior.PanicIsolation
-	lacks := core.has(behavior.OptionalFeatures) && !core.has(isolation)
-	if lacks && isolation.In(cmp.Or(cfg.Format, journal.Default())) {
-		core.head.Format, core.savedFor = isolation.Format(), 0
-	}
+	core.leaveFormat5(cfg.Format)
 	if cfg, err = cfg.follow(core); err != nil {
 		return nil, err
 	}
@@ -75,7 +68,7 @@ func (c Config) follow(core *Core) (Config, error) {
 	}
 	c.SeatHold = span(h.SeatHold, h.Hz)
 	c.Rounds, c.Pause = RoundsOne, 0
-	c.Format = max(h.Format, 1) // the first has no number in a header, and 0 would mean the default
+	c.Format = formatOf(h)
 	c.Progress, c.Name, c.World = h.HasStore(), h.Name, h.World
 	if h.Pause >= 0 {
 		c.Rounds, c.Pause = RoundsEndless, span(uint32(h.Pause), h.Hz)

@@ -41,7 +41,7 @@ func (p *planner) revoke(lease uint64, evict bool) {
 // mayHold reports whether a player who takes a new seat has the lease that it needs.
 func (p *planner) mayHold(who journal.Join) bool {
 	c := p.core
-	if !c.head.World || !c.def.Saves || !c.head.HasStore() || who.Bot || who.Spectator {
+	if !c.head.World || !c.storesSaves() || who.Bot || who.Spectator {
 		return true
 	}
 	return who.Lease != 0 && !slices.Contains(p.revoked, who.Lease)

@@ -14,6 +14,9 @@ import (
 // Save is the latest game.Tick.Save of a player.
 type Save = pending.Save
 
+// storesSaves reports whether the players of the match have saves.
+func (c *Core) storesSaves() bool { return c.def.Saves && c.head.HasStore() }
+
 // Saved implements game.Saver.
 func (h host) Saved(number uint32) []byte {
 	if data, _ := h.c.presentOrLeaving(number).save(); data != "" {
@@ -64,7 +67,7 @@ func (h host) Save(number uint32, data []byte) {
 	c, p := h.c, h.c.presentOrLeaving(number)
 	old, later := p.save()
 	switch {
-	case !c.def.Saves || !c.head.HasStore():
+	case !c.storesSaves():
 		c.remark("player save discarded", "saves require Def.Saves and a store on every node")
 		return
 	case len(data) > c.head.SaveLimit():

@@ -75,7 +75,7 @@ func (c *Core) appendSections(b []byte) []byte {
 	return append(b, 0)
 }
 
-// loadSections returns an error for an unknown section. For a malformed one, it marks the reader as bad.
+// loadSections returns an error for an unknown section. For a malformed one, it fails the reader.
 func (c *Core) loadSections(r *codec.Reader) error {
 	tag := r.Byte()
 	for _, s := range sections {

@@ -32,7 +32,7 @@ func Withholds(rec *journal.Record) bool {
 func (c *Core) trackTick(rec *journal.Record) {
 	c.causes.BeginTick(rec.Tick, rec.Hash == 0 && c.head.Format.Allows(journal.EventSkip))
 	c.causes.Calls, c.causes.SaveLimit = host{c}, 0
-	if c.loadsSaves() {
+	if c.storesSaves() {
 		c.causes.SaveLimit = c.head.SaveLimit()
 	}
 }
@@ -139,7 +139,7 @@ func methodID(index int) cause.ID { return cause.ID{Kind: cause.Method, Number: 
 // returned. What the game has not seen waits in the state: leaves, admin events, answers, arrivals and timers.
 func (c *Core) halt() {
 	c.refuseOffers()
-	c.cur.effects |= c.pending.Halt(c.loadsSaves())
+	c.cur.effects |= c.pending.Halt(c.storesSaves())
 	for len(c.players) > 0 {
 		number := c.players[len(c.players)-1].number
 		c.leave(number, Removal{Player: number, Why: FailedText, failed: true})

@@ -109,7 +109,7 @@ func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) erro
 	if err := m.tick.loadSave(player, stored.Interface()); err != nil {
 		return err
 	}
-	if by != sameVersion && m.amended(behavior.DefaultsForNewSaves) {
+	if by != sameVersion && m.amended(behavior.DefaultFields) {
 		by.fill(stored.Elem(), reflect.ValueOf(defaults).Elem(), adapt(stored.Type(), data))
 	}
 	reflect.ValueOf(live).Elem().Set(stored.Elem())

@@ -1,8 +1,8 @@
 // Package behavior names what a match does differently from one format to the next. A match keeps the behaviors of its
 // format for good, because its recordings and its standby must arrive at the same states.
 //
-// Game logic's core asks for a behavior by its name. Only encoders and decoders name formats, and
-// journal.Format.Allows says which events a format has. To change what a match does, add a line with a format that is
+// Game logic's core asks for a behavior by its name. Only encoders, decoders and the choice of a format name formats,
+// and journal.Format.Allows says which events each has. To change what a match does, add a line with a format that is
 // not released.
 package behavior
 
@@ -25,7 +25,7 @@ const (
 	LargeMessages    = Behavior(journal.Format2) // up to game.MaxSend bytes; a larger one is dropped without a panic
 	LongOutbox       = Behavior(journal.Format2) // a player's outbox keeps 1,024 messages instead of 64
 	ReloadNotice     = Behavior(journal.Format2) // a return says whether the client has started over
-	RoundLimit       = Behavior(journal.Format2) // the header has the format and the number of rounds
+	RoundLimit       = Behavior(journal.Format2) // a match can have a fixed number of rounds
 	StoredBans       = Behavior(journal.Format2) // kicks and the lock are part of the state
 
 	LagCompensation = Behavior(journal.Format3) // the match remembers rows for game.Tick.Saw
@@ -46,9 +46,8 @@ const (
 	PartingSaves        = Behavior(journal.Format5) // a save is kept until the game has seen its player leave
 	UnscoredLines       = Behavior(journal.Format5) // standings say whom the game's score table lacks
 
-	Clock          = Behavior(journal.Format6) // ticks have a time
-	GrantReceipts  = Behavior(journal.Format6) // a save lists the grants that it has got
-	PanicIsolation = Behavior(journal.Format6) // a tick skips only the events on which the game panics
+	Clock         = Behavior(journal.Format6) // ticks have a time
+	GrantReceipts = Behavior(journal.Format6) // a save lists the grants that it has got
 
 	Collections = Behavior(journal.Format7) // a game with collections is hashed by parts
 	ExtraAxes   = Behavior(journal.Format7) // game.Input has Extra, also where a game stores it
@@ -82,7 +81,7 @@ type Amendment uint8
 const (
 	CancelKeptTimers    Amendment = iota // a timer that waits for a later version can be canceled
 	CheckedArrays                        // a save whose array does not fit the game's is refused
-	DefaultsForNewSaves                  // the fields that another version's save lacks keep their defaults
+	DefaultFields                        // the fields that another version's save lacks keep their defaults
 	GuessedSenders                       // the one player whose save has paid is the sender of a grant
 	KeptRetiredTimers                    // a timer that this version cannot handle is kept for a later one
 	OversizedGrantPanic                  // a handler that sends too large a grant is undone

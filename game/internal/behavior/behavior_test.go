@@ -20,8 +20,11 @@ func TestBehaviorIsInItsFormatAndLaterOnes(t *testing.T) {
 	}
 }
 
-// numbered are the folders and files below game that may name a format: this table, and encoders and decoders.
-var numbered = []string{"internal/behavior", "journal", "loop/save.go", "internal/cause/record.go", "structs/extras.go"}
+// numbered are the folders and files below game that may name a format: this table, the choice of a format, and
+// encoders and decoders.
+var numbered = []string{
+	"internal/behavior", "loop/format.go", "journal", "loop/save.go", "internal/cause/record.go", "structs/extras.go",
+}
 
 func TestOnlyEncodersNameFormats(t *testing.T) {
 	format := regexp.MustCompile(`^Format(\d+|Newest|Max)$`)

@@ -56,6 +56,17 @@ func TestSeededMatchesRepeatTheRelease(t *testing.T) {
 	}
 }
 
+// Also in a format that is not released, every state loads as it was saved.
+func TestSeededMatchesOfTheLatestFormatContinue(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		for seed := range uint64(3) {
+			if first := playSeeded(t, journal.Latest(), 100+seed); first != playSeeded(t, journal.Latest(), 100+seed) {
+				t.Errorf("seed %d gives two different matches", 100+seed)
+			}
+		}
+	})
+}
+
 // seeded plays the node and the clients of one match, through restarts, upgrades, restores and imports.
 type seeded struct {
 	t       *testing.T
@@ -280,6 +291,7 @@ func (s *seeded) restart() {
 	def := &s.cfg.Game
 	head := s.m.core.Header()
 	state := slices.Clone(s.m.core.Save())
+	s.compareRaised(head, state)
 	if s.cfg.World && s.oneIn(4) {
 		evicted, saves, err := Evict(*def, head, state, []journal.Join{s.newcomer("g")}, true)
 		ok(s.t, err)
@@ -308,6 +320,20 @@ func (s *seeded) restart() {
 	m, err := continued(s.cfg, core, s)
 	ok(s.t, err)
 	s.adopt(m)
+}
+
+// compareRaised uses up the running core. It finds state that a match has although its format does not store it, which
+// would set an owner apart from a node that has loaded the match. Before Format7, a lineup is such state.
+func (s *seeded) compareRaised(head journal.Header, state []byte) {
+	if head.Format < journal.Format7 || head.Format == journal.Latest() {
+		return
+	}
+	running, loaded := s.m.core, s.load(head, state)
+	running.Raise(journal.Latest())
+	loaded.Raise(journal.Latest())
+	if !bytes.Equal(running.Save(), loaded.Save()) {
+		s.t.Errorf("tick %d: a match of format %d has set a field of a later one", running.Tick(), head.Format)
+	}
 }
 
 func (s *seeded) load(head journal.Header, state []byte) *Core {

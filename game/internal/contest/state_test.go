@@ -11,68 +11,68 @@ import (
 
 // fields says what becomes of each field of a State. "=": it stays; "~": it changes; "0": it is dropped.
 const fields = `
-#                                   stored  format  tick  deleted  restore:  restore:
-#                                   from    change  rate  player   earlier   present
-admittedClient                      8       =       =     =        =         0
-attendance.Away                     8       =       =     =        =         0
-attendance.Came                     8       =       =     =        =         0
-attendance.Finished                 8       =       =     =        =         0
-attendance.ID                       8       =       =     =        =         0
-attendance.Idle                     8       =       =     =        =         0
-attendance.Left                     8       =       =     =        =         0
-attendance.Level                    8       =       =     =        =         0
-attendance.LockedOut                8       =       =     =        =         0
-attendance.Missed                   8       =       =     =        =         0
-attendance.Offender                 8       =       =     =        =         0
-attendance.Part                     8       =       =     =        =         0
-attendance.Party                    8       =       =     =        =         0
-attendance.Team                     8       =       =     =        =         0
-attendance.Unchecked                8       =       =     =        =         0
-calledOff                           7       =       =     =        =         0
-carried.Player                      8       0       =     =        =         0
-carried.Points                      8       0       =     =        =         0
-carried.Team                        8       0       =     =        =         0
-index                               -       =       =     =        =         =  # a cache
-leavers.Absent                      5       =       =     0        =         0
-leavers.Bot                         5       =       =     0        =         0
-leavers.Carried                     8       0       =     0        =         0
-leavers.Final.Next                  5       =       =     0        =         0
-leavers.Final.Number                5       =       =     0        =         0
-leavers.Final.Tick                  5       =       =     0        =         0
-leavers.Gone                        5       =       =     0        =         0
-leavers.ID                          5       =       =     0        =         0
-leavers.Left                        5       =       =     0        =         0
-leavers.Name                        5       =       =     0        =         0
-leavers.Points                      5       =       =     0        =         0
-leavers.Team                        5       =       =     0        =         0
-leavers.Unscored                    5       =       =     0        =         0
-lineup.entries.Bot                  7       =       =     =        =         0
-lineup.entries.Came                 7       =       =     =        =         0
-lineup.entries.Early                7       =       =     =        =         0
-lineup.entries.Finished             7       =       =     =        =         0
-lineup.entries.ID                   7       =       =     =        =         0
-lineup.entries.Name                 7       =       =     =        =         0
-lineup.entries.Number               7       =       =     =        =         0
-lineup.entries.Party                7       =       =     =        =         0
-lineup.entries.Replacement          7       =       =     =        =         0
-lineup.entries.Role                 7       =       =     =        =         0
-lineup.entries.Since                7       =       =     =        =         0
-lineup.entries.Status               7       =       =     =        =         0
-lineup.entries.Team                 7       =       =     =        =         0
-lineup.shared                       -       =       =     =        =         0  # for copy-on-write
-original                            -       =       =     =        =         =  # the match saves it; see original.go
-played                              8       =       =     =        =         0
-rounds.Abandoned                    7       =       =     =        =         0
-rounds.Attendance                   8       =       =     =        =         0
-rounds.CalledOff                    7       =       =     =        =         0
-rounds.Lines                        7       =       =     =        =         0
-rounds.Result                       7       =       =     =        =         0
-rounds.Round                        7       =       =     =        =         0
-rounds.Scored                       7       =       =     =        =         0
-rounds.Tick                         7       =       =     =        =         0
-scores                              -       =       =     =        =         =  # memory
-terms                               7       =       =     =        =         0
-termsJSON                           7       =       =     =        =         0
+#                               stored holds  format      tick  player   restore
+#                               from          down  up    rate  deleted  old   new
+admittedClient                   8     other  =     =     =     =        =     0
+attendance.Away                  8     ticks  =     =     =     =        =     0  # not in worlds
+attendance.Came                  8     other  =     =     =     =        =     0
+attendance.Finished              8     other  =     =     =     =        =     0
+attendance.ID                    8     player =     =     =     =        =     0  # not in worlds
+attendance.Idle                  8     other  =     =     =     =        =     0
+attendance.Left                  8     other  =     =     =     =        =     0
+attendance.Level                 8     other  =     =     =     =        =     0
+attendance.LockedOut             8     other  =     =     =     =        =     0
+attendance.Missed                8     ticks  =     =     =     =        =     0  # not in worlds
+attendance.Offender              8     other  =     =     =     =        =     0
+attendance.Part                  8     other  =     =     =     =        =     0
+attendance.Party                 8     other  =     =     =     =        =     0
+attendance.Team                  8     other  =     =     =     =        =     0
+attendance.Unchecked             8     other  =     =     =     =        =     0
+calledOff                        7     other  =     =     =     =        =     0
+carried.Player                   8     other  0     =     =     =        =     0
+carried.Points                   8     other  0     =     =     =        =     0
+carried.Team                     8     other  0     =     =     =        =     0
+index                            -     other  =     =     =     =        =     =  # a cache
+leavers.Absent                   5     other  =     =     =     0        =     0
+leavers.Bot                      5     other  =     =     =     0        =     0
+leavers.Carried                  8     other  0     =     =     0        =     0
+leavers.Final.Next               5     other  =     =     =     0        =     0
+leavers.Final.Number             5     other  =     =     =     0        =     0
+leavers.Final.Tick               5     ticks  =     =     =     0        =     0  # only the order counts
+leavers.Gone                     5     ticks  =     =     =     0        =     0  # only the order counts
+leavers.ID                       5     player =     =     =     0        =     0
+leavers.Left                     5     other  =     =     =     0        =     0
+leavers.Name                     5     player =     =     =     0        =     0
+leavers.Points                   5     other  =     =     =     0        =     0
+leavers.Team                     5     other  =     =     =     0        =     0
+leavers.Unscored                 5     other  =     =     =     0        =     0
+lineup.entries.Bot               7     other  =     =     =     =        =     0
+lineup.entries.Came              7     ticks  =     =     =     =        =     0  # not in worlds
+lineup.entries.Early             7     other  =     =     =     =        =     0
+lineup.entries.Finished          7     other  =     =     =     =        =     0
+lineup.entries.ID                7     player =     =     =     =        =     0  # not in worlds
+lineup.entries.Name              7     player =     =     =     =        =     0  # not in worlds
+lineup.entries.Number            7     other  =     =     =     =        =     0
+lineup.entries.Party             7     other  =     =     =     =        =     0
+lineup.entries.Replacement       7     other  =     =     =     =        =     0
+lineup.entries.Role              7     other  =     =     =     =        =     0
+lineup.entries.Since             7     ticks  =     =     =     =        =     0  # not in worlds
+lineup.entries.Status            7     other  =     =     =     =        =     0
+lineup.entries.Team              7     other  =     =     =     =        =     0
+lineup.shared                    -     other  =     =     =     =        =     0  # for copy-on-write
+original                         -     other  =     =     =     =        =     =  # the match saves it; see original.go
+played                           8     ticks  =     =     =     =        =     0  # not in worlds
+rounds.Abandoned                 7     other  =     =     =     =        =     0
+rounds.Attendance                8     player =     =     =     =        =     0  # not in worlds
+rounds.CalledOff                 7     other  =     =     =     =        =     0
+rounds.Lines                     7     player =     =     =     =        =     0  # not in worlds
+rounds.Result                    7     other  =     =     =     =        =     0
+rounds.Round                     7     other  =     =     =     =        =     0
+rounds.Scored                    7     other  =     =     =     =        =     0
+rounds.Tick                      7     ticks  =     =     =     =        =     0  # not in worlds
+scores                           -     other  =     =     =     =        =     =  # memory
+terms                            7     other  =     =     =     =        =     0
+termsJSON                        7     other  =     =     =     =        =     0
 `
 
 // fullState has a value in every stored field.
@@ -104,15 +104,21 @@ func TestEveryFieldHasItsPlace(t *testing.T) {
 		},
 		Operations: []parttest.Operation[State]{{
 			Where:    "AdoptFormat in state.go",
-			Question: "An import can lower a world's format. If that does not store the field, it must be dropped.",
+			Question: "An import can lower the format. Drop the field unless Append leaves it out of that format.",
 			Apply:    func(s *State) { s.AdoptFormat(journal.Format7) },
+		}, {
+			Where:    "AdoptFormat in state.go, for the newest format",
+			Question: "Does a match whose format is raised need a value that its old format lacks?",
+			Apply:    func(s *State) { s.AdoptFormat(journal.Latest()) },
 		}, {
 			Where:    "ConvertTicks in state.go",
 			Question: "Does a world have the field, and does it count ticks?",
+			Concerns: "ticks",
 			Apply:    func(s *State) { s.ConvertTicks(100, 30, 60) },
 		}, {
 			Where:    "Forget in state.go",
 			Question: `Does a world have the field, and does it hold data of the deleted player "a"?`,
+			Concerns: "player",
 			Apply:    func(s *State) { s.Forget("a") },
 		}, {
 			Where:    "Restore in state.go, for the earlier state",

@@ -30,16 +30,19 @@ type Part[S any, Slot ~uint8] struct {
 
 	Operations []Operation[S]
 
-	// Table has a line for each field: its path, the first format that stores it or "-", and for each operation what
-	// becomes of it: "=" if it stays, "0" if it is dropped, and "~" if it changes. A line for a struct stands for all
-	// its fields. Text after "#" is a comment, which a field that is not stored needs.
+	// Table has a line for each field, as legend says. A line for a struct stands for all its fields.
 	Table string
 }
+
+const legend = `A line has the field's path, the first format that stores it or "-", what it holds ("ticks", "player" or
+"other"), and what each operation does to it: "=" it stays, "~" it changes, "0" it is dropped. A comment after "#" must
+say why a field is not stored, and why an operation on ticks or players leaves those alone.`
 
 // An Operation changes a Full state.
 type Operation[S any] struct {
 	Where    string // the function, and its file
 	Question string // that decides what it has to do with a field
+	Concerns string // "ticks" or "player", if it has to change such fields
 	Apply    func(s *S)
 }
 
@@ -72,7 +75,7 @@ func (p Part[S, Slot]) Check(t *testing.T) {
 		op.Apply(s)
 		for path, value := range flatten(s, rows) {
 			if r, listed := rows[path]; listed && r.cells[i] != outcome(full[path], value) {
-				t.Errorf("%s: %s gives %q, but the table has %q. %s",
+				t.Errorf("%s: %s gives %q, but the table has %q. Correct the function unless that is intended. %s",
 					path, op.Where, outcome(full[path], value), r.cells[i], op.Question)
 			}
 		}
@@ -89,11 +92,12 @@ func outcome(before, after string) string {
 	return "~"
 }
 
+const newFormat = `only with a behavior of a format that is not released; see "Add a stored field" in ARCHITECTURE.md.`
+
 // explain names the places that a new field concerns.
 func (p Part[S, Slot]) explain(path string) string {
-	text := fmt.Sprintf("%s is not in the table of fields. Add its line, with a column for each of these:\n"+
-		"  %s: is it stored? Then write and read it, but only with a behavior of a format that is not released.",
-		path, p.Encoding)
+	text := fmt.Sprintf("%s is not in the table of state_test.go. %s\nThese places have to decide about it:\n"+
+		"  %s: Is it stored? Then write and read it, but %s", path, legend, p.Encoding, newFormat)
 	for _, op := range p.Operations {
 		text += fmt.Sprintf("\n  %s: %s", op.Where, op.Question)
 	}
@@ -108,17 +112,24 @@ func (p Part[S, Slot]) parse(t *testing.T) map[string]row {
 		if len(words) == 0 {
 			continue
 		}
-		if len(words) != 2+len(p.Operations) {
-			t.Fatalf("the line of %s needs a format and %d further columns", words[0], len(p.Operations))
+		if len(words) != 3+len(p.Operations) || !slices.Contains([]string{"ticks", "player", "other"}, words[2]) {
+			t.Fatalf("the line of %s needs %d operations. %s", words[0], len(p.Operations), legend)
+		}
+		cells, explained := words[3:], strings.TrimSpace(comment) != ""
+		for i, op := range p.Operations {
+			if op.Concerns == words[2] && cells[i] == "=" && !explained {
+				t.Errorf("%s: %s leaves it alone. Change that, or say why in a comment. %s",
+					words[0], op.Where, op.Question)
+			}
 		}
 		format, err := strconv.ParseUint(words[1], 10, 8)
 		switch {
-		case words[1] == "-" && strings.TrimSpace(comment) == "":
+		case words[1] == "-" && !explained:
 			t.Errorf("%s is not stored: say in a comment why the next owner can do without it", words[0])
 		case words[1] != "-" && (err != nil || journal.Format(format) > journal.Latest()):
 			t.Errorf("%s is stored from format %s on, but journal.Latest is %d", words[0], words[1], journal.Latest())
 		}
-		rows[words[0]] = row{journal.Format(format), words[2:]}
+		rows[words[0]] = row{journal.Format(format), cells}
 	}
 	return rows
 }
@@ -128,8 +139,8 @@ func (p Part[S, Slot]) checkStorage(t *testing.T, rows map[string]row, full map[
 		saved := p.save(p.Full(), f)
 		sum := sha256.Sum256(slices.Concat(saved...))
 		if want, released := p.Released[f]; released && fmt.Sprintf("%x", sum[:8]) != want {
-			t.Errorf("%s: the bytes of format %d have changed (%x), but it is released. Store new data only with "+
-				"a behavior of a later format.", p.Encoding, f, sum[:8])
+			t.Errorf("%s: the bytes of format %d have changed (%x), but it is released. Store new data %s",
+				p.Encoding, f, sum[:8], newFormat)
 		}
 		loaded, emptied := new(S), p.Full()
 		if !p.load(loaded, f, saved) || !p.load(emptied, f, p.save(new(S), f)) {

@@ -38,7 +38,7 @@ func (s *State) ConvertTicks(tick uint32, oldHz, newHz int) {
 	}
 }
 
-// Forget drops a player who has been deleted from a world. Their saves and calls stay: the store decides on those.
+// Forget drops a player who has been deleted from a world. Their save and the game's requests are still owed.
 func (s *State) Forget(id string) { s.arrivals.dropInbound(id) }
 
 // Restore makes the earlier state of a world, at a tick, the successor of the present one, whose entries it takes. The

@@ -12,59 +12,59 @@ import (
 
 // fields says what becomes of each field of a State. "=": it stays; "~": it changes; "0": it is dropped.
 const fields = `
-#                                   stored  format  tick  deleted  restore:  restore:  next   last
-#                                   from    change  rate  player   earlier   present   stage  attempt
-arrivals.forgotten                  5       =       =     =        0         =         =      =
-arrivals.inbound.Traveler.Bot       5       =       =     0        0         =         =      =
-arrivals.inbound.Traveler.Claims    5       =       =     0        0         =         =      =
-arrivals.inbound.Traveler.ID        5       =       =     0        0         =         =      =
-arrivals.inbound.Traveler.Name      5       =       =     0        0         =         =      =
-arrivals.inbound.Traveler.Number    5       =       =     0        0         =         =      =
-arrivals.inbound.from.Game          5       =       =     0        0         =         =      =
-arrivals.inbound.from.Match         5       =       =     0        0         =         =      =
-arrivals.inbound.from.Name          -       =       =     =        =         =         =      =  # never set
-arrivals.inbound.tick               5       =       ~     0        0         ~         =      =
-arrivals.receipts.key               5       ~       =     =        0         =         =      =
-arrivals.receipts.lasting           5       ~       =     =        0         =         =      =
-arrivals.receipts.refusal           5       =       =     =        0         =         =      =
-arrivals.receipts.serial            5       ~       =     =        0         =         =      =
-arrivals.receipts.settled           5       =       =     =        0         =         =      =
-arrivals.serial                     5       =       =     =        0         =         =      =
-arrivals.stale                      5       =       =     =        0         =         =      =
-calls.Call.Note                     5       =       =     =        =         =         0      =
-calls.Call.ReadOnly                 5       =       =     =        =         =         0      =
-calls.Call.Request                  5       =       =     =        =         =         ~      ~
-calls.Call.Service                  5       =       =     =        =         =         ~      ~
-calls.Call.Timeout                  5       =       ~     =        =         =         0      =
-calls.Handled                       8       =       =     =        =         =         0      0
-calls.Inherited                     -       =       =     =        =         =         =      =  # see Unanswered
-calls.Number                        5       =       =     =        =         =         ~      ~
-calls.Owner                         5       =       =     =        =         =         ~      0
-calls.Paid                          8       =       =     =        =         =         0      =
-calls.Payers                        8       =       =     =        =         =         0      0
-calls.Refund                        8       =       =     =        =         =         0      =
-calls.Repeats                       8       =       =     =        =         =         0      =
-calls.Tick                          5       =       =     =        ~         ~         ~      ~
-calls.code                          8       ~       =     =        =         =         0      0
-calls.reply                         5       =       =     =        =         =         0      0
-calls.status                        5       =       =     =        ~         =         0      0
-calls.stored                        -       =       =     =        =         =         =      =  # a cache
-events.Data                         5       =       =     =        0         0         =      =
-events.Index                        5       =       =     =        0         0         =      =
-events.Name                         5       =       =     =        0         0         =      =
-events.Tick                         5       =       =     =        0         0         =      =
-events.Timeline                     6       =       =     =        0         0         =      =
-lastCall                            5       =       =     =        =         =         ~      =
-lastRefusal                         -       =       =     =        =         0         =      =  # synced by then
-owner                               5       =       =     =        =         0         =      =
-rounds                              5       =       =     =        0         ~         =      =
-saveCaches                          -       =       =     =        =         =         =      =  # a cache
-saves.Data                          5       =       =     =        0         =         =      =
-saves.ID                            5       =       =     =        0         =         =      =
-saves.Lease                         5       =       =     =        0         =         =      =
-saves.Receipts                      6       =       =     =        0         =         =      =
-saves.Tick                          5       =       =     =        0         ~         =      =
-timeline                            6       0       =     =        ~         ~         =      =
+#                               stored holds  format      tick  player   restore    next  last
+#                               from          down  up    rate  deleted  old   new  stage try
+arrivals.forgotten               5     other  =     =     =     =        0     =    =     =
+arrivals.inbound.Traveler.Bot    5     other  =     =     =     0        0     =    =     =
+arrivals.inbound.Traveler.Claims 5     player =     =     =     0        0     =    =     =
+arrivals.inbound.Traveler.ID     5     player =     =     =     0        0     =    =     =
+arrivals.inbound.Traveler.Name   5     player =     =     =     0        0     =    =     =
+arrivals.inbound.Traveler.Number 5     other  =     =     =     0        0     =    =     =
+arrivals.inbound.from.Game       5     other  =     =     =     0        0     =    =     =
+arrivals.inbound.from.Match      5     other  =     =     =     0        0     =    =     =
+arrivals.inbound.from.Name       -     other  =     =     =     =        =     =    =     =  # never set
+arrivals.inbound.tick            5     ticks  =     =     ~     0        0     ~    =     =
+arrivals.receipts.key            5     other  ~     =     =     =        0     =    =     =
+arrivals.receipts.lasting        5     other  ~     =     =     =        0     =    =     =
+arrivals.receipts.refusal        5     other  =     =     =     =        0     =    =     =
+arrivals.receipts.serial         5     other  ~     =     =     =        0     =    =     =
+arrivals.receipts.settled        5     other  =     =     =     =        0     =    =     =
+arrivals.serial                  5     other  =     =     =     =        0     =    =     =
+arrivals.stale                   5     other  =     =     =     =        0     =    =     =
+calls.Call.Note                  5     other  =     =     =     =        =     =    0     =
+calls.Call.ReadOnly              5     other  =     =     =     =        =     =    0     =
+calls.Call.Request               5     other  =     =     =     =        =     =    ~     ~
+calls.Call.Service               5     other  =     =     =     =        =     =    ~     ~
+calls.Call.Timeout               5     ticks  =     =     ~     =        =     =    0     =  # it counts from Tick
+calls.Handled                    8     other  =     =     =     =        =     =    0     0
+calls.Inherited                  -     other  =     =     =     =        =     =    =     =  # see Unanswered
+calls.Number                     5     other  =     =     =     =        =     =    ~     ~
+calls.Owner                      5     other  =     =     =     =        =     =    ~     0
+calls.Paid                       8     other  =     =     =     =        =     =    0     =
+calls.Payers                     8     player =     =     =     =        =     =    0     0  # not in worlds
+calls.Refund                     8     other  =     =     =     =        =     =    0     =
+calls.Repeats                    8     other  =     =     =     =        =     =    0     =
+calls.Tick                       5     ticks  =     =     =     =        ~     ~    ~     ~  # part of its key
+calls.code                       8     other  ~     ~     =     =        =     =    0     0
+calls.reply                      5     other  =     =     =     =        =     =    0     0
+calls.status                     5     other  =     =     =     =        ~     =    0     0
+calls.stored                     -     other  =     =     =     =        =     =    =     =  # a cache
+events.Data                      5     other  =     =     =     =        0     0    =     =
+events.Index                     5     other  =     =     =     =        0     0    =     =
+events.Name                      5     other  =     =     =     =        0     0    =     =
+events.Tick                      5     ticks  =     =     =     =        0     0    =     =  # part of its id
+events.Timeline                  6     other  =     =     =     =        0     0    =     =
+lastCall                         5     other  =     =     =     =        =     =    ~     =
+lastRefusal                      -     other  =     =     =     =        =     0    =     =  # synced by then
+owner                            5     other  =     =     =     =        =     0    =     =
+rounds                           5     ticks  =     =     =     =        0     ~    =     =  # only Stored reads it
+saveCaches                       -     other  =     =     =     =        =     =    =     =  # a cache
+saves.Data                       5     player =     =     =     =        0     =    =     =  # the store decides
+saves.ID                         5     player =     =     =     =        0     =    =     =  # the store decides
+saves.Lease                      5     other  =     =     =     =        0     =    =     =
+saves.Receipts                   6     other  =     =     =     =        0     =    =     =
+saves.Tick                       5     ticks  =     =     =     =        0     ~    =     =  # only Stored reads it
+timeline                         6     other  0     =     =     =        ~     ~    =     =
 `
 
 // fullState has a value in every stored field, at tick 100. Give a new field of Call its value in fullCall.
@@ -108,15 +108,21 @@ func TestEveryFieldHasItsPlace(t *testing.T) {
 		},
 		Operations: []parttest.Operation[State]{{
 			Where:    "AdoptFormat in restore.go",
-			Question: "An import can lower the format. If that does not store the field, it must be dropped.",
+			Question: "An import can lower the format. Drop the field unless Append leaves it out of that format.",
 			Apply:    func(s *State) { s.AdoptFormat(journal.Format7) },
+		}, {
+			Where:    "AdoptFormat in restore.go, for the newest format",
+			Question: "Does a match whose format is raised need a value that its old format lacks?",
+			Apply:    func(s *State) { s.AdoptFormat(journal.Latest()) },
 		}, {
 			Where:    "ConvertTicks in restore.go",
 			Question: "Does the field count ticks, or is it a deadline?",
+			Concerns: "ticks",
 			Apply:    func(s *State) { s.ConvertTicks(100, 30, 60) },
 		}, {
 			Where:    "Forget in restore.go",
-			Question: `Does the field hold data of the deleted player "a"?`,
+			Question: `Does the field hold data of a deleted player? An export would have it too.`,
+			Concerns: "player",
 			Apply:    func(s *State) { s.Forget("a") },
 		}, {
 			Where:    "Restore and givenUp in restore.go, for the earlier state",
@@ -125,6 +131,7 @@ func TestEveryFieldHasItsPlace(t *testing.T) {
 		}, {
 			Where:    "Restore and redate in restore.go, for the present state",
 			Question: "Does a restored world keep the field's present value? A tick must move to that of the world.",
+			Concerns: "ticks",
 			Apply: func(s *State) {
 				present := *s
 				*s = State{}
@@ -132,7 +139,7 @@ func TestEveryFieldHasItsPlace(t *testing.T) {
 			},
 		}, {
 			Where:    "add in calls.go, as offerTo in departure.go calls it",
-			Question: "Does a new call need the field, and does the next stage of a transfer inherit it?",
+			Question: "Does a new call, or the next stage of a transfer, need it? Set it only with its behavior.",
 			Apply: func(s *State) {
 				s.calls = s.calls[:1]
 				s.calls[0].Call = (&Transfer{Stage: StageFind}).call()

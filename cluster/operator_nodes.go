@@ -64,12 +64,12 @@ func (o operator) callNode(ctx context.Context, node string, method peers.Method
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
-	_, err := method.Call(ctx, o.peers, node, peers.Nothing{})
+	_, err := peers.Call(ctx, o.peers, node, method, peers.Nothing{})
 	return err
 }
 
 func (o operator) listProblems(c *admin.Call, _ struct{}) (problemList, error) {
-	parts, silent := problemsMethod.CallAll(c, o.peers, peers.Nothing{})
+	parts, silent := peers.CallAll(c, o.peers, problemsMethod, peers.Nothing{})
 	all := slices.Concat(parts...)
 	slices.SortFunc(all, func(a, b reportedProblem) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))

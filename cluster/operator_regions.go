@@ -74,7 +74,7 @@ func (o operator) regionRoute() admin.Route {
 }
 
 func (o operator) listRegions(c *admin.Call, _ struct{}) (regionList, error) {
-	reports, silent := regionMethod.CallAll(c, o.peers, peers.Nothing{})
+	reports, silent := peers.CallAll(c, o.peers, regionMethod, peers.Nothing{})
 	byRegion := map[string][]regionReport{}
 	for _, r := range reports {
 		byRegion[r.Region] = append(byRegion[r.Region], r)

@@ -46,8 +46,8 @@ func New(cfg Config) *Service { return &Service{cfg: cfg} }
 // Methods are what other nodes may call.
 func (s *Service) Methods() []peers.Handler {
 	return []peers.Handler{
-		matchMethod.Handle(s.handleMatch),
-		playerMethod.Handle(s.handlePlayer),
+		peers.Handle(matchMethod, s.handleMatch),
+		peers.Handle(playerMethod, s.handlePlayer),
 	}
 }
 
@@ -61,7 +61,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 	var data []byte
 	node, err := s.cfg.Router.Owner(ctx, match)
 	if err == nil {
-		data, err = matchMethod.Call(ctx, s.cfg.Peers, cmp.Or(node, s.cfg.Peers.ID()),
+		data, err = peers.Call(ctx, s.cfg.Peers, cmp.Or(node, s.cfg.Peers.ID()), matchMethod,
 			matchRequest{Match: match, Wake: true})
 	}
 	if errors.Is(err, admin.ErrNotFound) {
@@ -75,7 +75,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 		}))
 	}
 	if log == nil { // it is changing nodes, or has outlasted its result
-		copies, silent := matchMethod.CallAll(ctx, s.cfg.Peers, matchRequest{Match: match})
+		copies, silent := peers.CallAll(ctx, s.cfg.Peers, matchMethod, matchRequest{Match: match})
 		for _, data := range copies {
 			if other, _ := loop.DecodeDiagnostics(data); other != nil && (log == nil || other.To > log.To) {
 				log = other
@@ -156,7 +156,7 @@ func (s *Service) Player(ctx context.Context, player string, q Query) (list []Pl
 			silent = append(silent, "store")
 		}
 	}
-	parts, missing := playerMethod.CallAll(ctx, s.cfg.Peers, in)
+	parts, missing := peers.CallAll(ctx, s.cfg.Peers, playerMethod, in)
 	for _, part := range parts {
 		for match, data := range part {
 			if log, _ := loop.DecodeDiagnostics(data); log != nil && (logs[match] == nil || log.To > logs[match].To) {

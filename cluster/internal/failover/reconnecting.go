@@ -40,7 +40,7 @@ func (f *Failover) playersMayCome(ctx context.Context) bool {
 		}
 		asked++
 		go func() { // ends with ctx
-			players, err := reconnectingMethod.Call(ctx, f.peers, node, peers.Nothing{})
+			players, err := peers.Call(ctx, f.peers, node, reconnectingMethod, peers.Nothing{})
 			waits <- players > 0 || err != nil && ctx.Err() != nil // a node that is too busy to answer may have some
 		}()
 	}

@@ -32,7 +32,7 @@ func (f *Failover) resign(ctx context.Context, seats []seat) (done bool) {
 		}
 		asked[s.owner] = true
 		all.Go(func() {
-			listed, err := resignMethod.Call(ctx, f.peers, s.owner, request)
+			listed, err := peers.Call(ctx, f.peers, s.owner, resignMethod, request)
 			if listed || err != nil {
 				waits.Store(true)
 			}

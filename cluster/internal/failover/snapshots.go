@@ -86,7 +86,7 @@ func (f *Failover) inTurn(slots chan struct{}, peer string, send func() error) e
 func (f *Failover) call(peer string, snapshot []byte) error {
 	ctx, cancel := f.peers.Within(peers.CallTime)
 	defer cancel()
-	_, err := snapshotMethod.Call(ctx, f.peers, peer, snapshot)
+	_, err := peers.Call(ctx, f.peers, peer, snapshotMethod, snapshot)
 	return err
 }
 

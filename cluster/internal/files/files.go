@@ -78,12 +78,12 @@ func (f *Files) reloadNode(c *admin.Call, in reloadNodeIn) (reloaded, error) {
 	}
 	ctx, cancel := context.WithTimeout(c, peers.CallTime)
 	defer cancel()
-	return reloadMethod.Call(ctx, f.peers, in.ID, peers.Nothing{})
+	return peers.Call(ctx, f.peers, in.ID, reloadMethod, peers.Nothing{})
 }
 
 // Methods are what other nodes may call.
 func (f *Files) Methods() []peers.Handler {
-	return []peers.Handler{reloadMethod.Handle(func(context.Context, string, peers.Nothing) (reloaded, error) {
+	return []peers.Handler{peers.Handle(reloadMethod, func(context.Context, string, peers.Nothing) (reloaded, error) {
 		names, err := f.Reload()
 		switch {
 		case err != nil && len(names) > 0:

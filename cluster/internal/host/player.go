@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -116,7 +117,7 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 }
 
 func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
-	return playerMethod.Call(ctx, h.cfg.Peers, node, q)
+	return peers.Call(ctx, h.cfg.Peers, node, playerMethod, q)
 }
 
 // inTransit returns the matches that have left a node, and in which no answer has a seat.

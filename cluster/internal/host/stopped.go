@@ -204,7 +204,7 @@ func (h *Host) recovered(x Stop) bool {
 
 // ForgetStopped tells all nodes that a match has another state now.
 func (h *Host) ForgetStopped(ctx context.Context, match string) {
-	_, _ = forgetMethod.CallAll(ctx, h.cfg.Peers, match) // silent ones see it run, or restart
+	_, _ = peers.CallAll(ctx, h.cfg.Peers, forgetMethod, match) // silent ones see it run, or restart
 }
 
 func (h *Host) handleForget(_ context.Context, _ string, match string) (peers.Nothing, error) {
@@ -232,7 +232,7 @@ func (h *Host) ShowStopped(ctx context.Context, list []admin.Match) {
 		return
 	}
 	slices.Sort(ids)
-	parts, _ := stoppedMethod.CallAll(ctx, h.cfg.Peers, ids) // lists do without silent nodes
+	parts, _ := peers.CallAll(ctx, h.cfg.Peers, stoppedMethod, ids) // lists do without silent nodes
 	for _, x := range slices.Concat(parts...) {
 		if i, ok := at[x.Match]; ok {
 			x.show(&list[i])

@@ -28,8 +28,8 @@ type batch struct {
 // Methods are what other nodes may call.
 func (r *Registry) Methods() []peers.Handler {
 	return []peers.Handler{
-		addMethod.Handle(r.handleAdd),
-		listMethod.Handle(r.handleList),
+		peers.Handle(addMethod, r.handleAdd),
+		peers.Handle(listMethod, r.handleList),
 	}
 }
 
@@ -38,7 +38,7 @@ func (r *Registry) publish(ctx context.Context, links []Link) {
 		return
 	}
 	r.add(links)
-	addMethod.CallAll(ctx, r.cfg.Peers, links) // a silent node fetches them later
+	peers.CallAll(ctx, r.cfg.Peers, addMethod, links) // a silent node fetches them later
 	r.awaitFile(ctx)
 }
 
@@ -72,7 +72,7 @@ func (r *Registry) fetch(node string) {
 	r.mu.Unlock()
 	for more := true; more; {
 		ctx, cancel := r.cfg.Peers.Within(peers.CallTime)
-		got, err := listMethod.Call(ctx, r.cfg.Peers, node, from)
+		got, err := peers.Call(ctx, r.cfg.Peers, node, listMethod, from)
 		if cancel(); err != nil {
 			return // Run tries again
 		}

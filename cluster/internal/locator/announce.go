@@ -139,7 +139,7 @@ func (x *Index) send(f *feed) bool {
 	}
 	ctx, cancel := x.peers.Within(peers.CallTime)
 	defer cancel()
-	taken, err := updateMethod.Call(ctx, x.peers, f.home, in)
+	taken, err := peers.Call(ctx, x.peers, f.home, updateMethod, in)
 	if taken {
 		return true
 	}

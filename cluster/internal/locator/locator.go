@@ -65,8 +65,8 @@ func New(p *peers.Peers, alone bool) *Index {
 // Methods are what other nodes may call.
 func (x *Index) Methods() []peers.Handler {
 	return []peers.Handler{
-		updateMethod.Handle(x.home.handleUpdate),
-		lookupMethod.Handle(x.home.handleLookup),
+		peers.Handle(updateMethod, x.home.handleUpdate),
+		peers.Handle(lookupMethod, x.home.handleLookup),
 	}
 }
 

@@ -56,7 +56,7 @@ func (x *Index) Locate(ctx context.Context, keys []string) map[string][]string {
 // lookup asks a home. If that fails, all nodes are unheard.
 func (x *Index) lookup(ctx context.Context, l layout, home string, keys []string) found {
 	if x.peers.Status(home) == peers.Alive {
-		got, err := lookupMethod.Call(ctx, x.peers, home, lookup{l.id, keys})
+		got, err := peers.Call(ctx, x.peers, home, lookupMethod, lookup{l.id, keys})
 		if err == nil && len(got.Nodes) == len(keys) {
 			return got
 		}

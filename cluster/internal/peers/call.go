@@ -43,7 +43,7 @@ func (p *Peers) admits(id string) bool {
 	return ok && x.State == member.Alive
 }
 
-// call is Method.CallWithin for all types. out is a pointer.
+// call is CallWithin for all types. out is a pointer.
 func (p *Peers) call(ctx context.Context, limit time.Duration, node, name string, in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
@@ -67,7 +67,7 @@ func (p *Peers) call(ctx context.Context, limit time.Duration, node, name string
 	return nil
 }
 
-// AskEach is Method.CallAll for some nodes, with a function that calls one of them.
+// AskEach is CallAll for some nodes, with a function that calls one of them.
 func AskEach[Out any](ctx context.Context, p *Peers, nodes []string,
 	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
 	outs, errs := make([]Out, len(nodes)), make([]error, len(nodes))

@@ -151,10 +151,10 @@ func (p *Peers) readClocks(nodes []string, base reading) (clocks, known []time.D
 	for _, node := range nodes {
 		asked.Go(func() {
 			if !p.Linked(node) { // the handshake must not count as the way there
-				_, _ = hereMethod.Call(ctx, p, node, Nothing{})
+				_, _ = Call(ctx, p, node, hereMethod, Nothing{})
 			}
 			sent := base.now()
-			got, err := hereMethod.Call(ctx, p, node, Nothing{})
+			got, err := Call(ctx, p, node, hereMethod, Nothing{})
 			middle := sent.Add(base.now().Sub(sent) / 2)
 			mu.Lock()
 			defer mu.Unlock()

@@ -234,7 +234,7 @@ func (p *Peers) pingAll(nodes []string) {
 	var asked sync.WaitGroup
 	for _, id := range nodes {
 		asked.Go(func() {
-			got, err := hereMethod.Call(ctx, p, id, Nothing{})
+			got, err := Call(ctx, p, id, hereMethod, Nothing{})
 			if !errors.Is(err, admin.ErrUnreachable) {
 				p.mu.Lock()
 				p.answers[id] = answer{time.Now(), got}

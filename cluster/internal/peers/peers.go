@@ -99,7 +99,7 @@ func New(cfg Config) *Peers {
 	p.regions.from, p.regions.lost = map[string]trips{}, map[string]time.Time{}
 	p.strain.until = map[string]time.Time{}
 	p.handlers = map[string]Handler{}
-	p.Serve(hereMethod.Handle(p.here))
+	p.Serve(Handle(hereMethod, p.here))
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
 }

@@ -126,7 +126,7 @@ func (p *Peers) askUntilThere(node string) {
 func (p *Peers) asked(node string) bool {
 	ctx, cancel := p.WithLimit(p.life, probeTime, node)
 	defer cancel()
-	_, err := hereMethod.Call(ctx, p, node, Nothing{})
+	_, err := Call(ctx, p, node, hereMethod, Nothing{})
 	answers := !errors.Is(err, admin.ErrUnreachable)
 	p.mu.Lock()
 	defer p.mu.Unlock()

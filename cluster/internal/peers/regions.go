@@ -200,7 +200,7 @@ func (p *Peers) measure(region, node string) {
 	for i := range took {
 		began := time.Now()
 		var err error
-		if got, err = hereMethod.Call(p.life, p, node, Nothing{}); err != nil {
+		if got, err = Call(p.life, p, node, hereMethod, Nothing{}); err != nil {
 			return // the last measurement stands
 		}
 		took[i] = time.Since(began)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
 // mapTime is how long another node has to answer with a map.
@@ -56,7 +57,7 @@ func (a *API) mapByHash(w http.ResponseWriter, r *http.Request) {
 func (a *API) mapElsewhere(ctx context.Context, hash string) (m gotMap) {
 	for _, node := range a.host.MapNodes(ctx, hash) {
 		in, cancel := context.WithTimeout(ctx, mapTime)
-		m, _ = mapMethod.Call(in, a.peers, node, askMap{hash}) // one that does not answer plays nothing either
+		m, _ = peers.Call(in, a.peers, node, mapMethod, askMap{hash}) // one that does not answer plays nothing either
 		cancel()
 		if m.Body != nil || ctx.Err() != nil {
 			break

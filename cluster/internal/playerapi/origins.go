@@ -45,7 +45,7 @@ func NewNodeOrigins(p *peers.Peers, own []string) *NodeOrigins {
 // Methods are what other nodes may call.
 func (o *NodeOrigins) Methods() []peers.Handler {
 	return []peers.Handler{
-		originsMethod.Handle(func(context.Context, string, peers.Nothing) (map[string]time.Duration, error) {
+		peers.Handle(originsMethod, func(context.Context, string, peers.Nothing) (map[string]time.Duration, error) {
 			return o.list(), nil
 		}),
 	}
@@ -110,7 +110,7 @@ func (o *NodeOrigins) fetch(ctx context.Context, n member.Node) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
-	list, err := originsMethod.Call(ctx, o.peers, n.ID, peers.Nothing{})
+	list, err := peers.Call(ctx, o.peers, n.ID, originsMethod, peers.Nothing{})
 	for origin, life := range list {
 		o.add(origin, life)
 	}

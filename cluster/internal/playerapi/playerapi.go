@@ -106,13 +106,13 @@ func New(cfg Config) *API {
 // Methods are what other nodes may call.
 func (a *API) Methods() []peers.Handler {
 	return []peers.Handler{
-		admitMethod.Handle(a.handleAdmit),
-		mapMethod.Handle(a.handleMap),
-		roomPageMethod.Handle(a.handleRoomPage),
-		roomsMethod.Handle(a.handleRooms),
-		matchStageMethod.Handle(a.handleStage),
-		partyMethod.Handle(a.handleParty),
-		controller.PolledMethod.Handle(a.polls.handle),
+		peers.Handle(admitMethod, a.handleAdmit),
+		peers.Handle(mapMethod, a.handleMap),
+		peers.Handle(roomPageMethod, a.handleRoomPage),
+		peers.Handle(roomsMethod, a.handleRooms),
+		peers.Handle(matchStageMethod, a.handleStage),
+		peers.Handle(partyMethod, a.handleParty),
+		peers.Handle(controller.PolledMethod, a.polls.handle),
 	}
 }
 

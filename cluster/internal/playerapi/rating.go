@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -115,7 +116,7 @@ func (a *API) findRating(ctx context.Context, match, player string) (ratingChang
 		owner = a.peers.ID()
 	}
 	if unknown == nil {
-		stage, unknown = matchStageMethod.Call(ctx, a.peers, owner, stageRequest{match, player})
+		stage, unknown = peers.Call(ctx, a.peers, owner, matchStageMethod, stageRequest{match, player})
 	}
 	changes, err := a.cfg.Progress.RatingChanges(ctx, match, player)
 	switch {

@@ -95,7 +95,7 @@ func (a *API) askLister(q roomQuery) []room {
 	p := a.peers
 	others := slices.DeleteFunc(p.Others(), func(node string) bool { return p.Status(node) != peers.Alive })
 	lister := slices.Max(append(others, p.ID()))
-	list, err := roomPageMethod.CallWithin(p.Life(), p.Limit(listerTime, others...), p, lister, q)
+	list, err := peers.CallWithin(p.Life(), p.Limit(listerTime, others...), p, lister, roomPageMethod, q)
 	if err != nil {
 		return q.cut(a.allRooms())
 	}
@@ -116,7 +116,7 @@ func (a *API) allRooms() []room {
 
 // gatherRooms merges the pages of all nodes.
 func (a *API) gatherRooms(q roomQuery) []room {
-	parts, _ := roomsMethod.CallAll(a.peers.Life(), a.peers, q)
+	parts, _ := peers.CallAll(a.peers.Life(), a.peers, roomsMethod, q)
 	all := slices.Concat(parts...)
 	slices.SortFunc(all, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
 	return q.cut(slices.CompactFunc(all, func(x, y room) bool { return x.Code == y.Code })) // while one migrates

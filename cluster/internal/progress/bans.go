@@ -119,6 +119,6 @@ func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) err
 	if ban != nil { // first, since a match may end when it loses the player
 		err = s.annulRunning(ctx, player)
 	}
-	bansMethod.CallAll(ctx, s.cfg.Peers, peers.Nothing{})
+	peers.CallAll(ctx, s.cfg.Peers, bansMethod, peers.Nothing{})
 	return err
 }

@@ -62,7 +62,7 @@ func (s *Service) knowsWhoPlays() bool {
 
 // storeIsCurrent reports whether all nodes have written the visits and saves that they kept during an outage.
 func (s *Service) storeIsCurrent(ctx context.Context) bool {
-	current, silent := currentMethod.CallAll(ctx, s.cfg.Peers, peers.Nothing{})
+	current, silent := peers.CallAll(ctx, s.cfg.Peers, currentMethod, peers.Nothing{})
 	return len(silent) == 0 && !slices.Contains(current, false)
 }
 

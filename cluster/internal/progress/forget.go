@@ -28,7 +28,7 @@ func (s *Service) tellDeletion(ctx context.Context, in forgetRequest) error {
 	p := s.cfg.Peers
 	nodes := append(p.Others(), p.ID())
 	_, silent := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (bool, error) {
-		if _, err := forgetMethod.Call(ctx, p, node, in); !peers.Unsupported(err) {
+		if _, err := peers.Call(ctx, p, node, forgetMethod, in); !peers.Unsupported(err) {
 			return true, err
 		}
 		return false, nil // it has no store; its matches forget when they leave it

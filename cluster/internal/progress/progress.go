@@ -111,9 +111,9 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.Grants = grants.New(s.DB, grants.Config{Peers: s.cfg.Peers, Host: h, Players: players, Saves: s.Saves,
 		Log: s.cfg.Log})
 	s.cfg.Peers.Serve(
-		bansMethod.Handle(s.handleBans),
-		forgetMethod.Handle(s.handleForget),
-		currentMethod.Handle(s.handleCurrent),
+		peers.Handle(bansMethod, s.handleBans),
+		peers.Handle(forgetMethod, s.handleForget),
+		peers.Handle(currentMethod, s.handleCurrent),
 	)
 }
 

@@ -193,7 +193,7 @@ type copyRequest struct {
 }
 
 func (s *Service) copyTo(ctx context.Context, node string, in copyRequest) error {
-	_, err := copyMethod.CallWithin(ctx, copyTime, s.cfg.Peers, node, in)
+	_, err := peers.CallWithin(ctx, copyTime, s.cfg.Peers, node, copyMethod, in)
 	return err
 }
 

@@ -121,9 +121,9 @@ func (s *Service) has(key string) bool {
 // Methods are what other nodes may call.
 func (s *Service) Methods() []peers.Handler {
 	return []peers.Handler{
-		holdingMethod.Handle(s.handleHolding),
-		readMethod.Handle(s.handleRead),
-		copyMethod.Handle(s.handleCopy),
+		peers.Handle(holdingMethod, s.handleHolding),
+		peers.Handle(readMethod, s.handleRead),
+		peers.Handle(copyMethod, s.handleCopy),
 	}
 }
 

@@ -63,7 +63,7 @@ type survey struct {
 func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
 	holders, silent := locator.Ask(ctx, s.cfg.Locator, []string{replayKey + in.Match},
 		func(ctx context.Context, node string, _ []string) (holder, error) {
-			return holdingMethod.Call(ctx, s.cfg.Peers, node, in)
+			return peers.Call(ctx, s.cfg.Peers, node, holdingMethod, in)
 		})
 	v := &survey{match: in.Match, silent: silent, views: map[string]segment.View{}}
 	var newest int64
@@ -175,7 +175,7 @@ func (s *Service) read(ctx context.Context, node, match string, x item) (stored 
 		return s.readLocal(match, x)
 	}
 	for size := 0; ; {
-		got, err := readMethod.Call(ctx, s.cfg.Peers, node, readRequest{x, match, len(stored)})
+		got, err := peers.Call(ctx, s.cfg.Peers, node, readMethod, readRequest{x, match, len(stored)})
 		switch stored = append(stored, got.Data...); {
 		case err != nil:
 			return nil, err

@@ -184,7 +184,7 @@ func (s *Service) stored(ctx context.Context, q store.ReportQuery) (list []store
 // Methods are what other nodes may call.
 func (s *Service) Methods() []peers.Handler {
 	return []peers.Handler{
-		recentMethod.Handle(func(_ context.Context, _ string, q store.ReportQuery) ([]store.Report, error) {
+		peers.Handle(recentMethod, func(_ context.Context, _ string, q store.ReportQuery) ([]store.Report, error) {
 			return s.recent.find(q), nil
 		}),
 	}
@@ -192,7 +192,7 @@ func (s *Service) Methods() []peers.Handler {
 
 // find is store.Store.Reports for the store and all nodes. silent names the nodes that have not answered, and "store".
 func (s *Service) find(ctx context.Context, q store.ReportQuery) (list []store.Report, silent []string) {
-	parts, silent := recentMethod.CallAll(ctx, s.cfg.Peers, q)
+	parts, silent := peers.CallAll(ctx, s.cfg.Peers, recentMethod, q)
 	if s.usesStore() {
 		stored, err := s.stored(ctx, q)
 		if parts = append(parts, stored); err != nil {

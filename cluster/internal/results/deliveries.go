@@ -54,7 +54,7 @@ func listDeliveries(ctx context.Context, nodes *peers.Peers, in listDeliveriesIn
 	if in.Limit == 0 {
 		in.Limit = 100
 	}
-	parts, silent := deliveriesMethod.CallAll(ctx, nodes, in)
+	parts, silent := peers.CallAll(ctx, nodes, deliveriesMethod, in)
 	list := slices.Concat(parts...)
 	slices.SortFunc(list, func(a, b Delivery) int { return strings.Compare(a.Match, b.Match) })
 	list = slices.CompactFunc(list, func(a, b Delivery) bool { return a.Match == b.Match })

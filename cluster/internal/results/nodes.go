@@ -37,40 +37,40 @@ func (p nodes) Staying() (ids []string) {
 }
 
 func (p nodes) Keep(ctx context.Context, node string, b Backup) error {
-	_, err := keepMethod.Call(ctx, p.Peers, node, b)
+	_, err := peers.Call(ctx, p.Peers, node, keepMethod, b)
 	return err
 }
 
 func (p nodes) Delivered(ctx context.Context, node string, d Delivered) error {
-	_, err := deliveredMethod.Call(ctx, p.Peers, node, d)
+	_, err := peers.Call(ctx, p.Peers, node, deliveredMethod, d)
 	return err
 }
 
 func (p nodes) Real(ctx context.Context, matches []string) []Backup {
-	parts, _ := realMethod.CallAll(ctx, p.Peers, matches) // silent nodes are asked the next time
+	parts, _ := peers.CallAll(ctx, p.Peers, realMethod, matches) // silent nodes are asked the next time
 	return slices.Concat(parts...)
 }
 
 func (p nodes) Results(ctx context.Context, q admin.ResultQuery) (pages []Page, silent []string) {
-	return listMethod.CallAll(ctx, p.Peers, q)
+	return peers.CallAll(ctx, p.Peers, listMethod, q)
 }
 
 // Methods are what other nodes may call of this one.
 func (s *Store) Methods(self string) []peers.Handler {
 	return []peers.Handler{
-		listMethod.Handle(func(_ context.Context, _ string, q admin.ResultQuery) (Page, error) {
+		peers.Handle(listMethod, func(_ context.Context, _ string, q admin.ResultQuery) (Page, error) {
 			return s.Page(q), nil
 		}),
-		realMethod.Handle(func(_ context.Context, _ string, matches []string) ([]Backup, error) {
+		peers.Handle(realMethod, func(_ context.Context, _ string, matches []string) ([]Backup, error) {
 			return s.Real(matches), nil
 		}),
-		deliveriesMethod.Handle(func(_ context.Context, _ string, in listDeliveriesIn) ([]Delivery, error) {
+		peers.Handle(deliveriesMethod, func(_ context.Context, _ string, in listDeliveriesIn) ([]Delivery, error) {
 			return s.deliveries(self, in), nil
 		}),
-		keepMethod.Handle(func(_ context.Context, from string, b Backup) (peers.Nothing, error) {
+		peers.Handle(keepMethod, func(_ context.Context, from string, b Backup) (peers.Nothing, error) {
 			return peers.Nothing{}, s.Keep(from, b)
 		}),
-		deliveredMethod.Handle(func(_ context.Context, from string, d Delivered) (out peers.Nothing, err error) {
+		peers.Handle(deliveredMethod, func(_ context.Context, from string, d Delivered) (out peers.Nothing, err error) {
 			s.Delivered(from, d)
 			return out, nil
 		}),

@@ -250,7 +250,7 @@ func (r *Router) locate(ctx context.Context, match string) (l Location, err erro
 	// The node that announced the end may only have removed a record that was out of date, or put the match to sleep.
 	limited, cancel := r.peers.WithLimit(ctx, askFirst, rec.Owner)
 	defer cancel()
-	got, err := whereMethod.Call(limited, r.peers, rec.Owner, whereRequest{Match: match})
+	got, err := peers.Call(limited, r.peers, rec.Owner, whereMethod, whereRequest{Match: match})
 	if got.Result {
 		l.offer(rec.Owner, got.Rank)
 	}
@@ -323,7 +323,7 @@ func (r *Router) where(ctx context.Context, in whereRequest, nodes []string, lim
 		replies := make(chan reply, len(nodes))
 		for _, node := range nodes {
 			go func() { // ends with ctx
-				got, err := whereMethod.Call(ctx, r.peers, node, in)
+				got, err := peers.Call(ctx, r.peers, node, whereMethod, in)
 				replies <- reply{node, got, err}
 			}()
 		}
@@ -368,7 +368,7 @@ func (r *Router) Refresh(ctx context.Context, node, match string) {
 
 // HasResult says whether a node has the result of a match that is over.
 func (r *Router) HasResult(ctx context.Context, node, match string) (bool, error) {
-	got, err := whereMethod.Call(ctx, r.peers, node, whereRequest{Match: match})
+	got, err := peers.Call(ctx, r.peers, node, whereMethod, whereRequest{Match: match})
 	return got.Result, err
 }
 

@@ -38,7 +38,7 @@ func (r *Router) Room(ctx context.Context, prefix string) string {
 	var asked sync.WaitGroup
 	for _, node := range homes {
 		asked.Go(func() {
-			got, _ := namedMethod.Call(ctx, r.peers, node, prefix) // the others may know
+			got, _ := peers.Call(ctx, r.peers, node, namedMethod, prefix) // the others may know
 			if recs, _ := directory.Parse(got.Record); len(recs) > 0 {
 				r.Learn(recs)
 				cancel()
@@ -55,7 +55,7 @@ func (r *Router) Room(ctx context.Context, prefix string) string {
 func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error) {
 	stored, missing := false, []string(nil)
 	if thorough && r.dir.Named(prefix) == "" {
-		answers, _ := namedMethod.CallAll(ctx, r.peers, prefix)
+		answers, _ := peers.CallAll(ctx, r.peers, namedMethod, prefix)
 		for _, got := range answers {
 			recs, _ := directory.Parse(got.Record) // none if it is malformed
 			r.Learn(recs)

@@ -80,7 +80,7 @@ func (r *Router) Route(ctx context.Context, match string, epoch uint32) (node st
 func CallOwner[In, Out any](ctx context.Context, r *Router, match string, method peers.Method[In, Out],
 	in In) (out Out, err error) {
 	err = Follow(ctx, r, match, func(ctx context.Context, owner string) error {
-		out, err = method.Call(ctx, r.peers, owner, in)
+		out, err = peers.Call(ctx, r.peers, owner, method, in)
 		return err
 	})
 	return out, err

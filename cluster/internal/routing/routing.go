@@ -158,10 +158,10 @@ func (r *Router) Sleeps(ctx context.Context, key string) bool {
 // Methods are what other nodes may call.
 func (r *Router) Methods() []peers.Handler {
 	return []peers.Handler{
-		whereMethod.Handle(r.handleWhere),
-		recordsMethod.Handle(r.handleRecords),
-		digestMethod.Handle(r.handleDigest),
-		namedMethod.Handle(r.handleNamed),
+		peers.Handle(whereMethod, r.handleWhere),
+		peers.Handle(recordsMethod, r.handleRecords),
+		peers.Handle(digestMethod, r.handleDigest),
+		peers.Handle(namedMethod, r.handleNamed),
 	}
 }
 

@@ -102,7 +102,7 @@ func (r *Router) SyncWith(node string) {
 	r.peers.Go(func() {
 		ctx, cancel := r.peers.Within(peers.CallTime)
 		defer cancel()
-		if b, err := digestMethod.Call(ctx, r.peers, node, peers.Nothing{}); err == nil {
+		if b, err := peers.Call(ctx, r.peers, node, digestMethod, peers.Nothing{}); err == nil {
 			r.Merge(b, false)
 		} // else push/pull does it later
 	})
@@ -185,7 +185,7 @@ func (r *Router) pulled(owners []string) {
 func (r *Router) fetch(from, owner string) error {
 	for in := (recordsRequest{Owners: []string{owner}, Sums: r.dir.Sums(owner)}); ; {
 		ctx, cancel := r.peers.Within(peers.CallTime)
-		got, err := recordsMethod.Call(ctx, r.peers, from, in)
+		got, err := peers.Call(ctx, r.peers, from, recordsMethod, in)
 		if cancel(); err != nil {
 			return err
 		}

@@ -63,7 +63,7 @@ type reservation struct {
 // Release gives up the room that a node keeps for a match. It does not wait. If the node does not hear of it, the
 // room expires.
 func (s *Scheduler) Release(node, match string) {
-	s.peers.Go(func() { _, _ = releaseMethod.Call(s.peers.Life(), s.peers, node, match) })
+	s.peers.Go(func() { _, _ = peers.Call(s.peers.Life(), s.peers, node, releaseMethod, match) })
 }
 
 func (s *Scheduler) handleRelease(_ context.Context, _, match string) (out peers.Nothing, _ error) {

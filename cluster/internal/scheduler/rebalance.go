@@ -104,7 +104,7 @@ func (s *Scheduler) Survey(ctx context.Context, nodes []string) []Report {
 	var all sync.WaitGroup
 	for i, node := range nodes {
 		all.Go(func() {
-			if r, err := surveyMethod.Call(ctx, s.peers, node, peers.Nothing{}); err == nil {
+			if r, err := peers.Call(ctx, s.peers, node, surveyMethod, peers.Nothing{}); err == nil {
 				r.Matches.ID, r.Copies.ID = node, node
 				reports[i] = r
 			}
@@ -171,7 +171,7 @@ func (s *Scheduler) Offer(ctx context.Context, m *host.Match, move balance.Move,
 	if !s.knows(move.To, in.Format) {
 		return false
 	}
-	ok, err := offerMethod.Call(ctx, s.peers, move.To, in)
+	ok, err := peers.Call(ctx, s.peers, move.To, offerMethod, in)
 	return ok && err == nil
 }
 

@@ -85,11 +85,11 @@ func (s *Scheduler) callRoom(ctx context.Context, node string, method roomMethod
 	in roomRequest) (roomResponse, error) {
 	limited, cancel := s.peers.WithLimit(ctx, askTime, node)
 	defer cancel()
-	got, err := method.Call(limited, s.peers, node, in)
+	got, err := peers.Call(limited, s.peers, node, method, in)
 	if err != nil || got.Lacks != admission.Unmeasured || !in.Trial {
 		return got, err
 	}
-	_, err = trialMethod.CallWithin(ctx, trialTime+askTime, s.peers, node, in.spec)
+	_, err = peers.CallWithin(ctx, trialTime+askTime, s.peers, node, trialMethod, in.spec)
 	if err != nil {
 		return got, err
 	}

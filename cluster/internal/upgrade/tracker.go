@@ -87,7 +87,7 @@ func Open(cfg Config) *Tracker {
 		t.raise(untracked)
 	}
 	t.store()
-	cfg.Peers.Serve(stageMethod.Handle(t.handleStage))
+	cfg.Peers.Serve(peers.Handle(stageMethod, t.handleStage))
 	return t
 }
 
@@ -213,7 +213,7 @@ func (t *Tracker) exchange(ctx context.Context) {
 		return known && theirs.compare(own) >= 0
 	})
 	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (map[string]state, error) {
-		out, err := stageMethod.Call(ctx, p, node, own)
+		out, err := peers.Call(ctx, p, node, stageMethod, own)
 		if err != nil {
 			return nil, err
 		}

@@ -246,7 +246,7 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 	in := offerRequest{x.Target.Match, x.Append(nil), s.cfg.Host.Games().ReleaseOf(m)}
 	var got offerResponse
 	err := s.insist(ctx, in.Match, func(ctx context.Context, owner string) (err error) {
-		got, err = offerMethod.Call(ctx, s.cfg.Peers, owner, in)
+		got, err = peers.Call(ctx, s.cfg.Peers, owner, offerMethod, in)
 		first = first && (gone(err) || errors.Is(err, admin.ErrBusy))
 		return err
 	})
@@ -270,7 +270,7 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 
 func (s *Service) settle(ctx context.Context, target loop.Target) error {
 	return s.insist(ctx, target.Match, func(ctx context.Context, owner string) error {
-		_, err := settleMethod.Call(ctx, s.cfg.Peers, owner, target)
+		_, err := peers.Call(ctx, s.cfg.Peers, owner, settleMethod, target)
 		return err
 	})
 }

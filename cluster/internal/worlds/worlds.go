@@ -67,9 +67,9 @@ func New(cfg Config) *Service { return &Service{cfg: cfg, creating: map[string]c
 func (s *Service) Methods() []peers.Handler {
 	patient := s.cfg.Peers.Patient // they wait for checkpoints
 	return []peers.Handler{
-		serialMethod.Handle(s.handleSerial),
-		patient(offerMethod.Handle(s.handleOffer)),
-		patient(settleMethod.Handle(s.handleSettle)),
+		peers.Handle(serialMethod, s.handleSerial),
+		patient(peers.Handle(offerMethod, s.handleOffer)),
+		patient(peers.Handle(settleMethod, s.handleSettle)),
 	}
 }
 

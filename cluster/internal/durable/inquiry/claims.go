@@ -105,7 +105,7 @@ func (b *batcher) call(node string, questions []question) []claim {
 	defer cancel()
 	q := questions[0]
 	q.More = questions[1:]
-	c, err := claimMethod.Call(ctx, b.peers, node, q)
+	c, err := peers.Call(ctx, b.peers, node, claimMethod, q)
 	if err != nil {
 		return nil
 	}

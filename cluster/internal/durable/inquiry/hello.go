@@ -33,7 +33,7 @@ func (r *roster) greet(node string) {
 	r.mu.Unlock()
 	ctx, cancel := r.peers.Within(peers.CallTime)
 	defer cancel()
-	out, err := helloMethod.Call(ctx, r.peers, node, in)
+	out, err := peers.Call(ctx, r.peers, node, helloMethod, in)
 	if err != nil {
 		return // maintain tries again
 	}
@@ -97,7 +97,7 @@ func (r *roster) leave(ctx context.Context, empty bool) {
 	}
 	in := r.introduction()
 	in.Leaving, in.Empty = true, empty
-	helloMethod.CallAll(ctx, r.peers, in) // a node that misses it waits for the folder for a while
+	peers.CallAll(ctx, r.peers, helloMethod, in) // a node that misses it waits for the folder for a while
 	r.mu.Lock()
 	r.stopped, r.dirty = true, true
 	r.mu.Unlock()

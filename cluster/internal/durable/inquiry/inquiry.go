@@ -76,8 +76,8 @@ func (in *Inquiry) Load() { in.roster.load() }
 // Methods are what other nodes may call.
 func (in *Inquiry) Methods() []peers.Handler {
 	return []peers.Handler{
-		claimMethod.Handle(in.handleClaim),
-		helloMethod.Handle(in.roster.handleHello),
+		peers.Handle(claimMethod, in.handleClaim),
+		peers.Handle(helloMethod, in.roster.handleHello),
 	}
 }
 

@@ -72,7 +72,7 @@ func (s *Store) askForCheckpoint(ctx context.Context, id string) {
 	if rec, live := s.cfg.Router.Live(ctx, id); live {
 		ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 		defer cancel()
-		_, _ = checkpointMethod.Call(ctx, s.cfg.Peers, rec.Owner, id)
+		_, _ = peers.Call(ctx, s.cfg.Peers, rec.Owner, checkpointMethod, id)
 	}
 }
 

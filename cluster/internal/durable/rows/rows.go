@@ -86,8 +86,8 @@ func New(cfg Config) *Store {
 // Methods are what other nodes may call.
 func (s *Store) Methods() []peers.Handler {
 	return []peers.Handler{
-		continueMethod.Handle(s.handleContinue),
-		checkpointMethod.Handle(s.handleCheckpoint),
+		peers.Handle(continueMethod, s.handleContinue),
+		peers.Handle(checkpointMethod, s.handleCheckpoint),
 	}
 }
 

@@ -179,7 +179,7 @@ func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (
 	if !row.Asleep {
 		in.Due = row.Due
 	}
-	got, err := continueMethod.Call(ctx, s.cfg.Peers, node, in)
+	got, err := peers.Call(ctx, s.cfg.Peers, node, continueMethod, in)
 	recs, _ := directory.Parse(got.Record) // none if it is malformed
 	switch {
 	case err != nil:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
 // Poller is one player of a ticket. Every node serves PolledMethod, which takes a list of them and returns those
@@ -41,7 +42,7 @@ func (c *Controller) polled(ctx context.Context, node string, keys []string) ([]
 	for i, key := range keys {
 		list[i] = PollerOf(key)
 	}
-	return PolledMethod.Call(ctx, c.peers, node, list)
+	return peers.Call(ctx, c.peers, node, PolledMethod, list)
 }
 
 // attention interprets a response.
@@ -183,7 +184,7 @@ type awaitedRequest struct {
 // Awaited returns those tickets.
 func (c *Controller) Awaited(ctx context.Context, queue string, ids []string) []string {
 	answers, _ := locator.Ask(ctx, c.locator, ids, func(ctx context.Context, node string, _ []string) ([]string, error) {
-		return awaitedMethod.Call(ctx, c.peers, node, awaitedRequest{queue, ids})
+		return peers.Call(ctx, c.peers, node, awaitedMethod, awaitedRequest{queue, ids})
 	})
 	return slices.Concat(answers...)
 }

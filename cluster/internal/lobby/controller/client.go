@@ -46,7 +46,7 @@ func ask[In, Out any](ctx context.Context, c *Controller, method peers.Method[In
 		if leader, tenure := c.group.Leader(); leader != "" {
 			attempt, abort := context.WithCancel(ctx)
 			stop := context.AfterFunc(tenure, abort) // a deposed leader may never answer
-			out, err = method.Call(attempt, c.peers, leader, in)
+			out, err = peers.Call(attempt, c.peers, leader, method, in)
 			stop()
 			abort()
 			if !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
@@ -82,7 +82,7 @@ func lead[In, Out any](c *Controller, method peers.Method[In, Out],
 // leadFor is lead for a function that takes the calling node too.
 func leadFor[In, Out any](c *Controller, method peers.Method[In, Out],
 	f func(*term, context.Context, string, In) (Out, error)) peers.Handler {
-	return method.Handle(func(ctx context.Context, from string, in In) (out Out, err error) {
+	return peers.Handle(method, func(ctx context.Context, from string, in In) (out Out, err error) {
 		t := c.leading()
 		if t == nil {
 			return out, errNotLeader

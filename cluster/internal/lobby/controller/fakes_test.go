@@ -142,7 +142,7 @@ func (f *fakeMatches) PlayedOn(r directory.Record) (node, next string) { return 
 // lockedMethod serves a call with the lock held.
 func lockedMethod[In, Out any](f *fakeMatches, method peers.Method[In, Out],
 	handle func(In) (Out, error)) peers.Handler {
-	return method.Handle(func(_ context.Context, _ string, in In) (out Out, err error) {
+	return peers.Handle(method, func(_ context.Context, _ string, in In) (out Out, err error) {
 		f.with(func() { out, err = handle(in) })
 		return out, err
 	})
@@ -175,7 +175,7 @@ func (f *fakeMatches) methods(node string) []peers.Handler {
 			}
 			return out, err
 		}),
-		expectMethod.Handle(func(_ context.Context, _ string,
+		peers.Handle(expectMethod, func(_ context.Context, _ string,
 			in expectRequest) (out peers.Nothing, err error) {
 			var delay time.Duration
 			f.with(func() {

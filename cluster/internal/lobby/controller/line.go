@@ -176,7 +176,7 @@ func (t *term) give(turn lobby.Turn) lobby.Outcome {
 		ctx, cancel := t.c.peers.WithLimit(t.ctx, peers.CallTime)
 		defer cancel()
 		in := turnRequest{turn.Player, turn.Kind, turn.Access}
-		outcome, err := turnMethod.Call(ctx, t.c.peers, turn.Node, in)
+		outcome, err := peers.Call(ctx, t.c.peers, turn.Node, turnMethod, in)
 		if err != nil { // if they are served after all, their node reports that
 			return lobby.NotFound
 		}
@@ -268,7 +268,7 @@ func (t *term) announceLine() {
 		}
 		due := len(news.Waiting)+len(news.Closed) > 0 && time.Since(last.heard) >= lineEvery
 		if due || news.Hurry || len(news.Waiting) != len(last.Waiting) || !maps.Equal(news.Closed, last.Closed) {
-			lineMethod.CallAll(t.ctx, t.c.peers, news) // a silent node hears the next one
+			peers.CallAll(t.ctx, t.c.peers, lineMethod, news) // a silent node hears the next one
 			last = news
 		}
 	}

@@ -232,7 +232,7 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 			for _, id := range players {
 				in.Tickets = append(in.Tickets, tickets[id])
 			}
-			return playingMethod.Call(ctx, t.c.peers, node, in)
+			return peers.Call(ctx, t.c.peers, node, playingMethod, in)
 		}
 		// A node that does not answer has no players either.
 		answers, _ := locator.Ask(t.ctx, t.c.locator, slices.Collect(maps.Keys(tickets)), ask)
@@ -338,7 +338,7 @@ func callOwner[In any](ctx context.Context, c *Controller, match string, method 
 	in In) (node string, err error) {
 	r, err := c.router.Running(ctx, match)
 	if err == nil {
-		_, err = method.Call(ctx, c.peers, r.Owner, in)
+		_, err = peers.Call(ctx, c.peers, r.Owner, method, in)
 	}
 	return r.Owner, err
 }
@@ -365,7 +365,7 @@ func (t *term) dropUnused() {
 	if time.Since(t.began) > unusedFor {
 		return
 	}
-	answers, _ := unusedMethod.CallAll(t.ctx, t.c.peers, peers.Nothing{})
+	answers, _ := peers.CallAll(t.ctx, t.c.peers, unusedMethod, peers.Nothing{})
 	for _, unused := range answers {
 		for match, ticket := range unused {
 			x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.Ticket(ticket) })

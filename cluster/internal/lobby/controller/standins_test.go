@@ -127,7 +127,7 @@ func (n *scaleNode) reportArrivals() {
 	var reports []lobby.Report
 	n.with(func() { reports, n.arrivals = n.arrivals, nil })
 	if reports != nil {
-		_, _ = turnoutMethod.Call(n.peers.Life(), n.peers, n.Status().Leader, reports)
+		_, _ = peers.Call(n.peers.Life(), n.peers, n.Status().Leader, turnoutMethod, reports)
 	}
 }
 
@@ -189,7 +189,7 @@ func (h scaleHost) Create(ctx context.Context, o failover.Order) (_ admin.Create
 	if err != nil {
 		return admin.Created{}, err
 	}
-	record, err := createStandIn.Call(ctx, h.n.peers, node, o)
+	record, err := peers.Call(ctx, h.n.peers, node, createStandIn, o)
 	h.n.routes.Receive(node, record)
 	return admin.Created{ID: o.Match}, err
 }
@@ -217,7 +217,7 @@ func (n *scaleNode) create(_ context.Context, _ string, o failover.Order) ([]byt
 
 // end ends a match, whose standby then holds the result for its players.
 func (n *scaleNode) end(m *idleMatch) {
-	_, _ = keepStandIn.Call(n.peers.Life(), n.peers, m.standby, append(m.present, m.id))
+	_, _ = peers.Call(n.peers.Life(), n.peers, m.standby, keepStandIn, append(m.present, m.id))
 	n.with(func() { delete(n.matches, m.id) })
 	n.routes.End(m.id)
 }
@@ -278,18 +278,18 @@ var (
 
 // answer makes a handler that cannot fail.
 func answer[In, Out any](method peers.Method[In, Out], f func(In) Out) peers.Handler {
-	return method.Handle(func(_ context.Context, _ string, in In) (Out, error) { return f(in), nil })
+	return peers.Handle(method, func(_ context.Context, _ string, in In) (Out, error) { return f(in), nil })
 }
 
 func (n *scaleNode) standIns() []peers.Handler {
 	return []peers.Handler{
-		createStandIn.Handle(n.create),
+		peers.Handle(createStandIn, n.create),
 		answer(openMethod, n.open),
-		holdMethod.Handle(func(_ context.Context, _ string, r holdRequest) (peers.Nothing, error) {
+		peers.Handle(holdMethod, func(_ context.Context, _ string, r holdRequest) (peers.Nothing, error) {
 			n.locator.Note(vacancyKey)
 			return peers.Nothing{}, n.reserve(r.Match, r.Player)
 		}),
-		expectMethod.Handle(func(_ context.Context, _ string, in expectRequest) (peers.Nothing, error) {
+		peers.Handle(expectMethod, func(_ context.Context, _ string, in expectRequest) (peers.Nothing, error) {
 			return peers.Nothing{}, n.reserve(in.Match, in.Seats[0].Player, in.Seats[1].Player)
 		}),
 		answer(playerStandIn, func(host.PlayerQuery) host.Whereabouts { return host.Whereabouts{} }),
@@ -313,7 +313,7 @@ func (n *scaleNode) standIns() []peers.Handler {
 // quickplay does what POST /v1/quickplay does for a player who has played before.
 func (n *scaleNode) quickplay(ctx context.Context, player string) (match string, err error) {
 	locator.Ask(ctx, n.locator, []string{player}, func(ctx context.Context, node string, _ []string) (any, error) {
-		return playerStandIn.Call(ctx, n.peers, node, host.PlayerQuery{Player: player, Seats: true})
+		return peers.Call(ctx, n.peers, node, playerStandIn, host.PlayerQuery{Player: player, Seats: true})
 	})
 	return n.Seat(ctx, SeatRequest{Game: "duel", Seats: openSeats, Player: player})
 }

@@ -163,7 +163,7 @@ func (c *Controller) sendReports(changed []*followed) {
 			reports, players = append(reports, r), players+len(f.unsent)
 		}
 		ctx, cancel := c.peers.Within(peers.CallTime)
-		_, err := turnoutMethod.Call(ctx, c.peers, leader, reports)
+		_, err := peers.Call(ctx, c.peers, leader, turnoutMethod, reports)
 		cancel()
 		if err != nil {
 			return

@@ -41,7 +41,7 @@ func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (pee
 func (c *Controller) relayLine(node string) {
 	if s := c.lineStatus(); len(s.Closed) > 0 {
 		c.peers.Go(func() { // if this fails, the leader tells it within lineEvery
-			_, _ = lineMethod.Call(c.peers.Life(), c.peers, node, lineNews{LineStatus: s, Relayed: true})
+			_, _ = peers.Call(c.peers.Life(), c.peers, node, lineMethod, lineNews{LineStatus: s, Relayed: true})
 		})
 	}
 }

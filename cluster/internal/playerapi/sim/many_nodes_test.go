@@ -158,7 +158,7 @@ func asked(w *simtest.World, method string, nodes ...*simtest.Node) *atomic.Int3
 			}
 			return peers.Nothing{}, nil
 		}
-		n.Peers.Serve(peers.Declare[any, peers.Nothing](method).Handle(count))
+		n.Peers.Serve(peers.Handle(peers.Declare[any, peers.Nothing](method), count))
 	}
 	return calls
 }

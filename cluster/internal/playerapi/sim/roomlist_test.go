@@ -62,12 +62,12 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 					if failing.Load() && name == "room_page" {
 						return nil, peers.Unavailable("the lister fails")
 					}
-					answer, err := method.Call(ctx, original, n.ID, body)
+					answer, err := peers.Call(ctx, original, n.ID, method, body)
 					calls.Add(1)
 					sent.Add(int64(bytes.Count(answer, []byte(`"code"`))))
 					return answer, err
 				}
-				n.Peers.Serve(method.Handle(count))
+				n.Peers.Serve(peers.Handle(method, count))
 			}
 		}
 		var readers sync.WaitGroup

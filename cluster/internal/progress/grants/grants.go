@@ -52,7 +52,7 @@ func New(db *database.DB, cfg Config) *Service {
 	if s.acceptsGrants() {
 		s.notices = make(chan string, maxNotices)
 	}
-	cfg.Peers.Serve(grantedMethod.Handle(s.handleGranted))
+	cfg.Peers.Serve(peers.Handle(grantedMethod, s.handleGranted))
 	return s
 }
 

@@ -79,7 +79,7 @@ func (s *Service) tellSeats(player string) {
 	p.Go(func() {
 		locator.Ask(p.Life(), s.cfg.Host.Locator(), s.cfg.Players.IDs(player),
 			func(ctx context.Context, node string, _ []string) (peers.Nothing, error) {
-				return grantedMethod.Call(ctx, p, node, player)
+				return peers.Call(ctx, p, node, grantedMethod, player)
 			})
 	})
 }

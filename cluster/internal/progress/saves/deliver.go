@@ -283,7 +283,7 @@ func (s *Service) copyTo(ctx context.Context, node string, batch []*spooled) err
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
-	_, err := keepMethod.Call(ctx, s.cfg.Peers, node, writes)
+	_, err := peers.Call(ctx, s.cfg.Peers, node, keepMethod, writes)
 	return err
 }
 

@@ -167,7 +167,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 		return in.nodes != nil && node != before.Owner && !slices.Contains(in.nodes, node)
 	})
 	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (flushResponse, error) {
-		return flushMethod.Call(ctx, p, node, in)
+		return peers.Call(ctx, p, node, flushMethod, in)
 	})
 	rec, known := s.router.Record(in.Match)
 	reached, found := !known || !rec.Live(), absent

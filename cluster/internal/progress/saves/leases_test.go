@@ -36,7 +36,7 @@ func flushM1(t *testing.T, disk sleepingRows, known bool, owner func(*routing.Ro
 	answer := func(context.Context, string, flushRequest) (flushResponse, error) {
 		return flushResponse{Node: "n", Presence: owner(s.router)}, nil
 	}
-	p.Serve(flushMethod.Handle(answer))
+	p.Serve(peers.Handle(flushMethod, answer))
 	return s.flush(t.Context(), flushRequest{Lease: store.Lease{Match: "m1", Lease: 1}, Player: "ann"})
 }
 

@@ -41,7 +41,7 @@ func (s *Service) copyInParts(ctx context.Context, node string, w write) error {
 		if at+copyBytes >= len(file) {
 			part.Digest, limit = digestOf(file), lastPartTime
 		}
-		_, err = keepPartMethod.CallWithin(ctx, limit, s.cfg.Peers, node, part)
+		_, err = peers.CallWithin(ctx, limit, s.cfg.Peers, node, keepPartMethod, part)
 	}
 	return err
 }

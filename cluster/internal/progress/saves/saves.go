@@ -93,13 +93,13 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.host, s.router, s.players = h, r, players
 	s.announceSaves()
 	s.cfg.Peers.Serve(
-		keepMethod.Handle(s.handleKeep),
-		flushMethod.Handle(s.handleFlush),
-		seatMethod.Handle(s.handleSeat),
-		surveyMethod.Handle(s.handleSurvey),
-		evictMethod.Handle(s.handleEvict),
-		s.cfg.Peers.Patient(reclaimMethod.Handle(s.handleReclaim)),
-		keepPartMethod.Handle(s.handleKeepPart),
+		peers.Handle(keepMethod, s.handleKeep),
+		peers.Handle(flushMethod, s.handleFlush),
+		peers.Handle(seatMethod, s.handleSeat),
+		peers.Handle(surveyMethod, s.handleSurvey),
+		peers.Handle(evictMethod, s.handleEvict),
+		s.cfg.Peers.Patient(peers.Handle(reclaimMethod, s.handleReclaim)),
+		peers.Handle(keepPartMethod, s.handleKeepPart),
 	)
 }
 

@@ -46,7 +46,7 @@ func (s *Service) survey(ctx context.Context, player string) (found survey) {
 		if p.Status(node) != peers.Alive { // silence says nothing: only nodes that share a match send heartbeats
 			return surveyAnswer{}, peers.NoAnswer(node)
 		}
-		return surveyMethod.Call(ctx, p, node, player)
+		return peers.Call(ctx, p, node, surveyMethod, player)
 	}
 	answers, silent := locator.Ask(ctx, s.host.Locator(), s.players.IDs(player), ask)
 	found.nodes = append(silent, p.ID())

@@ -233,8 +233,8 @@ func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 		})
 		time.Sleep(1100 * time.Millisecond)
 		for _, n := range w.Alive() { // in a larger cluster, a deadline may be given to any node
-			_, _ = peers.Declare[any, any]("durable_continue").Call(context.Background(), n.Peers, n.ID,
-				map[string]string{"match": ids["north"]})
+			method := peers.Declare[map[string]string, any]("durable_continue")
+			_, _ = peers.Call(context.Background(), n.Peers, n.ID, method, map[string]string{"match": ids["north"]})
 		}
 		time.Sleep(2 * store.RenewalLife)
 		check := func() {
@@ -271,8 +271,8 @@ func TestSimLostSignInIsRepeatedBeforeAResult(t *testing.T) {
 			n.Identities.Link(ctx, "ga", "account", true)
 		})
 		result := store.Result{Match: "m", Round: 1, Scores: []store.Score{{Board: "b", Player: "account", Points: 1}}}
-		keep := peers.Declare[any, any]("store_keep")
-		_, err := keep.Call(ctx, n.Peers, n.ID, []any{map[string]any{"result": result}})
+		keep := peers.Declare[[]any, any]("store_keep")
+		_, err := peers.Call(ctx, n.Peers, n.ID, keep, []any{map[string]any{"result": result}})
 		if err != nil {
 			w.T.Fatal(err)
 		}
@@ -299,7 +299,7 @@ func TestSimReadingASaveAsksAllNodesOnce(t *testing.T) {
 			if n.Host.Get(*inn.Match.Load()) != nil {
 				owner = n
 			} else {
-				n.Peers.Serve(peers.Declare[any, peers.Nothing]("store_flush").Handle(count))
+				n.Peers.Serve(peers.Handle(peers.Declare[any, peers.Nothing]("store_flush"), count))
 			}
 		}
 		for range 2 { // the second waits for the next periodic write

@@ -264,7 +264,8 @@ func TestSimTransferSurvivesASlowRestart(t *testing.T) {
 		w.Games = []game.Def{rules.Game()}
 		n := w.Boot("")
 		north, south := w.Found("north", 1), w.Found("south", 1)
-		n.Peers.Serve(peers.Declare[any, any]("transfer_offer").Handle(func(context.Context, string, any) (any, error) {
+		offer := peers.Declare[any, any]("transfer_offer")
+		n.Peers.Serve(peers.Handle(offer, func(context.Context, string, any) (any, error) {
 			return nil, peers.Unavailable("not yet")
 		}))
 		_, _ = cluster.Invoke(context.Background(), n.Node, north, simtest.Dispatch, game.Destination{Name: "south"})

@@ -131,9 +131,9 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 			for _, n := range w.Alive() {
 				original := peers.New(peers.Config{ID: n.ID})
 				original.Serve(n.Worlds.Methods()...)
-				offer := peers.Declare[json.RawMessage, json.RawMessage]("transfer_offer")
+				offer := peers.Declare[json.RawMessage, any]("transfer_offer")
 				n.Peers.Serve(
-					offer.Handle(func(ctx context.Context, _ string, body json.RawMessage) (json.RawMessage, error) {
+					peers.Handle(offer, func(ctx context.Context, _ string, body json.RawMessage) (any, error) {
 						var in struct {
 							Match    string `json:"match"`
 							Transfer []byte `json:"transfer"`
@@ -143,7 +143,7 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 						x.Target.Key = rand.Text()
 						in.Transfer = x.Append(nil)
 						body, _ = json.Marshal(in)
-						return offer.Call(ctx, original, n.ID, body)
+						return peers.Call(ctx, original, n.ID, offer, body)
 					}),
 				)
 			}

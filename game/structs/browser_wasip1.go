@@ -53,7 +53,6 @@ func marshal(v any) ([]byte, error) {
 
 func (*program) prepareServer(*game.Def) error { return nil }
 func (*match) handleEvents(*game.Tick) bool    { return true }
-func isUnstarted(*game.Setup) bool             { return false }
 
 func (*match) Save(b []byte) []byte                { return b }
 func (*match) Load([]byte) error                   { return errBrowser }

@@ -56,6 +56,7 @@ func (m *match) followHost(t *game.Tick) {
 
 // UseFormat converts the extras. Package loop calls it when it changes the format of the match.
 func (m *match) UseFormat(f journal.Format) {
+	m.hostFormat = f
 	d := &m.deferred
 	if d.Format8 == (f >= journal.Format8) {
 		return
@@ -83,13 +84,10 @@ func (m *match) UseFormat(f journal.Format) {
 	m.dropUnsaved()
 }
 
-// has reports whether the match has a behavior of journal.Format8, as its layout says. The layout does not tell later
-// formats apart, so their behaviors have to be asked of cause.Tracker.Format.
+// has reports whether the match has a behavior of journal.Format8 or a later one. Outside of a Step or a migration, it
+// knows only the layout of the state, and so no later format.
 func (m *match) has(b behavior.Behavior) bool {
-	if b.Format() != journal.Format8 {
-		panic("structs: the layout does not say whether the match has that behavior")
-	}
-	return m.deferred.Format8
+	return m.deferred.Format8 && b.In(max(m.hostFormat, journal.Format8))
 }
 
 func (d *deferred) useLayoutOf(other *deferred) { d.Format8 = other.Format8 }

@@ -24,20 +24,9 @@ var (
 // any release. A prediction module does not have it.
 func Inspect(m game.Match) (inspect.Match, bool) { return hosting.Find[inspect.Match](m) }
 
-// Unstarted returns a definition whose matches begin with the zero state: they skip Rules.Settings and Rules.Start,
-// which may need the settings or the name of a real match. The server's tools ask such a match about the game's types.
-// A game on rows starts as usual. A prediction module does not have it.
-func Unstarted(def game.Def) game.Def {
-	create := def.New
-	def.New = func(s game.Setup) (game.Match, error) {
-		s.Previous = noStart[:0]
-		return create(s)
-	}
-	return def
+// newUnstarted is game.Def.Unstarted.
+func (p *program) newUnstarted(setup game.Setup) (game.Match, error) {
+	m := p.blankMatch(p.completeSetup(setup))
+	m.unstarted = true
+	return m, nil
 }
-
-// noStart marks the Setup of an unstarted match, as the memory of its empty Previous. The request has to pass through
-// whatever wraps Def.New, and Setup can get no field for it, because a game may keep one in its state.
-var noStart [1]byte
-
-func isUnstarted(s *game.Setup) bool { return cap(s.Previous) > 0 && &s.Previous[:1][0] == &noStart[0] }

@@ -8,16 +8,18 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // isolation is how a match tells its host which handler runs, so that a fault costs only that handler's event.
 type isolation struct {
-	causes  *cause.Tracker // of the tick in progress; nil if the host never runs a tick again
-	running cause.ID
-	subject uint32 // the player for whom that handler runs, or 0
-	backlog backlog
-	census  census   // outlasts the Step
-	told    []uint32 // see tellUnsaved
+	causes     *cause.Tracker // of the tick in progress; nil if the host never runs a tick again
+	running    cause.ID
+	subject    uint32 // the player for whom that handler runs, or 0
+	backlog    backlog
+	census     census         // outlasts the Step
+	hostFormat journal.Format // likewise; 0 until a host has told it
+	told       []uint32       // see tellUnsaved
 
 	overflows map[uint32]overflow // by player
 }
@@ -37,7 +39,7 @@ func (m *match) amended(a behavior.Amendment) bool { return m.recorder().Amended
 // handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
 // game has failed.
 func (m *match) handleEvents(t *game.Tick) bool {
-	m.isolation = isolation{causes: cause.Of(t), census: m.census}
+	m.isolation = isolation{causes: cause.Of(t), census: m.census, hostFormat: m.hostFormat}
 	m.beginSaves()
 	m.sendQueuedGrants()
 	for i := range t.Events {

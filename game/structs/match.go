@@ -103,13 +103,14 @@ type match struct {
 	*program
 	isolation
 	observation
-	setup   game.Setup // without the state of the previous round
-	tick    Tick
-	writer  writer
-	saves   liveSaves
-	encoder encoder // for Save
-	loaded  bool    // Rules.Loaded has yet to run
-	foreign []byte  // the state that was just loaded, if it has other fields than this version's
+	setup     game.Setup // without the state of the previous round
+	tick      Tick
+	writer    writer
+	saves     liveSaves
+	encoder   encoder // for Save
+	loaded    bool    // Rules.Loaded has yet to run
+	unstarted bool    // see game.Def.Unstarted
+	foreign   []byte  // the state that was just loaded, if it has other fields than this version's
 
 	viewWriter *writer // nil until a viewpoint needs rows
 }
@@ -128,16 +129,17 @@ func (p *program) blankMatch(setup game.Setup) *match {
 	return m
 }
 
-func (p *program) newMatch(setup game.Setup) (game.Match, error) {
+func (p *program) completeSetup(setup game.Setup) game.Setup {
 	if setup.Hz == 0 {
 		setup.Hz = p.rules.Def.WithDefaults().Hz
 	}
 	setup.Round = max(setup.Round, 1)
+	return setup
+}
+
+func (p *program) newMatch(setup game.Setup) (game.Match, error) {
+	setup = p.completeSetup(setup)
 	m := p.blankMatch(setup)
-	if !inBrowser && isUnstarted(&setup) {
-		m.setup = setup
-		return m, nil
-	}
 	if apply := p.rules.Settings.apply; apply != nil {
 		if err := apply(m.state, setup.Settings); err != nil {
 			return nil, err

@@ -245,7 +245,7 @@ func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error
 		checked = true
 		t := key.(reflect.Type).Elem()
 		failed := loadSave(adapt(t, save), newOf(t))
-		if failed == nil && isUnstarted(&m.setup) {
+		if failed == nil && m.unstarted {
 			failed = checkLists(t, save)
 		}
 		if failed != nil {

@@ -55,7 +55,11 @@ func (m *match) reloadLiveSaves(earlier []byte, forwards bool) {
 	var scratch game.Match
 	added := m.addedToSave(earlier)
 	if len(added) > 0 {
-		scratch, _ = m.newMatch(m.setup) // as it has before
+		create := m.newMatch
+		if m.unstarted {
+			create = m.newUnstarted
+		}
+		scratch, _ = create(m.setup) // as it has before
 	}
 	for _, s := range m.seats {
 		live := m.liveSave(s.Number)

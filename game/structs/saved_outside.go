@@ -40,10 +40,10 @@ func OpenSave(games []game.Def, stored []byte, writer int, save any) (encode fun
 
 // defaultSave decodes a new player's save into a pointer, and reports whether the game has made one.
 func defaultSave(def game.Def, save any) bool {
-	if def.TypeInfo == "" { // a game on rows
+	if def.Unstarted == nil { // a game on rows
 		return false
 	}
-	m, _ := Unstarted(def).New(game.Setup{})
+	m, _ := def.Unstarted(game.Setup{})
 	x, ok := Inspect(m)
 	return ok && unmarshal(x.FirstSave(), save) == nil
 }
@@ -59,14 +59,14 @@ func (m *match) FirstSave() []byte {
 // makeFirstSave does without Start if that fails, as it may without the name or the settings of a real match.
 func (p *program) makeFirstSave() (data []byte) {
 	def, player := p.rules.Def.WithDefaults(), game.Player{Number: 1}
-	try := func(previous []byte) {
+	try := func(create func(game.Setup) (game.Match, error)) {
 		defer func() { _ = recover() }() // then there is no data
-		created, err := p.newMatch(game.Setup{Seats: def.Seats, Hz: def.Hz, Previous: previous})
+		created, err := create(game.Setup{Seats: def.Seats, Hz: def.Hz})
 		if err != nil {
 			return
 		}
 		m := matchOf(created)
-		if isUnstarted(&m.setup) {
+		if m.unstarted {
 			makeMaps(reflect.ValueOf(m.typed))
 		}
 		t := game.Tick{N: 1, Rand: game.NewRand(1), Players: []game.Player{player}, Clock: game.Clock{Hz: def.Hz}}
@@ -74,9 +74,9 @@ func (p *program) makeFirstSave() (data []byte) {
 			data, _ = encodeStored(made) // likewise
 		}
 	}
-	try(nil)
+	try(p.newMatch)
 	if data == nil {
-		try(noStart[:0])
+		try(p.newUnstarted)
 	}
 	return data
 }

@@ -74,6 +74,7 @@ func (p *program) prepareServer(def *game.Def) error {
 		def.Brain = p.newBrain
 	}
 	def.ExtraAxes = def.ExtraAxes || len(r.Input.controls.fields)-r.Input.controls.buttons > game.NumAxes
+	def.Unstarted = p.newUnstarted
 	def.TypeScript, def.TypeInfo = p.typeScript, p.typeInfo()
 	def.ClientTypes, def.Collections = p.clientTypes, p.layout.state.hasCollection()
 	return nil

@@ -11,8 +11,11 @@ import (
 
 // typesOf returns a match to ask about the types of a game, or nil.
 func typesOf(def game.Def) game.Match {
+	if def.Unstarted == nil {
+		return nil
+	}
 	def = def.WithDefaults()
-	m, _ := structs.Unstarted(def).New(game.Setup{Seats: def.Seats, Hz: def.Hz})
+	m, _ := def.Unstarted(game.Setup{Seats: def.Seats, Hz: def.Hz})
 	return m
 }
 
@@ -33,7 +36,9 @@ func SaveLosses(def game.Def, save []byte) (losses []string, err error) {
 		return nil, nil
 	}
 	losses, checked, err := r.SaveLosses(save)
-	for _, d := range []game.Def{def, structs.Unstarted(def)} {
+	unstarted := def
+	unstarted.New = def.Unstarted
+	for _, d := range []game.Def{def, unstarted} {
 		if checked {
 			break
 		}

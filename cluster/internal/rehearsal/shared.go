@@ -38,10 +38,9 @@ func SharedSaveLosses(games []game.Def) (lines []string) {
 }
 
 func sharerOf(def game.Def) saveSharer {
-	if !def.Saves || def.TypeInfo == "" {
+	if !def.Saves {
 		return nil
 	}
-	defer func() { _ = recover() }() // a game that wraps its matches may not expect this one
 	s, _ := structs.Inspect(typesOf(def))
 	return s
 }

@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -40,18 +41,19 @@ func TestRun(t *testing.T) {
 
 // A host that asserts the type of a game.Match does not look through Match. It takes hosting.Find, or Own.
 func TestNothingIsHiddenByMistake(t *testing.T) {
-	hidden := []string{"game.Seer", "binding.Predictor", "rope.Saver", "Idler"} // on purpose; see hosting.Find
-	ofWrappers := []string{"staller"}
+	hidden := []string{"game.Seer", "binding.Predictor", "Predictor", "Decider", "rope.Saver", "Idler"} // see hosting.Find
+	ofWrappers := []string{"staller", "Wrapper", "T"}
+	fromMatch := regexp.MustCompile(`(^|\.)(world|[mM]atch|m|w)$`) // the names that hosts give a game.Match
 	found := 0
-	for _, dir := range []string{"game/loop", "game/gametest", "game/internal/*", "cluster/internal/rehearsal"} {
+	for _, dir := range []string{"game/loop", "game/gametest", "game/internal/*", "cluster/internal/rehearsal",
+		"cluster/internal/rowtypes"} {
 		for _, f := range parsed(t, dir) {
 			ast.Inspect(f, func(n ast.Node) bool {
 				a, ok := n.(*ast.TypeAssertExpr)
 				if !ok || a.Type == nil {
 					return true
 				}
-				from, ok := a.X.(*ast.SelectorExpr)
-				if !ok || !slices.Contains([]string{"world", "Match", "match"}, from.Sel.Name) {
+				if !fromMatch.MatchString(types.ExprString(a.X)) {
 					return true
 				}
 				found++

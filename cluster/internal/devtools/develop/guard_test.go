@@ -249,7 +249,7 @@ func TestGuardPassesOnDatesAndTheDoor(t *testing.T) {
 		m, _ := def.New(game.Setup{})
 		own := sandbox.Own(m)
 		if own.(game.DateSleeper).NextDate() != 5 || own.(game.Awaiter).AwaitedBy(game.Call{}) != 6 {
-			t.Error("the guard hides a method")
+			t.Error("the guard does not lead to the game's own match")
 		}
 		if err := def.Door(m, game.Visitor{}); err.Error() != "tick 0" {
 			t.Error(err)

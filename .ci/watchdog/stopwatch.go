@@ -10,8 +10,11 @@ import (
 // clockTick is the unit of CPU times in /proc.
 const clockTick = 10 * time.Millisecond
 
+// spinning is the CPU time after which a descendant is no longer taken for a compiler, and may be what hangs.
+const spinning = time.Minute
+
 // A stopwatch estimates for how long a process has computed or slept. It stands still while the process waits for a
-// core, or for a descendant that is busy, such as a compiler.
+// core, or for a descendant that is busy for a short time, such as a compiler.
 type stopwatch struct {
 	proc    fs.FS
 	pid     int
@@ -54,7 +57,7 @@ func (s *stopwatch) runnable(pid string, children map[string][]string) bool {
 		}
 	}
 	for _, child := range children[pid] {
-		if s.runnable(child, children) {
+		if p, _ := s.stat(child); p.used < spinning && s.runnable(child, children) {
 			return true
 		}
 	}

@@ -61,6 +61,8 @@ func (t *transcript) line(line string) {
 	switch {
 	case !t.quiet || t.stuck:
 		t.print(line)
+	case m == nil && strings.Contains(line, ".go:") && strings.Contains(line, ": warning: "): // of package gametest
+		t.print(line)
 	case m == nil && t.current != "" && strings.HasPrefix(line, "    "):
 		t.held[t.current] = append(t.held[t.current], line...)
 	case m == nil:

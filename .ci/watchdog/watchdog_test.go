@@ -119,6 +119,7 @@ func TestStopwatch(t *testing.T) {
 		{"computing on two cores", "R", "S", "S", 200, time.Second},
 		{"starved", "R", "S", "R", 2, 20 * time.Millisecond},
 		{"waiting for a compiler", "S", "R", "S", 0, 0},
+		{"waiting for a node that spins", "S", "R", "S", 0, time.Second},
 	} {
 		proc := fstest.MapFS{}
 		add := func(folder, state string, parent, ticks int) {
@@ -129,6 +130,9 @@ func TestStopwatch(t *testing.T) {
 		add("10/task/11", test.thread, 1, 0)
 		add("20", "S", 10, 0)
 		add("30", "S", 20, 0)
+		if strings.HasSuffix(test.name, "spins") {
+			add("30", "S", 20, int(spinning/clockTick))
+		}
 		add("30/task/31", test.grandchild, 20, 0)
 		add("40", "S", 1, 0)
 		add("40/task/40", test.stranger, 1, 0)

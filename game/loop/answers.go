@@ -99,7 +99,7 @@ func (c *Core) lacksPlayers(a *pending.Answer) bool {
 }
 
 // A staller is a game.Match whose Step can fail or be skipped without a panic, as under overtime dev. The answers of
-// such a Step are handed to the next one again, and its calls are dropped.
+// such a Step are handed to the next one again, and its calls and notices are dropped.
 type staller interface {
 	// Stalled reports whether the last Step has left the state as it was before.
 	Stalled() bool

@@ -366,7 +366,7 @@ func (m *match) Load(b []byte) error {
 
 func (m *match) beginLoad() {
 	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
-	m.saves, m.isolation = liveSaves{}, isolation{}
+	m.saves, m.isolation = liveSaves{}, isolation{hostFormat: m.hostFormat}
 }
 
 // formatFor returns the format that loads a saved state.

@@ -49,7 +49,7 @@ func ask[In, Out any](ctx context.Context, c *Controller, method peers.Method[In
 			out, err = peers.Call(attempt, c.peers, leader, method, in)
 			stop()
 			abort()
-			if !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
+			if peers.Unsupported(err) || !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
 				return out, err
 			}
 			if ctx.Err() == nil {

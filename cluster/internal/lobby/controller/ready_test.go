@@ -59,6 +59,17 @@ func TestPollWaitsForNewsOfAReadyCheck(t *testing.T) {
 	})
 }
 
+func TestMethodThatTheLeaderLacksFailsAtOnce(t *testing.T) {
+	future := peers.Declare[peers.Nothing, peers.Nothing]("lobby_future")
+	inCluster(t, duelQueue, func(c *testCluster) {
+		began := time.Now()
+		_, err := ask(c.Context(), c.other.Controller, future, peers.Nothing{})
+		if took := time.Since(began); !peers.Unsupported(err) || took > time.Second {
+			c.Errorf("%v after %v", err, took)
+		}
+	})
+}
+
 func TestReloadAddsAReadyCheck(t *testing.T) {
 	inCluster(t, strings.Replace(duelQueue, `"size":2`, `"size":4`, 1), func(c *testCluster) {
 		ann, bob := c.add("ann"), c.addReady("bob")

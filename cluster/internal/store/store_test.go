@@ -54,6 +54,10 @@ func TestNewestFormatHasItsOwnSchema(t *testing.T) {
 		t.Errorf("schema %d has match format %d, and the one before %d",
 			newest, MatchFormat(newest), MatchFormat(newest-1))
 	}
+	if newest != PreviousSchema+1 {
+		t.Error("Migrate, StayCompatible, Import and holdSchema know only PreviousSchema and the newest. Give them " +
+			"the schema of the format that is asked for, or asking for format 8 would confirm a later one.")
+	}
 }
 
 func openUnconfirmed(t testing.TB, address string) *Store {

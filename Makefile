@@ -294,7 +294,7 @@ demo: build
 # CELLS="kill owner;" selects one kind of fault. CELLS="gold;" selects worlds and saves with PostgreSQL.
 # Inject every fault into real clusters RUNS (50) times, then random ones for MINUTES (10)
 soak:
-	SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" .ci/postgres \
+	TEST_REAL_CPU=1 SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" .ci/postgres \
 		go test -run '^TestSoak' -count=1 -timeout 0 -parallel $(SIEGES) -v ./cmd/overtime
 
 # Small simulations run with every seed, those of players and tickets with a part, and that of 20 nodes with one in 50.

@@ -39,7 +39,7 @@ type Config struct {
 	Sending  func(*host.Match, loop.Call) (store.Sending, bool)
 	AddGrant func(ctx context.Context, timeout time.Duration, x store.Sending) error
 
-	// Confirmed reports whether files may have formats that the previous release cannot read. It may be nil.
+	// Confirmed reports whether files may have formats that v0.6.0 cannot read. It may be nil.
 	Confirmed func() bool
 	// ReleaseWorld calls Release for a world that cannot be loaded.
 	ReleaseWorld func(ctx context.Context, world string) error

@@ -8,15 +8,15 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// stalling makes a call and leaves a notice in each Step, and stalls in the first.
-type stalling struct {
+// stallsOnce makes a call and leaves a notice in each Step, and stalls in the first.
+type stallsOnce struct {
 	opaque
 	steps int
 }
 
-func (s *stalling) Stalled() bool { return s.steps == 1 }
+func (s *stallsOnce) Stalled() bool { return s.steps == 1 }
 
-func (s *stalling) Step(t *game.Tick) {
+func (s *stallsOnce) Step(t *game.Tick) {
 	s.steps++
 	_ = t.Call(game.Call{Service: "shop"}) // the test counts the calls
 	cause.Of(t).Notices = append(cause.Of(t).Notices, Notice{Kind: NoticeLost})
@@ -24,7 +24,7 @@ func (s *stalling) Step(t *game.Tick) {
 
 func TestStalledStepLeavesNeitherCallsNorNotices(t *testing.T) {
 	def := game.Def{Name: "stalling", Version: 1, Unattended: true, Services: []string{"shop"},
-		New: func(game.Setup) (game.Match, error) { return &stalling{}, nil }}
+		New: func(game.Setup) (game.Match, error) { return &stallsOnce{}, nil }}
 	c, err := NewCore(def, journal.Header{Game: def.Name, Version: 1, Hz: 30, Every: 1, Format: journal.Latest(),
 		Outbox: true})
 	ok(t, err)

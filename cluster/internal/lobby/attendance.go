@@ -84,7 +84,7 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 	}
 	limit := AbandonAfter
 	if m.line.tickets[id] != nil { // its polls are rare, and may be shed
-		limit = PlaceLife
+		limit = forgetAfter
 	}
 	return p != Polling && now.Sub(a.silent) >= limit && m.checkOf(id) == nil
 }

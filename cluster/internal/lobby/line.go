@@ -15,8 +15,10 @@ import (
 const (
 	// ReportEvery is how often a node reports a player whose request is open.
 	ReportEvery = 3 * time.Second
-	// PlaceLife is how long a player's proof of their time of arrival is valid.
-	PlaceLife = 2 * time.Minute
+	// PlaceLife is how long a player's proof of their time of arrival is valid at least.
+	PlaceLife = 30 * time.Minute
+
+	forgetAfter = 2 * time.Minute // of absence, for a player or a parked ticket
 
 	presentFor = 2 * ReportEvery
 	regatherIn = 5 * time.Second // for players to reach a new leader, before it serves the line
@@ -47,6 +49,9 @@ type Spot struct {
 	Position int           `json:"position,omitempty"` // in players, from 1; 0: not known yet
 	Estimate time.Duration `json:"estimate,omitempty"` // of the further wait; 0: there is no basis for one
 	Region   string        `json:"region,omitempty"`
+
+	// Rest is how long the player may pause after a poll, and still count as present.
+	Rest time.Duration `json:"rest,omitempty"`
 }
 
 // Remaining returns what is left of a Spot.Estimate after some time, in whole seconds, and at least one. 0 stays 0.
@@ -315,7 +320,7 @@ func (m *Matcher) Recount(now time.Time) {
 			l.depart(w, false)
 		}
 		w.estimate = 0
-		if w.ticket == nil && now.Sub(w.seen) > AbandonAfter+ReportEvery {
+		if w.ticket == nil && now.Sub(w.seen) > forgetAfter {
 			w.removed = true
 			delete(l.players, w.player)
 		}

@@ -261,6 +261,10 @@ type Config struct {
 	// 20,000 for each such core. Beyond 20,000, it is at most half of the open file limit.
 	MaxPlayers int
 
+	// ReservedCores is the CPU time that the node gets however busy its machine is, such as a pod's request. The node
+	// admits matches for at least that many cores, and for more while more are idle. 0 means none.
+	ReservedCores float64
+
 	// MaxRedundant limits the additional connections that players open to hide packet loss. The default is 1,500 for each
 	// such core, and a negative value disables them.
 	MaxRedundant int
@@ -502,6 +506,8 @@ func (c Config) validate() error {
 		return errors.New("--bots must not be negative")
 	case c.MaxMatches < 0 || c.MaxPlayers < 0 || c.MaxWorlds < 0:
 		return errors.New("--max-matches, --max-worlds and --max-players must not be negative")
+	case !(c.ReservedCores >= 0):
+		return fmt.Errorf("--reserved-cores %v: want 0 or more", c.ReservedCores)
 	case c.PlayerRate < 0 || c.AdminRate < 0:
 		return errors.New("--player-rate and --admin-rate must not be negative")
 	case c.AddressRate < 0 || c.AddressCodes < 0 || c.AddressMatches < 0:

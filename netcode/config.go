@@ -74,15 +74,15 @@ func DefaultLimits() (matches, players, redundant int) {
 
 // SystemMemory returns the bytes of memory that the process's container has, or else its machine. It is 0 on systems
 // other than Linux. Any goroutine.
-func SystemMemory() int64 { return int64(min(machine.Own().Memory, 1<<62)) }
+func SystemMemory() int64 { return int64(min(machine.Present().Memory, 1<<62)) }
 
 // SystemCPU returns how many cores' worth of CPU time the process may use, and a new meter for it.
 func SystemCPU() (cores float64, meter loop.CPUMeter) {
 	if machine.Fixed() {
 		return machine.FixedCores, machine.FixedMeter{}
 	}
-	cores = float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU()))
-	return min(cores, cmp.Or(machine.Own().Quota, cores)), machine.NewMeter()
+	m := machine.NewMeter()
+	return m.Cores(), m
 }
 
 // limitsFor takes the runtime's limits besides the system's.

@@ -261,6 +261,29 @@ func TestOnlyTheDefaultRequestIsALimit(t *testing.T) {
 	}
 }
 
+func TestANodeCountsOnTheCoresThatItRequests(t *testing.T) {
+	for set, want := range map[string]string{
+		"replicas=3":                  "1",
+		"resources.requests.cpu=4":    "4",
+		"resources.requests.cpu=500m": "500m",
+		"resources.limits.cpu=2":      "1",
+		"resources.requests.cpu=null": "",
+		"resources=null":              "",
+
+		"resources.requests=null,resources.limits.cpu=2": "2", // Kubernetes then requests the limit
+	} {
+		pods, got := render(t, append(variants(t)["minimal"], "--set", set)...)["StatefulSet mygame"], ""
+		for _, env := range pods.Spec.Template.Spec.Containers[0].Env {
+			if env.Name == "OVERTIME_RESERVED_CORES" {
+				got = env.Value
+			}
+		}
+		if got != want {
+			t.Errorf("%s: %q cores are reserved, want %q", set, got, want)
+		}
+	}
+}
+
 // An API server accepts objects that refer to names that do not exist.
 func TestObjectsReferToEachOther(t *testing.T) {
 	for name, values := range variants(t) {

@@ -88,7 +88,8 @@ persistence:
 extraArgs: []
 extraEnv: []
 
-# A CPU limit throttles the process in the middle of a tick, so there is none.
+# A CPU limit throttles the process in the middle of a tick, so there is none. A node counts on the cores that it
+# requests, and uses more while they are idle.
 # Without requests.memory, a pod requests 1Gi, and is limited to that unless you set limits.memory. With a request of
 # your own, it has only the limit that you set. A node admits only the matches that fit into its limit.
 resources:

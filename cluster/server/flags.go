@@ -170,6 +170,24 @@ func (c *Call) Logger() (*slog.Logger, error) {
 	return nil, fmt.Errorf("--log-format %q: want text or json", c.flagValue("log-format"))
 }
 
+// coresValue is a number of cores, also in thousandths as Kubernetes writes them.
+type coresValue float64
+
+func (v *coresValue) String() string { return strconv.FormatFloat(float64(*v), 'g', -1, 64) }
+
+func (v *coresValue) Set(text string) error {
+	text, thousandths := strings.CutSuffix(text, "m")
+	cores, err := strconv.ParseFloat(text, 64)
+	if err != nil || !(cores >= 0) {
+		return errors.New("want a number of cores, such as 2, 0.5 or 500m")
+	}
+	if thousandths {
+		cores /= 1000
+	}
+	*v = coresValue(cores)
+	return nil
+}
+
 // listValue is a list flag, separated by commas or white space. The first use replaces the default; further uses
 // append to the list.
 type listValue struct {

@@ -152,6 +152,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 		"maximum number of worlds in the whole cluster, asleep or not")
 	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000),
 		"maximum number of players, including promised seats"+perCore(o.MaxPlayers))
+	f.Var((*coresValue)(&o.ReservedCores), "reserved-cores",
+		"`CORES` that the node gets however busy its machine is, such as 2 or 500m; it uses more while they are idle")
 	f.IntVar(&o.MaxRedundant, "max-redundant", cmp.Or(o.MaxRedundant, 1500),
 		"maximum number of redundant connections, three for each player who sees packet loss; 0 turns them off"+
 			perCore(o.MaxRedundant))

@@ -44,6 +44,19 @@ func TestValuesAsTheyAreGiven(t *testing.T) {
 	}
 }
 
+func TestReservedCoresAsKubernetesWritesThem(t *testing.T) {
+	for text, want := range map[string]float64{"2": 2, "0.5": 0.5, "1500m": 1.5} {
+		if got := configure(t, Program{}, []string{"OVERTIME_RESERVED_CORES=" + text}).ReservedCores; got != want {
+			t.Errorf("%s: %v cores", text, got)
+		}
+	}
+	for _, text := range []string{"-1", "NaN", "2 cores", "m"} {
+		if new(coresValue).Set(text) == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+}
+
 func TestConfigSuppliesDefaults(t *testing.T) {
 	p := Program{Name: "mygame", Config: cluster.Config{
 		Games: []game.Def{tag.Game()}, Listen: ":7000", Origins: []string{"https://a.example"}, Bots: 3, Proxy: true,

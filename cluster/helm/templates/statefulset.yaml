@@ -119,6 +119,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: {{ $zones | ternary "metadata.labels['topology.kubernetes.io/zone']" "spec.nodeName" }}
+            {{- with ((.Values.resources).requests).cpu | default ((.Values.resources).limits).cpu }}
+            - name: OVERTIME_RESERVED_CORES # not a flag, which an earlier image would refuse
+              value: {{ quote . }}
+            {{- end }}
             {{- with (.Values.store).secretName }}
             - name: OVERTIME_STORE
               valueFrom:

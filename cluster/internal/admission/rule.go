@@ -61,6 +61,7 @@ type Claim struct {
 type Node struct {
 	MaxMatches, MaxPlayers int
 	Cores                  float64 // 0: CPU time is not measured
+	ReservedCores          float64 // that it gets however busy its machine is
 	Peers                  int     // nodes that share the matches of one that fails
 
 	Matches     int // running
@@ -116,9 +117,11 @@ func (l *Ledger) cores(n *Node, d demand) (process, matches float64) {
 	return d.ticks + max(0, other), matches
 }
 
-// limit returns a share of the CPU time, less what others take and what a priority must leave. least is for matches.
+// limit returns a share of the CPU time that other programs leave, less what a priority must leave. least is for
+// matches.
 func (l *Ledger) limit(n *Node, share float64, p Priority) (cores, least float64) {
-	cores, least = max(0, share*n.Cores-l.foreign), min(minShare*n.Cores, minCores)
+	available := max(n.Cores-l.foreign, min(n.ReservedCores, n.Cores))
+	cores, least = share*available, min(minShare*n.Cores, minCores)
 	if p >= Owed || n.Peers == 0 {
 		return cores, least
 	}

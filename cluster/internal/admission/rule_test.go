@@ -135,6 +135,26 @@ func TestABusyLaptopStartsMatches(t *testing.T) {
 	}
 }
 
+func TestCapacityOnASharedHost(t *testing.T) {
+	for name, c := range map[string]struct{ cores, foreign, reserved, want float64 }{
+		"six of 64 cores are idle":     {64, 58, 0, 6},
+		"a reservation is no ceiling":  {64, 58, 1, 6},
+		"a host without idle time":     {64, 64, 2, 2},
+		"a limit that is all reserved": {4, 4, 4, 4},
+		"more than it may use":         {2, 2, 8, 2},
+	} {
+		m := newMachine(c.cores, 0.05)
+		m.foreign, m.ReservedCores = c.foreign, c.reserved
+		for range 30 {
+			m.second()
+		}
+		peak, mean := m.crowd(240)
+		if peak*c.cores > c.want || mean*c.cores < 0.8*c.want {
+			t.Errorf("%s: peak %.2f, mean %.2f of %v cores", name, peak*c.cores, mean*c.cores, c.want)
+		}
+	}
+}
+
 func TestPromisedSeatsCount(t *testing.T) {
 	m := newMachine(0, 0)
 	m.MaxPlayers, m.Coming = 11, []Claim{duel}

@@ -131,14 +131,25 @@ func (s *Scheduler) nodeLocked() *admission.Node {
 	return n
 }
 
+// measureCPU returns admission.Node.Cores, and two arguments of admission.Ledger.Measure.
+func measureCPU(cfg Config) (cores, used, foreign float64) {
+	cores = cfg.Cores
+	if cfg.CPU == nil {
+		return cores, -1, 0
+	}
+	if m, ok := cfg.CPU.(resizable); ok && cores > 0 {
+		cores = m.Cores()
+	}
+	used, available := cfg.CPU.Measure()
+	if used == 0 && math.IsInf(available, 1) { // a sandbox that tells no idle time may still tell that of the process
+		used = -1
+	}
+	return cores, used, max(0, cores-available)
+}
+
 // measureCosts is a part of Measure.
 func (s *Scheduler) measureCosts() {
-	used, foreign := -1.0, 0.0
-	if s.cfg.CPU != nil {
-		if measured, available := s.cfg.CPU.Measure(); !math.IsInf(available, 1) {
-			used, foreign = measured, max(0, s.cfg.Cores-available)
-		}
-	}
+	cores, used, foreign := measureCPU(s.cfg)
 	heirs, _ := s.partners.of(s.peers.ID(), s.nodes())
 	players, connections := 0, s.cfg.Connections()
 	for _, x := range s.peers.Staying() {
@@ -148,7 +159,7 @@ func (s *Scheduler) measureCosts() {
 	}
 	s.making.Lock()
 	defer s.making.Unlock()
-	s.node.Peers = len(heirs)
+	s.node.Cores, s.node.Peers = cores, len(heirs)
 	s.readLocked()
 	s.served = max(float64(players)+float64(s.seated.Load()), s.served*servedDecay)
 	s.ledger.Measure(time.Now(), used, foreign, connections)

@@ -22,12 +22,15 @@ type Limits struct {
 // Own returns the limits that the process had at the first call. Any goroutine.
 func Own() Limits { return ownLimits() }
 
-var ownLimits = sync.OnceValue(func() Limits {
+var ownLimits = sync.OnceValue(Present)
+
+// Present returns the limits that the process has now. It reads several files. Any goroutine.
+func Present() Limits {
 	if runtime.GOOS != "linux" {
 		return Limits{}
 	}
 	return system{os.DirFS("/")}.limits()
-})
+}
 
 // system is the root of a file system. What cannot be read there is empty, and an invalid number is 0.
 type system struct{ root fs.FS }

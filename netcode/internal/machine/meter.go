@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"os"
+	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -24,7 +26,7 @@ type Meter struct {
 type reading struct {
 	at          time.Time
 	used        float64 // by the process
-	idle, total float64 // of the cores that it may run on
+	idle, total float64 // of the cores that it may run on; idle includes the work that gives way to the process
 }
 
 // NewMeter returns a meter whose first measurement begins now.
@@ -35,7 +37,8 @@ func NewMeter() *Meter {
 }
 
 // Measure returns the cores that the process has used since the last call, and that plus the idle time of the cores
-// that it may run on, up to its present quota. available is +Inf where the system tells neither.
+// that it may run on, up to its present quota. Work of a lower priority (nice) counts as idle time. available is +Inf
+// where the system tells neither idle time nor a quota.
 func (m *Meter) Measure() (used, available float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -50,36 +53,56 @@ func (m *Meter) Measure() (used, available float64) {
 	return used, min(available, cmp.Or(m.system.quota(), available))
 }
 
+// Cores returns how many cores' worth of CPU time the process may use now. That changes when its container is resized.
+func (m *Meter) Cores() float64 {
+	return lower(float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU())), m.system.quota())
+}
+
 // reading follows proc_pid_stat(5) and proc_stat(5).
 func (s system) reading() reading {
 	r := reading{at: time.Now()}
-	own := s.read("proc/self/stat")
-	if f := strings.Fields(own[strings.LastIndexByte(own, ')')+1:]); len(f) > 12 {
-		r.used = number(f[11]) + number(f[12])
+	own, nice := s.read("proc/self/stat"), false
+	if f := strings.Fields(own[strings.LastIndexByte(own, ')')+1:]); len(f) > 16 {
+		r.used, nice = number(f[11])+number(f[12]), number(f[16]) > 0
 	}
-	allowed := s.field("proc/self/status", "Cpus_allowed_list:")
-	for line := range strings.Lines(s.read("proc/stat")) {
-		core, ok := strings.CutPrefix(line, "cpu")
-		if !ok {
-			break
+	for _, f := range s.ownCores() {
+		r.idle += number(f[4]) + number(f[5])
+		if !nice { // else that time includes its own, and the rest does not give way
+			r.idle += number(f[2])
 		}
-		if f := strings.Fields(core); len(f) > 8 && core[0] != ' ' && contains(allowed, number(f[0])) {
-			r.idle += number(f[4]) + number(f[5])
-			for _, ticks := range f[1:9] {
-				r.total += number(ticks)
-			}
+		for _, ticks := range f[1:9] {
+			r.total += number(ticks)
 		}
 	}
 	return r
 }
 
-// contains reports whether a list such as 0-3,8 has a core.
-func contains(list string, core float64) bool {
-	for part := range strings.SplitSeq(list, ",") {
-		first, last, _ := strings.Cut(part, "-")
-		if part != "" && number(first) <= core && core <= max(number(first), number(last)) {
-			return true
+// ownCores returns the fields of /proc/stat for each core that the process may run on.
+func (s system) ownCores() (cores [][]string) {
+	for line := range strings.Lines(s.read("proc/stat")) {
+		core, ok := strings.CutPrefix(line, "cpu")
+		if !ok {
+			break
+		}
+		if f := strings.Fields(core); len(f) > 8 && core[0] != ' ' {
+			cores = append(cores, f)
 		}
 	}
-	return false
+	allowed := parseCores(s.field("proc/self/status", "Cpus_allowed_list:"))
+	if len(allowed) == len(cores) { // LXC lists only the container's cores, and numbers them from 0
+		return cores
+	}
+	return slices.DeleteFunc(cores, func(f []string) bool { return !allowed[number(f[0])] })
+}
+
+// parseCores returns the cores of a list such as 0-3,8.
+func parseCores(list string) map[float64]bool {
+	cores := map[float64]bool{}
+	for part := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' }) {
+		first, last, _ := strings.Cut(part, "-")
+		for core := number(first); core <= max(number(first), number(last)); core++ {
+			cores[core] = true
+		}
+	}
+	return cores
 }

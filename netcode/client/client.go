@@ -143,7 +143,7 @@ func newClient(cfg Config) *Client {
 		place: Place{
 			Server: cfg.place.Server, Match: cfg.place.Match, URL: cfg.URL, Token: cfg.Token, Resume: cfg.Resume,
 			Player: cfg.place.Player, StableID: cfg.place.StableID, Game: cfg.place.Game,
-			ClientVersion: cfg.ClientVersion,
+			ClientVersion: cfg.ClientVersion, visits: cfg.place.visits,
 		},
 	}
 }
@@ -201,6 +201,8 @@ func (c *Client) run(ctx context.Context) error {
 			attempt = 0
 			c.playing = false
 			c.cfg.Log.Debug("connection lost", "code", uint16(end.code), "err", end.err)
+		} else if end.err != nil {
+			c.cfg.Log.Debug("cannot connect", "code", uint16(end.code), "err", end.err)
 		}
 		pause := time.Duration(0)
 		if step.wait >= 0 && c.spare.address() == "" {

@@ -57,7 +57,8 @@ func (s *Server) heldSeat(ctx context.Context, games []string) (Place, error) {
 				if m.Game != game {
 					continue
 				}
-				if place, err := s.Join(ctx, m.Match); !isGone(err) {
+				// A held seat needs no line, and one that is gone is not worth waiting for.
+				if place, err := s.Join(WithQueueStatus(ctx, nil), m.Match); !isGone(err) {
 					return place, err
 				}
 			}

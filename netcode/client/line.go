@@ -3,12 +3,14 @@ package client
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 )
 
@@ -18,13 +20,18 @@ const reasonCapacity = "capacity"
 // staleAfter is the number of failed requests in a row after which a position is no longer shown.
 const staleAfter = 5
 
-// blindWait is how long a caller waits who can neither see the line nor cancel.
+// blindWait is how long a caller waits who can neither see the line nor cancel, and how long one who sees it waits for
+// a node's first answer.
 const blindWait = 15 * time.Second
+
+// pendingQuery asks for status 202 in place of a 503 that only says to wait, which proxies take for a failure.
+const pendingQuery = "pending=true"
 
 type statusKey struct{}
 
 // WithQueueStatus returns a context that makes the calls of [Server] report to f while the player waits: in line for
 // a full server, or in a queue without QueueOptions.Status. f runs on the goroutine of the call, every few seconds.
+// With such a context, Join and JoinCode wait in line too.
 func WithQueueStatus(ctx context.Context, f func(QueueStatus)) context.Context {
 	return context.WithValue(ctx, statusKey{}, f)
 }
@@ -52,10 +59,31 @@ func (s QueueStatus) Summary() string {
 	return fmt.Sprintf("%s (about %.0f min)", s.Text, math.Round(*s.Estimate/60))
 }
 
-// linePlace is the player's place in line, which comes with the error "full".
+// linePlace is the answer to a player who waits. It has no Token if the node was too busy to look their place up.
 type linePlace struct {
 	QueueStatus
+	pacing
 	Token string
+}
+
+// pacing is the part of an answer that tells a waiting player when to ask again.
+type pacing struct {
+	Rest float64 `json:"rest_s"`
+}
+
+func (p pacing) rest() time.Duration { return time.Duration(min(p.Rest, 60) * float64(time.Second)) }
+
+// stillWaiting returns the error that status 202 with a line stands for, or nil for any other response.
+func stillWaiting(resp *http.Response, text []byte) *ServerError {
+	var answer struct{ Line *linePlace }
+	if resp.StatusCode != http.StatusAccepted || json.Unmarshal(text, &answer) != nil || answer.Line == nil {
+		return nil
+	}
+	detail, _, _ := strings.Cut(answer.Line.Text, ": you are ") // an error outlasts the position
+	return &ServerError{
+		Status: http.StatusServiceUnavailable, Type: "full", Detail: detail, line: answer.Line,
+		Retry: max(queuePause, refusal(resp, nil).Retry),
+	}
 }
 
 // isCrowded reports whether the server works, but has too many players. e may be nil.
@@ -70,6 +98,9 @@ func retryPause(e *ServerError, failures int, keepPlace bool) time.Duration {
 	if e != nil {
 		pause = max(pause, e.Retry)
 	}
+	if e != nil && e.line != nil && e.line.Rest > 0 {
+		return max(pause, e.line.rest())
+	}
 	steps := min(failures, 8)
 	if !keepPlace {
 		steps = min(steps*steps, 60)
@@ -77,68 +108,83 @@ func retryPause(e *ServerError, failures int, keepPlace bool) time.Duration {
 	return pause + rand.N(time.Duration(steps)*time.Second/2)
 }
 
-const shortPoll = 3 * time.Second
-
 // pollTime returns the length of a long poll at a position in line. A turn ends it anyway.
 func pollTime(position int) time.Duration {
-	return max(shortPoll, time.Duration(min(position/50, 20))*time.Second)
-}
-
-// pollRest returns the least pause after a failed poll, so that a server which sheds polls does not get more of them.
-func pollRest(wait time.Duration, sent time.Time) time.Duration {
-	return wait - shortPoll - time.Since(sent)
+	if position > 150 {
+		return 10 * time.Second
+	}
+	return 3 * time.Second
 }
 
 // reportFailure shows a failed request in place of a position. e is nil if there was no response.
 func reportFailure(ctx context.Context, e *ServerError, waited time.Duration) {
-	text := "the server is not responding"
+	text := notResponding
 	if e != nil {
 		text = e.Detail
 	}
 	reportStatus(ctx, QueueStatus{State: "waiting", Reason: reasonCapacity, Text: text, Waited: waited.Seconds()})
 }
 
+// isTransient reports whether a player who waits for room outlasts an error.
+func isTransient(err error) bool {
+	e, _ := errors.AsType[*ServerError](err)
+	return isForeign(err) || e != nil && (e.Retry != 0 || e.isCrowded())
+}
+
+// isOutage reports whether the network or a proxy says that no node can be reached.
+func isOutage(err error) bool {
+	if e, ok := errors.AsType[*ServerError](err); ok {
+		return e.Type == "" && e.Status >= http.StatusInternalServerError
+	}
+	_, ok := errors.AsType[*url.Error](err)
+	return ok
+}
+
 // waitInLine repeats a request for a place while the servers are full. From then on, only ctx, blindWait or a
-// permanent error ends the wait. The server takes an aborted request for leaving the line.
-func waitInLine(ctx context.Context, send func(ctx context.Context, query string) error) error {
-	blind := ctx.Done() == nil && statusFunc(ctx) == nil
-	var full error // the last such refusal
-	query, failures, wait, began := "", 0, shortPoll, time.Now()
+// permanent error ends the wait. It keeps s.LineToken up to date.
+func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, query string) error) error {
+	shown := statusFunc(ctx) != nil
+	blind := ctx.Done() == nil && !shown
+	s.LineToken = cmp.Or(s.LineToken, s.visits.swapTurn(""))
+	var cause error // why the player waits: the last refusal for want of room, or else an outage
+	wait, failures, began := "", 0, time.Now()
 	for request := ctx; ; request = once(ctx) {
 		sent := time.Now()
-		err := send(request, cmp.Or(query, "?line=new"))
+		err := send(request, "?line="+url.QueryEscape(cmp.Or(s.LineToken, "new"))+wait+"&"+pendingQuery)
 		refused, _ := errors.AsType[*ServerError](err)
-		if refused.isCrowded() {
-			if blind && full == nil {
+		returning := cause == nil && s.LineToken != "" && (isOutage(err) || refused != nil && refused.Retry != 0)
+		if refused.isCrowded() || returning {
+			if blind && cause == nil {
 				var stop context.CancelFunc
 				ctx, stop = context.WithTimeout(ctx, blindWait)
 				defer stop()
 			}
-			full = err
+			cause = err
 		}
+		reaching := shown && time.Since(began) < blindWait && isOutage(err)
 		switch {
-		case err == nil, full == nil, refused != nil && refused.Retry == 0 && !refused.isCrowded():
+		case err != nil && ctx.Err() != nil:
+		case !isTransient(err), cause == nil && !reaching:
 			return err
-		case ctx.Err() != nil:
-		case refused != nil && refused.line != nil:
-			wait = pollTime(refused.line.Position)
-			query, failures = fmt.Sprintf("?line=%s&wait=%v", url.QueryEscape(refused.line.Token), wait), 0
-			status := refused.line.QueueStatus
-			status.State, status.Reason = "waiting", reasonCapacity
-			reportStatus(ctx, status)
-			pauseFor(ctx, queuePause-time.Since(sent))
+		case refused != nil && refused.line != nil && refused.line.Token != "":
+			line := refused.line
+			s.LineToken, wait, failures = line.Token, "&wait="+pollTime(line.Position).String(), 0
+			line.State, line.Reason = "waiting", reasonCapacity
+			reportStatus(ctx, line.QueueStatus)
+			pauseFor(ctx, max(line.rest(), queuePause-time.Since(sent)))
 		default:
 			failures++
-			if query == "" || failures >= staleAfter {
+			if wait == "" || failures >= staleAfter || refused != nil && refused.line != nil {
 				reportFailure(ctx, refused, time.Since(began))
 			}
-			pauseFor(ctx, max(retryPause(refused, failures, query != ""), pollRest(wait, sent)))
+			pauseFor(ctx, retryPause(refused, failures, s.LineToken != "" || cause == nil))
 		}
 		if ctx.Err() != nil && blind {
-			return full
+			return cause
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("%w: %w", ctx.Err(), full)
+			s.LineToken = ""
+			return fmt.Errorf("%w: %w", ctx.Err(), cmp.Or(cause, err))
 		}
 	}
 }

@@ -48,6 +48,7 @@ const (
 	answerFull   = `503 {"type":"urn:overtime:problem:full","detail":"no room"}`
 	answerInLine = `503 {"type":"urn:overtime:problem:full",
 		"line":{"token":"a","position":7,"estimate_s":150,"text":"number 7"}}`
+	answerPending = `202 {"line":{"token":"a","position":7,"text":"no room: you are number 7 in line"}}`
 )
 
 func TestLineOutlastsFailures(t *testing.T) {
@@ -58,7 +59,8 @@ func TestLineOutlastsFailures(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			script := &lineScript{answers: slices.Concat(
-				[]string{answerFull, answerInLine, answerFull, "429 {}", "502 <html>"}, make([]string, 100),
+				[]string{answerFull, answerInLine, answerFull, "429 {}", "502 <html>", "404 gone", "401 who", "200 <html>"},
+				make([]string, 100),
 				[]string{`200 {"match_id":"m"}`})}
 			var seen []string
 			place, err := call(WithQueueStatus(t.Context(), func(s QueueStatus) {
@@ -69,7 +71,8 @@ func TestLineOutlastsFailures(t *testing.T) {
 			if got := strings.Join(slices.Compact(seen), ""); err != nil || place.Match != "m" || got != want {
 				t.Errorf("%+v, %v after\n%s", place, err, got)
 			}
-			if got := slices.Compact(script.queries); !slices.Equal(got, []string{"line=new", "line=a&wait=3s"}) {
+			queries := []string{"line=new&pending=true", "line=a&wait=3s&pending=true"}
+			if got := slices.Compact(script.queries); !slices.Equal(got, queries) {
 				t.Errorf("queries: %q", got)
 			}
 			if got := slices.Compact(script.timeouts); fmt.Sprint(got) != "[10s 13s]" {
@@ -88,6 +91,7 @@ func TestLineEnds(t *testing.T) {
 		"full":         {answerInLine},
 		"start-failed": {answerInLine, `500 {"type":"start-failed"}`},
 		"banned":       {answerInLine, `403 {"type":"banned"}`},
+		"match-full":   {answerPending, `409 {"type":"match-full"}`},
 		"unreachable":  {`503 {"type":"unreachable"}`}, // before any wait
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -110,7 +114,7 @@ func TestCallerWhoCanNeitherSeeNorCancelGivesUp(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			held := append(slices.Repeat([]string{answerInLine}, 5), "open")
-			for _, answers := range [][]string{{answerFull}, {answerInLine}, {answerInLine, ""}, held} {
+			for _, answers := range [][]string{{answerFull}, {answerInLine}, {answerInLine, ""}, {answerPending}, held} {
 				began := time.Now()
 				_, err := call(context.Background(), (&lineScript{answers: answers}).server())
 				e, ok := errors.AsType[*ServerError](err)
@@ -182,33 +186,65 @@ func TestWaitReportsRefusalsAndSlowsDownWithoutAPlace(t *testing.T) {
 	}
 }
 
-func TestLineIsPolledLessOftenFarBack(t *testing.T) {
-	for position, want := range map[string]string{"150": "3s", "500": "10s", "90000": "20s"} {
+func TestNodeSetsThePaceOfPolls(t *testing.T) {
+	const shed, place = `202 {"line":{"text":"busy","rest_s":9}}`, `200 {"match_id":"m","place":{"match_id":"m"}}`
+	for answer, query := range map[string]string{
+		`200 {"ticket_id":"t","reason":"capacity","position":151,"rest_s":12.5}`: "wait=10s&pending=true",
+		`202 {"line":{"token":"a","position":151,"rest_s":12.5}}`:                "line=a&wait=10s&pending=true",
+		`202 {"line":{"token":"a","position":150,"rest_s":12.5}}`:                "line=a&wait=3s&pending=true",
+	} {
 		synctest.Test(t, func(t *testing.T) {
-			script := &lineScript{answers: []string{strings.Replace(answerInLine, "7", position, 1), `200 {}`}}
-			_, _ = script.server().Quickplay(t.Context(), "")
-			if got := script.queries[1]; got != "line=a&wait="+want {
-				t.Errorf("position %s: %s", position, got)
+			script := &lineScript{answers: []string{answer, answer, shed, place}}
+			var err error
+			if strings.Contains(answer, "ticket_id") {
+				_, err = script.server().Queue(t.Context(), "q", QueueOptions{})
+			} else {
+				_, err = script.server().Quickplay(t.Context(), "")
+			}
+			pauses := fmt.Sprint(script.times[2].Sub(script.times[1]), script.times[3].Sub(script.times[2]))
+			if err != nil || pauses != "12.5s 9s" || script.queries[2] != query || script.queries[3] != query {
+				t.Errorf("%v after %q, with pauses of %s", err, script.queries, pauses)
 			}
 		})
 	}
 }
 
-func TestThoseFarBackAskSeldomEvenAfterFailures(t *testing.T) {
-	const ticket, line = `200 {"ticket_id":"t","position":5000,"reason":"capacity"}`,
-		`503 {"type":"full","line":{"token":"a","position":5000}}`
-	for _, answer := range []string{ticket, line} {
-		synctest.Test(t, func(t *testing.T) {
-			script := &lineScript{answers: []string{answer, answer, "", answerFull, "403 {}"}}
-			if answer == ticket {
-				_, _ = script.server().Queue(t.Context(), "q", QueueOptions{})
-			} else {
-				_, _ = script.server().Quickplay(t.Context(), "")
-			}
-			took := script.times[4].Sub(script.times[2])
-			if !strings.HasSuffix(script.queries[4], "wait=20s") || took != 34*time.Second {
-				t.Errorf("%q; two failures took %v", script.queries, took)
-			}
-		})
+func TestOutageBeforeTheFirstAnswer(t *testing.T) {
+	for _, c := range []struct {
+		shown       bool
+		token       string
+		least, most time.Duration
+	}{
+		{},
+		{shown: true, least: blindWait, most: blindWait + 7*time.Second},
+		{token: "a", least: time.Hour, most: time.Hour},
+	} {
+		for _, answer := range []string{"", "502 <html>"} {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+				defer cancel()
+				if c.shown {
+					ctx = WithQueueStatus(ctx, func(QueueStatus) {})
+				}
+				s, began := (&lineScript{answers: []string{answer}}).server(), time.Now()
+				s.LineToken = c.token
+				_, err := s.Quickplay(ctx, "")
+				if took := time.Since(began); err == nil || took < c.least || took > c.most {
+					t.Errorf("%+v, %q: %v after %v", c, answer, err, took)
+				}
+			})
+		}
 	}
+}
+
+func TestJoinWaitsOnlyForACallerWhoSeesTheLine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		script := &lineScript{answers: []string{answerFull, answerFull, answerPending, `200 {"match_id":"m"}`}}
+		_, refused := script.server().JoinCode(t.Context(), "ABC")
+		_, err := script.server().JoinCode(WithQueueStatus(t.Context(), func(QueueStatus) {}), "ABC")
+		want := []string{"", "line=new&pending=true", "line=new&pending=true", "line=a&wait=3s&pending=true"}
+		if refused == nil || err != nil || !slices.Equal(script.queries, want) {
+			t.Errorf("%v, and then %v after %q", refused, err, script.queries)
+		}
+	})
 }

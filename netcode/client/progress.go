@@ -86,6 +86,7 @@ type RatingChange struct {
 
 // Rating returns how a match has changed the player's rating. It blocks until that is known, or until ctx is done.
 func (s *Server) Rating(ctx context.Context, match string) (RatingChange, error) {
+	ctx = about(ctx, match)
 	for {
 		var r RatingChange
 		began := time.Now()

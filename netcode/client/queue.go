@@ -96,20 +96,20 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 	for ctx.Err() == nil {
 		var t struct {
 			QueueStatus
+			pacing
 			ID      string `json:"ticket_id"`
 			Place   *placeAnswer
 			Role    string
 			Choices json.RawMessage
 		}
 		var err error
-		sent := time.Now()
 		if ticket == "" {
 			err = s.nearby(ctx, true, o.body(queue, s.Name), func(body map[string]any) error {
-				return s.asPlayer(once(entering), http.MethodPost, "v1/queue", body, &t)
+				return s.asPlayer(once(entering), http.MethodPost, "v1/queue?"+pendingQuery, body, &t)
 			})
 			ticket = t.ID
 		} else {
-			path := "v1/queue/" + ticket + "?wait=" + wait.String() + asked.query()
+			path := "v1/queue/" + ticket + "?wait=" + wait.String() + "&" + pendingQuery + asked.query()
 			err = s.asPlayer(once(ctx), http.MethodGet, path, nil, &t)
 			if err == nil || wait == 0 {
 				wait = pollTime(t.Position)
@@ -127,7 +127,8 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		switch {
 		case refused != nil && refused.Type == "no-such-ticket" && asked.declined.Load(): // as the check ended
 			return Place{}, ticketExpired("declined", "you declined the match")
-		case refused != nil && refused.Retry == 0, err != nil && !full && time.Since(reached) > queuePatience:
+		case refused != nil && refused.Retry == 0 && !(full && isTransient(err)),
+			err != nil && !full && time.Since(reached) > queuePatience:
 			return Place{}, err
 		case t.Place != nil:
 			t.Place.Role, t.Place.choices = t.Role, string(t.Choices)
@@ -141,13 +142,14 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		}
 		if err != nil {
 			failures++
-			if full && ctx.Err() == nil && (ticket == "" || failures >= staleAfter) {
+			if full && ctx.Err() == nil && (ticket == "" || failures >= staleAfter || refused != nil && refused.line != nil) {
 				reportFailure(ctx, refused, time.Since(began))
 			}
-			pause := retryPause(refused, failures, !full || ticket != "" || o.Party != "")
-			pauseFor(ctx, max(pause, pollRest(wait, sent)))
+			pauseFor(ctx, retryPause(refused, failures, !full || ticket != "" || o.Party != ""))
 		} else if ticket == "" {
 			pauseFor(ctx, queuePause)
+		} else {
+			pauseFor(ctx, t.rest())
 		}
 	}
 	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)

@@ -40,7 +40,7 @@ type ReplayLink struct {
 // error has the type "no-replay". If your backend issues player tokens, use a Server whose Token is one for that match.
 func (s *Server) ReplayLink(ctx context.Context, match string) (ReplayLink, error) {
 	var link ReplayLink
-	err := s.asPlayer(ctx, http.MethodPost, "v1/replays", map[string]string{"match_id": match}, &link)
+	err := s.asPlayer(about(ctx, match), http.MethodPost, "v1/replays", map[string]string{"match_id": match}, &link)
 	return link, err
 }
 

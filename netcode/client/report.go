@@ -19,9 +19,9 @@ type Report struct {
 // Report sends a report, during the match or after it. It is safe to repeat: a player's first report of another in a
 // match is the one that counts. At the rate limit it does not wait, but returns a ServerError of the type rate-limited.
 func (s *Server) Report(ctx context.Context, r Report) error {
-	ctx = once(ctx)
+	ctx = once(about(ctx, r.Match))
 	if r.Token != "" {
-		as := Server{URL: s.URL, HTTP: s.HTTP, Token: r.Token}
+		as := Server{URL: s.URL, HTTP: s.HTTP, Token: r.Token, visits: s.visits}
 		return as.call(ctx, http.MethodPost, "v1/reports", r, nil)
 	}
 	return s.asPlayer(ctx, http.MethodPost, "v1/reports", r, nil)

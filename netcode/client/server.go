@@ -24,6 +24,10 @@ import (
 // While the servers are full, Quickplay, Enter, EnterWith and CreateRoom wait in line until their context is done. The
 // error then wraps both that of the context and the server's. [WithQueueStatus] reports the position. Without it, and
 // with a context that cannot be cancelled, they return the server's error of the type full after 15 seconds.
+// Join and JoinCode wait only with WithQueueStatus.
+//
+// If URL gives no answer within two seconds, Join, Watch, Report, ReplayLink and Rating ask the nodes at which the
+// player has recently been in that match.
 type Server struct {
 	// URL is the base URL of the server, such as http://127.0.0.1:8080.
 	URL string
@@ -51,7 +55,13 @@ type Server struct {
 	// empty, those calls measure the regions when the server has several, and remember the result for ten minutes.
 	Region string
 
-	measured *measurement // a pointer, so that a Server stays comparable
+	// LineToken proves the player's place in line for half an hour. A call that waits sets it before each status, and
+	// clears it when it gets a place or is cancelled. Store it with Token to keep the place across restarts.
+	LineToken string
+
+	// Pointers, so that a Server stays comparable.
+	measured *measurement
+	visits   *visits
 }
 
 // A Place holds the address of a match and the tokens for joining it. It can be stored as JSON, and passed to
@@ -77,6 +87,8 @@ type Place struct {
 
 	Role    string `json:"role,omitempty"` // that a queue with roles has given the player
 	choices string // JSON, so that a Place stays comparable
+
+	visits *visits // of the Server that has issued it
 }
 
 // A ServerError is an error response from the player API.
@@ -112,7 +124,7 @@ func (s *Server) Enter(ctx context.Context, game, matchName string) (Place, erro
 // Join returns a place in the match with the given id. It must be a room, a quickplay match, a named match, or a match
 // in which the player already has a seat.
 func (s *Server) Join(ctx context.Context, match string) (Place, error) {
-	return s.place(ctx, "v1/join", map[string]any{"match_id": match})
+	return s.place(about(ctx, match), "v1/join", map[string]any{"match_id": match})
 }
 
 // Fetch calls one of the game's own routes (cluster.Config.Handler) with the player's token. It sends body as JSON in a
@@ -177,7 +189,7 @@ func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 	if err == nil {
 		p.URL = at
 	}
-	p.ClientVersion = s.ClientVersion
+	p.ClientVersion, p.visits = s.ClientVersion, s.visited(p)
 	return p, nil // whoever does not answer now may when the client asks
 }
 
@@ -208,12 +220,16 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 	}
 	var answer placeAnswer
 	var err error
-	switch path {
-	case "v1/quickplay", "v1/rooms", "v1/enter":
-		err = waitInLine(ctx, func(ctx context.Context, query string) error {
+	switch {
+	case path == "v1/quickplay", path == "v1/rooms", path == "v1/enter":
+		err = s.waitInLine(ctx, func(ctx context.Context, query string) error {
 			return s.nearby(ctx, false, body, func(body map[string]any) error {
 				return s.asPlayer(ctx, http.MethodPost, path+query, body, &answer)
 			})
+		})
+	case path == "v1/join" && statusFunc(ctx) != nil:
+		err = s.waitInLine(ctx, func(ctx context.Context, query string) error {
+			return s.asPlayer(ctx, http.MethodPost, path+query, body, &answer)
 		})
 	default:
 		err = s.asPlayer(ctx, http.MethodPost, path, body, &answer)
@@ -224,15 +240,33 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 type placeAnswer struct {
 	Place
 	Bearer string `json:"guest_token"`
+	Line   string `json:"line_token"`
 }
 
-// take keeps the renewed token that comes with a place.
+// take keeps the tokens that come with a place. The line token is set aside until the player is in the match: if that
+// ends first, the token gets them their place in line back.
 func (s *Server) take(a placeAnswer) Place {
 	if a.Server, a.ClientVersion = s.URL, s.ClientVersion; a.Bearer != "" {
 		s.Token = a.Bearer
 	}
 	a.StableID = cmp.Or(a.StableID, a.Player)
+	if a.Match != "" {
+		a.visits = s.visited(a.Place)
+		if turn := cmp.Or(a.Line, s.LineToken); turn != "" {
+			s.visits.swapTurn(turn)
+		}
+		s.LineToken = ""
+	}
 	return a.Place
+}
+
+// visited notes the node of a place, and returns s.visits, which it creates if necessary.
+func (s *Server) visited(p Place) *visits {
+	if s.visits == nil {
+		s.visits = new(visits)
+	}
+	s.visits.note(p.Match, p.URL)
+	return s.visits
 }
 
 // asPlayer makes a call as the player of the token, or as a new guest.
@@ -247,7 +281,11 @@ func (s *Server) asPlayer(ctx context.Context, method, path string, body, answer
 	for known := s.Token != ""; ; known = false {
 		if s.Token == "" {
 			var guest struct{ Token string }
-			if err := s.call(ctx, http.MethodPost, "v1/guest", map[string]string{"name": s.Name}, &guest); err != nil {
+			route := "v1/guest"
+			if strings.Contains(path, pendingQuery) {
+				route += "?" + pendingQuery
+			}
+			if err := s.call(ctx, http.MethodPost, route, map[string]string{"name": s.Name}, &guest); err != nil {
 				return err
 			}
 			s.Token = guest.Token
@@ -257,8 +295,8 @@ func (s *Server) asPlayer(ctx context.Context, method, path string, body, answer
 		if !known || !errors.As(err, &refused) || refused.Status != http.StatusUnauthorized {
 			return err
 		}
-		if isOwnRoute(path) && refused.Type != "unauthorized" { // it objects to something else than the token
-			return err
+		if isForeign(err) || isOwnRoute(path) && refused.Type != "unauthorized" {
+			return err // it objects to something else than the token
 		}
 		if s.Token = ""; s.SignedIn { // the token has expired; an account must not turn into a guest unnoticed
 			s.SignedIn = false
@@ -301,7 +339,18 @@ func (s *Server) call(ctx context.Context, method, path string, body, answer any
 	}
 }
 
-func (s *Server) attempt(ctx context.Context, method, path string, body, answer any) error {
+// heldFor returns how long a node may hold a request, which is a long poll if that is above 0.
+func heldFor(path string) time.Duration {
+	_, query, _ := strings.Cut(path, "?")
+	values, _ := url.ParseQuery(query)
+	if wait, err := time.ParseDuration(values.Get("wait")); err == nil && !isOwnRoute(path) {
+		return wait
+	}
+	return 0
+}
+
+// send makes one request to the node at a base URL.
+func (s *Server) send(ctx context.Context, base, method, path string, body, answer any) error {
 	c := s.HTTP
 	if c == nil {
 		c = &http.Client{Timeout: 10 * time.Second}
@@ -315,7 +364,7 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 			return fmt.Errorf("server: %w", err)
 		}
 	}
-	r, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(s.URL, "/")+"/"+path, &b)
+	r, err := http.NewRequestWithContext(ctx, method, base+"/"+path, &b)
 	if err != nil {
 		return fmt.Errorf("server: %w", err)
 	}
@@ -325,7 +374,7 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 	if s.Token != "" {
 		r.Header.Set("Authorization", "Bearer "+s.Token)
 	}
-	if wait, err := time.ParseDuration(r.URL.Query().Get("wait")); err == nil && c.Timeout > 0 && !isOwnRoute(path) {
+	if wait := heldFor(path); wait > 0 && c.Timeout > 0 {
 		held := *c
 		held.Timeout += wait
 		c = &held
@@ -346,19 +395,25 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 		}
 		return e
 	}
+	if e := stillWaiting(resp, text); e != nil && !isOwnRoute(path) {
+		return e
+	}
 	if answer == nil || isOwnRoute(path) && len(text) == 0 {
 		return nil
 	}
 	if err := json.Unmarshal(text, answer); err != nil && isOwnRoute(path) {
 		return fmt.Errorf("server: the response of %s is not JSON: %w", path, err)
 	} else if err != nil {
-		return fmt.Errorf("server: %s is not an Overtime server: %w", s.URL, err)
+		return fmt.Errorf("server: %s is not an Overtime server: %w", base, err)
 	}
 	return nil
 }
 
+// notResponding is what a player reads if no node has answered.
+const notResponding = "the server is not responding"
+
 func refusal(resp *http.Response, text []byte) *ServerError {
-	e := &ServerError{Status: resp.StatusCode, Detail: resp.Status}
+	e := &ServerError{Status: resp.StatusCode, Detail: notResponding}
 	var p struct{ Type, Detail string }
 	if json.Unmarshal(text, &p) == nil {
 		e.Type = p.Type[strings.LastIndexByte(p.Type, ':')+1:]

@@ -3,7 +3,6 @@ package client
 import (
 	"errors"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -117,6 +116,9 @@ func (c *Client) over(err error) {
 		s.Text = err.Error()
 		if errors.Is(err, ErrGaveUp) {
 			s.Next = NextJoin
+			if !c.replays { // a replay's error has the server's reason
+				s.Text = "the server could not be reached in time"
+			}
 		}
 	}
 	c.tell(s)
@@ -146,9 +148,8 @@ func (e *ending) said() schema.CloseCode {
 	return e.code
 }
 
-// text says why a connection or an attempt ended.
+// text tells the player why a connection or an attempt ended. The technical cause goes to Config.Log.
 func (e *ending) text() string {
-	var dns *net.DNSError
 	switch {
 	case e.moved:
 		return "the match is moving to another server"
@@ -158,10 +159,6 @@ func (e *ending) text() string {
 		return e.code.String()
 	case e.welcomed:
 		return "the connection was lost"
-	case errors.As(e.err, &dns):
-		return dns.Error()
-	case e.err != nil:
-		return "the server is not responding: " + e.err.Error()
 	}
-	return "the server is not responding"
+	return notResponding
 }

@@ -1,0 +1,97 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	maxMatchNodes = 16              // beyond, the oldest is forgotten
+	fallbackAfter = 2 * time.Second // without an answer from a node, on top of a long poll's time
+)
+
+// visits is what a Server knows of the places that it has issued. Their clients add to it from their own goroutines.
+// A nil *visits knows nothing.
+type visits struct {
+	mu    sync.Mutex
+	turn  string      // the line token of a place at which the player has not been welcomed yet
+	nodes []matchNode // the newest first
+}
+
+// A matchNode is the base URL of a node that has had a match, or its standby.
+type matchNode struct{ match, base string }
+
+// swapTurn replaces the token of the turn, and returns the previous one.
+func (v *visits) swapTurn(token string) string {
+	if v != nil {
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		token, v.turn = v.turn, token
+		return token
+	}
+	return ""
+}
+
+// note remembers the node at a WebSocket URL.
+func (v *visits) note(match, playURL string) {
+	u, err := parse(playURL)
+	if v == nil || err != nil {
+		return
+	}
+	path := strings.TrimSuffix(strings.TrimSuffix(u.EscapedPath(), "/"), "/v1/play")
+	node := matchNode{match, "http" + strings.TrimPrefix(u.Scheme, "ws") + "://" + u.Host + path}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.nodes = slices.Insert(slices.DeleteFunc(v.nodes, func(n matchNode) bool { return n == node }), 0, node)
+	v.nodes = v.nodes[:min(len(v.nodes), maxMatchNodes)]
+}
+
+// fallbacks returns the nodes of a match other than first. A token for an HTTPS server is never sent without TLS.
+func (v *visits) fallbacks(match, first string) (bases []string) {
+	if v == nil {
+		return nil
+	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for _, n := range v.nodes {
+		secure := strings.HasPrefix(n.base, "https:") || strings.HasPrefix(first, "http:")
+		if n.match == match && n.base != first && secure {
+			bases = append(bases, n.base)
+		}
+	}
+	return bases
+}
+
+type matchKey struct{}
+
+// about marks requests that concern a match, and are safe to repeat.
+func about(ctx context.Context, match string) context.Context {
+	return context.WithValue(ctx, matchKey{}, match)
+}
+
+// attempt makes a request. One about a match goes to that match's nodes if the server's own address gives no answer
+// soon. If they give none either, that address gets its full time: it may only be slow.
+func (s *Server) attempt(ctx context.Context, method, path string, body, answer any) error {
+	first := strings.TrimSuffix(s.URL, "/")
+	match, _ := ctx.Value(matchKey{}).(string)
+	if others := s.visits.fallbacks(match, first); match != "" && len(others) > 0 {
+		for _, base := range slices.Insert(others, 0, first) {
+			brief, cancel := context.WithTimeout(ctx, fallbackAfter+heldFor(path))
+			err := s.send(brief, base, method, path, body, answer)
+			if cancel(); !isForeign(err) || ctx.Err() != nil {
+				return err
+			}
+		}
+	}
+	return s.send(ctx, first, method, path, body, answer)
+}
+
+// isForeign reports whether a request has failed without an answer from a node: there was none, or that of a proxy.
+func isForeign(err error) bool {
+	e, ok := errors.AsType[*ServerError](err)
+	return err != nil && (!ok || e.Type == "")
+}

@@ -28,6 +28,10 @@ type Arrivals struct {
 	Wait           Quantiles `json:"wait_s"`
 	LongestWaiting float64   `json:"longest_waiting_s"`
 
+	// LongestRenewal is the longest time in seconds for which a waiting player was not told their position, or in a
+	// queue why they wait.
+	LongestRenewal float64 `json:"longest_renewal_s"`
+
 	// Estimates counts the players whose first estimate can be judged: they were served, or have already waited too
 	// long for it. EstimatesRight is the share that was right within a factor of two, or within 2 seconds.
 	// EstimateError is the absolute error for the served players, in seconds.
@@ -84,6 +88,13 @@ type visit struct {
 	cause             string // of a refusal
 	arrived, answered time.Duration
 	told, estimate    time.Duration // when the first estimate came, or 0, and the further wait that it named
+	renewed           time.Duration // when the last position came, or 0
+	renewalGap        time.Duration // the longest time without one until then
+}
+
+// longestGap returns the longest time without a position, in a wait that has lasted until now.
+func (v visit) longestGap(now time.Duration) time.Duration {
+	return max(v.renewalGap, now-max(v.arrived, v.renewed))
 }
 
 // summarize evaluates visits, which are in order of arrival, for a measurement from begin to end.
@@ -102,6 +113,7 @@ func summarize(visits []visit, begin, end time.Duration) *Arrivals {
 		for ; visits[earlier].arrived <= v.arrived-passedBy; earlier++ {
 			latest = max(latest, waitEnd(visits[earlier]))
 		}
+		a.LongestRenewal = max(a.LongestRenewal, round(v.longestGap(waitEnd(v)).Seconds(), 3))
 		switch v.state {
 		case waiting:
 			a.Waiting++
@@ -191,6 +203,7 @@ func (a *Arrivals) writeRows(row func(name, format string, args ...any), r *Repo
 	row("not served", "%d still waiting (up to %.1f s), %d connecting, %d could not connect, %d refused%s", a.Waiting,
 		a.LongestWaiting, a.Connecting, a.Unconnected, refusals, causes)
 	row("wait", "p50 %.2f  p99 %.2f  max %.2f s", a.Wait.P50, a.Wait.P99, a.Wait.Max)
+	row("position", "renewed at least every %.1f s", a.LongestRenewal)
 	if a.Estimates > 0 {
 		row("estimates", "%.0f %% of %d were right within a factor of 2; error p50 %.1f  p99 %.1f s",
 			100*a.EstimatesRight, a.Estimates, a.EstimateError.P50, a.EstimateError.P99)

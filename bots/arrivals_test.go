@@ -14,22 +14,35 @@ func TestSummarizeVisits(t *testing.T) {
 	got := summarize([]visit{
 		{state: refused, cause: "full", answered: s},
 		{state: served, arrived: s, answered: 20 * s, told: 2 * s, estimate: 15 * s},
-		{state: served, arrived: 5 * s, answered: 6 * s},                                 // came only 4 s later
-		{state: served, arrived: 6 * s, answered: 12 * s, told: 6 * s, estimate: 30 * s}, // passes the second
-		{state: served, arrived: 7 * s, answered: 19500 * time.Millisecond},              // with the second
-		{state: waiting, arrived: 10 * s, told: 10 * s, estimate: 5 * s},                 // is already wrong
-		{state: waiting, arrived: 11 * s, told: 11 * s, estimate: 60 * s},                // may yet be right
-		{state: served, arrived: 22 * s, answered: 22 * s},                               // passes those who wait
+		{state: served, arrived: 5 * s, answered: 6 * s},                                  // came only 4 s later
+		{state: served, arrived: 6 * s, answered: 12 * s, told: 6 * s, estimate: 30 * s},  // passes the second
+		{state: served, arrived: 7 * s, answered: 19500 * time.Millisecond},               // with the second
+		{state: waiting, arrived: 10 * s, told: 10 * s, estimate: 5 * s, renewed: 25 * s}, // is already wrong
+		{state: waiting, arrived: 11 * s, told: 11 * s, estimate: 60 * s},                 // may yet be right
+		{state: served, arrived: 22 * s, answered: 22 * s},                                // passes those who wait
 		{state: unconnected, arrived: 23 * s, answered: 23 * s},
 		{state: connecting, arrived: 29 * s, answered: 29 * s},
 	}, 10*s, 30*s)
 	want := &Arrivals{
 		Arrived: 10, Served: 5, Waiting: 2, Connecting: 1, Unconnected: 1, Refused: map[string]int{"full": 1},
-		ServedPerS: 0.2, Wait: Quantiles{6, 19, 19}, LongestWaiting: 20, Passed: 0.4,
+		ServedPerS: 0.2, Wait: Quantiles{6, 19, 19}, LongestWaiting: 20, LongestRenewal: 19, Passed: 0.4,
 		Estimates: 3, EstimatesRight: 0.3333, EstimateError: Quantiles{24, 24, 24},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
+	}
+}
+
+func TestLongestRenewal(t *testing.T) {
+	const s = time.Second
+	for want, v := range map[float64]visit{
+		28: {state: waiting, arrived: 2 * s},
+		9:  {state: waiting, renewed: 21 * s, renewalGap: 4 * s},
+		4:  {state: served, renewed: 8 * s, renewalGap: 4 * s, answered: 9 * s},
+	} {
+		if got := summarize([]visit{v}, 0, 30*s).LongestRenewal; got != want {
+			t.Errorf("%+v: %g s, want %g", v, got, want)
+		}
 	}
 }
 

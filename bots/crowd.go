@@ -100,6 +100,9 @@ func (c *crowd) wait(ctx context.Context, i int) (place client.Place, ok bool) {
 	}
 	ctx = client.WithQueueStatus(ctx, func(s client.QueueStatus) {
 		c.update(i, func(v *visit, now time.Duration) {
+			if s.Position > 0 || s.Reason != "capacity" {
+				v.renewalGap, v.renewed = v.longestGap(now), now
+			}
 			if s.Estimate != nil && v.told == 0 {
 				v.told, v.estimate = now, time.Duration(*s.Estimate*float64(time.Second))
 			}

@@ -208,7 +208,7 @@ func (l *lab) publishCurves(curves []curve, about string, out io.Writer) error {
 
 func launchTable(curves []curve) (text string, distorted bool) {
 	t := newTable("curve", "load", "playing", "× capacity", "served/s", "ticks", "wait p50, p99", "passed",
-		"right estimates", "waiting", "failed", "lost matches", "lost seats")
+		"longest renewal", "right estimates", "waiting", "failed", "lost matches", "lost seats")
 	for _, c := range curves {
 		for _, p := range c.points {
 			percent := func(name string) string { return fmt.Sprintf("%.1f%%", 100*p[name]) }
@@ -218,7 +218,8 @@ func launchTable(curves []curve) (text string, distorted bool) {
 			}
 			t.add(c.name, load, whole(p["playing"], ""), fmt.Sprintf("%.2f", p["playing"]/c.capacity),
 				number(p["served"]), percent("ticks"), fmt.Sprintf("%.1f, %.1f s", p["wait50"], p["wait99"]),
-				percent("passed"), fmt.Sprint(percent("right"), " of ", p["estimates"]), whole(p["waiting"], ""),
+				percent("passed"), fmt.Sprintf("%.1f s", p["renewal"]),
+				fmt.Sprint(percent("right"), " of ", p["estimates"]), whole(p["waiting"], ""),
 				whole(p["failed"], ""), whole(p["lost"], ""), whole(p["seats"], ""))
 		}
 	}

@@ -31,7 +31,7 @@ func playCrowd(l load, ready func(), stop <-chan struct{}) (figures, error) {
 		"served": a.ServedPerS, "playing": a.Playing, "ticks": a.Ticks, "wait50": a.Wait.P50, "wait99": a.Wait.P99,
 		"passed": a.Passed, "estimates": float64(a.Estimates), "right": a.EstimatesRight,
 		"waiting": float64(a.Waiting), "failed": float64(a.Unconnected), "lost": float64(a.MatchesLost),
-		"seats": float64(r.SeatsLost),
+		"seats": float64(r.SeatsLost), "renewal": a.LongestRenewal,
 	}
 	for _, n := range a.Refused {
 		f["failed"] += float64(n)

@@ -61,11 +61,19 @@ type Operation struct {
 	optional bool    // the body may be empty
 	out      *schema
 	problems map[string][]string // types, by status
+	schemas  *schemas
+	deferral *deferral // may be nil
+}
+
+// deferral is a 202 response, and the query parameter that asks for it.
+type deferral struct {
+	param param
+	out   *schema
 }
 
 // Add compiles an operation. It panics for types that have no schema, and for two types with the same name.
 func (a *API) Add(spec Spec) *Operation {
-	op := &Operation{spec: spec, lenient: a.cfg.Lenient, body: -1, problems: map[string][]string{}}
+	op := &Operation{spec: spec, lenient: a.cfg.Lenient, body: -1, problems: map[string][]string{}, schemas: a.schemas}
 	for i := 0; spec.In != nil && i < spec.In.NumField(); i++ {
 		f := spec.In.Field(i)
 		if v := f.Tag.Get("body"); v != "" {
@@ -91,6 +99,13 @@ func (a *API) Add(spec Spec) *Operation {
 // Fails documents problem types that the operation answers with. status is a number or "default".
 func (op *Operation) Fails(status string, types ...string) {
 	op.problems[status] = append(op.problems[status], types...)
+}
+
+// Defers documents that a request with a query parameter may get status 202, with a body of the type out. The caller
+// reads that parameter itself, so the API must be lenient.
+func (op *Operation) Defers(name, doc string, out reflect.Type) {
+	x := param{where: "query", name: name, schema: &schema{Types: types{"string"}, Doc: doc}}
+	op.deferral = &deferral{x, op.schemas.of(out, false)}
 }
 
 // HasBody reports whether the operation takes a request body.

@@ -57,6 +57,11 @@ func (op *Operation) describe(problem *schema) Object {
 		success["content"] = Object{s.ContentType: Object{}}
 	}
 	responses := Object{strconv.Itoa(s.Status): success}
+	params := op.params
+	if d := op.deferral; d != nil {
+		params = append(slices.Clip(params), d.param)
+		responses["202"] = Object{"description": "Accepted", "content": content("application/json", d.out)}
+	}
 	for status, kinds := range op.problems {
 		kinds = slices.Compact(slices.Sorted(slices.Values(kinds)))
 		responses[status] = Object{
@@ -66,7 +71,7 @@ func (op *Operation) describe(problem *schema) Object {
 	o := Object{"operationId": s.ID, "summary": s.Summary, "responses": responses}
 	maps.Copy(o, s.Extra)
 	if s.In != nil {
-		o["parameters"] = op.describeParams()
+		o["parameters"] = describeParams(params)
 	}
 	if op.HasBody() {
 		o["requestBody"] = Object{"required": !op.optional, "content": content("application/json", op.schema)}
@@ -74,9 +79,9 @@ func (op *Operation) describe(problem *schema) Object {
 	return o
 }
 
-func (op *Operation) describeParams() []Object {
+func describeParams(params []param) []Object {
 	list := []Object{}
-	for _, p := range op.params {
+	for _, p := range params {
 		x := *p.schema
 		x.Doc = ""
 		o := Object{"name": p.name, "in": p.where, "schema": &x}

@@ -95,6 +95,10 @@ func (a *API) serveCalls(mux *http.ServeMux) {
 		if shedAfter[c.ID] > 0 && !slices.Contains(strings.Fields(c.problems), "full") {
 			c.problems += " full"
 		}
+		if mayPend[c.ID] {
+			declared.Defers("pending", "true: answer 202 instead of 503 while the player has to wait",
+				reflect.TypeFor[pendingResponse]())
+		}
 		declared.Fails("default", strings.Fields("invalid unauthorized forbidden rate-limited "+c.problems)...)
 		if c.ID == "getRoute" { // it applies the rate limit itself
 			mux.HandleFunc(c.Pattern, c.handler(declared))
@@ -120,6 +124,9 @@ func op[In, Out any](a *API, id, pattern string, status int, summary, problems s
 			err := bind(w, r, declared, &in)
 			if err == nil {
 				out, err = f(r, in)
+			}
+			if pend(w, r, id, err) {
+				return
 			}
 			if entries[id] {
 				a.cfg.Lockouts.Add(lockout.Of(err))

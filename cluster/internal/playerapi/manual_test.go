@@ -99,14 +99,14 @@ func TestManualHasEveryCall(t *testing.T) {
 					continue
 				}
 				delete(sections, heading)
-				for _, shared := range []string{"Tickets", "Places"} { // a ticket has a place
-					if strings.Contains(text, "](#"+strings.ToLower(shared)+")") {
+				for _, shared := range []string{"Tickets", "Places", "Pending responses"} { // a ticket has a place
+					if strings.Contains(text, "](#"+strings.ReplaceAll(strings.ToLower(shared), " ", "-")+")") {
 						text += sections[shared]
 					}
 				}
 				fields, problems := op.names(doc.Components.Schemas)
 				require(heading, text, fields)
-				require("Errors", sections["Errors"], problems)
+				require("Errors", sections["Errors"]+sections["Pending responses"], problems)
 			}
 		}
 		for heading := range sections {

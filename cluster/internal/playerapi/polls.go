@@ -25,8 +25,9 @@ type poll struct {
 	open   int       // requests in progress
 	ended  time.Time // of the last one
 	grace  time.Duration
-	source string    // see controller.Poller
-	since  time.Time // see caller
+	rest   time.Duration // the part of grace for which the player was told to pause
+	source string        // see controller.Poller
+	since  time.Time     // see caller
 
 	excused bool // see controller.Poller
 }
@@ -86,8 +87,10 @@ func (p *polls) excuse(ticket string, players []string, from netip.Addr, since t
 	}
 }
 
-// begin notes a poll. The caller must call end when it is over; end is nil if there is no room.
-func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (end func(hungUp bool)) {
+// begin notes a poll. When it is over, the caller must call end with the pause that the player is told to make. end is
+// nil if there is no room.
+func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (
+	end func(hungUp bool, rest time.Duration)) {
 	p.locator.Note(controller.Poller{Ticket: ticket, Player: player}.Key())
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -96,13 +99,13 @@ func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (
 		return nil
 	}
 	if x.open == 0 { // a client that pauses between its polls is expected to do so again
-		grace = max(grace, 2*time.Since(x.ended))
+		grace = max(grace, 2*(time.Since(x.ended)-x.rest))
 	}
 	x.open++
-	return func(hungUp bool) {
+	return func(hungUp bool, rest time.Duration) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		x.open, x.ended, x.grace, x.excused = x.open-1, time.Now(), grace, p.lenient
+		x.open, x.ended, x.grace, x.rest, x.excused = x.open-1, time.Now(), rest+grace, rest, p.lenient
 		if hungUp {
 			x.grace, x.excused = 0, false
 		}

@@ -23,9 +23,9 @@ func TestExcuses(t *testing.T) {
 			}
 			p.excuse("t", []string{"ann"}, netip.Addr{}, time.Now())
 			later(true, "before the first poll")
-			p.begin("t", "ann", netip.Addr{}, time.Now())(false)
+			p.begin("t", "ann", netip.Addr{}, time.Now())(false, 0)
 			later(lenient, "after a poll")
-			p.begin("t", "ann", netip.Addr{}, time.Now())(true)
+			p.begin("t", "ann", netip.Addr{}, time.Now())(true, 0)
 			p.excuse("t", []string{"ann"}, netip.Addr{}, time.Now())
 			later(false, "after hanging up, although another member has asked for the ticket again")
 		})
@@ -46,13 +46,18 @@ func TestPresence(t *testing.T) {
 		after(0, false, "before the first poll")
 		end := p.begin("t", "ann", netip.Addr{}, time.Now())
 		after(maxWait, true, "during a long poll")
-		end(false)
+		end(false, 0)
 		after(pollGrace-time.Second, true, "between two polls")
 		after(time.Second, false, "when the next poll is overdue")
 		time.Sleep(10 * time.Second)
-		p.begin("t", "ann", netip.Addr{}, time.Now())(false)
+		p.begin("t", "ann", netip.Addr{}, time.Now())(false, 0)
 		after(20*time.Second, true, "a client that pauses for 15 s")
-		p.begin("t", "ann", netip.Addr{}, time.Now())(true)
+		p.begin("t", "ann", netip.Addr{}, time.Now())(true, 0)
 		after(0, false, "after hanging up")
+		for range 2 {
+			p.begin("t", "ann", netip.Addr{}, time.Now())(false, 15*time.Second)
+			after(15*time.Second, true, "at the end of a rest")
+		}
+		after(pollGrace, false, "when the poll after a rest is overdue")
 	})
 }

@@ -17,9 +17,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
-// maxWait bounds a long poll for a ticket.
-const maxWait = 30 * time.Second
-
 type queueRequest struct {
 	location
 	Queue string `json:"queue" need:"yes"`
@@ -206,7 +203,7 @@ func (a *API) poll(r *http.Request, q pollRequest, player string) (controller.Ti
 	if end == nil {
 		return t, admin.ErrFull
 	}
-	defer func() { end(ctx.Err() != nil) }()
+	defer func() { end(ctx.Err() != nil, restOf(r, t)) }()
 	if q.accept {
 		err = a.cfg.Lobby.Answer(ctx, controller.Answer{Ticket: id, Players: []string{member.ID}, Accept: true})
 	}
@@ -214,6 +211,14 @@ func (a *API) poll(r *http.Request, q pollRequest, player string) (controller.Ti
 		t, err = a.cfg.Lobby.Poll(ctx, id, q.wait, q.seen, member.ID)
 	}
 	return t, cmp.Or(err, a.checkOwner(t, player)) // a backend may have used its key again
+}
+
+// restOf returns how long a client may pause after a poll. Only those that take pending responses know of that.
+func restOf(r *http.Request, t controller.Ticket) time.Duration {
+	if t.State != matchmaker.Waiting || t.Why.Reason != lobby.CauseCapacity || t.Spot == nil || !takesPending(r) {
+		return 0
+	}
+	return t.Spot.Rest
 }
 
 type pollRequest struct {
@@ -224,7 +229,7 @@ type pollRequest struct {
 
 type ticketQuery struct {
 	Ticket string `path:"ticket"`
-	Wait   string `query:"wait" doc:"how long to wait for a match, such as 5s; at most 30s"`
+	Wait   string `query:"wait" doc:"how long to wait for a match, such as 5s; at most 10s"`
 	Seen   string `query:"seen" doc:"id of the ready check in the previous response"`
 
 	ClientVersion int `query:"client_version" min:"0" max:"4294967295" doc:"game version of the client"`
@@ -259,7 +264,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 		return ticket{}, err
 	}
 	out := waiting(t.ID)
-	out.Waited = t.Waited.Round(time.Millisecond).Seconds()
+	out.Waited, out.Rest = seconds(t.Waited), seconds(restOf(r, t))
 	m := t.Members[max(0, a.member(t, g.ID))]
 	switch t.State {
 	case matchmaker.Assigned:

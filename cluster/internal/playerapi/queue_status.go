@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
@@ -26,8 +25,9 @@ type ticket struct {
 	Role     string            `json:"role,omitempty" doc:"the caller's own, once assigned"`
 	Choices  map[string]string `json:"choices,omitempty" doc:"those of the match, once assigned"`
 
-	Position int    `json:"position,omitempty" doc:"in the line for room, in players, from 1"`
-	Region   string `json:"region,omitempty" doc:"whose line that is"`
+	Position int     `json:"position,omitempty" doc:"in the line for room, in players, from 1"`
+	Region   string  `json:"region,omitempty" doc:"whose line that is"`
+	Rest     float64 `json:"rest_s,omitempty" doc:"with pending: pause for so long before the next poll"`
 }
 
 type readyCheck struct {
@@ -110,7 +110,7 @@ func (t *ticket) explain(why matchmaker.Explanation, spot *lobby.Spot) {
 func (t *ticket) ask(c *lobby.ReadyCheck, player string) {
 	t.State, t.Reason, t.Text = lobby.Accepting, lobby.CauseReadyCheck, "match found: accept it to play"
 	t.Accept = &readyCheck{
-		ID: c.ID, Left: c.Left.Round(time.Millisecond).Seconds(), Accepted: c.Accepted, Players: c.Players,
+		ID: c.ID, Left: seconds(c.Left), Accepted: c.Accepted, Players: c.Players,
 		Mine: !slices.Contains(c.Pending, player),
 	}
 	if t.Accept.Mine {

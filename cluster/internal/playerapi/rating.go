@@ -16,6 +16,9 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
+// maxRatingWait bounds a long poll for a rating.
+const maxRatingWait = 30 * time.Second
+
 // storedWithin is how long after the end of a match its ratings may take to reach the store.
 const storedWithin = 10 * time.Second
 
@@ -95,7 +98,7 @@ func (a *API) rating(r *http.Request, in ratingQuery) (out ratingChange, err err
 	if a.cfg.Progress == nil {
 		return out, errNoStore
 	}
-	ctx, end := r.Context(), time.Now().Add(min(wait, maxWait))
+	ctx, end := r.Context(), time.Now().Add(min(wait, maxRatingWait))
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
 		out, err = a.findRating(ctx, in.Match, player)
 		if err != nil || out.State != "pending" || time.Until(end) <= 0 {

@@ -70,23 +70,21 @@ type shedError struct{}
 func (shedError) Error() string { return "the server is too busy: try again in a moment" }
 func (shedError) Unwrap() error { return admin.ErrFull }
 
-// yielding puts a call behind the turnstile if shedAfter has it.
+// yielding puts a call behind the turnstile if shedAfter has it, or if its player is in line.
 func (a *API) yielding(id string, next http.HandlerFunc) http.HandlerFunc {
-	if shedAfter[id] == 0 {
-		return next
-	}
 	return func(w http.ResponseWriter, r *http.Request) {
 		limit := shedAfter[id]
-		if limit == entryWait && r.URL.Query().Has("wait") { // its player is in line
+		if mayPend[id] && r.URL.Query().Has("wait") {
 			limit = pollWait
 		}
-		if a.limits.turnstile.pass(r.Context(), limit) {
+		switch {
+		case limit == 0 || a.limits.turnstile.pass(r.Context(), limit):
 			next(w, r)
-			return
+		case !pend(w, r, id, shedError{}):
+			if limit == entryWait {
+				a.cfg.Lockouts.Add(lockout.ServerFull)
+			}
+			a.fail(w, shedError{})
 		}
-		if limit == entryWait {
-			a.cfg.Lockouts.Add(lockout.ServerFull)
-		}
-		a.fail(w, shedError{})
 	}
 }

@@ -26,12 +26,14 @@ type Attention uint8
 const (
 	Missing Attention = iota
 	Excused           // does not poll, but may be matched until the ticket is abandoned
+	Resting           // pauses between two polls, as the line has allowed
 	Polling
 )
 
 // attendance is what is known about the players of a ticket with Polled set.
 type attendance struct {
 	present bool
+	resting bool
 	source  string // see Attend
 	checked time.Time
 	silent  time.Time // since when somebody does not poll; zero while all do, and before the first check
@@ -68,13 +70,13 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 	if a == nil {
 		return false
 	}
-	if p == Polling {
+	if p >= Resting {
 		a.silent = time.Time{}
 	} else if a.silent.IsZero() {
 		a.silent = now
 	}
 	t, was := m.tickets[id], a.present
-	a.present, a.checked = p != Missing, now
+	a.present, a.resting, a.checked = p != Missing && (p != Resting || was), p == Resting, now
 	if !a.present || !was {
 		m.rest(id)
 	}
@@ -86,13 +88,16 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 	if m.line.tickets[id] != nil { // its polls are rare, and may be shed
 		limit = forgetAfter
 	}
-	return p != Polling && now.Sub(a.silent) >= limit && m.checkOf(id) == nil
+	return p < Resting && now.Sub(a.silent) >= limit && m.checkOf(id) == nil
 }
 
-// Withdraw dissolves a proposal because some of its players will not come.
+// Withdraw dissolves a proposal because some of its players will not come, or rest. Those are skipped until they poll.
 func (m *Matcher) Withdraw(p *Proposal) {
 	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
 		for _, id := range p.Tickets {
+			if a := m.attendance[id]; a != nil && a.resting {
+				a.present = false
+			}
 			m.rest(id) // it could not be deferred while it was held
 		}
 	}

@@ -21,10 +21,11 @@ const (
 	forgetAfter = 2 * time.Minute // of absence, for a player or a parked ticket
 
 	presentFor = 2 * ReportEvery
-	regatherIn = 5 * time.Second // for players to reach a new leader, before it serves the line
-	maxPassing = 10              // players served from behind, as into free seats, at which the pace does not apply
-	maxHalt    = 10              // a shown position is corrected if the true one is this much beyond its double
-	maxLine    = 500_000         // entries from which further players get no place
+	regatherIn = 5 * time.Second  // for players to reach a new leader, before it serves the line
+	restartIn  = 10 * time.Second // likewise after a restart, when they pause between their retries
+	maxPassing = 10               // players served from behind, as into free seats, at which the pace does not apply
+	maxHalt    = 10               // a shown position is corrected if the true one is this much beyond its double
+	maxLine    = 500_000          // entries from which further players get no place
 )
 
 // Waiter is a node's report of a player who waits without a ticket.
@@ -85,10 +86,12 @@ type waiter struct {
 	advanced int           // pace.served when the position last fell
 	counted  bool          // it was present
 	left     time.Duration // after which it was taken to have given up, or 0
+	far      bool          // its turn cannot come during a rest
 
 	// Of a player:
 	player, node string
-	seen         time.Time // their last report, plus Waiter.Quiet
+	seen         time.Time // their last report, plus Waiter.Quiet and Spot.Rest
+	rests        bool      // that has allowed a rest
 	gone         bool      // until the next one
 	missed       time.Time // since when their turns have found no request
 
@@ -112,14 +115,19 @@ type line struct {
 	wanted   map[want]bool // by any entry, since the last count
 	players  map[string]*waiter
 	tickets  map[string]*waiter
-	used     map[string]int64 // when players were served: their earlier places are void
+	used     usedPlaces
+	led      recent[bool] // the rooms whose party has had its lead
 	added    uint64
+	served   int // players
 
 	closures
 	streak  map[string]int  // turns that were not refused, by preferred region; halved after each pass
 	apart   map[string]bool // regions that have a Pass of their own
 	opens   time.Time       // nobody is served before
+	awaited time.Time       // when a turn last came to somebody who rests
 	stuck   map[string]refusals
+	passed  time.Time      // when a party last got a match past the head; see stallFor
+	alike   map[want]int   // players, by their preferred region
 	ahead   map[string]int // players who accept each region
 	waiting map[string]int // see LineStatus
 	paces   map[string]*pace
@@ -128,7 +136,7 @@ type line struct {
 
 func newLine() line {
 	return line{
-		players: map[string]*waiter{}, tickets: map[string]*waiter{}, used: map[string]int64{},
+		players: map[string]*waiter{}, tickets: map[string]*waiter{}, alike: map[want]int{},
 		stuck: map[string]refusals{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
 		wanted: map[want]bool{}, closures: newClosures(), streak: map[string]int{}, apart: map[string]bool{},
 	}
@@ -178,6 +186,9 @@ func (l *line) tally(now time.Time, w *waiter) {
 	if w.anyNode() {
 		l.waiting[w.region] += w.players
 	}
+	own := want{w.Kind, w.region, w.Fills}
+	w.far = w.position > restFrom && l.alike[own] >= restBehind && l.pace(w.region).beyondReach()
+	l.alike[own] += w.players
 	for _, region := range w.Regions {
 		p := l.pace(region)
 		if w.left > 0 {
@@ -194,6 +205,9 @@ func (l *line) tally(now time.Time, w *waiter) {
 
 // depart notes for the estimates that an entry waits no longer.
 func (l *line) depart(w *waiter, served bool) {
+	if served {
+		l.served += w.players
+	}
 	for _, region := range w.Regions {
 		switch p := l.paces[region]; {
 		case p == nil:
@@ -216,8 +230,20 @@ func (l *line) serve(now time.Time, w *waiter) {
 }
 
 func (l *line) remove(now time.Time, w *waiter) {
-	w.removed, l.used[w.player] = true, now.UnixNano()
+	l.used.use(now, w.player, w.since)
+	l.forget(w)
+}
+
+func (l *line) forget(w *waiter) {
+	w.removed = true
 	delete(l.players, w.player)
+}
+
+// backdate moves an entry up to a time of arrival, if that is earlier.
+func (l *line) backdate(w *waiter, since int64) {
+	if since < w.since {
+		w.since, w.far, l.unsorted = since, false, true
+	}
 }
 
 func (l *line) sort() {
@@ -236,15 +262,22 @@ func (l *line) sort() {
 
 func (l *line) spot(now time.Time, w *waiter) *Spot {
 	s := &Spot{Since: w.since, Waited: w.waited(now), Position: w.shown, Region: w.Regions[0]}
-	s.Estimate = Remaining(w.estimate, now.Sub(l.counted))
+	s.Estimate, s.Rest = Remaining(w.estimate, now.Sub(l.counted)), l.restOf(now, w)
 	return s
 }
 
-// Inherit begins a term with what this node has last heard of the line. Call it before Observe.
-func (m *Matcher) Inherit(now time.Time, last LineStatus) {
+// AfterRestart returns the status of a line of which a node in some region knows only that it existed.
+func AfterRestart(region string) LineStatus {
+	return LineStatus{Closed: Closed{lane(seatLane, ""): true, lane(seatLane, region): true}}
+}
+
+// Inherit begins a term with what this node has last heard of the line, or with AfterRestart. Call it before Observe.
+func (m *Matcher) Inherit(now time.Time, last LineStatus, restarted bool) {
 	m.began = now
 	if len(last.Closed) > 0 {
-		m.line.opens = now.Add(regatherIn)
+		if m.line.opens = now.Add(regatherIn); restarted {
+			m.line.opens = now.Add(restartIn)
+		}
 		m.line.merge("", last.Closed)
 		maps.Copy(m.line.waiting, last.Waiting)
 	}
@@ -255,18 +288,26 @@ func (m *Matcher) Inherit(now time.Time, last LineStatus) {
 func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 	l := &m.line
 	w := l.players[in.Player]
+	var used usedPlace
+	if w == nil || w.since != in.Since {
+		used = l.used.of(in.Player)
+	}
 	switch {
-	case in.Outcome == Served && w != nil && w.since == in.Since:
+	case in.Since != 0 && used.voids(in.Since):
+		return nil
+	case in.Outcome == Served && w != nil && w.since <= in.Since:
 		l.serve(now, w)
+		return nil
+	case in.Outcome == Served && w == nil && in.Since != 0: // they have come back to free room
+		l.used.use(now, in.Player, in.Since)
 		return nil
 	case in.Outcome == Gone && w != nil && w.node == node:
 		w.gone = true
 		return nil
-	case in.Outcome == Served, in.Outcome == Gone, len(in.Regions) == 0,
-		in.Since != 0 && in.Since < l.used[in.Player], w == nil && len(l.order) >= maxLine:
+	case in.Outcome == Served, in.Outcome == Gone, len(in.Regions) == 0, w == nil && len(l.order) >= maxLine:
 		return nil
 	case w == nil:
-		w = &waiter{Need: in.Need, player: in.Player, players: 1, since: cmp.Or(in.Since, now.UnixNano())}
+		w = &waiter{Need: in.Need, player: in.Player, players: 1, since: used.arrival(now, in.Since)}
 		for _, id := range in.Aliases {
 			if old := l.players[id]; old != nil {
 				w.since, w.region, w.position, w.shown = min(w.since, old.since), old.region, old.position, old.shown
@@ -275,17 +316,21 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 		}
 		l.players[in.Player] = w
 		l.add(now, w)
+	case !w.counted && now.Sub(w.seen) >= presentFor: // what has held before their absence is out of date
+		w.missed, w.refusal, w.far = time.Time{}, "", false
 	}
-	w.Need, w.node, w.seen, w.gone = in.Need, node, now.Add(in.Quiet), false
+	w.Need, w.node, w.gone = in.Need, node, false
 	l.note(w.Need)
-	if in.Since != 0 && in.Since < w.since {
-		w.since, l.unsorted = in.Since, true
+	if in.Since != 0 {
+		l.backdate(w, in.Since)
 	}
 	if in.Outcome.Refused() {
 		w.refusal = in.Outcome
 		l.merge(w.Regions[0], lanesOf(w.Need, w.refusal))
 	}
-	return l.spot(now, w)
+	s := l.spot(now, w)
+	w.seen, w.rests = now.Add(in.Quiet+s.Rest), s.Rest > 0
+	return s
 }
 
 // present reports whether an entry would use room now.
@@ -304,6 +349,7 @@ func (m *Matcher) Recount(now time.Time) {
 	}
 	l.sort()
 	clear(l.ahead)
+	clear(l.alike)
 	clear(l.waiting)
 	clear(l.wanted)
 	for _, p := range l.paces {
@@ -311,8 +357,11 @@ func (m *Matcher) Recount(now time.Time) {
 	}
 	for _, w := range l.order {
 		m.widen(now, w)
-		l.note(w.Need)
-		if m.present(now, w) {
+		present := m.present(now, w) || m.resting(now, w)
+		if present || w.ticket != nil { // a player's next report notes their need again
+			l.note(w.Need)
+		}
+		if present {
 			l.tally(now, w)
 			continue
 		}
@@ -321,14 +370,12 @@ func (m *Matcher) Recount(now time.Time) {
 		}
 		w.estimate = 0
 		if w.ticket == nil && now.Sub(w.seen) > forgetAfter {
-			w.removed = true
-			delete(l.players, w.player)
+			l.forget(w)
 		}
 	}
 	maps.DeleteFunc(l.paces, func(region string, _ *pace) bool { return l.ahead[region] == 0 })
 	l.counted = now
-	// A request that was open meanwhile may still have renewed the proof.
-	maps.DeleteFunc(l.used, func(_ string, at int64) bool { return now.Sub(time.Unix(0, at)) > 2*PlaceLife })
+	l.used.expire(now)
 	maps.DeleteFunc(l.stuck, func(_ string, r refusals) bool { return now.Sub(r.last) > time.Minute })
 }
 

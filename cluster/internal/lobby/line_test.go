@@ -119,7 +119,7 @@ func TestNewLeaderWaitsForTheLine(t *testing.T) {
 	since := old.wait("a", "room", 0).Since
 	old.pass()
 	l.clock = l.clock.Add(time.Minute)
-	l.matcher.Inherit(l.clock, old.matcher.LineStatus())
+	l.matcher.Inherit(l.clock, old.matcher.LineStatus(), false)
 	if s := l.wait("b", "room", 0); s.Position != 0 {
 		t.Errorf("before the others are back: %+v", s)
 	}
@@ -215,4 +215,32 @@ func TestSearchHasNoEstimateWhileTheServersAreFull(t *testing.T) {
 	if after := l.matcher.Reason(l.clock, l.Ticket(id("c"))); before.EstimateS == nil || after.EstimateS != nil {
 		t.Errorf("with room: %+v; without: %+v", before, after)
 	}
+}
+
+// parkParty lets two friends queue from their room, behind a player who waits for one.
+func (l *lab) parkParty(ticket string) {
+	l.wait("host", "room", 0)
+	l.clock = l.clock.Add(3 * time.Second)
+	c := add(ticket, 2, "a", "b")
+	c.Add.PartyRoom = "room"
+	l.want(c, nil)
+	for _, p := range l.cycle() {
+		l.matcher.Park(l.clock, &p, Full)
+	}
+	l.matcher.SetStanding(l.Ticket(id(ticket)), Standing{Credit: time.Millisecond})
+}
+
+func TestPartyLeadsOnceForEachRoom(t *testing.T) {
+	l := newLab(t)
+	l.parkParty("first")
+	l.wantTurns("[ab host]", Served)
+	l.parkParty("second")
+	l.wantTurns("[host]", NoSeats)
+	for _, why := range []Outcome{Full, NoSeats} { // only seats can be locked in the rooms of parties
+		l.clock = l.clock.Add(stallFor + time.Second)
+		l.wait("host", "room", 0)
+		l.wantTurns(map[Outcome]string{Full: "[host]", NoSeats: "[host ab]"}[why], why, Served)
+	}
+	l.parkParty("third")
+	l.wantTurns("[host]", NoSeats)
 }

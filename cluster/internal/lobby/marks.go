@@ -192,7 +192,7 @@ func (m *Matcher) setAge(t *Ticket) {
 	}
 	m.queues[t.Queue].SetAge(t.ID, since, begin)
 	if w := m.line.tickets[t.ID]; w != nil {
-		w.since, m.line.unsorted = since.UnixNano(), true
+		w.since, m.line.unsorted = m.arrivalOf(t), true
 	}
 }
 

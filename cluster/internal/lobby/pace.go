@@ -28,6 +28,7 @@ type pace struct {
 	patience patience
 
 	staying float64 // of the players who were counted since the last sample, those who will be served
+	reach   float64 // the most players that a trend serves within restHorizon
 }
 
 type paceSample struct {
@@ -45,7 +46,7 @@ type trend struct {
 // sample renews the trends, and begins a count of the line.
 func (p *pace) sample(now time.Time) {
 	p.samples = append(p.samples[max(0, len(p.samples)+1-longPace):], paceSample{now, p.served})
-	p.trends, p.staying = p.trends[:0], 0
+	p.trends, p.staying, p.reach = p.trends[:0], 0, 0
 	p.patience.renew()
 	for n, whole := shortPace, false; !whole; n *= 2 {
 		whole = n >= len(p.samples)
@@ -55,9 +56,13 @@ func (p *pace) sample(now time.Time) {
 		}
 		if moving {
 			p.trends = append(p.trends, t)
+			p.reach = max(p.reach, t.rate*(t.early+restHorizon.Seconds()))
 		}
 	}
 }
+
+// beyondReach reports whether the next entry to be counted will not be served within restHorizon, even by a wave.
+func (p *pace) beyondReach() bool { return p.staying >= p.reach }
 
 func trendOf(samples []paceSample) (t trend, moving bool) {
 	first, last := samples[0], samples[len(samples)-1]

@@ -16,7 +16,7 @@ const (
 	maxSearches = 32              // of that sort in one pass
 
 	// partyLead puts a party before those who have no seat yet. It has waited for its room, which it holds until it
-	// gets a match. Behind them, it would see all room go to further parties' rooms.
+	// gets a match. Behind them, it would see all room go to further parties' rooms. A room has that lead for one match.
 	partyLead = 24 * time.Hour
 
 	// inheritFor is the least time that a ticket has left under a new leader, which does not know who was parked.
@@ -62,11 +62,7 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 	for _, t := range p.Held {
 		w := l.tickets[t.ID]
 		if w == nil {
-			s := m.standings[t.ID]
-			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: t.Since + int64(s.Delay-s.Credit)}
-			if t.PartyRoom != "" {
-				w.since -= int64(partyLead)
-			}
+			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: m.arrivalOf(t)}
 			l.tickets[t.ID] = w
 			l.add(now, w)
 			m.queues[t.Queue].Park(t.ID, true)
@@ -81,6 +77,16 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 	}
 }
 
+// arrivalOf returns the time by which a ticket is ordered in the line.
+func (m *Matcher) arrivalOf(t *Ticket) int64 {
+	s := m.standings[t.ID]
+	since := t.Since + int64(s.Delay-s.Credit)
+	if t.PartyRoom != "" && !m.line.led.get(t.PartyRoom) {
+		since -= int64(partyLead)
+	}
+	return since
+}
+
 // unpark takes a ticket out of the line, and reports whether it was there.
 func (m *Matcher) unpark(id string, served bool) bool {
 	w := m.line.tickets[id]
@@ -88,6 +94,9 @@ func (m *Matcher) unpark(id string, served bool) bool {
 		return false
 	}
 	m.line.depart(w, served)
+	if room := w.ticket.PartyRoom; served && room != "" {
+		m.line.led.set(room, true)
+	}
 	w.removed = true
 	delete(m.line.tickets, id)
 	m.queues[w.ticket.Queue].Park(id, false)

@@ -19,9 +19,14 @@ const (
 	// drainAfter is how long a new match waits before a running one is no longer refilled. Some never end otherwise.
 	drainAfter = 30 * time.Second
 
+	// stallFor is how long the head waits for seats before a party may pass it, and the time between two that do. Their
+	// rooms may have all seats, and give those up only for a match.
+	stallFor = time.Minute
+
 	maxTurns     = 2048 // at a time
 	nodeTurns    = 64   // of those, on one node or for tickets; a link takes 128 calls at once
 	maxUnwelcome = 16   // players whom one pass goes beyond; see Unwelcome
+	maxParties   = 16   // that one pass tries beyond the head; see stallFor
 )
 
 // refusals is a period in which one kind has had no room in a region.
@@ -35,6 +40,8 @@ type Pass struct {
 	missing   []*waiter // who close their lanes once the pass is sameTime beyond them
 	searches  int       // that have found no match
 	unwelcome int
+	stalled   bool // see stallFor
+	parties   int  // that have had a turn because of that
 
 	// See Split:
 	only    string // the region that it serves, or "" for all but those of without
@@ -80,12 +87,13 @@ type Turn struct {
 
 	waiter *waiter
 	need   Need // a proposal may accept fewer regions than its first ticket
+	passes bool // see stallFor
 }
 
 // BeginPass starts a pass, or returns nil if there is nothing to do. Only one may run at a time, but see Split.
 func (m *Matcher) BeginPass(now time.Time) *Pass {
 	l := &m.line
-	if now.Before(l.opens) || len(l.order)+len(l.closed) == 0 {
+	if now.Before(l.opens) || l.regathering(now) || len(l.order)+len(l.closed) == 0 {
 		return nil
 	}
 	if l.unsorted {
@@ -97,13 +105,17 @@ func (m *Matcher) BeginPass(now time.Time) *Pass {
 // NextTurns returns turns that may run in parallel: one at first, and more while there is room. Each needs an EndTurn
 // before the next call. Once it returns none, the pass is complete, and the lanes in which nobody waits are open again.
 func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
-	if m.line.allClosed(p) {
+	if m.line.regathering(now) { // the pass stays incomplete
+		return nil
+	}
+	if m.line.allClosed(p) && !p.stalled {
 		p.rest = nil
 	}
 	for byNode := map[string]int{}; len(p.rest) > 0; p.rest = p.rest[1:] {
 		w := p.rest[0]
 		home := w.Regions[0]
-		if !p.serves(home) {
+		present := m.present(now, w)
+		if !p.serves(home) || !present && !m.resting(now, w) {
 			continue
 		}
 		if len(turns) >= min(1+m.line.streak[home]/2, maxTurns) || byNode[w.node] >= nodeTurns ||
@@ -113,8 +125,14 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 		p.awaitMissing(w.since)
 		turn := Turn{Access: m.line.access(p, w.Need), Player: w.player, Node: w.node, Kind: w.Kind, Home: home}
 		turn.waiter, turn.need = w, w.Need
+		if turn.None() && p.stalled && p.parties < maxParties && w.ticket != nil && w.ticket.PartyRoom != "" {
+			turn.Access, turn.passes = Closed{}.Access(w.Need), true
+			p.parties++
+		}
 		switch {
-		case turn.None() || !m.present(now, w):
+		case turn.None():
+		case !present:
+			m.line.await(now, p, w)
 		case w.ticket == nil:
 			byNode[w.node]++
 			turns = append(turns, turn)
@@ -169,7 +187,11 @@ func (l *line) allClosed(p *Pass) bool {
 // awaitMissing keeps those who have come at a time from passing players who are between two polls.
 func (p *Pass) awaitMissing(since int64) {
 	for ; len(p.missing) > 0 && since-p.missing[0].since > int64(sameTime); p.missing = p.missing[1:] {
-		p.merge(p.missing[0].Regions[0], lanesOf(p.missing[0].Need, Full))
+		w, why := p.missing[0], Full
+		if !w.anyNode() { // a seat in one match is no reason to hold back new ones
+			why = Limited
+		}
+		p.merge(w.Regions[0], lanesOf(w.Need, why))
 	}
 }
 
@@ -182,13 +204,17 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 		return
 	}
 	l.streak[turn.Home]++
-	if outcome == Served {
+	if outcome == Served && turn.passes {
+		l.passed, p.stalled = now, false
+	} else if outcome == Served {
 		delete(l.stuck, lane(w.Kind, w.Regions[0]))
 	}
 	switch {
 	case w.ticket != nil: // it keeps its place until it is assigned
 	case outcome == Served:
 		l.serve(now, w)
+	case outcome == NotFound && m.resting(now, w):
+		l.await(now, p, w)
 	case outcome != NotFound || !w.missed.IsZero() && now.Sub(w.missed) > missFor:
 		w.gone = true
 	case w.refusal != "": // they are at the head
@@ -208,6 +234,8 @@ func (l *line) refuse(now time.Time, p *Pass, turn Turn, why Outcome) {
 		p.unwelcome++
 	case why == Unwelcome, stuck > blockFor:
 		why = Limited
+	case why == NoSeats && stuck > stallFor && now.Sub(l.passed) > stallFor:
+		p.stalled = true
 	case why == Full && !w.Fills && stuck > drainAfter:
 		p.merge(turn.Home, Closed{lane(drainLane, turn.need.Regions[0]): true})
 	}

@@ -17,7 +17,7 @@ const (
 	Unknown  Presence = iota // nothing was reported, or nobody at all has come
 	Done                     // they are gone, and not to blame
 	Playing                  // they are connected
-	Stranded                 // they came, but somebody else never did, or the game called the match off
+	Stranded                 // the match fell through, or ended before they could come as a replacement
 	Awaited                  // they have not connected yet
 	Away                     // their seat is held while others play
 	NoShow                   // they never came

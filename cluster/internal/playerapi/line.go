@@ -42,11 +42,12 @@ func regionsOf(access lobby.Access) []string {
 // waits among them. The arguments of try are those of controller.Attempt.
 func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	try func(lobby.Access, bool) (Place, error)) (place Place, err error) {
-	proof := r.URL.Query().Get("line")
+	query := r.URL.Query()
+	proof := query.Get("line")
 	if proof == "" {
 		return try(a.cfg.Lobby.Access(need), false)
 	}
-	limit, err := parseWait(r.URL.Query().Get("wait"))
+	limit, err := parseWait(query.Get("wait"))
 	if err = cmp.Or(err, a.checkBan(g.ID)); err != nil {
 		return place, err
 	}
@@ -58,10 +59,15 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	} else {
 		in.Aliases = a.cfg.Players.IDs(g.ID)[1:]
 	}
+	placed := in.Since != 0
 	spot := a.cfg.Lobby.Wait(r.Context(), in, limit, func(access lobby.Access, called bool) lobby.Outcome {
 		place, err = try(access, called)
+		placed = placed || called
 		return outcomeOf(err)
 	})
+	if placed && err == nil && place.Match != "" {
+		a.cfg.Lobby.Seated(in.Player, place.Match)
+	}
 	if reason := lockout.Of(err); reason == lockout.WorldLimit || errors.Is(err, peers.ErrNeverFits) {
 		// This client would repeat a 503 for ever.
 		err = lockout.Mark(reason, httpapi.NewProblem(http.StatusConflict, "limit-reached", err.Error()))

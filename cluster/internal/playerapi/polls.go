@@ -137,6 +137,7 @@ func (p *polls) handle(_ context.Context, _ string, list []controller.Poller) ([
 		if list[i].Source, list[i].Age = x.source, time.Since(x.since); x.open == 0 {
 			list[i].Idle = time.Since(x.ended)
 			list[i].Away, list[i].Excused = list[i].Idle >= x.grace, x.excused
+			list[i].Resting = x.rest > 0
 		}
 	}
 	return list, nil

@@ -19,6 +19,8 @@ type Poller struct {
 	Away   bool   `json:"away,omitempty"` // in the response: they have hung up, or their next poll is overdue
 	// Excused is in the response too: they may be matched although they are away.
 	Excused bool `json:"excused,omitempty"`
+	// Resting is in the response too: they pause between two polls, as lobby.Spot.Rest has allowed.
+	Resting bool `json:"resting,omitempty"`
 	// Idle is in the response too: the time since their last poll on that node, or 0 during a poll.
 	Idle time.Duration `json:"idle,omitempty"`
 	// Source is in the response too: the network of their last poll on that node, or "" for loopback.
@@ -48,6 +50,8 @@ func (c *Controller) polled(ctx context.Context, node string, keys []string) ([]
 // attention interprets a response.
 func (p Poller) attention() lobby.Attention {
 	switch {
+	case !p.Away && p.Resting:
+		return lobby.Resting
 	case !p.Away:
 		return lobby.Polling
 	case p.Excused:
@@ -136,7 +140,7 @@ func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing m
 		}
 		answer.Away = answer.Away || !ok
 		attention[p.Ticket] = min(attention[p.Ticket], answer.attention())
-		missing[p.Ticket] = attention[p.Ticket] == lobby.Missing
+		missing[p.Ticket] = attention[p.Ticket] == lobby.Missing || attention[p.Ticket] == lobby.Resting
 	}
 	t.match(func(m *lobby.Matcher) {
 		for _, x := range tickets {

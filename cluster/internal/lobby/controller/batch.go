@@ -20,11 +20,13 @@ const (
 	maxBatched = 2 * maxWaits           // further questions fail with admin.ErrFull
 )
 
-// statusRequest is about a ticket, or about a player without one.
+// statusRequest is about a ticket, a player without one, or a seat.
 type statusRequest struct {
 	Ticket string        `json:"ticket,omitempty"`
 	Why    bool          `json:"why,omitempty"` // asks for Ticket.Why
 	Waiter *lobby.Waiter `json:"waiter,omitempty"`
+
+	Seat *lobby.SeatReport `json:"seat,omitempty"`
 }
 
 // statusResponse is empty if there is no such ticket or place.
@@ -137,18 +139,32 @@ func (t *term) status(ctx context.Context, from string, in []statusRequest) ([]s
 	}
 	out, tickets := make([]statusResponse, len(in)), make([]*lobby.Ticket, len(in))
 	var absent []*lobby.Ticket // the caller may be their first poll
+	var seats []lobby.SeatReport
+	for _, q := range in {
+		if q.Seat != nil {
+			for _, id := range t.c.ids(q.Seat.Player) { // the place may be from before a sign-in
+				seats = append(seats, lobby.SeatReport{Player: id, Match: q.Seat.Match, State: q.Seat.State})
+			}
+		}
+	}
 	t.match(func(m *lobby.Matcher) {
+		now := t.now()
 		for i, q := range in {
 			if q.Waiter != nil {
-				out[i].Spot = m.Wait(t.now(), from, *q.Waiter)
+				out[i].Spot = m.Wait(now, from, *q.Waiter)
 			} else if x := t.ticket(q.Ticket); x != nil && q.Why && m.Absent(x.ID) {
 				absent = append(absent, x)
 			}
 		}
+		for _, r := range seats {
+			m.FollowSeat(r)
+		}
 	})
 	t.rollCall(ctx, absent)
 	for i, q := range in {
-		tickets[i] = t.watch(q.Ticket, from)
+		if q.Ticket != "" {
+			tickets[i] = t.watch(q.Ticket, from)
+		}
 	}
 	for i, x := range tickets {
 		if x == nil {

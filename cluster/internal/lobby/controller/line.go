@@ -246,7 +246,8 @@ type lineNews struct {
 	Hurry   bool `json:"hurry,omitempty"`   // a turn has not found its player, who may be in some node's next batch
 	Relayed bool `json:"relayed,omitempty"` // it is only for a node that has never heard from a leader
 
-	heard time.Time
+	heard    time.Time
+	restored bool // it is not from a leader; see UseLineMark
 }
 
 // announceLine is the goroutine that counts the line, and tells the nodes about it.

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 )
@@ -44,6 +45,39 @@ func (c *Controller) compact() {
 // Merge adds the tickets, keys and reservations of an earlier process to the lobby that this node joins or founds. Call
 // it before Run.
 func (c *Controller) Merge(earlier *lobby.State) { c.group.Import(earlier.Export()) }
+
+// LineMark tells a node's next process that players were waiting in line; see lobbylog.LineMark.
+type LineMark interface {
+	// Age returns how long ago the mark was last set, and false if it is not set.
+	Age() (time.Duration, bool)
+	// Set sets or removes the mark. It may block.
+	Set(waiting bool)
+}
+
+// UseLineMark keeps a mark set while there is a line. If an earlier process has left it, and this node finds no lobby,
+// newcomers get no room before those who were waiting can be back. Call it just before Run.
+func (c *Controller) UseLineMark(mark LineMark) {
+	c.lineMark = mark
+	if age, set := mark.Age(); set && age < lobby.PlaceLife {
+		status := lobby.AfterRestart(c.peers.RegionOf(c.peers.ID()))
+		c.line.CompareAndSwap(nil, &lineNews{LineStatus: status, heard: time.Now(), restored: true})
+	}
+}
+
+// markLine is the goroutine that does so.
+func (c *Controller) markLine() {
+	for tick := time.Tick(time.Second); c.lineMark != nil; {
+		select {
+		case <-c.peers.Life().Done():
+			return
+		case <-tick:
+		}
+		// A node that is about to stop turns its line away.
+		if waiting := len(c.lineNews().Closed) > 0; waiting || !c.scheduler.Draining() && !c.leaving.Load() {
+			c.lineMark.Set(waiting)
+		}
+	}
+}
 
 // Snapshot encodes the lobby's state as this node has it.
 func (c *Controller) Snapshot() []byte { return machine{c}.Snapshot() }

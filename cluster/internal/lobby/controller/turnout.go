@@ -102,6 +102,8 @@ func cheatedIn(c loop.Conduct, banned func(player string) bool) func(loop.Player
 // presence says what an entry of a lineup means to the lobby. hold is the match's seat hold.
 func presence(i *loop.Info, e game.Entry, x loop.PlayerConduct, stranded bool, hold time.Duration) lobby.Presence {
 	switch {
+	case i.Outcome == loop.OverFinished && e.Replacement && e.Status == game.StatusExpected && !x.Blamed:
+		return lobby.Stranded // it has ended while they were on their way
 	case i.Outcome != 0 && i.Outcome != loop.OverFinished && i.Outcome != loop.OverEmpty:
 		return lobby.Done // the server has moved or ended the match
 	case stranded:

@@ -17,8 +17,17 @@ import (
 // lineFor is how long a node believes the last news of the line. That outlasts an election.
 const lineFor = 15 * time.Second
 
-func (c *Controller) lineStatus() lobby.LineStatus {
+func (c *Controller) lineNews() lineNews {
 	if news := c.line.Load(); news != nil && time.Since(news.heard) < lineFor {
+		return *news
+	}
+	return lineNews{}
+}
+
+// lineStatus leaves out what an earlier process has known, once another node leads: that announces any line.
+func (c *Controller) lineStatus() lobby.LineStatus {
+	news := c.lineNews()
+	if leader, _ := c.group.Leader(); !news.restored || leader == "" || leader == c.peers.ID() {
 		return news.LineStatus
 	}
 	return lobby.LineStatus{}
@@ -26,10 +35,10 @@ func (c *Controller) lineStatus() lobby.LineStatus {
 
 func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (peers.Nothing, error) {
 	news.heard = time.Now()
-	if news.Relayed {
-		c.line.CompareAndSwap(nil, &news)
-	} else {
+	if last := c.line.Load(); !news.Relayed {
 		c.line.Store(&news)
+	} else if last == nil || last.restored {
+		c.line.CompareAndSwap(last, &news)
 	}
 	if news.Hurry {
 		c.batch.hurry()
@@ -39,7 +48,8 @@ func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (pee
 
 // relayLine tells a node of the line. It may have just started, with room that newcomers must not take.
 func (c *Controller) relayLine(node string) {
-	if s := c.lineStatus(); len(s.Closed) > 0 {
+	if news := c.lineNews(); len(news.Closed) > 0 && !news.restored {
+		s := news.LineStatus
 		c.peers.Go(func() { // if this fails, the leader tells it within lineEvery
 			_, _ = peers.Call(c.peers.Life(), c.peers, node, lineMethod, lineNews{LineStatus: s, Relayed: true})
 		})
@@ -146,42 +156,54 @@ func (c *Controller) handleTurn(ctx context.Context, _ string, in turnRequest) (
 // An Attempt tries to get a player what they want, within some access. called says that it is their turn.
 type Attempt func(access lobby.Access, called bool) lobby.Outcome
 
-// Wait makes attempts for a player, on the caller's goroutine: at once unless they have a place in line, and then at
-// their turns. It returns their place if they still wait after limit. Otherwise the result of the last attempt stands,
-// which may be a refusal if the line is full or the leader has none; if ctx has ended, there may have been no attempt.
+// Wait makes attempts for a player, on the caller's goroutine: at once unless this is a poll, which has both a place in
+// line and a limit, and then at their turns. It returns their place if they still wait after limit. Otherwise the result
+// of the last attempt stands, which may be a refusal if the line is full or the leader has none; if ctx has ended,
+// there may have been no attempt.
 func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) *lobby.Spot {
+	polls := in.Since != 0 && limit > 0
+	if !polls && !c.refusesNewcomer(&in, try) {
+		return nil
+	}
 	if in.Since != 0 {
 		limit = max(limit, time.Second) // a turn must be able to find them
-		end := time.After(limit)
+		end := time.Now().Add(limit)
 		spot, over, err := c.stand(ctx, in, limit, try)
 		if spot != nil || over {
 			return spot
 		}
 		if err != nil { // they keep their place, and a crowd of them must cause no work
-			if access := c.Access(in.Need); len(access.Create) > 0 && !try(access, false).Refused() {
+			if polls && len(c.Access(in.Need).Create) > 0 && !c.refusesNewcomer(&in, try) {
 				return nil
 			}
 			select {
-			case <-end:
+			case <-time.After(time.Until(end)):
 			case <-ctx.Done():
 			}
 			return unlisted(in)
 		}
+		if in.Since = 0; polls && !c.refusesNewcomer(&in, try) { // the place is used up
+			return nil
+		}
 	}
-	access := c.Access(in.Need)
-	outcome := try(access, false)
-	if !outcome.Refused() {
-		return nil
-	}
-	if len(access.Create) > 0 {
-		in.Outcome = outcome
-	}
-	in.Since = 0
 	spot, _, err := c.stand(ctx, in, limit, try)
 	if err != nil {
 		return unlisted(in)
 	}
 	return spot
+}
+
+// refusesNewcomer makes an attempt that passes nobody, and reports whether room was lacking.
+func (c *Controller) refusesNewcomer(in *lobby.Waiter, try Attempt) bool {
+	access := c.Access(in.Need)
+	outcome := try(access, false)
+	if outcome == lobby.Served && in.Since != 0 {
+		c.batch.add(statusRequest{Waiter: &lobby.Waiter{Player: in.Player, Since: in.Since, Outcome: outcome}}, batchSoon)
+	}
+	if len(access.Create) > 0 {
+		in.Outcome = outcome
+	}
+	return outcome.Refused()
 }
 
 // unlisted returns the place of a player who cannot be reported to the leader now.
@@ -193,6 +215,9 @@ func unlisted(in lobby.Waiter) *lobby.Spot {
 // quietFrom is the position from which a request is reported only at its start, before its end, and to a new leader.
 // Nearer the head, a report also undoes a missed turn.
 const quietFrom = 200
+
+// lastReport is how long before its end that is, so that the answer is there in time.
+const lastReport = batchEvery * 3 / 2
 
 // stand keeps a player in line for some time, and at least until the leader has answered. over says that they wait no
 // longer. Without that or a spot, they have no place, or err says why that is not known.
@@ -212,10 +237,11 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 		return c.batch.add(statusRequest{Waiter: &x}, gap)
 	}
 	gap := batchEvery
-	if in.Since == 0 {
+	if in.Since == 0 || limit <= batchEvery {
 		gap = batchSoon
 	}
 	var heard time.Time
+	var deposed <-chan struct{} // of the leader, while the request is quiet
 	answer := report(in.Outcome, gap)
 	for timer := time.After(lobby.ReportEvery); ; {
 		select {
@@ -224,7 +250,13 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 				return nil, false, got.err
 			}
 			spot, in.Since, heard, answer = got.Spot, got.Spot.Since, time.Now(), nil
-			timer = time.After(min(time.Until(end), lobby.ReportEvery))
+			pause := min(time.Until(end), lobby.ReportEvery)
+			if quiet := time.Until(end) - lastReport; spot.Position >= quietFrom && quiet > pause {
+				pause, deposed = quiet, tenure.Done()
+			}
+			timer = time.After(pause)
+		case <-deposed:
+			timer, deposed = time.After(0), nil
 		case <-timer:
 			if answer != nil {
 				return nil, false, peers.Unavailable("the lobby's leader is not responding")
@@ -234,10 +266,7 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 				spot.Estimate = lobby.Remaining(spot.Estimate, time.Since(heard))
 				return spot, false, nil
 			}
-			timer = time.After(lobby.ReportEvery)
-			if spot.Position < quietFrom || tenure.Err() != nil || time.Until(end) <= lobby.ReportEvery {
-				answer = report("", batchEvery)
-			}
+			timer, deposed, answer = time.After(lobby.ReportEvery), nil, report("", batchEvery)
 		case x := <-w.turns:
 			outcome := try(x.access, true)
 			x.outcome <- outcome

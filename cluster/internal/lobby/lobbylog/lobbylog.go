@@ -1,5 +1,5 @@
 // Package lobbylog stores the lobby of a durable single node in its data folder, as a snapshot and the commands after
-// it. The file is a blockfile with the magic "OVTLOBY", in version 1.
+// it. The file is a blockfile with the magic "OVTLOBY", in version 1. Any node marks there whether there is a line.
 package lobbylog
 
 import (

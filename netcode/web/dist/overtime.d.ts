@@ -142,6 +142,9 @@ interface Call {
     once?: boolean;
     /** For a route of the game's own, whose errors need not be problem documents. */
     own?: boolean;
+    /** The id of the match that the call is about, or the hash of its map. The call must be safe to repeat. */
+    about?: string | undefined;
+    cache?: RequestCache | undefined;
 }
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
@@ -207,12 +210,12 @@ interface RegionLatency {
 }
 /**
  * For the calls that wait in line while the servers are full: quickplay, enter and createRoom. With neither option,
- * they throw the error of the type full after 15 s.
+ * they throw the error of the type full after 15 s. join and joinLink wait only with onStatus.
  */
 interface WaitOptions {
-    /** Gets the position and an estimate, every few seconds while the player waits; see describeWait. */
+    /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
     onStatus?: (status: QueueStatus) => void;
-    /** Cancels the call. For a time limit, pass one such as AbortSignal.timeout(60_000). */
+    /** Cancels the call, and gives up the place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
     signal?: AbortSignal;
 }
 /** A line for the player: the status's text, which names the position, and the estimate if there is one. */
@@ -229,12 +232,11 @@ interface RoomOptions extends WaitOptions {
     /** Sent as JSON; the game's Def.Room must accept them. */
     settings?: unknown;
 }
-interface JoinCodeOptions {
+interface JoinCodeOptions extends WaitOptions {
     /** A room's code or invite link, as the player typed or pasted it. */
     code: string;
     /** Name to show. */
     name?: string;
-    signal?: AbortSignal;
 }
 /** A public room with a free seat. */
 interface Room {
@@ -940,7 +942,7 @@ declare function route(base: string | URL, matchId: string): Promise<string>;
 /** Fetches the part of a match that never changes: JSON as its value, anything else as bytes; undefined if it has none. Throws a ServerError. */
 declare function fetchMap(base: string | URL, hash: string): Promise<unknown>;
 interface ServerOptions {
-    /** Where the player is remembered; localStorage by default. */
+    /** Where the player and their place in line are remembered; localStorage by default. */
     players?: Store;
     /** Each tab is a player of its own, so that one can try a game alone. Otherwise two tabs are one player, and the newer takes the seat. */
     playerPerTab?: boolean;
@@ -975,12 +977,11 @@ interface EnterOptions extends PlayOptions {
      */
     rejoin?: readonly string[];
 }
-interface JoinOptions {
+interface JoinOptions extends WaitOptions {
     /** Id of the match. */
     match: string;
     /** Name to show. */
     name?: string;
-    signal?: AbortSignal;
 }
 /** A place in a match, for connect. */
 interface Place extends Options {
@@ -1004,10 +1005,11 @@ interface Place extends Options {
  * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
  * a place, except queue, finish in the order in which they were made.
  *
- * While the servers are full, quickplay, enter and createRoom wait in line. A player has one place there, so a later
- * call for a place ends the wait, which then throws the error of the type full. An equal call takes the wait over
- * instead: it gets the statuses, and both get its result. A call without onStatus and signal throws that error after
- * 15 s.
+ * While the servers are full, quickplay, enter and createRoom wait in line, and so do join and joinLink with onStatus.
+ * A player has one place there, so a later call for a place ends the wait, which then throws the error of the type
+ * full. An equal call takes the wait over instead: it gets the statuses, and both get its result. A call without
+ * onStatus and signal throws that error after 15 s. The place is remembered for half an hour, unless the signal cancels
+ * the call.
  */
 declare class Server {
     /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
@@ -1037,7 +1039,8 @@ declare class Server {
     quickplay(o?: PlayOptions): Promise<Place>;
     /**
      * A place in a room, in a match that quickplay made, or in one in which the player has a seat. If that match has
-     * finished within the seat hold, connecting gives its result and then the end.
+     * finished within the seat hold, connecting gives its result and then the end. With onStatus, it waits in line while
+     * the match's node is full.
      */
     join(o: JoinOptions | JoinCodeOptions): Promise<Place>;
     /** A spectator's place in a match of a game with Def.Watchable, even if it is full, locked or from a queue. */

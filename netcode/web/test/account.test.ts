@@ -34,7 +34,8 @@ test('an account is stored, renewed, and never silently replaced by a guest', as
   await b.page().createRoom();
   await assert.rejects(b.page().quickplay(), /sign in again/);
   assert.equal(b.page().account, undefined);
-  const asked = ['POST signin guest', 'POST rooms?line=new account', 'POST quickplay?line=new renewed'];
+  const line = 'line=new&pending=true';
+  const asked = ['POST signin guest', `POST rooms?${line} account`, `POST quickplay?${line} renewed`];
   assert.deepEqual(b.requests.slice(2), asked);
 });
 
@@ -90,7 +91,7 @@ test('signing out leaves the queue, as the account', async () => {
   const page = b.page();
   await page.signIn('test', 'id');
   await assert.rejects(page.queue('ranked', { onStatus: () => page.signOut() }), { name: 'AbortError' });
-  assert.deepEqual(b.requests.slice(1), ['POST queue account', 'DELETE queue/t1 account']);
+  assert.deepEqual(b.requests.slice(1), ['POST queue?pending=true account', 'DELETE queue/t1 account']);
 });
 
 test('the stable id comes with a sign-in, the profile and a place, and is the id on an older server', async () => {
@@ -117,9 +118,10 @@ async function reopen(...answers: (object | number)[]): Promise<string> {
 
 test('rejoin leads to a held seat in one of its games, and else to the name', async () => {
   assert.equal(await reopen(seats('chess', 'dungeon'), seatIn('dungeon')), 'dungeon: me/matches join');
-  assert.equal(await reopen(seats('chess'), seatIn('harbor')), 'harbor: me/matches enter?line=new');
+  assert.equal(await reopen(seats('chess'), seatIn('harbor')), 'harbor: me/matches enter?line=new&pending=true');
   assert.equal(await reopen(seats('town', 'dungeon'), 409, seatIn('town')), 'town: me/matches join join');
-  assert.equal(await reopen(seats('dungeon'), 404, seatIn('harbor')), 'harbor: me/matches join enter?line=new');
+  const entered = await reopen(seats('dungeon'), 404, seatIn('harbor'));
+  assert.equal(entered, 'harbor: me/matches join enter?line=new&pending=true');
   assert.equal((await browser(guest, place).page().enter(town)).matchName, 'harbor', 'a new guest has no seats');
 });
 

@@ -12,7 +12,7 @@ function scripted() {
   const fetch = (url: string, init: RequestInit = {}) =>
     new Promise<Response>((resolve, reject) => {
       init.signal?.addEventListener('abort', () => reject(init.signal?.reason));
-      open.set(`${init.method} ${url.slice('http://one/v1/'.length)}`, (r) => {
+      open.set(`${init.method} ${url.slice('http://one/v1/'.length).replace(/.pending=true$/, '')}`, (r) => {
         resolve(r);
         return JSON.parse((init.body ?? 'null') as string);
       });

@@ -69,7 +69,12 @@ class Cinema {
     });
     const note = (key: string) => void this.stored.push(key);
     const store = { getItem: () => null, setItem: note, removeItem: note };
-    const fetch = (url: string) => this.respond(url);
+    const cached = new Map<string, Response>(); // by the browser, which a CDN has told to keep the index for hours
+    const fetch = async (url: string, init?: RequestInit) => {
+      if (!url.endsWith('/secret') || init?.cache === 'no-store') return this.respond(url);
+      if (!cached.has(url)) cached.set(url, await this.respond(url));
+      return cached.get(url)!.clone();
+    };
     this.client = new Server('http://a', { clientVersion: 2, seats: store, players: store, fetch }).replay(link, o);
     this.match = bind<any>(this.client);
     this.replay = this.match.replay!;

@@ -55,7 +55,10 @@ test('the same player in every match, the same seat after a reload', async (t) =
   assert.equal(await open().resume(), undefined);
   const place = await open().quickplay({ game: 'tag', name: 'Ann' });
   const body = '{"game":"tag","name":"Ann","can_measure":true}';
-  assert.deepEqual(backend.asked, ['/v1/guest  {"name":"Ann"}', `/v1/quickplay?line=new guest1 ${body}`]);
+  assert.deepEqual(backend.asked, [
+    '/v1/guest?pending=true  {"name":"Ann"}',
+    `/v1/quickplay?line=new&pending=true guest1 ${body}`,
+  ]);
   assert.equal(await open().resume(), undefined, 'no server has let us in yet');
   const r = new Rig(t, place).join({ resume: 'r7' });
 
@@ -160,7 +163,7 @@ test('errors name their cause', async (t) => {
     [async () => new Response('pages of x may not connect', { status: 403, headers: { 'Content-Type': 'text/plain; charset=utf-8' } }),
       { message: 'pages of x may not connect', status: 403, type: '', retryMs: 0 }],
     [async () => new Response('<html>', { status: 404 }),
-      { message: 'one has no Overtime server at this URL (HTTP 404)', status: 404 }],
+      { message: 'the game is not available at one (HTTP 404)', status: 404 }],
     [async () => { throw new TypeError('fetch failed'); },
       { message: 'one is not responding', status: 0, retryMs: 1000 }],
   ];
@@ -183,7 +186,8 @@ test('a server under a path is asked there, and one above the page at its top', 
   });
   await quickplay('http://one/overtime/');
   await quickplay('http://one/games/arena.html?x=1');
-  assert.deepEqual(asked, ['overtime/', 'games/', ''].map((at) => `http://one/${at}v1/quickplay?line=new`));
+  const want = ['overtime/', 'games/', ''].map((at) => `http://one/${at}v1/quickplay?line=new&pending=true`);
+  assert.deepEqual(asked, want);
 });
 
 test('a server that says nothing is given up, and so is a call that the page no longer wants', async (t) => {
@@ -239,7 +243,7 @@ test('fetch calls a route of the game as the player', async () => {
   assert.deepEqual(await server.fetch('buy', { count: 0 }), [1]);
   assert.equal(backend.asked.at(-1), '/game/buy guest1 {"count":0}');
   assert.deepEqual([await server.fetch('/empty'), await server.fetch('null')], [undefined, null]);
-  await assert.rejects(server.fetch('page'), { name: 'ServerError', message: 'the response is not JSON' });
+  await assert.rejects(server.fetch('page'), { name: 'ServerError', message: 'the server has sent an invalid response' });
   await assert.rejects(server.fetch('plain', {}), { status: 401, message: 'wrong password' });
   assert.equal(backend.asked.filter((a) => a.includes('plain')).length, 1);
   for (const path of ['//two/x', 'http://two/x']) await assert.rejects(server.fetch(path), { status: 404 });

@@ -92,7 +92,7 @@ test('asks over HTTP why no socket opens', async (t) => {
   const problem = 'application/problem+json';
   const cases: [() => Promise<Response>, RegExp][] = [
     [answer(403, '{"detail":"pages of x are not allowed"}', problem), /^ended: pages of x are not allowed \(403\), stop$/],
-    [answer(404, '<html>', 'text/html'), /^ended: one has no Overtime server at this URL \(HTTP 404\) \(404\), stop$/],
+    [answer(404, '<html>', 'text/html'), /^ended: the game is not available at one \(HTTP 404\) \(404\), stop$/],
     [answer(404, '{"detail":"unknown match"}', problem),
       /^connecting: one is reachable, but WebSockets are blocked, connect$/],
     [async () => { throw new TypeError('failed'); }, /^connecting: one is not responding, connect$/],

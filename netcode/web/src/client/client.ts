@@ -14,6 +14,7 @@ import { type Earlier, Handover } from './handover.js';
 import {
   type Controls, type HelloData, type Member, open, OWN_VIEW, type ServerMessage, type Viewpoint, type Welcome,
 } from './messages.js';
+import { noteNodes } from './nodes.js';
 import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.js';
 import type { Samples } from './outbox.js';
 import { Picture } from './picture.js';
@@ -514,9 +515,16 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.connection.note(m);
     if (m.bye) this.sender.acknowledge(); // the close frame waits for this
     this.entry.renewed(m.move?.token);
-    if (standby !== undefined) this.connection.standbyIs(standby);
+    if (standby !== undefined) this.standbyIs(standby);
     const rules = m.table(21); // the game's own: from then on the player's rows are where the controls of this moment take them
     if (rules) void this.loadRules(rules);
+  }
+
+  private standbyIs(url: string): void {
+    const { connection, welcome } = this;
+    connection.standbyIs(url);
+    if (!welcome || this.playback) return;
+    for (const id of [welcome.match, welcome.mapHash]) noteNodes(id, connection.address, connection.standbyAddress);
   }
 
   /** Takes what the following states are read by: the texts, the viewpoint and the roster. */
@@ -549,7 +557,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.welcome = w;
     this.nextViewpoint = OWN_VIEW;
     this.connection.pace((1000 * w.every) / w.hz);
-    this.connection.standbyIs(w.standby);
+    this.standbyIs(w.standby);
     this.entry.game = w.game || undefined;
     this.entry.renewed(w.resume);
     this.ticker.restart(w.hz, w.every);

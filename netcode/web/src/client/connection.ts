@@ -159,6 +159,11 @@ export class Connection {
     return this.url;
   }
 
+  /** The standby that was named last; '' if none was. */
+  get standbyAddress(): string {
+    return this.standby;
+  }
+
   private get elsewhere(): boolean {
     return this.standby !== '' && this.standby !== this.url;
   }

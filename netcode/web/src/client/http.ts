@@ -1,14 +1,21 @@
 // HTTP calls to a server, with errors that name their cause.
 
 import { stringify } from './json.js';
+import { nodesOf } from './nodes.js';
 import { serverAt } from './portal.js';
-import { type Fetch, isType, nobody, type Problem, problem } from './reach.js';
+import { type Fetch, hint, isType, nobody, type Problem, problem } from './reach.js';
 
 /** How long an answer may take to begin, ms: a connection that a change of network has left behind says nothing at all. */
 const PATIENCE_MS = 10_000;
 
 /** How long a call waits out rate limits, ms. */
 const LIMITED_MS = 60_000;
+
+/** After so many ms without an answer, a request about a match also goes to the match's node. */
+const FALLBACK_MS = 1000;
+
+/** With this parameter, a player who has to wait gets status 202, which no proxy takes for a failure. */
+export const PENDING = 'pending=true';
 
 /** What a server refused, or that it did not answer. */
 export class ServerError extends Error {
@@ -35,6 +42,12 @@ export class ServerError extends Error {
   }
 }
 
+/** Whether the server works, but has too many players. */
+export const isCrowded = (err: ServerError): boolean => err.status === 503 && ['full', 'busy'].includes(err.type);
+
+/** Whether an error comes from the network or from a proxy, and not from the player API. */
+export const isForeign = (err: ServerError): boolean => !err.type;
+
 /** The place in line that has come with an error. */
 export const lines = new WeakMap<ServerError, Problem['line']>();
 
@@ -50,6 +63,9 @@ export interface Call {
   once?: boolean;
   /** For a route of the game's own, whose errors need not be problem documents. */
   own?: boolean;
+  /** The id of the match that the call is about, or the hash of its map. The call must be safe to repeat. */
+  about?: string | undefined;
+  cache?: RequestCache | undefined;
 }
 
 /** Waits, or rejects as soon as the signal is aborted. */
@@ -69,9 +85,11 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 export async function call(fetcher: Fetch, base: string | URL, path: string, c: Call = {}): Promise<Response> {
+  const server = serverAt(base);
+  const others = nodesOf(c.about).filter((node) => node !== new URL('.', server).href);
   for (let waited = 0; ; ) {
     try {
-      return await attempt(fetcher, serverAt(base), path, c);
+      return await askAny(fetcher, [server, ...others], path, c);
     } catch (err) {
       if (c.once || !(err instanceof ServerError) || err.status !== 429) throw err;
       const ms = err.retryMs + Math.random() * (1000 + waited / 4); // so that a crowd does not return all at once
@@ -80,6 +98,37 @@ export async function call(fetcher: Fetch, base: string | URL, path: string, c: 
     }
   }
 }
+
+/** For how many ms the server may hold a request. */
+const held = (path: string): number => Number(/[?&]wait=(\d+)s/.exec(path)?.[1] ?? 0) * 1000;
+
+/**
+ * Asks the first server, and the next one too if that fails or is silent. The first answer counts, also if it is a
+ * refusal. If none answers, it throws the error of the first.
+ */
+async function askAny(fetcher: Fetch, [base, ...others]: (string | URL)[], path: string, c: Call): Promise<Response> {
+  if (others.length === 0) return attempt(fetcher, base!, path, c);
+  const stops = [new AbortController(), new AbortController()] as const;
+  const abort = () => stops.forEach((stop) => stop.abort(c.signal?.reason));
+  c.signal?.addEventListener('abort', abort);
+  if (c.signal?.aborted) abort();
+  const answered = (request: Promise<Response>) =>
+    request.catch((err: unknown) => {
+      if (err instanceof ServerError && (isForeign(err) || (err.status >= 500 && !isCrowded(err)))) throw err;
+    });
+  const first = attempt(fetcher, base!, path, { ...c, signal: stops[0].signal });
+  const failed = new Promise((resolve) => void answered(first).catch(resolve));
+  const silent = pause(FALLBACK_MS + (path.includes(PENDING) ? held(path) : 0), stops[1].signal);
+  const askNext = () => askAny(fetcher, others, path, { ...c, signal: stops[1].signal });
+  const next = Promise.race([failed, silent]).then(askNext);
+  const winner = await Promise.any([first, next].map((request, i) => answered(request).then(() => i))).catch(() => 0);
+  c.signal?.removeEventListener('abort', abort);
+  stops[1 - winner]!.abort();
+  return winner ? next : first;
+}
+
+/** Whether a status says that a proxy has found the server, but could not use it. 501 comes from servers of files. */
+const isProxyFailure = (status: number) => (status >= 500 && status !== 501) || status === 429;
 
 /** By fetcher, and by the address of a probe: whether the server is there. */
 const probed = new WeakMap<Fetch, Map<string, boolean>>();
@@ -95,7 +144,7 @@ async function isBelow(fetcher: Fetch, base: string | URL, signal?: AbortSignal)
     below = isType(r, 'application/problem+json') || (r.ok && isType(r, 'application/json'));
     void r.body?.cancel().catch(() => undefined);
     // A proxy's failure says nothing about where the server is.
-    if (!below && (r.status >= 500 || r.status === 429)) {
+    if (!below && isProxyFailure(r.status)) {
       throw new ServerError(nobody(url.host, r.status), r.status, '', 1000);
     }
     known.set(url.href, below);
@@ -110,22 +159,35 @@ async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call
   // A route of the game's own may act and still answer 404, so its request is never repeated elsewhere.
   if (c.own && url.href !== top.href && !(await isBelow(fetcher, base, c.signal))) url = top;
   let r = await send(fetcher, url, c);
-  if (!c.own && url.href !== top.href && r.status >= 400 && !isType(r, 'application/problem+json')) {
-    r = await send(fetcher, top, c);
+  const isMissing = r.status >= 400 && !isProxyFailure(r.status) && !isType(r, 'application/problem+json');
+  if (!c.own && url.href !== top.href && isMissing) r = await send(fetcher, top, c);
+  if (r.status === 202 && !c.own && path.includes(PENDING)) {
+    const full = new ServerError('the servers are full', 503, 'full', 1000);
+    lines.set(full, (await readJson<Problem>(r)).line);
+    throw full;
   }
   if (r.ok) return r;
   const { text, type, line } = await problem(r);
   const transient = (r.status >= 500 && type !== 'start-failed') || r.status === 429;
   const after = Number(r.headers.get('Retry-After')) * 1000 || (transient ? 1000 : 0);
-  const fallback = c.own ? `${url.pathname} responded with HTTP ${r.status}` : nobody(url.host, r.status);
-  const err = new ServerError(text || fallback, r.status, type, after);
+  const fallback = () => (c.own ? `${url.pathname} responded with HTTP ${r.status}` : nobody(url.host, r.status));
+  const err = new ServerError(text || fallback(), r.status, type, after);
   lines.set(err, line);
   throw err;
 }
 
+/** Reads a response of the player API. A proxy may have cut it off, or replaced it with a page of its own. */
+export function readJson<T>(r: Response): Promise<T> {
+  return r.json().catch(() => Promise.reject(new ServerError('the server is not responding', r.status, '', 1000)));
+}
+
+/** Adds parameters to a path. */
+export const withQuery = (path: string, query: string): string =>
+  query ? `${path}${path.includes('?') ? '&' : '?'}${query}` : path;
+
 /** Adds a client's version to a path of the player API. */
 export function stating(path: string, version: number | undefined): string {
-  return version && path.startsWith('v1/') ? `${path}${path.includes('?') ? '&' : '?'}client_version=${version}` : path;
+  return version && path.startsWith('v1/') ? withQuery(path, `client_version=${version}`) : path;
 }
 
 /** What a body says; what is empty is left out. */
@@ -133,24 +195,22 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** Posts a body, and returns the answer. */
 export async function post<T>(
-  fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal,
-  once?: boolean,
+  fetcher: Fetch, base: string | URL, path: string, fields: Fields, c?: Call,
 ): Promise<T> {
   const body = Object.fromEntries(Object.entries(fields).filter(([, v]) => v));
-  return (await call(fetcher, base, path, { body, token, signal, once })).json() as Promise<T>;
+  return readJson(await call(fetcher, base, path, { ...c, body }));
 }
 
 /** Where a match is played. */
 export async function find(fetcher: Fetch, base: string | URL, match: string): Promise<string> {
-  const r = await call(fetcher, base, `v1/route?match=${encodeURIComponent(match)}`);
-  return ((await r.json()) as { url: string }).url;
+  const r = await call(fetcher, base, `v1/route?match=${encodeURIComponent(match)}`, { about: match });
+  return (await readJson<{ url: string }>(r)).url;
 }
 
-async function send(fetcher: Fetch, url: URL, { method, body, token, signal, own }: Call): Promise<Response> {
+async function send(fetcher: Fetch, url: URL, { method, body, token, signal, own, cache }: Call): Promise<Response> {
   const given = new AbortController();
   const giveUp = () => given.abort(signal?.reason);
-  const held = own ? 0 : parseInt(url.searchParams.get('wait') ?? '') || 0; // seconds of a long poll
-  const late = setTimeout(giveUp, PATIENCE_MS + held * 1000);
+  const late = setTimeout(giveUp, PATIENCE_MS + (own ? 0 : held(url.search)));
   signal?.addEventListener('abort', giveUp);
   if (signal?.aborted) giveUp();
   try {
@@ -159,12 +219,13 @@ async function send(fetcher: Fetch, url: URL, { method, body, token, signal, own
       headers: { ...(body && { 'Content-Type': 'application/json' }), ...(token && { Authorization: `Bearer ${token}` }) },
       body: body ? stringify(body) : null,
       signal: given.signal,
+      ...(cache && { cache }),
     });
   } catch (err) {
     if (signal?.aborted) throw err;
     const page = typeof location === 'object' ? (globalThis.origin ?? location.origin) : url.origin;
-    const hint = page === url.origin ? '' : `, or does not allow the origin ${page} (see --origins)`;
-    throw new ServerError(`${url.host} is not responding${hint}`, 0, '', 1000);
+    if (page !== url.origin) hint(`${url.host} is down, or does not allow the origin ${page} (see --origins)`);
+    throw new ServerError(`${url.host} is not responding`, 0, '', 1000);
   } finally {
     clearTimeout(late);
   }

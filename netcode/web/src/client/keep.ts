@@ -1,4 +1,5 @@
-// What a page remembers of a server: the guest across visits, the seat as long as the tab is open. Browsers may refuse to keep anything.
+// What a page remembers of a server: the guest and their place in line across visits, the seat as long as the tab is open.
+// Browsers may refuse to keep anything.
 
 /** The part of localStorage and sessionStorage that is used. */
 export interface Store {
@@ -11,6 +12,15 @@ export interface Store {
 export interface Guest {
   readonly id: string;
   readonly token: string;
+}
+
+/** A place in line. It is stored, so its properties have names that the bundle does not shorten. */
+export interface Spot {
+  /** The guest or account whose place it is. */
+  readonly id: string | undefined;
+  readonly token: string;
+  /** When the token was received, ms since 1970. */
+  readonly at: number;
 }
 
 /** A seat in a match. */

@@ -1,29 +1,26 @@
 // Waiting in line while the servers are full.
 
-import { lines, pause, ServerError } from './http.js';
-import {
-  isCrowded,
-  PAUSE_MS,
-  pollRest,
-  pollSeconds,
-  type QueueStatus,
-  refusalStatus,
-  retryPause,
-  STALE_AFTER,
-} from './queue.js';
+import { isCrowded, isForeign, lines, pause, PENDING, ServerError } from './http.js';
+import { PAUSE_MS, pollSeconds, type QueueStatus, refusalStatus, retryPause, STALE_AFTER } from './queue.js';
 
-/** How long a caller waits who can neither see the line nor cancel, ms. */
+/** How long a caller waits who can neither see the line nor cancel, and one who sees it for a first answer, ms. */
 const BLIND_WAIT_MS = 15_000;
 
 /**
  * For the calls that wait in line while the servers are full: quickplay, enter and createRoom. With neither option,
- * they throw the error of the type full after 15 s.
+ * they throw the error of the type full after 15 s. join and joinLink wait only with onStatus.
  */
 export interface WaitOptions {
-  /** Gets the position and an estimate, every few seconds while the player waits; see describeWait. */
+  /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
   onStatus?: (status: QueueStatus) => void;
-  /** Cancels the call. For a time limit, pass one such as AbortSignal.timeout(60_000). */
+  /** Cancels the call, and gives up the place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
   signal?: AbortSignal;
+}
+
+/** Keeps the token of a player's place in line between calls. */
+export interface LineToken {
+  get(): string | undefined;
+  set(token: string | undefined): void;
 }
 
 /** A line for the player: the status's text, which names the position, and the estimate if there is one. */
@@ -32,18 +29,23 @@ export function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): s
   return `${text} (about ${ms < 90_000 ? `${Math.ceil(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`})`;
 }
 
+/** Whether an error is an answer to the request itself, which waiting would not change. */
+const isFinal = (err: ServerError) => !isForeign(err) && (!err.retryMs || (err.status < 500 && err.status !== 429));
+
 /**
  * Repeats a request for a place while the servers are full. Only the repeats get a signal, and the token of a guest
  * that the server has created. Once superseded is aborted or the wait is too long, it throws the refusal.
  */
-export async function waitInLine<T>(
+export async function waitInLine<T extends { line_token?: string }>(
   request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>,
   { signal, onStatus }: WaitOptions,
   superseded?: AbortSignal,
+  kept?: LineToken,
 ): Promise<T> {
   const began = Date.now();
-  let full: ServerError | undefined;
-  let query: string | undefined;
+  let token = kept?.get();
+  let waits = token !== undefined; // from then on, no outage is too long
+  let refusal: ServerError | undefined; // the last one for want of room, or else the first error
   let position: number | undefined;
   let guest: string | undefined;
   let step: AbortController | undefined; // one for each repeat, so that listeners do not pile up
@@ -54,41 +56,54 @@ export async function waitInLine<T>(
     givenUp = true;
     stop();
   };
+  const cancel = () => {
+    kept?.set(undefined);
+    stop();
+  };
   const throwIfStopped = () => {
     signal?.throwIfAborted();
-    if (givenUp || superseded?.aborted) throw full;
+    if (givenUp || superseded?.aborted) throw refusal;
   };
-  for (const s of [signal, superseded]) s?.addEventListener('abort', stop);
+  signal?.addEventListener('abort', cancel);
+  superseded?.addEventListener('abort', stop);
   try {
     for (let failures = 0; ; throwIfStopped()) {
       const sent = Date.now();
+      const wait = step && token ? `&wait=${pollSeconds(position)}s` : '';
+      const query = `line=${encodeURIComponent(token ?? 'new')}${wait}&${PENDING}`;
       try {
-        return await request(query ?? '?line=new', step?.signal, guest);
+        const answer = await request(query, step?.signal, guest);
+        if (answer.line_token) kept?.set(answer.line_token);
+        return answer;
       } catch (err) {
         // This comes first, because an expired sign-in also stops the wait.
-        if (err instanceof ServerError && !err.retryMs) throw err;
-        if (err instanceof ServerError && isCrowded(err)) full = err;
-        if (full) throwIfStopped();
-        if (!full || !(err instanceof ServerError)) throw err;
+        if (err instanceof ServerError && isFinal(err)) throw err;
+        if (err instanceof ServerError && (isCrowded(err) || !refusal)) refusal = err;
+        if (refusal) throwIfStopped();
+        if (!(err instanceof ServerError)) throw err;
+        waits ||= isCrowded(err);
+        const mayReach = onStatus && isForeign(err) && err.retryMs && Date.now() - began < BLIND_WAIT_MS;
+        if (!waits && !mayReach) throw err;
         if (!signal && !onStatus) limit ??= setTimeout(giveUp, BLIND_WAIT_MS);
         step = new AbortController();
         const line = lines.get(err);
         failures = line ? 0 : failures + 1;
-        if (line) {
-          position = line.position;
-          query = `?line=${encodeURIComponent(line.token)}&wait=${pollSeconds(position)}s`;
+        if (line?.token) {
+          ({ token, position } = line);
+          kept?.set(token);
         }
         guest = line?.guest_token ?? guest;
-        if (line || !query || failures >= STALE_AFTER) onStatus?.(refusalStatus(err, began));
+        if (line || !wait || failures >= STALE_AFTER) onStatus?.(refusalStatus(err, began));
         const ms = line
-          ? PAUSE_MS - Math.abs(Date.now() - sent)
-          : Math.max(retryPause(err, failures, !!query), pollRest(position, sent));
-        // A hidden tab's timers may run only once a minute, so the next long poll follows without one.
+          ? Math.max((line.rest_s ?? 0) * 1000, PAUSE_MS - Math.abs(Date.now() - sent))
+          : retryPause(err, failures, !!token || !waits);
+        // A hidden tab's timers may run only once a minute, so near the head the next poll follows without one.
         if (ms > 0) await pause(ms, step.signal).catch(() => undefined);
       }
     }
   } finally {
     clearTimeout(limit);
-    for (const s of [signal, superseded]) s?.removeEventListener('abort', stop);
+    signal?.removeEventListener('abort', cancel);
+    superseded?.removeEventListener('abort', stop);
   }
 }

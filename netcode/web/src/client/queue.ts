@@ -1,6 +1,6 @@
 // Waiting in a queue.
 
-import { type Call, lines, pause, ServerError } from './http.js';
+import { type Call, isCrowded, isForeign, lines, pause, PENDING, ServerError } from './http.js';
 import { query } from './progress.js';
 
 /** Pause between the requests of a party that gathers, and after a failure, ms. */
@@ -73,6 +73,7 @@ interface QueueTicket<P> {
   reason?: string;
   estimate_s?: number;
   position?: number;
+  rest_s?: number;
   region?: string;
   hopeless?: boolean;
   accept?: Omit<ReadyCheck, 'leftMs'> & { id: string; left_s: number };
@@ -129,12 +130,12 @@ export async function waitInQueue<P>(
   let reached = began;
   const next = () =>
     id
-      ? request(`v1/queue/${id}${query({ wait: `${polls++ ? pollSeconds(position) : 0}s`, seen })}`, {
+      ? request(`v1/queue/${id}${query({ wait: `${polls++ ? pollSeconds(position) : 0}s`, seen })}&${PENDING}`, {
           signal,
           once: true,
         })
       : // Not aborted, because only its answer names the ticket to give up.
-        request('v1/queue', { body, once: true });
+        request(`v1/queue?${PENDING}`, { body, once: true });
   const answer = async (check: ReadyCheck, over: AbortSignal) => {
     try {
       if (!(await accept?.(check, over))) throw expired('you have declined the match', 'declined');
@@ -146,15 +147,18 @@ export async function waitInQueue<P>(
   try {
     for (;;) {
       let wait = PAUSE_MS;
-      const sent = Date.now();
       const t = await next().catch((err: unknown) => {
         if (err instanceof ServerError && err.status === 401) throw err; // an expired sign-in also aborts the signal
         signal.throwIfAborted();
         if (!(err instanceof ServerError)) throw err;
         full ||= isCrowded(err);
-        wait = retryDelay(err, full ? Date.now() : reached, ++failures, !full || !!id || !!party);
-        wait = Math.max(wait, pollRest(position, sent));
-        if (full && (!id || failures >= STALE_AFTER)) onStatus?.(refusalStatus(err, began));
+        const rest = lines.get(err)?.rest_s;
+        const keepPlace = !full || !!id || !!party;
+        failures++;
+        if (rest) wait = rest * 1000;
+        else if (full && isForeign(err)) wait = retryPause(err, failures, keepPlace);
+        else wait = retryDelay(err, full ? Date.now() : reached, failures, keepPlace);
+        if (full && (rest || !id || failures >= STALE_AFTER)) onStatus?.(refusalStatus(err, began));
       });
       id ??= t?.ticket_id;
       signal.throwIfAborted();
@@ -184,6 +188,7 @@ export async function waitInQueue<P>(
         onStatus?.(status);
       }
       if (!t || !id) await pause(wait, signal);
+      else if (t.rest_s) await pause(t.rest_s * 1000, signal);
       signal.throwIfAborted();
     }
   } catch (err) {
@@ -196,15 +201,13 @@ export async function waitInQueue<P>(
   }
 }
 
-/** Whether the server works, but has too many players. */
-export const isCrowded = (err: ServerError): boolean => err.status === 503 && ['full', 'busy'].includes(err.type);
-
 /**
  * The pause after some failures in a row, ms. Its random part keeps a crowd from returning all at once. That grows to
  * 30 s, or to 4 s with a place to keep.
  */
 export function retryPause(last: ServerError, failures: number, keepPlace: boolean): number {
-  return last.retryMs + Math.random() * (keepPlace ? Math.min(failures, 8) : Math.min(failures ** 2, 60)) * 500;
+  const spread = keepPlace ? Math.min(failures, 8) : Math.min(failures ** 2, 60);
+  return (last.retryMs || PAUSE_MS) + Math.random() * spread * 500;
 }
 
 /** Returns the pause before a failed request is repeated, ms. It throws the error if that is no use, or no longer. */
@@ -226,8 +229,4 @@ export async function patiently<T>(request: () => Promise<T>, signal?: AbortSign
 }
 
 /** The length of a long poll at a position in line. A turn ends it anyway. */
-export const pollSeconds = (position = 0): number => Math.min(Math.max(Math.floor(position / 50), 3), 20);
-
-/** The least pause after a failed poll, ms, so that a server which sheds polls does not get more of them. */
-export const pollRest = (position: number | undefined, sent: number): number =>
-  (pollSeconds(position) - pollSeconds()) * 1000 - Math.abs(Date.now() - sent);
+export const pollSeconds = (position = 0): number => (position > 150 ? 10 : 3);

@@ -28,10 +28,10 @@ export interface QuickplayOptions extends WaitOptions {
 /** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
 export async function quickplay(base: string | URL, o: QuickplayOptions = {}): Promise<Ticket> {
   const { game, name, token, clientVersion, signal } = o;
-  type Answer = { match_id: string; url: string; token: string };
+  type Answer = { match_id: string; url: string; token: string; line_token?: string };
   const request = (query: string, repeat?: AbortSignal, guest = token) => {
-    const path = stating(`v1/quickplay${query}`, clientVersion);
-    return post<Answer>(fetch, base, path, { game, name }, guest, repeat ?? signal, !!repeat);
+    const path = stating(`v1/quickplay?${query}`, clientVersion);
+    return post<Answer>(fetch, base, path, { game, name }, { token: guest, signal: repeat ?? signal, once: !!repeat });
   };
   const t = await waitInLine(request, o);
   return { url: t.url, token: t.token, matchId: t.match_id, ...(clientVersion && { clientVersion }) };
@@ -45,6 +45,6 @@ export function route(base: string | URL, matchId: string): Promise<string> {
 /** Fetches the part of a match that never changes: JSON as its value, anything else as bytes; undefined if it has none. Throws a ServerError. */
 export async function fetchMap(base: string | URL, hash: string): Promise<unknown> {
   if (!hash) return undefined;
-  const r = await call(fetch, base, `v1/maps/${hash}`);
+  const r = await call(fetch, base, `v1/maps/${hash}`, { about: hash });
   return isType(r, 'application/json') ? r.json() : new Uint8Array(await r.arrayBuffer());
 }

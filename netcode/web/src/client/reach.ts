@@ -51,8 +51,8 @@ export const isType = (r: Response, type: string): boolean => r.headers.get('Con
 export interface Problem {
   text: string;
   type: string;
-  /** The player's place in line. It also has the fields of a waiting ticket. */
-  line?: { token: string; position?: number; guest_token?: string } | undefined;
+  /** The player's place in line, if it has a token. It also has the fields of a waiting ticket. */
+  line?: { token?: string; position?: number; rest_s?: number; guest_token?: string } | undefined;
 }
 
 /** What an error of ours says, and of which type it is; '' for anything else. */
@@ -66,5 +66,17 @@ export async function problem(r: Response): Promise<Problem> {
   }
 }
 
-export const nobody = (host: string, status: number): string =>
-  `${host} has no Overtime server at this URL (HTTP ${status})`;
+const hinted = new Set<string>();
+
+/** Tells the page's developer, once, what players need not read. */
+export function hint(text: string): void {
+  if (!hinted.has(text)) console.warn(`overtime: ${text}`);
+  hinted.add(text);
+}
+
+/** What a player reads of an answer that is not ours. */
+export function nobody(host: string, status: number): string {
+  if (status >= 500 || status === 429) return `${host} is not responding (HTTP ${status})`; // says a proxy
+  hint(`${host} has no Overtime server at this URL (HTTP ${status})`);
+  return `the game is not available at ${host} (HTTP ${status})`;
+}

@@ -81,7 +81,7 @@ export class RegionMeter {
       });
     if (chosen) {
       let ms = latencyTo(chosen, this.remembered());
-      if (path === 'v1/queue' && canMeasure) ms ??= latencyTo(chosen, await this.tryToMeasure(signal));
+      if (path.startsWith('v1/queue') && canMeasure) ms ??= latencyTo(chosen, await this.tryToMeasure(signal));
       return tell({ latency_ms: { [chosen]: ms ?? 0 } }); // 0 if it cannot be measured
     }
     if (!canMeasure) return request({});

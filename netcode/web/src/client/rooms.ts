@@ -15,12 +15,11 @@ export interface RoomOptions extends WaitOptions {
   settings?: unknown;
 }
 
-export interface JoinCodeOptions {
+export interface JoinCodeOptions extends WaitOptions {
   /** A room's code or invite link, as the player typed or pasted it. */
   code: string;
   /** Name to show. */
   name?: string;
-  signal?: AbortSignal;
 }
 
 /** A public room with a free seat. */

@@ -1,6 +1,6 @@
 // Downloads and checks the index and the segments of a replay; see schema/REPLAYS.md.
 
-import { call, ServerError } from './http.js';
+import { type Call, call, ServerError } from './http.js';
 import { open } from './messages.js';
 import type { ReplayIndex, Segment, SegmentRecord, Span } from './playhead.js';
 import type { Fetch } from './reach.js';
@@ -77,7 +77,8 @@ export class ReplaySource {
     const timer = setTimeout(abort, DOWNLOAD_MS);
     signal.addEventListener('abort', abort);
     try {
-      const options = { signal: request.signal, once: true };
+      // The index of a running match grows, and a CDN may have told the browser to keep it for hours.
+      const options: Call = { signal: request.signal, once: true, cache: path ? undefined : 'no-store' };
       return await (await call(this.fetcher, this.current, `v1/replays/${this.token}${path}`, options)).arrayBuffer();
     } catch (err) {
       const refusal = err instanceof ServerError && err.status !== 0 ? err : undefined;

@@ -5,17 +5,21 @@ import { SINGLE_URL } from './attempt.js';
 import type { Account, Features, SignInOptions, SignInResult } from './account.js';
 import { Client, type Replaying } from './client.js';
 import { isPlayed } from './entry.js';
-import { type Call, call, type Fields, find, pause, post, ServerError, stating, unlessAborted } from './http.js';
+import {
+  type Call, call, type Fields, find, isCrowded, pause, PENDING, post, readJson, ServerError, stating, unlessAborted,
+  withQuery,
+} from './http.js';
 import { stringify } from './json.js';
-import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
-import { waitInLine, type WaitOptions } from './line.js';
+import { browser, type Guest, Kept, type Seat, type Spot, type Store, tab } from './keep.js';
+import { type LineToken, waitInLine, type WaitOptions } from './line.js';
+import { nodesOf, noteNodes } from './nodes.js';
 import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
   type ReportOptions,
 } from './progress.js';
-import { isCrowded, patiently, type QueueOptions, waitInQueue } from './queue.js';
-import type { Fetch } from './reach.js';
+import { patiently, type QueueOptions, waitInQueue } from './queue.js';
+import { type Fetch, hint } from './reach.js';
 import { type RegionLatency, RegionMeter } from './regions.js';
 import type { ReplayLink, ReplayOptions } from './replay.js';
 import {
@@ -25,6 +29,8 @@ import { ReplaySource } from './segments.js';
 
 /** How long a resume token is good for, ms. */
 const SEAT_MS = 3600_000;
+/** How long the token of a place in line is good for, ms. */
+const LINE_MS = 1800_000;
 /** Name of the match in an invite link. */
 const LINK = 'match';
 /** Problem types of a match that will not take the player, however long they wait. */
@@ -38,7 +44,7 @@ const LISTING_MS = 1000;
 const BY_LATENCY = ['v1/quickplay', 'v1/rooms', 'v1/enter', 'v1/queue'];
 
 export interface ServerOptions {
-  /** Where the player is remembered; localStorage by default. */
+  /** Where the player and their place in line are remembered; localStorage by default. */
   players?: Store;
   /** Each tab is a player of its own, so that one can try a game alone. Otherwise two tabs are one player, and the newer takes the seat. */
   playerPerTab?: boolean;
@@ -76,12 +82,11 @@ export interface EnterOptions extends PlayOptions {
   rejoin?: readonly string[];
 }
 
-export interface JoinOptions {
+export interface JoinOptions extends WaitOptions {
   /** Id of the match. */
   match: string;
   /** Name to show. */
   name?: string;
-  signal?: AbortSignal;
 }
 
 /** A place in a match, for connect. */
@@ -133,16 +138,19 @@ interface Answer {
   code?: string;
   region?: string;
   spectator?: boolean;
+  /** Replaces the token of the place in line. */
+  line_token?: string;
 }
 
 /**
  * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
  * a place, except queue, finish in the order in which they were made.
  *
- * While the servers are full, quickplay, enter and createRoom wait in line. A player has one place there, so a later
- * call for a place ends the wait, which then throws the error of the type full. An equal call takes the wait over
- * instead: it gets the statuses, and both get its result. A call without onStatus and signal throws that error after
- * 15 s.
+ * While the servers are full, quickplay, enter and createRoom wait in line, and so do join and joinLink with onStatus.
+ * A player has one place there, so a later call for a place ends the wait, which then throws the error of the type
+ * full. An equal call takes the wait over instead: it gets the statuses, and both get its result. A call without
+ * onStatus and signal throws that error after 15 s. The place is remembered for half an hour, unless the signal cancels
+ * the call.
  */
 export class Server {
   /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
@@ -158,6 +166,7 @@ export class Server {
   private readonly signedIn: Kept<SignedIn>;
   private readonly waits = new Set<(token: string) => void>();
   private readonly seat: Kept<Seat>;
+  private readonly line: LineToken;
   private readonly fetcher: Fetch;
   private readonly meter: RegionMeter;
   private clientVersion: number | undefined;
@@ -175,10 +184,20 @@ export class Server {
     this.fetcher = o.fetch ?? ((url, init) => fetch(url, init));
     this.clientVersion = o.clientVersion;
     const players = () => o.players ?? (o.playerPerTab ? tab() : browser());
-    const hasToken = (v: Guest | Seat) => typeof v.token === 'string';
+    const hasToken = (v: Guest | Seat | Spot) => typeof v.token === 'string';
     this.guest = new Kept<Guest>(players, `overtime.player ${at}`, hasToken);
     this.signedIn = new Kept<SignedIn>(players, `overtime.account ${at}`, hasToken);
     this.seat = new Kept<Seat>(() => o.seats ?? tab(), `overtime.seat ${at}`, hasToken);
+    const spot = new Kept<Spot>(players, `overtime.line ${at}`, hasToken);
+    this.line = {
+      get: () => {
+        const s = spot.get();
+        if (s && Math.abs(Date.now() - s.at) < LINE_MS) return this.isPlayer(s.id) ? s.token : undefined;
+        if (s) spot.set(undefined);
+        return undefined;
+      },
+      set: (token) => spot.set(token ? { id: this.playerId(), token, at: Date.now() } : undefined),
+    };
     this.meter = new RegionMeter(this.fetcher, () => this.json('v1/regions', {}), players, `overtime.regions ${at}`);
   }
 
@@ -253,7 +272,8 @@ export class Server {
       const { matches, partial } = await this.asPlayer<Seats>('v1/me/matches', { signal }, name);
       if (matches.some((m) => m.match_id === preferred)) break;
       for (const seat of rejoin.flatMap((game) => matches.filter((m) => m.game === game))) {
-        const place = await this.ask('v1/join', { match_id: seat.match_id, name }, o).catch(unlessGone);
+        const body = { match_id: seat.match_id, name };
+        const place = await this.ask('v1/join', body, { name, signal }).catch(unlessGone); // a seat needs no line
         if (place) return place;
       }
       if (!partial || --left === 0) break;
@@ -265,8 +285,8 @@ export class Server {
   /** As resume, but only for a seat in this game whose match still takes the player. */
   private async back(o: EnterOptions, game: string | undefined): Promise<Place | undefined> {
     const { name, signal } = o;
-    const seat = this.ownSeat();
-    if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
+    const seat = this.recentSeat();
+    if (!seat) return undefined;
     if (game && ![seat, seat.origin].some((s) => s && (s.game ?? game) === game)) return undefined;
     const guest = this.signedIn.get() ?? this.guest.get();
     if (!guest || !this.isPlayer(seat.player)) return this.stored(); // the game's own handler has named the player
@@ -274,7 +294,7 @@ export class Server {
     try {
       const fields = { match_id: seat.match, name };
       const path = stating(seat.spectator ? 'v1/watch' : 'v1/join', this.clientVersion);
-      a = await post<Answer>(this.fetcher, this.base, path, fields, guest.token, signal);
+      a = await post<Answer>(this.fetcher, this.base, path, fields, { token: guest.token, signal, about: seat.match });
     } catch (err) {
       if (signal?.aborted || (err instanceof ServerError && err.outdated)) throw err;
       const type = err instanceof ServerError ? err.type : '';
@@ -300,6 +320,23 @@ export class Server {
     return !seat?.owner || this.isPlayer(seat.owner) ? seat : undefined;
   }
 
+  /** That seat, if it can still be resumed. */
+  private recentSeat(): Seat | undefined {
+    const seat = this.ownSeat();
+    if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
+    this.noteNode(seat);
+    return seat;
+  }
+
+  /** Notes where a match was, unless a client knows better. */
+  private noteNode({ match, url }: Seat): void {
+    if (nodesOf(match).length === 0) noteNodes(match, this.playUrl ?? url);
+  }
+
+  private playerId(): string | undefined {
+    return (this.signedIn.get() ?? this.guest.get())?.id;
+  }
+
   private isPlayer(id: string | undefined): boolean {
     const account = this.signedIn.get();
     return !!id && (id === (account ?? this.guest.get())?.id || id === account?.guest);
@@ -313,11 +350,13 @@ export class Server {
 
   /**
    * A place in a room, in a match that quickplay made, or in one in which the player has a seat. If that match has
-   * finished within the seat hold, connecting gives its result and then the end.
+   * finished within the seat hold, connecting gives its result and then the end. With onStatus, it waits in line while
+   * the match's node is full.
    */
   join(o: JoinOptions | JoinCodeOptions): Promise<Place> {
     const { match, code } = o as Partial<JoinOptions & JoinCodeOptions>;
-    return this.inOrder(o, (turn) => this.ask('v1/join?ended=true', { match_id: match, code, name: o.name }, turn));
+    const body = { match_id: match, code, name: o.name };
+    return this.inOrder(o, (turn) => this.ask('v1/join?ended=true', body, turn), ['join', body]);
   }
 
   /** A spectator's place in a match of a game with Def.Watchable, even if it is full, locked or from a queue. */
@@ -382,6 +421,7 @@ export class Server {
   private leaveQueues(player: { token: string } | undefined): void {
     if (!player) return;
     this.lastCall?.stop.abort();
+    this.line.set(undefined);
     for (const leave of this.waits) leave(player.token);
   }
 
@@ -442,7 +482,7 @@ export class Server {
    */
   async rating(matchId: string, { signal }: { signal?: AbortSignal } = {}): Promise<RatingChange> {
     const path = `v1/me/ratings/${encodeURIComponent(matchId)}?wait=5s`;
-    const poll = () => this.asPlayer<RatingChange | { state: 'pending' }>(path, { signal });
+    const poll = () => this.asPlayer<RatingChange | { state: 'pending' }>(path, { signal, about: matchId });
     for (;;) {
       const change = await patiently(poll, signal);
       if (change.state !== 'pending') return change;
@@ -456,7 +496,8 @@ export class Server {
    */
   async report(matchId: string, player: number, reason: string, o: ReportOptions = {}): Promise<void> {
     const { text, token, signal } = o;
-    const c = { body: { match_id: matchId, player_number: player, reason, text }, token, signal, once: true };
+    const body = { match_id: matchId, player_number: player, reason, text };
+    const c = { body, token, signal, once: true, about: matchId };
     await (token ? this.json('v1/reports', c) : this.asPlayer('v1/reports', c));
   }
 
@@ -466,7 +507,7 @@ export class Server {
    * If your backend issues player tokens, pass one for that match as token.
    */
   async replayLink(matchId: string, o: { token?: string; signal?: AbortSignal } = {}): Promise<ReplayLink> {
-    const c = { body: { match_id: matchId }, token: o.token, signal: o.signal };
+    const c = { body: { match_id: matchId }, token: o.token, signal: o.signal, about: matchId };
     const request = () =>
       o.token ? this.json<ReplayLink>('v1/replays', c) : this.asPlayer<ReplayLink>('v1/replays', c);
     const { url, token, expires } = await patiently(request, o.signal);
@@ -515,7 +556,8 @@ export class Server {
    * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.
    */
   joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
-    return this.inOrder(o, (turn) => this.invitedTo(invitation(href), turn));
+    const match = invitation(href);
+    return this.inOrder(o, (turn) => this.invitedTo(match, turn), ['link', match, o.name]);
   }
 
   private async invitedTo(match: string | null, o: Omit<PlayOptions, 'game'>): Promise<Place | undefined> {
@@ -528,8 +570,8 @@ export class Server {
   }
 
   private async stored(): Promise<Place | undefined> {
-    const seat = this.ownSeat();
-    if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
+    const seat = this.recentSeat();
+    if (!seat) return undefined;
     try {
       const url = await this.route(seat.match).catch(unlessOver);
       if (url) return this.place({ ...seat, url });
@@ -551,13 +593,15 @@ export class Server {
     const { name, signal } = o;
     signal?.throwIfAborted();
     const fields = Object.fromEntries(Object.entries(body).filter(([, v]) => v));
-    const key = stringify([path, body, this.region]);
+    const waits = BY_LATENCY.includes(path) || (path.startsWith('v1/join') && !!o.onStatus);
+    const key = stringify([path, body, this.region, waits]);
     const request = (search = '', repeat?: AbortSignal) => {
-      const send = () => this.located<Answer>(path + search, { body: fields, signal: repeat, once: !!repeat }, name);
+      const c = { body: fields, signal: repeat, once: !!repeat, about: body['match_id'] as string | undefined };
+      const send = () => this.located<Answer>(withQuery(path, search), c, name);
       // The first request is shared, so one caller's signal must not cancel it.
       return repeat ? send() : unlessAborted(this.guest.once(key, send), signal);
     };
-    return this.fresh(await (BY_LATENCY.includes(path) ? waitInLine(request, o, o.superseded) : request()), named);
+    return this.fresh(await (waits ? waitInLine(request, o, o.superseded, this.line) : request()), named);
   }
 
   /** Like asPlayer, but it adds the latencies if the call takes them and has none. Once stopped, it is not repeated. */
@@ -574,7 +618,7 @@ export class Server {
   private fresh(a: Answer, named?: string): Place {
     const { url, token, code, region } = a;
     const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named };
-    const owner = (this.signedIn.get() ?? this.guest.get())?.id;
+    const owner = this.playerId();
     return this.place({ ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() });
   }
 
@@ -588,10 +632,11 @@ export class Server {
     };
     const account = this.signedIn.get()?.token;
     const known = account ?? this.guest.get()?.token;
-    return send(known ?? (await this.newGuest(name))).catch(async (err) => {
+    const guestPath = withQuery('v1/guest', !c.own && path.includes(PENDING) ? PENDING : '');
+    return send(known ?? (await this.newGuest(guestPath, name))).catch(async (err) => {
       if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
       if (c.own && err.type !== 'unauthorized') throw err; // the route objects to something else than the token
-      if (!account) return send(await this.newGuest(name, known));
+      if (!account) return send(await this.newGuest(guestPath, name, known));
       if (this.signedIn.get()?.token === account) this.signOut();
       throw new ServerError('your sign-in has expired: sign in again', 401, err.type, 0);
     });
@@ -604,21 +649,22 @@ export class Server {
 
   private async json<T>(path: string, c: Call): Promise<T> {
     const r = await call(this.fetcher, this.base, path, c);
-    if (!c.own) return (r.status === 204 ? {} : await r.json()) as T;
+    if (!c.own) return (r.status === 204 ? {} : await readJson(r)) as T;
     const text = await r.text();
     try {
       return (text ? JSON.parse(text) : undefined) as T;
     } catch {
-      throw new ServerError('the response is not JSON', r.status, '', 0);
+      hint(`the response of ${path} is not JSON`);
+      throw new ServerError('the server has sent an invalid response', r.status, '', 0);
     }
   }
 
   /** Returns the token of a new guest, or of the one that another call or tab has just stored. */
-  private newGuest(name: string | undefined, expired?: string): Promise<string> {
+  private newGuest(path: string, name: string | undefined, expired?: string): Promise<string> {
     const stored = () => [this.guest.get()?.token].find((token) => token !== expired);
     return this.guest.once('guest', async () => {
       if (stored()) return stored()!;
-      const a = await post<{ player_id: string; token: string }>(this.fetcher, this.base, 'v1/guest', { name });
+      const a = await post<{ player_id: string; token: string }>(this.fetcher, this.base, path, { name });
       if (!stored()) this.guest.set({ id: a.player_id, token: a.token });
       return stored()!;
     });
@@ -635,6 +681,8 @@ export class Server {
   private place(seat: Seat): Place {
     const { match, url, token, resume } = seat;
     const stableId = seat.stableId || seat.player;
+    let entering = !resume && !seat.spectator;
+    this.noteNode(seat);
     return {
       url: this.playUrl ?? url,
       token,
@@ -649,6 +697,9 @@ export class Server {
       renew: () => this.renew(seat),
       follow: (to) => this.follow(seat, to),
       keep: (newest, game) => {
+        // Until the player is in, the place in line may be needed again. Later, it may be one for their next match.
+        if (newest && entering) this.line.set(undefined);
+        entering &&= !newest;
         if (newest) this.seat.set({ ...seat, game: game ?? seat.game, resume: newest, at: Date.now() });
         else if (this.seat.get()?.match === match) this.seat.set(undefined); // the tab may have another seat by now
       },

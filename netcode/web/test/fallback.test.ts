@@ -1,0 +1,85 @@
+// Calls about a match, when the page's own node has died.
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { Rig } from './rig.js';
+import { Server } from './subject.js';
+
+type Server = InstanceType<typeof Server>;
+type Fault = 'refuses' | 'is silent' | 'has an error page';
+
+/** A player whose match was on the page's node, and has gone on at the node "two". */
+async function afterFailover(t: TestContext, match: string, singleUrl = false) {
+  const faults = new Map<string, Fault>();
+  const asked: string[] = [];
+  const fetch = async (url: string, init: RequestInit = {}) => {
+    const { host, pathname } = new URL(url);
+    asked.push(host + pathname);
+    const fault = faults.get(host);
+    if (fault === 'is silent') await new Promise((done) => init.signal!.addEventListener('abort', done));
+    if (fault === 'has an error page') return new Response('<h1>', { status: 502 });
+    if (fault) throw new TypeError('no connection');
+    if (String(init.body).includes('nobody')) return Response.json({ type: 'no-such-player' }, { status: 404 });
+    return Response.json({ match_id: match, url: 'ws://one/v1/play', token: 't', player_id: 'g', state: 'rated' });
+  };
+  const server = new Server('http://one/', { fetch, singleUrl });
+  new Rig(t, await server.quickplay()).join({ match, standby: 'ws://two/game/v1/play' });
+  asked.length = 0;
+  /** Lets time pass until a call has ended, and returns the ms that it took. */
+  const timed = async (call: Promise<unknown>) => {
+    let ms = 0;
+    const ended = call.then(() => true);
+    const turn = () => new Promise((done) => setImmediate(done, false));
+    for (; !(await Promise.race([ended, turn()])); ms += 100) t.mock.timers.tick(100);
+    return ms;
+  };
+  return { server, faults, asked, timed };
+}
+
+const calls = {
+  report: (s: Server, match: string) => s.report(match, 2, 'cheating'),
+  replayLink: (s: Server, match: string) => s.replayLink(match),
+  rating: (s: Server, match: string) => s.rating(match),
+  route: (s: Server, match: string) => s.route(match),
+  join: (s: Server, match: string) => s.join({ match }),
+};
+
+for (const [name, call] of Object.entries(calls)) {
+  for (const fault of ['refuses', 'is silent', 'has an error page'] as const) {
+    test(`${name} goes to the match's node if the first ${fault}`, async (t) => {
+      const match = `${name} ${fault}`;
+      const { server, faults, asked, timed } = await afterFailover(t, match);
+      await call(server, match);
+      assert.equal(asked.length, 1, 'a node that answers is the only one that is asked');
+      faults.set('one', fault);
+      assert.ok((await timed(call(server, match))) <= (fault === 'is silent' ? 1200 : 200));
+      assert.deepEqual(asked.slice(1), [asked[0], asked[0]!.replace('one/', 'two/game/')]);
+    });
+  }
+}
+
+test('a refusal counts from either node, and else the error is that of the first', async (t) => {
+  const { server, faults, asked } = await afterFailover(t, 'refused');
+  await assert.rejects(server.report('refused', 2, 'nobody'), { type: 'no-such-player' });
+  assert.equal(asked.length, 1);
+  faults.set('one', 'refuses');
+  await assert.rejects(server.report('refused', 2, 'nobody'), { type: 'no-such-player' });
+  faults.set('two', 'has an error page');
+  await assert.rejects(server.report('refused', 2, 'cheating'), { message: 'one is not responding' });
+});
+
+test('with singleUrl, no other node is asked', async (t) => {
+  const { server, faults, asked } = await afterFailover(t, 'single', true);
+  faults.set('one', 'refuses');
+  await assert.rejects(server.report('single', 2, 'cheating'), { status: 0 });
+  assert.deepEqual(asked, ['one/v1/reports']);
+});
+
+test('the hint at --origins is for the console', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {});
+  Object.assign(globalThis, { location: new URL('https://portal.test/') });
+  t.after(() => Reflect.deleteProperty(globalThis, 'location'));
+  const server = new Server('http://far/', { fetch: () => Promise.reject(new TypeError('blocked')) });
+  for (let i = 0; i < 2; i++) await assert.rejects(server.features(), { message: 'far is not responding' });
+  assert.equal(warn.mock.callCount(), 1);
+  assert.match(warn.mock.calls[0]!.arguments[0], /https:\/\/portal\.test.*--origins/);
+});

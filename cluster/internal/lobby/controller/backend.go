@@ -15,9 +15,21 @@ import (
 const backendWait = time.Second
 
 // InTurn calls create for a backend's new match, unless that would pass the line: then it fails with admin.ErrFull.
-// A repeated request cannot be told from another one, so all for a game and a region share one place in line. create
-// gets the regions that are left, or nil if there is no restriction. It is repeated only if it finds no room.
+// Each name has its own place in line. Without one, a repeated request cannot be told from another one, so all for a
+// game and a region share a place. create gets the regions that are left, or nil if there is no restriction. It is
+// repeated only if it finds no room.
 func (c *Controller) InTurn(ctx context.Context, spec admin.MatchSpec, create func(regions []string) error) error {
+	place := "backend " + spec.Game + " " + spec.Region
+	if spec.Name != "" {
+		place = "backend name " + spec.Game + " " + spec.Name
+	}
+	return c.inTurn(ctx, spec, place, false, create)
+}
+
+// inTurn is InTurn for a place that no player's id equals. A backend may never ask again, so a request starts a line
+// only if it is known to be repeated.
+func (c *Controller) inTurn(ctx context.Context, spec admin.MatchSpec, place string, repeated bool,
+	create func(regions []string) error) error {
 	regions := c.peers.Near("")
 	if spec.Region != "" && regions != nil {
 		regions = []string{spec.Region}
@@ -37,9 +49,9 @@ func (c *Controller) InTurn(ctx context.Context, spec admin.MatchSpec, create fu
 	switch access := c.Access(need); {
 	case spec.Region != "" && !slices.Contains(c.regions(), spec.Region): // waiting does not cure that
 		return create(nil)
-	case access.None():
-		c.Wait(ctx, lobby.Waiter{Need: need, Player: need.Kind + " " + spec.Region}, backendWait, try)
-	default: // a backend alone starts no line
+	case access.None() || repeated:
+		c.Wait(ctx, lobby.Waiter{Need: need, Player: place}, backendWait, try)
+	default:
 		try(access, false)
 	}
 	return err

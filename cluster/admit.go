@@ -22,6 +22,12 @@ type tryAgain struct{ error }
 
 func (tryAgain) Unwrap() error { return netcode.ErrBusy }
 
+// promised is netcode.Config.Promised.
+func (n *Node) promised(m *netcode.Match, player string) bool {
+	hosted := n.host.Get(m.ID())
+	return hosted != nil && hosted.Promised(player)
+}
+
 // identify is netcode.Config.Identify. It leads a player to the seat that they have under any of their ids.
 func (n *Node) identify(ctx context.Context, m *netcode.Match, a *loop.Attach) (err error) {
 	id := a.Who.ID

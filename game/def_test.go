@@ -37,6 +37,7 @@ func TestValidate(t *testing.T) {
 		"seats":          func(d *Def) { d.Seats = MaxSeats + 1 },
 		"no kinds":       func(d *Def) { d.Kinds = nil },
 		"many kinds":     func(d *Def) { d.Kinds = make([]Kind, MaxExtendedKinds+1) },
+		"line, no world": func(d *Def) { d.WorldLine = true },
 		"no New":         func(d *Def) { d.New = nil },
 		"loads itself":   func(d *Def) { d.Version, d.Loads = 3, []uint32{2, 3} },
 		"loads zero":     func(d *Def) { d.Version, d.Loads = 3, []uint32{2, 0} },

@@ -1,5 +1,11 @@
 package game
 
+import "errors"
+
+// ErrWorldFull is what Def.Door returns, or wraps, to refuse a visitor only until a seat becomes free. With
+// Def.WorldLine, a player then waits in line. Otherwise, and for spectators and transfers, it is like any refusal.
+var ErrWorldFull = errors.New("this world is full")
+
 // A Visitor is somebody who asks Def.Door for a seat, or to watch.
 type Visitor struct {
 	Player // without a Number

@@ -24,7 +24,7 @@ type Config struct {
 	Conn         ConnConfig     // limits of one connection; default DefaultConnConfig
 	PublicURL    string         // ws:// or wss:// URL of this server as clients reach it, told in the welcome; may be empty
 	MaxMatches   int            // default: see DefaultLimits
-	MaxPlayers   int            // players and spectators; default: see DefaultLimits
+	MaxPlayers   int            // connections from which only those with a seat are let in; default: see DefaultLimits
 	Reduced      int            // slow players of one match who are sent some rows only, each their own; default 16, negative: none. More share frames with all rows
 	MaxRedundant int            // redundant connections, three for each player who sees packet loss; default: see DefaultLimits; negative: none
 	Alarm        *Alarm         // wakes the process for ticks; nil: the runtime's timers do, up to a millisecond late
@@ -49,6 +49,10 @@ type Config struct {
 	// whether a transfer has taken them from there to another match, and returns that with their seat's name and
 	// claims. It is called like Route, and may be nil.
 	Onward func(ctx context.Context, match, player string) (to loop.Onward, who journal.Join, ok bool)
+
+	// Promised reports whether a seat in a match is kept for a player who has not taken it yet. Like those who have a
+	// seat, they are let in beyond MaxPlayers, and during a drain. It must not block, and may be nil.
+	Promised func(m *Match, player string) bool
 
 	// Identify is called like Admit, but before game.Def.Door is asked, and not for a player who resumes. It may
 	// replace the player's id with another of theirs. It may be nil.

@@ -201,7 +201,8 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.refuse(schema.CloseMatchFailed, worldFailed)
 		return true
 	}
-	if why, full := x.srv.full(); full && !e.attach.Resume { // who resumes has a seat
+	why, full := x.srv.full()
+	if full && !x.srv.hasSeat(m, &e.attach) {
 		x.refuse(schema.CloseUnavailable, why)
 		return true
 	}
@@ -213,6 +214,9 @@ func (x *session) attach(m *Match, e *entry) bool {
 		return true
 	}
 	x.player = e.attach.Who.ID // Config.Admit may have chosen another of the player's ids
+	if full {
+		x.srv.exempt(x)
+	}
 	x.match.Store(m)
 	x.ping() // the round trip is known when the welcome is answered
 	switch err := m.Attach(x, e.attach); {
@@ -228,6 +232,11 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.refuse(schema.CloseUnavailable, "match is busy")
 	}
 	return true
+}
+
+// hasSeat reports whether a hello asks for a seat that is taken, held or promised.
+func (s *Server) hasSeat(m *Match, a *loop.Attach) bool {
+	return a.Resume || m.Info().Seated(a.Who.ID) || s.cfg.Promised != nil && s.cfg.Promised(m, a.Who.ID)
 }
 
 // builtinKinds is the number of kinds that follow a game's own in a welcome.

@@ -59,6 +59,7 @@ type Server struct {
 	matches       map[string]*Match
 	starting      map[string]bool // ids of matches whose game logic is making them
 	sessions      map[*session]struct{}
+	exempted      map[*session]struct{}      // of those; see exempt
 	pendingRoutes map[*pendingRoute]struct{} // at most maxPendingRoutes
 	draining      bool
 	stopped       bool
@@ -84,6 +85,7 @@ func New(cfg Config) (*Server, error) {
 	s := &Server{
 		cfg: cfg, stats: newStats(), began: time.Now(), deflate: cohort.NewCompressor(),
 		matches: map[string]*Match{}, starting: map[string]bool{}, sessions: map[*session]struct{}{},
+		exempted:      map[*session]struct{}{},
 		pendingRoutes: map[*pendingRoute]struct{}{}, empty: make(chan struct{}),
 	}
 	s.phases.init(cfg.PublicURL, s.began)
@@ -267,7 +269,16 @@ func (s *Server) crowded() bool {
 }
 
 func (s *Server) crowdedLocked() bool {
-	return s.stopped || s.Players() >= s.cfg.MaxPlayers+s.cfg.MaxPlayers/8+64
+	return s.stopped || s.Players()-len(s.exempted) >= s.cfg.MaxPlayers+s.cfg.MaxPlayers/8+64
+}
+
+// exempt notes a connection that a seat has let into a full server. It must not crowd out others who have a seat.
+func (s *Server) exempt(x *session) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, open := s.sessions[x]; open {
+		s.exempted[x] = struct{}{}
+	}
 }
 
 // add registers a connection that is ready to be written to: from here on the sweeper and Shutdown use it.
@@ -289,6 +300,7 @@ func (s *Server) removeSession(x *session) {
 		return
 	}
 	delete(s.sessions, x)
+	delete(s.exempted, x)
 	s.stats.Connections.Add(-1)
 	if x.main != nil {
 		s.stats.Redundant.Add(-1)
@@ -319,7 +331,7 @@ func (s *Server) full() (why string, yes bool) {
 	return "", false
 }
 
-// Drain refuses new matches and new players from now on; who is there stays.
+// Drain refuses new matches and new players from now on. Whoever has a seat, or a promise of one, may still connect.
 func (s *Server) Drain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -3,6 +3,7 @@ package netcode
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -142,6 +143,24 @@ func TestNoRoom(t *testing.T) {
 		if r := e.srv.stats.Refused(); r["match is full"] != 1 || r["full"] != 1 {
 			t.Errorf("refused: %v", r)
 		}
+	})
+}
+
+// More players have a promise than fit between MaxPlayers and the bound on all connections.
+func TestPromisedSeatsAreNeverRefused(t *testing.T) {
+	limit := func(c *Config) {
+		c.MaxPlayers, c.Promised = 1, func(_ *Match, player string) bool { return player != "stranger" }
+	}
+	virtual(t, limit, func(t *testing.T, ctx context.Context, e *edge) {
+		e.match("m", func(c *loop.Config) { c.Seats, c.Hz = 80, 2 })
+		for i := range 70 {
+			e.rawJoin(e.token("m", fmt.Sprint("p", i)))
+		}
+		_, stranger := e.rawHello(schema.Hello{Token: e.token("m", "stranger")})
+		after(time.Second)
+		stranger.expect(t, schema.CloseUnavailable)
+		e.srv.Drain()
+		e.rawJoin(e.token("m", "last"))
 	})
 }
 

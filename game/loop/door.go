@@ -2,6 +2,7 @@ package loop
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"runtime/debug"
 	"slices"
@@ -25,6 +26,14 @@ type DoorError string
 
 func (e DoorError) Error() string { return string(e) }
 
+// fullDoor is a DoorError that wraps game.ErrWorldFull.
+type fullDoor struct{ DoorError }
+
+func (e fullDoor) Unwrap() []error { return []error{e.DoorError, game.ErrWorldFull} }
+
+// ErrBehind is the reply of KnockBehind for a visitor who has to wait for their turn.
+var ErrBehind = errors.New("others wait for a seat")
+
 // MissingText is why a transfer with game.Destination.Existing is refused if no match has the name.
 const MissingText = calls.RefusedMissing
 
@@ -40,9 +49,9 @@ type pass struct {
 }
 
 // Knock asks the game's door whether somebody may take a new seat. If so, their seat counts as promised for 30 s, and
-// during hold they join without another question. The channel gets one Reply within a tick, whose error is nil, a
-// DoorError or ErrOver. A player who has a seat, and anybody in a game without a door, may come in. Errors are ErrOver
-// and ErrBusy. Any goroutine.
+// during hold they join without another question. The channel gets one Reply within a tick, whose error is nil or
+// ErrOver, or wraps a DoorError, and game.ErrWorldFull if the door has said so. A player who has a seat, and anybody in
+// a game without a door, may come in. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Knock(who journal.Join, hold time.Duration) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
 	if m.cfg.Game.Door == nil {
@@ -52,7 +61,15 @@ func (m *Match) Knock(who journal.Join, hold time.Duration) (<-chan Reply, error
 	return reply, m.put(item{kind: itemKnock, attach: &Attach{Who: who}, number: ticks(hold, m.cfg.Hz), reply: reply})
 }
 
-func (p *planner) knock(who journal.Join, hold uint32) error {
+// KnockBehind is Knock for somebody who has come after others who still wait. They may come in only if the door keeps
+// a seat for them that it denies to the first of those. If it just has no objection, the Reply has ErrBehind, and
+// nothing is promised.
+func (m *Match) KnockBehind(who journal.Join) (<-chan Reply, error) {
+	reply := make(chan Reply, 1)
+	return reply, m.put(item{kind: itemKnock, behind: true, attach: &Attach{Who: who}, reply: reply})
+}
+
+func (p *planner) knock(who journal.Join, hold uint32, behind bool) error {
 	s := p.ids[who.ID]
 	if s != nil && (who.Spectator || !s.who.Spectator) || slices.Contains(p.reserved, who.ID) || p.failed {
 		return nil
@@ -62,7 +79,12 @@ func (p *planner) knock(who journal.Join, hold uint32) error {
 	x, known := p.passes[who.ID]
 	switch {
 	case err != nil:
+		if !behind && !who.Spectator && errors.Is(err, game.ErrWorldFull) {
+			p.waiting = new(v.Player)
+		}
 		return err
+	case behind && (p.waiting == nil || !errors.Is(p.callDoor(&game.Visitor{Player: *p.waiting}, 0), game.ErrWorldFull)):
+		return ErrBehind
 	case !known && (v.Free == 0 && hold == 0 || len(p.passes) >= p.core.head.Seats+maxSpectators):
 		return nil
 	case !known || x.spectator != who.Spectator:
@@ -102,8 +124,8 @@ func (p *planner) askDoor(v game.Visitor, companions int) error {
 	return p.callDoor(&v, companions)
 }
 
-// callDoor completes a visitor, and returns a DoorError or nil. companions is the number of seats that the visitor's
-// party takes before them.
+// callDoor completes a visitor, and returns a DoorError, a fullDoor or nil. companions is the number of seats that the
+// visitor's party takes before them.
 func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 	c := p.core
 	if c.def.Door == nil || c.awaitsStandIn(v.ID) {
@@ -123,7 +145,11 @@ func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 	}()
 	if err := c.def.Door(c.world, *v); err != nil {
 		text := game.CutText(strings.ToValidUTF8(err.Error(), "\uFFFD"), maxDoorText)
-		return DoorError(cmp.Or(text, "you cannot enter this match"))
+		said := DoorError(cmp.Or(text, "you cannot enter this match"))
+		if errors.Is(err, game.ErrWorldFull) {
+			return fullDoor{said}
+		}
+		return said
 	}
 	return nil
 }

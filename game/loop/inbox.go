@@ -74,6 +74,7 @@ const (
 type item struct {
 	kind   itemKind
 	code   journal.Refusal // of an answer
+	behind bool            // see Match.KnockBehind
 	link   Link
 	sample Sample
 	number uint32 // command number, message acknowledged, Outcome of a stop

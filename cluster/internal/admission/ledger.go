@@ -35,6 +35,7 @@ type Match struct {
 	Young   bool // its players or its load may be yet to come
 	Open    bool // quickplay refills it, so it may never end
 	State   int  // bytes
+	Kept    Kept // only while it is Young
 
 	Ticks uint64        // of its rounds on this node
 	Busy  time.Duration // that those took
@@ -54,13 +55,14 @@ type entry struct {
 }
 
 // given returns the seats that belong to somebody, without those that a typical match would fill.
-func (e *entry) given() int { return max(e.Players, e.promised) }
+func (e *entry) given() int { return max(e.Players, e.promised, e.Kept.Sure) }
 
 // total adds up the running matches of a class.
 type total struct {
 	given                   int // see entry.given
 	matches, young          int
 	awaited                 int // young ones with players
+	friends                 int // see Ledger.Friends
 	seats, online           int // online includes the players who are expected
 	grown                   int
 	matureCores, youngCores float64 // as measured
@@ -109,7 +111,7 @@ func (l *Ledger) count(e *entry, n int) {
 	if n > 0 {
 		e.seats = e.given()
 		if e.Young {
-			e.seats = max(e.seats, min(c.players(), e.Seats))
+			e.seats = max(e.seats, min(c.players(), e.Seats), e.Kept.Counted)
 		}
 	}
 	c.matches += n
@@ -125,6 +127,7 @@ func (l *Ledger) count(e *entry, n int) {
 		return
 	}
 	c.young += n
+	c.friends += n * max(0, e.Kept.Counted-e.Online)
 	c.awaited += n * min(1, e.seats)
 	c.online += n * max(e.Online, e.seats)
 	c.expected += float64(n) * c.cores(e.seats)

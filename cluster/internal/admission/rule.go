@@ -53,6 +53,7 @@ type Claim struct {
 	Class   Class
 	Seats   int // see Match
 	Players int // who have been promised one
+	Kept    Kept
 
 	Leaving []string // rooms of parties, which give up their seats there for this match
 }
@@ -67,6 +68,7 @@ type Node struct {
 	Matches     int // running
 	Coming      []Claim
 	Copies      int  // of other nodes' matches
+	Saved       int  // seats that are only for players whom the line has called to a running match
 	Connections int  // including spectators, and those that are passed on to other nodes
 	Overloaded  bool // ticks are being dropped for lack of CPU time
 }
@@ -85,6 +87,7 @@ func (l *Ledger) demand(n *Node) demand {
 	}
 	d.seats = l.withRelayed(n, d.seats)
 	for _, c := range n.Coming {
+		c.Players = max(c.Players, c.Kept.Counted)
 		d = l.with(d, c)
 	}
 	return d
@@ -97,7 +100,7 @@ func (l *Ledger) withRelayed(n *Node, seats int) int {
 
 func (l *Ledger) with(d demand, claim Claim) demand {
 	c := l.class(claim.Class)
-	players := max(claim.Players, min(c.players(), claim.Seats))
+	players := max(claim.Players, claim.Kept.Sure, min(c.players(), claim.Seats))
 	return demand{d.matches + 1, d.seats + players, d.online + players, d.ticks + c.cores(players)}
 }
 
@@ -154,7 +157,7 @@ func (l *Ledger) Check(n *Node, claim Claim, p Priority) Shortage {
 		return Matches
 	case p == Urgent:
 		return ""
-	case newcomers && staying > 0 && staying+max(1, after.seats-before.seats) > n.MaxPlayers:
+	case newcomers && staying > 0 && staying+n.Saved+max(1, after.seats-before.seats) > n.MaxPlayers:
 		return Players
 	case !l.hasCPU(n, before, after, p):
 		return CPU
@@ -215,7 +218,7 @@ func (l *Ledger) CheckPlayers(n *Node, match string, players int) Shortage {
 	before := l.demand(n)
 	after := demand{before.matches, before.seats + more, before.online + more, before.ticks + cores}
 	switch {
-	case after.seats > n.MaxPlayers:
+	case after.seats+n.Saved > n.MaxPlayers:
 		return Players
 	case players > SmallMatch && !l.hasCPU(n, before, after, Owed):
 		return CPU
@@ -230,7 +233,7 @@ func (l *Ledger) given(n *Node) (seats int) {
 	}
 	seats = l.withRelayed(n, seats)
 	for _, c := range n.Coming {
-		seats += c.Players
+		seats += max(c.Players, c.Kept.Sure)
 	}
 	return seats
 }

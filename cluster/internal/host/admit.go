@@ -22,6 +22,21 @@ func (m *Match) Admits(player string) error {
 // has no room for them. fits, if not nil, may refuse them for a reason of its own, given the reservations so far; it
 // must not call Admit. Any goroutine.
 func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Reservation) error) error {
+	return m.admit(list, fits, Standing{})
+}
+
+// Standing is what a player who wants a seat in one match has to do with the line. Nodes exchange it.
+type Standing struct {
+	Waits  bool `json:"waits,omitempty"`  // if they are refused, they wait in line
+	Called bool `json:"called,omitempty"` // it is their turn
+}
+
+// AdmitOne is Admit for a player who has asked for this match.
+func (m *Match) AdmitOne(seat Reservation, s Standing) error {
+	return m.admit([]Reservation{seat}, nil, s)
+}
+
+func (m *Match) admit(list []Reservation, fits func(*loop.Info, []Reservation) error, s Standing) error {
 	m.reserved.admitting.Lock()
 	defer m.reserved.admitting.Unlock()
 	i := m.Info()
@@ -35,7 +50,7 @@ func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Rese
 		err = fits(i, pending)
 	}
 	if err == nil {
-		err = m.askForRoom(i, pending, list)
+		err = m.askForRoom(i, pending, list, s)
 	}
 	if err == nil && !m.Reserve(list...) {
 		return admin.ErrOver
@@ -43,18 +58,35 @@ func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Rese
 	return err
 }
 
-// askForRoom asks the node about those of some players who have neither a seat nor a reservation.
-func (m *Match) askForRoom(i *loop.Info, pending, wanted []Reservation) error {
+// askForRoom asks the node about those of some players who have neither a seat nor a promise.
+func (m *Match) askForRoom(i *loop.Info, pending, wanted []Reservation, s Standing) error {
 	newcomers := 0
 	for _, w := range wanted {
-		if !slices.Contains(i.Present, w.Player) && !Reserved(pending, w.Player) {
+		if !slices.Contains(i.Present, w.Player) && !m.promised(i, pending, w.Player) {
 			newcomers++
 		}
 	}
 	if newcomers == 0 || m.room == nil {
 		return nil
 	}
-	return m.room(m, newcomers)
+	return m.room(m, newcomers, s)
+}
+
+// Promised reports whether a player has a seat, or one is held or kept for them: by a reservation, a queue or a
+// transfer. No limit of the node keeps them from it. Any goroutine.
+func (m *Match) Promised(player string) bool {
+	i := m.Info()
+	pending, _ := m.Reservations(i)
+	return m.promised(i, pending, m.seatID(i, pending, player))
+}
+
+func (m *Match) promised(i *loop.Info, pending []Reservation, id string) bool {
+	_, assigned := m.assigned(i, pending, id)
+	return assigned || i.Seated(id) || Reserved(pending, id) || arriving(i, id)
+}
+
+func arriving(i *loop.Info, id string) bool {
+	return slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id })
 }
 
 // SeatID returns the id by which the match knows a player. It differs from the given one if the player has a seat, was
@@ -88,7 +120,7 @@ func (m *Match) seatID(i *loop.Info, pending []Reservation, player string) strin
 		return i.Removed[k]
 	}
 	for _, id := range ids {
-		if Reserved(pending, id) || slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id }) {
+		if Reserved(pending, id) || arriving(i, id) {
 			return id
 		}
 	}

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,21 +25,41 @@ type Visitor struct {
 }
 
 // AskDoor asks the game's door about a player who has yet to connect, unless v is nil. A refusal wraps
-// peers.ErrRefused, and ends their reservation. Other errors are those of Ask. Any goroutine.
+// peers.ErrRefused, and game.ErrWorldFull if the door has said so. It ends their reservation. Other errors are those of
+// Ask. Any goroutine.
 func (m *Match) AskDoor(ctx context.Context, player string, v *Visitor) error {
 	if v == nil || m.Config().Game.Door == nil {
 		return nil
 	}
+	return m.knock(ctx, player, v, func(who journal.Join) (<-chan loop.Reply, error) { return m.Knock(who, 0) })
+}
+
+// AskDoorBehind is AskDoor for a player who has come after others who wait. See loop.Match.KnockBehind for who passes.
+func (m *Match) AskDoorBehind(ctx context.Context, player string, v *Visitor) (passes bool, err error) {
+	if v == nil || m.Config().Game.Door == nil {
+		return false, nil
+	}
+	if err = m.knock(ctx, player, v, m.KnockBehind); errors.Is(err, loop.ErrBehind) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+func (m *Match) knock(ctx context.Context, player string, v *Visitor,
+	knock func(journal.Join) (<-chan loop.Reply, error)) error {
 	who := journal.Join{ID: m.SeatID(player), Name: v.Name, Team: v.Team, Bot: v.Bot, Spectator: v.Spectator,
 		Claims: v.Claims}
-	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.Knock(who, 0) })
+	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return knock(who) })
 	switch {
 	case errors.Is(err, errUncertain):
 		return peers.Unavailable("the match has not answered in time")
-	case err != nil || r.Err == nil:
-		return err
+	case err != nil || r.Err == nil || errors.Is(r.Err, loop.ErrBehind):
+		return cmp.Or(err, r.Err)
 	}
 	m.Unreserve(who.ID)
+	if errors.Is(r.Err, game.ErrWorldFull) {
+		return peers.Because(peers.Refusal(r.Err.Error()), game.ErrWorldFull)
+	}
 	return peers.Refusal(r.Err.Error())
 }
 

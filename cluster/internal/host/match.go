@@ -42,11 +42,12 @@ type Match struct {
 	dispatch   func()        // tells Config.Dispatch
 	departing  func()        // calls Host.noteDeparture
 
-	room func(m *Match, players int) error // Config.Room
+	room func(m *Match, players int, s Standing) error // Config.Room
 
 	synced     watermark                  // locks itself
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left
+	replaced   atomic.Bool                // it is a room whose creator has asked for another one
 	gate       gate                       // for what operators want of the match; locks itself
 	released   watermark                  // see Release; locks itself
 	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet

@@ -13,4 +13,6 @@ var (
 	playerMethod   = peers.Declare[PlayerQuery, Whereabouts]("player")
 	stoppedMethod  = peers.Declare[[]string, []Stop]("stopped")
 	forgetMethod   = peers.Declare[string, peers.Nothing]("stopped_forget")
+
+	releaseRoomsMethod = peers.Declare[string, peers.Nothing]("release_rooms")
 )

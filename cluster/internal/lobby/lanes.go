@@ -22,13 +22,20 @@ func NewNeed(sort, game string, regions []string) Need {
 
 const seatKind = "seat "
 
-// NeedSeatIn returns the need for a seat in one running match.
-func NeedSeatIn(match, region string) Need {
-	return Need{Kind: seatKind + match, Regions: []string{region}, Fills: true}
+// NeedSeatIn returns the need for a seat in one running match. key stands for the match.
+func NeedSeatIn(key, region string) Need {
+	return Need{Kind: seatKind + key, Regions: []string{region}, Fills: true}
+}
+
+// NeedWake is NeedSeatIn for a match that has to be woken or created first. See NewNeed for regions.
+func NeedWake(key string, regions []string) Need {
+	n := NewNeed("", "", regions)
+	n.Kind = seatKind + key
+	return n
 }
 
 // anyNode reports whether a further node could meet the need.
-func (n Need) anyNode() bool { return !strings.HasPrefix(n.Kind, seatKind) }
+func (n Need) anyNode() bool { return !n.Fills || !strings.HasPrefix(n.Kind, seatKind) }
 
 // Access says where a Need may be met without passing anybody.
 type Access struct {

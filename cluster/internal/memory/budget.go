@@ -209,9 +209,10 @@ func (b *Budget) SetCopy(match string, state int) {
 // ExpectPlayers notes how many players would connect if all copies became matches.
 func (b *Budget) ExpectPlayers(players int) { b.update(func(l *ledger) { l.players = players }) }
 
-// ExpectGrowth notes by how many bytes the saved states of all matches and copies are expected to grow.
-func (b *Budget) ExpectGrowth(state int) {
-	b.update(func(l *ledger) { l.growth = matchFactor * int64(state) })
+// ExpectGrowth notes by how many bytes the saved states of all matches and copies are expected to grow, and for
+// how many players seats are kept.
+func (b *Budget) ExpectGrowth(state, players int) {
+	b.update(func(l *ledger) { l.growth = matchFactor*int64(state) + playerOverhead*int64(players) })
 }
 
 // Status is what operators see. It is zero without a limit.

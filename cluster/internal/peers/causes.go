@@ -15,6 +15,7 @@ var (
 	ErrNoSeats     = errors.New("no room for further players")
 	ErrNeverFits   = errors.New("no node has the game, and a --max-players that is enough for this match")
 	ErrUnwelcome   = errors.New("the matches with free seats do not take this player")
+	ErrWorldLine   = errors.New("the world is full, and its players may wait in line")
 	errNoMethod    = errors.New("runs a version without the method")
 )
 
@@ -30,8 +31,12 @@ var causes = []struct {
 	{"world_failed", ErrWorldFailed},
 	{"unloadable", ErrUnloadable},
 	{"no_room", ErrNoRoom},
+	{"world_line", ErrWorldLine},
 	{"no_method", errNoMethod},
 }
+
+// Because returns an error that has the text of err, and also wraps a cause.
+func Because(err, cause error) error { return &remoteError{err.Error(), errors.Join(err, cause)} }
 
 // Unsupported reports whether a call failed because the node does not serve its method.
 func Unsupported(err error) bool { return errors.Is(err, errNoMethod) }

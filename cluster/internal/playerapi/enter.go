@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game"
@@ -58,22 +59,25 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec admin.MatchSpec,
 	regions []string) (Place, error) {
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID})
-	need := lobby.NewNeed("named", def.Name, regions)
+	need, key := lobby.NewNeed("named", def.Name, regions), names.Prefix(def, spec.Name)
 	if rec, ok := a.cfg.Worlds.Awake(def, spec.Name); ok { // then only a seat on its node will do
-		need = lobby.NeedSeatIn(rec.Match, a.peers.RegionOf(rec.Owner))
+		need = lobby.NeedSeatIn(lineKey(rec.Match), a.peers.RegionOf(rec.Owner))
+	} else if def.WorldLine { // its line outlasts its sleep
+		need = lobby.NeedWake(key, regions)
 	}
-	try := func(access lobby.Access, _ bool) (Place, error) {
+	try := func(access lobby.Access, called bool) (Place, error) {
 		var charged, founds bool
 		permit := func(creates bool) (func(string), error) {
-			if len(access.Create) == 0 && (creates || def.Worlds) { // other matches sleep with their players' seats
+			// Other matches than worlds sleep only with their players' seats.
+			if len(access.Create) == 0 && (creates || def.Worlds && !a.heldIn(r, g.ID, key)) {
 				return nil, controller.Behind(need.Regions[0])
 			}
 			done, err := a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
 			charged, founds = err == nil, creates && def.Worlds
 			return done, err
 		}
-		behind := need.Fills && access.None()
-		return seat(a.namedSeat(r, where, behind, func(ctx context.Context) (rec directory.Record, err error) {
+		at := attempt{host.Standing{Waits: mayWait(r), Called: called}, (need.Fills || def.WorldLine) && access.None()}
+		place, err := seat(a.namedSeat(r, where, at, def.WorldLine, func(ctx context.Context) (rec directory.Record, err error) {
 			switch {
 			case !v.Creates:
 				rec, err = a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
@@ -87,15 +91,19 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 			}
 			return rec, err
 		}))
+		if called && def.WorldLine {
+			err = throughOutage(err)
+		}
+		return place, err
 	}
 	return a.inLine(r, g, need, try)
 }
 
-// namedSeat reserves a seat in the match that enter finds.
-func (a *API) namedSeat(r *http.Request, where whereabouts, behind bool,
+// namedSeat reserves a seat in the match that enter finds. hasLine is Def.WorldLine.
+func (a *API) namedSeat(r *http.Request, where whereabouts, at attempt, hasLine bool,
 	enter func(context.Context) (directory.Record, error)) reservation {
 	return func(who applicant) (match string, rec directory.Record, err error) {
-		who.behind = behind
+		who.attempt = at
 		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
 		defer cancel()
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
@@ -103,11 +111,12 @@ func (a *API) namedSeat(r *http.Request, where whereabouts, behind bool,
 				if onward, ok := a.onward(ctx, where, from(rec.Match)); ok {
 					return onward.Match, onward, nil
 				}
-				if rec, err = a.reserveSeat(ctx, rec.Match, who); errors.Is(err, admin.ErrFull) {
-					err = nodeFull{err}
-				}
+				rec, err = a.reserveSeat(ctx, rec.Match, who)
+				err = forOneMatch(err)
 			}
-			if match, ok := errors.AsType[routing.RevivingError](err); ok { // clients wait longer for a connection
+			// Clients wait longer for a connection than for a place. But that would not go by the order of a line.
+			match, revives := errors.AsType[routing.RevivingError](err)
+			if revives && !(hasLine && (at.behind || at.Called)) {
 				return string(match), directory.Record{Match: string(match), Owner: a.peers.ID()}, nil
 			}
 			ending := errors.Is(err, admin.ErrOver) || errors.Is(err, admin.ErrNotFound)

@@ -64,6 +64,9 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 				return "", rec, err
 			}
 			defer func() { done(id) }()
+			if _, known := bearerToken(r); known { // first, so that nobody waits for their own last room
+				a.host.ReleaseRooms(r.Context(), who.id)
+			}
 			id = a.newRoomID(r.Context())
 			if err = a.cfg.Create(r.Context(), id, spec, regionsOf(access)); outcomeOf(err).Refused() {
 				a.limits.refund(a.caller(r), false)

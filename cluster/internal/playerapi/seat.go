@@ -37,7 +37,7 @@ type applicant struct {
 	id        string        // under which they take a seat
 	door      *host.Visitor // nil if the game has no door
 	spectator bool
-	behind    bool // see askAdmit
+	attempt
 }
 
 // Refusal is an error of Config.OnAuth whose text the player is shown.
@@ -80,7 +80,7 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 		rec, err = a.router.Running(r.Context(), p.Match)
 	}
 	if errors.Is(err, peers.ErrRefused) {
-		err = httpapi.NewProblem(http.StatusForbidden, "refused", err.Error())
+		err = peers.Because(httpapi.NewProblem(http.StatusForbidden, "refused", err.Error()), err)
 	}
 	if err != nil {
 		return Place{}, err

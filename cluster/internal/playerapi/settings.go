@@ -176,8 +176,10 @@ type features struct {
 
 func (a *API) features(*http.Request, none) (features, error) {
 	s := a.cfg.Settings()
-	return features{!a.cfg.NoGuests, a.cfg.MaxRooms > 0, a.cfg.Progress != nil, names(s.Queues),
-		names(s.Providers), a.gameVersions()}, nil
+	return features{!a.cfg.NoGuests, a.cfg.MaxRooms > 0, a.cfg.Progress != nil, sortedKeys(s.Queues),
+		sortedKeys(s.Providers), a.gameVersions()}, nil
 }
 
-func names[V any](m map[string]V) []string { return append([]string{}, slices.Sorted(maps.Keys(m))...) }
+func sortedKeys[V any](m map[string]V) []string {
+	return append([]string{}, slices.Sorted(maps.Keys(m))...)
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
 )
 
 // This file keeps the node's admission.Ledger, and applies its rule.
@@ -71,8 +72,8 @@ func likelySeats(match string, seats int) int {
 	return seats
 }
 
-// reading returns the present state of a match.
-func reading(m *host.Match) admission.Match {
+// readingLocked returns the present state of a match. The caller holds making.
+func (s *Scheduler) readingLocked(m *host.Match) admission.Match {
 	i, age := m.Info(), time.Since(m.Began)
 	pending, seats := m.Awaited(), i.Online
 	if m.Config().SeatHold <= shortHold {
@@ -90,6 +91,10 @@ func reading(m *host.Match) admission.Match {
 		r.Young = age < continueTime
 	}
 	r.Young = r.Young || pending > i.Online
+	if m.Gathers() {
+		kept, spectators := s.ledger.Keep(&s.node, r.Class, i.Seats), i.Online-len(i.Playing)
+		r.Young, r.Kept = true, admission.Kept{Sure: kept.Sure + spectators, Counted: kept.Counted + spectators}
+	}
 	return r
 }
 
@@ -98,7 +103,7 @@ func (s *Scheduler) readLocked() {
 	seated := 0
 	s.readings = s.readings[:0]
 	for _, m := range s.host.All() {
-		s.readings, seated = append(s.readings, reading(m)), seated+m.Info().Taken
+		s.readings, seated = append(s.readings, s.readingLocked(m)), seated+m.Info().Taken
 	}
 	s.seated.Store(int64(seated))
 	now := time.Now()
@@ -119,7 +124,7 @@ func (s *Scheduler) nodeLocked() *admission.Node {
 	s.refreshLocked()
 	n := &s.node
 	n.Matches, n.Copies, n.Connections = s.host.Count(), s.cfg.Copies(), s.cfg.Connections()
-	n.Overloaded, n.Coming = s.cfg.Overloaded(), n.Coming[:0]
+	n.Overloaded, n.Saved, n.Coming = s.cfg.Overloaded(), s.saved.count(time.Now()), n.Coming[:0]
 	for _, r := range s.reserved {
 		n.Coming = append(n.Coming, r.Claim)
 	}
@@ -165,7 +170,7 @@ func (s *Scheduler) measureCosts() {
 	s.ledger.Measure(time.Now(), used, foreign, connections)
 	n := s.nodeLocked()
 	s.surplus.Store(new(s.ledger.Surplus(n)))
-	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n))
+	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n), s.ledger.Friends(n))
 }
 
 // Refills reports whether quickplay may send further players to a match. It must not keep a node from becoming empty in
@@ -184,21 +189,30 @@ func (s *Scheduler) withDefaults(in roomRequest) roomRequest {
 	return in
 }
 
-func (s *Scheduler) claimOf(in roomRequest) admission.Claim {
+func (s *Scheduler) classOf(in roomRequest) admission.Class {
 	in = s.withDefaults(in)
-	class, seats := admission.ClassOf(in.Game, in.Seats, in.Hz), likelySeats(in.Match, in.Seats)
-	return admission.Claim{Class: class, Seats: seats, Players: in.Players, Leaving: in.Leaving}
+	return admission.ClassOf(in.Game, in.Seats, in.Hz)
+}
+
+// claimLocked returns what a request asks for. The caller holds making.
+func (s *Scheduler) claimLocked(in roomRequest) admission.Claim {
+	in = s.withDefaults(in)
+	c := admission.Claim{Class: s.classOf(in), Seats: likelySeats(in.Match, in.Seats), Players: in.Players}
+	if c.Leaving = in.Leaving; in.Players > 0 && rooms.Code(in.Match) != "" { // only a new room brings a player
+		c.Kept = s.ledger.Keep(&s.node, c.Class, in.Seats)
+	}
+	return c
 }
 
 // checkLocked returns why this node cannot take a match. The caller holds making.
 func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
-	n, claim := s.nodeLocked(), s.claimOf(in)
+	n, claim := s.nodeLocked(), s.claimLocked(in)
 	s.ledger.Hint(claim.Class, in.Cores)
 	lacks := s.ledger.Check(n, claim, in.priority())
 	if lacks == admission.Unmeasured && !in.Trial {
 		lacks = ""
 	}
-	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n))
+	s.cfg.Memory.ExpectGrowth(s.ledger.Growth(n), s.ledger.Friends(n))
 	if lacks == "" && !in.copied && s.lacksMemory(in, !in.Move) {
 		lacks = admission.Memory
 	}
@@ -207,7 +221,7 @@ func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
 
 // measuredCores returns what matches like one have cost here, or 0. A node that has just been added cannot know.
 func (s *Scheduler) measuredCores(in roomRequest) float64 {
-	class := s.claimOf(in).Class
+	class := s.classOf(in)
 	s.making.Lock()
 	defer s.making.Unlock()
 	return s.ledger.Measured(class)
@@ -253,7 +267,7 @@ func (s *Scheduler) takeRoom(in roomRequest) (lacks admission.Shortage) {
 	defer s.making.Unlock()
 	r, held := s.reserved[in.Match]
 	if !held {
-		r.Claim, lacks = s.claimOf(in), s.checkLocked(in)
+		r.Claim, lacks = s.claimLocked(in), s.checkLocked(in)
 	}
 	if lacks == "" {
 		r.admitted = true
@@ -263,12 +277,16 @@ func (s *Scheduler) takeRoom(in roomRequest) (lacks admission.Shortage) {
 }
 
 // AdmitPlayers is host.Config.Room.
-func (s *Scheduler) AdmitPlayers(m *host.Match, newcomers int) error {
-	r := reading(m)
-	players := r.Players + newcomers
+func (s *Scheduler) AdmitPlayers(m *host.Match, newcomers int, from host.Standing) error {
 	s.making.Lock()
 	defer s.making.Unlock()
-	if lacks := s.ledger.CheckPlayers(s.nodeLocked(), r.ID, players); lacks != "" {
+	r, n := s.readingLocked(m), s.nodeLocked()
+	players := r.Players + newcomers
+	if from.Called { // the line has the order of those who wait
+		n.Saved = 0
+	}
+	lacks := s.ledger.CheckPlayers(n, r.ID, players)
+	if s.saved.settle(time.Now(), r.ID, from, lacks); lacks != "" {
 		return fullError(s.cfg.Region, lacks)
 	}
 	s.ledger.Promise(r, players, time.Now().Add(time.Second)) // by when the seats are reserved

@@ -86,7 +86,7 @@ func (s *Scheduler) unreserveLocked(match string) {
 	r, held := s.reserved[match]
 	delete(s.reserved, match)
 	if m := s.host.Get(match); held && m != nil {
-		s.ledger.Promise(reading(m), r.Players, time.Now().Add(promiseTime))
+		s.ledger.Promise(s.readingLocked(m), r.Players, time.Now().Add(promiseTime))
 	}
 }
 

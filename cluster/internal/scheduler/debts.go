@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/admission"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 )
 
 const (
@@ -34,4 +35,24 @@ func (d debts) settle(now time.Time, in roomRequest, lacks admission.Shortage) a
 		}
 	}
 	return lacks
+}
+
+// savedSeats has the running matches for which somebody waits in line because this node has no seat, and until when.
+// The line cannot close a single node to newcomers, so the node saves a seat for each of these matches.
+type savedSeats map[string]time.Time
+
+func (s savedSeats) count(now time.Time) int {
+	maps.DeleteFunc(s, func(_ string, until time.Time) bool { return now.After(until) })
+	return len(s)
+}
+
+// settle notes the answer to a request for a seat.
+func (s savedSeats) settle(now time.Time, match string, from host.Standing, lacks admission.Shortage) {
+	_, known := s[match]
+	switch {
+	case lacks == admission.Players && from.Waits && (known || len(s) < maxDebts):
+		s[match] = now.Add(debtTime)
+	case from.Called:
+		delete(s, match)
+	}
 }

@@ -184,7 +184,7 @@ func (s *Scheduler) handleOffer(_ context.Context, sender string, in offer) (boo
 	if in.Copy {
 		own, a.weight = r.Copies, 1
 	} else {
-		a.claim, spare = s.claimOf(in.roomRequest), spare && s.checkLocked(in.roomRequest) == ""
+		a.claim, spare = s.claimLocked(in.roomRequest), spare && s.checkLocked(in.roomRequest) == ""
 	}
 	ok := r.Open && spare && balance.Improves(in.From, own, a.weight)
 	if ok {

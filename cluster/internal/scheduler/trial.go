@@ -28,13 +28,13 @@ func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchS
 	if err != nil {
 		return out, err
 	}
-	claim := s.claimOf(Claim{Spec: spec}.request(Rules{Game: def.Name}))
+	class := s.classOf(Claim{Spec: spec}.request(Rules{Game: def.Name}))
 	s.making.Lock()
-	done, known := s.trials[claim.Class], s.ledger.Knows(claim.Class)
+	done, known := s.trials[class], s.ledger.Knows(class)
 	first := done == nil && !known
 	if first {
 		done = make(chan struct{})
-		s.trials[claim.Class] = done
+		s.trials[class] = done
 	}
 	s.making.Unlock()
 	if first {
@@ -44,11 +44,11 @@ func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchS
 		s.making.Lock()
 		defer s.making.Unlock()
 		if ok {
-			s.ledger.Estimate(claim.Class, estimate)
+			s.ledger.Estimate(class, estimate)
 		} else {
-			s.ledger.Hint(claim.Class, untriedCores)
+			s.ledger.Hint(class, untriedCores)
 		}
-		delete(s.trials, claim.Class)
+		delete(s.trials, class)
 		close(done)
 	} else if !known {
 		select {

@@ -183,7 +183,12 @@ func (s *Service) MayExist(ctx context.Context, def game.Def, name string) bool 
 
 // Awake returns, without a call, the record of the match with a name, if that is known to run.
 func (s *Service) Awake(def game.Def, name string) (directory.Record, bool) {
-	rec, ok := s.cfg.Router.Record(s.cfg.Router.Directory().Named(names.Prefix(def, name)))
+	return s.Running(s.cfg.Router.Directory().Named(names.Prefix(def, name)))
+}
+
+// Running is Awake for the id of any match.
+func (s *Service) Running(match string) (directory.Record, bool) {
+	rec, ok := s.cfg.Router.Record(match)
 	return rec, ok && rec.Live() && (!s.cfg.Peers.Alone() || s.cfg.Host.Get(rec.Match) != nil)
 }
 

@@ -15,8 +15,9 @@ import (
 
 // Ten times as many players come as the nodes can serve, and most of them give up without a word.
 func TestSimLineIsFair(t *testing.T) {
+	alone := way{"/v1/rooms", object{"seats": 1}} // a room for two would keep a seat for a friend who never comes
 	for name, ways := range map[string][]way{
-		"tickets": {byQueue("duel")}, "quickplay": {byQuickplay}, "mixed": {byQueue("duel"), byQuickplay, byRoom},
+		"tickets": {byQueue("duel")}, "quickplay": {byQuickplay}, "mixed": {byQueue("duel"), byQuickplay, alone},
 	} {
 		for _, kill := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, " kill ", kill), func(t *testing.T) {

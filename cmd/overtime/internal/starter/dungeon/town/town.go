@@ -57,7 +57,7 @@ func Game() game.Def {
 			Name: "town", Version: hero.Version, Loads: hero.Loads(), Exact: true,
 			Seats: openSeats + keptSeats, SeatHold: 30,
 			Saves: true, SaveName: hero.SaveName, StableIDs: true,
-			Worlds: true, Named: checkName, Clock: true,
+			Worlds: true, WorldLine: true, Named: checkName, Clock: true,
 		},
 		Start:  func(m *Town, _ game.Setup) error { return m.build() },
 		Loaded: (*Town).rebuild,
@@ -141,7 +141,7 @@ func (m *Town) sheet(number uint32) *hero.Sheet {
 
 func (m *Town) door(v game.Visitor) error {
 	if v.Transfer != hero.Return.Name && v.Free <= keptSeats {
-		return errors.New("the town is full")
+		return game.ErrWorldFull // so they wait in line
 	}
 	return nil
 }

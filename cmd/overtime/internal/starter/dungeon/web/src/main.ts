@@ -19,7 +19,7 @@ reload.onclick = () => location.reload();
 /** Plays until the place is lost, as when all servers of a crypt fail. */
 async function play(name: string): Promise<void> {
   status.textContent ||= 'Connecting…';
-  const onStatus = (wait: QueueStatus) => (status.textContent = describeWait(wait)); // while the servers are full
+  const onStatus = (wait: QueueStatus) => (status.textContent = describeWait(wait)); // while the town or the servers are full
   // rejoin leads to the hero's seat in a crypt, which a closed tab or another device may have left.
   const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name, rejoin: ['crypt'], onStatus }));
   await show(client);
@@ -61,8 +61,8 @@ for (;;) {
   } catch (error) {
     status.textContent = (error as Error).message;
     if (error instanceof ServerError && error.outdated) reload.hidden = false;
-    // A ban or an old page lasts. A full town does not, and after an expired sign-in the player is a guest again.
-    if (error instanceof ServerError && error.type !== 'refused' && [400, 403, 404].includes(error.status)) break;
+    // A ban or an old page lasts. An outage does not, and after an expired sign-in the player is a guest again.
+    if (error instanceof ServerError && [400, 403, 404].includes(error.status)) break;
   }
   await new Promise((done) => setTimeout(done, 2000));
 }

@@ -10,7 +10,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 )
 
@@ -79,10 +78,9 @@ func stillWaiting(resp *http.Response, text []byte) *ServerError {
 	if resp.StatusCode != http.StatusAccepted || json.Unmarshal(text, &answer) != nil || answer.Line == nil {
 		return nil
 	}
-	detail, _, _ := strings.Cut(answer.Line.Text, ": you are ") // an error outlasts the position
 	return &ServerError{
-		Status: http.StatusServiceUnavailable, Type: "full", Detail: detail, line: answer.Line,
-		Retry: max(queuePause, refusal(resp, nil).Retry),
+		Status: http.StatusServiceUnavailable, Type: "full", Detail: "the servers are full", Retry: queuePause,
+		line: answer.Line,
 	}
 }
 
@@ -121,6 +119,9 @@ func reportFailure(ctx context.Context, e *ServerError, waited time.Duration) {
 	text := notResponding
 	if e != nil {
 		text = e.Detail
+	}
+	if e != nil && e.line != nil {
+		text = e.line.Text
 	}
 	reportStatus(ctx, QueueStatus{State: "waiting", Reason: reasonCapacity, Text: text, Waited: waited.Seconds()})
 }

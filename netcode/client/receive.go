@@ -284,7 +284,7 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	resumed := c.count.connects.Load() > 0 && !c.arriving
 	c.arriving, c.url, c.wantKey, c.ping, c.pingAt = false, c.trying, 0, 0, 0
 	c.epoch = max(c.epoch, w.Epoch)
-	if c.count.connects.Load() == 0 {
+	if c.count.connects.Load() == 0 && !c.cfg.place.Spectator {
 		c.cfg.place.visits.swapTurn("")
 	}
 	if w.Resume != "" {

@@ -252,6 +252,8 @@ func (s *Server) take(a placeAnswer) Place {
 	a.StableID = cmp.Or(a.StableID, a.Player)
 	if a.Match != "" {
 		a.visits = s.visited(a.Place)
+	}
+	if a.Match != "" && !a.Spectator {
 		if turn := cmp.Or(a.Line, s.LineToken); turn != "" {
 			s.visits.swapTurn(turn)
 		}

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -82,12 +83,18 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 		for _, base := range slices.Insert(others, 0, first) {
 			brief, cancel := context.WithTimeout(ctx, fallbackAfter+heldFor(path))
 			err := s.send(brief, base, method, path, body, answer)
-			if cancel(); !isForeign(err) || ctx.Err() != nil {
+			if cancel(); !isNodeFailure(err) || ctx.Err() != nil {
 				return err
 			}
 		}
 	}
 	return s.send(ctx, first, method, path, body, answer)
+}
+
+// isNodeFailure reports whether another node may do better.
+func isNodeFailure(err error) bool {
+	e, _ := errors.AsType[*ServerError](err)
+	return isForeign(err) || e != nil && e.Status >= http.StatusInternalServerError && !e.isCrowded()
 }
 
 // isForeign reports whether a request has failed without an answer from a node: there was none, or that of a proxy.

@@ -10,14 +10,15 @@ using System.Text;
 using System.Threading;
 using Overtime;
 
-var output = new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true };
+var output = TextWriter.Synchronized(
+    new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
 var task = Json.ParseObject(Environment.GetEnvironmentVariable("CONFORMANCE_TASK") ?? "");
 string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
     "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"," +
-    "\"line\"]");
+    "\"line\",\"pending\",\"fallback\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -27,17 +28,35 @@ if (Task("ca") != "")
         (_, certificate, _, _) => certificate?.GetRawCertData().SequenceEqual(trusted) == true);
 }
 uint version = Convert.ToUInt32(task.GetValueOrDefault("client_version"), CultureInfo.InvariantCulture);
+int unused = (int)new JsonObject(task).Number("unused");
+Server? server = Task("server") != "" ? new(Task("server")) { ClientVersion = version } : null;
+using var cancel = new CancellationTokenSource();
+var asked = new EnterOptions { Game = "drill", MatchName = Task("match_name"), OnStatus = ShowWait };
+foreach (string game in new JsonObject(task).Texts("rejoin")) asked.Rejoin.Add(game);
+if (server != null) server.GuestToken = Task("guest");
+if (Task("folder") != "") server!.UseProfile(Task("folder"));
+
+void ShowWait(QueueStatus status)
+{
+    Emit("waiting", $"\"value\":{status.Position ?? 0}");
+    if (status.Position == 99) cancel.Cancel();
+}
+
 Place place;
 try
 {
-    Server? server = Task("server") != "" ? new(Task("server")) { ClientVersion = version } : null;
-    var asked = new EnterOptions { Game = "drill", MatchName = Task("match_name") };
-    asked.OnStatus = s => Emit("waiting", $"\"value\":{s.Position ?? 0}");
-    foreach (string game in new JsonObject(task).Texts("rejoin")) asked.Rejoin.Add(game);
-    if (server != null) server.GuestToken = Task("guest");
-    place = server == null ? new Place(Task("url"), Task("token"))
-        : await (Task("match_name") != "" || Task("feature") == "line" ? server.EnterWithAsync(asked)
-            : server.EnterAsync());
+    for (int i = 0; i < unused; i++) await server!.EnterAsync();
+    if (server == null) place = new Place(Task("url"), Task("token"));
+    else if (Task("match_id") != "") place = await server.JoinAsync(Task("match_id"), ShowWait);
+    else if (Task("queue") != "") place = await server.QueueAsync(Task("queue"), new() { OnStatus = ShowWait });
+    else if (Task("match_name") != "" || Task("feature") is "line" or "pending")
+        place = await server.EnterWithAsync(asked, cancel.Token);
+    else place = await server.EnterAsync();
+}
+catch (OperationCanceledException)
+{
+    Emit("cancelled", "\"text\":\"\"");
+    return;
 }
 catch (ServerException e)
 {
@@ -82,6 +101,22 @@ match.MessageReceived += message =>
     if (message.Text.StartsWith("command ", StringComparison.Ordinal)) match.Command(message.Text["command ".Length..]);
     else if (message.Text == "leave") match.Leave();
 };
+
+async System.Threading.Tasks.Task Tell(System.Threading.Tasks.Task call)
+{
+    await System.Threading.Tasks.Task.WhenAny(call);
+    Emit("answered", $"\"text\":{Json.Quote(call.Exception?.InnerException?.Message ?? "")}");
+}
+
+if (unused > 0) match.Welcomed += _ => server!.EnterAsync();
+if (Task("feature") == "fallback")
+{
+    match.Welcomed += async welcome =>
+    {
+        await Tell(server!.ReportAsync(welcome.MatchId, 1, "cheating"));
+        await Tell(server.GetReplayLinkAsync(welcome.MatchId));
+    };
+}
 
 Rows runners = match.Rows("runner");
 match.Moved += to => Emit("moved", $"\"match_id\":{Json.Quote(to.MatchId)},\"game\":{Json.Quote(to.Game)}," +

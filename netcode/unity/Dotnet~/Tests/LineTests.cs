@@ -31,9 +31,9 @@ internal static class LineTests
             Place place = await call(http.Server());
             string got = string.Join("|", seen);
             check(place.MatchId == "m" &&
-                got == "capacity  no room|capacity 7 number 7 (about 3 min)|capacity  one is not responding: x",
+                got == "capacity  no room|capacity 7 number 7 (about 3 min)|capacity  one is not responding",
                 $"a wait in line outlasts failures: {got}");
-            check(http.Queries.Take(2).All(q => q.StartsWith("?line=new", StringComparison.Ordinal)) &&
+            check(http.Queries.Take(2).All(q => q.StartsWith("?line=new&pending=true", StringComparison.Ordinal)) &&
                 http.Queries.Skip(2).All(q => q.StartsWith("?line=a&wait=3s", StringComparison.Ordinal)) &&
                 http.Pauses.Distinct().Count() > 3, "it keeps its token, and pauses at random");
             seen.Clear();
@@ -62,6 +62,13 @@ internal static class LineTests
             await ReportsRefusals(queue, check);
             await EndsWithThePlayer(queue, check);
         }
+        var refusing = new Script(Full);
+        check(await TypeOf(refusing.Server().JoinCodeAsync("ABC")) == "full" && !refusing.Queries[0].Contains("line"),
+            "a join without a status callback does not wait");
+        check(await TypeOf(new Script((502, "<html>")).Server().EnterAsync()) == "" &&
+            (await new Script((502, "<html>"), (0, "x"), (200, Place)).Server().JoinAsync("m", Show)).MatchId == "m",
+            "only a caller who sees it outlasts an outage before the first answer");
+
         await GivesUpWhenBlind(check);
         await DotNetHttpAborts(check);
     }

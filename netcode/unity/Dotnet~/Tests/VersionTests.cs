@@ -23,7 +23,7 @@ internal static class VersionTests
         var http = new ScriptedHttp(Place(Mygame.GameName), Place(Tavern.GameName));
         var server = new Server("http://one", http) { GuestToken = "guest" };
         using var first = new Match(await server.EnterAsync(Mygame.GameName));
-        check(http.Query == "?line=new&client_version=1" && first.ClientVersion == 1,
+        check(http.Query == "?line=new&pending=true&client_version=1" && first.ClientVersion == 1,
             "a named game is told its own version");
         using var second = new Match(await server.JoinCodeAsync("ABCD"));
         check(http.Query == "?client_version=3" && second.ClientVersion == 3, "so is a game that a code leads to");

@@ -46,6 +46,7 @@ namespace Overtime
         private const int MaxLinks = 6;
         private const int MaxTransfers = 8; // without a state in between; more are a loop
         private const string NoHelloReason = "no hello", NotResponding = "the server is not responding";
+        private const string Stale = "the match has moved to another server";
 
         private readonly IConnectionOwner owner;
         private readonly MatchOptions options;
@@ -214,7 +215,7 @@ namespace Overtime
         {
             Table message = Table.Root(bytes);
             Note(link, message);
-            if (IsStale(message)) Lose("the node no longer owns the match");
+            if (IsStale(message)) Lose(Stale);
             else owner.Received(message);
         }
 
@@ -245,6 +246,7 @@ namespace Overtime
         private void KeepStandby(string url)
         {
             if (Link.IsAddress(url)) (standby, frameAt) = (url, now);
+            Place.Issuer?.NoteNode(Place.MatchId, url);
         }
 
         /// <summary>Turns to the match that the player was transferred to, if a link has ended for that.</summary>
@@ -344,7 +346,7 @@ namespace Overtime
                     if (!message.Has(Slot.Welcome)) continue;
                     var welcome = new Welcome(message.Child(Slot.Welcome));
                     if (welcome.Epoch >= Epoch) Activate(link, welcome);
-                    else Fail(link, "the node no longer owns the match");
+                    else Fail(link, Stale);
                     return;
                 }
                 if (state == SocketState.Closed || now > link.Due) Fail(link, NotResponding);
@@ -369,8 +371,10 @@ namespace Overtime
             LossPolicy before = Redundancy.Policy;
             Redundancy = new Redundancy(allowed ? () => options.CreateSocket(new Uri(link.Url)) : null);
             Redundancy.Policy.Inherit(before, now);
+            if (Place.Resume.Length == 0 && !Place.IsSpectator) Place.Issuer?.NoteSeated();
             KeepToken(welcome.Resume);
             KeepStandby(welcome.Standby);
+            Place.Issuer?.NoteNode(Place.MatchId, link.Url);
             owner.Welcomed(welcome);
         }
 

@@ -10,9 +10,11 @@ namespace Overtime
     internal sealed class LineWait
     {
         public const int StaleAfter = 5; // failed requests in a row, after which a position is no longer shown
-        public const int ShortPoll = 3; // seconds
+        public const string Pending = "pending=true"; // asks for status 202, which no proxy takes for a failure
         private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1); // between two requests
-        private static readonly TimeSpan BlindWait = TimeSpan.FromSeconds(15); // without a status or a way to cancel
+
+        // For a caller without a status or a way to cancel. One with a status waits so long for a node's first answer.
+        private static readonly TimeSpan BlindWait = TimeSpan.FromSeconds(15);
 
         private readonly Session session;
         private readonly Action<QueueStatus>? onStatus;
@@ -24,65 +26,80 @@ namespace Overtime
             (this.session, this.onStatus, this.cancel, this.superseded) = (session, onStatus, cancel, superseded);
 
         /// <summary>The length of a long poll at a position in line. A turn ends it anyway.</summary>
-        public static int PollSeconds(int? position) => Math.Min(Math.Max((position ?? 0) / 50, ShortPoll), 20);
+        public static int PollSeconds(int? position) => position > 150 ? 10 : 3;
 
-        /// <summary>Extends a pause, so that a server which sheds polls does not get more of them.</summary>
-        public static TimeSpan AfterFailedPoll(TimeSpan pause, int pollSeconds, TimeSpan took)
-        {
-            TimeSpan rest = TimeSpan.FromSeconds(pollSeconds - ShortPoll) - took;
-            return rest > pause ? rest : pause;
-        }
+        /// <summary>The pause before the next poll that a place in line, or a ticket, asks for.</summary>
+        public static TimeSpan Rest(JsonObject answer) =>
+            TimeSpan.FromSeconds(Math.Clamp(answer.Number("rest_s"), 0, 60));
 
-        /// <summary>Posts until there is a place. Once the player waits, no transient failure ends that.</summary>
-        public async Task<JsonObject> PostAsync(string path, string body, string game)
+        /// <summary>Whether the caller gets the status.</summary>
+        public bool IsShown => onStatus != null;
+
+        /// <summary>
+        /// Repeats a request until there is a place. Once the player waits, no transient failure ends that. The request
+        /// gets its query, whether it is a repeat, and a token that aborts it.
+        /// </summary>
+        public async Task<JsonObject> RunAsync(Func<string, bool, CancellationToken, Task<JsonObject>> request)
         {
             var givenUp = new CancellationTokenSource(); // not disposed, because its timer may outlast this call
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, superseded, givenUp.Token);
+            using var discard = cancel.Register(() => session.LineToken = "");
             var waited = Stopwatch.StartNew();
-            ServerException? full = null;
-            string? query = null;
+            ServerException? cause = null; // the last refusal for want of room, or else the last failure
+            string token = session.LineToken, wait = "";
+            bool isInLine = false;
             try
             {
-                for (int failures = 0, wait = ShortPoll; ;)
+                for (int failures = 0; ;)
                 {
                     TimeSpan sent = waited.Elapsed;
                     try
                     {
-                        CancellationToken token = full == null ? cancel : stop.Token;
-                        string url = path + (query ?? "?line=new");
-                        return await await Session.UnlessCancelled(
-                            session.Regions.PostAsync(url, body, full != null, game, cancel: token), token);
+                        CancellationToken abort = cause == null ? cancel : stop.Token;
+                        string query = $"?line={(token != "" ? Uri.EscapeDataString(token) : "new")}{wait}&{Pending}";
+                        return await await Session.UnlessCancelled(request(query, cause != null, abort), abort);
                     }
-                    catch (ServerException e) when (e.IsCrowded || (full != null && e.IsTransient))
+                    catch (ServerException e) when (Outlasts(e))
                     {
-                        if (full == null && onStatus == null && !cancel.CanBeCanceled) _ = GiveUpAsync(givenUp);
-                        if (e.IsCrowded) full = e;
+                        if (cause == null && !IsShown && !cancel.CanBeCanceled) _ = GiveUpAsync(givenUp);
+                        if (e.IsCrowded || !isInLine) cause = e;
+                        isInLine |= e.IsCrowded || token != "";
                         stop.Token.ThrowIfCancellationRequested();
                         TimeSpan pause = MinInterval - (waited.Elapsed - sent);
-                        if (e.Line is { } line)
+                        if (e.Line is { } line && line.Has("token"))
                         {
                             var status = new QueueStatus(line, QueueStatus.Capacity);
-                            wait = PollSeconds(status.Position);
-                            (query, failures) = ($"?line={Uri.EscapeDataString(line.Text("token"))}&wait={wait}s", 0);
+                            session.LineToken = token = line.Text("token");
+                            (wait, failures) = ($"&wait={PollSeconds(status.Position)}s", 0);
+                            if (Rest(line) > pause) pause = Rest(line);
                             onStatus?.Invoke(status);
                         }
                         else
                         {
-                            pause = Session.RetryPause(e, ++failures, keepPlace: query != null);
-                            pause = AfterFailedPoll(pause, wait, waited.Elapsed - sent);
-                            if (query == null || failures >= StaleAfter)
-                                onStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
+                            pause = Session.RetryPause(e, ++failures, keepPlace: token != "" || !isInLine);
+                            if (wait == "" || failures >= StaleAfter || e.Line != null)
+                                onStatus?.Invoke(new QueueStatus(e, waited.Elapsed));
                         }
                         if (pause > TimeSpan.Zero)
                             await await Session.UnlessCancelled(session.Http.DelayAsync(pause), stop.Token);
                     }
                 }
             }
-            catch (OperationCanceledException) when (full != null && stop.IsCancellationRequested)
+            catch (OperationCanceledException) when (cause != null && stop.IsCancellationRequested)
             {
                 cancel.ThrowIfCancellationRequested();
-                throw full;
+                throw cause;
             }
+            finally
+            {
+                // The token may have ended this call before it has run the callback above.
+                if (cancel.IsCancellationRequested && !superseded.IsCancellationRequested) session.LineToken = "";
+            }
+
+            bool Outlasts(ServerException e) => isInLine
+                ? e.IsTransient || e.IsForeign
+                : e.IsCrowded || (token != "" && e.IsTransient) ||
+                    (IsShown && e.IsForeign && e.Status is 0 or >= 500 && waited.Elapsed < BlindWait);
         }
 
         /// <summary>Ends the wait after BlindWait. CancelAfter would need a thread, which WebGL lacks.</summary>

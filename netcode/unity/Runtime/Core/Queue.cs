@@ -63,7 +63,8 @@ namespace Overtime
     {
         internal const string Capacity = "capacity";
 
-        internal QueueStatus(string text, TimeSpan waited) => (Text, Waited, Reason) = (text, waited, Capacity);
+        internal QueueStatus(ServerException failure, TimeSpan waited) =>
+            (Text, Waited, Reason) = (failure.Line?.Text("text") ?? failure.Message, waited, Capacity);
 
         internal QueueStatus(JsonObject o, string? reason = null)
         {
@@ -118,6 +119,7 @@ namespace Overtime
     internal sealed class QueueTicket
     {
         private const int FirstRemeasure = 1, LastRemeasure = 11; // refusals for the ping, about 30 s apart
+        private const string Entry = "v1/queue?" + LineWait.Pending;
         private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1); // while gathering
 
         private readonly Session session;
@@ -129,7 +131,7 @@ namespace Overtime
         private string seen = ""; // id of the ready check
         private CancellationTokenSource? prompt;
         private string? owner; // token of the player who has gone: only they can give up the ticket
-        private int polls, failures, refusals, pollSeconds = LineWait.ShortPoll;
+        private int polls, failures, refusals, pollSeconds = LineWait.PollSeconds(null);
         private bool isFull; // no transient failure ends a wait for room
 
         public QueueTicket(Session session, string queue, QueueOptions options)
@@ -162,7 +164,7 @@ namespace Overtime
                 for (var failing = Stopwatch.StartNew(); ; cancel.ThrowIfCancellationRequested())
                 {
                     if (refused.Task.IsCompleted) await refused.Task;
-                    TimeSpan pause = Pause, sent = waited.Elapsed;
+                    TimeSpan pause = Pause;
                     try
                     {
                         JsonObject ticket = await NextAsync(cancel, over.Token);
@@ -177,16 +179,17 @@ namespace Overtime
                         pollSeconds = LineWait.PollSeconds(status.Position);
                         Prompt(ticket.Child("accept").Text("id"), status.ReadyCheck);
                         options.OnStatus?.Invoke(status);
-                        if (id.Length > 0) continue;
+                        if (id.Length > 0) pause = LineWait.Rest(ticket);
+                        if (pause == TimeSpan.Zero) continue;
                     }
-                    catch (ServerException e) when (e.IsTransient && !refused.Task.IsCompleted)
+                    catch (ServerException e) when (
+                        (e.IsTransient || (isFull && e.IsForeign)) && !refused.Task.IsCompleted)
                     {
                         (failures, isFull) = (failures + 1, isFull || e.IsCrowded);
                         if (!isFull && failing.Elapsed >= Session.FailurePatience) throw;
-                        if (isFull && (id.Length == 0 || failures >= LineWait.StaleAfter))
-                            options.OnStatus?.Invoke(new QueueStatus(e.Message, waited.Elapsed));
+                        if (isFull && (id.Length == 0 || failures >= LineWait.StaleAfter || e.Line != null))
+                            options.OnStatus?.Invoke(new QueueStatus(e, waited.Elapsed));
                         pause = Session.RetryPause(e, failures, !isFull || id.Length > 0 || options.Party.Length > 0);
-                        pause = LineWait.AfterFailedPoll(pause, pollSeconds, waited.Elapsed - sent);
                     }
                     Task paused = await await Session.UnlessCancelled(
                         Task.WhenAny(refused.Task, session.Http.DelayAsync(pause)), cancel);
@@ -236,7 +239,7 @@ namespace Overtime
             {
                 if (options.Accept == null || !await options.Accept(check, over))
                     throw Expired("you have declined the match", "declined");
-                await session.PatientlyAsync("POST", $"v1/queue/{id}/accept", over);
+                await session.PatientlyAsync("POST", $"v1/queue/{id}/accept", about: "", over);
             }
             catch (Exception e)
             {
@@ -250,12 +253,12 @@ namespace Overtime
             {
                 // This request is not cancelled, because only its answer names the ticket to give up.
                 JsonObject ticket = await (hasLatency
-                    ? session.AsPlayerAsync("POST", "v1/queue", body, once: true, abort: CancellationToken.None)
-                    : session.Regions.PostAsync("v1/queue", body, once: true, abortable: false, cancel: cancel));
+                    ? session.AsPlayerAsync("POST", Entry, body, once: true, abort: CancellationToken.None)
+                    : session.Regions.PostAsync(Entry, body, once: true, abortable: false, cancel: cancel));
                 id = Uri.EscapeDataString(ticket.Text("ticket_id"));
                 return ticket;
             }
-            string path = $"v1/queue/{id}?wait={(polls++ > 0 ? pollSeconds : 0)}s";
+            string path = $"v1/queue/{id}?wait={(polls++ > 0 ? pollSeconds : 0)}s&{LineWait.Pending}";
             if (seen.Length > 0) path += "&seen=" + Uri.EscapeDataString(seen);
             Task<JsonObject> poll = session.AsPlayerAsync("GET", path, once: true, abort: over);
             Task<JsonObject> first = await await Session.UnlessCancelled(Task.WhenAny(refused.Task, poll), cancel);

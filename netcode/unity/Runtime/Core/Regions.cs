@@ -67,7 +67,8 @@ namespace Overtime
             if (Chosen is { Length: > 0 } chosen)
             {
                 RegionLatency? only = Find(Remembered(path), chosen);
-                if (path == "v1/queue") only ??= Find(await TryMeasureAsync(cancel), chosen); // others use its name
+                if (path.StartsWith("v1/queue", StringComparison.Ordinal)) // other calls use only its name
+                    only ??= Find(await TryMeasureAsync(cancel), chosen);
                 return await TellAsync(new[] { only ?? new(chosen, TimeSpan.Zero) }, canMeasure: false);
             }
             try
@@ -95,7 +96,7 @@ namespace Overtime
             Task<JsonObject> SendAsync(string json)
             {
                 cancel.ThrowIfCancellationRequested();
-                return session.AsPlayerAsync("POST", path, json, once, game, abortable ? cancel : default);
+                return session.AsPlayerAsync("POST", path, json, once, game, abort: abortable ? cancel : default);
             }
         }
 

@@ -38,7 +38,7 @@ namespace Overtime
             Region = o.Text("region");
         }
 
-        /// <summary>The code for <see cref="Server.JoinCodeAsync"/>.</summary>
+        /// <summary>The code for <see cref="Server.JoinCodeAsync(string)"/>.</summary>
         public string Code { get; }
 
         /// <summary>The name of the player who has been there longest: show it without rich text.</summary>
@@ -88,7 +88,7 @@ namespace Overtime
             Seats = (int)o.Number("seats");
         }
 
-        /// <summary>The id for <see cref="Server.JoinAsync"/>.</summary>
+        /// <summary>The id for <see cref="Server.JoinAsync(string)"/>.</summary>
         public string MatchId { get; }
 
         /// <summary>The code, if the match is a room; otherwise empty.</summary>

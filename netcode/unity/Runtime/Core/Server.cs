@@ -13,7 +13,7 @@ namespace Overtime
     /// Those that get a place, except <see cref="QueueAsync"/>, finish in the order in which they were made.
     /// While the servers are full, entering and creating a room wait in line. A player has one place there, so a later
     /// call for a place ends the wait, which then throws the exception of the type full. A call that has neither
-    /// OnStatus nor a token that can be cancelled throws it after 15 s.
+    /// OnStatus nor a token that can be cancelled throws it after 15 s. Joining waits only with a status callback.
     /// </summary>
     public sealed class Server
     {
@@ -22,7 +22,6 @@ namespace Overtime
         private readonly object gate = new();
         private readonly Session session;
         private readonly Uri address;
-        private TokenFile? stored;
         private Task placed = Task.CompletedTask; // the last call for a place; guarded by gate
         private CancellationTokenSource? line; // ends the wait of that call
 
@@ -80,8 +79,8 @@ namespace Overtime
 
         /// <summary>
         /// Loads the player's tokens from a file, and saves them there whenever they change. The player is then the
-        /// same in the next scene and at the next start. If nothing is stored yet, the current tokens stay and
-        /// are stored. A Unity web build also keeps them in the browser's localStorage.
+        /// same in the next scene and at the next start, and keeps their place in line. If nothing is stored yet, the
+        /// current tokens stay and are stored. A Unity web build also keeps them in the browser's localStorage.
         /// </summary>
         /// <param name="folder">Where the program keeps its data, such as Application.persistentDataPath.</param>
         /// <param name="profile">Tells apart the players on one device.</param>
@@ -92,7 +91,10 @@ namespace Overtime
         /// </exception>
         public Server UseProfile(string folder, string profile = "default", bool perInstance = false)
         {
-            stored = new TokenFile(folder, address, profile, perInstance);
+            var stored = new TokenFile(folder, address, profile, perInstance);
+            session.File = null; // that of an earlier profile keeps its place in line
+            session.LineToken = stored.LoadLine();
+            session.File = stored;
             if (stored.Load() is { } tokens) (GuestToken, AccountToken) = tokens;
             else if (session.Token.Length > 0) stored.Save(GuestToken, AccountToken);
             return this;
@@ -133,13 +135,28 @@ namespace Overtime
         }
 
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
-        public Task<Place> JoinAsync(string matchId) => PlaceAsync("v1/join", session.Body(("match_id", matchId)));
+        public Task<Place> JoinAsync(string matchId) =>
+            PlaceAsync("v1/join", session.Body(("match_id", matchId)), about: matchId);
+
+        /// <summary>Like <see cref="JoinAsync(string)"/>, but waits in line while the match's node is full.</summary>
+        /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+        public Task<Place> JoinAsync(
+            string matchId, Action<QueueStatus> onStatus, CancellationToken cancellationToken = default) =>
+            InOrder(AskAsync(
+                "v1/join", session.Body(("match_id", matchId)), "", ReplaceWait(onStatus, cancellationToken), matchId));
 
         /// <summary>Finds a place in a room, by its code or invite link as the player typed or pasted it.</summary>
         public Task<Place> JoinCodeAsync(string code) => PlaceAsync("v1/join", session.Body(("code", code)));
 
+        /// <summary>Like <see cref="JoinCodeAsync(string)"/>, but waits in line while the node is full.</summary>
+        /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+        public Task<Place> JoinCodeAsync(
+            string code, Action<QueueStatus> onStatus, CancellationToken cancellationToken = default) =>
+            InOrder(AskAsync("v1/join", session.Body(("code", code)), "", ReplaceWait(onStatus, cancellationToken)));
+
         /// <summary>Finds a spectator's place in a match of a game with Def.Watchable, even in a full one.</summary>
-        public Task<Place> WatchAsync(string matchId) => PlaceAsync("v1/watch", session.Body(("match_id", matchId)));
+        public Task<Place> WatchAsync(string matchId) =>
+            PlaceAsync("v1/watch", session.Body(("match_id", matchId)), about: matchId);
 
         /// <summary>Like <see cref="WatchAsync"/>, by a room's code or invite link.</summary>
         public Task<Place> WatchCodeAsync(string code) => PlaceAsync("v1/watch", session.Body(("code", code)));
@@ -154,8 +171,8 @@ namespace Overtime
         {
             string body = $"{{\"match_id\":{Json.Quote(matchId)}}}";
             return new(await (token.Length > 0
-                ? session.SendAsync("POST", "v1/replays", body, token)
-                : session.AsPlayerAsync("POST", "v1/replays", body)));
+                ? session.SendAsync("POST", "v1/replays", body, token, about: matchId)
+                : session.AsPlayerAsync("POST", "v1/replays", body, about: matchId)));
         }
 
         /// <summary>
@@ -241,7 +258,7 @@ namespace Overtime
             string path = $"v1/me/ratings/{Escape(matchId)}?wait=5s";
             while (true)
             {
-                JsonObject answer = await session.PatientlyAsync("GET", path, cancellationToken);
+                JsonObject answer = await session.PatientlyAsync("GET", path, about: matchId, cancellationToken);
                 if (answer.Text("state") != "pending") return new RatingChange(answer);
             }
         }
@@ -262,8 +279,8 @@ namespace Overtime
                 ["match_id"] = matchId, ["player_number"] = (double)player, ["reason"] = reason, ["text"] = text,
             });
             return token.Length > 0
-                ? session.SendAsync("POST", "v1/reports", body, token, once: true)
-                : session.AsPlayerAsync("POST", "v1/reports", body, once: true);
+                ? session.SendAsync("POST", "v1/reports", body, token, once: true, about: matchId)
+                : session.AsPlayerAsync("POST", "v1/reports", body, once: true, about: matchId);
         }
 
         /// <summary>Signs in. All later calls are made as the account.</summary>
@@ -335,7 +352,13 @@ namespace Overtime
             (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId))).Text("url");
 
         internal Task<Place> RenewAsync(string matchId, string game = "", bool watch = false) =>
-            AskAsync(watch ? "v1/watch" : "v1/join", session.Body(("match_id", matchId)), game);
+            AskAsync(watch ? "v1/watch" : "v1/join", session.Body(("match_id", matchId)), game, about: matchId);
+
+        /// <summary>Notes that a node has a match, or stands by for it.</summary>
+        internal void NoteNode(string matchId, string url) => session.Nodes.Note(matchId, url);
+
+        /// <summary>Discards the place in line, which is needed again only if the player does not get in.</summary>
+        internal void NoteSeated() => session.LineToken = "";
 
         private static string Escape(string text) => Uri.EscapeDataString(text);
 
@@ -344,16 +367,17 @@ namespace Overtime
 
         private void OnTokensChanged()
         {
-            stored?.Save(GuestToken, AccountToken);
+            session.File?.Save(GuestToken, AccountToken);
             TokensChanged?.Invoke();
         }
 
-        private Task<Place> PlaceAsync(string path, string body, string game = "") =>
-            InOrder(AskAsync(path, body, game, ReplaceWait(null, CancellationToken.None)));
+        private Task<Place> PlaceAsync(string path, string body, string game = "", string about = "") =>
+            InOrder(AskAsync(path, body, game, ReplaceWait(null, CancellationToken.None), about));
 
         private void EndWaits(string token)
         {
             line?.Cancel();
+            session.LineToken = "";
             PlayerLeaving?.Invoke(token);
         }
 
@@ -402,13 +426,20 @@ namespace Overtime
             }
         }
 
-        private async Task<Place> AskAsync(string path, string body, string game, LineWait? wait = null) =>
-            ToPlace(await (wait != null && path is "v1/quickplay" or "v1/rooms" or "v1/enter"
-                ? wait.PostAsync(path, body, game)
-                : session.AsPlayerAsync("POST", path, body, game: game)));
+        private async Task<Place> AskAsync(
+            string path, string body, string game, LineWait? wait = null, string about = "") =>
+            ToPlace(await (path switch
+            {
+                "v1/quickplay" or "v1/rooms" or "v1/enter" when wait != null => wait.RunAsync((query, once, abort) =>
+                    Regions.PostAsync(path + query, body, once, game, cancel: abort)),
+                "v1/join" when wait is { IsShown: true } => wait.RunAsync((query, once, abort) =>
+                    session.AsPlayerAsync("POST", path + query, body, once, game, about, abort)),
+                _ => session.AsPlayerAsync("POST", path, body, game: game, about: about),
+            }));
 
         private Place ToPlace(JsonObject answer)
         {
+            NoteNode(answer.Text("match_id"), answer.Text("url"));
             try
             {
                 return new Place(answer.Text("url"), answer.Text("token"))

@@ -1,12 +1,17 @@
 #nullable enable
 using System;
+using System.IO;
 
 namespace Overtime
 {
-    /// <summary>A server has refused a request, or has not answered. The message can be shown to the player.</summary>
+    /// <summary>
+    /// A server has refused a request, or has not answered. The message can be shown to the player. A technical cause,
+    /// such as a refused connection, is in the inner exception.
+    /// </summary>
     public sealed class ServerException : Exception
     {
-        internal ServerException(string message, int status, string type) : base(message) =>
+        internal ServerException(string message, int status, string type, string? cause = null)
+            : base(message, cause == null ? null : new IOException(cause)) =>
             (Status, Type) = (status, type);
 
         /// <summary>The HTTP status; 0 if there was no answer.</summary>
@@ -27,17 +32,25 @@ namespace Overtime
         /// <summary>Whether the server works, but has too many players.</summary>
         internal bool IsCrowded => Status == 503 && Type is "full" or "busy";
 
-        /// <summary>The player's place in line, if the server has given one.</summary>
+        /// <summary>Whether it comes from the network or from a proxy, and not from a node.</summary>
+        internal bool IsForeign => Type.Length == 0;
+
+        /// <summary>The player's place in line. It has no token if the node was too busy to look that up.</summary>
         internal JsonObject? Line { get; set; }
 
         /// <summary>The server's Retry-After in seconds; at least 1, also if it is unknown.</summary>
         internal double RetrySeconds { get; set; } = 1;
 
+        /// <summary>What a player reads of a response that gives no reason, such as a proxy's.</summary>
+        internal static string Unexplained(Uri url, int status) => status is >= 500 or 429
+            ? $"{url.Authority} is not responding (HTTP {status})"
+            : $"the game is not available at {url.Authority} (HTTP {status})";
+
         /// <summary>Returns the exception for a problem document.</summary>
         internal static ServerException Of(Uri url, int status, JsonObject problem)
         {
             string detail = problem.Text("detail"), type = problem.Text("type");
-            if (detail.Length == 0) detail = $"{url.Authority} responded with HTTP {status}";
+            if (detail.Length == 0) detail = Unexplained(url, status);
             return new(detail, status, type[(type.LastIndexOf(':') + 1)..])
             {
                 Line = problem.Has("line") ? problem.Child("line") : null,

@@ -11,14 +11,16 @@ namespace Overtime
     /// <summary>Makes the requests of a <see cref="Server"/>, and keeps the player's tokens up to date.</summary>
     internal sealed class Session
     {
-        private const int NoContent = 204, Unauthorized = 401, TooManyRequests = 429;
+        private const int Accepted = 202, NoContent = 204, Unauthorized = 401, TooManyRequests = 429;
         private const int MaxErrorText = 300;
         private const double PatienceSeconds = 60; // with rate limits
+        private const int FallbackSeconds = 2; // without an answer from a node, on top of a long poll's time
 
         private readonly Uri address;
         private readonly Action tokensChanged;
         private readonly object gate = new(); // without a synchronization context, calls continue on any thread
         private Task<JsonObject>? creating;
+        private string lineToken = "";
 
         public Session(Uri address, IHttp http, Action tokensChanged) =>
             (this.address, Http, this.tokensChanged, Regions) = (address, http, tokensChanged, new RegionMeter(this));
@@ -32,6 +34,21 @@ namespace Overtime
         public string Guest { get; set; } = "";
 
         public string Account { get; set; } = "";
+
+        public MatchNodes Nodes { get; } = new();
+
+        /// <summary>Where the tokens are stored, if anywhere.</summary>
+        public TokenFile? File { get; set; }
+
+        /// <summary>Proves the player's place in line; may be empty. The server knows if it has expired.</summary>
+        public string LineToken
+        {
+            get => lineToken;
+            set
+            {
+                if (Interlocked.Exchange(ref lineToken, value) != value) File?.SaveLine(value);
+            }
+        }
 
         /// <summary>The version that the program has set; 0 if the generated types decide.</summary>
         public uint ClientVersion { get; set; }
@@ -62,6 +79,7 @@ namespace Overtime
         /// </summary>
         public static TimeSpan RetryPause(ServerException last, int failures, bool keepPlace)
         {
+            if (last.Line is { } line && LineWait.Rest(line) > TimeSpan.Zero) return LineWait.Rest(line);
             double most = (keepPlace ? Math.Min(failures, 8) : Math.Min(Math.Pow(failures, 2), 60)) / 2;
             double share = new Random(Guid.NewGuid().GetHashCode()).NextDouble();
             return TimeSpan.FromSeconds(last.RetrySeconds + most * share);
@@ -77,14 +95,16 @@ namespace Overtime
         }
 
         /// <summary>Repeats a request as the player through transient failures.</summary>
-        public async Task<JsonObject> PatientlyAsync(string method, string path, CancellationToken cancel)
+        public async Task<JsonObject> PatientlyAsync(
+            string method, string path, string about, CancellationToken cancel)
         {
             for (var failing = Stopwatch.StartNew(); ;)
             {
                 cancel.ThrowIfCancellationRequested();
                 try
                 {
-                    return await await UnlessCancelled(AsPlayerAsync(method, path, abort: cancel), cancel);
+                    Task<JsonObject> request = AsPlayerAsync(method, path, about: about, abort: cancel);
+                    return await await UnlessCancelled(request, cancel);
                 }
                 catch (ServerException e) when (e.IsTransient && failing.Elapsed < FailurePatience)
                 {
@@ -100,7 +120,7 @@ namespace Overtime
         /// <summary>Makes a request as the account, else as the known guest, else as a new guest.</summary>
         public async Task<JsonObject> AsPlayerAsync(
             string method, string path, string? body = null, bool once = false, string game = "",
-            CancellationToken abort = default)
+            string about = "", CancellationToken abort = default)
         {
             string token = Token;
             bool isAccount = Account.Length > 0;
@@ -108,9 +128,11 @@ namespace Overtime
                 path += $"{(path.Contains('?') ? '&' : '?')}client_version={version}";
             try
             {
-                if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token, once, abort));
+                if (token.Length > 0)
+                    return Renew(token, await SendAsync(method, path, body, token, once, about, abort));
             }
-            catch (ServerException e) when (e.Status == Unauthorized && (!IsOwn(path) || e.Type == "unauthorized"))
+            catch (ServerException e) when (
+                e.Status == Unauthorized && (IsOwn(path) ? e.Type == "unauthorized" : !e.IsForeign))
             {
                 if (isAccount)
                 {
@@ -119,20 +141,23 @@ namespace Overtime
                 }
             }
             abort.ThrowIfCancellationRequested();
-            token = await ReplaceGuestAsync(token);
-            return Renew(token, await SendAsync(method, path, body, token, once, abort));
+            token = await ReplaceGuestAsync(token, path.Contains(LineWait.Pending) ? "?" + LineWait.Pending : "");
+            return Renew(token, await SendAsync(method, path, body, token, once, about, abort));
         }
 
-        /// <summary>Makes a request. Unless once is set, it repeats it after status 429.</summary>
+        /// <summary>
+        /// Makes a request. Unless once is set, it repeats it after status 429. With the id of a match that it is
+        /// about, it may also go to that match's nodes, and must be safe to repeat.
+        /// </summary>
         public async Task<JsonObject> SendAsync(
             string method, string path, string? body = null, string token = "", bool once = false,
-            CancellationToken abort = default)
+            string about = "", CancellationToken abort = default)
         {
             for (double waited = 0; ;)
             {
                 try
                 {
-                    return await AttemptAsync(method, path, body, token, abort);
+                    return await AttemptAsync(method, path, body, token, about, abort);
                 }
                 catch (ServerException e) when (e.Status == TooManyRequests && !once && waited < PatienceSeconds)
                 {
@@ -152,11 +177,37 @@ namespace Overtime
         private static int HeldSeconds(string path) =>
             !IsOwn(path) && int.TryParse(Regex.Match(path, @"[?&]wait=(\d+)s").Groups[1].Value, out int s) ? s : 0;
 
+        /// <summary>
+        /// Turns to a match's nodes if the server's own address gives no answer soon. If they give none either, that
+        /// address gets its full time: it may only be slow.
+        /// </summary>
         private async Task<JsonObject> AttemptAsync(
-            string method, string path, string? body, string token, CancellationToken abort)
+            string method, string path, string? body, string token, string match, CancellationToken abort)
+        {
+            Uri[] others = Nodes.Beside(address, match);
+            foreach (Uri node in others.Length > 0 ? others.Prepend(address) : others)
+            {
+                using var brief = CancellationTokenSource.CreateLinkedTokenSource(abort);
+                Task<JsonObject> answer = AskAsync(node, method, path, body, token, brief.Token);
+                await Task.WhenAny(answer, Http.DelayAsync(TimeSpan.FromSeconds(FallbackSeconds + HeldSeconds(path))));
+                try
+                {
+                    if (answer.IsCompleted) return await answer;
+                    brief.Cancel();
+                }
+                catch (ServerException e) when (e.IsForeign || (e.Status >= 500 && !e.IsCrowded))
+                {
+                    // The next node may do better.
+                }
+            }
+            return await AskAsync(address, method, path, body, token, abort);
+        }
+
+        private async Task<JsonObject> AskAsync(
+            Uri node, string method, string path, string? body, string token, CancellationToken abort)
         {
             abort.ThrowIfCancellationRequested();
-            var url = new Uri(address, path);
+            var url = new Uri(node, path);
             var (status, content, retry) = (0, "", TimeSpan.Zero);
             if (Http is ICancellableHttp own)
                 (status, content, retry) = await own.SendAsync(new(method, url, body, token), HeldSeconds(path), abort);
@@ -175,7 +226,7 @@ namespace Overtime
 
         private JsonObject Parse(string path, int status, string content)
         {
-            if (status == 0) throw new ServerException($"{address.Authority} is not responding: {content}", 0, "");
+            if (status == 0) throw new ServerException($"{address.Authority} is not responding", 0, "", content);
             JsonObject answer;
             try
             {
@@ -189,20 +240,23 @@ namespace Overtime
             }
             catch (FormatException)
             {
-                throw new ServerException($"{address} is not an Overtime server (HTTP {status})", status, "");
+                string cause = $"{address} has not answered as an Overtime server does";
+                throw new ServerException(ServerException.Unexplained(address, status), status, "", cause);
             }
+            if (status == Accepted && !IsOwn(path) && answer.Has("line"))
+                throw new ServerException("the servers are full", 503, "full") { Line = answer.Child("line") };
             if (status is >= 200 and < 300) return answer;
             throw ServerException.Of(address, status, answer);
         }
 
         /// <summary>Replaces an empty or expired guest token. Concurrent calls get the same new guest.</summary>
-        private async Task<string> ReplaceGuestAsync(string old)
+        private async Task<string> ReplaceGuestAsync(string old, string query)
         {
             Task<JsonObject> request;
             lock (gate)
             {
                 if (Guest != old && Guest.Length > 0) return Guest;
-                request = creating ??= SendAsync("POST", "v1/guest", Body());
+                request = creating ??= SendAsync("POST", "v1/guest" + query, Body());
             }
             try
             {
@@ -222,7 +276,9 @@ namespace Overtime
         /// <summary>Stores the renewed token of an answer, unless the player who asked has been replaced.</summary>
         private JsonObject Renew(string used, JsonObject answer)
         {
-            string token = (answer.Has("place") ? answer.Child("place") : answer).Text("guest_token");
+            JsonObject place = answer.Has("place") ? answer.Child("place") : answer;
+            if (used == Token && place.Has("line_token")) LineToken = place.Text("line_token");
+            string token = place.Text("guest_token");
             if (token.Length > 0) SetTokens(Guest == used ? token : Guest, Account == used ? token : Account);
             return answer;
         }

@@ -19,6 +19,7 @@ namespace Overtime
     internal sealed class TokenFile
     {
         private const int MaxInstances = 16;
+        private const string LineSuffix = ".line"; // the place in line is apart: earlier builds read only two lines
 
         // By folder. The files stay open until the process ends; the system also frees them after a crash.
         private static readonly Dictionary<string, (int Number, FileStream? Lock)> Instances = new();
@@ -83,11 +84,33 @@ namespace Overtime
         public void Save(string guest, string account)
         {
             Page?.Save(key, $"{guest}\n{account}");
+            Replace(path, $"{guest}\n{account}\n");
+        }
+
+        /// <summary>Returns the token of the place in line, or an empty text.</summary>
+        public string LoadLine() =>
+            Page?.Load(key + LineSuffix) ?? (File.Exists(path + LineSuffix) ? File.ReadAllText(path + LineSuffix) : "");
+
+        public void SaveLine(string token)
+        {
+            try
+            {
+                if (Page != null) Page.Save(key + LineSuffix, token);
+                else Replace(path + LineSuffix, token);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // The place then lasts as long as the program runs. That is no reason to end the wait.
+            }
+        }
+
+        private static void Replace(string file, string text)
+        {
             lock (Instances)
             {
-                File.WriteAllText(path + ".new", $"{guest}\n{account}\n");
-                if (File.Exists(path)) File.Replace(path + ".new", path, null);
-                else File.Move(path + ".new", path);
+                File.WriteAllText(file + ".new", text);
+                if (File.Exists(file)) File.Replace(file + ".new", file, null);
+                else File.Move(file + ".new", file);
             }
         }
     }

@@ -38,6 +38,11 @@ namespace Overtime
 
         internal static Task<byte[]> DownloadAsync(Uri url)
         {
+#if UNITY_WEBGL && !UNITY_EDITOR
+            // The index of a running match grows, and a CDN may have told the browser to keep it for hours.
+            if (url.Segments.Length > 2 && url.Segments[^2] == "replays/")
+                url = new Uri(url, $"?t={DateTimeOffset.UtcNow.ToUnixTimeSeconds()}");
+#endif
             var request = new UnityWebRequest(url, "GET")
             {
                 downloadHandler = new DownloadHandlerBuffer(),

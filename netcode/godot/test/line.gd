@@ -25,6 +25,7 @@ static func run(check: Callable) -> void:
 		seen.append("%s %d %s" % [s.reason, s.position, s.summary]))
 
 	for ask: Callable in [server.enter, server.enter_named.bind("", "north"), server.create_room]:
+		session.line_token = ""
 		session.give([FULL, IN_LINE, FULL, "429 {}", DOWN, DOWN, DOWN, PLACE])
 		var place: OvertimePlace = await ask.call()
 		var want := ["capacity 0 no room", "capacity 7 number 7 (about 3 min)", "capacity 0 down"]
@@ -41,10 +42,18 @@ static func run(check: Callable) -> void:
 	session.give([IN_LINE, '500 {"type":"start-failed"}'])
 	check.call((await server.enter()).error.type == "start-failed", "a game that cannot start ends the wait")
 
+	session.give([FULL, PLACE])
+	check.call((await server.join("m")).error.type == "full", "by default, a join does not wait")
+
+	session.line_token = ""
+	session.give([DOWN, PLACE])
+	check.call(not (await server.enter()).error, "a game that shows it outlasts an outage before the first answer")
+
 	for end: Callable in [server.leave_queue, server.join_code.bind("ABC")]:
 		session.give([IN_LINE, PLACE])
 		server.queue_status_changed.connect(end.unbind(1), CONNECT_ONE_SHOT | CONNECT_DEFERRED)
 		check.call((await server.enter()).error.type == "cancelled", "%s ends it" % end.get_method())
+		check.call((session.line_token == "") == (end == server.leave_queue), "only cancelling gives up the place")
 
 	for ask: Callable in [server.enter, server.queue.bind("q")]:
 		var placed := IN_LINE if ask == server.enter else TICKET
@@ -53,6 +62,7 @@ static func run(check: Callable) -> void:
 			for _refusal: int in 50:
 				answers.append("429 {}")
 			answers.append(PLACE)
+			session.line_token = ""
 			session.give(answers)
 			seen.clear()
 			await ask.call()
@@ -82,6 +92,7 @@ static func run(check: Callable) -> void:
 		var asked := session.paths.size()
 		await session.frames(9)
 		check.call(session.paths.size() == asked, "%s of the match ends it" % end.get_method())
+		check.call((session.line_token == "") == (end == game.leave), "a match that is freed keeps the place")
 	game.free()
 	session.give([PLACE])
 	check.call(not (await server.enter()).error, "the server goes on without the match")

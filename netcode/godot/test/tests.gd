@@ -452,7 +452,8 @@ func _test_timeouts() -> void:
 	_check(results.is_empty(), "a request outlasts a long frame")
 	for frame: int in 100:
 		request.count_frame(0.1)
-	_check(results.size() == 1 and "timeout" in results[0].error.text, "it times out after ten seconds of short ones")
+	_check(results.size() == 1 and "not responding" in results[0].error.text and "timeout" in Session.Code._last_hint,
+			"it times out after ten seconds of short ones")
 
 
 ## A server that repeats a bye sends it right after the welcome, and closes while the game still handles the welcome.
@@ -518,8 +519,9 @@ func _test_exports() -> void:
 	_check(session._unanswered(HTTPRequest.RESULT_CONNECTION_ERROR, Session.DELETE, "Web").error != null
 			and session._unanswered(HTTPRequest.RESULT_NO_RESPONSE, Session.DELETE, "Linux").error != null,
 			"a deletion without a response has failed")
-	_check("INTERNET" in session._unanswered(HTTPRequest.RESULT_CANT_RESOLVE, Session.POST, "Android").error.text,
-			"on Android, the error names the permission")
+	var offline := session._unanswered(HTTPRequest.RESULT_CANT_RESOLVE, Session.POST, "Android")
+	_check("INTERNET" in Session.Code._last_hint and "INTERNET" not in offline.error.text,
+			"on Android, the log names the permission, and the player's error does not")
 
 
 func _test_printing() -> void:

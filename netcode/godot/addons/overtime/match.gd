@@ -220,7 +220,7 @@ func enter_named(
 		return await server.enter_named(game, match_name, rejoin, existing), existing)
 
 
-## Like [method enter], for a certain match, such as a friend's.
+## Like [method enter], for a certain match, such as a friend's. See [member OvertimeServer.wait_to_join].
 func join(server_url: String, match_id: String) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.join(match_id))
 
@@ -264,6 +264,7 @@ func command(data: PackedByteArray) -> bool:
 
 ## Gives up the seat and ends the client. Without a connection the seat expires by itself.
 func leave() -> void:
+	_seating.leave_line(true)
 	_seating.wish()
 	_seating.release_earlier(true)
 	_connection.send(_Writer.leave())

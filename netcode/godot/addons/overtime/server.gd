@@ -7,7 +7,7 @@ extends RefCounted
 ## The calls that get a place, except [method queue], finish in the order in which they were made.
 ## [br]While the servers are full, [method enter], [method enter_named] and [method create_room] wait in line. A later
 ## call for a place ends that wait, as [method leave_queue] does. Unless [signal queue_status_changed] is connected,
-## they fail with the type full after 15 seconds.
+## they fail with the type full after 15 seconds. For [method join] and [method join_code], see [member wait_to_join].
 
 ## A call has created, renewed or dropped [member guest_token] or [member account_token]. Without a profile, save both
 ## and set them at the next start: the player then keeps their progress and their seats.
@@ -59,6 +59,9 @@ var region: String:
 var tls_options: TLSOptions:
 	get: return _session.tls
 	set(value): _session.tls = value
+## Whether [method join] and [method join_code] wait in line while the match's node is full, as [method enter] does.
+## By default they fail at once with the type full.
+var wait_to_join := false
 
 var _session := _Session.new()
 var _ticket: _Ticket
@@ -122,9 +125,7 @@ func watch_code(code: String) -> OvertimePlace:
 ## has the type no-replay. If your backend issues player tokens, pass one for that match as [param token].
 func get_replay_link(match_id: String, token := "") -> OvertimeReplayLink:
 	var json := JSON.stringify({"match_id": match_id})
-	if token:
-		return OvertimeReplayLink.new(await _session.send(_Session.POST, "v1/replays", json, token))
-	return OvertimeReplayLink.new(await _session.as_player(_Session.POST, "v1/replays", json))
+	return OvertimeReplayLink.new(await _post_about(match_id, "v1/replays", json, token, false))
 
 
 ## Returns the place at which a match plays a replay. It makes no request, and needs neither a player nor an await.
@@ -195,6 +196,7 @@ func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float
 	_ticket = null
 	_queue_ended.emit()
 	var place := OvertimePlace.new(answer if answer.error else answer.child("place"), self)
+	_session.nodes.note(place.match_id, place.url)
 	place.role = answer.text("role")
 	for key: String in answer.child("choices").fields:
 		place.choices[key] = answer.child("choices").text(key)
@@ -207,9 +209,9 @@ func accept_match() -> void:
 		_ticket.accept()
 
 
-## Leaves the queue or the line. The waiting call returns an error of the type cancelled.
+## Leaves the queue or the line, and gives up the place there. The waiting call returns an error of the type cancelled.
 func leave_queue() -> void:
-	_leave_line()
+	_leave_line(true)
 	var ticket := _ticket
 	if ticket:
 		ticket.cancel()
@@ -259,8 +261,9 @@ func get_profile() -> OvertimeProfile:
 func get_rating(match_id: String) -> OvertimeRatingChange:
 	var answer: _Answer
 	var reached := Time.get_ticks_msec()
+	var path := "v1/me/ratings/%s?wait=5s" % match_id.uri_encode()
 	while true:
-		answer = await _session.as_player(_Session.GET, "v1/me/ratings/%s?wait=5s" % match_id.uri_encode())
+		answer = await _session.as_player(_Session.GET, path, "", false, "", Signal(), match_id)
 		if answer.text("state") == "pending":
 			reached = Time.get_ticks_msec()
 		elif answer.error and answer.error.is_transient and Time.get_ticks_msec() - reached < _Ticket.PATIENCE_MS:
@@ -276,9 +279,7 @@ func get_rating(match_id: String) -> OvertimeRatingChange:
 ## At the rate limit it does not wait, but fails with the type rate-limited.
 func report(match_id: String, player: int, reason: String, text := "", token := "") -> OvertimeResult:
 	var json := JSON.stringify({"match_id": match_id, "player_number": player, "reason": reason, "text": text})
-	if token:
-		return OvertimeResult.new(await _session.send(_Session.POST, "v1/reports", json, token, true))
-	return OvertimeResult.new(await _session.as_player(_Session.POST, "v1/reports", json, true))
+	return OvertimeResult.new(await _post_about(match_id, "v1/reports", json, token, true))
 
 
 ## Deletes the player's scores, ratings and saves on the server, and forgets their token.
@@ -310,7 +311,16 @@ func _on_tokens_changed(guest: String, account: String) -> void:
 	tokens_changed.emit(guest, account)
 
 
-func _leave_line() -> void:
+## Posts a request about a match, with a player token or else as the player.
+func _post_about(match_id: String, path: String, json: String, token: String, once: bool) -> _Answer:
+	if token:
+		return await _session.send(_Session.POST, path, json, token, once, Signal(), match_id)
+	return await _session.as_player(_Session.POST, path, json, once, "", Signal(), match_id)
+
+
+func _leave_line(gives_up_place := false) -> void:
+	if _line and gives_up_place:
+		_session.line_token = ""
 	if _line:
 		_line.cancel()
 		_line = null
@@ -369,6 +379,19 @@ func _renew(match_id: String, game := "", is_spectator := false) -> OvertimePlac
 
 
 func _ask(path: String, fields: Dictionary, game: String, line: _Line = null) -> OvertimePlace:
+	var request := _request_place.bind(path, fields, game)
+	var answer: _Answer
+	if line and (path in _BY_LATENCY or (path == "v1/join" and wait_to_join)):
+		answer = await line.run(request)
+	else:
+		answer = await request.call("", false, Callable(), Signal())
+	_session.nodes.note(answer.text("match_id"), answer.text("url"))
+	return OvertimePlace.new(answer, self)
+
+
+func _request_place(query: String, once: bool, is_cancelled: Callable, abort: Signal, path: String, fields: Dictionary,
+		game: String) -> _Answer:
 	if path in _BY_LATENCY:
-		return OvertimePlace.new(await line.post(path, fields, game), self)
-	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields), false, game), self)
+		return await _session.post_nearby(path + query, fields, once, game, is_cancelled, abort)
+	var about := str(fields.get("match_id", ""))
+	return await _session.as_player(_Session.POST, path + query, _session.body(fields), once, game, abort, about)

@@ -16,14 +16,33 @@ func _init(value: Variant = null) -> void:
 		error = value
 
 
+## What a player reads of a response that gives no reason, such as a proxy's.
+static func unexplained(server: String, status: int) -> String:
+	if status >= HTTPClient.RESPONSE_INTERNAL_SERVER_ERROR or status == HTTPClient.RESPONSE_TOO_MANY_REQUESTS:
+		return "%s is not responding (HTTP %d)" % [server, status]
+	return "the game is not available at %s (HTTP %d)" % [server, status]
+
+
 ## Whether the server works, but has too many players.
 func is_crowded() -> bool:
 	return error != null and error.status == HTTPClient.RESPONSE_SERVICE_UNAVAILABLE and error.type in ["full", "busy"]
 
 
+## Whether the error comes from the network or from a proxy, and not from a node.
+func is_foreign() -> bool:
+	return error != null and error.type == ""
+
+
+## The pause in seconds before the next poll that a place in line, or a ticket, asks for.
+func rest() -> float:
+	return clampf(number("rest_s"), 0.0, 60.0)
+
+
 ## The pause in seconds after some failures in a row, of which this is the last. Its random part keeps a crowd from
 ## returning all at once. That grows to 30 s, or to 4 s with a place to keep.
 func retry_pause(failures: int, keep_place: bool) -> float:
+	if child("line").rest():
+		return child("line").rest()
 	return retry_after + randf() * (mini(failures, 8) if keep_place else mini(failures * failures, 60)) / 2.0
 
 
@@ -34,7 +53,7 @@ func as_status(waited: float) -> Answer:
 
 ## The error that this problem document from a server describes.
 func as_problem(server: String, status: int) -> OvertimeError:
-	var detail := text("detail") if text("detail") else "%s responded with HTTP %d" % [server, status]
+	var detail := text("detail") if text("detail") else unexplained(server, status)
 	return OvertimeError.new(detail, status, text("type").trim_prefix("urn:overtime:problem:"))
 
 

@@ -28,6 +28,8 @@ const TEXTS: Dictionary[int, String] = {
 	REMOVED: "removed from the match",
 }
 
+static var _last_hint := ""
+
 
 ## Whether connecting again with the same token would be pointless.
 static func is_final(code: int) -> bool:
@@ -46,3 +48,10 @@ static func describe(code: int) -> String:
 ## What to add to the text of a connection that could not be made, for a name from [method OS.get_name].
 static func network_hint(platform: String) -> String:
 	return " (the device is offline, or the export lacks the INTERNET permission)" if platform == "Android" else ""
+
+
+## Tells the developer what players need not read, unless it was the last thing that they were told.
+static func hint(text: String) -> void:
+	if text != _last_hint:
+		_last_hint = text
+		push_warning("overtime: " + text)

@@ -35,7 +35,7 @@ const MAX_LINKS := 6
 const MAX_TRANSFERS := 8 # without a state in between; more are a loop
 const MALFORMED := "the server sent a malformed message"
 const NOT_RESPONDING := "the server is not responding"
-const STALE := "the node no longer owns the match"
+const STALE := "the match has moved to another server"
 
 var url := ""
 var token := ""
@@ -308,8 +308,14 @@ func _keep_token(fresh: String) -> void:
 ## A former standby is kept if there is no new one: every node knows the way to the match.
 func _keep_standby(address: String) -> void:
 	if is_address(address):
+		_note_node(address)
 		_standby = address
 		_frame_at = _now
+
+
+func _note_node(address: String) -> void:
+	if server:
+		server._session.nodes.note(match_id, address)
 
 
 ## Turns to the match that the player was transferred to, if a socket to an address has ended for that.
@@ -430,7 +436,9 @@ func _poll_candidate(link: Link) -> void:
 			return
 		message = socket.receive()
 	if socket.is_closed() or _now > link.due:
-		_fail(link, "cannot connect to %s%s" % [link.url, "" if server else Code.network_hint(OS.get_name())])
+		if server == null and Code.network_hint(OS.get_name()):
+			Code.hint("cannot connect to %s%s" % [link.url, Code.network_hint(OS.get_name())])
+		_fail(link, NOT_RESPONDING)
 
 
 func _activate(link: Link, welcome: OvertimeWelcome) -> void:
@@ -455,8 +463,11 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	redundancy = Redundancy.new(url if allowed else "", tls)
 	redundancy.policy.inherit(before, _now)
 	redundancy.retired.connect(_retire)
+	if server and not resume_token and not is_spectator:
+		server._session.line_token = "" # it is needed again only if the player does not get in
 	_keep_token(welcome.resume_token)
 	_keep_standby(welcome.standby)
+	_note_node(url)
 	welcomed.emit(welcome)
 
 

@@ -10,7 +10,6 @@ const Answer := preload("answer.gd")
 const Session := preload("session.gd")
 
 const MIN_INTERVAL := 1.0 # seconds between two requests
-const SHORT_POLL := 3 # seconds
 const STALE_AFTER := 5 # failed requests in a row, after which a position is no longer shown
 
 var _session: Session
@@ -31,46 +30,45 @@ static func _now() -> float:
 
 ## The length of a long poll at a position in line. A turn ends it anyway.
 static func poll_seconds(position: int) -> int:
-	return clampi(floori(position / 50.0), SHORT_POLL, 20)
+	return 10 if position > 150 else 3
 
 
-## The least pause in seconds after a failed poll, so that a server which sheds polls does not get more of them.
-static func poll_rest(wait: int, took: float) -> float:
-	return wait - SHORT_POLL - took
-
-
-## Posts until there is a place. Once the player waits, no transient failure ends that.
-func post(path: String, fields: Dictionary, game: String) -> Answer:
+## Repeats a request until there is a place. Once the player waits, no transient failure ends that. The request gets
+## its query, whether it is a repeat, a function that says whether it was cancelled, and a signal that aborts it.
+func run(request: Callable) -> Answer:
 	var began := _now()
 	_sent = began
-	var answer := await _session.post_nearby(path + "?line=new", fields, false, game)
-	if not answer.is_crowded():
-		return answer
-	var full := answer # the last such refusal
-	if _is_blind():
-		Session.tree().create_timer(_session.blind_wait, true, false, true).timeout.connect(_give_up)
-	var query := ""
+	var token := _session.line_token
+	var answer: Answer = await request.call(_query(token, ""), false, Callable(), Signal())
+	var cause: Answer = null # the last refusal for want of room, or else the last failure
+	var is_in_line := false
+	var wait := ""
 	var failures := 0
-	var wait := SHORT_POLL
-	while not _cancelled:
-		if not answer.error or not answer.error.is_transient:
+	while cause == null or not _cancelled:
+		if not _outlasts(answer, is_in_line, token != "", _now() - began):
 			return answer
-		if answer.is_crowded():
-			full = answer
+		if _cancelled:
+			break
+		if cause == null and _is_blind():
+			Session.tree().create_timer(_session.blind_wait, true, false, true).timeout.connect(_give_up)
+		if answer.is_crowded() or not is_in_line:
+			cause = answer
+		is_in_line = is_in_line or answer.is_crowded() or token != ""
 		var line := answer.child("line")
-		failures = 0 if line.fields else failures + 1
-		if line.fields:
-			wait = poll_seconds(line.integer("position"))
-			query = "?line=%s&wait=%ds" % [line.text("token").uri_encode(), wait]
-		if line.fields or not query or failures >= STALE_AFTER:
+		failures = 0 if line.text("token") else failures + 1
+		var pause := maxf(line.rest(), MIN_INTERVAL - (_now() - _sent))
+		if failures:
+			pause = answer.retry_pause(failures, token != "" or not is_in_line)
+		else:
+			token = line.text("token")
+			_session.line_token = token
+			wait = "&wait=%ds" % poll_seconds(line.integer("position"))
+		if line.fields or not wait or failures >= STALE_AFTER:
 			status_changed.emit(OvertimeQueueStatus.new(answer.as_status(_now() - began)))
 		if not _cancelled:
-			var pause := answer.retry_pause(failures, query != "") if failures else MIN_INTERVAL - (_now() - _sent)
-			if failures:
-				pause = maxf(pause, poll_rest(wait, _now() - _sent))
-			_repeat(pause, path + (query if query else "?line=new"), fields, game)
+			_repeat(pause, request, _query(token, wait))
 			answer = await _answered
-	return full if _given_up else Answer.new(OvertimeError.new("you have left the line", 0, "cancelled"))
+	return cause if _given_up else Answer.new(OvertimeError.new("you have left the line", 0, "cancelled"))
 
 
 ## Ends the wait. A call that need not wait still gets its place.
@@ -90,8 +88,23 @@ func _give_up() -> void:
 		cancel()
 
 
-func _repeat(pause: float, path: String, fields: Dictionary, game: String) -> void:
-	await _session.sleep(maxf(0.0, pause))
+func _query(token: String, wait: String) -> String:
+	return "?line=%s%s&%s" % [token.uri_encode() if token else "new", wait, Session.PENDING]
+
+
+## Whether the wait goes on after an answer. A game that shows it also waits a while for a node's first answer.
+func _outlasts(answer: Answer, is_in_line: bool, has_token: bool, waited: float) -> bool:
+	if not answer.error:
+		return false
+	if is_in_line:
+		return answer.error.is_transient or answer.is_foreign()
+	if answer.is_crowded() or (has_token and answer.error.is_transient):
+		return true
+	return answer.is_foreign() and answer.error.is_transient and waited < _session.blind_wait and not _is_blind()
+
+
+func _repeat(pause: float, request: Callable, query: String) -> void:
+	await _session.sleep(pause)
 	if not _cancelled:
 		_sent = _now()
-		_answered.emit(await _session.post_nearby(path, fields, true, game, func() -> bool: return _cancelled, _aborted))
+		_answered.emit(await request.call(query, true, func() -> bool: return _cancelled, _aborted))

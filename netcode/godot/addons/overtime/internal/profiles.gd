@@ -19,7 +19,9 @@ static func session(url: String, profile: String) -> Session:
 		var fresh := Session.new()
 		fresh.guest = str(config.get_value("tokens", "guest", ""))
 		fresh.account = str(config.get_value("tokens", "account", ""))
+		fresh.line_token = str(config.get_value("tokens", "line", ""))
 		fresh.tokens_changed.connect(_save.bind(path))
+		fresh.line_token_changed.connect(_save_line.bind(path))
 		_sessions[path] = fresh
 	return _sessions[path]
 
@@ -41,9 +43,18 @@ static func claim_instance(lock: PacketPeerUDP) -> int:
 
 
 static func _save(guest: String, account: String, path: String) -> void:
+	_store({"guest": guest, "account": account}, path)
+
+
+static func _save_line(token: String, path: String) -> void:
+	_store({"line": token}, path)
+
+
+static func _store(tokens: Dictionary[String, String], path: String) -> void:
 	var config := ConfigFile.new()
-	config.set_value("tokens", "guest", guest)
-	config.set_value("tokens", "account", account)
+	config.load(path) # a missing file has no other tokens
+	for key: String in tokens:
+		config.set_value("tokens", key, tokens[key])
 	DirAccess.make_dir_recursive_absolute(FOLDER)
 	var error := config.save(path + ".new")
 	if error == OK:

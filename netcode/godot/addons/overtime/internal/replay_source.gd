@@ -115,7 +115,10 @@ func _poll(request: Request) -> bool:
 	if request.is_done or _now < request.due:
 		return request.is_done
 	if request.download == null:
-		request.download = download.call(_host + request.path)
+		# The index of a running match grows, and a CDN may have told the browser to keep it for hours.
+		var is_cached := OS.has_feature("web") and request == _index_request
+		var query := "?t=%d" % int(Time.get_unix_time_from_system()) if is_cached else ""
+		request.download = download.call(_host + request.path + query)
 		request.host = _host
 		request.sent_at = _now
 	if request.download.is_ready:

@@ -5,7 +5,8 @@ extends HTTPRequest
 const TIMEOUT := 10.0 # seconds, as the next
 const LONGEST_FRAME := 0.5
 
-var held := 0.0 # seconds for which the server may hold a long poll, on top of TIMEOUT
+var patience := TIMEOUT
+var held := 0.0 # seconds for which the server may hold a long poll, on top of that
 
 var _waited := 0.0
 var _counted_at := Time.get_ticks_msec()
@@ -19,7 +20,7 @@ func _process(_delta: float) -> void:
 
 func count_frame(seconds: float) -> void:
 	_waited += minf(seconds, LONGEST_FRAME)
-	if _waited >= TIMEOUT + held:
+	if _waited >= patience + held:
 		give_up()
 
 

@@ -101,9 +101,9 @@ func wish() -> int:
 	return _wishes
 
 
-func leave_line() -> void:
+func leave_line(gives_up_place := false) -> void:
 	if _asking and _asking._asked == _asked_turn: # else the game has made a later call by itself
-		_asking._leave_line()
+		_asking._leave_line(gives_up_place)
 	_asking = null
 
 

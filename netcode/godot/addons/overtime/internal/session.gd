@@ -2,6 +2,7 @@ extends RefCounted
 ## Makes the requests of an OvertimeServer, and keeps the player's tokens up to date.
 
 signal tokens_changed(new_guest: String, new_account: String)
+signal line_token_changed(new_token: String)
 signal player_left(old_token: String)
 signal _guest_answered(answer: Answer)
 signal _measured(answer: Answer)
@@ -10,6 +11,7 @@ const Answer := preload("answer.gd")
 const Code := preload("close_code.gd")
 const GameTypes := preload("game_types.gd")
 const Json := preload("exact_json.gd")
+const MatchNodes := preload("match_nodes.gd")
 const Probe := preload("probe.gd")
 const RegionSamples := preload("region_samples.gd")
 const Request := preload("request.gd")
@@ -17,7 +19,9 @@ const Request := preload("request.gd")
 const GET := HTTPClient.METHOD_GET
 const POST := HTTPClient.METHOD_POST
 const DELETE := HTTPClient.METHOD_DELETE
+const PENDING := "pending=true" # asks for status 202, which no proxy takes for a failure
 const PATIENCE := 60.0 # seconds, with rate limits
+const FALLBACK_AFTER := 2.0 # seconds without an answer from a node, on top of a long poll's time
 const MEASURED_FOR := 600.0 # seconds, as the next
 const INCOMPLETE_FOR := 60.0 # if a region did not answer
 const MAX_ERROR_TEXT := 300
@@ -37,6 +41,13 @@ var guest := ""
 var account := ""
 var token: String:
 	get: return account if account else guest
+## Proves the player's place in line; may be empty. The server knows if it has expired.
+var line_token := "":
+	set(value):
+		if value != line_token:
+			line_token = value
+			line_token_changed.emit(value)
+var nodes := MatchNodes.new()
 
 var _creating_guest := false
 var _measuring := false
@@ -77,6 +88,7 @@ func set_tokens(new_guest: String, new_account: String) -> void:
 
 ## Ends the waits of a player who signs out or is deleted, at all servers that share this session.
 func end_waits(old_token: String) -> void:
+	line_token = ""
 	player_left.emit(old_token)
 
 
@@ -98,28 +110,28 @@ func read(path: String) -> Answer:
 
 ## Makes a request as the account, else as the known guest, else as a new guest.
 func as_player(method: HTTPClient.Method, path: String, json := "", once := false, game := "",
-		abort := Signal()) -> Answer:
+		abort := Signal(), about := "") -> Answer:
 	var used := token
 	var is_account := account != ""
 	if version_for(game) and not is_own(path):
 		path += "%sclient_version=%d" % ["&" if "?" in path else "?", version_for(game)]
 	if used:
-		var answer := await send(method, path, json, used, once, abort)
+		var answer := await send(method, path, json, used, once, abort, about)
 		if not answer.error or answer.error.status != HTTPClient.RESPONSE_UNAUTHORIZED:
 			return _renew(used, answer)
-		if is_own(path) and answer.error.type != "unauthorized": # it objects to something else than the token
-			return answer
+		if answer.is_foreign() or (is_own(path) and answer.error.type != "unauthorized"):
+			return answer # it objects to something else than the token
 		if is_account:
 			if account == used:
 				set_tokens(guest, "")
 			answer.error.text = "your sign-in has expired: sign in again"
 			return answer
 	if guest == used or guest == "":
-		var created := await _create_guest()
+		var created := await _create_guest("?" + PENDING if PENDING in path else "")
 		if created.error:
 			return created
 	used = guest
-	return _renew(used, await send(method, path, json, used, once, abort))
+	return _renew(used, await send(method, path, json, used, once, abort, about))
 
 
 ## Posts as the player with the latencies, unless [param fields] has some, and measures them if the server asks for
@@ -132,7 +144,7 @@ func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_
 	if not known and "&wait=" in path and Time.get_unix_time_from_system() < _inflated_until:
 		known = _inflated_ms # a player in line is passed over while they measure
 	if region:
-		if path == "v1/queue" and _chosen_ms(known) < 0.0: # other calls use only the region's name
+		if path.begins_with("v1/queue") and _chosen_ms(known) < 0.0: # other calls use only the region's name
 			var listed := await _measure_unless(is_cancelled)
 			if is_cancelled.is_valid() and is_cancelled.call():
 				return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
@@ -187,10 +199,11 @@ func forget_latency() -> void:
 
 
 ## Makes a request. Unless [param once] is set, it repeats it after status 429. [param abort] ends the open request.
+## With the id of a match that it is [param about], it may also go to that match's nodes, and must be safe to repeat.
 func send(method: HTTPClient.Method, path: String, json := "", bearer := "", once := false,
-		abort := Signal()) -> Answer:
+		abort := Signal(), about := "") -> Answer:
 	json = Json.escape_controls(json)
-	var answer := await _attempt(method, path, json, bearer, abort)
+	var answer := await _attempt_any(method, path, json, bearer, abort, about)
 	var waited := 0.0
 	while not once and answer.error and answer.error.status == HTTPClient.RESPONSE_TOO_MANY_REQUESTS:
 		var pause := answer.retry_after + randf() * (1.0 + waited / 4.0) # so that a crowd does not return all at once
@@ -198,7 +211,7 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "", onc
 		if waited > PATIENCE:
 			break
 		await sleep(pause)
-		answer = await _attempt(method, path, json, bearer, abort)
+		answer = await _attempt_any(method, path, json, bearer, abort, about)
 	return answer
 
 
@@ -251,11 +264,41 @@ func _next_frame() -> void:
 	await tree().process_frame
 
 
+## Turns to a match's nodes if the server's own address gives no answer soon. If they give none either, that address
+## gets its full time: it may only be slow.
+func _attempt_any(method: HTTPClient.Method, path: String, json: String, bearer: String, abort: Signal,
+		match_id: String) -> Answer:
+	var others := nodes.beside(url, match_id)
+	if not others:
+		return await _attempt(method, path, json, bearer, abort)
+	var aborts: Array[bool] = []
+	var note_abort := func() -> void: aborts.append(true)
+	if not abort.is_null():
+		abort.connect(note_abort)
+	var answer: Answer
+	var order := [url] + others + [url]
+	for i: int in order.size():
+		var node: String = order[i]
+		var patience := FALLBACK_AFTER if i < order.size() - 1 else Request.TIMEOUT
+		answer = await _ask(node, patience, method, path, json, bearer, abort)
+		if aborts or not (answer.is_foreign() or (answer.error and answer.error.status >= 500)) or answer.is_crowded():
+			break
+	if is_instance_valid(abort.get_object()):
+		abort.disconnect(note_abort)
+	return answer
+
+
 func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: String, abort: Signal) -> Answer:
+	return await _ask(url, Request.TIMEOUT, method, path, json, bearer, abort)
+
+
+func _ask(node: String, patience: float, method: HTTPClient.Method, path: String, json: String, bearer: String,
+		abort: Signal) -> Answer:
 	if not url.begins_with("http://") and not url.begins_with("https://"):
 		var text := "\"%s\" is not an address like https://play.example.com" % url
 		return Answer.new(OvertimeError.new(text, 0, "invalid"))
 	var request := Request.new()
+	request.patience = patience
 	request.accept_gzip = false # on the web, it would inflate what the browser has inflated
 	request.process_mode = Node.PROCESS_MODE_ALWAYS
 	if is_own(path):
@@ -274,7 +317,7 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 	if bearer:
 		headers.append("Authorization: Bearer " + bearer)
 	var result: Array = [HTTPRequest.RESULT_CANT_CONNECT]
-	if request.request(url + "/" + path, headers, method, json) == OK:
+	if request.request(node + "/" + path, headers, method, json) == OK:
 		result = await request.request_completed
 	else:
 		request.queue_free()
@@ -309,7 +352,8 @@ func _unanswered(failure: int, method: HTTPClient.Method, platform: String) -> A
 	var cause: String = FAILURES.get(failure, "no connection")
 	if failure in [HTTPRequest.RESULT_CANT_CONNECT, HTTPRequest.RESULT_CANT_RESOLVE]:
 		cause += Code.network_hint(platform)
-	return Answer.new(OvertimeError.new("%s is not responding: %s" % [url, cause]))
+	Code.hint("%s is not responding: %s" % [url, cause])
+	return Answer.new(OvertimeError.new("%s is not responding" % url))
 
 
 func _parse(status: int, content: String) -> Answer:
@@ -317,11 +361,16 @@ func _parse(status: int, content: String) -> Answer:
 		return Answer.new()
 	var json := JSON.new()
 	if json.parse(content) != OK or json.data is not Dictionary:
-		return Answer.new(OvertimeError.new("%s is not an Overtime server (HTTP %d)" % [url, status], status))
+		Code.hint("%s has not answered as an Overtime server does (HTTP %d)" % [url, status])
+		return Answer.new(OvertimeError.new(Answer.unexplained(url, status), status))
 	var answer := Answer.new(json.data)
-	if status < HTTPClient.RESPONSE_MULTIPLE_CHOICES:
+	var refusal: Answer
+	if status == HTTPClient.RESPONSE_ACCEPTED and "line" in answer.fields:
+		refusal = Answer.new(OvertimeError.new("the servers are full", HTTPClient.RESPONSE_SERVICE_UNAVAILABLE, "full"))
+	elif status < HTTPClient.RESPONSE_MULTIPLE_CHOICES:
 		return answer
-	var refusal := Answer.new(answer.as_problem(url, status))
+	else:
+		refusal = Answer.new(answer.as_problem(url, status))
 	if refusal.is_crowded() and "line" in answer.fields:
 		refusal.fields = {"line": answer.fields["line"]}
 	return refusal
@@ -334,7 +383,7 @@ func _parse_own(status: int, content: String) -> Answer:
 		if json is Dictionary:
 			return _parse(status, content)
 		var text := content.strip_edges().left(MAX_ERROR_TEXT)
-		return Answer.new(OvertimeError.new(text if text else "%s responded with HTTP %d" % [url, status], status))
+		return Answer.new(OvertimeError.new(text if text else Answer.unexplained(url, status), status))
 	if content and not is_json:
 		return Answer.new(OvertimeError.new("the response is not JSON", status))
 	var answer := Answer.new(json)
@@ -343,11 +392,11 @@ func _parse_own(status: int, content: String) -> Answer:
 
 
 ## Concurrent calls get the same new guest.
-func _create_guest() -> Answer:
+func _create_guest(query: String) -> Answer:
 	if _creating_guest:
 		return await _guest_answered
 	_creating_guest = true
-	var answer := await send(POST, "v1/guest", body())
+	var answer := await send(POST, "v1/guest" + query, body())
 	_creating_guest = false
 	if not answer.error:
 		set_tokens(answer.text("token"), account)
@@ -357,7 +406,10 @@ func _create_guest() -> Answer:
 
 ## Stores the renewed token of an answer, unless the player who asked has been replaced.
 func _renew(used: String, answer: Answer) -> Answer:
-	var renewed := (answer.child("place") if "place" in answer.fields else answer).text("guest_token")
+	var place := answer.child("place") if "place" in answer.fields else answer
+	if used == token and place.text("line_token"):
+		line_token = place.text("line_token")
+	var renewed := place.text("guest_token")
 	if renewed:
 		set_tokens(renewed if guest == used else guest, renewed if account == used else account)
 	return answer

@@ -24,7 +24,7 @@ var _seen := "" # id of the ready check
 var _is_prompting := false
 var _polls := 0
 var _refusals := 0
-var _poll_seconds := Line.SHORT_POLL
+var _poll_seconds := Line.poll_seconds(0)
 var _cancelled := false
 var _owner := "" # token of the player who has gone: only they can give up the ticket
 
@@ -87,16 +87,16 @@ func _wait() -> Answer:
 	var failures := 0
 	var is_full := false # no transient failure ends a wait for room
 	while not _cancelled:
-		var sent := Time.get_ticks_msec()
 		var ticket := await _next()
 		if _cancelled:
 			break
 		if ticket.error:
 			failures += 1
 			is_full = is_full or ticket.is_crowded()
-			if not ticket.error.is_transient or (not is_full and Time.get_ticks_msec() - reached > PATIENCE_MS):
+			var is_transient := ticket.error.is_transient or (is_full and ticket.is_foreign())
+			if not is_transient or (not is_full and Time.get_ticks_msec() - reached > PATIENCE_MS):
 				return ticket
-			if is_full and (not _id or failures >= Line.STALE_AFTER):
+			if is_full and (not _id or failures >= Line.STALE_AFTER or "line" in ticket.fields):
 				status_changed.emit(OvertimeQueueStatus.new(ticket.as_status((Time.get_ticks_msec() - began) / 1000.0)))
 		elif "place" in ticket.fields:
 			return ticket
@@ -114,10 +114,9 @@ func _wait() -> Answer:
 			is_full = status.reason == "capacity"
 			_prompt(ticket.child("accept").text("id"), status.ready_check)
 			status_changed.emit(status)
-		if not _cancelled and (ticket.error or not _id):
+		if not _cancelled and (ticket.error or not _id or ticket.rest()):
 			var keep_place := not is_full or _id != "" or _party != ""
-			var pause := ticket.retry_pause(failures, keep_place) if ticket.error else PAUSE
-			_pause(maxf(pause, Line.poll_rest(_poll_seconds, (Time.get_ticks_msec() - sent) / 1000.0)))
+			_pause(ticket.retry_pause(failures, keep_place) if ticket.error else ticket.rest() if _id else PAUSE)
 			await _polled
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
 
@@ -141,7 +140,8 @@ func _next() -> Answer:
 		_poll()
 		return await _polled
 	# This request is not cancelled, because only its answer names the ticket to give up.
-	var ticket := await _session.post_nearby("v1/queue", _fields, true, "", func() -> bool: return _cancelled)
+	var path := "v1/queue?" + Session.PENDING
+	var ticket := await _session.post_nearby(path, _fields, true, "", func() -> bool: return _cancelled)
 	_id = ticket.text("ticket_id").uri_encode()
 	return ticket
 
@@ -153,7 +153,7 @@ func _pause(seconds: float) -> void:
 
 func _poll() -> void:
 	_polls += 1
-	var path := "v1/queue/%s?wait=%ds" % [_id, _poll_seconds if _polls > 1 else 0]
+	var path := "v1/queue/%s?wait=%ds&%s" % [_id, _poll_seconds if _polls > 1 else 0, Session.PENDING]
 	if _seen:
 		path += "&seen=" + _seen.uri_encode()
 	_polled.emit(await _session.as_player(Session.GET, path, "", true, "", _aborted))

@@ -1,7 +1,7 @@
 // The driver with which overtime conformance tests the TypeScript client, as it is bundled for browsers.
 // It uses the package ws of netcode/web, because Node 20 has no WebSocket.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { connect, Server } from '../web/dist/overtime.js';
 
@@ -11,13 +11,32 @@ const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields })
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
 const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost', 'line'];
-emit('ready', { features: [...drawing, ...others] });
+emit('ready', { features: [...drawing, ...others, 'pending', 'fallback'] });
 
 const clientVersion = task.client_version;
-const onStatus = (s) => emit('waiting', { value: s.position });
-const asked = { game: 'drill', matchName: task.match_name, rejoin: task.rejoin, onStatus };
-const players = task.guest && { getItem: (key) => (key.includes('.player ') ? `{"token":"${task.guest}"}` : null) };
-const enter = () => new Server(task.server, { clientVersion, players }).enter(asked).catch((error) => {
+const cancel = new AbortController();
+const onStatus = (s) => {
+  emit('waiting', { value: s.position });
+  if (s.position === 99) cancel.abort();
+};
+const asked = { game: 'drill', matchName: task.match_name, rejoin: task.rejoin, onStatus, signal: cancel.signal };
+const file = (key) => `${task.folder}/${encodeURIComponent(key)}`;
+const files = task.folder && {
+  getItem: (key) => (existsSync(file(key)) ? readFileSync(file(key), 'utf8') : null),
+  setItem: (key, value) => writeFileSync(file(key), value),
+  removeItem: (key) => rmSync(file(key), { force: true }),
+};
+const guest = task.guest && { getItem: (key) => (key.includes('.player ') ? `{"token":"${task.guest}"}` : null) };
+const server = task.server && new Server(task.server, { clientVersion, players: files ?? guest });
+
+async function findPlace() {
+  for (let i = 0; i < task.unused; i++) await server.quickplay(asked);
+  if (task.match_id) return server.join({ match: task.match_id, onStatus });
+  return task.queue ? server.queue(task.queue, { onStatus }) : server.enter(asked);
+}
+
+const enter = () => findPlace().catch((error) => {
+  if (cancel.signal.aborted) emit('cancelled');
   emit('status', { phase: 'ended', text: error.message, outdated: error.outdated });
   return new Promise(() => {});
 });
@@ -53,6 +72,14 @@ match.on('message', ({ kind, data }) => {
   else if (text === 'leave') match.leave();
 });
 
+if (task.unused) match.on('welcome', () => server.quickplay(asked));
+if (task.feature === 'fallback') {
+  const tell = (call) => call.then(() => emit('answered'), (error) => emit('answered', { text: error.message }));
+  match.on('welcome', async (w) => {
+    await tell(server.report(w.match, 1, 'cheating'));
+    await tell(server.replayLink(w.match));
+  });
+}
 if (['row-events', 'transfers'].includes(task.feature)) {
   match.onAdd('runner', (_row, id) => emit('added', { id }));
   match.onChange('runner', (_row, _before, id) => emit('changed', { id }));

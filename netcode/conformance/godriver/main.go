@@ -32,11 +32,16 @@ func emit(event string, fields object) {
 type driver struct {
 	feature string
 	kinds   []schema.Kind
+	entered func() // runs in the background after the first welcome; may be nil
 }
 
 func (d *driver) Welcome(c *client.Client, w *schema.Welcome, _ bool) {
 	d.kinds = w.Kinds
 	emit("welcome", object{"player": w.Player, "game_version": w.GameVersion, "match_id": w.Match})
+	if d.entered != nil {
+		go d.entered()
+		d.entered = nil
+	}
 	if d.feature == "state" {
 		emit("state", object{"rows": d.rows(c)})
 	}
@@ -98,28 +103,30 @@ func (d *driver) Status(_ *client.Client, s client.Status) {
 	emit("status", object{"phase": s.Phase, "code": s.Code, "text": s.Text, "outdated": s.Outdated()})
 }
 
+// task is what the suite asks for.
+type task struct {
+	URL, Token, Server, CA, Feature string
+	ClientVersion                   uint32 `json:"client_version"`
+	MatchName                       string `json:"match_name"`
+	Match                           string `json:"match_id"`
+	FPS, Unused                     int
+	Guest, Queue, Folder            string
+	Rejoin                          []string
+}
+
 func run(ctx context.Context) error {
-	var task struct {
-		URL, Token, Server, CA, Feature string
-		ClientVersion                   uint32 `json:"client_version"`
-		MatchName                       string `json:"match_name"`
-		FPS                             int
-		Guest                           string
-		Rejoin                          []string
-	}
+	var task task
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
 	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
-		"lost", "line"}
+		"lost", "line", "pending", "fallback"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
 		server := &client.Server{URL: task.Server, Token: task.Guest, ClientVersion: task.ClientVersion}
-		asked := client.EnterOptions{Game: "drill", MatchName: task.MatchName, Rejoin: task.Rejoin}
-		waiting := func(s client.QueueStatus) { emit("waiting", object{"value": s.Position}) }
-		place, err := server.EnterWith(client.WithQueueStatus(ctx, waiting), asked)
+		place, err := task.findPlace(ctx, server)
 		if refused, ok := errors.AsType[*client.ServerError](err); ok {
 			emit("status", object{"phase": client.Ended, "text": refused.Detail, "outdated": refused.Outdated()})
 		}
@@ -127,6 +134,7 @@ func run(ctx context.Context) error {
 			return err
 		}
 		cfg = place.Config(handler)
+		handler.entered = func() { task.afterWelcome(ctx, server, place.Match) }
 	}
 	if task.CA != "" {
 		pem, err := os.ReadFile(task.CA)

@@ -15,7 +15,8 @@ func _initialize() -> void:
 	Engine.max_fps = _task.get("fps", 60)
 	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
-	_emit("ready", {"features": _DRAWING + features + ["clock", "rejoin", "shots", "lost", "line"]})
+	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback"]
+	_emit("ready", {"features": _DRAWING + features})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)
@@ -50,11 +51,40 @@ func _initialize() -> void:
 		_game.guest_token = _text("guest")
 		_game.enter_named(_text("server"), "drill", _text("match_name"), rejoin)
 	elif _text("server"):
-		_game.server_at(_text("server")).queue_status_changed.connect(
-				func(status: OvertimeQueueStatus) -> void: _emit("waiting", {"value": status.position}))
-		_game.enter(_text("server"))
+		_enter()
 	else:
 		_game.play(_text("url"), _text("token"))
+
+
+func _enter() -> void:
+	if _text("folder"):
+		OvertimeServer._Profiles._instance = 1 # whichever other drivers run
+		_game.profile = _text("folder")
+	var server := _game.server_at(_text("server"))
+	server.wait_to_join = true
+	server.queue_status_changed.connect(func(status: OvertimeQueueStatus) -> void:
+		_emit("waiting", {"value": status.position})
+		if status.position == 99:
+			_game.leave())
+	var unused: int = _task.get("unused", 0)
+	for _place: int in unused:
+		await server.enter()
+	if _text("match_id"):
+		await _game.join(_text("server"), _text("match_id"))
+	elif _text("queue"):
+		_game.play_at(await server.queue(_text("queue")))
+	elif not await _game.enter(_text("server")) and _text("folder"):
+		_emit("cancelled", {})
+	await _game.welcomed
+	if unused:
+		await server.enter()
+	if _text("feature") == "fallback":
+		_tell(await server.report(_game.welcome.match_id, 1, "cheating"))
+		_tell(await server.get_replay_link(_game.welcome.match_id))
+
+
+func _tell(result: OvertimeResult) -> void:
+	_emit("answered", {"text": result.error.text if result.error else ""})
 
 
 func _process(_delta: float) -> bool:

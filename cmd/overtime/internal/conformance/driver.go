@@ -33,6 +33,12 @@ type task struct {
 
 	Guest  string   `json:"guest,omitempty"`  // with MatchName: the player's token
 	Rejoin []string `json:"rejoin,omitempty"` // and the games whose seats win
+
+	// With Server and the feature pending.
+	Match  string `json:"match_id,omitempty"` // join this match instead of any
+	Queue  string `json:"queue,omitempty"`    // or enter this queue
+	Folder string `json:"folder,omitempty"`   // where the client stores its player
+	Unused int    `json:"unused,omitempty"`   // places to get and drop first; one more follows the welcome
 }
 
 // The controls that every driver sends.
@@ -49,7 +55,7 @@ type event struct {
 	Rows     []row    `json:"rows,omitempty"`     // frame, draw, state, message
 	ID       uint32   `json:"id,omitempty"`       // added, changed, removed
 	Kind     uint8    `json:"kind,omitempty"`     // message
-	Text     string   `json:"text,omitempty"`     // message, status
+	Text     string   `json:"text,omitempty"`     // message, status, answered
 	Members  []member `json:"members,omitempty"`  // roster
 	Phase    string   `json:"phase,omitempty"`    // status
 	Code     int      `json:"code,omitempty"`     // status
@@ -127,6 +133,9 @@ func (t *trial) start(job task) *driver {
 	d := &driver{t: t, events: map[string][]event{}}
 	cmd := exec.Command(t.cfg.Driver[0], t.cfg.Driver[1:]...)
 	cmd.Env = append(os.Environ(), taskVariable+"="+string(encoded))
+	if job.Folder != "" { // for an engine that chooses its folder by itself
+		cmd.Env = append(cmd.Env, "XDG_DATA_HOME="+job.Folder)
+	}
 	stdout, stdoutW := io.Pipe()
 	stderr, stderrW := io.Pipe()
 	cmd.Stdout, cmd.Stderr = stdoutW, stderrW

@@ -107,6 +107,7 @@ type endpoint struct {
 	s       *script
 	url     string
 	stop    func()  // refuses new connections
+	api     *front  // gets the requests that are no handshakes; may be nil
 	waiting []*peer // have sent a hello and were not accepted yet
 }
 
@@ -122,7 +123,11 @@ func (s *script) listen() *endpoint {
 
 func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Upgrade") == "" {
-		return // browser clients probe over HTTP whether the server is there
+		var api *front
+		if e.s.t.locked(func() { api = e.api }); api != nil {
+			api.ServeHTTP(w, r)
+		}
+		return // otherwise, a browser client probes whether the server is there
 	}
 	t := e.s.t
 	offered := strings.FieldsFunc(strings.Join(r.Header.Values("Sec-WebSocket-Protocol"), ","),

@@ -122,6 +122,7 @@ func TestVerdictsOnLateness(t *testing.T) {
 		{"after the seat hold", "+a 22s +b b9 end", 0, [3]string{rated, void, void}},
 		{"and a short drop", "+a 17s +b ~b 3s +b b9 end", 0, [3]string{rated, void, rated}},
 		{"and a long drop", "+a 50s +b b9 ~b 17s +b end", 60, [3]string{rated, void, "a > b*"}},
+		{"and the other drops", "+a 50s +b b9 ~a 17s +a end", 60, [3]string{rated, void, rated}},
 		{"while the other reconnects", "+a 16s ~a 1s +b 1s +a b9 end", 0, [3]string{rated, void, rated}},
 		{"after the other has closed the tab", "+a 16s ~a 1s +b b9 10s end", 0, [3]string{void, void, void}},
 		{"after the other has left", "+a 16s -a +b b9 end", 0, [3]string{void, void, void}},

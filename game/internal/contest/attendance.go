@@ -67,7 +67,6 @@ func (s *State) Attend(t *Tick) {
 	for a, e := range withEntries(list, entries) {
 		if e.Came != 0 && s.mayStillCome(t, a) {
 			a.Missed, a.Away = 0, 0
-			s.played = min(s.played, t.seconds(game.ArrivalSeconds)) // the wait earns no longer absence
 		}
 		a.Came = e.Came != 0
 		if e.Status == game.StatusPlaying {
@@ -197,7 +196,7 @@ func (s *State) attendOne(t *Tick, a *Attendance, e *game.Entry, waiting bool) {
 	if waiting && (!casual || !a.Came) {
 		a.Missed++
 	}
-	tooLong := 3*uint64(a.Missed) > uint64(s.played) || min(a.Missed, t.N-a.Away) > hold
+	tooLong := 3*uint64(a.Missed) > uint64(s.playedBy(t, a, e)) || min(a.Missed, t.N-a.Away) > hold
 	a.Left = a.LockedOut || a.Came && !e.Seated() || !casual && a.Missed > grace && tooLong && !s.mayStillCome(t, a)
 }
 

@@ -16,6 +16,15 @@ func (s *State) mayStillCome(t *Tick, a *Attendance) bool {
 	return awaited && t.has(behavior.ForgivenLateness) && t.Round == 1 && t.Phase != Ended && !s.anybodyScored(t)
 }
 
+// playedBy returns the ticks played so far, as they count for a player. Their own lateness earns them no longer
+// absence, and does not shorten that of those who have waited.
+func (s *State) playedBy(t *Tick, a *Attendance, e *game.Entry) uint32 {
+	if !t.has(behavior.ForgivenLateness) || a.Part != PartFull || !a.Came {
+		return s.played
+	}
+	return min(s.played, t.N-e.Came+t.seconds(game.ArrivalSeconds))
+}
+
 // anybodyScored reports whether any player or team has points, or a final score. It asks the game once a tick.
 func (s *State) anybodyScored(t *Tick) bool {
 	if t.scored == nil {

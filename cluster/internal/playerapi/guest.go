@@ -88,7 +88,9 @@ func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 	case name != "":
 		g.Name = a.guestName(name)
 	}
-	a.cfg.Players.TryLoad(r.Context(), g.ID)
+	if !a.isFarBack(r, g.ID) {
+		a.cfg.Players.TryLoad(r.Context(), g.ID)
+	}
 	return g, nil
 }
 

@@ -128,6 +128,9 @@ func (a *API) usesStableIDs() bool {
 // authorize completes a visit, and applies bans and Config.OnAuth to it.
 func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 	v.Request, v.Player.ID, v.Player.Name, v.Account = r, g.ID, g.Name, a.isAccount(g.ID)
+	if a.isFarBack(r, g.ID) { // so identify has not loaded them
+		a.cfg.Players.TryLoad(r.Context(), g.ID)
+	}
 	if err := a.checkBan(g.ID); err != nil {
 		return err
 	}

@@ -150,6 +150,19 @@ func isCrowded(err error) bool {
 	return errors.Is(err, admin.ErrFull) || errors.Is(err, admin.ErrBusy)
 }
 
+// isFarBack reports whether a request is a poll from the back of the line, under the id that has the place. The store
+// is asked for such a player's other ids only at their turn, or each poll would cost a query. A join needs them sooner.
+func (a *API) isFarBack(r *http.Request, player string) bool {
+	polled := r.Pattern == "POST /v1/quickplay" || r.Pattern == "POST /v1/rooms" || r.Pattern == "POST /v1/enter"
+	if !polled || len(a.cfg.Settings().Providers) == 0 { // then nobody has other ids
+		return false
+	}
+	query := r.URL.Query()
+	wait, _ := parseWait(query.Get("wait"))
+	holder, _, err := a.keys.VerifyLine(query.Get("line"), time.Now())
+	return wait == maxWait && err == nil && holder == player
+}
+
 // parseWait reads the duration of a long poll.
 func parseWait(text string) (time.Duration, error) {
 	wait, err := time.ParseDuration(cmp.Or(text, "0s"))

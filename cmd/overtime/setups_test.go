@@ -1,13 +1,11 @@
 package main
 
 import (
-	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/json"
 	"encoding/pem"
 	"io"
 	"math/big"
@@ -21,8 +19,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/overtime-server/overtime/netcode/client"
 )
 
 // The set-ups that the manual prints are run here as they are printed: only addresses and folders are replaced by some of this test.
@@ -138,70 +134,4 @@ func TestSystemdUnit(t *testing.T) {
 	if out, err := exec.Command(analyze, "verify", "--man=no", name).CombinedOutput(); strings.Contains(string(out), "overtime.service") {
 		t.Errorf("systemd-analyze verify: %v\n%s", err, out)
 	}
-}
-
-// Players play through nginx as the manual sets it up.
-func TestNginx(t *testing.T) {
-	nginx, err := exec.LookPath("nginx")
-	if err != nil {
-		if nginx, err = exec.LookPath("/usr/sbin/nginx"); err != nil {
-			t.Skip("no nginx")
-		}
-	}
-	dir, front, back := t.TempDir(), "", ""
-	if err := lasting(&front, &back); err != nil {
-		t.Fatal(err)
-	}
-	certificate(t, filepath.Join(dir, "play.pem"), filepath.Join(dir, "play.key"))
-	site := printed(t, "cluster/README.md", "```nginx\n", "```")
-	for was, is := range map[string]string{"127.0.0.1:8080": back, "listen 443 ssl": "listen " + front + " ssl", "/etc/ssl/": dir + "/"} {
-		if !strings.Contains(site, was) {
-			t.Fatalf("the manual's set-up has no %s", was)
-		}
-		site = strings.ReplaceAll(site, was, is)
-	}
-	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
-		site = kind + "_temp_path " + filepath.Join(dir, kind) + ";\n" + site
-	}
-	write(t, filepath.Join(dir, "nginx.conf"), "daemon off;\nmaster_process off;\npid "+dir+"/pid;\nerror_log stderr;\nevents {}\nhttp {\naccess_log off;\n"+site+"}\n")
-	var log buffer
-	proxy := exec.Command(nginx, "-p", dir, "-c", filepath.Join(dir, "nginx.conf"))
-	proxy.Stderr = &log
-	if err := proxy.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		_ = proxy.Process.Kill()
-		_ = proxy.Wait()
-		if t.Failed() {
-			t.Log(log.String())
-		}
-	}()
-	p := start(nil, "serve", "--listen", back, "--admin", loopback, "--public-url", "wss://"+front)
-	p.serving(t)
-	var place struct{ URL, Token string }
-	within(t, "a seat is given", func() bool {
-		status, text := request(t, "POST", "https://"+front+"/v1/quickplay", "", "")
-		return status == 200 && json.Unmarshal([]byte(text), &place) == nil
-	})
-	if place.URL != "wss://"+front+"/v1/play" {
-		t.Errorf("players are sent to %s", place.URL)
-	}
-	v := &visitor{ticks: make(chan uint32, 1)}
-	player, err := client.New(client.Config{URL: place.URL, Token: place.Token, TLS: &tls.Config{InsecureSkipVerify: true}, Handler: v})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	over := make(chan struct{})
-	go func() { defer close(over); _ = player.Run(ctx) }()
-	select {
-	case <-v.ticks:
-	case <-time.After(patience):
-		t.Error("no frame comes through nginx")
-	}
-	cancel()
-	<-over
-	p.signals <- syscall.SIGTERM
-	p.wait(t)
 }

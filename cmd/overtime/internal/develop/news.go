@@ -14,6 +14,7 @@ import (
 
 // overlay is added to the game's pages. It shows errors in a bar over the game, and reloads the page when that has
 // changed. It uses a WebSocket, because browsers allow only six HTTP/1.1 connections to a server for all tabs.
+// A page can tell by the element overtime-dev that it runs under overtime dev, as the templates do.
 const overlay = `<script type="module">
 const bar = document.createElement('pre');
 bar.style = 'position:fixed;z-index:2147483647;left:0;right:0;bottom:0;margin:0;padding:12px;max-height:50vh;' +
@@ -37,6 +38,7 @@ let page = PAGE;
 })();
 </script>
 <script type="module" src="/_dev/prediction.js"></script>
+<meta id="overtime-dev">
 `
 
 // update is what open pages are told.

@@ -6,8 +6,9 @@ const SUITS = ['♣', '♠', '♥', '♦'];
 const RANKS = ['7', '8', '9', '10', 'jack', 'queen', 'king', 'ace'];
 const cardName = (card) => `${SUITS[card >> 3]} ${RANKS[card & 7]}`;
 
-// Join a match. After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
-const server = new Server(location.origin, { playerPerTab: true });
+// Join a match. After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
+const playerPerTab = document.getElementById('overtime-dev') !== null;
+const server = new Server(location.origin, { playerPerTab });
 element('again').onclick = () => location.assign(location.pathname);
 element('reload').onclick = () => location.reload();
 const onStatus = (wait) => (element('status').textContent = describeWait(wait)); // in line, while the servers are full

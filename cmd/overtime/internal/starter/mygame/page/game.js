@@ -8,8 +8,9 @@ const reload = document.getElementById('reload');
 const shuffle = document.getElementById('shuffle');
 const refusal = document.getElementById('refusal');
 
-// Join a match. After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
-const server = new Server(location.origin, { playerPerTab: true });
+// Join a match. After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
+const playerPerTab = document.getElementById('overtime-dev') !== null;
+const server = new Server(location.origin, { playerPerTab });
 again.onclick = () => location.assign(location.pathname);
 reload.onclick = () => location.reload();
 const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full

@@ -14,8 +14,9 @@ function showStatus(text: string, ended: boolean): void {
 element('again').onclick = () => location.assign(location.pathname);
 element('reload').onclick = () => location.reload();
 
-// After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
-const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
+// After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
+const playerPerTab = document.getElementById('overtime-dev') !== null;
+const server = new Server(location.origin, { playerPerTab, clientVersion: version });
 const onStatus = (wait: QueueStatus) => showStatus(describeWait(wait), false); // in line, while the servers are full
 // An address with #replay=TOKEN opens a replay.
 const client = openReplay(server) ?? await server.enter({ onStatus }).then(connect, (error: Error) => {

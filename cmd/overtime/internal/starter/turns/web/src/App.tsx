@@ -4,8 +4,9 @@ import { memo, useState } from 'react';
 // overtime dev rewrites this file from game.go.
 import { type Game, type Player, type Reveal, type State, version } from './game.gen';
 
-// After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
-const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
+// After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
+const playerPerTab = document.getElementById('overtime-dev') !== null;
+const server = new Server(location.origin, { playerPerTab, clientVersion: version });
 
 export function App() {
   const [wait, setWait] = useState(''); // in line, while the servers are full

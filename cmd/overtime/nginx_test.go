@@ -74,7 +74,8 @@ func behindNginx(t *testing.T, underPath bool, flags ...string) nginxSite {
 		}
 	})
 	public := "wss://" + front + printed(t, page, "`--public-url wss://play.example.com", "`")
-	p := start(nil, append([]string{"serve", "--listen", back, "--admin", loopback, "--public-url", public}, flags...)...)
+	flags = append([]string{"serve", "--listen", back, "--admin", loopback, "--public-url", public}, flags...)
+	p := start(nil, flags...)
 	t.Cleanup(func() {
 		p.signals <- syscall.SIGTERM
 		p.wait(t)
@@ -90,7 +91,8 @@ func behindNginx(t *testing.T, underPath bool, flags ...string) nginxSite {
 // playThroughNginx connects to a place, stays for a time after the first frame, and leaves.
 func playThroughNginx(ctx context.Context, url, token string, stay time.Duration) error {
 	v := &visitor{ticks: make(chan uint32, 1)}
-	player, err := client.New(client.Config{URL: url, Token: token, TLS: &tls.Config{InsecureSkipVerify: true}, Handler: v})
+	insecure := &tls.Config{InsecureSkipVerify: true}
+	player, err := client.New(client.Config{URL: url, Token: token, TLS: insecure, Handler: v})
 	if err != nil {
 		return err
 	}
@@ -143,7 +145,8 @@ func (w *crowdWait) run(ctx context.Context, url string, stay time.Duration) {
 		}
 		w.position = max(w.position, s.Position)
 	}), "tag")
-	if w.served, w.err = time.Now(), err; w.listed.IsZero() {
+	w.served, w.err = time.Now(), err
+	if w.listed.IsZero() {
 		w.listed = w.served
 	}
 	if err == nil {
@@ -158,8 +161,9 @@ func TestCrowdThroughNginx(t *testing.T) {
 		t.Skip("sends a crowd through nginx: make test-long")
 	}
 	const (
-		players, every, stay = 700, 15 * time.Millisecond, 2 * time.Second
-		earlier, later       = 2 * time.Second, time.Second // by which a player who was passed came, and was served
+		players        = 700
+		every, stay    = 15 * time.Millisecond, 2 * time.Second
+		earlier, later = 2 * time.Second, time.Second // by which a player who was passed came, and was served
 	)
 	site := behindNginx(t, true, "--max-players", "32")
 	ctx, cancel := context.WithTimeout(t.Context(), 5*patience)

@@ -16,7 +16,8 @@ func TestALineTokenChangesEveryTenMinutes(t *testing.T) {
 	for waited := time.Duration(0); waited < time.Hour; waited += 500 * time.Millisecond {
 		now := since.Add(waited)
 		expiry := lineExpiry(since, now).Truncate(time.Second)
-		if seen[expiry.Unix()] = true; expiry.Sub(now) < lobby.PlaceLife {
+		seen[expiry.Unix()] = true
+		if expiry.Sub(now) < lobby.PlaceLife {
 			t.Fatalf("after %v, the token is valid for %v", waited, expiry.Sub(now))
 		}
 	}
@@ -46,7 +47,8 @@ func TestIsFarBack(t *testing.T) {
 	} {
 		method, target, _ := strings.Cut(request, " ")
 		r := httptest.NewRequest(method, target, nil)
-		if r.Pattern = method + " " + r.URL.Path; a.isFarBack(r, "ada") != want {
+		r.Pattern = method + " " + r.URL.Path
+		if a.isFarBack(r, "ada") != want {
 			t.Errorf("%s: want %v", request, want)
 		}
 	}

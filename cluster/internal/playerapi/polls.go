@@ -105,7 +105,9 @@ func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (
 	return func(hungUp bool, rest time.Duration) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		x.open, x.ended, x.grace, x.rest, x.excused = x.open-1, time.Now(), rest+grace, rest, p.lenient
+		x.open--
+		x.ended, x.excused = time.Now(), p.lenient
+		x.grace, x.rest = rest+grace, rest
 		if hungUp {
 			x.grace, x.excused = 0, false
 		}

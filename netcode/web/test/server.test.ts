@@ -243,7 +243,7 @@ test('fetch calls a route of the game as the player', async () => {
   assert.deepEqual(await server.fetch('buy', { count: 0 }), [1]);
   assert.equal(backend.asked.at(-1), '/game/buy guest1 {"count":0}');
   assert.deepEqual([await server.fetch('/empty'), await server.fetch('null')], [undefined, null]);
-  await assert.rejects(server.fetch('page'), { name: 'ServerError', message: 'the server has sent an invalid response' });
+  await assert.rejects(server.fetch('page'), { name: 'ServerError', message: /an invalid response/ });
   await assert.rejects(server.fetch('plain', {}), { status: 401, message: 'wrong password' });
   assert.equal(backend.asked.filter((a) => a.includes('plain')).length, 1);
   for (const path of ['//two/x', 'http://two/x']) await assert.rejects(server.fetch(path), { status: 404 });

@@ -1,5 +1,5 @@
-// What a page remembers of a server: the guest and their place in line across visits, the seat as long as the tab is open.
-// Browsers may refuse to keep anything.
+// What a page remembers of a server: the guest and their place in line across visits, the seat as long as the tab
+// is open. Browsers may refuse to keep anything.
 
 /** The part of localStorage and sessionStorage that is used. */
 export interface Store {

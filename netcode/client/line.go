@@ -148,7 +148,8 @@ func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, 
 	blind := ctx.Done() == nil && !shown
 	s.LineToken = cmp.Or(s.LineToken, s.visits.swapTurn(""))
 	var cause error // why the player waits: the last refusal for want of room, or else an outage
-	wait, failures, began := "", 0, time.Now()
+	wait, failures := "", 0
+	began := time.Now()
 	for request := ctx; ; request = once(ctx) {
 		sent := time.Now()
 		err := send(request, "?line="+url.QueryEscape(cmp.Or(s.LineToken, "new"))+wait+"&"+pendingQuery)
@@ -169,7 +170,8 @@ func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, 
 			return err
 		case refused != nil && refused.line != nil && refused.line.Token != "":
 			line := refused.line
-			s.LineToken, wait, failures = line.Token, "&wait="+pollTime(line.Position).String(), 0
+			s.LineToken, failures = line.Token, 0
+			wait = "&wait=" + pollTime(line.Position).String()
 			line.State, line.Reason = "waiting", reasonCapacity
 			reportStatus(ctx, line.QueueStatus)
 			pauseFor(ctx, max(line.rest(), queuePause-time.Since(sent)))

@@ -69,7 +69,8 @@ func (s *Server) Profile(ctx context.Context) (p Profile, err error) {
 func (s *Server) DeleteProfile(ctx context.Context) error {
 	err := s.call(ctx, http.MethodDelete, "v1/me", nil, nil)
 	if err == nil {
-		s.Token, s.SignedIn, s.LineToken = "", false, ""
+		s.Token, s.SignedIn = "", false
+		s.LineToken = ""
 	}
 	return err
 }

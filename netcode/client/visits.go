@@ -83,7 +83,8 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 		for _, base := range slices.Insert(others, 0, first) {
 			brief, cancel := context.WithTimeout(ctx, fallbackAfter+heldFor(path))
 			err := s.send(brief, base, method, path, body, answer)
-			if cancel(); !isNodeFailure(err) || ctx.Err() != nil {
+			cancel()
+			if !isNodeFailure(err) || ctx.Err() != nil {
 				return err
 			}
 		}

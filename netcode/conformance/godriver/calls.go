@@ -18,7 +18,8 @@ func (t *task) findPlace(ctx context.Context, server *client.Server) (place clie
 	defer cancel()
 	ctx = client.WithQueueStatus(ctx, func(s client.QueueStatus) {
 		t.store(server)
-		if emit("waiting", object{"value": s.Position}); s.Position == 99 {
+		emit("waiting", object{"value": s.Position})
+		if s.Position == 99 {
 			cancel()
 		}
 	})
@@ -33,7 +34,8 @@ func (t *task) findPlace(ctx context.Context, server *client.Server) (place clie
 			place, err = server.EnterWith(ctx, asked)
 		}
 	}
-	if t.store(server); errors.Is(err, context.Canceled) {
+	t.store(server)
+	if errors.Is(err, context.Canceled) {
 		emit("cancelled", object{})
 	}
 	return place, err

@@ -192,7 +192,8 @@ func firstNodeFrozen(t *trial) { fallBack(t, func(*front) {}) } // it holds all 
 // fallBack moves the match away from the node of the place, and to one that is served under a path.
 func fallBack(t *trial, fault func(first *front)) {
 	const limit = 6 * time.Second
-	s, first, api := t.script(), t.front(), t.front()
+	s := t.script()
+	first, api := t.front(), t.front()
 	second := s.listen()
 	t.locked(func() { second.url, second.api = strings.Replace(second.url, "/v1/", "/game/v1/", 1), api })
 	d := t.start(task{Server: first.url, Feature: featureFallback})

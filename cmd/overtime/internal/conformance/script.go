@@ -124,7 +124,8 @@ func (s *script) listen() *endpoint {
 func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Upgrade") == "" {
 		var api *front
-		if e.s.t.locked(func() { api = e.api }); api != nil {
+		e.s.t.locked(func() { api = e.api })
+		if api != nil {
 			api.ServeHTTP(w, r)
 		}
 		return // otherwise, a browser client probes whether the server is there

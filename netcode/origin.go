@@ -117,10 +117,9 @@ func own(r *http.Request, origin string) bool {
 	return is("https") || (r.TLS == nil && is("http"))
 }
 
-// refusal says why a page may not talk to this server, and what its author can do.
+// refusal tells a player why their page may not talk to this server.
 func refusal(r *http.Request) string {
-	return fmt.Sprintf("origin %.100q is not allowed: the server's operator can allow it with --origins",
-		r.Header.Get("Origin"))
+	return fmt.Sprintf("the server does not allow this game to be played from %.100q", r.Header.Get("Origin"))
 }
 
 // CORS serves HTTP calls by the same rule: what is not allowed gets 403, and preflights are answered here. Every page may read its answer,

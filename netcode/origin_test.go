@@ -153,8 +153,8 @@ func TestCORS(t *testing.T) {
 		if w.Code != tt.status || called != tt.called || w.Header().Get("Access-Control-Allow-Origin") != tt.allowed || w.Header().Get("Vary") != "Origin" {
 			t.Errorf("%+v: %d, called %v, %v", tt, w.Code, called, w.Header())
 		}
-		if tt.status == 403 && !strings.Contains(w.Body.String(), "--origins") {
-			t.Errorf("%+v: %q does not say what to do", tt, w.Body)
+		if tt.status == 403 && !strings.Contains(w.Body.String(), r.Header.Get("Origin")) {
+			t.Errorf("%+v: %q does not name the origin", tt, w.Body)
 		}
 	}
 }

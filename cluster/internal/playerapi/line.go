@@ -70,7 +70,8 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	}
 	if reason := lockout.Of(err); reason == lockout.WorldLimit || errors.Is(err, peers.ErrNeverFits) {
 		// This client would repeat a 503 for ever.
-		err = lockout.Mark(reason, httpapi.NewProblem(http.StatusConflict, "limit-reached", err.Error()))
+		p := httpapi.NewProblem(http.StatusConflict, "limit-reached", forPlayer(err).Error())
+		err = lockout.Mark(reason, hinted{p, lockout.Advice[reason]})
 	}
 	if spot == nil {
 		return place, cmp.Or(r.Context().Err(), err)

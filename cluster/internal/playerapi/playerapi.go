@@ -2,7 +2,7 @@ package playerapi
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -13,7 +13,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	playerid "github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
@@ -89,6 +88,7 @@ type API struct {
 	parties  parties
 	polls    polls
 	strays   strayRegions
+	hints    hints
 }
 
 // New makes the API of a node.
@@ -147,8 +147,11 @@ func (a *API) Handler() http.Handler {
 	api.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { admin.NotHere(w, r, api) })
 	cors := a.cfg.Origins.CORS(api)
 	mux.HandleFunc("/v1/", func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost && !a.cfg.Origins.Allowed(r) {
-			a.cfg.Lockouts.Add(lockout.Origin)
+		if !a.cfg.Origins.Allowed(r) {
+			a.hint(lockout.Advice[lockout.Origin], "origin", fmt.Sprintf("%.100s", r.Header.Get("Origin")))
+			if r.Method == http.MethodPost {
+				a.cfg.Lockouts.Add(lockout.Origin)
+			}
 		}
 		cors.ServeHTTP(w, r)
 	})
@@ -195,21 +198,6 @@ func (a *API) caller(r *http.Request) caller {
 		}
 	}
 	return c
-}
-
-// errStartFailed leaves out the game's own error, which is for the operator.
-var errStartFailed = httpapi.NewProblem(http.StatusInternalServerError, "start-failed",
-	"the game cannot start a match: the server's log says why")
-
-// fail answers with the problem document of an error. An error that has none is logged.
-func (a *API) fail(w http.ResponseWriter, err error) {
-	if errors.Is(err, host.ErrStart) {
-		err = errStartFailed
-	}
-	if !admin.Fail(w, err) {
-		a.log.Error("player request failed", "err", err)
-		admin.Problem(w, http.StatusInternalServerError, "internal error: see the server's log")
-	}
 }
 
 // types answers GET /v1/types/{game}.

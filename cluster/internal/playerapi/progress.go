@@ -9,7 +9,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-var errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store", "this server stores no progress (see --store)")
+var errNoStore = hinted{httpapi.NewProblem(http.StatusNotFound, "no-store", "this server stores no progress"),
+	"progress needs a store; see --store"}
 
 // board is progress.BoardPage under its released name in the OpenAPI document.
 type board progress.BoardPage

@@ -98,8 +98,9 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 	}
 	switch q, open := a.cfg.Settings().Queues[in.Queue]; {
 	case !open:
-		detail := fmt.Sprintf("no queue %.64q is open to players (see --players)", in.Queue)
-		return e, httpapi.NewProblem(http.StatusNotFound, "no-such-queue", detail)
+		detail := fmt.Sprintf("no queue %.64q is open to players", in.Queue)
+		return e, hinted{httpapi.NewProblem(http.StatusNotFound, "no-such-queue", detail),
+			"the file of --players opens a queue"}
 	case q.Accounts && !a.isAccount(g.ID):
 		return e, httpapi.NewProblem(http.StatusForbidden, "account-required", "sign in to play in this queue")
 	}

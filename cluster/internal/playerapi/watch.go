@@ -16,6 +16,9 @@ import (
 
 const actionWatch = "watch"
 
+var errUnwatchable = hinted{httpapi.NewProblem(http.StatusForbidden, "forbidden", "this game cannot be watched"),
+	"spectators need Def.Watchable"}
+
 // watch answers POST /v1/watch: a spectator's place in a match that the caller knows by its code or its id.
 func (a *API) watch(r *http.Request, in joinRequest) (Place, error) {
 	if in.Match == "" && in.Code == "" {
@@ -59,7 +62,7 @@ func (a *API) mayWatch(ctx context.Context, match string, who applicant) (gotAdm
 	switch {
 	case err != nil:
 	case !got.Watchable:
-		err = httpapi.NewProblem(http.StatusForbidden, "forbidden", "this game cannot be watched (see Def.Watchable)")
+		err = errUnwatchable
 	case got.Seated:
 		err = httpapi.NewProblem(http.StatusConflict, "player-busy", "you have a seat in this match; join it instead")
 	}

@@ -61,7 +61,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil && !admin.Fail(w, err) {
 		s.report("cannot serve a replay", err, "match", link.Match)
-		admin.Problem(w, http.StatusInternalServerError, "internal error: see the server's log")
+		admin.Problem(w, http.StatusInternalServerError, "something has gone wrong on the server")
 	}
 }
 

@@ -173,7 +173,7 @@ func TestOutageAndRestart(t *testing.T) {
 
 	ada.URL = start(t, cfg).url
 	_, err := ada.Board(ctx, "visits", client.Page{})
-	wantProblem(t, err, "unreachable", "the store is unavailable")
+	wantProblem(t, err, "unreachable", "try again")
 	place, err := ada.Quickplay(ctx, "")
 	check(t, err)
 	s := dial(t, place)

@@ -43,7 +43,7 @@ func testWatch(t *testing.T) {
 	_, err = nodes[2].player("spy").Watch(ctx, room.Match)
 	wantProblem(t, err, "refused", "no spies")
 	_, err = bob.Watch(ctx, connect(t)(ann.Quickplay(ctx, "closed")).Match)
-	wantProblem(t, err, "forbidden", "Def.Watchable")
+	wantProblem(t, err, "forbidden", "cannot be watched")
 }
 
 func TestSpectatorByOnAuthHoldsNoSeat(t *testing.T) {

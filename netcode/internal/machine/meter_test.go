@@ -51,7 +51,11 @@ func TestMeter(t *testing.T) {
 }
 
 func TestMeterOnASharedMachine(t *testing.T) {
-	const busy, niced, idle = "100 0 0 0", "0 100 0 0", "0 0 0 100"
+	const (
+		busy  = "100 0 0 0"
+		niced = "0 100 0 0"
+		idle  = "0 0 0 100"
+	)
 	for name, c := range map[string]struct {
 		allowed string
 		nice    int

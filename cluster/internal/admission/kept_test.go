@@ -47,7 +47,8 @@ func TestKeptSeatsCanBeTaken(t *testing.T) {
 		if got != limit || m.Friends(&m.Node) != seats*len(ids) || len(ids) < 2 || len(ids) > 13 {
 			t.Errorf("%q after %d rooms, which expect %d players", got, len(ids), m.Friends(&m.Node))
 		}
-		m.Overloaded, m.Saved, m.Connections = true, 1, maxPlayers
+		m.Overloaded = true
+		m.Saved, m.Connections = 1, maxPlayers
 		for _, id := range ids {
 			if got := m.CheckPlayers(&m.Node, id, seats); got != "" {
 				t.Errorf("at the limit %q, the last friend lacks %q", limit, got)

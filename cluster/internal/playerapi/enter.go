@@ -77,7 +77,7 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 			return done, err
 		}
 		at := attempt{host.Standing{Waits: mayWait(r), Called: called}, (need.Fills || def.WorldLine) && access.None()}
-		place, err := seat(a.namedSeat(r, where, at, def.WorldLine, func(ctx context.Context) (rec directory.Record, err error) {
+		enter := func(ctx context.Context) (rec directory.Record, err error) {
 			switch {
 			case !v.Creates:
 				rec, err = a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
@@ -90,7 +90,8 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 				a.limits.refund(a.caller(r), founds && errors.Is(err, admin.ErrFull)) // else it is stored, and sleeps
 			}
 			return rec, err
-		}))
+		}
+		place, err := seat(a.namedSeat(r, where, at, def.WorldLine, enter))
 		if called && def.WorldLine {
 			err = throughOutage(err)
 		}

@@ -124,7 +124,8 @@ func (s *Scheduler) nodeLocked() *admission.Node {
 	s.refreshLocked()
 	n := &s.node
 	n.Matches, n.Copies, n.Connections = s.host.Count(), s.cfg.Copies(), s.cfg.Connections()
-	n.Overloaded, n.Saved, n.Coming = s.cfg.Overloaded(), s.saved.count(time.Now()), n.Coming[:0]
+	n.Overloaded, n.Coming = s.cfg.Overloaded(), n.Coming[:0]
+	n.Saved = s.saved.count(time.Now())
 	for _, r := range s.reserved {
 		n.Coming = append(n.Coming, r.Claim)
 	}
@@ -198,7 +199,8 @@ func (s *Scheduler) classOf(in roomRequest) admission.Class {
 func (s *Scheduler) claimLocked(in roomRequest) admission.Claim {
 	in = s.withDefaults(in)
 	c := admission.Claim{Class: s.classOf(in), Seats: likelySeats(in.Match, in.Seats), Players: in.Players}
-	if c.Leaving = in.Leaving; in.Players > 0 && rooms.Code(in.Match) != "" { // only a new room brings a player
+	c.Leaving = in.Leaving
+	if in.Players > 0 && rooms.Code(in.Match) != "" { // only a new room brings a player
 		c.Kept = s.ledger.Keep(&s.node, c.Class, in.Seats)
 	}
 	return c
@@ -286,7 +288,8 @@ func (s *Scheduler) AdmitPlayers(m *host.Match, newcomers int, from host.Standin
 		n.Saved = 0
 	}
 	lacks := s.ledger.CheckPlayers(n, r.ID, players)
-	if s.saved.settle(time.Now(), r.ID, from, lacks); lacks != "" {
+	s.saved.settle(time.Now(), r.ID, from, lacks)
+	if lacks != "" {
 		return fullError(s.cfg.Region, lacks)
 	}
 	s.ledger.Promise(r, players, time.Now().Add(time.Second)) // by when the seats are reserved

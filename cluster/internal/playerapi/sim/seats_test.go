@@ -15,7 +15,8 @@ import (
 // growSmall starts nodes for some players each, with a game of 16 seats.
 func growSmall(w *simtest.World, nodes, players int) {
 	w.Change = func(c *cluster.Config) {
-		c.MaxPlayers, c.Rooms, c.Games[0].Seats, c.Games[0].Hz = players, 1, 16, 5
+		c.MaxPlayers, c.Rooms = players, 1
+		c.Games[0].Seats, c.Games[0].Hz = 16, 5
 	}
 	w.Grow(nodes)
 	time.Sleep(5 * time.Second)
@@ -87,7 +88,8 @@ func TestSimALateFriendWaitsInLine(t *testing.T) {
 		room := wantStatus(w, http.StatusCreated, "host", "/v1/rooms", forFour)
 		w.TakeSeat(n, room, "host")
 		other := w.WaitInLine("other", "/v1/rooms", map[string]int{"seats": 3})
-		if time.Sleep(20 * time.Second); other.Place() != "" {
+		time.Sleep(20 * time.Second)
+		if other.Place() != "" {
 			w.Fail("the seats of a new room are given away")
 		}
 		w.WantServed(10*time.Second, other)
@@ -170,7 +172,8 @@ func TestSimEachKeyOfABackendHasItsPlace(t *testing.T) {
 				t.Fatalf("the %s key gets no match", key)
 			}
 			got := <-made
-			if match = got[1]; got[0] != key {
+			match = got[1]
+			if got[0] != key {
 				t.Fatalf("the %s key has passed the %s", got[0], key)
 			}
 		}

@@ -42,7 +42,8 @@ func TestSimAFullWorldHasALine(t *testing.T) {
 				w := openLinedFarms(sim, true, door, 5)
 				home := w.farm("ada")
 				x, y := w.play(w.enterFarm(w.guest("x"), "ada")), w.play(w.enterFarm(w.guest("y"), "ada"))
-				first, second, third := w.waitByID("a", home), w.waitByName("b", "ada"), w.waitByID("c", home)
+				first, second := w.waitByID("a", home), w.waitByName("b", "ada")
+				third := w.waitByID("c", home)
 				join := `{"match_id": "` + home + `"}`
 				w.want(w.enterFarm(w.guest("released"), "ada"), refusal)
 				w.want(w.request(w.guest("released"), "POST /v1/join", join), refusal)
@@ -58,7 +59,8 @@ func TestSimAFullWorldHasALine(t *testing.T) {
 				w.WantServed(time.Second, first, second, third)
 				y.client.Leave()
 				w.WantServed(3*time.Second, second, third)
-				if time.Sleep(2 * time.Second); door {
+				if door { // the owner passes those who wait
+					time.Sleep(2 * time.Second)
 					w.want(w.request(w.guest("ada"), "POST /v1/enter?line=new", `{"match_name": "ada"}`), "200")
 				}
 			})
@@ -105,7 +107,8 @@ func TestSimTheLineOfAWorldOutlastsItsNode(t *testing.T) {
 				w := openLinedFarms(sim, false, true, 30)
 				home := w.farm("ada")
 				x, y := w.play(w.enterFarm(w.guest("x"), "ada")), w.play(w.enterFarm(w.guest("y"), "ada"))
-				first, second, third := w.waitByName("a", "ada"), w.waitByID("b", home), w.waitByName("c", "ada")
+				first, second := w.waitByName("a", "ada"), w.waitByID("b", home)
+				third := w.waitByName("c", "ada")
 				x.client.Leave()
 				lose(sim, w.Hosts(&simtest.Match{ID: home})[0])
 				w.WantServed(45*time.Second, first, second, third) // the seat is held if the leave was lost

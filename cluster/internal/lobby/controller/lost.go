@@ -1,7 +1,9 @@
 package controller
 
 import (
+	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -17,33 +19,49 @@ func (c *Controller) reportSeat(player, match string, state lobby.SeatState) {
 	c.batch.add(statusRequest{Seat: &lobby.SeatReport{Player: player, Match: match, State: state}}, batchSoon)
 }
 
+// Left takes a match that has left this node, after which the host no longer lists it. It does not block.
+func (c *Controller) Left(m *host.Match) { c.lost.note(m) }
+
 // lostSeats tells the leader whose reservations are worthless, because their match on this node has ended or locked.
-// It repeats that once a second until they expire, since the leader may hear of a seat only after its loss.
+// It repeats that once a second until they expire, since the leader may hear of a seat only after its loss. The zero
+// value is ready. It locks itself.
 type lostSeats struct {
-	last   []*host.Match // of the previous call: a match that ends leaves the host at once
+	mu     sync.Mutex // guards closed
 	closed map[*host.Match]*closedMatch
 }
 
+// closedMatch is owned by the reporting goroutine.
 type closedMatch struct {
 	lost []string // players, as of the last report
 	sent time.Time
 }
 
-func isClosed(i *loop.Info) bool { return i.Outcome != loop.OverMoved && (i.Outcome != 0 || i.Locked) }
-
-func (s *lostSeats) report(c *Controller, matches []*host.Match) {
+func (s *lostSeats) note(m *host.Match) {
+	if i := m.Info(); i.Outcome == loop.OverMoved || i.Outcome == 0 && !i.Locked || m.Awaited() == 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.closed == nil {
 		s.closed = map[*host.Match]*closedMatch{}
 	}
-	for _, m := range s.last {
-		if isClosed(m.Info()) && s.closed[m] == nil && m.Awaited() > 0 {
-			s.closed[m] = new(closedMatch)
-		}
+	if s.closed[m] == nil {
+		s.closed[m] = new(closedMatch)
 	}
-	s.last = slices.Clone(matches)
-	for m, x := range s.closed {
+}
+
+func (s *lostSeats) report(c *Controller, running []*host.Match) {
+	for _, m := range running {
+		s.note(m)
+	}
+	s.mu.Lock()
+	closed := maps.Clone(s.closed)
+	s.mu.Unlock()
+	for m, x := range closed {
 		if time.Since(x.sent) >= time.Second && !x.report(c, m) {
+			s.mu.Lock()
 			delete(s.closed, m)
+			s.mu.Unlock()
 		}
 	}
 }

@@ -2,11 +2,14 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -33,26 +36,31 @@ var (
 func byQueue(name string) way { return way{"/v1/queue", object{"queue": name}} }
 func byName(name string) way  { return way{"/v1/enter", object{"match_name": name}} }
 
-// crowd is players behind one address, whose requests each go to a random node. They do not connect to their matches.
+// crowd is players behind one address, whose requests each go to a random node. Those of send do not connect.
 type crowd struct {
 	*simtest.World
 	home *simnet.Host
 	life time.Duration // after which a match is ended; 0: never
 
 	through []*simtest.Node // that players ask; nil: all
+	current bool            // its clients take pending responses, and rest
 
-	mu    sync.Mutex // guards the following, and the fields of fans
-	rises int        // answers with a higher position than the one before
-	fans  []*fan
+	mu      sync.Mutex    // guards the following, and the fields of fans
+	rises   int           // answers with a higher position than the one before
+	silence time.Duration // the longest between two positions of one player
+	fans    []*fan
 }
 
 // fan is one player of a crowd.
 type fan struct {
-	*simtest.Player
+	ID          string
+	Cancel      func() // closes their tab
 	way         way
 	came, ended time.Time
 	match       string
 	last        reply
+	token       string                      // of their place in line
+	told        time.Time                   // their position
 	estimates   map[time.Time]time.Duration // by when they were given
 }
 
@@ -62,9 +70,9 @@ type reply struct {
 	Status              int
 	Type, Detail, State string
 	Reason              string
-	Match               string `json:"match_id"`
-	Ticket              string `json:"ticket_id"`
-	Place               *cluster.Place
+	Match               string         `json:"match_id"`
+	Ticket              string         `json:"ticket_id"`
+	Place               *cluster.Place // also of a reply that is one
 	Line                *lineStatus
 	retryAfter          string
 }
@@ -73,13 +81,14 @@ type lineStatus struct {
 	Token, Text, Region string
 	Position            int
 	Estimate            float64 `json:"estimate_s"`
+	Rest                float64 `json:"rest_s"`
 }
 
 // newCrowd prepares nodes with a game for two, and room for some matches each. change may be nil.
 func newCrowd(w *simtest.World, matches int, change func(*cluster.Config)) *crowd {
-	queues := writeQueues(w.T, `{"queues":{"duel":{"size":2,"timeout":"30s"},"six":{"size":6},
+	queues := writeQueues(w.T, `{"queues":{"duel":{"size":2,"timeout":"30s"},"pair":{"size":2},"six":{"size":6},
 		"check":{"size":2,"ready_check":"5s"}}}`)
-	players := writeQueues(w.T, `{"queues":{"duel":{},"six":{},"check":{}}}`)
+	players := writeQueues(w.T, `{"queues":{"duel":{},"pair":{},"six":{},"check":{}}}`)
 	w.Change = func(c *cluster.Config) {
 		c.Queues, c.Players, c.MaxMatches, c.AddressMatches, c.Rooms = queues, players, matches, 1000, 1
 		c.Games[0].Seats, c.Games[0].Hz = 2, 5
@@ -91,6 +100,7 @@ func newCrowd(w *simtest.World, matches int, change func(*cluster.Config)) *crow
 	return &crowd{World: w, home: w.Net.Host("home")}
 }
 
+// door returns nil while no node runs.
 func (c *crowd) door(rng *rand.Rand) *simtest.Node {
 	if c.through == nil {
 		return c.AnyNode(rng)
@@ -100,6 +110,9 @@ func (c *crowd) door(rng *rand.Rand) *simtest.Node {
 
 // ask makes one request. The reply is empty if the node has not answered.
 func (c *crowd) ask(ctx context.Context, n *simtest.Node, player, method, path string, body object) (got reply) {
+	if n == nil {
+		return got
+	}
 	bearer, _ := c.Keys.SignGuest(token.Guest{ID: player, Name: player, Expiry: time.Now().Add(time.Hour)})
 	text, _ := json.Marshal(body)
 	if body == nil {
@@ -109,12 +122,16 @@ func (c *crowd) ask(ctx context.Context, n *simtest.Node, player, method, path s
 	r.Header.Set("Authorization", "Bearer "+bearer)
 	r.Header.Set("Content-Type", "application/json")
 	transport := &http.Transport{DialContext: c.home.Dial, DisableKeepAlives: true}
-	resp, err := (&http.Client{Transport: transport, Timeout: 10 * time.Second}).Do(r)
+	resp, err := (&http.Client{Transport: transport, Timeout: 15 * time.Second}).Do(r)
 	if err != nil {
 		return got
 	}
 	defer resp.Body.Close()
-	_ = json.NewDecoder(resp.Body).Decode(&got) // the node may have been killed
+	text, _ = io.ReadAll(resp.Body) // the node may have been killed
+	_ = json.Unmarshal(text, &got)
+	if got.Match != "" && got.Ticket == "" {
+		_ = json.Unmarshal(text, &got.Place)
+	}
 	got.retryAfter = resp.Header.Get("Retry-After")
 	if got.Line != nil {
 		got.lineStatus = *got.Line
@@ -132,14 +149,14 @@ func (c *crowd) once(player string, by way, query string) reply {
 
 // send lets a player wait as the clients do, until they have a match or close their tab.
 func (c *crowd) send(id string, by way, patience time.Duration) *fan {
-	f := &fan{way: by, came: time.Now(), estimates: map[time.Time]time.Duration{}}
+	f := &fan{ID: id, way: by, came: time.Now(), estimates: map[time.Time]time.Duration{}}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.fans = append(c.fans, f)
-	f.Player = c.Spawn(id, func(life context.Context, p *simtest.Player) {
+	p := c.Spawn(id, func(life context.Context, p *simtest.Player) {
 		ctx, cancel := context.WithTimeout(life, patience)
 		defer cancel()
-		match := c.wait(ctx, p, f)
+		match := c.wait(ctx, p.Rand, f).Match
 		c.mu.Lock()
 		f.match, f.ended = match, time.Now()
 		c.mu.Unlock()
@@ -150,38 +167,78 @@ func (c *crowd) send(id string, by way, patience time.Duration) *fan {
 			}
 		}
 	})
+	f.Cancel = p.Cancel
 	return f
 }
 
-func (c *crowd) wait(ctx context.Context, p *simtest.Player, f *fan) (match string) {
-	for method, path, body := "POST", f.way.path+"?line=new", f.way.body; ctx.Err() == nil; {
+// wait returns the reply that has a match, or one that is final. It is empty if ctx ends first.
+func (c *crowd) wait(ctx context.Context, rng *rand.Rand, f *fan) reply {
+	method, path, body, query := "POST", f.way.path, f.way.body, url.Values{"line": {cmp.Or(f.token, "new")}}
+	if c.current {
+		query.Set("pending", "true")
+	}
+	if path == "/v1/queue" {
+		query.Del("line")
+	}
+	for ctx.Err() == nil {
 		next := time.Now().Add(time.Second)
-		got := c.ask(ctx, c.door(p.Rand), p.ID, method, path, body)
+		got := c.ask(ctx, c.door(rng), f.ID, method, path+"?"+query.Encode(), body)
+		wait := "3s"
+		if c.current && got.Position > 150 {
+			wait = "10s"
+		}
 		switch {
 		case got.Match != "":
-			return got.Match
+			return got
 		case got.State == "expired" || got.Status == http.StatusTooManyRequests:
-			c.Fail("%s is told %+v", p.ID, got)
-			return ""
-		case got.Line != nil:
-			path = f.way.path + "?wait=3s&line=" + got.Token
+			c.Fail("%s is told %+v", f.ID, got)
+			return got
+		case got.Status/100 == 4:
+			return got
+		case got.Token != "":
+			query.Set("line", got.Token)
+			query.Set("wait", wait)
 		case got.Ticket != "" && method == "POST":
 			method, path, body, next = "GET", "/v1/queue/"+got.Ticket, nil, time.Now()
 		case got.Ticket != "":
-			path, next = "/v1/queue/"+got.Ticket+"?wait=3s", time.Now()
+			query.Set("wait", wait)
+			next = time.Now()
+		case got.State == "" && c.current: // after a failure
+			next = time.Now().Add(time.Second + time.Duration(rng.Int64N(int64(3*time.Second))))
 		}
-		c.mu.Lock()
-		if f.last.Position > 0 && got.Position > f.last.Position {
-			c.rises++
+		if c.current && got.Rest > 0 {
+			next = time.Now().Add(time.Duration(got.Rest * float64(time.Second)))
 		}
-		f.last = got
-		if got.Estimate > 0 && got.Position > 0 {
-			f.estimates[time.Now()] = time.Duration(got.Estimate) * time.Second
-		}
-		c.mu.Unlock()
-		time.Sleep(time.Until(next))
+		c.note(f, got)
+		sleep(ctx, time.Until(next))
 	}
-	return ""
+	return reply{}
+}
+
+// note keeps what a waiting player has been told.
+func (c *crowd) note(f *fan, got reply) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f.last.Position > 0 && got.Position > f.last.Position {
+		c.rises++
+	}
+	if got.Position > 0 {
+		c.silence, f.told = max(c.silence, time.Since(cmp.Or(f.told, time.Now()))), time.Now()
+	}
+	f.last, f.token = got, cmp.Or(got.Token, f.token)
+	if got.Estimate > 0 && got.Position > 0 {
+		f.estimates[time.Now()] = time.Duration(got.Estimate) * time.Second
+	}
+}
+
+// sleep reports whether the time has passed before ctx has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return ctx.Err() == nil
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // see returns a copy of a player's state.

@@ -19,11 +19,9 @@ func TestSimLineIsFair(t *testing.T) {
 	for name, ways := range map[string][]way{
 		"tickets": {byQueue("duel")}, "quickplay": {byQuickplay}, "mixed": {byQueue("duel"), byQuickplay, alone},
 	} {
-		for _, kill := range []bool{false, true} {
-			t.Run(fmt.Sprint(name, " kill ", kill), func(t *testing.T) {
-				simtest.Share(t, 1, 10, func(w *simtest.World) { rush(w, ways, kill) })
-			})
-		}
+		t.Run(name, func(t *testing.T) {
+			simtest.Share(t, 1, 10, func(w *simtest.World) { rush(w, ways, len(ways) > 1) })
+		})
 	}
 }
 
@@ -32,6 +30,7 @@ func rush(w *simtest.World, ways []way, kill bool) {
 	c := newCrowd(w, 100, func(c *cluster.Config) { c.MaxPlayers = 4 })
 	w.Grow(3)
 	time.Sleep(5 * time.Second)
+	c.current = w.Seed%2 == 1
 	c.life = 12 * time.Second // so one player a second can be served
 	for i := range players {
 		if i < 12 { // the first matches do not all end together
@@ -64,20 +63,23 @@ func rush(w *simtest.World, ways []way, kill bool) {
 	}
 }
 
-// The limit is a twentieth of what it costs here to pass each poll on to the leader.
-func TestSimLineCostsFewCalls(t *testing.T) {
+// A long line stands still, and then large nodes are added. The limit of the calls is a twentieth of what it costs here
+// to pass each poll on to the leader.
+func TestSimLongLineCostsLittleAndKeepsItsOrder(t *testing.T) {
 	for name, by := range map[string]way{"tickets": byQueue("duel"), "quickplay": byQuickplay} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Run(t, 1, func(w *simtest.World) {
 				const players = 300
-				c := newCrowd(w, 1, nil)
+				matches := 1
+				c := newCrowd(w, 1, func(c *cluster.Config) { c.MaxMatches = matches })
+				c.current = true
 				w.Grow(3)
 				time.Sleep(5 * time.Second)
 				c.fill("{}")
 				_, idle := c.leaderTraffic(5 * time.Second)
 				for i := range players {
 					c.send(fmt.Sprint("g", i), by, time.Hour)
-					time.Sleep(10 * time.Millisecond)
+					time.Sleep(80 * time.Millisecond)
 				}
 				time.Sleep(5 * time.Second)
 				calls, bytes := c.leaderTraffic(20 * time.Second)
@@ -92,6 +94,23 @@ func TestSimLineCostsFewCalls(t *testing.T) {
 					if got := n.Lobby.Waiting(); got != players {
 						w.Fail("%s knows of %d waiting players", n.Name, got)
 					}
+				}
+				if got := c.see(c.fans[players-1]).last; got.Position != players || got.Rest == 0 {
+					w.Fail("the last is told %+v", got)
+				}
+				matches = players
+				w.Add()
+				w.Add() // for the standbys
+				if !w.Eventually(25*time.Second, func() bool { return c.see(c.fans[players-1]).match != "" }) {
+					w.Fail("the last is not served")
+				}
+				time.Sleep(2 * time.Second)
+				served, passing := c.order()
+				c.mu.Lock()
+				defer c.mu.Unlock()
+				if served < players || passing > 0 || c.silence > 25*time.Second {
+					w.Fail("%d served, %d have passed somebody; a position was not renewed for %v", served, passing,
+						c.silence)
 				}
 			})
 		})
@@ -149,23 +168,6 @@ func TestSimLineKeepsPlaces(t *testing.T) {
 				w.Fail("friends are in two towns")
 			}
 		}
-	})
-}
-
-func TestSimLineSavesSeatsForALargeMatch(t *testing.T) {
-	simtest.Seeds(t, 1, func(w *simtest.World) {
-		c := newCrowd(w, 100, func(c *cluster.Config) { c.MaxPlayers = 6 })
-		c.life = 8 * time.Second
-		w.Grow(1)
-		var large *fan
-		for i := range 40 {
-			c.send(fmt.Sprint("g", i), []way{byQueue("duel"), byQuickplay}[i/2%2], time.Hour)
-			for k := 0; i == 10 && k < 6; k++ {
-				large = c.send(fmt.Sprint("large", k), byQueue("six"), time.Hour)
-			}
-			time.Sleep(700 * time.Millisecond)
-		}
-		c.served(large)
 	})
 }
 

@@ -1,0 +1,220 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// The faults that a festival finds.
+const (
+	isPassed        = "is passed"
+	waitsBesideRoom = "waits beside room"
+	losesSeat       = "loses a promised seat"
+	starves         = "starves"
+)
+
+const (
+	closeCall  = 5 * time.Second  // arrivals, and a return and a turn, may be in any order within it
+	idleFor    = 6 * time.Second  // that somebody may wait although they fit
+	settleTime = 20 * time.Second // after a restart, until room must be used and new promises must hold
+	starvesIn  = 4 * time.Minute
+)
+
+// wish is one wait of a visitor. The mutex of the crowd guards it.
+type wish struct {
+	fan                // nobody who has come clearly after fan.came may pass it
+	earliest time.Time // it may pass those who have come after this
+	present  time.Time // since when it waits without a break; zero while it does not
+	leaders  int       // see festival
+	leads    bool      // it is the first ticket of a party
+	returned bool      // its place has been given back
+	checked  bool      // by checkOrder
+}
+
+func (x *wish) String() string {
+	return fmt.Sprintf("%s (%s %v, came %v ago, last %+v)", x.ID, x.way.path, x.way.body,
+		time.Since(x.came).Round(time.Second), x.last.Position)
+}
+
+// inLine reports whether it waits for room now, as opposed to friends or opponents.
+func (x *wish) inLine() bool {
+	return !x.present.IsZero() && (x.way.path != "/v1/queue" || x.last.Reason == "capacity")
+}
+
+func (x *wish) forWorld() bool { return x.way.body["game"] == "world" }
+
+// forMatch reports whether only a new match will do.
+func (x *wish) forMatch() bool {
+	return x.way.path != byQuickplay.path && x.way.path != "/v1/join" && !x.forWorld()
+}
+
+// fail needs the mutex, as do the checks.
+func (f *festival) fail(who any, fault, format string, args ...any) {
+	f.faults = append(f.faults, fmt.Sprintf("%s %v %s: %s", f.Clock(), who, fault, fmt.Sprintf(format, args...)))
+}
+
+func (f *festival) waiting() (n int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, x := range f.wishes {
+		if !x.present.IsZero() {
+			n++
+		}
+	}
+	return n
+}
+
+// missSeat judges a player who has not got a seat that was promised at a time. Promises are not replicated.
+func (f *festival) missSeat(player, match string, promised time.Time, how string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.closed[match] && promised.After(f.outage.Add(closeCall)) {
+		f.fail(player, losesSeat, "%s, in %s", how, match)
+	}
+}
+
+// checkOrder looks at those who were served a moment ago, so that answers which left together have arrived.
+func (f *festival) checkOrder() {
+	for _, x := range f.wishes {
+		if !x.present.IsZero() && time.Since(x.present) > starvesIn {
+			f.fail(x, starves, "%+v", x.last)
+		}
+		if x.checked || x.ended.IsZero() || time.Since(x.ended) < 3*time.Second {
+			continue
+		}
+		x.checked = true
+		for _, ahead := range f.wishes {
+			if ahead.inLine() && x.ended.Sub(ahead.present) > closeCall && f.precedes(ahead, x) {
+				f.fail(ahead, isPassed, "by %v", x)
+			}
+		}
+	}
+}
+
+// precedes reports whether one wish must be met before another.
+func (f *festival) precedes(a, b *wish) bool {
+	switch party := b.way.body["party"] != nil; {
+	case b.leads, party && b.leaders != f.leaders: // a new leader grants the lead again
+		return false
+	case party && f.limit == byPlayers && b.ended.Sub(a.present) > time.Minute: // a stalled line lets it pass
+		return false
+	case a.leads:
+		return b.forMatch()
+	case b.earliest.Sub(a.came) < closeCall:
+		return false
+	case a.way.path == "/v1/join" && b.forMatch(): // on another node, that takes none of its seats
+		return f.nodes == 1
+	case b.forMatch():
+		return !a.forWorld()
+	}
+	return a.way.path == b.way.path && a.forWorld() == b.forWorld()
+}
+
+// room is what a node has left, at least. All that is promised or kept counts as used.
+type room struct {
+	match       bool // a new one fits
+	seat        bool
+	lounge      bool // it runs there, and has a free seat
+	world, full bool // it runs there; and has no free seat
+	open        int  // matches of quickplay with a free seat
+}
+
+func (f *festival) survey() (nodes []room) {
+	all := 0
+	for _, n := range f.Alive() {
+		all += n.Host.Count()
+	}
+	for _, n := range f.Alive() {
+		r, seats := room{seat: true}, 0
+		for _, m := range n.Host.All() {
+			i := m.Info()
+			pending, _ := m.Reservations(i)
+			taken := i.Taken + len(pending)
+			if seats += len(i.Present) - i.Taken + taken; time.Since(m.Began) < 32*time.Second {
+				seats += i.Seats - taken
+			}
+			switch free := taken < i.Seats && !i.Locked; {
+			case m.Config().World:
+				r.world, r.full = true, !free
+			case free && m.ID() == f.lounge:
+				r.lounge = true
+			case free && m.Open() && len(i.Playing) > 0:
+				r.open++
+			}
+		}
+		switch r.match = n.Host.Count() < allMatches/f.nodes; f.limit {
+		case byPlayers:
+			r.match, r.seat = seats+matchSeats <= f.maxPlayers(), seats < f.maxPlayers()
+		case byCPU: // estimates and standbys take some of it
+			r.match = all < allMatches-2
+		}
+		nodes = append(nodes, r)
+	}
+	return nodes
+}
+
+// fits reports whether there is room for a wish. Behind the head, that is only a free seat which the head cannot use:
+// all else is being saved for it. head is nil if there is nobody ahead.
+func (f *festival) fits(x, head *wish, nodes []room) bool {
+	awake := slices.ContainsFunc(nodes, func(r room) bool { return r.world })
+	return slices.ContainsFunc(nodes, func(r room) bool {
+		seat := r.seat && (head == nil || f.limit != byPlayers)
+		switch {
+		case x.way.path == "/v1/join":
+			return seat && r.lounge
+		case x.forWorld() && awake:
+			return seat && r.world && !r.full
+		case x.way.path == byQuickplay.path && seat && r.open > 0: // after a while, one is left to run empty
+			return head == nil || r.open > 1 || time.Since(head.came) < 25*time.Second
+		}
+		return head == nil && r.match
+	})
+}
+
+// checkRoom follows since when each wish fits, in idle.
+func (f *festival) checkRoom(nodes []room, idle map[*wish]time.Time) {
+	line := slices.DeleteFunc(slices.Clone(f.wishes), func(x *wish) bool { return !x.inLine() })
+	slices.SortStableFunc(line, func(a, b *wish) int {
+		if a.leads != b.leads {
+			return map[bool]int{true: -1, false: 1}[a.leads]
+		}
+		return a.came.Compare(b.came)
+	})
+	worldFull := slices.ContainsFunc(nodes, func(r room) bool { return r.full })
+	var head *wish
+	fitting := map[*wish]bool{}
+	for _, x := range line {
+		fitting[x] = time.Since(f.outage) > settleTime && f.fits(x, head, nodes)
+		if head == nil && !(x.forWorld() && worldFull) { // no room would help them
+			head = x
+		}
+	}
+	for _, x := range f.wishes {
+		switch {
+		case !fitting[x]:
+			delete(idle, x)
+		case idle[x].IsZero():
+			idle[x] = time.Now()
+		case time.Since(idle[x]) > idleFor:
+			f.fail(x, waitsBesideRoom, "%+v; the line is %v", nodes, line)
+		}
+	}
+}
+
+// checkCoverage fails a run in which some way in has not been through the line.
+func (f *festival) checkCoverage() {
+	waited := map[string]int{}
+	for _, x := range f.wishes {
+		if x.match != "" && x.ended.Sub(x.came) > closeCall {
+			waited[fmt.Sprint(x.way.path, map[bool]string{true: " world"}[x.forWorld()])]++
+		}
+	}
+	f.T.Logf("%d wishes; served after a wait: %v", len(f.wishes), waited)
+	ways := []string{byRoom.path, byQuickplay.path, "/v1/enter", "/v1/enter world", "/v1/queue", backendPath}
+	for _, path := range ways {
+		if waited[path] == 0 {
+			f.fail(path, "is not tested", "nobody has waited for it")
+		}
+	}
+}

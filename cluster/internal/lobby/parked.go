@@ -16,7 +16,7 @@ const (
 	maxSearches = 32              // of that sort in one pass
 
 	// partyLead puts a party before those who have no seat yet. It has waited for its room, which it holds until it
-	// gets a match. Behind them, it would see all room go to further parties' rooms. A room has that lead for one match.
+	// gets a match. Behind them, it would see all room go to further parties' rooms. A room has that lead once.
 	partyLead = 24 * time.Hour
 
 	// inheritFor is the least time that a ticket has left under a new leader, which does not know who was parked.

@@ -157,9 +157,9 @@ func (c *Controller) handleTurn(ctx context.Context, _ string, in turnRequest) (
 type Attempt func(access lobby.Access, called bool) lobby.Outcome
 
 // Wait makes attempts for a player, on the caller's goroutine: at once unless this is a poll, which has both a place in
-// line and a limit, and then at their turns. It returns their place if they still wait after limit. Otherwise the result
-// of the last attempt stands, which may be a refusal if the line is full or the leader has none; if ctx has ended,
-// there may have been no attempt.
+// line and a limit, and then at their turns. It returns their place if they still wait after limit. Otherwise the
+// result of the last attempt stands, which may be a refusal if the line is full or the leader has none; if ctx has
+// ended, there may have been no attempt.
 func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) *lobby.Spot {
 	polls := in.Since != 0 && limit > 0
 	if !polls && !c.refusesNewcomer(&in, try) {
@@ -198,7 +198,8 @@ func (c *Controller) refusesNewcomer(in *lobby.Waiter, try Attempt) bool {
 	access := c.Access(in.Need)
 	outcome := try(access, false)
 	if outcome == lobby.Served && in.Since != 0 {
-		c.batch.add(statusRequest{Waiter: &lobby.Waiter{Player: in.Player, Since: in.Since, Outcome: outcome}}, batchSoon)
+		used := lobby.Waiter{Player: in.Player, Since: in.Since, Outcome: outcome}
+		c.batch.add(statusRequest{Waiter: &used}, batchSoon)
 	}
 	if len(access.Create) > 0 {
 		in.Outcome = outcome

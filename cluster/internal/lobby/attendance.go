@@ -46,7 +46,7 @@ var never = time.Unix(0, math.MaxInt64)
 func (m *Matcher) Unchecked(now time.Time) (list []*Ticket) {
 	for id, a := range m.attendance {
 		every := attendEvery
-		if w := m.line.tickets[id]; w != nil && w.position > farBack && a.present {
+		if w := m.line.tickets[id]; w != nil && w.position > farBack && a.present && !m.line.awaits(now) {
 			every = attendFarBack
 		}
 		if now.Truncate(every).After(a.checked) { // all at once, so that they share their calls
@@ -76,7 +76,7 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 		a.silent = now
 	}
 	t, was := m.tickets[id], a.present
-	a.present, a.resting, a.checked = p != Missing && (p != Resting || was), p == Resting, now
+	a.present, a.resting, a.checked = p != Missing, p == Resting, now
 	if !a.present || !was {
 		m.rest(id)
 	}
@@ -91,13 +91,10 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 	return p < Resting && now.Sub(a.silent) >= limit && m.checkOf(id) == nil
 }
 
-// Withdraw dissolves a proposal because some of its players will not come, or rest. Those are skipped until they poll.
+// Withdraw dissolves a proposal because some of its players will not come.
 func (m *Matcher) Withdraw(p *Proposal) {
 	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
 		for _, id := range p.Tickets {
-			if a := m.attendance[id]; a != nil && a.resting {
-				a.present = false
-			}
 			m.rest(id) // it could not be deferred while it was held
 		}
 	}

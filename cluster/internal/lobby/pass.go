@@ -114,8 +114,7 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 	for byNode := map[string]int{}; len(p.rest) > 0; p.rest = p.rest[1:] {
 		w := p.rest[0]
 		home := w.Regions[0]
-		present := m.present(now, w)
-		if !p.serves(home) || !present && !m.resting(now, w) {
+		if !p.serves(home) || !m.present(now, w) {
 			continue
 		}
 		if len(turns) >= min(1+m.line.streak[home]/2, maxTurns) || byNode[w.node] >= nodeTurns ||
@@ -131,15 +130,16 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 		}
 		switch {
 		case turn.None():
-		case !present:
-			m.line.await(now, p, w)
 		case w.ticket == nil:
 			byNode[w.node]++
 			turns = append(turns, turn)
 		case now.Sub(w.failed) < time.Second:
 			m.line.refuse(now, p, turn, Full)
 		default:
-			if turn.Proposal = m.proposeFor(now, p, w, turn.Create); turn.Proposal != nil {
+			if turn.Proposal = m.proposeFor(now, p, w, turn.Create); turn.Proposal != nil && m.Rests(turn.Proposal) {
+				m.Withdraw(turn.Proposal)
+				m.line.await(now, p, w)
+			} else if turn.Proposal != nil {
 				byNode[w.node]++
 				turn.need = m.NeedOf(now, turn.Proposal)
 				turns = append(turns, turn)
@@ -213,7 +213,7 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 	case w.ticket != nil: // it keeps its place until it is assigned
 	case outcome == Served:
 		l.serve(now, w)
-	case outcome == NotFound && m.resting(now, w):
+	case outcome == NotFound && w.rests && m.present(now, w):
 		l.await(now, p, w)
 	case outcome != NotFound || !w.missed.IsZero() && now.Sub(w.missed) > missFor:
 		w.gone = true

@@ -1,6 +1,9 @@
 package lobby
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // The polls of a long line would take the CPU time of many matches. So a player whose turn cannot come soon rests after
 // each poll, and counts as present meanwhile. If their turn comes all the same, as when a node is added, the line waits
@@ -18,22 +21,24 @@ const (
 
 // restOf returns the Spot.Rest of an entry. The players of a party would seldom be back at the same time.
 func (l *line) restOf(now time.Time, w *waiter) time.Duration {
-	if !w.far || w.players > 1 || now.Sub(l.awaited) < presentFor {
+	if !w.far || w.players > 1 || l.awaits(now) {
 		return 0
 	}
 	return restFor
 }
 
-// resting reports whether an entry may be in a rest, so that a turn would not find it.
-func (m *Matcher) resting(now time.Time, w *waiter) bool {
-	if w.ticket == nil {
-		return w.rests && m.present(now, w)
-	}
-	a := m.attendance[w.ticket.ID]
-	return !w.removed && a != nil && a.resting && !m.hasRoom(w)
+// awaits reports whether a turn has lately come to somebody who rests.
+func (l *line) awaits(now time.Time) bool { return now.Sub(l.awaited) < presentFor }
+
+// Rests reports whether a player of a proposal rests, and would not hear of it in time.
+func (m *Matcher) Rests(p *Proposal) bool {
+	return slices.ContainsFunc(p.Tickets, func(id string) bool {
+		a := m.attendance[id]
+		return a != nil && a.resting
+	})
 }
 
-// await keeps the rest of a pass from overtaking a player who rests.
+// await keeps the rest of a pass from overtaking an entry that rests, or whose opponent does.
 func (l *line) await(now time.Time, p *Pass, w *waiter) {
 	l.awaited, p.missing = now, append(p.missing, w)
 }

@@ -74,11 +74,11 @@ func TestLineWaitsForAPlayerWhoRests(t *testing.T) {
 func TestRestingTicketKeepsItsTurn(t *testing.T) {
 	l := newLab(t)
 	l.park("a", "b")
-	l.wait("c", "room", 0)
 	m := l.matcher
 	m.attendance[id("a")] = &attendance{present: true}
 	m.Attend(l.clock, id("a"), Resting, "", 0)
-	m.Withdraw(m.NextTurns(l.clock, m.BeginPass(l.clock))[0].Proposal)
+	l.clock = l.clock.Add(3 * time.Second)
+	l.wait("c", "room", 0)
 	l.wantTurns("[]")
 	m.Recount(l.clock)
 	if n := m.LineStatus().Waiting[""]; n != 3 {

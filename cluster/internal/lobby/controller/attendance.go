@@ -140,7 +140,7 @@ func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing m
 		}
 		answer.Away = answer.Away || !ok
 		attention[p.Ticket] = min(attention[p.Ticket], answer.attention())
-		missing[p.Ticket] = attention[p.Ticket] == lobby.Missing || attention[p.Ticket] == lobby.Resting
+		missing[p.Ticket] = attention[p.Ticket] == lobby.Missing
 	}
 	t.match(func(m *lobby.Matcher) {
 		for _, x := range tickets {
@@ -171,9 +171,17 @@ func (t *term) complete(proposals []lobby.Proposal) []lobby.Proposal {
 	missing, _ := t.rollCall(t.ctx, tickets)
 	return slices.DeleteFunc(proposals, func(p lobby.Proposal) bool {
 		incomplete := slices.ContainsFunc(p.Tickets, func(id string) bool { return missing[id] })
-		if incomplete {
-			t.match(func(m *lobby.Matcher) { m.Withdraw(&p) })
-		}
+		t.match(func(m *lobby.Matcher) {
+			switch rests := m.Rests(&p); {
+			case incomplete || rests && p.Match != "":
+				m.Withdraw(&p)
+			case rests: // the line waits for them at their turn
+				m.Park(t.now(), &p, "")
+			default:
+				return
+			}
+			incomplete = true
+		})
 		return incomplete
 	})
 }

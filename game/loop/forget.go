@@ -21,6 +21,9 @@ func (m *Match) Forget(id, why string) error {
 
 func (p *planner) forgetPlayer(id string, why []byte) {
 	p.kick(id, why, false)
+	if p.waiting != nil && p.waiting.ID == id {
+		p.waiting = nil
+	}
 	if p.core.head.World && id != "" && len(id) <= journal.MaxString {
 		p.event(journal.Event{Kind: journal.EventForget, Data: []byte(id)})
 	}

@@ -9,9 +9,9 @@ type Kept struct {
 // Keep returns what a new room keeps: all its seats, unless it is so large that it would have to wait until most of
 // the node is empty, or for ever. It reads only the limits of n.
 func (l *Ledger) Keep(n *Node, class Class, seats int) Kept {
-	half, counted := max(SmallMatch, n.MaxPlayers/2), seats
+	half, counted := n.MaxPlayers/2, seats
 	if seats > n.MaxPlayers {
-		counted = min(half, n.MaxPlayers)
+		counted = min(max(SmallMatch, half), n.MaxPlayers)
 	}
 	cores, least := l.limit(n, targetShare, Optional)
 	for n.Cores > 0 && counted > SmallMatch &&
@@ -21,7 +21,7 @@ func (l *Ledger) Keep(n *Node, class Class, seats int) Kept {
 	if counted == seats && seats <= half {
 		return Kept{seats, seats}
 	}
-	return Kept{max(1, min(SmallMatch, n.MaxPlayers/2)), counted}
+	return Kept{max(1, min(SmallMatch, half)), counted}
 }
 
 // Friends returns how many players the new rooms of a node still expect to connect.

@@ -11,7 +11,8 @@ func TestARoomKeepsAllSeatsUnlessItIsTooLarge(t *testing.T) {
 		cores             float64
 		want              Kept
 	}{
-		{4, 4, 0, Kept{4, 4}},
+		{4, 8, 0, Kept{4, 4}},
+		{16, 16, 0, Kept{8, 16}}, // or it would wait for an empty node
 		{100, 200, 0, Kept{100, 100}},
 		{100, 199, 0, Kept{16, 100}},
 		{255, 200, 0, Kept{16, 100}},

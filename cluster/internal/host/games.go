@@ -21,7 +21,7 @@ func (l Games) Find(name string) (game.Def, error) {
 		}
 		names = append(names, g.Name)
 	}
-	return game.Def{}, fmt.Errorf("%w: %.40q (this node has %s)", admin.ErrGame, name, strings.Join(names, ", "))
+	return game.Def{}, fmt.Errorf("%w: %.40q (this server has %s)", admin.ErrGame, name, strings.Join(names, ", "))
 }
 
 // Loading returns the definition with which loop.Upgrade takes over a match that was created from spec. version runs

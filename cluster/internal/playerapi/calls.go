@@ -125,11 +125,11 @@ func op[In, Out any](a *API, id, pattern string, status int, summary, problems s
 			if err == nil {
 				out, err = f(r, in)
 			}
+			if entries[id] { // a place in line is no lockout
+				a.cfg.Lockouts.Add(lockout.Of(err))
+			}
 			if pend(w, r, id, err) {
 				return
-			}
-			if entries[id] {
-				a.cfg.Lockouts.Add(lockout.Of(err))
 			}
 			switch {
 			case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):

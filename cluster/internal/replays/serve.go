@@ -37,7 +37,9 @@ var (
 	errViewpoint = httpapi.NewProblem(http.StatusForbidden, "forbidden", "the link does not allow this viewpoint")
 	errNoSegment = httpapi.NewProblem(http.StatusNotFound, "no-replay", "this link has no such segment, or not yet")
 	errDamaged   = httpapi.NewProblem(http.StatusInternalServerError, "replay-damaged",
-		"this part of the replay is damaged on every node that has it")
+		"this part of the replay is damaged")
+	errUnreadable = httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable",
+		"the replay cannot be read right now").RetryAfter(time.Second)
 	errBusy = peers.Unavailable("too many viewers want different segments")
 )
 
@@ -58,6 +60,8 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if errors.Is(err, segment.ErrDamaged) {
 		err = errDamaged
+	} else if errors.Is(err, admin.ErrUnreachable) {
+		err = errUnreadable
 	}
 	if err != nil && !admin.Fail(w, err) {
 		s.report("cannot serve a replay", err, "match", link.Match)

@@ -165,7 +165,7 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 	case node == r.self:
 		return "", nil
 	case l.Record.State == directory.Lost && l.Result == "":
-		return "", fmt.Errorf("%w: its node has failed", admin.ErrNotFound)
+		return "", fmt.Errorf("%w: its server has failed", admin.ErrNotFound)
 	default:
 		return node, nil
 	}

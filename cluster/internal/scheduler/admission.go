@@ -200,7 +200,7 @@ func (s *Scheduler) claimLocked(in roomRequest) admission.Claim {
 	in = s.withDefaults(in)
 	c := admission.Claim{Class: s.classOf(in), Seats: likelySeats(in.Match, in.Seats), Players: in.Players}
 	c.Leaving = in.Leaving
-	if in.Players > 0 && rooms.Code(in.Match) != "" { // only a new room brings a player
+	if in.Players > 0 && rooms.Code(in.Match) != "" && !in.running { // a room that is woken brings no player
 		c.Kept = s.ledger.Keep(&s.node, c.Class, in.Seats)
 	}
 	return c

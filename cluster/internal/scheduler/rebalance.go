@@ -177,6 +177,7 @@ func (s *Scheduler) Offer(ctx context.Context, m *host.Match, move balance.Move,
 
 func (s *Scheduler) handleOffer(_ context.Context, sender string, in offer) (bool, error) {
 	in.Move, in.copied = false, s.cfg.Copied(in.Match) // the match does not have to move
+	in.running = true
 	spare := in.copied || s.cfg.Memory.Spare(in.Bytes)
 	s.making.Lock()
 	r := s.reportLocked()

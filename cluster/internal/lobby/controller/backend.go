@@ -50,11 +50,22 @@ func (c *Controller) inTurn(ctx context.Context, spec admin.MatchSpec, place str
 	case spec.Region != "" && !slices.Contains(c.regions(), spec.Region): // waiting does not cure that
 		return create(nil)
 	case access.None() || repeated:
-		c.Wait(ctx, lobby.Waiter{Need: need, Player: place}, backendWait, try)
+		c.waitBriefly(ctx, lobby.Waiter{Need: need, Player: place}, try)
 	default:
 		try(access, false)
 	}
 	return err
+}
+
+// waitBriefly is Wait for one request of a backend. The line waits for the next one only once a place has been asked
+// for twice. Otherwise keys that are never repeated would hold up each other, and all players, beside free room.
+func (c *Controller) waitBriefly(ctx context.Context, in lobby.Waiter, try Attempt) {
+	began := time.Now()
+	spot := c.Wait(ctx, in, backendWait, try)
+	if spot != nil && spot.Waited <= time.Since(began) {
+		in.Outcome = lobby.Gone
+		c.batch.add(statusRequest{Waiter: &in}, batchSoon)
+	}
 }
 
 // CreateIn creates a match in one of the regions of InTurn. Unlike failover.Order.Regions, they do not change its spec.

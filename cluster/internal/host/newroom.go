@@ -35,15 +35,15 @@ func (h *Host) ReleaseRooms(ctx context.Context, creator string) {
 func (h *Host) handleReleaseRooms(_ context.Context, _, creator string) (out peers.Nothing, _ error) {
 	ids := h.cfg.Players.IDs(creator)
 	for _, m := range h.Involving(ids) {
-		if slices.Contains(ids, m.creator()) {
+		if slices.Contains(ids, m.Creator()) {
 			m.replaced.Store(true)
 		}
 	}
 	return out, nil
 }
 
-// creator returns the player who has got the first seat of a match that has begun on this node, or "".
-func (m *Match) creator() string {
+// Creator returns the player who has got the first seat of a match that has begun on this node, or "". Any goroutine.
+func (m *Match) Creator() string {
 	if m.First > 0 {
 		return ""
 	}

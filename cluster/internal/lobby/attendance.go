@@ -76,7 +76,9 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 		a.silent = now
 	}
 	t, was := m.tickets[id], a.present
-	a.present, a.resting, a.checked = p != Missing, p == Resting, now
+	a.present = p != Missing
+	a.resting = p == Resting
+	a.checked = now
 	if !a.present || !was {
 		m.rest(id)
 	}

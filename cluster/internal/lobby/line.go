@@ -242,7 +242,9 @@ func (l *line) forget(w *waiter) {
 // backdate moves an entry up to a time of arrival, if that is earlier.
 func (l *line) backdate(w *waiter, since int64) {
 	if since < w.since {
-		w.since, w.far, l.unsorted = since, false, true
+		w.since = since
+		w.far = false
+		l.unsorted = true
 	}
 }
 
@@ -275,7 +277,8 @@ func AfterRestart(region string) LineStatus {
 func (m *Matcher) Inherit(now time.Time, last LineStatus, restarted bool) {
 	m.began = now
 	if len(last.Closed) > 0 {
-		if m.line.opens = now.Add(regatherIn); restarted {
+		m.line.opens = now.Add(regatherIn)
+		if restarted {
 			m.line.opens = now.Add(restartIn)
 		}
 		m.line.merge("", last.Closed)
@@ -317,9 +320,13 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 		l.players[in.Player] = w
 		l.add(now, w)
 	case !w.counted && now.Sub(w.seen) >= presentFor: // what has held before their absence is out of date
-		w.missed, w.refusal, w.far = time.Time{}, "", false
+		w.missed = time.Time{}
+		w.refusal = ""
+		w.far = false
 	}
-	w.Need, w.node, w.gone = in.Need, node, false
+	w.Need = in.Need
+	w.node = node
+	w.gone = false
 	l.note(w.Need)
 	if in.Since != 0 {
 		l.backdate(w, in.Since)

@@ -46,7 +46,9 @@ type trend struct {
 // sample renews the trends, and begins a count of the line.
 func (p *pace) sample(now time.Time) {
 	p.samples = append(p.samples[max(0, len(p.samples)+1-longPace):], paceSample{now, p.served})
-	p.trends, p.staying, p.reach = p.trends[:0], 0, 0
+	p.trends = p.trends[:0]
+	p.staying = 0
+	p.reach = 0
 	p.patience.renew()
 	for n, whole := shortPace, false; !whole; n *= 2 {
 		whole = n >= len(p.samples)

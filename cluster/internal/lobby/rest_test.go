@@ -39,7 +39,8 @@ func TestOnlyTheBackOfALineRests(t *testing.T) {
 func TestNobodyRestsWithinReachOfAWave(t *testing.T) {
 	p, now := new(pace), time.Unix(0, 0)
 	for second := range 300 {
-		if now = now.Add(time.Second); second%60 == 5 {
+		now = now.Add(time.Second)
+		if second%60 == 5 {
 			p.served += 600
 		}
 		p.sample(now)
@@ -48,7 +49,8 @@ func TestNobodyRestsWithinReachOfAWave(t *testing.T) {
 	if p.beyondReach() {
 		t.Errorf("the next wave is not expected: %+v", p.trends)
 	}
-	if p.count(600, 0); !p.beyondReach() {
+	p.count(600, 0)
+	if !p.beyondReach() {
 		t.Errorf("two waves are expected at once: %+v", p.trends)
 	}
 }

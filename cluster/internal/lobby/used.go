@@ -77,11 +77,13 @@ func (m *Matcher) FollowSeat(r SeatReport) {
 	case r.Match != u.match || u.final:
 		return
 	case r.State == SeatLost:
-		if u.returned = true; w != nil {
+		u.returned = true
+		if w != nil {
 			l.backdate(w, u.since)
 		}
 	case r.State == SeatTaken:
-		if u.returned, u.final = false, true; w != nil && w.since < u.at {
+		u.returned, u.final = false, true
+		if w != nil && w.since < u.at {
 			l.forget(w)
 		}
 	}

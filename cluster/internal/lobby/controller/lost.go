@@ -20,7 +20,13 @@ func (c *Controller) reportSeat(player, match string, state lobby.SeatState) {
 }
 
 // Left takes a match that has left this node, after which the host no longer lists it. It does not block.
-func (c *Controller) Left(m *host.Match) { c.lost.note(m) }
+func (c *Controller) Left(m *host.Match) {
+	c.lost.note(m)
+	// The response that names a new room may have been lost, and no other request leads to that room.
+	if i := m.Info(); i.Outcome == loop.OverEmpty && i.Entered == 0 && m.Creator() != "" {
+		c.reportSeat(m.Creator(), i.ID, lobby.SeatLost)
+	}
+}
 
 // lostSeats tells the leader whose reservations are worthless, because their match on this node has ended or locked.
 // It repeats that once a second until they expire, since the leader may hear of a seat only after its loss. The zero

@@ -35,7 +35,8 @@ func (c *Controller) lineStatus() lobby.LineStatus {
 
 func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (peers.Nothing, error) {
 	news.heard = time.Now()
-	if last := c.line.Load(); !news.Relayed {
+	last := c.line.Load()
+	if !news.Relayed {
 		c.line.Store(&news)
 	} else if last == nil || last.restored {
 		c.line.CompareAndSwap(last, &news)
@@ -182,7 +183,8 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 			}
 			return unlisted(in)
 		}
-		if in.Since = 0; polls && !c.refusesNewcomer(&in, try) { // the place is used up
+		in.Since = 0
+		if polls && !c.refusesNewcomer(&in, try) { // the place is used up
 			return nil
 		}
 	}
@@ -267,7 +269,9 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 				spot.Estimate = lobby.Remaining(spot.Estimate, time.Since(heard))
 				return spot, false, nil
 			}
-			timer, deposed, answer = time.After(lobby.ReportEvery), nil, report("", batchEvery)
+			timer = time.After(lobby.ReportEvery)
+			deposed = nil
+			answer = report("", batchEvery)
 		case x := <-w.turns:
 			outcome := try(x.access, true)
 			x.outcome <- outcome

@@ -173,7 +173,10 @@ func (c *crowd) send(id string, by way, patience time.Duration) *fan {
 
 // wait returns the reply that has a match, or one that is final. It is empty if ctx ends first.
 func (c *crowd) wait(ctx context.Context, rng *rand.Rand, f *fan) reply {
-	method, path, body, query := "POST", f.way.path, f.way.body, url.Values{"line": {cmp.Or(f.token, "new")}}
+	method := "POST"
+	path := f.way.path
+	body := f.way.body
+	query := url.Values{"line": {cmp.Or(f.token, "new")}}
 	if c.current {
 		query.Set("pending", "true")
 	}

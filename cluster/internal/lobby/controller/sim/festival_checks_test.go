@@ -131,7 +131,8 @@ func (f *festival) survey() (nodes []room) {
 			i := m.Info()
 			pending, _ := m.Reservations(i)
 			taken := i.Taken + len(pending)
-			if seats += len(i.Present) - i.Taken + taken; time.Since(m.Began) < 32*time.Second {
+			seats += len(i.Present) - i.Taken + taken
+			if time.Since(m.Began) < 32*time.Second {
 				seats += i.Seats - taken
 			}
 			switch free := taken < i.Seats && !i.Locked; {

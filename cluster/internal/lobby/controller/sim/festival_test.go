@@ -135,7 +135,8 @@ func (m lockable) Step(t *game.Tick) {
 func newFestival(w *simtest.World, limit string, nodes int, variant string) *festival {
 	f := &festival{limit: limit, variant: variant, nodes: nodes, data: w.T.TempDir(),
 		inside: map[string][]*simtest.Visitor{}, closed: map[string]bool{}, kept: map[string]bool{}}
-	if w.Conditions.Hz, w.Conditions.Load = 5, 0; limit == byCPU {
+	w.Conditions.Hz, w.Conditions.Load = 5, 0
+	if limit == byCPU {
 		w.Conditions.Load = map[int]float64{1: 0.14, 3: 0.08}[nodes]
 	}
 	f.crowd = newCrowd(w, 100, f.configure)
@@ -146,15 +147,25 @@ func newFestival(w *simtest.World, limit string, nodes int, variant string) *fes
 func (f *festival) configure(c *cluster.Config) {
 	def, env := &c.Games[0], nodetest.Env(c)
 	start := def.New
-	def.Seats, def.Watchable, def.New = matchSeats, true, func(s game.Setup) (game.Match, error) {
+	def.Seats = matchSeats
+	def.Watchable = true
+	def.New = func(s game.Setup) (game.Match, error) {
 		m, err := start(s)
 		return lockable{m}, err
 	}
 	world := *def
-	world.Name, world.Seats, world.Worlds, world.WorldLine = "world", 2, true, true
-	c.Games, c.SeatHold, c.AddressRate = append(c.Games, world), 20*time.Second, 10_000
+	world.Name = "world"
+	world.Seats = 2
+	world.Worlds = true
+	world.WorldLine = true
+	c.Games = append(c.Games, world)
+	c.SeatHold = 20 * time.Second
+	c.AddressRate = 10_000
 	if f.nodes == 1 {
-		c.Gossip, c.Link, c.Data, c.Durable = "", "", f.data, true
+		c.Gossip = ""
+		c.Link = ""
+		c.Data = f.data
+		c.Durable = true
 	} else {
 		c.Store, env.SharedFile = filepath.Join(f.data, "players.db"), true
 	}

@@ -76,7 +76,9 @@ func (v *visitor) want(by way) *wish {
 	x := &wish{fan: fan{ID: v.ID, way: by, came: time.Now(), estimates: map[time.Time]time.Duration{}}}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	x.earliest, x.leaders, v.wishes = x.came, v.leaders, append(v.wishes, x)
+	x.earliest = x.came
+	x.leaders = v.leaders
+	v.wishes = append(v.wishes, x)
 	return x
 }
 
@@ -93,7 +95,8 @@ func (v *visitor) stand(x *wish, patience time.Duration) reply {
 func (v *visitor) attend(x *wish, present bool, match string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if x.present = (time.Time{}); present {
+	x.present = (time.Time{})
+	if present {
 		x.present = time.Now()
 	}
 	if match != "" {

@@ -19,9 +19,11 @@ func TestSimLineIsFair(t *testing.T) {
 	for name, ways := range map[string][]way{
 		"tickets": {byQueue("duel")}, "quickplay": {byQuickplay}, "mixed": {byQueue("duel"), byQuickplay, alone},
 	} {
-		t.Run(name, func(t *testing.T) {
-			simtest.Share(t, 1, 10, func(w *simtest.World) { rush(w, ways, len(ways) > 1) })
-		})
+		for _, kill := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, " kill ", kill), func(t *testing.T) {
+				simtest.Share(t, 1, 10, func(w *simtest.World) { rush(w, ways, kill) })
+			})
+		}
 	}
 }
 
@@ -363,6 +365,23 @@ func TestSimLineGoesOnBesideASlowRegion(t *testing.T) {
 	})
 }
 
+func TestSimLineSavesSeatsForALargeMatch(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 100, func(c *cluster.Config) { c.MaxPlayers = 6 })
+		c.life = 8 * time.Second
+		w.Grow(1)
+		var large *fan
+		for i := range 40 {
+			c.send(fmt.Sprint("g", i), []way{byQueue("duel"), byQuickplay}[i/2%2], time.Hour)
+			for k := 0; i == 10 && k < 6; k++ {
+				large = c.send(fmt.Sprint("large", k), byQueue("six"), time.Hour)
+			}
+			time.Sleep(700 * time.Millisecond)
+		}
+		c.served(large)
+	})
+}
+
 func TestSimLineGivesABackendItsTurn(t *testing.T) {
 	for name, x := range map[string]struct{ key, body string }{
 		"plain": {"", "{}"}, "key": {"k", "{}"}, "name": {"", `{"name":"town"}`},
@@ -426,6 +445,27 @@ func TestSimLineIsOneProblem(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		if list := c.problems(); len(list) != 1 || !strings.Contains(list[0], "wait in line: 1") {
 			w.Fail("with a line: %q", list)
+		}
+	})
+}
+
+// A proxy drops the response that names a new room, so its creator asks again.
+func TestSimLineGivesBackThePlaceOfARoomThatNobodyHasEntered(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 1, func(c *cluster.Config) { c.EmptyAfter = 5 * time.Second })
+		w.Grow(1)
+		for _, id := range []string{"host", "first", "second", "third"} {
+			time.Sleep(3 * time.Second)
+			c.send(id, byRoom, time.Hour)
+		}
+		await := func(f *fan) {
+			c.Eventually(5*time.Minute, func() bool { return c.see(f).match != "" })
+			c.served(f)
+		}
+		await(c.fans[1])
+		await(c.send("first", byRoom, time.Hour))
+		if c.see(c.fans[3]).match != "" {
+			w.Fail("the first in line was served after the third")
 		}
 	})
 }

@@ -54,6 +54,8 @@ type Client struct {
 
 	replays bool // it gets its messages from a replay, and its links have no socket
 
+	visits *visits // of the Server that has issued its place, or nil; locks itself
+
 	replaced atomic.Int32 // refusals with 4005 in races since the last welcome
 
 	// Owned by the goroutine that serves: that of Run, or of the runner that has won a race while Run waits for it.
@@ -143,8 +145,9 @@ func newClient(cfg Config) *Client {
 		place: Place{
 			Server: cfg.place.Server, Match: cfg.place.Match, URL: cfg.URL, Token: cfg.Token, Resume: cfg.Resume,
 			Player: cfg.place.Player, StableID: cfg.place.StableID, Game: cfg.place.Game,
-			ClientVersion: cfg.ClientVersion, visits: cfg.place.visits,
+			ClientVersion: cfg.ClientVersion,
 		},
+		visits: issued.find(cfg.Token),
 	}
 }
 

@@ -19,9 +19,12 @@ const reasonCapacity = "capacity"
 // staleAfter is the number of failed requests in a row after which a position is no longer shown.
 const staleAfter = 5
 
-// blindWait is how long a caller waits who can neither see the line nor cancel, and how long one who sees it waits for
-// a node's first answer.
+// blindWait is how long a caller waits who can neither see the line nor cancel, and how long one who sees it, or has a
+// stored place, waits for a node's first answer.
 const blindWait = 15 * time.Second
+
+// lineTokenLife is how long the token of a place in line is good for.
+const lineTokenLife = 30 * time.Minute
 
 // pendingQuery asks for status 202 in place of a 503 that only says to wait, which proxies take for a failure.
 const pendingQuery = "pending=true"
@@ -141,36 +144,60 @@ func isOutage(err error) bool {
 	return ok
 }
 
+// A datedToken is a line token, and when a node has last sent it or the program has first presented it.
+type datedToken struct {
+	token string
+	at    time.Time
+}
+
+// setLineToken dates a token by the wall clock, which also runs while the device sleeps.
+func (s *Server) setLineToken(token string) {
+	s.LineToken, s.dated = token, datedToken{token, time.Now().Round(0)}
+}
+
+// restoreLineToken takes up the place in line of an earlier call or run, unless it has expired.
+func (s *Server) restoreLineToken() {
+	s.LineToken = cmp.Or(s.LineToken, s.visits.swapTurn(""))
+	switch {
+	case s.LineToken == "":
+	case s.LineToken != s.dated.token:
+		s.setLineToken(s.LineToken)
+	case time.Since(s.dated.at) > lineTokenLife:
+		s.LineToken = ""
+	}
+}
+
 // waitInLine repeats a request for a place while the servers are full. From then on, only ctx, blindWait or a
 // permanent error ends the wait. It keeps s.LineToken up to date.
 func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, query string) error) error {
 	shown := statusFunc(ctx) != nil
 	blind := ctx.Done() == nil && !shown
-	s.LineToken = cmp.Or(s.LineToken, s.visits.swapTurn(""))
-	var cause error // why the player waits: the last refusal for want of room, or else an outage
+	s.restoreLineToken()
+	var full error // the last refusal for want of room
 	wait, failures := "", 0
 	began := time.Now()
 	for request := ctx; ; request = once(ctx) {
 		sent := time.Now()
 		err := send(request, "?line="+url.QueryEscape(cmp.Or(s.LineToken, "new"))+wait+"&"+pendingQuery)
 		refused, _ := errors.AsType[*ServerError](err)
-		returning := cause == nil && s.LineToken != "" && (isOutage(err) || refused != nil && refused.Retry != 0)
-		if refused.isCrowded() || returning {
-			if blind && cause == nil {
-				var stop context.CancelFunc
-				ctx, stop = context.WithTimeout(ctx, blindWait)
-				defer stop()
-			}
-			cause = err
+		if refused.isCrowded() {
+			full = err
 		}
-		reaching := shown && time.Since(began) < blindWait && isOutage(err)
+		returning := s.LineToken != "" && (isOutage(err) || refused != nil && refused.Retry != 0)
+		reaching := time.Since(began) < blindWait && (returning || shown && isOutage(err))
+		if ctx.Done() == nil && blind && (full != nil || reaching) {
+			var stop context.CancelFunc
+			ctx, stop = context.WithTimeout(ctx, blindWait)
+			defer stop()
+		}
 		switch {
 		case err != nil && ctx.Err() != nil:
-		case !isTransient(err), cause == nil && !reaching:
+		case !isTransient(err), full == nil && !reaching:
 			return err
 		case refused != nil && refused.line != nil && refused.line.Token != "":
 			line := refused.line
-			s.LineToken, failures = line.Token, 0
+			s.setLineToken(line.Token)
+			failures = 0
 			wait = "&wait=" + pollTime(line.Position).String()
 			line.State, line.Reason = "waiting", reasonCapacity
 			reportStatus(ctx, line.QueueStatus)
@@ -180,14 +207,14 @@ func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, 
 			if wait == "" || failures >= staleAfter || refused != nil && refused.line != nil {
 				reportFailure(ctx, refused, time.Since(began))
 			}
-			pauseFor(ctx, retryPause(refused, failures, s.LineToken != "" || cause == nil))
+			pauseFor(ctx, retryPause(refused, failures, s.LineToken != "" || full == nil))
 		}
 		if ctx.Err() != nil && blind {
-			return cause
+			return cmp.Or(full, err)
 		}
 		if ctx.Err() != nil {
 			s.LineToken = ""
-			return fmt.Errorf("%w: %w", ctx.Err(), cmp.Or(cause, err))
+			return fmt.Errorf("%w: %w", ctx.Err(), cmp.Or(full, err))
 		}
 	}
 }

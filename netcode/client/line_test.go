@@ -32,7 +32,7 @@ func (s *lineScript) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !ok {
 		return nil, errors.New("connection refused")
 	}
-	resp := &http.Response{Header: http.Header{}, Body: io.NopCloser(strings.NewReader(body))}
+	resp := &http.Response{Status: status, Header: http.Header{}, Body: io.NopCloser(strings.NewReader(body))}
 	if status == "503" || status == "429" {
 		resp.Header.Set("Retry-After", "3")
 	}
@@ -217,7 +217,7 @@ func TestOutageBeforeTheFirstAnswer(t *testing.T) {
 	}{
 		{},
 		{shown: true, least: blindWait, most: blindWait + 7*time.Second},
-		{token: "a", least: time.Hour, most: time.Hour},
+		{token: "a", least: blindWait, most: blindWait + 7*time.Second},
 	} {
 		for _, answer := range []string{"", "502 <html>"} {
 			synctest.Test(t, func(t *testing.T) {
@@ -229,11 +229,25 @@ func TestOutageBeforeTheFirstAnswer(t *testing.T) {
 				s, began := (&lineScript{answers: []string{answer}}).server(), time.Now()
 				s.LineToken = c.token
 				_, err := s.Quickplay(ctx, "")
-				if took := time.Since(began); err == nil || took < c.least || took > c.most {
+				if took := time.Since(began); err == nil || took < c.least || took > c.most || s.LineToken != c.token {
 					t.Errorf("%+v, %q: %v after %v", c, answer, err, took)
 				}
 			})
 		}
+	}
+}
+
+func TestTurnIsKeptForHalfAnHour(t *testing.T) {
+	for minutes, want := range map[time.Duration]string{29: "line=a&pending=true", 31: "line=new&pending=true"} {
+		synctest.Test(t, func(t *testing.T) {
+			script := &lineScript{answers: []string{answerPending, `200 {"match_id":"m"}`}}
+			s := script.server()
+			_, first := s.Quickplay(t.Context(), "")
+			time.Sleep(minutes * time.Minute)
+			if _, err := s.Quickplay(t.Context(), ""); first != nil || err != nil || script.queries[2] != want {
+				t.Errorf("after %d minutes: %v, %v, %q", minutes, first, err, script.queries)
+			}
+		})
 	}
 }
 

@@ -218,7 +218,7 @@ func (c *Client) stand(l *link, standby string) {
 	}
 	if c.welcome.Standby = standby; standby != "" {
 		c.stoodBy = standby
-		c.cfg.place.visits.note(c.welcome.Match, standby)
+		c.visits.note(c.welcome.Match, standby)
 	}
 	l.guard(c.stoodBy != "" && c.stoodBy != l.addr)
 }
@@ -284,8 +284,8 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	resumed := c.count.connects.Load() > 0 && !c.arriving
 	c.arriving, c.url, c.wantKey, c.ping, c.pingAt = false, c.trying, 0, 0, 0
 	c.epoch = max(c.epoch, w.Epoch)
-	if c.count.connects.Load() == 0 && !c.cfg.place.Spectator {
-		c.cfg.place.visits.swapTurn("")
+	if c.count.connects.Load() == 0 && !w.Spectator {
+		c.visits.swapTurn("")
 	}
 	if w.Resume != "" {
 		c.resumeBy(w.Resume)
@@ -306,7 +306,7 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	}
 	c.resend(l)
 	c.stand(l, w.Standby)
-	c.cfg.place.visits.note(w.Match, c.url)
+	c.visits.note(w.Match, c.url)
 	l.startBeat()
 	c.cfg.Handler.Welcome(c, &c.welcome, resumed)
 	return true

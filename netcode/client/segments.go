@@ -82,7 +82,7 @@ func get(ctx context.Context, c *http.Client, address string) ([]byte, error) {
 	if resp.StatusCode == http.StatusOK {
 		return body, nil
 	}
-	switch refused := refusal(resp, body); refused.Type {
+	switch refused := refusal(resp, body, notResponding); refused.Type {
 	case "replay-damaged":
 		return nil, fmt.Errorf("%w: %w", ErrReplayDamaged, refused)
 	case "cannot-draw":

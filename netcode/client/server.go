@@ -26,8 +26,8 @@ import (
 // with a context that cannot be cancelled, they return the server's error of the type full after 15 seconds.
 // Join and JoinCode wait only with WithQueueStatus.
 //
-// If URL gives no answer within two seconds, Join, Watch, Report, ReplayLink and Rating ask the nodes at which the
-// player has recently been in that match.
+// If URL gives no answer within two seconds, Join, Watch, Resume, Report, ReplayLink and Rating ask the nodes at which
+// the player has recently been in that match.
 type Server struct {
 	// URL is the base URL of the server, such as http://127.0.0.1:8080.
 	URL string
@@ -58,6 +58,7 @@ type Server struct {
 	// LineToken proves the player's place in line for half an hour. A call that waits sets it before each status, and
 	// clears it when it gets a place or is cancelled. Store it with Token to keep the place across restarts.
 	LineToken string
+	dated     datedToken
 
 	// Pointers, so that a Server stays comparable.
 	measured *measurement
@@ -87,8 +88,6 @@ type Place struct {
 
 	Role    string `json:"role,omitempty"` // that a queue with roles has given the player
 	choices string // JSON, so that a Place stays comparable
-
-	visits *visits // of the Server that has issued it
 }
 
 // A ServerError is an error response from the player API.
@@ -181,6 +180,7 @@ func withinOrigin(c http.Client) *http.Client {
 // [*ServerError] with status 404. After any other failure it returns the place with its old URL, because the client may
 // still be able to connect.
 func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
+	s.visit(p)
 	at, err := s.route(ctx, p.Match)
 	var refused *ServerError
 	if errors.As(err, &refused) && refused.Status == http.StatusNotFound {
@@ -188,15 +188,16 @@ func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 	}
 	if err == nil {
 		p.URL = at
+		s.visits.note(p.Match, at)
 	}
-	p.ClientVersion, p.visits = s.ClientVersion, s.visited(p)
+	p.ClientVersion = s.ClientVersion
 	return p, nil // whoever does not answer now may when the client asks
 }
 
 // Config returns a configuration for [New] that joins the place with the handler h. The client looks the match up again
 // if it migrates to another node. Renew is not set.
 func (p Place) Config(h Handler) Config {
-	s := Server{URL: p.Server}
+	s := Server{URL: p.Server, visits: issued.find(p.Token)}
 	return Config{
 		URL: p.URL, Token: p.Token, Resume: p.Resume, Handler: h, ClientVersion: p.ClientVersion, place: p,
 		Locate: func(ctx context.Context, _ int) (string, error) { return s.route(ctx, p.Match) },
@@ -206,7 +207,7 @@ func (p Place) Config(h Handler) Config {
 // route asks where a match is played.
 func (s *Server) route(ctx context.Context, match string) (string, error) {
 	var a struct{ URL string }
-	err := s.call(ctx, http.MethodGet, "v1/route?match="+url.QueryEscape(match), nil, &a)
+	err := s.call(about(ctx, match), http.MethodGet, "v1/route?match="+url.QueryEscape(match), nil, &a)
 	return a.URL, err
 }
 
@@ -240,7 +241,6 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 type placeAnswer struct {
 	Place
 	Bearer string `json:"guest_token"`
-	Line   string `json:"line_token"`
 }
 
 // take keeps the tokens that come with a place. The line token is set aside until the player is in the match: if that
@@ -251,24 +251,22 @@ func (s *Server) take(a placeAnswer) Place {
 	}
 	a.StableID = cmp.Or(a.StableID, a.Player)
 	if a.Match != "" {
-		a.visits = s.visited(a.Place)
+		s.visit(a.Place)
 	}
-	if a.Match != "" && !a.Spectator {
-		if turn := cmp.Or(a.Line, s.LineToken); turn != "" {
-			s.visits.swapTurn(turn)
-		}
+	if a.Match != "" && !a.Spectator && s.LineToken != "" {
+		s.visits.swapTurn(s.LineToken)
 		s.LineToken = ""
 	}
 	return a.Place
 }
 
-// visited notes the node of a place, and returns s.visits, which it creates if necessary.
-func (s *Server) visited(p Place) *visits {
+// visit notes the node of a place, and lets the client that plays there add to s.visits.
+func (s *Server) visit(p Place) {
 	if s.visits == nil {
 		s.visits = new(visits)
 	}
 	s.visits.note(p.Match, p.URL)
-	return s.visits
+	issued.add(p.Token, s.visits)
 }
 
 // asPlayer makes a call as the player of the token, or as a new guest.
@@ -391,7 +389,11 @@ func (s *Server) send(ctx context.Context, base, method, path string, body, answ
 		return fmt.Errorf("server: %w", err)
 	}
 	if resp.StatusCode >= 300 {
-		e := refusal(resp, text)
+		unexplained := notResponding
+		if isOwnRoute(path) {
+			unexplained = resp.Status
+		}
+		e := refusal(resp, text, unexplained)
 		if isOwnRoute(path) && len(text) > 0 && strings.HasPrefix(resp.Header.Get("Content-Type"), "text/plain") {
 			e.Detail = fmt.Sprintf("%.300s", bytes.TrimSpace(text))
 		}
@@ -414,8 +416,9 @@ func (s *Server) send(ctx context.Context, base, method, path string, body, answ
 // notResponding is what a player reads if no node has answered.
 const notResponding = "the server is not responding"
 
-func refusal(resp *http.Response, text []byte) *ServerError {
-	e := &ServerError{Status: resp.StatusCode, Detail: notResponding}
+// refusal returns the error of a response. Its detail is unexplained if the response gives none.
+func refusal(resp *http.Response, text []byte, unexplained string) *ServerError {
+	e := &ServerError{Status: resp.StatusCode, Detail: unexplained}
 	var p struct{ Type, Detail string }
 	if json.Unmarshal(text, &p) == nil {
 		e.Type = p.Type[strings.LastIndexByte(p.Type, ':')+1:]

@@ -26,6 +26,42 @@ type visits struct {
 // A matchNode is the base URL of a node that has had a match, or its standby.
 type matchNode struct{ match, base string }
 
+// issued leads from a player token to the Server that has issued it. A Place cannot: it must equal its copy from JSON,
+// and a program may put its token into a Config of its own.
+var issued issuers
+
+// issuers holds the latest places of all Servers. A client that starts after its place has been overwritten plays as
+// usual, but tells its Server nothing.
+type issuers struct {
+	mu     sync.Mutex
+	next   int
+	places [1024]issuedPlace
+}
+
+type issuedPlace struct {
+	token  string
+	visits *visits
+}
+
+func (t *issuers) add(token string, v *visits) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.places[t.next] = issuedPlace{token, v}
+	t.next = (t.next + 1) % len(t.places)
+}
+
+// find returns the visits of the Server that has issued a token last, or nil.
+func (t *issuers) find(token string) *visits {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for age := range t.places {
+		if p := t.places[(t.next+len(t.places)-1-age)%len(t.places)]; p.token == token && token != "" {
+			return p.visits
+		}
+	}
+	return nil
+}
+
 // swapTurn replaces the token of the turn, and returns the previous one.
 func (v *visits) swapTurn(token string) string {
 	if v != nil {

@@ -1,10 +1,60 @@
 package client
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
 )
+
+func TestPlaceEqualsItsCopyFromJSON(t *testing.T) {
+	const answer = `200 {"match_id":"m","url":"ws://two/v1/play","token":"round trip","player_id":"p"}`
+	s := (&lineScript{answers: []string{answer}}).server()
+	place, err := s.Quickplay(t.Context(), "")
+	resumed, resumeErr := s.Resume(t.Context(), place)
+	if err := errors.Join(err, resumeErr); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range []Place{place, resumed, newClient(place.Config(nil)).Place()} {
+		var back Place
+		text, err := json.Marshal(p)
+		if err := errors.Join(err, json.Unmarshal(text, &back)); err != nil || back != p {
+			t.Errorf("%+v became %+v: %v", p, back, err)
+		}
+	}
+	if newClient(Config{URL: place.URL, Token: place.Token}).visits != s.visits {
+		t.Error("a client with a Config of its own does not reach the Server")
+	}
+}
+
+func TestIssuersForgetTheOldest(t *testing.T) {
+	var table issuers
+	first, later := new(visits), new(visits)
+	table.add("a", first)
+	table.add("b", first)
+	for range len(table.places) - 1 {
+		table.add("", later)
+	}
+	if table.find("a") != nil || table.find("b") != first || table.find("") != nil {
+		t.Error("it must know exactly the latest tokens")
+	}
+}
+
+func TestRouteFallsBack(t *testing.T) {
+	script := &lineScript{answers: []string{"", `200 {"url":"ws://three/v1/play"}`}}
+	p, err := script.server().Resume(t.Context(), Place{Match: "m", URL: "ws://two/v1/play"})
+	if err != nil || p.URL != "ws://three/v1/play" {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
+
+func TestOwnRouteIsNotCalledUnresponsive(t *testing.T) {
+	err := (&lineScript{answers: []string{`409 {"sold":true}`}}).server().Fetch(t.Context(), "buy", nil, nil)
+	if e, ok := errors.AsType[*ServerError](err); !ok || e.Detail != "409" {
+		t.Errorf("got %v, want the status line", err)
+	}
+}
 
 func TestFallbacks(t *testing.T) {
 	var v visits

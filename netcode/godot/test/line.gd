@@ -131,6 +131,16 @@ static func _test_giving_up(check: Callable) -> void:
 	game.status_changed.connect(show)
 	check.call((await server.enter()).error.type == "full", "a match does not show the server's own calls")
 	await session.frames(5)
+
+	server.queue_status_changed.connect(show)
+	session.give([DOWN])
+	var failed := await server.enter()
+	check.call(failed.error.status == 502 and session.line_token == "a", "a stored place outlasts a short outage only")
+	for age: int in [29, 31]:
+		session.dated_line = "%d a" % (Session.minute() - age)
+		check.call(session.line_token == ("a" if age == 29 else ""), "a place is kept for half an hour: %d" % age)
+	var refusal := session._parse_own(409, '{"sold":true}').error.text
+	check.call(refusal == "http://one responded with HTTP 409", "an own route is no proxy: %s" % refusal)
 	game.free()
 
 
@@ -149,8 +159,10 @@ static func _test_held_request(session: Scripted, ask: Callable, placed: String,
 	request.count_frame(0.1)
 	request.set_process(false)
 	check.call(not request.is_queued_for_deletion(), "a held request has more time")
+	Session.Code._last_hint = ""
 	await end.call()
 	await session.frames(3)
+	check.call(Session.Code._last_hint == "", "cancelling is no failure: %s" % Session.Code._last_hint)
 	check.call(not is_instance_valid(request), "cancelling %s aborts it" % ask.get_method())
 	session.url = url
 

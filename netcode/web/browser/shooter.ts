@@ -53,7 +53,7 @@ export class Shooter {
   constructor(command: readonly string[]) {
     this.child = follow(command, (line) => {
       if (line.startsWith('{')) this.report = JSON.parse(line) as Report;
-      else if (/ERROR|overtime:/.test(line)) this.errors.push(line);
+      else if (/ERROR|overtime:(?!.* is not responding)/.test(line)) this.errors.push(line); // tests kill nodes
     });
   }
 }

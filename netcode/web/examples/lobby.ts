@@ -10,7 +10,9 @@ export class Lobby {
   private wait: AbortController | undefined;
 
   constructor(url: string, show: (text: string) => void) {
-    this.server = new Server(url, { playerPerTab: true }); // so that you can test with two tabs
+    // Only under overtime dev is each tab a player, so that you can test with two tabs.
+    const playerPerTab = !!globalThis.document?.getElementById('overtime-dev');
+    this.server = new Server(url, { playerPerTab });
     this.show = show;
   }
 

@@ -17,7 +17,9 @@ function browser(...answers: (object | number)[]) {
     requests.push(`${init.method} ${url.slice('http://one/v1/'.length)} ${bearer}`);
     const a = answers.shift()!;
     if (typeof a !== 'number') return Response.json(a);
-    return new Response(a === 204 ? null : '{}', { status: a, headers: { 'Content-Type': 'application/problem+json' } });
+    const headers = { 'Content-Type': 'application/problem+json' };
+    const problem = a === 401 ? '{"type":"unauthorized"}' : '{}';
+    return new Response(a === 204 ? null : problem, { status: a, headers });
   };
   return { items, requests, page: () => new Server('http://one/', { players, fetch }) };
 }

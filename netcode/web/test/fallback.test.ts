@@ -8,7 +8,7 @@ type Server = InstanceType<typeof Server>;
 type Fault = 'refuses' | 'is silent' | 'has an error page';
 
 /** A player whose match was on the page's node, and has gone on at the node "two". */
-async function afterFailover(t: TestContext, match: string, singleUrl = false) {
+async function afterFailover(t: TestContext, match: string, singleUrl = false, base = 'http://one/') {
   const faults = new Map<string, Fault>();
   const asked: string[] = [];
   const fetch = async (url: string, init: RequestInit = {}) => {
@@ -21,7 +21,7 @@ async function afterFailover(t: TestContext, match: string, singleUrl = false) {
     if (String(init.body).includes('nobody')) return Response.json({ type: 'no-such-player' }, { status: 404 });
     return Response.json({ match_id: match, url: 'ws://one/v1/play', token: 't', player_id: 'g', state: 'rated' });
   };
-  const server = new Server('http://one/', { fetch, singleUrl });
+  const server = new Server(base, { fetch, singleUrl });
   new Rig(t, await server.quickplay()).join({ match, standby: 'ws://two/game/v1/play' });
   asked.length = 0;
   /** Lets time pass until a call has ended, and returns the ms that it took. */
@@ -32,7 +32,7 @@ async function afterFailover(t: TestContext, match: string, singleUrl = false) {
     for (; !(await Promise.race([ended, turn()])); ms += 100) t.mock.timers.tick(100);
     return ms;
   };
-  return { server, faults, asked, timed };
+  return { server, fetch, faults, asked, timed };
 }
 
 const calls = {
@@ -51,7 +51,9 @@ for (const [name, call] of Object.entries(calls)) {
       await call(server, match);
       assert.equal(asked.length, 1, 'a node that answers is the only one that is asked');
       faults.set('one', fault);
-      assert.ok((await timed(call(server, match))) <= (fault === 'is silent' ? 1200 : 200));
+      const due = fault !== 'is silent' ? 0 : name === 'rating' ? 6000 : 1000; // a long poll is no silence
+      const took = await timed(call(server, match));
+      assert.ok(took >= due && took <= due + 200, `${took} ms`);
       assert.deepEqual(asked.slice(1), [asked[0], asked[0]!.replace('one/', 'two/game/')]);
     });
   }
@@ -72,6 +74,26 @@ test('with singleUrl, no other node is asked', async (t) => {
   faults.set('one', 'refuses');
   await assert.rejects(server.report('single', 2, 'cheating'), { status: 0 });
   assert.deepEqual(asked, ['one/v1/reports']);
+});
+
+test('a token goes neither to a node without TLS nor to that of another server', async (t) => {
+  const { server, fetch, faults, asked } = await afterFailover(t, 'secure', false, 'https://one/');
+  faults.set('one', 'refuses').set('other', 'refuses');
+  for (const s of [server, new Server('http://other/', { fetch })]) {
+    await assert.rejects(s.report('secure', 2, 'cheating', { token: 't' }), { status: 0 });
+  }
+  assert.deepEqual(asked, ['one/v1/reports', 'other/v1/reports']);
+});
+
+test('an abort during the body is no failure of the server', async () => {
+  const stop = new AbortController();
+  const pull = (body: ReadableStreamDefaultController) => {
+    stop.abort();
+    body.error(stop.signal.reason);
+  };
+  const fetch = async () => new Response(new ReadableStream({ pull }, { highWaterMark: 0 }));
+  const report = new Server('http://one/', { fetch }).report('m', 2, 'cheating', { token: 't', signal: stop.signal });
+  await assert.rejects(report, { name: 'AbortError' });
 });
 
 test('the hint at --origins is for the console', async (t) => {

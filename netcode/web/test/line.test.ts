@@ -222,8 +222,8 @@ for (const call of ['join', 'joinLink'] as const) {
 }
 
 test('another tab continues the wait, also through an outage, until the player is in a match', async (t) => {
-  const given: Answer = [200, { ...place, line_token: 'again' }];
-  const { server, open, tokens, until } = scripted(t, pending, 'open', 'dead', given, [200, place], pending, 'open');
+  const given: Answer = [200, place];
+  const { server, open, tokens, until } = scripted(t, pending, 'open', 'dead', given, given, pending, 'open');
   void server.quickplay({ onStatus });
   await until(2);
   await Promise.all([open().createRoom({ onStatus }), until(4)]);
@@ -231,7 +231,23 @@ test('another tab continues the wait, also through an outage, until the player i
   entered.keep!('resume');
   void open().quickplay({ onStatus });
   await until(7);
-  assert.deepEqual(tokens(), ['new', 'a', 'a', 'a', 'again', 'new', 'a']);
+  assert.deepEqual(tokens(), ['new', 'a', 'a', 'a', 'a', 'new', 'a']);
+});
+
+test('a stored place outlasts an outage for 15 s, and is kept', async (t) => {
+  const { server, items, asked, tokens, until } = scripted(t, ...outage.slice(0, 16), [200, place]);
+  items.set('overtime.line http://one/', JSON.stringify({ id: 'g', token: 'a', at: Date.now() }));
+  t.mock.method(Math, 'random', () => 0);
+  await Promise.all([assert.rejects(server.quickplay({ onStatus }), { status: 0 }), until(16)]);
+  assert.equal(Math.floor((asked[15]!.at - asked[0]!.at) / 1000), 15);
+  await server.quickplay();
+  assert.equal(tokens()[16], 'a');
+});
+
+test("a proxy's 401 does not replace the player", async (t) => {
+  const { server, asked } = scripted(t, [401, '<h1>']);
+  await assert.rejects(server.quickplay(), { status: 401, type: '' });
+  assert.equal(asked.length, 1);
 });
 
 test('the match that a player is in does not discard their place for the next', async (t) => {

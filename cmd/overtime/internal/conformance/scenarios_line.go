@@ -72,11 +72,10 @@ func inLine(token string, position int, rest time.Duration) string {
 		token, position, rest.Seconds())
 }
 
-// place returns the body of a place in the scripted match, with further members.
-func (s *script) place(more ...string) string {
-	place := fmt.Sprintf(`"match_id":%q,"game":%q,"url":%q,"token":%q,"player_id":"ann"`,
+// place returns the body of a place in the scripted match.
+func (s *script) place() string {
+	return fmt.Sprintf(`{"match_id":%q,"game":%q,"url":%q,"token":%q,"player_id":"ann"}`,
 		s.match, s.game, s.home.url, playerToken)
-	return "{" + strings.Join(append(more, place), ",") + "}"
 }
 
 // admit lets in a client that has got a place.
@@ -175,12 +174,10 @@ func restartInLine(t *trial) {
 
 func keepTurn(t *trial) {
 	s, f := t.script(), t.front()
-	d := t.start(task{Server: f.url, Feature: featurePending, Unused: 2})
+	d := t.start(task{Server: f.url, Feature: featurePending, Unused: 1})
 	f.poll(quickplayRoute, "new", "", "at first").answer(http.StatusAccepted, inLine("a", 1, 0))
 	f.poll(quickplayRoute, "a", "3s", "at position 1").answer(http.StatusOK, s.place())
-	r := f.poll(quickplayRoute, "a", "", "after a place that it has not used")
-	r.answer(http.StatusOK, s.place(`"line_token":"b"`))
-	f.poll(quickplayRoute, "b", "", "after a place with a line_token").answer(http.StatusOK, s.place())
+	f.poll(quickplayRoute, "a", "", "after a place that it has not used").answer(http.StatusOK, s.place())
 	s.admit(d)
 	f.poll(quickplayRoute, "new", "", "once the player was in the match")
 }

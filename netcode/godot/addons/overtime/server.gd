@@ -304,7 +304,8 @@ func fetch(path: String, body: Variant = null) -> OvertimeResponse:
 
 ## Asks where a match is played now. The answer's url is the WebSocket address.
 func _route(match_id: String) -> _Answer:
-	return await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())
+	var path := "v1/route?match=" + match_id.uri_encode()
+	return await _session.send(_Session.GET, path, "", "", false, Signal(), match_id)
 
 
 func _on_tokens_changed(guest: String, account: String) -> void:

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.Http;
@@ -69,8 +70,29 @@ internal static class LineTests
             (await new Script((502, "<html>"), (0, "x"), (200, Place)).Server().JoinAsync("m", Show)).MatchId == "m",
             "only a caller who sees it outlasts an outage before the first answer");
 
+        Task bought = new Script((409, "{'sold':true}")).Server().FetchAsync("buy");
+        check((await Task.WhenAny(bought)).Exception?.InnerException?.Message == "one responded with HTTP 409",
+            "the refusal of a game's own route is not taken for a proxy's");
+
+        await StoredPlaceExpires(check);
         await GivesUpWhenBlind(check);
         await DotNetHttpAborts(check);
+    }
+
+    private static async Task StoredPlaceExpires(Action<bool, string> check)
+    {
+        string folder = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+        await new Script(InLine, (200, Place)).Server().UseProfile(folder).EnterAsync();
+        string file = Directory.GetFiles(folder, "*.line", SearchOption.AllDirectories).Single();
+        foreach (var (age, want) in new[] { (0, "?line=a&"), (29, "?line=a&"), (31, "?line=new&") })
+        {
+            long minute = (DateTimeOffset.UtcNow.ToUnixTimeSeconds() / 60) - age;
+            if (age > 0) await File.WriteAllTextAsync(file, FormattableString.Invariant($"{minute} a"));
+            var http = new Script((200, Place));
+            await http.Server().UseProfile(folder).EnterAsync();
+            check(http.Queries[0].StartsWith(want, StringComparison.Ordinal), $"after {age} minutes it sends {want}");
+        }
+        Directory.Delete(folder, true);
     }
 
     private static async Task GivesUpWhenBlind(Action<bool, string> check)

@@ -92,9 +92,7 @@ namespace Overtime
         public Server UseProfile(string folder, string profile = "default", bool perInstance = false)
         {
             var stored = new TokenFile(folder, address, profile, perInstance);
-            session.File = null; // that of an earlier profile keeps its place in line
-            session.LineToken = stored.LoadLine();
-            session.File = stored;
+            session.UseFile(stored);
             if (stored.Load() is { } tokens) (GuestToken, AccountToken) = tokens;
             else if (session.Token.Length > 0) stored.Save(GuestToken, AccountToken);
             return this;
@@ -349,7 +347,7 @@ namespace Overtime
         }
 
         internal async Task<string> RouteAsync(string matchId) =>
-            (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId))).Text("url");
+            (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId), about: matchId)).Text("url");
 
         internal Task<Place> RenewAsync(string matchId, string game = "", bool watch = false) =>
             AskAsync(watch ? "v1/watch" : "v1/join", session.Body(("match_id", matchId)), game, about: matchId);

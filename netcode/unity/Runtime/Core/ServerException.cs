@@ -46,11 +46,12 @@ namespace Overtime
             ? $"{url.Authority} is not responding (HTTP {status})"
             : $"the game is not available at {url.Authority} (HTTP {status})";
 
-        /// <summary>Returns the exception for a problem document.</summary>
-        internal static ServerException Of(Uri url, int status, JsonObject problem)
+        /// <summary>Returns the exception for a problem document, or for the JSON of a game's own route.</summary>
+        internal static ServerException Of(Uri url, int status, JsonObject problem, bool isOwn = false)
         {
             string detail = problem.Text("detail"), type = problem.Text("type");
-            if (detail.Length == 0) detail = Unexplained(url, status);
+            if (detail.Length == 0)
+                detail = isOwn ? $"{url.Authority} responded with HTTP {status}" : Unexplained(url, status);
             return new(detail, status, type[(type.LastIndexOf(':') + 1)..])
             {
                 Line = problem.Has("line") ? problem.Child("line") : null,

@@ -14,13 +14,14 @@ namespace Overtime
         private const int Accepted = 202, NoContent = 204, Unauthorized = 401, TooManyRequests = 429;
         private const int MaxErrorText = 300;
         private const double PatienceSeconds = 60; // with rate limits
+        private const int LineMinutes = 30; // for which the token of a place in line is good
         private const int FallbackSeconds = 2; // without an answer from a node, on top of a long poll's time
 
         private readonly Uri address;
         private readonly Action tokensChanged;
         private readonly object gate = new(); // without a synchronization context, calls continue on any thread
         private Task<JsonObject>? creating;
-        private string lineToken = "";
+        private string datedLine = ""; // the minute in which the line token came, a space, and the token
 
         public Session(Uri address, IHttp http, Action tokensChanged) =>
             (this.address, Http, this.tokensChanged, Regions) = (address, http, tokensChanged, new RegionMeter(this));
@@ -38,17 +39,28 @@ namespace Overtime
         public MatchNodes Nodes { get; } = new();
 
         /// <summary>Where the tokens are stored, if anywhere.</summary>
-        public TokenFile? File { get; set; }
+        public TokenFile? File { get; private set; }
 
-        /// <summary>Proves the player's place in line; may be empty. The server knows if it has expired.</summary>
+        /// <summary>Proves the player's place in line; empty if there is none, or if it has expired.</summary>
         public string LineToken
         {
-            get => lineToken;
+            get
+            {
+                string[] parts = datedLine.Split(' ', 2);
+                bool isFresh = int.TryParse(parts[0], out int came) && Math.Abs(Minute - came) <= LineMinutes;
+                return isFresh && parts.Length == 2 ? parts[1] : "";
+            }
             set
             {
-                if (Interlocked.Exchange(ref lineToken, value) != value) File?.SaveLine(value);
+                string dated = value.Length > 0 ? FormattableString.Invariant($"{Minute} {value}") : "";
+                if (Interlocked.Exchange(ref datedLine, dated) != dated) File?.SaveLine(dated);
             }
         }
+
+        private static long Minute => DateTimeOffset.UtcNow.ToUnixTimeSeconds() / 60;
+
+        /// <summary>Stores the tokens in a file from now on, and takes up its place in line.</summary>
+        public void UseFile(TokenFile file) => (datedLine, File) = (file.LoadLine(), file);
 
         /// <summary>The version that the program has set; 0 if the generated types decide.</summary>
         public uint ClientVersion { get; set; }
@@ -246,7 +258,7 @@ namespace Overtime
             if (status == Accepted && !IsOwn(path) && answer.Has("line"))
                 throw new ServerException("the servers are full", 503, "full") { Line = answer.Child("line") };
             if (status is >= 200 and < 300) return answer;
-            throw ServerException.Of(address, status, answer);
+            throw ServerException.Of(address, status, answer, IsOwn(path));
         }
 
         /// <summary>Replaces an empty or expired guest token. Concurrent calls get the same new guest.</summary>
@@ -276,9 +288,7 @@ namespace Overtime
         /// <summary>Stores the renewed token of an answer, unless the player who asked has been replaced.</summary>
         private JsonObject Renew(string used, JsonObject answer)
         {
-            JsonObject place = answer.Has("place") ? answer.Child("place") : answer;
-            if (used == Token && place.Has("line_token")) LineToken = place.Text("line_token");
-            string token = place.Text("guest_token");
+            string token = (answer.Has("place") ? answer.Child("place") : answer).Text("guest_token");
             if (token.Length > 0) SetTokens(Guest == used ? token : Guest, Account == used ? token : Account);
             return answer;
         }

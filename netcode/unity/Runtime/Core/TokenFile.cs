@@ -87,7 +87,7 @@ namespace Overtime
             Replace(path, $"{guest}\n{account}\n");
         }
 
-        /// <summary>Returns the token of the place in line, or an empty text.</summary>
+        /// <summary>Returns the dated token of the place in line, or an empty text.</summary>
         public string LoadLine() =>
             Page?.Load(key + LineSuffix) ?? (File.Exists(path + LineSuffix) ? File.ReadAllText(path + LineSuffix) : "");
 

@@ -14,7 +14,7 @@ import { type Earlier, Handover } from './handover.js';
 import {
   type Controls, type HelloData, type Member, open, OWN_VIEW, type ServerMessage, type Viewpoint, type Welcome,
 } from './messages.js';
-import { noteNodes } from './nodes.js';
+import { issuerOf, noteNodes } from './nodes.js';
 import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.js';
 import type { Samples } from './outbox.js';
 import { Picture } from './picture.js';
@@ -524,7 +524,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { connection, welcome } = this;
     connection.standbyIs(url);
     if (!welcome || this.playback) return;
-    for (const id of [welcome.match, welcome.mapHash]) noteNodes(id, connection.address, connection.standbyAddress);
+    for (const id of [welcome.match, welcome.mapHash]) {
+      noteNodes(issuerOf(this.o), id, connection.address, connection.standbyAddress);
+    }
   }
 
   /** Takes what the following states are read by: the texts, the viewpoint and the roster. */

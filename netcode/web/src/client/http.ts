@@ -11,7 +11,7 @@ const PATIENCE_MS = 10_000;
 /** How long a call waits out rate limits, ms. */
 const LIMITED_MS = 60_000;
 
-/** After so many ms without an answer, a request about a match also goes to the match's node. */
+/** After so many ms without an answer, on top of a long poll's time, a request about a match also goes to its node. */
 const FALLBACK_MS = 1000;
 
 /** With this parameter, a player who has to wait gets status 202, which no proxy takes for a failure. */
@@ -86,7 +86,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 export async function call(fetcher: Fetch, base: string | URL, path: string, c: Call = {}): Promise<Response> {
   const server = serverAt(base);
-  const others = nodesOf(c.about).filter((node) => node !== new URL('.', server).href);
+  const others = nodesOf(server, c.about).filter((node) => node !== new URL('.', server).href);
   for (let waited = 0; ; ) {
     try {
       return await askAny(fetcher, [server, ...others], path, c);
@@ -118,7 +118,7 @@ async function askAny(fetcher: Fetch, [base, ...others]: (string | URL)[], path:
     });
   const first = attempt(fetcher, base!, path, { ...c, signal: stops[0].signal });
   const failed = new Promise((resolve) => void answered(first).catch(resolve));
-  const silent = pause(FALLBACK_MS + (path.includes(PENDING) ? held(path) : 0), stops[1].signal);
+  const silent = pause(FALLBACK_MS + held(path), stops[1].signal);
   const askNext = () => askAny(fetcher, others, path, { ...c, signal: stops[1].signal });
   const next = Promise.race([failed, silent]).then(askNext);
   const winner = await Promise.any([first, next].map((request, i) => answered(request).then(() => i))).catch(() => 0);
@@ -163,7 +163,7 @@ async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call
   if (!c.own && url.href !== top.href && isMissing) r = await send(fetcher, top, c);
   if (r.status === 202 && !c.own && path.includes(PENDING)) {
     const full = new ServerError('the servers are full', 503, 'full', 1000);
-    lines.set(full, (await readJson<Problem>(r)).line);
+    lines.set(full, (await readJson<Problem>(r, c.signal)).line);
     throw full;
   }
   if (r.ok) return r;
@@ -177,8 +177,11 @@ async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call
 }
 
 /** Reads a response of the player API. A proxy may have cut it off, or replaced it with a page of its own. */
-export function readJson<T>(r: Response): Promise<T> {
-  return r.json().catch(() => Promise.reject(new ServerError('the server is not responding', r.status, '', 1000)));
+export function readJson<T>(r: Response, signal?: AbortSignal): Promise<T> {
+  return r.json().catch(() => {
+    signal?.throwIfAborted();
+    throw new ServerError('the server is not responding', r.status, '', 1000);
+  });
 }
 
 /** Adds parameters to a path. */
@@ -198,7 +201,7 @@ export async function post<T>(
   fetcher: Fetch, base: string | URL, path: string, fields: Fields, c?: Call,
 ): Promise<T> {
   const body = Object.fromEntries(Object.entries(fields).filter(([, v]) => v));
-  return readJson(await call(fetcher, base, path, { ...c, body }));
+  return readJson(await call(fetcher, base, path, { ...c, body }), c?.signal);
 }
 
 /** Where a match is played. */

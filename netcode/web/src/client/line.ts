@@ -3,7 +3,10 @@
 import { isCrowded, isForeign, lines, pause, PENDING, ServerError } from './http.js';
 import { PAUSE_MS, pollSeconds, type QueueStatus, refusalStatus, retryPause, STALE_AFTER } from './queue.js';
 
-/** How long a caller waits who can neither see the line nor cancel, and one who sees it for a first answer, ms. */
+/**
+ * How long a caller waits who can neither see the line nor cancel, ms. One who sees it, or has a stored place, waits so
+ * long for a node's first answer.
+ */
 const BLIND_WAIT_MS = 15_000;
 
 /**
@@ -36,7 +39,7 @@ const isFinal = (err: ServerError) => !isForeign(err) && (!err.retryMs || (err.s
  * Repeats a request for a place while the servers are full. Only the repeats get a signal, and the token of a guest
  * that the server has created. Once superseded is aborted or the wait is too long, it throws the refusal.
  */
-export async function waitInLine<T extends { line_token?: string }>(
+export async function waitInLine<T>(
   request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>,
   { signal, onStatus }: WaitOptions,
   superseded?: AbortSignal,
@@ -44,7 +47,7 @@ export async function waitInLine<T extends { line_token?: string }>(
 ): Promise<T> {
   const began = Date.now();
   let token = kept?.get();
-  let waits = token !== undefined; // from then on, no outage is too long
+  let waits = false; // once a node has said that there is no room, no outage is too long
   let refusal: ServerError | undefined; // the last one for want of room, or else the first error
   let position: number | undefined;
   let guest: string | undefined;
@@ -72,9 +75,7 @@ export async function waitInLine<T extends { line_token?: string }>(
       const wait = step && token ? `&wait=${pollSeconds(position)}s` : '';
       const query = `line=${encodeURIComponent(token ?? 'new')}${wait}&${PENDING}`;
       try {
-        const answer = await request(query, step?.signal, guest);
-        if (answer.line_token) kept?.set(answer.line_token);
-        return answer;
+        return await request(query, step?.signal, guest);
       } catch (err) {
         // This comes first, because an expired sign-in also stops the wait.
         if (err instanceof ServerError && isFinal(err)) throw err;
@@ -82,7 +83,7 @@ export async function waitInLine<T extends { line_token?: string }>(
         if (refusal) throwIfStopped();
         if (!(err instanceof ServerError)) throw err;
         waits ||= isCrowded(err);
-        const mayReach = onStatus && isForeign(err) && err.retryMs && Date.now() - began < BLIND_WAIT_MS;
+        const mayReach = (token || (onStatus && isForeign(err))) && err.retryMs && Date.now() - began < BLIND_WAIT_MS;
         if (!waits && !mayReach) throw err;
         if (!signal && !onStatus) limit ??= setTimeout(giveUp, BLIND_WAIT_MS);
         step = new AbortController();

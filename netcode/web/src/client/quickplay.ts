@@ -28,7 +28,7 @@ export interface QuickplayOptions extends WaitOptions {
 /** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
 export async function quickplay(base: string | URL, o: QuickplayOptions = {}): Promise<Ticket> {
   const { game, name, token, clientVersion, signal } = o;
-  type Answer = { match_id: string; url: string; token: string; line_token?: string };
+  type Answer = { match_id: string; url: string; token: string };
   const request = (query: string, repeat?: AbortSignal, guest = token) => {
     const path = stating(`v1/quickplay?${query}`, clientVersion);
     return post<Answer>(fetch, base, path, { game, name }, { token: guest, signal: repeat ?? signal, once: !!repeat });

@@ -6,13 +6,13 @@ import type { Account, Features, SignInOptions, SignInResult } from './account.j
 import { Client, type Replaying } from './client.js';
 import { isPlayed } from './entry.js';
 import {
-  type Call, call, type Fields, find, isCrowded, pause, PENDING, post, readJson, ServerError, stating, unlessAborted,
-  withQuery,
+  type Call, call, type Fields, find, isCrowded, isForeign, pause, PENDING, post, readJson, ServerError, stating,
+  unlessAborted, withQuery,
 } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Spot, type Store, tab } from './keep.js';
 import { type LineToken, waitInLine, type WaitOptions } from './line.js';
-import { nodesOf, noteNodes } from './nodes.js';
+import { issuedBy, nodesOf, noteNodes } from './nodes.js';
 import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
@@ -138,8 +138,6 @@ interface Answer {
   code?: string;
   region?: string;
   spectator?: boolean;
-  /** Replaces the token of the place in line. */
-  line_token?: string;
 }
 
 /**
@@ -330,7 +328,7 @@ export class Server {
 
   /** Notes where a match was, unless a client knows better. */
   private noteNode({ match, url }: Seat): void {
-    if (nodesOf(match).length === 0) noteNodes(match, this.playUrl ?? url);
+    if (nodesOf(this.base, match).length === 0) noteNodes(this.base, match, this.playUrl ?? url);
   }
 
   private playerId(): string | undefined {
@@ -634,7 +632,7 @@ export class Server {
     const known = account ?? this.guest.get()?.token;
     const guestPath = withQuery('v1/guest', !c.own && path.includes(PENDING) ? PENDING : '');
     return send(known ?? (await this.newGuest(guestPath, name))).catch(async (err) => {
-      if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
+      if (!known || !(err instanceof ServerError) || err.status !== 401 || isForeign(err)) throw err;
       if (c.own && err.type !== 'unauthorized') throw err; // the route objects to something else than the token
       if (!account) return send(await this.newGuest(guestPath, name, known));
       if (this.signedIn.get()?.token === account) this.signOut();
@@ -649,7 +647,7 @@ export class Server {
 
   private async json<T>(path: string, c: Call): Promise<T> {
     const r = await call(this.fetcher, this.base, path, c);
-    if (!c.own) return (r.status === 204 ? {} : await readJson(r)) as T;
+    if (!c.own) return (r.status === 204 ? {} : await readJson(r, c.signal)) as T;
     const text = await r.text();
     try {
       return (text ? JSON.parse(text) : undefined) as T;
@@ -684,6 +682,7 @@ export class Server {
     let entering = !resume && !seat.spectator;
     this.noteNode(seat);
     return {
+      ...issuedBy(this.base),
       url: this.playUrl ?? url,
       token,
       resume,

@@ -51,9 +51,9 @@ func as_status(waited: float) -> Answer:
 	return Answer.new(child("line").fields.merged({"reason": "capacity", "text": error.text, "waited_s": waited}))
 
 
-## The error that this problem document from a server describes.
-func as_problem(server: String, status: int) -> OvertimeError:
-	var detail := text("detail") if text("detail") else unexplained(server, status)
+## The error that this problem document from a server describes. [param otherwise] is its text if it has no detail.
+func as_problem(server: String, status: int, otherwise := unexplained(server, status)) -> OvertimeError:
+	var detail := text("detail") if text("detail") else otherwise
 	return OvertimeError.new(detail, status, text("type").trim_prefix("urn:overtime:problem:"))
 
 

@@ -53,7 +53,7 @@ func run(request: Callable) -> Answer:
 			Session.tree().create_timer(_session.blind_wait, true, false, true).timeout.connect(_give_up)
 		if answer.is_crowded() or not is_in_line:
 			cause = answer
-		is_in_line = is_in_line or answer.is_crowded() or token != ""
+		is_in_line = is_in_line or answer.is_crowded()
 		var line := answer.child("line")
 		failures = 0 if line.text("token") else failures + 1
 		var pause := maxf(line.rest(), MIN_INTERVAL - (_now() - _sent))
@@ -92,15 +92,17 @@ func _query(token: String, wait: String) -> String:
 	return "?line=%s%s&%s" % [token.uri_encode() if token else "new", wait, Session.PENDING]
 
 
-## Whether the wait goes on after an answer. A game that shows it also waits a while for a node's first answer.
+## Whether the wait goes on after an answer. A game that shows it, or has a stored place, also waits a while for a
+## node's first answer.
 func _outlasts(answer: Answer, is_in_line: bool, has_token: bool, waited: float) -> bool:
 	if not answer.error:
 		return false
 	if is_in_line:
 		return answer.error.is_transient or answer.is_foreign()
-	if answer.is_crowded() or (has_token and answer.error.is_transient):
+	if answer.is_crowded():
 		return true
-	return answer.is_foreign() and answer.error.is_transient and waited < _session.blind_wait and not _is_blind()
+	var is_patient := has_token or (answer.is_foreign() and not _is_blind())
+	return is_patient and answer.error.is_transient and waited < _session.blind_wait
 
 
 func _repeat(pause: float, request: Callable, query: String) -> void:

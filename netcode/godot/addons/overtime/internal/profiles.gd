@@ -19,9 +19,9 @@ static func session(url: String, profile: String) -> Session:
 		var fresh := Session.new()
 		fresh.guest = str(config.get_value("tokens", "guest", ""))
 		fresh.account = str(config.get_value("tokens", "account", ""))
-		fresh.line_token = str(config.get_value("tokens", "line", ""))
+		fresh.dated_line = str(config.get_value("tokens", "line", ""))
 		fresh.tokens_changed.connect(_save.bind(path))
-		fresh.line_token_changed.connect(_save_line.bind(path))
+		fresh.line_changed.connect(_save_line.bind(path))
 		_sessions[path] = fresh
 	return _sessions[path]
 
@@ -46,8 +46,8 @@ static func _save(guest: String, account: String, path: String) -> void:
 	_store({"guest": guest, "account": account}, path)
 
 
-static func _save_line(token: String, path: String) -> void:
-	_store({"line": token}, path)
+static func _save_line(dated: String, path: String) -> void:
+	_store({"line": dated}, path)
 
 
 static func _store(tokens: Dictionary[String, String], path: String) -> void:

@@ -7,6 +7,7 @@ const LONGEST_FRAME := 0.5
 
 var patience := TIMEOUT
 var held := 0.0 # seconds for which the server may hold a long poll, on top of that
+var is_aborted := false
 
 var _waited := 0.0
 var _counted_at := Time.get_ticks_msec()
@@ -22,6 +23,12 @@ func count_frame(seconds: float) -> void:
 	_waited += minf(seconds, LONGEST_FRAME)
 	if _waited >= patience + held:
 		give_up()
+
+
+## Gives up because the answer is no longer wanted.
+func abort() -> void:
+	is_aborted = true
+	give_up()
 
 
 ## Closes the connection, and completes as after a timeout.

@@ -2,7 +2,7 @@ extends RefCounted
 ## Makes the requests of an OvertimeServer, and keeps the player's tokens up to date.
 
 signal tokens_changed(new_guest: String, new_account: String)
-signal line_token_changed(new_token: String)
+signal line_changed(new_dated_line: String)
 signal player_left(old_token: String)
 signal _guest_answered(answer: Answer)
 signal _measured(answer: Answer)
@@ -25,6 +25,7 @@ const FALLBACK_AFTER := 2.0 # seconds without an answer from a node, on top of a
 const MEASURED_FOR := 600.0 # seconds, as the next
 const INCOMPLETE_FOR := 60.0 # if a region did not answer
 const MAX_ERROR_TEXT := 300
+const LINE_MINUTES := 30 # for which the token of a place in line is good
 const FAILURES: Dictionary[int, String] = {
 	HTTPRequest.RESULT_CANT_RESOLVE: "its name is unknown",
 	HTTPRequest.RESULT_TLS_HANDSHAKE_ERROR: "the TLS handshake failed",
@@ -41,12 +42,17 @@ var guest := ""
 var account := ""
 var token: String:
 	get: return account if account else guest
-## Proves the player's place in line; may be empty. The server knows if it has expired.
-var line_token := "":
+var dated_line := "" # the minute in which the line token came, a space, and the token
+## Proves the player's place in line; empty if there is none, or if it has expired.
+var line_token: String:
+	get:
+		var age := minute() - dated_line.get_slice(" ", 0).to_int()
+		return dated_line.get_slice(" ", 1) if absi(age) <= LINE_MINUTES else ""
 	set(value):
-		if value != line_token:
-			line_token = value
-			line_token_changed.emit(value)
+		var dated := "%d %s" % [minute(), value] if value else ""
+		if dated != dated_line:
+			dated_line = dated
+			line_changed.emit(dated)
 var nodes := MatchNodes.new()
 
 var _creating_guest := false
@@ -59,6 +65,11 @@ var _measured_until := 0.0 # Unix time, which also passes while the device sleep
 
 static func tree() -> SceneTree:
 	return Engine.get_main_loop() as SceneTree
+
+
+## The minutes since 1970.
+static func minute() -> int:
+	return floori(Time.get_unix_time_from_system() / 60.0)
 
 
 static func normalized(address: String) -> String:
@@ -306,7 +317,7 @@ func _ask(node: String, patience: float, method: HTTPClient.Method, path: String
 	else:
 		request.held = _held_seconds(path)
 	if not abort.is_null():
-		abort.connect(request.give_up, CONNECT_DEFERRED) # by then, the request has begun
+		abort.connect(request.abort, CONNECT_DEFERRED) # by then, the request has begun
 	if tls:
 		request.set_tls_options(tls)
 	request.request_completed.connect(request.queue_free.unbind(4)) # also if this session is freed first
@@ -321,16 +332,18 @@ func _ask(node: String, patience: float, method: HTTPClient.Method, path: String
 		result = await request.request_completed
 	else:
 		request.queue_free()
+	if request.is_aborted:
+		return Answer.new(OvertimeError.new("the request was aborted"))
 	if result[0] == HTTPRequest.RESULT_REDIRECT_LIMIT_REACHED and is_own(path):
 		var redirect: int = result[1]
 		return Answer.new(OvertimeError.new("%s responded with a redirect" % path, redirect))
 	if result[0] != HTTPRequest.RESULT_SUCCESS:
 		var failure: int = result[0]
-		return _unanswered(failure, method, OS.get_name())
+		return _unanswered(failure, method, OS.get_name(), node)
 	var status: int = result[1]
 	var content: PackedByteArray = result[3]
 	var response := content.get_string_from_utf8()
-	var answer := _parse_own(status, response) if is_own(path) else _parse(status, response)
+	var answer := _parse_own(status, response) if is_own(path) else _parse(status, response, node)
 	for header: String in result[2]:
 		if header.to_lower().begins_with("retry-after:"):
 			answer.retry_after = maxf(1.0, header.get_slice(":", 1).strip_edges().to_float())
@@ -344,7 +357,7 @@ func _held_seconds(path: String) -> int:
 	return 0
 
 
-func _unanswered(failure: int, method: HTTPClient.Method, platform: String) -> Answer:
+func _unanswered(failure: int, method: HTTPClient.Method, platform: String, node := url) -> Answer:
 	# A web export reports this if the page may read none of the headers, as with the 204 of an older server at another
 	# origin. The server's errors all have a Content-Type, and a broken connection is another failure.
 	if platform == "Web" and failure == HTTPRequest.RESULT_NO_RESPONSE and method == DELETE:
@@ -352,16 +365,16 @@ func _unanswered(failure: int, method: HTTPClient.Method, platform: String) -> A
 	var cause: String = FAILURES.get(failure, "no connection")
 	if failure in [HTTPRequest.RESULT_CANT_CONNECT, HTTPRequest.RESULT_CANT_RESOLVE]:
 		cause += Code.network_hint(platform)
-	Code.hint("%s is not responding: %s" % [url, cause])
+	Code.hint("%s is not responding: %s" % [node, cause])
 	return Answer.new(OvertimeError.new("%s is not responding" % url))
 
 
-func _parse(status: int, content: String) -> Answer:
+func _parse(status: int, content: String, node := url) -> Answer:
 	if status == HTTPClient.RESPONSE_NO_CONTENT:
 		return Answer.new()
 	var json := JSON.new()
 	if json.parse(content) != OK or json.data is not Dictionary:
-		Code.hint("%s has not answered as an Overtime server does (HTTP %d)" % [url, status])
+		Code.hint("%s has not answered as an Overtime server does (HTTP %d)" % [node, status])
 		return Answer.new(OvertimeError.new(Answer.unexplained(url, status), status))
 	var answer := Answer.new(json.data)
 	var refusal: Answer
@@ -380,10 +393,12 @@ func _parse_own(status: int, content: String) -> Answer:
 	var is_json := JSON.new().parse(content) == OK
 	var json: Variant = Json.parse(content)
 	if status >= HTTPClient.RESPONSE_MULTIPLE_CHOICES:
+		var unexplained := "%s responded with HTTP %d" % [url, status]
 		if json is Dictionary:
-			return _parse(status, content)
+			var problem := Answer.new(json)
+			return Answer.new(problem.as_problem(url, status, unexplained))
 		var text := content.strip_edges().left(MAX_ERROR_TEXT)
-		return Answer.new(OvertimeError.new(text if text else Answer.unexplained(url, status), status))
+		return Answer.new(OvertimeError.new(text if text else unexplained, status))
 	if content and not is_json:
 		return Answer.new(OvertimeError.new("the response is not JSON", status))
 	var answer := Answer.new(json)
@@ -406,10 +421,7 @@ func _create_guest(query: String) -> Answer:
 
 ## Stores the renewed token of an answer, unless the player who asked has been replaced.
 func _renew(used: String, answer: Answer) -> Answer:
-	var place := answer.child("place") if "place" in answer.fields else answer
-	if used == token and place.text("line_token"):
-		line_token = place.text("line_token")
-	var renewed := place.text("guest_token")
+	var renewed := (answer.child("place") if "place" in answer.fields else answer).text("guest_token")
 	if renewed:
 		set_tokens(renewed if guest == used else guest, renewed if account == used else account)
 	return answer

@@ -19,7 +19,8 @@ reload.onclick = () => location.reload();
 /** Plays until the place is lost, as when all servers of a crypt fail. */
 async function play(name: string): Promise<void> {
   status.textContent ||= 'Connecting…';
-  const onStatus = (wait: QueueStatus) => (status.textContent = describeWait(wait)); // while the town or the servers are full
+  // The player waits while the town or the servers are full.
+  const onStatus = (wait: QueueStatus) => (status.textContent = describeWait(wait));
   // rejoin leads to the hero's seat in a crypt, which a closed tab or another device may have left.
   const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name, rejoin: ['crypt'], onStatus }));
   await show(client);

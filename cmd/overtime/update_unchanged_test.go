@@ -176,6 +176,9 @@ func startServers(t *testing.T, exe string, format journal.Format, of []recorded
 	}
 }
 
+// startingServer lets one node create its store at a time. Under the race detector, all at once exceed its timeout.
+var startingServer sync.Mutex
+
 // playServer starts a node with a format, and runs its scripts in another process of the same program.
 func playServer(t *testing.T, exe, name string, format journal.Format, notes *buffer) {
 	srv, dir := scriptedServers[name], t.TempDir()
@@ -187,8 +190,12 @@ func playServer(t *testing.T, exe, name string, format journal.Format, notes *bu
 		cmd.Args = append(cmd.Args, "--gossip=", "--link=", "--data", "data", "--confirm-format", fmt.Sprint(format))
 		cmd.Args = append(cmd.Args, srv.flags...)
 	}
-	u.start(0, exe)
-	u.awaitMetric("overtime_match_format", int(format))
+	func() {
+		startingServer.Lock()
+		defer startingServer.Unlock()
+		u.start(0, exe)
+		u.awaitMetric("overtime_match_format", int(format))
+	}()
 	var trouble bytes.Buffer
 	players := exec.CommandContext(t.Context(), exe, "play", "http://"+u.nodes[0].player, "http://"+u.nodes[0].admin)
 	players.Env, players.Stderr = env, &trouble

@@ -256,7 +256,7 @@ var rules = map[string]rule{
 	}},
 	"cluster/internal/admission": {not: []string{"net", "os", "log", "sync"}},
 	"cluster/internal/scheduler": {own: []string{
-		"cluster/internal/admission", "cluster/internal/names", "cluster/internal/sandbox",
+		"cluster/internal/admission", "cluster/internal/names", "cluster/internal/rooms", "cluster/internal/sandbox",
 		"cluster/internal/balance", "cluster/internal/memory",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
 		"game",
@@ -333,7 +333,7 @@ var rules = map[string]rule{
 		"game/loop",
 	}},
 	"cluster/internal/playerapi": {own: []string{
-		"cluster/internal/locator",
+		"cluster/internal/locator", "cluster/internal/names",
 		"cluster/internal/lockout", "cluster/internal/replays", "cluster/internal/reports", "cluster/internal/worlds",
 		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",

@@ -76,11 +76,12 @@ func TestPinnedMatchOutlastsARestartWithARelease(t *testing.T) {
 		cfg := cluster.Config{Games: release(1), Data: t.TempDir(), Durable: true}
 		n := start(t, cfg)
 		ada := n.playerOf(1, "Ada")
-		match := connect(t)(ada.Quickplay(t.Context(), "")).Match
+		s := connect(t)(ada.Quickplay(t.Context(), ""))
 		n.stop()
+		s.disconnect() // or it would follow her next join to the new address, and take the seat back
 		cfg.Games = release(2)
 		start(t, cfg).stop()
-		wantOldMatchBesideNewOnes(t, start(t, cfg), ada, match)
+		wantOldMatchBesideNewOnes(t, start(t, cfg), ada, s.Match)
 	})
 }
 

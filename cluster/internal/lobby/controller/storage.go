@@ -66,14 +66,18 @@ func (c *Controller) UseLineMark(mark LineMark) {
 
 // markLine is the goroutine that does so.
 func (c *Controller) markLine() {
+	var joined time.Time // the leader's news of a line comes a moment later
 	for tick := time.Tick(time.Second); c.lineMark != nil; {
 		select {
 		case <-c.peers.Life().Done():
 			return
+		case <-c.lineJoined:
+			joined = time.Now()
 		case <-tick:
 		}
+		waiting := len(c.lineNews().Closed) > 0 || time.Since(joined) < lineEvery
 		// A node that is about to stop turns its line away.
-		if waiting := len(c.lineNews().Closed) > 0; waiting || !c.scheduler.Draining() && !c.leaving.Load() {
+		if waiting || !c.scheduler.Draining() && !c.leaving.Load() {
 			c.lineMark.Set(waiting)
 		}
 	}

@@ -252,6 +252,9 @@ func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Dura
 			if got.Spot == nil {
 				return nil, false, got.err
 			}
+			if in.Since == 0 {
+				c.lineJoined.raise()
+			}
 			spot, in.Since, heard, answer = got.Spot, got.Spot.Since, time.Now(), nil
 			pause := min(time.Until(end), lobby.ReportEvery)
 			if quiet := time.Until(end) - lastReport; spot.Position >= quietFrom && quiet > pause {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/lobbylog"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
 )
@@ -466,6 +467,23 @@ func TestSimLineGivesBackThePlaceOfARoomThatNobodyHasEntered(t *testing.T) {
 		await(c.send("first", byRoom, time.Hour))
 		if c.see(c.fans[3]).match != "" {
 			w.Fail("the first in line was served after the third")
+		}
+	})
+}
+
+func TestSimLineIsMarkedAsSoonAsSomebodyWaits(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		data := w.T.TempDir()
+		c := newCrowd(w, 1, func(c *cluster.Config) { c.Data = data })
+		w.Grow(1)
+		time.Sleep(5 * time.Second)
+		c.fill("{}")
+		if got := c.once("first", byRoom, "?line=new"); got.Position != 1 {
+			w.Fail("the first is told %+v", got)
+		}
+		time.Sleep(time.Millisecond)
+		if _, set := lobbylog.NewLineMark(data, nil).Age(); !set {
+			w.Fail("a restart would forget the line")
 		}
 	})
 }

@@ -35,12 +35,15 @@ type reworded struct {
 func (e reworded) Error() string { return e.text }
 func (e reworded) Unwrap() error { return e.error }
 
+var fullText = lobby.FullText("") + ": try again in a moment"
+
 // playerTexts replace those that are written for backends, and name nodes and their limits. The first that fits counts.
 var playerTexts = []reworded{
 	{peers.ErrWorldFailed, peers.ErrWorldFailed.Error()},
 	{peers.ErrUnloadable, "this match cannot be played right now: try again later"},
 	{peers.ErrNeverFits, "the servers cannot run this match"},
-	{admin.ErrFull, lobby.FullText("") + ": try again in a moment"},
+	{peers.ErrNoRoom, fullText},
+	{admin.ErrFull, fullText},
 	{admin.ErrDraining, "the servers take no new players right now: try again later"},
 	{admin.ErrUnreachable, "the server cannot do this right now: try again in a moment"},
 	{admin.ErrClosed, "this match is private"},

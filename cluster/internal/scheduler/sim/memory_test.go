@@ -88,7 +88,7 @@ func TestSimWorldsWakeOnlyWithEnoughMemory(t *testing.T) {
 			w.UntilAllSleep()
 			useMemory(75, w.Nodes...)
 			_, err := w.EnterAs(n.Machine, n, "ga", "realm", "town")
-			if !strings.Contains(fmt.Sprint(err), "not enough memory") || w.Awake() > 0 {
+			if !strings.Contains(fmt.Sprint(err), "the servers are full") || w.Awake() > 0 {
 				w.Fail("single %v: %v; %d worlds are awake", single, err, w.Awake())
 			}
 			if refused := n.Operator.Counters().EntriesRefused; refused["server-full"] != 1 {

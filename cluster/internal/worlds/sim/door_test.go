@@ -295,7 +295,7 @@ func TestSimAStableIDStays(t *testing.T) {
 
 		w.SetDatabase(func() { w.Outage = true })
 		ada := w.guest(account)
-		w.want(w.request(ada, "POST /v1/quickplay", `{}`), "503 unreachable the player cannot be identified")
+		w.want(w.request(ada, "POST /v1/quickplay", `{}`), "503 unreachable the server cannot do this right now")
 		w.want(w.request(w.guest("g1"), "DELETE /v1/me", ""), "503")
 		if a := w.want(w.request(ada, "POST /v1/guest", `{}`), "200"); a.StableID != "" {
 			w.Fail("a guess: %s", a.StableID)

@@ -142,7 +142,8 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		}
 		if err != nil {
 			failures++
-			if full && ctx.Err() == nil && (ticket == "" || failures >= staleAfter || refused != nil && refused.line != nil) {
+			inLine := refused != nil && refused.line != nil
+			if full && ctx.Err() == nil && (ticket == "" || failures >= staleAfter || inLine) {
 				reportFailure(ctx, refused, time.Since(began))
 			}
 			pauseFor(ctx, retryPause(refused, failures, !full || ticket != "" || o.Party != ""))

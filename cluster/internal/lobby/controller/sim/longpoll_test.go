@@ -20,7 +20,8 @@ func TestSimTheLongestPollIsAnswered(t *testing.T) {
 			w.T.Fatal(err)
 		}
 		defer resp.Body.Close()
-		if took := time.Since(began); resp.StatusCode != http.StatusServiceUnavailable || took.Truncate(time.Second) != 10*time.Second {
+		took := time.Since(began)
+		if resp.StatusCode != http.StatusServiceUnavailable || took.Truncate(time.Second) != 10*time.Second {
 			w.Fail("status %d after %v", resp.StatusCode, took)
 		}
 	})

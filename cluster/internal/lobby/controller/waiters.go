@@ -60,8 +60,18 @@ func (c *Controller) relayLine(node string) {
 // Waiting returns how many players wait for room in this node's region, as of a few seconds ago. It is cheap.
 func (c *Controller) Waiting() int { return c.lineStatus().Waiting[c.peers.RegionOf(c.peers.ID())] }
 
-// Access returns where a newcomer may look for room. It makes no call.
-func (c *Controller) Access(n lobby.Need) lobby.Access { return c.lineStatus().Closed.Access(n) }
+// Access returns where a newcomer may look for room. It makes no call. A node that is just joining has not heard of the
+// line yet, so its first requests wait for up to a second until it knows a leader.
+func (c *Controller) Access(n lobby.Need) lobby.Access {
+	end := c.firstAsked().Add(time.Second)
+	for s, changed := c.group.Status(); s.Leader == "" && time.Now().Before(end); s, changed = c.group.Status() {
+		select {
+		case <-changed:
+		case <-time.After(time.Until(end)):
+		}
+	}
+	return c.lineStatus().Closed.Access(n)
+}
 
 type turnRequest struct {
 	Player string       `json:"player"`

@@ -93,7 +93,7 @@ type waiter struct {
 	seen         time.Time // their last report, plus Waiter.Quiet and Spot.Rest
 	rests        bool      // that has allowed a rest
 	gone         bool      // until the next one
-	missed       time.Time // since when their turns have found no request
+	missed       period    // in which their turns have found no request
 
 	// Of a ticket:
 	ticket   *Ticket
@@ -121,15 +121,17 @@ type line struct {
 	served   int // players
 
 	closures
-	streak  map[string]int  // turns that were not refused, by preferred region; halved after each pass
-	apart   map[string]bool // regions that have a Pass of their own
-	opens   time.Time       // nobody is served before
-	awaited time.Time       // when a turn last came to somebody who rests
-	stuck   map[string]refusals
-	passed  time.Time      // when a party last got a match past the head; see stallFor
-	alike   map[want]int   // players, by their preferred region
-	ahead   map[string]int // players who accept each region
-	waiting map[string]int // see LineStatus
+	streak  map[string]int    // turns that were not refused, by preferred region; halved after each pass
+	apart   map[string]bool   // regions that have a Pass of their own
+	opens   time.Time         // nobody is served before
+	awaited time.Time         // when a turn last came to somebody who rests
+	stuck   map[string]period // in which a kind has had no room in a region
+	passed  time.Time         // when a party last got a match past the head; see stallFor
+	seated  map[string]int    // see SetSeated
+	inRooms map[string]int    // players who wait in the room of their party, by preferred region
+	alike   map[want]int      // players, by their preferred region
+	ahead   map[string]int    // players who accept each region
+	waiting map[string]int    // see LineStatus
 	paces   map[string]*pace
 	counted time.Time
 }
@@ -137,8 +139,9 @@ type line struct {
 func newLine() line {
 	return line{
 		players: map[string]*waiter{}, tickets: map[string]*waiter{}, alike: map[want]int{},
-		stuck: map[string]refusals{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
+		stuck: map[string]period{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
 		wanted: map[want]bool{}, closures: newClosures(), streak: map[string]int{}, apart: map[string]bool{},
+		inRooms: map[string]int{},
 	}
 }
 
@@ -185,6 +188,9 @@ func (l *line) tally(now time.Time, w *waiter) {
 	l.rank(w)
 	if w.anyNode() {
 		l.waiting[w.region] += w.players
+	}
+	if w.ticket != nil && w.ticket.PartyRoom != "" {
+		l.inRooms[w.region] += w.players
 	}
 	own := want{w.Kind, w.region, w.Fills}
 	w.far = w.position > restFrom && l.alike[own] >= restBehind && l.pace(w.region).beyondReach()
@@ -320,7 +326,7 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 		l.players[in.Player] = w
 		l.add(now, w)
 	case !w.counted && now.Sub(w.seen) >= presentFor: // what has held before their absence is out of date
-		w.missed = time.Time{}
+		w.missed = period{}
 		w.refusal = ""
 		w.far = false
 	}
@@ -357,6 +363,7 @@ func (m *Matcher) Recount(now time.Time) {
 	l.sort()
 	clear(l.ahead)
 	clear(l.alike)
+	clear(l.inRooms)
 	clear(l.waiting)
 	clear(l.wanted)
 	for _, p := range l.paces {
@@ -383,7 +390,7 @@ func (m *Matcher) Recount(now time.Time) {
 	maps.DeleteFunc(l.paces, func(region string, _ *pace) bool { return l.ahead[region] == 0 })
 	l.counted = now
 	l.used.expire(now)
-	maps.DeleteFunc(l.stuck, func(_ string, r refusals) bool { return now.Sub(r.last) > time.Minute })
+	maps.DeleteFunc(l.stuck, func(_ string, r period) bool { return now.Sub(r.last) > time.Minute })
 }
 
 // LineStatus returns a copy of the line's status.

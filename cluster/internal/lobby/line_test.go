@@ -97,10 +97,21 @@ func TestLineWaitsOnlyBrieflyForAMissingPlayer(t *testing.T) {
 	l.wait("a", "room", 0)
 	l.clock = l.clock.Add(3 * time.Second)
 	l.wait("b", "room", 0)
-	l.wantTurns("[a]", NotFound)
-	l.clock = l.clock.Add(missFor + time.Second)
-	l.wait("a", "room", 0)
-	l.wantTurns("[a b]", NotFound)
+	for _, step := range []struct {
+		after time.Duration
+		turns string
+	}{
+		{0, "[a]"},
+		{missFor + time.Second, "[a]"}, // they have had no turn meanwhile
+		{missFor, "[a]"},
+		{time.Second, "[a b]"},
+		{missFor + time.Second, "[a b]"},
+	} {
+		l.clock = l.clock.Add(step.after)
+		l.wait("a", "room", 0)
+		l.wait("b", "room", 0)
+		l.wantTurns(step.turns, NotFound)
+	}
 }
 
 func TestOneKindDoesNotBlockForEver(t *testing.T) {
@@ -236,10 +247,20 @@ func TestPartyLeadsOnceForEachRoom(t *testing.T) {
 	l.wantTurns("[ab host]", Served)
 	l.parkParty("second")
 	l.wantTurns("[host]", NoSeats)
-	for _, why := range []Outcome{Full, NoSeats} { // only seats can be locked in the rooms of parties
+	for _, c := range []struct {
+		why    Outcome
+		seated int
+		turns  string
+	}{
+		{Full, 2, "[host]"},    // only seats can be locked in the rooms of parties
+		{NoSeats, 4, "[host]"}, // as many can become free without them
+		{NoSeats, 3, "[host ab]"},
+	} {
+		l.matcher.SetSeated(map[string]int{"": c.seated})
+		l.matcher.Recount(l.clock)
 		l.clock = l.clock.Add(stallFor + time.Second)
 		l.wait("host", "room", 0)
-		l.wantTurns(map[Outcome]string{Full: "[host]", NoSeats: "[host ab]"}[why], why, Served)
+		l.wantTurns(c.turns, c.why, Served)
 	}
 	l.parkParty("third")
 	l.wantTurns("[host]", NoSeats)

@@ -19,8 +19,8 @@ const (
 	// drainAfter is how long a new match waits before a running one is no longer refilled. Some never end otherwise.
 	drainAfter = 30 * time.Second
 
-	// stallFor is how long the head waits for seats before a party may pass it, and the time between two that do. Their
-	// rooms may have all seats, and give those up only for a match.
+	// stallFor is how long the head waits for seats that parties hold before one of them may pass it, and the time
+	// between two that do. They give those seats up only for a match.
 	stallFor = time.Minute
 
 	maxTurns     = 2048 // at a time
@@ -29,8 +29,12 @@ const (
 	maxParties   = 16   // that one pass tries beyond the head; see stallFor
 )
 
-// refusals is a period in which one kind has had no room in a region.
-type refusals struct{ first, last time.Time }
+// period spans the first and the last time that something has happened.
+type period struct{ first, last time.Time }
+
+func (p period) length() time.Duration { return p.last.Sub(p.first) }
+
+func (p period) until(now time.Time) period { return period{cmp.Or(p.first, now), now} }
 
 // A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so room
 // that becomes free adds up for a large match, and a full region costs one attempt.
@@ -199,7 +203,7 @@ func (p *Pass) awaitMissing(since int64) {
 func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 	l, w := &m.line, turn.waiter
 	if outcome.Refused() {
-		w.missed = time.Time{}
+		w.missed = period{}
 		l.refuse(now, p, turn, outcome)
 		return
 	}
@@ -215,26 +219,41 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 		l.serve(now, w)
 	case outcome == NotFound && w.rests && m.present(now, w):
 		l.await(now, p, w)
-	case outcome != NotFound || !w.missed.IsZero() && now.Sub(w.missed) > missFor:
+	case outcome != NotFound || !w.miss(now):
 		w.gone = true
 	case w.refusal != "": // they are at the head
-		w.missed = cmp.Or(w.missed, now)
 		p.merge(turn.Home, lanesOf(w.Need, w.refusal))
 	default:
-		w.missed, p.missing = cmp.Or(w.missed, now), append(p.missing, w)
+		p.missing = append(p.missing, w)
 	}
 }
+
+// miss notes a turn that has found no request, and reports whether the line still waits for the player. A wait that was
+// cut short, because somebody ahead has taken the room, begins again.
+func (w *waiter) miss(now time.Time) bool {
+	if w.missed.length() <= missFor && now.Sub(w.missed.last) > missFor {
+		w.missed = period{}
+	}
+	w.missed = w.missed.until(now)
+	return w.missed.length() <= missFor
+}
+
+// SetSeated takes the number of seats that are taken in each region, named as in Need. It keeps the map.
+func (m *Matcher) SetSeated(byRegion map[string]int) { m.line.seated = byRegion }
+
+// heldByParties reports whether most of a region's taken seats are in the rooms of parties that wait in line.
+func (l *line) heldByParties(region string) bool { return 2*l.inRooms[region] > l.seated[region] }
 
 func (l *line) refuse(now time.Time, p *Pass, turn Turn, why Outcome) {
 	w := turn.waiter
 	key := lane(w.Kind, w.Regions[0])
-	l.stuck[key] = refusals{cmp.Or(l.stuck[key].first, now), now}
-	switch stuck := now.Sub(l.stuck[key].first); {
+	l.stuck[key] = l.stuck[key].until(now)
+	switch stuck := l.stuck[key].length(); {
 	case why == Unwelcome && p.unwelcome < maxUnwelcome:
 		p.unwelcome++
 	case why == Unwelcome, stuck > blockFor:
 		why = Limited
-	case why == NoSeats && stuck > stallFor && now.Sub(l.passed) > stallFor:
+	case why == NoSeats && stuck > stallFor && now.Sub(l.passed) > stallFor && l.heldByParties(w.Regions[0]):
 		p.stalled = true
 	case why == Full && !w.Fills && stuck > drainAfter:
 		p.merge(turn.Home, Closed{lane(drainLane, turn.need.Regions[0]): true})

@@ -259,7 +259,7 @@ func (t *term) announceLine() {
 			return
 		case <-t.lineChanged:
 		case <-tick:
-			t.match(func(m *lobby.Matcher) { m.Recount(t.now()) })
+			t.recount()
 		}
 		news := lineNews{Hurry: t.missed.Swap(false), heard: time.Now()}
 		t.match(func(m *lobby.Matcher) { news.LineStatus = m.LineStatus() })
@@ -273,6 +273,23 @@ func (t *term) announceLine() {
 			last = news
 		}
 	}
+}
+
+func (t *term) recount() {
+	seated, all := map[string]int{}, 0
+	for _, x := range t.c.peers.Nodes() {
+		if t.c.peers.Status(x.ID) == peers.Alive {
+			seated[x.Meta.Region] += x.Load.Players
+			all += x.Load.Players
+		}
+	}
+	if t.c.peers.Regions() == nil {
+		seated = map[string]int{"": all}
+	}
+	t.match(func(m *lobby.Matcher) {
+		m.SetSeated(seated)
+		m.Recount(t.now())
+	})
 }
 
 // shortages remembers since when each region has had a line. It locks itself, and the zero value is ready.

@@ -18,14 +18,16 @@ const (
 	closeCall  = 5 * time.Second  // arrivals, and a return and a turn, may be in any order within it
 	idleFor    = 6 * time.Second  // that somebody may wait although they fit
 	settleTime = 20 * time.Second // after a restart, until room must be used and new promises must hold
-	starvesIn  = 4 * time.Minute
+	starvesIn  = time.Minute      // at the head
 )
 
 // wish is one wait of a visitor. The mutex of the crowd guards it.
 type wish struct {
 	fan                // nobody who has come clearly after fan.came may pass it
 	earliest time.Time // it may pass those who have come after this
+	usedUp   *wish     // whose token it has begun with, or nil
 	present  time.Time // since when it waits without a break; zero while it does not
+	first    time.Time // see checkProgress
 	leaders  int       // see festival
 	leads    bool      // it is the first ticket of a party
 	returned bool      // its place has been given back
@@ -54,11 +56,12 @@ func (f *festival) fail(who any, fault, format string, args ...any) {
 	f.faults = append(f.faults, fmt.Sprintf("%s %v %s: %s", f.Clock(), who, fault, fmt.Sprintf(format, args...)))
 }
 
-func (f *festival) waiting() (n int) {
+// waiting counts those who wait for the world, or all the others.
+func (f *festival) waiting(forWorld bool) (n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, x := range f.wishes {
-		if !x.present.IsZero() {
+		if !x.present.IsZero() && x.forWorld() == forWorld {
 			n++
 		}
 	}
@@ -74,12 +77,30 @@ func (f *festival) missSeat(player, match string, promised time.Time, how string
 	}
 }
 
+// checkProgress follows who has waited longest, for the world and for all else. They must be served soon, also while
+// others keep coming.
+func (f *festival) checkProgress() {
+	first := map[bool]*wish{}
+	for _, x := range f.wishes {
+		if other := first[x.forWorld()]; !x.present.IsZero() && (other == nil || x.came.Before(other.came)) {
+			first[x.forWorld()] = x
+		}
+	}
+	for _, x := range f.wishes {
+		switch {
+		case first[x.forWorld()] != x, time.Now().Before(f.outage):
+			x.first = time.Time{}
+		case x.first.IsZero():
+			x.first = time.Now()
+		case time.Since(x.first) > starvesIn:
+			f.fail(x, starves, "%+v", x.last)
+		}
+	}
+}
+
 // checkOrder looks at those who were served a moment ago, so that answers which left together have arrived.
 func (f *festival) checkOrder() {
 	for _, x := range f.wishes {
-		if !x.present.IsZero() && time.Since(x.present) > starvesIn {
-			f.fail(x, starves, "%+v", x.last)
-		}
 		if x.checked || x.ended.IsZero() || time.Since(x.ended) < 3*time.Second {
 			continue
 		}
@@ -96,8 +117,6 @@ func (f *festival) checkOrder() {
 func (f *festival) precedes(a, b *wish) bool {
 	switch party := b.way.body["party"] != nil; {
 	case b.leads, party && b.leaders != f.leaders: // a new leader grants the lead again
-		return false
-	case party && f.limit == byPlayers && b.ended.Sub(a.present) > time.Minute: // a stalled line lets it pass
 		return false
 	case a.leads:
 		return b.forMatch()
@@ -213,6 +232,9 @@ func (f *festival) checkCoverage() {
 	}
 	f.T.Logf("%d wishes; served after a wait: %v", len(f.wishes), waited)
 	ways := []string{byRoom.path, byQuickplay.path, "/v1/enter", "/v1/enter world", "/v1/queue", backendPath}
+	if f.limit == byPlayers { // no other limit keeps anybody from a small match
+		ways = append(ways, "/v1/join")
+	}
 	for _, path := range ways {
 		if waited[path] == 0 {
 			f.fail(path, "is not tested", "nobody has waited for it")

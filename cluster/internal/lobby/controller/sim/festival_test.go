@@ -31,7 +31,8 @@ const (
 
 const (
 	festivalTime = 200 * time.Second // while visitors come
-	lineLength   = 12                // that they keep up
+	lineLength   = 9                 // that they keep up
+	worldLine    = 3                 // who wait for the world besides, at most
 	matchSeats   = 4
 	matchLife    = 16 * time.Second
 	allMatches   = 6 // for which the nodes have room together, roughly
@@ -193,7 +194,7 @@ func (f *festival) run() []string {
 	var next []visit
 	for over := false; !over; time.Sleep(500 * time.Millisecond) {
 		coming := time.Since(began) < festivalTime
-		if coming && f.waiting() < lineLength {
+		if coming && f.waiting(false) < lineLength {
 			if len(next) == 0 {
 				next = slices.Clone(visits)
 				f.Rand.Shuffle(len(next), func(i, j int) { next[i], next[j] = next[j], next[i] })
@@ -208,6 +209,7 @@ func (f *festival) run() []string {
 		f.operate(seen)
 		nodes := f.survey()
 		f.mu.Lock()
+		f.checkProgress()
 		f.checkOrder()
 		f.checkRoom(nodes, idle)
 		over = len(f.faults) > 0 || !coming && f.active == 0
@@ -280,6 +282,9 @@ func (f *festival) restart() {
 	for _, x := range f.wishes {
 		if x.way.path == backendPath { // which has no token
 			x.came = time.Now()
+		}
+		if x.usedUp != nil && x.ended.IsZero() { // the new leader knows no used tokens
+			x.earliest = x.usedUp.earliest
 		}
 	}
 	f.mu.Unlock()

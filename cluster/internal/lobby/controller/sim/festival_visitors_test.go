@@ -29,9 +29,7 @@ var visits = []visit{
 	func(v *visitor) { v.play(byQuickplay, 0) },
 	func(v *visitor) { v.play(byQuickplay, 0) },
 	func(v *visitor) { v.play(byName(v.ID), 0) },
-	func(v *visitor) { v.play(byWorld, 12*time.Second) },
-	func(v *visitor) { v.play(byWorld, 12*time.Second) },
-	func(v *visitor) { v.play(byWorld, 12*time.Second) },
+	(*visitor).farm, (*visitor).farm, (*visitor).farm,
 	func(v *visitor) { v.play(byID(v.lounge), 4*time.Second) },
 	(*visitor).group, (*visitor).duel, (*visitor).party, (*visitor).backend, (*visitor).backend, (*visitor).watch,
 	(*visitor).watch, (*visitor).absent, (*visitor).absent, (*visitor).unlucky, (*visitor).cheat,
@@ -183,11 +181,16 @@ func (v *visitor) stay(t *tab, match string, d time.Duration) {
 	}
 }
 
-func (v *visitor) play(by way, d time.Duration) {
-	if v.variant == neverFreesSeat && by.body["game"] == "world" {
-		d = time.Hour
+func (v *visitor) play(by way, d time.Duration) { v.pursue(v.want(by), d) }
+
+func (v *visitor) farm() {
+	switch {
+	case v.waiting(true) >= worldLine:
+	case v.variant == neverFreesSeat:
+		v.play(byWorld, time.Hour)
+	default:
+		v.play(byWorld, 12*time.Second)
 	}
-	v.pursue(v.want(by), d)
 }
 
 // pursue waits and plays, and waits again whenever the match has closed before the player was in.
@@ -206,7 +209,7 @@ func (v *visitor) again(last *wish, returned bool) *wish {
 	x := v.want(last.way)
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	x.token, x.returned = last.token, returned
+	x.token, x.returned, x.usedUp = last.token, returned, last
 	if returned {
 		x.came = last.came
 	}
@@ -261,12 +264,15 @@ func (v *visitor) party() {
 		}
 		defer t.close()
 	}
+	v.mu.Lock()
+	leaders := v.leaders // only this one knows that the party has had its lead
+	v.mu.Unlock()
 	for _, leads := range []bool{true, false} {
 		var all sync.WaitGroup
 		for _, member := range members {
 			x := member.want(way{"/v1/queue", object{"queue": "pair", "party": rooms.Code(got.Match)}})
 			v.mu.Lock()
-			x.leads = leads
+			x.leads, x.leaders = leads, leaders
 			v.mu.Unlock()
 			all.Go(func() { member.pursue(x, 0) })
 		}

@@ -10,6 +10,10 @@ type Need struct {
 	Kind    string   `json:"kind"`            // equal for those who would be refused alike; it has a space
 	Regions []string `json:"regions"`         // the preferred one first; only "" in a cluster without regions
 	Fills   bool     `json:"fills,omitempty"` // a free seat in a running match will do
+
+	// For a seat in one running match:
+	World bool `json:"world,omitempty"` // that is a world, whose waiters are numbered apart
+	Joins bool `json:"joins,omitempty"` // it is none, so the player completes a group; see line.lead
 }
 
 // NewNeed returns the need for a new match of some sort and game. regions is empty in a cluster without any.
@@ -23,8 +27,8 @@ func NewNeed(sort, game string, regions []string) Need {
 const seatKind = "seat "
 
 // NeedSeatIn returns the need for a seat in one running match. key stands for the match.
-func NeedSeatIn(key, region string) Need {
-	return Need{Kind: seatKind + key, Regions: []string{region}, Fills: true}
+func NeedSeatIn(key, region string, world bool) Need {
+	return Need{Kind: seatKind + key, Regions: []string{region}, Fills: true, World: world, Joins: !world}
 }
 
 // NeedWake is NeedSeatIn for a match that has to be woken or created first. See NewNeed for regions.
@@ -36,6 +40,14 @@ func NeedWake(key string, regions []string) Need {
 
 // anyNode reports whether a further node could meet the need.
 func (n Need) anyNode() bool { return !n.Fills || !strings.HasPrefix(n.Kind, seatKind) }
+
+// numberedIn names the counts in which a need has a position, an estimate and a pace. The first one is shown.
+func (n Need) numberedIn() []string {
+	if n.World {
+		return []string{n.Kind}
+	}
+	return n.Regions
+}
 
 // Access says where a Need may be met without passing anybody.
 type Access struct {

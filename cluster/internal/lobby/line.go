@@ -50,6 +50,7 @@ type Spot struct {
 	Position int           `json:"position,omitempty"` // in players, from 1; 0: not known yet
 	Estimate time.Duration `json:"estimate,omitempty"` // of the further wait; 0: there is no basis for one
 	Region   string        `json:"region,omitempty"`
+	World    bool          `json:"world,omitempty"` // the position is among those who wait for one world
 
 	// Rest is how long the player may pause after a poll, and still count as present.
 	Rest time.Duration `json:"rest,omitempty"`
@@ -73,13 +74,14 @@ type LineStatus struct {
 type waiter struct {
 	Need
 	since   int64
+	leadAt  int64  // replaces since in the order, or 0; see line.lead
 	number  uint64 // orders those with the same time
 	players int
 	removed bool    // but it may still be in line.order
 	refusal Outcome // the last one
 
 	// As of the last count:
-	region   string // whose line the following are about
+	region   string // whose line the following are about; see Need.numberedIn
 	position int
 	shown    int // the lowest position so far: those ahead who return, or whose match is found late, only halt it
 	estimate time.Duration
@@ -116,7 +118,8 @@ type line struct {
 	players  map[string]*waiter
 	tickets  map[string]*waiter
 	used     usedPlaces
-	led      recent[bool] // the rooms whose party has had its lead
+	led      recent[bool]  // the rooms whose party has had its lead
+	joined   recent[group] // by Need.Kind
 	added    uint64
 	served   int // players
 
@@ -149,9 +152,10 @@ func newLine() line {
 func (l *line) add(now time.Time, w *waiter) {
 	l.added++
 	l.note(w.Need)
-	l.unsorted = l.unsorted || len(l.order) > 0 && w.since < l.order[len(l.order)-1].since
-	w.number, l.order = l.added, append(l.order, w)
-	if now.UnixNano()-w.since < int64(sameTime) && !now.Before(l.opens) {
+	w.number = l.added
+	l.unsorted = l.unsorted || len(l.order) > 0 && compareWaiters(w, l.order[len(l.order)-1]) < 0
+	l.order = append(l.order, w)
+	if now.UnixNano()-w.due() < int64(sameTime) && !now.Before(l.opens) {
 		l.tally(now, w)
 	}
 }
@@ -166,9 +170,10 @@ func (w *waiter) waited(now time.Time) time.Duration { return max(0, now.Sub(tim
 
 // rank gives an entry the next position.
 func (l *line) rank(w *waiter) {
-	position := l.ahead[w.Regions[0]] + 1
-	if w.position == 0 || w.region != w.Regions[0] || position > 2*w.shown+maxHalt {
-		w.region, w.position, w.shown = w.Regions[0], math.MaxInt, position
+	region := w.numberedIn()[0]
+	position := l.ahead[region] + 1
+	if w.position == 0 || w.region != region || position > 2*w.shown+maxHalt {
+		w.region, w.position, w.shown = region, math.MaxInt, position
 	}
 	if position < w.position {
 		w.advanced = l.pace(w.region).served
@@ -195,7 +200,7 @@ func (l *line) tally(now time.Time, w *waiter) {
 	own := want{w.Kind, w.region, w.Fills}
 	w.far = w.position > restFrom && l.alike[own] >= restBehind && l.pace(w.region).beyondReach()
 	l.alike[own] += w.players
-	for _, region := range w.Regions {
+	for _, region := range w.numberedIn() {
 		p := l.pace(region)
 		if w.left > 0 {
 			p.patience.leaves(-w.players, w.left)
@@ -214,7 +219,7 @@ func (l *line) depart(w *waiter, served bool) {
 	if served {
 		l.served += w.players
 	}
-	for _, region := range w.Regions {
+	for _, region := range w.numberedIn() {
 		switch p := l.paces[region]; {
 		case p == nil:
 		case served:
@@ -263,13 +268,18 @@ func (l *line) sort() {
 		return
 	}
 	l.unsorted = false
-	slices.SortFunc(l.order, func(a, b *waiter) int {
-		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.number, b.number))
-	})
+	slices.SortFunc(l.order, compareWaiters)
+}
+
+// due returns the time by which an entry is ordered.
+func (w *waiter) due() int64 { return cmp.Or(w.leadAt, w.since) }
+
+func compareWaiters(a, b *waiter) int {
+	return cmp.Or(cmp.Compare(a.due(), b.due()), cmp.Compare(a.since, b.since), cmp.Compare(a.number, b.number))
 }
 
 func (l *line) spot(now time.Time, w *waiter) *Spot {
-	s := &Spot{Since: w.since, Waited: w.waited(now), Position: w.shown, Region: w.Regions[0]}
+	s := &Spot{Since: w.since, Waited: w.waited(now), Position: w.shown, Region: w.Regions[0], World: w.World}
 	s.Estimate, s.Rest = Remaining(w.estimate, now.Sub(l.counted)), l.restOf(now, w)
 	return s
 }
@@ -324,13 +334,19 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 			}
 		}
 		l.players[in.Player] = w
+		l.lead(w)
 		l.add(now, w)
 	case !w.counted && now.Sub(w.seen) >= presentFor: // what has held before their absence is out of date
 		w.missed = period{}
 		w.refusal = ""
 		w.far = false
 	}
+	changed := w.Kind != in.Kind || w.Joins != in.Joins
 	w.Need = in.Need
+	if changed {
+		l.lead(w)
+		l.unsorted = true
+	}
 	w.node = node
 	w.gone = false
 	l.note(w.Need)

@@ -198,7 +198,8 @@ func TestPositionsOutlastAnOutage(t *testing.T) {
 func TestUnwelcomePlayerLeavesFreeSeatsToOthers(t *testing.T) {
 	l := newLab(t)
 	for _, player := range []string{"a", "b", "c"} {
-		l.matcher.Wait(l.clock, "n", Waiter{Need: Need{"quickplay tag", []string{""}, true}, Player: player})
+		need := Need{Kind: "quickplay tag", Regions: []string{""}, Fills: true}
+		l.matcher.Wait(l.clock, "n", Waiter{Need: need, Player: player})
 	}
 	l.wantTurns("[a b]", Unwelcome)
 }

@@ -122,10 +122,10 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 			continue
 		}
 		if len(turns) >= min(1+m.line.streak[home]/2, maxTurns) || byNode[w.node] >= nodeTurns ||
-			len(turns) > 0 && w.since-turns[0].waiter.since > int64(sameTime) {
+			len(turns) > 0 && w.due()-turns[0].waiter.due() > int64(sameTime) {
 			break
 		}
-		p.awaitMissing(w.since)
+		p.awaitMissing(w.due())
 		turn := Turn{Access: m.line.access(p, w.Need), Player: w.player, Node: w.node, Kind: w.Kind, Home: home}
 		turn.waiter, turn.need = w, w.Need
 		if turn.None() && p.stalled && p.parties < maxParties && w.ticket != nil && w.ticket.PartyRoom != "" {
@@ -181,7 +181,7 @@ func (l *line) complete(p *Pass) {
 // allClosed reports whether nobody in line has any access left.
 func (l *line) allClosed(p *Pass) bool {
 	for x := range l.wanted {
-		if !l.access(p, Need{x.kind, []string{x.region}, x.fills}).None() {
+		if !l.access(p, Need{Kind: x.kind, Regions: []string{x.region}, Fills: x.fills}).None() {
 			return false
 		}
 	}
@@ -190,7 +190,7 @@ func (l *line) allClosed(p *Pass) bool {
 
 // awaitMissing keeps those who have come at a time from passing players who are between two polls.
 func (p *Pass) awaitMissing(since int64) {
-	for ; len(p.missing) > 0 && since-p.missing[0].since > int64(sameTime); p.missing = p.missing[1:] {
+	for ; len(p.missing) > 0 && since-p.missing[0].due() > int64(sameTime); p.missing = p.missing[1:] {
 		w, why := p.missing[0], Full
 		if !w.anyNode() { // a seat in one match is no reason to hold back new ones
 			why = Limited

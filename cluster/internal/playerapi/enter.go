@@ -61,7 +61,7 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 	need, key := lobby.NewNeed("named", def.Name, regions), names.Prefix(def, spec.Name)
 	if rec, ok := a.cfg.Worlds.Awake(def, spec.Name); ok { // then only a seat on its node will do
-		need = lobby.NeedSeatIn(lineKey(rec.Match), a.peers.RegionOf(rec.Owner))
+		need = lobby.NeedSeatIn(lineKey(rec.Match), a.peers.RegionOf(rec.Owner), def.Worlds)
 	} else if def.WorldLine { // its line outlasts its sleep
 		need = lobby.NeedWake(key, regions)
 	}

@@ -72,7 +72,7 @@ func (a *API) heldIn(r *http.Request, player, key string) bool {
 // needIn returns what a player waits for who wants a seat in a match. Its Fills says whether that is known to run.
 func (a *API) needIn(match string) lobby.Need {
 	if rec, ok := a.cfg.Worlds.Running(match); ok {
-		return lobby.NeedSeatIn(lineKey(match), a.peers.RegionOf(rec.Owner))
+		return lobby.NeedSeatIn(lineKey(match), a.peers.RegionOf(rec.Owner), worlds.Is(match))
 	}
 	rec, _ := a.router.Record(match)
 	return lobby.NeedWake(lineKey(match), []string{a.peers.RegionOf(cmp.Or(rec.Owner, a.peers.ID()))})

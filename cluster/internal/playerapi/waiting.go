@@ -84,10 +84,14 @@ type waitingError struct {
 func (e waitingError) Unwrap() error { return e.Problem }
 
 func lineText(s *lobby.Spot) string {
-	if s.Position == 0 {
-		return lobby.FullText(s.Region) + ": you are in line"
+	why := lobby.FullText(s.Region)
+	if s.World {
+		why = "this world has no room right now"
 	}
-	return fmt.Sprintf("%s: you are number %d in line", lobby.FullText(s.Region), s.Position)
+	if s.Position == 0 {
+		return why + ": you are in line"
+	}
+	return fmt.Sprintf("%s: you are number %d in line", why, s.Position)
 }
 
 // stillWaiting returns the error that tells a player their place.

@@ -222,7 +222,8 @@ func (c *Controller) refusesNewcomer(in *lobby.Waiter, try Attempt) bool {
 // unlisted returns the place of a player who cannot be reported to the leader now.
 func unlisted(in lobby.Waiter) *lobby.Spot {
 	since := cmp.Or(in.Since, time.Now().UnixNano())
-	return &lobby.Spot{Since: since, Waited: max(0, time.Since(time.Unix(0, since))), Region: in.Regions[0]}
+	waited := max(0, time.Since(time.Unix(0, since)))
+	return &lobby.Spot{Since: since, Waited: waited, Region: in.Regions[0], World: in.World}
 }
 
 // quietFrom is the position from which a request is reported only at its start, before its end, and to a new leader.

@@ -37,6 +37,9 @@ type attendance struct {
 	source  string // see Attend
 	checked time.Time
 	silent  time.Time // since when somebody does not poll; zero while all do, and before the first check
+
+	arrived int64    // see Matcher.Arrived; 0 until it has been in line, or has had a Proof
+	holders []string // whose proofs have moved it up
 }
 
 // never is how long the matchmaker skips an absent ticket.

@@ -38,6 +38,14 @@ func NeedWake(key string, regions []string) Need {
 	return n
 }
 
+// Apart returns the need with a lane of its own for a group. Those who wait for one match cannot be set apart.
+func (n Need) Apart(group string) (own Need, ok bool) {
+	if ok = !strings.HasPrefix(n.Kind, seatKind); ok {
+		n.Kind += " for " + group
+	}
+	return n, ok
+}
+
 // anyNode reports whether a further node could meet the need.
 func (n Need) anyNode() bool { return !n.Fills || !strings.HasPrefix(n.Kind, seatKind) }
 

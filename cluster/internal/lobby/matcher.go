@@ -123,6 +123,9 @@ func (m *Matcher) Observe(t *Ticket) {
 	if x := q.fills[t.Match]; x != nil {
 		x.take(t)
 	}
+	if t.State != Cancelled {
+		m.usePlace(t.ID)
+	}
 	m.forget(q, t.ID)
 }
 
@@ -132,6 +135,7 @@ func (m *Matcher) expire(q *queue, id, reason string) {
 		reason = t.Reason
 	}
 	m.expired = append(m.expired, Expiry{Ticket: id, Seq: m.tickets[id].Seq, Reason: reason})
+	m.usePlace(id)
 	m.forget(q, id)
 }
 

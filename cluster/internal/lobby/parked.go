@@ -65,6 +65,7 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: m.arrivalOf(t)}
 			l.tickets[t.ID] = w
 			l.add(now, w)
+			m.notePlace(t)
 			m.queues[t.Queue].Park(t.ID, true)
 			m.queues[t.Queue].parked++
 			if why != "" {
@@ -80,7 +81,7 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 // arrivalOf returns the time by which a ticket is ordered in the line.
 func (m *Matcher) arrivalOf(t *Ticket) int64 {
 	s := m.standings[t.ID]
-	since := t.Since + int64(s.Delay-s.Credit)
+	since := m.Arrived(t.ID) + int64(s.Delay-s.Credit)
 	if t.PartyRoom != "" && !m.line.led.get(t.PartyRoom) {
 		since -= int64(partyLead)
 	}

@@ -122,6 +122,9 @@ func op[In, Out any](a *API, id, pattern string, status int, summary, problems s
 			var in In
 			var out Out
 			err := bind(w, r, declared, &in)
+			if err == nil && mayPend[id] {
+				err = checkPending(r)
+			}
 			if err == nil {
 				out, err = f(r, in)
 			}

@@ -318,8 +318,16 @@ func (l *limits) charge(c caller, match string) {
 }
 
 func (l *limits) tooManyMatches() error {
-	return l.refuse(5*time.Second, "this address has reached its limit of %d matches (%d for new players)",
-		l.addressMatches, unreserved(l.addressMatches))
+	const detail = "this address has reached its limit of %d matches (%d for new players)"
+	return errors.Join(errAddress, l.refuse(5*time.Second, detail, l.addressMatches, unreserved(l.addressMatches)))
+}
+
+// atLimit returns the network that a caller counts for, and whether that may start no further match for them.
+func (l *limits) atLimit(c caller) (network string, at bool) {
+	l.prune()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return address.Network(c.addr, 56).String(), !l.mayStartLocked(l.usageLocked(c))
 }
 
 // start begins a request for a place, and reports whether it may start a match. done takes the match, or "".

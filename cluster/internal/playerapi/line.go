@@ -2,6 +2,7 @@ package playerapi
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -17,6 +18,9 @@ import (
 
 // errShare marks the refusal of a room or a named match because those have their whole share of the nodes.
 var errShare = errors.New("the limit of --rooms is reached")
+
+// errAddress marks the refusal of a match because the player's address has started its share of them.
+var errAddress = errors.New("the limit of --address-matches is reached")
 
 // nodeFull is the refusal of a seat in one running match. It says nothing about the other nodes.
 type nodeFull struct{ error }
@@ -38,6 +42,35 @@ func regionsOf(access lobby.Access) []string {
 	return access.Create
 }
 
+// provedPlace returns what a line token says, if it is a player's. After a sign-in, the place stays under the id that
+// has it, so that it cannot be used twice.
+func (a *API) provedPlace(proof, player string) (holder string, since int64, ok bool) {
+	holder, since, err := a.keys.VerifyLine(proof, time.Now())
+	return holder, since, err == nil && slices.Contains(a.cfg.Players.IDs(player), holder)
+}
+
+// ticketPlace gives a waiting ticket the place that a poll proves. It returns the player's next line token, or "" if
+// they are to keep theirs. That never has the time of another member, or a party could copy an early place.
+func (a *API) ticketPlace(r *http.Request, t controller.Ticket, player, member string) string {
+	if t.Arrived == 0 { // it has ended, or the leader is of an earlier release
+		return ""
+	}
+	holder, since, ok := a.provedPlace(r.URL.Query().Get("line"), player)
+	if ok && since < t.Arrived {
+		ctx, cancel := context.WithTimeout(r.Context(), time.Second) // the next poll tries again
+		defer cancel()
+		t.Arrived, _ = a.cfg.Lobby.Prove(ctx, lobby.Proof{Ticket: t.ID, Player: holder, Since: since})
+	}
+	if t.Spot == nil || t.Arrived == 0 {
+		return ""
+	}
+	if !ok || since < t.Arrived || since > t.Since {
+		holder, since = member, t.Since
+	}
+	proof, _ := a.keys.SignLine(holder, since, lineExpiry(time.Unix(0, since), time.Now())) // "" for an invalid id
+	return proof
+}
+
 // inLine returns the place that try finds, without passing those who wait for room. If the request asks for that, it
 // waits among them. The arguments of try are those of controller.Attempt.
 func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
@@ -52,17 +85,29 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 		return place, err
 	}
 	in := lobby.Waiter{Need: need, Player: g.ID}
-	// After a sign-in, the place stays under the id that has it, so that it cannot be used twice.
-	player, since, invalid := a.keys.VerifyLine(proof, time.Now())
-	if invalid == nil && slices.Contains(a.cfg.Players.IDs(g.ID), player) {
+	if player, since, ok := a.provedPlace(proof, g.ID); ok {
 		in.Player, in.Since = player, since
 	} else {
 		in.Aliases = a.cfg.Players.IDs(g.ID)[1:]
 	}
 	placed := in.Since != 0
+	// Those who have a place wait for their address's limit in a lane of their own, which holds nobody else up.
+	network, atLimit := a.limits.atLimit(a.caller(r))
+	own, separate := need.Apart(lobby.PlayerKey(network))
+	if separate = separate && placed && atLimit; separate {
+		in.Need = own
+	}
 	spot := a.cfg.Lobby.Wait(r.Context(), in, limit, func(access lobby.Access, called bool) lobby.Outcome {
+		if !called && separate {
+			access = a.cfg.Lobby.Access(need)
+		} else if !called && !atLimit && a.cfg.Lobby.Access(own).None() {
+			access = lobby.Access{}
+		}
 		place, err = try(access, called)
 		placed = placed || called
+		if separate && errors.Is(err, errAddress) {
+			return lobby.Limited
+		}
 		return outcomeOf(err)
 	})
 	if placed && err == nil && place.Match != "" {
@@ -72,6 +117,9 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 		// This client would repeat a 503 for ever.
 		p := httpapi.NewProblem(http.StatusConflict, "limit-reached", forPlayer(err).Error())
 		err = lockout.Mark(reason, hinted{p, lockout.Advice[reason]})
+	}
+	if spot == nil && in.Since != 0 && errors.Is(err, errAddress) { // their next poll waits in that lane
+		spot = controller.Unlisted(in)
 	}
 	if spot == nil {
 		return place, cmp.Or(r.Context().Err(), err)

@@ -20,7 +20,7 @@ import (
 
 // A party is the connected players of a room. Each asks for the queue with a request of their own, which passes
 // OnAuth, and repeats it until all have asked. The room's owner keeps that list in memory only: after a failover, the
-// repeats restore it.
+// repeats restore it. Whoever asks again once the party has its ticket, as after a reload, gets that from the lobby.
 
 // readyLife is how long a player counts as ready after a request.
 const readyLife = 5 * time.Second
@@ -92,6 +92,10 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 		return gotParty{}, nil
 	}
 	i := m.Info()
+	if id := a.liveTicket(ctx, in, i.Roster, m.SeatID); id != "" {
+		a.parties.leave(in)
+		return gotParty{Ticket: id}, nil
+	}
 	if pending, _ := m.Reservations(i); host.Reserved(pending, in.seat) { // the roster follows their welcome
 		return gotParty{Missing: []string{in.Entrant.Member.Name}}, nil
 	}
@@ -118,10 +122,42 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 	return got, nil
 }
 
+// liveTicket returns the ticket in which a player already waits as they ask to, or "". If the room has other players by
+// now, or somebody asks for something else, they first get some time to gather anew. seatID is that of the room.
+func (a *API) liveTicket(ctx context.Context, in askParty, roster []loop.Participant,
+	seatID func(string) string) string {
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // the next request tries again
+	defer cancel()
+	t, err := a.cfg.Lobby.WaitingIn(ctx, a.cfg.Players.IDs(in.Entrant.Member.ID))
+	if err != nil || t.Ended != 0 || t.Queue != in.Queue || t.PartyRoom != in.Match {
+		return ""
+	}
+	if i := a.member(t, in.Entrant.Member.ID); i < 0 || !in.Entrant.repeats(t.Members[i]) {
+		return ""
+	}
+	gone, same := map[string]bool{}, true
+	for _, player := range t.Players() {
+		gone[seatID(player)] = true
+	}
+	for _, x := range roster {
+		_, asks := a.parties.gathering(in.Match, x.ID)
+		same = same && (gone[x.ID] || !belongs(x)) && (!asks || x.ID == in.seat)
+		delete(gone, x.ID)
+	}
+	if waited, _ := a.parties.gathering(in.Match, in.seat); same && len(gone) == 0 || waited > readyLife {
+		return t.ID
+	}
+	return ""
+}
+
+// belongs reports whether a party waits for a participant of its room.
+func belongs(x loop.Participant) bool { return x.Online && !x.Spectator && !x.Bot }
+
 // readyPlayer is a member of a party who has asked for a queue.
 type readyPlayer struct {
-	queue   string  // static
-	entrant entrant // static
+	queue   string    // static
+	entrant entrant   // static
+	since   time.Time // static
 	seen    time.Time
 	adding  bool      // the ticket is being created
 	result  *gotParty // that the player has not fetched yet
@@ -154,7 +190,7 @@ func (p *parties) ready(in askParty, roster []loop.Participant) (got gotParty, c
 	own := p.players[[2]string{in.Match, id}]
 	if own == nil || own.queue != in.Queue || !in.Entrant.repeats(own.entrant.Member) ||
 		time.Since(own.seen) > lobby.AbandonAfter {
-		own = &readyPlayer{queue: in.Queue, entrant: in.Entrant}
+		own = &readyPlayer{queue: in.Queue, entrant: in.Entrant, since: time.Now()}
 		p.players[[2]string{in.Match, id}] = own
 	}
 	if own.seen = time.Now(); own.result != nil {
@@ -168,7 +204,7 @@ func (p *parties) ready(in askParty, roster []loop.Participant) (got gotParty, c
 		switch x := p.players[[2]string{in.Match, member.ID}]; {
 		case x != nil && x.queue == in.Queue && time.Since(x.seen) <= readyLife && !x.adding && x.result == nil:
 			complete = append(complete, x)
-		case member.Online && !member.Spectator && !member.Bot:
+		case belongs(member):
 			got.Missing = append(got.Missing, member.Name)
 		}
 	}
@@ -179,6 +215,17 @@ func (p *parties) ready(in askParty, roster []loop.Participant) (got gotParty, c
 		x.adding = true
 	}
 	return got, complete
+}
+
+// gathering reports whether a player waits for the others to get ready, and for how long they have.
+func (p *parties) gathering(match, seat string) (waited time.Duration, ok bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	x := p.players[[2]string{match, seat}]
+	if x == nil || x.adding || x.result != nil || time.Since(x.seen) > readyLife {
+		return 0, false
+	}
+	return x.seen.Sub(x.since), true
 }
 
 // finish keeps a result for each player to fetch. Without one, the next request tries again.

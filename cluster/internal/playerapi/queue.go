@@ -232,6 +232,7 @@ type ticketQuery struct {
 	Ticket string `path:"ticket"`
 	Wait   string `query:"wait" doc:"how long to wait for a match, such as 5s; at most 10s"`
 	Seen   string `query:"seen" doc:"id of the ready check in the previous response"`
+	Line   string `query:"line" doc:"the stored token of a place in line, which the ticket takes if that is earlier"`
 
 	ClientVersion int `query:"client_version" min:"0" max:"4294967295" doc:"game version of the client"`
 }
@@ -267,6 +268,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	out := waiting(t.ID)
 	out.Waited, out.Rest = seconds(t.Waited), seconds(restOf(r, t))
 	m := t.Members[max(0, a.member(t, g.ID))]
+	out.LineToken = a.ticketPlace(r, t, g.ID, m.ID)
 	switch t.State {
 	case matchmaker.Assigned:
 		def, _ := a.host.Games().Find(t.Game)

@@ -28,6 +28,8 @@ type ticket struct {
 	Position int     `json:"position,omitempty" doc:"in the line for room, in players, from 1"`
 	Region   string  `json:"region,omitempty" doc:"whose line that is"`
 	Rest     float64 `json:"rest_s,omitempty" doc:"with pending: pause for so long before the next poll"`
+
+	LineToken string `json:"line_token,omitempty" doc:"while it is in line: store it, and pass it to polls as line"`
 }
 
 type readyCheck struct {

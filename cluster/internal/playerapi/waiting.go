@@ -143,6 +143,13 @@ const crowdedText = "the servers are busy: waiting for room"
 
 func takesPending(r *http.Request) bool { return r.URL.Query().Get("pending") == "true" }
 
+func checkPending(r *http.Request) error {
+	if text := r.URL.Query().Get("pending"); text != "" && text != "true" && text != "false" {
+		return httpapi.Invalid("pending must be true or false")
+	}
+	return nil
+}
+
 // isCrowded reports whether an error is a 503 that ends when fewer players ask.
 func isCrowded(err error) bool {
 	if lockout.Of(err) == lockout.WorldLimit || errors.Is(err, peers.ErrNeverFits) {

@@ -12,6 +12,8 @@ var (
 	addMethod      = peers.Declare[Add, *matchmaker.BusyError]("lobby_add")
 	cancelMethod   = peers.Declare[cancelRequest, peers.Nothing]("lobby_cancel")
 	getMethod      = peers.Declare[string, Ticket]("lobby_get")
+	waitingMethod  = peers.Declare[[]string, Ticket]("lobby_waiting")
+	proveMethod    = peers.Declare[lobby.Proof, int64]("lobby_prove")
 	explainMethod  = peers.Declare[string, matchmaker.Explanation]("lobby_explain")
 	listMethod     = peers.Declare[List, Listed]("lobby_list")
 	seatMethod     = peers.Declare[SeatRequest, string]("lobby_seat")

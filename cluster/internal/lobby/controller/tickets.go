@@ -197,6 +197,8 @@ type Ticket struct {
 	Check *lobby.ReadyCheck `json:"check,omitempty"` // that holds it
 	Spot  *lobby.Spot       `json:"spot,omitempty"`  // while it waits for room
 
+	Arrived int64 `json:"arrived,omitempty"` // while it waits; see lobby.Matcher.Arrived
+
 	Why matchmaker.Explanation `json:"why,omitzero"` // of Controller.Poll, while it waits; see lobby.Matcher.Reason
 }
 
@@ -240,6 +242,7 @@ func (t *term) show(m *lobby.Matcher, x *lobby.Ticket) Ticket {
 	out.Request, out.Waited = nil, out.Waited+max(0, x.Credit)
 	if x.State == matchmaker.Waiting {
 		out.Check, out.Waited = m.ReadyCheck(t.now(), x.ID), out.Waited+m.Credit(x.ID)
+		out.Arrived = m.Arrived(x.ID)
 		if view, ok := m.Get(x.ID); ok && view.Ended.IsZero() {
 			out.State, out.Game, out.Layout = view.State, view.Game, view.Layout
 		}
@@ -260,6 +263,31 @@ func (t *term) get(_ context.Context, from, id string) (out Ticket, err error) {
 	}
 	t.match(func(m *lobby.Matcher) { out = t.show(m, x) })
 	return out, nil
+}
+
+// WaitingIn returns the ticket in which a player waits under one of their ids, or admin.ErrTicket. A leader of an
+// earlier release does not support it.
+func (c *Controller) WaitingIn(ctx context.Context, ids []string) (Ticket, error) {
+	return ask(ctx, c, waitingMethod, ids)
+}
+
+func (t *term) waitingIn(ctx context.Context, ids []string) (Ticket, error) {
+	for _, id := range ids {
+		if x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.WaitingIn(id) }); x != nil {
+			return t.get(ctx, "", x.ID)
+		}
+	}
+	return Ticket{}, admin.ErrTicket
+}
+
+// Prove is lobby.Matcher.Prove. It is safe to repeat.
+func (c *Controller) Prove(ctx context.Context, p lobby.Proof) (arrived int64, err error) {
+	return ask(ctx, c, proveMethod, p)
+}
+
+func (t *term) prove(_ context.Context, p lobby.Proof) (arrived int64, _ error) {
+	t.match(func(m *lobby.Matcher) { arrived = m.Prove(p) })
+	return arrived, nil
 }
 
 // Explain says why a ticket waits. The error for an unknown ticket is admin.ErrTicket.

@@ -191,7 +191,7 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 			case <-time.After(time.Until(end)):
 			case <-ctx.Done():
 			}
-			return unlisted(in)
+			return Unlisted(in)
 		}
 		in.Since = 0
 		if polls && !c.refusesNewcomer(&in, try) { // the place is used up
@@ -200,7 +200,7 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 	}
 	spot, _, err := c.stand(ctx, in, limit, try)
 	if err != nil {
-		return unlisted(in)
+		return Unlisted(in)
 	}
 	return spot
 }
@@ -219,8 +219,8 @@ func (c *Controller) refusesNewcomer(in *lobby.Waiter, try Attempt) bool {
 	return outcome.Refused()
 }
 
-// unlisted returns the place of a player who cannot be reported to the leader now.
-func unlisted(in lobby.Waiter) *lobby.Spot {
+// Unlisted returns the place of a player who cannot be reported to the leader now.
+func Unlisted(in lobby.Waiter) *lobby.Spot {
 	since := cmp.Or(in.Since, time.Now().UnixNano())
 	waited := max(0, time.Since(time.Unix(0, since)))
 	return &lobby.Spot{Since: since, Waited: waited, Region: in.Regions[0], World: in.World}

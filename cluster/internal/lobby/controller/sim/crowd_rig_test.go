@@ -74,6 +74,7 @@ type reply struct {
 	Ticket              string         `json:"ticket_id"`
 	Place               *cluster.Place // also of a reply that is one
 	Line                *lineStatus
+	LineToken           string `json:"line_token"`
 	retryAfter          string
 }
 

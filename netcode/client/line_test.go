@@ -262,3 +262,20 @@ func TestJoinWaitsOnlyForACallerWhoSeesTheLine(t *testing.T) {
 		}
 	})
 }
+
+func TestTheNextTicketPresentsALostOnesPlace(t *testing.T) {
+	const entered, inLine = `200 {"ticket_id":"t"}`, `200 {"ticket_id":"t","line_token":"proof"}`
+	synctest.Test(t, func(t *testing.T) {
+		script := &lineScript{answers: []string{entered, inLine, `404 {"type":"no-such-ticket"}`, entered, "open", "204 "}}
+		s := script.server()
+		if _, err := s.Queue(t.Context(), "q", QueueOptions{}); err == nil || s.LineToken != "proof" {
+			t.Fatalf("token %q after %v", s.LineToken, err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, err := s.Queue(ctx, "q", QueueOptions{})
+		if !strings.HasSuffix(script.queries[4], "&line=proof") || s.LineToken != "" {
+			t.Errorf("token %q after the queries %q and %v", s.LineToken, script.queries, err)
+		}
+	})
+}

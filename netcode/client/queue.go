@@ -83,6 +83,8 @@ func (o *QueueOptions) body(queue, name string) map[string]any {
 // [*ServerError] of type "ticket-expired", with a Reason.
 func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
 	ticket, wait, reached := "", time.Duration(0), time.Now()
+	ctx = about(ctx, o.Party)
+	s.restoreLineToken()
 	// The request for a ticket outlasts ctx for a moment, because only its answer names the ticket to give up.
 	entering, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -99,6 +101,7 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			pacing
 			ID      string `json:"ticket_id"`
 			Place   *placeAnswer
+			Line    string `json:"line_token"`
 			Role    string
 			Choices json.RawMessage
 		}
@@ -110,10 +113,16 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			ticket = t.ID
 		} else {
 			path := "v1/queue/" + ticket + "?wait=" + wait.String() + "&" + pendingQuery + asked.query()
+			if s.LineToken != "" {
+				path += "&line=" + url.QueryEscape(s.LineToken)
+			}
 			err = s.asPlayer(once(ctx), http.MethodGet, path, nil, &t)
 			if err == nil || wait == 0 {
 				wait = pollTime(t.Position)
 			}
+		}
+		if t.Line != "" {
+			s.setLineToken(t.Line)
 		}
 		if t.Hopeless && t.Reason == "ping" && o.Latency == nil {
 			refusals++
@@ -153,6 +162,7 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 			pauseFor(ctx, t.rest())
 		}
 	}
+	s.LineToken = ""
 	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)
 	return Place{}, ctx.Err()
 }

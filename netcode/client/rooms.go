@@ -25,7 +25,7 @@ func (s *Server) CreateRoom(ctx context.Context, o RoomOptions) (Place, error) {
 
 // JoinCode returns a place in the room with the given code, which may be passed as the player typed or pasted it.
 func (s *Server) JoinCode(ctx context.Context, code string) (Place, error) {
-	return s.place(ctx, "v1/join", map[string]any{"code": code})
+	return s.place(about(ctx, code), "v1/join", map[string]any{"code": code})
 }
 
 // Page selects a part of a list. The zero value is the first 20 items.

@@ -27,7 +27,7 @@ import (
 // Join and JoinCode wait only with WithQueueStatus.
 //
 // If URL gives no answer within two seconds, Join, Watch, Resume, Report, ReplayLink and Rating ask the nodes at which
-// the player has recently been in that match.
+// the player has recently been in that match. So do JoinCode, WatchCode and a party's Queue.
 type Server struct {
 	// URL is the base URL of the server, such as http://127.0.0.1:8080.
 	URL string

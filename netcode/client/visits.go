@@ -12,6 +12,7 @@ import (
 
 const (
 	maxMatchNodes = 16              // beyond, the oldest is forgotten
+	codeLength    = 6               // of a room's code
 	fallbackAfter = 2 * time.Second // without an answer from a node, on top of a long poll's time
 )
 
@@ -25,6 +26,11 @@ type visits struct {
 
 // A matchNode is the base URL of a node that has had a match, or its standby.
 type matchNode struct{ match, base string }
+
+// has reports whether the node's match has an id, or is the room with a code. A room's id begins with that.
+func (n matchNode) has(match string) bool {
+	return n.match == match || len(match) == codeLength && strings.HasPrefix(n.match, "r"+strings.ToLower(match))
+}
 
 // issued leads from a player token to the Server that has issued it. A Place cannot: it must equal its copy from JSON,
 // and a program may put its token into a Config of its own.
@@ -96,7 +102,7 @@ func (v *visits) fallbacks(match, first string) (bases []string) {
 	defer v.mu.Unlock()
 	for _, n := range v.nodes {
 		secure := strings.HasPrefix(n.base, "https:") || strings.HasPrefix(first, "http:")
-		if n.match == match && n.base != first && secure {
+		if n.has(match) && n.base != first && secure {
 			bases = append(bases, n.base)
 		}
 	}
@@ -105,7 +111,7 @@ func (v *visits) fallbacks(match, first string) (bases []string) {
 
 type matchKey struct{}
 
-// about marks requests that concern a match, and are safe to repeat.
+// about marks requests that concern a match, given by its id or code, and are safe to repeat.
 func about(ctx context.Context, match string) context.Context {
 	return context.WithValue(ctx, matchKey{}, match)
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -75,5 +76,21 @@ func TestFallbacks(t *testing.T) {
 	}
 	if got := v.fallbacks("old", "https://first"); len(got) != maxMatchNodes-4 || slices.Contains(got, "https://0") {
 		t.Errorf("the oldest are not forgotten: %q", got)
+	}
+}
+
+func TestACodeStandsForItsRoom(t *testing.T) {
+	s := (&lineScript{answers: []string{"", `200 {"match_id":"m"}`, "", `200 {"place":{"match_id":"m"}}`}}).server()
+	s.visit(Place{Match: "rk7qm5xabcdefghij", URL: "ws://two/v1/play"})
+	if _, err := s.JoinCode(t.Context(), "K7QM5X"); err != nil {
+		t.Error(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), queuePause) // before any retry
+	defer cancel()
+	if _, err := s.Queue(ctx, "q", QueueOptions{Party: "K7QM5X"}); err != nil {
+		t.Error(err)
+	}
+	if got := s.visits.fallbacks("K7QM5C", "http://one"); got != nil {
+		t.Errorf("another room's nodes are %q", got)
 	}
 }

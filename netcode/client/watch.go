@@ -10,5 +10,5 @@ func (s *Server) Watch(ctx context.Context, match string) (Place, error) {
 
 // WatchCode is [Server.Watch] for the room with the given code.
 func (s *Server) WatchCode(ctx context.Context, code string) (Place, error) {
-	return s.place(ctx, "v1/watch", map[string]any{"code": code})
+	return s.place(about(ctx, code), "v1/watch", map[string]any{"code": code})
 }

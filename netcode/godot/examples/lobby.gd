@@ -51,6 +51,7 @@ func create_room() -> void:
 
 
 func join_room(code: String) -> void:
+	server.wait_to_join = true # in line, if the room's node is full
 	_play(await server.join_code(code))
 
 

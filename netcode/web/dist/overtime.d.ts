@@ -142,12 +142,24 @@ interface Call {
     once?: boolean;
     /** For a route of the game's own, whose errors need not be problem documents. */
     own?: boolean;
-    /** The id of the match that the call is about, or the hash of its map. The call must be safe to repeat. */
+    /** The id or code of the match that the call is about, or the hash of its map. It must be safe to repeat. */
     about?: string | undefined;
     cache?: RequestCache | undefined;
 }
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
+/**
+ * For the calls that wait in line while the servers are full: quickplay, enter and createRoom. With neither option,
+ * they throw the error of the type full after 15 s. join and joinLink wait only with onStatus.
+ */
+interface WaitOptions {
+    /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
+    onStatus?: (status: QueueStatus) => void;
+    /** Cancels the call, and discards the stored place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
+    signal?: AbortSignal;
+}
+/** A line for the player: the status's text, which names the position, and the estimate if there is one. */
+declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
 /** A match has been found, and starts once all its players have accepted. */
 interface ReadyCheck {
     /** The time that is left to accept. */
@@ -208,18 +220,6 @@ interface RegionLatency {
     /** The round-trip time; 60000 if the region did not answer. */
     readonly latencyMs: number;
 }
-/**
- * For the calls that wait in line while the servers are full: quickplay, enter and createRoom. With neither option,
- * they throw the error of the type full after 15 s. join and joinLink wait only with onStatus.
- */
-interface WaitOptions {
-    /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
-    onStatus?: (status: QueueStatus) => void;
-    /** Cancels the call, and gives up the place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
-    signal?: AbortSignal;
-}
-/** A line for the player: the status's text, which names the position, and the estimate if there is one. */
-declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
 interface RoomOptions extends WaitOptions {
     /** Which game; the server's first by default. */
     game?: string;

@@ -105,3 +105,14 @@ test('the hint at --origins is for the console', async (t) => {
   assert.equal(warn.mock.callCount(), 1);
   assert.match(warn.mock.calls[0]!.arguments[0], /https:\/\/portal\.test.*--origins/);
 });
+
+test("a join by code and a party's queue go to the room's node", async (t) => {
+  const { server, faults, asked, timed } = await afterFailover(t, 'rk7qm5xabcdefghij');
+  faults.set('one', 'refuses');
+  const stop = new AbortController();
+  const queued = server.queue('q', { party: 'K7QM5X', signal: stop.signal, onStatus: () => stop.abort() });
+  await timed(assert.rejects(queued, { name: 'AbortError' }));
+  await timed(server.join({ code: 'K7QM5X' }));
+  const reached = asked.filter((url) => url.startsWith('two/'));
+  assert.deepEqual(reached, ['two/game/v1/queue', 'two/game/v1/parties/K7QM5X', 'two/game/v1/join']);
+});

@@ -8,7 +8,12 @@ import { Server } from './subject.js';
 /** A server whose requests stay open until the test answers them. */
 function scripted() {
   const open = new Map<string, (r: Response) => unknown>();
-  const players = { getItem: () => '{"id":"g","token":"guest"}', setItem() {}, removeItem() {} };
+  const stored = new Map([['overtime.player http://one/', '{"id":"g","token":"guest"}']]);
+  const players = {
+    getItem: (key: string) => stored.get(key) ?? null,
+    setItem: (key: string, value: string) => void stored.set(key, value),
+    removeItem: (key: string) => void stored.delete(key),
+  };
   const fetch = (url: string, init: RequestInit = {}) =>
     new Promise<Response>((resolve, reject) => {
       init.signal?.addEventListener('abort', () => reject(init.signal?.reason));
@@ -129,4 +134,25 @@ test("a replay link can be requested with a backend's player token", async () =>
   const fetch = async (_: unknown, init?: RequestInit) =>
     Response.json({ token: new Headers(init?.headers).get('Authorization') });
   assert.equal((await new Server('http://one/', { fetch }).replayLink('m', { token: 'own' })).token, 'Bearer own');
+});
+
+test("the next ticket presents a lost one's place in line, unless the player has cancelled", async () => {
+  const { server, answer } = scripted();
+  const lost = assert.rejects(server.queue('q'), { type: 'ticket-expired' });
+  await answer('POST queue', waiting);
+  await answer('GET queue/t?wait=0s', { ...waiting, line_token: 'proof' });
+  await answer('GET queue/t?wait=3s&line=proof', { ...waiting, state: 'expired' });
+  await answer('DELETE queue/t', {});
+  await lost;
+  const stop = new AbortController();
+  const cancelled = assert.rejects(server.queue('q', { signal: stop.signal }));
+  await answer('POST queue', waiting);
+  await answer('GET queue/t?wait=0s&line=proof', waiting);
+  stop.abort();
+  await answer('DELETE queue/t', {});
+  await cancelled;
+  const place = server.queue('q');
+  await answer('POST queue', waiting);
+  await answer('GET queue/t?wait=0s', assigned);
+  await place;
 });

@@ -209,7 +209,7 @@ func accept_match() -> void:
 		_ticket.accept()
 
 
-## Leaves the queue or the line, and gives up the place there. The waiting call returns an error of the type cancelled.
+## Leaves the queue or the line, and discards the stored place. The waiting call returns an error of the type cancelled.
 func leave_queue() -> void:
 	_leave_line(true)
 	var ticket := _ticket
@@ -394,5 +394,5 @@ func _request_place(query: String, once: bool, is_cancelled: Callable, abort: Si
 		game: String) -> _Answer:
 	if path in _BY_LATENCY:
 		return await _session.post_nearby(path + query, fields, once, game, is_cancelled, abort)
-	var about := str(fields.get("match_id", ""))
+	var about := str(fields.get("match_id", fields.get("code", "")))
 	return await _session.as_player(_Session.POST, path + query, _session.body(fields), once, game, abort, about)

@@ -74,7 +74,7 @@ public sealed class Lobby : IDisposable
     public void CreateRoom() =>
         Find(cancel => server.CreateRoomAsync(new RoomOptions { Seats = 4, OnStatus = ShowWait }, cancel));
 
-    public void JoinRoom(string code) => Find(_ => server.JoinCodeAsync(code));
+    public void JoinRoom(string code) => Find(cancel => server.JoinCodeAsync(code, ShowWait, cancel));
 
     public bool IsHost()
     {

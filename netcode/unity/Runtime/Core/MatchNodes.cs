@@ -10,6 +10,7 @@ namespace Overtime
     internal sealed class MatchNodes
     {
         private const int MaxNodes = 16; // beyond, the oldest is forgotten
+        private const int CodeLength = 6; // of a room's code, which may stand for its id
 
         private readonly List<(string Match, Uri Address)> nodes = new(); // the newest first
 
@@ -27,12 +28,16 @@ namespace Overtime
             }
         }
 
+        /// <summary>A room's id begins with its code.</summary>
+        private static bool IsRoom(string match, string code) =>
+            code.Length == CodeLength && match.StartsWith("r" + code, StringComparison.OrdinalIgnoreCase);
+
         /// <summary>Returns a match's other nodes. A token for an HTTPS server is never sent without TLS.</summary>
         public Uri[] Beside(Uri first, string match)
         {
             lock (nodes)
             {
-                return nodes.Where(n => n.Match == match).Select(n => n.Address)
+                return nodes.Where(n => n.Match == match || IsRoom(n.Match, match)).Select(n => n.Address)
                     .Where(a => a != first && (a.Scheme == "https" || first.Scheme == "http")).ToArray();
             }
         }

@@ -169,6 +169,7 @@ namespace Overtime
                     {
                         JsonObject ticket = await NextAsync(cancel, over.Token);
                         cancel.ThrowIfCancellationRequested();
+                        if (ticket.Has("line_token")) session.LineToken = ticket.Text("line_token");
                         if (ticket.Has("place")) return ticket;
                         if (ticket.Text("state") == "expired")
                             throw Expired(ticket.Text("text"), ticket.Text("reason"));
@@ -198,6 +199,7 @@ namespace Overtime
             }
             catch
             {
+                if (cancel.IsCancellationRequested) session.LineToken = "";
                 over.Cancel();
                 await LeaveAsync();
                 throw;
@@ -239,7 +241,7 @@ namespace Overtime
             {
                 if (options.Accept == null || !await options.Accept(check, over))
                     throw Expired("you have declined the match", "declined");
-                await session.PatientlyAsync("POST", $"v1/queue/{id}/accept", about: "", over);
+                await session.PatientlyAsync("POST", $"v1/queue/{id}/accept", about: options.Party, over);
             }
             catch (Exception e)
             {
@@ -249,18 +251,21 @@ namespace Overtime
 
         private async Task<JsonObject> NextAsync(CancellationToken cancel, CancellationToken over)
         {
+            string party = options.Party;
             if (id.Length == 0)
             {
                 // This request is not cancelled, because only its answer names the ticket to give up.
                 JsonObject ticket = await (hasLatency
-                    ? session.AsPlayerAsync("POST", Entry, body, once: true, abort: CancellationToken.None)
-                    : session.Regions.PostAsync(Entry, body, once: true, abortable: false, cancel: cancel));
+                    ? session.AsPlayerAsync("POST", Entry, body, once: true, about: party, abort: default)
+                    : session.Regions.PostAsync(Entry, body, once: true, abortable: false, about: party,
+                        cancel: cancel));
                 id = Uri.EscapeDataString(ticket.Text("ticket_id"));
                 return ticket;
             }
             string path = $"v1/queue/{id}?wait={(polls++ > 0 ? pollSeconds : 0)}s&{LineWait.Pending}";
             if (seen.Length > 0) path += "&seen=" + Uri.EscapeDataString(seen);
-            Task<JsonObject> poll = session.AsPlayerAsync("GET", path, once: true, abort: over);
+            if (session.LineToken is { Length: > 0 } line) path += "&line=" + Uri.EscapeDataString(line);
+            Task<JsonObject> poll = session.AsPlayerAsync("GET", path, once: true, about: party, abort: over);
             Task<JsonObject> first = await await Session.UnlessCancelled(Task.WhenAny(refused.Task, poll), cancel);
             return await first;
         }
@@ -272,7 +277,7 @@ namespace Overtime
             string path = id.Length > 0 ? "v1/queue/" + id : "v1/parties/" + Uri.EscapeDataString(options.Party);
             try
             {
-                await session.SendAsync("DELETE", path, null, token, once: true);
+                await session.SendAsync("DELETE", path, null, token, once: true, about: options.Party);
             }
             catch (ServerException)
             {

@@ -61,7 +61,7 @@ namespace Overtime
         /// cancelled, it makes no further request.
         /// </summary>
         public async Task<JsonObject> PostAsync(
-            string path, string body, bool once = false, string game = "", bool abortable = true,
+            string path, string body, bool once = false, string game = "", bool abortable = true, string about = "",
             CancellationToken cancel = default)
         {
             if (Chosen is { Length: > 0 } chosen)
@@ -96,7 +96,7 @@ namespace Overtime
             Task<JsonObject> SendAsync(string json)
             {
                 cancel.ThrowIfCancellationRequested();
-                return session.AsPlayerAsync("POST", path, json, once, game, abort: abortable ? cancel : default);
+                return session.AsPlayerAsync("POST", path, json, once, game, about, abortable ? cancel : default);
             }
         }
 

@@ -144,20 +144,23 @@ namespace Overtime
                 "v1/join", session.Body(("match_id", matchId)), "", ReplaceWait(onStatus, cancellationToken), matchId));
 
         /// <summary>Finds a place in a room, by its code or invite link as the player typed or pasted it.</summary>
-        public Task<Place> JoinCodeAsync(string code) => PlaceAsync("v1/join", session.Body(("code", code)));
+        public Task<Place> JoinCodeAsync(string code) =>
+            PlaceAsync("v1/join", session.Body(("code", code)), about: code);
 
         /// <summary>Like <see cref="JoinCodeAsync(string)"/>, but waits in line while the node is full.</summary>
         /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
         public Task<Place> JoinCodeAsync(
             string code, Action<QueueStatus> onStatus, CancellationToken cancellationToken = default) =>
-            InOrder(AskAsync("v1/join", session.Body(("code", code)), "", ReplaceWait(onStatus, cancellationToken)));
+            InOrder(AskAsync(
+                "v1/join", session.Body(("code", code)), "", ReplaceWait(onStatus, cancellationToken), code));
 
         /// <summary>Finds a spectator's place in a match of a game with Def.Watchable, even in a full one.</summary>
         public Task<Place> WatchAsync(string matchId) =>
             PlaceAsync("v1/watch", session.Body(("match_id", matchId)), about: matchId);
 
         /// <summary>Like <see cref="WatchAsync"/>, by a room's code or invite link.</summary>
-        public Task<Place> WatchCodeAsync(string code) => PlaceAsync("v1/watch", session.Body(("code", code)));
+        public Task<Place> WatchCodeAsync(string code) =>
+            PlaceAsync("v1/watch", session.Body(("code", code)), about: code);
 
         /// <summary>
         /// Returns a link to the replay of a match in which the player has had a seat. If the match was not recorded,

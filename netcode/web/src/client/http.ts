@@ -63,7 +63,7 @@ export interface Call {
   once?: boolean;
   /** For a route of the game's own, whose errors need not be problem documents. */
   own?: boolean;
-  /** The id of the match that the call is about, or the hash of its map. The call must be safe to repeat. */
+  /** The id or code of the match that the call is about, or the hash of its map. It must be safe to repeat. */
   about?: string | undefined;
   cache?: RequestCache | undefined;
 }

@@ -16,7 +16,7 @@ const BLIND_WAIT_MS = 15_000;
 export interface WaitOptions {
   /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
   onStatus?: (status: QueueStatus) => void;
-  /** Cancels the call, and gives up the place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
+  /** Cancels the call, and discards the stored place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
   signal?: AbortSignal;
 }
 

@@ -5,6 +5,8 @@ import { beside } from './reach.js';
 
 /** Beyond so many entries, the oldest is forgotten. */
 const MAX_ENTRIES = 64;
+/** Of a room's code, which may stand for its id. */
+const CODE_LENGTH = 6;
 
 /** Base addresses, by the server that has issued the place, and the id of its match or the hash of its map. */
 const known = new Map<string, string[]>();
@@ -32,6 +34,8 @@ export function noteNodes(server: string | URL, subject: string, url: string, st
 
 /** The base addresses of the nodes that were noted last. A token for an HTTPS server is never sent without TLS. */
 export function nodesOf(server: string | URL, subject = ''): readonly string[] {
-  const nodes = (subject && known.get(`${site(server)} ${subject}`)) || [];
+  const room = `${site(server)} r${subject.toLowerCase()}`; // a room's id begins with its code
+  const key = subject.length === CODE_LENGTH && [...known.keys()].reverse().find((k) => k.startsWith(room));
+  const nodes = (subject && known.get(key || `${site(server)} ${subject}`)) || [];
   return nodes.filter((node) => node.startsWith('https:') || site(server).startsWith('http:'));
 }

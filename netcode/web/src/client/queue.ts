@@ -1,6 +1,7 @@
 // Waiting in a queue.
 
 import { type Call, isCrowded, isForeign, lines, pause, PENDING, ServerError } from './http.js';
+import type { LineToken } from './line.js';
 import { query } from './progress.js';
 
 /** Pause between the requests of a party that gathers, and after a failure, ms. */
@@ -74,6 +75,7 @@ interface QueueTicket<P> {
   estimate_s?: number;
   position?: number;
   rest_s?: number;
+  line_token?: string;
   region?: string;
   hopeless?: boolean;
   accept?: Omit<ReadyCheck, 'leftMs'> & { id: string; left_s: number };
@@ -115,6 +117,7 @@ export async function waitInQueue<P>(
   { name, party, latency, roles, choices, accept, onStatus }: QueueOptions,
   stop: AbortController,
   forgetLatency: () => void,
+  kept: LineToken,
 ): Promise<QueueTicket<P>> {
   const { signal } = stop;
   const body = { queue, name, party, latency_ms: latency, roles, choices, can_accept: accept ? true : undefined };
@@ -128,12 +131,10 @@ export async function waitInQueue<P>(
   let full = false; // no transient failure ends a wait for room
   const began = Date.now();
   let reached = began;
+  const pollQuery = () => query({ wait: `${polls++ ? pollSeconds(position) : 0}s`, seen, line: kept.get() });
   const next = () =>
     id
-      ? request(`v1/queue/${id}${query({ wait: `${polls++ ? pollSeconds(position) : 0}s`, seen })}&${PENDING}`, {
-          signal,
-          once: true,
-        })
+      ? request(`v1/queue/${id}${pollQuery()}&${PENDING}`, { signal, once: true })
       : // Not aborted, because only its answer names the ticket to give up.
         request(`v1/queue?${PENDING}`, { body, once: true });
   const answer = async (check: ReadyCheck, over: AbortSignal) => {
@@ -162,6 +163,7 @@ export async function waitInQueue<P>(
       });
       id ??= t?.ticket_id;
       signal.throwIfAborted();
+      if (t?.line_token) kept.set(t.line_token);
       if (t?.place) return t;
       if (t?.state === 'expired') throw expired(t.text, t.reason);
       if (t?.hopeless && t.reason === 'ping' && !latency && REMEASURE_AT.includes(++refusals)) {

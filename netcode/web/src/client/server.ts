@@ -397,18 +397,24 @@ export class Server {
     o.signal?.throwIfAborted();
     this.lastCall?.stop.abort();
     const stop = new AbortController();
-    const abort = () => stop.abort(o.signal?.reason);
+    const abort = () => {
+      this.line.set(undefined);
+      stop.abort(o.signal?.reason);
+    };
     let token: string | undefined; // of the player who has gone: only they can give up the ticket
     const leave = (of: string) => {
       token ??= of;
       stop.abort();
     };
-    const request = <T>(path: string, c: Call) =>
-      token ? this.json<T>(path, { ...c, token }) : this.located<T>(path, c, o.name, stop.signal);
+    const request = <T>(path: string, asked: Call) => {
+      const c = { ...asked, about: o.party };
+      return token ? this.json<T>(path, { ...c, token }) : this.located<T>(path, c, o.name, stop.signal);
+    };
+    const forget = () => this.meter.forget();
     o.signal?.addEventListener('abort', abort);
     this.waits.add(leave);
     try {
-      const { place, role, choices } = await waitInQueue<Answer>(request, queue, o, stop, () => this.meter.forget());
+      const { place, role, choices } = await waitInQueue<Answer>(request, queue, o, stop, forget, this.line);
       return { ...this.fresh(place!), ...(role && { role }), ...(choices && { choices }) };
     } finally {
       o.signal?.removeEventListener('abort', abort);
@@ -594,7 +600,8 @@ export class Server {
     const waits = BY_LATENCY.includes(path) || (path.startsWith('v1/join') && !!o.onStatus);
     const key = stringify([path, body, this.region, waits]);
     const request = (search = '', repeat?: AbortSignal) => {
-      const c = { body: fields, signal: repeat, once: !!repeat, about: body['match_id'] as string | undefined };
+      const about = (fields['match_id'] ?? fields['code']) as string | undefined;
+      const c = { body: fields, signal: repeat, once: !!repeat, about };
       const send = () => this.located<Answer>(withQuery(path, search), c, name);
       // The first request is shared, so one caller's signal must not cancel it.
       return repeat ? send() : unlessAborted(this.guest.once(key, send), signal);

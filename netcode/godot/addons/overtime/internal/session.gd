@@ -150,7 +150,7 @@ func as_player(method: HTTPClient.Method, path: String, json := "", once := fals
 func post_nearby(path: String, fields: Dictionary, once: bool, game: String, is_cancelled := Callable(),
 		abort := Signal()) -> Answer:
 	if fields.get("latency_ms"):
-		return await as_player(POST, path, body(fields), once, game, abort)
+		return await _post_with({}, path, fields, once, game, abort)
 	var known := _latency_ms if Time.get_unix_time_from_system() < _measured_until else {}
 	if not known and "&wait=" in path and Time.get_unix_time_from_system() < _inflated_until:
 		known = _inflated_ms # a player in line is passed over while they measure
@@ -227,11 +227,12 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "", onc
 
 
 func _post_with(added: Dictionary, path: String, fields: Dictionary, once: bool, game: String, abort: Signal) -> Answer:
-	var answer := await as_player(POST, path, body(added.merged(fields)), once, game, abort)
+	var about := str(fields.get("party", ""))
+	var answer := await as_player(POST, path, body(added.merged(fields)), once, game, abort, about)
 	if answer.error and answer.error.status == HTTPClient.RESPONSE_BAD_REQUEST:
 		for key: String in added:
 			if 'field "%s"' % key in answer.error.text: # nodes up to v0.5.0 refuse fields that they do not know
-				return await as_player(POST, path, body(fields), once, game, abort)
+				return await as_player(POST, path, body(fields), once, game, abort, about)
 	return answer
 
 

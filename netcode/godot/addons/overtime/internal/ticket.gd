@@ -43,7 +43,7 @@ func wait() -> Answer:
 	if ticket.error and token and (_id or _party):
 		# This may fail: the server cancels a ticket that nobody polls.
 		var path := "v1/queue/" + _id if _id else "v1/parties/" + _party.uri_encode()
-		await _session.send(Session.DELETE, path, "", token, true)
+		await _session.send(Session.DELETE, path, "", token, true, Signal(), _party)
 	return ticket
 
 
@@ -55,6 +55,7 @@ func abandon(token: String) -> void:
 
 func cancel() -> void:
 	_cancelled = true
+	_session.line_token = ""
 	_aborted.emit()
 	_polled.emit(null)
 
@@ -62,8 +63,9 @@ func cancel() -> void:
 ## Accepts the running ready check, and keeps trying while it lasts. The poll tells what has come of it.
 func accept() -> void:
 	var check := _seen
+	var path := "v1/queue/%s/accept" % _id
 	while check and check == _seen:
-		var answer := await _session.as_player(Session.POST, "v1/queue/%s/accept" % _id)
+		var answer := await _session.as_player(Session.POST, path, "", false, "", Signal(), _party)
 		if not answer.error or not answer.error.is_transient:
 			return
 		await Session.tree().create_timer(PAUSE, true, false, true).timeout
@@ -90,6 +92,8 @@ func _wait() -> Answer:
 		var ticket := await _next()
 		if _cancelled:
 			break
+		if ticket.text("line_token"):
+			_session.line_token = ticket.text("line_token")
 		if ticket.error:
 			failures += 1
 			is_full = is_full or ticket.is_crowded()
@@ -156,4 +160,6 @@ func _poll() -> void:
 	var path := "v1/queue/%s?wait=%ds&%s" % [_id, _poll_seconds if _polls > 1 else 0, Session.PENDING]
 	if _seen:
 		path += "&seen=" + _seen.uri_encode()
-	_polled.emit(await _session.as_player(Session.GET, path, "", true, "", _aborted))
+	if _session.line_token:
+		path += "&line=" + _session.line_token.uri_encode()
+	_polled.emit(await _session.as_player(Session.GET, path, "", true, "", _aborted, _party))

@@ -22,7 +22,10 @@ type field struct {
 var sow = structs.Method[int32, int32]{Name: "sow"}
 
 var fieldGame = structs.Rules[field]{
-	Def: game.Def{Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil }},
+	Def: game.Def{
+		Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil },
+		TickHz: 5, // under the race detector, a tick of so large a state takes tens of milliseconds
+	},
 	Start: func(m *field, _ game.Setup) error {
 		m.Soil = make([]byte, 300<<10)
 		_, err := rand.NewChaCha8([32]byte{}).Read(m.Soil)

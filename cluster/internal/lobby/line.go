@@ -173,7 +173,8 @@ func (l *line) rank(w *waiter) {
 	region := w.numberedIn()[0]
 	position := l.ahead[region] + 1
 	if w.position == 0 || w.region != region || position > 2*w.shown+maxHalt {
-		w.region, w.position, w.shown = region, math.MaxInt, position
+		w.region = region
+		w.position, w.shown = math.MaxInt, position
 	}
 	if position < w.position {
 		w.advanced = l.pace(w.region).served

@@ -209,7 +209,8 @@ func (v *visitor) again(last *wish, returned bool) *wish {
 	x := v.want(last.way)
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	x.token, x.returned, x.usedUp = last.token, returned, last
+	x.token, x.usedUp = last.token, last
+	x.returned = returned
 	if returned {
 		x.came = last.came
 	}

@@ -13,7 +13,8 @@ import (
 func TestSimLateFriendsCompleteTheirGroups(t *testing.T) {
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		c := newCrowd(w, 100, func(c *cluster.Config) {
-			c.MaxPlayers, c.Games[0].Seats, c.AddressRate = 16, 4, 10_000
+			c.MaxPlayers, c.Games[0].Seats = 16, 4
+			c.AddressRate = 10_000
 		})
 		w.Grow(1)
 		time.Sleep(5 * time.Second)
@@ -21,7 +22,8 @@ func TestSimLateFriendsCompleteTheirGroups(t *testing.T) {
 		for i := range 20 {
 			fans = append(fans, c.send(fmt.Sprint("gh", i), byRoom, time.Hour))
 		}
-		seated, opened, inside := map[*fan]bool{}, map[string]time.Time{}, map[string]int{}
+		seated := map[*fan]bool{}
+		opened, inside := map[string]time.Time{}, map[string]int{}
 		for played, end := 0, time.Now().Add(8*time.Minute); played < 20; time.Sleep(time.Second) {
 			if time.Now().After(end) {
 				w.T.Fatalf("%d groups have played; the rooms have %v", played, inside)

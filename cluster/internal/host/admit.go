@@ -45,7 +45,7 @@ func (m *Match) admit(list []Reservation, fits func(*loop.Info, []Reservation) e
 	for k := range list {
 		list[k].Player = m.seatID(i, pending, list[k].Player)
 	}
-	err := refusal(i, m.Moved(), pending, list)
+	err := refusal(i, m.Moved() || Exit(m.asked.Load()) == Asleep, pending, list)
 	if err == nil && fits != nil {
 		err = fits(i, pending)
 	}

@@ -86,8 +86,8 @@ type IdleTimer struct {
 	decided bool
 }
 
-// Tick puts a match to sleep that has been idle for long enough. It is called after each tick of a match that can
-// sleep. saved says that its store has kept up. admit has the last word.
+// Tick puts a match to sleep that has been idle for long enough, and awaits nobody. It is called after each tick of a
+// match that can sleep. saved says that its store has kept up. admit has the last word.
 func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Record, saved bool, admit func() bool) {
 	if t.decided {
 		return
@@ -102,15 +102,14 @@ func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Rec
 	case t.idle == 1 && s.ClearUnasked(m.ID()):
 		t.idle = timeout - min(timeout, hz)
 	}
-	ready := saved && t.idle > timeout && t.until > rec.Tick+timeout
+	ready := saved && t.idle > timeout && t.until > rec.Tick+timeout && m.Awaited() == 0
 	switch {
 	case ready && !t.holding: // the next tick takes what is in the inbox
 		m.HoldOrders()
 		m.FlushDiagnostics()
 		t.holding = true
-	case ready && admit():
+	case ready && m.SleepUnlessAwaited(admit):
 		t.decided = true
-		m.Leave(host.Asleep)
 	case t.holding:
 		m.TakeOrders()
 		t.holding, t.idle = false, 0

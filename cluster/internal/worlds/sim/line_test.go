@@ -118,3 +118,38 @@ func TestSimTheLineOfAWorldOutlastsItsNode(t *testing.T) {
 		})
 	}
 }
+
+// A world that has woken only because its held seats expire would fall asleep again within a second.
+func TestSimAWorldStaysAwakeForPromisedSeats(t *testing.T) {
+	for name, single := range map[string]bool{"one node": true, "three nodes": false} {
+		t.Run(name, func(t *testing.T) {
+			simtest.Seeds(t, 1, func(sim *simtest.World) {
+				w := openLinedFarms(sim, single, false, 90)
+				home := w.farm("ada")
+				x, y := w.play(w.enterFarm(w.guest("x"), "ada")), w.play(w.enterFarm(w.guest("y"), "ada"))
+				first, second := w.waitByName("a", "ada"), w.waitByID("b", home)
+				third, fourth := w.waitByName("c", "ada"), w.waitByID("d", home)
+				x.hangUp()
+				y.hangUp()
+				w.WantServed(2*time.Minute, first)
+				w.WantServed(3*time.Second, second)
+				time.Sleep(20 * time.Second) // they load
+				w.WantServed(0, second, third, fourth)
+				w.WantServed(15*time.Second, third) // they have never come
+			})
+		})
+	}
+}
+
+func TestSimAReservationPutsSleepOff(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := openLinedFarms(sim, true, false, 5)
+		home := w.farm("ada")
+		time.Sleep(20 * time.Second)
+		w.want(w.enterFarm(w.guest("x"), "ada"), "200")
+		w.want(w.enterFarm(w.guest("y"), "ada"), "200")
+		time.Sleep(25 * time.Second)
+		w.want(w.enterFarm(w.guest("z"), "ada"), "409 match-full")
+		w.untilSleeps(home)
+	})
+}

@@ -28,6 +28,15 @@ func (n *Node) promised(m *netcode.Match, player string) bool {
 	return hosted != nil && hosted.Promised(player)
 }
 
+// behindLine is netcode.Config.Behind. The server's own bots give way by rules of their own.
+func (n *Node) behindLine(m *netcode.Match, a *loop.Attach) bool {
+	if loop.IsFiller(a.Who.ID) || !n.lobby.WaitsForSeats() && !n.scheduler.SavesSeats() {
+		return false
+	}
+	hosted := n.host.Get(m.ID())
+	return hosted == nil || !hosted.PassesLine(a.Who.ID, a.Who.Spectator)
+}
+
 // identify is netcode.Config.Identify. It leads a player to the seat that they have under any of their ids.
 func (n *Node) identify(ctx context.Context, m *netcode.Match, a *loop.Attach) (err error) {
 	id := a.Who.ID

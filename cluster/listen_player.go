@@ -40,7 +40,7 @@ func (n *Node) openPlayer() (origins *netcode.Origins, secure *tls.Config, err e
 		Conn: conn, Alarm: n.alarm, Keys: n.keys, Origins: origins, PublicURL: publicURL(&n.cfg, n.player),
 		NewHold:    func() netcode.Hold { return n.cork.NewHold() },
 		MaxMatches: n.cfg.MaxMatches + 2, MaxPlayers: n.cfg.MaxPlayers, Log: n.cfg.Log,
-		Promised: n.promised, Identify: n.identify, TurnedAway: n.turnedAway, Onward: n.onward,
+		Promised: n.promised, Behind: n.behindLine, Identify: n.identify, TurnedAway: n.turnedAway, Onward: n.onward,
 		Admit: func(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
 			err := n.admit(ctx, m, a)
 			if err == nil && !a.Who.Spectator {

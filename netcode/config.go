@@ -54,6 +54,10 @@ type Config struct {
 	// seat, they are let in beyond MaxPlayers, and during a drain. It must not block, and may be nil.
 	Promised func(m *Match, player string) bool
 
+	// Behind reports whether the free connections are for others, who have waited for them. It is asked only about
+	// somebody without a seat or a promise, who is then refused as by a full server. It must not block, and may be nil.
+	Behind func(m *Match, a *loop.Attach) bool
+
 	// Identify is called like Admit, but before game.Def.Door is asked, and not for a player who resumes. It may
 	// replace the player's id with another of theirs. It may be nil.
 	Identify func(ctx context.Context, m *Match, a *loop.Attach) error

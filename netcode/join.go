@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -202,8 +203,8 @@ func (x *session) attach(m *Match, e *entry) bool {
 		return true
 	}
 	why, full := x.srv.full()
-	if full && !x.srv.hasSeat(m, &e.attach) {
-		x.refuse(schema.CloseUnavailable, why)
+	if !x.srv.hasSeat(m, &e.attach) && (full || x.srv.cfg.Behind != nil && x.srv.cfg.Behind(m, &e.attach)) {
+		x.refuse(schema.CloseUnavailable, cmp.Or(why, "full"))
 		return true
 	}
 	if !m.entries.take(e.attach.Who.ID, int64(time.Since(x.srv.began)), 1) {

@@ -96,6 +96,9 @@ const (
 
 func lane(kind, region string) string { return kind + "\n" + region }
 
+// Seats reports whether somebody waits because the nodes of a region are short of seats.
+func (c Closed) Seats(region string) bool { return c[lane(seatLane, region)] }
+
 // Access returns what is left for a need.
 func (c Closed) Access(n Need) Access {
 	return access(n, func(kind, region string) bool { return c[lane(kind, region)] })

@@ -296,6 +296,13 @@ func (s *Scheduler) AdmitPlayers(m *host.Match, newcomers int, from host.Standin
 	return nil
 }
 
+// SavesSeats reports whether somebody waits in line for this node's next free seat, to join a running match.
+func (s *Scheduler) SavesSeats() bool {
+	s.making.Lock()
+	defer s.making.Unlock()
+	return s.saved.count(time.Now()) > 0
+}
+
 // Demand returns the share of this node's capacity that is asked for, given the number of players who wait for room
 // in its region. From 1, the node is full.
 func (s *Scheduler) Demand(waiting int) float64 {

@@ -60,6 +60,11 @@ func (c *Controller) relayLine(node string) {
 // Waiting returns how many players wait for room in this node's region, as of a few seconds ago. It is cheap.
 func (c *Controller) Waiting() int { return c.lineStatus().Waiting[c.peers.RegionOf(c.peers.ID())] }
 
+// WaitsForSeats reports whether somebody waits because this node's region is short of seats. It is cheap.
+func (c *Controller) WaitsForSeats() bool {
+	return c.lineStatus().Closed.Seats(c.peers.RegionOf(c.peers.ID()))
+}
+
 // Access returns where a newcomer may look for room. It makes no call. A node that is just joining has not heard of the
 // line yet, so its first requests wait for up to a second until it knows a leader.
 func (c *Controller) Access(n lobby.Need) lobby.Access {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
@@ -28,13 +29,13 @@ func (n *Node) promised(m *netcode.Match, player string) bool {
 	return hosted != nil && hosted.Promised(player)
 }
 
-// behindLine is netcode.Config.Behind. The server's own bots give way by rules of their own.
+// behindLine is netcode.Config.Behind. It holds back new spectators, but none who return.
 func (n *Node) behindLine(m *netcode.Match, a *loop.Attach) bool {
-	if loop.IsFiller(a.Who.ID) || !n.lobby.WaitsForSeats() && !n.scheduler.SavesSeats() {
+	if !a.Who.Spectator || !n.lobby.WaitsForSeats() && !n.scheduler.SavesSeats() {
 		return false
 	}
 	hosted := n.host.Get(m.ID())
-	return hosted == nil || !hosted.PassesLine(a.Who.ID, a.Who.Spectator)
+	return hosted == nil || !slices.Contains(hosted.Info().Present, hosted.SeatID(a.Who.ID))
 }
 
 // identify is netcode.Config.Identify. It leads a player to the seat that they have under any of their ids.

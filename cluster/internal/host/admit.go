@@ -2,7 +2,6 @@ package host
 
 import (
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/identity"
@@ -79,19 +78,6 @@ func (m *Match) Promised(player string) bool {
 	i := m.Info()
 	pending, _ := m.Reservations(i)
 	return m.promised(i, pending, m.seatID(i, pending, player))
-}
-
-// arrivalTime is how long after a match has started or continued here any player may be one whom it was admitted for.
-// A backend makes no reservations, and those of an earlier node are lost.
-const arrivalTime = time.Minute
-
-// PassesLine reports whether somebody who is not Promised a seat may connect although others wait for this node's
-// seats: a spectator who returns, or a player who has had their turn. Any goroutine.
-func (m *Match) PassesLine(player string, spectator bool) bool {
-	if slices.Contains(m.Info().Present, m.SeatID(player)) {
-		return true
-	}
-	return !spectator && (time.Since(m.Began) < arrivalTime || slices.ContainsFunc(m.seatIDs(player), m.reserved.unused))
 }
 
 func (m *Match) promised(i *loop.Info, pending []Reservation, id string) bool {

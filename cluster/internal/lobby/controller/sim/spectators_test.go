@@ -48,30 +48,26 @@ func (g gallery) wantIn(want bool, players ...*simtest.Player) {
 }
 
 // The head needs two connections, which become free one by one.
-func TestSimNobodyConnectsPastALineForSeats(t *testing.T) {
-	for _, spectator := range []bool{true, false} {
-		t.Run(fmt.Sprint("spectator ", spectator), func(t *testing.T) {
-			simtest.Seeds(t, 1, func(w *simtest.World) {
-				g := openGallery(w, 10)
-				x, y := g.connect("x", false), g.connect("y", false)
-				early := g.connect("early", true)
-				host := g.send("host", byRoom, time.Hour)
-				time.Sleep(5 * time.Second)
-				late := g.connect("late", spectator)
-				x.Client.Leave()
-				time.Sleep(20 * time.Second)
-				g.wantIn(false, late)
+func TestSimNoSpectatorPassesALineForSeats(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		g := openGallery(w, 10)
+		x, y := g.connect("x", false), g.connect("y", false)
+		early := g.connect("early", true)
+		host := g.send("host", byRoom, time.Hour)
+		time.Sleep(5 * time.Second)
+		late := g.connect("late", true)
+		x.Client.Leave()
+		time.Sleep(20 * time.Second)
+		g.wantIn(false, late)
 
-				early.Cancel()
-				time.Sleep(time.Second)
-				g.wantIn(true, g.connect("early", true)) // after a reload
-				y.Client.Leave()
-				g.served(host)
-				time.Sleep(20 * time.Second)
-				g.wantIn(true, late)
-			})
-		})
-	}
+		early.Cancel()
+		time.Sleep(time.Second)
+		g.wantIn(true, g.connect("early", true)) // after a reload
+		y.Client.Leave()
+		g.served(host)
+		time.Sleep(20 * time.Second)
+		g.wantIn(true, late)
+	})
 }
 
 func TestSimNoSpectatorTakesASavedSeat(t *testing.T) {

@@ -24,7 +24,7 @@ var sow = structs.Method[int32, int32]{Name: "sow"}
 var fieldGame = structs.Rules[field]{
 	Def: game.Def{
 		Name: "field", Version: 1, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil },
-		TickHz: 5, // under the race detector, a tick of so large a state takes tens of milliseconds
+		Hz: 5, // under the race detector, a tick of so large a state takes tens of milliseconds
 	},
 	Start: func(m *field, _ game.Setup) error {
 		m.Soil = make([]byte, 300<<10)

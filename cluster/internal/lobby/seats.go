@@ -206,11 +206,13 @@ func (s *Seats) Reserve(r Reservation, region string, seats int, avoid []string)
 	return r, nil
 }
 
-// Holds reports whether a player has a reservation at a time, in a match of a region.
-func (s *Seats) Holds(now int64, game, player, region string) bool {
+// HeldIn returns the match of a region in which a player has a reservation at a time, or "".
+func (s *Seats) HeldIn(now int64, game, player, region string) string {
 	s.expire(now)
-	r := s.held[seatKey{game, player}]
-	return r != nil && s.places[r.Match].Region == region
+	if r := s.held[seatKey{game, player}]; r != nil && s.places[r.Match].Region == region {
+		return r.Match
+	}
+	return ""
 }
 
 // Drain returns the match to avoid so that its room becomes free: the emptiest, and then the same one while it lasts.

@@ -39,7 +39,7 @@ type attendance struct {
 	silent  time.Time // since when somebody does not poll; zero while all do, and before the first check
 
 	arrived int64    // see Matcher.Arrived; 0 until it has been in line, or has had a Proof
-	holders []string // whose proofs have moved it up
+	holders []string // whose proofs have moved it up; the last one has proved arrived
 }
 
 // never is how long the matchmaker skips an absent ticket.

@@ -1,14 +1,17 @@
 package lobby
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
 // maxGroup is how many players of one match may lead the line. A larger one must not keep all others waiting.
 const maxGroup = 16
 
 // group has those who have waited to join one running match.
 type group struct {
-	since   int64 // of the first
-	players int
+	since   int64    // of the first
+	players []string // by PlayerKey
 }
 
 // lead puts a player who joins a running match before those who have none yet, as partyLead does for a party. Behind
@@ -16,9 +19,15 @@ type group struct {
 // groups are complete before the next ones get any seat.
 func (l *line) lead(w *waiter) {
 	w.leadAt = 0
-	if g := l.joined.get(w.Kind); w.Joins && g.players < maxGroup {
-		g = group{cmp.Or(g.since, w.since), g.players + 1}
+	if !w.Joins {
+		return
+	}
+	g, key := l.joined.get(w.Kind), PlayerKey(w.player)
+	if !slices.Contains(g.players, key) && len(g.players) < maxGroup {
+		g = group{cmp.Or(g.since, w.since), append(g.players, key)}
 		l.joined.set(w.Kind, g)
+	}
+	if slices.Contains(g.players, key) {
 		w.leadAt = g.since - int64(partyLead)
 	}
 }

@@ -43,6 +43,27 @@ func TestLeadIsOnlyForJoining(t *testing.T) {
 	l.wantTurns("[host friend]", Served, Served)
 }
 
+func TestOnePlayerDoesNotUseUpTheLeadOfAGroup(t *testing.T) {
+	l := newLab(t)
+	l.wait("host", "room", 0)
+	for range maxGroup { // in two tabs
+		l.wait("first", "room", 0)
+		l.matcher.Wait(l.clock, "n", Waiter{Need: NeedSeatIn("a", "", false), Player: "first"})
+	}
+	l.join("second", "a", false)
+	l.wantTurns("[first second host]", Served, Served, Served)
+}
+
+func TestNoFurtherNodeIsWantedForTheLimitOfAnAddress(t *testing.T) {
+	l := newLab(t)
+	own, _ := NewNeed("room", "tag", nil).Apart("school")
+	l.matcher.Wait(l.clock, "n", Waiter{Need: own, Player: "pupil"})
+	l.wait("host", "room", 0)
+	if got := l.matcher.LineStatus().Waiting[""]; got != 1 {
+		t.Errorf("%d players wait for a node, want 1", got)
+	}
+}
+
 func TestWorldsAreNumberedApart(t *testing.T) {
 	l := newLab(t)
 	got := []int{

@@ -11,6 +11,8 @@ type Need struct {
 	Regions []string `json:"regions"`         // the preferred one first; only "" in a cluster without regions
 	Fills   bool     `json:"fills,omitempty"` // a free seat in a running match will do
 
+	Own bool `json:"own,omitempty"` // the limit is one of a group of players, and none of the nodes; see Apart
+
 	// For a seat in one running match:
 	World bool `json:"world,omitempty"` // that is a world, whose waiters are numbered apart
 	Joins bool `json:"joins,omitempty"` // it is none, so the player completes a group; see line.lead
@@ -41,13 +43,13 @@ func NeedWake(key string, regions []string) Need {
 // Apart returns the need with a lane of its own for a group. Those who wait for one match cannot be set apart.
 func (n Need) Apart(group string) (own Need, ok bool) {
 	if ok = !strings.HasPrefix(n.Kind, seatKind); ok {
-		n.Kind += " for " + group
+		n.Kind, n.Own = n.Kind+" for "+group, true
 	}
 	return n, ok
 }
 
 // anyNode reports whether a further node could meet the need.
-func (n Need) anyNode() bool { return !n.Fills || !strings.HasPrefix(n.Kind, seatKind) }
+func (n Need) anyNode() bool { return !n.Own && (!n.Fills || !strings.HasPrefix(n.Kind, seatKind)) }
 
 // numberedIn names the counts in which a need has a position, an estimate and a pace. The first one is shown.
 func (n Need) numberedIn() []string {

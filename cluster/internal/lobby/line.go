@@ -388,6 +388,7 @@ func (m *Matcher) Recount(now time.Time) {
 	}
 	for _, w := range l.order {
 		m.widen(now, w)
+		m.withdrawProof(w)
 		present := m.present(now, w)
 		if present || w.ticket != nil { // a player's next report notes their need again
 			l.note(w.Need)

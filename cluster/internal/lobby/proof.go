@@ -32,9 +32,7 @@ func (m *Matcher) Prove(p Proof) int64 {
 	a := m.attendance[p.Ticket]
 	if a != nil && p.Since < m.Arrived(p.Ticket) && !m.line.used.of(p.Player).voids(p.Since) {
 		a.arrived = p.Since
-		if !slices.Contains(a.holders, p.Player) {
-			a.holders = append(a.holders, p.Player)
-		}
+		a.holders = append(slices.DeleteFunc(a.holders, func(x string) bool { return x == p.Player }), p.Player)
 		if w := m.line.tickets[p.Ticket]; w != nil {
 			m.line.backdate(w, m.arrivalOf(w.ticket))
 		}
@@ -58,5 +56,21 @@ func (m *Matcher) usePlace(id string) {
 	for _, player := range slices.Compact(slices.Sorted(slices.Values(append(t.Players(), a.holders...)))) {
 		at := max(t.Since+1, m.line.used.of(player).at)
 		m.line.used.use(time.Unix(0, at), player, a.arrived)
+		if w := m.line.players[player]; w != nil && w.since == a.arrived { // they wait with it in another way too
+			m.line.forget(w)
+		}
 	}
+}
+
+// withdrawProof moves a ticket back if the place that it has proved has been used in another way since.
+func (m *Matcher) withdrawProof(w *waiter) {
+	if w.ticket == nil {
+		return
+	}
+	a := m.attendance[w.ticket.ID]
+	if a == nil || len(a.holders) == 0 || !m.line.used.of(a.holders[len(a.holders)-1]).voids(a.arrived) {
+		return
+	}
+	a.arrived, a.holders = w.ticket.Since, nil
+	w.since, m.line.unsorted = m.arrivalOf(w.ticket), true
 }

@@ -93,16 +93,13 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	placed := in.Since != 0
 	// Those who have a place wait for their address's limit in a lane of their own, which holds nobody else up.
 	network, atLimit := a.limits.atLimit(a.caller(r))
-	own, separate := need.Apart(lobby.PlayerKey(network))
-	if separate = separate && placed && atLimit; separate {
+	own, hasLane := need.Apart(lobby.PlayerKey(network))
+	othersWait := !atLimit && a.cfg.Lobby.Access(own).None() && !a.cfg.Lobby.Access(need).None()
+	separate := hasLane && (placed && atLimit || othersWait)
+	if separate {
 		in.Need = own
 	}
 	spot := a.cfg.Lobby.Wait(r.Context(), in, limit, func(access lobby.Access, called bool) lobby.Outcome {
-		if !called && separate {
-			access = a.cfg.Lobby.Access(need)
-		} else if !called && !atLimit && a.cfg.Lobby.Access(own).None() {
-			access = lobby.Access{}
-		}
 		place, err = try(access, called)
 		placed = placed || called
 		if separate && errors.Is(err, errAddress) {
@@ -118,7 +115,7 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 		p := httpapi.NewProblem(http.StatusConflict, "limit-reached", forPlayer(err).Error())
 		err = lockout.Mark(reason, hinted{p, lockout.Advice[reason]})
 	}
-	if spot == nil && in.Since != 0 && errors.Is(err, errAddress) { // their next poll waits in that lane
+	if spot == nil && hasLane && in.Since != 0 && errors.Is(err, errAddress) { // their next poll waits in that lane
 		spot = controller.Unlisted(in)
 	}
 	if spot == nil {

@@ -226,7 +226,8 @@ func (f *festival) checkRoom(nodes []room, idle map[*wish]time.Time) {
 func (f *festival) checkCoverage() {
 	waited := map[string]int{}
 	for _, x := range f.wishes {
-		if x.match != "" && x.ended.Sub(x.came) > closeCall {
+		joined := x.way.path == "/v1/join" && x.token != "" // at the head of the line, and so briefly
+		if x.match != "" && (joined || x.ended.Sub(x.came) > closeCall) {
 			waited[fmt.Sprint(x.way.path, map[bool]string{true: " world"}[x.forWorld()])]++
 		}
 	}

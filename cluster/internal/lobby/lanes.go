@@ -14,7 +14,7 @@ type Need struct {
 	Own bool `json:"own,omitempty"` // the limit is one of a group of players, and none of the nodes; see Apart
 
 	// For a seat in one running match:
-	World bool `json:"world,omitempty"` // that is a world, whose waiters are numbered apart
+	World bool `json:"world,omitempty"` // that is a world
 	Joins bool `json:"joins,omitempty"` // it is none, so the player completes a group; see line.lead
 }
 
@@ -53,7 +53,7 @@ func (n Need) anyNode() bool { return !n.Own && (!n.Fills || !strings.HasPrefix(
 
 // numberedIn names the counts in which a need has a position, an estimate and a pace. The first one is shown.
 func (n Need) numberedIn() []string {
-	if n.World {
+	if n.World || n.Joins {
 		return []string{n.Kind}
 	}
 	return n.Regions

@@ -155,7 +155,7 @@ func (l *line) add(now time.Time, w *waiter) {
 	w.number = l.added
 	l.unsorted = l.unsorted || len(l.order) > 0 && compareWaiters(w, l.order[len(l.order)-1]) < 0
 	l.order = append(l.order, w)
-	if now.UnixNano()-w.due() < int64(sameTime) && !now.Before(l.opens) {
+	if now.UnixNano()-w.since < int64(sameTime) && !now.Before(l.opens) {
 		l.tally(now, w)
 	}
 }

@@ -153,3 +153,16 @@ func TestSimAReservationPutsSleepOff(t *testing.T) {
 		w.untilSleeps(home)
 	})
 }
+
+func TestSimReservationsFollowAMigration(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := openLinedFarms(sim, false, false, 5)
+		home := w.farm("ada")
+		time.Sleep(10 * time.Second)
+		w.want(w.enterFarm(w.guest("x"), "ada"), "200")
+		w.want(w.enterFarm(w.guest("y"), "ada"), "200")
+		sim.Stop(sim.Hosts(&simtest.Match{ID: home})[0], 10*time.Second)
+		sim.Stopping.Wait()
+		w.want(w.enterFarm(w.guest("z"), "ada"), "409 match-full")
+	})
+}

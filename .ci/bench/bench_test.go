@@ -197,6 +197,26 @@ func TestFillOneTable(t *testing.T) {
 	}
 }
 
+func TestGamesTable(t *testing.T) {
+	rows := mustSelect(t, options{tables: "games"})
+	if len(rows) != 12 || !rows[1].durable || rows[1].nodes != 1 || rows[2].durable || rows[2].nodes != 3 {
+		t.Fatalf("the table selects %+v", rows)
+	}
+	after := map[string]float64{
+		"overtime_tick_duration_seconds_sum": 0.3, "overtime_tick_duration_seconds_count": 600,
+		"overtime_tick_release_seconds_sum": 0.6, "overtime_tick_release_seconds_count": 300,
+		`overtime_cluster_events_total{what="link_bytes_out"}`: 50_000, diskSeries: 9000,
+	}
+	got := sample{"cpu": 1500, "frames": 60, "bytes": 4000}
+	addTimes(got, nil, after)
+	addBytes(got, map[string]float64{diskSeries: 1000}, after, 20)
+	all := results{"games/shooter/1": {samples: []sample{{"cpu": 1000}}}, "games/shooter/3": {samples: []sample{got}}}
+	const want = "| shooter | 4 × 10 | three nodes | 1,500 | 1.50 | 60.0 | 4,000 | 2,500 | 400 | 2.50 |"
+	if table := gamesTable(all); !strings.Contains(table, want) {
+		t.Error(table)
+	}
+}
+
 func TestFreezesWithoutLossDiscardTheRun(t *testing.T) {
 	const valid = "client\tloss\tkbit\tfreezes\ngo\t0\t0\t0.0\ngo\t2\t64\t9.5\n"
 	if err := checkLoss(valid); err != nil {
@@ -216,7 +236,9 @@ func TestRun(t *testing.T) {
 	}
 	l := &lab{options: options{root: "../..", window: 500 * time.Millisecond}, dir: t.TempDir()}
 	l.root, _ = filepath.Abs(l.root)
-	rows := mustSelect(t, options{rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1,world/tiles/1,cores/2/1"})
+	rows := mustSelect(t, options{
+		rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1,world/tiles/1,cores/2/1,games/physics/durable",
+	})
 	sides, err := l.prepare(t.Context(), rows)
 	if err != nil {
 		t.Fatal(err)
@@ -232,6 +254,9 @@ func TestRun(t *testing.T) {
 		}
 		if r.role == "bots" && min(got["wakeups"], got["read"]) <= 0 && got["bots"] < saturated {
 			t.Errorf("%s: the counts are %v", r.name, got)
+		}
+		if r.durable && got["release"] <= 0 && got["bots"] < saturated {
+			t.Errorf("%s: no frame has waited for the disk: %v", r.name, got)
 		}
 		if _, profiled := got["mutex"]; err == nil && profiled != (r.cores > 0) {
 			t.Errorf("%s: the profiles have %v", r.name, got)

@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -21,6 +22,26 @@ func addCounts(to sample, before, after map[string]float64, ticks float64) {
 	to["wakeups"] = rise(wakeupsSeries) / ticks
 	to["read"] = (rise(`overtime_bytes_total{direction="in"}`) +
 		rise(`overtime_cluster_events_total{what="link_bytes_in"}`)) / ticks
+}
+
+// addTimes adds the means between two scrapes, in milliseconds. "delay" lasts from the start of a tick to its frame.
+func addTimes(to sample, before, after map[string]float64) {
+	for figure, histogram := range map[string]string{"late": "lateness", "delay": "duration", "release": "release"} {
+		name := "overtime_tick_" + histogram + "_seconds"
+		if count := after[name+"_count"] - before[name+"_count"]; count > 0 {
+			to[figure] = 1000 * (after[name+"_sum"] - before[name+"_sum"]) / count
+		}
+	}
+	if release, ok := to["release"]; ok {
+		to["delay"] += release
+	}
+}
+
+// addBytes adds the bytes per match and second that went to other nodes and to disk between two scrapes.
+func addBytes(to sample, before, after map[string]float64, matchSeconds float64) {
+	const links = `overtime_cluster_events_total{what="link_bytes_out"}`
+	to["standby"] = (after[links] - before[links]) / matchSeconds
+	to["disk"] = (after[diskSeries] - before[diskSeries]) / matchSeconds
 }
 
 // allocations returns how many objects the nodes have allocated. A scrape would add thousands of its own.
@@ -42,8 +63,22 @@ func allocations(nodes []node) (sum float64, err error) {
 	return sum, nil
 }
 
-// wakeupsSeries is the name under which scrape adds wakeups to the nodes' own metrics.
-const wakeupsSeries = "wakeups"
+// These are the names under which scrape adds what the kernel counts to the nodes' own metrics.
+const (
+	wakeupsSeries = "wakeups"
+	diskSeries    = "disk"
+)
+
+// diskBytes returns how much a process has given the kernel to write to storage, in whole pages. It is NaN if the
+// kernel does not count that.
+func (p *process) diskBytes() (n float64) {
+	counters, _ := os.ReadFile(fmt.Sprintf("/proc/%d/io", p.cmd.Process.Pid))
+	_, rest, _ := strings.Cut(string(counters), "\nwrite_bytes:")
+	if _, err := fmt.Sscan(rest, &n); err != nil {
+		return math.NaN()
+	}
+	return n
+}
 
 // wakeups returns the voluntary context switches of all threads of a process.
 func (p *process) wakeups() (sum float64) {

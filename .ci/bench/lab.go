@@ -49,6 +49,13 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 		}
 		sides = append(sides, base)
 	}
+	if slices.ContainsFunc(rows, func(r row) bool { return r.template }) {
+		for _, s := range sides {
+			if err := l.buildTemplates(ctx, s); err != nil {
+				return nil, err
+			}
+		}
+	}
 	var commands [][]string
 	for _, r := range rows {
 		var c []string
@@ -82,7 +89,6 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 // build compiles the subject against a checkout.
 func (l *lab) build(ctx context.Context, name, checkout string) (*side, error) {
 	s := &side{name: name, checkout: checkout, subject: l.path(name), results: results{}}
-	source := filepath.Join(l.root, ".ci/bench/subject")
 	tags := name
 	if _, err := os.Stat(filepath.Join(checkout, "game/structs")); err == nil {
 		tags += ",structs"
@@ -90,13 +96,21 @@ func (l *lab) build(ctx context.Context, name, checkout string) (*side, error) {
 	if _, err := os.Stat(filepath.Join(checkout, "game/structs/collection.go")); err == nil {
 		tags += ",collections"
 	}
-	workspace := []string{"GOWORK=" + l.path(name+".work")}
-	if _, err := output(ctx, l.dir, workspace, "go", "work", "init", source, checkout); err != nil {
+	if _, err := output(ctx, l.dir, l.workspace(s), "go", "work", "init", l.source(), checkout); err != nil {
 		return nil, err
 	}
-	_, err := output(ctx, source, workspace,
-		"go", "build", "-trimpath", "-buildvcs=false", "-tags", tags, "-o", s.subject)
-	return s, err
+	return s, l.compile(ctx, s, "-tags", tags, "-o", s.subject)
+}
+
+func (l *lab) source() string { return filepath.Join(l.root, ".ci/bench/subject") }
+
+// workspace returns the environment in which the subject imports the packages of a side.
+func (l *lab) workspace(s *side) []string { return []string{"GOWORK=" + l.path(s.name+".work")} }
+
+func (l *lab) compile(ctx context.Context, s *side, flags ...string) error {
+	command := append([]string{"go", "build", "-trimpath", "-buildvcs=false"}, flags...)
+	_, err := output(ctx, l.source(), l.workspace(s), command...)
+	return err
 }
 
 // checkOutBase returns the folder of the base. A commit is extracted from the repository.

@@ -75,6 +75,8 @@ type side struct {
 	checkout string // its folder
 	subject  string // path of its build of ./subject
 	results  results
+
+	templates string // path of the build with its templates, if a row needs it
 }
 
 // measureAll measures every row in each round, so that a slow minute of the machine affects all rows alike. The sides

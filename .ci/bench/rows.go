@@ -25,7 +25,7 @@ type row struct {
 }
 
 // standardRows are what the page shows, besides the baselines that the arena's rows bring along.
-var standardRows = slices.Concat(tickRows(), []string{
+var standardRows = slices.Concat(gameRows(), tickRows(), []string{
 	"arena/30x16/1", "arena/30x16/3", "arena/30x16/tls", "arena/50x16/1", "arena/150x2/1", "arena/150x2/3",
 	"arena/1x1000/1",
 	"state/1kB/json/1", "state/1kB/json/3", "state/1kB/binary/1", "state/1kB/binary/3",
@@ -50,7 +50,7 @@ const keyRows = "tick/duels,tick/20k/3,arena/30x16/3,idle/3"
 // tableRows are the rows of the tables that can be filled on their own.
 var tableRows = map[string]string{
 	"tick": "tick", "arena": "arena", "cores": "cores", "state": "state", "world": "world", "idle": "idle",
-	"headline": "arena/30x16/1,arena/30x16/3,failover/kill",
+	"games": "games", "headline": "arena/30x16/1,arena/30x16/3,failover/kill",
 }
 
 // tickLoad is the workload of the rows tick/NAME/NODES. Its game is world-WORLD of subject/world.go.
@@ -108,7 +108,9 @@ func parseRow(name string) (r row, ok bool) {
 		return max(n, 1)
 	}
 	r = row{name: name, compared: true}
-	if m := arenaRow.FindStringSubmatch(name); m != nil {
+	if w, ok := gameWorkload(name); ok {
+		r.workload = w
+	} else if m := arenaRow.FindStringSubmatch(name); m != nil {
 		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]),
 			nodes: count(m[3])}
 		r.tls = m[3] == "tls"

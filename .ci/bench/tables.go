@@ -98,8 +98,8 @@ func summary(rows []row, all results) string {
 // comparison shows the ratio of the medians of CPU time, and other figures as base → current.
 func comparison(rows []row, current, base results) string {
 	t := newTable("row", "CPU, current ÷ base", "base µs", "range", "current µs", "range", "× baseline", "frames/s",
-		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs", "join ms", "join bytes", "join gap ms",
-		"system calls", "wake-ups", "allocations", "bytes read")
+		"bytes/s", "standby B/s", "disk B/s", "delay ms", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs",
+		"join ms", "join bytes", "join gap ms", "system calls", "wake-ups", "allocations", "bytes read")
 	for _, r := range rows {
 		if !r.compared || r.role == "" {
 			continue
@@ -110,7 +110,8 @@ func comparison(rows []row, current, base results) string {
 			was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
 			number(was.median("cpu")/floor) + " → " + number(now.median("cpu")/floor),
 		}
-		for _, figure := range append(words("frames bytes gap ack late client join joinbytes joingap"), counts...) {
+		figures := words("frames bytes standby disk delay gap ack late client join joinbytes joingap")
+		for _, figure := range append(figures, counts...) {
 			cells = append(cells, number(was.median(figure))+" → "+number(now.median(figure)))
 		}
 		t.add(cells...)
@@ -122,6 +123,7 @@ func comparison(rows []row, current, base results) string {
 func sections(about, loss string, all results) map[string]string {
 	return map[string]string{
 		"run":         about + "\n",
+		"games":       gamesTable(all),
 		"tick":        tickTable(all),
 		"arena":       arenaTable(all),
 		"cores":       coresTable(all),

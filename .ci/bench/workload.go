@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -27,7 +29,10 @@ type workload struct {
 	matches, players, nodes int
 	cores                   int    // of the nodes, which are then also profiled; 0: one
 	queue                   string // that players may enter, by the lab's queues.json and players.json
+	hz                      int    // of the game; 0: arenaHz
 	tls, tickets            bool
+	template                bool // the game is one of the side's templates
+	data, durable           bool // the nodes have data folders; they save running matches there
 	light                   bool // most bots do not decode
 	joins                   bool // they are measured after the window
 }
@@ -40,6 +45,7 @@ type node struct {
 
 // measure starts fresh nodes of a side, and has the players play on them.
 func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) {
+	defer os.RemoveAll(l.path("data"))
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout*time.Duration(max(1, w.cores))+2*(l.warmup+l.window))
 	defer cancel()
 	nodes, err := w.startNodes(ctx, l, s)
@@ -52,15 +58,17 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 		return nil, err
 	}
 	program := l.bots
-	if w.role == "idle" { // how little an idle match costs depends on the client too
-		program = s.subject
+	if w.role == "idle" || w.template { // the cost of an idle match depends on the client; a template has its bots
+		program = w.subject(s)
 	}
 	players, err := w.startPlayers(ctx, l, program, nodes[0].url, nodes[0].admin)
 	if err != nil {
 		return nil, err
 	}
 	defer players.kill()
-	unprotected := func(m map[string]float64) bool { return w.nodes >= 3 && m["overtime_matches_unprotected"] > 0 }
+	unprotected := func(m map[string]float64) bool {
+		return (w.nodes >= 3 || w.durable) && m["overtime_matches_unprotected"] > 0
+	}
 	before, err := scrapeUntil(ctx, nodes, func(m map[string]float64) bool { return !unprotected(m) })
 	if err != nil {
 		return nil, fmt.Errorf("waiting for the standbys of new matches: %w", err)
@@ -83,19 +91,15 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 		return nil, err
 	}
 	if unprotected(after) {
-		return nil, fmt.Errorf("%.0f matches had no standby", after["overtime_matches_unprotected"])
+		return nil, fmt.Errorf("%.0f matches were unprotected", after["overtime_matches_unprotected"])
 	}
 	if before["overtime_overloaded"]+after["overtime_overloaded"] > 0 {
 		got["overloaded"] = 1
 	}
-	for figure, histogram := range map[string]string{"late": "lateness", "release": "release"} {
-		name := "overtime_tick_" + histogram + "_seconds"
-		if count := after[name+"_count"] - before[name+"_count"]; count > 0 {
-			got[figure] = 1000 * (after[name+"_sum"] - before[name+"_sum"]) / count
-		}
-	}
+	addTimes(got, before, after)
+	addBytes(got, before, after, float64(w.matches)*time.Since(scraped).Seconds())
 	if w.role == "bots" { // idle matches leave ticks out
-		tickRate := float64(w.matches * arenaHz) // the nodes' own counter lags by up to a second
+		tickRate := float64(w.matches * cmp.Or(w.hz, arenaHz)) // the nodes' own counter lags by up to a second
 		ticks := tickRate * time.Since(scraped).Seconds()
 		got["allocs"] = (allocsAfter - allocsBefore) / ticks
 		addCounts(got, before, after, ticks)
@@ -121,11 +125,22 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	return got, collect(joiners, got)
 }
 
+// subject returns the program of a side that has the game.
+func (w workload) subject(s *side) string {
+	if w.template {
+		return s.templates
+	}
+	return s.subject
+}
+
 // startNodes returns when the nodes know each other. It also returns the nodes that it started before an error.
 func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node, err error) {
 	var seeds []string
-	for range w.nodes {
+	for i := range w.nodes {
 		config := map[string]any{}
+		if w.data || w.durable {
+			config["Data"], config["Durable"] = l.path(fmt.Sprint("data/", i)), w.durable
+		}
 		if w.tls {
 			config["TLSCert"], config["TLSKey"] = l.path("cert.pem"), l.path("key.pem")
 		}
@@ -141,7 +156,7 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 			config["SecretFile"] = l.path("secret")
 			seeds = append(seeds, gossip)
 		}
-		p, err := l.start(ctx, w.serverCores(l), s.subject, "node", toJSON(config))
+		p, err := l.start(ctx, w.serverCores(l), w.subject(s), "node", toJSON(config))
 		if err != nil {
 			return nodes, err
 		}
@@ -257,6 +272,7 @@ func scrape(ctx context.Context, nodes []node) (map[string]float64, error) {
 	sums := map[string]float64{}
 	for _, n := range nodes {
 		sums[wakeupsSeries] += n.wakeups()
+		sums[diskSeries] += n.diskBytes()
 		req, err := http.NewRequestWithContext(ctx, "GET", n.admin+"/metrics", nil)
 		if err != nil {
 			return nil, err

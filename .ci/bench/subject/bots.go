@@ -1,4 +1,4 @@
-//go:build current
+//go:build current || templates
 
 package main
 

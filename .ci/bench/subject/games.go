@@ -20,7 +20,7 @@ var jsonEncoder = encoder{game.SaveJSON, game.LoadJSON}
 // binaryEncoder is that of package structs in checkouts that have it, and JSON in older ones.
 var binaryEncoder = jsonEncoder
 
-// worlds is empty in checkouts without package structs.
+// worlds has the games of files with build tags.
 var worlds []game.Def
 
 // games returns the arena, cards, the worlds, and the starter game under names such as json-1 and binary-100.

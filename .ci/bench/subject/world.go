@@ -3,6 +3,7 @@
 package main
 
 import (
+	"math/rand/v2"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -75,6 +76,7 @@ func init() {
 		world("empty", 0, game.Interest{}, list(0)),
 		world("2k", 100, game.Interest{}, list(2000)),
 		world("20k", 100, game.Interest{}, list(20000)),
+		world("heavy", 100, game.Interest{}, func(w *listWorld, _ *structs.Tick) { w.avoidPillars() }),
 		world("near", 100, nearby, func(w *nearWorld, t *structs.Tick) {
 			w.Objects = rest(w.Objects, 20000, t)
 		}),
@@ -108,6 +110,30 @@ func init() {
 				w.Objects[key] = o
 			}
 		}))
+}
+
+// pillars is the level of the game with heavy logic. It is no part of the state.
+var pillars = func() (all [4000]struct{ x, y int32 }) {
+	r := rand.New(rand.NewPCG(1, 1))
+	for i := range all {
+		all[i].x, all[i].y = r.Int32N(worldSide), r.Int32N(worldSide)
+	}
+	return all
+}()
+
+// avoidPillars turns back the monsters that would walk into a pillar. It tests every pair, so that it takes long.
+func (a *actors) avoidPillars() {
+	const radius = 80
+	for i := range a.Monsters {
+		m := &a.Monsters[i]
+		x, y := m.X+m.DX, m.Y+m.DY
+		for k := range pillars {
+			if dx, dy := int64(x-pillars[k].x), int64(y-pillars[k].y); dx*dx+dy*dy < radius*radius {
+				m.DX, m.DY = -m.DX, -m.DY
+				break
+			}
+		}
+	}
 }
 
 // rest fills a list up to n objects, and changes one of them every second.

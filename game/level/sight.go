@@ -32,12 +32,13 @@ func (s Sight) Sees(w World, eyes []Vec, at Vec) bool {
 	if len(eyes) == 0 {
 		return false
 	}
+	var known occluders
 	side := at.Sub(eyes[0]).Cross(Vec{Y: 1}).Unit().Scale(s.Radius + float64(s.RunSpeed*s.Margin))
 	for _, way := range [...]Vec{
 		{}, {Y: float64(2 * (s.Height - s.Eye))}, side, side.Scale(-1), {Y: -s.Height / 3}, {Y: s.Height/5 - s.Eye},
 	} {
 		point := w.Reach(at.Up(s.Eye), way)
-		if slices.ContainsFunc(eyes, func(eye Vec) bool { return w.Clear(eye, point) }) {
+		if slices.ContainsFunc(eyes, func(eye Vec) bool { return w.clear(eye, point, &known) }) {
 			return true
 		}
 	}

@@ -19,7 +19,8 @@ func (s *Solid) rotation() rotation {
 	if s.Turn == (Vec{}) {
 		return rotation{}
 	}
-	return rotation{s.Turn.Unit(), game.SinFloat(s.Turn.Len()), game.CosFloat(s.Turn.Len())}
+	angle := s.Turn.Len()
+	return rotation{s.Turn.Unit(), game.SinFloat(angle), game.CosFloat(angle)}
 }
 
 func (r *rotation) toWorld(v Vec) Vec { return r.turn(v, r.sin) }

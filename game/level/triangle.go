@@ -13,13 +13,21 @@ func (t *Triangle) center() Vec { return t[0].Add(t[1]).Add(t[2]).Scale(1.0 / 3)
 func (t *Triangle) pierce(from, way Vec) float64 {
 	const overlap = 1e-9 // so that no ray passes between two neighbours
 	ab, ac, start := t[1].Sub(t[0]), t[2].Sub(t[0]), from.Sub(t[0])
-	p, q := way.Cross(ac), start.Cross(ab)
+	p := way.Cross(ac)
 	volume := ab.Dot(p)
-	u, v := start.Dot(p)/volume, way.Dot(q)/volume
-	if math.Abs(volume) > 1e-14 && u >= -overlap && v >= -overlap && u+v <= 1+overlap {
-		return ac.Dot(q) / volume
+	if u := start.Dot(p) / volume; math.Abs(volume) > 1e-14 && u >= -overlap && u < 2 { // most lines fail this
+		q := start.Cross(ab)
+		if v := way.Dot(q) / volume; v >= -overlap && u+v <= 1+overlap {
+			return ac.Dot(q) / volume
+		}
 	}
 	return math.Inf(1)
+}
+
+// blocks reports whether the triangle is on a way from a point.
+func (t *Triangle) blocks(from, way Vec) bool {
+	f := t.pierce(from, way)
+	return f >= 0 && f < 1
 }
 
 // nearest returns the point of the triangle that is nearest to the segment from a to b, and the way from there to the

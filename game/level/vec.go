@@ -61,11 +61,12 @@ type box struct{ low, high Vec }
 var noBox = box{Vec{1e30, 1e30, 1e30}, Vec{-1e30, -1e30, -1e30}}
 
 func boxOf(points ...Vec) box {
-	b := noBox
+	low, high := noBox.low, noBox.high
 	for _, p := range points {
-		b.add(&box{p, p})
+		low = Vec{min(low.X, p.X), min(low.Y, p.Y), min(low.Z, p.Z)}
+		high = Vec{max(high.X, p.X), max(high.Y, p.Y), max(high.Z, p.Z)}
 	}
-	return b
+	return box{low, high}
 }
 
 func (b *box) add(o *box) {

@@ -1,5 +1,7 @@
 package level
 
+import "cmp"
+
 // A World is all that blocks in one tick, such as the level and its lifts.
 type World []Solid
 
@@ -13,18 +15,8 @@ type Hit struct {
 
 // Raycast returns the first contact between two points. Without one, its Point is to.
 func (w World) Raycast(from, to Vec) (hit Hit, ok bool) {
-	hit.Fraction = 1
 	way := to.Sub(from)
-	for _, s := range w {
-		r := s.rotation()
-		start, way := r.toMesh(from.Sub(s.Offset)), r.toMesh(way)
-		s.Mesh.trace(box{start, start}, 1e-7, way, hit.Fraction, func(t *Triangle) float64 {
-			if f := t.pierce(start, way); f >= 0 && f < hit.Fraction {
-				hit.Fraction, hit.Normal = f, r.toWorld(t.normal())
-			}
-			return hit.Fraction
-		})
-	}
+	hit.Fraction, hit.Normal = w.cast(from, way)
 	hit.Point, hit.Normal = from.Lerp(to, hit.Fraction), hit.Normal.Unit()
 	if hit.Back = hit.Normal.Dot(way) > 0; hit.Back {
 		hit.Normal = hit.Normal.Scale(-1)
@@ -32,16 +24,63 @@ func (w World) Raycast(from, to Vec) (hit Hit, ok bool) {
 	return hit, hit.Fraction < 1
 }
 
+// cast returns the fraction of a way that is free, and the normal of the triangle that ends it, of any length.
+func (w World) cast(from, way Vec) (fraction float64, normal Vec) {
+	fraction = 1
+	if way == (Vec{}) {
+		return fraction, normal
+	}
+	for i := range w {
+		s := &w[i]
+		r := s.rotation()
+		start, way := r.toMesh(from.Sub(s.Offset)), r.toMesh(way)
+		p := newProbe(box{start, start}, rayMargin, way)
+		s.Mesh.trace(&p, fraction, func(t *Triangle) float64 {
+			if f := t.pierce(start, way); f >= 0 && f < fraction {
+				fraction, normal = f, r.toWorld(t.normal())
+			}
+			return fraction
+		})
+	}
+	return fraction, normal
+}
+
 // Clear reports whether nothing is between two points.
-func (w World) Clear(from, to Vec) bool {
-	_, blocked := w.Raycast(from, to)
-	return !blocked
+func (w World) Clear(from, to Vec) bool { return w.clear(from, to, nil) }
+
+// clear stops at any contact, which need not be the first. It tries and updates known, unless that is nil.
+func (w World) clear(from, to Vec, known *occluders) bool {
+	for i := range w {
+		s := &w[i]
+		r := s.rotation()
+		start, way := r.toMesh(from.Sub(s.Offset)), r.toMesh(to.Sub(from))
+		p := newProbe(box{start, start}, rayMargin, way)
+		if known != nil && known.block(s.Mesh, &p, start, way) {
+			return false
+		}
+		var found *Triangle
+		s.Mesh.trace(&p, 1, func(t *Triangle) float64 {
+			if found == nil && !t.blocks(start, way) {
+				return 1
+			}
+			found = cmp.Or(found, t)
+			return -1
+		})
+		if found != nil {
+			if known != nil {
+				known.add(s.Mesh, found)
+			}
+			return false
+		}
+	}
+	return true
 }
 
 // Reach returns a point just before the end of a way, or just before what blocks it. Another ray can start there.
 func (w World) Reach(from, way Vec) Vec {
-	hit, _ := w.Raycast(from, from.Add(way))
-	return from.Lerp(hit.Point, 0.99)
+	to := from.Add(way)
+	fraction, _ := w.cast(from, to.Sub(from))
+	return from.Lerp(from.Lerp(to, fraction), 0.99)
 }
 
 // Encloses reports whether a point is inside something. Levels have open and overlapping meshes, so several rays vote.
@@ -79,9 +118,14 @@ func (w World) Sweep(c Capsule, at, way Vec) (hit Hit, ok bool) {
 		bottom, top := c.axis(at.Sub(s.Offset))
 		r := s.rotation()
 		bottom, top, way := r.toMesh(bottom), r.toMesh(top), r.toMesh(way)
-		s.Mesh.trace(boxOf(bottom, top), reach, way, hit.Fraction, func(t *Triangle) float64 {
-			rest, bounds := way.Scale(hit.Fraction), boxOf(t[:]...)
-			if swept := boxOf(bottom, top, bottom.Add(rest), top.Add(rest)); swept.distance(&bounds) > reach {
+		p := newProbe(boxOf(bottom, top), reach, way)
+		swept, sweptTo := box{}, -1.0 // around the axis on its way up to that fraction
+		s.Mesh.trace(&p, hit.Fraction, func(t *Triangle) float64 {
+			if sweptTo != hit.Fraction {
+				rest := way.Scale(hit.Fraction)
+				swept, sweptTo = boxOf(bottom, top, bottom.Add(rest), top.Add(rest)), hit.Fraction
+			}
+			if bounds := boxOf(t[:]...); swept.distance(&bounds) > reach {
 				return hit.Fraction
 			}
 			// Both shapes are convex, so the capsule can always advance to the plane through the nearest point.
@@ -110,7 +154,8 @@ func (w World) Overlap(c Capsule, at Vec) (out Vec) {
 		bottom, top := c.axis(at.Sub(s.Offset))
 		r := s.rotation()
 		bottom, top = r.toMesh(bottom), r.toMesh(top)
-		s.Mesh.trace(boxOf(bottom, top), c.Radius, Vec{}, 1, func(t *Triangle) float64 {
+		p := newProbe(boxOf(bottom, top), c.Radius, Vec{})
+		s.Mesh.trace(&p, 1, func(t *Triangle) float64 {
 			if _, gap := t.nearest(bottom, top); gap.Len() < nearest {
 				if nearest = gap.Len(); nearest == 0 {
 					gap = t.normal()

@@ -98,6 +98,8 @@ type Client struct {
 	dialsRefilledAt time.Duration // see silence
 	redundantUntil  time.Duration // until when redundant connections are wanted
 
+	ackID, matchID uint32 // of the rows of "overtime.ack" and "overtime.match", as last found
+
 	clockField        int  // see findClock
 	skippedPrediction bool // and that was logged
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
+	"github.com/overtime-server/overtime/netcode/internal/fixedcode"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -33,6 +34,10 @@ var errInflated = errors.New("client: decompressed message too large")
 // inflate returns the message, valid until the inflater is used again; it may refer back to what is in the window. It writes
 // behind the end of b if there is room.
 func (f *inflater) inflate(b, window []byte) ([]byte, error) {
+	// Most messages have the fixed code. The library would first copy the whole window.
+	if n, ok := fixedcode.ReadAfter(f.out[:cap(f.out)], b, window); ok && n <= schema.MaxServer {
+		return f.out[:n], nil
+	}
 	f.src.Reset(append(b, tail...))
 	if err := f.rd.(flate.Resetter).Reset(&f.src, window); err != nil {
 		return nil, err

@@ -346,13 +346,17 @@ func findAck(kinds []schema.Kind) ackRow {
 }
 
 // single returns the only row of a kind in a channel, whatever its id; nil if there is none, or the kind is -1.
-func (c *Client) single(ch game.Channel, kind int) (row []int32) {
+// It first tries the id in last, and updates that.
+func (c *Client) single(ch game.Channel, kind int, last *uint32) (row []int32) {
 	if kind < 0 {
 		return nil
 	}
+	if k, values, ok := c.state.Row(ch, *last); ok && int(k) == kind {
+		return values
+	}
 	c.state.Each(uint8(kind), func(id uint32, _ []int32) {
 		if k, values, ok := c.state.Row(ch, id); ok && int(k) == kind {
-			row = values
+			row, *last = values, id
 		}
 	})
 	return row
@@ -360,7 +364,7 @@ func (c *Client) single(ch game.Channel, kind int) (row []int32) {
 
 // readAck looks up what the server has answered.
 func (c *Client) readAck(now time.Duration) {
-	row := c.single(game.Own(c.welcome.Player), c.ack.kind)
+	row := c.single(game.Own(c.welcome.Player), c.ack.kind, &c.ackID)
 	if row == nil {
 		return
 	}

@@ -131,7 +131,7 @@ func (c *Client) played(tick uint32) {
 	}
 	c.playing, c.lostRaces, c.triedToken, c.triedRenew, c.transfers = true, 0, false, false, 0
 	s := Status{Phase: Playing, Next: NextPlay}
-	if row := c.single(game.All, c.matchKind); len(row) > 0 && row[0] == paused {
+	if row := c.single(game.All, c.matchKind, &c.matchID); len(row) > 0 && row[0] == paused {
 		s.Text, s.Next = "the match is paused", NextWait
 	}
 	c.tell(s)

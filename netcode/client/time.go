@@ -70,7 +70,7 @@ func (c *Client) readClock(tick uint32) {
 	if c.clockField < 0 {
 		return
 	}
-	row := c.single(game.All, c.matchKind)
+	row := c.single(game.All, c.matchKind, &c.matchID)
 	if row == nil {
 		return
 	}

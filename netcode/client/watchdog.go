@@ -93,7 +93,14 @@ func (d *watchdog) frame(now time.Duration) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.framed = now
-	return d.silence.frame(now, d.excusedUntil())
+	excused := d.excusedUntil()
+	needsPing := d.silence.frame(now, excused)
+	// Moving the timer costs less than a round, which needs a goroutine and would find nothing.
+	if next := d.silence.nextLook(now, excused); d.timer != nil && !d.silence.probing && now+next > d.due {
+		d.due = now + next
+		d.timer.Reset(next)
+	}
+	return needsPing
 }
 
 func (d *watchdog) setTrip(trip time.Duration) {

@@ -2,11 +2,15 @@ package client
 
 import (
 	"bytes"
+	"io"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/klauspost/compress/flate"
 	"pgregory.net/rapid"
+
+	"github.com/overtime-server/overtime/netcode/internal/fixedcode"
 )
 
 // stream deflates messages as a server does that refers back to at most so many bytes, in messages of their own each.
@@ -79,5 +83,42 @@ func TestWindowIsNotLeft(t *testing.T) {
 			t.Fatalf("took %q", got)
 		}
 		w.push(got)
+	}
+}
+
+// Messages with the fixed code have a reader of their own. It must agree with the library, also about damaged ones.
+func TestFixedCodeInflatesAsInTheLibrary(t *testing.T) {
+	r := rand.New(rand.NewPCG(5, 6))
+	f := inflaters.New().(*inflater)
+	var taken, refused int
+	for i := range 3000 {
+		window := make([]byte, r.IntN(1<<r.IntN(14)))
+		for j := range window {
+			window[j] = byte(r.Uint32())
+		}
+		block, n := fixedcode.Begin(nil), len(window)
+		for range r.IntN(8) {
+			block.Literal(byte(r.Uint32()))
+			length := fixedcode.MinMatch + r.IntN(1<<r.IntN(9))
+			block.Match(length, 1+r.IntN(n+2)) // up to one byte too far
+			n += 1 + length
+		}
+		msg := block.End()
+		if i%4 == 0 {
+			msg[r.IntN(len(msg))] ^= 1 << r.IntN(8)
+		}
+		want, wantErr := io.ReadAll(flate.NewReaderDict(bytes.NewReader(slices.Concat(msg, tail)), window))
+		got, err := f.inflate(msg, window)
+		if (err == nil) != (wantErr == nil) || err == nil && !bytes.Equal(got, want) {
+			t.Fatalf("message %d: got %x, %v; want %x, %v", i, got, err, want, wantErr)
+		}
+		if err == nil {
+			taken++
+		} else {
+			refused++
+		}
+	}
+	if taken < 1000 || refused < 100 {
+		t.Errorf("%d messages were taken, and %d refused", taken, refused)
 	}
 }

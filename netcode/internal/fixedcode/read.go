@@ -24,7 +24,10 @@ func first(n, group int) (v, extra int) {
 
 // Read inflates a message that is one such block and refers to nothing before it, and returns its length in dst. ok is false for everything else,
 // broken or not, and where dst is too short.
-func Read(dst, src []byte) (n int, ok bool) {
+func Read(dst, src []byte) (n int, ok bool) { return ReadAfter(dst, src, nil) }
+
+// ReadAfter is Read for a message that may refer back into a window, the end of the earlier messages.
+func ReadAfter(dst, src, window []byte) (n int, ok bool) {
 	if len(src) == 0 || src[0]&7 != 1<<1 {
 		return 0, false
 	}
@@ -58,10 +61,14 @@ func Read(dst, src []byte) (n int, ok bool) {
 			}
 			v, extra := first(int(bits.Reverse8(uint8(take(5)))>>3), 1)
 			back := 1 + v + take(extra)
-			if back > min(n, maxBack) || length > len(dst)-n {
+			if back > min(n+len(window), maxBack) || length > len(dst)-n {
 				return 0, false
 			}
-			for end := n + length; n < end; n++ { // they may overlap
+			end := n + length
+			if back > n {
+				n += copy(dst[n:end], window[len(window)+n-back:])
+			}
+			for ; n < end; n++ { // they may overlap
 				dst[n] = dst[n-back]
 			}
 		}

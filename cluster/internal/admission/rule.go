@@ -105,7 +105,7 @@ func (l *Ledger) with(d demand, claim Claim) demand {
 }
 
 // cores predicts the CPU time of the process, and the part of it that is due to matches.
-func (l *Ledger) cores(n *Node, d demand) (process, matches float64) {
+func (l *Ledger) cores(n *Node, d demand, p Priority) (process, matches float64) {
 	perPlayer := l.playerCores()
 	other := l.other
 	if n.Copies <= 2*n.Matches { // so that the ticks here say what the standbys can cost
@@ -116,6 +116,11 @@ func (l *Ledger) cores(n *Node, d demand) (process, matches float64) {
 	if n.Peers > 0 { // nodes fill up alike, so each match here comes with the standby of another
 		other += d.ticks - l.ticks
 		matches += min(l.other, float64(n.Copies)*d.ticks/float64(max(1, d.matches)))
+	}
+	// The last of two nodes runs twice the ticks. Its reserve of a third is enough for that only with what standbys use,
+	// and those that get state differences use next to nothing.
+	if n.Peers == 1 && p < Owed {
+		other = max(other, d.ticks/3)
 	}
 	return d.ticks + max(0, other), matches
 }
@@ -136,8 +141,8 @@ func (l *Ledger) hasCPU(n *Node, before, after demand, p Priority) bool {
 	if n.Overloaded || n.Cores == 0 {
 		return !n.Overloaded
 	}
-	was, matchesWere := l.cores(n, before)
-	is, matches := l.cores(n, after)
+	was, matchesWere := l.cores(n, before, p)
+	is, matches := l.cores(n, after, p)
 	target, least := l.limit(n, targetShare, p)
 	ceiling, _ := l.limit(n, ceilingShare, p)
 	idle := matchesWere <= idleShare*least && (n.Copies == 0 || was <= least)
@@ -255,7 +260,7 @@ func (l *Ledger) Used(n *Node) float64 {
 	d := l.demand(n)
 	used := max(float64(d.matches)/float64(n.MaxMatches), float64(d.seats)/float64(n.MaxPlayers))
 	if n.Cores > 0 {
-		process, matches := l.cores(n, d)
+		process, matches := l.cores(n, d, Optional)
 		target, least := l.limit(n, targetShare, Optional)
 		used = max(used, min(process/max(target, least), matches/least))
 	}

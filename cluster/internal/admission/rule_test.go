@@ -21,6 +21,7 @@ type machine struct {
 	loading  int                   // seconds until players connect
 	length   int                   // of a match, in seconds
 	growth   int                   // of a state, in bytes a second
+	replays  int                   // for how many seconds a standby replays its match; 0: always
 	foreign  float64
 	relayed  int     // connections
 	load     float64 // that the last second asked for
@@ -63,7 +64,10 @@ func (m *machine) second() {
 		if age > m.loading {
 			x.Online, x.InPlay, x.Ticks, x.State = 2, true, x.Ticks+30, x.State+m.growth
 			x.Busy += time.Duration(m.cost(age) * float64(time.Second))
-			m.load += m.cost(age)*float64(1+min(1, m.Peers)) + 2*0.0003
+			m.load += m.cost(age) + 2*0.0003
+			if m.Peers > 0 && (m.replays == 0 || age <= m.loading+m.replays) {
+				m.load += m.cost(age)
+			}
 		}
 	}
 	m.Matches, m.Copies = len(m.running), len(m.running)*min(1, m.Peers)
@@ -99,6 +103,20 @@ func TestACrowdFillsANodeAndNoMore(t *testing.T) {
 						cost, peers, loading, first, peak, mean)
 				}
 			}
+		}
+	}
+}
+
+// Standbys that stop replaying make room for more matches, but not for more than can fail over.
+func TestCheapStandbysLeaveRoomForAFailover(t *testing.T) {
+	const cost = 0.04
+	for _, peers := range []int{1, 2, 4} {
+		m := newMachine(2, cost)
+		m.Peers, m.replays, m.length = peers, 4, 1000
+		peak, _ := m.crowd(300)
+		afterFailover := float64(m.Matches) * cost * (1 + 1/float64(peers)) / m.Cores
+		if peak > targetShare || afterFailover > 1 || afterFailover < 0.8 {
+			t.Errorf("%d peers: peak %.2f, and %.2f after a failover", peers, peak, afterFailover)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func (l *Ledger) Surplus(n *Node) map[string]bool {
 			left[e.Class]++
 		}
 	}
-	process, matches := l.cores(n, running)
+	process, matches := l.cores(n, running, Owed)
 	excess := min(process-limit, matches-least)
 	l.surplus = nil
 	if n.Cores == 0 || excess <= 0 {

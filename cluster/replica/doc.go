@@ -30,6 +30,12 @@
 // permanently: it sends a new snapshot, and for each later tick the difference from the previous saved state (package
 // statediff), which the same hash verifies. A game without Def.Exact is replicated in that way from its first tick.
 //
+// # Expensive game logic
+//
+// [Source.UseDifferences] makes the same switch without a snapshot, so that the logic runs only on the owner. A
+// receiver drops its core with the first difference, and builds one when it is promoted. Its Handover then keeps the
+// next owner on differences.
+//
 // # Other versions of the game
 //
 // A node with another version of the game cannot replay the records. If that version can load the match's states, the

@@ -90,6 +90,37 @@ func TestDivergenceIsFoundAndHealed(t *testing.T) {
 	}
 }
 
+// The switch for cost may come at any tick, whatever the links do, and the next owner keeps it.
+func TestUseDifferences(t *testing.T) {
+	for seed := range uint64(20) {
+		faults := seed%2 == 1
+		w := newWorld(t, games()["tag"], seed, 3, nil)
+		n := w.join("s")
+		w.join("learner")
+		w.run(50+int(seed), faults)
+		snapshots := w.stats.Snapshots.Load()
+		w.owner.src.UseDifferences()
+		w.run(50, faults)
+		w.owner.src.UseDifferences()
+		for _, x := range w.nodes {
+			w.mend(x)
+		}
+		w.run(400, false)
+		w.settled()
+		if !faults && w.stats.Snapshots.Load() != snapshots {
+			t.Fatalf("seed %d: the switch took a snapshot", seed)
+		}
+		if w.promote(n); !w.owner.src.Inexact() {
+			t.Fatalf("seed %d: the next owner sends records", seed)
+		}
+		w.run(10, false)
+		w.settled()
+		if s := w.stats; s.Switched.Load() != 1 || s.Divergences.Load()+s.Diverged.Load()+s.Malformed.Load() > 0 {
+			t.Fatalf("seed %d: %d switches, diverged at %v", seed, s.Switched.Load(), w.diverged)
+		}
+	}
+}
+
 // A receiver that holds the state before the difference can still take over there: nothing acknowledged is lost.
 func TestPromoteAfterDivergence(t *testing.T) {
 	w := newWorld(t, drift(50, true, false), 3, 3, nil)

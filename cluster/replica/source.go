@@ -277,6 +277,18 @@ func (s *Source) Last() (tick uint32, hash uint64, ok bool) {
 	return s.tick, s.hash, s.started
 }
 
+// UseDifferences switches a match whose replay costs too much to state differences, for good. Unlike after a
+// divergence, receivers keep their state: the records lead to the next checkpoint, and the first difference starts there.
+func (s *Source) UseDifferences() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.inexact {
+		s.inexact = true
+		s.cfg.Stats.Switched.Add(1)
+		s.ask()
+	}
+}
+
 // Inexact reports whether the match is carried as state differences.
 func (s *Source) Inexact() bool {
 	s.mu.Lock()

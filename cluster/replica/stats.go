@@ -17,6 +17,7 @@ type Stats struct {
 	Resumed     atomic.Uint64 // receivers that came with a state from which the tail continued
 	Divergences atomic.Uint64 // matches that changed to state differences because a hash differed
 	Upgrades    atomic.Uint64 // matches that changed to them for a receiver of another version or release
+	Switched    atomic.Uint64 // matches that changed to them because their logic is expensive, which is no fault
 
 	// of standbys
 	Applied   atomic.Uint64 // records and differences applied and proven

@@ -163,6 +163,8 @@ var rules = map[string]rule{
 	"cluster/place":               {not: impure},
 	"cluster/guard":               {own: []string{"cluster/internal/binread"}, not: impure},
 	"cluster/internal/statediff":  {own: []string{"cluster/internal/binread"}, not: impure},
+	"cluster/internal/replaycost": {own: []string{"cluster/internal/statediff", "game", "game/journal", "game/loop"},
+		not: []string{"net", "os", "log"}},
 	"cluster/replica": {own: []string{"cluster/internal/binread", "cluster/internal/statediff", "game",
 		"game/journal", "game/loop"}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"cluster/matchmaker": {not: remote},
@@ -225,6 +227,7 @@ var rules = map[string]rule{
 	}, not: []string{"net"}},
 	"cluster/internal/durable/folder": {own: []string{
 		"cluster/internal/durable/history", "cluster/internal/backoff", "cluster/replica", "game",
+		"cluster/internal/replaycost",
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers",
@@ -248,7 +251,7 @@ var rules = map[string]rule{
 		"netcode/token",
 	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
-		"cluster/internal/balance", "cluster/internal/memory",
+		"cluster/internal/balance", "cluster/internal/memory", "cluster/internal/replaycost",
 		"cluster/internal/backoff", "cluster/internal/epoch",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",

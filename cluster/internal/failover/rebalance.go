@@ -107,7 +107,8 @@ func (b *rebalancer) spreadMatches(ctx context.Context) bool {
 	return b.carryOut(ctx, balance.Plan(b.f.scheduler.Report().Matches, others, b.movable(reports, "")), false)
 }
 
-// spreadCopies does the same for the standbys among this node's partners. A copy costs as many ticks as its match.
+// spreadCopies does the same for the standbys among this node's partners. A copy costs as many ticks as its match,
+// either by its replay or after a failover.
 func (b *rebalancer) spreadCopies(ctx context.Context) bool {
 	if b.region.Stable > regroupTime || len(b.region.Partners) < 2 {
 		return false

@@ -13,17 +13,21 @@ type Conditions struct {
 	Hz    int           // tick rate of the ledger, and of the games that went through Varied
 	Load  float64       // share of the tick interval that a Step of those games takes, on every node
 	Delay time.Duration // each pair of nodes has an additional one-way delay of its own, up to this
+
+	// Churn has so much of an exact ledger's state change in each tick that it keeps the replay, whatever its Load.
+	Churn bool
 }
 
 // Easy are the conditions of Run, and of seed 1.
 var Easy = Conditions{Hz: 10}
 
-// conditionsOf goes through all combinations in 105 seeds. Seed 2 has a Step of 20 ms at 30 Hz.
+// conditionsOf goes through all combinations in 420 seeds. Seed 2 replays a Step of 20 ms at 30 Hz.
 func conditionsOf(seed uint64) Conditions {
 	c := Conditions{
 		Hz:   [...]int{60, 10, 30, 5, 20, 10, 15}[seed%7],
 		Load: [...]float64{0.8, 0, 0.6, 0.3, 0}[seed%5],
 	}
+	c.Churn = c.Load > 0 && seed%4 >= 2
 	// A standby must be less than a tick away, there and back.
 	c.Delay = min(c.Tick()/8, [...]time.Duration{10 * time.Millisecond, 0, 2 * time.Millisecond}[seed%3])
 	return c

@@ -17,18 +17,25 @@ type Ledger struct {
 	book  *ledgerBook
 	work  func()
 	node  string // URL of the one that the copy is on
+	churn int    // bytes that follow Chain in the saved state
 	Chain uint64 // the seed at first
 }
 
+// churnRate is the bytes a second that change with Conditions.Churn.
+const churnRate = 80_000
+
 // ledgerGame returns the game for a node.
 func (w *World) ledgerGame(node string) game.Def {
-	c := w.Conditions
+	c, churn := w.Conditions, 0
+	if c.Churn && w.Exact {
+		churn = churnRate / c.Hz &^ 7
+	}
 	return game.Def{
 		Name: "ledger", Version: 1, Hz: c.Hz, Seats: 16, Exact: w.Exact,
 		Kinds: []game.Kind{{Name: "chain", Fields: []game.Field{{Name: "low", Bits: 32, Signed: true},
 			{Name: "high", Bits: 32, Signed: true}}}},
 		New: func(s game.Setup) (game.Match, error) {
-			return &Ledger{book: w.Book, work: c.work, node: node, Chain: s.Seed}, nil
+			return &Ledger{book: w.Book, work: c.work, node: node, churn: churn, Chain: s.Seed}, nil
 		},
 	}
 }
@@ -76,6 +83,13 @@ func (b *ledgerBook) note(node string, chain uint64, s ledgerStep) {
 	b.noted++
 	s.stepped[node] = b.noted
 	b.steps[chain] = s
+}
+
+// Steps returns how often any copy of any match has been stepped.
+func (b *ledgerBook) Steps() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.noted
 }
 
 // History returns the steps that led to a state of the match with a seed, by tick, and the state after each.
@@ -153,10 +167,15 @@ func (m *Ledger) Rows(r *game.Rows) {
 	copy(r.Put(game.All, 1, 0), []int32{int32(uint32(m.Chain)), int32(uint32(m.Chain >> 32))})
 }
 
-func (m *Ledger) Save(b []byte) []byte { return binary.LittleEndian.AppendUint64(b, m.Chain) }
+func (m *Ledger) Save(b []byte) []byte {
+	for range 1 + m.churn/8 {
+		b = binary.LittleEndian.AppendUint64(b, m.Chain)
+	}
+	return b
+}
 
 func (m *Ledger) Load(b []byte) error {
-	if len(b) != 8 {
+	if len(b) < 8 || len(b)%8 != 0 {
 		return game.ErrSettings
 	}
 	m.Chain = binary.LittleEndian.Uint64(b)

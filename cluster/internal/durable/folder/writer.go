@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -32,7 +33,8 @@ type writer struct {
 
 	// owned by the match's goroutine
 	encoder matchfile.Encoder
-	standby *standby // nil while no tick is stored as a record
+	standby *standby          // nil while no tick is stored as a record
+	meter   *replaycost.Meter // of the standby's replay
 	hz      uint32
 	buf     []byte // blocks that the stream has not been given
 	defers  bool   // the tick at hand is deferred
@@ -153,12 +155,21 @@ func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 	switch {
 	case rec == nil && w.def.Exact && !inexact && !storage.TurnBased(c):
 		w.standby = newStandby(w.id, w.def, w.store.cfg.Failover.ReplicaStats())
+		w.meter = replaycost.NewMeter(w.def, c)
 		go w.verify(w.standby)
 	case rec != nil && inexact:
-		w.standby.stop()
-		w.standby, w.defers = nil, false // unverified ticks wait for this state
+		w.useDifferences()
+	case rec != nil && w.meter.Tick(c):
+		w.standby.stats.Switched.Add(1)
+		w.useDifferences()
 	}
 	return w.standby != nil && w.standby.follow(c, rec)
+}
+
+// useDifferences ends the replay, from the tick at hand on.
+func (w *writer) useDifferences() {
+	w.standby.stop()
+	w.standby, w.meter, w.defers = nil, nil, false // unverified ticks wait for this state
 }
 
 // verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.

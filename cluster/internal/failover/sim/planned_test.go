@@ -40,6 +40,8 @@ type plannedStep struct {
 	inexact bool          // it is replicated by state differences
 	load    time.Duration // that the game's New takes
 	upgrade bool          // all nodes but the owner have a version of the game that the owner cannot load
+
+	switches bool // the step begins just before the match's expensive logic makes it switch to differences
 }
 
 func moveTo(role int, name string, nodes int) plannedStep {
@@ -75,8 +77,10 @@ func plannedSteps() []plannedStep {
 	upgrade := moveTo(asStandby, "handover to a new version", 3)
 	upgrade.upgrade = true
 	upgrade.done = func(r *stepRun, now *guard.Record) bool { return now.Standby == r.nodes[asWitness].ID }
+	switching := moveTo(asStandby, "handover during the switch to differences", 3)
+	switching.switches = true
 	return []plannedStep{
-		birth, slowBirth, inexact, upgrade, slowStop,
+		birth, slowBirth, inexact, upgrade, slowStop, switching,
 		moveTo(asStandby, "handover", 3), moveTo(asWitness, "migration to the witness", 3),
 		moveTo(asSpare, "migration", 4),
 		stopOf(asOwner, 3), stopOf(asStandby, 3), stopOf(asWitness, 3),
@@ -87,14 +91,19 @@ func plannedSteps() []plannedStep {
 // stepRun is one run of a planned step.
 type stepRun struct {
 	*simtest.World
+	step      plannedStep
 	match     *simtest.Match
-	nodes     []*simtest.Node        // by role
-	onMessage atomic.Pointer[func()] // is called before a node takes a message about the match
+	nodes     []*simtest.Node               // by role
+	onMessage atomic.Pointer[func()]        // is called before a node takes a message about the match
+	created   atomic.Pointer[chan struct{}] // hears of the next call of the game's New
 }
 
 func prepareStep(w *simtest.World, step plannedStep) *stepRun {
-	r := &stepRun{World: w}
+	r := &stepRun{World: w, step: step}
 	w.Exact = !step.inexact
+	if step.switches {
+		w.Conditions.Load, w.Conditions.Churn = max(0.3, w.Conditions.Load), false
+	}
 	w.Change = func(c *cluster.Config) {
 		def := &c.Games[0]
 		if step.upgrade && w.Started > 1 {
@@ -102,6 +111,9 @@ func prepareStep(w *simtest.World, step plannedStep) *stepRun {
 		}
 		create := def.New
 		def.New = func(s game.Setup) (game.Match, error) {
+			if c := r.created.Swap(nil); c != nil {
+				*c <- struct{}{}
+			}
 			time.Sleep(step.load)
 			return create(s)
 		}
@@ -125,6 +137,9 @@ func prepareStep(w *simtest.World, step plannedStep) *stepRun {
 	for role, id := range []string{record.Owner, record.Standby, record.Witness} {
 		i := slices.Index(r.nodes, w.ByID(id))
 		r.nodes[role], r.nodes[i] = r.nodes[i], r.nodes[role]
+	}
+	if step.switches {
+		r.awaitSwitch()
 	}
 	return r
 }
@@ -154,11 +169,10 @@ func (r *stepRun) plays() bool {
 	})
 }
 
-// crashAt runs a step, and kills a node when the nodes have received so many messages. It reports false if the step
+// crashAt runs the step, and kills a node when the nodes have received so many messages. It reports false if the step
 // was over before.
-func crashAt(w *simtest.World, step plannedStep, role, message int) bool {
-	r := prepareStep(w, step)
-	victim := r.nodes[role]
+func (r *stepRun) crashAt(role, message int) bool {
+	w, step, victim := r.World, r.step, r.nodes[role]
 	var count atomic.Int64
 	var lastOfTwo atomic.Bool // the third node has resigned, and two cannot fail over
 	crash := func() {
@@ -208,7 +222,9 @@ func TestSimCrashAtEveryMessage(t *testing.T) {
 				message := 1 + (int(*simtest.FirstSeed)+role)%*crashEvery
 				for more := true; more && !t.Failed(); message += *crashEvery {
 					more = false
-					simtest.Share(t, 1, 50, func(w *simtest.World) { more = crashAt(w, step, role, message) || more })
+					simtest.Share(t, 1, 50, func(w *simtest.World) {
+						more = prepareStep(w, step).crashAt(role, message) || more
+					})
 				}
 				t.Logf("last message: %d", message-*crashEvery)
 			})

@@ -110,6 +110,7 @@ func longestGap(p *simtest.Player, since time.Time) time.Duration {
 // called. With early, it does so before the two have joined.
 func costlyMatch(w *simtest.World, owner, others time.Duration, early bool) (m *simtest.Match, relieve func()) {
 	var loaded atomic.Bool
+	w.Conditions.Churn = true // the others are to replay it
 	w.Change = func(config *cluster.Config) {
 		cost := others
 		if w.Started == 1 {
@@ -179,6 +180,7 @@ func TestSimEquallySlowStandby(t *testing.T) {
 // A match that waits for a slow target runs on if that target hangs.
 func TestSimMoveToHangingTarget(t *testing.T) {
 	simtest.Share(t, 2, 10, func(w *simtest.World) {
+		w.Conditions.Churn = true // the target is to replay the match
 		w.Grow(3)
 		m := w.Create(w.Nodes[0], 2)
 		time.Sleep(2 * time.Second)
@@ -216,6 +218,7 @@ func TestSimGraceEndsWhileWaiting(t *testing.T) {
 		t.Skip("long simulation: make test-long")
 	}
 	simtest.Share(t, 8, 10, func(w *simtest.World) {
+		w.Conditions.Churn = true // the target is to replay the match
 		w.UseDisks(false)
 		disks := w.Change
 		var loaded atomic.Bool
@@ -249,7 +252,7 @@ func TestSimGraceEndsWhileWaiting(t *testing.T) {
 // A standby gets the patience of a heavy match from the first tick of each owner on.
 func TestSimHeavyMatchKeepsItsFirstStandby(t *testing.T) {
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-		w.Conditions = simtest.Conditions{Hz: 5, Load: 0.6}
+		w.Conditions = simtest.Conditions{Hz: 5, Load: 0.6, Churn: true}
 		r := prepareStep(w, plannedStep{nodes: 4, load: 500 * time.Millisecond})
 		time.Sleep(3 * time.Second)
 		dropped := w.Laggards()

@@ -93,7 +93,7 @@ func TestSimNewStandbyDelaysNoFrame(t *testing.T) {
 func TestSimHeavyMatchIsSoonProtectedAgain(t *testing.T) {
 	for age := range 4 {
 		simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-			w.Conditions = simtest.Conditions{Hz: 20, Load: 0.8}
+			w.Conditions = simtest.Conditions{Hz: 20, Load: 0.8, Churn: true}
 			w.Grow(4)
 			m := w.Create(w.Nodes[0], 1)
 			time.Sleep(3*time.Second + time.Duration(age)*time.Second/2)

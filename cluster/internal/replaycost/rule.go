@@ -1,0 +1,163 @@
+// Package replaycost decides when a match is cheaper to protect by state differences than by a replay of its ticks,
+// which runs the game logic a second time. Rule is the decision, and Meter takes the measurements for it.
+//
+// The decision is not match state. It depends on the machine, and changes nothing that players or recordings get.
+package replaycost
+
+import (
+	"math"
+	"time"
+)
+
+// What a match must meet.
+const (
+	// minLogic is the time that the logic of a tick must take. Below it, the replay's small size and its check of
+	// determinism are worth more than the saving.
+	minLogic = 100 * time.Microsecond
+	// advantage is how many times the time of a difference its logic must take.
+	advantage = 3
+	// maxRate bounds the differences, in bytes a second. A node does not know what its network costs.
+	maxRate = 64_000
+	// Below heavyLogic, the differences count as if all seats were taken. Otherwise a game whose state is mostly that of
+	// its players would switch while the first of them waits for the others.
+	heavyLogic = 500 * time.Microsecond
+	// maxState bounds the state in bytes, also after it has kept growing for growthHorizon: there is no way back.
+	maxState      = 256 << 10
+	growthHorizon = 5 * time.Minute
+	// maxLoadTicks bounds Def.New and Load, in ticks of its logic. A standby without a core runs them when it takes
+	// over. The bound is relative, because the cheaper the matches are, the more of them fail over at once.
+	maxLoadTicks = 2
+)
+
+// When the rule measures.
+const (
+	// A window is so short that a busy machine seldom interrupts cheap logic in it, and never in all of a row.
+	windowsPerSecond = 4
+	watchWindows     = 8 // in a row with expensive logic, before differences are sampled
+	sampleWindows    = 8 // that follow, in which every tick is sampled
+	minSamples       = 4 // before their time counts
+
+	// The pause after a refusal doubles. After a load it is also at least loadPause times as long as that took.
+	firstPause = 2 * time.Second
+	maxPause   = 64 * time.Second
+	loadPause  = 500
+)
+
+// A Step is what a Rule needs next.
+type Step uint8
+
+// The steps, in their order. Each but the last can lead back to Watch.
+const (
+	Watch  Step = iota // only Rule.Tick
+	Sample             // Rule.Sampled, with the difference of this tick
+	Load               // Rule.Loaded, once; ticks may pass meanwhile
+	Switch             // nothing: the match is to be protected by differences from now on
+)
+
+// Rule is the decision for one match. A busy machine only ever makes things take longer, so it goes by the shortest
+// times: the cheapest window of logic, and the cheapest difference. Pure; not safe for concurrent use.
+type Rule struct {
+	hz, window int // ticks
+	step       Step
+	wait       int           // ticks until it may sample again
+	pause      time.Duration // after the next refusal
+
+	// The current window.
+	ticks int
+	sum   time.Duration
+
+	// The row of windows with expensive logic.
+	windows   int
+	logic     time.Duration // of a tick, in the cheapest
+	firstSize int           // of the state after the first
+
+	// The differences of this attempt.
+	samples, bytes int
+	diff           time.Duration // of the cheapest
+}
+
+// NewRule returns the Rule for a match with a tick rate, whose Def.New has taken some time.
+func NewRule(hz int, created time.Duration) Rule {
+	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, pause: firstPause}
+	r.wait = r.ticksIn(loadPause * created)
+	return r
+}
+
+func (r *Rule) ticksIn(d time.Duration) int {
+	return int(min(d.Seconds()*float64(r.hz), math.MaxInt32))
+}
+
+// Tick takes the time that a replay of the last tick would take, and the bytes of the state after it.
+func (r *Rule) Tick(logic time.Duration, size int) Step {
+	if r.step >= Load {
+		return r.step
+	}
+	r.sum += logic
+	if r.ticks++; r.ticks == r.window {
+		r.endWindow(size)
+	}
+	if size > maxState {
+		r.step = Watch
+	}
+	return r.step
+}
+
+func (r *Rule) endWindow(size int) {
+	logic := r.sum / time.Duration(r.window)
+	r.ticks, r.sum, r.wait = 0, 0, max(0, r.wait-r.window)
+	if logic < minLogic {
+		r.step, r.windows = Watch, 0
+		return
+	}
+	if r.windows++; r.windows == 1 {
+		r.logic, r.firstSize = logic, size
+	}
+	r.logic = min(r.logic, logic)
+	growth := float64(max(0, size-r.firstSize)) / float64(r.windows*r.window) * float64(r.ticksIn(growthHorizon))
+	switch {
+	case float64(size)+growth > maxState:
+		r.step = Watch
+	case r.step == Watch && r.windows >= watchWindows && r.wait == 0:
+		r.step, r.samples, r.bytes, r.diff = Sample, 0, 0, math.MaxInt64
+	}
+}
+
+// Sampled takes the size of a tick's difference, the time that it takes to make and to apply it, and how many of the
+// match's seats are taken.
+func (r *Rule) Sampled(bytes int, took time.Duration, taken, seats int) Step {
+	if r.logic < heavyLogic {
+		bytes = max(bytes, bytes*seats/max(1, taken))
+	}
+	r.samples, r.bytes, r.diff = r.samples+1, r.bytes+bytes, min(r.diff, took)
+	all := sampleWindows * r.window
+	switch {
+	case r.bytes*r.hz > maxRate*all, r.samples >= minSamples && advantage*r.diff > r.logic:
+		r.refuse(0)
+	case r.samples == all:
+		r.step = Load
+	}
+	return r.step
+}
+
+// LoadLimit returns the longest time with which Loaded leads to Switch.
+func (r *Rule) LoadLimit() time.Duration { return maxLoadTicks * r.logic }
+
+// Loaded takes the time that Def.New and Load took for the match's state, and whether they restored it exactly. If not,
+// the match keeps the replay for good, because a failover by differences would depend on them.
+func (r *Rule) Loaded(took time.Duration, exact bool) Step {
+	switch {
+	case !exact:
+		r.refuse(math.MaxInt64)
+	case took > r.LoadLimit():
+		r.refuse(loadPause * took)
+	default:
+		r.step = Switch
+	}
+	return r.step
+}
+
+// refuse ends an attempt. The next one judges by new windows, since the logic may have become more expensive.
+func (r *Rule) refuse(atLeast time.Duration) {
+	r.step, r.windows, r.wait = Watch, 0, r.ticksIn(max(r.pause, atLeast))
+	r.pause = min(2*r.pause, maxPause)
+}

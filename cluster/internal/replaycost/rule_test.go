@@ -1,0 +1,141 @@
+package replaycost
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+const (
+	µs = time.Microsecond
+	ms = time.Millisecond
+)
+
+// match is what a match costs. Times are of one tick.
+type match struct {
+	hz                int
+	logic, diff, load time.Duration
+	rate              int // bytes of differences a second
+	size, growth      int // bytes of the state, and more in each second
+	free              int // seats of ten
+	lossy             bool
+
+	logicAt func(tick int) time.Duration // replaces logic
+}
+
+// outcome is what a Rule has done with a match.
+type outcome struct {
+	switched time.Duration // when; 0: never
+	spent    time.Duration // on samples and loads
+	loads    int
+}
+
+// play drives a Rule as a Meter does. slowed returns how long some work takes on the machine.
+func (m match) play(length time.Duration, slowed func(time.Duration) time.Duration) (o outcome) {
+	r := NewRule(m.hz, m.load)
+	for tick := 1; tick <= int(length.Seconds())*m.hz; tick++ {
+		logic := m.logic
+		if m.logicAt != nil {
+			logic = m.logicAt(tick)
+		}
+		switch r.Tick(slowed(logic), m.size+m.growth*tick/m.hz) {
+		case Sample:
+			o.spent += m.diff
+			r.Sampled(m.rate/m.hz, slowed(m.diff), 10-m.free, 10)
+		case Load:
+			o.spent, o.loads = o.spent+m.load, o.loads+1
+			r.Loaded(slowed(m.load), !m.lossy)
+		case Switch:
+			o.switched = time.Duration(tick) * time.Second / time.Duration(m.hz)
+			return o
+		}
+	}
+	return o
+}
+
+func quiet(d time.Duration) time.Duration { return d }
+
+// busy is a machine that takes the core away for up to 20 ms, on average after each 4 ms of work.
+func busy(seed uint64) func(time.Duration) time.Duration {
+	rng := rand.New(rand.NewPCG(seed, 0))
+	return func(d time.Duration) time.Duration {
+		if rng.Int64N(int64(4*ms)) < int64(d) {
+			d += time.Duration(rng.Int64N(int64(20 * ms)))
+		}
+		return d
+	}
+}
+
+var heavy = match{hz: 30, logic: 1400 * µs, diff: 15 * µs, load: 50 * µs, rate: 26_000, size: 4000}
+
+func (m match) with(change func(*match)) match {
+	change(&m)
+	return m
+}
+
+func TestExpensiveLogicSwitchesWithinSeconds(t *testing.T) {
+	for name, m := range map[string]match{
+		"heavy":      heavy,
+		"physics":    {hz: 30, logic: 200 * µs, diff: 10 * µs, load: 40 * µs, rate: 16_000, size: 2000},
+		"one player": heavy.with(func(m *match) { m.free = 9 }),
+		"5 Hz":       heavy.with(func(m *match) { m.hz = 5 }),
+		"128 Hz":     heavy.with(func(m *match) { m.hz = 128 }),
+		"every fifth tick": heavy.with(func(m *match) {
+			m.logicAt = func(tick int) time.Duration { return time.Duration(1-min(1, tick%5)) * 5 * ms }
+		}),
+	} {
+		if at := m.play(time.Minute, quiet).switched; at < 4*time.Second || at > 7*time.Second {
+			t.Errorf("%s: switched after %v", name, at)
+		}
+		for seed := range uint64(20) {
+			if m.play(time.Minute, busy(seed)).switched == 0 {
+				t.Errorf("%s, seed %d: no switch on a busy machine", name, seed)
+			}
+		}
+	}
+}
+
+func TestOtherMatchesKeepTheReplayAndPayLittle(t *testing.T) {
+	const length = time.Hour
+	for name, c := range map[string]struct {
+		match
+		share float64 // of a core that the decision may take
+	}{
+		"light":                   {heavy.with(func(m *match) { m.logic, m.diff, m.load = 30*µs, 2*µs, 10*µs }), 0},
+		"shooter":                 {match{hz: 60, logic: 500 * µs, diff: 100 * µs, rate: 660_000, size: 60_000}, 0.0001},
+		"shooter with one player": {match{hz: 60, logic: 150 * µs, diff: 14 * µs, rate: 40_000, free: 9}, 0.0001},
+		"just over":               {heavy.with(func(m *match) { m.rate = 70_000 }), 0.0001},
+		"slow differences":        {heavy.with(func(m *match) { m.diff, m.size = 900*µs, 200_000 }), 0.0005},
+		"large state":             {heavy.with(func(m *match) { m.size = 1 << 20 }), 0},
+		"growing state":           {heavy.with(func(m *match) { m.growth = 2000 }), 0},
+		"slow load":               {heavy.with(func(m *match) { m.load = 5 * ms }), 0.0005},
+		"very slow load":          {heavy.with(func(m *match) { m.load = 2 * time.Second }), 0.002},
+		"lossy load":              {heavy.with(func(m *match) { m.lossy = true }), 0.00001},
+		"a slow tick each second": {heavy.with(func(m *match) {
+			m.logicAt = func(tick int) time.Duration { return 10*µs + time.Duration(1-min(1, tick%30))*200*ms }
+		}), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if o := c.play(length, quiet); o.switched != 0 || o.spent.Seconds() > c.share*length.Seconds() {
+				t.Errorf("%+v", o)
+			}
+		})
+	}
+}
+
+func TestABusyMachineDoesNotSwitchLightMatches(t *testing.T) {
+	light := match{hz: 30, logic: 75 * µs, diff: 2 * µs, load: 10 * µs, rate: 5000, size: 1000}
+	for seed := range uint64(20) {
+		if o := light.play(time.Hour, busy(seed)); o != (outcome{}) {
+			t.Errorf("seed %d: %+v", seed, o)
+		}
+	}
+}
+
+func TestAMatchSwitchesAfterItsLobby(t *testing.T) {
+	m := heavy
+	m.logicAt = func(tick int) time.Duration { return time.Duration(min(1, tick/(600*m.hz))) * m.logic }
+	if at := m.play(time.Hour, quiet).switched - 10*time.Minute; at < 4*time.Second || at > 5*time.Second {
+		t.Errorf("switched %v after the lobby", at)
+	}
+}

@@ -11,9 +11,9 @@ import (
 const (
 	smallMessage = 1 << 10 // bytes up to which a message is deflated with the fixed code
 	indexBits    = 11
-	searchDepth  = 8  // earlier places of the same three bytes that are looked at
-	searchBelow  = 6  // bytes that are left of a match, below which the places within it are searched too
-	niceMatch    = 64 // a match from which on shorter ones are not considered
+	searchDepth  = 8 // earlier places of the same three bytes that are looked at
+	searchBelow  = 6 // bytes that are left of a match, below which the places within it are searched too
+	maxShortened = 2 // bytes by which a match is cut at most, so that the next one can begin earlier
 )
 
 // history is the plaintext that a message may refer to, with an index of it.
@@ -178,11 +178,8 @@ func (p *plan) choose(msg []byte) int {
 			if m.length == 0 {
 				break
 			}
-			if m.length >= niceMatch {
-				from = int(m.length)
-			}
 			back := int32(fixedcode.BackBits(int(m.back)))
-			for n := from; n <= int(m.length); n++ {
+			for n := max(from, int(m.length)-maxShortened); n <= int(m.length); n++ {
 				if bits := p.steps[i+n].bits + back + int32(fixedcode.LengthBits(n)); bits < s.bits {
 					s.bits, s.length, s.back = bits, uint16(n), m.back
 				}

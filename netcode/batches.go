@@ -16,7 +16,7 @@ const (
 	maxReusedBytes = 64 << 10
 )
 
-// frames is a sequence of uncompressed WebSocket frames.
+// frames is a sequence of WebSocket frames.
 type frames struct {
 	bytes []byte
 	count int
@@ -66,6 +66,14 @@ func (x *session) sendBatch(f frames) {
 	if f.count > 0 {
 		x.sendState(f.bytes, nil)
 		x.countOut(f.count)
+	}
+}
+
+// sendPrivate is sendBatch for so many frames from the fan-out, which may have compressed them.
+func (x *session) sendPrivate(f *fanout.Frame, count int) {
+	if len(f.Bytes) > 0 {
+		x.sendState(f.Bytes, f.Plain)
+		x.countOut(count)
 	}
 }
 

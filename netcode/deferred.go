@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/fanout"
 )
 
 // Compressing the keyframe of a large match can take longer than a tick, so another goroutine does it. The frame is
@@ -57,7 +58,7 @@ func (s *Server) compress(d *deferredFrame) {
 	select {
 	case s.compressing <- struct{}{}:
 		if slices.ContainsFunc(d.to, func(c *Conn) bool { return !c.closing.Load() }) {
-			msg, _ := cutFrame(d.plain)
+			msg, _ := fanout.CutFrame(d.plain)
 			if out, ok := cohort.AppendInBackground(nil, msg); ok {
 				frame = AppendFrame(nil, true, out)
 			}

@@ -231,8 +231,9 @@ func (s *finalState) keyframes(to []recipient, out *schema.ServerWriter, send fu
 	texts.next(s.rows)
 	for i := range to {
 		f := frames{}.addTexts(out, texts.missing(&textsSent{}, fan, &members[i], s.rows))
-		own, shared, _ := fan.State(&members[i])
-		for _, frame := range [...][]byte{own, shared[0].Bytes, shared[1].Bytes, shared[2].Bytes} {
+		w := fan.State(&members[i], f.bytes, nil)
+		f.bytes = append([]byte(nil), w.Texts.Bytes...)
+		for _, frame := range [...][]byte{w.Own.Bytes, w.Shared[0].Bytes, w.Shared[1].Bytes, w.Shared[2].Bytes} {
 			f = frames{append(f.bytes, frame...), f.count + min(len(frame), 1)}
 		}
 		send(i, f)

@@ -17,29 +17,10 @@ func AppendFrame(dst []byte, deflated bool, payload []byte) []byte {
 // a binary message is 1 if it is compressed, else 0, and RSV1 is not set.
 func appendMarked(dst, frames []byte) []byte {
 	for len(frames) > 0 {
-		payload, rest := cutFrame(frames)
+		payload, rest := fanout.CutFrame(frames)
 		dst, frames = markFrame(dst, frames[:len(frames)-len(rest)], payload), rest
 	}
 	return dst
-}
-
-// cutFrame returns the payload of the first of the server's frames, and the frames after it. Bytes that are no whole
-// frame have neither.
-func cutFrame(frames []byte) (payload, rest []byte) {
-	if len(frames) < 2 || len(frames) < 2+int(extended(frames[1])) {
-		return nil, nil
-	}
-	size, rest := uint64(frames[1]&127), frames[2+extended(frames[1]):]
-	switch size {
-	case 126:
-		size = uint64(binary.BigEndian.Uint16(frames[2:]))
-	case 127:
-		size = binary.BigEndian.Uint64(frames[2:])
-	}
-	if size > uint64(len(rest)) {
-		return nil, nil
-	}
-	return rest[:size], rest[size:]
 }
 
 // markFrame is appendMarked for one frame.

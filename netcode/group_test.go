@@ -45,7 +45,7 @@ func noTakeover(_ *client.Config, w *wiretap) {
 // same to the byte, everybody decodes it, and whoever falls out comes back.
 func TestCompany(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
-		e.match("m", (&lab{talk: 7, mob: 16}).in(nil))
+		e.match("m", (&lab{talk: 7, mob: 16, calm: true}).in(nil))
 		var all []*heard
 		for i := range 16 {
 			change := func(*client.Config, *wiretap) {}
@@ -140,7 +140,7 @@ func same(t *testing.T, all []*heard, i int, since time.Time) {
 func TestCompanyOfATeamStartsAfresh(t *testing.T) {
 	for _, team := range []uint32{0, 1} {
 		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
-			e.match("m", (&lab{mob: 8}).in(nil))
+			e.match("m", (&lab{mob: 8, calm: true}).in(nil))
 			var mates []*heard
 			for i := range 3 {
 				mates = append(mates, e.hear(ctx, token.Player{ID: fmt.Sprint("p", i), Team: team}, nil))
@@ -176,7 +176,7 @@ func TestCompanyOfATeamStartsAfresh(t *testing.T) {
 // A team's window is reset once a second at most, however many join; those inside stay inside.
 func TestCompanyResetsOnceASecond(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
-		m := e.match("m", (&lab{mob: 8}).in(func(c *loop.Config) { c.Seats = 64 }))
+		m := e.match("m", (&lab{mob: 8, calm: true}).in(func(c *loop.Config) { c.Seats = 64 }))
 		all := []*heard{e.hear(ctx, token.Player{ID: "first", Team: 1}, nil)}
 		after(2 * time.Second)
 		var resets []uint32

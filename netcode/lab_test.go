@@ -25,6 +25,8 @@ import (
 type lab struct {
 	talk uint32 // every so many ticks everybody is sent a reliable message with the next number; 0: never
 	mob  uint32 // so many bodies move about, for everybody to see
+	tell int    // so many bytes are sent to each player in every tick
+	calm bool   // secrets change too seldom for players to get windows of their own
 
 	broken uint32 // the first tick that panics; 0: none. The match's goroutine has it.
 
@@ -124,6 +126,9 @@ func (m *labMatch) Step(t *game.Tick) {
 		m.said++
 		t.Send(game.All, []byte(strconv.Itoa(int(m.said))))
 	}
+	for i := 0; i < len(m.seats) && m.lab.tell > 0; i++ {
+		t.Send(game.Own(m.seats[i].Number), fmt.Appendf(nil, "%0*d", m.lab.tell, t.N))
+	}
 }
 
 func (m *labMatch) command(t *game.Tick, player uint32, s string) {
@@ -161,11 +166,15 @@ func (m *labMatch) Rows(r *game.Rows) {
 		v[2], v[3] = turn&63, 100-int32(m.tick/30+i)%100
 	}
 	var teams []uint32
+	secretTick := m.tick
+	if m.lab.calm {
+		secretTick /= 4
+	}
 	for _, s := range m.seats {
 		v := r.Put(game.All, s.Number, labPublic)
 		v[0], v[1] = int32(s.Number), int32(m.tick*s.Number%10_000)
 		v = r.Put(game.Own(s.Number), 1, labSecret)
-		v[0], v[1] = int32(s.Number), labValue(s.Number, m.tick)
+		v[0], v[1] = int32(s.Number), labValue(s.Number, secretTick)
 		if s.Team != 0 && !slices.Contains(teams, s.Team) {
 			teams = append(teams, s.Team)
 			v = r.Put(game.Team(s.Team), 1, labPlan)

@@ -102,12 +102,12 @@ func bytesByRate(t *testing.T, tape *tapeOf, k uint32) (r rateBytes) {
 		if f%k != 0 {
 			continue
 		}
-		own, _, key := fan.State(&p)
-		fan.Sent(&p, key)
+		w := fan.State(&p, nil, nil)
+		fan.Sent(&p, w.Key)
 		if f == k {
 			continue
 		}
-		r.own += len(own)
+		r.own += len(w.Own.Bytes)
 		msg := enc.Encode(ring.At(f-k), now, delta.Options{})
 		out, ok := deflate.Append(nil, msg)
 		r.alone += size(out, ok, msg)

@@ -54,14 +54,15 @@ func (c *Conn) SendReliable(frame []byte) error {
 	return c.send(frame, nil)
 }
 
-// sendLast sends the last message of the connection. It returns false if there has been a last one.
+// sendLast sends the last message of the connection, which may hold a token. It returns false if there has been a last
+// one.
 func (c *Conn) sendLast(frame []byte) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.sealed.Load() {
 		return false
 	}
-	_ = c.send(frame, nil) // fails only where the connection is gone, which its reader reports
+	_ = c.sendTokenLocked(frame) // fails only where the connection is gone, which its reader reports
 	c.sealed.Store(true)
 	return true
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/fanout"
 	"github.com/overtime-server/overtime/schema"
 	"github.com/overtime-server/overtime/schema/wire"
 )
@@ -28,6 +29,7 @@ type copyQueue struct {
 	// guarded by the main connection's mu
 	first uint32 // number of the first message in list
 	list  []byte // made by schema.AppendCopy, at most schema.MaxCopies bytes; on overflow it starts again
+	token bool   // list may hold one
 }
 
 // add appends a copy of message number n; nil stands for one that cannot be copied.
@@ -43,25 +45,40 @@ func (q *copyQueue) add(n uint32, message []byte) {
 	}
 }
 
-// numberLocked counts the messages in frames that are sent, and queues copies of them. plain is the uncompressed frame
-// for a single compressed one, or nil. Called with mu held.
+// numberLocked counts the messages in frames that are sent, and queues copies of them. plain is the same frames
+// without compression, or nil. Called with mu held.
 func (c *Conn) numberLocked(frames, plain []byte) {
 	for len(frames) > 0 {
 		b0 := frames[0]
-		var payload []byte
-		if payload, frames = cutFrame(frames); b0&15 != opBinary {
+		var payload, inflated []byte
+		payload, frames = fanout.CutFrame(frames)
+		inflated, plain = fanout.CutFrame(plain)
+		if b0&15 != opBinary {
 			continue
 		}
 		if b0&rsv1 != 0 {
-			if payload = nil; len(plain) > 0 {
-				payload, _ = cutFrame(plain)
-			}
+			payload = inflated
 		}
 		for _, q := range c.copies {
 			q.add(c.numbered, payload)
 		}
 		c.numbered++
 	}
+}
+
+// sendToken sends a message that holds a token. Neither it nor its copies are compressed: in a window with text that
+// another player has chosen, the size of the traffic would tell an eavesdropper whether the text is a part of the token.
+func (c *Conn) sendToken(frame []byte) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.sendTokenLocked(frame)
+}
+
+func (c *Conn) sendTokenLocked(frame []byte) error {
+	for _, q := range c.copies {
+		q.token = true
+	}
+	return c.send(frame, nil)
 }
 
 // mains finds the main connections of a match for redundant ones. Any goroutine.
@@ -194,13 +211,14 @@ func (m *Match) sendCopies(x *session) {
 	x.member.turn++
 	q := x.copies[x.member.turn%len(x.copies)]
 	msg, empty := m.writer.Copies(q.first, q.list), len(q.list) == 0
-	q.list = q.list[:0]
+	compress := q.window != nil && !q.token
+	q.list, q.token = q.list[:0], false
 	x.mu.Unlock()
 	if empty || q.to.Busy() {
 		return
 	}
 	deflated := false
-	if q.window != nil {
+	if compress {
 		if m.deflated, deflated = q.window.Append(m.deflated[:0], msg); deflated {
 			msg = m.deflated
 		}

@@ -172,7 +172,7 @@ func TestRedundancyBacksOffOnANarrowLink(t *testing.T) {
 	for i, off := range []bool{true, false} {
 		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 			e.match("m", (&lab{mob: 16}).in(nil))
-			cfg, link := e.sessionConfig(), &lastMile{loss: 0.01, rate: 6000}
+			cfg, link := e.sessionConfig(), &lastMile{loss: 0.01, rate: 5400}
 			cfg.NoRedundancy = off
 			defer hangUp(link.play(t, ctx, e.dial, cfg))
 			stalls[i] = link.stalls(5 * time.Minute)

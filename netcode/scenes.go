@@ -94,13 +94,13 @@ func (e *SceneEncoder) Encode(view *loop.View, emit func(message []byte, shared 
 		emit(e.writer.Viewpoint(schema.Viewpoint(shows)), false)
 	}
 	e.batch = e.batch.reuse().addTexts(&e.writer, e.texts.missing(&v.texts, e.fan, &v.member, e.rows))
-	own, shared, key := e.fan.State(&v.member)
-	for i, rest := range [...][]byte{e.batch.bytes, own, shared[0].Plain, shared[1].Plain, shared[2].Plain} {
-		for len(rest) > 0 {
+	w := e.fan.State(&v.member, e.batch.bytes, nil)
+	for i, frame := range [...]*fanout.Frame{&w.Texts, &w.Own, &w.Shared[0], &w.Shared[1], &w.Shared[2]} {
+		for rest := frame.Plain; len(rest) > 0; {
 			var message []byte
-			message, rest = cutFrame(rest)
+			message, rest = fanout.CutFrame(rest)
 			emit(message, i >= 2)
 		}
 	}
-	e.fan.Sent(&v.member, key)
+	e.fan.Sent(&v.member, w.Key)
 }

@@ -17,7 +17,7 @@ import (
 func TestSlowCompany(t *testing.T) {
 	for _, team := range []uint32{0, 1} {
 		virtual(t, func(c *Config) { c.Reduced = -1 }, func(t *testing.T, ctx context.Context, e *edge) {
-			m := e.match("m", (&lab{mob: 24}).in(nil))
+			m := e.match("m", (&lab{mob: 24, calm: true}).in(nil))
 			var rate atomic.Int64
 			var slow, quick []*heard
 			for i := range 3 {
@@ -86,7 +86,7 @@ func TestReturnToTheWindowOnANarrowLink(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
-				e.match("m", (&lab{mob: 24}).in(nil))
+				e.match("m", (&lab{mob: 24, calm: true}).in(nil))
 				other := e.hear(ctx, token.Player{ID: "other"}, nil)
 				after(5 * time.Second)
 				link := &lastMile{rate: 8000}

@@ -3,7 +3,8 @@
 // The rows of channel All, and of each team, are encoded once per state frame and base, and shared by everybody who has that base; nearly
 // everybody has the frame before (stream). Members who are sent the same bytes form a group, which shares a compression window: the frame is deflated
 // once, with references into what all of them were sent earlier (group). A member's own rows go into a message of their own, before the
-// shared ones, and only when they differ from what the client predicts.
+// shared ones, and only when they differ from what the client predicts. Those, their texts and their messages enter no
+// shared window; a member who gets many of them has a window of their own (private.go).
 //
 // The rows with a place are in channel game.Near: who looks from the same square of the map (package interest) is sent the same of them, and forms a group
 // (near). Where many squares are looked from, members of all of them form a group, whose window has channel All only.

@@ -57,9 +57,11 @@ type Fanout struct {
 
 	enc     delta.Encoder
 	scratch []byte     // deflated payloads
-	ownBuf  []byte     // frame of own rows
+	ownBuf  []byte     // frames of own rows
 	edited  []game.Row // of withOwnAck
 	enters  []*Member  // into a group's window
+	write   Write
+	packed  struct{ texts, own, team, near, all, messages []byte } // memory of its frames, if they are one member's
 }
 
 // frameContext is the state frame at hand.
@@ -71,6 +73,7 @@ type frameContext struct {
 	opt     delta.Options
 	held    bool // no snapshots were built for it; see Hold
 	changed bool // somebody sees other rows of the game than in the frame before
+	private int  // bytes that were compressed; see maxPrivate
 }
 
 // New returns the fan-out of a match without members.
@@ -133,6 +136,7 @@ func (f *Fanout) Decide(p *Member, l pace.Lag, keyframe bool) {
 	case p.pace.Step() != p.group.step || p.view == nil && p.group.from != f.windowOf(p):
 		f.enter(p, p.pace.Step())
 	}
+	f.chooseWindow(p)
 }
 
 // Need says what a member's frame must not leave out, because of the messages that follow it.
@@ -155,10 +159,10 @@ func (f *Fanout) Build() {
 	}
 }
 
-// Frame is a WebSocket frame that is ready to be written; without bytes there is nothing to say.
+// Frame is a WebSocket frame that is ready to be written, or several private ones. It may be empty.
 type Frame struct {
 	Bytes []byte
-	Plain []byte // the same message in a frame without compression
+	Plain []byte // the same messages in frames without compression
 
 	// Deferred says that Bytes is Plain, and too large to be compressed within a tick. The caller may compress it by
 	// itself. The member is in no window then.
@@ -170,16 +174,40 @@ func (f *Fanout) NeedsWhole(p *Member) bool { return p.resumed || f.needsKey(p) 
 
 func (f *Fanout) needsKey(p *Member) bool { return p.wantsKey || !p.hasAny || !f.reaches(p) }
 
-// State returns what a member is sent of this state frame: first frames about the member's own rows, which must not be lost, then the team's, that of
-// what is near them, and that of channel All. They are valid until the next call. key says that they need no base.
-func (f *Fanout) State(p *Member) (own []byte, shared [3]Frame, key bool) {
-	key = f.needsKey(p)
-	own = f.ownFrame(p, key || p.resumed)
-	shared = f.shared(p, key)
-	if p.view != nil {
-		p.view.wire += len(shared[0].Bytes) + len(shared[1].Bytes) + len(shared[2].Bytes)
+// Write is what a member is sent for a state frame. All of it must be sent, in the order of the fields.
+type Write struct {
+	Texts, Own Frame
+	Shared     [3]Frame // the team's, that of what is near them, and that of channel All
+	Messages   Frame
+	Key        bool // the rows need no base
+}
+
+// StateBytes returns the size of all but the messages.
+func (w *Write) StateBytes() int { return len(w.Texts.Bytes) + len(w.Own.Bytes) + w.sharedBytes() }
+
+func (w *Write) sharedBytes() int {
+	return len(w.Shared[0].Bytes) + len(w.Shared[1].Bytes) + len(w.Shared[2].Bytes)
+}
+
+// State returns what a member is sent for this state frame, given their texts and messages as uncompressed frames. It
+// is valid until the next call.
+func (f *Fanout) State(p *Member, texts, messages []byte) *Write {
+	w := &f.write
+	if w.Key = f.needsKey(p); w.Key || !p.group.built {
+		p.inside = false
 	}
-	return own, shared, key
+	w.Texts = f.private(p, &f.packed.texts, texts)
+	w.Own = f.private(p, &f.packed.own, f.ownFrames(p, w.Key || p.resumed))
+	if p.view != nil {
+		p.view.spent = len(w.Own.Bytes)
+	}
+	w.Shared = f.shared(p, w.Key)
+	if p.view != nil {
+		p.view.wire += w.sharedBytes()
+	}
+	w.Messages = f.private(p, &f.packed.messages, messages)
+	f.weigh(p, w)
+	return w
 }
 
 // Sent notes that all of State is on its way.
@@ -208,26 +236,23 @@ func (f *Fanout) Missed(p *Member) {
 // shared returns the shared frames in the form that fits the member.
 func (f *Fanout) shared(p *Member, key bool) (out [3]Frame) {
 	g := p.group
-	if p.inside && g.built && !key {
-		if g.from == nil && g.view == nil {
+	if p.inside {
+		if g.from == nil {
 			return [3]Frame{g.mates, f.nearPlain(p), g.allFor(f, p)}
 		}
 		p.sight.next = g.nearNext
 		return [3]Frame{g.mates, g.near, g.all}
 	}
-	if p.view != nil {
-		p.view.spent = len(f.ownBuf)
-	}
 	if g.team != nil {
 		// A team's rows of before cannot be vouched for after a resume: the hello names the hash of All only.
 		c := f.message(p.view, g.team, key || p.resumed || p.view == nil && !g.team.has(p.has), p.has)
 		if !c.predicted {
-			out[0] = f.frameForOne(p, c)
+			out[0] = f.frameForOne(p, &f.packed.team, c)
 		}
 	}
 	out[1] = f.nearFrame(p, key || p.resumed)
 	c := f.message(p.view, f.all, key, p.has)
-	p.inside, p.entering = false, false
+	p.entering = false
 	if f.mayEnter(p) {
 		switch {
 		case !g.primes():
@@ -241,7 +266,7 @@ func (f *Fanout) shared(p *Member, key bool) (out [3]Frame) {
 			p.inside, p.entering, p.enteredAt = true, true, g.window.Position()
 		}
 	}
-	out[2] = f.frameForOne(p, c)
+	out[2] = f.frameForOne(p, &f.packed.all, c)
 	return out
 }
 

@@ -24,3 +24,21 @@ func AppendFrame(dst []byte, deflated bool, payload []byte) []byte {
 	}
 	return append(dst, payload...)
 }
+
+// CutFrame returns the payload of the first of the server's frames, and the frames after it. Bytes that are no whole
+// frame have neither.
+func CutFrame(frames []byte) (payload, rest []byte) {
+	var size uint64
+	switch {
+	case len(frames) >= 2 && frames[1]&127 < 126:
+		size, rest = uint64(frames[1]&127), frames[2:]
+	case len(frames) >= 4 && frames[1]&127 == 126:
+		size, rest = uint64(binary.BigEndian.Uint16(frames[2:])), frames[4:]
+	case len(frames) >= 10:
+		size, rest = binary.BigEndian.Uint64(frames[2:]), frames[10:]
+	}
+	if size > uint64(len(rest)) {
+		return nil, nil
+	}
+	return rest[:size], rest[size:]
+}

@@ -11,13 +11,12 @@ import (
 // without one, at one rate of state frames, and where rows have a place, in one square of the map. At the full rate and
 // without a team, a keyframe brings a newcomer the window's last bytes (windowPrefix), and a member who is already
 // playing enters gradually (allFor). In a team the window is reset instead, because a newcomer must not see what the
-// team saw before. It is also reset at the lower rates, where a link has no room for a prefix. A member with a view of
-// their own has a group to themselves.
+// team saw before. It is also reset at the lower rates, where a link has no room for a prefix. A member with a window of
+// their own stays outside.
 type group struct {
-	team    *stream      // nil: no team
-	step    int          // of the rate, as in pace
-	view    *partialView // nil: everybody inside has the state of the ring; else the only member's
-	from    *square      // from where they look; nil: no row has a place
+	team    *stream // nil: no team
+	step    int     // of the rate, as in pace
+	from    *square // from where they look; nil: no row has a place
 	window  *cohort.Window
 	members []*Member
 	base    uint32 // number of the state frame that everybody inside has
@@ -35,25 +34,19 @@ type group struct {
 	alone      []byte     // all for those who are entering; empty: not asked for yet
 	prefix     []byte     // the frame that prefixed was sent in
 	prefixed   *coded     // nil: none this tick
-	solo       *Member    // the only one inside, if their own rows went through the window too
-	own        []byte     // those, empty if there is nothing to say
 }
 
 // outsideSeconds is how long a member who missed a frame is served outside of the window.
 const outsideSeconds = 5
 
-// groupOf returns the group of a team, or of those without, at a rate, in a square.
+// groupOf returns the group of a team, or of those without, at a rate, in a square. It adds one if there is none.
 func (f *Fanout) groupOf(team game.Channel, step int, from *square) *group {
 	for _, g := range f.groups {
-		if g.channel() == team && g.step == step && g.view == nil && g.from == from {
+		if g.channel() == team && g.step == step && g.from == from {
 			return g
 		}
 	}
-	return f.addGroup(&group{step: step, from: from}, team)
-}
-
-// addGroup adds a group, of a team or of those without.
-func (f *Fanout) addGroup(g *group, team game.Channel) *group {
+	g := &group{step: step, from: from}
 	if i := slices.IndexFunc(f.teams, func(s *stream) bool { return s.channel == team }); i >= 0 {
 		g.team = f.teams[i]
 	} else if team != game.All {
@@ -74,10 +67,8 @@ func (g *group) channel() game.Channel {
 }
 
 // enter puts a member into the group of their team at a rate, and out of the one where they are.
-func (f *Fanout) enter(p *Member, step int) { f.joinGroup(p, f.groupOf(p.team, step, f.windowOf(p))) }
-
-func (f *Fanout) joinGroup(p *Member, g *group) {
-	old := p.group
+func (f *Fanout) enter(p *Member, step int) {
+	old, g := p.group, f.groupOf(p.team, step, f.windowOf(p))
 	p.group = g
 	g.members = append(g.members, p)
 	p.inside = false
@@ -101,7 +92,8 @@ func (f *Fanout) leaveGroup(p *Member, g *group) {
 
 // begin opens a tick: who is inside, whether the window is due for a reset, and what those inside are sent.
 func (g *group) begin(f *Fanout) {
-	g.built, g.prefixed, g.solo, g.inside, g.first = false, nil, nil, 0, nil
+	g.built, g.prefixed = false, nil
+	g.inside, g.first = 0, nil
 	due := 0
 	for _, p := range g.members {
 		if !p.inside {
@@ -158,57 +150,31 @@ func (g *group) restart(f *Fanout) int {
 func (g *group) build(f *Fanout) {
 	g.built = true
 	g.mates = Frame{Bytes: g.mates.Bytes[:0]}
-	g.own, g.alone = g.own[:0], g.alone[:0]
-	if g.step > 0 && g.inside == 1 {
-		g.buildOwn(f)
-	}
-	if g.view != nil {
-		g.view.spent = len(g.own)
-	}
+	g.alone = g.alone[:0]
 	if g.team != nil {
-		if c := f.message(g.view, g.team, g.view == nil && !g.team.has(g.base), g.base); !c.predicted {
-			g.mates = Frame{Bytes: g.deflate(f, g.mates.Bytes, c.msg()), Plain: c.plain}
+		if c := f.encode(g.team, !g.team.has(g.base), g.base); !c.predicted {
+			g.mates = f.through(g.window, &g.mates.Bytes, c)
 		}
 	}
 	g.buildNear(f)
-	c := f.message(g.view, f.all, false, g.base)
-	g.all = Frame{Bytes: g.deflate(f, g.all.Bytes[:0], c.msg()), Plain: c.plain}
+	g.all = f.through(g.window, &g.all.Bytes, f.encode(f.all, false, g.base))
 	g.base = f.now.number
 }
 
 // buildNear makes the frame about the rows near them, if they all look from one square.
 func (g *group) buildNear(f *Fanout) {
 	g.near, g.nearNext = Frame{Bytes: g.near.Bytes[:0]}, nil
-	if g.from == nil && g.view == nil {
+	if g.from == nil {
 		return
 	}
 	if c := f.nearby(g.first, false); c != nil {
-		g.near = Frame{Bytes: g.deflate(f, g.near.Bytes, c.msg()), Plain: c.plain}
+		g.near = f.through(g.window, &g.near.Bytes, c)
 	}
 	if g.nearNext = g.first.sight.next; g.nearNext != nil {
 		g.nearHas = g.nearNext.now
 	} else {
 		g.nearHas = nil
 	}
-}
-
-// buildOwn takes the own rows of the only one inside into the window, which costs a third of the bytes. Nobody else ever sees what it
-// holds: at the lower rates it is emptied for every newcomer.
-func (g *group) buildOwn(f *Fanout) {
-	g.solo = g.first
-	if msg := f.ownMessage(g.solo, false); msg != nil {
-		g.own = g.deflate(f, g.own, msg)
-	}
-}
-
-// deflate appends a message as a frame for everybody inside.
-func (g *group) deflate(f *Fanout, dst, msg []byte) []byte {
-	out, ok := g.window.Append(f.scratch[:0], msg)
-	f.scratch = out
-	if !ok {
-		return AppendFrame(dst, false, msg)
-	}
-	return AppendFrame(dst, true, out)
 }
 
 // primes reports whether a newcomer can enter without a reset. If nobody is inside, a reset costs nobody anything.

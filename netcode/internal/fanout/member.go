@@ -21,7 +21,9 @@ type Member struct {
 	class      cohort.Class
 
 	group    *group
-	view     *partialView // nil: they are sent every row
+	view     *partialView   // nil: they are sent every row
+	window   *cohort.Window // of their own; nil: they may share their group's
+	load     int            // private bytes; see heavyLoad
 	own      ownRows
 	beside   *ownRows // of channel loop.Beside; nil: it has had no rows
 	sight    sight
@@ -75,7 +77,7 @@ func (p *Member) due() bool { return p.what == pace.Send && !p.wantsKey }
 
 // mayEnter reports whether the member can share a window, and has been stable for long enough. At the lower rates nobody is.
 func (f *Fanout) mayEnter(p *Member) bool {
-	return p.class == cohort.Cohort && (p.group.step > 0 || f.now.tick >= p.stableFrom)
+	return p.class == cohort.Cohort && p.window == nil && (p.group.step > 0 || f.now.tick >= p.stableFrom)
 }
 
 // reaches reports whether a delta from what a member has can be made.

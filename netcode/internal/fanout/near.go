@@ -352,19 +352,20 @@ func (n *near) nearness(dst []uint8, s *sight) []uint8 {
 	return dst
 }
 
-// nearFrame returns that as a frame for one who is in no window.
+// nearFrame returns that as a frame for one who is outside of their group's window.
 func (f *Fanout) nearFrame(p *Member, key bool) (out Frame) {
 	switch c := f.nearby(p, key); {
 	case c == nil:
-	case f.crowded() && len(c.plain) < compressFrom:
+	case f.crowded() && len(c.plain) < compressFrom && p.window == nil:
 		out = Frame{Bytes: c.plain, Plain: c.plain}
 	default:
-		out = f.frameForOne(p, c)
+		out = f.frameForOne(p, &f.packed.near, c)
 	}
 	return out
 }
 
-// compressFrom is how large a frame about what is near must be to be compressed where there are hundreds of them: smaller ones lose a tenth by it at most.
+// compressFrom is how large a frame must be to be compressed by itself, if it is private, or one of hundreds about what
+// is near: smaller ones gain little.
 const compressFrom = 400
 
 // nearPlain is the same for one in a window that members of many squares share: it is not compressed, so that their inflaters do not see it.

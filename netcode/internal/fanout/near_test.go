@@ -3,7 +3,6 @@ package fanout
 import (
 	"bytes"
 	"compress/flate"
-	"encoding/binary"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -32,6 +31,9 @@ type steppe struct {
 	fog     bool // half of the rows are a team's
 	members []*receiver
 	moving  int // if not 0, bodies from this index on mostly rest
+
+	ownRows func()                                     // adds rows to a state frame; may be nil
+	mail    func(r *receiver) (texts, messages []byte) // may be nil
 }
 
 type walkerBody struct {
@@ -47,9 +49,11 @@ type receiver struct {
 	state  *delta.State
 	window []byte // what its inflater has seen
 	bytes  int
-	sum    uint32 // of those
-	seen   uint32 // last tick that it has
-	lost   uint32 // frames that it misses from now on
+	plain  int              // what they would be without compression
+	heard  func(msg []byte) // gets all that it inflates; may be nil
+	sum    uint32           // of those
+	seen   uint32           // last tick that it has
+	lost   uint32           // frames that it misses from now on
 }
 
 const steppeSide = 8000
@@ -120,6 +124,9 @@ func (w *steppe) step() {
 			w.rows.Look(uint32(i+1), b.x, b.y)
 		}
 	}
+	if w.ownRows != nil {
+		w.ownRows()
+	}
 	w.rows.Sort()
 	w.rows.Settle()
 	if err := w.rows.Check(); err != nil {
@@ -140,12 +147,18 @@ func (w *steppe) send(lag func(r *receiver) pace.Lag) {
 			w.Missed(&r.Member)
 			continue
 		}
-		own, shared, key := w.State(&r.Member)
-		r.read(w.t, own)
-		for _, f := range shared {
-			r.read(w.t, f.Bytes)
+		var texts, messages []byte
+		if w.mail != nil {
+			texts, messages = w.mail(r)
 		}
-		w.Sent(&r.Member, key)
+		out := w.State(&r.Member, texts, messages)
+		if !bytes.Equal(out.Texts.Plain, texts) || !bytes.Equal(out.Messages.Plain, messages) {
+			w.t.Fatalf("player %d is sent other texts or messages", r.player)
+		}
+		for _, f := range [...]Frame{out.Texts, out.Own, out.Shared[0], out.Shared[1], out.Shared[2], out.Messages} {
+			r.read(w.t, f)
+		}
+		w.Sent(&r.Member, out.Key)
 		r.seen = w.tick
 	}
 }
@@ -155,17 +168,22 @@ func (w *steppe) healthy(r *receiver) pace.Lag {
 	return pace.Lag{Tick: w.tick, Every: 1, Hz: 30, Seen: r.seen, Trip: time.Millisecond}
 }
 
-// read takes whole WebSocket frames.
-func (r *receiver) read(t testing.TB, b []byte) {
+// read takes whole WebSocket frames, which must hold the messages of the plain ones.
+func (r *receiver) read(t testing.TB, f Frame) {
 	t.Helper()
-	r.bytes, r.sum = r.bytes+len(b), crc32.Update(r.sum, crc32.IEEETable, b)
-	for len(b) > 0 {
-		n, head := int(b[1]), 2
-		if n == 126 {
-			n, head = int(binary.BigEndian.Uint16(b[2:])), 4
-		}
-		msg := b[head : head+n]
-		if b[0]&0x40 != 0 {
+	r.bytes, r.plain = r.bytes+len(f.Bytes), r.plain+len(f.Plain)
+	r.sum = crc32.Update(r.sum, crc32.IEEETable, f.Bytes)
+	for b, plain := f.Bytes, f.Plain; len(b)+len(plain) > 0; {
+		deflated := b[0]&deflatedBit != 0
+		var msg, want []byte
+		msg, b = CutFrame(b)
+		want, plain = CutFrame(plain)
+		if deflated {
+			if r.class == cohort.Plain {
+				t.Fatalf("player %d cannot inflate", r.body+1)
+			} else if r.class == cohort.NoContext {
+				r.window = nil
+			}
 			in := flate.NewReaderDict(io.MultiReader(bytes.NewReader(msg), bytes.NewReader([]byte{0, 0, 0xff, 0xff, 1, 0, 0, 0xff, 0xff})), r.window)
 			var err error
 			if msg, err = io.ReadAll(in); err != nil {
@@ -174,14 +192,22 @@ func (r *receiver) read(t testing.TB, b []byte) {
 			r.window = append(r.window, msg...)
 			r.window = slices.Clone(r.window[max(0, len(r.window)-cohort.Reach):])
 		}
+		if !bytes.HasPrefix(msg, want) { // a window's prefix may follow
+			t.Fatalf("player %d got % x, want % x", r.body+1, msg, want)
+		}
+		if r.heard != nil {
+			r.heard(msg)
+		}
 		m, err := schema.VerifyServer(msg)
 		if err != nil {
 			t.Fatal(err)
 		}
+		if !schema.IsFrame(&m) {
+			continue
+		}
 		if _, err := r.state.Apply(&m); err != nil {
 			t.Fatalf("player %d, channel %s: %v", r.body+1, game.Channel(m.Channel()), err)
 		}
-		b = b[head+n:]
 	}
 }
 
@@ -300,9 +326,9 @@ func BenchmarkSquads(b *testing.B) {
 				w.Missed(&r.Member)
 				continue
 			}
-			_, shared, key := w.State(&r.Member)
-			r.bytes += len(shared[1].Bytes)
-			w.Sent(&r.Member, key)
+			out := w.State(&r.Member, nil, nil)
+			r.bytes += len(out.Shared[1].Bytes)
+			w.Sent(&r.Member, out.Key)
 			r.seen = w.tick
 		}
 	}

@@ -73,15 +73,11 @@ func (f *Fanout) wholeMessage(o *ownRows, key bool) []byte {
 	return f.enc.Encode(base, now, f.now.opt)
 }
 
-// ownFrame returns the frames about the rows that only this player sees; empty if there is nothing to say. Who is alone in a group has those of
-// Own in its window.
-func (f *Fanout) ownFrame(p *Member, key bool) []byte {
-	if g := p.group; g.solo == p && g.built && p.inside && !key {
-		f.ownBuf = append(f.ownBuf[:0], g.own...)
-	} else if msg := f.ownMessage(p, key); msg != nil {
-		f.ownBuf = AppendFrame(f.ownBuf[:0], false, msg)
-	} else {
-		f.ownBuf = f.ownBuf[:0]
+// ownFrames returns the uncompressed frames about the rows that only this player sees, if there is anything to say.
+func (f *Fanout) ownFrames(p *Member, key bool) []byte {
+	f.ownBuf = f.ownBuf[:0]
+	if msg := f.ownMessage(p, key); msg != nil {
+		f.ownBuf = AppendFrame(f.ownBuf, false, msg)
 	}
 	p.own.sent = p.own.now
 	if o := p.beside; o != nil {

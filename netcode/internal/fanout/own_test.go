@@ -15,9 +15,9 @@ func TestOwnRowsOverAGap(t *testing.T) {
 	for n := 1; n <= 60; n++ {
 		w.advance()
 		if n%6 == 0 { // the others are left out
-			own, _, key := w.State(p)
-			w.Sent(p, key)
-			sizes = append(sizes, len(own))
+			out := w.State(p, nil, nil)
+			w.Sent(p, out.Key)
+			sizes = append(sizes, len(out.Own.Bytes))
 		}
 	}
 	// All of it at first; what changes at tick 50; and at tick 30 and 60 the hash, which is said once a second.

@@ -9,7 +9,7 @@ import (
 )
 
 // partialView is the view of one member whose line has no room for every row: every frame has the rows that matter most, as many as
-// pass in a moment, and leaves the others as the client predicts them (delta.Reduced). Such a member has a group to themselves.
+// pass in a moment, and leaves the others as the client predicts them (delta.Reduced). Such a member shares no window.
 //
 // The view is made from the snapshots of the member's channels, so it holds no row that they may not see. It is of no state that the match
 // had, and has a view hash of its own: nobody else's, and none that a resume finds in the ring. Its frames are over two state frames or more,
@@ -75,7 +75,7 @@ func (f *Fanout) startPartial(p *Member) {
 	}
 	p.view = v
 	v.line = p.pace.StartPartial()
-	f.joinGroup(p, f.addGroup(&group{step: p.pace.Step(), view: v}, p.team))
+	f.enter(p, p.pace.Step())
 	f.partial++
 	f.Stats.Partial.Add(1)
 }

@@ -67,7 +67,7 @@ func TestRestingRowsInSightAreShared(t *testing.T) {
 		w.Decide(p, w.healthy(w.members[0]), false)
 		w.Build()
 		w.EachNewInSight(p, count)
-		_, _, key := w.State(p)
+		key := w.State(p, nil, nil).Key
 		w.Sent(p, key)
 		w.members[0].seen = w.tick
 	}

@@ -116,12 +116,25 @@ func (f *Fanout) defers(p *Member, c *coded) bool {
 	return f.Defers && len(c.plain) >= deferFrom && p.class != cohort.Plain && f.NeedsWhole(p)
 }
 
-// frameForOne returns the frame for a member who is in no window.
-func (f *Fanout) frameForOne(p *Member, c *coded) Frame {
+// frameForOne returns the frame for a member who is outside of their group's window. It may use buf. Calls for a member
+// must be in the order of their frames.
+func (f *Fanout) frameForOne(p *Member, buf *[]byte, c *coded) Frame {
+	if p.window != nil {
+		if len(c.plain) <= cohort.WindowSize {
+			return f.through(p.window, buf, c)
+		}
+		p.window.Reset() // a larger message gains little from a window, so it is compressed once for all
+	}
 	if f.defers(p, c) {
 		return Frame{Bytes: c.plain, Plain: c.plain, Deferred: true}
 	}
 	return Frame{Bytes: f.encodeForOne(c, p.class), Plain: c.plain}
+}
+
+// through returns a message as the next frame of a window, in buf.
+func (f *Fanout) through(w *cohort.Window, buf *[]byte, c *coded) Frame {
+	*buf = f.deflate(w.Append, (*buf)[:0], c.msg())
+	return Frame{Bytes: *buf, Plain: c.plain}
 }
 
 // encodeForOne returns the frame for a client that is in no window: deflated by itself where the client can inflate and it pays.
@@ -130,17 +143,11 @@ func (f *Fanout) encodeForOne(c *coded, class cohort.Class) []byte {
 		return c.plain
 	}
 	if len(c.deflated) == 0 {
-		deflate := f.Compressor.Append
+		compress := f.Compressor.Append
 		if f.crowded() {
-			deflate = cohort.AppendQuick
+			compress = cohort.AppendQuick
 		}
-		out, ok := deflate(f.scratch[:0], c.msg())
-		f.scratch = out
-		if ok {
-			c.deflated = AppendFrame(c.deflated, true, out)
-		} else {
-			c.deflated = append(c.deflated, c.plain...)
-		}
+		c.deflated = f.deflate(compress, c.deflated, c.msg())
 	}
 	return c.deflated
 }

@@ -100,6 +100,11 @@ func (s *subject) step(sc *scenario, state reflect.Value, c *Common, t *structs.
 		c.Crowd[i].LinX += int32(t.Rand.Range(-20, 20))
 		c.Crowd[i].LinY += int32(t.Rand.Range(-20, 20))
 	}
+	if sc.chatter && active && c.Version != 0 && t.N%uint32(sc.hz/10) == 0 {
+		for _, p := range t.Players {
+			t.Send(game.Own(p.Number), Stamp{c.Version, strings.Repeat("chatter ", 40)})
+		}
+	}
 	switch {
 	case c.Version == 0:
 		e.start(sc, state, c)

@@ -32,6 +32,8 @@ type player struct {
 	toCall   []int // the padding of each reply
 	open     int   // calls without a reply
 	failed   map[string]bool
+
+	wireBytes, messageBytes uint64 // that a Go client has received, once it has ended
 }
 
 // fail reports the first fault of each sort. It is called with mu held.
@@ -117,6 +119,9 @@ func (p *player) playGo(ctx context.Context, seed uint64) {
 	if ctx.Err() == nil {
 		p.t.Errorf("%s: the client ended: %v", p.name, err)
 	}
+	p.mu.Lock()
+	p.wireBytes = c.Stats().BytesIn
+	p.mu.Unlock()
 	if n := c.Stats().Missed; n > 0 {
 		p.t.Errorf("%s: %d messages were lost", p.name, n)
 	}
@@ -171,6 +176,7 @@ func (p *goPlayer) Message(c *client.Client, kind uint8, data []byte) {
 	if err := json.Unmarshal(data, &m); err != nil {
 		p.fail("malformed message", "%v", err)
 	}
+	p.messageBytes += uint64(len(data))
 	p.look(c)
 	switch {
 	case kind == schema.MessageResult:

@@ -43,6 +43,7 @@ type scenario struct {
 	lines        [players]line
 	faults       bool // stalls, cuts and failovers
 	largeReplies bool
+	chatter      bool // players get enough messages for compression windows of their own
 }
 
 var (
@@ -62,6 +63,7 @@ func randomScenario(seed uint64) *scenario {
 		hz: pick(r, 10, 30, 30), every: pick(r, 1, 1, 2, 3), pause: pick(r, -1, 1, 5), rounds: r.IntN(3) > 0,
 		editsPerSecond: pick(r, 1, 8), crowd: pick(r, 0, 150, 150), texts: pick(r, 0, 0, 0, 700),
 		near:         int(seed/stateTypes%2) * 150,
+		chatter:      seed%3 == 0,
 		standbyDelay: pick[time.Duration](r, 1, 10, 50) * time.Millisecond,
 	}
 	for i := range sc.lines {
@@ -182,6 +184,19 @@ func TestSimStates(t *testing.T) {
 				t.Logf("%+v", *sc)
 			}
 		})
+	}
+}
+
+// Players with much private traffic get it compressed, through stalls, cuts, failovers and changes of team.
+func TestSimPrivateTraffic(t *testing.T) {
+	all, _ := play(t, &scenario{
+		seed: 1, subject: 1, seconds: 20, hz: 30, every: 1, editsPerSecond: 4, chatter: true, faults: true,
+		standbyDelay: time.Millisecond, lines: [...]line{fastLine, farLine, thinLine},
+	}, nil)
+	for _, p := range all {
+		if p.wireBytes >= p.messageBytes {
+			t.Errorf("%s: %d bytes on the wire, with %d bytes of messages", p.name, p.wireBytes, p.messageBytes)
+		}
 	}
 }
 

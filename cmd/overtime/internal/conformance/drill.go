@@ -56,10 +56,14 @@ func postPosition(id uint32) (x, y int32) {
 	return i % postsPerRow * postGap, i / postsPerRow * postGap
 }
 
+// chatter is one of so many messages that the server compresses a player's whole stream in a window of its own.
+func chatter(n int) string { return fmt.Sprint("chatter ", n, strings.Repeat(" and so on", 50)) }
+
 type drillMatch struct {
 	N       int32
 	Quiet   bool // no more commands are asked for
 	Runners []runner
+	Chatter int   // the number of the next such message; 0: none is sent
 	Rest    *rest // nil: the game runs
 }
 
@@ -92,6 +96,10 @@ func (m *drillMatch) Step(t *game.Tick) {
 		case e.Kind == game.EventAdmin:
 			m.obey(t, string(e.Data))
 		}
+	}
+	if m.Chatter > 0 {
+		t.Send(game.All, []byte(chatter(m.Chatter)))
+		m.Chatter++
 	}
 	if m.Rest != nil && len(m.Runners) > 0 {
 		if in, _ := t.Input(m.Runners[0].Number); in.Buttons == wantButtons {
@@ -130,6 +138,8 @@ func (m *drillMatch) obey(t *game.Tick, order string) {
 	case strings.Contains(order, "wake") && m.Rest != nil:
 		t.Send(game.All, fmt.Appendf(nil, "rested %d %d", m.Rest.Ticks, m.Rest.Pressed))
 		m.Rest = nil
+	case strings.Contains(order, "chatter"):
+		m.Chatter = max(m.Chatter, 1)
 	case strings.Contains(order, "big"):
 		t.Send(game.All, []byte(strings.Repeat("x", bigMessage)))
 	case strings.Contains(order, "quiet") && !m.Quiet:

@@ -145,6 +145,7 @@ func lossyLink(t *trial) {
 	r := t.single(nodeConfig{}, 0)
 	link := t.relay(r.owner)
 	d := r.join(task{URL: link.url, Feature: featureRedundancy})
+	r.startChatter(d)
 	if !t.stallUntil(link.stallFirst, t.cfg.Timeout, func() bool { return link.accepted > schema.MaxRedundant }) {
 		t.fail("the client opens no redundant connections although its connection stalls again and again")
 	}
@@ -155,5 +156,6 @@ func lossyLink(t *trial) {
 		if n := len(d.events["welcome"]); n != 1 {
 			t.fail("the client was welcomed %d times, want once", n)
 		}
+		d.checkDrill()
 	})
 }

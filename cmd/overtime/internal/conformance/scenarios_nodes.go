@@ -61,6 +61,12 @@ func (d *driver) awaitWelcome(fault func(), mistake string) {
 	d.awaitPlaying(mistake)
 }
 
+// startChatter waits until the player's own rows, texts and messages are in one compressed stream with the shared rows.
+func (r *rig) startChatter(d *driver) {
+	r.order("chatter")
+	d.awaitMessage(chatter(30), "reliable messages stopped when the server began to compress them")
+}
+
 // conclude lets the last commands arrive and then checks everything that the driver has printed.
 func (r *rig) conclude(d *driver) {
 	r.order("quiet")
@@ -77,6 +83,11 @@ func (d *driver) checkDrill() {
 			if want := fmt.Sprint(prefix, i+1); text != want {
 				t.fail("%s are not delivered exactly once and in order: got %q, want %q", what, text, want)
 			}
+		}
+	}
+	for i, text := range d.messages("chatter ") {
+		if text != chatter(i+1) {
+			t.fail("compressed messages are not delivered exactly once and in order: got %.20q as number %d", text, i+1)
 		}
 	}
 	player := d.events["welcome"][0].Player
@@ -128,6 +139,7 @@ func play(t *trial) {
 	})
 	r.order("big")
 	d.awaitMessage(strings.Repeat("x", bigMessage), "a reliable message of 16 KiB was not delivered")
+	r.startChatter(d)
 	d.awaitFrames(45, "state frames stopped")
 	r.conclude(d)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -67,6 +68,11 @@ type Kill struct {
 // Blast goes to everybody.
 type Blast struct{ At Vec }
 
+// rounded returns a place for a message, in whole centimetres. Messages are JSON, in which a float has up to 17 digits.
+func rounded(v Vec) Vec {
+	return Vec{X: math.Round(v.X*100) / 100, Y: math.Round(v.Y*100) / 100, Z: math.Round(v.Z*100) / 100}
+}
+
 func (m *Match) useWeapons(t *structs.Tick, s *Soldier, in Input) {
 	switch s.Cooldown, s.Throwing = max(0, s.Cooldown-1), max(0, s.Throwing-1); {
 	case s.Throwing > 0:
@@ -98,6 +104,7 @@ func (m *Match) shoot(t *structs.Tick, s *Soldier, eye Vec, weapon uint8) {
 			shot.To, hurt.Victim, hurt.Head, damage = point, enemy.Number, false, weapons[weapon].body
 		}
 	}
+	shot.From, shot.To = rounded(shot.From), rounded(shot.To)
 	for _, p := range m.Players {
 		if m.seesSoldier(p.Number, s) {
 			t.SendPredicted(game.Own(p.Number), s.Number, shot)
@@ -125,7 +132,7 @@ func (m *Match) moveGrenades(t *structs.Tick) {
 
 func (m *Match) explode(t *structs.Tick, g *Grenade) {
 	at := g.Position.Up(grenadeRadius)
-	t.SendPredicted(game.All, g.Owner, Blast{at})
+	t.SendPredicted(game.All, g.Owner, Blast{rounded(at)})
 	for _, s := range m.Soldiers {
 		chest := s.Position.Up(bodyHeight / 2)
 		force := 1 - chest.Sub(at).Len()/blastRadius
@@ -142,6 +149,7 @@ func (m *Match) damage(t *structs.Tick, h Hurt, amount int32) {
 		return
 	}
 	s.Health, s.Unhurt = s.Health-amount, 0
+	h.From = rounded(h.From)
 	if t.Send(game.Own(h.Victim), h); h.Attacker != h.Victim {
 		t.Send(game.Own(h.Attacker), h)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -364,5 +365,16 @@ func TestIdlerIsAbsentUntilTheyMove(t *testing.T) {
 	sim.Input(1, structs.Sample(Input{Jump: true}))
 	if sim.Run(2); sim.Absent[1] {
 		t.Error("they are absent after a jump")
+	}
+}
+
+func TestMessagesHaveWholeCentimetres(t *testing.T) {
+	sim, m := duel(t)
+	m.soldier(1).Position.X = 0.123
+	sim.Input(1, structs.Sample(Input{Fire: true, Yaw: 0.01}))
+	sim.Step()
+	long := regexp.MustCompile(`\.\d{3}`)
+	if len(sim.Sent) == 0 || slices.ContainsFunc(sim.Sent, func(x gametest.Message) bool { return long.Match(x.Data) }) {
+		t.Errorf("the messages are %v", sim.Sent)
 	}
 }

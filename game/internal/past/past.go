@@ -22,6 +22,7 @@ type Past struct {
 	n      int    // frames
 	newest frame
 	b      []byte
+	memory []byte // through which b moves
 
 	from, to  frame  // that Saw looked at last
 	found     rowKey // that it returned
@@ -82,10 +83,10 @@ func (p *Past) Keep(tick uint32, rows *game.Rows) {
 		return
 	}
 	if p.n == p.most {
-		first := p.frame(0)
-		p.b = p.b[:copy(p.b, p.b[first.next:])]
+		p.b = p.b[p.frame(0).next:]
 		p.n--
 	}
+	p.makeRoom(frameHead + len(p.newest.rows)*5/4 + overread)
 	le := binary.LittleEndian
 	p.b = le.AppendUint32(p.b, tick)
 	head := len(p.b)
@@ -115,6 +116,18 @@ func (p *Past) Keep(tick uint32, rows *game.Rows) {
 	p.b = slices.Grow(p.b, overread)
 	p.n, p.newest = p.n+1, p.frame(head-4)
 	p.from, p.to = frame{}, frame{}
+}
+
+// makeRoom moves the frames to the start of their memory if so many bytes do not fit behind them. The memory is large
+// enough for that to be rare.
+func (p *Past) makeRoom(bytes int) {
+	if cap(p.b)-len(p.b) >= bytes {
+		return
+	}
+	if need := len(p.b) + bytes; cap(p.memory) < need+need/4 {
+		p.memory = make([]byte, 0, need+need/2)
+	}
+	p.b = append(p.memory[:0], p.b...)
 }
 
 // Clear forgets everything: a new round begins.

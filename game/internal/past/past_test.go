@@ -85,3 +85,41 @@ func FuzzLoad(f *testing.F) {
 		p.Keep(1<<31, game.NewRows(def.Kinds))
 	})
 }
+
+// The saved bytes are those of the last frames, however the number of rows changes. A steady match allocates nothing.
+func TestKeepsTheLastFrames(t *testing.T) {
+	p, rows := New(def, 30, 1), game.NewRows(def.Kinds)
+	var tick uint32
+	fill := func(tick, bodies uint32) *game.Rows {
+		rows.Reset()
+		for id := range bodies {
+			v := rows.Put(game.All, id+1, 1)
+			v[0], v[1] = int32(tick), int32(id)
+		}
+		rows.Sort()
+		return rows
+	}
+	bodies := func(tick uint32) uint32 { return tick * tick / 700 % 9 * (tick / 50 % 3) * 4 }
+	for range 400 {
+		tick++
+		p.Keep(tick, fill(tick, bodies(tick)))
+		var want []byte
+		for old := tick - min(tick, uint32(p.most)) + 1; old <= tick; old++ {
+			one := New(def, 30, 1)
+			one.Keep(old, fill(old, bodies(old)))
+			want = append(want, one.Saved()...)
+		}
+		if !slices.Equal(p.Saved(), want) {
+			t.Fatalf("tick %d: other bytes are saved", tick)
+		}
+	}
+	steady := func() {
+		for range 100 {
+			tick++
+			p.Keep(tick, fill(tick, 10))
+		}
+	}
+	if n := testing.AllocsPerRun(3, steady); n > 0 {
+		t.Errorf("%v allocations in 100 ticks", n)
+	}
+}

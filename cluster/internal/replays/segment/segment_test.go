@@ -125,3 +125,17 @@ func FuzzRecords(f *testing.F) {
 		}
 	})
 }
+
+func TestTailAppendsWhatFollowsATick(t *testing.T) {
+	var tail Tail
+	all := play(25)
+	for last, record := range all {
+		tail.Add(record)
+		for tick := range last + 2 {
+			got, _ := tail.AppendAfter(nil, uint32(tick), MaxSize)
+			if !slices.Equal(got, slices.Concat(all[tick:last+1]...)) {
+				t.Fatalf("with %d ticks, %d bytes follow tick %d", last+1, len(got), tick)
+			}
+		}
+	}
+}

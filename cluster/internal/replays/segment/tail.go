@@ -17,6 +17,7 @@ type Tail struct {
 type pending struct {
 	records     []byte // only ever appended to
 	first, last uint32
+	lastAt      int  // where the record of the last tick begins
 	closed      bool // no record follows
 }
 
@@ -44,6 +45,7 @@ func (t *Tail) add(r record) bool {
 		return false
 	}
 	p := &t.pending[len(t.pending)-1]
+	p.lastAt = len(p.records)
 	p.records, p.last, p.closed = append(p.records, r...), r.tick(), r.has(flagLast)
 	if t.size, t.last = t.size+len(r), r.tick(); p.closed {
 		t.usual = len(p.records)
@@ -100,6 +102,9 @@ func (t *Tail) AppendAfter(b []byte, tick uint32, limit int) (_ []byte, ok bool)
 }
 
 func (p *pending) offsetAfter(tick uint32) int {
+	if tick+1 == p.last { // what a standby lacks in every tick
+		return p.lastAt
+	}
 	if tick < p.last {
 		for at, r := range records(p.records) {
 			if r.tick() > tick {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/overtime-server/overtime/bots/internal/capacity"
 )
 
 // Arrivals holds the results of a run with Config.Arrivals. ServedPerS and Playing cover the measurement. The other
@@ -64,11 +66,9 @@ const (
 	passedBy      = 5 * time.Second
 	simultaneous  = time.Second
 	estimateSlack = 2 * time.Second
-	minTicks      = 0.99
 	maxPassed     = 0.01
 	maxLimited    = 0.01 // rate-limited requests per player
-	maxBotCPU     = 0.85
-	maxBotLag     = 250 // ms
+	maxBotLag     = 250  // ms
 )
 
 type visitState uint8
@@ -159,7 +159,7 @@ func (a *Arrivals) bottleneck() string {
 	switch {
 	case float64(a.RateLimited) > maxLimited*float64(a.Arrived):
 		return "rate-limit"
-	case a.Unsent > 0 || a.BotCPU >= maxBotCPU || a.BotLag > maxBotLag:
+	case a.Unsent > 0 || a.BotCPU >= capacity.Saturated || a.BotLag > maxBotLag:
 		return "bots"
 	}
 	return ""
@@ -190,7 +190,7 @@ func (a *Arrivals) problems() (all []string) {
 	add(a.Bottleneck == "rate-limit", "the rate limit was the bottleneck")
 	add(a.MatchesLost > 0, "%d matches lost", a.MatchesLost)
 	add(refusals > 0, "%d players refused", refusals)
-	add(a.Served > 0 && a.Ticks < minTicks, "only %.1f %% of the ticks ran", 100*a.Ticks)
+	add(a.Served > 0 && a.Ticks < capacity.MinTicks, "only %.1f %% of the ticks ran", 100*a.Ticks)
 	add(a.Passed > maxPassed, "%.1f %% of the players passed others", 100*a.Passed)
 	return all
 }

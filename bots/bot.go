@@ -121,7 +121,7 @@ type bot struct {
 	result  time.Time   // when the last round's result came
 	number  uint32      // of the player
 	unnamed uint64      // samples that were answered, but not by name
-	clock   *matchClock // in a crowd: of the match that it is in
+	clock   *matchClock // of the match that it is in
 	err     error       // why it has ended by itself
 
 	joined  atomic.Bool
@@ -152,11 +152,9 @@ func (b *bot) welcomed(w *schema.Welcome) {
 		b.moved.Store(true)
 	}
 	b.number = w.Player
-	if crowd := b.run.crowd; crowd != nil {
-		last := b.clock // is left second, so that the time of a reconnect counts
-		b.clock = crowd.ticks.watch(w.Match, w.Hz)
-		last.unwatch(time.Now())
-	}
+	last := b.clock // is left second, so that the time of a reconnect counts
+	b.clock = b.run.ticks.watch(w.Match, w.Hz)
+	last.unwatch(time.Now())
 }
 
 // Message implements client.Handler.
@@ -192,9 +190,12 @@ func (b *bot) present(moves uint64) {
 
 // Frame implements client.Handler.
 func (b *bot) Frame(c *client.Client, tick uint32) {
+	began := time.Since(b.run.start)
+	b.clock.frame(tick, b.run.start.Add(began))
 	b.mind.Frame(c, tick)
+	b.slot.thinking.Add(int64(time.Since(b.run.start) - began))
+	b.slot.thoughts.Add(1)
 	b.sight.frame(c, tick)
-	b.clock.frame(tick, time.Now())
 	end := b.run.settleBy.Load() // first: who has settled was heard of after the end
 	if b.joined.Load() {
 		b.present(0)

@@ -12,7 +12,6 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
-	"runtime"
 	"slices"
 	"time"
 
@@ -55,7 +54,7 @@ func climb(ctx context.Context, cfg Config, settings Ramp, done func(capacity.Ru
 	host, _ := os.Hostname() // only a label
 	c.result = capacity.Run{
 		ID: r.id, Host: host, Target: r.nodes.all()[0], Nodes: r.nodes.discover(ctx, r.admin, cfg.Log),
-		Game: cfg.Game, Players: cfg.Players, Cores: min(runtime.GOMAXPROCS(0), runtime.NumCPU()),
+		Game: cfg.Game, Players: cfg.Players, Cores: cores(),
 		Window: cfg.Duration.Seconds(), Period: (cfg.Duration + c.pause).Seconds(),
 	}
 	c.result.Local = isLocal(ctx, c.result.Target)
@@ -127,7 +126,7 @@ func (c *climber) begin(joinErr error) error {
 	if _, players := c.load(); players == 0 || interval == 0 {
 		return cmp.Or(joinErr, errors.New("the matches of the first step ended at once"))
 	}
-	limit := cmp.Or(c.settings.MaxGap, 2*interval)
+	limit := cmp.Or(c.settings.MaxGap, capacity.DefaultLimit*interval)
 	if limit <= interval {
 		return fmt.Errorf("--max-gap is %v, but %s sends a frame only every %v; choose a higher limit",
 			limit, c.cfg.Game, interval.Round(100*time.Microsecond))
@@ -202,27 +201,19 @@ func (c *climber) measure(ctx context.Context) capacity.Step {
 	before := c.scrape(ctx, warmup)
 	sleep(ctx, time.Until(start))
 
-	step, lag := capacity.Step{Start: start.UTC()}, new(histogram)
 	matches, players := c.load()
-	watching, stop := context.WithCancel(ctx)
-	watched := make(chan struct{})
-	go func() {
-		defer close(watched)
-		watchLag(watching, lag)
-	}()
+	gauge := c.startGauge(ctx)
 	c.gaps.reset()
 	c.seated.reset()
-	began, cpu, from := time.Now(), cpuTime(), c.totals()
-	c.window(ctx, began, from)
+	first, from := gauge.sample(), c.totals()
+	c.window(ctx, first.at, func(time.Time) {})
 	seated := int(math.Round(c.served()))
 	c.openGaps()
-	step.Gaps = c.gaps.snapshot()
-	to := c.totals()
-	step.BotCPU = round((cpuTime()-cpu).Seconds()/time.Since(began).Seconds()/float64(c.result.Cores), 3)
-	stop()
-	<-watched
+	gaps, to := c.gaps.snapshot(), c.totals()
+	gauge.stop()
 
-	step.BotLag = lag.snapshot().Quantile(0.99)
+	step := gauge.sample().since(first)
+	step.Start, step.Gaps = start.UTC(), gaps
 	step.Matches, step.Players, step.Vacant = matches, seated, max(0, players-seated)
 	step.Frames, step.Bytes = to.frames-from.frames, to.bytes-from.bytes
 	step.Errors, step.Lost = to.mismatches+to.decodeErrors, c.seatsLost.Load() // the first of either ends the ramp

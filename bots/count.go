@@ -64,14 +64,19 @@ func (r *run) totals() totals {
 // count lets the bots play and counts. Afterwards it waits a little for the last answers, which are not counted as such but
 // keep inputs from being lost.
 func (r *run) count(ctx context.Context) Report {
+	metrics := r.scrape(ctx, scrapeWait)
 	fmt.Fprintf(r.cfg.Progress, "counting: %d players\n", r.present())
 	r.gaps.reset()
 	r.acks.reset()
 	r.seated.reset()
 	r.finished.Store(0)
 	begin, from := time.Now(), r.totals()
+	speed := r.startSpeedometer(ctx, metrics)
 	r.counting.Store(true)
-	r.window(ctx, begin, from)
+	r.window(ctx, begin, func(now time.Time) {
+		speed.step()
+		r.progress(now.Sub(begin).Seconds(), from)
+	})
 	r.counting.Store(false)
 	r.openGaps()
 	to, seconds := r.totals(), time.Since(begin).Seconds()
@@ -81,13 +86,14 @@ func (r *run) count(ctx context.Context) Report {
 	}
 	r.over = time.Since(r.start)
 	r.settleBy.Store(int64(max(r.over-lostAfter, 1)))
+	rep.Speed = speed.stop(ctx)
 	r.settle(ctx)
 	rep.InputsLost = r.totals().abandoned
 	return rep
 }
 
-// window sleeps until the window closes, cutting connections and reporting progress.
-func (r *run) window(ctx context.Context, begin time.Time, from totals) {
+// window sleeps until the window closes, cutting connections and calling eachSecond.
+func (r *run) window(ctx context.Context, begin time.Time, eachSecond func(now time.Time)) {
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
 	end := time.NewTimer(time.Until(begin.Add(r.cfg.Duration)))
@@ -108,7 +114,7 @@ func (r *run) window(ctx context.Context, begin time.Time, from totals) {
 				bots[i].client.Cut()
 			}
 		case now := <-second.C:
-			r.progress(now.Sub(begin).Seconds(), from)
+			eachSecond(now)
 		case <-end.C:
 			return
 		case <-r.cfg.End:

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"runtime"
 	"sync"
 	"time"
 
@@ -25,10 +24,8 @@ type crowd struct {
 	lobby *lobbyTransport
 	stop  context.CancelFunc // ends the arrivals and the waits
 	fail  context.CancelCauseFunc
-	cpu   time.Duration // of the process at the start
-
-	lag   histogram
-	ticks tickMeter
+	gauge *botGauge
+	first botSample
 
 	mu      sync.Mutex
 	visits  []visit // in order of arrival
@@ -45,11 +42,14 @@ func (r *run) startCrowd(ctx context.Context, fail context.CancelCauseFunc) erro
 		return fmt.Errorf("--target: %w", err)
 	}
 	arriving, stop := context.WithCancel(ctx)
-	c := &crowd{run: r, lobby: newLobbyTransport(r), stop: stop, fail: fail, cpu: cpuTime(), lost: map[string]bool{}}
-	r.crowd = c
+	c := &crowd{run: r, lobby: newLobbyTransport(r), stop: stop, fail: fail, lost: map[string]bool{}}
+	c.gauge = r.startGauge(arriving)
+	c.first, r.crowd = c.gauge.sample(), c
 	fmt.Fprintf(r.cfg.Progress, "warming up for %v\n", r.cfg.Warmup)
-	r.playing.Go(func() { watchLag(arriving, &c.lag) })
-	r.playing.Go(func() { c.arrive(arriving, ctx) })
+	r.playing.Go(func() {
+		defer c.gauge.stop()
+		c.arrive(arriving, ctx)
+	})
 	return nil
 }
 
@@ -147,7 +147,6 @@ func (c *crowd) play(ctx context.Context, i int, place client.Place, stay time.D
 	c.run.playing.Go(func() { c.stay(seated, i, b, stay) })
 	finished, _ := c.run.play(ctx, b)
 	ended()
-	b.clock.unwatch(time.Now())
 	if b.watch != nil {
 		b.match.watched.Store(false)
 	}
@@ -229,7 +228,7 @@ func (c *crowd) progress(seconds float64) {
 		count[v.state]++
 	}
 	c.mu.Unlock()
-	_, share, _ := c.ticks.read(time.Now())
+	_, share, _ := c.run.ticks.read(time.Now())
 	fmt.Fprintf(c.run.cfg.Progress, "%3.0f s: %d served, %d waiting, %d refused, %.1f %% of the ticks ran\n", seconds,
 		count[served], count[waiting], count[refused], 100*share)
 }
@@ -244,10 +243,9 @@ func (c *crowd) finish(rep *Report, begin time.Time) {
 	a.MatchesLost, a.Unsent = len(c.lost), c.unsent
 	c.mu.Unlock()
 	a.Rate, a.Playing = r.cfg.Arrivals, round(r.served(), 1)
-	rep.Matches, a.Ticks, a.SlowestMatch = c.ticks.read(time.Now())
-	lag, _ := c.lag.quantiles(0.99)
-	a.BotLag = round(lag[0], 1)
-	a.BotCPU = round((cpuTime()-c.cpu).Seconds()/elapsed.Seconds()/float64(runtime.GOMAXPROCS(0)), 3)
+	rep.Matches, a.Ticks, a.SlowestMatch = r.ticks.read(time.Now())
+	bots := c.gauge.sample().since(c.first)
+	a.BotCPU, a.BotLag = bots.BotCPU, round(bots.BotLag, 1)
 	a.Requests, a.RateLimited = int(c.lobby.requests.Load()), int(c.lobby.limited.Load())
 	a.Unsent += int(c.lobby.unsent.Load())
 	a.Bottleneck = a.bottleneck()

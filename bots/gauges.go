@@ -12,7 +12,51 @@ import (
 	"github.com/overtime-server/overtime/bots/internal/capacity"
 )
 
-// This file measures how busy the bots and the server are, so that a ramp can tell which of them gave out.
+// This file measures how busy the bots and the server are, so that a test can tell which of them gave out.
+
+// A botGauge measures how busy the bots are, until stop returns.
+type botGauge struct {
+	run  *run
+	lag  histogram
+	stop func()
+}
+
+func (r *run) startGauge(ctx context.Context) *botGauge {
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	g := &botGauge{run: r, stop: func() { cancel(); watching.Wait() }}
+	watching.Go(func() { watchLag(ctx, &g.lag) })
+	return g
+}
+
+// botSample holds the counters of a gauge, which only grow.
+type botSample struct {
+	at            time.Time
+	cpu, thinking time.Duration
+	thoughts      int64
+	lag           capacity.Histogram
+}
+
+func (g *botGauge) sample() botSample {
+	s := botSample{at: time.Now(), cpu: cpuTime(), lag: g.lag.snapshot()}
+	for _, slot := range g.run.allSlots() {
+		s.thinking += time.Duration(slot.thinking.Load())
+		s.thoughts += slot.thoughts.Load()
+	}
+	return s
+}
+
+// since returns a step with the bots' load since an earlier sample.
+func (s botSample) since(earlier botSample) capacity.Step {
+	return capacity.Step{
+		BotCPU:   round(float64(s.cpu-earlier.cpu)/float64(max(1, s.at.Sub(earlier.at)))/float64(cores()), 3),
+		BotLag:   s.lag.Since(earlier.lag).Quantile(0.99),
+		BotThink: round((s.thinking-earlier.thinking).Seconds()*1000/float64(max(1, s.thoughts-earlier.thoughts)), 3),
+	}
+}
+
+// cores returns how many the process may use.
+func cores() int { return min(runtime.GOMAXPROCS(0), runtime.NumCPU()) }
 
 // watchLag measures how long a goroutine that wakes up waits for a core, as a bot does when a frame arrives. It returns
 // when ctx ends.

@@ -66,6 +66,9 @@ type Report struct {
 	// Arrivals is nil unless Config.Arrivals is set. Matches then counts all that bots were in, and Players is the
 	// average number that played at once.
 	Arrivals *Arrivals `json:"arrivals,omitempty"`
+
+	// Speed says whether the server or the bots were too slow. It is nil if no bot got into a match.
+	Speed *Speed `json:"speed,omitempty"`
 }
 
 // Distributions of durations.
@@ -123,6 +126,8 @@ func (a Action) describe() string {
 //
 // With arrivals, players may wait instead. None may be refused, no match lost, at least 99% of the ticks must have run,
 // at most 1% of the players may have passed others, and neither the bots nor a rate limit may be the bottleneck.
+//
+// A run that was merely slow passes; see Report.Speed.
 func (r *Report) OK() bool { return r.problems() == nil }
 
 func (r *Report) problems() (all []string) {
@@ -188,11 +193,10 @@ func (r *Report) WriteTable(w io.Writer) error {
 		row("skill", "spread: mean %.0f, max %.0f; team difference: mean %.1f, max %.1f", m.Spread.Mean, m.Spread.Max,
 			m.Uneven.Mean, m.Uneven.Max)
 	}
-	verdict := "fine"
-	if problems := r.problems(); problems != nil {
-		verdict = "FAILED: " + strings.Join(problems, ", ")
+	if r.Speed != nil {
+		r.Speed.writeRows(row)
 	}
-	row("verdict", "%s", verdict)
+	row("verdict", "%s", r.verdict())
 	return t.Flush()
 }
 

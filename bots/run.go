@@ -48,6 +48,7 @@ type run struct {
 	moved   atomic.Uint64 // most moves of one bot until then
 	gaps    histogram
 	acks    histogram
+	ticks   tickMeter
 	rounds  int // of each match; 0 for the game's own
 
 	interval atomic.Int64 // between frames, as the last welcome said

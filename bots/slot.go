@@ -22,6 +22,8 @@ type slot struct {
 	bot    atomic.Pointer[bot]
 	joined atomic.Bool // its first bot has
 	ended  atomic.Bool
+
+	thoughts, thinking atomic.Int64 // how often its bots have chosen their input, and in how many nanoseconds
 }
 
 func (r *run) addSlot(s *slot) {
@@ -134,6 +136,7 @@ const finishWithin = 2 * time.Second
 func (r *run) play(ctx context.Context, b *bot) (finished bool, err error) {
 	b.began = time.Now()
 	err = b.client.Run(ctx)
+	b.clock.unwatch(time.Now())
 	if b.joined.Load() {
 		r.deductSilence(b.due.Swap(0), time.Since(r.start))
 		r.seated.add(-1)

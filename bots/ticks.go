@@ -69,21 +69,34 @@ func (c *matchClock) overdueLocked(now time.Time) float64 {
 	return now.Sub(c.at).Seconds() * c.hz
 }
 
+// count returns the ticks that ran, and those that were due.
+func (c *matchClock) count(now time.Time) (ran, due float64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.ran, c.due + c.overdueLocked(now)
+}
+
+// totals is count for all matches together.
+func (m *tickMeter) totals(now time.Time) (allRan, allDue float64) {
+	for _, c := range m.clocks.Range {
+		ran, due := c.(*matchClock).count(now)
+		allRan, allDue = allRan+ran, allDue+due
+	}
+	return allRan, allDue
+}
+
 // read returns the share of the due ticks that ran in all matches, and in the slowest. Matches that were seen for less
 // than five seconds count only for the former, because one late frame distorts their rate.
 func (m *tickMeter) read(now time.Time) (matches int, share, slowest float64) {
-	var allRan, allDue float64
 	slowest = 1
 	for _, stored := range m.clocks.Range {
 		c := stored.(*matchClock)
-		c.mu.Lock()
-		ran, due := c.ran, c.due+c.overdueLocked(now)
-		c.mu.Unlock()
-		matches, allRan, allDue = matches+1, allRan+ran, allDue+due
-		if due >= 5*c.hz {
+		matches++
+		if ran, due := c.count(now); due >= 5*c.hz {
 			slowest = min(slowest, ran/due)
 		}
 	}
-	share = min(1, allRan/max(1, allDue))
+	ran, due := m.totals(now)
+	share = min(1, ran/max(1, due))
 	return matches, round(share, 4), round(min(share, slowest), 4)
 }

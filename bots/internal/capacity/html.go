@@ -110,7 +110,7 @@ func plots(run *Run, steps []summary) []plot {
 		{title: "Frames per player and second", series: []series{
 			{"received", func(s summary) (float64, bool) { return s.Frames, true }},
 		}},
-		{title: "CPU of the bots, % of their cores", limit: 100 * saturated, series: []series{
+		{title: "CPU of the bots, % of their cores", limit: 100 * Saturated, series: []series{
 			{"busiest process", func(s summary) (float64, bool) { return 100 * s.BotCPU, true }},
 		}},
 	}

@@ -21,8 +21,11 @@ const (
 	Stopped     Cause = "stopped"     // one of several processes ended before all together exceeded the limit
 )
 
-// saturated is the share of their cores from which the bots are taken to have given out.
-const saturated = 0.85
+// Saturated is the share of their cores, or of the time between two frames, from which the bots have given out.
+const Saturated = 0.85
+
+// DefaultLimit is the limit for the 99th percentile of the gaps, in frame intervals, unless the user sets one.
+const DefaultLimit = 2
 
 // MaxVacant is the share of its players that a load test may have outside matches, on average.
 const MaxVacant = 0.2
@@ -62,12 +65,17 @@ func (r *Run) blame(s Step) Cause {
 		return Errors
 	case s.Frames == 0: // the bots are busy with reconnecting
 		return Server
-	case s.BotCPU >= saturated, delayed && !r.Local:
+	case r.botsBusy(s), delayed && !r.Local:
 		return Bots
 	case delayed:
 		return Machine
 	}
 	return Server
+}
+
+// botsBusy reports whether the bots' own work leaves them no time: that of all together, or that of each.
+func (r *Run) botsBusy(s Step) bool {
+	return s.BotCPU >= Saturated || s.BotThink >= Saturated*r.Interval
 }
 
 // Result is the answer of a ramp.
@@ -148,6 +156,9 @@ func headline(res Result, last int) string {
 func explain(cause Cause, s Step, r *Run) string {
 	bots := fmt.Sprintf("The bots used %.0f%% of their cores, and waited up to %.0f ms for one (p99).",
 		100*s.BotCPU, s.BotLag)
+	if s.BotThink >= Saturated*r.Interval {
+		bots += fmt.Sprintf(" Each thought for %.0f ms per frame.", s.BotThink)
+	}
 	if (cause == Bots || cause == Machine) && s.Server != nil && s.Server.Overloaded {
 		bots += " The server was overloaded as well."
 	}

@@ -1,5 +1,5 @@
-// Package capacity turns the measurements of a ramp into its result: how many players fit, and what gave out. It merges
-// the runs of several processes, and reads and writes reports. It has no goroutines, and does no I/O of its own.
+// Package capacity turns the measurements of a load test into its result: how many players fit, and what gave out. It
+// merges the runs of several processes, and reads and writes reports. It has no goroutines, and does no I/O of its own.
 package capacity
 
 import (
@@ -46,6 +46,8 @@ type Step struct {
 	BotCPU float64 `json:"bot_cpu"`    // share of the process's cores that it used; 0 where the system does not say
 	BotLag float64 `json:"bot_lag_ms"` // 99th percentile of the time for which the bots had to wait for a core
 
+	BotThink float64 `json:"bot_think_ms,omitempty"` // mean time that a bot took to choose its input
+
 	Server *ServerLoad `json:"server,omitempty"` // nil if no admin listener answered
 }
 
@@ -80,6 +82,7 @@ func (s Step) add(other Step) Step {
 		Frames: s.Frames + other.Frames, Bytes: s.Bytes + other.Bytes,
 		Lost: s.Lost + other.Lost, Errors: s.Errors + other.Errors, Vacant: s.Vacant + other.Vacant,
 		BotCPU: max(s.BotCPU, other.BotCPU), BotLag: max(s.BotLag, other.BotLag), Server: s.Server.Max(other.Server),
+		BotThink: max(s.BotThink, other.BotThink),
 	}
 }
 
@@ -91,6 +94,17 @@ func (h Histogram) count() (n float64) {
 		n += float64(count)
 	}
 	return n
+}
+
+// Since returns the values that were added after an earlier copy was made.
+func (h Histogram) Since(earlier Histogram) Histogram {
+	added := Histogram{}
+	for value, count := range h {
+		if count > earlier[value] {
+			added[value] = count - earlier[value]
+		}
+	}
+	return added
 }
 
 // Quantile returns the value in ms that a share of all values does not exceed, and 0 if there are none.

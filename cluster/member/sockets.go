@@ -25,12 +25,19 @@ const (
 type sockets struct {
 	tcp     *net.TCPListener
 	udp     *net.UDPConn
+	through datagrams // reads and writes udp
 	log     *slog.Logger
 	packets chan *memberlist.Packet
 	streams chan net.Conn
 	done    chan struct{}
 	once    sync.Once
 	wg      sync.WaitGroup
+}
+
+// datagrams has the methods of a *net.UDPConn that carry packets.
+type datagrams interface {
+	ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error)
+	WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error)
 }
 
 var _ memberlist.NodeAwareTransport = (*sockets)(nil)
@@ -52,6 +59,7 @@ func listen(ip string, port int, log *slog.Logger) (*sockets, error) {
 		}
 	}
 	_ = s.udp.SetReadBuffer(kernelBuffer) // the system may allow less
+	s.through = newDatagrams(s.udp)
 	s.wg.Add(2)
 	go s.receive()
 	go s.accept()
@@ -106,7 +114,7 @@ func (s *sockets) receive() {
 	defer s.wg.Done()
 	buf := make([]byte, maxPacket)
 	for {
-		n, from, err := s.udp.ReadFromUDPAddrPort(buf)
+		n, from, err := s.through.ReadFromUDPAddrPort(buf)
 		switch {
 		case errors.Is(err, net.ErrClosed):
 			return
@@ -164,7 +172,7 @@ func (s *sockets) WriteTo(b []byte, addr string) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	_, err = s.udp.WriteToUDPAddrPort(b, to)
+	_, err = s.through.WriteToUDPAddrPort(b, to)
 	return time.Now(), err
 }
 

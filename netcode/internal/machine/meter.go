@@ -20,7 +20,13 @@ type Meter struct {
 
 	mu   sync.Mutex // guards the following
 	last reading
+
+	quota     float64 // see Limits
+	nextQuota time.Time
 }
+
+// quotaEvery is how soon a meter notices that its container has been resized. A quota takes many files to read.
+const quotaEvery = 5 * time.Second
 
 // reading has CPU times in clock ticks.
 type reading struct {
@@ -50,12 +56,21 @@ func (m *Meter) Measure() (used, available float64) {
 	} else {
 		available = used + max(0, now.idle-was.idle)/ticks
 	}
-	return used, min(available, cmp.Or(m.system.quota(), available))
+	return used, min(available, cmp.Or(m.quotaLocked(), available))
+}
+
+func (m *Meter) quotaLocked() float64 {
+	if now := time.Now(); !now.Before(m.nextQuota) {
+		m.quota, m.nextQuota = m.system.quota(), now.Add(quotaEvery)
+	}
+	return m.quota
 }
 
 // Cores returns how many cores' worth of CPU time the process may use now. That changes when its container is resized.
 func (m *Meter) Cores() float64 {
-	return lower(float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU())), m.system.quota())
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return lower(float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU())), m.quotaLocked())
 }
 
 // reading follows proc_pid_stat(5) and proc_stat(5).

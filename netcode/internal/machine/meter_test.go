@@ -40,6 +40,10 @@ func TestMeter(t *testing.T) {
 		root["proc/self/cgroup"] = &fstest.MapFile{Data: []byte("0::/\n")}
 		for _, quota := range []float64{0.5, 2} { // a container is resized while it runs
 			root["sys/fs/cgroup/cpu.max"] = &fstest.MapFile{Data: fmt.Appendf(nil, "%v 1000\n", 1000*quota)}
+			if _, available := m.Measure(); available == quota {
+				t.Errorf("the quota of %v is read at every call", quota)
+			}
+			time.Sleep(quotaEvery)
 			if _, available := m.Measure(); available != quota {
 				t.Errorf("%v cores with a quota of %v", available, quota)
 			}

@@ -143,6 +143,15 @@ func TestTickAllocatesNothing(t *testing.T) {
 	t.Run("gated", func(t *testing.T) {
 		allocatesNothing(t, newArenaMatch(t, 16, false, &prompt{}), script, warm, measured)
 	})
+	t.Run("gated, with diagnostics", func(t *testing.T) {
+		a := newArenaMatch(t, 16, false, &prompt{})
+		a.m.cfg.Node = "n1"
+		a.m.startDiagnostics()
+		allocatesNothing(t, a, script, warm, measured)
+		if n := len(a.m.Diagnosed(nil)); n != 16 {
+			t.Errorf("the diagnostics have %d players", n)
+		}
+	})
 }
 
 func allocatesNothing(t *testing.T, a *arenaMatch, script [][]game.Input, warm, measured int) {

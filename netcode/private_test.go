@@ -48,7 +48,8 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 			e.match("m", (&lab{mob: 24, calm: true}).in(nil))
 			all := []*heard{
-				e.hear(ctx, token.Player{ID: "a", Team: team}, nil), e.hear(ctx, token.Player{ID: "b", Team: team}, nil),
+				e.hear(ctx, token.Player{ID: "a", Team: team}, nil),
+				e.hear(ctx, token.Player{ID: "b", Team: team}, nil),
 			}
 			after(3 * time.Second)
 			var w schema.ClientWriter

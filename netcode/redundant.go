@@ -67,7 +67,7 @@ func (c *Conn) numberLocked(frames, plain []byte) {
 }
 
 // sendToken sends a message that holds a token. Neither it nor its copies are compressed: in a window with text that
-// another player has chosen, the size of the traffic would tell an eavesdropper whether the text is a part of the token.
+// another player has chosen, the size of the traffic would tell an eavesdropper whether the text is part of the token.
 func (c *Conn) sendToken(frame []byte) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -73,7 +73,8 @@ type frameContext struct {
 	opt     delta.Options
 	held    bool // no snapshots were built for it; see Hold
 	changed bool // somebody sees other rows of the game than in the frame before
-	private int  // bytes that were compressed; see maxPrivate
+
+	private, repeated int // bytes that were compressed; see maxPrivate and maxRepeated
 }
 
 // New returns the fan-out of a match without members.

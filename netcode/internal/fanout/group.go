@@ -11,8 +11,8 @@ import (
 // without one, at one rate of state frames, and where rows have a place, in one square of the map. At the full rate and
 // without a team, a keyframe brings a newcomer the window's last bytes (windowPrefix), and a member who is already
 // playing enters gradually (allFor). In a team the window is reset instead, because a newcomer must not see what the
-// team saw before. It is also reset at the lower rates, where a link has no room for a prefix. A member with a window of
-// their own stays outside.
+// team saw before. It is also reset at the lower rates, where a link has no room for a prefix. A member with a window
+// of their own stays outside.
 type group struct {
 	team    *stream // nil: no team
 	step    int     // of the rate, as in pace

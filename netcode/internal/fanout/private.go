@@ -1,14 +1,18 @@
 package fanout
 
-import "github.com/overtime-server/overtime/netcode/cohort"
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/netcode/cohort"
+)
 
 // A member's own rows, texts and messages are private: they never enter a window that others share. A connection has
 // only one inflater, so they are compressed in one of two ways.
 //
-// A member with a window of their own is outside of their group's. Each message goes through that window as it is
-// sent, the shared ones too, so it holds what the client's inflater holds, whatever frames the member misses and
-// whichever channels they get. Any other member gets large private messages compressed by themselves, and leaves their
-// group's window for that.
+// A member with a window of their own is outside of their group's. Each message that they get compressed goes through
+// that window as it is sent, the shared ones too, so it holds what the client's inflater holds, whatever frames the
+// member misses and whichever channels they get. Any other member gets large private messages compressed by themselves,
+// and leaves their group's window for that.
 //
 // Others can notice that a member leaves their window. So all decisions here go by uncompressed sizes, and never by how
 // well something compresses: that would tell a player whether their text is like a secret of the member.
@@ -26,6 +30,10 @@ const (
 	// maxPrivate is how many private bytes of one state frame are compressed, for all members together. That takes a
 	// few milliseconds. The rest is sent as it is, which the connections' counters of bytes show.
 	maxPrivate = 128 << 10
+
+	// maxRepeated is how many shared bytes of one state frame pass through the windows of members with much private
+	// traffic, which takes about a millisecond. Unlike private bytes, they recur in every frame of a large match.
+	maxRepeated = 16 << 10
 
 	maxReusedBytes = 64 << 10
 )
@@ -49,13 +57,29 @@ func (f *Fanout) weigh(p *Member, w *Write) {
 // chooseWindow gives a member a window of their own, or takes it away. Besides those with much private traffic, slow
 // members have one for as long as they could share none.
 func (f *Fanout) chooseWindow(p *Member) {
-	own := p.class == cohort.Cohort && (p.heavy() || p.view != nil || p.group.step > 0 && len(p.group.members) == 1)
+	sharer := func(m *Member) bool { return m != p && m.class == cohort.Cohort && !m.heavy() && m.view == nil }
+	own := p.class == cohort.Cohort &&
+		(p.heavy() || p.view != nil || p.group.step > 0 && !slices.ContainsFunc(p.group.members, sharer))
 	switch {
 	case own && p.window == nil:
 		p.window, p.inside = f.Compressor.NewWindow(), false
 	case !own && p.window != nil:
 		p.window = nil
 	}
+}
+
+// repeats reports whether a shared frame of some size is to pass through a member's own window, and counts it.
+func (f *Fanout) repeats(p *Member, size int) bool {
+	switch {
+	case size > cohort.WindowSize: // it gains little from a window
+		return false
+	case p.view != nil || p.group.step > 0: // their links need every byte
+		return true
+	case f.now.repeated+size > maxRepeated:
+		return false
+	}
+	f.now.repeated += size
+	return true
 }
 
 // private returns frames that only this member gets, compressed into buf where that pays. Calls for a member must be

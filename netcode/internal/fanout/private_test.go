@@ -203,6 +203,39 @@ func TestCompressionOfAStateFrameIsBounded(t *testing.T) {
 	}
 }
 
+// A burst of messages to everybody gives all members a window for good. Their shared rows still reach them, and only a
+// bounded part is compressed once more.
+func TestSharedRowsAreRepeatedWithinABound(t *testing.T) {
+	for _, crowd := range []int{0, 600} {
+		const players = 120
+		w := newSteppe(t, game.Interest{}, players, crowd, 1, 1)
+		w.run(5)
+		w.mail = func(*receiver) (texts, messages []byte) { return nil, letters("news", 4<<10) }
+		w.run(8)
+		w.mail = nil
+		w.run(5)
+		if !w.members[players-1].OwnWindow() {
+			t.Fatal("the burst was too small")
+		}
+		if n := w.now.repeated; n > maxRepeated || n < maxRepeated-cohort.WindowSize {
+			t.Errorf("%d rows more: %d shared bytes passed through own windows", crowd, n)
+		}
+	}
+}
+
+func TestASlowMemberHasAWindowUnlessAnotherCanShareOne(t *testing.T) {
+	for class, want := range map[cohort.Class]bool{cohort.Cohort: false, cohort.NoContext: true, cohort.Plain: true} {
+		w := newSteppe(t, game.Interest{}, 1, 1, 1, 1)
+		w.join(1, class)
+		for _, m := range w.members {
+			w.enter(&m.Member, 1)
+		}
+		if w.chooseWindow(&w.members[0].Member); w.members[0].OwnWindow() != want {
+			t.Errorf("beside a member of class %v: a window of their own is %t", class, !want)
+		}
+	}
+}
+
 // BenchmarkPrivate is a state frame for 100 members who each get a message, and the memory that each of them takes more
 // than without messages.
 func BenchmarkPrivate(b *testing.B) {

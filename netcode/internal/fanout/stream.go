@@ -120,10 +120,13 @@ func (f *Fanout) defers(p *Member, c *coded) bool {
 // must be in the order of their frames.
 func (f *Fanout) frameForOne(p *Member, buf *[]byte, c *coded) Frame {
 	if p.window != nil {
-		if len(c.plain) <= cohort.WindowSize {
+		if f.repeats(p, len(c.plain)) {
 			return f.through(p.window, buf, c)
 		}
-		p.window.Reset() // a larger message gains little from a window, so it is compressed once for all
+		if len(c.plain) < compressFrom {
+			return Frame{Bytes: c.plain, Plain: c.plain}
+		}
+		p.window.Reset() // the message is compressed once for all
 	}
 	if f.defers(p, c) {
 		return Frame{Bytes: c.plain, Plain: c.plain, Deferred: true}

@@ -373,8 +373,8 @@ func TestMessagesHaveWholeCentimetres(t *testing.T) {
 	m.soldier(1).Position.X = 0.123
 	sim.Input(1, structs.Sample(Input{Fire: true, Yaw: 0.01}))
 	sim.Step()
-	long := regexp.MustCompile(`\.\d{3}`)
-	if len(sim.Sent) == 0 || slices.ContainsFunc(sim.Sent, func(x gametest.Message) bool { return long.Match(x.Data) }) {
+	long := func(x gametest.Message) bool { return regexp.MustCompile(`\.\d{3}`).Match(x.Data) }
+	if len(sim.Sent) == 0 || slices.ContainsFunc(sim.Sent, long) {
 		t.Errorf("the messages are %v", sim.Sent)
 	}
 }

@@ -109,13 +109,15 @@ func (m *speedometer) sample() speedSample {
 	return speedSample{m.gauge.sample(), m.run.gaps.snapshot(), ran, due}
 }
 
-// step judges the time since the last call, which should be a second.
-func (m *speedometer) step() {
+// step judges the time since the last call with frames, and returns its sample. It should be called each second.
+func (m *speedometer) step() speedSample {
 	now := m.sample()
 	step := now.since(m.last.botSample)
 	step.Gaps = now.gaps.Since(m.last.gaps)
-	m.judge.Add(step, now.at.Sub(m.last.at), m.interval(), now.ticksSince(m.last))
-	m.last = now
+	if m.judge.Add(step, now.at.Sub(m.last.at), m.interval(), now.ticksSince(m.last)) {
+		m.last = now
+	}
+	return now
 }
 
 // interval returns the frame interval in ms, or 0 before the first welcome.
@@ -125,13 +127,13 @@ func (m *speedometer) interval() float64 {
 
 // stop ends the measurement. It returns nil if no bot was ever welcomed.
 func (m *speedometer) stop(ctx context.Context) *Speed {
-	m.step()
+	end := m.step()
 	m.gauge.stop()
 	if m.interval() == 0 {
 		return nil
 	}
 	load := serverLoad(m.metrics, m.run.scrape(ctx, scrapeWait))
-	bots, ticks := m.last.since(m.first.botSample), m.last.ticksSince(m.first)
+	bots, ticks := end.since(m.first.botSample), end.ticksSince(m.first)
 	s := &Speed{
 		Slow: string(m.judge.Cause(ticks, load)), FramesDue: round(1000/m.interval(), 3),
 		Late: round(m.judge.Late(), 3), Ticks: round(ticks, 4),

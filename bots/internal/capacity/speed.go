@@ -23,15 +23,16 @@ type Speed struct {
 	interval     float64
 }
 
-// Add takes a step of some length, in which a share of the due ticks ran. interval is the frame interval in ms.
-func (p *Speed) Add(s Step, length time.Duration, interval, ticks float64) {
+// Add takes a step of some length, in which a share of the due ticks ran. interval is the frame interval in ms. It
+// returns false for a step without frames: that silence belongs to the step that ends it.
+func (p *Speed) Add(s Step, length time.Duration, interval, ticks float64) bool {
 	if len(s.Gaps) == 0 {
-		return
+		return false
 	}
 	r := Run{Interval: interval, Limit: DefaultLimit * interval}
 	p.judged, p.interval = p.judged+length, interval
 	if r.Problem(s) == "" {
-		return
+		return true
 	}
 	p.late += length
 	switch {
@@ -40,6 +41,7 @@ func (p *Speed) Add(s Step, length time.Duration, interval, ticks float64) {
 	case ticks < slowTicks:
 		p.server += length
 	}
+	return true
 }
 
 // Late returns the share of the time in which the gaps between frames exceeded the limit, for any reason.
@@ -53,13 +55,19 @@ func (p *Speed) Cause(ticks float64, load *ServerLoad) Cause {
 	}
 	// A server that runs its ticks in bursts leaves out frames, but no ticks.
 	strained := load != nil && (load.Overloaded || load.TickLate >= p.interval/4)
-	switch server := lasting(p.server) && ticks < MinTicks || lasting(p.late) && strained; {
-	case server && lasting(p.bots):
-		return Both
-	case server:
+	server := p.server
+	if strained {
+		server = p.late
+	} else if ticks >= MinTicks {
+		server = 0
+	}
+	switch {
+	case lasting(server) && !lasting(p.bots):
 		return Server
-	case lasting(p.bots):
+	case lasting(p.bots) && !lasting(server):
 		return Bots
+	case lasting(min(p.late, server+p.bots)): // each by itself, or only together
+		return Both
 	}
 	return ""
 }

@@ -48,6 +48,18 @@ func TestSpeed(t *testing.T) {
 	}
 }
 
+func TestServerAndBotsAreSlowByTurns(t *testing.T) {
+	var p Speed
+	for range 9 {
+		p.Add(Step{Gaps: jerky, BotLag: 80}, time.Second, 33.3, 1)
+		p.Add(Step{Gaps: jerky}, time.Second, 33.3, 0.5)
+	}
+	p.Add(Step{Gaps: smooth}, 12*time.Second, 33.3, 1)
+	if got := p.Cause(0.85, nil); got != Both {
+		t.Errorf("the cause is %q", got)
+	}
+}
+
 func TestFailoverInAShortTestIsNotSlow(t *testing.T) {
 	var p Speed
 	p.Add(Step{Gaps: smooth}, time.Second, 33.3, 1)

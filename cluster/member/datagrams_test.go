@@ -23,7 +23,8 @@ func TestDatagrams(t *testing.T) {
 				}
 				t.Cleanup(func() { _ = conn.Close() })
 				_ = conn.SetDeadline(time.Now().Add(time.Minute))
-				return conn, netip.AddrPortFrom(netip.MustParseAddr(c.peer), uint16(conn.LocalAddr().(*net.UDPAddr).Port))
+				port := conn.LocalAddr().(*net.UDPAddr).AddrPort().Port()
+				return conn, netip.AddrPortFrom(netip.MustParseAddr(c.peer), port)
 			}
 			conn, ownAddress := open(c.own)
 			peer, peerAddress := open(c.peer)

@@ -278,7 +278,7 @@ func (s *Source) Last() (tick uint32, hash uint64, ok bool) {
 }
 
 // UseDifferences switches a match whose replay costs too much to state differences, for good. Unlike after a
-// divergence, receivers keep their state: the records lead to the next checkpoint, and the first difference starts there.
+// divergence, receivers keep their state: the records lead to the next checkpoint, where the differences begin.
 func (s *Source) UseDifferences() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

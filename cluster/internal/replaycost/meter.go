@@ -21,20 +21,26 @@ const (
 type Meter struct {
 	def     game.Def
 	rule    Rule
+	coming  int       // bytes by which players may enlarge the state
 	sampler *sampler  // nil unless the step is Sample
 	loaded  chan load // nil unless the step is Load
 }
 
 // NewMeter returns the Meter for a match that is about to step a core of def.
 func NewMeter(def game.Def, c *loop.Core) *Meter {
-	return &Meter{def: def, rule: NewRule(c.Header().Hz, c.Usage().New)}
+	head := c.Header()
+	m := &Meter{def: def, rule: NewRule(head.Hz, c.Usage().New)}
+	if head.LargeSaves { // a standby with differences hashes each of them in every tick
+		m.coming = head.Seats * game.MaxLargeSave
+	}
+	return m
 }
 
 // Tick is called after each tick, and reports whether the match is to be protected by differences from now on. It does
 // not block: a load runs on a goroutine of its own.
 func (m *Meter) Tick(c *loop.Core) bool {
 	used := c.Usage()
-	step := m.rule.Tick(used.Tick, used.State)
+	step := m.rule.Tick(used.Tick, used.State+m.coming)
 	switch {
 	case step == Sample && m.sampler == nil:
 		m.sampler = &sampler{base: bytes.Clone(c.Save())}

@@ -22,6 +22,26 @@ func (*counter) Rows(*game.Rows)        {}
 func (c *counter) Save(b []byte) []byte { return append(b, c.value) }
 func (c *counter) Load(b []byte) error  { return c.load(c, b) }
 
+func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
+	for large, want := range map[bool]Step{false: Sample, true: Watch} {
+		def := game.Def{Name: "counter", Version: 1, Saves: true, LargeSaves: large,
+			New: func(game.Setup) (game.Match, error) { return &counter{}, nil }}
+		core, err := loop.NewCore(def, journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: 1, Hz: 30,
+			Every: 1, Seats: 8, Format: journal.Format9, Store: true, LargeSaves: large})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m := NewMeter(def, core)
+		step := Watch
+		for range 90 {
+			step = m.rule.Tick(ms, core.Usage().State+m.coming)
+		}
+		if step != want {
+			t.Errorf("with large saves %t, the step is %d", large, step)
+		}
+	}
+}
+
 func TestTryLoad(t *testing.T) {
 	taking := func(times ...time.Duration) func(*counter, []byte) error {
 		return func(c *counter, b []byte) error {

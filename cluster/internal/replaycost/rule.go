@@ -18,8 +18,8 @@ const (
 	advantage = 3
 	// maxRate bounds the differences, in bytes a second. A node does not know what its network costs.
 	maxRate = 64_000
-	// Below heavyLogic, the differences count as if all seats were taken. Otherwise a game whose state is mostly that of
-	// its players would switch while the first of them waits for the others.
+	// Below heavyLogic, the differences count as if all seats were taken. Otherwise a game whose state is mostly that
+	// of its players would switch while the first of them waits for the others.
 	heavyLogic = 500 * time.Microsecond
 	// maxState bounds the state in bytes, also after it has kept growing for growthHorizon: there is no way back.
 	maxState      = 256 << 10
@@ -41,6 +41,10 @@ const (
 	firstPause = 2 * time.Second
 	maxPause   = 64 * time.Second
 	loadPause  = 500
+
+	// The first attempt waits newPause times as long as Def.New took. That is less, because after a restart all matches
+	// of a node were created at once, and now run their logic twice.
+	newPause = 50
 )
 
 // A Step is what a Rule needs next.
@@ -79,7 +83,7 @@ type Rule struct {
 // NewRule returns the Rule for a match with a tick rate, whose Def.New has taken some time.
 func NewRule(hz int, created time.Duration) Rule {
 	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, pause: firstPause}
-	r.wait = r.ticksIn(loadPause * created)
+	r.wait = r.ticksIn(newPause * created)
 	return r
 }
 

@@ -78,6 +78,7 @@ func TestExpensiveLogicSwitchesWithinSeconds(t *testing.T) {
 		"heavy":      heavy,
 		"physics":    {hz: 30, logic: 200 * µs, diff: 10 * µs, load: 40 * µs, rate: 16_000, size: 2000},
 		"one player": heavy.with(func(m *match) { m.free = 9 }),
+		"slow New":   heavy.with(func(m *match) { m.logic, m.load = 12*ms, 20*ms }),
 		"5 Hz":       heavy.with(func(m *match) { m.hz = 5 }),
 		"128 Hz":     heavy.with(func(m *match) { m.hz = 128 }),
 		"every fifth tick": heavy.with(func(m *match) {
@@ -102,7 +103,7 @@ func TestOtherMatchesKeepTheReplayAndPayLittle(t *testing.T) {
 		share float64 // of a core that the decision may take
 	}{
 		"light":                   {heavy.with(func(m *match) { m.logic, m.diff, m.load = 30*µs, 2*µs, 10*µs }), 0},
-		"shooter":                 {match{hz: 60, logic: 500 * µs, diff: 100 * µs, rate: 660_000, size: 60_000}, 0.0001},
+		"shooter":                 {match{hz: 60, logic: 500 * µs, diff: 100 * µs, rate: 660_000, size: 6e4}, 0.0001},
 		"shooter with one player": {match{hz: 60, logic: 150 * µs, diff: 14 * µs, rate: 40_000, free: 9}, 0.0001},
 		"just over":               {heavy.with(func(m *match) { m.rate = 70_000 }), 0.0001},
 		"slow differences":        {heavy.with(func(m *match) { m.diff, m.size = 900*µs, 200_000 }), 0.0005},

@@ -122,7 +122,8 @@ func TestSimSwitchIsForGood(t *testing.T) {
 		} {
 			before := r.record()
 			change(before)
-			if !w.Eventually(10*time.Second, func() bool { x := r.record(); return x.Epoch > before.Epoch && x.Protected }) {
+			protected := func() bool { x := r.record(); return x.Epoch > before.Epoch && x.Protected }
+			if !w.Eventually(10*time.Second, protected) {
 				w.Fail("not protected again%s", w.Dump(r.match))
 			}
 			r.checkRunsOnce(time.Second) // which is too short for a new decision

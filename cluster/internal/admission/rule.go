@@ -64,6 +64,7 @@ type Node struct {
 	Cores                  float64 // 0: CPU time is not measured
 	ReservedCores          float64 // that it gets however busy its machine is
 	Peers                  int     // nodes that share the matches of one that fails
+	SoleHeir               bool    // of another node, as one of two, or alone in one of two zones
 
 	Matches     int // running
 	Coming      []Claim
@@ -117,9 +118,9 @@ func (l *Ledger) cores(n *Node, d demand, p Priority) (process, matches float64)
 		other += d.ticks - l.ticks
 		matches += min(l.other, float64(n.Copies)*d.ticks/float64(max(1, d.matches)))
 	}
-	// The last of two nodes runs twice the ticks. Its reserve of a third is enough for that only with what standbys use,
-	// and those that get state differences use next to nothing.
-	if n.Peers == 1 && p < Owed {
+	// A sole heir runs twice the ticks. Its reserve of a third is enough for that only with what standbys use, and
+	// those that get state differences use next to nothing.
+	if (n.Peers == 1 || n.SoleHeir) && p < Owed {
 		other = max(other, d.ticks/3)
 	}
 	return d.ticks + max(0, other), matches
@@ -134,6 +135,9 @@ func (l *Ledger) limit(n *Node, share float64, p Priority) (cores, least float64
 		return cores, least
 	}
 	heirs := float64(max(2, n.Peers)) // the last of two nodes runs no standbys
+	if n.SoleHeir {
+		heirs = 2
+	}
 	return cores * heirs / (heirs + 1), least * heirs / (heirs + 1)
 }
 

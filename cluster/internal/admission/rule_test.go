@@ -110,13 +110,14 @@ func TestACrowdFillsANodeAndNoMore(t *testing.T) {
 // Standbys that stop replaying make room for more matches, but not for more than can fail over.
 func TestCheapStandbysLeaveRoomForAFailover(t *testing.T) {
 	const cost = 0.04
-	for _, peers := range []int{1, 2, 4} {
+	for _, c := range []struct{ peers, heirs int }{{1, 1}, {2, 2}, {4, 4}, {3, 1}} { // heirs: of the node that fails
 		m := newMachine(2, cost)
-		m.Peers, m.replays, m.length = peers, 4, 1000
+		m.Peers, m.SoleHeir = c.peers, c.heirs == 1
+		m.replays, m.length = 4, 1000
 		peak, _ := m.crowd(300)
-		afterFailover := float64(m.Matches) * cost * (1 + 1/float64(peers)) / m.Cores
+		afterFailover := float64(m.Matches) * cost * (1 + 1/float64(c.heirs)) / m.Cores
 		if peak > targetShare || afterFailover > 1 || afterFailover < 0.8 {
-			t.Errorf("%d peers: peak %.2f, and %.2f after a failover", peers, peak, afterFailover)
+			t.Errorf("%+v: peak %.2f, and %.2f after a failover", c, peak, afterFailover)
 		}
 	}
 }

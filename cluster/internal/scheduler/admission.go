@@ -157,6 +157,7 @@ func measureCPU(cfg Config) (cores, used, foreign float64) {
 func (s *Scheduler) measureCosts() {
 	cores, used, foreign := measureCPU(s.cfg)
 	heirs, _ := s.partners.of(s.peers.ID(), s.nodes())
+	sole := s.partners.soleHeir()
 	players, connections := 0, s.cfg.Connections()
 	for _, x := range s.peers.Staying() {
 		if x.Meta.Region == s.cfg.Region {
@@ -165,7 +166,8 @@ func (s *Scheduler) measureCosts() {
 	}
 	s.making.Lock()
 	defer s.making.Unlock()
-	s.node.Cores, s.node.Peers = cores, len(heirs)
+	s.node.Cores = cores
+	s.node.Peers, s.node.SoleHeir = len(heirs), sole
 	s.readLocked()
 	s.served = max(float64(players)+float64(s.seated.Load()), s.served*servedDecay)
 	s.ledger.Measure(time.Now(), used, foreign, connections)

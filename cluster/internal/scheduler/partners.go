@@ -17,6 +17,7 @@ type partners struct {
 	nodes []place.Node // without their loads
 	since time.Time    // when they last changed
 	ids   []string     // never modified
+	sole  bool         // this node is the only partner of another
 }
 
 // of returns the partners of self among nodes, and since when the nodes are the same.
@@ -28,9 +29,21 @@ func (p *partners) of(self string, nodes []place.Node) (ids []string, since time
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !slices.Equal(nodes, p.nodes) {
-		p.nodes, p.since, p.ids = nodes, time.Now(), place.Partners(nodes)[self]
+		all := place.Partners(nodes)
+		p.nodes, p.since = nodes, time.Now()
+		p.ids, p.sole = all[self], false
+		for _, theirs := range all {
+			p.sole = p.sole || len(theirs) == 1 && theirs[0] == self
+		}
 	}
 	return p.ids, p.since
+}
+
+// soleHeir reports whether this node would inherit all matches of another, by the nodes of the last call.
+func (p *partners) soleHeir() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.sole
 }
 
 // SettledPartners returns the nodes that should be the standbys of this node's matches, or nil while the cluster is

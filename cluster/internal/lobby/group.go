@@ -11,7 +11,7 @@ const maxGroup = 16
 // group has those who have waited to join one running match.
 type group struct {
 	since   int64    // of the first
-	players []string // by PlayerKey
+	players []string // by PlayerKey; "" for one who has been served
 }
 
 // lead puts a player who joins a running match before those who have none yet, as partyLead does for a party. Behind
@@ -29,5 +29,16 @@ func (l *line) lead(w *waiter) {
 	}
 	if slices.Contains(g.players, key) {
 		w.leadAt = g.since - int64(partyLead)
+	}
+}
+
+// useLead keeps a player who was served from leading again by the same place in their group.
+func (l *line) useLead(w *waiter) {
+	if !w.Joins {
+		return
+	}
+	players := l.joined.get(w.Kind).players
+	if i := slices.Index(players, PlayerKey(w.player)); i >= 0 {
+		players[i] = ""
 	}
 }

@@ -35,6 +35,17 @@ func TestLargeGroupLeadsOnlyInPart(t *testing.T) {
 	l.wantTurns(fmt.Sprint(append(want, "host", "late")), slices.Repeat([]Outcome{Served}, maxGroup+2)...)
 }
 
+func TestRejoiningUsesUpTheLeadOfAGroup(t *testing.T) {
+	l := newLab(t)
+	for range maxGroup {
+		l.join("friend", "a", false)
+		l.wantTurns("[friend]", Served)
+	}
+	l.wait("host", "room", 0)
+	l.join("friend", "a", false)
+	l.wantTurns("[host friend]", Served, Served)
+}
+
 func TestLeadIsOnlyForJoining(t *testing.T) {
 	l := newLab(t)
 	l.wait("host", "room", 0)

@@ -237,6 +237,7 @@ func (l *line) depart(w *waiter, served bool) {
 func (l *line) serve(now time.Time, w *waiter) {
 	if !w.removed {
 		l.depart(w, true)
+		l.useLead(w)
 		l.remove(now, w)
 	}
 }

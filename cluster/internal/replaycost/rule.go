@@ -42,9 +42,8 @@ const (
 	maxPause   = 64 * time.Second
 	loadPause  = 500
 
-	// The first attempt waits newPause times as long as Def.New took. That is less, because after a restart all matches
-	// of a node were created at once, and now run their logic twice.
-	newPause = 50
+	// Def.New counts as a first load, less the time that it may have waited: a restart creates all matches at once.
+	newGrace = 100 * time.Millisecond
 )
 
 // A Step is what a Rule needs next.
@@ -83,7 +82,7 @@ type Rule struct {
 // NewRule returns the Rule for a match with a tick rate, whose Def.New has taken some time.
 func NewRule(hz int, created time.Duration) Rule {
 	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, pause: firstPause}
-	r.wait = r.ticksIn(newPause * created)
+	r.wait = r.ticksIn(loadPause * max(0, created-newGrace))
 	return r
 }
 

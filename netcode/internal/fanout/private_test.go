@@ -214,7 +214,7 @@ func TestSharedRowsAreRepeatedWithinABound(t *testing.T) {
 		w.run(8)
 		w.mail = nil
 		w.run(5)
-		if !w.members[players-1].OwnWindow() {
+		if !w.members[0].OwnWindow() {
 			t.Fatal("the burst was too small")
 		}
 		if n := w.now.repeated; n > maxRepeated || n < maxRepeated-cohort.WindowSize {

@@ -207,7 +207,7 @@ func TestCompressionOfAStateFrameIsBounded(t *testing.T) {
 // bounded part is compressed once more.
 func TestSharedRowsAreRepeatedWithinABound(t *testing.T) {
 	for _, crowd := range []int{0, 600} {
-		const players = 120
+		const players = 320 // of whom half keep a window
 		w := newSteppe(t, game.Interest{}, players, crowd, 1, 1)
 		w.run(5)
 		w.mail = func(*receiver) (texts, messages []byte) { return nil, letters("news", 4<<10) }

@@ -186,30 +186,33 @@ func TestSimMatchesThatKeepTheReplay(t *testing.T) {
 	}
 }
 
-// The pause after the crash of an owner of expensive matches is at most a fifth longer than with the replay.
+// The pause after the crash of an owner of expensive matches is at most a fifth longer than with the replay. A pause
+// is a whole number of ticks, so this adds up those of crashes at five moments of a tick.
 func TestSimSwitchKeepsThePauseOfAFailover(t *testing.T) {
-	var pauses [2]time.Duration
-	for i, churn := range []bool{true, false} {
-		simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-			w.Conditions = simtest.Conditions{Hz: 20, Load: 0.1, Churn: churn}
-			r := prepareStep(w, plannedStep{nodes: 3, birth: true, load: 9 * time.Millisecond}) // nearly too slow
-			for range 4 {
-				w.CreateOn(r.nodes[asOwner], 1)
-			}
-			time.Sleep(8 * time.Second)
-			if got := r.switched(); churn && got != 0 || !churn && got != 4 {
-				w.Fail("%d switches", got)
-			}
-			began := time.Now()
-			w.Kill(r.nodes[asOwner])
-			time.Sleep(3 * time.Second)
-			for _, p := range w.Players {
-				pauses[i] = max(pauses[i], longestGap(p, began))
-			}
-			w.CheckHistories()
-		})
+	total := func(churn bool) (sum time.Duration) {
+		for moment := range time.Duration(5) {
+			simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+				w.Conditions = simtest.Conditions{Hz: 20, Load: 0.1, Churn: churn}
+				r := prepareStep(w, plannedStep{nodes: 3, birth: true, load: 9 * time.Millisecond}) // nearly too slow
+				for range 4 {
+					w.CreateOn(r.nodes[asOwner], 1)
+				}
+				time.Sleep(8*time.Second + moment*w.Conditions.Tick()/5)
+				if got := r.switched(); churn && got != 0 || !churn && got != 4 {
+					w.Fail("%d switches", got)
+				}
+				began := time.Now()
+				w.Kill(r.nodes[asOwner])
+				time.Sleep(3 * time.Second)
+				for _, p := range w.Players {
+					sum += longestGap(p, began)
+				}
+				w.CheckHistories()
+			})
+		}
+		return sum
 	}
-	if t.Logf("with the replay %v, with differences %v", pauses[0], pauses[1]); pauses[1] > pauses[0]*12/10 {
-		t.Fail()
+	if replay, differences := total(true), total(false); differences > replay*12/10 {
+		t.Errorf("the pauses took %v with the replay, and %v with differences", replay, differences)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/statediff"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -166,20 +165,21 @@ func (s *Standby) apply(m *Message) (hash uint64, err error) {
 }
 
 // step applies a record to the core. It lets a panic of the game through.
-func (s *Standby) step(m *Message) (err error) {
-	if err = journal.DecodeRecord(m.Body, &s.rec); err != nil {
+func (s *Standby) step(m *Message) error {
+	rec, err := s.records.Decode(m.Body)
+	if err != nil {
 		s.cfg.Stats.Malformed.Add(1)
 		return fmt.Errorf("%w: tick %d: %w", ErrMessage, m.Tick, err)
 	}
-	for i := range s.rec.Events { // the message's memory is reused, and a game may keep the data as it can on the owner
-		s.rec.Events[i].Data = slices.Clone(s.rec.Events[i].Data)
+	for i := range rec.Events { // the message's memory is reused, and a game may keep the data as it can on the owner
+		rec.Events[i].Data = slices.Clone(rec.Events[i].Data)
 	}
 	if s.core == nil {
 		if s.core, err = build(s.def, s.header, s.state.Bytes()); err != nil {
 			return err
 		}
 	}
-	if err = s.core.Apply(&s.rec); err != nil {
+	if err = s.core.Apply(rec); err != nil {
 		return fmt.Errorf("%w: tick %d: %w", ErrRules, m.Tick, err)
 	}
 	return nil

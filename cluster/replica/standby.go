@@ -43,8 +43,8 @@ type Standby struct {
 	diverged bool       // records lead to other hashes here: only differences and snapshots are taken
 	state    loop.State // after tick
 	spare    []byte
-	core     *loop.Core     // the same state as state, of the version that head names; nil: made of it when needed
-	rec      journal.Record // memory used again
+	core     *loop.Core // the same state as state, of the version that head names; nil: made of it when needed
+	records  journal.RecordDecoder
 }
 
 // Position is what a standby holds.

@@ -14,21 +14,28 @@ func AppendRecord(b []byte, r *Record) []byte {
 // DecodeRecord reads what AppendRecord wrote, from bytes that nobody vouches for, into r. The lists of r are used again; the data of
 // its events lies in b. After an error r is of no use. Errors wrap ErrLimit or say that the content makes no sense.
 func DecodeRecord(b []byte, r *Record) error {
+	d := RecordDecoder{recordReader{rec: *r}}
+	rec, err := d.Decode(b)
+	if err == nil {
+		*r = *rec
+	}
+	return err
+}
+
+// A RecordDecoder decodes records into memory that it uses again. The zero value is ready. One goroutine uses it.
+type RecordDecoder struct{ reader recordReader }
+
+// Decode is like [DecodeRecord]. The record is valid until the next call.
+func (r *RecordDecoder) Decode(b []byte) (*Record, error) {
 	if len(b) > MaxRecord+binary.MaxVarintLen32 {
-		return fmt.Errorf("%w: record of %d bytes", ErrLimit, len(b))
+		return nil, fmt.Errorf("%w: record of %d bytes", ErrLimit, len(b))
 	}
 	d := decoder{b: b}
 	tick := d.uint32()
 	if d.bad {
-		return errContent
+		return nil, errContent
 	}
-	into := recordReader{rec: *r}
-	rec, err := into.decode(d.b, tick)
-	if err != nil {
-		return err
-	}
-	*r = *rec
-	return nil
+	return r.reader.decode(d.b, tick)
 }
 
 // AppendHeader appends a header for a link between nodes: the payload of a header's block. b may be nil.

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // What a link carries arrives as it was, also into memory that has been used before.
@@ -105,4 +107,16 @@ func FuzzWireHeader(f *testing.F) {
 			t.Fatal("coded differently")
 		}
 	})
+}
+
+func TestRecordDecoderAllocatesNothing(t *testing.T) {
+	b := AppendRecord(nil, &Record{Tick: 7, Inputs: []Inputs{{Player: 1, Ack: 3, Samples: []game.Input{{Seq: 3}}}}})
+	var d RecordDecoder
+	if n := testing.AllocsPerRun(10, func() {
+		if r, err := d.Decode(b); err != nil || r.Tick != 7 || r.Inputs[0].Samples[0].Seq != 3 {
+			t.Fatalf("%+v, %v", r, err)
+		}
+	}); n > 0 {
+		t.Errorf("%v allocations", n)
+	}
 }

@@ -110,7 +110,8 @@ func TestUseDifferences(t *testing.T) {
 		if !faults && w.stats.Snapshots.Load() != snapshots {
 			t.Fatalf("seed %d: the switch took a snapshot", seed)
 		}
-		if w.promote(n); !w.owner.src.Inexact() {
+		w.promote(n)
+		if !w.owner.src.Inexact() {
 			t.Fatalf("seed %d: the next owner sends records", seed)
 		}
 		w.run(10, false)

@@ -107,7 +107,8 @@ func (r *Rule) Tick(logic time.Duration, size int) Step {
 
 func (r *Rule) endWindow(size int) {
 	logic := r.sum / time.Duration(r.window)
-	r.ticks, r.sum, r.wait = 0, 0, max(0, r.wait-r.window)
+	r.ticks, r.sum = 0, 0
+	r.wait = max(0, r.wait-r.window)
 	if logic < minLogic {
 		r.step, r.windows = Watch, 0
 		return
@@ -121,7 +122,8 @@ func (r *Rule) endWindow(size int) {
 	case float64(size)+growth > maxState:
 		r.step = Watch
 	case r.step == Watch && r.windows >= watchWindows && r.wait == 0:
-		r.step, r.samples, r.bytes, r.diff = Sample, 0, 0, math.MaxInt64
+		r.step, r.diff = Sample, math.MaxInt64
+		r.samples, r.bytes = 0, 0
 	}
 }
 
@@ -131,7 +133,9 @@ func (r *Rule) Sampled(bytes int, took time.Duration, taken, seats int) Step {
 	if r.logic < heavyLogic {
 		bytes = max(bytes, bytes*seats/max(1, taken))
 	}
-	r.samples, r.bytes, r.diff = r.samples+1, r.bytes+bytes, min(r.diff, took)
+	r.samples++
+	r.bytes += bytes
+	r.diff = min(r.diff, took)
 	all := sampleWindows * r.window
 	switch {
 	case r.bytes*r.hz > maxRate*all, r.samples >= minSamples && advantage*r.diff > r.logic:
@@ -161,6 +165,7 @@ func (r *Rule) Loaded(took time.Duration, exact bool) Step {
 
 // refuse ends an attempt. The next one judges by new windows, since the logic may have become more expensive.
 func (r *Rule) refuse(atLeast time.Duration) {
-	r.step, r.windows, r.wait = Watch, 0, r.ticksIn(max(r.pause, atLeast))
+	r.step, r.windows = Watch, 0
+	r.wait = r.ticksIn(max(r.pause, atLeast))
 	r.pause = min(2*r.pause, maxPause)
 }

@@ -102,7 +102,7 @@ func TestOtherMatchesKeepTheReplayAndPayLittle(t *testing.T) {
 		match
 		share float64 // of a core that the decision may take
 	}{
-		"light":                   {heavy.with(func(m *match) { m.logic, m.diff, m.load = 30*µs, 2*µs, 10*µs }), 0},
+		"light":                   {match{hz: 30, logic: 30 * µs, diff: 2 * µs, load: 10 * µs, rate: 26_000}, 0},
 		"shooter":                 {match{hz: 60, logic: 500 * µs, diff: 100 * µs, rate: 660_000, size: 6e4}, 0.0001},
 		"shooter with one player": {match{hz: 60, logic: 150 * µs, diff: 14 * µs, rate: 40_000, free: 9}, 0.0001},
 		"just over":               {heavy.with(func(m *match) { m.rate = 70_000 }), 0.0001},

@@ -13,7 +13,8 @@ func TestSoleHeir(t *testing.T) {
 			nodes = append(nodes, place.Node{ID: string(rune('1' + i)), Zone: string(zone)})
 		}
 		var p partners
-		if p.of("1", nodes); p.soleHeir() != want {
+		p.of("1", nodes)
+		if p.soleHeir() != want {
 			t.Errorf("the first node of the zones %s is a sole heir: %t", zones, !want)
 		}
 	}

@@ -230,7 +230,8 @@ func TestASlowMemberHasAWindowUnlessAnotherCanShareOne(t *testing.T) {
 		for _, m := range w.members {
 			w.enter(&m.Member, 1)
 		}
-		if w.chooseWindow(&w.members[0].Member); w.members[0].OwnWindow() != want {
+		w.chooseWindow(&w.members[0].Member)
+		if w.members[0].OwnWindow() != want {
 			t.Errorf("beside a member of class %v: a window of their own is %t", class, !want)
 		}
 	}

@@ -169,7 +169,8 @@ func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 // useDifferences ends the replay, from the tick at hand on.
 func (w *writer) useDifferences() {
 	w.standby.stop()
-	w.standby, w.meter, w.defers = nil, nil, false // unverified ticks wait for this state
+	w.standby, w.meter = nil, nil
+	w.defers = false // unverified ticks wait for this state
 }
 
 // verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.

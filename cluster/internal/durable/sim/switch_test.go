@@ -15,7 +15,8 @@ import (
 // crashInSwitch kills a node some time after the last measurement before a match switches to state differences. It
 // reports whether the match had switched.
 func crashInSwitch(w *simtest.DiskWorld, after time.Duration) (switched bool) {
-	w.Exact, w.Conditions.Load, w.Conditions.Churn = true, max(0.3, w.Conditions.Load), false
+	w.Exact = true
+	w.Conditions.Load, w.Conditions.Churn = max(0.3, w.Conditions.Load), false
 	created := make(chan struct{}, 100)
 	w.Adjust = func(c *cluster.Config) {
 		create := c.Games[0].New

@@ -172,7 +172,8 @@ func (r *stepRun) plays() bool {
 // crashAt runs the step, and kills a node when the nodes have received so many messages. It reports false if the step
 // was over before.
 func (r *stepRun) crashAt(role, message int) bool {
-	w, step, victim := r.World, r.step, r.nodes[role]
+	w, step := r.World, r.step
+	victim := r.nodes[role]
 	var count atomic.Int64
 	var lastOfTwo atomic.Bool // the third node has resigned, and two cannot fail over
 	crash := func() {

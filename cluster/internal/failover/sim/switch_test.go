@@ -74,7 +74,8 @@ func TestSimSwitchIsSeamless(t *testing.T) {
 	simtest.Seeds(t, 3, func(w *simtest.World) {
 		r := prepareStep(w, switchStep())
 		snapshots := func() uint64 { return r.nodes[asOwner].Operator.Counters().Cluster.Totals["replica_snapshots"] }
-		began, before, logged := time.Now(), snapshots(), w.Log.String()
+		began := time.Now()
+		before, logged := snapshots(), w.Log.String()
 		time.Sleep(time.Second)
 		r.checkRunsOnce(0)
 		if gap := longestGap(r.match.Players[0], began); gap >= 2*w.Conditions.Tick() || snapshots() != before {

@@ -24,6 +24,9 @@ type Speed struct {
 	// Ticks is the share of the due ticks that ran, by the tick numbers in frames. Bots that fall behind see fewer.
 	Ticks float64 `json:"ticks"`
 
+	// SlowMatches is how many matches ran fewer than 90% of their ticks for at least a third of their time.
+	SlowMatches int `json:"slow_matches"`
+
 	// TickLate is by how much ticks began late on average, and Overloaded whether a node said that it was. They are
 	// those of the worst node in Config.Admin, and zero if no metrics could be read.
 	TickLate   float64 `json:"tick_late_ms"`
@@ -36,6 +39,9 @@ type Speed struct {
 
 func (s *Speed) writeRows(row func(name, format string, args ...any)) {
 	server := fmt.Sprintf("ran %.1f %% of the due ticks", 100*s.Ticks)
+	if s.SlowMatches > 0 {
+		server += fmt.Sprintf(" (slow matches: %d)", s.SlowMatches)
+	}
 	if s.TickLate > 0 {
 		server += fmt.Sprintf(", and began them %.1f ms late on average", s.TickLate)
 	}
@@ -99,6 +105,7 @@ func (s speedSample) ticksSince(earlier speedSample) float64 {
 // startSpeedometer must follow the reset of r.gaps. metrics are those of just before.
 func (r *run) startSpeedometer(ctx context.Context, metrics map[string]nodeMetrics) *speedometer {
 	m := &speedometer{run: r, gauge: r.startGauge(ctx), metrics: metrics}
+	r.ticks.takeSlow()
 	m.first = m.sample()
 	m.last = m.first
 	return m
@@ -134,8 +141,9 @@ func (m *speedometer) stop(ctx context.Context) *Speed {
 	}
 	load := serverLoad(m.metrics, m.run.scrape(ctx, scrapeWait))
 	bots, ticks := end.since(m.first.botSample), end.ticksSince(m.first)
+	slow := m.run.ticks.takeSlow()
 	s := &Speed{
-		Slow: string(m.judge.Cause(ticks, load)), FramesDue: round(1000/m.interval(), 3),
+		Slow: string(m.judge.Cause(ticks, slow, load)), SlowMatches: slow, FramesDue: round(1000/m.interval(), 3),
 		Late: round(m.judge.Late(), 3), Ticks: round(ticks, 4),
 		BotCPU: bots.BotCPU, BotLag: bots.BotLag, BotThink: bots.BotThink,
 	}

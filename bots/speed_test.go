@@ -1,6 +1,7 @@
 package bots
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -13,12 +14,15 @@ func TestVerdictOfASlowRun(t *testing.T) {
 	for name, c := range map[string]struct {
 		gap, think, pause time.Duration // the pause comes once
 		ticks             uint32        // from frame to frame
+		others            int           // matches that are on time
 		want              string
 	}{
 		"on time":         {gap: tick, ticks: 1, want: "fine"},
 		"a narrow link":   {gap: 3 * tick, ticks: 3, want: "fine"},
 		"a failover":      {gap: tick, ticks: 1, pause: 1500 * time.Millisecond, want: "fine"},
 		"23 of 60 ticks":  {gap: time.Second / 23, ticks: 1, want: "SLOW: the server was"},
+		"one slow match":  {gap: tick * 4 / 3, ticks: 1, others: 50, want: "SLOW: the server was"},
+		"a freeze":        {gap: tick, ticks: 1, pause: 4 * time.Second, want: "SLOW: the server was"},
 		"bots that think": {gap: 3 * tick, think: 3 * tick, ticks: 3, want: "SLOW: the bots were"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -34,6 +38,10 @@ func TestVerdictOfASlowRun(t *testing.T) {
 				time.Sleep(gap)
 				r.gaps.add(gap)
 				clock.frame(n*c.ticks, time.Now())
+				for other := range c.others {
+					r.gaps.add(tick)
+					r.ticks.watch(fmt.Sprint(other), 60).frame(uint32(time.Since(m.first.at)/tick), time.Now())
+				}
 				s.thinking.Add(int64(c.think))
 				s.thoughts.Add(1)
 				if time.Since(m.last.at) >= time.Second {

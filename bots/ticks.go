@@ -3,6 +3,8 @@ package bots
 import (
 	"sync"
 	"time"
+
+	"github.com/overtime-server/overtime/bots/internal/capacity"
 )
 
 // tickMeter compares the tick numbers in frames with the clock. A match that drops ticks falls behind it, so this needs
@@ -20,6 +22,7 @@ type matchClock struct {
 	tick     uint32    // the highest so far
 	at       time.Time // when it came; zero until the first frame of the present watchers
 	ran, due float64
+	speed    capacity.MatchSpeed // since the measurement began
 }
 
 // watch adds a bot to a match, until it calls unwatch.
@@ -57,6 +60,7 @@ func (c *matchClock) frame(tick uint32, now time.Time) {
 		}
 		c.ran += float64(tick - c.tick)
 		c.due += now.Sub(c.at).Seconds() * c.hz
+		c.speed.Add(time.Duration(float64(tick-c.tick)/c.hz*float64(time.Second)), now.Sub(c.at))
 	}
 	c.tick, c.at = tick, now
 }
@@ -83,6 +87,20 @@ func (m *tickMeter) totals(now time.Time) (allRan, allDue float64) {
 		allRan, allDue = allRan+ran, allDue+due
 	}
 	return allRan, allDue
+}
+
+// takeSlow returns how many matches have been too slow since the last call.
+func (m *tickMeter) takeSlow() (slow int) {
+	for _, stored := range m.clocks.Range {
+		c := stored.(*matchClock)
+		c.mu.Lock()
+		if c.speed.Slow() {
+			slow++
+		}
+		c.speed = capacity.MatchSpeed{}
+		c.mu.Unlock()
+	}
+	return slow
 }
 
 // read returns the share of the due ticks that ran in all matches, and in the slowest. Matches that were seen for less

@@ -48,11 +48,9 @@ func (p *Speed) Add(s Step, length time.Duration, interval, ticks float64) bool 
 func (p *Speed) Late() float64 { return float64(p.late) / float64(max(1, p.judged)) }
 
 // Cause returns Server, Bots or Both if the test was too slow, and otherwise "". ticks is the share of the due ticks
-// that ran in the whole test, and load is the server's in that time, or nil.
-func (p *Speed) Cause(ticks float64, load *ServerLoad) Cause {
-	lasting := func(d time.Duration) bool {
-		return d.Round(time.Second) >= slowLeast && float64(d) >= slowShare*float64(p.judged)
-	}
+// that ran in the whole test, and load is the server's in that time, or nil. slowMatches is by MatchSpeed.
+func (p *Speed) Cause(ticks float64, slowMatches int, load *ServerLoad) Cause {
+	lasting := func(d time.Duration) bool { return lasts(d, p.judged) }
 	// A server that runs its ticks in bursts leaves out frames, but no ticks.
 	strained := load != nil && (load.Overloaded || load.TickLate >= p.interval/4)
 	server := p.server
@@ -68,6 +66,39 @@ func (p *Speed) Cause(ticks float64, load *ServerLoad) Cause {
 		return Bots
 	case lasting(min(p.late, server+p.bots)): // each by itself, or only together
 		return Both
+	case slowMatches > 0:
+		return Server
 	}
 	return ""
 }
+
+// lasts reports whether a part of some time is too long for a failover or a hiccup.
+func lasts(part, all time.Duration) bool {
+	return part.Round(time.Second) >= slowLeast && float64(part) >= slowShare*float64(all)
+}
+
+// MatchSpeed judges the ticks of one match, which the figures of all matches together would hide.
+type MatchSpeed struct {
+	all, second played
+	slow        time.Duration // the seconds with too few ticks
+}
+
+// played is how much game time has run in some time.
+type played struct{ ran, took time.Duration }
+
+func (p played) slow() bool { return float64(p.ran) < slowTicks*float64(p.took) }
+
+// Add takes the game time between two frames, and the time between their arrivals.
+func (m *MatchSpeed) Add(ran, took time.Duration) {
+	m.all = played{m.all.ran + ran, m.all.took + took}
+	m.second = played{m.second.ran + ran, m.second.took + took}
+	if m.second.took >= time.Second {
+		if m.second.slow() {
+			m.slow += m.second.took
+		}
+		m.second = played{}
+	}
+}
+
+// Slow reports whether the match has lacked ticks for long. Frames that the network held up make up for their delay.
+func (m *MatchSpeed) Slow() bool { return m.all.slow() && lasts(m.slow, m.all.took) }

@@ -42,7 +42,7 @@ func TestSpeed(t *testing.T) {
 		for range c.seconds {
 			p.Add(c.step, time.Second, interval, c.ticks)
 		}
-		if got := p.Cause(1-(1-c.ticks)*float64(c.seconds)/12, c.load); got != c.want {
+		if got := p.Cause(1-(1-c.ticks)*float64(c.seconds)/12, 0, c.load); got != c.want {
 			t.Errorf("%s: the cause is %q, want %q", name, got, c.want)
 		}
 	}
@@ -55,7 +55,7 @@ func TestServerAndBotsAreSlowByTurns(t *testing.T) {
 		p.Add(Step{Gaps: jerky}, time.Second, 33.3, 0.5)
 	}
 	p.Add(Step{Gaps: smooth}, 12*time.Second, 33.3, 1)
-	if got := p.Cause(0.85, nil); got != Both {
+	if got := p.Cause(0.85, 0, nil); got != Both {
 		t.Errorf("the cause is %q", got)
 	}
 }
@@ -64,7 +64,7 @@ func TestFailoverInAShortTestIsNotSlow(t *testing.T) {
 	var p Speed
 	p.Add(Step{Gaps: smooth}, time.Second, 33.3, 1)
 	p.Add(Step{Gaps: jerky}, time.Second, 33.3, 0.3)
-	if got := p.Cause(0.65, nil); got != "" || p.Late() != 0.5 {
+	if got := p.Cause(0.65, 0, nil); got != "" || p.Late() != 0.5 {
 		t.Errorf("the cause is %q, with late frames in %g of the time", got, p.Late())
 	}
 }

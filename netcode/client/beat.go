@@ -57,10 +57,8 @@ func (l *link) stopBeat() {
 	l.c.turn.Lock()
 	defer l.c.turn.Unlock()
 	l.endQuiet()
-	if p := &l.redundancy.policy; l.welcomed {
-		if l.c.redundantUntil = 0; p.wanted(l.c.now()) {
-			l.c.redundantUntil = p.until
-		}
+	if l.welcomed {
+		l.c.redundantUntil = l.redundancy.policy.inheritance(l.c.now())
 	}
 	if l.beat.stopped = true; l.beat.timer != nil {
 		l.beat.timer.Stop()

@@ -177,6 +177,8 @@ type lossPolicy struct {
 	until      time.Duration // they are wanted before this
 	rest       time.Duration // after the last failure
 	restUntil  time.Duration
+	failedAt   time.Duration
+	lapsed     time.Duration // until, as it was at that failure; 0 once the main connection has outlived it
 }
 
 // message notes the size of a message of the main connection.
@@ -189,6 +191,9 @@ func (p *lossPolicy) message(now time.Duration, size int) {
 
 // frame notes a state frame. There is one every so many ticks, which take interval.
 func (p *lossPolicy) frame(now time.Duration, tick, every uint32, interval time.Duration) {
+	if now-p.failedAt > excusedFor {
+		p.lapsed = 0
+	}
 	next, since := tick == p.tick+every, now-p.arrived
 	if p.gap && next && since < interval/4 {
 		p.stall(now)
@@ -228,8 +233,17 @@ func (p *lossPolicy) failed(now time.Duration) {
 		p.rest = 0
 	}
 	p.rest = min(max(firstRest, 4*p.rest), longestRest)
+	p.failedAt, p.lapsed = now, p.until
 	p.restUntil, p.until, p.lastStall = now+p.rest, 0, 0
 	p.excuse(now + 2*largeFor) // the queue that they have left drains
 }
 
 func (p *lossPolicy) wanted(now time.Duration) bool { return now < p.until && now >= p.restUntil }
+
+// inheritance returns until when the next main connection wants them. A node that dies closes them all, in any order.
+func (p *lossPolicy) inheritance(now time.Duration) time.Duration {
+	if p.wanted(now) {
+		return p.until
+	}
+	return p.lapsed
+}

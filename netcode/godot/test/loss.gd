@@ -16,6 +16,13 @@ static func run(check: Callable) -> void:
 	var next := LossPolicy.new()
 	next.inherit(policy, 70)
 	check.call(next.is_wanted(70) and not next.is_wanted(121), "they outlast a reconnect")
+	var last := LossPolicy.new()
+	next.back_off(80)
+	last.inherit(next, 82)
+	check.call(last.is_wanted(82), "and a failover that closes them before the main connection")
+	next.note_frame(81, 1, 1, 0.03)
+	last.inherit(next, 82)
+	check.call(not last.is_wanted(82), "but not a failure of their own")
 
 	var now := 200.0
 	for rest: int in [20, 80, 320, 1280, 1800, 1800]:

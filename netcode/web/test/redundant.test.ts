@@ -1,7 +1,7 @@
 // Redundant connections open when frames stall, hide the stalls, and end without harm.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { Reorder } from '../src/client/loss.js';
+import { LossPolicy, Reorder } from '../src/client/loss.js';
 import type { Options } from '../src/client/options.js';
 import { copies, frame, pong } from './frames.js';
 import { type FakeSocket, Rig } from './rig.js';
@@ -120,4 +120,19 @@ test('redundant connections open again at once after a reconnect', (t) => {
   link.r.pass(5);
   link.r.join({ redundancy: true }, link.tick + 1);
   assert.equal(link.extras.length, 1 + 3);
+});
+
+test('they open again after a failover that closed them just before the main connection', () => {
+  for (const [lastFrame, wanted] of [[5010, true], [6000, false]] as const) {
+    const policy = new LossPolicy();
+    for (const at of [1000, 2000]) {
+      policy.compared(at, true);
+      policy.compared(at + 100, false);
+    }
+    policy.backOff(5000);
+    policy.noteFrame(lastFrame, 1, 1, 33);
+    const next = new LossPolicy();
+    next.inherit(policy, 7000);
+    assert.equal(next.wanted(7000), wanted);
+  }
 });

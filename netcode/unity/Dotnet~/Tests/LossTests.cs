@@ -40,6 +40,13 @@ internal static class LossTests
         var next = new LossPolicy();
         next.Inherit(policy, 70);
         check(next.IsWanted(70) && !next.IsWanted(121), "they outlast a reconnect");
+        var last = new LossPolicy();
+        next.BackOff(80);
+        last.Inherit(next, 82);
+        check(last.IsWanted(82), "and a failover that closes them before the main connection");
+        next.NoteFrame(81, 1, 1, 0.03);
+        last.Inherit(next, 82);
+        check(!last.IsWanted(82), "but not a failure of their own");
 
         double now = 200;
         foreach (double rest in new[] { 20, 80, 320, 1280, 1800, 1800 })

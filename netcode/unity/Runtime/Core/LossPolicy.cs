@@ -19,6 +19,7 @@ namespace Overtime
 
         private double usualSize, frameAt, excusedUntil, wantedUntil, rest;
         private double lastStall = double.NegativeInfinity, restUntil = double.NegativeInfinity;
+        private double failedAt, lapsed; // what a failure has ended, until the main connection has outlived it
         private double? aheadSince;
         private uint frameTick;
         private bool frameEndedPause;
@@ -26,7 +27,7 @@ namespace Overtime
         /// <summary>Goes on from the policy of the previous connection, which a long drop may have ended.</summary>
         public void Inherit(LossPolicy before, double now)
         {
-            if (before.IsWanted(now)) wantedUntil = before.wantedUntil;
+            wantedUntil = before.IsWanted(now) ? before.wantedUntil : before.lapsed;
         }
 
         /// <summary>Notes the size of a message of the main connection.</summary>
@@ -39,6 +40,7 @@ namespace Overtime
         /// <summary>Notes a state frame. There is one every so many ticks, which take the interval.</summary>
         public void NoteFrame(double now, uint tick, int every, double interval)
         {
+            if (now - failedAt > Excused) lapsed = 0;
             bool follows = tick == (long)frameTick + every;
             double since = now - frameAt;
             if (frameEndedPause && follows && since < interval / 4) NoteStall(now);
@@ -61,6 +63,7 @@ namespace Overtime
         {
             if (now - restUntil > 4 * Calm) rest = 0; // they had worked for long
             rest = Math.Min(Math.Max(FirstRest, 4 * rest), LongestRest);
+            (failedAt, lapsed) = (now, wantedUntil);
             (restUntil, wantedUntil, lastStall) = (now + rest, 0, double.NegativeInfinity);
             Excuse(now, 2 * LargeExcused); // the queue that they have left drains
         }

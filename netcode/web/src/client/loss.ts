@@ -28,10 +28,12 @@ export class LossPolicy {
   private wantedUntil = 0;
   private restMs = 0;
   private restUntil = 0;
+  /** What the last failure has ended, until the main connection has outlived that failure. */
+  private ended = { at: 0, wantedUntil: 0 };
 
   /** Goes on from the policy of the previous connection, which a long drop may have ended. */
   inherit(before: LossPolicy, now: number): void {
-    if (before.wanted(now)) this.wantedUntil = before.wantedUntil;
+    this.wantedUntil = before.wanted(now) ? before.wantedUntil : before.ended.wantedUntil;
   }
 
   /** Notes the size of a message of the main connection. */
@@ -42,6 +44,7 @@ export class LossPolicy {
 
   /** Notes a state frame. There is one every so many ticks, which take intervalMs. */
   noteFrame(now: number, tick: number, every: number, intervalMs: number): void {
+    if (now - this.ended.at > EXCUSED_MS) this.ended.wantedUntil = 0;
     const follows = tick === this.lastFrame.tick + every;
     const since = now - this.lastFrame.at;
     if (this.lastFrame.endedPause && follows && since < intervalMs / 4) this.noteStall(now);
@@ -64,6 +67,7 @@ export class LossPolicy {
     if (now - this.restUntil > 4 * CALM_MS) this.restMs = 0; // they had worked for long
     this.restMs = Math.min(Math.max(FIRST_REST_MS, 4 * this.restMs), LONGEST_REST_MS);
     this.restUntil = now + this.restMs;
+    this.ended = { at: now, wantedUntil: this.wantedUntil };
     this.wantedUntil = 0;
     this.lastStall = -Infinity;
     this.excuse(now, 2 * LARGE_MS); // the queue that they have left drains

@@ -23,12 +23,13 @@ var _last_stall := -INF
 var _wanted_until := 0.0
 var _rest := 0.0
 var _rest_until := -INF
+var _failed_at := 0.0
+var _lapsed := 0.0 # what that failure has ended, until the main connection has outlived it
 
 
 ## Goes on from the policy of the previous connection, which a long drop may have ended.
 func inherit(before: LossPolicy, now: float) -> void:
-	if before.is_wanted(now):
-		_wanted_until = before._wanted_until
+	_wanted_until = before._wanted_until if before.is_wanted(now) else before._lapsed
 
 
 ## Notes the size of a message of the main connection.
@@ -40,6 +41,8 @@ func note_message(now: float, size: int) -> void:
 
 ## Notes a state frame. There is one every so many ticks, which take the interval.
 func note_frame(now: float, tick: int, every: int, interval: float) -> void:
+	if now - _failed_at > EXCUSED:
+		_lapsed = 0.0
 	var follows := tick == _frame_tick + every
 	var since := now - _frame_at
 	if _frame_ended_pause and follows and since < interval / 4:
@@ -67,6 +70,8 @@ func back_off(now: float) -> void:
 		_rest = 0.0
 	_rest = clampf(4 * _rest, FIRST_REST, LONGEST_REST)
 	_rest_until = now + _rest
+	_failed_at = now
+	_lapsed = _wanted_until
 	_wanted_until = 0.0
 	_last_stall = -INF
 	excuse(now, 2 * LARGE_EXCUSED) # the queue that they have left drains

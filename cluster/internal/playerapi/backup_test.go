@@ -66,7 +66,8 @@ func TestBackupUnderWriteLoad(t *testing.T) {
 			cfg := config()
 			n := start(t, cfg)
 			ada := n.player("Ada")
-			match := connect(t)(ada.Quickplay(t.Context(), "")).Match
+			playing := connect(t)(ada.Quickplay(t.Context(), ""))
+			match := playing.Match
 
 			var bans, events atomic.Int64
 			var load sync.WaitGroup
@@ -116,9 +117,11 @@ func TestBackupUnderWriteLoad(t *testing.T) {
 				if rounds < b.rounds {
 					t.Errorf("the match is back at %d of %d rounds", rounds, b.rounds)
 				}
+				playing.disconnect() // or it would find the new node too, and take the seat back
+				<-playing.ended
 				ada.URL = restored.url
-				if again := connect(t)(ada.Quickplay(t.Context(), "")).Match; again != match {
-					t.Errorf("Ada is in %s instead of %s", again, match)
+				if playing = connect(t)(ada.Quickplay(t.Context(), "")); playing.Match != match {
+					t.Errorf("Ada is in %s instead of %s", playing.Match, match)
 				}
 				// The store is a little younger than the match. When the match has caught up, each round counts once.
 				eventually(t, "every round counts once", func() bool {

@@ -57,6 +57,11 @@ type diviner struct {
 	frames int
 	wrong  int // views with the own body elsewhere than it is foreseen
 
+	// With mayLag, corrections of a state that came after skipped frames count, but not their size: on a slow link,
+	// such a state may leave out the player's own body.
+	mayLag    bool
+	last, gap uint32 // the tick of the last state, and by how many it followed the one before
+
 	corrected atomic.Int32 // the length of shifts
 }
 
@@ -66,11 +71,15 @@ func (d *diviner) Think(v game.View, me uint32) game.Input {
 		d.frames++
 		if now, here := d.body(d.c, d.tick); d.tick > v.Tick() && here && now != nil && d.was != nil { // else it died, or came back: nobody foresees that
 			if far := game.Length(now[0]-d.was[0], now[1]-d.was[1]); far > 0 {
+				if d.mayLag && d.gap > 1 {
+					far = 0
+				}
 				d.shifts = append(d.shifts, far)
 				d.corrected.Add(1)
 			}
 		}
 		d.tick = d.c.Target()
+		d.last, d.gap = v.Tick(), v.Tick()-d.last
 		want, _ := d.body(d.c, d.tick-1)
 		v = d.c.ViewAhead(d.rules) // as a person sees it
 		v.Each(arena.KindSelf, func(_ uint32, self []int32) {
@@ -131,6 +140,7 @@ func TestForesight(t *testing.T) {
 				began := time.Now()
 				for i := range 8 {
 					d := &diviner{rules: rulesOf(t, def), Brain: def.Brain(game.BrainSetup{Seed: uint64(i), Hz: def.Hz, Static: static, Skill: 50})}
+					d.mayLag = c.longer != 0
 					all = append(all, d)
 					w := &walker{brain: d}
 					w.onFrame = func(c *client.Client, tick uint32) {

@@ -46,9 +46,11 @@ func playSession(ctx context.Context, cfg client.Config) error {
 func drawnRows(s *client.Session) (rows []object) {
 	for _, kind := range s.Welcome().Kinds {
 		for _, row := range s.Rows(kind.Name) {
-			var values []float64
-			for _, f := range kind.Fields {
-				values = append(values, row.Get(f.Name))
+			values := make([]any, len(kind.Fields))
+			for i, f := range kind.Fields {
+				if values[i] = row.Get(f.Name); f.Text {
+					values[i] = row.Text(f.Name)
+				}
 			}
 			rows = append(rows, object{"id": row.ID, "kind": kind.Name, "values": values})
 		}

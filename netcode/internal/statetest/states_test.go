@@ -187,15 +187,23 @@ func TestSimStates(t *testing.T) {
 	}
 }
 
-// Players with much private traffic get it compressed, through stalls, cuts, failovers and changes of team.
+// Much private traffic adds less to the wire than its size, also through stalls, cuts and failovers.
 func TestSimPrivateTraffic(t *testing.T) {
-	all, _ := play(t, &scenario{
-		seed: 1, subject: 1, seconds: 20, hz: 30, every: 1, editsPerSecond: 4, chatter: true, faults: true,
-		standbyDelay: time.Millisecond, lines: [...]line{fastLine, farLine, thinLine},
-	}, nil)
-	for _, p := range all {
-		if p.wireBytes >= p.messageBytes {
-			t.Errorf("%s: %d bytes on the wire, with %d bytes of messages", p.name, p.wireBytes, p.messageBytes)
+	run := func(chatter, faults bool) []*player {
+		all, _ := play(t, &scenario{
+			seed: 1, subject: 1, seconds: 20, hz: 30, every: 1, editsPerSecond: 4, chatter: chatter, faults: faults,
+			standbyDelay: time.Millisecond, lines: [...]line{fastLine, farLine, thinLine},
+		}, nil)
+		return all[:]
+	}
+	// After a cut, a connection has to earn its window again.
+	for faults, share := range map[bool]float64{false: 0.2, true: 0.9} {
+		silent := run(false, faults)
+		for i, p := range run(true, faults) {
+			if added := float64(p.wireBytes) - float64(silent[i].wireBytes); added > share*float64(p.messageBytes) {
+				t.Errorf("%s, faults %t: %d bytes of messages add %.0f to the wire",
+					p.name, faults, p.messageBytes, added)
+			}
 		}
 	}
 }

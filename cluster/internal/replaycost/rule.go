@@ -13,7 +13,7 @@ import (
 const (
 	// minLogic is the time that the logic of a tick must take. Below it, the replay's small size and its check of
 	// determinism are worth more than the saving.
-	minLogic = 100 * time.Microsecond
+	minLogic = 40 * time.Microsecond
 	// advantage is how many times the time of a difference its logic must take.
 	advantage = 3
 	// maxRate bounds the differences, in bytes a second. A node does not know what its network costs.

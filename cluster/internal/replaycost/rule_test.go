@@ -77,6 +77,7 @@ func TestExpensiveLogicSwitchesWithinSeconds(t *testing.T) {
 	for name, m := range map[string]match{
 		"heavy":      heavy,
 		"physics":    {hz: 30, logic: 200 * µs, diff: 10 * µs, load: 40 * µs, rate: 16_000, size: 2000},
+		"fast core":  {hz: 30, logic: 55 * µs, diff: 13 * µs, load: 95 * µs, rate: 17_000, size: 2000},
 		"one player": heavy.with(func(m *match) { m.free = 9 }),
 		"slow New":   heavy.with(func(m *match) { m.logic, m.load = 12*ms, 20*ms }),
 		"5 Hz":       heavy.with(func(m *match) { m.hz = 5 }),
@@ -125,7 +126,7 @@ func TestOtherMatchesKeepTheReplayAndPayLittle(t *testing.T) {
 }
 
 func TestABusyMachineDoesNotSwitchLightMatches(t *testing.T) {
-	light := match{hz: 30, logic: 75 * µs, diff: 2 * µs, load: 10 * µs, rate: 5000, size: 1000}
+	light := match{hz: 30, logic: minLogic * 3 / 4, diff: 2 * µs, load: 10 * µs, rate: 5000, size: 1000}
 	for seed := range uint64(20) {
 		if o := light.play(time.Hour, busy(seed)); o != (outcome{}) {
 			t.Errorf("seed %d: %+v", seed, o)

@@ -48,7 +48,8 @@ func drawnRows(s *client.Session) (rows []object) {
 		for _, row := range s.Rows(kind.Name) {
 			values := make([]any, len(kind.Fields))
 			for i, f := range kind.Fields {
-				if values[i] = row.Get(f.Name); f.Text {
+				values[i] = row.Get(f.Name)
+				if f.Text {
 					values[i] = row.Text(f.Name)
 				}
 			}

@@ -153,7 +153,7 @@ func TestSimMatchesThatKeepTheReplay(t *testing.T) {
 		create time.Duration
 		size   int
 	}{
-		"light":             {Conditions: simtest.Conditions{Hz: 10, Load: 0.0005}},
+		"light":             {Conditions: simtest.Conditions{Hz: 10, Load: 0.0002}},
 		"large differences": {Conditions: simtest.Conditions{Hz: 10, Load: 0.02, Churn: true}},
 		"large state":       {Conditions: heavy, size: 300 << 10},
 		"slow New":          {Conditions: heavy, create: 5 * time.Millisecond},

@@ -99,7 +99,8 @@ const largeJSON = 10_000
 // game's source, types and behaviour, each with its position, consequence and fix. See Options.Strict, and
 // game/CHECKS.md for the list. To read the source, it runs the go command.
 //
-// It also logs advice, for example if the game does not set Def.Exact.
+// It also logs advice, and what it could not check: a handler whose source it could not follow, and a command that
+// never succeeded. Those fail no test.
 func Check(t testing.TB, def game.Def, o Options) {
 	t.Helper()
 	check(newReporter(t, o), def, o, nil)
@@ -112,7 +113,7 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 	if underDev() {
 		defer limitMemory()()
 	}
-	in := &inspection{}
+	in := &inspection{succeeded: map[string]bool{}}
 	in.readGame(def, o, r.source)
 	r.report(in.found...) // first, because they may explain a panic or an endless loop
 	defer func() {
@@ -132,6 +133,9 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 	}
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, what := range in.unchecked() {
+		t.Logf("game %s: %s", def.Name, what)
 	}
 	if !def.Exact {
 		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
@@ -166,8 +170,8 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 //     is saved and loaded into a new one at random ticks.
 //   - Load returns an error for truncated, extended or random data, and never panics. Data with flipped bits may load.
 //   - If the match is a [game.Seer], a client can predict 200 ms ahead: every field if the player is alone, and
-//     positions among 16 players. Differences caused by randomness, timers and the hidden state of enemies are
-//     tolerated.
+//     positions among 16 players, in new matches and in states that the random matches have reached. Differences
+//     caused by randomness, timers and the hidden state of enemies are tolerated.
 //   - If the match is a [game.Sleeper], nothing happens before NextDeadline while no player is connected.
 //   - Matches can continue from the saved states of every version in Def.Loads.
 //
@@ -181,10 +185,7 @@ func verify(def game.Def, o Options, in *inspection) error {
 		return err
 	}
 	for i := range o.Runs {
-		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name}
-		if !def.Intermission { // else the runs reach later rounds by themselves
-			setup.Round = uint32(i + 1)
-		}
+		setup := runSetup(def, o, i)
 		err := verifyRun(def, setup, o, in)
 		if err == nil {
 			err = verifySleep(def, setup, o)
@@ -194,13 +195,22 @@ func verify(def game.Def, o Options, in *inspection) error {
 		}
 	}
 	if err := verifySight(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name},
-		o); err != nil {
+		o, in); err != nil {
 		return fmt.Errorf("game %s: %w", def.Name, err)
 	}
 	if err := verifySaved(def, o); err != nil {
 		return fmt.Errorf("game %s: %w", def.Name, err)
 	}
 	return nil
+}
+
+// runSetup returns the setup of one of the random matches.
+func runSetup(def game.Def, o Options, run int) game.Setup {
+	setup := game.Setup{Seed: o.Seed + uint64(run), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name}
+	if !def.Intermission { // else the runs reach later rounds by themselves
+		setup.Round = uint32(run + 1)
+	}
+	return setup
 }
 
 // trace is what a first run leaves for the second one to be compared with.

@@ -16,7 +16,7 @@ var packageDir, _ = os.Getwd()
 
 // source is the source code of the package under test; see package sourcecheck.
 type source interface {
-	check(def game.Def, state finding.Symbol) ([]finding.Finding, error)
+	check(def game.Def, state finding.Symbol) (found, unfollowed []finding.Finding, err error)
 	Locate(finding.Finding) finding.Finding
 	Silenced(finding.Finding) bool
 	Enum(finding.Symbol) map[string]string

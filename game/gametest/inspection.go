@@ -2,6 +2,9 @@ package gametest
 
 import (
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -16,7 +19,9 @@ type inspection struct {
 	found  []finding.Finding
 	played game.Match // at the end of the last run
 
-	incomplete error // why some rules have not run
+	incomplete error           // why some rules have not run
+	skipped    []string        // what else is not checked, and why
+	succeeded  map[string]bool // the commands that a handler has accepted
 
 	largeMap string // the first field that is too large for a map
 	entries  int    // of that map
@@ -29,6 +34,26 @@ type inspection struct {
 
 func (in *inspection) add(list []finding.Finding) { in.found = append(in.found, list...) }
 
+func (in *inspection) skip(what string) {
+	if in != nil {
+		in.skipped = append(in.skipped, what)
+	}
+}
+
+// unchecked says what the source check and the runs have left out.
+func (in *inspection) unchecked() []string {
+	m, ok := structs.Inspect(in.played)
+	if !ok {
+		return in.skipped
+	}
+	never := slices.DeleteFunc(slices.Clone(m.CommandNames()), func(name string) bool { return in.succeeded[name] })
+	if len(never) == 0 {
+		return in.skipped
+	}
+	return append(slices.Clip(in.skipped), "these commands never succeeded in the random matches, so what they do is "+
+		"not checked: "+strings.Join(never, ", ")+"; generate valid ones in Options.Commands")
+}
+
 // readGame applies the rules that need no tick. src may be nil.
 func (in *inspection) readGame(def game.Def, o Options, src source) {
 	o, err := o.forGame(def)
@@ -40,7 +65,14 @@ func (in *inspection) readGame(def game.Def, o Options, src source) {
 		return // likewise
 	}
 	if src != nil {
-		in.found, in.incomplete = src.check(s.Def, stateSymbol(s.Match))
+		var unfollowed []finding.Finding
+		in.found, unfollowed, in.incomplete = src.check(s.Def, stateSymbol(s.Match))
+		for _, f := range unfollowed {
+			if f.Line != 0 {
+				f.Problem = fmt.Sprintf("%s:%d: %s", displayPath(f.File), f.Line, f.Problem)
+			}
+			in.skip(f.Problem)
+		}
 	}
 	if _, typed := structs.Inspect(s.Match); !typed && s.Def.TypeInfo != "" {
 		in.incomplete = errors.New("a type of its own wraps its matches; also check the result of Rules.Game")
@@ -53,7 +85,7 @@ func (in *inspection) beginRun(s *Sim) (step func()) {
 	if in == nil {
 		return s.Step
 	}
-	in.observer, in.outputs = &observer{sim: s, refusals: &in.refusals}, nil
+	in.observer, in.outputs = &observer{sim: s, refusals: &in.refusals, succeeded: in.succeeded}, nil
 	return func() {
 		in.observer.step()
 		if s.Def.Exact {

@@ -18,6 +18,8 @@ type observer struct {
 	rounding rounding
 	shots    shots
 	refusals *refusals
+
+	succeeded map[string]bool // by the name of a command
 }
 
 // step runs a tick of the Sim.
@@ -61,6 +63,9 @@ func (w *observer) BeforeRequest(player uint32) { w.refusals.before(w.sim, playe
 
 // Refused implements inspect.Observer.
 func (w *observer) Refused(r inspect.Refusal) { w.refusals.refused(w.sim, r, w.match.HasLiveSaves()) }
+
+// Succeeded implements inspect.Observer.
+func (w *observer) Succeeded(command string) { w.succeeded[command] = true }
 
 // stateSymbol returns the type that has a game's state.
 func stateSymbol(m game.Match) finding.Symbol {

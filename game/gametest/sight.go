@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/predict"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // What See is proven with.
@@ -16,6 +17,11 @@ const (
 	aloneTicks  = 2_000
 	foresights  = 10_000 // in company
 	companySize = 16
+
+	// In a game with commands, predictions also start from states of the random matches: from the end of each, from
+	// its middle, from its first quarter and so on.
+	reachedStates = 6
+	reachedTicks  = 20 // that start a prediction, after each
 
 	// In company, a player who is sent n times so many rows predicts only in every nth tick.
 	rowsPerTurn = 100
@@ -26,7 +32,7 @@ const (
 
 // verifySight checks that a match's See is the inverse of Rows: what a player's client foresees with it comes true. It is played as
 // clients do.
-func verifySight(def game.Def, setup game.Setup, o Options) error {
+func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) error {
 	m, err := def.New(withStatic(def, setup))
 	if err != nil {
 		return err
@@ -35,6 +41,9 @@ func verifySight(def game.Def, setup game.Setup, o Options) error {
 		return nil
 	}
 	personal := personalKinds(def.WithDefaults(), setup)
+	typed, onStructs := structs.Inspect(m)
+	commands := o.Commands != nil || onStructs && len(typed.CommandNames()) > 0
+	var compared, strays bool
 	for _, players := range slices.Compact([]int{1, min(companySize, setup.Seats)}) {
 		if players > 1 && o.Contact {
 			continue
@@ -42,14 +51,35 @@ func verifySight(def game.Def, setup game.Setup, o Options) error {
 		f := &foresight{def: def.WithDefaults(), alone: players == 1, ticks: max(1, aheadMS*setup.Hz/1000)}
 		f.tolerance, f.tallies, f.rows = int64(o.Tolerance), map[column]*tally{}, map[uint8]int{}
 		f.personal, f.census = personal, census{actors: map[uint8]bool{}, states: map[cell][]int32{}}
-		if err := f.run(setup, players); err != nil {
+		err := f.run(setup, players)
+		if err == nil && commands {
+			err = f.runReached(o)
+		}
+		if err == nil && f.alone && def.TypeInfo != "" && f.repeats && !f.stores {
+			err = errors.New("the field that is tagged input is always zero, so no input is repeated: store the " +
+				"input in it at the start of the input handler")
+		}
+		if err != nil {
 			who := "one player"
 			if players > 1 {
 				who = fmt.Sprint(players, " players")
 			}
 			return fmt.Errorf("client-side prediction with %s: %w", who, err)
 		}
+		compared, strays = compared || len(f.rows) > 0, strays || f.strays
 	}
+	switch {
+	case compared:
+		return nil
+	case def.TypeInfo == "":
+		return errors.New("client-side prediction: the match's See never marks the player's own row (Sight.Mine), " +
+			"so nothing is predicted")
+	case strays || !commands:
+		return errors.New("client-side prediction: no player ever has an element of their own in a field tagged " +
+			"predict, so nothing is predicted: add one, and set its field that is tagged player or owner to their number")
+	}
+	in.skip("prediction is not checked, because no random match got an element in a field tagged predict; " +
+		"generate commands that get further in Options.Commands")
 	return nil
 }
 
@@ -83,6 +113,8 @@ type foresight struct {
 
 	repeats, stores bool // See has called Sight.Repeat, and has done so with an input that is not zero
 
+	strays bool // a predicted list has had elements, while no player had one
+
 	personal map[uint8]int // see personalKinds
 	census
 }
@@ -113,41 +145,103 @@ func (f *foresight) run(setup game.Setup, players int) error {
 			}
 			setup.Seed++
 		}
-		f.step()
-		if len(f.past) <= f.ticks {
-			continue
+		if err := f.advance(); err != nil {
+			return err
 		}
-		for _, p := range f.sim.Players {
-			if err := f.compare(p.Number); err != nil {
-				return fmt.Errorf("tick %d: %w", f.sim.Tick, err)
-			}
-		}
-		if f.past[0].sights != nil {
-			f.observe(f.def.Kinds, f.past[0].rows, f.past[f.ticks].rows)
-		}
-		f.past = f.past[1:]
 	}
-	switch {
-	case f.alone && f.repeats && !f.stores && f.def.TypeInfo != "":
-		return errors.New("the field that is tagged input is always zero, so no input is repeated: store the input " +
-			"in it at the start of the input handler")
-	case len(f.rows) > 0:
-		return f.checkTallies()
-	case f.def.TypeInfo != "":
-		return errors.New(`no player ever has an element of their own in a field tagged predict, so nothing is ` +
-			`predicted: set the element's field that is tagged player or owner to their number`)
-	}
-	return errors.New("the match's See never marks the player's own row (Sight.Mine), so nothing is predicted")
+	return f.checkTallies()
 }
 
-func (f *foresight) begin(setup game.Setup, players int) (err error) {
-	if f.sim, err = New(f.def, setup); err != nil {
-		return err
+// runReached predicts from states that the random matches have reached with their commands.
+func (f *foresight) runReached(o Options) error {
+	for i := range o.Runs * reachedStates {
+		setup := runSetup(f.def, o, i/reachedStates)
+		if err := f.beginReached(setup, o, o.Ticks>>(i%reachedStates)); err != nil {
+			return err
+		}
+		for end := f.sim.Tick + uint32(f.ticks+reachedTicks); f.sim.Tick < end && !f.sim.Ended; {
+			if err := f.advance(); err != nil {
+				return fmt.Errorf("after random commands, seed %d: %w", setup.Seed, err)
+			}
+		}
 	}
-	f.past, f.before, f.empty, f.stride = nil, map[rowKey][]int32{}, nil, 0
+	return f.checkTallies()
+}
+
+// advance runs a tick, and compares it with the predictions that end there.
+func (f *foresight) advance() error {
+	if f.step(); len(f.past) <= f.ticks {
+		return nil
+	}
+	for _, p := range f.sim.Players {
+		if err := f.compare(p.Number); err != nil {
+			return fmt.Errorf("tick %d: %w", f.sim.Tick, err)
+		}
+	}
+	if f.past[0].sights != nil {
+		f.observe(f.def.Kinds, f.past[0].rows, f.past[f.ticks].rows)
+	}
+	f.past = f.past[1:]
+	if m, ok := structs.Inspect(f.sim.Match); ok && len(f.rows) == 0 {
+		f.strays = f.strays || m.HasPredicted()
+	}
+	return nil
+}
+
+// follow makes a match the one that is predicted.
+func (f *foresight) follow(s *Sim) (err error) {
+	f.sim, f.past = s, nil
+	f.before, f.empty = map[rowKey][]int32{}, nil
+	f.stride = 0
 	clear(f.states)
 	if f.player, err = predict.New(f.def, f.publicSetup()); err != nil {
 		return fmt.Errorf("with the settings that players are sent (Def.PublicSettings): %w", err)
+	}
+	return nil
+}
+
+// beginReached repeats some ticks of a random match. Then its players only give input. For a check of one player, all
+// but the first leave, because a game may need several to start.
+func (f *foresight) beginReached(setup game.Setup, o Options, ticks int) error {
+	s, err := New(f.def, setup)
+	if err != nil {
+		return err
+	}
+	d := newDriver(setup.Seed, o)
+	for range ticks {
+		d.drive(s)
+		s.Step()
+	}
+	playing := 0
+	for _, p := range slices.Clone(s.Players) {
+		if p.Spectator || !p.Online || f.alone && playing > 0 {
+			s.Leave(p.Number)
+			continue
+		}
+		playing++
+		random := &presser{rand: d.rand, axes: s.axes()}
+		random.press()
+		if s.Drive(p.Number, random); !f.alone && d.brains[p.Number] != nil {
+			s.Drive(p.Number, d.brains[p.Number])
+		}
+	}
+	if err := f.follow(s); err != nil {
+		return err
+	}
+	for !s.Ended && (f.stride == 0 || s.Tick%f.stride != 0) { // until the rows' motion is known
+		f.step()
+	}
+	f.past = nil
+	return nil
+}
+
+func (f *foresight) begin(setup game.Setup, players int) error {
+	s, err := New(f.def, setup)
+	if err != nil {
+		return err
+	}
+	if err := f.follow(s); err != nil {
+		return err
 	}
 	for i := range players {
 		if f.def.Brain != nil && !f.alone {
@@ -414,13 +508,17 @@ type presser struct {
 
 func (p *presser) Think(game.View, uint32) game.Input {
 	if p.rand.Chance(1, 10) {
-		p.in = game.Input{Buttons: uint16(p.rand.IntN(1 << 16))}
-		for i := range p.axes {
-			*p.in.Axis(i) = int16(p.rand.Range(-32768, 32767))
-		}
-		if p.rand.Chance(1, 4) {
-			p.in.Buttons = 0
-		}
+		p.press()
 	}
 	return p.in
+}
+
+func (p *presser) press() {
+	p.in = game.Input{Buttons: uint16(p.rand.IntN(1 << 16))}
+	for i := range p.axes {
+		*p.in.Axis(i) = int16(p.rand.Range(-32768, 32767))
+	}
+	if p.rand.Chance(1, 4) {
+		p.in.Buttons = 0
+	}
 }

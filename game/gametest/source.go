@@ -28,6 +28,7 @@ func loadSource() (source, error) {
 
 type checkedSource struct{ *sourcecheck.Source }
 
-func (s checkedSource) check(def game.Def, state finding.Symbol) ([]finding.Finding, error) {
-	return s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact})
+func (s checkedSource) check(def game.Def, state finding.Symbol) (found, unfollowed []finding.Finding, err error) {
+	r, err := s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact, OnStructs: def.TypeInfo != ""})
+	return r.Findings, r.Unfollowed, err
 }

@@ -38,10 +38,14 @@ func (m *match) beforeRequest(player uint32) {
 }
 
 func (m *match) afterRequest(h *callback, err error) {
-	if m.observer != nil && err != nil {
+	switch {
+	case m.observer == nil:
+	case err != nil:
 		m.observer.Refused(inspect.Refusal{
 			What: h.title(), Handler: h.declared, Err: err, ChangedTimers: len(m.deferred.Timers) != m.timersBefore,
 		})
+	case h.trigger == onCommand:
+		m.observer.Succeeded(h.name)
 	}
 }
 
@@ -169,6 +173,18 @@ func (m *match) Position(player uint32) (x, y float64, ok bool) {
 		})
 	}
 	return x, y, ok
+}
+
+// HasPredicted implements inspect.Match.
+func (m *match) HasPredicted() (found bool) {
+	at := make(cursor, m.layout.depth)
+	at[0].value = m.state
+	m.layout.root.walk(func(t *table) {
+		if t.predict && !found {
+			t.each(at, func() { found = true })
+		}
+	})
+	return found
 }
 
 // symbolAt returns the last field with a show tag on a path such as Match.Players[].X.

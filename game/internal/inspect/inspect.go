@@ -27,6 +27,8 @@ type Match interface {
 	VisitRounded(visit func(f *Rounded, element uint64, steps, rounded float64))
 	// HasLiveSaves reports whether the players' saves are part of the state.
 	HasLiveSaves() bool
+	// HasPredicted reports whether a field that is tagged predict has an element.
+	HasPredicted() bool
 	// Position returns where the element of a player is. ok is false if they have none with a position.
 	Position(player uint32) (x, y float64, ok bool)
 
@@ -86,6 +88,8 @@ type Observer interface {
 	BeforeRequest(player uint32)
 	// Refused follows if it has.
 	Refused(r Refusal)
+	// Succeeded follows the handler of a command that has returned no error.
+	Succeeded(command string)
 	// Saw reports a call of structs.Saw for an element that the player's client interpolates. pressed says whether
 	// their input has any button down.
 	Saw(player uint32, pressed bool)

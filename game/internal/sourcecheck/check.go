@@ -22,6 +22,14 @@ type Game struct {
 	Name  string         // Def.Name
 	State finding.Symbol // the S of structs.Rules[S], or the type that implements game.Match
 	Exact bool           // Def.Exact, which enables the rules that only concern determinism
+
+	OnStructs bool // it is made from a structs.Rules
+}
+
+// A Report is the result of [Source.Check]. Its files are absolute.
+type Report struct {
+	Findings   []finding.Finding // sorted by position, including those that are [Source.Silenced]
+	Unfollowed []finding.Finding // the handlers that no rule has read; only Problem and the position are set
 }
 
 // checker holds the state of one call of Check.
@@ -35,10 +43,13 @@ type checker struct {
 	changed   map[*function][]change  // the results of changes
 	followed  map[ast.Expr]bool       // by the current search for the uses of a list or pointer
 	findings  []finding.Finding
+
+	unfollowed []finding.Finding
 }
 
 var steps = []func(*checker){
 	(*checker).findLogic,
+	(*checker).findUnfollowed,
 	(*checker).checkCalls,
 	(*checker).checkGlobals,
 	(*checker).checkOutsideWrites,
@@ -60,11 +71,10 @@ var steps = []func(*checker){
 	(*checker).checkRewinds,
 }
 
-// Check returns the findings in the logic of g, sorted by position, including those that are [Source.Silenced]. Their
-// files are absolute. A game that is not in the source has none.
+// Check applies the rules to the logic of g. A game that is not in the source has no findings.
 //
 // The error reports the first panic of a rule, which is no fault of the game. The other rules still run.
-func (s *Source) Check(g Game) (_ []finding.Finding, err error) {
+func (s *Source) Check(g Game) (_ Report, err error) {
 	c := &checker{
 		Source: s, game: g,
 		arguments: map[*types.Var][]source{}, changed: map[*function][]change{}, followed: map[ast.Expr]bool{},
@@ -83,7 +93,8 @@ func (s *Source) Check(g Game) (_ []finding.Finding, err error) {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Rule, b.Rule))
 	}
 	slices.SortStableFunc(c.findings, compare)
-	return slices.CompactFunc(c.findings, func(a, b finding.Finding) bool { return compare(a, b) == 0 }), err
+	c.findings = slices.CompactFunc(c.findings, func(a, b finding.Finding) bool { return compare(a, b) == 0 })
+	return Report{Findings: c.findings, Unfollowed: c.unfollowed}, err
 }
 
 // report adds a finding at n. The problem continues a sentence that begins with the name of f.

@@ -24,11 +24,11 @@ func games(t *testing.T) *Source {
 func run(t *testing.T, s *Source, state string, exact bool) []finding.Finding {
 	t.Helper()
 	symbol := finding.Symbol{Package: s.root.ImportPath, Type: state}
-	findings, err := s.Check(Game{Name: strings.ToLower(state), State: symbol, Exact: exact})
+	report, err := s.Check(Game{Name: strings.ToLower(state), State: symbol, Exact: exact})
 	if err != nil {
 		t.Errorf("%s: %v", state, err)
 	}
-	return findings
+	return report.Findings
 }
 
 func TestRules(t *testing.T) {
@@ -118,9 +118,9 @@ func TestPanicOfRule(t *testing.T) {
 	original := steps
 	defer func() { steps = original }()
 	steps = slices.Insert(slices.Clone(steps), 1, func(*checker) { panic("broken rule") })
-	findings, err := games(t).Check(Game{State: finding.Symbol{Package: "main", Type: "Calls"}})
-	if len(findings) == 0 || err == nil || !strings.Contains(err.Error(), "broken rule") {
-		t.Errorf("got %d findings and the error %v", len(findings), err)
+	report, err := games(t).Check(Game{State: finding.Symbol{Package: "main", Type: "Calls"}})
+	if len(report.Findings) == 0 || err == nil || !strings.Contains(err.Error(), "broken rule") {
+		t.Errorf("got %d findings and the error %v", len(report.Findings), err)
 	}
 }
 

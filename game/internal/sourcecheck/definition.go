@@ -19,6 +19,9 @@ type definition struct {
 	handlers    map[string][]*function           // by field, method or constructor, such as "structs.Timer"
 }
 
+// notLogic lists the fields of a structs.Rules or a game.Def that hold no game logic.
+const notLogic = "Def Bot Brain Messages Result TypeScript ClientTypes"
+
 // A setting gives a value to a field of a structs.Rules or a game.Def.
 type setting struct {
 	field string
@@ -121,7 +124,7 @@ func (c *checker) findLogic() {
 		if c.constant(s.value) == "true" && c.applies(s.value) {
 			c.enabled[s.field] = true
 		}
-		if among(s.field, "Def Bot Brain Messages Result TypeScript ClientTypes") {
+		if among(s.field, notLogic) {
 			continue
 		}
 		for _, e := range c.values(s.value) {

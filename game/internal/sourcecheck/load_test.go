@@ -62,18 +62,18 @@ func TestLoadAndSilence(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []line
-		findings, err := s.Check(Game{State: finding.Symbol{Package: "app_test", Type: "Match"}, Exact: true})
+		report, err := s.Check(Game{State: finding.Symbol{Package: "app_test", Type: "Match"}, Exact: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, f := range findings {
+		for _, f := range report.Findings {
 			if !s.Silenced(f) {
 				got = append(got, line{filepath.Base(f.File), f.Line})
 			}
 		}
 		want := []line{{"app.go", 3}, {"lib.go", 6}, {"lib.go", 11}}
-		if len(findings) != 6 || !slices.Equal(got, want) {
-			t.Errorf("got %v of %d findings, want %v of 6", got, len(findings), want)
+		if len(report.Findings) != 6 || !slices.Equal(got, want) {
+			t.Errorf("got %v of %d findings, want %v of 6", got, len(report.Findings), want)
 		}
 	}
 	t.Run("replaced", check)

@@ -1,0 +1,93 @@
+package gametest_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// village has a lobby. Its figures appear by the command start, which needs two players.
+type village struct {
+	Started bool       `show:"all"`
+	Figures []villager `show:"predict"`
+	Storm   bool
+}
+
+type villager struct {
+	Number uint32 `show:"player"`
+	X      int32  `show:"linear"`
+	Steps  int32  `show:"own"`
+}
+
+func villageWith(mistake string) game.Def {
+	start := func(m *village, t *structs.Tick, _ uint32, password string) error {
+		if m.Started || len(t.Players) < 2 || mistake == "password" && password != "open sesame" {
+			return errors.New("not now")
+		}
+		m.Started = true
+		for _, p := range t.Players {
+			if mistake == "wrong number" {
+				p.Number += 1000
+			}
+			m.Figures = append(m.Figures, villager{Number: p.Number})
+		}
+		return nil
+	}
+	storm := func(m *village, _ *structs.Tick, _ uint32, _ struct{}) error {
+		m.Storm = true
+		return nil
+	}
+	move := func(m *village, _ *structs.Tick, number uint32, in struct{ X float64 }) {
+		for i := range m.Figures {
+			f := &m.Figures[i]
+			if f.Number == number && (mistake != "hidden movement" || !m.Storm) {
+				f.X += int32(8 * in.X)
+			}
+			if f.Number == number && (mistake != "hidden count" || !m.Storm) {
+				f.Steps++
+			}
+		}
+	}
+	return ruled(structs.Rules[village]{
+		Def: game.Def{Seats: 4},
+		Leave: func(m *village, _ *structs.Tick, number uint32) {
+			m.Figures = slices.DeleteFunc(m.Figures, func(f villager) bool { return f.Number == number })
+		},
+		Input:    structs.Input(move),
+		Commands: []structs.Handler[village]{structs.Command("start", start), structs.Command("storm", storm)},
+	})
+}
+
+func TestPredictionBeyondTheLobby(t *testing.T) {
+	t.Parallel()
+	for mistake, want := range map[string]string{
+		"": "", "password": "", "hidden movement": "the field Storm", "hidden count": "the field Storm",
+		"wrong number": "no player ever has an element",
+	} {
+		for _, contact := range []bool{false, true} {
+			err := gametest.Verify(villageWith(mistake), gametest.Options{Runs: 1, Ticks: 100, Contact: contact})
+			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				t.Errorf("mistake %q, contact %v: got %v, want %q", mistake, contact, err, want)
+			}
+		}
+	}
+}
+
+func TestWhatIsNotCheckedIsLogged(t *testing.T) {
+	t.Parallel()
+	c := checked(t, villageWith("password"), true)
+	c.expect(t)
+	for _, want := range []string{"prediction is not checked", "is not checked: start;"} {
+		if !strings.Contains(c.log, want) {
+			t.Errorf("the log lacks %q:\n%s", want, c.log)
+		}
+	}
+	if c = checked(t, villageWith(""), true); strings.Contains(c.log, "not checked") {
+		t.Errorf("a game that is fully checked logs:\n%s", c.log)
+	}
+}

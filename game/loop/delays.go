@@ -24,12 +24,15 @@ type delays struct {
 	excused time.Duration // of such a wait: what the standby needs for slow ticks
 
 	worst, until time.Duration // see disturbance
+	settled      time.Duration // from when the clients' screens have caught up with all delays, however short
 }
 
 // disturb notes a delay that has ended at a time.
 func (d *delays) disturb(delay, at time.Duration) {
+	end := at + min(delay, afterDelay) + afterDelay
+	d.settled = max(d.settled, end)
 	if before := d.disturbance(at); delay >= max(leastDisturbance, before/2) {
-		d.worst, d.until = max(before, delay), max(d.until, at+min(delay, afterDelay)+afterDelay)
+		d.worst, d.until = max(before, delay), max(d.until, end)
 	}
 }
 

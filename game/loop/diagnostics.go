@@ -279,6 +279,9 @@ func (o *observer) measure(s *observedSeat, now int64, at time.Duration) {
 		ping = min(ping, cmp.Or(s.ping, max(0, ping-disturbed.Milliseconds())))
 	}
 	s.ping = cmp.Or(ping, s.ping)
+	if at < o.delays.settled {
+		h.corrected = 0
+	}
 	if ping+int64(h.corrected)+int64(h.refused) > 0 {
 		s.Measure(now, ping, int64(h.corrected), int64(h.refused))
 		o.note(routineNews)

@@ -30,6 +30,36 @@ func startClaims(t *testing.T) *claimTest {
 	return &claimTest{t, m, enter(t, m, "a", who("a"))}
 }
 
+func TestClaimsDoNotCountWhileTheNodeIsLate(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startTest(t, diagnosed)
+		wait(100)
+		c := &claimTest{t, m, enter(t, m, "a", who("a"))}
+		honest := func(ticks int) {
+			for range ticks {
+				c.lag(3)
+			}
+		}
+		counted := func() (n int64) {
+			for _, x := range logOf(t, m).Players[0].Intervals {
+				n += x.Corrected
+			}
+			return n
+		}
+		honest(30)
+		m.Look(func(uint32, game.Match) { time.Sleep(110 * time.Millisecond) })
+		honest(10)
+		c.lag(7)
+		if honest(150); counted() != 0 || m.cfg.Stats.Corrected.Load() == 0 {
+			t.Errorf("%d of %d claims after a late tick count", counted(), m.cfg.Stats.Corrected.Load())
+		}
+		c.lag(7)
+		if honest(60); counted() != 1 {
+			t.Errorf("%d claims count on a node that is on time, want 1", counted())
+		}
+	})
+}
+
 func TestUntrueScreenIsCorrectedAlsoAfterAReconnect(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		c := startClaims(t)

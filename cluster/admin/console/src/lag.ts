@@ -59,7 +59,7 @@ function legend(): HTMLElement {
     key.dataset['cause'] = cause;
     return key;
   });
-  return el('p', 'legend', el('small', '', 'Ping'), ...keys);
+  return el('p', 'legend', el('small', '', 'Ping'), ...keys, el('small', 'change', 'Change of node'));
 }
 
 function section(d: Diagnostics, subject: Subject, at: number | undefined, pick: (time: number) => void): HTMLElement {

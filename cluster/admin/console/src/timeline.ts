@@ -62,6 +62,11 @@ export interface View {
   playerHash(id: string): string;
 }
 
+/** A view with the moments at which the match came to another node, which every lane marks. */
+interface Marked extends View {
+  changes: Incident[];
+}
+
 const LANE = 44; // px
 const MOST_LANES = 50;
 const STEPS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 10_800, 21_600, 43_200, 86_400, 172_800]; // s
@@ -101,8 +106,13 @@ function marks(v: View): number[] {
   return list;
 }
 
-function lane(v: View, name: string, label: (Node | string)[], height: number, shapes: SVGElement[]): HTMLElement {
+function lane(v: Marked, name: string, label: (Node | string)[], height: number, shapes: SVGElement[]): HTMLElement {
   const svg = shape('svg', { height, role: 'img', 'aria-label': name }, ...marks(v).map((t) => rule(v, t)), ...shapes);
+  for (const x of v.changes.filter((x) => visible(v, x))) {
+    const mark = rule(v, Date.parse(x.to), { class: 'change' });
+    mark.append(shape('title', {}, `${clock(x.from)} ${x.text}`));
+    svg.append(mark);
+  }
   if (v.asked !== undefined) svg.append(rule(v, v.asked, { class: 'asked' }));
   svg.addEventListener('click', (e) => {
     const box = svg.getBoundingClientRect();
@@ -126,15 +136,15 @@ const incidentBars = (v: View, list: Incident[], height: number): SVGElement[] =
 const notes = (...counts: [number, string][]): string =>
   counts.filter(([n]) => n > 0).map(([n, what]) => count(n, what)).join(' · ');
 
-function matchLane(v: View, d: Diagnostics): HTMLElement {
-  const changes = d.incidents.filter((x, i) => x.node && !(i === 0 && x.from === x.to));
+function matchLane(v: Marked, d: Diagnostics): HTMLElement {
+  const { changes } = v;
   const delays = d.incidents.filter((x) => !x.node);
   const about = notes([d.slow_ticks, 'slow tick'], [d.late_ticks, 'late tick'], [changes.length, 'node change']);
   return lane(v, 'Ticks and nodes', [el('b', '', 'Ticks and nodes'), el('small', '', about || 'on time')], LANE / 2,
     incidentBars(v, [...delays, ...changes], LANE / 2));
 }
 
-function playerLane(v: View, p: DiagnosedPlayer): HTMLElement {
+function playerLane(v: Marked, p: DiagnosedPlayer): HTMLElement {
   const shown = p.intervals.filter((x) => visible(v, x));
   const highest = Math.max(0, ...shown.map((x) => x.max_ping_ms));
   const height = (ping: number): number => Math.max(1, ((LANE - 14) * ping) / Math.max(150, highest));
@@ -170,7 +180,8 @@ function incidentList(v: View, d: Diagnostics, players: DiagnosedPlayer[]): HTML
 }
 
 /** Draws a match. Of a crowd, it draws those with the most incidents. */
-export function timeline(d: Diagnostics, v: View): HTMLElement {
+export function timeline(d: Diagnostics, view: View): HTMLElement {
+  const v = { ...view, changes: d.incidents.filter((x, i) => x.node && !(i === 0 && x.from === x.to)) };
   const trouble = (p: DiagnosedPlayer): number => p.incidents.filter((x) => visible(v, x)).length;
   const players = d.players.length <= MOST_LANES ? d.players
     : [...d.players].sort((a, b) => trouble(b) - trouble(a)).slice(0, MOST_LANES);

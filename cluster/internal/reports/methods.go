@@ -5,5 +5,14 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-// The method that nodes call on each other.
-var recentMethod = peers.Declare[store.ReportQuery, []store.Report]("reports")
+// The methods that nodes call on each other.
+var (
+	recentMethod = peers.Declare[store.ReportQuery, []store.Report]("reports")
+	closeMethod  = peers.Declare[closeRequest, struct{}]("close-report")
+)
+
+// closeRequest has the arguments of store.Store.CloseReport.
+type closeRequest struct {
+	ID     string
+	Closed int64
+}

@@ -44,13 +44,22 @@ func (m *recent) find(q store.ReportQuery) (list []store.Report) {
 		if q.ID == "" {
 			r.Diagnostics = nil
 		}
-		if (q.ID == "" || r.ID == q.ID) && (q.Match == "" || r.Match == q.Match) &&
-			(len(q.Players) == 0 || slices.Contains(q.Players, r.Player.ID)) &&
-			(q.AfterID == "" || r.Created < q.AfterTime || r.Created == q.AfterTime && r.ID < q.AfterID) {
+		if q.Selects(r) && (len(q.Players) == 0 || slices.Contains(q.Players, r.Player.ID)) {
 			list = append(list, r)
 		}
 	}
 	return newest(list, q.Limit)
+}
+
+// close is store.Store.CloseReport.
+func (m *recent) close(id string, closed int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for i := range m.list {
+		if r := &m.list[i]; r.ID == id && (r.Closed == 0 || closed == 0) {
+			r.Closed = closed
+		}
+	}
 }
 
 // has reports whether a report names one of some players.

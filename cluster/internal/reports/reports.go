@@ -218,6 +218,10 @@ func (s *Service) Methods() []peers.Handler {
 		peers.Handle(recentMethod, func(_ context.Context, _ string, q store.ReportQuery) ([]store.Report, error) {
 			return s.recent.find(q), nil
 		}),
+		peers.Handle(closeMethod, func(_ context.Context, _ string, in closeRequest) (struct{}, error) {
+			s.recent.close(in.ID, in.Closed)
+			return struct{}{}, nil
+		}),
 	}
 }
 
@@ -230,7 +234,18 @@ func (s *Service) find(ctx context.Context, q store.ReportQuery) (list []store.R
 			silent = append(silent, "store")
 		}
 	}
-	return newest(slices.Concat(parts...), q.Limit), silent
+	// Nodes of v0.7.0 ignore the query's newer fields.
+	list = slices.DeleteFunc(slices.Concat(parts...), func(r store.Report) bool { return !q.Selects(r) })
+	return newest(list, q.Limit), silent
+}
+
+// setClosed is store.Store.CloseReport for the store and all nodes. It has no effect where that has yet to be upgraded.
+func (s *Service) setClosed(ctx context.Context, id string, closed int64) error {
+	peers.CallAll(ctx, s.cfg.Peers, closeMethod, closeRequest{id, closed})
+	if !s.usesStore() || !s.cfg.DB.Store.CanCloseReports() {
+		return nil
+	}
+	return s.cfg.DB.Write(ctx, func(ctx context.Context) error { return s.cfg.DB.Store.CloseReport(ctx, id, closed) })
 }
 
 // newest sorts reports like store.Store.Reports, and returns the first ones without repeats.

@@ -17,7 +17,11 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-var errNoReport = httpapi.NewProblem(http.StatusNotFound, "no-such-report", "the report is unknown, or has expired")
+var (
+	errNoReport    = httpapi.NewProblem(http.StatusNotFound, "no-such-report", "the report is unknown, or has expired")
+	errUnconfirmed = httpapi.NewProblem(http.StatusConflict, "upgrade-unconfirmed",
+		"reports can be closed once the upgrade is confirmed with --confirm-format")
+)
 
 // Routes are the operations of the admin API about reports.
 func (s *Service) Routes() []admin.Route {
@@ -29,6 +33,10 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("reviewReport", "POST /v1/reports/{id}/review", http.StatusOK,
 			"Sign a link to the replay of a report, which shows the reported player's screen", s.review).
 			Fails(errNoReport, replays.ErrNoReplay, admin.ErrUnreachable),
+		admin.Op("closeReport", "POST /v1/reports/{id}/close", http.StatusOK,
+			"Mark a report as dealt with", s.close).Fails(errNoReport, errUnconfirmed, admin.ErrUnreachable),
+		admin.Op("reopenReport", "DELETE /v1/reports/{id}/close", http.StatusOK,
+			"Open a closed report again", s.reopen).Fails(errNoReport, errUnconfirmed, admin.ErrUnreachable),
 	}
 }
 
@@ -40,6 +48,7 @@ type Report struct {
 	Created time.Time `json:"created"`
 	Reason  string    `json:"reason" doc:"the code that the client has sent"`
 	Text    string    `json:"text" doc:"the reporter's words, which may look like markup; empty after their deletion"`
+	Closed  time.Time `json:"closed,omitzero" doc:"when an operator has closed it; absent while it is open"`
 
 	Player       string `json:"player_id" doc:"who is reported; empty after their deletion"`
 	PlayerName   string `json:"player_name"`
@@ -50,11 +59,15 @@ type Report struct {
 }
 
 func show(r store.Report) Report {
-	return Report{
+	out := Report{
 		ID: r.ID, Match: r.Match, Game: r.Game, Created: time.UnixMilli(r.Created).UTC(), Reason: r.Reason,
 		Text: r.Text, Player: r.Player.ID, PlayerName: r.Player.Name,
 		Reporter: r.Reporter.ID, ReporterName: r.Reporter.Name,
 	}
+	if r.Closed != 0 {
+		out.Closed = time.UnixMilli(r.Closed).UTC()
+	}
+	return out
 }
 
 // showWhole is show with the diagnostics.
@@ -72,6 +85,9 @@ func showWhole(r store.Report) Report {
 type listIn struct {
 	Player string `query:"player" max:"64" pattern:"^[!-~]*$" doc:"any id of the reported player"`
 	Match  string `query:"match" max:"64" pattern:"^[!-~]*$" doc:"match id"`
+	Game   string `query:"game" max:"64" pattern:"^[!-~]*$"`
+	Reason string `query:"reason" max:"64" pattern:"^[!-~]*$" doc:"the code that the client has sent"`
+	Status string `query:"status" pattern:"^(open|closed)?$" doc:"open or closed; default: both"`
 	After  string `query:"after" pattern:"^([0-9]{1,18}-[0-9a-f]{32})?$" doc:"cursor: next of the previous page"`
 	Limit  int    `query:"limit" min:"1" max:"100" default:"20"`
 }
@@ -85,7 +101,8 @@ type reportList struct {
 
 func (s *Service) list(c *admin.Call, in listIn) (reportList, error) {
 	limit := cmp.Or(in.Limit, 20)
-	q := store.ReportQuery{Match: in.Match, Limit: limit + 1}
+	q := store.ReportQuery{Match: in.Match, Game: in.Game, Reason: in.Reason, Limit: limit + 1}
+	q.Open, q.Closed = in.Status == "open", in.Status == "closed"
 	if in.Player != "" {
 		q.Players = s.ids(c, in.Player)
 	}
@@ -116,6 +133,24 @@ func (s *Service) get(c *admin.Call, in getIn) (Report, error) {
 		return Report{}, peers.Unavailable("no answer from %s", strings.Join(silent, ", "))
 	}
 	return Report{}, errNoReport
+}
+
+func (s *Service) close(c *admin.Call, in getIn) (Report, error) {
+	return s.change(c, in, time.Now().UnixMilli())
+}
+
+func (s *Service) reopen(c *admin.Call, in getIn) (Report, error) { return s.change(c, in, 0) }
+
+// change reads the report back, because only that shows whether the node or the store that has it could close it.
+func (s *Service) change(c *admin.Call, in getIn, closed int64) (Report, error) {
+	if err := s.setClosed(c, in.ID, closed); err != nil {
+		return Report{}, err
+	}
+	r, err := s.get(c, in)
+	if err == nil && r.Closed.IsZero() != (closed == 0) {
+		return Report{}, errUnconfirmed
+	}
+	return r, err
 }
 
 func (s *Service) review(c *admin.Call, in getIn) (replays.ReplayLink, error) {

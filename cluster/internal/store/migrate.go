@@ -167,7 +167,7 @@ func (c *conn) checkSchema() {
 
 // holdSchema must precede statements that differ between schemas, since another node may confirm the upgrade at any
 // time. It holds for the transaction, or else for the next statement: the migration begins by locking the table that
-// checkSchema reads. The schemas after PreviousSchema have the same statements.
+// checkSchema reads. The statements of schema 6 also work in later ones.
 func (c *conn) holdSchema() {
 	if c.schema == PreviousSchema {
 		c.checkSchema()

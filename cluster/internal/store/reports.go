@@ -24,6 +24,8 @@ type Report struct {
 
 	// Diagnostics is a loop.Diagnostics of the player and then the reporter, without their ids and names.
 	Diagnostics []byte
+
+	Closed int64 // when an operator has closed it, in Unix milliseconds; 0 while it is open
 }
 
 // ReportParty is one of the two players of a Report. After their deletion, ID and Name are empty.
@@ -64,11 +66,35 @@ type ReportQuery struct {
 	Match   string
 	Players []string // the ids of the reported player
 
+	Game, Reason string
+	Open, Closed bool // only those
+
 	// The Created and ID of the report after which the list begins.
 	AfterTime int64
 	AfterID   string
 
 	Limit int
+}
+
+// Selects reports whether a report is in the result, apart from Players and Limit.
+func (q ReportQuery) Selects(r Report) bool {
+	equal := func(want, got string) bool { return want == "" || got == want }
+	return equal(q.ID, r.ID) && equal(q.Match, r.Match) && equal(q.Game, r.Game) && equal(q.Reason, r.Reason) &&
+		(!q.Open || r.Closed == 0) && (!q.Closed || r.Closed != 0) &&
+		(q.AfterID == "" || r.Created < q.AfterTime || r.Created == q.AfterTime && r.ID < q.AfterID)
+}
+
+// closingSchema is the first in which a report can be closed.
+const closingSchema = 7
+
+// CanCloseReports reports whether CloseReport may be called.
+func (s *Store) CanCloseReports() bool { return s.Schema() >= closingSchema }
+
+// CloseReport sets the Closed of an open report, or with 0 opens one again. An unknown id is no error.
+func (s *Store) CloseReport(ctx context.Context, id string, closed int64) error {
+	return s.update(ctx, func(c *conn) {
+		c.exec(`UPDATE overtime_reports SET closed = $2 WHERE id = $1 AND (closed = 0 OR $3)`, id, closed, closed == 0)
+	})
 }
 
 // Reports returns reports in descending order of Created, and then of ID.
@@ -88,16 +114,33 @@ func (s *Store) Reports(ctx context.Context, q ReportQuery) (list []Report, err 
 	if q.Match != "" {
 		and(`match_id = %s`, q.Match)
 	}
+	if q.Game != "" {
+		and(`game = %s`, q.Game)
+	}
+	if q.Reason != "" {
+		and(`reason = %s`, q.Reason)
+	}
 	if len(q.Players) > 0 {
 		and(`player_hash IN (%s)`, padded(hashes(q.Players))...)
 	}
 	if q.AfterID != "" {
 		and(`(created, id) < (%s)`, q.AfterTime, q.AfterID)
 	}
+	dest = append(dest, &r.Closed)
 	err = s.view(ctx, func(c *conn) {
+		closed, status := "closed", ""
+		if c.schema < closingSchema {
+			closed = "0"
+		}
+		if q.Open {
+			status += ` AND ` + closed + ` = 0`
+		}
+		if q.Closed {
+			status += ` AND ` + closed + ` <> 0`
+		}
 		list = nil
-		c.each(`SELECT `+columns+` FROM overtime_reports WHERE `+where+` ORDER BY created DESC, id DESC LIMIT $1`,
-			args, dest, func() { list = append(list, r) })
+		c.each(`SELECT `+columns+`, `+closed+` FROM overtime_reports WHERE `+where+status+
+			` ORDER BY created DESC, id DESC LIMIT $1`, args, dest, func() { list = append(list, r) })
 	})
 	return list, err
 }

@@ -16,7 +16,7 @@ func TestReports(t *testing.T) {
 		}
 		add := func(id, match, player, reporter string, created int64) (Report, bool) {
 			r := Report{id, match, "g", created, "cheating", "'; -- %s $1\n",
-				ReportParty{player, "P", created}, ReportParty{reporter, "R", created}, []byte{0, 1}}
+				ReportParty{player, "P", created}, ReportParty{reporter, "R", created}, []byte{0, 1}, 0}
 			added, err := s.AddReport(ctx, r)
 			check(t, err)
 			return r, added
@@ -49,6 +49,22 @@ func TestReports(t *testing.T) {
 		want("ba", ReportQuery{AfterTime: at - 1, AfterID: "c"})
 		want("ca", ReportQuery{Players: []string{"eve", "eve2", "eve3"}})
 		want("a", ReportQuery{Players: []string{"eve", "eve2"}, Match: "m1"})
+
+		want("cba", ReportQuery{Game: "g", Reason: "cheating", Open: true})
+		want("", ReportQuery{Game: "other"})
+		want("", ReportQuery{Reason: "insult"})
+		want("", ReportQuery{Closed: true})
+		if s.CanCloseReports() {
+			for _, closed := range []int64{at, at + 1} {
+				check(t, s.CloseReport(ctx, "b", closed))
+			}
+			want("ca", ReportQuery{Open: true})
+			if want("b", ReportQuery{Closed: true}); get("b").Closed != at {
+				t.Errorf("after closing twice: %+v", get("b"))
+			}
+			check(t, s.CloseReport(ctx, "b", 0))
+			want("cba", ReportQuery{Open: true})
+		}
 
 		x, err := s.DeleteAndNote(ctx, []string{"eve"}, false)
 		check(t, err)

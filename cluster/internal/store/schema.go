@@ -145,7 +145,8 @@ var migrations = []string{`
 	CREATE INDEX overtime_reports_match ON overtime_reports (match_id);
 	CREATE INDEX overtime_reports_player ON overtime_reports (player_hash);
 	CREATE INDEX overtime_reports_reporter ON overtime_reports (reporter)`,
-	`SELECT 1`, // schema 7 only stands for match format 9
+	`ALTER TABLE overtime_reports ADD COLUMN closed BIGINT NOT NULL DEFAULT 0;
+	CREATE INDEX overtime_reports_open ON overtime_reports (created, id) WHERE closed = 0`,
 }
 
 type table struct {
@@ -182,7 +183,7 @@ var tables = []table{
 	{"overtime_last_writes", 6, "lease, match_id, version, applied"},
 	{"overtime_diagnostics", 6, "match_id, ended, data"},
 	{"overtime_diagnosed", 6, "match_id, player, joined, seen, data"},
-	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics"},
+	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics, closed"},
 }
 
 // tablesOf returns the tables that a schema has.

@@ -138,6 +138,38 @@ func TestSimReportsAreMadeOnce(t *testing.T) {
 	}
 }
 
+func TestSimReportsAreClosedAndFiltered(t *testing.T) {
+	for format, status := range map[journal.Format]int{
+		journal.Format7: http.StatusOK, // in memory
+		journal.Format8: http.StatusConflict,
+		journal.Format9: http.StatusOK,
+	} {
+		simtest.Run(t, 1, func(sim *simtest.World) {
+			w, m := open(sim, format)
+			w.report(http.StatusNoContent, "u1", m.ID, 3)
+			w.report(http.StatusNoContent, "u2", m.ID, 3)
+			newest := get[page](w, "/v1/reports").Reports[0]
+			path := "/v1/reports/" + newest.ID + "/close"
+			w.want("&reason=aim&status=open&game="+newest.Game, "u2>u3:by u2", "u1>u3:by u1")
+			w.want("&reason=other")
+			w.want("&game=other")
+			w.Operate(http.StatusNotFound, "POST", "/v1/reports/typo/close", nil)
+			for range 2 {
+				w.Operate(status, "POST", path, nil)
+			}
+			if status == http.StatusOK {
+				w.report(http.StatusNoContent, "u2", m.ID, 3) // a repeat does not open it
+				w.want("&status=open", "u1>u3:by u1")
+				w.want("&status=closed", "u2>u3:by u2")
+				w.want("", "u2>u3:by u2", "u1>u3:by u1")
+			}
+			w.Operate(http.StatusOK, "DELETE", path, nil)
+			w.want("&status=open", "u2>u3:by u2", "u1>u3:by u1")
+			w.want("&status=closed")
+		})
+	}
+}
+
 func TestSimDeletedPlayerIsReported(t *testing.T) {
 	for _, when := range []string{"running", "ended", "stored"} {
 		t.Run(when, func(t *testing.T) { simtest.Run(t, 1, func(sim *simtest.World) { reportDeleted(sim, when) }) })

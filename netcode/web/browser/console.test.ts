@@ -142,6 +142,16 @@ describe('the console', { concurrency: true }, () => {
     await page.getByRole('button', { name: 'Review' }).click();
     await page.getByText('There is no replay').waitFor();
     assert.ok(await fits(page), 'the list');
+    await page.getByRole('button', { name: 'Close report' }).click();
+    await page.locator('#reports').getByText('No reports.').waitFor();
+    await page.getByLabel('Status').selectOption('closed');
+    await page.getByRole('button', { name: 'Reopen' }).click();
+    await page.locator('#reports').getByText('No reports.').waitFor();
+    await page.getByLabel('Status').selectOption('open');
+    await page.locator('#reports .report').waitFor();
+    await page.locator('#report-filter').getByLabel('Reason').fill('insult');
+    await page.locator('#reports').getByText('No reports.').waitFor();
+    await page.locator('#report-filter').getByLabel('Reason').fill('aimbot');
     await page.getByRole('link', { name: 'Diagnostics' }).click();
     await page.getByRole('img', { name: `Connection of ${MARKUP}` }).waitFor();
     assert.ok(await fits(page), 'a report');
@@ -192,6 +202,16 @@ describe('the console', { concurrency: true }, () => {
     assert.ok(await fits(page), 'matches');
     await page.getByRole('link', { name: id }).click();
 
+    for (const [choice, title] of [['Watch', 'Watch the match'], ['Follow', `Watch as ${MARKUP}`]] as const) {
+      const within = choice === 'Watch' ? page.locator('#panel') : page.locator('.seat', { hasText: MARKUP });
+      await within.getByRole('button', { name: choice }).click();
+      const opened = page.context().waitForEvent('page');
+      await page.getByRole('link', { name: title }).click();
+      const tab = await opened;
+      await page.locator('.seat', { hasText: 'Operator' }).first().getByText('watches').waitFor();
+      await tab.locator('body[data-state="playing"]').waitFor();
+      await tab.close();
+    }
     await page.locator('.seat', { hasText: MARKUP }).getByRole('button', { name: 'Kick' }).click();
     await page.locator('dialog input').fill('took a nap');
     await confirm(page, 'Kick', /was kicked/);

@@ -1102,6 +1102,8 @@ declare class Server {
      * client, with a status that names the cause.
      */
     replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o?: ReplayOptions): Client<G>;
+    /** Watches a running match of this server with a spectator's token from the admin API. */
+    spectate<G extends Kinds = AnyKinds>(token: string): Client<G>;
     /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
     deleteProfile(): Promise<void>;
     /**
@@ -1127,6 +1129,7 @@ declare class Server {
 /**
  * Plays the replay that the page's address names with #replay=TOKEN, and shows its bar. It returns undefined if the
  * address names none. The token goes only to the given server. Leaving loads the page without the fragment.
+ * With #watch=TOKEN, which has a spectator's token, it watches that running match, without a bar.
  */
 declare function openReplay<G extends Kinds = AnyKinds>(server: Server, o?: ReplayOptions): Client<G> | undefined;
 /**

@@ -222,6 +222,7 @@ export interface Report {
   player_name: string;
   reporter_id: string;
   reporter_name: string;
+  closed?: string;
 }
 
 export interface ReportList {

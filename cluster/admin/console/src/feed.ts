@@ -119,4 +119,4 @@ export const deliveries = new Feed(async (): Promise<Deliveries> => {
 /** The first page of the reports that some parameters of the admin API select. */
 export const reportPage = (query: Record<string, string>): Promise<ReportList> =>
   call('GET', `v1/reports?${new URLSearchParams({ ...query, limit: '100' })}`);
-export const reports = new Feed(() => reportPage({}));
+export const reports = new Feed(() => reportPage({ status: 'open' }));

@@ -109,13 +109,13 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
   const filed = feed.reports.value;
   const latest = filed?.reports[0];
   tile('reports', filed?.reports.length, !filed || feed.reports.trouble || filed.missing ? 'unknown'
-    : filed.next ? 'and more' : latest ? `last ${ago(latest.created)}` : 'by players', '');
+    : filed.next ? 'and more' : latest ? `open, last ${ago(latest.created)}` : 'none open', '');
 }
 
 /** The list of each view. */
 const FEEDS: Record<View, feed.Feed<unknown>> = {
   nodes: feed.nodes, matches: feed.matches, worlds: feed.worlds, queues: feed.queues, results: feed.ended,
-  reports: feed.reports,
+  reports: reports.filtered,
 };
 
 /** Shows everything that is known. */
@@ -142,7 +142,7 @@ function draw(): void {
   if (view === 'worlds' && feed.worlds.value) worlds.show(feed.worlds.value);
   if (view === 'queues' && feed.queues.value) queues.show(feed.queues.value);
   if (view === 'results' && feed.ended.value) results.show(feed.ended.value, feed.deliveries.value);
-  if (view === 'reports' && feed.reports.value) reports.all.show(feed.reports.value);
+  if (view === 'reports') reports.show();
 }
 
 const answered = (f: feed.Feed<unknown>): boolean => f.value !== undefined || f.trouble !== undefined;
@@ -174,7 +174,8 @@ function lock(): void {
 
 byId('remove-dead').addEventListener('click', removeDeadNodes);
 
-const feeds = [feed.session, feed.operations, feed.lobby, feed.problems, feed.deliveries, ...Object.values(FEEDS)];
+const feeds = [feed.session, feed.operations, feed.lobby, feed.problems, feed.deliveries, feed.reports,
+  ...Object.values(FEEDS)];
 
 /** How often to ask for a list that some views show. */
 const pace = (...views: View[]): number => (views.includes(view) ? OPEN_MS : OTHER_MS);
@@ -195,6 +196,7 @@ function look(): void {
   void follow(feed.ended, pace('results'));
   void follow(feed.deliveries, pace('results'));
   if (feed.offers(reports.REPORTS_PATH)) void follow(feed.reports, pace('reports'));
+  if (feed.offers(reports.REPORTS_PATH) && view === 'reports') void follow(reports.filtered, OPEN_MS);
 }
 
 let refreshing = false;

@@ -7,6 +7,7 @@ import { offers } from './feed.js';
 import { LAG_PATH, lagHash } from './lag.js';
 import { exposed, slow, state } from './matches.js';
 import { playerHash } from './players.js';
+import { watcher } from './watch.js';
 
 function describe(f: Facts, m: Match): void {
   const over = m.outcome !== undefined;
@@ -30,14 +31,15 @@ function describe(f: Facts, m: Match): void {
 
 type Seat = Participant & { points?: number };
 
-function makeSeat(now: () => Match): (first: Seat) => Row<Seat> {
+function makeSeat(now: () => Match, watch: (p: Participant) => void): (first: Seat) => Row<Seat> {
   return (first) => {
     let p = first;
     const name = offers('/v1/players') && !p.bot ? link('', playerHash(p.id)) : el('b');
     const about = el('small');
     const points = el('span');
     return {
-      el: el('li', 'seat', el('div', 'who', name, about), points, button('Kick', '', () => kick(now(), p))),
+      el: el('li', 'seat', el('div', 'who', name, about), points,
+        p.spectator ? '' : button('Follow', '', () => watch(p)), button('Kick', '', () => kick(now(), p))),
       show(x) {
         p = x;
         const notes = [p.id, p.team > 0 ? `team ${p.team}` : '', p.bot ? 'bot' : '', p.spectator ? 'watches' : '', p.online ? '' : 'away'];
@@ -91,18 +93,20 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const history = link('History', `#worlds/${id}`);
   const message = button('Message', '', () => m && tell(m));
   const undo = button('Annul', 'danger', () => annul(id));
-  const actions = el('p', 'actions', go, message, stop, undo, history);
+  const watching = watcher(id);
+  const watch = button('Watch', '', () => watching.ask());
+  const actions = el('p', 'actions', watch, go, message, stop, undo, history);
   const title = el('h2', '', el('code', '', id));
   const facts = new Facts();
   const heading = el('h3');
   const list = el('ul');
-  const rows = new Rows<Seat>(list, (p) => p.id, makeSeat(() => m!));
+  const rows = new Rows<Seat>(list, (p) => p.id, makeSeat(() => m!, watching.ask));
   const labels = el('p', 'labels');
   const result = el('pre');
   const gameState = stateView(id);
-  for (const e of [go, message, stop, undo, history, result]) e.hidden = true;
+  for (const e of [watch, go, message, stop, undo, history, result]) e.hidden = true;
   const lag = el('span', 'dim', ' · ', link('Lag timeline', lagHash('match', id)));
-  into.replaceChildren(title, el('p', '', is, lag), actions, labels, facts.el,
+  into.replaceChildren(title, el('p', '', is, lag), actions, watching.el, labels, facts.el,
     heading, list, result, gameState.el);
   return async () => {
     lag.hidden = !offers(LAG_PATH); // diagnostics outlast the result
@@ -113,7 +117,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     text(is, word);
     is.className = color;
     if (m.name) text(title, m.name);
-    go.hidden = message.hidden = stop.hidden = over;
+    watch.hidden = watching.el.hidden = go.hidden = message.hidden = stop.hidden = over;
     undo.hidden ||= !!m.world;
     history.hidden = over || !m.world;
     text(stop, m.world ? 'Erase' : 'End');

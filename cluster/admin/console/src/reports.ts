@@ -1,10 +1,11 @@
 // The reports that players have made of each other: all of them as a view, and some or one in the panel.
 
 import { call, Refusal, type Report, type ReportList } from './api.js';
-import { ago, button, byId, el, labelled, link, type Row, Rows, text } from './dom.js';
-import { offers, reportPage } from './feed.js';
+import { ago, button, byId, el, link, type Row, Rows, text } from './dom.js';
+import { Feed, offers, reportPage, reports as openReports } from './feed.js';
 import { lagHash } from './lag.js';
 import { type Diagnostics, timeline } from './timeline.js';
+import { watchLinks } from './watch.js';
 
 /** A node that takes reports offers this. */
 export const REPORTS_PATH = '/v1/reports';
@@ -19,22 +20,26 @@ function person(id: string, name: string): HTMLElement {
   return el('bdi', '', link(name || id, hash));
 }
 
-/** A button that asks for a link to the replay, with the reported player's screen first. */
-function review(r: Report): HTMLElement {
+/** Buttons that ask for a link to the replay, with the reported player's screen first, and that close the report. */
+function actions(r: Report): HTMLElement {
+  const path = `v1/reports/${encodeURIComponent(r.report_id)}`;
   const outcome = el('div', 'review');
   outcome.setAttribute('role', 'status');
   const ask = async () => {
     type Link = { url: string; page_url?: string; expires: string };
-    const { url, page_url, expires } = await call<Link>('POST', `v1/reports/${encodeURIComponent(r.report_id)}/review`);
-    const page = Object.assign(link('Watch the replay', page_url ?? ''), { target: '_blank', rel: 'noreferrer' });
-    page.hidden = !/^https?:/.test(page_url ?? '');
-    const address = Object.assign(el('input'), { value: url, readOnly: true, onfocus: () => address.select() });
-    outcome.replaceChildren(page, labelled('Link for a game client', address),
+    const { url, page_url, expires } = await call<Link>('POST', `${path}/review`);
+    outcome.replaceChildren(...watchLinks('Watch the replay', page_url ?? '', { 'Link for a game client': url }),
       el('small', '', `Anybody who has the link can watch until ${new Date(expires).toLocaleString()}.`));
   };
   const explain = (err: Error) => text(outcome, err instanceof Refusal && err.kind === 'no-replay'
     ? 'There is no replay: the match was not recorded, or its replay has expired.' : err.message);
-  return el('div', 'actions', button('Review', '', () => void ask().catch(explain)), outcome);
+  const toggle = async () => {
+    await call(r.closed ? 'DELETE' : 'POST', `${path}/close`);
+    for (const f of [filtered, openReports]) f.hurry();
+  };
+  const close = button(r.closed ? 'Reopen' : 'Close report', '', () => void toggle().catch(explain));
+  close.hidden = !offers('/v1/reports/{id}/close');
+  return el('div', 'actions', button('Review', '', () => void ask().catch(explain)), close, outcome);
 }
 
 function describe(r: Report, about: HTMLElement): HTMLElement[] {
@@ -49,8 +54,9 @@ function describe(r: Report, about: HTMLElement): HTMLElement[] {
       el('span', 'dim', ' by '), person(r.reporter_id, r.reporter_name)),
     words,
     remedy,
-    el('small', '', about, ` · ${r.game} · `, link(r.match_id, match)),
-    review(r),
+    el('small', '', about, ` · ${r.game} · `, link(r.match_id, match),
+      r.closed ? ` · closed ${new Date(r.closed).toLocaleString()}` : ''),
+    actions(r),
   ];
 }
 
@@ -60,8 +66,9 @@ function makeReport(r: Report): Row<Report> {
   return { el: el('li', 'report', ...describe(r, about)), show: () => text(age, ago(r.created)) };
 }
 
-function list(query: Record<string, string>): Row<ReportList> {
-  const rows = new Rows<Report>(el('ul'), (r) => `${r.report_id} ${r.player_id} ${r.reporter_id}`, makeReport);
+function list(query: () => Record<string, string>): Row<ReportList> {
+  const key = (r: Report) => `${r.report_id} ${r.player_id} ${r.reporter_id} ${r.closed}`;
+  const rows = new Rows<Report>(el('ul'), key, makeReport);
   const note = el('p', 'dim');
   const older = link('Older reports', '');
   older.hidden = true;
@@ -75,19 +82,34 @@ function list(query: Record<string, string>): Row<ReportList> {
         !stored && 'Without a store and a confirmed upgrade, a report is lost when its node stops.',
       ].filter(Boolean).join(' '));
       older.hidden = !next;
-      older.href = reportsHash({ ...query, after: next ?? '' });
+      older.href = reportsHash({ ...query(), after: next ?? '' });
     },
   };
 }
 
-/** The view. */
-export const all = list({});
+const form = byId<HTMLFormElement>('report-filter');
+
+/** The form as parameters of the admin API. */
+const filter = (): Record<string, string> =>
+  Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, v]) => v));
+
+/** The reports that the view's form selects. */
+export const filtered: Feed<ReportList> = new Feed(() => reportPage(filter()));
+form.oninput = () => filtered.hurry();
+form.onsubmit = (e) => e.preventDefault();
+
+const all = list(filter);
 byId('reports').append(all.el);
+
+/** Shows the view. */
+export function show(): void {
+  if (filtered.value) all.show(filtered.value);
+}
 
 /** Shows the list of a reportsHash in the panel; the function that it returns keeps that up to date. */
 export function listPanel(search: string, into: HTMLElement): () => Promise<void> {
   const query = Object.fromEntries(new URLSearchParams(search));
-  const shown = list(query);
+  const shown = list(() => query);
   into.replaceChildren(el('h2', '', query['player'] ? `Reports about ${query['player']}` : 'Reports'), shown.el);
   return async () => shown.show(await reportPage(query));
 }

@@ -529,6 +529,12 @@ export class Server {
     return new Client<G>({ url, token: '', clientVersion, replay: { ...o, source, clientVersion } } as Replaying);
   }
 
+  /** Watches a running match of this server with a spectator's token from the admin API. */
+  spectate<G extends Kinds = AnyKinds>(token: string): Client<G> {
+    const url = this.playUrl ?? `${this.url.replace(/^http/, 'ws')}v1/play`;
+    return new Client<G>({ url, token, clientVersion: this.clientVersion });
+  }
+
   /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
   async deleteProfile(): Promise<void> {
     const who = this.signedIn.get() ? this.signedIn : this.guest;

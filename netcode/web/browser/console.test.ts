@@ -149,9 +149,9 @@ describe('the console', { concurrency: true }, () => {
     await page.locator('#reports').getByText('No reports.').waitFor();
     await page.getByLabel('Status').selectOption('open');
     await page.locator('#reports .report').waitFor();
-    await page.locator('#report-filter').getByLabel('Reason').fill('insult');
+    await page.getByLabel('Reported for').fill('insult');
     await page.locator('#reports').getByText('No reports.').waitFor();
-    await page.locator('#report-filter').getByLabel('Reason').fill('aimbot');
+    await page.getByLabel('Reported for').fill('aimbot');
     await page.getByRole('link', { name: 'Diagnostics' }).click();
     await page.getByRole('img', { name: `Connection of ${MARKUP}` }).waitFor();
     assert.ok(await fits(page), 'a report');

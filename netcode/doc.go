@@ -25,7 +25,7 @@
 //
 // # Idle matches
 //
-// State frames that would change nothing for any player are omitted, except for a heartbeat (quiet.go).
+// State frames that would change nothing for a player are not sent to them, except for a heartbeat (quiet.go).
 //
 // # Packet loss
 //

@@ -51,6 +51,7 @@ type finalState struct {
 	tick   uint32 // rounded up to a state frame
 	fan    fanout.Config
 	roster []schema.RosterEntry
+	secret *secretTeams // as in roster
 
 	mu   sync.Mutex // held while rows are read
 	rows *game.Rows
@@ -91,7 +92,19 @@ func (w *farewell) add(seat loop.Seat, counted map[unique.Handle[string]]bool) f
 
 func (m *Match) finalState(tick uint32, rows *game.Rows) *finalState {
 	every := m.fan.Every
-	return &finalState{tick: (tick + every - 1) / every * every, fan: m.fan.Config, roster: m.roster.all, rows: rows}
+	return &finalState{
+		tick: (tick + every - 1) / every * every, fan: m.fan.Config, roster: m.roster.all, secret: m.roster.secret,
+		rows: rows,
+	}
+}
+
+// knownTo returns the secret teams that a player may know at the end.
+func (s *finalState) knownTo(seat *lastSeat) knownTeams {
+	shown := seat.Player.Team
+	if seat.lens != nil {
+		shown = seat.lens.Team
+	}
+	return s.secret.known(seat.Player.Team, shown)
 }
 
 // Removed implements loop.Ender. The player's connection, if there is one, is told by Gone.
@@ -133,8 +146,10 @@ func (m *Match) Ending(f *loop.Frame) {
 	}
 	if w.state != nil && m.Config().Seats <= game.MaxSeats {
 		for _, x := range told {
-			if !x.member.fresh && x.member.roster != m.roster.version() {
-				x.write(m.writer.Roster(m.roster.all))
+			p := &x.member
+			known := w.state.knownTo(w.seats[p.seat.ID])
+			if !p.fresh && (p.roster != m.roster.version() || p.teams != known) {
+				x.write(m.writer.Roster(known.reveal(m.roster.all)))
 			}
 		}
 	}
@@ -180,7 +195,7 @@ func (w *farewell) opening(x *session, seat *lastSeat, out *schema.ServerWriter)
 	}
 	welcome := seatWelcome(w.welcome, &seat.Seat)
 	if f = f.add(out.Welcome(&welcome)); w.state != nil {
-		f = f.add(out.Roster(w.state.roster))
+		f = f.add(out.Roster(w.state.knownTo(seat).reveal(w.state.roster)))
 	}
 	return f
 }

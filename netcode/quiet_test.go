@@ -2,8 +2,10 @@ package netcode
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/netcode/token"
 )
 
 func TestTrend(t *testing.T) {
@@ -245,6 +248,95 @@ func TestQuietMatchSendsNewsAtOnce(t *testing.T) {
 		runtime.ReadMemStats(&now)
 		if perTick := float64(now.Mallocs-before.Mallocs) / 3000; perTick > 1.6 && !raceDetector { // one is the game's
 			t.Errorf("%.2f allocations a tick", perTick)
+		}
+	})
+}
+
+// startBystanders starts a match of counters with player 1, who sees all of them, and spectators who see only the
+// first.
+func startBystanders(t *testing.T, ctx context.Context, e *edge, h client.Handler) (*Match, []*client.Client) {
+	m := e.match("m", func(c *loop.Config) {
+		countersGame(new(atomic.Int64))(c)
+		create := c.Game.New
+		c.Game.New = func(s game.Setup) (game.Match, error) {
+			m, err := create(s)
+			return teamless{m}, err
+		}
+	})
+	m.SetStandby(playURL("b")) // which makes the clients least patient
+	var all []*client.Client
+	for i := range 4 {
+		cfg := e.sessionConfig()
+		cfg.Token = e.sign(token.Player{Match: "m", ID: fmt.Sprint("p", i), Spectator: i > 0})
+		cfg.Dial, cfg.Handler = e.dial, h
+		c, err := client.New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		go func() { _ = c.Run(ctx) }()
+		all = append(all, c)
+		after(1700 * time.Millisecond)
+	}
+	return m, all
+}
+
+// teamless is a game that sees no joins.
+type teamless struct{ game.Match }
+
+func (m teamless) Step(t *game.Tick) {
+	t.Events = slices.DeleteFunc(slices.Clone(t.Events), func(e game.Event) bool { return e.Kind == game.EventJoin })
+	m.Match.Step(t)
+}
+
+// While one player's rows change in every tick, the others get only heartbeats. Afterwards all have the same
+// heartbeats again, and share their window.
+func TestQuietForSomeMembers(t *testing.T) {
+	virtual(t, func(*Config) { time.Sleep(time.Millisecond) }, func(t *testing.T, ctx context.Context, e *edge) {
+		m, all := startBystanders(t, ctx, e, client.Nop{})
+		for _, busy := range []bool{false, true, false} {
+			play := func(d time.Duration) {
+				for end := time.Now().Add(d); time.Now().Before(end); after(time.Second / 30) {
+					if busy {
+						_ = m.Admin([]byte{2}) // the count of frames shows if it is lost
+					}
+				}
+			}
+			play(10 * time.Second)
+			actor, bystander, quiet := all[0].Stats(), all[3].Stats(), m.Config().Stats.Quiet.Load()
+			play(30 * time.Second)
+			a, b := all[0].Stats(), all[3].Stats()
+			if n := b.Frames - bystander.Frames; n > 11 || !b.Quiet || b.Silences+b.Reconnects != 0 {
+				t.Errorf("busy %t: a bystander got %d frames: %+v", busy, n, b)
+			}
+			if n := a.Frames - actor.Frames; a.Quiet == busy || busy && n < 890 {
+				t.Errorf("busy %t: the actor got %d frames: %+v", busy, n, a)
+			}
+			skipped, groups := m.Config().Stats.Quiet.Load()-quiet, m.fan.Groups()
+			if !busy && (skipped < 885 || len(groups) != 1 || groups[0].Inside != len(all)) {
+				t.Errorf("%d frames were left out for everybody; groups: %+v", skipped, groups)
+			}
+		}
+	})
+}
+
+// commander sends a command now and then.
+type commander struct{ client.Nop }
+
+func (commander) Frame(c *client.Client, tick uint32) {
+	if tick%301 == 0 {
+		_ = c.Command([]byte("x")) // far too few to be refused
+	}
+}
+
+// A client expects a frame after its command, even that of a spectator, whose rows do not acknowledge it.
+func TestQuietMatchAnswersSpectators(t *testing.T) {
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		_, all := startBystanders(t, ctx, e, commander{})
+		after(2 * time.Minute)
+		for i, c := range all {
+			if s := c.Stats(); !s.Quiet || s.Commands < 10 || s.Frames < 60 || s.Silences+s.Reconnects != 0 {
+				t.Errorf("client %d: %+v", i, s)
+			}
 		}
 	})
 }

@@ -17,6 +17,7 @@ import (
 type roster struct {
 	all    []schema.RosterEntry // ascending by number
 	before []schema.RosterEntry // memory of the list of before
+	secret *secretTeams         // nil unless teams are secret; then the lists have none
 
 	log   []rosterChange // oldest first, from the last time but one that changes were sent
 	first int            // version of the list before log[0]; each change counts
@@ -39,6 +40,9 @@ type rosterChange struct {
 }
 
 func (r *roster) version() int { return r.first + len(r.log) }
+
+// pending reports whether a change has yet to be sent.
+func (r *roster) pending() bool { return r.changes.due || r.lists.due || len(r.lost) > 0 }
 
 // find returns the line of a player, or nil.
 func (r *roster) find(number uint32) *schema.RosterEntry {
@@ -75,8 +79,14 @@ func (m *Match) takeRoster(f *loop.Frame) {
 	r.all, r.before = r.before[:0], r.all
 	old, large := r.before, m.Config().Seats > game.MaxSeats
 	version := r.version()
+	if m.Config().Game.SecretTeams {
+		r.secret = r.secret.next(f)
+	}
 	f.Players(func(p game.Player) {
 		e := schema.RosterEntry{Number: p.Number, Name: p.Name, Team: p.Team, Online: p.Online, Bot: p.Bot, Spectator: p.Spectator}
+		if r.secret != nil {
+			e.Team = 0
+		}
 		for ; len(old) > 0 && old[0].Number < e.Number; old = old[1:] {
 			r.log = append(r.log, rosterChange{RosterEntry: old[0]})
 		}
@@ -95,10 +105,10 @@ func (m *Match) takeRoster(f *loop.Frame) {
 	for _, e := range old {
 		r.log = append(r.log, rosterChange{RosterEntry: e})
 	}
-	r.renew()
 	if r.version() != version {
-		m.followTeams()
+		r.renew()
 	}
+	m.followTeams()
 }
 
 // renew notes that the list is another one.
@@ -150,23 +160,39 @@ func (r *roster) lose(tick uint32) {
 func (m *Match) followTeams() {
 	for _, x := range m.members {
 		p := &x.member.seat.Player
-		if e := m.roster.find(p.Number); e != nil && e.Team != p.Team && !x.over() {
-			p.Team = e.Team
-			m.fan.Move(&x.member.fan, e.Team)
+		if team, ok := m.roster.teamOf(p.Number); ok && team != p.Team && !x.over() {
+			p.Team = team
+			m.fan.Move(&x.member.fan, team)
 		}
 	}
 }
 
+// teamOf returns a player's team, even if it is secret.
+func (r *roster) teamOf(number uint32) (team uint32, ok bool) {
+	switch e := r.find(number); {
+	case e == nil:
+		return 0, false
+	case r.secret != nil:
+		return r.secret.byPlayer[number], true
+	default:
+		return e.Team, true
+	}
+}
+
+// rosterGap returns for how many ticks after a change no further one is sent, to clients with or without changes.
+func (m *Match) rosterGap(changes bool) uint32 {
+	if !changes && m.fan.Seats > game.MaxSeats {
+		return rosterPause * m.fan.Hz
+	}
+	return m.fan.Hz / rostersPerSecond
+}
+
 // nextRoster decides who is told of the roster in this tick.
 func (m *Match) nextRoster(tick uint32) {
-	r, hz := &m.roster, m.fan.Hz
+	r := &m.roster
 	r.lose(tick)
-	r.changes.next(tick, hz/rostersPerSecond)
-	pause := hz / rostersPerSecond
-	if m.Config().Seats > game.MaxSeats {
-		pause = rosterPause * hz
-	}
-	r.lists.next(tick, pause)
+	r.changes.next(tick, m.rosterGap(true))
+	r.lists.next(tick, m.rosterGap(false))
 	if r.changes.now {
 		r.log = slices.Delete(r.log, 0, r.told-r.first)
 		r.first = r.told
@@ -202,10 +228,15 @@ func (m *Match) rosterNews(version int) []byte {
 }
 
 // sendRoster tells a member what is due.
-func (m *Match) sendRoster(x *session) {
+func (m *Match) sendRoster(x *session, tick uint32) {
 	r := &m.roster
 	var frame []byte
-	switch {
+	switch known := m.knownTo(x); {
+	case known != knownTeams{} || x.member.teams != known:
+		if !m.secretRosterDue(x, known, tick) {
+			return
+		}
+		frame = m.secretRoster(x, known, tick)
 	case x.member.fresh && len(r.all) >= rosterDeflates && x.Class() != cohort.Plain: // who is fresh is in no window yet
 		if len(r.deflated) == 0 {
 			msg := m.writer.Roster(r.all)

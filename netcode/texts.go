@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -177,6 +178,8 @@ func (t *texts) missing(sent *textsSent, fan *fanout.Fanout, p *fanout.Member, r
 			t.add(sent, rows, row[f])
 		}
 	})
+	// Whether a row is in a block, and so the order so far, depends on how many hidden rows there are.
+	slices.SortFunc(t.batch, func(a, b schema.Text) int { return cmp.Compare(a.ID, b.ID) })
 	return t.batch
 }
 

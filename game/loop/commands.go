@@ -165,11 +165,24 @@ func (p *planner) commandRoom() *commandRoom {
 
 // owesAnswers reports whether a connected player waits for a command to be answered. Such a client expects state
 // frames, and acknowledges messages only with them.
-func (p *planner) owesAnswers() bool {
-	held := p.core.phase != Running && len(p.core.kept) > 0
-	return slices.ContainsFunc(p.seats, func(s *seatOf) bool {
-		return len(s.waiting.data) > 0 || held && s.link != nil && p.core.awaitingRound(s.number) > 0
-	})
+func (p *planner) owesAnswers() bool { return slices.ContainsFunc(p.seats, p.owesAnswer) }
+
+func (p *planner) owesAnswer(s *seatOf) bool {
+	c := p.core
+	return len(s.waiting.data) > 0 ||
+		c.phase != Running && len(c.kept) > 0 && s.link != nil && c.awaitingRound(s.number) > 0
+}
+
+// commanders returns, ascending, the numbers of those who are owed an answer, or of whom a command was taken in the
+// last ticks.
+func (p *planner) commanders(ticks uint32) (numbers []uint32) {
+	for _, s := range p.seats {
+		if taken := s.waiting.tick; taken != 0 && p.core.tick-taken < ticks || p.owesAnswer(s) {
+			numbers = append(numbers, s.number)
+		}
+	}
+	slices.Sort(numbers)
+	return numbers
 }
 
 // A client of v0.3.0 takes a call for dropped if a state frame acknowledges its command long after an earlier frame

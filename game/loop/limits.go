@@ -42,6 +42,7 @@ func (m *Match) checkLimits(collected bool) error {
 	if !m.cfg.Game.Atomic {
 		return nil // rows beyond the limit are left out, and checkRows reports that
 	}
+	rows := m.rows
 	if !collected {
 		// Counting now blames the tick that added the rows, not the next state frame. Without a command, it is enough
 		// that each new row takes at least a byte.
@@ -49,20 +50,34 @@ func (m *Match) checkLimits(collected bool) error {
 		if grown := size.bytes - m.size.bytes; !commands && (grown <= 0 || m.size.rows+grown <= game.MaxRows) {
 			return nil
 		}
-		m.core.Rows(m.rows)
+		rows = m.rowsToCount()
 	}
 	var largest game.Channel
-	size.rows = m.rows.Len()
+	size.rows = rows.Len()
 	if size.rows > game.MaxRows {
-		largest, size.rows = m.rows.Largest()
+		largest, size.rows = rows.Largest()
 	}
 	if size.rows > game.MaxRows && size.rows > m.size.rows {
-		kind, count := commonestKind(m.rows.Channel(largest))
+		kind, count := commonestKind(rows.Channel(largest))
 		return fmt.Errorf("%w: channel %s has %d rows, the maximum is %d; %d are of kind %s, so bound that list",
 			errStateLimit, largest, size.rows, game.MaxRows, count, Kinds(m.cfg.Game)[kind].Name)
 	}
 	m.size = size
 	return nil
+}
+
+// rowsToCount collects the rows between two state frames. Collecting numbers new texts, which would tell players that
+// the tick had a command. So it uses other memory, unless it would have to write the rows of blocks anew.
+func (m *Match) rowsToCount() *game.Rows {
+	rows := m.rows
+	if len(rows.Blocks()) == 0 {
+		if m.counted == nil {
+			m.counted = game.NewRows(Kinds(m.cfg.Game))
+		}
+		rows = m.counted
+	}
+	m.core.Rows(rows)
+	return rows
 }
 
 // limitLog returns the match's log once a minute, because a full state refuses command after command.

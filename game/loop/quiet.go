@@ -18,6 +18,12 @@ type QuietSink interface {
 	Skip(f *Frame) bool
 }
 
+// CalmSink is a QuietSink that also leaves frames out for some players while others are sent them.
+type CalmSink interface {
+	// Calm reports whether any player could be doing without frames. It is called by the match's goroutine.
+	Calm() bool
+}
+
 // DeferringReplica is a Replica that can pass quiet ticks on in batches.
 type DeferringReplica interface {
 	Replica
@@ -130,10 +136,14 @@ func (m *Match) passDeferred() {
 	}
 }
 
-// spareGrace postpones the drop of players who have not found the new owner yet. A client of a quiet match that does
-// not act notices a frozen owner only when the heartbeat is missing.
-func (m *Match) spareGrace() {
-	if q := &m.quietness; q.spare > 0 && m.plan.grace != 0 {
+// spareGrace postpones the drop of players who have not found the new owner yet. A client that is sent no frames and
+// does not act notices a frozen owner only when the heartbeat is missing.
+func (m *Match) spareGrace(quiet bool) {
+	q := &m.quietness
+	if q.spare == 0 || m.plan.grace == 0 {
+		return
+	}
+	if sink, ok := m.sink.(CalmSink); quiet || ok && sink.Calm() {
 		q.spare--
 		m.plan.grace++
 	}

@@ -13,7 +13,7 @@ func (m *Match) send(last bool) {
 		return
 	}
 	m.frame = Frame{Tick: m.core.tick, State: state, Shed: shed, Rows: m.rows, Roster: m.plan.roster, core: m.core,
-		lenses: m.lenses}
+		lenses: m.lenses, commanders: m.plan.commanders(uint32(m.cfg.Every))}
 	if m.gate != nil && !shed {
 		m.gate.frame, m.gate.since = &m.frame, time.Now()
 		return

@@ -1,6 +1,8 @@
 package loop
 
 import (
+	"slices"
+
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -99,6 +101,15 @@ type Frame struct {
 	core      *Core
 	lenses    *lenses
 	overtaken *overtaken // what it shows of core, which has gone on since; nil: all
+
+	commanders []uint32 // see Answers; ascending
+}
+
+// Answers reports whether a player or spectator expects this state frame because of a command of theirs, even if it
+// shows them nothing new.
+func (f *Frame) Answers(number uint32) bool {
+	_, found := slices.BinarySearch(f.commanders, number)
+	return found
 }
 
 // Players calls f for everybody in the match, ascending by number.

@@ -23,6 +23,9 @@ type Scene struct {
 	Rows     *game.Rows // sorted; nil if the tick has no state frame
 	Views    []View     // the players by number, the teams, the overview and the public view
 	Removed  []View     // players whom this tick removes, with the messages to them alone, and without a Lens
+
+	// SecretTeams says that a view may know only the players of its viewer's team and of its lens's; see game.Def.
+	SecretTeams bool
 }
 
 // A View is the part of a Scene that belongs to one viewpoint.
@@ -54,6 +57,7 @@ func (m *Match) openTap() {
 		return
 	}
 	m.tap, m.core.tapped = &tap{Tap: to}, true
+	m.tap.scene.SecretTeams = m.cfg.Game.SecretTeams
 }
 
 // tapTick passes on the tick that was just applied.

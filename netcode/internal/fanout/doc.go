@@ -16,5 +16,6 @@
 // In an atomic game, and in a frame that messages follow, only linear fields are left out.
 //
 // The package writes to no connection and has no goroutine: a Fanout belongs to the goroutine of its match, which calls Next, Decide for each
-// member and Build, and then State and Sent, or Missed, for each.
+// member and Build, and then State and Sent, or Missed, for each. For a member who does without the frame, it calls
+// only Pause.
 package fanout

@@ -24,6 +24,8 @@ type Config struct {
 	Defers     bool // the caller compresses large messages; see Frame.Deferred
 	Lockstep   bool // every member is sent every state frame, so no older base is kept
 	Stats      Stats
+
+	SecretTeams bool // see game.Def
 }
 
 // Stats are the counters that a Fanout keeps up to date, shared by all of a server.
@@ -54,6 +56,7 @@ type Fanout struct {
 	near     *near // nil: no row has had a place
 	partial  int   // members with a view of their own
 	teamZero bool  // the game has shown rows to Team(0): those without a team share that channel
+	uneven   int   // calls of Build until the windows hold only frames that all members were due; see group.primes
 
 	enc     delta.Encoder
 	scratch []byte     // deflated payloads
@@ -72,7 +75,7 @@ type frameContext struct {
 	beside  bool // there are rows in channels loop.Beside, which come last
 	opt     delta.Options
 	held    bool // no snapshots were built for it; see Hold
-	changed bool // somebody sees other rows of the game than in the frame before
+	changed bool // channel All differs from the frame before
 
 	private, repeated int // bytes that were compressed; see maxPrivate and maxRepeated
 }
@@ -126,7 +129,7 @@ func (f *Fanout) Next(tick uint32, rows *game.Rows) {
 
 // Decide says what becomes of this frame for a member, which decides the member's group too. keyframe: the client has asked for one.
 func (f *Fanout) Decide(p *Member, l pace.Lag, keyframe bool) {
-	p.wantsKey = keyframe
+	p.wantsKey, p.paused = keyframe, false
 	p.what = f.pace(p, l)
 	switch {
 	case p.view != nil && !p.pace.Partial():
@@ -153,8 +156,17 @@ const (
 // Require sets what this frame must hold for a member who is Partial. It is called between Decide and Build.
 func (f *Fanout) Require(p *Member, n Need) { p.view.need = n }
 
-// Build makes what the groups share. Called once everything is decided.
-func (f *Fanout) Build() {
+// Build makes what the groups share. Called once everything is decided. calm says that members may be paused at this
+// time. It must not depend on anything that a member may not see.
+func (f *Fanout) Build(calm bool) {
+	if calm {
+		f.uneven = 2 // the first frame after that gives everybody the same base
+	} else if f.uneven > 0 {
+		f.uneven--
+		if f.uneven == 0 {
+			f.restartWindows()
+		}
+	}
 	for _, g := range f.groups {
 		g.begin(f)
 	}
@@ -256,7 +268,7 @@ func (f *Fanout) shared(p *Member, key bool) (out [3]Frame) {
 	p.entering = false
 	if f.mayEnter(p) {
 		switch {
-		case !g.primes():
+		case !g.primes(f):
 			g.waiting = true
 		case key && f.defers(p, c): // the member enters with the next frame
 		case key:

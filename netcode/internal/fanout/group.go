@@ -90,11 +90,12 @@ func (f *Fanout) leaveGroup(p *Member, g *group) {
 	}
 }
 
-// begin opens a tick: who is inside, whether the window is due for a reset, and what those inside are sent.
+// begin opens a tick: who is inside, whether the window is due for a reset, and what those inside are sent. If some of
+// them are paused and others due, the window stays with the more numerous.
 func (g *group) begin(f *Fanout) {
 	g.built, g.prefixed = false, nil
 	g.inside, g.first = 0, nil
-	due := 0
+	due, paused := 0, 0
 	for _, p := range g.members {
 		if !p.inside {
 			continue
@@ -103,16 +104,28 @@ func (g *group) begin(f *Fanout) {
 			p.inside = false // they missed a frame of the window
 			continue
 		}
+		g.inside++
+		if p.paused { // they may have gone to another square since Decide
+			paused++
+			continue
+		}
 		g.first = p
-		if g.inside++; p.due() {
+		if p.due() {
 			due++
 		}
 	}
-	if g.waiting && (g.inside == 0 || f.now.tick-g.reset >= f.Hz) {
+	if g.waiting && paused == 0 && (g.inside == 0 || f.now.tick-g.reset >= f.Hz) {
 		due += g.restart(f)
 	}
-	if due > 0 {
+	if due > paused {
 		g.build(f)
+	}
+}
+
+// restartWindows has every group begin with an empty window in this frame.
+func (f *Fanout) restartWindows() {
+	for _, p := range f.members {
+		p.inside, p.group.waiting = false, true
 	}
 }
 
@@ -178,7 +191,12 @@ func (g *group) buildNear(f *Fanout) {
 }
 
 // primes reports whether a newcomer can enter without a reset. If nobody is inside, a reset costs nobody anything.
-func (g *group) primes() bool { return g.team == nil && g.from == nil && g.step == 0 && g.built }
+//
+// A newcomer can read the window's last bytes. Where members may have been paused, those would tell when some of them
+// saw a change. With secret teams, they would tell whether anybody else has no team.
+func (g *group) primes(f *Fanout) bool {
+	return g.team == nil && g.from == nil && g.step == 0 && g.built && f.uneven == 0 && !f.SecretTeams
+}
 
 // allFor returns the frame of channel All for a member inside. One who is entering gets the same message compressed by
 // itself, until such messages have filled their inflater's window. A prefix would be quicker, but it is dozens of times

@@ -37,6 +37,9 @@ func (f *Fanout) Aim(p *Member, lens *loop.Lens) (changed bool) {
 // Shows returns the member's viewpoint.
 func (p *Member) Shows() game.Viewpoint { return p.lens.Shows }
 
+// Team returns the team whose rows the member is sent.
+func (p *Member) Team() uint32 { return p.teamNumber }
+
 func (p *Member) hasLens() bool { return p.lens.Shows != game.Viewpoint{} }
 
 func (p *Member) shownTeam() uint32 {

@@ -41,6 +41,8 @@ type Member struct {
 	enteredAt  uint64        // a position of the window
 	what       pace.Decision // what becomes of this state frame
 	wantsKey   bool          // the client has asked for a keyframe
+	changed    bool          // shown differs from that of the state frame before
+	paused     bool          // see Fanout.Pause; then what and wantsKey are of an earlier frame
 }
 
 // Decision returns what becomes of this state frame.
@@ -73,7 +75,7 @@ func (p *Member) Took(frame uint32, now int64, acked uint32, ackedAt int64) time
 }
 
 // due reports whether the member is sent this state frame, and not as a keyframe that the client has asked for.
-func (p *Member) due() bool { return p.what == pace.Send && !p.wantsKey }
+func (p *Member) due() bool { return p.what == pace.Send && !p.wantsKey && !p.paused }
 
 // mayEnter reports whether the member can share a window, and has been stable for long enough. At the lower rates nobody is.
 func (f *Fanout) mayEnter(p *Member) bool {

@@ -140,7 +140,7 @@ func (w *steppe) send(lag func(r *receiver) pace.Lag) {
 	for _, r := range w.members {
 		w.Decide(&r.Member, lag(r), w.rand.IntN(300) == 0)
 	}
-	w.Build()
+	w.Build(false)
 	for _, r := range w.members {
 		if r.lost > 0 || r.Decision() != pace.Send {
 			r.lost -= min(r.lost, 1)
@@ -320,7 +320,7 @@ func BenchmarkSquads(b *testing.B) {
 		for _, r := range w.members {
 			w.Decide(&r.Member, w.healthy(r), false)
 		}
-		w.Build()
+		w.Build(false)
 		for _, r := range w.members {
 			if r.Decision() != pace.Send {
 				w.Missed(&r.Member)

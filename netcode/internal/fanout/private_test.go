@@ -251,7 +251,7 @@ func BenchmarkPrivate(b *testing.B) {
 		for _, r := range w.members {
 			w.Decide(&r.Member, w.healthy(r), false)
 		}
-		w.Build()
+		w.Build(false)
 		for _, r := range w.members {
 			w.Sent(&r.Member, w.State(&r.Member, nil, mail[int(w.tick)%len(mail)]).Key)
 			r.seen = w.tick

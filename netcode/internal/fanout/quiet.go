@@ -33,8 +33,7 @@ func (f *Fanout) compare() {
 			d.ack = own.Hash() - d.own
 		}
 		p.shown.ack = d.ack
-		f.now.changed = f.now.changed || d != p.shown
-		p.shown = d
+		p.changed, p.shown = d != p.shown, d
 	}
 }
 
@@ -72,16 +71,26 @@ func (f *Fanout) renumber(tick uint32) {
 	}
 }
 
-// Changed reports whether any member sees other rows than at the state frame before. Answers to input do not count.
-func (f *Fanout) Changed() bool { return f.now.changed }
+// AllChanged reports whether channel All differs from the state frame before.
+func (f *Fanout) AllChanged() bool { return f.now.changed }
+
+// Changed reports whether a member sees other rows than at the state frame before. Answers to input do not count.
+func (f *Fanout) Changed(p *Member) bool { return p.changed && !f.now.held }
 
 // Current reports whether a member has all that this state frame would tell them, and keeps up with the frames.
 func (f *Fanout) Current(p *Member) bool {
 	return p.hasAny && !p.resumed && p.view == nil && p.sent == p.shown && p.pace.Steady() && p.transfer.tick == 0
 }
 
-// Pause takes the place of Decide for a state frame that nobody is sent because all are Current.
-func (f *Fanout) Pause(p *Member, l pace.Lag) { p.pace.Pause(l, f.now.number) }
+// Pause takes the place of Decide, and of all that follows it, for a member who is Current and is not sent this state
+// frame.
+func (f *Fanout) Pause(p *Member, l pace.Lag) {
+	p.paused = true
+	p.pace.Pause(l, f.now.number)
+}
+
+// Paused reports whether the member does without this state frame.
+func (p *Member) Paused() bool { return p.paused }
 
 // MaxGap returns by how many state frames two frames may be apart for the second to be a delta.
 func (f *Fanout) MaxGap() uint32 { return min(uint32(f.ring)-1, maxBase) }

@@ -65,7 +65,7 @@ func TestRestingRowsInSightAreShared(t *testing.T) {
 	frame := func() {
 		w.step()
 		w.Decide(p, w.healthy(w.members[0]), false)
-		w.Build()
+		w.Build(false)
 		w.EachNewInSight(p, count)
 		key := w.State(p, nil, nil).Key
 		w.Sent(p, key)

@@ -51,11 +51,12 @@ const (
 	entryHead     = withData + iota // Head as JSON
 	entryWelcome                    // the server message, without a seat
 	entrySettings                   // the public ones
-	entryRoster                     // the server message, whenever it changes
+	entryRoster                     // the server message without secret teams, whenever it changes
 	entrySeat                       // seat as JSON, in the first record that has the viewpoint
 	entryWire                       // a server message with texts or a state frame
 	entryShared                     // the same, for several viewpoints
 	entryMessage                    // the kind of a reliable message, and its data
+	entryTeams                      // a roster with the secret teams that the viewpoint knows, in place of entryRoster
 
 	withData = 128
 )

@@ -91,6 +91,8 @@ func (x *extraction) ownEntry(kind byte, n uint64, data []byte) error {
 		w.Spectator, w.Player, w.Name, w.Team, w.Tick = true, x.Viewpoint.Player, s.Name, s.Team, x.tick
 		w.Message, x.message = s.Message, s.Message
 		return err
+	case entryTeams:
+		t.Roster = data
 	case entryLag:
 		t.Lag = uint32(n)
 	case entryWire, entryShared:

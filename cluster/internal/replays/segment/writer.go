@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"maps"
-	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -30,20 +29,21 @@ type Writer struct {
 	length  uint32
 	opening []byte // the entries that each segment begins with
 
-	first        uint32 // tick of the current segment; 0: the next record begins one
-	restart      bool   // that has had no state frame yet
-	time         int64  // of the last record
-	views        map[game.Viewpoint]*viewState
-	roster, next []schema.RosterEntry
-	shared       map[*byte]int // of this record
-	wire         schema.ServerWriter
-	out          []byte
-	emit         func([]byte, bool) // addWire
+	first   uint32 // tick of the current segment; 0: the next record begins one
+	restart bool   // that has had no state frame yet
+	time    int64  // of the last record
+	views   map[game.Viewpoint]*viewState
+	roster  roster
+	shared  map[*byte]int // of this record
+	wire    schema.ServerWriter
+	out     []byte
+	emit    func([]byte, bool) // addWire
 }
 
 type viewState struct {
 	first   uint32 // of the last segment that has its seat
 	message uint32
+	teams   knownTeams
 }
 
 // NewWriter returns a Writer for a match with these public settings and this game.Def.MinClient.
@@ -71,7 +71,9 @@ func (w *Writer) Record(s *loop.Scene, now int64) []byte {
 	var flags byte
 	w.out = append(w.out[:0], make([]byte, recordHead)...)
 	if w.first == 0 {
-		flags, w.first, w.restart, w.time, w.roster = flagFirst, s.Tick, true, 0, w.roster[:0]
+		flags, w.first = flagFirst, s.Tick
+		w.restart, w.time = true, 0
+		w.roster.all = w.roster.all[:0]
 		w.out = append(w.out, w.opening...)
 	}
 	now = max(now, w.time)
@@ -83,10 +85,10 @@ func (w *Writer) Record(s *loop.Scene, now int64) []byte {
 	}
 	clear(w.shared)
 	for i := range s.Views {
-		w.addView(&s.Views[i], s.Rows != nil)
+		w.addView(s, &s.Views[i], s.Rows != nil)
 	}
 	for i := range s.Removed {
-		w.addView(&s.Removed[i], false)
+		w.addView(s, &s.Removed[i], false)
 	}
 	if s.Tick%w.length == 0 {
 		// A team can come back, and then continues the numbers of its messages.
@@ -101,35 +103,23 @@ func (w *Writer) Record(s *loop.Scene, now int64) []byte {
 	return w.out
 }
 
-// addRoster leaves out the spectators.
-func (w *Writer) addRoster(s *loop.Scene) {
-	w.next = w.next[:0]
-	for i := range s.Views {
-		if v := &s.Views[i]; v.Player != 0 {
-			p := &v.Viewer
-			w.next = append(w.next,
-				schema.RosterEntry{Number: v.Player, Name: p.Name, Team: p.Team, Online: p.Online, Bot: p.Bot})
-		}
-	}
-	if !slices.Equal(w.roster, w.next) {
-		w.roster, w.next = w.next, w.roster
-		w.out = appendData(w.out, entryRoster, w.wire.Roster(w.roster))
-	}
-}
-
-func (w *Writer) addView(view *loop.View, state bool) {
+func (w *Writer) addView(s *loop.Scene, view *loop.View, state bool) {
 	v := w.views[view.Viewpoint]
 	if v == nil {
 		v = new(viewState)
 		w.views[view.Viewpoint] = v
 	}
 	w.out = appendNumber(w.out, entryView, codeOf(view.Viewpoint))
-	if v.first != w.first {
-		s := seat{Team: view.Viewer.Team, Message: v.message}
+	opens := v.first != w.first
+	if opens {
+		x := seat{Team: view.Viewer.Team, Message: v.message}
 		if view.Player != 0 {
-			s.Name, s.Key = view.Viewer.Name, PlayerKey(w.match, view.Viewer.ID)
+			x.Name, x.Key = view.Viewer.Name, PlayerKey(w.match, view.Viewer.ID)
 		}
-		w.out, v.first = appendJSON(w.out, entrySeat, s), w.first
+		w.out, v.first = appendJSON(w.out, entrySeat, x), w.first
+	}
+	if s.SecretTeams {
+		w.addTeams(&v.teams, view, s.Tick, opens)
 	}
 	if state {
 		if view.Lag > 0 {

@@ -52,7 +52,8 @@ func (c *Common) common() *Common { return c }
 // subject is a game with the record of what its players should see.
 type subject struct {
 	def     game.Def
-	decoded sync.Map // by player: the state that def.Brain has decoded last
+	twin    func(*twin) game.Def // another game on the same types
+	decoded sync.Map             // by player: the state that def.Brain has decoded last
 
 	mu       sync.Mutex // guards the following
 	replays  bool       // a standby is stepping ticks that are recorded already
@@ -69,7 +70,7 @@ type version struct {
 }
 
 func newSubject[S any](sc *scenario) *subject {
-	s := &subject{versions: map[uint32][]*version{}}
+	s := &subject{twin: twinGame[S], versions: map[uint32][]*version{}}
 	common := func(state *S) *Common { return any(state).(interface{ common() *Common }).common() }
 	ask := func(state *S, t *structs.Tick, _ uint32, padding int) (Stamp, error) {
 		common(state).Asked = true
@@ -94,7 +95,7 @@ func newSubject[S any](sc *scenario) *subject {
 }
 
 func (s *subject) step(sc *scenario, state reflect.Value, c *Common, t *structs.Tick) {
-	e, last := editor{t}, uint32(sc.seconds*sc.hz)
+	e, last := editor{t.Rand, t.NewID, t.SetTeam}, uint32(sc.seconds*sc.hz)
 	active := t.N <= last
 	for i := 0; i < len(c.Crowd) && active; i++ {
 		c.Crowd[i].LinX += int32(t.Rand.Range(-20, 20))
@@ -144,7 +145,11 @@ func (s *subject) record(state reflect.Value, c *Common, t *structs.Tick) {
 }
 
 // editor changes a state at random, and deterministically.
-type editor struct{ *structs.Tick }
+type editor struct {
+	Rand    *game.Rand
+	NewID   func() uint32
+	SetTeam func(player, team uint32)
+}
 
 func (e editor) start(sc *scenario, state reflect.Value, c *Common) {
 	e.fill(state, "")

@@ -41,6 +41,9 @@ func startNode(t *testing.T, keys *token.Keyring, sc *scenario, s *subject, fail
 	must(t, err)
 	log := slog.New(slog.NewTextHandler(failWriter{t}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	cfg := loop.Config{ID: matchID, Game: s.def, Seed: sc.seed, Replica: n, Log: log}
+	if sc.configure != nil {
+		sc.configure(&cfg)
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if failed == nil {

@@ -12,12 +12,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 1, "of the first run of TestSimStates")
-	seeds     = flag.Uint64("seeds", 0, "number of runs of TestSimStates; default 24, or 6 with -short")
+	firstSeed = flag.Uint64("seed", 1, "of the first run of TestSimStates and TestSimSecrets")
+	seeds     = flag.Uint64("seeds", 0, "number of their runs; default 24, or fewer with -short")
 )
 
 func must(t *testing.T, err error) {
@@ -44,6 +45,8 @@ type scenario struct {
 	faults       bool // stalls, cuts and failovers
 	largeReplies bool
 	chatter      bool // players get enough messages for compression windows of their own
+
+	configure func(*loop.Config) // may be nil
 }
 
 var (

@@ -114,7 +114,7 @@ func (g *group) begin(f *Fanout) {
 			due++
 		}
 	}
-	if g.waiting && paused == 0 && (g.inside == 0 || f.now.tick-g.reset >= f.Hz) {
+	if g.waiting && (paused == 0 || due > paused) && (g.inside == 0 || f.now.tick-g.reset >= f.Hz) {
 		due += g.restart(f)
 	}
 	if due > paused {

@@ -147,7 +147,8 @@ func (m *Match) pause(x *session, tick uint32) {
 // wake notes that a state frame is not left out for a member.
 func (m *Match) wake(x *session, tick uint32) {
 	q := &x.member.quiet
-	q.sent, q.sentAt, q.asked = tick, m.quiet.now, false
+	q.sent, q.sentAt = tick, m.quiet.now
+	q.asked = false
 	if q.skipped.add(false) {
 		m.chooseReader(x)
 	}

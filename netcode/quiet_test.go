@@ -302,7 +302,8 @@ func TestQuietForSomeMembers(t *testing.T) {
 				}
 			}
 			play(10 * time.Second)
-			actor, bystander, quiet := all[0].Stats(), all[3].Stats(), m.Config().Stats.Quiet.Load()
+			actor, bystander := all[0].Stats(), all[3].Stats()
+			quiet := m.Config().Stats.Quiet.Load()
 			play(30 * time.Second)
 			a, b := all[0].Stats(), all[3].Stats()
 			if n := b.Frames - bystander.Frames; n > 11 || !b.Quiet || b.Silences+b.Reconnects != 0 {

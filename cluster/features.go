@@ -33,6 +33,7 @@ type feature struct {
 // adjusts a listed feature, such as Def.OpenReplays.
 func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 	const none, unrecorded = "has no effect", "records no match"
+	const unsealed = "gives links that show the id of their match, with which a viewer can join it"
 	list := []feature{
 		{declared: c.OnResult != nil, name: "Config.OnResult", effect: "is never called", store: true},
 		{declared: c.OnDelete != nil, name: "Config.OnDelete", effect: "is never called", store: true},
@@ -55,6 +56,7 @@ func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 			feature{declared: g.MinClient > 0, name: "Def.MinClient", format: loop.FormatForLockouts,
 				effect: "makes leavers of the players whom a release locks out of a queue's match"},
 			feature{declared: g.Replays, name: "Def.Replays", effect: unrecorded, data: true, format: replays.Format},
+			feature{declared: g.Replays, name: "Def.Replays", effect: unsealed, format: replays.SealFormat},
 			feature{declared: g.Overview, name: "Def.Overview", format: loop.FormatForViewpoints,
 				effect: "cannot be given by a token"},
 			feature{declared: g.Watchable, name: "Def.Watchable", format: loop.FormatForViewpoints,
@@ -66,6 +68,7 @@ func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 		add("queue "+name,
 			feature{declared: rated, name: `"rating"`, effect: "rates nobody", store: true},
 			feature{declared: q.Replay, name: `"replay"`, effect: unrecorded, data: true, format: replays.Format},
+			feature{declared: q.Replay, name: `"replay"`, effect: unsealed, format: replays.SealFormat},
 		)
 	}
 	for _, name := range slices.Sorted(maps.Keys(queues.Queues)) {
@@ -100,13 +103,19 @@ func featuresOff(features []feature, has inside.Means) (lines []string) {
 // featuresOff returns those of this node as it is now.
 func (n *Node) featuresOff() []string {
 	has := inside.Means{Store: n.progress != nil, Data: n.cfg.Data != "" || n.cfg.devReplays != ""}
-	if n.upgrade.Known() {
-		has.Format = n.upgrade.Format()
-	}
+	has.Format = n.knownFormat()
 	if has.Store {
 		has.Schema = n.progress.DB.Format()
 	}
 	return featuresOff(n.cfg.features(n.queues.Load().Rules, len(n.playerSettings.Load().Boards) > 0), has)
+}
+
+// knownFormat returns the cluster's match format, or 0 while the node has yet to learn it.
+func (n *Node) knownFormat() journal.Format {
+	if !n.upgrade.Known() {
+		return 0
+	}
+	return n.upgrade.Format()
 }
 
 // logFeaturesOff logs those that are off, unless they already were. A node may learn its format only after its start,

@@ -53,6 +53,7 @@ func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	needData := []string{"Def.Replays", `"replay" of queue *`}
 	needUpgrade := append([]string{"Def.Pinned", "Def.MinClient", "Def.Overview", "Def.Watchable", "--guest-expiry"},
 		needData...)
+	needUpgrade = append(needUpgrade, "Def.Replays of game tag gives links", `"replay" of queue * gives links`)
 	old, newest := journal.Default(), journal.Latest()
 	for _, step := range []struct {
 		has  inside.Means

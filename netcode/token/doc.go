@@ -9,6 +9,8 @@
 // of one kind never passes for another. Several cluster keys may be valid at a time: the first signs, all verify, which
 // is how keys are rotated. Time is an argument; the package reads no clock.
 //
+// Anybody can read a payload, except that of a sealed replay token: see [Keyring.SealReplay].
+//
 // Clients must not be told which check failed: answer every error here with the same close code and text, and count or
 // log the distinct error.
 package token

@@ -22,7 +22,8 @@ var (
 	kindGuest  = kind{"o1g.", "guest", 2}
 	kindLine   = kind{"o1l.", "line", 3}
 	kindReplay = kind{"o1w.", "replay", 4}
-	kinds      = [...]kind{kindPlayer, kindResume, kindGuest, kindLine, kindReplay}
+	kindSealed = kind{"o1s.", "sealed replay", 5}
+	kinds      = [...]kind{kindPlayer, kindResume, kindGuest, kindLine, kindReplay, kindSealed}
 )
 
 // Keyring signs and verifies tokens. It is safe for all goroutines.
@@ -30,8 +31,11 @@ type Keyring struct {
 	keys atomic.Pointer[[]derived] // by cluster key; what it points to never changes
 }
 
-// derived holds what is derived from one cluster key, by kind.
-type derived [len(kinds)][]byte
+// derived holds the keys that are derived from one cluster key.
+type derived struct {
+	signing           [len(kinds)][]byte // by kind
+	encryption, alias []byte             // of sealed tokens
+}
 
 // NewKeyring makes a keyring from cluster keys: 1 to 16 different ones, the first signs.
 func NewKeyring(keys []Key) (*Keyring, error) {
@@ -56,8 +60,9 @@ func (k *Keyring) Replace(keys []Key) error {
 			if err != nil {
 				return err
 			}
-			all[i][kd.index] = d
+			all[i].signing[kd.index] = d
 		}
+		all[i].encryption, all[i].alias = key.Derive("replay encryption"), key.Derive("replay alias")
 	}
 	k.keys.Store(&all)
 	return nil
@@ -66,12 +71,14 @@ func (k *Keyring) Replace(keys []Key) error {
 var encoding = base64.RawURLEncoding.Strict()
 
 // sign returns the token of kind kd around the payload in w.
-func (k *Keyring) sign(kd kind, w writer) (string, error) {
+func (k *Keyring) sign(kd kind, w writer) (string, error) { return (*k.keys.Load())[0].sign(kd, w) }
+
+func (d *derived) sign(kd kind, w writer) (string, error) {
 	if w.bad {
 		return "", ErrInvalid
 	}
 	s := kd.prefix + encoding.EncodeToString(w.p)
-	s += "." + encoding.EncodeToString(mac((*k.keys.Load())[0][kd.index], s))
+	s += "." + encoding.EncodeToString(mac(d.signing[kd.index], s))
 	if len(s) > maxSize {
 		return "", ErrInvalid
 	}
@@ -96,10 +103,10 @@ func (k *Keyring) verify(kd kind, s string, now time.Time) (*reader, error) {
 	if err != nil || len(sum) != sha256.Size || strings.ContainsAny(s, "\r\n") { // the decoder skips line ends
 		return nil, ErrMalformed
 	}
-	if !k.genuine(kd, s[:dot], sum) {
+	r := &reader{p: payload, key: k.signer(kd, s[:dot], sum)}
+	if r.key == nil {
 		return nil, ErrSignature
 	}
-	r := &reader{p: payload}
 	r.expires = r.expiry()
 	if r.bad {
 		return nil, ErrMalformed
@@ -129,14 +136,15 @@ func Expiry(s string) time.Time {
 // IsGuest reports whether s has the form of a guest token. It verifies nothing.
 func IsGuest(s string) bool { return strings.HasPrefix(s, kindGuest.prefix) }
 
-// genuine compares in constant time with what each key would have signed.
-func (k *Keyring) genuine(kd kind, text string, sum []byte) bool {
-	for _, key := range *k.keys.Load() {
-		if hmac.Equal(mac(key[kd.index], text), sum) {
-			return true
+// signer returns the key that has made a signature, or nil. It compares in constant time.
+func (k *Keyring) signer(kd kind, text string, sum []byte) *derived {
+	keys := *k.keys.Load()
+	for i := range keys {
+		if hmac.Equal(mac(keys[i].signing[kd.index], text), sum) {
+			return &keys[i]
 		}
 	}
-	return false
+	return nil
 }
 
 func mac(key []byte, text string) []byte {

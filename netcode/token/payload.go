@@ -38,6 +38,7 @@ type reader struct {
 	p       []byte
 	bad     bool
 	expires time.Time
+	key     *derived // that has signed the token
 }
 
 func (r *reader) uvarint(limit uint64) uint64 {

@@ -42,7 +42,8 @@ type span struct {
 func (s *span) position(tick uint32) float64 { return s.At + float64(tick-s.First)/float64(s.Hz) }
 
 func newIndex(link *token.Replay, v *survey) *index {
-	x := &index{Match: v.match, Live: v.more, Viewpoints: []viewpoint{}, Spans: []span{}, Alternatives: []string{}}
+	x := &index{Live: v.more, Viewpoints: []viewpoint{}, Spans: []span{}, Alternatives: []string{}}
+	x.Match = editionOf(link).match
 	for i, s := range v.spans {
 		at := float64(s.First) / float64(s.Hz)
 		if i > 0 { // a world can change its tick rate, and go back

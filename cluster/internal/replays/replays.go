@@ -26,6 +26,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -42,6 +43,9 @@ type Config struct {
 	Dir      string // "": this node stores nothing, but serves the replays of others
 	MaxBytes int64
 	MaxAge   time.Duration
+
+	// Format returns the cluster's match format, or 0 while the node has yet to learn it.
+	Format func() journal.Format
 
 	// PlayURL returns where players connect, for a caller who has reached the admin API under a host name.
 	PlayURL func(host string) string

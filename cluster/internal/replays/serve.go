@@ -93,7 +93,7 @@ func (s *Service) serveIndex(w http.ResponseWriter, signed string, link *token.R
 	if len(x.Viewpoints) == 0 && !x.Live {
 		return httpapi.NewProblem(http.StatusNotFound, "no-replay", "the replay has none of this link's viewpoints")
 	}
-	for _, node := range place.Homes(link.Match, s.others()) {
+	for _, node := range place.Homes(x.Match, s.others()) {
 		if url := s.cfg.Peers.DirectURL(node); url != "" {
 			x.Alternatives = append(x.Alternatives, baseURL(url)+Path+signed)
 		}
@@ -146,7 +146,7 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 			return err
 		}
 	}
-	body, err := s.body(v, id, ref)
+	body, err := s.body(v, id, ref, editionOf(link))
 	if err != nil {
 		return err
 	}
@@ -160,21 +160,28 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 	return nil
 }
 
+// An edition is what makes the same segment differ between its viewers.
+type edition struct {
+	match string // as they know it; the real id would let them join
+}
+
+func editionOf(link *token.Replay) edition { return edition{match: cmp.Or(link.Alias, link.Match)} }
+
 // body returns a segment as a client gets it. It is empty outside the ticks that the viewpoint is listed with: whoever
 // had that number then, the link was not checked for them.
-func (s *Service) body(v *survey, id string, ref archive.Ref) ([]byte, error) {
+func (s *Service) body(v *survey, id string, ref archive.Ref, e edition) ([]byte, error) {
 	run := segment.Head{Epoch: ref.Epoch}
 	if view, _ := v.view(id); view.Last < run.At(ref.First) || view.First > run.At(ref.Last) {
 		return new(segment.Track).Encode(), v.incomplete() // a silent node may list more
 	}
-	return s.bodies.get(fmt.Sprintln(v.match, id, ref), time.Minute, func() ([]byte, bool, error) {
-		body, err := s.prepare(v, id, ref)
+	return s.bodies.get(fmt.Sprintln(v.match, id, ref, e), time.Minute, func() ([]byte, bool, error) {
+		body, err := s.prepare(v, id, ref, e)
 		return body, len(body) <= maxCached, err
 	})
 }
 
 // prepare makes a body that is not cached.
-func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, err error) {
+func (s *Service) prepare(v *survey, id string, ref archive.Ref, e edition) (body []byte, err error) {
 	defer s.pending.add(v.match, -1)
 	if !s.pending.add(v.match, 1) {
 		s.shed.Add(1)
@@ -188,6 +195,7 @@ func (s *Service) prepare(v *survey, id string, ref archive.Ref) (body []byte, e
 		track, err = s.screen(ctx, v, track, ref)
 	}
 	if err == nil {
+		track.Welcome.Match = e.match
 		err = s.work(ctx, func() error { body = track.Encode(); return nil })
 	}
 	return body, err

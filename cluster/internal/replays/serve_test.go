@@ -25,18 +25,18 @@ func TestTheCacheSkipsNoCheckOfAViewpoint(t *testing.T) {
 		var s Service
 		check := func(epoch uint32, want []byte) {
 			t.Helper()
-			if got, err := s.body(listed(epoch), id, ref); err != nil || !bytes.Equal(got, want) {
+			if got, err := s.body(listed(epoch), id, ref, edition{}); err != nil || !bytes.Equal(got, want) {
 				t.Errorf("%s of epoch %d gets %q, %v, want %q", id, epoch, got, err, want)
 			}
 		}
 		check(1, empty) // which must not be cached
-		_, _ = s.bodies.get(fmt.Sprintln("m", id, ref), time.Minute, func() ([]byte, bool, error) {
+		_, _ = s.bodies.get(fmt.Sprintln("m", id, ref, edition{}), time.Minute, func() ([]byte, bool, error) {
 			return secret, true, nil
 		})
 		check(2, secret)
 		check(1, empty)
 		check(3, empty)
-		if _, err := s.body(listed(1, "b"), id, ref); !errors.Is(err, admin.ErrUnreachable) {
+		if _, err := s.body(listed(1, "b"), id, ref, edition{}); !errors.Is(err, admin.ErrUnreachable) {
 			t.Errorf("%s with a silent node: %v", id, err)
 		}
 	}

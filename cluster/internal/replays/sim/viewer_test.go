@@ -71,9 +71,13 @@ func (w world) get(want int, path string) []byte {
 }
 
 type index struct {
+	Match      string `json:"match_id"`
 	Live       bool
-	Viewpoints []struct{ ID string }
-	Spans      []struct{ Epoch, First, Last, Length uint32 }
+	Viewpoints []struct {
+		ID string
+		To float64
+	}
+	Spans []struct{ Epoch, First, Last, Length uint32 }
 }
 
 func (w world) index(link string) (x index) {
@@ -105,6 +109,7 @@ type shown struct {
 	chains   map[uint32]uint64 // by tick
 	messages []string
 	welcome  schema.Welcome
+	bytes    []byte // of all segments, inflated
 }
 
 // watch decodes each segment of a viewpoint by itself.
@@ -116,6 +121,7 @@ func (w world) watch(link, viewpoint string) shown {
 		w.must(err)
 		b, err := io.ReadAll(z)
 		w.must(err)
+		s.bytes = append(s.bytes, b...)
 		var state *delta.State
 		for len(b) > 0 {
 			end := 8 + binary.LittleEndian.Uint32(b[4:])

@@ -43,6 +43,7 @@ func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	def := tag.Game()
 	def.Pinned, def.MinClient = true, 1
 	def.Replays = true
+	def.OpenRounds, def.SightView = true, true
 	def.Overview, def.Watchable = true, true
 	def.Saves, def.Grants = true, []game.GrantKind{{Name: "gold"}}
 	data, queues := t.TempDir(), filepath.Join(t.TempDir(), "queues.json")
@@ -53,7 +54,8 @@ func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	needData := []string{"Def.Replays", `"replay" of queue *`}
 	needUpgrade := append([]string{"Def.Pinned", "Def.MinClient", "Def.Overview", "Def.Watchable", "--guest-expiry"},
 		needData...)
-	needUpgrade = append(needUpgrade, "Def.Replays of game tag gives links", `"replay" of queue * gives links`)
+	needUpgrade = append(needUpgrade, "Def.Replays of game tag gives links", `"replay" of queue * gives links`,
+		"Def.OpenRounds", "Def.SightView")
 	old, newest := journal.Default(), journal.Latest()
 	for _, step := range []struct {
 		has  inside.Means

@@ -4,9 +4,13 @@ package game
 // for a spectator without a team, the public one.
 type Viewpoint struct {
 	Player   uint32 // the number of a player: all that this player is sent
-	Team     uint32 // a team: what its players know together, without what each has alone
+	Team     uint32 // a team: what its players know together, without what each has alone; or AnyTeam
 	Overview bool   // the overview that the game allows
 }
+
+// AnyTeam, as [Viewpoint.Team], shows what is in sight of any player, without the rows of any team or player. A player
+// at this viewpoint keeps their own rows and their team's. It needs Def.SightView.
+const AnyTeam uint32 = 1<<32 - 1
 
 const viewBit Channel = 1 << 28
 
@@ -26,6 +30,8 @@ func (c Channel) Viewpoint() (v Viewpoint, ok bool) {
 		v.Overview = true
 	case c > viewBit && c <= TeamView(maxViewTeam):
 		v.Team = uint32(c - viewBit - 1)
+	case c == TeamView(AnyTeam):
+		v.Team = AnyTeam
 	}
 	return v, c >= viewBit && c < nearBit
 }

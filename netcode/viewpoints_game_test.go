@@ -19,6 +19,7 @@ type masque struct {
 	Follows [64]game.Viewpoint `round:"keep"` // by number
 	Said    []rumor
 	SaidAt  uint32
+	Sight   bool // as in masqueOptions
 }
 
 type (
@@ -76,8 +77,8 @@ const (
 
 // masqueOptions are the game's decisions.
 type masqueOptions struct {
-	Every                                int
-	TeamViews, Overview, Reveal, Chooses bool
+	Every                                       int
+	TeamViews, Overview, Reveal, Chooses, Sight bool
 }
 
 func (o masqueOptions) rules() structs.Rules[masque] {
@@ -85,8 +86,10 @@ func (o masqueOptions) rules() structs.Rules[masque] {
 		Def: game.Def{
 			Name: "masque", Version: 1, Seats: 40, Every: o.Every, Pause: -1, Exact: true,
 			Near: game.Interest{Cell: 8, Reach: masqueReach}, TeamViews: o.TeamViews, Overview: o.Overview,
+			SightView: o.Sight,
 		},
 		Start: func(m *masque, _ game.Setup) error {
+			m.Sight = o.Sight
 			for i := range int32(70) { // enough for a block
 				m.Trees = append(m.Trees, tree{uint32(70 - i), i % 7 * 100, 0, fmt.Sprint("tree ", i)})
 			}
@@ -135,8 +138,11 @@ func (m *masque) step(t *structs.Tick) {
 		case 1: // ids repeat, so keys collide
 			s := name("ghost")
 			traces := []trace{{s + " left", r.Uint64()}, {s + " right", r.Uint64()}}
-			m.Ghosts = insertAnywhere(r, m.Ghosts,
-				ghost{upTo(4), somebody(), label(s), traces, r.Uint64() & ^r.Uint64()})
+			g := ghost{upTo(4), somebody(), label(s), traces, r.Uint64() & ^r.Uint64()}
+			if m.Sight { // a player's own rows are merged with it by their ids
+				g.ID = t.NewID()
+			}
+			m.Ghosts = insertAnywhere(r, m.Ghosts, g)
 		case 2:
 			m.Carts = insertAnywhere(r, m.Carts, cart{upTo(4), somebody(), x, 0, label(name("cart"))})
 		case 3:
@@ -145,12 +151,13 @@ func (m *masque) step(t *structs.Tick) {
 			t.SetTeam(somebody(), upTo(2))
 		case 5:
 			choices := []game.Viewpoint{{}, {}, {Player: somebody()}, {Player: upTo(9)}, {Team: upTo(2)},
-				{Overview: true}}
+				{Overview: true}, {Team: game.AnyTeam}, {Team: game.AnyTeam}}
 			m.Follows[somebody()] = choices[r.IntN(len(choices))]
 		case 6:
 			m.say(t, name("rumor"), slices.Compact([]game.Channel{game.Own(somebody()), game.Own(somebody())})...)
 		default:
-			choices := []game.Channel{game.All, game.Team(upTo(2)), game.TeamView(upTo(2)), game.Overview}
+			choices := []game.Channel{game.All, game.Team(upTo(2)), game.TeamView(upTo(2)), game.Overview,
+				game.TeamView(game.AnyTeam)}
 			m.say(t, name("rumor"), choices[r.IntN(len(choices))])
 		}
 	}
@@ -193,7 +200,8 @@ func (m *masqueTick) seated(n uint32) bool {
 // viewpoint returns that of a player or spectator.
 func (m *masqueTick) viewpoint(n uint32, token game.Viewpoint) game.Viewpoint {
 	p, exists := m.players[n], func(v game.Viewpoint) bool {
-		return m.seated(v.Player) || v.Team != 0 || v.Overview && m.Overview
+		return m.seated(v.Player) || v.Team != 0 && (v.Team != game.AnyTeam || m.masque.Sight) ||
+			v.Overview && m.Overview
 	}
 	switch chosen := m.Follows[n]; {
 	case m.Chooses && chosen.Player == n:
@@ -207,14 +215,19 @@ func (m *masqueTick) viewpoint(n uint32, token game.Viewpoint) game.Viewpoint {
 	return game.Viewpoint{}
 }
 
-// labels returns those that a viewpoint has, sorted. team is that of a spectator without a viewpoint.
-func (m *masqueTick) labels(v game.Viewpoint, team uint32) (list []string) {
-	if v != (game.Viewpoint{}) {
+// labels returns those that a viewpoint has, sorted. team is that of a spectator without a viewpoint, and self
+// the player whose stream it is.
+func (m *masqueTick) labels(v game.Viewpoint, team, self uint32) (list []string) {
+	sight := v.Team == game.AnyTeam
+	if sight {
+		v = game.Viewpoint{Player: self}
+	}
+	if sight || v != (game.Viewpoint{}) {
 		team = max(v.Team, m.players[v.Player].Team)
 	}
 	anybody := func(sees func(player uint32) bool) bool {
 		for n, p := range m.players {
-			if m.seated(n) && (n == v.Player || v.Team != 0 && p.Team == v.Team) && sees(n) {
+			if m.seated(n) && (sight || n == v.Player || v.Team != 0 && p.Team == v.Team) && sees(n) {
 				return true
 			}
 		}
@@ -244,7 +257,9 @@ func (m *masqueTick) labels(v game.Viewpoint, team uint32) (list []string) {
 	}
 	for _, g := range m.Ghosts {
 		sees := func(n uint32) bool { return n == g.Owner || g.SeenBy>>n&1 != 0 }
-		if anybody(sees) {
+		if sight && !(self != 0 && sees(self)) {
+			add(g.Of.Label, anybody(sees))
+		} else if anybody(sees) {
 			addAll(g.Of, g.Owner, true, revealed)
 		}
 		for _, x := range g.Traces {
@@ -267,6 +282,9 @@ func (m *masqueTick) labels(v game.Viewpoint, team uint32) (list []string) {
 func (x *rumor) heardAt(v game.Viewpoint) bool {
 	if v.Player != 0 {
 		return slices.Contains(x.HeardBy, v.Player)
+	}
+	if v.Team == game.AnyTeam {
+		return x.To == game.All || x.To == game.Team(0) || x.To == game.TeamView(v.Team)
 	}
 	return x.To == game.All || x.To == game.Team(v.Team) || v.Team != 0 && x.To == game.TeamView(v.Team) ||
 		v.Overview && x.To == game.Overview

@@ -32,7 +32,7 @@ func TestViewpointsShowExactlyWhatTheyMay(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		flag := func(name string) bool { return rapid.IntRange(0, 2).Draw(rt, name) != 1 }
 		o := masqueOptions{rapid.IntRange(1, 3).Draw(rt, "every"), flag("teams"), flag("overview"), flag("reveal"),
-			flag("chooses")}
+			flag("chooses"), flag("sight")}
 		if err := playMasque(t, o, o.rules().Game(), rapid.Uint64().Draw(rt, "seed")); err != nil {
 			rt.Fatal(err)
 		}
@@ -154,7 +154,7 @@ func playMasque(t *testing.T, o masqueOptions, def game.Def, seed uint64) error 
 	run := &masqueRun{masqueOptions: o, def: def, ticks: map[uint32]*masqueTick{}}
 	virtual(t, nil, func(t *testing.T, _ context.Context, e *edge) {
 		m := e.match("m", func(c *loop.Config) {
-			c.Game, c.Seed, c.Format, c.Replica = def, seed, journal.Format8, run
+			c.Game, c.Seed, c.Format, c.Replica = def, seed, journal.Format9, run
 			c.Tap = func(m *loop.Match) loop.Tap {
 				run.encoder, run.err = NewSceneEncoder(m)
 				run.match, run.delay = m, uint32(seed%2)
@@ -321,7 +321,7 @@ func (run *masqueRun) check(s *masqueStream) error {
 func (run *masqueRun) rumors(s *masqueStream) (list []string) {
 	for tick := s.first; tick <= min(s.last, run.last); tick++ {
 		m := run.ticks[tick]
-		exists := s.recorded.Team == 0 // a team is recorded while it has players
+		exists := s.recorded.Team == 0 || s.recorded.Team == game.AnyTeam // a team is recorded while it has players
 		for n, p := range m.players {
 			exists = exists || m.seated(n) && p.Team == s.recorded.Team
 		}
@@ -341,15 +341,16 @@ func (run *masqueRun) rumors(s *masqueStream) (list []string) {
 // checkState compares a state, and the texts that have come with it, with the model.
 func (run *masqueRun) checkState(s *masqueStream, state *delta.State, told game.Viewpoint, texts []schema.Text) error {
 	m := run.ticks[min(state.Tick(), run.last)]
-	_, shows := s.viewpoints(m)
+	at, shows := s.viewpoints(m)
 	if told != shows {
 		return fmt.Errorf("it was told the viewpoint %+v, want %+v", told, shows)
 	}
-	acks := 0
+	acks, self := 0, at.Player
 	if m.seated(s.number) {
 		shows, acks = cmp.Or(shows, game.Viewpoint{Player: s.number}), 1
+		self = s.number
 	}
-	want := m.labels(shows, m.players[s.number].Team)
+	want := m.labels(shows, m.players[s.number].Team, self)
 	for _, x := range texts {
 		if state.SetText(int32(x.ID), x.Text); !slices.Contains(want, x.Text) {
 			return fmt.Errorf("%+v must not have the text %q", shows, x.Text)

@@ -56,6 +56,16 @@ func (v *View) Viewpoint() game.Viewpoint {
 	return game.Viewpoint{}
 }
 
+// owner returns the player whom the view is of, or whom its spectator follows.
+func (v *View) owner() game.Player {
+	all := v.sim.viewpoints()
+	p := all.Find(cmp.Or(v.player, v.from.Player))
+	if p.Spectator {
+		return all.Find(all.Of(p, game.Viewpoint{}).Player)
+	}
+	return p
+}
+
 // viewRows returns the last tick's rows with those of game.Def.ViewRows, and what is wrong with the latter.
 func (s *Sim) viewRows(v game.Viewpoint) (*game.Rows, error) {
 	if s.Def.ViewRows == nil || v.Team == 0 && !v.Overview {
@@ -72,6 +82,9 @@ func (s *Sim) viewRows(v game.Viewpoint) (*game.Rows, error) {
 // checkViews asks the game for everybody's viewpoint, and for the rows of all that a replay has.
 func (s *Sim) checkViews() error {
 	views := []game.Viewpoint{{Overview: s.Def.Overview}}
+	if s.Def.SightView {
+		views = append(views, game.Viewpoint{Team: game.AnyTeam})
+	}
 	for _, p := range s.Players {
 		if views = append(views, s.ViewOf(p.Number).Viewpoint()); s.Def.TeamViews {
 			views = append(views, game.Viewpoint{Team: p.Team})
@@ -98,8 +111,14 @@ func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
 	if err != nil {
 		panic(err)
 	}
-	lists := [5][]game.Row{rows.Channel(game.All)}
+	lists := [6][]game.Row{rows.Channel(game.All)}
 	player, team := cmp.Or(at.Player, v.player), at.Team
+	if at.Team == game.AnyTeam {
+		team = 0
+		if p := v.owner(); p.Number != 0 && !p.Spectator {
+			team, lists[5] = p.Team, rows.Channel(game.Own(p.Number))
+		}
+	}
 	if at.Team != 0 || at.Overview {
 		lists[1], lists[2] = rows.Channel(game.Team(team)), rows.Channel(at.Channel())
 	} else if p := v.sim.Player(player); p != nil {
@@ -127,8 +146,12 @@ func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
 		}
 		row := lists[next][0]
 		lists[next] = lists[next][1:]
+		if next == 2 && len(lists[5]) > 0 && lists[5][0].ID == row.ID { // the player sees it themselves
+			lists[5] = lists[5][1:]
+		}
 		sees := func(p game.Player) bool {
-			return !p.Spectator && p.Team == team && rows.Sees(near, p.Number, team, row)
+			return !p.Spectator && (p.Team == team || at.Team == game.AnyTeam) &&
+				rows.Sees(near, p.Number, team, row)
 		}
 		switch {
 		case !row.Channel.IsNear(), at.Overview, near == game.Interest{},

@@ -10,4 +10,7 @@ const (
 	FormatForPinning    = journal.Format(behavior.PinnedLevels)   // Def.Pinned
 	FormatForLockouts   = journal.Format(behavior.ClientLockouts) // excusing those whom Def.MinClient locks out
 	FormatForViewpoints = journal.Format(behavior.Viewpoints)     // what a spectator's token grants
+
+	FormatForOpenRounds = journal.Format(behavior.RoundsInReplays) // Def.OpenRounds
+	FormatForSightView  = journal.Format(behavior.SightInReplays)  // recording Def.SightView
 )

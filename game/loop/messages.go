@@ -96,6 +96,9 @@ func (x *sentMessage) heardAt(v game.Viewpoint) bool {
 	if v.Player != 0 {
 		return !x.reply && x.reaches(v.Player)
 	}
+	if v.Team == game.AnyTeam {
+		return x.to == game.All || x.to == game.Team(0) || x.to == v.Channel()
+	}
 	return x.to == game.All || x.to == game.Team(v.Team) || x.to == v.Channel()
 }
 

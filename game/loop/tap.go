@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 )
 
 // A Tap gets what each viewpoint of a match shows, whether or not anybody watches. Its methods are called by the
@@ -20,8 +21,9 @@ type Scene struct {
 	Tick     uint32
 	Released uint32     // the last tick that players may see
 	Deferred bool       // the replica holds this tick back
+	RoundEnd bool       // with game.Def.OpenRounds: it has the first state frame after a round's end
 	Rows     *game.Rows // sorted; nil if the tick has no state frame
-	Views    []View     // the players by number, the teams, the overview and the public view
+	Views    []View     // the players by number, the teams, the sight, the overview and the public view
 	Removed  []View     // players whom this tick removes, with the messages to them alone, and without a Lens
 
 	// SecretTeams says that a view may know only the players of its viewer's team and of its lens's; see game.Def.
@@ -46,6 +48,7 @@ type tap struct {
 	scene    Scene
 	messages []Message // memory of the views
 	lenses   []Lens    // likewise
+	ending   bool      // the next state frame is a Scene.RoundEnd
 }
 
 func (m *Match) openTap() {
@@ -71,6 +74,7 @@ func (m *Match) tapTick(deferred bool) {
 	if s.Tick%every == 0 {
 		s.Rows = m.rows
 	}
+	s.RoundEnd = t.endsRound(m.core, s.Rows != nil)
 	t.Tick(s)
 	for m.core.stopped && s.Tick%every != 0 {
 		for i := range s.Views {
@@ -82,6 +86,13 @@ func (m *Match) tapTick(deferred bool) {
 		}
 		t.Tick(s)
 	}
+}
+
+// endsRound returns Scene.RoundEnd for the tick that was just applied. The end of the match needs none.
+func (t *tap) endsRound(c *Core, state bool) bool {
+	ending := (t.ending || c.cur.roundEnded) && c.phase == Ended && !c.stopped
+	t.ending = ending && !state
+	return ending && state && c.def.OpenRounds && c.has(behavior.RoundsInReplays)
 }
 
 // collect fills in the views of the scene. It calls the game.
@@ -109,11 +120,14 @@ func (t *tap) collect(c *Core) {
 		}
 	}
 	for _, team := range teams {
-		if at := (game.Viewpoint{Team: team}); all.Exists(at) {
+		if at := (game.Viewpoint{Team: team}); all.Exists(at) && team != game.AnyTeam {
 			add(at, game.Player{Number: publicViewer, Team: team, Spectator: true}, 0)
 		}
 	}
 	nobody := game.Player{Number: publicViewer, Spectator: true}
+	if c.def.SightView && c.has(behavior.SightInReplays) {
+		add(game.Viewpoint{Team: game.AnyTeam}, nobody, 0)
+	}
 	if c.def.Overview {
 		add(game.Viewpoint{Overview: true}, nobody, 0)
 	}

@@ -18,6 +18,7 @@ type Lens struct {
 	Shows game.Viewpoint // not zero
 	Team  uint32         // whose channel they get
 	Eyes  []uint32       // at a team's viewpoint: the numbers of its players
+	Owner uint32         // at that of game.AnyTeam: the player whose own rows they keep, or 0
 
 	viewer uint32
 }
@@ -104,9 +105,17 @@ func (c *Core) lens(l listener, eyes teamEyes) Lens {
 			if !p.who.Spectator {
 				eyes[p.who.Team] = append(eyes[p.who.Team], p.number)
 			}
+			if !p.who.Spectator && c.def.SightView {
+				eyes[game.AnyTeam] = append(eyes[game.AnyTeam], p.number)
+			}
 		}
 	}
-	lens.Eyes = eyes[lens.Team]
+	if lens.Eyes = eyes[lens.Team]; lens.Team == game.AnyTeam {
+		lens.Team = 0
+		if p := c.find(cmp.Or(l.at.Player, l.number)); p != nil && !p.who.Spectator {
+			lens.Owner, lens.Team = p.number, p.who.Team
+		}
+	}
 	return lens
 }
 

@@ -92,7 +92,9 @@ func (v *viewPass) audience(p *part, to game.Channel) (_ game.Channel, ok bool) 
 // spanViewed is spanSeen for a viewPass.
 func (w *writer) spanViewed(c *container, length int) {
 	v := w.view
-	seenBy := func(s seat) bool { return s.Team == v.Team && w.seesPath(c.table, s.Number) }
+	seenBy := func(s seat) bool {
+		return (s.Team == v.Team || v.Team == game.AnyTeam) && w.seesPath(c.table, s.Number)
+	}
 	v.seen++
 	c.eachRun(length, func(count int) {
 		for i := range count {

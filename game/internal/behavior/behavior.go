@@ -75,6 +75,8 @@ const (
 	ForgivenLateness = Behavior(journal.Format9) // who comes before anybody has scored or left has missed nothing
 	KeptRandom       = Behavior(journal.Format9) // game.Tick.Rand keeps its state; the key seeds it once a round
 	PartialPayments  = Behavior(journal.Format9) // the only save that has lost some of a grant is its sender's
+	RoundsInReplays  = Behavior(journal.Format9) // a replay's segment ends with a round, for game.Def.OpenRounds
+	SightInReplays   = Behavior(journal.Format9) // a replay has the viewpoint of game.Def.SightView
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

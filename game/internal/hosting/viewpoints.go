@@ -66,7 +66,7 @@ func (x Viewpoints) Exists(v game.Viewpoint) bool {
 		return v == game.Viewpoint{Player: p.Number} && !p.Spectator
 	}
 	receiver, ok := v.Channel().Viewpoint()
-	return ok && receiver == v && (!v.Overview || x.Def.Overview)
+	return ok && receiver == v && (!v.Overview || x.Def.Overview) && (v.Team != game.AnyTeam || x.Def.SightView)
 }
 
 // CheckViewRows returns an error if others would receive some of the rows that game.Def.ViewRows has added.

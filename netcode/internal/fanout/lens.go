@@ -23,7 +23,7 @@ func (f *Fanout) Aim(p *Member, lens *loop.Lens) (changed bool) {
 	if p.lens = (loop.Lens{}); lens != nil {
 		p.lens = *lens
 	}
-	opens := p.lens.Shows.Player != 0 && p.own.snapshots[0] == nil
+	opens := (p.lens.Shows.Player != 0 || p.lens.Owner != 0) && p.own.snapshots[0] == nil
 	if opens {
 		p.own.snapshots[0] = delta.NewSnapshot(f.Tables, game.Own(p.player))
 	}
@@ -60,6 +60,8 @@ func (p *Member) sources() (own, beside game.Channel) {
 	switch v := p.lens.Shows; {
 	case v.Player != 0:
 		return game.Own(v.Player), loop.Beside(v.Player)
+	case p.lens.Owner != 0:
+		return game.Own(p.lens.Owner), v.Channel()
 	case p.hasLens():
 		return noRows, v.Channel()
 	case p.spectator:
@@ -73,6 +75,9 @@ func (f *Fanout) withOwnAck(p *Member, rows []game.Row) []game.Row {
 	if len(rows) > 0 && rows[0].ID == loop.AckID {
 		rows = rows[1:]
 	}
+	if p.lens.Owner != 0 {
+		rows = f.withoutSeen(&p.lens, rows)
+	}
 	if p.spectator {
 		return rows
 	}
@@ -81,6 +86,18 @@ func (f *Fanout) withOwnAck(p *Member, rows []game.Row) []game.Row {
 		return f.edited
 	}
 	return rows
+}
+
+// withoutSeen returns the rows of a lens's owner without those that its viewpoint has too.
+func (f *Fanout) withoutSeen(lens *loop.Lens, rows []game.Row) []game.Row {
+	seen := f.now.rows.Channel(lens.Shows.Channel())
+	if len(seen) == 0 {
+		return rows
+	}
+	return slices.DeleteFunc(slices.Clone(rows), func(r game.Row) bool {
+		_, found := slices.BinarySearchFunc(seen, r.ID, func(x game.Row, id uint32) int { return cmp.Compare(x.ID, id) })
+		return found
+	})
 }
 
 // panorama takes the place of a square for a team's viewpoint or the overview.
@@ -95,7 +112,9 @@ type panorama struct {
 // lookAround is look for a member at a panorama.
 func (f *Fanout) lookAround(p *Member) {
 	n, s := f.near, &p.sight
-	i := slices.IndexFunc(n.panoramas, func(x *panorama) bool { return x.lens.Shows == p.lens.Shows })
+	i := slices.IndexFunc(n.panoramas, func(x *panorama) bool {
+		return x.lens.Shows == p.lens.Shows && x.lens.Team == p.lens.Team
+	})
 	if i < 0 {
 		i, n.panoramas = len(n.panoramas), append(n.panoramas, new(panorama))
 	}

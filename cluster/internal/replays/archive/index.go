@@ -88,6 +88,8 @@ type entry struct {
 	time    int64
 	at      int64 // of its blockSegment
 	damaged bool
+
+	roundEnd bool
 }
 
 func fileOf(first, hz uint32) name { return name{strconv.Itoa(int(first / hz / 3600)), kindSegments} }
@@ -106,7 +108,7 @@ func (x *index) find(ref Ref) *entry {
 }
 
 func (x *index) add(info *segment.Info, at int64) {
-	e := entry{Ref: Ref{info.Epoch, info.First, info.Last}, time: info.Time, at: at}
+	e := entry{Ref: Ref{info.Epoch, info.First, info.Last}, time: info.Time, at: at, roundEnd: info.RoundEnd}
 	if i, ok := x.search(e.Ref); ok {
 		x.entries[i] = e
 	} else {
@@ -127,6 +129,16 @@ func (x *index) forget(n name) {
 }
 
 func (e *entry) start() segment.Moment { return (&segment.Head{Epoch: e.Epoch}).At(e.First) }
+
+// roundEnds returns the last moments of the rounds, ascending.
+func (x *index) roundEnds() (list []segment.Moment) {
+	for _, e := range x.entries {
+		if e.roundEnd {
+			list = append(list, (&segment.Head{Epoch: e.Epoch}).At(e.Last))
+		}
+	}
+	return list
+}
 
 // load returns the index of a locked replay.
 func (a *Archive) load(r *replay) (*index, error) {

@@ -17,8 +17,8 @@ import (
 const (
 	infoSize = 256 // bytes that describe a segment, or one of its views, at most
 
-	// maxViews bounds a Holding, which has to fit into a call. A world's replay reaches back as far as they do.
-	maxViews = 4096
+	// These bound a Holding, which has to fit into a call. A long replay reaches back as far as they do.
+	maxViews, maxRounds = 4096, 4096
 )
 
 // Put stores a segment, unless the archive has its ticks or the replay is deleted.
@@ -120,6 +120,8 @@ type Holding struct {
 	Later  bool           `json:"later,omitempty"`  // there are segments after that time
 	Newest int64          `json:"newest,omitempty"` // the time of the last segment
 	Floor  int64          `json:"floor,omitempty"`  // the archive would not keep segments up to this time
+
+	RoundEnds []segment.Moment `json:"round_ends,omitempty"` // of all times, ascending; see segment.Info.RoundEnd
 }
 
 // Covers reports whether all ticks of a segment are in the spans.
@@ -136,11 +138,14 @@ func (a *Archive) Holding(match string, until int64, views bool) (h Holding, err
 		h = Holding{Marks: r.marks, Maps: a.MapsOf(match), Floor: a.floor(r)}
 		var hidden segment.Moment
 		if views {
-			h.Views = slices.Collect(maps.Values(x.views))
+			h.Views, h.RoundEnds = slices.Collect(maps.Values(x.views)), x.roundEnds()
 		}
 		if len(h.Views) > maxViews {
 			slices.SortFunc(h.Views, func(a, b segment.View) int { return cmp.Compare(b.Last, a.Last) })
 			h.Views, hidden = h.Views[:maxViews], h.Views[maxViews].Last
+		}
+		if extra := len(h.RoundEnds) - maxRounds; extra > 0 {
+			h.RoundEnds, hidden = h.RoundEnds[extra:], max(hidden, h.RoundEnds[extra-1])
 		}
 		for _, e := range x.entries {
 			h.Newest = max(h.Newest, e.time)

@@ -35,7 +35,8 @@ const recordHead = 9
 const (
 	flagFirst = 1 << iota // of its segment
 	flagLast
-	flagState // the tick has a state frame
+	flagState    // the tick has a state frame
+	flagRoundEnd // see loop.Scene.RoundEnd; only with flagLast
 )
 
 // Kinds of entries with a number.
@@ -128,11 +129,14 @@ func codeOf(v game.Viewpoint) uint64 {
 
 // nameOf returns the id that links and clients have for the result of codeOf.
 func nameOf(code uint64) string {
+	if code == codeOf(game.Viewpoint{Team: game.AnyTeam}) {
+		return "sight"
+	}
 	n := strconv.FormatUint(code>>2, 10)
 	return [...]string{"public", "player-" + n, "team-" + n, "overview"}[code&3]
 }
 
-// ParseViewpoint reads an id such as "player-3", "team-1", "overview" or "public".
+// ParseViewpoint reads an id such as "player-3", "team-1", "sight", "overview" or "public".
 func ParseViewpoint(id string) (v game.Viewpoint, ok bool) {
 	kind, digits, _ := strings.Cut(id, "-")
 	n, _ := strconv.ParseUint(digits, 10, 32) // the comparison below finds any mistake
@@ -141,6 +145,8 @@ func ParseViewpoint(id string) (v game.Viewpoint, ok bool) {
 		v.Player = uint32(n)
 	case "team":
 		v.Team = uint32(n)
+	case "sight":
+		v.Team = game.AnyTeam
 	case "overview":
 		v.Overview = true
 	}

@@ -30,6 +30,8 @@ type Info struct {
 	Span
 	Time  int64  `json:"time"` // of its last tick, in Unix milliseconds
 	Views []View `json:"views,omitempty"`
+
+	RoundEnd bool `json:"round_end,omitempty"` // it ends with a round, and the next segment begins after it
 }
 
 // View says at which ticks a viewpoint exists.
@@ -70,6 +72,7 @@ func Describe(b []byte) (info Info, err error) {
 			break
 		}
 		info.Last, size = r.tick(), size+len(r)
+		info.RoundEnd = r.has(flagRoundEnd)
 		view := new(View)
 		err := r.each(func(kind byte, n uint64, data []byte) error {
 			switch kind {

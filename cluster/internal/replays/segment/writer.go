@@ -90,7 +90,10 @@ func (w *Writer) Record(s *loop.Scene, now int64) []byte {
 	for i := range s.Removed {
 		w.addView(s, &s.Removed[i], false)
 	}
-	if s.Tick%w.length == 0 {
+	if s.RoundEnd { // so that a link can have all of the round, and nothing after it
+		flags |= flagRoundEnd
+	}
+	if s.Tick%w.length == 0 || s.RoundEnd {
 		// A team can come back, and then continues the numbers of its messages.
 		maps.DeleteFunc(w.views, func(at game.Viewpoint, v *viewState) bool {
 			return at.Player != 0 && v.first != w.first

@@ -4,7 +4,7 @@ extends RefCounted
 
 const _Answer := preload("internal/answer.gd")
 
-## One of player-N, screen-N, team-N, overview and public.
+## One of player-N, screen-N, team-N, sight, overview and public.
 var id: String
 ## The player's name; empty for other viewpoints.
 var name: String

@@ -10,7 +10,7 @@ namespace Overtime
         internal ReplayViewpoint(JsonObject v) =>
             (Id, Name, From, To) = (v.Text("id"), v.Text("name"), v.Number("from"), v.Number("to"));
 
-        /// <summary>One of player-N, screen-N, team-N, overview and public.</summary>
+        /// <summary>One of player-N, screen-N, team-N, sight, overview and public.</summary>
         public string Id { get; }
 
         /// <summary>The player's name; empty for other viewpoints.</summary>

@@ -315,11 +315,14 @@ var rules = map[string]rule{
 		own: []string{"cluster/internal/replays/segment", "game", "game/predict", "netcode/delta", "schema"},
 		not: impure,
 	},
+	"cluster/internal/replays/rename": {
+		own: []string{"cluster/internal/replays/segment", "game", "schema"}, not: impure,
+	},
 	"cluster/internal/replays/archive": {own: []string{
 		"cluster/internal/blockfile", "cluster/internal/disk", "cluster/internal/replays/segment",
 	}},
 	"cluster/internal/replays": {own: []string{
-		"cluster/internal/replays/screen", "cluster/internal/sandbox",
+		"cluster/internal/replays/rename", "cluster/internal/replays/screen", "cluster/internal/sandbox",
 		"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/host",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/locator", "cluster/internal/peers",
 		"cluster/internal/replays/archive", "cluster/internal/replays/segment", "cluster/internal/routing",

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"strconv"
+	"strings"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -13,6 +14,12 @@ import (
 // clientTypes lists what clients read and send, without what they learn from the welcome: order, scales and lengths.
 // Package cluster/internal/contract describes the paths and types.
 func (p *program) clientTypes() map[string]string {
+	types, _ := p.listTypes()
+	return types
+}
+
+// listTypes returns clientTypes, and the names in the save tags of its fields by their paths.
+func (p *program) listTypes() (_, saved map[string]string) {
 	types := typeList{}
 	types.addShown("state", p.layout.root.shown, "")
 	for _, f := range p.rules.Input.controls.fields {
@@ -37,10 +44,27 @@ func (p *program) clientTypes() map[string]string {
 	if p.rules.Result != nil {
 		types.addSent(p.wire, "result", reflect.TypeOf(p.rules.Result), tag{})
 	}
-	return types
+	saved = map[string]string{}
+	for key, name := range types {
+		if path, ok := strings.CutPrefix(key, "="); ok {
+			saved[path] = name
+			delete(types, key)
+		}
+	}
+	return types, saved
 }
 
 type typeList map[string]string
+
+// noteSaved notes the save tag of a struct's field that clients know by a name, unless a json tag has kept the old one.
+func (l typeList) noteSaved(path string, t reflect.Type, name string) {
+	for _, f := range reflect.VisibleFields(t) {
+		saved := f.Tag.Get("save")
+		if saved != "" && saved != "-" && jsonName(f.Name, f.Tag) == name && sameWords(name, f.Name) {
+			l["="+path+"."+name] = saved
+		}
+	}
+}
 
 // add sets the type of a path. For a named integer or string, or such a key of a map, it also notes the Go type.
 func (l typeList) add(path, name string, t reflect.Type) {
@@ -74,6 +98,7 @@ func (l typeList) addShown(path string, s *shown, prefix string) {
 		l[path] = prefix + "struct"
 		for _, m := range s.members {
 			l.addShown(path+"."+m.name, m, "")
+			l.noteSaved(path, s.typ, m.name)
 			if audience := m.tag.words & (wordOwn | wordTeam); audience != 0 {
 				l[path+"."+m.name] += ", shown to " + audience.first()
 			}
@@ -103,6 +128,7 @@ func (l typeList) addSent(wire wireTypes, path string, t reflect.Type, show tag)
 		l[path] = "struct"
 		for _, f := range wire[t] {
 			l.addSent(wire, path+"."+f.name, f.typ, f.show)
+			l.noteSaved(path, t, f.name)
 		}
 	default:
 		l.add(path, scalarName(t, show), t)

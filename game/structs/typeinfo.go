@@ -19,6 +19,8 @@ type typeInfo struct {
 	// Types is the part of clientTypes that the kinds do not show: what is sent as JSON, and the fields that are shown
 	// to own or team. Clients with generated types compare it with their own.
 	Types map[string]string `json:"types"`
+	// Saved has the name in each field's save tag, by its path as in clientTypes. Replays follow a rename by it.
+	Saved map[string]string `json:"saved,omitempty"`
 	// The following say where the values that are tagged bigint are; see bigints.
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
@@ -31,7 +33,8 @@ func (p *program) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
 	info.addRestricted(p.layout.root)
-	info.Types, info.Prediction = p.clientTypes(), p.predictionInfo()
+	info.Types, info.Saved = p.listTypes()
+	info.Prediction = p.predictionInfo()
 	maps.DeleteFunc(info.Types, func(path, name string) bool {
 		root, _, _ := strings.Cut(path, ".")
 		return path[0] == '#' || root == "input" || root == "state" && !strings.Contains(name, ", shown to ")

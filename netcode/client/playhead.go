@@ -21,6 +21,7 @@ type replayIndex struct {
 	Viewpoints   []indexViewpoint
 	Spans        []replaySpan
 	Alternatives []string
+	GameVersion  uint32 `json:"game_version"`
 }
 
 type indexViewpoint struct {

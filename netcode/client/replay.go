@@ -36,8 +36,9 @@ type ReplayLink struct {
 }
 
 // ReplayLink returns a link to the replay of a match in which the player has had a seat. It allows their own viewpoint,
-// and with Def.OpenReplays all others once the match has ended, unless the server has lost it. Without a replay, the
-// error has the type "no-replay". If your backend issues player tokens, use a Server whose Token is one for that match.
+// and with Def.OpenReplays all others once the match has ended, unless the server has lost it. Def.OpenRounds adds
+// them after each round. Without a replay, the error has the type "no-replay". If your backend issues player tokens,
+// use a Server whose Token is one for that match.
 func (s *Server) ReplayLink(ctx context.Context, match string) (ReplayLink, error) {
 	var link ReplayLink
 	err := s.asPlayer(about(ctx, match), http.MethodPost, "v1/replays", map[string]string{"match_id": match}, &link)
@@ -109,7 +110,7 @@ type Replay struct {
 
 // A ReplayViewpoint is a viewpoint that a replay's link allows.
 type ReplayViewpoint struct {
-	ID       string        // "player-N", "screen-N", "team-N", "overview" or "public"
+	ID       string        // "player-N", "screen-N", "team-N", "sight", "overview" or "public"
 	Name     string        // of the player, or ""
 	From, To time.Duration // when it exists
 }

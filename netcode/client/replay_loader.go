@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ type loader struct {
 	links    []string      // the given one, and its alternatives
 	link     string        // in use
 	switched time.Duration // to that one
+	query    string        // asks for segments whose fields have the names that the program knows
 	end      float64       // of the viewpoint
 	moved    time.Duration // when that last changed
 	index    download
@@ -65,6 +67,9 @@ func (l *loader) update(h *playhead, now time.Duration) {
 		if got, ok := l.poll(&l.index, nil, false, now); ok {
 			l.polled, l.links = now, l.links[:1]
 			h.setIndex(got.index)
+			if served := got.index.GameVersion; served != 0 {
+				l.query = fmt.Sprint("?version=", cmp.Or(l.cfg.ClientVersion, served))
+			}
 			for _, link := range got.index.Alternatives {
 				if !slices.Contains(l.links, link) {
 					l.links = append(l.links, link)
@@ -100,9 +105,10 @@ func (l *loader) poll(d *download, s *segment, mayBeEarly bool, now time.Duratio
 		ctx, cancel := context.WithCancel(l.ctx)
 		result, link := make(chan downloaded, 1), l.link
 		d.result, d.cancel, d.link = result, cancel, link
+		query := l.query
 		go func() {
 			defer cancel()
-			result <- fetchReplay(ctx, l.http, link, s)
+			result <- fetchReplay(ctx, l.http, link, query, s)
 		}()
 	}
 	select {

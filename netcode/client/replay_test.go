@@ -32,6 +32,7 @@ type cinema struct {
 	every    uint32
 	spans    func() []replaySpan
 	live     bool
+	version  uint32 // of the game on the server
 	tamper   func(r *http.Request, w *httptest.ResponseRecorder) error
 	messages []string
 
@@ -74,7 +75,8 @@ func (c *cinema) RoundTrip(r *http.Request) (*http.Response, error) {
 	} else {
 		json.NewEncoder(w).Encode(replayIndex{
 			Live: c.live, Spans: c.spans(), Alternatives: []string{"http://b/v1/replays/secret"},
-			Viewpoints: []indexViewpoint{{ID: "player-1", To: 1e6}, {ID: "player-2", To: 4}},
+			GameVersion: c.version,
+			Viewpoints:  []indexViewpoint{{ID: "player-1", To: 1e6}, {ID: "player-2", To: 4}},
 		})
 	}
 	if c.tamper != nil {
@@ -175,6 +177,35 @@ func TestReplayIsSmoothAcrossSpans(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestReplayIsSmoothAcrossARoundEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCinema(t, 3, spanOf(1, 1, 123), spanOf(1, 124, 300))
+		c.open(ReplayOptions{})
+		c.watch(time.Second)
+		c.wantSmooth(8 * time.Second)
+	})
+}
+
+func TestReplayStatesItsVersionIfTheServerCanRename(t *testing.T) {
+	for served, want := range map[uint32]string{0: "", 3: "version=2"} {
+		synctest.Test(t, func(t *testing.T) {
+			c, queries := newCinema(t, 1, spanOf(1, 1, 60)), []string(nil)
+			c.version = served
+			c.tamper = func(r *http.Request, _ *httptest.ResponseRecorder) error {
+				queries = append(queries, r.URL.RawQuery)
+				return nil
+			}
+			c.open(ReplayOptions{})
+			c.watch(time.Second)
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			if !slices.Equal(queries, []string{"", want}) {
+				t.Errorf("with version %d in the index, the queries are %q", served, queries)
+			}
+		})
 	}
 }
 

@@ -32,10 +32,10 @@ type downloaded struct {
 	err     error
 }
 
-// fetchReplay gets and checks a segment, or the index if s is nil.
-func fetchReplay(ctx context.Context, c *http.Client, link string, s *segment) (d downloaded) {
+// fetchReplay gets and checks a segment with a query, or the index if s is nil.
+func fetchReplay(ctx context.Context, c *http.Client, link, query string, s *segment) (d downloaded) {
 	if s != nil {
-		link += s.path()
+		link += s.path() + query
 	}
 	body, err := get(ctx, c, link)
 	switch {

@@ -1,6 +1,7 @@
 package replays
 
 import (
+	"cmp"
 	"sort"
 
 	"github.com/overtime-server/overtime/cluster/internal/replays/segment"
@@ -15,6 +16,7 @@ const liveMargin = 6
 type index struct {
 	Match        string      `json:"match_id"`
 	Game         string      `json:"game"`
+	GameVersion  uint32      `json:"game_version,omitempty"`
 	Live         bool        `json:"live"`
 	Start        float64     `json:"start"`
 	Viewpoints   []viewpoint `json:"viewpoints"`
@@ -41,9 +43,12 @@ type span struct {
 
 func (s *span) position(tick uint32) float64 { return s.At + float64(tick-s.First)/float64(s.Hz) }
 
+// shownMatch returns the match's id as the viewers of a link know it. The real one would let them join.
+func shownMatch(link *token.Replay) string { return cmp.Or(link.Alias, link.Match) }
+
 func newIndex(link *token.Replay, v *survey) *index {
 	x := &index{Live: v.more, Viewpoints: []viewpoint{}, Spans: []span{}, Alternatives: []string{}}
-	x.Match = editionOf(link).match
+	x.Match = shownMatch(link)
 	for i, s := range v.spans {
 		at := float64(s.First) / float64(s.Hz)
 		if i > 0 { // a world can change its tick rate, and go back
@@ -51,8 +56,18 @@ func newIndex(link *token.Replay, v *survey) *index {
 		}
 		x.Game, x.Spans = s.Game, append(x.Spans, span{s.Epoch, s.First, s.Last, at, s.Hz, s.Length, s.MinClient})
 	}
+	listed := map[string]bool{}
 	for _, view := range allowed(link, v) {
 		x.add(view, v.spans)
+		listed[view.ID] = true
+	}
+	if link.Rounds {
+		past := v.finishedRounds()
+		for _, view := range allowed(link, past) {
+			if !listed[view.ID] {
+				x.add(view, past.spans)
+			}
+		}
 	}
 	if len(x.Viewpoints) > 0 {
 		if x.Start = x.Viewpoints[0].From; x.Live && link.Live {

@@ -57,7 +57,7 @@ type ReplayRequest struct {
 var groups = []string{"players", "screens", "teams"}
 
 // openGrants are those that token.Replay.Open adds.
-var openGrants = []string{"overview", "teams", "players", "public"}
+var openGrants = []string{"overview", "teams", "players", "sight", "public"}
 
 // grantsNow returns the grants of a link that are in force.
 func grantsNow(link *token.Replay, v *survey) []string {
@@ -130,8 +130,8 @@ func (s *Service) Link(ctx context.Context, playURL, match string, in ReplayRequ
 	}
 	for _, id := range in.Viewpoints {
 		if _, _, ok := parseViewpoint(id); !ok && !slices.Contains(groups, id) {
-			return ReplayLink{}, httpapi.Invalid("viewpoint %.40q: want public, overview, team-N, player-N, screen-N, "+
-				"teams, players or screens", id)
+			return ReplayLink{}, httpapi.Invalid("viewpoint %.40q: want public, sight, overview, team-N, player-N, "+
+				"screen-N, teams, players or screens", id)
 		}
 	}
 	if grants = append(grants, in.Viewpoints...); len(grants) == 0 {
@@ -155,7 +155,7 @@ func (s *Service) PlayerLink(ctx context.Context, playURL, match, player string)
 			return ReplayLink{}, err
 		case len(newIndex(&link, v).Viewpoints) > 0:
 			def, _ := s.cfg.Games.Find(v.spans[0].Game) // a game that is gone opens nothing
-			link.Open = def.OpenReplays
+			link.Open, link.Rounds = def.OpenReplays || def.OpenRounds, def.OpenRounds
 			return s.sign(playURL, link, linkLife)
 		case !v.more || time.Since(began) >= storedSoon:
 			return ReplayLink{}, cmp.Or(v.incomplete(), error(errNoSeat))

@@ -56,7 +56,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case rest == "":
 		err = s.serveIndex(w, signed, &link)
 	default:
-		err = s.serveSegment(w, rest, &link)
+		err = s.serveSegment(w, rest, r.URL.Query().Get("version"), &link)
 	}
 	if errors.Is(err, segment.ErrDamaged) {
 		err = errDamaged
@@ -93,6 +93,7 @@ func (s *Service) serveIndex(w http.ResponseWriter, signed string, link *token.R
 	if len(x.Viewpoints) == 0 && !x.Live {
 		return httpapi.NewProblem(http.StatusNotFound, "no-replay", "the replay has none of this link's viewpoints")
 	}
+	x.GameVersion = s.namesVersion(x.Game)
 	for _, node := range place.Homes(x.Match, s.others()) {
 		if url := s.cfg.Peers.DirectURL(node); url != "" {
 			x.Alternatives = append(x.Alternatives, baseURL(url)+Path+signed)
@@ -126,17 +127,29 @@ func authorize(link *token.Replay, v *survey, id string, ref archive.Ref) error 
 		return err
 	case !v.has(item{Ref: ref}):
 		return cmp.Or(v.incomplete(), error(errNoSegment))
-	case !allows(link, v, id):
+	case allows(link, v, id):
+		return nil
+	case !link.Rounds:
 		return errViewpoint
+	}
+	switch past, run := v.finishedRounds(), (segment.Head{Epoch: ref.Epoch}); {
+	case !allows(link, past, id):
+		return errViewpoint
+	case !past.reaches(run.At(ref.Last)):
+		return errNoSegment
 	}
 	return nil
 }
 
-func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.Replay) error {
+func (s *Service) serveSegment(w http.ResponseWriter, path, version string, link *token.Replay) error {
 	id, rest, _ := strings.Cut(path, "/")
 	ref, ok := parseRef(rest)
 	if !ok {
 		return errNoSegment
+	}
+	stated, err := strconv.ParseUint(cmp.Or(version, "0"), 10, 32)
+	if err != nil {
+		return httpapi.Invalid("version %.20q: want the version of the game that the client was built for", version)
 	}
 	v := s.visible(link, surveyLife)
 	if authorize(link, v, id, ref) != nil { // the viewer may have a newer index from another node
@@ -146,12 +159,16 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 			return err
 		}
 	}
-	body, err := s.body(v, id, ref, editionOf(link))
+	current := s.namesVersion(v.spans[len(v.spans)-1].Game)
+	body, err := s.body(v, id, ref, edition{shownMatch(link), min(uint32(stated), current)})
 	if err != nil {
 		return err
 	}
 	s.served.Add(1)
 	h, life := w.Header(), max(0, min(segmentLife, time.Until(link.Expiry)))
+	if uint32(stated) > current { // a node with that version may have other names
+		life = 0
+	}
 	h.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, immutable", life/time.Second))
 	h.Set("Content-Type", "application/octet-stream")
 	h.Set("Content-Length", strconv.Itoa(len(body)))
@@ -159,13 +176,6 @@ func (s *Service) serveSegment(w http.ResponseWriter, path string, link *token.R
 	_, _ = w.Write(body) // an error means that nobody listens any more
 	return nil
 }
-
-// An edition is what makes the same segment differ between its viewers.
-type edition struct {
-	match string // as they know it; the real id would let them join
-}
-
-func editionOf(link *token.Replay) edition { return edition{match: cmp.Or(link.Alias, link.Match)} }
 
 // body returns a segment as a client gets it. It is empty outside the ticks that the viewpoint is listed with: whoever
 // had that number then, the link was not checked for them.
@@ -195,8 +205,12 @@ func (s *Service) prepare(v *survey, id string, ref archive.Ref, e edition) (bod
 		track, err = s.screen(ctx, v, track, ref)
 	}
 	if err == nil {
-		track.Welcome.Match = e.match
-		err = s.work(ctx, func() error { body = track.Encode(); return nil })
+		err = s.work(ctx, func() (err error) {
+			if err = s.adapt(track, e); err == nil {
+				body = track.Encode()
+			}
+			return err
+		})
 	}
 	return body, err
 }

@@ -55,6 +55,7 @@ type survey struct {
 	holders []holder // this node first
 	silent  []string // nodes that may have more
 	spans   []segment.Span
+	ends    []segment.Moment // of rounds, ascending; no span goes on after one
 	views   map[string]segment.View
 	over    bool // the match has ended
 	more    bool // there are later ticks
@@ -77,10 +78,11 @@ func (s *Service) survey(ctx context.Context, in holdingRequest) *survey {
 			v.holders = append(v.holders, h)
 		}
 		v.Marks, v.spans, v.more = v.With(h.Marks), append(v.spans, h.Spans...), v.more || h.Later || h.Active
-		newest = max(newest, h.Newest)
+		newest, v.ends = max(newest, h.Newest), append(v.ends, h.RoundEnds...)
 		segment.MergeViews(v.views, h.Views)
 	}
-	v.spans = joinSpans(v.spans)
+	slices.Sort(v.ends)
+	v.spans = splitSpans(joinSpans(v.spans), v.ends)
 	// A match that has a result can still come back, as when the database goes back in time.
 	v.over = v.Ended != 0 && newest <= v.Ended+maxSkew.Milliseconds()
 	v.more = v.more || v.Ended > in.Until

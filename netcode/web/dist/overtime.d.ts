@@ -377,6 +377,7 @@ interface Member {
 interface Viewpoint {
     /** The number of a player, or 0. */
     readonly player: number;
+    /** A team, 0xffffffff for game.AnyTeam, or 0. */
     readonly team: number;
     readonly overview: boolean;
 }
@@ -747,7 +748,7 @@ interface Own<T> {
 }
 /** A viewpoint that a replay's link allows. */
 interface ReplayViewpoint {
-    /** player-N, screen-N, team-N, overview or public. */
+    /** player-N, screen-N, team-N, sight, overview or public. */
     readonly id: string;
     /** The player's name, or ''. */
     readonly name: string;
@@ -1089,7 +1090,8 @@ declare class Server {
     report(matchId: string, player: number, reason: string, o?: ReportOptions): Promise<void>;
     /**
      * A link to the replay of a match in which the player has had a seat. It allows their own viewpoint, and with
-     * Def.OpenReplays all others once the match has ended. It rejects with the type no-replay if there is none.
+     * Def.OpenReplays all others once the match has ended, or with Def.OpenRounds after each round. It rejects with the
+     * type no-replay if there is none.
      * If your backend issues player tokens, pass one for that match as token.
      */
     replayLink(matchId: string, o?: {

@@ -42,6 +42,8 @@ class Cinema {
   live = false;
   /** Of the viewpoints. */
   end = 1e6;
+  /** Of the game on the server. */
+  version: number | undefined;
   readonly page = new EventTarget();
   tamper: (url: string) => Response | undefined = () => undefined;
   fetched: string[] = [];
@@ -87,12 +89,12 @@ class Cinema {
   }
 
   private async respond(url: string): Promise<Response> {
-    const name = /player-(\d+)\/(\d+)\/(\d+)-(\d+)$/.exec(url)?.slice(1).map(Number) as Parameters<typeof record>;
+    const name = /player-(\d+)\/(\d+)\/(\d+)-(\d+)/.exec(url)?.slice(1).map(Number) as Parameters<typeof record>;
     this.fetched.push(url);
     await new Promise((done) => setTimeout(done, 40));
     return this.tamper(url) ?? (name ? new Response(pack(record(...name))) : Response.json({
       live: this.live, start: 0, spans: this.spans(this.now), alternatives: ['http://b/v1/replays/secret'],
-      viewpoints: [1, 2].map((n) => ({ id: `player-${n}`, from: 0, to: this.end })),
+      viewpoints: [1, 2].map((n) => ({ id: `player-${n}`, from: 0, to: this.end })), game_version: this.version,
     }));
   }
 
@@ -135,6 +137,14 @@ for (const speed of [0.25, 1, 4]) {
     assert.equal(new Set(c.fetched).size, c.fetched.length);
   });
 }
+
+test('a replay is whole across the end of a round, and asks for the names of its version', async (t) => {
+  const c = new Cinema(t, () => [span(1, 1, 121), span(1, 122, 241)]);
+  c.version = 3;
+  await c.watch(10);
+  assert.deepEqual(c.ticks, range(1, 241));
+  assert.deepEqual(new Set(c.fetched.slice(1).map((url) => new URL(url).search)), new Set(['?version=2']));
+});
 
 test('a replay skips a gap, to a release with other kinds', async (t) => {
   const c = new Cinema(t, () => [span(1, 1, 70), span(3, 901, 930)]);

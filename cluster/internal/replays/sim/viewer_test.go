@@ -115,8 +115,13 @@ type shown struct {
 // watch decodes each segment of a viewpoint by itself.
 func (w world) watch(link, viewpoint string) shown {
 	w.T.Helper()
+	return w.watchSegments(link, viewpoint, w.index(link).segments())
+}
+
+func (w world) watchSegments(link, viewpoint string, names []string) shown {
+	w.T.Helper()
 	s := shown{chains: map[uint32]uint64{}}
-	for _, name := range w.index(link).segments() {
+	for _, name := range names {
 		z, err := gzip.NewReader(bytes.NewReader(w.get(http.StatusOK, link+"/"+viewpoint+name)))
 		w.must(err)
 		b, err := io.ReadAll(z)

@@ -199,6 +199,7 @@ function readMember(e: Table): Member {
 export interface Viewpoint {
   /** The number of a player, or 0. */
   readonly player: number;
+  /** A team, 0xffffffff for game.AnyTeam, or 0. */
   readonly team: number;
   readonly overview: boolean;
 }

@@ -11,7 +11,7 @@ const EPSILON = 0.001;
 
 /** A viewpoint that a replay's link allows. */
 export interface ReplayViewpoint {
-  /** player-N, screen-N, team-N, overview or public. */
+  /** player-N, screen-N, team-N, sight, overview or public. */
   readonly id: string;
   /** The player's name, or ''. */
   readonly name: string;

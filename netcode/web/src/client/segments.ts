@@ -24,12 +24,15 @@ export class ReplaySource {
   private servers: string[];
   private current: string;
   private switchedAt = 0;
+  /** Asks for segments whose fields have the names that the page knows. */
+  private query = '';
 
   constructor(
     private readonly fetcher: Fetch,
     server: string,
     link: string,
     private readonly singleUrl: boolean,
+    private readonly clientVersion?: number,
   ) {
     const [, named = server, token] = LINK.exec(/[#&]replay=([\w.~-]+)(?:&|$)/.exec(link)?.[1] ?? link) ?? [];
     this.servers = [(this.current = singleUrl ? server : named)];
@@ -55,6 +58,7 @@ export class ReplaySource {
       const json = JSON.parse(new TextDecoder().decode(body)) as Json;
       const others = ((json['alternatives'] ?? []) as string[]).flatMap((link) => LINK.exec(link)?.[1] ?? []);
       if (!this.singleUrl) this.servers = [...new Set([this.servers[0]!, ...others])];
+      if (json['game_version']) this.query = `?version=${this.clientVersion || Number(json['game_version'])}`;
       return readIndex(json);
     } catch {
       throw new ServerError('the link does not lead to a valid replay', 0, '', 0);
@@ -62,7 +66,7 @@ export class ReplaySource {
   }
 
   async fetchSegment(segment: Segment, signal: AbortSignal): Promise<SegmentRecord[]> {
-    const body = await this.download(`/${segment.path}`, signal);
+    const body = await this.download(`/${segment.path}${this.query}`, signal);
     try {
       return readRecords(await inflate(body), segment);
     } catch {

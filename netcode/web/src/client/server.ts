@@ -507,7 +507,8 @@ export class Server {
 
   /**
    * A link to the replay of a match in which the player has had a seat. It allows their own viewpoint, and with
-   * Def.OpenReplays all others once the match has ended. It rejects with the type no-replay if there is none.
+   * Def.OpenReplays all others once the match has ended, or with Def.OpenRounds after each round. It rejects with the
+   * type no-replay if there is none.
    * If your backend issues player tokens, pass one for that match as token.
    */
   async replayLink(matchId: string, o: { token?: string; signal?: AbortSignal } = {}): Promise<ReplayLink> {
@@ -525,7 +526,8 @@ export class Server {
    */
   replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o: ReplayOptions = {}): Client<G> {
     const { url, clientVersion } = this;
-    const source = new ReplaySource(this.fetcher, url, typeof link === 'string' ? link : link.url, !!this.playUrl);
+    const address = typeof link === 'string' ? link : link.url;
+    const source = new ReplaySource(this.fetcher, url, address, !!this.playUrl, clientVersion);
     return new Client<G>({ url, token: '', clientVersion, replay: { ...o, source, clientVersion } } as Replaying);
   }
 

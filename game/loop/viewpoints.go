@@ -110,7 +110,8 @@ func (c *Core) lens(l listener, eyes teamEyes) Lens {
 			}
 		}
 	}
-	if lens.Eyes = eyes[lens.Team]; lens.Team == game.AnyTeam {
+	lens.Eyes = eyes[lens.Team]
+	if lens.Team == game.AnyTeam {
 		lens.Team = 0
 		if p := c.find(cmp.Or(l.at.Player, l.number)); p != nil && !p.who.Spectator {
 			lens.Owner, lens.Team = p.number, p.who.Team

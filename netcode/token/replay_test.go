@@ -26,7 +26,8 @@ func TestSealedReplayShowsOnlyItsExpiry(t *testing.T) {
 	want := Replay{Match: "rk7qm3xabcdefghij", Grants: "public", Delay: 120, Open: true, Live: true, Rounds: true}
 	want.Expiry = time.Unix(now.Unix()+60, 0)
 	s, got := sealed(t, k, want)
-	if want.Alias = got.Alias; got != want || !ValidID(got.Alias) || !Expiry(s).Equal(want.Expiry) {
+	want.Alias = got.Alias
+	if got != want || !ValidID(got.Alias) || !Expiry(s).Equal(want.Expiry) {
 		t.Errorf("got %+v, which expires at %v", got, Expiry(s))
 	}
 	payload, _ := encoding.DecodeString(strings.Split(s, ".")[1])

@@ -14,7 +14,8 @@ import (
 func splitSpans(spans []segment.Span, ends []segment.Moment) (split []segment.Span) {
 	for _, s := range spans {
 		for ; len(ends) > 0 && ends[0] < s.At(s.Last); ends = ends[1:] {
-			if tick := uint32(ends[0]); ends[0] >= s.At(s.First) {
+			if ends[0] >= s.At(s.First) {
+				tick := uint32(ends[0])
 				split = append(split, segment.Span{Head: s.Head, First: s.First, Last: tick})
 				s.First = tick + 1
 			}

@@ -71,7 +71,8 @@ func TestSimLinkHidesItsMatchOnceTheFormatIsConfirmed(t *testing.T) {
 			x := w.index(link)
 			for _, v := range x.Viewpoints {
 				s := w.watch(link, v.ID)
-				if known[v.ID] = string(s.bytes); s.welcome.Match != x.Match {
+				known[v.ID] = string(s.bytes)
+				if s.welcome.Match != x.Match {
 					w.Fail("%s is of match %q, and the index of %q", v.ID, s.welcome.Match, x.Match)
 				}
 			}

@@ -1,10 +1,18 @@
-// A save or a grant as nested fields, to read or to edit.
+// A value as nested fields, to read or to edit. The playground of overtime dev makes its forms with these too.
 
 import { button, count, el, text } from './dom.js';
-import { Digits, type Json, members, parse, stringify } from './json.js';
+import { at, Digits, type Json, members, parse, stringify } from './json.js';
 
 /** Makes the line of a value without members. put replaces that value. */
 type Leaf = (label: string, path: string[], value: Json, put: (x: Json) => void) => HTMLElement;
+
+/** What an editor knows of its value's types. A path has the names and indices that lead to a part of the value. */
+export interface Guide {
+  /** The values that a field can have, each with its label. */
+  choices(path: string[]): [label: string, value: Json][] | undefined;
+  /** A new item for a list. */
+  item(path: string[]): Json | undefined;
+}
 
 /** Which groups the operator has opened or closed, by path. */
 export type Opened = Map<string, boolean>;
@@ -13,7 +21,10 @@ export type Opened = Map<string, boolean>;
 const OPEN_DEPTH = 3;
 const OPEN_SIZE = 12;
 
-function tree(value: Json, leaf: Leaf, opened: Opened, above: string[] = []): HTMLElement {
+/** Makes the buttons that follow the members of a value. */
+type Tools = (path: string[], value: Json) => HTMLElement[];
+
+function tree(value: Json, leaf: Leaf, opened: Opened, tools?: Tools, above: string[] = []): HTMLElement {
   const list = el('ul', 'fields');
   for (const [name, x] of members(value)) {
     const path = [...above, name];
@@ -21,13 +32,13 @@ function tree(value: Json, leaf: Leaf, opened: Opened, above: string[] = []): HT
     const size = members(x).length;
     if (size === 0) {
       const put = (y: Json): unknown => (value instanceof Map ? value.set(name, y) : ((value as Json[])[+name] = y));
-      list.append(el('li', '', leaf(label, path, x, put)));
+      list.append(el('li', '', leaf(label, path, x, put), ...(tools?.(path, x) ?? [])));
       continue;
     }
     const summary = el('summary', '', label, ' ', el('small', '', count(size, x instanceof Map ? 'field' : 'item')));
     const group = el('details', '', summary);
     const fill = (): void => {
-      if (group.open && group.childElementCount === 1) group.append(tree(x, leaf, opened, path));
+      if (group.open && group.childElementCount === 1) group.append(tree(x, leaf, opened, tools, path));
     };
     group.open = opened.get(path.join('.')) ?? (path.length <= OPEN_DEPTH && size <= OPEN_SIZE);
     group.ontoggle = () => {
@@ -37,6 +48,7 @@ function tree(value: Json, leaf: Leaf, opened: Opened, above: string[] = []): HT
     fill();
     list.append(el('li', '', group));
   }
+  list.append(...(tools?.(above, value) ?? []).map((tool) => el('li', '', tool)));
   return list;
 }
 
@@ -48,6 +60,16 @@ export function fields(value: Json, opened: Opened = new Map()): HTMLElement {
   const leaf: Leaf = (label, _, x) => el('div', 'field', el('span', 'dim', label),
     typeof x === 'string' && x !== '' ? el('bdi', '', x) : el('code', '', stringify(x)));
   return tree(named(value), leaf, opened);
+}
+
+/** Makes the menu for a value that is one of some choices, and the function that reads it. */
+function menu(name: string, value: Json, choices: [string, Json][]): [HTMLElement, () => Json] {
+  const isCurrent = ([, x]: [string, Json]): boolean => stringify(x) === stringify(value);
+  const all: typeof choices = choices.some(isCurrent) ? choices : [[stringify(value), value], ...choices];
+  const select = el('select', '', ...all.map(([label]) => el('option', '', label)));
+  select.setAttribute('aria-label', name);
+  select.selectedIndex = all.findIndex(isCurrent);
+  return [select, () => all[select.selectedIndex]![1]];
 }
 
 /** Makes the input for a value, and the function that reads it. Errors of that are SyntaxErrors. */
@@ -77,7 +99,7 @@ function control(name: string, value: Json): [HTMLElement, () => Json] {
 export class Editor {
   private readonly body = el('div', 'body');
   private readonly trouble = el('p', 'bad');
-  private readonly mode = button('', '', () => this.toggle());
+  private readonly mode = button('', '', () => this.redraw(() => (this.asJson = !this.asJson)));
   private readonly opened: Opened = new Map();
   private asJson = false;
   readonly el = el('div', 'editor', this.body, el('div', 'line', this.trouble, this.mode));
@@ -85,7 +107,7 @@ export class Editor {
   /** Returns the value as it is now. Errors are SyntaxErrors. */
   read: () => Json = () => null;
 
-  constructor(value: Json) {
+  constructor(value: Json, private readonly guide?: Guide) {
     this.trouble.setAttribute('role', 'alert');
     this.show(value);
   }
@@ -114,18 +136,32 @@ export class Editor {
       for (const apply of edits) apply();
       return root === copy ? root : members(root)[0]![1];
     };
+    const within = (path: string[]): string[] => (root === copy ? path : path.slice(1));
+    const tools: Tools = (path, x) => {
+      const item = Array.isArray(x) ? this.guide?.item(within(path)) : undefined;
+      if (item === undefined) return [];
+      const resize = (label: string, change: (list: Json[]) => unknown): HTMLElement =>
+        button(label, '', () => this.redraw((value) => {
+          const list = at(value, ...within(path));
+          if (Array.isArray(list)) change(list);
+        }));
+      const add = resize('Add item', (list) => list.push(item));
+      return members(x).length > 0 ? [add, resize('Remove item', (list) => list.pop())] : [add];
+    };
     return tree(root, (label, path, x, put) => {
-      const [input, read] = control(path.join('.'), x);
+      const choices = this.guide?.choices(within(path));
+      const [input, read] = choices ? menu(path.join('.'), x, choices) : control(path.join('.'), x);
       const apply = (): void => put(read());
       input.addEventListener('input', () => edits.add(apply));
       return el('label', 'field', el('span', '', label), input);
-    }, this.opened);
+    }, this.opened, tools);
   }
 
-  private toggle(): void {
+  /** Shows the value anew after a change, unless it has an error. */
+  private redraw(change: (value: Json) => unknown): void {
     try {
       const value = this.read();
-      this.asJson = !this.asJson;
+      change(value);
       this.show(value);
     } catch (e) {
       text(this.trouble, (e as Error).message);

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"crypto/tls"
+	"fmt"
 	"net"
 	"strings"
 	"time"
@@ -30,9 +31,21 @@ func (n *Node) newSeatBots() *seatbots.Runner {
 	if n.cfg.Bots > 0 {
 		cfg.Game = n.cfg.Games[0].Name
 	}
+	cfg.AnyGame = n.cfg.devURL != ""
 	runner := seatbots.New(cfg)
 	n.locator.Keep(func(key string) bool { return key == standingKey && runner.Standing() != "" })
 	return runner
+}
+
+// playgroundBots returns how many bots the playground of overtime dev has asked for. They wait until its players have
+// entered, because a game may begin, and lock the match, as soon as it has enough.
+func playgroundBots(labels map[string]string, entered uint32) int {
+	var bots, players uint16
+	_, err := fmt.Sscanf(labels["overtime.playground.bots"], "%d after %d", &bots, &players)
+	if err != nil || entered < uint32(players) {
+		return 0
+	}
+	return int(bots)
 }
 
 // botQuota is seatbots.Config.Quota.
@@ -42,6 +55,9 @@ func (n *Node) botQuota(i *loop.Info) (q seatbots.Quota, known bool) {
 		return q, m != nil
 	}
 	q.Bots = i.WantedBots
+	if n.cfg.devURL != "" {
+		q.Bots += playgroundBots(m.Labels, i.Entered)
+	}
 	pending, _ := m.Reservations(i)
 	for _, r := range pending {
 		if !loop.IsFiller(r.Player) {

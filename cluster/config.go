@@ -14,6 +14,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/inside"
 	"github.com/overtime-server/overtime/cluster/internal/rehearsal"
@@ -308,6 +309,8 @@ type Config struct {
 	ahead map[string]string // hashes of the games' rules for browsers, where overtime dev serves them; nil: they are in Rules
 
 	devURL string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
+
+	devRoutes []admin.Route // that the admin API has only under overtime dev
 }
 
 // Webhook configures the delivery of match results to a backend. Each result is delivered at least once, in no

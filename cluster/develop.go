@@ -5,6 +5,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	devel "github.com/overtime-server/overtime/cluster/internal/devtools/develop"
+	"github.com/overtime-server/overtime/cluster/internal/files"
 	"github.com/overtime-server/overtime/cluster/internal/modules"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
@@ -62,6 +64,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 		clock = devel.OpenClock(lastingDir(&cfg, &o))
 		cfg.env.Ahead = clock.Leads()
 	}
+	cfg.devRoutes = devel.PlaygroundRoutes(cfg.Games)
 	cfg.Games = slices.Clone(cfg.Games)
 	for i := range cfg.Games {
 		if g := &cfg.Games[i]; g.Worlds && (cfg.Store == "" || strings.EqualFold(cfg.Store, "off")) {
@@ -122,7 +125,11 @@ func announceAdmin(cfg *Config, o *devel.Order) error {
 		cfg.Log.Warn("admin API has no TLS under overtime dev: keys and player tokens are sent unencrypted",
 			"admin", at)
 	}
-	return o.AnnounceAdmin(at)
+	key, err := files.Value(cfg.AdminKeyFile, cfg.AdminKey)
+	if err != nil {
+		return fmt.Errorf("admin key: %w", err)
+	}
+	return errors.Join(o.AnnounceKey(key), o.AnnounceAdmin(at))
 }
 
 // lastingDir returns the folder that all builds share.

@@ -478,7 +478,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop": {own: []string{"cluster/internal/sandbox", "game", "game/gametest", "game/loop",
-		"cluster/internal/text", "game/journal", "game/structs"}},
+		"cluster/admin", "cluster/internal/contract", "cluster/internal/text", "game/journal", "game/structs"}},
 	"cmd/overtime/internal/starter": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/project"},
 		not: []string{"net", "log"}},
 	dungeon: {own: []string{"cluster", "cluster/admin", "cluster/server", "game", dungeon + "/crypt",

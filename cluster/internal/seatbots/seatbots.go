@@ -38,6 +38,8 @@ type Config struct {
 
 	// Game is the name of the game whose matches may get fillers without game.Def.Bots, or "".
 	Game string
+	// AnyGame lets those of all games get them.
+	AnyGame bool
 
 	// Quota is called from many goroutines. It reports false while the match is arriving at the node or leaving it.
 	Quota func(*loop.Info) (Quota, bool)
@@ -56,7 +58,7 @@ func New(cfg Config) *Runner { return &Runner{cfg: cfg} }
 // Connecting tells the Runner that a player is about to connect to a match. It does not block.
 func (r *Runner) Connecting(m *loop.Match) {
 	i := m.Info()
-	mayFill := i.Game == r.cfg.Game || m.Config().Game.Bots != nil || countFillers(i) > 0
+	mayFill := r.cfg.AnyGame || i.Game == r.cfg.Game || m.Config().Game.Bots != nil || countFillers(i) > 0
 	if len(i.Lineup) == 0 && mayFill || len(queueSeats(i.Lineup)) > 0 {
 		r.attend(m)
 	}

@@ -16,8 +16,8 @@ const OPEN = 'overtime.dev.prediction';
 const COLORS = { server: '#fff', predicted: '#6f6', interpolated: '#6bf', correction: '#f55' };
 
 const TEMPLATE = `<style>
-  details { position: fixed; z-index: 2147483646; top: 0; right: 0; padding: 2px 6px; color: #fff; background: #000c;
-    font: 11px monospace; text-align: left }
+  details { position: fixed; z-index: 2147483646; bottom: 0; right: 0; padding: 2px 6px; color: #fff;
+    background: #000c; font: 11px monospace; text-align: left }
   details:not([open]) { opacity: 0.5 }
   summary { cursor: pointer }
   canvas { display: block }

@@ -43,9 +43,11 @@ func run(root string, check bool) error {
 	if made[filepath.Join(console, "console.js")], err = build(filepath.Join(console, "src", "main.ts"), api.BuildOptions{}); err != nil {
 		return err
 	}
-	overlay := filepath.Join(root, "cmd", "overtime", "internal", "develop", "prediction.js")
-	if made[overlay], err = build(filepath.Join(web, "src", "dev", "overlay.ts"), api.BuildOptions{}); err != nil {
-		return err
+	for name, entry := range map[string]string{"prediction.js": "overlay.ts", "playground.js": "playground/main.ts"} {
+		script := filepath.Join(root, "cmd", "overtime", "internal", "develop", name)
+		if made[script], err = build(filepath.Join(web, "src", "dev", entry), api.BuildOptions{}); err != nil {
+			return err
+		}
 	}
 	addon := filepath.Join(root, "netcode", "godot", "addons", "overtime")
 	if made[filepath.Join(addon, "internal", "web_host.gd")], err = godotHost(web); err != nil {

@@ -1,57 +1,31 @@
 // Two browsers play a new game while its author changes it: both play on under the new rules in the page that they have, with rules that are played ahead of
 // the server as soon as there are any, and see what is wrong.
 import assert from 'node:assert/strict';
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import test, { after, before } from 'node:test';
 import type { Browser, Frame, Page } from 'playwright-core';
 import type { Client } from '../src/index.js';
-import { repo } from '../test/repo.js';
+import { BUILD_MS, Project } from './project.js';
 import { until } from './rig.js';
 import { launch } from './tab.js';
 
-const BUILD_MS = 240_000; // of a server, on a machine that has nothing of it yet
-const dir = mkdtempSync(path.join(tmpdir(), 'overtime-dev-test-'));
-const game = path.join(dir, 'mygame');
-const binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
-
-let dev: ChildProcess;
+const project = new Project();
+const edit = project.edit.bind(project);
 let browser: Browser;
-let said = '';
 const pages: { page: Page; loads: number; player: number }[] = [];
 
 before(async () => {
-  execFileSync(binary, ['new', game, '--overtime', repo('.')], { stdio: 'ignore' });
   edit('page/game.js', 'bind(client)', 'bind(window.match = client)');
   edit('game.go', 'goal = 20', 'goal = 60000'); // the match must outlast the test
   edit('game.go', '`show:"predict"`', '`show:"all"` /* not yet */'); // it starts without prediction
-  dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0', '--admin', '127.0.0.1:0', '--', '--seats', '16'], {
-    stdio: ['pipe', 'ignore', 'pipe'],
-  });
-  dev.stderr!.on('data', (d) => (said += String(d)));
+  project.develop('--seats', '16');
   browser = await launch();
 });
 
 after(async () => {
   await browser?.close();
-  if (dev?.exitCode === null) {
-    const gone = new Promise((done) => dev.once('exit', done));
-    dev.kill('SIGTERM');
-    await gone;
-  }
-  rmSync(dir, { recursive: true, force: true });
+  await project.remove();
 });
 
-function edit(file: string, from: string, to: string): void {
-  const at = path.join(game, file);
-  const text = readFileSync(at, 'utf8');
-  assert.ok(text.includes(from), `${file} has no ${from}`);
-  writeFileSync(at, text.replace(from, to));
-}
-
-const times = (what: string) => said.split(what).length - 1;
 const look = (page: Page | Frame) =>
   page.evaluate(() => {
     const { match } = window as unknown as { match?: Client };
@@ -69,8 +43,8 @@ async function play(): Promise<void> {
 }
 
 test('two browsers play while rules change', async () => {
-  await until('the first build', () => times('playing, ') > 0, BUILD_MS);
-  const url = /http:\S+/.exec(said)![0];
+  await project.says('playing, ');
+  const url = /http:\S+/.exec(project.said)![0];
   for (let i = 0; i < 2; i++) {
     const p = { page: await browser.newPage(), loads: 0, player: 0 };
     p.page.on('load', () => p.loads++);
@@ -79,12 +53,12 @@ test('two browsers play while rules change', async () => {
     pages.push(p);
   }
   edit('game.go', 'speed = 10', 'speed = 20');
-  await until('reloaded, ', () => times('reloaded, ') === 1, BUILD_MS);
+  await project.says('reloaded, ', 1);
   await play();
 });
 
 test('the console expects no standbys', async () => {
-  const admin = /(http:\S+) serves the console/.exec(said)![1]!;
+  const admin = /(http:\S+) serves the console/.exec(project.said)![1]!;
   const page = await browser.newPage();
   await page.goto(`${admin}/#matches`);
   await page.locator('#match-list').getByText('no standby').first().waitFor();
@@ -94,7 +68,7 @@ test('the console expects no standbys', async () => {
 
 test('rules are played ahead of the server as soon as they are there', async () => {
   edit('game.go', '`show:"all"` /* not yet */', '`show:"predict"`');
-  await until('reloaded, ', () => times('reloaded, ') === 2, BUILD_MS);
+  await project.says('reloaded, ', 2);
   for (const p of pages) await until('rules in the page', async () => (await look(p.page)).ahead, BUILD_MS);
   await play();
 });
@@ -102,6 +76,8 @@ test('rules are played ahead of the server as soon as they are there', async () 
 test('an overlay shows the corrections, and turns prediction off', async () => {
   const { page } = pages[0]!;
   const summary = page.getByText('prediction', { exact: true });
+  const [label, text] = [(await summary.boundingBox())!, (await page.getByRole('status').boundingBox())!];
+  assert.ok(label.y > text.y + text.height, "the label is below the template's text");
   await summary.click();
   // The table lists what has moved.
   for (const key of ['ArrowLeft', 'ArrowRight']) await page.keyboard.press(key, { delay: 500 });
@@ -119,14 +95,14 @@ test('what is wrong is said over the game, which goes on', async () => {
   for (const p of pages) await until('the mistake', async () => (await p.page.locator('pre').allTextContents()).some((s) => s.includes('undefined: fast')), BUILD_MS);
   await play();
   edit('game.go', 'speed = fast', 'speed = 30');
-  await until('reloaded, ', () => times('reloaded, ') === 3, BUILD_MS);
+  await project.says('reloaded, ', 3);
   for (const p of pages) await until('no mistake', async () => (await p.page.locator('pre').count()) === 0);
   await play();
 });
 
 test('four players side by side each have a network of their own', async () => {
   const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
-  await page.goto(`${/http:\S+\/_dev\/players/.exec(said)![0]}?n=4`);
+  await page.goto(`${/http:\S+\/_dev\/players/.exec(project.said)![0]}?n=4`);
   const frames = page.mainFrame().childFrames();
   const players = await Promise.all(frames.map((f) => until('a seat', async () => (await look(f)).player)));
   assert.equal(new Set(players).size, 4);
@@ -156,7 +132,7 @@ test('four players side by side each have a network of their own', async () => {
 
 test('eight tabs load, and all reload when the page is saved', async () => {
   const context = await browser.newContext(); // its tabs share six HTTP connections
-  const url = /http:\S+/.exec(said)![0];
+  const url = /http:\S+/.exec(project.said)![0];
   const tabs: Page[] = [];
   for (let i = 0; i < 8; i++) {
     const tab = await context.newPage();

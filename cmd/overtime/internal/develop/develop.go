@@ -113,7 +113,8 @@ func Run(ctx context.Context, c Config) error {
 	}()
 	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.pageURL())
 	d.say("", "in a game with a clock, type +1h, +1d or a time to jump there")
-	d.say("", "%s/_dev/players shows up to four players side by side, with latency and stalls", d.pageURL())
+	d.say("", "%s%s plays a match without a client, and shows what each player knows", d.pageURL(), playgroundPath)
+	d.say("", "%s/_dev/players shows your web client for several players, with latency and stalls", d.pageURL())
 	if everywhere && len(others) == 0 {
 		d.say("", "phones cannot connect: this machine has no network address")
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"html/template"
+	"math"
 	"net"
 	"net/http"
 	"net/url"
@@ -18,7 +19,7 @@ import (
 )
 
 const (
-	maxPlayers  = 4
+	maxPlayers  = 255 // game.MaxSeats, and about as many WebSockets as a browser opens
 	portOffset  = 100 // from the page's port to the first player's
 	singleStall = 3 * time.Second
 )
@@ -34,8 +35,8 @@ var playersHTML string
 
 var playersPage = template.Must(template.New("").Parse(playersHTML))
 
-// players are the players of the page /_dev/players. Each has a port of its own, which makes it another origin with
-// its own storage in the browser, and delays its TCP connections whatever the web client is. Any goroutine may use it.
+// players are those of /_dev/players and of the playground. Each has a port of its own, which makes it another origin
+// with its own storage in the browser, and delays its TCP connections whatever the client is. Any goroutine may use it.
 type players struct {
 	delays [maxPlayers]delay
 	work   sync.WaitGroup
@@ -163,7 +164,8 @@ func (d *developer) showPlayers(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	_ = playersPage.Execute(w, map[string]any{
-		"Frames": frames, "Client": client.String(), "Counts": []int{1, 2, 3, maxPlayers},
+		"Frames": frames, "Client": client.String(), "Most": maxPlayers,
+		"Columns":   int(math.Ceil(math.Sqrt(float64(n)))),
 		"Latencies": latencies, "Stalls": stalls, "Period": stallPeriod, "Single": singleStall,
 	})
 }

@@ -36,9 +36,10 @@ func TestPlayersPage(t *testing.T) {
 		{"POST", "/2", "latency=250&stall=500", "same-origin", http.StatusNoContent},
 		{"POST", "/2", "latency=30&stall=0", "cross-site", http.StatusForbidden},
 		{"POST", "/2", "latency=-1&stall=0", "same-origin", http.StatusBadRequest},
-		{"POST", "/5", "latency=0&stall=0", "same-origin", http.StatusNotFound},
+		{"POST", "/256", "latency=0&stall=0", "same-origin", http.StatusNotFound},
 		{"GET", "", "", "cross-site", http.StatusForbidden},
-		{"GET", "?n=5", "", "none", http.StatusBadRequest},
+		{"GET", "?n=12", "", "none", http.StatusOK},
+		{"GET", "?n=256", "", "none", http.StatusBadRequest},
 		{"GET", "?client=nonsense:", "", "none", http.StatusBadRequest},
 		{"GET", "?client=http://" + frames[0][1], "", "none", http.StatusServiceUnavailable},
 	} {

@@ -1,0 +1,136 @@
+package develop
+
+import (
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
+)
+
+// playgroundFiles are the page /_dev/playground. make bundle writes its script from netcode/web/src/dev/playground.
+//
+//go:embed playground.html playground.css playground.js
+var playgroundFiles embed.FS
+
+const playgroundPath = "/_dev/playground"
+
+// playgroundCalls are the operations of the program's admin API that the page may call below playgroundPath.
+var playgroundCalls = []string{
+	"POST /v1/matches", "GET /v1/matches/{id}", "DELETE /v1/matches/{id}", "GET /v1/matches/{id}/state",
+	"POST /v1/matches/{id}/tokens", "POST /v1/matches/{id}/pause", "POST /_dev/games/{game}/room",
+}
+
+// routePlayground adds the playground, which only the developer may use: it shows every secret of a match.
+func (d *developer) routePlayground(mux *http.ServeMux) {
+	for _, suffix := range []string{"", ".css", ".js"} {
+		mux.HandleFunc("GET "+playgroundPath+suffix, developerOnly(servePlayground))
+	}
+	mux.HandleFunc("GET "+playgroundPath+"/games", developerOnly(d.describeGames))
+	mux.HandleFunc("POST "+playgroundPath+"/seats/{number}", developerOnly(d.openSeat))
+	pass := func(w http.ResponseWriter, r *http.Request) {
+		d.askProgram(w, r, strings.TrimPrefix(r.URL.EscapedPath(), playgroundPath), nil)
+	}
+	for _, call := range playgroundCalls {
+		mux.HandleFunc(strings.Replace(call, " ", " "+playgroundPath, 1), developerOnly(pass))
+	}
+}
+
+func servePlayground(w http.ResponseWriter, r *http.Request) {
+	name := strings.TrimPrefix(r.URL.Path, "/_dev/")
+	if name == "playground" {
+		name += ".html"
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("Content-Security-Policy", "script-src 'self'; frame-ancestors 'none'")
+	http.ServeFileFS(w, r, playgroundFiles, name)
+}
+
+// askProgram passes a request on to the admin API of the newest program, with its key. change may be nil.
+func (d *developer) askProgram(w http.ResponseWriter, r *http.Request, path string, change func(*http.Response) error) {
+	p := d.playing()
+	if p == nil {
+		http.Error(w, "the game is not built yet", http.StatusServiceUnavailable)
+		return
+	}
+	key, _ := os.ReadFile(filepath.Join(d.tmp, fmt.Sprint("key-", p.build)))
+	proxy := httputil.ReverseProxy{
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.Out.URL, r.Out.Host = &url.URL{Scheme: "http", Host: p.admin, Path: path}, ""
+			r.Out.Header = http.Header{"Content-Type": {"application/json"}}
+			if len(key) > 0 {
+				r.Out.Header.Set("Authorization", "Bearer "+string(key))
+			}
+		},
+		ModifyResponse: change,
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			http.Error(w, err.Error(), http.StatusBadGateway)
+		},
+		ErrorLog: log.New(io.Discard, "", 0),
+	}
+	proxy.ServeHTTP(w, r)
+}
+
+// describeGames answers with the program's description of its games. It adds the constants of their enums.
+func (d *developer) describeGames(w http.ResponseWriter, r *http.Request) {
+	d.askProgram(w, r, "/_dev/games", func(a *http.Response) error {
+		if a.StatusCode == http.StatusNotFound {
+			return errors.New("the playground needs a later version of Overtime in the game's go.mod")
+		}
+		if a.StatusCode != http.StatusOK {
+			return nil
+		}
+		var list struct{ Games []map[string]any }
+		if err := json.NewDecoder(a.Body).Decode(&list); err != nil {
+			return err
+		}
+		a.Body.Close()
+		for _, g := range list.Games {
+			contract, _ := g["contract"].(string)
+			// While the source has an error, enums are plain numbers and texts.
+			if resolved, err := enums.Resolve(r.Context(), d.Project, []byte(contract)); err == nil {
+				g["contract"] = string(resolved)
+			}
+		}
+		body, err := json.Marshal(list.Games)
+		a.Body, a.ContentLength = io.NopCloser(strings.NewReader(string(body))), int64(len(body))
+		a.Header.Set("Content-Length", strconv.Itoa(len(body)))
+		return err
+	})
+}
+
+// openSeat gives a seat the port of the player with its number in /_dev/players, and answers with their network.
+func (d *developer) openSeat(w http.ResponseWriter, r *http.Request) {
+	number, err := strconv.Atoi(r.PathValue("number"))
+	if err != nil || number < 1 || number > maxPlayers {
+		http.Error(w, fmt.Sprintf("the playground has seats 1 to %d", maxPlayers), http.StatusNotFound)
+		return
+	}
+	own, _ := url.Parse(d.pageURL()) // Run has made it
+	ownPort, _ := strconv.Atoi(own.Port())
+	target := own.Host
+	if own.Scheme != "http" { // a player's port has no certificate
+		target = strings.TrimPrefix(d.url, "http://")
+	}
+	ports, err := d.players.open(number, ownPort+portOffset, target)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	now := d.players.delays[number-1].get()
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(map[string]any{
+		"url": fmt.Sprintf("ws://127.0.0.1:%d/v1/play", ports[number-1]), "latencies": latencies, "stalls": stalls,
+		"latency": now.Latency.Milliseconds(), "stall": now.Stall.Milliseconds(),
+	})
+}

@@ -1,0 +1,58 @@
+package develop
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestPlaygroundIsForTheDeveloperAlone(t *testing.T) {
+	g := newRig(t)
+	g.developer.url, g.tmp = g.url, t.TempDir()
+	t.Cleanup(g.players.close)
+	if status, _, _ := g.do("GET", "/_dev/playground/games", ""); status != http.StatusServiceUnavailable {
+		t.Errorf("before the first build: status %d", status)
+	}
+	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/_dev/games" { // a program of an earlier release
+			http.NotFound(w, r)
+			return
+		}
+		fmt.Fprintln(w, r.Method, r.URL, r.Header.Get("Authorization"))
+	}))
+	defer admin.Close()
+	g.current = &program{build: 2, admin: admin.Listener.Addr().String()}
+	if err := os.WriteFile(filepath.Join(g.tmp, "key-2"), []byte("key"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct {
+		method, path string
+		status       int
+		body         string
+	}{
+		{"GET", "", http.StatusOK, "<title>Playground"},
+		{"GET", ".js", http.StatusOK, "/_dev/playground/"},
+		{"GET", "/games", http.StatusBadGateway, "later version of Overtime"},
+		{"GET", "/v1/matches/m/state", http.StatusOK, "GET /v1/matches/m/state Bearer key"},
+		{"POST", "/v1/matches", http.StatusOK, "POST /v1/matches Bearer key"},
+		{"POST", "/seats/2", http.StatusOK, `"url":"ws://127.0.0.1:`},
+		{"POST", "/seats/256", http.StatusNotFound, "seats 1 to 255"},
+	} {
+		path := playgroundPath + tt.path
+		if status, _, body := g.do(tt.method, path, ""); status != tt.status || !strings.Contains(body, tt.body) {
+			t.Errorf("%s %s: %d %.200s", tt.method, path, status, body)
+		}
+		for name, value := range map[string]string{"Sec-Fetch-Site": "cross-site", "X-Forwarded-For": "192.0.2.1"} {
+			if status, _, _ := g.do(tt.method, path, "", name, value); status != http.StatusForbidden {
+				t.Errorf("%s %s with %s: status %d", tt.method, path, name, status)
+			}
+		}
+	}
+	if status, _, _ := g.do("POST", playgroundPath+"/v1/nodes/n/drain", ""); status != http.StatusNotFound {
+		t.Errorf("an operation that the page does not need: status %d", status)
+	}
+}

@@ -1,0 +1,75 @@
+// Who sees what: compares the states and the messages that the seats have received. It is pure.
+
+export const isGroup = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null;
+
+/** Whether two values may be views of the same thing: no field that both have differs. */
+function agree(a: unknown, b: unknown): boolean {
+  if (a === null || b === null || a === undefined || b === undefined || Array.isArray(a)) return true;
+  if (!isGroup(a) || !isGroup(b)) return Object.is(a, b);
+  return Object.keys(a).every((key) => agree(a[key], b[key]));
+}
+
+/** What another seat has of a member. Its lists may lack elements, so that the indices differ. */
+function counterpart(mine: unknown, key: string, theirs: unknown): unknown {
+  if (!isGroup(theirs)) return undefined;
+  const there = theirs[key] ?? undefined;
+  if (!isGroup(mine)) return Object.is(mine, there) ? there : undefined;
+  if (!Array.isArray(theirs) || (there !== undefined && agree(mine, there))) return there;
+  return theirs.find((x) => x !== null && agree(mine, x));
+}
+
+/**
+ * Returns the outermost parts of a seat's state that fewer seats see than what is around them, each with the number of
+ * those seats. Their paths are like /players/0/dice. The other states must be of the same tick.
+ */
+export function compare(mine: unknown, others: unknown[], path = '', seers = new Map<string, number>()): typeof seers {
+  if (!isGroup(mine) || others.length === 0) return seers;
+  for (const [key, value] of Object.entries(mine)) {
+    if (value === null || value === undefined) continue; // that is how a hidden pointer or slot looks
+    const theirs = others.map((other) => counterpart(value, key, other)).filter((x) => x !== undefined);
+    if (theirs.length < others.length) seers.set(`${path}/${key}`, theirs.length + 1);
+    compare(value, theirs, `${path}/${key}`, seers);
+  }
+  return seers;
+}
+
+/** States that a seat keeps: enough for one that lags some seconds behind the others. */
+const KEPT_STATES = 512;
+
+/** A seat's recent states. */
+export class History {
+  private readonly states: { tick: number; state: unknown }[] = [];
+
+  add(tick: number, state: unknown): void {
+    if (state === undefined || state === this.states.at(-1)?.state) return;
+    if (this.states.push({ tick, state }) > KEPT_STATES) this.states.shift();
+  }
+
+  /** The state that held at a tick, if it is known. */
+  at(tick: number): unknown {
+    return this.states.findLast((s) => s.tick <= tick)?.state;
+  }
+}
+
+/** One message of the server, and the seats that have received it. */
+export interface Delivery<S> {
+  readonly text: string;
+  readonly tick: number;
+  readonly seats: S[];
+}
+
+const KEPT_DELIVERIES = 1000;
+
+/** Messages have no ids, so two seats have received the same one if text and time are the same. */
+export class Deliveries<S> {
+  private readonly all: Delivery<S>[] = [];
+
+  /** Notes that a seat has received a text, which was sent between two ticks. */
+  add(seat: S, text: string, tick: number, [from, to]: [number, number]): Delivery<S> {
+    let found = this.all.find((d) => d.text === text && d.tick >= from && d.tick <= to && !d.seats.includes(seat));
+    if (!found && this.all.push((found = { text, tick, seats: [] })) > KEPT_DELIVERIES) this.all.shift();
+    found.seats.push(seat);
+    return found;
+  }
+}

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { compare, Deliveries, History } from '../src/dev/playground/sight.js';
+
+const marks = (mine: unknown, ...others: unknown[]) => Object.fromEntries(compare(mine, others));
+
+test('the playground marks the outermost parts that other seats lack', () => {
+  const wolf = { players: [{ id: 1, role: 2, dice: [3], pack: 7 }], seen: { id: 1 }, hidden: null };
+  const mate = { players: [{ id: 1, dice: [], pack: 7 }], seen: null, hidden: { id: 2 } };
+  const villager = { players: [{ id: 1, dice: [] }], seen: null, hidden: null };
+  assert.deepEqual(marks(wolf, mate, villager), {
+    '/players/0/role': 1, '/players/0/dice/0': 1, '/players/0/pack': 2, '/seen': 1,
+  });
+  assert.deepEqual(marks(villager, wolf, mate), {});
+  assert.deepEqual(marks(wolf), {});
+});
+
+test('elements are compared whatever their indices are', () => {
+  const [a, b, c] = [1, 2, 3].map((id) => ({ id, x: 5 }));
+  assert.deepEqual(marks({ near: [a, b] }, { near: [b, c] }), { '/near/0': 1 });
+});
+
+test('a state holds until the next', () => {
+  const history = new History();
+  history.add(5, 'a');
+  history.add(9, 'b');
+  assert.deepEqual([4, 8, 9].map((tick) => history.at(tick)), [undefined, 'a', 'b']);
+});
+
+test('the same text is another message at another time, or for the same seat', () => {
+  const deliveries = new Deliveries<string>();
+  const add = (seat: string, tick: number) => deliveries.add(seat, 'your turn', tick, [tick - 2, tick + 2]).seats;
+  add('a', 10);
+  assert.deepEqual([add('b', 11), add('a', 11), add('c', 20)], [['a', 'b'], ['a'], ['c']]);
+});

@@ -66,7 +66,9 @@ func Game() game.Def {
 			}
 			return nil
 		}),
-		Join: func(m *Match, _ *structs.Tick, p game.Player) { m.Players = append(m.Players, Player{Number: p.Number}) },
+		Join: func(m *Match, _ *structs.Tick, p game.Player) {
+			m.Players = append(m.Players, Player{Number: p.Number})
+		},
 		Leave: func(m *Match, _ *structs.Tick, n uint32) {
 			m.Players = slices.DeleteFunc(m.Players, func(p Player) bool { return p.Number == n })
 		},

@@ -61,7 +61,8 @@ func Game() game.Def {
 	return structs.Rules[Match]{
 		Def: game.Def{Name: "mygame", Version: 1, Hz: 10, Seats: 12, Exact: true, Room: room},
 		Settings: structs.Settings(Settings{Cards: 3}, func(m *Match, s Settings) error {
-			if m.Cards = s.Cards; s.Cards < 1 || s.Cards > 5 {
+			m.Cards = s.Cards
+			if s.Cards < 1 || s.Cards > 5 {
 				return errors.New("a hand has 1 to 5 cards")
 			}
 			return nil

@@ -355,7 +355,7 @@ func change(f game.Field, from, to int32) int32 {
 // play foresees the present from the oldest moment that is remembered.
 func (f *foresight) play(p *predict.Player, me uint32) (rows []predict.Row, own []uint32) {
 	then := &f.past[0]
-	state := predict.State{Sight: then.sights[me], Players: then.people, Clock: then.clock}
+	state := predict.State{Sight: then.sights[me], Players: f.roster(then.people, me), Clock: then.clock}
 	for i := range f.past[1:] {
 		for _, in := range f.past[i+1].inputs[me] {
 			state.Waiting = append(state.Waiting, predict.Sample{Input: in, Tick: state.Tick + uint32(i) + 1})
@@ -372,6 +372,21 @@ func (f *foresight) play(p *predict.Player, me uint32) (rows []predict.Row, own 
 			last.Input.Extra != game.Input{}.Extra
 	}
 	return rows, state.Own
+}
+
+// roster returns the players as one of them knows them.
+func (f *foresight) roster(people []game.Player, me uint32) []game.Player {
+	i := slices.IndexFunc(people, func(p game.Player) bool { return p.Number == me })
+	if !f.def.SecretTeams || i < 0 {
+		return people
+	}
+	known := slices.Clone(people)
+	for k := range known {
+		if known[k].Team != people[i].Team {
+			known[k].Team = 0
+		}
+	}
+	return known
 }
 
 // compare holds a player's rows against what was foreseen: alone all of them and every field, in company where they are.

@@ -87,8 +87,9 @@ func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
 	return nil
 }
 
-// checkTallies fails for movement that is wrong too often, or because of a fixture.
-func (f *foresight) checkTallies() error {
+// checkTallies fails for movement that is wrong too often, or because of a fixture. It judges the kinds of which at
+// least a sample of rows was compared.
+func (f *foresight) checkTallies(sample int, contactShare float64) error {
 	if len(f.suspects) > 0 {
 		return f.suspects[0].err
 	}
@@ -100,7 +101,7 @@ func (f *foresight) checkTallies() error {
 			return float64(t.total) * float64(t.by[r]) / float64(t.inquired) / float64(max(1, f.rows[c.kind]))
 		}
 		switch {
-		case !f.moves(c):
+		case !f.moves(c), f.rows[c.kind] < sample:
 		case share(hiddenEntity) > maxHiddenShare:
 			return fmt.Errorf("%s: most of the time, the movement depends on fields of other entities that the "+
 				"player is not sent; show them", t.example[hiddenEntity])
@@ -108,7 +109,7 @@ func (f *foresight) checkTallies() error {
 			return fmt.Errorf("%s: most of the time, the movement depends on what prediction lacks, such as "+
 				"Tick.Saved, a timer, or code that Tick.Predicting skips; keep what it needs in shown fields",
 				t.example[serverOnly])
-		case share(otherPlayers) > maxContactShare:
+		case share(otherPlayers) > contactShare:
 			return fmt.Errorf("%s: it depends on other players' input; if players are meant to push or block each "+
 				"other, set Options.Contact", t.example[otherPlayers])
 		}

@@ -23,6 +23,10 @@ const (
 	reachedStates = 6
 	reachedTicks  = 20 // that start a prediction, after each
 
+	// Those predictions are few, and begin in the midst of random play. So their shares need a sample and a margin.
+	leastReached           = 100
+	maxReachedContactShare = 0.2
+
 	// In company, a player who is sent n times so many rows predicts only in every nth tick.
 	rowsPerTurn = 100
 
@@ -43,16 +47,20 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 	personal := personalKinds(def.WithDefaults(), setup)
 	typed, onStructs := structs.Inspect(m)
 	commands := o.Commands != nil || onStructs && len(typed.CommandNames()) > 0
-	var compared, strays bool
+	var compared, whole, strays bool // whole: in every field
 	for _, players := range slices.Compact([]int{1, min(companySize, setup.Seats)}) {
-		if players > 1 && o.Contact {
+		if players > 1 && o.Contact && (compared || !commands) {
 			continue
 		}
 		f := &foresight{def: def.WithDefaults(), alone: players == 1, ticks: max(1, aheadMS*setup.Hz/1000)}
 		f.tolerance, f.tallies, f.rows = int64(o.Tolerance), map[column]*tally{}, map[uint8]int{}
+		f.bystanders = !f.alone && o.Contact
 		f.personal, f.census = personal, census{actors: map[uint8]bool{}, states: map[cell][]int32{}}
-		err := f.run(setup, players)
-		if err == nil && commands {
+		var err error
+		if f.alone || !o.Contact {
+			err = f.run(setup, players)
+		}
+		if compared = compared || len(f.rows) > 0; err == nil && commands {
 			err = f.runReached(o)
 		}
 		if err == nil && f.alone && def.TypeInfo != "" && f.repeats && !f.stores {
@@ -67,8 +75,12 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 			return fmt.Errorf("client-side prediction with %s: %w", who, err)
 		}
 		compared, strays = compared || len(f.rows) > 0, strays || f.strays
+		whole = whole || compared && f.alone
 	}
 	switch {
+	case compared && !whole:
+		in.skip("prediction is checked only for movement, because no player who is alone has anything to predict")
+		return nil
 	case compared:
 		return nil
 	case def.TypeInfo == "":
@@ -113,7 +125,8 @@ type foresight struct {
 
 	repeats, stores bool // See has called Sight.Repeat, and has done so with an input that is not zero
 
-	strays bool // a predicted list has had elements, while no player had one
+	strays     bool // a predicted list has had elements, while no player had one
+	bystanders bool // all players but the first give no input
 
 	personal map[uint8]int // see personalKinds
 	census
@@ -149,11 +162,14 @@ func (f *foresight) run(setup game.Setup, players int) error {
 			return err
 		}
 	}
-	return f.checkTallies()
+	return f.checkTallies(1, maxContactShare)
 }
 
-// runReached predicts from states that the random matches have reached with their commands.
+// runReached predicts from states that the random matches have reached with their commands. It counts afresh, or the
+// many right predictions in a lobby would outweigh them.
 func (f *foresight) runReached(o Options) error {
+	clear(f.tallies)
+	clear(f.rows)
 	for i := range o.Runs * reachedStates {
 		setup := runSetup(f.def, o, i/reachedStates)
 		if err := f.beginReached(setup, o, o.Ticks>>(i%reachedStates)); err != nil {
@@ -165,7 +181,7 @@ func (f *foresight) runReached(o Options) error {
 			}
 		}
 	}
-	return f.checkTallies()
+	return f.checkTallies(leastReached, maxReachedContactShare)
 }
 
 // advance runs a tick, and compares it with the predictions that end there.
@@ -173,7 +189,10 @@ func (f *foresight) advance() error {
 	if f.step(); len(f.past) <= f.ticks {
 		return nil
 	}
-	for _, p := range f.sim.Players {
+	for i, p := range f.sim.Players {
+		if f.bystanders && i > 0 {
+			break // they cannot foresee that the first pushes them
+		}
 		if err := f.compare(p.Number); err != nil {
 			return fmt.Errorf("tick %d: %w", f.sim.Tick, err)
 		}
@@ -201,7 +220,7 @@ func (f *foresight) follow(s *Sim) (err error) {
 }
 
 // beginReached repeats some ticks of a random match. Then its players only give input. For a check of one player, all
-// but the first leave, because a game may need several to start.
+// but the first leave, because a game may need several to start. With Options.Contact, they stand still otherwise.
 func (f *foresight) beginReached(setup game.Setup, o Options, ticks int) error {
 	s, err := New(f.def, setup)
 	if err != nil {
@@ -218,7 +237,9 @@ func (f *foresight) beginReached(setup game.Setup, o Options, ticks int) error {
 			s.Leave(p.Number)
 			continue
 		}
-		playing++
+		if playing++; playing > 1 && f.bystanders {
+			continue
+		}
 		random := &presser{rand: d.rand, axes: s.axes()}
 		random.press()
 		if s.Drive(p.Number, random); !f.alone && d.brains[p.Number] != nil {

@@ -29,7 +29,9 @@ func villageWith(mistake string) game.Def {
 		if m.Started || len(t.Players) < 2 || mistake == "password" && password != "open sesame" {
 			return errors.New("not now")
 		}
-		m.Started = true
+		if m.Started = true; len(m.Figures) > 0 {
+			return nil
+		}
 		for _, p := range t.Players {
 			if mistake == "wrong number" {
 				p.Number += 1000
@@ -42,10 +44,13 @@ func villageWith(mistake string) game.Def {
 		m.Storm = true
 		return nil
 	}
-	move := func(m *village, _ *structs.Tick, number uint32, in struct{ X float64 }) {
+	move := func(m *village, t *structs.Tick, number uint32, in struct{ X float64 }) {
+		if !m.Started || mistake == "skipped after the lobby" && t.Predicting {
+			return
+		}
 		for i := range m.Figures {
 			f := &m.Figures[i]
-			if f.Number == number && (mistake != "hidden movement" || !m.Storm) {
+			if f.Number == number && (!strings.HasPrefix(mistake, "hidden movement") || !m.Storm) {
 				f.X += int32(8 * in.X)
 			}
 			if f.Number == number && (mistake != "hidden count" || !m.Storm) {
@@ -55,8 +60,16 @@ func villageWith(mistake string) game.Def {
 	}
 	return ruled(structs.Rules[village]{
 		Def: game.Def{Seats: 4},
-		Leave: func(m *village, _ *structs.Tick, number uint32) {
+		Join: func(m *village, _ *structs.Tick, p game.Player) {
+			if mistake == "skipped after the lobby" {
+				m.Figures = append(m.Figures, villager{Number: p.Number})
+			}
+		},
+		Leave: func(m *village, t *structs.Tick, number uint32) {
 			m.Figures = slices.DeleteFunc(m.Figures, func(f villager) bool { return f.Number == number })
+			if strings.HasSuffix(mistake, "last one standing") && m.Started && len(m.Figures) < 2 {
+				t.Finish(nil)
+			}
 		},
 		Input:    structs.Input(move),
 		Commands: []structs.Handler[village]{structs.Command("start", start), structs.Command("storm", storm)},
@@ -67,7 +80,8 @@ func TestPredictionBeyondTheLobby(t *testing.T) {
 	t.Parallel()
 	for mistake, want := range map[string]string{
 		"": "", "password": "", "hidden movement": "the field Storm", "hidden count": "the field Storm",
-		"wrong number": "no player ever has an element",
+		"wrong number": "no player ever has an element", "skipped after the lobby": "most of the time",
+		"last one standing": "", "hidden movement, last one standing": "the field Storm",
 	} {
 		for _, contact := range []bool{false, true} {
 			err := gametest.Verify(villageWith(mistake), gametest.Options{Runs: 1, Ticks: 100, Contact: contact})
@@ -86,6 +100,9 @@ func TestWhatIsNotCheckedIsLogged(t *testing.T) {
 		if !strings.Contains(c.log, want) {
 			t.Errorf("the log lacks %q:\n%s", want, c.log)
 		}
+	}
+	if c = checked(t, villageWith("last one standing"), true); !strings.Contains(c.log, "only for movement") {
+		t.Errorf("a game that nobody can play alone logs:\n%s", c.log)
 	}
 	if c = checked(t, villageWith(""), true); strings.Contains(c.log, "not checked") {
 		t.Errorf("a game that is fully checked logs:\n%s", c.log)

@@ -97,6 +97,17 @@ func developerOnly(next http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
+// ownOriginOnly refuses the pages of local development servers, which guard lets pass as the same origin.
+func ownOriginOnly(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if r.Context().Value(originAllowed{}) != nil {
+			http.Error(w, "pages of other origins may not use this address", http.StatusForbidden)
+			return
+		}
+		next(w, r)
+	}
+}
+
 // isDeveloper reports whether a request comes from this machine, and not through a tunnel or from a phone.
 func isDeveloper(r *http.Request) bool {
 	from, err := netip.ParseAddrPort(r.RemoteAddr)

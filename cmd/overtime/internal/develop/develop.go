@@ -55,6 +55,7 @@ type developer struct {
 	past      past
 	console   console
 	players   players
+	seats     players        // of the playground
 	compiling sync.Mutex     // held while a prediction module is compiled; guards compiled
 	starting  sync.Mutex     // held from a program's start until it is current, so that it misses no jump of the clock
 	compiled  bool           // one has been
@@ -110,6 +111,7 @@ func Run(ctx context.Context, c Config) error {
 		d.past.end()
 		d.console.close()
 		d.players.close()
+		d.seats.close()
 	}()
 	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.pageURL())
 	d.say("", "in a game with a clock, type +1h, +1d or a time to jump there")

@@ -75,7 +75,7 @@ func (d *developer) routes() http.Handler {
 	mux.HandleFunc("GET /_dev/prediction.js", servePredictionOverlay)
 	mux.HandleFunc("GET /_dev/replay", developerOnly(d.replay))
 	mux.HandleFunc("GET /_dev/players", developerOnly(d.showPlayers))
-	mux.HandleFunc("POST /_dev/players/{number}", developerOnly(d.setNetwork))
+	mux.HandleFunc("POST /_dev/players/{number}", developerOnly(d.players.setNetwork))
 	d.routePlayground(mux)
 	mux.HandleFunc("/_dev/", http.NotFound)
 	mux.HandleFunc("GET /v1/rules/{hash}", func(w http.ResponseWriter, r *http.Request) {

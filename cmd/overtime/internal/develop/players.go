@@ -35,7 +35,7 @@ var playersHTML string
 
 var playersPage = template.Must(template.New("").Parse(playersHTML))
 
-// players are those of /_dev/players and of the playground. Each has a port of its own, which makes it another origin
+// players are those of /_dev/players, or of the playground. Each has a port of its own, which makes it another origin
 // with its own storage in the browser, and delays its TCP connections whatever the client is. Any goroutine may use it.
 type players struct {
 	delays [maxPlayers]delay
@@ -182,7 +182,7 @@ func clientURL(own *url.URL, text string) (*url.URL, error) {
 
 // setNetwork answers POST /_dev/players/{number}, a form with latency and stall in milliseconds. With the field now,
 // it stalls the player once instead.
-func (d *developer) setNetwork(w http.ResponseWriter, r *http.Request) {
+func (p *players) setNetwork(w http.ResponseWriter, r *http.Request) {
 	number, err := strconv.Atoi(r.PathValue("number"))
 	if err != nil || number < 1 || number > maxPlayers {
 		http.NotFound(w, r)
@@ -190,7 +190,7 @@ func (d *developer) setNetwork(w http.ResponseWriter, r *http.Request) {
 	}
 	latency, errLatency := strconv.ParseInt(r.FormValue("latency"), 10, 64)
 	stall, errStall := strconv.ParseInt(r.FormValue("stall"), 10, 64)
-	switch delay := &d.players.delays[number-1]; {
+	switch delay := &p.delays[number-1]; {
 	case r.FormValue("now") != "":
 		delay.stall(singleStall)
 	case errLatency != nil || errStall != nil,

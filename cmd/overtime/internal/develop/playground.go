@@ -33,16 +33,20 @@ var playgroundCalls = []string{
 
 // routePlayground adds the playground, which only the developer may use: it shows every secret of a match.
 func (d *developer) routePlayground(mux *http.ServeMux) {
-	for _, suffix := range []string{"", ".css", ".js"} {
-		mux.HandleFunc("GET "+playgroundPath+suffix, developerOnly(servePlayground))
+	handle := func(pattern string, h http.HandlerFunc) {
+		mux.HandleFunc(strings.Replace(pattern, " ", " "+playgroundPath, 1), developerOnly(ownOriginOnly(h)))
 	}
-	mux.HandleFunc("GET "+playgroundPath+"/games", developerOnly(d.describeGames))
-	mux.HandleFunc("POST "+playgroundPath+"/seats/{number}", developerOnly(d.openSeat))
+	for _, suffix := range []string{"", ".css", ".js"} {
+		handle("GET "+suffix, servePlayground)
+	}
+	handle("GET /games", d.describeGames)
+	handle("POST /seats/{number}", d.openSeat)
+	handle("POST /seats/{number}/network", d.seats.setNetwork)
 	pass := func(w http.ResponseWriter, r *http.Request) {
 		d.askProgram(w, r, strings.TrimPrefix(r.URL.EscapedPath(), playgroundPath), nil)
 	}
 	for _, call := range playgroundCalls {
-		mux.HandleFunc(strings.Replace(call, " ", " "+playgroundPath, 1), developerOnly(pass))
+		handle(call, pass)
 	}
 }
 
@@ -109,7 +113,7 @@ func (d *developer) describeGames(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// openSeat gives a seat the port of the player with its number in /_dev/players, and answers with their network.
+// openSeat gives a seat a port of its own, and answers with its network.
 func (d *developer) openSeat(w http.ResponseWriter, r *http.Request) {
 	number, err := strconv.Atoi(r.PathValue("number"))
 	if err != nil || number < 1 || number > maxPlayers {
@@ -122,12 +126,12 @@ func (d *developer) openSeat(w http.ResponseWriter, r *http.Request) {
 	if own.Scheme != "http" { // a player's port has no certificate
 		target = strings.TrimPrefix(d.url, "http://")
 	}
-	ports, err := d.players.open(number, ownPort+portOffset, target)
+	ports, err := d.seats.open(number, ownPort+portOffset+maxPlayers, target)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	now := d.players.delays[number-1].get()
+	now := d.seats.delays[number-1].get()
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(map[string]any{
 		"url": fmt.Sprintf("ws://127.0.0.1:%d/v1/play", ports[number-1]), "latencies": latencies, "stalls": stalls,

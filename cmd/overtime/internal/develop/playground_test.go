@@ -13,7 +13,7 @@ import (
 func TestPlaygroundIsForTheDeveloperAlone(t *testing.T) {
 	g := newRig(t)
 	g.developer.url, g.tmp = g.url, t.TempDir()
-	t.Cleanup(g.players.close)
+	t.Cleanup(g.seats.close)
 	if status, _, _ := g.do("GET", "/_dev/playground/games", ""); status != http.StatusServiceUnavailable {
 		t.Errorf("before the first build: status %d", status)
 	}
@@ -40,13 +40,17 @@ func TestPlaygroundIsForTheDeveloperAlone(t *testing.T) {
 		{"GET", "/v1/matches/m/state", http.StatusOK, "GET /v1/matches/m/state Bearer key"},
 		{"POST", "/v1/matches", http.StatusOK, "POST /v1/matches Bearer key"},
 		{"POST", "/seats/2", http.StatusOK, `"url":"ws://127.0.0.1:`},
+		{"POST", "/seats/2/network?latency=100&stall=0", http.StatusNoContent, ""},
+		{"POST", "/seats/2", http.StatusOK, `"latency":100`},
 		{"POST", "/seats/256", http.StatusNotFound, "seats 1 to 255"},
 	} {
 		path := playgroundPath + tt.path
 		if status, _, body := g.do(tt.method, path, ""); status != tt.status || !strings.Contains(body, tt.body) {
 			t.Errorf("%s %s: %d %.200s", tt.method, path, status, body)
 		}
-		for name, value := range map[string]string{"Sec-Fetch-Site": "cross-site", "X-Forwarded-For": "192.0.2.1"} {
+		for name, value := range map[string]string{
+			"Sec-Fetch-Site": "cross-site", "Origin": "http://localhost:3000", "X-Forwarded-For": "192.0.2.1",
+		} {
 			if status, _, _ := g.do(tt.method, path, "", name, value); status != http.StatusForbidden {
 				t.Errorf("%s %s with %s: status %d", tt.method, path, name, status)
 			}

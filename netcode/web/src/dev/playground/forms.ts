@@ -11,6 +11,7 @@ const TEXT = 'command';
 
 export class Forms {
   readonly el = el('div', 'forms');
+  hasInput = false;
   private game: Game | undefined;
   private held: Input = {};
   private tapped: Input = {};
@@ -19,16 +20,13 @@ export class Forms {
   constructor(private readonly send: (command: string, argument: unknown) => void) {}
 
   /** Shows the forms of a build. Those that have not changed keep what was entered. */
-  show(game: Game): void {
+  show(game: Game, plays: boolean): void {
     this.game = game;
+    this.hasInput = plays && game.fields('input').length > 0;
     const commands = game.fields('commands').map((name) => `commands.${name}`);
     const [bare, others] = [true, false].map((want) => commands.filter((path) => this.isBare(path) === want));
     if (!this.hasInput) this.held = {};
     this.rows.show(game.about.shown ? [...bare!, ...others!, ...(this.hasInput ? ['input'] : [])] : [TEXT]);
-  }
-
-  get hasInput(): boolean {
-    return !!this.game?.fields('input').length;
   }
 
   /** Returns the input. A tap is in it once, which the client turns into a press of one tick. */

@@ -78,7 +78,7 @@ export class Seat {
 
   /** Takes the types of a new build. */
   learn(): void {
-    if (!this.who.spectator) this.forms.show(this.host.game);
+    this.forms.show(this.host.game, !this.who.spectator);
     if (this.forms.hasInput) this.match?.input(() => this.forms.input() as Record<string, number | boolean>);
   }
 
@@ -200,7 +200,8 @@ export class Seat {
       const select = el('select', '', ...values.map((ms) => new Option(`${ms} ms`, String(ms), false, ms === now)));
       select.onchange = () => {
         const body = new URLSearchParams({ latency: latency.value, stall: stall.value });
-        fetch(`/_dev/players/${this.who.number}`, { method: 'POST', body }).catch(() => {}); // the page reports that
+        const path = `/_dev/playground/seats/${this.who.number}/network`;
+        fetch(path, { method: 'POST', body }).catch(() => {}); // the page reports that
       };
       return select;
     };

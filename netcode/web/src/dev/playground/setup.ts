@@ -62,6 +62,7 @@ export class Setup {
     const [players = 0, spectators = 0, bots = 0, teams = 0] =
       ['players', 'spectators', 'bots', 'teams'].map((id) => +field(id).value);
     if (players + bots > seats) throw new Error(`${game} has ${seats} seats for players and bots together`);
+    if (bots > 0 && players === 0) throw new Error('bots join only a match with a player');
     const name = named ? field('name').value : '';
     let settings = name ? '' : this.asked();
     if (this.isRoom && !name) {

@@ -49,6 +49,8 @@ type quietMode struct {
 	heartbeat, short uint32 // longest gap between two frames
 	changed          uint32 // last change of All. Heartbeats count from there, so that all members get the same ones
 	looked           uint32 // last frame that Skip gave to the fan-out
+	calmAt           uint32 // last frame at which calm was on
+	held             bool   // the fan-out has held a frame; see mayResume
 }
 
 // quietMember is what a match knows about its quietness for one member. Numbers are ticks.
@@ -76,6 +78,13 @@ func (q *quietMode) newMember() quietMember {
 	return quietMember{unchanged: trend{limit: q.calm.limit}, skipped: trend{limit: 2 * q.calm.limit}}
 }
 
+// mayResume reports whether a client may name a tick as its base. The fan-out has no snapshot of a frame in which
+// nothing changed for anybody. So in a calm time, only the frames that everybody gets will do, or a delta in answer
+// would tell that something hidden has happened.
+func (q *quietMode) mayResume(tick uint32) bool {
+	return !q.held || tick > q.calmAt || tick >= q.changed && (tick-q.changed)%q.heartbeat == 0
+}
+
 // Calm implements loop.CalmSink.
 func (m *Match) Calm() bool {
 	<-m.ready
@@ -88,7 +97,9 @@ func (m *Match) Skip(f *loop.Frame) bool {
 	if !m.mayPause() || m.aim(f) {
 		return false
 	}
-	if !f.Same || !m.fan.Hold(f.Tick, f.Rows) {
+	if f.Same && m.fan.Hold(f.Tick, f.Rows) {
+		m.quiet.held = true
+	} else {
 		m.fan.Next(f.Tick, f.Rows)
 	}
 	m.quiet.looked, m.quiet.now = f.Tick, time.Now()
@@ -160,7 +171,9 @@ func (m *Match) countFrame(f *loop.Frame) {
 	if changed {
 		m.quiet.changed = f.Tick
 	}
-	m.quiet.calm.add(!changed)
+	if m.quiet.calm.add(!changed); m.quiet.calm.on {
+		m.quiet.calmAt = f.Tick
+	}
 	for _, x := range m.members {
 		q := &x.member.quiet
 		switch {

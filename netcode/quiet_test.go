@@ -341,3 +341,15 @@ func TestQuietMatchAnswersSpectators(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyPublicFramesAreBasesInACalmTime(t *testing.T) {
+	q := quietMode{heartbeat: 30, changed: 100, calmAt: 170, held: true}
+	for tick, want := range map[uint32]bool{90: false, 100: true, 130: true, 145: false, 170: false, 171: true} {
+		if got := q.mayResume(tick); got != want {
+			t.Errorf("tick %d: got %t, want %t", tick, got, want)
+		}
+	}
+	if q.held = false; !q.mayResume(145) {
+		t.Error("a match that has a snapshot of every frame refuses one")
+	}
+}

@@ -61,6 +61,8 @@ func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 				effect: "opens no round before its match has ended"},
 			feature{declared: g.SightView, name: "Def.SightView", format: loop.FormatForSightView,
 				effect: "is not recorded in replays"},
+			feature{declared: g.SecretTeams && g.Replays, name: "Def.SecretTeams", format: loop.FormatForKnownTeams,
+				effect: "hides all teams in replays, also the viewer's own"},
 			feature{declared: g.Overview, name: "Def.Overview", format: loop.FormatForViewpoints,
 				effect: "cannot be given by a token"},
 			feature{declared: g.Watchable, name: "Def.Watchable", format: loop.FormatForViewpoints,

@@ -13,4 +13,5 @@ const (
 
 	FormatForOpenRounds = journal.Format(behavior.RoundsInReplays) // Def.OpenRounds
 	FormatForSightView  = journal.Format(behavior.SightInReplays)  // recording Def.SightView
+	FormatForKnownTeams = journal.Format(behavior.TeamsInReplays)  // recording a viewpoint's own secret team
 )

@@ -28,6 +28,7 @@ type Scene struct {
 
 	// SecretTeams says that a view may know only the players of its viewer's team and of its lens's; see game.Def.
 	SecretTeams bool
+	KnownTeams  bool // with SecretTeams: the match's format allows a record of the teams that each view knows
 }
 
 // A View is the part of a Scene that belongs to one viewpoint.
@@ -48,7 +49,6 @@ type tap struct {
 	scene    Scene
 	messages []Message // memory of the views
 	lenses   []Lens    // likewise
-	ending   bool      // the next state frame is a Scene.RoundEnd
 }
 
 func (m *Match) openTap() {
@@ -61,6 +61,7 @@ func (m *Match) openTap() {
 	}
 	m.tap, m.core.tapped = &tap{Tap: to}, true
 	m.tap.scene.SecretTeams = m.cfg.Game.SecretTeams
+	m.tap.scene.KnownTeams = m.cfg.Game.SecretTeams && m.core.has(behavior.TeamsInReplays)
 }
 
 // tapTick passes on the tick that was just applied.
@@ -74,7 +75,7 @@ func (m *Match) tapTick(deferred bool) {
 	if s.Tick%every == 0 {
 		s.Rows = m.rows
 	}
-	s.RoundEnd = t.endsRound(m.core, s.Rows != nil)
+	s.RoundEnd = s.Rows != nil && m.core.opensRound()
 	t.Tick(s)
 	for m.core.stopped && s.Tick%every != 0 {
 		for i := range s.Views {
@@ -88,11 +89,10 @@ func (m *Match) tapTick(deferred bool) {
 	}
 }
 
-// endsRound returns Scene.RoundEnd for the tick that was just applied. The end of the match needs none.
-func (t *tap) endsRound(c *Core, state bool) bool {
-	ending := (t.ending || c.cur.roundEnded) && c.phase == Ended && !c.stopped
-	t.ending = ending && !state
-	return ending && state && c.def.OpenRounds && c.has(behavior.RoundsInReplays)
+// opensRound returns Scene.RoundEnd for a tick with a state frame. The end of the match needs none.
+func (c *Core) opensRound() bool {
+	first := c.phase == Ended && !c.stopped && c.tick-c.since < uint32(c.head.Every)
+	return first && c.def.OpenRounds && c.has(behavior.RoundsInReplays)
 }
 
 // collect fills in the views of the scene. It calls the game.

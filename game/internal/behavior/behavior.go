@@ -77,6 +77,7 @@ const (
 	PartialPayments  = Behavior(journal.Format9) // the only save that has lost some of a grant is its sender's
 	RoundsInReplays  = Behavior(journal.Format9) // a replay's segment ends with a round, for game.Def.OpenRounds
 	SightInReplays   = Behavior(journal.Format9) // a replay has the viewpoint of game.Def.SightView
+	TeamsInReplays   = Behavior(journal.Format9) // a replay has the secret teams that each viewpoint knows
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

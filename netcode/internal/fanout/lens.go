@@ -95,8 +95,10 @@ func (f *Fanout) withoutSeen(lens *loop.Lens, rows []game.Row) []game.Row {
 		return rows
 	}
 	return slices.DeleteFunc(slices.Clone(rows), func(r game.Row) bool {
-		_, found := slices.BinarySearchFunc(seen, r.ID, func(x game.Row, id uint32) int { return cmp.Compare(x.ID, id) })
-		return found
+		i, found := slices.BinarySearchFunc(seen, r.ID, func(x game.Row, id uint32) int {
+			return cmp.Compare(x.ID, id)
+		})
+		return found && seen[i].Kind == r.Kind
 	})
 }
 

@@ -32,7 +32,7 @@ type description struct {
 func Apply(def *game.Def, t *segment.Track) error {
 	w := &t.Welcome
 	var was, now description
-	if w.GameVersion == def.ClientVersion() || !strings.Contains(w.Description+def.TypeInfo, `"saved":`) ||
+	if w.Description == def.TypeInfo || !strings.Contains(w.Description+def.TypeInfo, `"saved":`) ||
 		json.Unmarshal([]byte(w.Description), &was) != nil || json.Unmarshal([]byte(def.TypeInfo), &now) != nil {
 		return nil
 	}

@@ -86,6 +86,7 @@ func described(t *testing.T, text string) (d description) {
 func TestEachVersionGetsItsOwnNames(t *testing.T) {
 	defs := []game.Def{
 		release[match1](1, []player1{}), release[match2](2, []player2{}), release[match3](3, []player3{}),
+		release[match2](1, []player2{}), // a rename needs no new version
 	}
 	for _, from := range defs {
 		for _, to := range defs {

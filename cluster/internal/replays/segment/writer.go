@@ -121,7 +121,7 @@ func (w *Writer) addView(s *loop.Scene, view *loop.View, state bool) {
 		}
 		w.out, v.first = appendJSON(w.out, entrySeat, x), w.first
 	}
-	if s.SecretTeams {
+	if s.KnownTeams {
 		w.addTeams(&v.teams, view, s.Tick, opens)
 	}
 	if state {

@@ -58,6 +58,9 @@ type typeList map[string]string
 
 // noteSaved notes the save tag of a struct's field that clients know by a name, unless a json tag has kept the old one.
 func (l typeList) noteSaved(path string, t reflect.Type, name string) {
+	if t.Kind() != reflect.Struct { // an array that is shown as a vector
+		return
+	}
 	for _, f := range reflect.VisibleFields(t) {
 		saved := f.Tag.Get("save")
 		if saved != "" && saved != "-" && jsonName(f.Name, f.Tag) == name && sameWords(name, f.Name) {

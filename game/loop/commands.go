@@ -174,15 +174,19 @@ func (p *planner) owesAnswer(s *seatOf) bool {
 }
 
 // commanders returns, ascending, the numbers of those who are owed an answer, or of whom a command was taken in the
-// last ticks.
-func (p *planner) commanders(ticks uint32) (numbers []uint32) {
+// last ticks. It returns nil for none.
+func (p *planner) commanders(ticks uint32) *[]uint32 {
+	var numbers []uint32
 	for _, s := range p.seats {
 		if taken := s.waiting.tick; taken != 0 && p.core.tick-taken < ticks || p.owesAnswer(s) {
 			numbers = append(numbers, s.number)
 		}
 	}
 	slices.Sort(numbers)
-	return numbers
+	if numbers == nil {
+		return nil
+	}
+	return new(numbers)
 }
 
 // A client of v0.3.0 takes a call for dropped if a state frame acknowledges its command long after an earlier frame

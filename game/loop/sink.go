@@ -102,13 +102,16 @@ type Frame struct {
 	lenses    *lenses
 	overtaken *overtaken // what it shows of core, which has gone on since; nil: all
 
-	commanders []uint32 // see Answers; ascending
+	commanders *[]uint32 // see Answers; ascending, or nil. A slice would make Frame incomparable
 }
 
 // Answers reports whether a player or spectator expects this state frame because of a command of theirs, even if it
 // shows them nothing new.
 func (f *Frame) Answers(number uint32) bool {
-	_, found := slices.BinarySearch(f.commanders, number)
+	if f.commanders == nil {
+		return false
+	}
+	_, found := slices.BinarySearch(*f.commanders, number)
 	return found
 }
 

@@ -171,7 +171,8 @@ func (m *Match) countFrame(f *loop.Frame) {
 	if changed {
 		m.quiet.changed = f.Tick
 	}
-	if m.quiet.calm.add(!changed); m.quiet.calm.on {
+	m.quiet.calm.add(!changed)
+	if m.quiet.calm.on {
 		m.quiet.calmAt = f.Tick
 	}
 	for _, x := range m.members {

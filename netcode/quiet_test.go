@@ -349,7 +349,8 @@ func TestOnlyPublicFramesAreBasesInACalmTime(t *testing.T) {
 			t.Errorf("tick %d: got %t, want %t", tick, got, want)
 		}
 	}
-	if q.held = false; !q.mayResume(145) {
+	q.held = false
+	if !q.mayResume(145) {
 		t.Error("a match that has a snapshot of every frame refuses one")
 	}
 }

@@ -60,7 +60,8 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 		if f.alone || !o.Contact {
 			err = f.run(setup, players)
 		}
-		if compared = compared || len(f.rows) > 0; err == nil && commands {
+		compared = compared || len(f.rows) > 0
+		if err == nil && commands {
 			err = f.runReached(o)
 		}
 		if err == nil && f.alone && def.TypeInfo != "" && f.repeats && !f.stores {
@@ -88,7 +89,8 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 			"so nothing is predicted")
 	case strays || !commands:
 		return errors.New("client-side prediction: no player ever has an element of their own in a field tagged " +
-			"predict, so nothing is predicted: add one, and set its field that is tagged player or owner to their number")
+			"predict, so nothing is predicted: add one, and set its field that is tagged player or owner to their " +
+			"number")
 	}
 	in.skip("prediction is not checked, because no random match got an element in a field tagged predict; " +
 		"generate commands that get further in Options.Commands")
@@ -186,7 +188,8 @@ func (f *foresight) runReached(o Options) error {
 
 // advance runs a tick, and compares it with the predictions that end there.
 func (f *foresight) advance() error {
-	if f.step(); len(f.past) <= f.ticks {
+	f.step()
+	if len(f.past) <= f.ticks {
 		return nil
 	}
 	for i, p := range f.sim.Players {
@@ -237,12 +240,14 @@ func (f *foresight) beginReached(setup game.Setup, o Options, ticks int) error {
 			s.Leave(p.Number)
 			continue
 		}
-		if playing++; playing > 1 && f.bystanders {
+		playing++
+		if playing > 1 && f.bystanders {
 			continue
 		}
 		random := &presser{rand: d.rand, axes: s.axes()}
 		random.press()
-		if s.Drive(p.Number, random); !f.alone && d.brains[p.Number] != nil {
+		s.Drive(p.Number, random)
+		if !f.alone && d.brains[p.Number] != nil {
 			s.Drive(p.Number, d.brains[p.Number])
 		}
 	}

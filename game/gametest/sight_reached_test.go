@@ -29,7 +29,8 @@ func villageWith(mistake string) game.Def {
 		if m.Started || len(t.Players) < 2 || mistake == "password" && password != "open sesame" {
 			return errors.New("not now")
 		}
-		if m.Started = true; len(m.Figures) > 0 {
+		m.Started = true
+		if len(m.Figures) > 0 {
 			return nil
 		}
 		for _, p := range t.Players {

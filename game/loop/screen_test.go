@@ -50,11 +50,13 @@ func TestClaimsDoNotCountWhileTheNodeIsLate(t *testing.T) {
 		m.Look(func(uint32, game.Match) { time.Sleep(110 * time.Millisecond) })
 		honest(10)
 		c.lag(7)
-		if honest(150); counted() != 0 || m.cfg.Stats.Corrected.Load() == 0 {
+		honest(150)
+		if counted() != 0 || m.cfg.Stats.Corrected.Load() == 0 {
 			t.Errorf("%d of %d claims after a late tick count", counted(), m.cfg.Stats.Corrected.Load())
 		}
 		c.lag(7)
-		if honest(60); counted() != 1 {
+		honest(60)
+		if counted() != 1 {
 			t.Errorf("%d claims count on a node that is on time, want 1", counted())
 		}
 	})

@@ -59,7 +59,8 @@ func TestReports(t *testing.T) {
 				check(t, s.CloseReport(ctx, "b", closed))
 			}
 			want("ca", ReportQuery{Open: true})
-			if want("b", ReportQuery{Closed: true}); get("b").Closed != at {
+			want("b", ReportQuery{Closed: true})
+			if get("b").Closed != at {
 				t.Errorf("after closing twice: %+v", get("b"))
 			}
 			check(t, s.CloseReport(ctx, "b", 0))

@@ -85,7 +85,7 @@ func TestPredictionBeyondTheLobby(t *testing.T) {
 		"last one standing": "", "hidden movement, last one standing": "the field Storm",
 	} {
 		for _, contact := range []bool{false, true} {
-			err := gametest.Verify(villageWith(mistake), gametest.Options{Runs: 1, Ticks: 100, Contact: contact})
+			err := gametest.Verify(villageWith(mistake), gametest.Options{Runs: 1, Contact: contact})
 			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 				t.Errorf("mistake %q, contact %v: got %v, want %q", mistake, contact, err, want)
 			}

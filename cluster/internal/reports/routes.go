@@ -87,7 +87,7 @@ type listIn struct {
 	Match  string `query:"match" max:"64" pattern:"^[!-~]*$" doc:"match id"`
 	Game   string `query:"game" max:"64" pattern:"^[!-~]*$"`
 	Reason string `query:"reason" max:"64" pattern:"^[!-~]*$" doc:"the code that the client has sent"`
-	Status string `query:"status" pattern:"^(open|closed)?$" doc:"open or closed; default: both"`
+	Status string `query:"status" enum:"open,closed" doc:"default: both"`
 	After  string `query:"after" pattern:"^([0-9]{1,18}-[0-9a-f]{32})?$" doc:"cursor: next of the previous page"`
 	Limit  int    `query:"limit" min:"1" max:"100" default:"20"`
 }

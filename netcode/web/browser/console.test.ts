@@ -209,7 +209,7 @@ describe('the console', { concurrency: true }, () => {
       await page.getByRole('link', { name: title }).click();
       const tab = await opened;
       await page.locator('.seat', { hasText: 'Operator' }).first().getByText('watches').waitFor();
-      await tab.locator('body[data-state="playing"]').waitFor();
+      await tab.locator('body[data-state="playing"]').waitFor({ state: 'attached' });
       await tab.close();
     }
     await page.locator('.seat', { hasText: MARKUP }).getByRole('button', { name: 'Kick' }).click();

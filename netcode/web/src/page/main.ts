@@ -157,7 +157,6 @@ function start(p: Place): void {
   social.moved(p);
   const c = connect<Arena>({ ...p, socket: (url, protocol) => new Line(url, protocol), fetch: (url, init) => fetch(url, init) });
   show(c);
-  c.on('phase', (phase) => client === c && (data['state'] = phase));
   c.on('status', (s) => {
     if (s.phase === 'connecting' && s.text) notice.textContent = `${s.text}…`;
   });
@@ -177,6 +176,7 @@ function show(c: Client<Arena>): void {
   map = undefined;
   clearEffects();
   data['state'] = c.replay ? 'replay' : c.phase;
+  if (!c.replay) c.on('phase', (phase) => client === c && (data['state'] = phase));
   c.on('seek', clearEffects);
   c.on('tick', () => (data['tick'] = String(c.tick)));
   c.on('message', (m) => {

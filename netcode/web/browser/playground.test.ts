@@ -88,7 +88,7 @@ test('each seat shows its own hand as a secret, and the server shows all', async
     for (const { suit, rank } of cards) await shows(server, new RegExp(`Suit ${suit}, Rank ${rank}\\b`));
   }
   await shows(spectator, /dealt {cards 2}/);
-  assert.doesNotMatch(await read(card(spectator)), /rank/);
+  assert.doesNotMatch((await card(spectator).locator('> :not(.controls)').allTextContents()).join(' '), /rank/);
   await until('no secrets', async () => (await card(spectator).locator('.only, .some').count()) === 0);
   assert.equal(await read(card(server).locator('.unsent')), 'Deck');
 });

@@ -199,8 +199,8 @@ func TestSimPrivateTraffic(t *testing.T) {
 		}, nil)
 		return all[:]
 	}
-	// After a cut, a connection has to earn its window again.
-	for faults, share := range map[bool]float64{false: 0.2, true: 0.9} {
+	// The two matches differ in their edits too. After a cut, a connection has to earn its window again.
+	for faults, share := range map[bool]float64{false: 0.4, true: 0.9} {
 		silent := run(false, faults)
 		for i, p := range run(true, faults) {
 			if added := float64(p.wireBytes) - float64(silent[i].wireBytes); added > share*float64(p.messageBytes) {

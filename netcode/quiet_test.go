@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/netcode/internal/fanout"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -312,7 +313,9 @@ func TestQuietForSomeMembers(t *testing.T) {
 			if n := a.Frames - actor.Frames; a.Quiet == busy || busy && n < 890 {
 				t.Errorf("busy %t: the actor got %d frames: %+v", busy, n, a)
 			}
-			skipped, groups := m.Config().Stats.Quiet.Load()-quiet, m.fan.Groups()
+			skipped := m.Config().Stats.Quiet.Load() - quiet
+			var groups []fanout.Group
+			m.Look(func(uint32, game.Match) { groups = m.fan.Groups() }) // on the match's goroutine
 			if !busy && (skipped < 885 || len(groups) != 1 || groups[0].Inside != len(all)) {
 				t.Errorf("%d frames were left out for everybody; groups: %+v", skipped, groups)
 			}

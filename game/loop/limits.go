@@ -67,7 +67,7 @@ func (m *Match) checkLimits(collected bool) error {
 }
 
 // rowsToCount collects the rows between two state frames. Collecting numbers new texts, which would tell players that
-// the tick had a command. So it uses other memory, unless it would have to write the rows of blocks anew.
+// the tick had a command. So it uses other memory, unless it would have to write the rows of blocks again.
 func (m *Match) rowsToCount() *game.Rows {
 	rows := m.rows
 	if len(rows.Blocks()) == 0 {

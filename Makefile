@@ -120,7 +120,7 @@ test-repeat:
 
 # Kill each node at every message of a start, a drain and a migration; make test-sim tries a sample of the messages
 test-crashes:
-	.ci/sim ./cluster/internal/failover/sim -run '^TestSimCrashAtEveryMessage$$' -crashevery 1
+	.ci/sim ./cluster/internal/matches/failover/sim -run '^TestSimCrashAtEveryMessage$$' -crashevery 1
 
 # Run the part of make test-long that needs real time
 test-rest:
@@ -301,9 +301,9 @@ soak:
 # Small simulations run with every seed, those of players and tickets with a part, and that of 20 nodes with one in 50.
 # Search for failures: run the simulations, or those that match RUN, with SEEDS (200) seeds from SEED (1)
 sim:
-	go test ./cluster/internal/routing -run '$(RUN)' -simnodes 100
+	go test ./cluster/internal/nodes/routing -run '$(RUN)' -simnodes 100
 	@mkdir -p bin
-	.ci/sim $(or $(PACKAGES),$(NODE_SIMS) ./cluster/internal/playerapi) -run '$(RUN)' -timeout 0 \
+	.ci/sim $(or $(PACKAGES),$(NODE_SIMS) ./cluster/internal/players/playerapi) -run '$(RUN)' -timeout 0 \
 		-simlogs "$(CURDIR)/bin" -simseed $(SEED) -simseeds $(SEEDS)
 
 # Check with the newest Go and Zig (needs Node.js, Godot 4 and micromamba)
@@ -322,7 +322,7 @@ TOUCHED = $(shell $(changes) | sed -n 's|/testdata/.*|/.go|; s|\(.*\)/[^/]*\.go$
 
 # The changed files that clients, games and deployments see: all but the inside of the node.
 NODE_SURFACE := $(addprefix cluster/,config.go develop.go CONTAINERS.md server/% admin/% helm/% \
-	$(foreach p,contract devtools httpapi listener modules playerapi rowtypes,internal/$(p)/%))
+	$(foreach p,base/httpapi base/listener players/playerapi tools,internal/$(p)/%))
 VISIBLE = $(strip $(foreach f,$(shell $(changes)),\
 	$(filter $(NODE_SURFACE),$(f)) $(filter-out .github/% README.md cluster/%,$(f))))
 
@@ -376,7 +376,7 @@ cached-test-go: INPUTS = packages $(filter-out $(REST_PACKAGES),$(if $(CI_FULL),
 cached-test-rest: INPUTS = packages $(REST_PACKAGES)
 cached-test-sim: INPUTS = packages $(LONG_SIMS)
 cached-test-repeat: INPUTS = $(PROGRAMS) $(NODE_SIMS:./%=!%)
-cached-test-crashes: INPUTS = packages ./cluster/internal/failover/sim
+cached-test-crashes: INPUTS = packages ./cluster/internal/matches/failover/sim
 cached-race-rest: INPUTS = packages $(call touched-unless,$(CI_FULL),$(RACE_PACKAGES))
 cached-race-alone: INPUTS = packages ./cluster
 cached-race-sim: INPUTS = packages $(SIM_PACKAGES)

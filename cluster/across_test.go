@@ -14,9 +14,9 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
-	"github.com/overtime-server/overtime/cluster/internal/failover"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 

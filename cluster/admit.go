@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/lockout"
-	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/failover"
-	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/locator"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/internal/seatbots"
+	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/players/seatbots"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/tag"
 	"github.com/overtime-server/overtime/netcode/client"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 // show returns what a node's API says of a match.

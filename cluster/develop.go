@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/address"
-	devel "github.com/overtime-server/overtime/cluster/internal/devtools/develop"
-	"github.com/overtime-server/overtime/cluster/internal/files"
-	"github.com/overtime-server/overtime/cluster/internal/modules"
-	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	devel "github.com/overtime-server/overtime/cluster/internal/tools/devtools/develop"
+	"github.com/overtime-server/overtime/cluster/internal/tools/modules"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	_ "github.com/overtime-server/overtime/game/page" // so that go mod vendor keeps what prediction modules need

@@ -3,7 +3,7 @@ package cluster_test
 import (
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 // Draining the only node lets its matches finish, so their players can still enter.

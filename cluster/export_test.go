@@ -1,8 +1,8 @@
 package cluster
 
 import (
-	"github.com/overtime-server/overtime/cluster/internal/files"
-	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
 )
 
 const WireVersion = wireVersion

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/inside"
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/tag"

@@ -3,7 +3,7 @@ package cluster
 import (
 	"cmp"
 
-	"github.com/overtime-server/overtime/cluster/internal/upgrade"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/upgrade"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game/journal"
 )

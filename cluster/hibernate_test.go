@@ -11,8 +11,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
-	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/cards"
 	"github.com/overtime-server/overtime/netcode/client"

@@ -1,6 +1,6 @@
 package cluster
 
-import "github.com/overtime-server/overtime/cluster/internal/inside"
+import "github.com/overtime-server/overtime/cluster/internal/tools/inside"
 
 func init() {
 	inside.EnvironmentOf = func(config any) *inside.Environment { return &config.(*Config).env }

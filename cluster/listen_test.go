@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/listener"
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
 )

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/internal/address"
-	"github.com/overtime-server/overtime/cluster/internal/listener"
-	"github.com/overtime-server/overtime/cluster/internal/listener/autotls"
-	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
-	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener/autotls"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
 // domainDefaults checks Config.Domains and fills in what follows from them.

@@ -3,9 +3,9 @@ package cluster
 import (
 	"fmt"
 
-	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/lockout"
-	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 func TestMain(m *testing.M) {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
-	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 

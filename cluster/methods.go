@@ -2,7 +2,7 @@ package cluster
 
 import (
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
 // The methods that nodes call on each other.

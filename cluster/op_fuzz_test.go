@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
-	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
 // numbered reads a document with its numbers as they are written.

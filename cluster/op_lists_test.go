@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
-	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
+	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

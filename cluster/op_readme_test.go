@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 

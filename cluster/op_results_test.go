@@ -17,8 +17,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
-	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 // listResults returns what a node lists of the matches that are over, page by page, when all nodes have answered. It checks that they come in

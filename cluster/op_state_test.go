@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/failover"
-	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
-	"github.com/overtime-server/overtime/cluster/internal/lockout"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
 type nodePath struct {

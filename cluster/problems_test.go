@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 func TestExpiringCertificateShows(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/cards"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/overtime-server/overtime/cluster/internal/files"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
 )
 
 // Reload reloads and logs the files with keys, certificates, the webhook secret, and the queue and player

@@ -5,8 +5,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/devtools/playback"
-	"github.com/overtime-server/overtime/cluster/internal/devtools/replay"
+	"github.com/overtime-server/overtime/cluster/internal/tools/devtools/playback"
+	"github.com/overtime-server/overtime/cluster/internal/tools/devtools/replay"
 	"github.com/overtime-server/overtime/game"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/journal"

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
-	"github.com/overtime-server/overtime/cluster/internal/replays"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replays"
 )
 
 const (

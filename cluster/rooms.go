@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/failover"
-	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
+	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
-	"github.com/overtime-server/overtime/cluster/internal/porttest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/porttest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/cards"
 	"github.com/overtime-server/overtime/netcode/client"

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 )
 
 // A Caller is the player who sent a request to Config.Handler.

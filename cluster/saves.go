@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/storage/progress/saves"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/token"

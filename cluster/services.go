@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/outbox"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/matches/outbox"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"

@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/overtime-server/overtime/cluster/internal/identity"
-	"github.com/overtime-server/overtime/cluster/internal/playerapi"
-	"github.com/overtime-server/overtime/cluster/internal/progress"
-	"github.com/overtime-server/overtime/cluster/internal/signin"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
+	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/players/signin"
+	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 

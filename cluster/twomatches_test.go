@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 // Whoever is on their way to a match of a ticket, or in it, may look for the next one, and gets it once they have left; others do not wait for them.

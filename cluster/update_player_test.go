@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"

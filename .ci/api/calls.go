@@ -15,7 +15,7 @@ import (
 )
 
 // declare is the function that gives a call between nodes its name and its types.
-const declare = module + "/cluster/internal/peers.Declare"
+const declare = module + "/cluster/internal/nodes/peers.Declare"
 
 // calls notes each call between nodes, with the JSON of its request and its response:
 //

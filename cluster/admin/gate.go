@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
 // admit says what a request may do, or why it may do nothing: only what an operator can have meant gets in.

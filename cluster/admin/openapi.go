@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 )
 
 // newAPI returns the admin API without operations.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 )
 
 // pathParts splits a path at its slashes, and decodes the parts.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 )
 
 // problem is a sort of problem document that callers can tell by its type.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 )
 
 // Role is what a key lets its bearer do.

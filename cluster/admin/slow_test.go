@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/base/listener"
 	"github.com/overtime-server/overtime/cluster/simnet"
 )
 

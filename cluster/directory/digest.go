@@ -3,7 +3,7 @@ package directory
 import (
 	"encoding/binary"
 
-	"github.com/overtime-server/overtime/cluster/internal/binread"
+	"github.com/overtime-server/overtime/cluster/internal/base/binread"
 )
 
 // Digest returns what this copy holds, for a push/pull: of every owner with records its id, how many and the exclusive or of

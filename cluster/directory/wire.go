@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/binread"
+	"github.com/overtime-server/overtime/cluster/internal/base/binread"
 )
 
 // MaxMessage is how many bytes of records fit one best-effort message with room for gossip's own headers.

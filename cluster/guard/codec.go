@@ -5,7 +5,7 @@ import (
 	"errors"
 	"math"
 
-	"github.com/overtime-server/overtime/cluster/internal/binread"
+	"github.com/overtime-server/overtime/cluster/internal/base/binread"
 )
 
 // ErrMessage is returned for bytes that are no message.

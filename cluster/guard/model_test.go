@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/modelcheck"
+	"github.com/overtime-server/overtime/cluster/internal/testing/modelcheck"
 )
 
 // The exhaustive model. A state of the world is what every node's real Guard holds, the set of messages that were sent, and

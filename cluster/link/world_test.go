@@ -16,7 +16,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 )
 
 func TestMain(m *testing.M) {

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/internal/statediff"
+	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/journal"

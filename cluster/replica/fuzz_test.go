@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/internal/statediff"
+	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/tag"
 )

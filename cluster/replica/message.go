@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/overtime-server/overtime/cluster/internal/binread"
+	"github.com/overtime-server/overtime/cluster/internal/base/binread"
 	"github.com/overtime-server/overtime/game/journal"
 )
 

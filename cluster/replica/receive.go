@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/statediff"
+	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

@@ -8,7 +8,7 @@ import (
 	"hash/crc32"
 	"io"
 
-	"github.com/overtime-server/overtime/cluster/internal/binread"
+	"github.com/overtime-server/overtime/cluster/internal/base/binread"
 	"github.com/overtime-server/overtime/game/journal"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/internal/statediff"
+	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/backup"
-	"github.com/overtime-server/overtime/cluster/internal/disk"
-	"github.com/overtime-server/overtime/cluster/internal/store"
-	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/cluster/internal/storage/backup"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
 // parseArchive parses the arguments of a command that takes a backup's file and the flags of serve.

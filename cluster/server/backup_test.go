@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/internal/store"
-	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store/storetest"
 )
 
 // pipeIn makes a file the standard input until the test ends.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/bots"
-	"github.com/overtime-server/overtime/cluster/internal/files"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
 	"github.com/overtime-server/overtime/game"
 )
 

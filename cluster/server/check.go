@@ -10,13 +10,13 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/contract"
-	"github.com/overtime-server/overtime/cluster/internal/durable"
-	"github.com/overtime-server/overtime/cluster/internal/inside"
-	"github.com/overtime-server/overtime/cluster/internal/rehearsal"
-	"github.com/overtime-server/overtime/cluster/internal/store"
-	"github.com/overtime-server/overtime/cluster/internal/text"
-	"github.com/overtime-server/overtime/cluster/internal/upgrade"
+	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/upgrade"
+	"github.com/overtime-server/overtime/cluster/internal/storage/durable"
+	"github.com/overtime-server/overtime/cluster/internal/storage/rehearsal"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game/journal"
 )
 

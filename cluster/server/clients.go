@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/overtime-server/overtime/cluster/internal/contract"
+	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
 )
 
 // checkClients says what the current version of a game would break in clients of earlier ones.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/devtools/develop"
+	"github.com/overtime-server/overtime/cluster/internal/tools/devtools/develop"
 	"github.com/overtime-server/overtime/game"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
 // The errors of package flag that are reworded.

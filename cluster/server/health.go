@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/address"
-	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
 // health probes the node that serve would start with the same flags and variables. It is meant for container images

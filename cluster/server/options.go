@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/address"
-	"github.com/overtime-server/overtime/cluster/internal/durable/history"
+	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 	"github.com/overtime-server/overtime/netcode"
 )
 

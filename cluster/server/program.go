@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
 // Main runs the command named by the process's arguments, serve by default, and then exits the process. cfg supplies

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/game/journal"
 )
 

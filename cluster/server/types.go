@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/contract"
-	"github.com/overtime-server/overtime/cluster/internal/rowtypes"
+	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
+	"github.com/overtime-server/overtime/cluster/internal/tools/rowtypes"
 	"github.com/overtime-server/overtime/game"
 )
 

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/address"
-	"github.com/overtime-server/overtime/cluster/internal/names"
-	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
 const worldActions = "list, history WORLD, export WORLD [ENTRY], restore WORLD ENTRY or import FILE"

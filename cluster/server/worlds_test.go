@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )

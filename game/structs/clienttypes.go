@@ -12,7 +12,7 @@ import (
 )
 
 // clientTypes lists what clients read and send, without what they learn from the welcome: order, scales and lengths.
-// Package cluster/internal/contract describes the paths and types.
+// Package cluster/internal/tools/contract describes the paths and types.
 func (p *program) clientTypes() map[string]string {
 	types, _ := p.listTypes()
 	return types

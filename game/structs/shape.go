@@ -7,7 +7,7 @@ import (
 	"reflect"
 )
 
-// shape is a value of the state as clients see it. Package cluster/internal/rowtypes generates classes from it.
+// shape is a value of the state as clients see it. Package cluster/internal/tools/rowtypes generates classes from it.
 type shape struct {
 	Field    string // the name of a struct's member, for clients
 	Kind     reflect.Kind

@@ -230,7 +230,7 @@ func _step_without_walls(player: Mygame.PlayersRow, _before: OvertimeRow, contro
 
 
 func _test_generated_types() -> void:
-	const FOLDER := "cluster/internal/rowtypes/testdata/"
+	const FOLDER := "cluster/internal/tools/rowtypes/testdata/"
 	const STEP := """
 static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
 	s.x += c.axes.x / 32767.0 / 4
@@ -276,7 +276,7 @@ func _named_input(types: GDScript, fields: Dictionary[String, Variant]) -> Overt
 
 
 func _test_reserved_names() -> void:
-	var reserved := _read("cluster/internal/rowtypes/godot-classes.txt").replace("\n", " ").split(" ")
+	var reserved := _read("cluster/internal/tools/rowtypes/godot-classes.txt").replace("\n", " ").split(" ")
 	var missing := Array(ClassDB.get_class_list()).filter(func(name: String) -> bool: return name not in reserved)
 	_check(missing.is_empty(), "the generator knows all native classes %s" % [missing])
 	# The name of a global class of this project, for an enum of each kind.
@@ -536,7 +536,7 @@ func _test_printing() -> void:
 	_check('"x": 1.5' in str(player), "a generated row prints as %s" % player)
 	var place := str(OvertimePlace.new(Session.Answer.new({"code": "ABCD", "token": "secret"}), null))
 	_check("ABCD" in place and "secret" not in place, "a place prints as " + place)
-	var hail: GDScript = _compile(_read("cluster/internal/rowtypes/testdata/fleet.gd")).get(&"HailValue")
+	var hail: GDScript = _compile(_read("cluster/internal/tools/rowtypes/testdata/fleet.gd")).get(&"HailValue")
 	_check('"text"' in str(hail.new()).to_lower(), "a generated struct prints as %s" % hail.new())
 	trace.game.free()
 

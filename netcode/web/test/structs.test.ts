@@ -116,7 +116,7 @@ test('encodes the input as the server decodes it', () => {
 });
 
 test('reads the rotations that the server has been given, and sends vectors and rotations', () => {
-  const { fields, steps } = JSON.parse(readFileSync(repo('cluster/internal/rowtypes/testdata/drones.json'), 'utf8'));
+  const { fields, steps } = JSON.parse(readFileSync(repo('cluster/internal/tools/rowtypes/testdata/drones.json'), 'utf8'));
   const names: string[] = ['$input drift.x:f drift.y:f fire:b look.x:f look.y:f look.z:f look.w:f', ...fields];
   const layout = parseLayout([{ name: 'state', fields: names.map((name) => ({ name, bits: 32 })) }])!;
   const column = layout.root.parts[0]!.columns.find((c) => c.path[0] === 'rotation')!;

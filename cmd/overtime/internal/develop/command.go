@@ -17,7 +17,7 @@ import (
 // ErrNotRun says that a game's program did not run a command: it lacks the game, or its Overtime is too old.
 var ErrNotRun = errors.New("not using the game's program")
 
-// noSuchGameCode is the exit code of a program that lacks the game; see cluster/internal/devtools/develop.
+// noSuchGameCode is the exit code of a program that lacks the game; see cluster/internal/tools/devtools/develop.
 const noSuchGameCode = 4
 
 // Command is a command of package cluster/server for a game's program.

@@ -6,5 +6,5 @@
 // (news), and the program before plays on. The admin API has a lasting address too (console). One page shows several
 // players, each behind a simulated network (players, delay).
 //
-// The other half is package cluster/internal/devtools/develop, in the programs that it builds.
+// The other half is package cluster/internal/tools/devtools/develop, in the programs that it builds.
 package develop

@@ -33,7 +33,7 @@ type program struct {
 var errRefused = errors.New("refused")
 
 const (
-	refusedCode = 3       // exit code for that, see cluster/internal/devtools/develop
+	refusedCode = 3       // exit code for that, see cluster/internal/tools/devtools/develop
 	moved       = "moved" // kind of the report that a program's matches are with the next one
 	startLimit  = 30 * time.Second
 	meetLimit   = 3 * time.Second  // for a program to learn of its successor
@@ -70,7 +70,7 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 type launchConfig struct {
 	exe, dir       string
 	args, env      []string
-	order          map[string]any // an Order of cluster/internal/devtools/develop
+	order          map[string]any // an Order of cluster/internal/tools/devtools/develop
 	stdout, stderr io.Writer
 }
 

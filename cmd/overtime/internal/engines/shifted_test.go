@@ -24,7 +24,7 @@ func TestShiftedInput(t *testing.T) {
 		"C# by name":     {"Fleet.cs", csLock, "", "Fleet.Input(a, b, aim: c, slot: d);", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			types, err := os.ReadFile("../../../../cluster/internal/rowtypes/testdata/" + c.types)
+			types, err := os.ReadFile("../../../../cluster/internal/tools/rowtypes/testdata/" + c.types)
 			if err != nil || !strings.Contains(string(types), c.now) {
 				t.Fatalf("%s lacks %q: %v", c.types, c.now, err)
 			}
@@ -42,7 +42,7 @@ func TestShiftedInput(t *testing.T) {
 }
 
 func TestShiftedInputAdvisesWhatTheTypesHave(t *testing.T) {
-	generated, err := os.ReadFile("../../../../cluster/internal/rowtypes/testdata/fleet.gd")
+	generated, err := os.ReadFile("../../../../cluster/internal/tools/rowtypes/testdata/fleet.gd")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // contractType matches the line of "types --lang json" that names a Go type: its indentation, package and name. Package
-// cluster/internal/contract defines the format.
+// cluster/internal/tools/contract defines the format.
 var contractType = regexp.MustCompile(`(?m)^( +)"go_type": "(\S+)\.([^.\s]+)"$`)
 
 // isContract reports whether a file is the output of "types --lang json".

@@ -11,7 +11,7 @@ import (
 	"unicode"
 )
 
-// What package cluster/internal/rowtypes writes for a named type in C# and GDScript.
+// What package cluster/internal/tools/rowtypes writes for a named type in C# and GDScript.
 var (
 	// The place of its declaration, with its name, its plain type, its Go package and its Go name.
 	declaration = regexp.MustCompile(`(?m)^(    //|#) type (\S+) (\w+) is (\S+)\.([^.\s]+)$`)

@@ -15,7 +15,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/signin/signintest"
+	"github.com/overtime-server/overtime/cluster/internal/players/signin/signintest"
 	"github.com/overtime-server/overtime/cluster/playernode/sketch"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/game"

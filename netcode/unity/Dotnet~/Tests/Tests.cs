@@ -116,7 +116,7 @@ void StepFunctionsAreChecked()
     });
     Check(mistake != null, $"a step function without walls is found out: {mistake}");
 
-    string fleet = File.ReadAllText("cluster/internal/rowtypes/testdata/fleet.json");
+    string fleet = File.ReadAllText("cluster/internal/tools/rowtypes/testdata/fleet.json");
     mistake = StepVectors.Check(fleet, (ref Fleet.ShipsRow s, in Fleet.ShipsRow _, Controls c) =>
     {
         (s.X, s.Aim, s.Alive) = (s.X + (c.Axis0 / 32767.0 / 4), 1, (c.Buttons & 2) != 0);

@@ -18,7 +18,7 @@ internal static class TreeTests
         OutlivesHandlers(steps, check);
         OutlivesLayout(steps, Trace.Read(Path.Combine(folder, "../bench/1-16-moving.json")), check);
 
-        string fleet = File.ReadAllText("cluster/internal/rowtypes/testdata/fleet.json");
+        string fleet = File.ReadAllText("cluster/internal/tools/rowtypes/testdata/fleet.json");
         string? mistake = Fleet.State.CheckSteps(fleet, (s, _, input) =>
         {
             (s.X, s.Aim, s.Alive) = (s.X + (input.Thrust / 4), 1, input.Lock);
@@ -26,7 +26,7 @@ internal static class TreeTests
         });
         check(mistake == null, $"an element reads and writes every encoding {mistake}");
         check(Fleet.State.CheckSteps(fleet, (_, _, _) => { }) != null, "a wrong step for an element is found out");
-        string drones = File.ReadAllText("cluster/internal/rowtypes/testdata/drones.json");
+        string drones = File.ReadAllText("cluster/internal/tools/rowtypes/testdata/drones.json");
         mistake = Drones.State.CheckSteps(drones, (d, _, input) =>
         {
             d.Position = new(d.Position.Z + input.Drift.X, d.Rotation.Y * d.Rotation.Y, input.Look.Z);

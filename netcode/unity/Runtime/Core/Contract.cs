@@ -7,7 +7,7 @@ namespace Overtime
 {
     /// <summary>
     /// Compares the types that a build was made from with those in a welcome, where the kinds do not show them: what is
-    /// sent as JSON, and who sees a field. cluster/internal/contract defines the paths, the types and the rules.
+    /// sent as JSON, and who sees a field. cluster/internal/tools/contract defines the paths, the types and the rules.
     /// </summary>
     internal static class Contract
     {

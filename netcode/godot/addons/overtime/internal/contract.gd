@@ -1,6 +1,6 @@
 extends RefCounted
 ## Compares the types that a build was made from with those in a welcome, where the kinds do not show them: what is sent
-## as JSON, and who sees a field. cluster/internal/contract defines the paths, the types and the rules.
+## as JSON, and who sees a field. cluster/internal/tools/contract defines the paths, the types and the rules.
 
 const OPTIONAL := "optional "
 const BITS: Dictionary[String, int] = {"int8": 8, "int16": 16, "int32": 32, "int64": 64}

@@ -1,8 +1,8 @@
-// A game's types, by paths such as commands.play.cards[]. Package cluster/internal/contract defines them.
+// A game's types, by paths such as commands.play.cards[]. Package cluster/internal/tools/contract defines them.
 
 import { Digits, type Guide, type Json, parse } from './shared.js';
 
-/** As cluster/internal/devtools/develop/playground.go writes it. */
+/** As cluster/internal/tools/devtools/develop/playground.go writes it. */
 export interface Description {
   readonly name: string;
   readonly seats: number;

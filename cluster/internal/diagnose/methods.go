@@ -1,9 +1,0 @@
-package diagnose
-
-import "github.com/overtime-server/overtime/cluster/internal/peers"
-
-// The methods that nodes call on each other.
-var (
-	matchMethod  = peers.Declare[matchRequest, []byte]("diagnostics")
-	playerMethod = peers.Declare[playerRequest, map[string][]byte]("diagnostics_of")
-)

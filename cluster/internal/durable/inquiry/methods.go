@@ -1,9 +1,0 @@
-package inquiry
-
-import "github.com/overtime-server/overtime/cluster/internal/peers"
-
-// The methods that nodes call on each other.
-var (
-	claimMethod = peers.Declare[question, claim]("durable_claim")
-	helloMethod = peers.Declare[hello, hello]("durable_hello")
-)

@@ -1,9 +1,0 @@
-package identity
-
-import "github.com/overtime-server/overtime/cluster/internal/peers"
-
-// The methods that nodes call on each other.
-var (
-	addMethod  = peers.Declare[[]Link, peers.Nothing]("identity_add")
-	listMethod = peers.Declare[cursor, batch]("identity_list")
-)

@@ -1,9 +1,0 @@
-package locator
-
-import "github.com/overtime-server/overtime/cluster/internal/peers"
-
-// The methods that nodes call on each other.
-var (
-	updateMethod = peers.Declare[update, bool]("locator_update")
-	lookupMethod = peers.Declare[lookup, found]("locator_lookup")
-)

@@ -1,0 +1,170 @@
+package host
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"math"
+	"sync/atomic"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode"
+)
+
+// OpenLabel marks matches that quickplay may send players to when it is "true": those that it made, and those that the admin API made so.
+const OpenLabel = "open"
+
+// RegionLabel is the region of a match from tickets that have named regions.
+const RegionLabel = "region"
+
+// Match is a match that runs on this node.
+type Match struct {
+	*netcode.Match
+
+	// static
+	Labels     map[string]string
+	Sum        [sha256.Size]byte // of the spec that it was made from, see Sum
+	Key        []byte            // hash of the idempotency key that made it; nil: none
+	Began      time.Time         // when it started or resumed on this node
+	First      uint32            // the last tick before that
+	size       int               // seats
+	keeper     Keeper
+	reserved   *reservations // locks itself
+	players    *identity.Registry
+	recorded   bool          // it wants a replay
+	replicated bool          // other nodes may continue it
+	gone       chan struct{} // closed when the match is over and its result is kept
+	regrouped  chan struct{} // see MembersChanged
+	dispatch   func()        // tells Config.Dispatch
+	departing  func()        // calls Host.noteDeparture
+
+	room func(m *Match, players int, s Standing) error // Config.Room
+
+	synced     watermark                  // locks itself
+	asked      atomic.Uint32              // the Exit that Leave was given first
+	exit       atomic.Uint32              // the Exit by which it has left
+	replaced   atomic.Bool                // it is a room whose creator has asked for another one
+	gate       gate                       // for what operators want of the match; locks itself
+	released   watermark                  // see Release; locks itself
+	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet
+}
+
+// Protection is which nodes protect a match.
+type Protection struct {
+	Standby, Witness string // nodes; "": none
+	Epoch            uint32 // of the list that names them
+	Protected        bool   // the match survives the death of this node
+	Copied           bool   // the standby has all that players have seen, whether or not it may continue by itself
+	Reason           string // why it would not, for counters: one of a few
+	Text             string // the same for people
+}
+
+func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
+	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
+	x.synced.tick, x.regrouped, x.keeper = math.MaxUint32, make(chan struct{}, 1), noDisk{}
+	return x
+}
+
+// Sum tells specs apart: a key may come again with the same spec only.
+func Sum(spec admin.MatchSpec) [sha256.Size]byte {
+	b, _ := json.Marshal(spec) // it was decoded, so it encodes
+	return sha256.Sum256(b)
+}
+
+// Open says whether quickplay may send players here.
+func (m *Match) Open() bool { return m.Labels[OpenLabel] == "true" }
+
+// Gone is closed when the match is over and its result is kept, or when it continues elsewhere.
+func (m *Match) Gone() <-chan struct{} { return m.gone }
+
+// Moved says whether a match ended here because it continues elsewhere.
+func (m *Match) Moved() bool { return m.Info().Outcome == loop.OverMoved }
+
+// Stopped says whether a match ended here only because the node stops: maybe before any other node knew of its last ticks.
+func (m *Match) Stopped() bool { return m.Info().Outcome == loop.OverShutdown }
+
+// SetProtection says which nodes protect the match.
+func (m *Match) SetProtection(p Protection) {
+	was, _ := m.Protection()
+	if m.protection.Store(&p); p.Standby != was.Standby || p.Witness != was.Witness {
+		select {
+		case m.regrouped <- struct{}{}:
+		default: // the last signal has not been taken yet
+		}
+	}
+}
+
+// MembersChanged signals to one goroutine that the standby or the witness has changed.
+func (m *Match) MembersChanged() <-chan struct{} { return m.regrouped }
+
+// Protection returns what SetProtection was told last.
+func (m *Match) Protection() (p Protection, ok bool) {
+	if x := m.protection.Load(); x != nil {
+		return *x, true
+	}
+	return p, false
+}
+
+// Release lets players see ticks up to one: another node has them, or there is none that could continue the match.
+func (m *Match) Release(tick uint32) {
+	m.released.set(tick)
+	m.Match.Release(tick)
+}
+
+// Dispatch tells Config.Dispatch that there may be something to do. It does not block.
+func (m *Match) Dispatch() { m.dispatch() }
+
+// Hold lets players see nothing new until the next Release.
+func (m *Match) Hold() { m.released.set(m.Match.Hold()) }
+
+// describe shows a match as the API does.
+func (h *Host) describe(m *Match) admin.Match {
+	i := m.Info()
+	out := admin.Match{
+		ID: i.ID, Game: i.Game, State: i.Phase.String(), Paused: i.Paused, Epoch: i.Epoch, Tick: i.Tick, TickHz: i.Hz, Round: i.Round,
+		Seats: i.Seats, Players: i.Taken, Online: i.Online, Owner: h.cfg.Peers.ID(), Scores: i.Scores, Labels: m.Labels,
+		Started: i.Started.UTC().Round(time.Millisecond), Result: asJSON(i.Result), Version: m.Header().Version,
+		Name: m.Config().Name, World: m.Config().World, Rollback: m.Config().Game.OldestRollback(),
+		Region: h.cfg.Peers.Meta().Region,
+	}
+	if out.Scores == nil {
+		out.Scores = []loop.PlayerScore{}
+	}
+	if i.Outcome != 0 {
+		out.State, out.Outcome = loop.Ended.String(), i.Outcome.String()
+	}
+	if i.Outcome == 0 {
+		out.TickMS, out.TickMaxMS = milliseconds(i.TickTime), milliseconds(i.TickMost)
+	}
+	if p, ok := m.Protection(); ok {
+		out.Standby, out.Witness, out.Protected, out.Unprotected = p.Standby, p.Witness, p.Protected, p.Text
+	}
+	return out
+}
+
+// milliseconds has two decimals.
+func milliseconds(d time.Duration) float64 {
+	return float64(d.Round(10*time.Microsecond)) / float64(time.Millisecond)
+}
+
+// asJSON passes a game's result on as it is if it is JSON, as the convention says, else as a base64 string.
+func asJSON(result []byte) json.RawMessage {
+	if len(result) == 0 || json.Valid(result) {
+		return result
+	}
+	b, _ := json.Marshal(result) // bytes always encode
+	return b
+}
+
+// randomSeed stays below 2^53, so that a script that reads it as a floating-point number can give it back.
+func randomSeed() uint64 { return randomBits() >> 11 }
+
+func randomBits() uint64 {
+	var b [8]byte
+	_, _ = rand.Read(b[:])
+	return binary.LittleEndian.Uint64(b[:])
+}

@@ -1,0 +1,56 @@
+package sim
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+)
+
+// A crowd of hosts waits, and their friends come only after the seats of a new room are no longer kept.
+func TestSimLateFriendsCompleteTheirGroups(t *testing.T) {
+	simtest.Seeds(t, 1, func(w *simtest.World) {
+		c := newCrowd(w, 100, func(c *cluster.Config) {
+			c.MaxPlayers, c.Games[0].Seats = 16, 4
+			c.AddressRate = 10_000
+		})
+		w.Grow(1)
+		time.Sleep(5 * time.Second)
+		var fans []*fan
+		for i := range 20 {
+			fans = append(fans, c.send(fmt.Sprint("gh", i), byRoom, time.Hour))
+		}
+		seated := map[*fan]bool{}
+		opened, inside := map[string]time.Time{}, map[string]int{}
+		for played, end := 0, time.Now().Add(8*time.Minute); played < 20; time.Sleep(time.Second) {
+			if time.Now().After(end) {
+				w.T.Fatalf("%d groups have played; the rooms have %v", played, inside)
+			}
+			for _, f := range fans {
+				match := c.see(f).match
+				if match == "" || seated[f] {
+					continue
+				}
+				seated[f] = true
+				w.TakeSeat(w.Nodes[0], match, f.ID)
+				switch inside[match]++; inside[match] {
+				case 1:
+					opened[match] = time.Now()
+				case 4:
+					c.end(match)
+					played++
+				}
+			}
+			for match, at := range opened {
+				if time.Since(at) > 35*time.Second {
+					delete(opened, match)
+					for range 3 {
+						fans = append(fans, c.send(fmt.Sprint("gf", len(fans)), byID(match), time.Hour))
+					}
+				}
+			}
+		}
+	})
+}

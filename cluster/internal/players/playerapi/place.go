@@ -1,0 +1,63 @@
+package playerapi
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Place is the response that sends a player to a match.
+type Place struct {
+	Match  string `json:"match_id"`
+	Game   string `json:"game,omitempty" doc:"name of the game, in a response to a player"`
+	URL    string `json:"url"`
+	Token  string `json:"token"`
+	Player string `json:"player_id"`
+	Guest  string `json:"guest_token,omitempty" doc:"replaces the bearer token of the request"`
+	Code   string `json:"code,omitempty" doc:"if the match is a room"`
+
+	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+
+	Spectator bool `json:"spectator,omitempty" doc:"the token is for watching"`
+
+	Region string `json:"region,omitempty" doc:"where the match runs, in a response to a player"`
+}
+
+// Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request
+// to this node. Match and Expiry of p are filled in. Without an ID, the player is the guest whose token the request
+// carries, or else a new one; a guest token that does not verify is ErrGuestToken.
+func (a *API) Place(r *http.Request, match string, p token.Player) (place Place, err error) {
+	rec, err := a.router.Running(r.Context(), match)
+	if err != nil {
+		return Place{}, err
+	}
+	owner, _ := a.router.PlayedOn(rec)
+	if place.URL, err = a.playersURL(owner, r); err != nil {
+		return Place{}, err
+	}
+	if p.ID == "" {
+		g, found, err := a.bearerGuest(r)
+		if found {
+			p.ID, p.Name = g.ID, cmp.Or(p.Name, g.Name)
+			place.StableID = a.cfg.Players.StableIfKnown(r.Context(), g.ID)
+			place.Guest, err = a.signGuest(g)
+		}
+		if err != nil {
+			return Place{}, err
+		}
+	}
+	p.ID, p.Name = cmp.Or(p.ID, peers.NewID("g")), a.guestName(p.Name)
+	p.Match, p.Expiry = match, time.Now().Add(TokenLife)
+	if place.Token, err = a.keys.SignPlayer(p); err != nil {
+		return Place{}, fmt.Errorf("%w: player %.64q: invalid id, or claims that are not JSON of at most 256 bytes",
+			admin.ErrInvalid, p.ID)
+	}
+	place.Match, place.Player, place.Code = match, p.ID, rooms.Code(match)
+	return place, nil
+}

@@ -1,0 +1,112 @@
+package playerapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// quickplayRequest is the body of POST /v1/quickplay. All of it is optional.
+type quickplayRequest struct {
+	location
+	Game string `json:"game,omitempty" doc:"default: the node's first game"`
+	Name string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
+	Bot  bool   `json:"bot,omitempty" doc:"shown as a bot"`
+}
+
+func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) {
+	g, err := a.identify(r, asked.Name)
+	if err != nil {
+		return Place{}, err
+	}
+	def, err := a.host.Games().Find(asked.Game)
+	if err != nil {
+		return Place{}, err
+	}
+	regions, err := a.regionsFor(asked.location)
+	if err != nil {
+		return Place{}, err
+	}
+	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
+	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
+	need := controller.SeatNeed(def.Name, regions)
+	place, err := a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
+		in := controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Regions: regions}
+		if called {
+			in.Turn = &access
+		}
+		return seat(a.openSeat(r, where, in))
+	})
+	if asked.Bot && lockout.Of(err) == lockout.ServerFull { // such as those of bots.Reside, which ask again and again
+		err = lockout.Mark("", err)
+	}
+	return place, err
+}
+
+// openSeat returns a player to their seat, or else completes a request for one.
+func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatRequest) reservation {
+	return func(who applicant) (match string, rec directory.Record, err error) {
+		ofGame := func(to host.Arrival) bool { return to.Game == in.Game || to.From.Game == in.Game }
+		if rec, ok := a.onward(r.Context(), where, ofGame); ok {
+			return rec.Match, rec, nil
+		}
+		for _, kept := range where().OpenSeats(in.Game) { // a player who reloads the page goes back there
+			if rec, err := a.router.Running(r.Context(), kept); err == nil {
+				return kept, rec, nil
+			}
+		}
+		mayStart, done := a.limits.start(a.caller(r))
+		defer func() { done(match) }()
+		in.Player, in.Visitor, in.Existing = who.id, who.door, !mayStart
+		match, rec, err = a.runningSeat(r.Context(), in)
+		if !mayStart && errors.Is(err, admin.ErrFull) {
+			err = a.limits.tooManyMatches()
+		}
+		return match, rec, err
+	}
+}
+
+// runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.
+func (a *API) runningSeat(ctx context.Context, in controller.SeatRequest) (
+	match string, rec directory.Record, err error) {
+	for end := time.Now().Add(seatTime); ; {
+		if match, err = a.findSeat(ctx, in); err != nil {
+			return match, rec, err
+		}
+		if rec, err = a.router.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) || time.Now().After(end) {
+			return match, rec, err
+		}
+		select {
+		case <-ctx.Done():
+			return match, rec, ctx.Err()
+		case <-time.After(seatAgain):
+		}
+	}
+}
+
+// seatAgain is the time between such attempts.
+const seatAgain = 100 * time.Millisecond
+
+// seatTime bounds how long a player waits for a seat: a match may have to be made.
+const seatTime = 10 * time.Second
+
+// Seat finds a seat for a player, in the fullest open match that has one. The lobby decides for all of them, so that players meet.
+func (a *API) Seat(ctx context.Context, def game.Def, player string) (match string, err error) {
+	return a.findSeat(ctx, controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Player: player})
+}
+
+func (a *API) findSeat(ctx context.Context, in controller.SeatRequest) (match string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, seatTime)
+	defer cancel()
+	return a.cfg.Lobby.Seat(ctx, in)
+}

@@ -1,0 +1,181 @@
+package playerapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// One node, the lister, makes the pages of the list for all others. It asks each node for no more rooms than fit on the
+// page. Each step is cached.
+
+const (
+	ownRoomsLife = 200 * time.Millisecond
+	roomPageLife = 400 * time.Millisecond // on the lister, and again on the node that has asked
+	allRoomsLife = time.Second
+
+	listerTime = peers.CallTime + time.Second // longer than the lister waits for a busy node
+
+	maxRoomPages  = 256 // in a node's cache; it asks for others every time
+	maxGathered   = 8   // pages in the lister's cache; it cuts others from the whole list
+	maxRoomFilter = 256 // bytes; more than any code or name of a game has
+
+	maxListedRooms    = 500 // of one node
+	maxListedSettings = 256 // bytes; larger settings are left out
+)
+
+type room struct {
+	Code     string          `json:"code"`
+	Game     string          `json:"game"`
+	Host     string          `json:"host" doc:"name of the longest-present player"`
+	Players  int             `json:"players"`
+	Seats    int             `json:"seats"`
+	Settings json.RawMessage `json:"settings,omitempty" doc:"those that the game declares public, if at most 256 bytes"`
+	Region   string          `json:"region,omitempty"`
+}
+
+type roomPage struct {
+	Rooms []room `json:"rooms"`
+	Next  string `json:"next,omitempty"`
+}
+
+// roomQuery selects a page. Between nodes, the zero value selects all rooms.
+type roomQuery struct {
+	Game  string `query:"game" doc:"default: all games"`
+	After string `query:"after" doc:"cursor: next of the previous page"`
+	Limit int    `query:"limit" min:"1" max:"100" default:"20"`
+}
+
+// cut returns the page of a sorted list, and the room after it.
+func (q roomQuery) cut(list []room) []room {
+	page := []room{}
+	for _, x := range list[sort.Search(len(list), func(i int) bool { return list[i].Code > q.After }):] {
+		if q.Limit > 0 && len(page) > q.Limit {
+			break
+		}
+		if q.Game == "" || x.Game == q.Game {
+			page = append(page, x)
+		}
+	}
+	return page
+}
+
+// roomList caches a node's own rooms, the pages that it has asked the lister for or gathered as the lister, and the
+// whole list.
+type roomList struct {
+	own, asked, gathered, all progress.PageCache[roomQuery, []room]
+}
+
+func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
+	if _, err := a.identify(r, ""); err != nil {
+		return roomPage{}, err
+	}
+	in.Game, in.After = in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)]
+	list, cached := a.roomList.asked.Get(in, roomPageLife, maxRoomPages, a.askLister)
+	if !cached {
+		list = a.askLister(in)
+	}
+	if len(list) > in.Limit {
+		return roomPage{list[:in.Limit], list[in.Limit-1].Code}, nil
+	}
+	return roomPage{Rooms: list}, nil
+}
+
+func (a *API) askLister(q roomQuery) []room {
+	p := a.peers
+	others := slices.DeleteFunc(p.Others(), func(node string) bool { return p.Status(node) != peers.Alive })
+	lister := slices.Max(append(others, p.ID()))
+	list, err := peers.CallWithin(p.Life(), p.Limit(listerTime, others...), p, lister, roomPageMethod, q)
+	if err != nil {
+		return q.cut(a.allRooms())
+	}
+	return list
+}
+
+func (a *API) handleRoomPage(_ context.Context, _ string, q roomQuery) ([]room, error) {
+	if list, cached := a.roomList.gathered.Get(q, roomPageLife, maxGathered, a.gatherRooms); cached {
+		return list, nil
+	}
+	return q.cut(a.allRooms()), nil
+}
+
+func (a *API) allRooms() []room {
+	list, _ := a.roomList.all.Get(roomQuery{}, allRoomsLife, 1, a.gatherRooms)
+	return list
+}
+
+// gatherRooms merges the pages of all nodes.
+func (a *API) gatherRooms(q roomQuery) []room {
+	parts, _ := peers.CallAll(a.peers.Life(), a.peers, roomsMethod, q)
+	all := slices.Concat(parts...)
+	slices.SortFunc(all, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
+	return q.cut(slices.CompactFunc(all, func(x, y room) bool { return x.Code == y.Code })) // while one migrates
+}
+
+func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) ([]room, error) {
+	list, _ := a.roomList.own.Get(roomQuery{}, ownRoomsLife, 1, a.ownRooms)
+	return q.cut(list), nil
+}
+
+func (a *API) ownRooms(roomQuery) (list []room) {
+	for _, m := range a.host.All() {
+		i, code := m.Info(), rooms.Code(m.ID())
+		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Claimed() >= i.Seats ||
+			len(i.Playing) == 0 || m.Superseded() {
+			continue
+		}
+		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool {
+			return !p.Spectator && !loop.IsFiller(p.ID)
+		})
+		if first < 0 {
+			continue
+		}
+		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Claimed(), Seats: i.Seats}
+		x.Region = a.peers.Meta().Region
+		def, err := a.host.Games().Find(i.Game)
+		declared := err == nil && def.PublicSettings != nil // without it, the match calls all its settings public
+		if settings := m.PublicSettings(); declared && len(settings) <= maxListedSettings && json.Valid(settings) {
+			x.Settings = settings
+		}
+		list = append(list, x)
+	}
+	slices.SortFunc(list, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
+	return list[:min(len(list), maxListedRooms)]
+}
+
+type ownMatch struct {
+	Match   string `json:"match_id"`
+	Code    string `json:"code,omitempty" doc:"room code, if the match is a room"`
+	Game    string `json:"game"`
+	Players int    `json:"players"`
+	Seats   int    `json:"seats"`
+}
+
+type ownMatches struct {
+	Matches []ownMatch `json:"matches"`
+	Partial bool       `json:"partial,omitempty" doc:"true if some nodes, or the store, did not respond"`
+}
+
+func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
+	g, err := a.known(r, "")
+	if err != nil {
+		return ownMatches{}, err
+	}
+	where := a.listOwn(r, host.PlayerQuery{Player: g.ID, Seats: true})
+	out := ownMatches{[]ownMatch{}, where.Partial}
+	for _, seat := range where.Seats {
+		out.Matches = append(out.Matches,
+			ownMatch{seat.Match, rooms.Code(seat.Match), seat.Game, seat.Players, seat.Seats})
+	}
+	return out, nil
+}

@@ -1,0 +1,176 @@
+package playerapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
+	"github.com/overtime-server/overtime/game"
+)
+
+// roomLabel is "public" or "private" on a room. It does not make a match a room; only its id does.
+const roomLabel = "room"
+
+// codeDelay is how long a record that has been sent may take to reach this node, even if only gossip carries it.
+const codeDelay = 300 * time.Millisecond
+
+type roomRequest struct {
+	location
+	Game     string          `json:"game,omitempty" doc:"default: the node's first game"`
+	Name     string          `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
+	Public   bool            `json:"public,omitempty" doc:"show the room in the list"`
+	Seats    int             `json:"seats,omitempty" doc:"default and maximum: the game's seats"`
+	Settings json.RawMessage `json:"settings,omitempty" doc:"any JSON that the game's Def.Room accepts"`
+}
+
+func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
+	g, err := a.identify(r, in.Name)
+	if err != nil {
+		return Place{}, err
+	}
+	def, err := a.host.Games().Find(in.Game)
+	if err != nil {
+		return Place{}, err
+	}
+	if a.cfg.MaxRooms == 0 || def.Unattended { // such a match would never end
+		return Place{}, httpapi.NewProblem(http.StatusForbidden, "forbidden", "players cannot create rooms here")
+	}
+	regions, err := a.regionsFor(in.location)
+	if err != nil {
+		return Place{}, err
+	}
+	seat, need := a.seating(r, g, Visit{Action: "room", Game: def.Name}), lobby.NewNeed("room", def.Name, regions)
+	return a.inLine(r, g, need, func(access lobby.Access, _ bool) (Place, error) {
+		return seat(func(who applicant) (id string, rec directory.Record, err error) {
+			spec, err := roomSpec(def, in)
+			if err != nil {
+				return "", rec, err
+			}
+			if len(access.Create) == 0 {
+				return "", rec, controller.Behind(need.Regions[0])
+			}
+			done, err := a.limits.createRoom(a.caller(r), a.freeRooms())
+			if err != nil {
+				return "", rec, err
+			}
+			defer func() { done(id) }()
+			if _, known := bearerToken(r); known { // first, so that nobody waits for their own last room
+				a.host.ReleaseRooms(r.Context(), who.id)
+			}
+			id = a.newRoomID(r.Context())
+			if err = a.cfg.Create(r.Context(), id, spec, regionsOf(access)); outcomeOf(err).Refused() {
+				a.limits.refund(a.caller(r), false)
+				return "", rec, err
+			}
+			if err == nil {
+				rec, err = a.reserveSeat(r.Context(), id, who)
+			}
+			return id, rec, err
+		})
+	})
+}
+
+// newRoomID returns an id whose code is free. While the database is down, a room that sleeps there may have it.
+func (a *API) newRoomID(ctx context.Context) string {
+	for tries := 0; ; tries++ {
+		id := rooms.NewID()
+		prefix := id[:directory.RoomPrefix]
+		if a.router.Room(ctx, prefix) == "" && (tries >= 2 || !a.router.MayExist(ctx, prefix)) {
+			return id
+		}
+	}
+}
+
+// freeRooms returns how many more rooms fit. Sleeping rooms do not count.
+func (a *API) freeRooms() int {
+	if !a.peers.Alone() {
+		return a.cfg.MaxRooms*(1+len(a.peers.Others())) - a.router.Directory().Rooms()
+	}
+	free := a.cfg.MaxRooms
+	for _, m := range a.host.All() {
+		if m.Labels[roomLabel] != "" && rooms.Code(m.ID()) != "" {
+			free--
+		}
+	}
+	return free
+}
+
+func roomSpec(def game.Def, in roomRequest) (spec admin.MatchSpec, err error) {
+	if most := def.WithDefaults().Seats; in.Seats < 0 || in.Seats > most {
+		return spec, httpapi.Invalid("seats must be 1 to %d", most)
+	}
+	spec = admin.MatchSpec{Game: def.Name, Seats: in.Seats, Labels: map[string]string{roomLabel: "private"}}
+	if in.Public {
+		spec.Labels[roomLabel] = "public"
+	}
+	if string(in.Settings) == "null" {
+		in.Settings = nil
+	}
+	if def.Room == nil {
+		if len(in.Settings) > 0 && string(in.Settings) != "{}" {
+			return spec, httpapi.Invalid("rooms of %s have no settings (the game has no Def.Room)", def.Name)
+		}
+		return spec, nil
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("game %s: Def.Room panicked: %v", def.Name, p)
+		}
+	}()
+	settings, err := def.Room(in.Settings)
+	switch {
+	case err != nil:
+		return spec, httpapi.Invalid("%v", err)
+	case len(settings) == 0:
+	case !json.Valid(settings):
+		return spec, fmt.Errorf("game %s: Def.Room returned settings that are not valid JSON", def.Name)
+	default:
+		spec.Settings = settings
+	}
+	return spec, nil
+}
+
+// findRoom returns the match that has a code.
+func (a *API) findRoom(r *http.Request, text string) (string, error) {
+	code := rooms.Parse(text)
+	if code == "" {
+		const detail = "no such room: a code has six letters and digits, and no vowels, 0 or 1"
+		return "", httpapi.NewProblem(http.StatusNotFound, "not-found", detail)
+	}
+	refund, err := a.limits.guess(a.caller(r), code)
+	if err != nil {
+		return "", err
+	}
+	deadline := time.Now().Add(a.router.BatchDelay() + a.peers.Limit(codeDelay))
+	id := a.router.Room(r.Context(), rooms.Prefix(code))
+	for id == "" && !a.peers.Alone() && time.Now().Before(deadline) {
+		time.Sleep(10 * time.Millisecond)
+		id = a.router.Directory().Room(rooms.Prefix(code))
+	}
+	if id != "" {
+		refund()
+		return id, nil
+	}
+	rec, err := a.router.Named(r.Context(), rooms.Prefix(code), false)
+	if err == nil {
+		refund()
+		return rec.Match, nil
+	}
+	if errors.Is(err, admin.ErrNotFound) { // Find knows whether this node is cut off or has just started
+		_, err = a.router.Find(r.Context(), rooms.Prefix(code))
+	}
+	if errors.Is(err, admin.ErrUnreachable) {
+		return "", peers.Unavailable("rooms cannot be looked up right now")
+	}
+	return "", httpapi.NewProblem(http.StatusNotFound, "not-found", "no room has the code "+code)
+}

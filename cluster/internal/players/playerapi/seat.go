@@ -1,0 +1,192 @@
+package playerapi
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Visit is a player's request as Config.OnAuth sees it; see cluster.Visit.
+type Visit struct {
+	Request            *http.Request
+	Action             string
+	Player             token.Player
+	Account            bool
+	Game, Match, Queue string
+	Skill              float64
+	MatchName          string
+	Creates            bool
+	StableID           string
+}
+
+// applicant is an authorized player as a match is told of them.
+type applicant struct {
+	id        string        // under which they take a seat
+	door      *host.Visitor // nil if the game has no door
+	spectator bool
+	attempt
+}
+
+// Refusal is an error of Config.OnAuth whose text the player is shown.
+type Refusal string
+
+func (r Refusal) Error() string { return string(r) }
+
+// reservation finds or creates the match for a seat.
+type reservation func(applicant) (match string, rec directory.Record, err error)
+
+// seat hands out every place that a player gets without the game's backend. reserve, if any, runs only for an
+// authorized player. Without it the match is v.Match.
+func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation) (Place, error) {
+	return a.seating(r, g, v)(reserve)
+}
+
+// seating is seat for a request that may try several times, or never. Its player is authorized at the first attempt.
+func (a *API) seating(r *http.Request, g token.Guest, v Visit) func(reservation) (Place, error) {
+	authorize := sync.OnceValue(func() error {
+		if _, err := a.playURL(r); err != nil {
+			return httpapi.Invalid("%v", err)
+		}
+		return a.authorize(r, g, &v)
+	})
+	return func(reserve reservation) (Place, error) {
+		if err := authorize(); err != nil {
+			return Place{}, err
+		}
+		return a.seatAuthorized(r, g, v, reserve)
+	}
+}
+
+func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve reservation) (_ Place, err error) {
+	p, who := v.Player, a.applicant(&v)
+	p.ID, p.Match = who.id, v.Match
+	var rec directory.Record
+	if reserve != nil {
+		p.Match, rec, err = reserve(who)
+	} else if err = a.askDoor(r.Context(), p.Match, who); err == nil {
+		rec, err = a.router.Running(r.Context(), p.Match)
+	}
+	if errors.Is(err, peers.ErrRefused) {
+		err = peers.Because(httpapi.NewProblem(http.StatusForbidden, "refused", err.Error()), err)
+	}
+	if err != nil {
+		return Place{}, err
+	}
+	owner, _ := a.router.PlayedOn(rec)
+	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
+	place.URL, _ = a.playersURL(owner, r) // the request's host has been checked
+	place.Spectator, place.Region = p.Spectator, a.regionOf(owner)
+	p.Expiry = time.Now().Add(TokenLife)
+	if place.Token, err = a.keys.SignPlayer(p); err == nil {
+		place.Guest, err = a.signGuest(g)
+	}
+	return place, err
+}
+
+// applicant must follow authorize.
+func (a *API) applicant(v *Visit) applicant {
+	def, _ := a.host.Games().Find(v.Game) // the match itself sees to a game that this node lacks
+	p, who := &v.Player, applicant{id: v.Player.ID, spectator: v.Player.Spectator}
+	if def.StableIDs {
+		who.id = v.StableID
+	}
+	if def.Door != nil {
+		who.door = &host.Visitor{Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims}
+	}
+	return who
+}
+
+// stableID returns a player's stable id. If that is not known, it fails if the id is needed, and else returns "".
+func (a *API) stableID(r *http.Request, player string, needed bool) (string, error) {
+	if _, known := bearerToken(r); !known && !a.isAccount(player) { // a new guest
+		return player, nil
+	}
+	if needed {
+		return a.cfg.Players.Stable(r.Context(), player)
+	}
+	return a.cfg.Players.StableIfKnown(r.Context(), player), nil
+}
+
+// usesStableIDs reports whether any game has them. A client takes a missing one for the player's id.
+func (a *API) usesStableIDs() bool {
+	return slices.ContainsFunc(a.host.Games(), func(def game.Def) bool { return def.StableIDs })
+}
+
+// authorize completes a visit, and applies bans and Config.OnAuth to it.
+func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
+	v.Request, v.Player.ID, v.Player.Name, v.Account = r, g.ID, g.Name, a.isAccount(g.ID)
+	if a.isFarBack(r, g.ID) { // so identify has not loaded them
+		a.cfg.Players.TryLoad(r.Context(), g.ID)
+	}
+	if err := a.checkBan(g.ID); err != nil {
+		return err
+	}
+	if v.Match == "" { // a match that exists may run another version than this node
+		if err := checkClient(r, a.minClient(v.Game)); err != nil {
+			return err
+		}
+	}
+	if err := a.checkInstance(r, v); err != nil {
+		return err
+	}
+	if v.Action != "ticket" { // which may be from before the sign-in
+		a.cfg.Players.Release(r.Context(), g.ID)
+	}
+	if v.Action != "signin" && v.Action != "ticket" {
+		if err := a.cfg.Progress.Deleting(r.Context(), g.ID); err != nil {
+			return lockout.Mark(lockout.Deleting, httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable",
+				err.Error()).RetryAfter(10*time.Second))
+		}
+	}
+	if v.Action != "signin" { // which may change it
+		def, _ := a.host.Games().Find(v.Game)
+		if v.StableID, err = a.stableID(r, g.ID, def.StableIDs); err != nil {
+			return err
+		}
+	}
+	if a.cfg.OnAuth == nil {
+		return nil
+	}
+	asked := *v
+	err = a.cfg.OnAuth(r.Context(), &asked)
+	if refusal, ok := errors.AsType[Refusal](err); ok {
+		return httpapi.NewProblem(http.StatusForbidden, "refused", string(refusal))
+	}
+	if err != nil {
+		a.log.Error("OnAuth failed", "player", g.ID, "err", err)
+		return httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable",
+			"the player cannot be checked right now").
+			RetryAfter(time.Second)
+	}
+	if asked.Player.ID != g.ID {
+		return errors.New("OnAuth must not change the player's id")
+	}
+	if err := host.CheckClaims(g.ID, admin.AnyJSON(asked.Player.Claims)); err != nil {
+		return fmt.Errorf("OnAuth: %v", err) // not the player's mistake
+	}
+	asked.Player.Watch = v.Player.Watch
+	v.Player, v.Skill = asked.Player, asked.Skill
+	v.Player.Spectator = v.Player.Spectator || v.Action == actionWatch // nobody has checked that they may play
+	v.Player.Name = a.guestName(v.Player.Name)
+	return nil
+}
+
+func (a *API) checkBan(player string) error {
+	if err := a.cfg.Progress.Banned(player); err != nil {
+		return httpapi.NewProblem(http.StatusForbidden, "banned", err.Error())
+	}
+	return nil
+}

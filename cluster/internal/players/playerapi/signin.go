@@ -1,0 +1,133 @@
+package playerapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/players/signin"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// accountLife is how long a player stays signed in after their last visit.
+const accountLife = 30 * 24 * time.Hour
+
+type signInRequest struct {
+	Provider string `json:"provider" need:"yes"`
+	Token    string `json:"token" need:"yes" doc:"an ID token, a Steam ticket in hexadecimal, or a Discord code"`
+	Nonce    string `json:"nonce,omitempty" doc:"the ID token's nonce claim must be its SHA-256, or equal to it"`
+	Name     string `json:"name,omitempty" doc:"display name; default: the stored one, the provider's or the guest's"`
+}
+
+type account struct {
+	Player string `json:"player_id"`
+	Name   string `json:"name"`
+	Token  string `json:"token" doc:"the bearer token for all other calls"`
+	Kept   bool   `json:"kept" doc:"whether the calling guest and their progress now belong to the account"`
+
+	StableID    string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+	AccessToken string `json:"access_token,omitempty" doc:"Discord's, for the authenticate command of its SDK"`
+
+	GuestOnly []string `json:"guest_only,omitempty" doc:"games in which the account does not get the guest's seats"`
+}
+
+// isAccount reports whether a bearer token came from signing in. A backend may sign guests with any id, so the form of
+// an id counts only once there are providers.
+func (a *API) isAccount(player string) bool {
+	return signin.IsAccount(player) && len(a.cfg.Settings().Providers) > 0
+}
+
+func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error) {
+	verify := a.cfg.Settings().Providers[in.Provider]
+	if verify == nil {
+		detail := fmt.Sprintf("no sign-in provider named %.64q", in.Provider)
+		return out, httpapi.NewProblem(http.StatusNotFound, "no-such-provider", detail)
+	}
+	if in.Token = strings.TrimSpace(in.Token); in.Token == "" {
+		return out, httpapi.Invalid("token is missing")
+	}
+	var who signin.Account
+	check := func() (err error) {
+		who, err = verify(r.Context(), in.Token, in.Nonce)
+		return err
+	}
+	if a.cfg.Settings().activities[in.Provider] == nil {
+		err = check()
+	} else if err = a.askDiscord(r, check); isProblem(err) {
+		return out, err
+	}
+	if err == nil && who.Subject == "" {
+		err = errors.New("the provider returned no subject")
+	}
+	if errors.Is(err, signin.ErrUnavailable) {
+		return out, a.providerUnavailable(in.Provider, err)
+	}
+	if err != nil {
+		a.log.Info("sign-in refused", "provider", in.Provider, "err", fmt.Sprintf("%.300v", err))
+		return out, httpapi.NewProblem(http.StatusForbidden, "sign-in-failed", "the provider's token was not accepted")
+	}
+	guest, _, _ := a.bearerGuest(r) // an expired guest has nothing to keep
+	if signin.IsAccount(guest.ID) {
+		guest = token.Guest{}
+	}
+	ctx, g := r.Context(), token.Guest{ID: who.ID()}
+	a.cfg.Players.TryLoad(ctx, g.ID)
+	stored := a.cfg.Progress.Name(ctx, g.ID)
+	if stored == defaultName {
+		stored = ""
+	}
+	g.Name = a.guestName(cmp.Or(token.CleanName(in.Name), stored, token.CleanName(who.Name), guest.Name))
+	if err = a.checkBan(guest.ID); err != nil { // or signing in would end a ban
+		return out, err
+	}
+	v := Visit{Action: "signin"}
+	if err = a.authorize(r, g, &v); err != nil {
+		return out, err
+	}
+	g.Name = v.Player.Name
+	if guest.ID != "" {
+		if out.Kept, err = a.link(ctx, guest.ID, g); err != nil {
+			return out, err
+		}
+		for _, def := range a.host.Games() {
+			if def.StableIDs && !out.Kept {
+				out.GuestOnly = append(out.GuestOnly, def.Name)
+			}
+		}
+	} else if g.Name != cmp.Or(stored, defaultName) {
+		a.cfg.Progress.SetName(ctx, g.ID, g.Name)
+	}
+	out.Player, out.Name, out.AccessToken = g.ID, g.Name, who.AccessToken
+	if out.StableID, err = a.stableID(r, g.ID, a.usesStableIDs()); err != nil {
+		return out, err
+	}
+	out.Token, err = a.signGuest(g)
+	return out, err
+}
+
+// providerUnavailable logs why a provider cannot be asked, and returns the error for the player.
+func (a *API) providerUnavailable(provider string, err error) error {
+	a.log.Warn("sign-in provider unavailable", "provider", provider, "err", err)
+	return httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable", signin.ErrUnavailable.Error()).
+		RetryAfter(time.Second)
+}
+
+// link makes a guest and an account one player. The link is permanent unless the account has progress of its own, in
+// which case the guest keeps theirs.
+func (a *API) link(ctx context.Context, guest string, to token.Guest) (permanent bool, err error) {
+	if owner := a.cfg.Players.Owner(guest); owner != guest && owner != to.ID {
+		a.cfg.Progress.SetName(ctx, to.ID, to.Name)
+		return false, nil // the guest belongs to another account
+	}
+	if permanent = true; a.cfg.Progress != nil {
+		if permanent, err = a.cfg.Progress.Move(ctx, guest, to.ID, to.Name); err != nil {
+			return false, err
+		}
+	}
+	return a.cfg.Players.Link(ctx, guest, to.ID, permanent), nil
+}

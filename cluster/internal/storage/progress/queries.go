@@ -1,0 +1,104 @@
+package progress
+
+import (
+	"context"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+)
+
+// Profile returns a player's data.
+func (s *Service) Profile(ctx context.Context, player string) (p store.Profile, err error) {
+	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		p, err = s.DB.Store.Profile(ctx, s.players.Owner(player))
+		return err
+	})
+	return p, err
+}
+
+// Skill returns a player's rating in a queue. During an outage it is that of a new player, so that queues keep working.
+func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
+	skill := store.NewRating.Mu
+	_ = s.DB.Read(database.Batched(ctx), func(ctx context.Context) (err error) {
+		skill, err = s.DB.Store.Skill(ctx, queue, s.players.Owner(player))
+		return err
+	})
+	return skill
+}
+
+// RatingChanges returns what the rounds of a match have done to a player's rating.
+func (s *Service) RatingChanges(ctx context.Context, match, player string) (list []store.RatingChange, err error) {
+	if err := s.players.Load(ctx, player); err != nil {
+		return nil, err
+	}
+	err = s.DB.Read(database.Batched(ctx), func(ctx context.Context) (err error) {
+		list, err = s.DB.Store.RatingChanges(ctx, match, s.players.IDs(player))
+		return err
+	})
+	return list, err
+}
+
+// Move gives a guest's progress to an account, see store.Store.Move.
+func (s *Service) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
+	var names []string
+	for _, def := range s.host.Games() {
+		if def.Saves {
+			names = append(names, host.SaveName(def))
+		}
+	}
+	if err := s.Saves.Flush(ctx, account, names...); err != nil { // a save that is not written yet is progress too
+		return false, err
+	}
+	err = s.DB.Write(ctx, func(ctx context.Context) (err error) {
+		moved, err = s.DB.Store.Move(ctx, guest, account, name)
+		return err
+	})
+	return moved, err
+}
+
+// Guests is identity.Config.Stored.
+func (s *Service) Guests(ctx context.Context, player string) (string, []string, error) {
+	var account string
+	var guests []string
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		account, guests, err = s.DB.Store.Guests(ctx, player)
+		return err
+	})
+	if err != nil {
+		return "", nil, err
+	}
+	return account, guests, nil
+}
+
+// DeletedAt is identity.Config.Deleted.
+func (s *Service) DeletedAt(ctx context.Context, account string) (time.Time, error) {
+	var at time.Time
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		at, err = s.DB.Store.DeletedAt(ctx, account)
+		return err
+	})
+	if err != nil {
+		return time.Time{}, err
+	}
+	return at, nil
+}
+
+// Name returns a player's stored name. It is empty if there is none, and during an outage.
+func (s *Service) Name(ctx context.Context, player string) (name string) {
+	if s != nil {
+		_ = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+			name, err = s.DB.Store.Name(ctx, player)
+			return err
+		})
+	}
+	return name
+}
+
+// SetName stores a player's name. During an outage, their next result or save does.
+func (s *Service) SetName(ctx context.Context, player, name string) {
+	if s != nil {
+		_ = s.DB.Write(ctx, func(ctx context.Context) error { return s.DB.Store.SetName(ctx, player, name) })
+	}
+}

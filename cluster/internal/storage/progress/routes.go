@@ -1,0 +1,187 @@
+package progress
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// maxFound bounds a search by name.
+const maxFound = 20
+
+var errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store",
+	"this request needs a store, and the node has none (see --store)")
+
+// Routes are the operations of the admin API about players. Without a store, they only say that they need one.
+func (s *Service) Routes() []admin.Route {
+	const ok, empty = http.StatusOK, http.StatusNoContent
+	routes := []admin.Route{
+		admin.Op("findPlayers", "GET /v1/players", ok, "Find players by their name or id", s.findPlayers),
+		admin.Op("getPlayer", "GET /v1/players/{id}", ok, "Get a player's progress, matches and ban", s.getPlayer),
+		admin.Op("deletePlayer", "DELETE /v1/players/{id}", empty, "Delete a player's progress", s.deletePlayer),
+		admin.Op("banPlayer", "POST /v1/players/{id}/ban", empty, "Ban a player and end their sessions", s.banPlayer),
+		admin.Op("unbanPlayer", "DELETE /v1/players/{id}/ban", empty, "Lift a player's ban", s.unbanPlayer),
+		admin.Op("getBoard", "GET /v1/boards/{board}", ok, "Read a leaderboard, with all ids and names", s.getBoard),
+	}
+	routes = slices.Concat(routes, s.supportRoutes(), s.annulRoutes())
+	for i := range routes {
+		routes[i] = routes[i].Fails(admin.ErrUnreachable)
+	}
+	routes = append(routes,
+		admin.Op("getStore", "GET /v1/store", ok, "Get the store's status, as seen by this node", s.getStatus))
+	if s == nil {
+		for i := range routes {
+			routes[i] = routes[i].Disabled(errNoStore)
+		}
+	}
+	return routes
+}
+
+type playerPath struct {
+	ID string `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"player id"`
+}
+
+type playerRecord struct {
+	ID      string             `json:"player_id"`
+	Name    string             `json:"name" doc:"empty if nothing is stored about the player"`
+	Seen    time.Time          `json:"seen,omitzero" doc:"when their progress was last used"`
+	Scores  map[string]int64   `json:"scores" doc:"by leaderboard"`
+	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
+	Saves   map[string]string  `json:"saves" doc:"by game, in base64"`
+	Matches []string           `json:"matches" doc:"matches in which the player has a seat"`
+	Ban     *store.Ban         `json:"ban,omitempty"`
+
+	Records map[string]saveRecord `json:"save_records" doc:"by the same names as saves"`
+	Grants  []grantRecord         `json:"grants,omitempty" doc:"up to 1,000 that wait, oldest first; not in a search"`
+	Places  []place               `json:"places" doc:"the same matches, described"`
+
+	StableID  string        `json:"stable_id" doc:"the id by which games with stable ids know the player"`
+	Delivered []grantRecord `json:"delivered_grants,omitempty" doc:"the latest 100 within 30 days; not in a search"`
+}
+
+// getPlayer includes what running matches have not written yet.
+func (s *Service) getPlayer(c *admin.Call, in playerPath) (out playerRecord, err error) {
+	if out, err = s.playerRecord(c, in.ID, true); err == nil {
+		out.Grants, err = s.listGrants(c, out.ID, s.DB.Store.GrantsOf)
+	}
+	if err == nil {
+		out.Delivered, err = s.listGrants(c, out.ID, s.DB.Store.DeliveredTo)
+	}
+	return out, err
+}
+
+func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (playerRecord, error) {
+	stable, err := s.players.Stable(ctx, player)
+	if err != nil {
+		return playerRecord{}, err
+	}
+	player = s.players.Owner(player)
+	places := s.places(ctx, player)
+	if flush {
+		s.flushSeats(ctx, player, places)
+	}
+	p, err := s.Profile(ctx, player)
+	out := playerRecord{ID: player, StableID: stable, Name: p.Name, Seen: p.Seen, Scores: p.Scores, Ratings: p.Ratings,
+		Saves: map[string]string{}, Matches: []string{}, Records: map[string]saveRecord{}, Places: places}
+	if err != nil {
+		return out, err
+	}
+	for game, data := range p.Saves {
+		out.Saves[game], out.Records[game] = base64.StdEncoding.EncodeToString(data), recordOf(data)
+	}
+	for _, x := range places {
+		out.Matches = append(out.Matches, x.Match)
+	}
+	if ban, ok := s.ban(player); ok {
+		out.Ban = &ban
+	}
+	return out, nil
+}
+
+type findPlayersIn struct {
+	Query string `query:"q" need:"yes" min:"1" max:"256" doc:"a part of a name, or an id"`
+}
+
+type playerList struct {
+	Players []playerRecord `json:"players" doc:"up to 20: whole names first, then the most recently seen"`
+}
+
+func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, error) {
+	out := playerList{[]playerRecord{}}
+	var ids []string
+	err := s.DB.Read(c, func(ctx context.Context) (err error) {
+		ids, err = s.DB.Store.Named(ctx, token.CleanName(in.Query), maxFound)
+		return err
+	})
+	if token.ValidID(in.Query) && !slices.Contains(ids, in.Query) {
+		ids = append([]string{in.Query}, ids...)
+	}
+	for i := 0; i < len(ids) && err == nil; i++ {
+		var p playerRecord
+		p, err = s.playerRecord(c, ids[i], false)
+		listed := slices.ContainsFunc(out.Players, func(x playerRecord) bool { return x.ID == p.ID })
+		if !listed && (!p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0) {
+			out.Players = append(out.Players, p)
+		}
+	}
+	return out, err
+}
+
+func (s *Service) deletePlayer(c *admin.Call, in playerPath) (admin.Nothing, error) {
+	return admin.Nothing{}, s.Delete(c, in.ID)
+}
+
+type banSpec struct {
+	Reason  string `json:"reason" max:"200" doc:"shown to the player"`
+	Seconds int    `json:"seconds" min:"0" max:"2000000000" doc:"how long the ban lasts; 0: until it is lifted"`
+}
+
+type banPlayerIn struct {
+	ID   string  `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"player id"`
+	Body banSpec `body:"optional"`
+}
+
+func (s *Service) banPlayer(c *admin.Call, in banPlayerIn) (out admin.Nothing, err error) {
+	if !isText(in.Body.Reason) {
+		return out, fmt.Errorf("%w: the reason must be one line of text", admin.ErrInvalid)
+	}
+	ban := &store.Ban{Reason: in.Body.Reason}
+	if in.Body.Seconds > 0 {
+		ban.Expires = time.Now().Add(time.Duration(in.Body.Seconds) * time.Second)
+	}
+	return out, s.setBan(c, in.ID, ban)
+}
+
+func (s *Service) unbanPlayer(c *admin.Call, in playerPath) (admin.Nothing, error) {
+	return admin.Nothing{}, s.setBan(c, in.ID, nil)
+}
+
+type boardIn struct {
+	Board  string `path:"board" doc:"name of the leaderboard"`
+	After  string `query:"after" doc:"cursor: next of the previous page"`
+	Around string `query:"around" max:"64" doc:"id of the player in the middle of the page; without an entry: the top"`
+	Limit  int    `query:"limit" min:"1" max:"100" default:"20" doc:"maximum number of entries"`
+}
+
+func (s *Service) getBoard(c *admin.Call, in boardIn) (BoardPage, error) {
+	if in.Around != "" {
+		if !token.ValidID(in.Around) {
+			return BoardPage{}, fmt.Errorf("%w: around must be a player id", admin.ErrInvalid)
+		}
+		if err := s.players.Load(c, in.Around); err != nil {
+			return BoardPage{}, err
+		}
+	}
+	return s.Board(c, BoardQuery{
+		Board: in.Board, After: in.After, Limit: cmp.Or(in.Limit, 20), Player: in.Around, Around: in.Around != "",
+	})
+}

@@ -1,0 +1,363 @@
+package develop
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// stuck is how long a Step may take before it is given up.
+const stuck = time.Second
+
+// Guard returns a definition whose matches survive what authors do. say tells them what happened, once each; any goroutine calls it.
+// Its functions also take the bare matches of sandbox.Unwrapped.
+func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
+	inner, kinds, version, name := def.New, def.Kinds, def.Version, def.Name
+	def = def.WithBuild(o.Build)
+	def.Loads, def.Exact = o.Loads, false
+	o.note(name, version)
+	var told sync.Map // rehearsals load the same state again and again
+	once := func(kind, text string) {
+		if _, old := told.LoadOrStore(kind+text, true); !old {
+			go say(kind, text)
+		}
+	}
+	if door := def.Door; door != nil {
+		def.Door = func(m game.Match, v game.Visitor) error {
+			if g, ok := m.(*guarded); ok {
+				return g.ask(door, v)
+			}
+			return door(m, v)
+		}
+	}
+	if bots := def.Bots; bots != nil {
+		def.Bots = func(m game.Match) int { return bots(sandbox.Own(m)) }
+	}
+	if choose := def.Viewpoint; choose != nil {
+		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
+			g, ok := m.(*guarded)
+			if !ok {
+				return choose(m, p, granted)
+			}
+			var v game.Viewpoint
+			if !g.callView("Viewpoint", func(m game.Match) { v = choose(m, p, granted) }) {
+				return game.Viewpoint{}
+			}
+			return v
+		}
+	}
+	if add := def.ViewRows; add != nil {
+		def.ViewRows = func(m game.Match, v game.Viewpoint, r *game.Rows) {
+			// The trial has rows of its own, to which it may go on writing if it hangs.
+			g, ok := m.(*guarded)
+			if !ok || g.callView("ViewRows", func(m game.Match) { add(m, v, game.NewRows(kinds)) }) {
+				add(sandbox.Own(m), v, r)
+			}
+		}
+	}
+	def.New = func(s game.Setup) (game.Match, error) {
+		own := s
+		if own.Saved != 0 {
+			own.Saved = o.version(name, s.Saved)
+		}
+		if own.Saved == version { // as the author numbers them
+			own.Saved = 0
+		}
+		begin := func() (sandbox.Match, error) {
+			m, err := inner(own)
+			return sandbox.Match{Match: m}, err
+		}
+		m, err := begin()
+		if err != nil {
+			return nil, err
+		}
+		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
+			world: def.Worlds && s.Name != "", standby: o.isSuccessor(name, s.Saved),
+			kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s),
+			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
+	}
+	return def
+}
+
+// rounds counts how often the author wanted to begin anew.
+var rounds atomic.Uint32
+
+// Round restarts the round in all matches but worlds, with the players who are there.
+func Round() { rounds.Add(1) }
+
+// guarded is a match under guard.
+type guarded struct {
+	sandbox.Match
+	begin   func() (sandbox.Match, error)
+	older   bool   // what is loaded was saved by another build
+	standby bool   // for that build, which has replaced this one
+	version uint32 // the author's
+	last    []byte // state after the last good tick
+	still   bool   // the rules have failed: nothing moves until other ones come
+	round   uint32 // of those that the author began
+	anew    bool   // a new round under players who are there already
+	world   bool   // it has no round to restart
+	kinds   []game.Kind
+	rows    *game.Rows       // nil: none yet, or a goroutine that was given up may still write to them
+	write   func(*game.Rows) // puts the rows of Match into those; nil: not made yet
+	say     func(kind, text string)
+	look    string // where the author sees what led to a failure; "" if nowhere
+	keep    func(t *game.Tick, state []byte)
+	held    held
+
+	viewsHang bool // Viewpoint or ViewRows has not returned
+}
+
+// Step implements game.Match.
+func (g *guarded) Step(t *game.Tick) {
+	if n := rounds.Load(); n != g.round && !g.world {
+		if m, err := g.begin(); err == nil {
+			g.Match, g.write, g.round, g.anew, g.still, g.last = m, nil, n, true, false, nil
+			g.viewsHang = false
+		}
+	}
+	if g.still {
+		g.held.add(t)
+		return
+	}
+	fresh := *t
+	if g.anew { // what waits was meant for the old round
+		g.anew, fresh.Events = false, nil
+		g.held.clear()
+		for _, p := range t.Players {
+			fresh.Events = append(fresh.Events, game.Event{Kind: game.EventJoin, Player: p.Number})
+		}
+	}
+	own := fresh
+	own.Events = g.held.before(fresh.Events)
+	if g.last == nil {
+		g.last = g.Match.Save(nil)
+	}
+	state, err := g.attempt(&own, g.Match.Step)
+	if err != nil {
+		g.held.add(&fresh)
+		g.pause(err)
+		return
+	}
+	g.last = state
+	g.held.clear()
+	g.keep(t, state)
+}
+
+// ask calls the game's door. One that fails refuses, and one that hangs also pauses the match.
+func (g *guarded) ask(door func(game.Match, game.Visitor) error, v game.Visitor) error {
+	var refusal error
+	if g.call("Door", func(m game.Match) { refusal = door(m, v) }) != nil {
+		return errors.New("an error in the game keeps you from joining")
+	}
+	return refusal
+}
+
+// call runs a function that reads the game's match. It tells the author of a panic, and pauses the match if f hangs.
+func (g *guarded) call(name string, f func(game.Match)) error {
+	if g.last == nil {
+		g.last = g.Match.Save(nil)
+	}
+	m := g.Match.Match
+	err := sandbox.Run(stuck, func() error { f(m); return nil })
+	if errors.Is(err, sandbox.ErrStuck) {
+		g.pause(fmt.Errorf("in %s: %w", name, err))
+	} else if err != nil {
+		g.say("rules", name+": "+err.Error())
+	}
+	return err
+}
+
+// callView is call for what runs in every tick, even of a paused match, and so may hang only once.
+func (g *guarded) callView(name string, f func(game.Match)) (ok bool) {
+	if g.viewsHang {
+		return false
+	}
+	err := g.call(name, f)
+	g.viewsHang = errors.Is(err, sandbox.ErrStuck)
+	return err == nil
+}
+
+// Migrate implements game.Migrator. After a failure the migration is left to the next build.
+func (g *guarded) Migrate(t *game.Tick, change game.Migration) {
+	change.From, change.To = 0, g.version
+	m, own := g.Match, *t
+	g.last = m.Save(nil)
+	state, err := g.attempt(&own, func(t *game.Tick) {
+		t.Host.(*tentative).migrates = true
+		if migrator, ok := m.Match.(game.Migrator); ok {
+			migrator.Migrate(t, change)
+		}
+	})
+	if err != nil {
+		g.pause(err)
+		return
+	}
+	g.last = state
+}
+
+// pause goes back to the last good state, and says why.
+func (g *guarded) pause(why error) {
+	g.still = true
+	if m, err := g.begin(); err == nil && m.Load(g.last) == nil {
+		g.Match, g.write = m, nil
+	}
+	failed := why.Error() + "\nThe match is paused at the previous tick, and continues when you save a fix."
+	if g.look != "" {
+		failed += "\nReplay what led to it: " + g.look
+	}
+	g.say("rules", failed)
+}
+
+// Stalled tells package loop that the last Step had no effect, so that the answers of services wait for a later one.
+func (g *guarded) Stalled() bool { return g.still }
+
+// attempt runs a tick in a goroutine that can be given up, and returns the state after it, or what went wrong. What cannot be shown or saved is no
+// good tick either.
+func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
+	var givenUp atomic.Bool // then a Step that still runs must not reach the match
+	host := t.Host
+	effects := &tentative{HostProxy: loop.HostProxy{To: func() game.Host {
+		if givenUp.Load() {
+			panic("given up")
+		}
+		return host
+	}}}
+	t.Host = effects
+	if g.rows == nil {
+		g.rows = game.NewRows(g.kinds)
+	}
+	if g.write == nil {
+		g.write = rowsWriter(g.Match.Match)
+	}
+	var saved []byte
+	m, rows, write, size := g.Match, g.rows, g.write, len(g.last)
+	err := sandbox.Run(stuck, func() error {
+		step(t)
+		rows.Reset()
+		write(rows)
+		saved = m.Save(make([]byte, 0, size+size/8))
+		return nil
+	})
+	if err == nil {
+		effects.commit()
+		return saved, nil
+	}
+	if errors.Is(err, sandbox.ErrStuck) {
+		givenUp.Store(true)
+		g.rows = nil
+	}
+	return nil, fmt.Errorf("tick %d: %w", t.N, err)
+}
+
+// rowsWriter returns a function that puts a match's rows, and leaves the rows that it keeps for the loop alone.
+func rowsWriter(m game.Match) func(*game.Rows) {
+	if w, ok := structs.Inspect(m); ok {
+		write := w.RowsWriter()
+		return func(r *game.Rows) {
+			r.AcceptBlocks()
+			write(r)
+		}
+	}
+	return m.Rows
+}
+
+// Load implements game.Match. What another build has saved is loaded as far as it goes.
+func (g *guarded) Load(b []byte) error {
+	err := g.load(b)
+	if !g.older {
+		return err
+	}
+	g.older = false
+	say := g.say
+	if g.standby { // it would tell the author's change in reverse
+		say = func(string, string) {}
+	}
+	var field *json.UnmarshalTypeError
+	switch {
+	case errors.As(err, &field): // encoding/json has loaded all else
+		say("state",
+			fmt.Sprintf("%s changed from %s to %s and is reset to zero", field.Field, field.Value, field.Type))
+	case err != nil:
+		m, again := g.begin()
+		if again != nil {
+			return again
+		}
+		g.Match, g.write, g.anew = m, nil, true
+		say("state", "the new code cannot load the previous state, so the round restarts: "+err.Error())
+		return nil
+	}
+	if d := difference(b, g.Match.Save(nil)); d != "" {
+		say("state", d)
+	}
+	return nil
+}
+
+func (g *guarded) load(b []byte) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("panic in Load: %v", p)
+		}
+	}()
+	return g.Match.Load(b)
+}
+
+// maxDifferences bounds the list of changed fields, in which the string keys of a map look like fields.
+const maxDifferences = 12
+
+// difference says which fields came and went between two states; "" where their fields have no names.
+func difference(before, after []byte) string {
+	before, _ = structs.JSON(before)
+	after, _ = structs.JSON(after)
+	var a, b any
+	if json.Unmarshal(before, &a) != nil || json.Unmarshal(after, &b) != nil {
+		return ""
+	}
+	was, is := map[string]bool{}, map[string]bool{}
+	paths(a, "", was)
+	paths(b, "", is)
+	var list []string
+	for p := range is {
+		if !was[p] {
+			list = append(list, p+" is new and starts at zero")
+		}
+	}
+	for p := range was {
+		if !is[p] {
+			list = append(list, p+" was removed")
+		}
+	}
+	if slices.Sort(list); len(list) > maxDifferences {
+		list = append(list[:maxDifferences], fmt.Sprint("and ", len(list)-maxDifferences, " more"))
+	}
+	return strings.Join(list, "; ")
+}
+
+// paths collects the names of all fields of a JSON value.
+func paths(v any, at string, into map[string]bool) {
+	switch v := v.(type) {
+	case map[string]any:
+		for k, x := range v {
+			if strings.Trim(k, "-0123456789") == "" { // the key of an element
+				paths(x, at+"[]", into)
+				continue
+			}
+			into[strings.TrimPrefix(at+"."+k, ".")] = true
+			paths(x, at+"."+k, into)
+		}
+	case []any:
+		for _, x := range v {
+			paths(x, at+"[]", into)
+		}
+	}
+}

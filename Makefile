@@ -40,10 +40,11 @@ RACE_PACKAGES = $(filter-out $(addprefix %/,$(subst |, ,$(PURE))),$(TEST_PACKAGE
 STORE_PACKAGES = $(patsubst $(MODULE)/%.test,./%,$(filter %.test,$(shell go list -e -test \
 	-f '{{range .Deps}}{{if eq . "modernc.org/sqlite"}}{{$$.ImportPath}}{{end}}{{end}}' $(TEST_PACKAGES))))
 
-# Without debug information, Go compiles an eighth faster. With the same flags, these targets share the build cache.
-SAME_FLAGS := run test-go test-store test-web test-long test-sim test-rest ci ci-full ci-release
-$(SAME_FLAGS): export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-$(SAME_FLAGS): export CGO_ENABLED ?= 0
+# All other targets have Go's default flags, and so share the build cache with go install, go test and overtime dev.
+# These compile Overtime in many temporary folders, which -trimpath lets share it. Without debug information, Go
+# compiles an eighth faster.
+ci ci-full ci-release: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+ci ci-full ci-release: export CGO_ENABLED ?= 0
 
 # With this flag, go test ends a test that hangs. .ci/gotest and .ci/sim have it built in.
 WATCHED := -exec "'$(CURDIR)/bin/watchdog'"
@@ -56,9 +57,12 @@ sim test-crashes: export HANG_AFTER ?= 30m
 help:
 	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:[^=]*$$/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# |: .*=/{c=""}' Makefile
 
+# With fewer garbage collections, the compiler takes a fifth less time.
 # Build bin/overtime (needs only Go)
 build:
-	go build -trimpath -tags "$(TAGS)" -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
+	@echo 'Compiling Overtime. The first time, this takes 1 to 3 minutes on two cores; later, a few seconds.'
+	@GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-1GiB} \
+		go build -tags "$(TAGS)" -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
 # Bundle the web client and the admin console from their sources (needs Node.js)
 bundle:
@@ -391,4 +395,4 @@ bin/cached:
 
 # Its flags are always the same, so that no step replaces it while another runs it.
 bin/watchdog:
-	@CGO_ENABLED=0 GOFLAGS='-trimpath -gcflags=all=-dwarf=false -buildvcs=false' go build -C .ci -o ../$@ ./watchdog
+	@CGO_ENABLED=0 GOFLAGS=-buildvcs=false go build -C .ci -o ../$@ ./watchdog

@@ -278,12 +278,12 @@ picture: build
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-# Measure everything and fill bots/BENCHMARKS.md (Linux, about an hour); ROWS= or TABLES= select, BASE=COMMIT compares
+# Measure and rewrite all figures of the manual (Linux, 35 minutes); ROWS= only prints some, BASE=COMMIT compares
 benchmarks:
-	go run -C .ci ./bench -rows "$(ROWS)" -tables "$(TABLES)" -base "$(BASE)" $(if $(LOSS),-loss) \
+	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) \
 		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
 
-# Measure crowds of 0.5 to 10 times capacity, and draw cluster/SIZING.md's plot (Linux, 25 minutes); CURVES= selects
+# Measure crowds of 0.5 to 10 times capacity, and draw them into bin (Linux, 25 minutes); CURVES= selects
 launch-curve:
 	go run -C .ci ./bench -curves "$(or $(CURVES),all)" -base "$(BASE)" $(LOADS:%=-loads %) $(STAY:%=-stay %)
 

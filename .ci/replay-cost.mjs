@@ -1,5 +1,6 @@
 // Measures what replays cost the shooter: node .ci/replay-cost.mjs [recording|viewers]. It needs Linux, and for the
-// viewers nginx. Each round runs two clusters of three nodes side by side on loopback; bots/BENCHMARKS.md has the rest.
+// viewers nginx. Each round runs two clusters of three nodes side by side on loopback, each with ten bots in one
+// match. The viewers share one link to the overview, and follow the running match through nginx.
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

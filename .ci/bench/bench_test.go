@@ -34,7 +34,7 @@ func mustSelect(t *testing.T, o options) []row {
 func copyPages(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
-	for _, name := range []string{benchmarksPage, readmePage} {
+	for _, name := range pages {
 		text, err := os.ReadFile(filepath.Join("../..", name))
 		to := filepath.Join(root, name)
 		if err = errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, text, 0o644)); err != nil {
@@ -55,8 +55,8 @@ func readPage(t *testing.T, root, name string) string {
 
 func TestSelectRows(t *testing.T) {
 	for rows, want := range map[string]string{
-		"idle":                       "idle/1 idle/3",
-		"arena/150x2, idle/3,idle/3": "arena/150x2/1 floor/150x2 arena/150x2/3 idle/3",
+		"idle":                       "idle/3 idle/1",
+		"arena/100x2, idle/3,idle/3": "arena/100x2/1 floor/100x2 arena/100x2/3 arena/100x2/3/tls idle/3",
 		"tick/2k":                    "tick/2k/1 tick/2k/3",
 		"state/10kB/json":            "state/10kB/json/1 state/10kB/json/3",
 		"cores/1":                    "cores/1/1 cores/1/3",
@@ -95,15 +95,15 @@ func TestSaturatedBotsRefuseARow(t *testing.T) {
 		t.Errorf("the disturbed row has %v", got)
 	}
 	root := copyPages(t)
-	if err := fillPages(root, sections("today", "", s.results)); err != nil {
+	if err := (figures{About: "today", Rows: s.results.samples()}).publish(root); err != nil {
 		t.Fatal(err)
 	}
 	for text, want := range map[string][]string{
 		readPage(t, root, benchmarksPage): {
-			"| 30 × 16 | 1 | refused: the bots were saturated | - | - | - | - | - | - |",
-			"| 30 × 16 | 3 | 703 | 701 to 704 | 1.00 | 33% |",
+			"| 30 × 16 | one node | not measured | - | - | - | - |",
+			"| 30 × 16 | three nodes | 703 | 701 to 704 | 33% |",
 		},
-		readPage(t, root, readmePage): {"on one node | refused: the bots were saturated |", "nodes | 33% of a core |"},
+		readPage(t, root, readmePage): {"on one node | not measured |", "nodes | 33% of a core |"},
 		summary(rows, s.results):      {"| arena/30x16/1 | refused: the bots were saturated | - | - |  |"},
 	} {
 		for _, line := range want {
@@ -157,50 +157,56 @@ func TestClientFigures(t *testing.T) {
 
 func TestPagesKeepTheirText(t *testing.T) {
 	root := copyPages(t)
-	before := generated.ReplaceAllString(readPage(t, root, benchmarksPage), "")
 	const loss = "# a comment\nclient\trtt\tloss\tburst\tkbit\tminutes\tage99\tfreezes\n" +
 		"go\t100\t2\t0\t64\t2.0\t98\t0.5\n"
-	if err := fillPages(root, sections("today", loss, results{})); err != nil {
+	if err := (figures{About: "today", Loss: loss}).publish(root); err != nil {
 		t.Fatal(err)
 	}
-	after := readPage(t, root, benchmarksPage)
-	if generated.ReplaceAllString(after, "") != before ||
-		!strings.Contains(after, "| go | 100 | 2 | 0 | 64 | 98 | 0.5 |") {
-		t.Error(after)
+	for _, name := range pages {
+		before, after := readPage(t, "../..", name), readPage(t, root, name)
+		if generated.ReplaceAllString(after, "") != generated.ReplaceAllString(before, "") {
+			t.Errorf("the text of %s has changed:\n%s", name, after)
+		}
+	}
+	if page := readPage(t, root, benchmarksPage); !strings.Contains(page, "| go | 100 | 2 | 0 | 64 | 98 | 0.5 |") {
+		t.Error(page)
 	}
 }
 
-func TestFillOneTable(t *testing.T) {
-	if got := names(mustSelect(t, options{tables: "tick"})); !slices.Equal(got, tickRows()) {
-		t.Errorf("the table selects %v", got)
-	}
-	for _, o := range []options{{tables: "run"}, {tables: "tick", rows: "idle"}} {
-		if _, err := selectRows(o); err == nil {
-			t.Errorf("%+v is accepted", o)
-		}
-	}
-	got := sample{"cpu": 900, "cores": 0.27, "allocs": 2}
-	addCounts(got, map[string]float64{wakeupsSeries: 10}, map[string]float64{wakeupsSeries: 60}, 100)
-	root, all := copyPages(t), results{"tick/duels/1": {samples: []sample{got}}}
-	if err := fillPages(root, sections("today", "", all), "tick"); err != nil {
+// No figure was edited by hand, and none is from another run.
+func TestPagesShowTheRecordedRun(t *testing.T) {
+	f, err := readFigures("../..")
+	if err != nil {
 		t.Fatal(err)
 	}
-	page := readPage(t, root, benchmarksPage)
-	if !strings.Contains(page, "| 150 × 2 | none | 1 | 27% | 60.0 | - | 0.50 | 2.00 | 0 |") ||
-		!strings.Contains(page, "|\n\ntoday\n") {
-		t.Error(page)
-	}
-	for _, part := range generated.FindAllStringSubmatch(readPage(t, "../..", benchmarksPage), -1) {
-		if part[1] != "tick" && !strings.Contains(page, part[0]) {
-			t.Errorf("the section %s has changed", part[1])
+	for _, name := range pageRows {
+		if len(f.Rows[name]) == 0 {
+			t.Errorf("the run lacks the row %s", name)
 		}
+	}
+	root := copyPages(t)
+	if err := f.publish(root); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range append([]string{plotFile}, pages...) {
+		if readPage(t, root, name) != readPage(t, "../..", name) {
+			t.Errorf("%s is not what the figures give: run go run -C .ci ./bench -fill", name)
+		}
+	}
+}
+
+func TestCountsArePerTick(t *testing.T) {
+	got := sample{}
+	addCounts(got, map[string]float64{wakeupsSeries: 10}, map[string]float64{wakeupsSeries: 60}, 100)
+	if got["wakeups"] != 0.5 {
+		t.Error(got)
 	}
 }
 
 func TestGamesTable(t *testing.T) {
-	rows := mustSelect(t, options{tables: "games"})
+	rows := mustSelect(t, options{rows: "games"})
 	if len(rows) != 12 || !rows[1].durable || rows[1].nodes != 1 || rows[2].durable || rows[2].nodes != 3 {
-		t.Fatalf("the table selects %+v", rows)
+		t.Fatalf("the group selects %+v", rows)
 	}
 	after := map[string]float64{
 		"overtime_tick_duration_seconds_sum": 0.3, "overtime_tick_duration_seconds_count": 600,
@@ -211,7 +217,7 @@ func TestGamesTable(t *testing.T) {
 	addTimes(got, nil, after)
 	addBytes(got, map[string]float64{diskSeries: 1000}, after, 20)
 	all := results{"games/shooter/1": {samples: []sample{{"cpu": 1000}}}, "games/shooter/3": {samples: []sample{got}}}
-	const want = "| shooter | 4 × 10 | three nodes | 1,500 | 1.50 | 60.0 | 4,000 | 2,500 | 400 | 2.50 |"
+	const want = "| shooter | 4 × 10 | three nodes | 1,500 | - | 1.50 | 4,000 | 2,500 | 400 | 2.50 |"
 	if table := gamesTable(all); !strings.Contains(table, want) {
 		t.Error(table)
 	}
@@ -222,10 +228,8 @@ func TestFreezesWithoutLossDiscardTheRun(t *testing.T) {
 	if err := checkLoss(valid); err != nil {
 		t.Error(err)
 	}
-	frozen := valid + "go\t0\t64\t0.5\n"
-	err := checkLoss(frozen)
-	if got := lossTable(frozen, &result{err: err}); err == nil || strings.Contains(got, "|") {
-		t.Errorf("error %v, and the page shows:\n%s", err, got)
+	if err := checkLoss(valid + "go\t0\t64\t0.5\n"); err == nil {
+		t.Error("a freeze without loss is accepted")
 	}
 }
 
@@ -237,7 +241,7 @@ func TestRun(t *testing.T) {
 	l := &lab{options: options{root: "../..", window: 500 * time.Millisecond}, dir: t.TempDir()}
 	l.root, _ = filepath.Abs(l.root)
 	rows := mustSelect(t, options{
-		rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1,world/tiles/1,cores/2/1,games/physics/durable",
+		rows: "arena/2x2/3,arena/2x2/1/tls,state/1kB/binary/1,world/tiles/1,cores/2/1,games/physics/durable",
 	})
 	sides, err := l.prepare(t.Context(), rows)
 	if err != nil {

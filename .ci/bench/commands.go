@@ -39,31 +39,10 @@ type goTest struct {
 }
 
 var goTests = map[string]goTest{
-	"micro/tick": {"netcode", "-test.run=^$ -test.bench=^BenchmarkMatch$ -test.benchmem", map[string]string{
-		"ns": `([\d.]+) ns/op`, "allocs": `(\d+) allocs/op`,
-	}},
-	"micro/connection": {"netcode", "-test.v -test.run=^TestIdleConnections$ -idle=4000", map[string]string{
-		"kib": `resident ([\d.]+) KiB`,
-	}},
-	"micro/interest": {"netcode", "-test.v -test.run=^TestNearIsCheap$", map[string]string{
-		"bytes": `(\d+) B a second and player`,
-	}},
-	"micro/hits": {"netcode", "-test.v -test.run=^TestShotsHitWhatWasSeen$", map[string]string{
+	"hits": {"netcode", "-test.v -test.run=^TestShotsHitWhatWasSeen$", map[string]string{
 		"100": `100 ms, with a past true: (\d+)`, "150": `150 ms, with a past true: (\d+)`,
 		"250": `250 ms, with a past true: (\d+)`, "off": `100 ms, with a past false: (\d+)`,
 	}},
-	"micro/structs": {"game/structs", "-test.run=^$ -test.bench=^Benchmark(Tick|Wire)$ -test.benchtime=3000x",
-		structsFigures()},
-}
-
-// structsFigures have names such as tag/rows/ns and sketch/structs/bytes.
-func structsFigures() map[string]string {
-	figures := map[string]string{}
-	for _, way := range []string{"tag/rows", "tag/structs", "sketch/rows", "sketch/structs"} {
-		figures[way+"/ns"] = `BenchmarkTick/` + way + `\S*\s+\d+\s+([\d.]+) ns/op`
-		figures[way+"/bytes"] = `BenchmarkWire/` + way + `\S*\s+\d+\s+([\d.]+) bytes/frame`
-	}
-	return figures
 }
 
 func (t goTest) binary(l *lab) string { return l.path(path.Base(t.pkg) + ".test") }
@@ -87,12 +66,17 @@ func (t goTest) measure(ctx context.Context, l *lab, _ *side) (sample, error) {
 	return got, nil
 }
 
-// packetLoss runs make loss, and keeps its output.
-func packetLoss(ctx context.Context, l *lab, _ *side) (_ sample, err error) {
-	if l.lossOutput, err = output(ctx, l.root, nil, filepath.Join(l.root, ".ci/loss/run")); err != nil {
+// packetLoss runs make loss, and keeps its output if the run is valid.
+func packetLoss(ctx context.Context, l *lab, _ *side) (sample, error) {
+	out, err := output(ctx, l.root, nil, filepath.Join(l.root, ".ci/loss/run"))
+	if err != nil {
 		return nil, err
 	}
-	return sample{}, checkLoss(l.lossOutput)
+	if err := checkLoss(out); err != nil {
+		return nil, err
+	}
+	l.lossOutput = out
+	return sample{}, nil
 }
 
 // lossRows returns the rows of .ci/loss/run that the page shows, each by column name.

@@ -59,16 +59,3 @@ func (w workload) profile(l *lab, s *side, nodes []node, to sample) error {
 	}
 	return nil
 }
-
-func coresTable(all results) string {
-	t := newTable("cores", "duels", "nodes", "CPU per player, µs/s", "range", "× one core", "frames/s", "gap p99",
-		"waiting for mutexes, µs/s per player")
-	for _, name := range coresRows() {
-		r, _ := parseRow(name)
-		got, one := all[name], all[fmt.Sprintf("cores/1/%d", r.nodes)]
-		t.add(fmt.Sprint(r.cores), whole(float64(r.matches), ""), fmt.Sprint(r.nodes), got.cpu(1), got.cpuRange(),
-			number(got.median("cpu")/one.median("cpu")), number(got.median("frames")), whole(got.median("gap"), " ms"),
-			number(got.median("mutex")))
-	}
-	return t.String()
-}

@@ -80,6 +80,20 @@ func (p *process) diskBytes() (n float64) {
 	return n
 }
 
+// residentBytes returns the resident memory of some processes, or NaN if one of them has ended.
+func residentBytes(all []*process) (sum float64) {
+	for _, p := range all {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+		_, rest, _ := strings.Cut(string(status), "\nVmRSS:")
+		var kiB float64
+		if _, err := fmt.Sscan(rest, &kiB); err != nil {
+			return math.NaN()
+		}
+		sum += 1024 * kiB
+	}
+	return sum
+}
+
 // wakeups returns the voluntary context switches of all threads of a process.
 func (p *process) wakeups() (sum float64) {
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", p.cmd.Process.Pid)) // the pattern is valid

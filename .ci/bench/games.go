@@ -96,13 +96,13 @@ func (l *lab) buildTemplates(ctx context.Context, s *side) error {
 }
 
 func gamesTable(all results) string {
-	t := newTable("game", "matches × players", "setup", "CPU per player, µs/s", "× unprotected", "frames/s",
+	t := newTable("game", "matches × players", "setup", "CPU per player, µs/s", "range", "× unprotected",
 		"to a player, B/s", "to the standby, B/s", "to disk, B/s", "delay, ms")
 	for _, g := range realGames {
 		for _, s := range setups {
 			got, unprotected := all["games/"+g.name+"/"+s.name], all["games/"+g.name+"/1"]
-			t.add(g.title, fmt.Sprintf("%d × %d", g.matches, g.players), s.title, got.cpu(1),
-				number(got.median("cpu")/unprotected.median("cpu")), number(got.median("frames")),
+			t.add(g.title, g.size(), s.title, got.cpu(1), got.cpuRange(),
+				number(got.median("cpu")/unprotected.median("cpu")),
 				whole(got.median("bytes"), ""), whole(got.median("standby"), ""), whole(got.median("disk"), ""),
 				number(got.median("delay")))
 		}

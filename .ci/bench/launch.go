@@ -13,23 +13,19 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 )
 
 // This file measures how a cluster serves a crowd, from half of its capacity to ten times as much.
 
 const (
-	sizingPage = "cluster/SIZING.md"
-	launchPlot = "launch.svg" // beside that page
+	launchPlot = "launch.svg"
+	shownCurve = "light/3" // on cluster/SIZING.md
 	allCurves  = "light/1,light/3,heavy/1,heavy/3"
 	allLoads   = "0.5,1,2,5,10"
 )
 
-var (
-	curveName    = regexp.MustCompile(`^(light|heavy)/([1-9])(/queue)?(/kill)?$`)
-	launchMarker = regexp.MustCompile(`(?s)(<!-- make launch-curve -->).*?(<!-- end -->)`)
-)
+var curveName = regexp.MustCompile(`^(light|heavy)/([1-9])(/queue)?(/kill)?$`)
 
 // launchGames has the seats of the subject's games, and a number of players with which the search for capacity begins.
 var launchGames = map[string]struct{ seats, guess int }{"light": {8, 450}, "heavy": {4, 90}}
@@ -71,24 +67,58 @@ func parseCurves(names, loads string) (curves []curve, factors []float64, err er
 	return curves, factors, nil
 }
 
-// launch measures and prints the curves. A base gets the same rates of arrival as the current checkout.
+// launch measures and prints the curves that the options name, and draws them into bin.
 func (l *lab) launch(ctx context.Context, out, progress io.Writer) error {
-	wanted, loads, err := parseCurves(l.curves, l.loads)
-	if err != nil {
-		return err
-	}
-	if l.stay <= 0 {
-		return fmt.Errorf("stay (%v) must be above 0", l.stay)
-	}
-	l.rounds, l.warmup, l.window = 1, 2*l.stay, 3*l.stay
 	sides, err := l.prepare(ctx, nil)
 	if err != nil {
 		return err
 	}
+	crowd := l.forCrowds()
+	curves, err := crowd.measureCurves(ctx, sides, l.curves, progress)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "\n%s\nA player stays for %g s.\n\n%s\n", crowd.describe(ctx), l.stay.Seconds(), launchTable(curves))
+	plot := filepath.Join(l.root, "bin", launchPlot)
+	if err := os.MkdirAll(filepath.Dir(plot), 0o755); err != nil {
+		return err
+	}
+	if err := os.WriteFile(plot, drawCurves(curves), 0o644); err != nil {
+		return err
+	}
+	fmt.Fprintln(out, "wrote", plot)
+	return checkCurves(curves)
+}
+
+// pageCurve measures the curve that the manual shows. After an error, it has no points.
+func (l *lab) pageCurve(ctx context.Context, sides []*side, progress io.Writer) (crowdFigures, error) {
+	curves, err := l.forCrowds().measureCurves(ctx, sides, shownCurve, progress)
+	if err == nil {
+		err = checkCurves(curves)
+	}
+	if err != nil {
+		return crowdFigures{}, fmt.Errorf("the launch curve is not reported: %w", err)
+	}
+	return crowdFigures{Stay: l.stay.Seconds(), Capacity: curves[0].capacity, Points: curves[0].points}, nil
+}
+
+// forCrowds returns a lab with the times of a curve's point.
+func (l lab) forCrowds() *lab {
+	l.rounds = 1
+	l.warmup, l.window = 2*l.stay, 3*l.stay
+	return &l
+}
+
+// measureCurves sends crowds to each side. A base gets the same rates of arrival as the current checkout.
+func (l *lab) measureCurves(ctx context.Context, sides []*side, names string, progress io.Writer) ([]curve, error) {
+	wanted, loads, err := parseCurves(names, l.loads)
+	if err != nil {
+		return nil, err
+	}
 	var curves []curve
 	for _, c := range wanted {
 		if c.capacity, err = c.findCapacity(ctx, l, sides[0], progress); err != nil {
-			return fmt.Errorf("%s: %w", c.name, err)
+			return nil, fmt.Errorf("%s: %w", c.name, err)
 		}
 		for i, s := range sides {
 			if i > 0 {
@@ -97,7 +127,7 @@ func (l *lab) launch(ctx context.Context, out, progress io.Writer) error {
 			for _, load := range loads {
 				got, err := c.measure(ctx, l, s, load*c.capacity)
 				if err != nil {
-					return fmt.Errorf("%s at %g times its capacity: %w", c.name, load, err)
+					return nil, fmt.Errorf("%s at %g times its capacity: %w", c.name, load, err)
 				}
 				got["load"] = load
 				c.points = append(c.points, got)
@@ -106,7 +136,7 @@ func (l *lab) launch(ctx context.Context, out, progress io.Writer) error {
 			curves = append(curves, c)
 		}
 	}
-	return l.publishCurves(curves, fmt.Sprintf("%s\nA player stays for %g s.", l.describe(ctx), l.stay.Seconds()), out)
+	return curves, nil
 }
 
 // findCapacity returns how many players the cluster admits at once. It doubles the demand until a third is not served.
@@ -168,45 +198,20 @@ func (c curve) measure(ctx context.Context, l *lab, s *side, demand float64) (go
 	return got, err
 }
 
-// publishCurves prints the table, and draws the plot into bin. A whole run without distortion also fills the page.
-func (l *lab) publishCurves(curves []curve, about string, out io.Writer) error {
-	table, distorted := launchTable(curves)
-	fmt.Fprintf(out, "\n%s\n\n%s\n", about, table)
-	page := filepath.Join(l.root, sizingPage)
-	plot := filepath.Join(l.root, "bin", launchPlot)
-	if l.curves == "all" && l.loads == allLoads && l.base == "" && !distorted {
-		plot = filepath.Join(filepath.Dir(page), launchPlot)
-		text, err := os.ReadFile(page)
-		if err != nil {
-			return err
+// checkCurves refuses curves with a point at which the bots did not keep up.
+func checkCurves(curves []curve) error {
+	for _, c := range curves {
+		for _, p := range c.points {
+			if p["distorted"] > 0 {
+				return fmt.Errorf("the bots were the bottleneck of %s at %g times its capacity", c.name, p["load"])
+			}
 		}
-		if !launchMarker.Match(text) {
-			return fmt.Errorf("%s has no marker for the curves", sizingPage)
-		}
-		var capacities []string
-		for _, c := range curves {
-			capacities = append(capacities, fmt.Sprintf("%.0f for %s", c.capacity, c.name))
-		}
-		section := fmt.Appendf(nil, "$1\n\n![Players served, ticks run and waits, by load](%s)\n\n"+
-			"The capacity in players was %s.\n%s\n\n$2", launchPlot, strings.Join(capacities, ", "), about)
-		if err := os.WriteFile(page, launchMarker.ReplaceAll(text, section), 0o644); err != nil {
-			return err
-		}
-	}
-	if err := os.MkdirAll(filepath.Dir(plot), 0o755); err != nil {
-		return err
-	}
-	if err := os.WriteFile(plot, drawCurves(curves), 0o644); err != nil {
-		return err
-	}
-	fmt.Fprintln(out, "wrote", plot)
-	if distorted {
-		return errors.New("the bots were the bottleneck at the loads with a star; the page is left alone")
 	}
 	return nil
 }
 
-func launchTable(curves []curve) (text string, distorted bool) {
+// launchTable marks a load at which the bots did not keep up with a star.
+func launchTable(curves []curve) string {
 	t := newTable("curve", "load", "playing", "× capacity", "served/s", "ticks", "wait p50, p99", "passed",
 		"longest renewal", "right estimates", "waiting", "failed", "lost matches", "lost seats")
 	for _, c := range curves {
@@ -214,7 +219,7 @@ func launchTable(curves []curve) (text string, distorted bool) {
 			percent := func(name string) string { return fmt.Sprintf("%.1f%%", 100*p[name]) }
 			load := fmt.Sprint(p["load"])
 			if p["distorted"] > 0 {
-				load, distorted = load+"*", true
+				load += "*"
 			}
 			t.add(c.name, load, whole(p["playing"], ""), fmt.Sprintf("%.2f", p["playing"]/c.capacity),
 				number(p["served"]), percent("ticks"), fmt.Sprintf("%.1f, %.1f s", p["wait50"], p["wait99"]),
@@ -223,5 +228,5 @@ func launchTable(curves []curve) (text string, distorted bool) {
 				whole(p["failed"], ""), whole(p["lost"], ""), whole(p["seats"], ""))
 		}
 	}
-	return t.String(), distorted
+	return t.String()
 }

@@ -5,9 +5,6 @@ package main
 import (
 	"bytes"
 	"encoding/xml"
-	"io"
-	"os"
-	"path/filepath"
 	"testing"
 )
 
@@ -23,24 +20,19 @@ func TestParseCurves(t *testing.T) {
 	}
 }
 
-func TestOnlyUndistortedCurvesReachThePage(t *testing.T) {
-	l := &lab{options: options{root: t.TempDir(), curves: "all", loads: allLoads}}
-	page := filepath.Join(l.root, sizingPage)
-	text, err := os.ReadFile("../../cluster/SIZING.md")
-	if err != nil || os.Mkdir(filepath.Dir(page), 0o755) != nil || os.WriteFile(page, text, 0o644) != nil {
-		t.Fatal("cannot copy the page:", err)
+func TestDistortedCurvesAreRefused(t *testing.T) {
+	c := []curve{{name: "test/1", capacity: 40, points: []sample{
+		{"load": 0.5, "playing": 20}, {"load": 10, "playing": 40},
+	}}}
+	if err := checkCurves(c); err != nil {
+		t.Error(err)
 	}
-	for _, distorted := range []float64{1, 0} {
-		err := l.publishCurves([]curve{{name: "test/1", capacity: 40, points: []sample{
-			{"load": 0.5, "playing": 20}, {"load": 10, "playing": 40, "distorted": distorted},
-		}}}, "", io.Discard)
-		text, _ = os.ReadFile(page)
-		if want := distorted == 0; (err == nil) != want || bytes.Contains(text, []byte("40 for test/1")) != want {
-			t.Errorf("distorted %v: %v\n%s", distorted, err, text)
-		}
-	}
-	plot, _ := os.ReadFile(filepath.Join(filepath.Dir(page), launchPlot))
+	plot := drawCurves(c)
 	if err := xml.Unmarshal(plot, new(struct{})); err != nil || !bytes.Contains(plot, []byte("0.0,126.0 230.0,36.0")) {
 		t.Errorf("%v\n%s", err, plot)
+	}
+	c[0].points[1]["distorted"] = 1
+	if checkCurves(c) == nil {
+		t.Error("a point at which the bots were the bottleneck is accepted")
 	}
 }

@@ -1,10 +1,11 @@
 //go:build linux
 
-// Bench measures Overtime and fills the tables of bots/BENCHMARKS.md and README.md. That page describes the method and
-// the settings. Run it with make benchmarks. With make launch-curve, it draws the plot of cluster/SIZING.md.
+// Bench measures Overtime, records the figures in figures.json, and fills bots/BENCHMARKS.md, cluster/SIZING.md and
+// README.md from them. The first of these pages describes the method and the settings. Run it with make benchmarks.
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -21,7 +22,7 @@ import (
 type options struct {
 	root           string // of the checkout
 	rows, base     string
-	tables         string
+	fill           bool
 	rounds         int
 	warmup, window time.Duration
 	loss           bool
@@ -29,14 +30,17 @@ type options struct {
 	stay           time.Duration
 }
 
+// fillsPages reports whether the run measures all that the pages show. Only such a run may change them.
+func (o options) fillsPages() bool { return o.rows == "" && o.base == "" && o.curves == "" }
+
 func main() {
 	var o options
 	flag.StringVar(&o.root, "root", "..", "the checkout to measure")
 	flag.StringVar(&o.rows, "rows", "", "comma-separated rows or groups to measure; the pages are then left alone")
-	flag.StringVar(&o.tables, "tables", "", "comma-separated tables to measure and fill; the others are left alone")
+	flag.BoolVar(&o.fill, "fill", false, "measure nothing, and fill the pages from the recorded figures")
 	flag.StringVar(&o.base, "base", "", "a commit or the folder of a checkout to compare with")
 	flag.IntVar(&o.rounds, "rounds", 3, "how often to measure each row")
-	flag.DurationVar(&o.warmup, "warmup", 15*time.Second, "time from the last join to the measurement")
+	flag.DurationVar(&o.warmup, "warmup", 10*time.Second, "time from the last join to the measurement")
 	flag.DurationVar(&o.window, "window", 5*time.Second, "length of one measurement")
 	flag.BoolVar(&o.loss, "loss", false, "also measure packet loss, which needs root")
 	flag.StringVar(&o.curves, "curves", "", "comma-separated launch curves to measure instead of rows, or all")
@@ -52,8 +56,14 @@ func main() {
 }
 
 func run(ctx context.Context, o options, out, progress io.Writer) error {
-	if o.rounds < 1 || o.window <= 0 {
-		return fmt.Errorf("rounds (%d) and window (%v) must be above 0", o.rounds, o.window)
+	if o.rounds < 1 || o.window <= 0 || o.stay <= 0 {
+		return fmt.Errorf("rounds (%d), window (%v) and stay (%v) must be above 0", o.rounds, o.window, o.stay)
+	}
+	if _, _, err := parseCurves(cmp.Or(o.curves, shownCurve), o.loads); err != nil {
+		return err
+	}
+	if o.fill {
+		return fillPages(o.root)
 	}
 	rows, err := selectRows(o)
 	if err != nil {
@@ -88,15 +98,21 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 		fmt.Fprint(out, summary(rows, sides[0].results))
 	}
 	if l.lossOutput != "" {
-		fmt.Fprintf(out, "\n%s\n%s", l.lossOutput, lossTable(l.lossOutput, sides[0].results["loss"]))
-	}
-	if o.base == "" && o.rows == "" {
-		if err := fillPages(o.root, sections(about, l.lossOutput, sides[0].results), words(o.tables)...); err != nil {
-			return err
-		}
-		fmt.Fprintf(out, "\nwrote %s and %s\n", benchmarksPage, readmePage)
+		fmt.Fprintf(out, "\n%s\n%s", l.lossOutput, lossTable(l.lossOutput))
 	}
 	var missing []error
+	if o.fillsPages() {
+		f := figures{About: about, Rows: sides[0].results.samples(), Loss: l.lossOutput}
+		f.Crowd, err = l.pageCurve(ctx, sides, progress)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		missing = append(missing, err)
+		if err := f.publish(o.root); err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "\nwrote %s and the pages\n", figuresFile)
+	}
 	for _, s := range sides {
 		for _, r := range rows {
 			if err := s.results[r.name].failure(); err != nil {

@@ -3,42 +3,121 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 )
 
 const (
+	figuresFile    = ".ci/bench/figures.json"
 	benchmarksPage = "bots/BENCHMARKS.md"
+	sizingPage     = "cluster/SIZING.md"
 	readmePage     = "README.md"
+	plotFile       = "cluster/" + launchPlot
 )
+
+var pages = []string{benchmarksPage, sizingPage, readmePage}
 
 // generated matches a part of a page that this program owns. Everything else on the pages is written by hand.
 var generated = regexp.MustCompile(`(?s)<!-- make benchmarks: (\w+) -->.*?<!-- end -->`)
 
-// fillPages replaces the generated parts of both pages. It writes nothing unless pages and sections fit together.
-// If only some tables are named, each gets the description of the run, since the one at the top is about the others.
-func fillPages(root string, sections map[string]string, only ...string) error {
-	filled, used := map[string]string{}, map[string]bool{}
-	for _, name := range []string{benchmarksPage, readmePage} {
+// figures are the measurements of one run. All generated parts of the pages follow from them.
+type figures struct {
+	About string              // the date, the machine and the times
+	Rows  map[string][]sample // by name, with a sample for each round
+	Loss  string              // what .ci/loss/run has printed
+	Crowd crowdFigures
+}
+
+// crowdFigures describe the launch curve.
+type crowdFigures struct {
+	Stay     float64 // seconds
+	Capacity float64 // players at once
+	Points   []sample
+}
+
+func readFigures(root string) (f figures, err error) {
+	text, err := os.ReadFile(filepath.Join(root, figuresFile))
+	if err != nil {
+		return f, err
+	}
+	err = json.Unmarshal(text, &f)
+	return f, err
+}
+
+// publish records the figures, and fills the pages from the record.
+func (f figures) publish(root string) error {
+	text, err := json.Marshal(f)
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(root, figuresFile)
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
+	if err := os.WriteFile(file, append(text, '\n'), 0o644); err != nil {
+		return err
+	}
+	return fillPages(root)
+}
+
+// sections returns the generated parts of the pages, by name.
+func (f figures) sections() map[string]string {
+	all := results{}
+	for name, samples := range f.Rows {
+		all[name] = &result{samples: samples}
+	}
+	return map[string]string{
+		"run":       f.About + "\n",
+		"headline":  headlineTable(all),
+		"games":     gamesTable(all),
+		"arena":     arenaTable(all),
+		"world":     worldTable(all),
+		"idle":      idleTable(all["idle/3"]),
+		"clients":   clientTable(all),
+		"failover":  failoverTable(all),
+		"hits":      hitsTable(all["hits"]),
+		"loss":      lossTable(f.Loss),
+		"perplayer": perPlayerTable(all),
+		"teams":     machinesTable(costOf(all, teamsRow)),
+		"duels":     machinesTable(costOf(all, duelsRow)),
+		"kinds":     kindsTable(all),
+		"crowd":     f.Crowd.section(),
+	}
+}
+
+func (c crowdFigures) section() string {
+	if len(c.Points) == 0 {
+		return "This run did not measure a crowd.\n"
+	}
+	return fmt.Sprintf("![Players served, ticks run and waits, by load](%s)\n\n"+
+		"The capacity was %.0f players, each of whom stayed for %g s. "+
+		"A point is one measurement of %g s, after a warm-up of %g s.\n",
+		launchPlot, c.Capacity, c.Stay, 3*c.Stay, 2*c.Stay)
+}
+
+// fillPages replaces the generated parts of the pages. It writes nothing unless pages and sections fit together.
+func fillPages(root string) error {
+	f, err := readFigures(root)
+	if err != nil {
+		return err
+	}
+	sections := f.sections()
+	files, used := map[string]string{}, map[string]bool{}
+	for _, name := range pages {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		if err != nil {
 			return err
 		}
-		filled[name] = generated.ReplaceAllStringFunc(string(text), func(part string) string {
+		files[name] = generated.ReplaceAllStringFunc(string(text), func(part string) string {
 			section := generated.FindStringSubmatch(part)[1]
-			if used[section] = true; sections[section] == "" {
+			used[section] = true
+			if sections[section] == "" {
 				err = fmt.Errorf("%s has a marker for %q, which is no section", name, section)
 			}
-			content := sections[section]
-			if len(only) > 0 && !slices.Contains(only, section) {
-				return part
-			} else if len(only) > 0 && name == benchmarksPage {
-				content += "\n" + sections["run"]
-			}
-			return fmt.Sprintf("<!-- make benchmarks: %s -->\n\n%s\n<!-- end -->", section, content)
+			return fmt.Sprintf("<!-- make benchmarks: %s -->\n\n%s\n<!-- end -->", section, sections[section])
 		})
 		if err != nil {
 			return err
@@ -46,10 +125,14 @@ func fillPages(root string, sections map[string]string, only ...string) error {
 	}
 	for section := range sections {
 		if !used[section] {
-			return fmt.Errorf("%s has no marker for the section %q", benchmarksPage, section)
+			return fmt.Errorf("no page has a marker for the section %q", section)
 		}
 	}
-	for name, text := range filled {
+	if len(f.Crowd.Points) > 0 {
+		shown := curve{name: "a light game on three nodes", capacity: f.Crowd.Capacity, points: f.Crowd.Points}
+		files[plotFile] = string(drawCurves([]curve{shown}))
+	}
+	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(root, name), []byte(text), 0o644); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -28,6 +29,17 @@ func (s sample) String() string {
 		parts = append(parts, name+"="+number(s[name]))
 	}
 	return strings.Join(parts, " ")
+}
+
+// rounded returns the finite figures of a sample, with four significant digits.
+func (s sample) rounded() sample {
+	short := sample{}
+	for name, v := range s {
+		if !math.IsNaN(v) && !math.IsInf(v, 0) {
+			short[name], _ = strconv.ParseFloat(strconv.FormatFloat(v, 'g', 4, 64), 64) // it has just been formatted
+		}
+	}
+	return short
 }
 
 // result holds the measurements of one row. With an error, it has no figures.
@@ -68,6 +80,21 @@ func (r *result) median(figure string) float64 {
 
 // results are indexed by the name of the row.
 type results map[string]*result
+
+// samples returns the measurements of the rows that have not failed, with four significant digits. It leaves out
+// figures that the machine does not count.
+func (all results) samples() map[string][]sample {
+	rows := map[string][]sample{}
+	for name, r := range all {
+		if r.err != nil {
+			continue
+		}
+		for _, s := range r.samples {
+			rows[name] = append(rows[name], s.rounded())
+		}
+	}
+	return rows
+}
 
 // side is a checkout that is measured.
 type side struct {

@@ -4,9 +4,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"runtime"
 	"slices"
@@ -24,22 +22,28 @@ type row struct {
 	test     goTest
 }
 
-// standardRows are what the page shows, besides the baselines that the arena's rows bring along.
-var standardRows = slices.Concat(gameRows(), tickRows(), []string{
-	"arena/30x16/1", "arena/30x16/3", "arena/30x16/tls", "arena/50x16/1", "arena/150x2/1", "arena/150x2/3",
-	"arena/1x1000/1",
+// The two rows from which cluster/SIZING.md is computed.
+const (
+	teamsRow = "arena/30x16/3/tls"
+	duelsRow = "arena/100x2/3/tls"
+)
+
+var arenaRows = []string{
+	"arena/30x16/1", "arena/30x16/3", teamsRow, "arena/100x2/1", "arena/100x2/3", duelsRow, "arena/1x1000/1",
+}
+
+// pageRows are what the pages show.
+var pageRows = slices.Concat(gameRows(), arenaRows, shownWorldRows(), []string{
+	"idle/3", "failover/kill", "failover/stop", webClientRow, goClientRow, "hits",
+})
+
+// standardRows are all rows that have a name of their own. Those that no page shows help to judge a change.
+var standardRows = slices.Concat(pageRows, tickRows(), worldRows(), coresRows(), []string{
+	"idle/1", "matchmaking/3",
 	"state/1kB/json/1", "state/1kB/json/3", "state/1kB/binary/1", "state/1kB/binary/3",
 	"state/10kB/json/1", "state/10kB/json/3", "state/10kB/binary/1", "state/10kB/binary/3",
 	"state/100kB/json/1", "state/100kB/json/3", "state/100kB/binary/1", "state/100kB/binary/3",
-	"world/20k/1", "world/20k/3",
-	"world/tiles/1", "world/tiles/3", "world/near/1", "world/near/3", "world/churn/1", "world/churn/3",
-	"world/near-collection/1", "world/near-collection/3", "world/churn-collection/1", "world/churn-collection/3",
-	"world/map/1", "world/map/3", "world/rows/1", "world/rows/3",
-	webClientRow, goClientRow,
-	"idle/1", "idle/3",
-	"failover/kill", "failover/stop", "matchmaking/3",
-	"micro/tick", "micro/connection", "micro/interest", "micro/hits", "micro/structs",
-}, coresRows())
+})
 
 // lightFrom is the number of arena players whose bots would cause gaps of their own if all decoded their frames.
 const lightFrom = 800
@@ -47,25 +51,19 @@ const lightFrom = 800
 // keyRows are compared with a base by default: those where the fixed cost of a match matters most.
 const keyRows = "tick/duels,tick/20k/3,arena/30x16/3,idle/3"
 
-// tableRows are the rows of the tables that can be filled on their own.
-var tableRows = map[string]string{
-	"tick": "tick", "arena": "arena", "cores": "cores", "state": "state", "world": "world", "idle": "idle",
-	"games": "games", "headline": "arena/30x16/1,arena/30x16/3,failover/kill",
-}
-
 // tickLoad is the workload of the rows tick/NAME/NODES. Its game is world-WORLD of subject/world.go.
 type tickLoad struct {
-	name, world, objects string
-	matches, players     int
+	name, world      string
+	matches, players int
 }
 
 var tickLoads = []tickLoad{
-	{"teams", "empty", "none", 30, 16},
-	{"duels", "empty", "none", 150, 2},
-	{"2k", "2k", "2,000 in a slice", 45, 4},
-	{"2k-collection", "2k-collection", "2,000 in a collection", 45, 4},
-	{"20k", "20k", "20,000 in a slice", 20, 4},
-	{"20k-collection", "20k-collection", "20,000 in a collection", 20, 4},
+	{"teams", "empty", 30, 16},
+	{"duels", "empty", 150, 2},
+	{"2k", "2k", 45, 4},
+	{"2k-collection", "2k-collection", 45, 4},
+	{"20k", "20k", 20, 4},
+	{"20k-collection", "20k-collection", 20, 4},
 }
 
 func tickRows() (names []string) {
@@ -77,31 +75,54 @@ func tickRows() (names []string) {
 
 // world is a game with a large visible state; see subject/world.go.
 type world struct {
-	name, content    string
+	name             string
 	matches, players int
+	content          string // how the page describes it; "" if the page leaves it out
 }
 
 var worlds = []world{
-	{"20k", "20,000 objects", 20, 4},
-	{"tiles", "256 × 256 tiles", 30, 4},
-	{"near", "20,000 objects, `near`", 10, 16},
-	{"near-collection", "20,000 in a collection, `near`", 10, 16},
-	{"churn", "20,000 objects that come and go", 12, 4},
-	{"churn-collection", "20,000 in a collection that come and go", 12, 4},
-	{"map", "2,000 objects in a Go map", 12, 4},
-	{"rows", "20,000 objects, on rows", 7, 4},
+	{"20k", 20, 4, "20,000 objects in a slice"},
+	{"20k-collection", 20, 4, "20,000 objects in a collection"},
+	{"churn-collection", 12, 4, "20,000 objects in a collection that come and go"},
+	{"near-collection", 10, 16, "20,000 objects in a collection, with `near`"},
+	{"tiles", 30, 4, "256 × 256 tiles"},
+	{"near", 10, 16, ""},
+	{"churn", 12, 4, ""},
+	{"map", 12, 4, ""},
+	{"rows", 7, 4, ""},
+}
+
+// row returns the name of the world's row on three nodes.
+func (w world) row() string { return "world/" + w.name + "/3" }
+
+func worldRows() (names []string) {
+	for _, w := range worlds {
+		names = append(names, "world/"+w.name+"/1", w.row())
+	}
+	return names
+}
+
+func shownWorlds() []world {
+	return slices.DeleteFunc(slices.Clone(worlds), func(w world) bool { return w.content == "" })
+}
+
+func shownWorldRows() (names []string) {
+	for _, w := range shownWorlds() {
+		names = append(names, w.row())
+	}
+	return names
 }
 
 var (
 	tickRow  = regexp.MustCompile(`^tick/([\w-]+)/([1-9])$`)
 	worldRow = regexp.MustCompile(`^world/([\w-]+)/([1-9])$`)
-	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9]|tls)$`)
+	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9])(/tls)?$`)
 	stateRow = regexp.MustCompile(`^state/(1|10|100)kB/(json|binary)/([1-9])$`)
 	coresRow = regexp.MustCompile(`^cores/([1-9]\d{0,3})/([1-9])$`)
 	otherRow = regexp.MustCompile(`^(idle|matchmaking)/([1-9])$`)
 )
 
-// parseRow returns the row that a name describes. The last part of a workload's name is the number of nodes.
+// parseRow returns the row that a name describes. A workload's name ends with the number of nodes.
 func parseRow(name string) (r row, ok bool) {
 	count := func(s string) int {
 		n, _ := strconv.Atoi(s)
@@ -113,7 +134,7 @@ func parseRow(name string) (r row, ok bool) {
 	} else if m := arenaRow.FindStringSubmatch(name); m != nil {
 		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]),
 			nodes: count(m[3])}
-		r.tls = m[3] == "tls"
+		r.tls = m[4] != ""
 		r.light = r.players > 255 || r.matches*r.players >= lightFrom
 	} else if m := coresRow.FindStringSubmatch(name); m != nil && count(m[1]) <= runtime.NumCPU() {
 		r.workload = workload{role: "bots", game: "arena", matches: duelsPerCore * count(m[1]), players: 2,
@@ -166,32 +187,39 @@ func (r row) floorName() string {
 	return fmt.Sprintf("floor/%dx%d", r.matches, r.players)
 }
 
+// size describes a workload's matches for a table.
+func (w workload) size() string {
+	return fmt.Sprintf("%d × %s", w.matches, whole(float64(w.players), ""))
+}
+
+// setup describes the nodes of a workload on one node or three.
+func (w workload) setup() string {
+	text := map[int]string{1: "one node", 3: "three nodes"}[w.nodes]
+	if w.tls {
+		text += ", TLS"
+	}
+	return text
+}
+
 // words splits a list at commas and spaces.
 func words(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
 
 // selectRows returns the rows that the options ask for, each baseline right after the first row that needs it.
+// The pages show no baselines.
 func selectRows(o options) (rows []row, err error) {
-	if o.tables != "" && (o.rows != "" || o.base != "") {
-		return nil, errors.New("tables cannot be combined with rows or a base, which leave the pages alone")
-	}
-	for _, table := range words(o.tables) {
-		if tableRows[table] == "" {
-			return nil, fmt.Errorf("table %q cannot be filled on its own; use one of %v",
-				table, slices.Sorted(maps.Keys(tableRows)))
-		}
-		o.rows += tableRows[table] + ","
-	}
-	names := standardRows
+	names := pageRows
 	if o.base != "" && o.rows == "" {
 		o.rows = keyRows
 	}
-	if o.rows != "" && o.rows != "all" {
+	if o.rows == "all" {
+		names = standardRows
+	} else if o.rows != "" {
 		names = nil
 		for _, word := range words(o.rows) {
 			group := slices.DeleteFunc(slices.Clone(standardRows), func(name string) bool {
 				return !strings.HasPrefix(name, strings.TrimSuffix(word, "/")+"/")
 			})
-			if len(group) == 0 {
+			if _, isRow := parseRow(word); isRow || len(group) == 0 {
 				group = []string{word}
 			}
 			names = append(names, group...)
@@ -213,7 +241,7 @@ func selectRows(o options) (rows []row, err error) {
 			continue
 		}
 		add(r)
-		if r.floorName() != "" {
+		if r.floorName() != "" && !o.fillsPages() {
 			add(row{name: r.floorName(), measure: floor(r)})
 		}
 	}

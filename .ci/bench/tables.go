@@ -119,102 +119,31 @@ func comparison(rows []row, current, base results) string {
 	return t.String() + clientComparison(current, base)
 }
 
-// sections returns the generated parts of the pages, by name.
-func sections(about, loss string, all results) map[string]string {
-	return map[string]string{
-		"run":         about + "\n",
-		"games":       gamesTable(all),
-		"tick":        tickTable(all),
-		"arena":       arenaTable(all),
-		"cores":       coresTable(all),
-		"state":       stateTable(all),
-		"world":       worldTable(all),
-		"clients":     clientTable(all),
-		"idle":        idleTable(all),
-		"failover":    failoverTable(all),
-		"matchmaking": matchmakingTable(all["matchmaking/3"]),
-		"hits":        hitsTable(all["micro/hits"]),
-		"loss":        lossTable(loss, all["loss"]),
-		"micro":       microTable(all),
-		"structs":     structsTable(all["micro/structs"]),
-		"headline":    headlineTable(all),
-	}
-}
-
-func tickTable(all results) string {
-	t := newTable("matches × players", "resting objects", "nodes", "server core", "CPU, µs", "system calls", "wake-ups",
-		"allocations", "bytes read")
-	for _, load := range tickLoads {
-		for _, nodes := range []string{"1", "3"} {
-			got := all["tick/"+load.name+"/"+nodes]
-			cells := []string{
-				fmt.Sprintf("%d × %d", load.matches, load.players), load.objects, nodes,
-				whole(100*got.median("cores"), "%"), got.cpu(float64(load.players) / arenaHz),
-			}
-			for _, count := range counts {
-				cells = append(cells, number(got.median(count)))
-			}
-			t.add(cells...)
-		}
-	}
-	return t.String()
-}
-
 func arenaTable(all results) string {
-	t := newTable("matches × players", "nodes", "CPU per player, µs/s", "range", "× baseline", "server core",
-		"frames/s", "gap p99", "traffic, B/s")
-	for _, name := range standardRows {
+	t := newTable("matches × players", "setup", "CPU per player, µs/s", "range", "server core", "gap p99",
+		"to a player, B/s")
+	for _, name := range arenaRows {
 		r, _ := parseRow(name)
-		if r.floorName() == "" {
-			continue
-		}
-		got, floor, nodes := all[name], all[r.floorName()], fmt.Sprint(r.nodes)
-		if r.tls {
-			nodes += ", with TLS"
-		}
-		t.add(fmt.Sprintf("%d × %s", r.matches, whole(float64(r.players), "")), nodes, got.cpu(1), got.cpuRange(),
-			floor.or(number(got.median("cpu")/floor.median("cpu"))), whole(100*got.median("cores"), "%"),
-			number(got.median("frames")), whole(got.median("gap"), " ms"), whole(got.median("bytes"), ""))
-	}
-	return t.String()
-}
-
-func stateTable(all results) string {
-	t := newTable("state", "matches", "`SaveJSON`, 1 node", "`structs.Save`, 1 node", "`SaveJSON`, 3 nodes",
-		"`structs.Save`, 3 nodes")
-	for _, kB := range []string{"1", "10", "100"} {
-		r, _ := parseRow("state/" + kB + "kB/json/1")
-		cells := []string{kB + " kB", fmt.Sprint(r.matches)}
-		for _, way := range []string{"json/1", "binary/1", "json/3", "binary/3"} {
-			cells = append(cells, all["state/"+kB+"kB/"+way].cpu(float64(r.players)/1000))
-		}
-		t.add(cells...)
+		got := all[name]
+		t.add(r.size(), r.setup(), got.cpu(1), got.cpuRange(), whole(100*got.median("cores"), "%"),
+			whole(got.median("gap"), " ms"), whole(got.median("bytes"), ""))
 	}
 	return t.String()
 }
 
 func worldTable(all results) string {
-	t := newTable("world", "matches × players", "nodes", "CPU per player, µs/s", "traffic, B/s", "bot, µs per frame",
-		"join", "join, kB", "longest gap during joins")
-	for _, w := range worlds {
-		for _, nodes := range []string{"1", "3"} {
-			got := all["world/"+w.name+"/"+nodes]
-			t.add(w.content, fmt.Sprintf("%d × %d", w.matches, w.players), nodes, got.cpu(1),
-				whole(got.median("bytes"), ""), number(got.median("frame")), whole(got.median("join"), " ms"),
-				number(got.median("joinbytes")/1000), whole(got.median("joingap"), " ms"))
-		}
+	t := newTable("state", "matches × players", "CPU per player, µs/s", "range", "to a player, B/s", "join", "join, kB")
+	for _, w := range shownWorlds() {
+		got := all[w.row()]
+		t.add(w.content, fmt.Sprintf("%d × %d", w.matches, w.players), got.cpu(1), got.cpuRange(),
+			whole(got.median("bytes"), ""), whole(got.median("join"), " ms"), number(got.median("joinbytes")/1000))
 	}
 	return t.String()
 }
 
-func idleTable(all results) string {
-	t := newTable("nodes", "CPU per player, µs/s", "range", "frames/s", "messages/s", "traffic, B/s",
-		"client CPU, µs/s")
-	for _, nodes := range []string{"1", "3"} {
-		got := all["idle/"+nodes]
-		t.add(nodes, got.cpu(1), got.cpuRange(), number(got.median("frames")), number(got.median("messages")),
-			number(got.median("bytes")), number(got.median("client")))
-	}
+func idleTable(got *result) string {
+	t := newTable("CPU per player, µs/s", "range", "frames/s", "to a player, B/s")
+	t.add(got.cpu(1), got.cpuRange(), number(got.median("frames")), number(got.median("bytes")))
 	return t.String()
 }
 
@@ -228,12 +157,6 @@ func failoverTable(all results) string {
 	return t.String()
 }
 
-func matchmakingTable(got *result) string {
-	t := newTable("median wait", "wait p99", "mean skill difference between teams")
-	t.add(got.or(number(got.median("wait50"))+" s"), number(got.median("wait99"))+" s", number(got.median("uneven")))
-	return t.String()
-}
-
 func hitsTable(got *result) string {
 	t := newTable("round trip", "100 ms", "150 ms", "250 ms", "100 ms, without lag compensation")
 	t.add("hits", got.or(whole(got.median("100"), "%")), whole(got.median("150"), "%"), whole(got.median("250"), "%"),
@@ -242,40 +165,15 @@ func hitsTable(got *result) string {
 }
 
 // lossTable takes the most telling columns from the output of .ci/loss/run.
-func lossTable(output string, got *result) string {
+func lossTable(output string) string {
 	rows := lossRows(output)
-	switch {
-	case got.failure() != nil:
-		return "The packet loss measurement of this run was discarded.\n"
-	case len(rows) == 0:
+	if len(rows) == 0 {
 		return "This run did not measure packet loss.\n"
 	}
 	t := newTable("client", "round trip, ms", "loss, %", "outages, ms", "limit, kbit/s", "age p99, ms",
 		"freezes a minute")
 	for _, r := range rows {
 		t.add(r["client"], r["rtt"], r["loss"], r["burst"], r["kbit"], r["age99"], r["freezes"])
-	}
-	return t.String()
-}
-
-func microTable(all results) string {
-	t := newTable("what", "result")
-	tick, connection, interest := all["micro/tick"], all["micro/connection"], all["micro/interest"]
-	t.add("one tick of 16 players: game logic, hash, encoding, compression and write",
-		tick.or(number(tick.median("ns")/1000)+" µs, "+whole(tick.median("allocs"), " allocations")))
-	t.add("resident memory of an idle connection, with 4,000 of them",
-		connection.or(number(connection.median("kib"))+" KiB"))
-	t.add("traffic with interest management: 16 players among 600 resting objects",
-		interest.or(whole(interest.median("bytes"), " B/s per player")))
-	return t.String()
-}
-
-func structsTable(got *result) string {
-	t := newTable("game", "tick with rows", "tick with structs", "frame with rows", "frame with structs")
-	for _, game := range []string{"tag", "sketch"} {
-		tick := func(way string) string { return number(got.median(game+"/"+way+"/ns")/1000) + " µs" }
-		frame := func(way string) string { return number(got.median(game+"/"+way+"/bytes")) + " B" }
-		t.add(game, got.or(tick("rows")), tick("structs"), frame("rows"), frame("structs"))
 	}
 	return t.String()
 }

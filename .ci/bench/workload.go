@@ -57,6 +57,7 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	if err != nil {
 		return nil, err
 	}
+	empty := residentBytes(servers)
 	program := l.bots
 	if w.role == "idle" || w.template { // the cost of an idle match depends on the client; a template has its bots
 		program = w.subject(s)
@@ -96,6 +97,8 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	if before["overtime_overloaded"]+after["overtime_overloaded"] > 0 {
 		got["overloaded"] = 1
 	}
+	got["nodememory"] = empty / float64(w.nodes)
+	got["memory"] = (residentBytes(servers) - empty) / float64(w.matches*w.players)
 	addTimes(got, before, after)
 	addBytes(got, before, after, float64(w.matches)*time.Since(scraped).Seconds())
 	if w.role == "bots" { // idle matches leave ticks out

@@ -21,7 +21,11 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// These benchmarks run nodes on loopback, with the PostgreSQL of .ci/postgres. bots/BENCHMARKS.md has their commands.
+// These benchmarks run nodes on loopback, with the PostgreSQL of .ci/postgres, whose CPU time is not counted:
+//
+//	.ci/postgres go test PACKAGE -run '^$' -bench '^Benchmark(Checkpoint|Transfer)$' -benchtime 32x
+//	.ci/postgres go test PACKAGE -run '^$' -bench SleepingWorlds -benchtime 50x
+//	.ci/postgres go test PACKAGE -run '^$' -bench DatabaseLog -benchtime 300x
 
 const plazaTick = time.Second / game.DefaultHz
 

@@ -492,6 +492,7 @@ var rules = map[string]rule{
 		modules: []string{sqlite, pgx}},
 	"game/level": {own: []string{"game"}, not: remote},
 
+	"cmd/overtime/internal/guess":          {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop",
@@ -570,6 +571,31 @@ func TestImportsPointOneWay(t *testing.T) {
 			}
 			if why := r.refuses(imp, s.test || r.rig); why != "" {
 				t.Errorf("%s imports %s: %s", s.path, imp, why)
+			}
+		}
+	}
+}
+
+// layers are the folders of cluster/internal, from the bottom up.
+var layers = []string{"base", "nodes", "matches", "storage", "players", "tools", "testing"}
+
+func TestLayersImportDownwards(t *testing.T) {
+	const internal = "cluster/internal/"
+	layerOf := func(pkg string) int {
+		return slices.IndexFunc(layers, func(l string) bool { return strings.HasPrefix(pkg, internal+l+"/") })
+	}
+	for pkg, r := range rules {
+		own := layerOf(pkg)
+		if own < 0 && strings.HasPrefix(pkg, internal) {
+			t.Errorf("%s is in none of the layers %v", pkg, layers)
+		}
+		for _, imp := range r.own {
+			other := layerOf(imp)
+			if own >= 0 && other > own {
+				t.Errorf("%s may import %s, which is in a higher layer", pkg, imp)
+			}
+			if other == len(layers)-1 && own != other && !r.rig {
+				t.Errorf("%s may import %s, which is only for tests", pkg, imp)
 			}
 		}
 	}

@@ -149,7 +149,7 @@ type Config struct {
 	Players string
 
 	// UnpolledTickets lets a player's ticket be matched for 40 s after its creation or last poll, as scripts need that
-	// drive several players in turn. Real players then get opponents who have gone offline. See PLAYER_API.md.
+	// drive several players in turn. Real players then get opponents who have gone offline. See ROOMS_REFERENCE.md.
 	UnpolledTickets bool
 
 	// SignIn holds additional sign-in providers, by name.

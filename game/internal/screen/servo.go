@@ -6,7 +6,8 @@ import "math"
 // been too slow for some seconds of patience.
 type slew struct{ slow, patience float64 }
 
-// Screens run up to a quarter faster or slower when the jitter has changed, and hardly drift otherwise.
+// Screens run up to a quarter faster or slower when the jitter has changed, and hardly drift otherwise. So the clock
+// runs 2 to 4% faster or slower while the claims keep differing from it, and 50% if it still does not catch up.
 var steadySlew, unsteadySlew = slew{0.02, 0.4}, slew{0.04, 0.09}
 
 const (

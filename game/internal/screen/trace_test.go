@@ -12,6 +12,7 @@ import (
 
 // The traces are what a server got from real clients without redundant connections. A line is a sample: the ticks
 // since the last one arrived; its Tick, Ack and Seen relative to its arrival; its Frac and Buttons.
+// To take another, let a client play for a minute or two through a line of package bots/relay, on an idle machine.
 func TestRealClientsHit(t *testing.T) {
 	for _, c := range []struct {
 		name       string

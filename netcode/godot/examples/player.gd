@@ -1,5 +1,23 @@
 extends Node
-## Sign-in, leaderboards and reports, as the manual shows them.
+## Rooms, the line, sign-in, leaderboards and reports, as the manual shows them.
+
+
+func play_with_friends(game: OvertimeMatch, url: String, code := "") -> void: # game is a node in your scene
+	var server := game.server_at(url)
+	var place: OvertimePlace
+	if code:
+		place = await server.join_code(code)
+	else:
+		place = await server.create_room()
+	print(place.error.text if place.error else "Room code: " + place.code)
+	game.play_at(place)
+
+
+func play_when_there_is_room(game: OvertimeMatch, server: OvertimeServer) -> void:
+	var show_wait := func(status: OvertimeQueueStatus) -> void: print(status.summary)
+	server.queue_status_changed.connect(show_wait)
+	game.play_at(await server.enter())
+	server.queue_status_changed.disconnect(show_wait)
 
 
 func sign_in(server: OvertimeServer, id_token: String) -> void:

@@ -1,5 +1,18 @@
-// Sign-in, leaderboards and reports, as the manual shows them. In your project, import from 'overtime-client'.
-import { type Member, type Server, ServerError } from '../src/index.js';
+// Rooms, the line, sign-in, leaderboards and reports, as the manual shows them. In your project, import from
+// 'overtime-client'.
+import { type Client, connect, describeWait, type Member, Server, ServerError } from '../src/index.js';
+
+export async function playWithFriends(url: string, code?: string): Promise<Client> {
+  const server = new Server(url);
+  const place = await (code ? server.join({ code }) : server.createRoom());
+  console.log(`Room code: ${place.code}`);
+  return connect(place);
+}
+
+export async function playWhenThereIsRoom(server: Server, signal: AbortSignal): Promise<Client> {
+  const place = await server.enter({ signal, onStatus: (status) => console.log(describeWait(status)) });
+  return connect(place);
+}
 
 export async function signIn(server: Server, idToken: string): Promise<void> {
   try {

@@ -10,7 +10,7 @@ import (
 // last of a class. Call it after Measure. The result must not be changed.
 func (l *Ledger) Surplus(n *Node) map[string]bool {
 	share := ceilingShare
-	if len(l.surplus) > 0 { // they cost less as they lose players, which must not open them again
+	if len(l.surplus) > 0 { // they cost less as they lose players, which must not open them again: wait for about 93%
 		share = (targetShare + ceilingShare) / 2
 	}
 	limit, least := l.limit(n, share, Owed)

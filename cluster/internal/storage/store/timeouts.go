@@ -16,8 +16,9 @@ func (c *conn) liftTimeouts(names ...string) {
 	}
 }
 
-// limitBatch returns the statement that keeps one operation of a batch from holding the others up. The timeout for
-// locks is far below the second after which PostgreSQL looks for a deadlock, so it is the batch that gives way.
+// limitBatch returns the statement that keeps one operation of a batch from holding the others up. After either
+// timeout, all queries of the batch are repeated alone. The one for locks is far below the second after which
+// PostgreSQL looks for a deadlock, so it is the batch that gives way.
 //
 // A batch spans many packets, and a session that waits for the rest does not count as idle. So keepalives have to free
 // the locks of a node that has lost its network just then or, behind a pooler, the transaction_timeout of version 17.

@@ -1,12 +1,27 @@
-// Sign-in, leaderboards and reports, as the manual shows them.
+// Rooms, the line, sign-in, leaderboards and reports, as the manual shows them.
 
 #nullable enable
 using System;
+using System.Threading;
 using System.Threading.Tasks;
 using Overtime;
 
 public static class Player
 {
+    public static async Task<Match> PlayWithFriendsAsync(string url, string code = "")
+    {
+        var server = new Server(url); // in Unity: new Server(url, new UnityHttp())
+        Place place = await (code != "" ? server.JoinCodeAsync(code) : server.CreateRoomAsync());
+        Console.WriteLine($"Room code: {place.Code}");
+        return new Match(place); // poll it in every frame; in Unity: gameObject.Connect(place)
+    }
+
+    public static async Task<Match> PlayWhenThereIsRoomAsync(Server server, CancellationToken cancel)
+    {
+        var options = new EnterOptions { OnStatus = status => Console.WriteLine(status.Summary) };
+        return new Match(await server.EnterWithAsync(options, cancel));
+    }
+
     public static async Task SignInAsync(Server server, string idToken)
     {
         try

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// This file is the model of TestSimPlayers: what PLAYER_API.md and its guides promise, without any server.
+// This file is the model of TestSimPlayers: what the manual promises to players, without any server.
 
 const modelRoomSeats = 2
 

@@ -210,7 +210,8 @@ func TestSimQueuedGrantStandsOrFallsWithItsPayment(t *testing.T) {
 	}
 }
 
-// This is a limit that SURVIVAL.md states: "gb" has paid for a grant that fails because of "ga". Nothing is duplicated.
+// This is a limit that game/GRANTS_REFERENCE.md states: "gb" has paid for a grant that fails because of "ga". Nothing
+// is duplicated.
 func TestSimJointGrantFailsWithOnePayer(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		if got := payWithTwoTabs(sim, "joint", []string{"pay", "close1", "close2"}); got != [2]int32{100, 95} {

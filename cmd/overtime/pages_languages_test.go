@@ -10,8 +10,8 @@ import (
 
 // clientGuides are the guides to something that a client does.
 var clientGuides = []string{
-	"cluster/LEADERBOARDS.md", "cluster/REPORTS.md", "cluster/ROOMS.md", "cluster/SIGNIN.md", "game/COMMANDS.md",
-	"game/WORLDS.md",
+	"cluster/LEADERBOARDS.md", "cluster/LINE.md", "cluster/RATINGS.md", "cluster/REPORTS.md", "cluster/ROOMS.md",
+	"cluster/SIGNIN.md", "game/COMMANDS.md", "game/WORLDS.md",
 }
 
 // labelledBlock is the pattern of one tab on the site; see .ci/site/.vitepress/tabs.ts.

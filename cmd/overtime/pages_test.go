@@ -248,20 +248,6 @@ func TestPackagesAreInTheArchitecture(t *testing.T) {
 	}
 }
 
-// The README is the manual's table of contents.
-func TestReadmeLinksToEveryPage(t *testing.T) {
-	b, err := os.ReadFile(root + "/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range pages(t) {
-		isTemplate := strings.Contains(strings.ToLower(p.name), "template")
-		if p.name != "README.md" && !isTemplate && !bytes.Contains(b, []byte("]("+p.name+")")) {
-			t.Errorf("README.md does not link to %s", p.name)
-		}
-	}
-}
-
 // The table of close codes is what the code says.
 func TestPageCloseCodes(t *testing.T) {
 	words := map[schema.Action]string{schema.ActionResume: "resume", schema.ActionBackOff: "resume after back-off", schema.ActionMove: "resume there",

@@ -4,7 +4,7 @@ import { renderMermaidSVG } from 'beautiful-mermaid';
 import { defineConfig, type MarkdownRenderer } from 'vitepress';
 import llms from 'vitepress-plugin-llms';
 import { checkLinks } from './links';
-import { contents, copyPages, REPOSITORY, siteName } from './pages';
+import { contents, copyPages, MANUAL, REPOSITORY, siteName } from './pages';
 import { indexOptions, rankInSearchBox } from './search/build';
 import { checkSearch } from './search/check';
 import { languageTabs } from './tabs';
@@ -60,6 +60,7 @@ export default defineConfig({
     sidebar,
     nav: [
       { text: 'Tutorial', link: route('game/TUTORIAL.md') },
+      { text: 'Manual', link: route(MANUAL) },
       { text: 'Go reference', link: 'https://pkg.go.dev/github.com/overtime-server/overtime' },
       { text: 'Changelog', link: route('.github/CHANGELOG.md') },
       { text: 'GitHub', link: REPOSITORY },
@@ -75,7 +76,7 @@ export default defineConfig({
     plugins: [
       rankInSearchBox,
       llms({
-        sidebar: sidebar.map((part) => ({ ...part, items: part.items.filter(({ link }) => !link.includes('#')) })),
+        sidebar,
         excludeIndexPage: false,
         injectLLMHint: false,
       }),

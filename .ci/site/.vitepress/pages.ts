@@ -1,24 +1,35 @@
-// Copies the manual into the site's source folder. The table of contents in README.md says which pages there are.
+// Copies the manual into the site's source folder. Its index says which pages there are.
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { posix as path } from 'node:path';
 
 export const REPOSITORY = 'https://github.com/overtime-server/overtime';
 
-/** One row of the README's table of contents. Its files are relative to the repository, and may have a fragment. */
+/** The manual's index. */
+export const MANUAL = '.github/MANUAL.md';
+
+/** One section of the index. Its files are relative to the repository. */
 export interface Part {
   title: string;
-  links: { text: string; file: string }[];
+  links: { text: string; file: string; isReference: boolean }[];
 }
 
-/** Returns the table of contents of README.md. */
+/** Returns the pages of the index, each once. A part has its guides first, and then the references beside them. */
 export function contents(root: string): Part[] {
-  const table = /^## Manual\n([^]*?)^## /m.exec(readFileSync(path.join(root, 'README.md'), 'utf8'))?.[1] ?? '';
-  const parts = [...table.matchAll(/^\| ([^|]+) \| (\[.*) \|$/gm)].map(([, title = '', cell = '']) => ({
-    title,
-    links: [...cell.matchAll(/\[([^\]]+)\]\(([^)]+)\)/g)].map(([, text = '', file = '']) => ({ text, file })),
-  }));
-  if (parts.length === 0) throw new Error('README.md has no table of pages under "## Manual"');
-  return parts;
+  const seen = new Set<string>();
+  const parts = readFileSync(path.join(root, MANUAL), 'utf8').split(/^## /m).slice(1).map((section) => {
+    // A page begins an item of a list, or is a cell of a table, whose last column has the references.
+    const links = [...section.matchAll(/(?:^- |^\d+\. |\| )\[([^\]]+)\]\(([^)#]+)[^)]*\)( \|$)?/gm)]
+      .map(([, text = '', link = '', isLast]) => ({
+        text,
+        file: path.join(path.dirname(MANUAL), link),
+        isReference: isLast !== undefined,
+      }))
+      .sort((a, b) => Number(a.isReference) - Number(b.isReference))
+      .filter(({ file }) => !seen.has(file) && seen.add(file));
+    return { title: section.slice(0, section.indexOf('\n')), links };
+  });
+  if (seen.size === 0) throw new Error(`${MANUAL} lists no pages`);
+  return parts.filter((part) => part.links.length > 0);
 }
 
 /** Returns a page's name in the site: game/STATE.md is game/state.md, and game/README.md is game.md. */
@@ -27,9 +38,9 @@ export function siteName(file: string): string {
   return file.replace(/^\.github\//, '').replace('/README.md', '.md').toLowerCase().replaceAll('_', '-');
 }
 
-/** Writes the README and all pages of its table to the folder out, which is emptied first. */
+/** Writes the README, the index and all its pages to the folder out, which is emptied first. */
 export function copyPages(root: string, out: string, parts: Part[]): void {
-  const files = new Set(['README.md', ...parts.flatMap((part) => part.links.map((l) => l.file.replace(/#.*/, '')))]);
+  const files = new Set(['README.md', MANUAL, ...parts.flatMap((part) => part.links.map((l) => l.file))]);
   rmSync(out, { recursive: true, force: true });
 
   // Pages and images are part of the site. Any other file is linked in the repository.

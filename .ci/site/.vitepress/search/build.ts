@@ -2,13 +2,13 @@
 import { fileURLToPath } from 'node:url';
 import type { Options } from 'minisearch';
 import type { Plugin } from 'vitepress';
-import { type Part, siteName } from '../pages';
+import { MANUAL, type Part, siteName } from '../pages';
 import { INDEX } from './words';
 
 /** Returns the factor of a page's scores: guides come before the reference, and both before all other pages. */
-function weight(part: string, file: string): number {
+function weight(part: string, { file, isReference }: Part['links'][number]): number {
   if (part === 'Contribute' || /(CHANGELOG|BENCHMARKS)\.md$/.test(file)) return 0.6;
-  return part.startsWith('Reference') ? 0.8 : 1;
+  return isReference || part === 'Further reference' || part === 'Write a client' ? 0.8 : 1;
 }
 
 /**
@@ -17,11 +17,10 @@ function weight(part: string, file: string): number {
  */
 export function indexOptions(parts: Part[], base: string): Partial<Options> {
   const pages = new Map<string, Record<string, unknown>>([[base, { source: 'README.md', weight: 1 }]]);
+  const url = (file: string): string => base + siteName(file).replace(/\.md$/, '.html');
+  pages.set(url(MANUAL), { source: MANUAL, weight: 0.3 }); // it names every topic, and answers nothing
   for (const { title, links } of parts) {
-    for (const { file } of links) {
-      const source = file.replace(/#.*/, '');
-      pages.set(base + siteName(source).replace(/\.md$/, '.html'), { source, weight: weight(title, source) });
-    }
+    for (const link of links) pages.set(url(link.file), { source: link.file, weight: weight(title, link) });
   }
   return {
     ...INDEX,

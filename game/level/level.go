@@ -2,7 +2,7 @@ package level
 
 import "slices"
 
-// A Level is what [Load] has read from one file. Matches and bots share it, so do not change it.
+// A Level is what [Load] or [Files.Load] has read from one file. Matches and bots share it, so do not change it.
 type Level struct {
 	// Name is that of its file, without ".txt". It is empty for a file that has not come through [Static].
 	Name string
@@ -16,7 +16,12 @@ type Level struct {
 	Lifts, Doors []Mover             // in the order of the scene
 
 	navigation navigation
+	triangles  int // of all kinds
 }
+
+// Predictable reports whether a prediction module has the memory for the level, which is so up to 400,000 triangles,
+// including those of its navigation mesh. On a larger level, clients play without prediction.
+func (l *Level) Predictable() bool { return l.triangles <= maxPredicted }
 
 // A Marker is a place in the level.
 type Marker struct {

@@ -65,7 +65,10 @@ func TestReleasedFileLoads(t *testing.T) {
 
 func TestEditorsDoNotChangeALevel(t *testing.T) {
 	for _, file := range []string{sample(), string(released)} {
-		for i, saved := range []string{"\ufeff" + file, strings.ReplaceAll(file, "\n", " \r\n"), file + "\n"} {
+		for i, saved := range []string{
+			"\ufeff" + file, strings.ReplaceAll(file, "\n", " \r\n"), file + "\n", strings.ReplaceAll(file, "\n", "\r"),
+			strings.Replace(file, "\n", "\r", 20), strings.ReplaceAll(file, "\n", "\r\r\n"),
+		} {
 			if load(t, saved).Checksum != load(t, file).Checksum {
 				t.Errorf("variant %d has another checksum", i)
 			}
@@ -73,6 +76,25 @@ func TestEditorsDoNotChangeALevel(t *testing.T) {
 	}
 	if load(t, strings.TrimSpace(sample())).Checksum != load(t, sample()).Checksum {
 		t.Error("the last line break changes the checksum")
+	}
+}
+
+func TestCommentMayContainACarriageReturn(t *testing.T) {
+	if l := load(t, "# pasted\rtext\n"+sample()); len(l.Doors) != 1 {
+		t.Errorf("the doors are %v", l.Doors)
+	}
+}
+
+func TestErrorsNameTheLineWithAnyLineEnds(t *testing.T) {
+	for _, end := range []string{"\n", "\r\n", "\r"} {
+		_, err := Load([]byte(strings.Join([]string{"overtime-level 2", "", "v 0 0", "end"}, end)))
+		if err == nil || !strings.Contains(err.Error(), "line 3;") {
+			t.Errorf("%q: %v", end, err)
+		}
+	}
+	_, err := Load([]byte(strings.ReplaceAll(sample(), "\n", " ")))
+	if err == nil || len(err.Error()) > 100 || strings.Contains(err.Error(), "upgrade") {
+		t.Errorf("without line ends: %v", err)
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -21,44 +21,104 @@ const (
 	settingsPrefix = "settings "
 )
 
-// Load returns the levels in a match's static data, which is from [Static], or else the content of one level file.
-// There is at least one. It remembers what it has read, so call it at the start of every round and for every bot.
+// Files are the level files of a match, of which only those that are asked for are parsed. Any goroutine may use them.
+type Files struct {
+	// Names has the levels in the order in which they take turns. There is at least one, and they may repeat. Do not
+	// change it.
+	Names []string
+
+	files []file // in the same order
+	last  atomic.Pointer[Level]
+}
+
+// file is a part of a match's static data.
+type file struct {
+	name string
+	key  []byte // its first line, if it has one, and its content
+	size int    // of that content
+}
+
+// Open returns the files in a match's static data, which is from [Static], or else the content of one level file. It
+// parses none of them, and keeps static, which must not change.
 //
-// It fails if a file is empty, cut off, damaged or of a later format, or if the files are too large for clients. If the
-// match's settings name a level that does not exist, the error wraps [game.ErrSettings].
-func Load(static []byte) ([]*Level, error) {
+// It fails if the files are too large for clients. If the match's settings name a level that does not exist, the error
+// wraps [game.ErrSettings].
+func Open(static []byte) (*Files, error) {
 	if text, ok := bytes.CutPrefix(static, []byte(settingsPrefix)); ok {
 		return nil, settingsError(text)
 	}
 	if text, ok := bytes.CutPrefix(static, []byte(errorPrefix)); ok {
 		return nil, errors.New(string(text))
 	}
-	var levels []*Level
-	for len(static) > 0 || levels == nil {
-		if entry, ok := bytes.CutPrefix(static, []byte(againPrefix)); ok {
-			name, rest, _ := bytes.Cut(entry, []byte("\n"))
-			i := slices.IndexFunc(levels, func(l *Level) bool { return l.Name == string(name) })
-			if i < 0 {
-				return nil, errDamaged
-			}
-			levels, static = append(levels, levels[i]), rest
-			continue
+	all := &Files{}
+	for len(static) > 0 || all.files == nil {
+		f, rest, ok := all.cut(static)
+		if !ok {
+			return nil, errDamaged
 		}
-		name, file, rest := "", static, []byte(nil)
-		if entry, ok := bytes.CutPrefix(static, []byte(filePrefix)); ok {
-			head, body, _ := bytes.Cut(entry, []byte("\n"))
-			length, title, _ := strings.Cut(string(head), " ")
-			n, err := strconv.Atoi(length)
-			if err != nil || n < 0 || n > len(body) {
-				return nil, errDamaged
-			}
-			name, file, rest = title, body[:n], body[n:]
+		all.Names, all.files = append(all.Names, f.name), append(all.files, f)
+		static = rest
+	}
+	return all, nil
+}
+
+// cut returns the first file of some static data, which follows the files so far.
+func (all *Files) cut(static []byte) (f file, rest []byte, ok bool) {
+	if entry, ok := bytes.CutPrefix(static, []byte(againPrefix)); ok {
+		name, rest, _ := bytes.Cut(entry, []byte("\n"))
+		if i := slices.Index(all.Names, string(name)); i >= 0 {
+			return all.files[i], rest, true
 		}
-		l, err := loadFile(static[:len(static)-len(rest)], name, file)
-		if err != nil {
+		return file{}, nil, false
+	}
+	entry, ok := bytes.CutPrefix(static, []byte(filePrefix))
+	if !ok {
+		return file{key: static, size: len(static)}, nil, true
+	}
+	head, body, _ := bytes.Cut(entry, []byte("\n"))
+	length, name, _ := strings.Cut(string(head), " ")
+	n, err := strconv.Atoi(length)
+	if err != nil || n < 0 || n > len(body) {
+		return file{}, nil, false
+	}
+	return file{name, static[:len(static)-len(body)+n], n}, body[n:], true
+}
+
+// Load returns the level of a name. It is fast enough for every tick while the name stays the same.
+//
+// It fails if the name is not in Names, or if the file is empty, cut off, damaged or of a later format. In a prediction
+// module, it also fails for a level that is not [Level.Predictable], and keeps only one large level in memory.
+func (all *Files) Load(name string) (*Level, error) {
+	if l := all.last.Load(); l != nil && l.Name == name {
+		return l, nil
+	}
+	i := slices.Index(all.Names, name)
+	if i < 0 {
+		return nil, errors.New("the match has no level " + strconv.Quote(name))
+	}
+	all.last.Store(nil) // frees its memory for the next one
+	l, err := all.files[i].load(inModule)
+	all.last.Store(l)
+	return l, err
+}
+
+// Load returns all levels in a match's static data, in the order of [Files.Names]. It remembers what it has read, so
+// call it at the start of every round and for every bot. A predicting client should use [Open] instead, because it
+// stands still while it parses.
+//
+// It fails as Open does, or if a file is empty, cut off, damaged or of a later format.
+func Load(static []byte) ([]*Level, error) {
+	all, err := Open(static)
+	if err != nil {
+		return nil, err
+	}
+	levels := make([]*Level, len(all.files))
+	for i, f := range all.files {
+		if first := slices.Index(all.Names, f.name); first < i && isSame(all.files[first].key, f.key) {
+			levels[i] = levels[first]
+		} else if levels[i], err = f.load(false); err != nil {
 			return nil, err
 		}
-		levels, static = append(levels, l), rest
 	}
 	return levels, nil
 }
@@ -69,38 +129,3 @@ type settingsError string
 
 func (e settingsError) Error() string { return game.ErrSettings.Error() + ": " + string(e) }
 func (e settingsError) Unwrap() error { return game.ErrSettings }
-
-// maxCached is the size of the files, in bytes, above which a cache is emptied.
-const maxCached = 64 << 20
-
-var loaded struct {
-	sync.Mutex
-	levels map[string]*Level
-	bytes  int
-}
-
-// loadFile parses a file, unless it has seen the key before.
-func loadFile(key []byte, name string, file []byte) (*Level, error) {
-	loaded.Lock()
-	l := loaded.levels[string(key)]
-	loaded.Unlock()
-	if l != nil {
-		return l, nil
-	}
-	entry := string(key)
-	l, err := parse(entry[len(key)-len(file):]) // without the lock, for which other matches would wait
-	if err != nil {
-		if name != "" {
-			name = " " + name + ".txt"
-		}
-		return nil, errors.New("the level file" + name + " " + err.Error())
-	}
-	l.Name = name
-	loaded.Lock()
-	defer loaded.Unlock()
-	if loaded.bytes += len(key); loaded.levels == nil || loaded.bytes > maxCached {
-		loaded.levels, loaded.bytes = map[string]*Level{}, len(key)
-	}
-	loaded.levels[entry] = l
-	return l, nil
-}

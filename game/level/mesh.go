@@ -31,7 +31,8 @@ func NewMesh(triangles []Triangle) *Mesh {
 	for i := range triangles {
 		items[i] = item{boxOf(triangles[i][:]...), &triangles[i]}
 	}
-	m := &Mesh{nodes: make([]node, 1)}
+	// Most leaves have two triangles. Growing the slices would leave garbage of several times their size.
+	m := &Mesh{make([]Triangle, 0, len(items)), make([]node, 1, 1+len(items)+len(items)/4)}
 	m.build(0, items, 1)
 	return m
 }

@@ -3,6 +3,7 @@ package level
 import (
 	"errors"
 	"hash/crc32"
+	"iter"
 	"strconv"
 	"strings"
 )
@@ -23,23 +24,53 @@ type parser struct {
 	bad              bool
 }
 
-// parse reads a file. Its errors continue a sentence about that file.
-func parse(text string) (*Level, error) {
-	p := parser{Level: &Level{Markers: map[string][]Marker{}, Areas: map[string][]Area{}}}
+// parse reads a file that has some number of triangles. Its errors continue a sentence about that file.
+func parse(text string, triangles int) (*Level, error) {
 	text = strings.TrimPrefix(text, "\ufeff")
-	plain := make([]byte, 0, len(text)+1) // without what editors and Git change
+	l, err := parseLines(text, triangles, true)
+	if err != nil && strings.Contains(text, "\r") && strings.Contains(text, "\n") {
+		// A CR may also be part of a comment or a name.
+		if l, err := parseLines(text, triangles, false); err == nil {
+			return l, nil
+		}
+	}
+	return l, err
+}
+
+// lines yields the lines of a text, without the spaces around them. They end with LF or CRLF, or with cr also with CR.
+func lines(text string, cr bool) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for rest := text; rest != ""; {
+			end := 0
+			for end < len(rest) && rest[end] != '\n' && (rest[end] != '\r' || !cr) {
+				end++
+			}
+			if !yield(strings.Trim(rest[:end], " \t\r")) {
+				return
+			}
+			rest = strings.TrimPrefix(strings.TrimPrefix(rest[end:], "\r"), "\n")
+		}
+	}
+}
+
+func parseLines(text string, triangles int, cr bool) (*Level, error) {
+	p := parser{Level: &Level{Markers: map[string][]Marker{}, Areas: map[string][]Area{}}}
+	p.solid = make([]Triangle, 0, triangles)
+	var plain []byte // a line without what editors and Git change
 	number, last := 0, ""
-	for line := range strings.Lines(text) {
-		if number, p.rest = number+1, strings.Trim(line, " \t\r\n"); p.rest == "" {
+	for line := range lines(text, cr) {
+		if number, p.rest = number+1, line; line == "" {
 			continue
 		}
-		if plain = append(append(plain, p.rest...), '\n'); p.rest[0] == '#' {
+		plain = append(append(plain[:0], line...), '\n')
+		p.Checksum = crc32.Update(p.Checksum, crc32.IEEETable, plain)
+		if line[0] == '#' {
 			continue
 		}
 		word := p.word()
 		if word == versionWord && last == "" && p.rest != "" {
 			if p.versioned = true; p.rest != version {
-				return nil, errors.New("has the unknown format " + p.rest + "; upgrade Overtime")
+				return nil, errors.New(unknownFormat(p.rest))
 			}
 		} else if p.ended || !p.item(word) {
 			return nil, errors.New("is damaged or cut off in line " + strconv.Itoa(number) + exportAgain)
@@ -48,19 +79,27 @@ func parse(text string) (*Level, error) {
 	}
 	// The exporter of format 1 ended each line, and wrote no vertex without using it. Its navigation mesh came last.
 	generated := !p.versioned && strings.HasPrefix(text, "# Generated")
-	unfinished := generated && (last == "v" || !strings.HasSuffix(text, "\n"))
+	unfinished := generated && (last == "v" || !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r"))
 	switch {
 	case !p.ended && (p.versioned || unfinished):
 		return nil, errors.New("is cut off" + exportAgain)
-	case p.solid == nil:
+	case len(p.solid) == 0:
 		return nil, errors.New("is empty: it has no solid triangle" + exportAgain)
 	case generated && p.navigation.triangles == nil:
 		return nil, errors.New("is cut off, or Godot has baked no navigation mesh" + exportAgain +
 			", or delete its first line to use it as it is")
 	}
-	p.Checksum, p.Mesh = crc32.ChecksumIEEE(plain), NewMesh(p.solid)
+	p.Mesh = NewMesh(p.solid)
 	p.Bottom = p.Mesh.nodes[0].low.Y
 	return p.Level, nil
+}
+
+// unknownFormat explains a first line that has something other than the version.
+func unknownFormat(rest string) string {
+	if n, err := strconv.ParseUint(rest, 10, 16); err == nil {
+		return "has the unknown format " + strconv.Itoa(int(n)) + "; upgrade Overtime"
+	}
+	return "has a damaged line " + strconv.Quote(versionWord) + exportAgain
 }
 
 // item reads the rest of a line, and reports whether it is valid.

@@ -35,7 +35,7 @@ func room(n int32) unsafe.Pointer {
 		return nil
 	}
 	if int(n) > cap(in.b) {
-		in.b = make([]int32, n, 2*n)
+		in.b = make([]int32, n, n+min(n, 1<<16)) // a request with a large map does not grow
 	}
 	in.b, in.at = in.b[:n], 0
 	return unsafe.Pointer(unsafe.SliceData(in.b))

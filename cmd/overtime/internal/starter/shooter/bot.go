@@ -13,7 +13,7 @@ const nearEnough = 0.4
 // A bot is a client: it knows only what its player is sent, and answers with input.
 type bot struct {
 	*structs.Bot
-	levels  []*level.Level
+	levels  *level.Files
 	level   *level.Level // of this round
 	in      Input
 	route   []Vec
@@ -25,7 +25,7 @@ type bot struct {
 
 func think(view *Match, b *structs.Bot) {
 	if b.Memory == nil {
-		levels, err := level.Load(b.Static)
+		levels, err := level.Open(b.Static)
 		if err != nil {
 			return
 		}

@@ -11,5 +11,8 @@ import (
 //go:embed level/*.txt
 var levelFiles embed.FS
 
+// inClient is true in the prediction module.
+const inClient = false
+
 // static gives a match the levels that its settings name, or else all.
 var static = level.Static(levelFiles, "level")

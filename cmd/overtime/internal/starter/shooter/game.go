@@ -34,10 +34,10 @@ type Match struct {
 	Seconds  int32     `show:"all"` // that are left
 	Settings Settings  `show:"all"`
 
-	Leavers []Player       // the latest, who continue where they stopped if they join again
-	Bots    int            `round:"keep"` // that the host of a room has asked for
-	Played  int            // ticks
-	levels  []*level.Level `save:"-"` // that the match may play
+	Leavers []Player     // the latest, who continue where they stopped if they join again
+	Bots    int          `round:"keep"` // that the host of a room has asked for
+	Played  int          // ticks
+	levels  *level.Files `save:"-"` // that the match may play
 }
 
 const (
@@ -107,10 +107,15 @@ func (m *Match) configure(s Settings) error {
 }
 
 func (m *Match) start(setup game.Setup) (err error) {
-	if m.levels, err = level.Load(setup.Static); err != nil {
+	m.levels, err = level.Open(setup.Static)
+	if err != nil || inClient { // a client parses only the level that the server's state names
 		return err
 	}
-	for _, l := range m.levels {
+	all, err := level.Load(setup.Static)
+	if err != nil {
+		return err
+	}
+	for _, l := range all {
 		for _, group := range spawnGroups[red:] {
 			if len(spawns(l, group)) == 0 {
 				return errors.New("the level " + l.Name + " needs a Marker3D in the group " + group +
@@ -118,7 +123,7 @@ func (m *Match) start(setup game.Setup) (err error) {
 			}
 		}
 	}
-	m.Level = m.levels[int(setup.Round-1)%len(m.levels)].Name
+	m.Level = m.levels.Names[int(setup.Round-1)%len(m.levels.Names)]
 	m.fitLevel()
 	return nil
 }
@@ -223,6 +228,9 @@ func (m *Match) referee(t *structs.Tick) {
 		return
 	}
 	m.Played++
+	if m.Played == 1 && !m.level().Predictable() {
+		t.Log("warning: the level has too many triangles for prediction; simplify its colliders", "name", m.Level)
+	}
 	m.Seconds = m.Settings.Seconds - int32(m.Played/t.Hz)
 	switch {
 	case m.Settings.Ranked && min(m.count(red), m.count(blue)) == 0:

@@ -193,7 +193,7 @@ func TestEnemiesInAWindowAreSent(t *testing.T) {
 func TestNobodyStaysOrSpawnsInsideANewWall(t *testing.T) {
 	_, m := duel(t)
 	wall := level.Box(Vec{Z: 10}, Vec{X: 5, Y: 5, Z: 5})
-	m.levels, _ = level.Load(appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, wall))
+	m.levels, _ = level.Open(appendSolids([]byte("v 0 0 10000\nmarker 0 0 red_spawn\n"), 1, wall))
 	if m.fitLevel(); m.soldier(1) != nil || m.soldier(2) == nil || len(spawns(m.level(), "red_spawn")) > 0 {
 		t.Errorf("the soldiers are %v, and the spawns %v", m.Soldiers, spawns(m.level(), "red_spawn"))
 	}
@@ -280,8 +280,11 @@ func TestEnemiesAreThereWhenTheCornerIsTurned(t *testing.T) {
 }
 
 func TestBotsFindTheWayFromEverySpawn(t *testing.T) {
-	_, m := play(t, static(game.Setup{}))
-	for _, l := range m.levels {
+	levels, err := level.Load(static(game.Setup{}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range levels {
 		for _, from := range l.Markers[spawnGroups[red]] {
 			for _, to := range l.Markers[spawnGroups[blue]] {
 				route := l.Route(from.Position, to.Position)

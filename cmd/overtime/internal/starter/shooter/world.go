@@ -29,7 +29,12 @@ type Door struct {
 
 // level returns the level of this round. Clients and bots learn from the state which one that is.
 func (m *Match) level() *level.Level {
-	return m.levels[max(0, slices.IndexFunc(m.levels, func(l *level.Level) bool { return l.Name == m.Level }))]
+	names := m.levels.Names
+	l, err := m.levels.Load(names[max(0, slices.Index(names, m.Level))])
+	if err != nil { // only in a client, for a level that is too large; it then plays without prediction
+		panic(err)
+	}
+	return l
 }
 
 // fitLevel brings the state up to date if the level has changed. Whoever is now inside a wall spawns again.

@@ -9,7 +9,8 @@ enum { SETUP = 1, ROWS, STATE, SAMPLES, FRAME, MESSAGE, FIGURES }
 static func setup(welcome: OvertimeWelcome, map: PackedByteArray, settings: PackedByteArray) -> PackedInt32Array:
 	var words := PackedInt32Array([SETUP, welcome.ticks_per_second, welcome.ticks_per_frame, welcome.seats])
 	words.append(welcome.player)
-	words += _text(welcome.match_id) + _bytes(welcome._description_bytes) + _bytes(map) + _bytes(settings)
+	for part: PackedByteArray in [welcome.match_id.to_utf8_buffer(), welcome._description_bytes, map, settings]:
+		_append_bytes(words, part)
 	words.append(welcome.kinds.size())
 	for kind: OvertimeKind in welcome.kinds:
 		words.append_array(_text(kind.name))
@@ -87,9 +88,20 @@ static func _input(input: OvertimeControls) -> PackedInt32Array:
 
 
 static func _bytes(data: PackedByteArray) -> PackedInt32Array:
-	var padded := PackedInt32Array([data.size()]).to_byte_array() + data + PackedByteArray([0, 0, 0])
-	padded.resize(padded.size() & ~3)
-	return padded.to_int32_array()
+	var words := PackedInt32Array()
+	_append_bytes(words, data)
+	return words
+
+
+## A map may have many megabytes, so it is copied as seldom as possible.
+static func _append_bytes(words: PackedInt32Array, data: PackedByteArray) -> void:
+	const PART := 1 << 16 # bytes; a multiple of 4
+	words.append(data.size())
+	for at: int in range(0, data.size(), PART):
+		var part := data.slice(at, at + PART)
+		part.append_array([0, 0, 0])
+		part.resize(part.size() & ~3)
+		words.append_array(part.to_int32_array())
 
 
 static func _text(text: String) -> PackedInt32Array:

@@ -27,6 +27,9 @@ func _initialize() -> void:
 	_begin()
 	await _expect("")
 	await _test_failures()
+	_build_doorways()
+	await _expect("")
+	DirAccess.copy_absolute(_file, _file.get_base_dir().path_join("doorways.level"))
 	_build_yard()
 	await _expect("")
 	await _write_probes()
@@ -73,6 +76,18 @@ func _test_failures() -> void:
 	_body(_box(2000, 1, 2000))
 	_level.navigation_bounds = AABB().grow(20)
 	await _expect("")
+
+
+## Builds closed cells at many angles and offsets, each with a doorway of 1 m and a marker inside.
+func _build_doorways() -> void:
+	for i: int in 16:
+		var at := Vector3(i % 4 * 7.013 - 10.5, 0, (i >> 2) * 7.021 - 10.5)
+		var cell := _add(CSGBox3D.new(), {use_collision = true, size = Vector3(3.6, 6, 3.6), position = at})
+		cell.rotation.y = maxi(0, i - 3) * PI / 16
+		var cut := CSGShape3D.OPERATION_SUBTRACTION
+		_add(CSGBox3D.new(), {operation = cut, size = Vector3(3, 5, 3)}, cell)
+		_add(CSGBox3D.new(), {operation = cut, size = Vector3(1, 5, 1), position = Vector3(0.4, 0, 1.7)}, cell)
+		_add(Marker3D.new(), {position = at}).add_to_group(&"cell", true)
 
 
 func _build_yard() -> void:

@@ -65,3 +65,29 @@ func TestYardIsAsInGodot(t *testing.T) {
 		}
 	}
 }
+
+func TestBotsLeaveThroughDoorwaysThatAreLittleWiderThanThey(t *testing.T) {
+	text, _ := os.ReadFile("doorways.level")
+	levels, err := level.Load(text)
+	if err != nil || len(levels[0].Markers["cell"]) == 0 {
+		t.Fatal(levels, err)
+	}
+	l := levels[0]
+	walker := level.Walker{Capsule: level.Capsule{Radius: 0.4, Height: 1.8}, Step: 0.35, Slope: 0.7}
+	for _, cell := range l.Markers["cell"] {
+		b := level.Body{Position: cell.Position.Up(0.1)}
+		route := l.Route(b.Position, level.Vec{})
+		for tick := 0; tick < 900 && len(route) > 0; tick++ { // as the template's bots walk
+			way := route[0].Sub(b.Position).Flat()
+			if way.Len() < 0.4 {
+				route = route[1:]
+				continue
+			}
+			b.Velocity = way.Unit().Scale(6).Up(-1)
+			b = walker.Move(level.World{{Mesh: l.Mesh}}, b, 1.0/60)
+		}
+		if b.Position.Len() > 1 {
+			t.Errorf("a bot from %v ends at %v", cell.Position, b.Position)
+		}
+	}
+}

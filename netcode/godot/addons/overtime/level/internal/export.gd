@@ -9,6 +9,7 @@ const RayCheck := preload("ray_check.gd")
 const Space := preload("space.gd")
 
 const MAX_BYTES := 15 << 20 # as in the Go package
+const MAX_PREDICTED := 400_000 # triangles, likewise
 const CHECKSUM := "[gd_resource type=\"Resource\" format=3]\n\n[resource]\nmetadata/checksum = %d\n"
 const NAME := r"^(?![ .])[\p{L}0-9 !#$&()+.=@\[\]^_{}~-]+(?<! )$" # fits go:embed, and the setting "level"
 # As text, because Godot 4.4 has no Logger, and would report a script file that extends it.
@@ -139,7 +140,8 @@ func _write(contents: Contents) -> void:
 	var name := scene.get_file().get_basename()
 	var folder := ProjectSettings.globalize_path("res://").path_join(contents.level.export_folder)
 	var path := folder.path_join(name + ".txt")
-	var bytes := LevelFile.new().encode(contents)
+	var file := LevelFile.new()
+	var bytes := file.encode(contents)
 	var other := LevelFile.scene_of(path)
 	if not RegEx.create_from_string(NAME).search(name):
 		problems.append("the server cannot use this name; name the scene's file with letters, digits, - and _")
@@ -148,12 +150,18 @@ func _write(contents: Contents) -> void:
 	elif other and other.nocasecmp_to(scene) != 0 and ResourceLoader.exists(other):
 		problems.append("%s.txt belongs to %s; rename one of the scenes" % [name, other])
 	elif bytes.size() > MAX_BYTES:
-		var node := contents.largest(func(solid: Contents.Solid) -> float: return solid.faces.size())
 		problems.append("%s: the level has more than %d MiB, and this node has the most triangles"
-				% [contents.path_of(node), MAX_BYTES >> 20])
+				% [_most_detailed(contents), MAX_BYTES >> 20])
 	elif _store(path.simplify_path(), bytes):
 		is_done = _store(Level._checksum_path(scene), (CHECKSUM % LevelFile.checksum(bytes)).to_utf8_buffer())
 		_warn_of_orphans(folder)
+		if file.triangles > MAX_PREDICTED:
+			push_warning("overtime: %s: the level has %d triangles, and this node has the most; " % [
+					_most_detailed(contents), file.triangles] + "above %d, clients cannot predict" % MAX_PREDICTED)
+
+
+static func _most_detailed(contents: Contents) -> String:
+	return contents.path_of(contents.largest(func(solid: Contents.Solid) -> float: return solid.faces.size()))
 
 
 static func _warn_of_orphans(folder: String) -> void:

@@ -7,6 +7,9 @@ const Door := preload("../door.gd")
 const SOURCE := "# To change this file, save the scene "
 const FORMAT_1 := "# Generated from godot/level/level.tscn."
 
+## Of all kinds, once it is encoded.
+var triangles := 0
+
 var _lines := PackedStringArray(["overtime-level 2"])
 var _vertices: Dictionary[Vector3i, int] = {}
 
@@ -15,7 +18,7 @@ var _vertices: Dictionary[Vector3i, int] = {}
 static func scene_of(path: String) -> String:
 	var text := FileAccess.get_file_as_string(path) if FileAccess.file_exists(path) else ""
 	if SOURCE in text: # not always in the second line, as after a merge conflict
-		return text.get_slice(SOURCE, 1).get_slice("\n", 0).strip_edges()
+		return text.get_slice(SOURCE, 1).get_slice("\n", 0).get_slice("\r", 0).strip_edges()
 	return "res://level/level.tscn" if FORMAT_1 in text else ""
 
 
@@ -62,6 +65,7 @@ func _add_mover(mover: Node3D, contents: Contents) -> void:
 
 func _add_faces(word: String, faces: PackedVector3Array) -> void:
 	for i: int in range(0, faces.size(), 3):
+		triangles += 1
 		_add(word, [faces[i], faces[i + 2], faces[i + 1]]) # counter-clockwise
 
 

@@ -5,7 +5,11 @@ const Contents := preload("contents.gd")
 const Door := preload("../door.gd")
 const Space := preload("space.gd")
 
-const CELL := Vector2(0.25, 0.05) # its width and height in metres
+# The baker works on a grid. An opening loses up to three of its cells, if the wall runs diagonally.
+const FINE_CELL := 0.067 # metres
+const COARSE_CELL := 0.25
+const CELL_HEIGHT := 0.05
+const MAX_FINE_CELLS := 10_000_000 # which bounds the time of an export; a larger level gets larger cells
 const MAX_AREA := 1_000_000.0 # square metres; Godot refuses to bake about twice as much
 const MAX_HEIGHT := 400.0 # metres; the baker counts the cells of a column in 13 bits
 const VOTES := 50 # triangles that decide whether an island is inside a solid
@@ -26,24 +30,49 @@ func bake() -> void:
 	source.add_faces(_contents.faces_of(null), Transform3D.IDENTITY)
 	for door: Door in level.get_doors():
 		source.add_faces(_contents.faces_of(door), door._motion(1))
-	var mesh := NavigationMesh.new()
-	mesh.cell_size = CELL.x
-	mesh.cell_height = CELL.y
-	mesh.agent_radius = ceilf(level.agent_radius / CELL.x) * CELL.x
-	mesh.agent_height = snappedf(level.agent_height, CELL.y)
-	mesh.agent_max_climb = snappedf(level.agent_step, CELL.y)
-	mesh.agent_max_slope = rad_to_deg(level.agent_slope)
-	mesh.edge_max_length = 4
-	mesh.filter_walkable_low_height_spans = true
-	mesh.filter_baking_aabb = level.navigation_bounds.abs()
-	if not _fits(mesh.filter_baking_aabb if mesh.filter_baking_aabb.has_volume() else source.get_bounds()):
+	var limits := level.navigation_bounds.abs()
+	var bounds := limits if limits.has_volume() else source.get_bounds()
+	if not _fits(bounds):
 		return
-	NavigationServer3D.bake_from_source_geometry_data(mesh, source)
-	for island: PackedVector3Array in _islands(_triangles(mesh)):
+	var cell := _cell_for(bounds.size.x * bounds.size.z)
+	var triangles := _bake(source, cell)
+	if triangles.is_empty() and cell < COARSE_CELL: # the baker gives up if outlines have too many corners
+		triangles = _bake(source, COARSE_CELL)
+	for island: PackedVector3Array in _islands(triangles):
 		if not _is_enclosed(island):
 			_contents.walkable.append_array(island)
 	if _contents.walkable.is_empty():
 		_contents.fail(level, "Godot has baked no navigation mesh; add a floor that faces up, in Navigation Bounds")
+
+
+## Returns the smallest cell that an area allows. The baker rounds the radius up to whole cells, so it divides that.
+func _cell_for(area: float) -> float:
+	var radius := _contents.level.agent_radius
+	for parts: int in range(ceili(radius / FINE_CELL), 0, -1):
+		var cell := radius / parts
+		if cell < COARSE_CELL and area <= MAX_FINE_CELLS * cell * cell:
+			return cell
+	return COARSE_CELL
+
+
+func _bake(source: NavigationMeshSourceGeometryData3D, cell: float) -> Array[PackedVector3Array]:
+	const SLACK := 1e-6 # keeps a whole number of cells from being rounded to the next one
+	var level := _contents.level
+	var mesh := NavigationMesh.new()
+	mesh.cell_size = cell
+	mesh.cell_height = CELL_HEIGHT
+	mesh.agent_radius = ceilf(level.agent_radius / cell * (1 - SLACK)) * cell * (1 - SLACK)
+	mesh.agent_height = snappedf(level.agent_height, CELL_HEIGHT)
+	mesh.agent_max_climb = snappedf(level.agent_step, CELL_HEIGHT)
+	mesh.agent_max_slope = rad_to_deg(level.agent_slope)
+	mesh.edge_max_length = snappedf(4, cell) * (1 + SLACK)
+	mesh.region_min_size = roundf(0.5 / cell) # these three count cells
+	mesh.region_merge_size = roundf(5 / cell)
+	mesh.detail_sample_distance = 1.5 / cell
+	mesh.filter_walkable_low_height_spans = true
+	mesh.filter_baking_aabb = level.navigation_bounds.abs()
+	NavigationServer3D.bake_from_source_geometry_data(mesh, source)
+	return _triangles(mesh)
 
 
 func _fits(bounds: AABB) -> bool:

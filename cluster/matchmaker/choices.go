@@ -7,6 +7,8 @@ import (
 	"maps"
 	"math/bits"
 	"slices"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 const (
@@ -61,10 +63,27 @@ func newChoiceTable(choices map[string][]string) choiceTable {
 
 func (c *choiceTable) all() uint64 { return 1<<len(c.combinations) - 1 }
 
-// with returns the combinations in which a choice has one of some values.
-func (c *choiceTable) with(name string, values ...string) (set uint64) {
+// spelling returns a value as the queue has it, which may be in another normal form of Unicode. The nearest form wins,
+// because a queue may list several.
+func (c *choiceTable) spelling(name, value string) string {
+	values := c.values[name]
+	if slices.Contains(values, value) {
+		return value
+	}
+	for _, form := range [...]norm.Form{norm.NFC, norm.NFKC} {
+		want := form.String(value)
+		if i := slices.IndexFunc(values, func(v string) bool { return form.String(v) == want }); i >= 0 {
+			return values[i]
+		}
+	}
+	return value
+}
+
+// with returns the combinations in which a choice has a value.
+func (c *choiceTable) with(name, value string) (set uint64) {
+	value = c.spelling(name, value)
 	for i, combination := range c.combinations {
-		if slices.Contains(values, combination[name]) {
+		if combination[name] == value {
 			set |= 1 << i
 		}
 	}
@@ -79,13 +98,16 @@ func (c *choiceTable) resolve(t *ticket) error {
 			if c.values[name] == nil {
 				return fmt.Errorf("there is no choice %q; the queue has %s", name, listed(c.names))
 			}
+			var accepted uint64
 			for _, value := range w.choices[name] {
-				if !slices.Contains(c.values[name], value) {
+				set := c.with(name, value)
+				if set == 0 {
 					return fmt.Errorf("there is no %s %q; the queue has %s", name, value, listed(c.values[name]))
 				}
+				accepted |= set
 			}
 			if len(w.choices[name]) > 0 {
-				t.choices &= c.with(name, w.choices[name]...)
+				t.choices &= accepted
 			}
 			if t.choices == 0 {
 				return errors.New("its players have no " + name + " in common")

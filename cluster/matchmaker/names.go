@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 // idFault returns why a text cannot be an id, as the rest of a sentence about it, or "". An id has 1 to maxText
@@ -41,6 +43,16 @@ func valueFault(s string) string {
 	return lengthFault(s)
 }
 
+// wishFault is valueFault for a value that a player sends. Decomposed letters may make it longer than the queue's.
+func wishFault(s string) string {
+	const growth = 3 // of a text in UTF-8, at most, from NFC to NFD
+	why := valueFault(s)
+	if why != "" && len(s) <= growth*maxText && valueFault(norm.NFC.String(s)) == "" {
+		return ""
+	}
+	return why
+}
+
 func lengthFault(s string) string {
 	switch {
 	case s == "":
@@ -51,7 +63,7 @@ func lengthFault(s string) string {
 	return ""
 }
 
-// checkNames checks a list of different names. fault is idFault or valueFault.
+// checkNames checks a list of different names. fault is one of the functions above.
 func checkNames(field string, names []string, most int, fault func(string) string) error {
 	if len(names) > most {
 		return wrong(field, "has %d entries, the maximum is %d", len(names), most)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 func TestMapsHaveOrdinaryNames(t *testing.T) {
@@ -55,5 +57,35 @@ func TestRefusedNamesGiveTheCause(t *testing.T) {
 		if err := p.check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %s", p, err, want)
 		}
+	}
+}
+
+// chosen returns the map of a player who asks for one, in a queue with some maps.
+func chosen(t *testing.T, wish string, maps ...string) string {
+	t.Helper()
+	list, _ := json.Marshal(maps)
+	q := queueWith(t, `"size": 1, "choices": {"map": `+string(list)+`}`)
+	r := choosing("t", "any")
+	r.Players[0].Choices["map"] = []string{wish}
+	add(t, q, start, r)
+	return cycle(q, start)[0].Choices["map"]
+}
+
+func TestChoicesMatchInAnyNormalForm(t *testing.T) {
+	const name = "M\u00fchle\u00b2"
+	forms := []string{norm.NFC.String(name), norm.NFD.String(name), norm.NFKC.String(name), norm.NFKD.String(name)}
+	for _, wish := range forms {
+		for _, listed := range forms {
+			if got := chosen(t, wish, "Dust", listed); got != listed {
+				t.Errorf("%+q gets %+q, want the queue's %+q", wish, got, listed)
+			}
+		}
+		if got := chosen(t, wish, forms...); got != wish {
+			t.Errorf("among all forms, %+q gets %+q", wish, got)
+		}
+	}
+	longest := strings.Repeat("\ud55c", maxText/3)
+	if got := chosen(t, norm.NFD.String(longest), "Dust", longest); got != longest {
+		t.Errorf("the longest name gets %+q", got)
 	}
 }

@@ -167,7 +167,7 @@ var rules = map[string]rule{
 		not: []string{"net", "os", "log"}},
 	"cluster/replica": {own: []string{"cluster/internal/base/binread", "cluster/internal/matches/statediff", "game",
 		"game/journal", "game/loop"}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
-	"cluster/matchmaker": {not: remote},
+	"cluster/matchmaker": {modules: []string{"golang.org/x/text"}, not: remote},
 
 	"cluster/internal/nodes/consensus": {modules: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"}, not: []string{"net", "os"}},
 

@@ -30,6 +30,9 @@ type joinRequest struct {
 	Name  string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 }
 
+// errNoCode is what a player reads who has left the field for the code empty.
+var errNoCode = httpapi.Invalid("enter the code of a room, or the id of a match")
+
 // joinQuery is a waitable with one more parameter.
 type joinQuery struct {
 	Line string `query:"line" doc:"new, to wait in line if the node or the world is full; then line.token"`
@@ -44,7 +47,7 @@ type joinQuery struct {
 // joinMatch answers POST /v1/join: a place in a match that the player knows by its code or its id.
 func (a *API) joinMatch(r *http.Request, in joinQuery) (Place, error) {
 	if in.Body.Match == "" && in.Body.Code == "" {
-		return Place{}, httpapi.Invalid("match_id or code is required")
+		return Place{}, errNoCode
 	}
 	g, err := a.identify(r, in.Body.Name)
 	if err != nil {

@@ -3,6 +3,7 @@ package playerapi_test
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -66,6 +67,13 @@ func TestJoinByID(t *testing.T) {
 			a := place("/v1/join", x.body, x.who)
 			if a.Status != x.status || x.kind != "" && a.Field(t, "type") != "urn:overtime:problem:"+x.kind {
 				t.Errorf("%s: %d %s, want %d %s", x.body, a.Status, a.Body, x.status, x.kind)
+			}
+		}
+		for body, want := range map[string]string{
+			`{"code":""}`: "enter the code of a room", `{"code":"ZZZZZZ"}`: "no room has this code",
+		} {
+			if a := place("/v1/join", body, ann); !strings.Contains(string(a.Body), want) {
+				t.Errorf("%s: a player reads %s", body, a.Body)
 			}
 		}
 	})

@@ -172,5 +172,5 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 	if errors.Is(err, admin.ErrUnreachable) {
 		return "", peers.Unavailable("rooms cannot be looked up right now")
 	}
-	return "", httpapi.NewProblem(http.StatusNotFound, "not-found", "no room has the code "+code)
+	return "", httpapi.NewProblem(http.StatusNotFound, "not-found", "no room has this code")
 }

@@ -22,7 +22,7 @@ var errUnwatchable = hinted{httpapi.NewProblem(http.StatusForbidden, "forbidden"
 // watch answers POST /v1/watch: a spectator's place in a match that the caller knows by its code or its id.
 func (a *API) watch(r *http.Request, in joinRequest) (Place, error) {
 	if in.Match == "" && in.Code == "" {
-		return Place{}, httpapi.Invalid("match_id or code is required")
+		return Place{}, errNoCode
 	}
 	ctx, match := r.Context(), in.Match
 	g, err := a.identify(r, in.Name)

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/conformance/tavern"
-	"github.com/overtime-server/overtime/schema"
 )
 
 // The optional features that these scenarios need.
@@ -108,7 +107,7 @@ func unfitTypes(t *trial) {
 		d := t.start(task{Feature: c.feature, Server: t.startNode(nodeConfig{Tavern: true, Change: c.change}).Players})
 		var e event
 		t.await("the client did not end although "+c.what, func() (ok bool) { e, ok = d.ended(); return ok })
-		if !e.Outdated || strings.Contains(e.Text, schema.OutdatedText) {
+		if !e.Outdated || strings.Contains(e.Text, outdatedWithoutPage) {
 			t.fail("%s, but the status has outdated %t and the text %q; want true and the cause",
 				c.what, e.Outdated, e.Text)
 		}

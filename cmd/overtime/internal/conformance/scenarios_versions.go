@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/overtime-server/overtime/schema"
 )
@@ -14,10 +15,13 @@ var versionScenarios = []Scenario{
 
 const featureVersions = "versions"
 
+// outdatedWithoutPage is what a client may say instead of the server's text, if it does not run in a browser.
+var outdatedWithoutPage = strings.TrimSuffix(schema.OutdatedText, " or reload the page")
+
 func (d *driver) awaitOutdated(cause string) {
 	var e event
 	d.t.await("the client did not end after "+cause, func() (ok bool) { e, ok = d.ended(); return ok })
-	if !e.Outdated || e.Text != schema.OutdatedText {
+	if !e.Outdated || e.Text != schema.OutdatedText && e.Text != outdatedWithoutPage {
 		d.t.fail("after %s the status has outdated %t and the text %q, want true and the server's text",
 			cause, e.Outdated, e.Text)
 	}

@@ -2,6 +2,8 @@ class_name OvertimeError
 extends RefCounted
 ## A server has refused a request, or has not answered.
 
+const _Code := preload("internal/close_code.gd")
+
 ## The reason, which can be shown to the player.
 var text: String
 ## The HTTP status; 0 if there was no answer.
@@ -24,6 +26,8 @@ func _init(new_text: String, new_status := 0, new_type := "") -> void:
 	text = new_text
 	status = new_status
 	type = new_type
+	if is_outdated:
+		text = _Code.without_page(text)
 
 
 func _to_string() -> String:

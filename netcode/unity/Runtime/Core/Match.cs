@@ -384,6 +384,7 @@ namespace Overtime
         {
             Prediction.Stop();
             Replay?.Stop();
+            if (code == CloseCode.Outdated) text = CloseCode.WithoutPage(text);
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
             Prediction.Messages.Raise(Callbacks); // no Poll may follow
         }

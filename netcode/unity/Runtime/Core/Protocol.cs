@@ -46,5 +46,13 @@ namespace Overtime
             4014 => "removed from the match",
             _ => $"the server closed the connection with code {code}",
         };
+
+        /// <summary>Rewords a server's advice to an outdated client, which is meant for a page in a browser.</summary>
+        public static string WithoutPage(string text) =>
+#if UNITY_WEBGL && !UNITY_EDITOR
+            text;
+#else
+            text.Replace(" or reload the page", "").Replace("reload the page", "update the game");
+#endif
     }
 }

@@ -11,7 +11,8 @@ namespace Overtime
     public sealed class ServerException : Exception
     {
         internal ServerException(string message, int status, string type, string? cause = null)
-            : base(message, cause == null ? null : new IOException(cause)) =>
+            : base(type == "outdated" ? CloseCode.WithoutPage(message) : message,
+                cause == null ? null : new IOException(cause)) =>
             (Status, Type) = (status, type);
 
         /// <summary>The HTTP status; 0 if there was no answer.</summary>

@@ -45,6 +45,13 @@ static func describe(code: int) -> String:
 	return TEXTS[code] if code in TEXTS else "the server closed the connection with code %d" % code
 
 
+## Rewords a server's advice to an outdated client, which is meant for a page in a browser.
+static func without_page(text: String) -> String:
+	if OS.has_feature("web"):
+		return text
+	return text.replace(" or reload the page", "").replace("reload the page", "update the game")
+
+
 ## What to add to the text of a connection that could not be made, for a name from [method OS.get_name].
 static func network_hint(platform: String) -> String:
 	return " (the device is offline, or the export lacks the INTERNET permission)" if platform == "Android" else ""

@@ -154,6 +154,8 @@ func end(code: int, text: String) -> void:
 	if not _ended:
 		_ended = true
 		_close_all()
+		if code == Code.OUTDATED:
+			text = Code.without_page(text)
 		ended.emit(code, text if text else Code.describe(code))
 
 

@@ -111,7 +111,7 @@ test('saving the level exports it, or names the node that is in the way', () => 
   assert.ok(level() === saved, 'the export without the editor differs');
 });
 
-test('two players queue, play through a killed node, and are rated', async (t) => {
+test('two players queue, play through a killed node, are rated, and one reports the other', async (t) => {
   t.after(() => t.diagnostic(JSON.stringify(players.map((p) => [p.report, p.errors.slice(0, 5)]))));
   const file = path.join(game, 'queues.json');
   const config = JSON.parse(readFileSync(file, 'utf8'));
@@ -129,7 +129,7 @@ test('two players queue, play through a killed node, and are rated', async (t) =
   await network.link(balancer, () => +new URL(cluster.url).port);
   await until('three nodes', async () => (await admin('nodes')).nodes.length === 3);
 
-  const [hunter, runner] = [queue('shoots', 'waits', 'replays'), queue('runs')];
+  const [hunter, runner] = [queue('shoots', 'waits', 'replays'), queue('runs', 'reports')];
   const { match } = await until('a kill', () => hunter.report!.points > 0 && hunter.report);
   await until('prediction', () => runner.report!.lead > 6 && runner.report!.blasts > 0);
   const { owner } = await until('a standby', () => admin(`matches/${match}`).then((m) => m.protected && m));
@@ -142,6 +142,9 @@ test('two players queue, play through a killed node, and are rated', async (t) =
     assert.deepEqual([report!.match, report!.points, report!.misplaced, errors], [match, 6, 0, []]);
     assert.ok(report!.epoch > epoch && Math.sign(+rating[2]! - +rating[1]!) === sign, JSON.stringify(report));
   }
+  assert.match(await until('a report', () => runner.report!.reported), /has been sent/);
+  const { reports } = await admin(`reports?match=${match}`);
+  assert.deepEqual(reports.map((r: any) => [r.reason, r.text]), [['cheating', 'only "heads"']]);
   runner.child.kill('SIGKILL');
   assert.ok(hunter.report!.heads > 0);
 });
@@ -226,7 +229,7 @@ test('a match outlasts the release that removes its level, and only the next one
   await until('the yard', () => player.report!.level === 'Yard' && player.report!.bots > 0, 120_000);
   assert.equal(player.report!.match, match);
   const late = play();
-  await until('a refusal', () => /too old/.test(late.report!.notice));
+  await until('a refusal', () => /too old: update the game$/.test(late.report!.notice));
 });
 
 test('the level changes between rounds, and a client says if it lacks that level or has another version', async (t) => {

@@ -3,7 +3,8 @@ extends SceneTree
 ## the server's address, the menu's method, the frame rate, and any of these: "runs", "shoots", "waits" for a failover
 ## after the first point, and "returns" as the player of the last run. "code=CODE" types a room's code, and
 ## "BUTTON@N" presses a button of the room once it lists N names in red; those come in order. "replays" watches the
-## replay once that is offered and the project has a file "watch".
+## replay once that is offered and the project has a file "watch". "reports" reports the other player
+## once the match is over.
 
 var _args := OS.get_cmdline_user_args()
 var _main: Node
@@ -41,12 +42,24 @@ func _initialize() -> void:
 		_main.call(_args[1])
 	if "replays" in _args:
 		_watch_replay()
+	if "reports" in _args:
+		_report_other()
 
 
 func _until(holds: Callable) -> void:
 	await process_frame
 	while not holds.call():
 		await process_frame
+
+
+func _report_other() -> void:
+	var button: Button = _main.get_node("Menu/Items/Seat/Report")
+	await _until(func() -> bool: return not button.disabled and _game.status.phase == OvertimeStatus.Phase.ENDED)
+	button.button_pressed = true
+	var send: Button = _main.get_node("Report/%Send")
+	await _until(send.is_visible_in_tree)
+	_main.get_node("Report/%Words").set(&"text", "only \"heads\"")
+	send.pressed.emit()
 
 
 func _watch_replay() -> void:
@@ -150,6 +163,7 @@ func _report() -> void:
 		"lead": _game.predicted_tick - _game.drawn_tick, "notice": _main.get_node("%Notice").get(&"text"),
 		"code": _main.get_node("%Code").get(&"text"), "red": _listed("Red"), "blue": _listed("Blue"),
 		"menu": _main.get_node("%Menu").get(&"visible"), "begun": _state.begun,
+		"reported": _main.get_node("Report/%Outcome").get(&"text"),
 		"replayed": _replayed, "follows": _game.viewpoint.player != 0 and _view.get(&"soldier") != null,
 		"bots": _game.roster.filter(func(member: OvertimeMember) -> bool: return member.is_bot).size(),
 	})))

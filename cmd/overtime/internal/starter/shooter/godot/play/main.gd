@@ -3,6 +3,7 @@ extends Node
 ## what [method watch_link] takes.
 
 const Types := preload("res://mygame.gd")
+const Report := preload("report.gd")
 const Room := preload("room.gd")
 
 var _is_seated := false # also as a spectator, or in a replay
@@ -18,6 +19,8 @@ var _queueing: OvertimeServer
 @onready var _link: LineEdit = %Link
 @onready var _replay: Button = $WatchReplay
 @onready var _room: Room = $Room
+@onready var _report: Report = $Report
+@onready var _report_button: Button = $Menu/Items/Seat/Report
 @onready var _play: Button = $Menu/Items/Play
 @onready var _ways_in: Array[Button] = [
 	$Menu/Items/Ranked, $Menu/Items/Create, $Menu/Items/Friends/Join, $Menu/Items/Watching/Watch,
@@ -36,6 +39,13 @@ func _ready() -> void:
 	if args:
 		_address.text = args[0]
 	_return_to_match()
+
+
+func _process(_delta: float) -> void:
+	_report_button.disabled = not _report.has_players()
+	if _report_button.disabled or not _menu.visible:
+		_report_button.button_pressed = false
+	_report.visible = _report_button.button_pressed
 
 
 func _input(event: InputEvent) -> void:

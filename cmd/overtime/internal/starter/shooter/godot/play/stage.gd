@@ -52,6 +52,8 @@ func _load(path: String) -> void:
 		remedy = "Save its scene, and rebuild the server."
 	elif _game.welcome.game_version < Types.GAME_VERSION:
 		remedy = "The server runs an earlier version of the game."
+	elif _game.welcome.game_version == Types.GAME_VERSION: # the match keeps the level that it began with
+		remedy = "It may have begun before your update. Please join another match."
 	_level_problem = "You do not have this %s's level, \"%s\". %s" % [what, _state.level, remedy]
 	if not ResourceLoader.exists(path):
 		return

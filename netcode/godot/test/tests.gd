@@ -32,6 +32,7 @@ func _initialize() -> void:
 	_test_rows_equal_the_plain_model()
 	_test_resting_rows_are_left_alone()
 	_test_failed_calls()
+	_test_outdated_text()
 	await _test_waits_end_with_the_match()
 	_test_step_functions()
 	Versions.test_versions(_check)
@@ -167,6 +168,12 @@ func _call(calls: OvertimeCalls, argument: Variant = null) -> OvertimeCalls.Repl
 	calls.call(&"_send", "buy", argument, reply)
 	calls._game._outbox.acknowledge(0, calls._game._outbox.added_commands)
 	return reply
+
+
+func _test_outdated_text() -> void:
+	for advice: String in ["update the game or reload the page", "reload the page"]:
+		var text := OvertimeError.new("too old: " + advice, 403, "outdated").text
+		_check(text == "too old: update the game", "a player without a page reads: " + text)
 
 
 func _test_failed_calls() -> void:

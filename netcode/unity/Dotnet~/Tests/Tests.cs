@@ -135,11 +135,12 @@ async Task ServerReplacesExpiredGuest()
         (200, "{\"token\":\"new\"}"),
         (200, "{\"match_id\":\"m\\u00e9\",\"url\":\"ws://127.0.0.1:1/v1/play\",\"token\":\"t\",\"more\":[1,{}]}"),
         (503, "{\"type\":\"urn:overtime:problem:unreachable\",\"detail\":\"no lobby\"}"),
+        (403, "{\"type\":\"urn:overtime:problem:outdated\",\"detail\":\"update the game or reload the page.\"}"),
         (200, "<html>"));
     var server = new Server("http://127.0.0.1:1", http) { GuestToken = "old" };
     Place place = await server.EnterAsync();
     Check(place.MatchId == "mé" && server.GuestToken == "new", "an expired guest is replaced");
-    foreach (string want in new[] { "no lobby", "the game is not available at" })
+    foreach (string want in new[] { "no lobby", "update the game.", "the game is not available at" })
     {
         Exception? e = await server.EnterAsync().ContinueWith(t => t.Exception?.InnerException, TaskScheduler.Default);
         Check(e is ServerException && e.Message.Contains(want, StringComparison.Ordinal),

@@ -3,7 +3,7 @@
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { connect, Server } from '../web/dist/overtime.js';
+import { bind, connect, Server } from '../web/dist/overtime.js';
 
 const WebSocket = createRequire(new URL('../web/', import.meta.url))('ws');
 const task = JSON.parse(process.env.CONFORMANCE_TASK);
@@ -11,7 +11,7 @@ const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields })
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
 const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost', 'line'];
-emit('ready', { features: [...drawing, ...others, 'pending', 'fallback'] });
+emit('ready', { features: [...drawing, ...others, 'pending', 'fallback', 'unicode'] });
 
 const clientVersion = task.client_version;
 const cancel = new AbortController();
@@ -78,6 +78,15 @@ if (task.feature === 'fallback') {
   match.on('welcome', async (w) => {
     await tell(server.report(w.match, 1, 'cheating'));
     await tell(server.replayLink(w.match));
+  });
+}
+if (task.feature === 'unicode') {
+  const typed = bind(match);
+  match.on('welcome', async () => {
+    for (const codes of task.texts.splice(0)) {
+      const reply = typed.call('say', { text: String.fromCodePoint(...codes) });
+      emit('reply', { text: await reply.catch((error) => error.message) });
+    }
   });
 }
 if (['row-events', 'transfers'].includes(task.feature)) {

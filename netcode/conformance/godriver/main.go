@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log"
 	"os"
 	"strings"
@@ -32,7 +33,8 @@ func emit(event string, fields object) {
 type driver struct {
 	feature string
 	kinds   []schema.Kind
-	entered func() // runs in the background after the first welcome; may be nil
+	entered func()   // runs in the background after the first welcome; may be nil
+	texts   [][]rune // that are yet to be sent
 }
 
 func (d *driver) Welcome(c *client.Client, w *schema.Welcome, _ bool) {
@@ -66,6 +68,18 @@ func (d *driver) rows(c *client.Client) (rows []object) {
 func (d *driver) Frame(c *client.Client, tick uint32) {
 	emit("frame", object{"tick": tick, "rows": d.rows(c)})
 	c.Send(input)
+	d.sendTexts(c)
+}
+
+// sendTexts sends commands as a game of package structs takes them: a name, an id for the reply, and JSON.
+func (d *driver) sendTexts(c *client.Client) {
+	for i, text := range d.texts {
+		line, _ := json.Marshal(object{"text": string(text)}) // a string cannot fail
+		if err := c.Command(fmt.Appendf(nil, "say#%d %s", i, line)); err != nil {
+			log.Fatal(err)
+		}
+	}
+	d.texts = nil
 }
 
 func (d *driver) Message(c *client.Client, kind uint8, data []byte) {
@@ -74,6 +88,10 @@ func (d *driver) Message(c *client.Client, kind uint8, data []byte) {
 		message["rows"] = d.rows(c)
 	}
 	emit("message", message)
+	var reply struct{ ID, Value, Error string }
+	if d.feature == "unicode" && json.Unmarshal(data, &reply) == nil && reply.ID != "" {
+		emit("reply", object{"text": reply.Value + reply.Error})
+	}
 	if command, ok := strings.CutPrefix(string(data), "command "); ok {
 		if err := c.Command([]byte(command)); err != nil {
 			log.Fatal(err)
@@ -112,6 +130,7 @@ type task struct {
 	FPS, Unused                     int
 	Guest, Queue, Folder            string
 	Rejoin                          []string
+	Texts                           [][]rune
 }
 
 func run(ctx context.Context) error {
@@ -120,9 +139,9 @@ func run(ctx context.Context) error {
 		return err
 	}
 	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
-		"lost", "line", "pending", "fallback"}
+		"lost", "line", "pending", "fallback", "unicode"}
 	emit("ready", object{"features": features})
-	handler := &driver{feature: task.Feature}
+	handler := &driver{feature: task.Feature, texts: task.Texts}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
 		server := &client.Server{URL: task.Server, Token: task.Guest, ClientVersion: task.ClientVersion}

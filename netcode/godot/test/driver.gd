@@ -15,7 +15,7 @@ func _initialize() -> void:
 	Engine.max_fps = _task.get("fps", 60)
 	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
-	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback"]
+	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback", "unicode"]
 	_emit("ready", {"features": _DRAWING + features})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
@@ -40,6 +40,8 @@ func _initialize() -> void:
 	if _text("feature") == "shots":
 		_game.controls = _shoot
 	_tavern = TavernDriver.new(_game, _text("feature"), _emit)
+	if _text("feature") == "unicode":
+		_game.ticked.connect(_tavern.say.bind(_task.texts).unbind(1), CONNECT_ONE_SHOT)
 	if _text("ca"):
 		var certificate := X509Certificate.new()
 		certificate.load(_text("ca"))

@@ -37,9 +37,12 @@ static func _static_init() -> void:
 	OvertimeTypes._register(GAME_NAME, GAME_VERSION, "x:f y:f run:b", {
 		"commands.buy": "struct",
 		"commands.buy.count": "int32",
+		"commands.say": "struct",
+		"commands.say.text": "string",
 		"messages.toast": "struct",
 		"messages.toast.text": "string",
 		"replies.buy": "int32",
+		"replies.say": "string",
 		"state": "struct",
 		"state.bench": "list",
 		"state.bench[]": "struct",
@@ -1759,6 +1762,22 @@ class BuyValue:
 
 
 ## A struct of the game's commands, messages or result.
+class LineValue:
+	var text: String
+
+	static func _from_json(_json: Variant) -> LineValue:
+		var _out := LineValue.new()
+		_out.text = OvertimeCalls._string(OvertimeCalls._member(_json, "text"))
+		return _out
+
+	func _to_json() -> Dictionary:
+		return {"text": text}
+
+	func _to_string() -> String:
+		return str(_to_json())
+
+
+## A struct of the game's commands, messages or result.
 class ToastValue:
 	var text: String
 
@@ -1783,6 +1802,15 @@ class BuyReply extends OvertimeCalls.Reply:
 		value = OvertimeCalls._int(_json)
 
 
+## The reply to the command say.
+class SayReply extends OvertimeCalls.Reply:
+	## What the handler has returned.
+	var value: String
+
+	func _read(_json: Variant) -> void:
+		value = OvertimeCalls._string(_json)
+
+
 ## The game's commands, messages and result in one match: [code]Calls.new(game)[/code].
 class Calls extends OvertimeCalls:
 	## The message toast has arrived.
@@ -1795,6 +1823,10 @@ class Calls extends OvertimeCalls:
 	## Sends the command buy. Await it to get the reply.
 	func send_buy(_argument: BuyValue) -> BuyReply:
 		return await _send("buy", _argument, BuyReply.new())
+
+	## Sends the command say. Await it to get the reply.
+	func send_say(_argument: LineValue) -> SayReply:
+		return await _send("say", _argument, SayReply.new())
 
 	func _on_message(_type: String, _json: Variant) -> void:
 		if _type == "toast":

@@ -36,6 +36,17 @@ func draw() -> void:
 		_print("tree-draw", _screen)
 
 
+## Sends texts, each of which is a list of code points.
+func say(texts: Array) -> void:
+	var calls := Tavern.Calls.new(_game)
+	for codes: Array in texts:
+		var line := Tavern.LineValue.new()
+		for code: int in codes:
+			line.text += char(code)
+		var reply := await calls.send_say(line)
+		_emit.call("reply", {"text": reply.error.text if reply.error else reply.value})
+
+
 func _on_ticked(state: Tavern.State) -> void:
 	if not _is_subscribed and state.moves >= SUBSCRIBE_AT:
 		_subscribe(state)

@@ -28,6 +28,8 @@ type task struct {
 	Feature string `json:"feature,omitempty"`
 	FPS     int    `json:"fps,omitempty"` // with the feature shots
 
+	Texts [][]rune `json:"texts,omitempty"` // with the feature unicode
+
 	ClientVersion uint32 `json:"client_version,omitempty"`
 	MatchName     string `json:"match_name,omitempty"` // with Server: enter this match instead of any
 

@@ -24,7 +24,8 @@ type Scenario struct {
 // Scenarios returns all scenarios, the slowest first.
 func Scenarios() []Scenario {
 	return slices.Concat(nodeScenarios, stateScenarios, typeScenarios, versionScenarios, lossScenarios, lineScenarios,
-		transferScenarios, lastingScenarios, shotScenarios, connectionScenarios, streamScenarios, displayScenarios)
+		transferScenarios, lastingScenarios, shotScenarios, connectionScenarios, streamScenarios, displayScenarios,
+		textScenarios)
 }
 
 // Config says what [Run] tests.

@@ -76,7 +76,7 @@ func _send(command: String, argument: Variant, reply: Reply) -> Reply:
 	if non_finite:
 		reply.error = OvertimeError.new("malformed command: %s; send a finite number" % non_finite, 0, "refused")
 		return reply
-	var data := ("%s#%s %s" % [command, id, _Json.stringify(json)]).to_utf8_buffer()
+	var data := ("%s#%s %s" % [command, id, _Json.escape_controls(_Json.stringify(json))]).to_utf8_buffer()
 	if data.size() > OvertimeMatch.MAX_COMMAND:
 		var text := "a command has %d bytes, but at most %d are allowed" % [data.size(), OvertimeMatch.MAX_COMMAND]
 		reply.error = OvertimeError.new(text, 0, "refused")

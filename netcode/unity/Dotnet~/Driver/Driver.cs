@@ -18,7 +18,7 @@ void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
     "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"," +
-    "\"line\",\"pending\",\"fallback\"]");
+    "\"line\",\"pending\",\"fallback\",\"unicode\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -157,6 +157,7 @@ if (Task("feature") == "shots")
 }
 
 var tavern = new TavernDriver(match, Task("feature"), Emit);
+if (Task("feature") == "unicode") tavern.Say(match, (List<object?>)task["texts"]!);
 
 for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
 {

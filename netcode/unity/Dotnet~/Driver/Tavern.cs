@@ -19,9 +19,12 @@ public static partial class Tavern
     private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "x:f y:f run:b",
         ("commands.buy", "struct"),
         ("commands.buy.count", "int32"),
+        ("commands.say", "struct"),
+        ("commands.say.text", "string"),
         ("messages.toast", "struct"),
         ("messages.toast.text", "string"),
         ("replies.buy", "int32"),
+        ("replies.say", "string"),
         ("state", "struct"),
         ("state.bench", "list"),
         ("state.bench[]", "struct"),
@@ -2460,6 +2463,21 @@ public static partial class Tavern
     }
 
     /// <summary>A struct of the game's commands, messages or result.</summary>
+    public sealed partial class Line
+    {
+        /// <summary>A field of the Go struct.</summary>
+        public string Text { get; set; } = "";
+
+        internal static Line FromJson(Overtime.JsonValue json) => new()
+        {
+            Text = json["text"].Text,
+        };
+
+        internal Overtime.JsonValue ToJson() => Overtime.JsonValue.FromMembers(
+            ("text", Overtime.JsonValue.From(Text)));
+    }
+
+    /// <summary>A struct of the game's commands, messages or result.</summary>
     public sealed partial class Toast
     {
         /// <summary>A field of the Go struct.</summary>
@@ -2483,6 +2501,10 @@ public static partial class Tavern
         /// <summary>Sends the command buy. It fails with a CommandException.</summary>
         public System.Threading.Tasks.Task<int> BuyAsync(global::Tavern.Buy argument) =>
             Send<int>("buy", argument.ToJson(), reply => (int)reply.Number);
+
+        /// <summary>Sends the command say. It fails with a CommandException.</summary>
+        public System.Threading.Tasks.Task<string> SayAsync(global::Tavern.Line argument) =>
+            Send<string>("say", argument.ToJson(), reply => reply.Text);
 
         /// <summary>The message toast has arrived.</summary>
         public event System.Action<global::Tavern.Toast>? ToastReceived;

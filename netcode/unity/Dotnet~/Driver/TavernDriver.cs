@@ -43,7 +43,24 @@ internal sealed class TavernDriver
         if (screen != null) Print("tree-draw", screen);
     }
 
-    private void Buy(Tavern.Calls calls, int count) => calls.BuyAsync(new Tavern.Buy { Count = count }).ContinueWith(
+    /// <summary>Sends texts, each of which is a list of code points.</summary>
+    public void Say(Match match, List<object?> texts)
+    {
+        var calls = new Tavern.Calls(match);
+        match.Ticked += _ =>
+        {
+            foreach (List<object?>? codes in texts)
+            {
+                string text = string.Concat(codes!.Select(code => char.ConvertFromUtf32((int)(double)code!)));
+                PrintReply(calls.SayAsync(new Tavern.Line { Text = text }));
+            }
+            texts.Clear();
+        };
+    }
+
+    private void Buy(Tavern.Calls calls, int count) => PrintReply(calls.BuyAsync(new Tavern.Buy { Count = count }));
+
+    private void PrintReply<T>(Task<T> call) => call.ContinueWith(
         reply => emit("reply", "\"text\":" + Json.Quote(reply.Exception?.InnerException?.Message ?? $"{reply.Result}")),
         TaskContinuationOptions.ExecuteSynchronously);
 

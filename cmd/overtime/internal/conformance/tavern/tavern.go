@@ -3,6 +3,7 @@
 package tavern
 
 import (
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 
@@ -144,6 +145,9 @@ type Input struct {
 // Buy is the argument of the command buy, whose reply is twice the count. A negative count is refused.
 type Buy struct{ Count int32 }
 
+// Line is the argument of the command say, whose reply is the UTF-8 of the text in hexadecimal.
+type Line struct{ Text string }
+
 // Toast is a message, which is declared but never sent.
 type Toast struct{ Text string }
 
@@ -175,6 +179,9 @@ func define[S any, I interface{ input() Input }, B interface{ count() int32 }](v
 					return 0, errors.New(Refusal)
 				}
 				return 2 * b.count(), nil
+			}),
+			structs.Request("say", func(_ *S, _ *structs.Tick, _ uint32, line Line) (string, error) {
+				return hex.EncodeToString([]byte(line.Text)), nil
 			}),
 		},
 		Messages: []any{Toast{}},

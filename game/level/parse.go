@@ -59,7 +59,8 @@ func parseLines(text string, triangles int, cr bool) (*Level, error) {
 	var plain []byte // a line without what editors and Git change
 	number, last := 0, ""
 	for line := range lines(text, cr) {
-		if number, p.rest = number+1, line; line == "" {
+		number, p.rest = number+1, line
+		if line == "" {
 			continue
 		}
 		plain = append(append(plain[:0], line...), '\n')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Smoother } from '../src/client/smooth.js';
 import type { View } from '../src/client/view.js';
-import { frame, quiet, tables } from './frames.js';
+import { frame, messages, quiet, tables } from './frames.js';
 import { kinds, Rig } from './rig.js';
 
 /** A client whose match has just become quiet at tick 101, with a heartbeat of 90 ticks. */
@@ -54,6 +54,13 @@ test('a quiet client sends little, and only ticks that the server has sent', (t)
   assert.deepEqual(r.socket.sent.map((m) => m.ackTick()), Array.from({ length: 10 }, (_, i) => 281 + 90 * i));
   assert.equal(r.sockets.length, 1);
   assert.equal(r.client.status.text, '');
+});
+
+test('a message is acknowledged before the next heartbeat, so that a page that reloads does not get it again', (t) => {
+  const r = resting(t);
+  r.client.on('message', () => {});
+  r.socket.say(frame({ tick: 111, base: 10 }), messages([{ number: 1, text: 'a' }]));
+  assert.equal(r.socket.sent.at(-1)!.ackMessage(), 1);
 });
 
 test('a frame that local ones have overtaken is told of soon, and the tick does not go back', (t) => {

@@ -506,7 +506,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     if (heartbeatMs === 0) this.steering.stopRepeating();
     this.entry.renewed(m.resume);
     this.takeContext(m);
-    this.sender.takeMessages(m, () => this.deliver());
+    this.sender.takeMessages(m, this.quiet.heartbeat > 0, () => this.deliver());
     if (pong) {
       this.pinger.pong(pong);
       this.connection.tripIs(this.clock.responseTime);

@@ -58,13 +58,14 @@ export class Sender {
   }
 
   /** Puts reliable messages into the inbox, and calls deliver after each. */
-  takeMessages(m: ServerMessage, deliver: () => void): void {
+  takeMessages(m: ServerMessage, isQuiet: boolean, deliver: () => void): void {
     for (const x of m.messages) {
       this.unackedBytes += x.data.length;
       this.inbox.accept(x);
       deliver();
     }
-    if (this.unackedBytes >= ACK_BYTES) this.acknowledge();
+    // The next frame of a quiet match is seconds away, and a page that reloads before it would get them again.
+    if (this.unackedBytes >= ACK_BYTES || (isQuiet && m.messages.length > 0)) this.acknowledge();
   }
 
   /** Drops the samples and commands that the newest state answers. */

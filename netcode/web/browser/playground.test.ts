@@ -161,6 +161,20 @@ test('a command waits while the match is paused, and the match is played to its 
   await shows(server, /ended: finished/);
 });
 
+test('the end of a round is not that of the match', async () => {
+  await newMatch({ Players: 2, Bots: 0, Spectators: 0 });
+  await shows(server, /2 of 12 seats/);
+  await press(card(first), 'end');
+  await shows(server, /between rounds/);
+  await page.reload();
+  await shows(server, /between rounds/);
+  await shows(first, /#1/);
+  await press(card(first), 'end');
+  await shows(server, /Round 2/);
+  await press(card(first), 'deal');
+  await shows(server, /Turn 1/);
+});
+
 test('a full match has a seat for whoever comes after a leaver', async () => {
   await newMatch({ Players: 12, Bots: 0, Spectators: 0 });
   await shows(server, /12 of 12 seats/);

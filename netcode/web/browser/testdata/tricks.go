@@ -59,7 +59,7 @@ type Result struct{ Winner uint32 }
 
 func Game() game.Def {
 	return structs.Rules[Match]{
-		Def: game.Def{Name: "mygame", Version: 1, Hz: 10, Seats: 12, Exact: true, Room: room},
+		Def: game.Def{Name: "mygame", Version: 1, Hz: 10, Seats: 12, Exact: true, Room: room, Pause: 600},
 		Settings: structs.Settings(Settings{Cards: 3}, func(m *Match, s Settings) error {
 			m.Cards = s.Cards
 			if s.Cards < 1 || s.Cards > 5 {
@@ -81,6 +81,10 @@ func Game() game.Def {
 		Commands: []structs.Handler[Match]{
 			structs.Command("deal", (*Match).deal),
 			structs.Request("play", (*Match).play),
+			structs.Command("end", func(_ *Match, t *structs.Tick, from uint32, _ struct{}) error {
+				t.End(Result{from}) // between rounds, this starts the next
+				return nil
+			}).DuringPause(),
 			structs.Command("whisper", func(_ *Match, t *structs.Tick, _ uint32, w Whisper) error {
 				t.Send(game.Own(w.To), w)
 				return nil

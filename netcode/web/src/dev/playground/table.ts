@@ -11,7 +11,9 @@ import { Log, setMark, Tree } from './view.js';
 /** What the admin API says of a match. */
 interface Match {
   readonly game_version?: number;
+  /** It is also 'ended' between two rounds. */
   readonly state: string;
+  /** Only once the match is over. */
   readonly outcome?: string;
   readonly failure?: string;
   readonly paused: boolean;
@@ -58,7 +60,7 @@ export class Table implements Host {
   }
 
   get ended(): boolean {
-    return this.match?.state === 'ended';
+    return this.match?.outcome !== undefined;
   }
 
   save(): void {
@@ -136,7 +138,8 @@ export class Table implements Host {
     }
     this.tree.show(this.state, serverLens(game));
     if (!match) return;
-    const phase = ended ? `ended: ${match.outcome}` : match.failure || (match.paused ? 'paused' : match.state);
+    const state = match.state === 'ended' ? 'between rounds' : match.state;
+    const phase = ended ? `ended: ${match.outcome}` : match.failure || (match.paused ? 'paused' : state);
     const bots = (match.roster ?? []).filter((p) => p.bot).map((p) => p.name);
     text(byId('phase'), phase);
     text(byId('facts'), ended ? 'This is the last state that was read before the end.' :

@@ -175,6 +175,26 @@ test('the end of a round is not that of the match', async () => {
   await shows(server, /Turn 1/);
 });
 
+test('a message for all is no secret of a seat that it reaches late', async () => {
+  await newMatch({ Players: 2 });
+  await shows(server, /Round 1.*2 of 12 seats/);
+  await shows(server, /tick [2-9]\d/); // the match is idle, so the seats count the ticks by themselves
+  await card(second).getByLabel('Round trip').selectOption('800');
+  await press(card(first), 'deal');
+  await shows(second, /dealt/);
+  await card(second).getByLabel('Round trip').selectOption('0');
+  assert.match(await read(card(server).locator('.log')), /^dealt {cards \d} → every seat$/);
+});
+
+test('each seat shows the teams that its roster names', async () => {
+  await newMatch({ Players: 3, Teams: 2 });
+  await shows(server, /"Player 3", team 1/);
+  await shows(server, /"Player 2", team 2/);
+  await until('the marks', async () => /"Player 3", team 1/.test(await read(card(first).locator('.some'))));
+  assert.match(await read(card(second).locator('.only')), /"Player 2", team 2/);
+  assert.doesNotMatch(await read(card(second)), /team 1/);
+});
+
 test('a full match has a seat for whoever comes after a leaver', async () => {
   await newMatch({ Players: 12, Bots: 0, Spectators: 0 });
   await shows(server, /12 of 12 seats/);

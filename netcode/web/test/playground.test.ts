@@ -29,7 +29,14 @@ test('a state holds until the next', () => {
 
 test('the same text is another message at another time, or for the same seat', () => {
   const deliveries = new Deliveries<string>();
-  const add = (seat: string, tick: number) => deliveries.add(seat, 'your turn', tick, [tick - 2, tick + 2]).seats;
+  const add = (seat: string, tick: number) => deliveries.add(seat, 'your turn', tick, [tick - 2, tick + 2], []).seats;
   add('a', 10);
   assert.deepEqual([add('b', 11), add('a', 11), add('c', 20)], [['a', 'b'], ['a'], ['c']]);
+});
+
+test('a seat that comes back to a message does not stand in for one that lacks it', () => {
+  const deliveries = new Deliveries<string>();
+  deliveries.add('wolf', 'howl', 10, [8, 12], ['wolf', 'villager']);
+  const { seats, audience } = deliveries.add('mate', 'howl', 50, [3, 52], ['wolf', 'villager', 'mate']);
+  assert.deepEqual([seats.length, audience.size], [2, 3]);
 });

@@ -59,7 +59,9 @@ type Result struct{ Winner uint32 }
 
 func Game() game.Def {
 	return structs.Rules[Match]{
-		Def: game.Def{Name: "mygame", Version: 1, Hz: 10, Seats: 12, Exact: true, Room: room, Pause: 600},
+		Def: game.Def{
+			Name: "mygame", Version: 1, Hz: 10, Seats: 12, Exact: true, Room: room, Pause: 600, SecretTeams: true,
+		},
 		Settings: structs.Settings(Settings{Cards: 3}, func(m *Match, s Settings) error {
 			m.Cards = s.Cards
 			if s.Cards < 1 || s.Cards > 5 {

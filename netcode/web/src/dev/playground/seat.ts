@@ -6,7 +6,7 @@ import { Forms } from './forms.js';
 import type { Game } from './game.js';
 import { clientLens } from './lenses.js';
 import { at, button, el, labelled, parse, text } from './shared.js';
-import { History } from './sight.js';
+import { History, teams } from './sight.js';
 import { inline, type Lens, Log, Tree } from './view.js';
 
 /** What the tab remembers of a seat. */
@@ -57,6 +57,7 @@ export class Seat {
   private lostTick = 0;
   private readonly forms = new Forms((name, argument) => this.send(name, argument));
   private readonly tree = new Tree();
+  private readonly roster = new Tree();
   private readonly facts = el('small');
   private readonly status = el('small', 'status');
   private readonly network = el('div', 'network');
@@ -72,7 +73,7 @@ export class Seat {
     this.leave.title = 'Give up the seat';
     const title = el('div', '', el('h2', '', who.name), ' ', this.facts, ' ', this.status);
     this.el.append(el('header', '', title, this.drop, this.leave, this.back), this.controls, this.tree.el,
-      this.log.el);
+      this.roster.el, this.log.el);
     this.learn();
   }
 
@@ -135,10 +136,10 @@ export class Seat {
     this.client = client;
     this.history = new History();
     this.match = this.host.game.about.shown && bind(client);
-    client.on('frame', () => this.history.add(client.tick, this.state()));
+    client.on('frame', () => this.history.add(client.state.received, this.state()));
     client.on('message', (m) => this.receive(client, m));
     client.on('moved', (to) => this.log.add('dim', `transferred to match ${to.matchId} of ${to.game}`));
-    client.on('phase', (phase) => phase !== 'playing' && (this.lostTick = client.tick));
+    client.on('phase', (phase) => phase !== 'playing' && (this.lostTick = client.state.received));
     client.on('welcome', () => (this.welcomedAt = performance.now()));
     this.learn();
   }
@@ -190,7 +191,8 @@ export class Seat {
     if (m.missed) this.log.add('dim', `${m.missed} lost while this seat was away`);
     const slack = Math.max(client.welcome!.hz / 4, 2 * client.welcome!.every);
     const catchingUp = performance.now() - this.welcomedAt < CATCH_UP_MS;
-    const now = Math.max(client.tick, client.welcome!.tick);
+    // A message follows its frame. In an idle match, client.tick is only a guess.
+    const now = Math.max(client.state.received, client.welcome!.tick);
     const show = () => [el('b', '', label), ' ', inline(value, clientLens(this.host.game, path))];
     this.host.received(this, `${m.kind} ${data}`, [(catchingUp && this.lostTick || now) - slack, now + slack], show);
   }
@@ -209,8 +211,13 @@ export class Seat {
     this.network.replaceChildren(labelled('Round trip', latency), labelled('Stalls', stall));
   }
 
-  /** Shows the newest state. */
-  draw(lens: Lens, matchEnded: boolean): void {
+  /** What the roster tells this seat of the teams. */
+  get teams(): object {
+    return teams(this.client?.roster);
+  }
+
+  /** Shows the newest state, and the teams. */
+  draw(lens: Lens, teamsLens: Lens, matchEnded: boolean): void {
     const { client, who } = this;
     const member = client?.roster.find((m) => m.number === client.player);
     text(this.facts, (client?.player ? `#${client.player}` : '') + (member?.team ? `, team ${member.team}` : ''));
@@ -221,5 +228,6 @@ export class Seat {
     this.drop.hidden = this.leave.hidden = isOut;
     this.back.hidden = !isOut || this.entering || matchEnded;
     this.tree.show(this.history.at(Infinity), lens);
+    this.roster.show(this.teams, teamsLens);
   }
 }

@@ -34,6 +34,12 @@ export function compare(mine: unknown, others: unknown[], path = '', seers = new
   return seers;
 }
 
+/** The teams that a roster names, as a value to show and compare. It is empty if there are none. */
+export function teams(roster: readonly { name: string; team: number }[] = []): object {
+  const known = roster.filter((m) => m.team !== 0).map(({ name, team }) => ({ name, team }));
+  return known.length > 0 ? { 'teams in the roster': known } : {};
+}
+
 /** States that a seat keeps: enough for one that lags some seconds behind the others. */
 const KEPT_STATES = 512;
 
@@ -57,6 +63,8 @@ export interface Delivery<S> {
   readonly text: string;
   readonly tick: number;
   readonly seats: S[];
+  /** Those that could have: the seats that were connected, and those that got it when they came back. */
+  readonly audience: Set<S>;
 }
 
 const KEPT_DELIVERIES = 1000;
@@ -66,10 +74,14 @@ export class Deliveries<S> {
   private readonly all: Delivery<S>[] = [];
 
   /** Notes that a seat has received a text, which was sent between two ticks. */
-  add(seat: S, text: string, tick: number, [from, to]: [number, number]): Delivery<S> {
+  add(seat: S, text: string, tick: number, [from, to]: [number, number], connected: S[]): Delivery<S> {
     let found = this.all.find((d) => d.text === text && d.tick >= from && d.tick <= to && !d.seats.includes(seat));
-    if (!found && this.all.push((found = { text, tick, seats: [] })) > KEPT_DELIVERIES) this.all.shift();
+    if (!found) {
+      found = { text, tick, seats: [], audience: new Set(connected) };
+      if (this.all.push(found) > KEPT_DELIVERIES) this.all.shift();
+    }
     found.seats.push(seat);
+    found.audience.add(seat);
     return found;
   }
 }

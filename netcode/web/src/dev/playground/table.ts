@@ -5,7 +5,7 @@ import type { Game } from './game.js';
 import { clientLens, seenBy, serverLens } from './lenses.js';
 import { type Host, type Occupant, Seat } from './seat.js';
 import { at, byId, el, parse, text } from './shared.js';
-import { compare, Deliveries, type Delivery } from './sight.js';
+import { compare, Deliveries, type Delivery, teams } from './sight.js';
 import { Log, setMark, Tree } from './view.js';
 
 /** What the admin API says of a match. */
@@ -21,7 +21,7 @@ interface Match {
   readonly round: number;
   readonly seats: number;
   readonly players: number;
-  readonly roster?: readonly { name: string; bot: boolean; online: boolean }[];
+  readonly roster?: readonly { name: string; team: number; bot: boolean; online: boolean }[];
 }
 
 /** What the tab remembers, so that it has the same seats after a reload. */
@@ -48,15 +48,16 @@ export class Table implements Host {
   private closed = false;
   private state: unknown;
   private readonly tree = new Tree();
+  private readonly roster = new Tree();
   private readonly log = new Log();
   private readonly deliveries = new Deliveries<Seat>();
   /** The lines of a message: that of the server's log, and those of the seats. */
-  private readonly lines = new WeakMap<Delivery<Seat>, { to: HTMLElement; own: HTMLElement[]; seats: number }>();
+  private readonly lines = new WeakMap<Delivery<Seat>, { to: HTMLElement; own: HTMLElement[] }>();
 
   constructor(private readonly sitting: Sitting, public game: Game) {
     this.id = sitting.id;
     byId('seats').replaceChildren();
-    byId('truth').replaceChildren(this.tree.el, this.log.el);
+    byId('truth').replaceChildren(this.tree.el, this.roster.el, this.log.el);
   }
 
   get ended(): boolean {
@@ -80,10 +81,10 @@ export class Table implements Host {
   }
 
   add(spectator: boolean, many = 1): Promise<void> {
-    const { occupants, teams } = this.sitting;
+    const { occupants, teams: count } = this.sitting;
     return this.seatAll(Array.from({ length: many }, () => {
       const n = occupants.filter((o) => o.spectator === spectator).length;
-      const team = spectator || teams === 0 ? 0 : (n % teams) + 1;
+      const team = spectator || count === 0 ? 0 : (n % count) + 1;
       const name = `${spectator ? 'Spectator' : 'Player'} ${n + 1}`;
       occupants.push({ number: occupants.length + 1, name, spectator, team });
       return occupants.at(-1)!;
@@ -96,13 +97,15 @@ export class Table implements Host {
   }
 
   received(seat: Seat, data: string, ticks: [number, number], show: () => (Node | string)[]): void {
-    const delivery = this.deliveries.add(seat, data, seat.client!.tick, ticks);
+    const connected = this.seats.filter((s) => s.isPlaying);
+    const delivery = this.deliveries.add(seat, data, seat.client!.state.received, ticks, connected);
     if (!this.lines.has(delivery)) {
       const to = el('span', 'dim');
       this.log.add('', ...show(), to);
-      this.lines.set(delivery, { to, own: [], seats: this.seats.filter((s) => s.isPlaying).length });
+      this.lines.set(delivery, { to, own: [] });
     }
-    const { to, own, seats } = this.lines.get(delivery)!;
+    const { to, own } = this.lines.get(delivery)!;
+    const seats = delivery.audience.size;
     own.push(seat.log.add('', ...show()));
     const mark = seenBy(own.length, seats);
     for (const line of own) setMark(line, mark);
@@ -132,11 +135,16 @@ export class Table implements Host {
     // Seats lag by different times, so their states are compared at a tick that all have reached.
     const tick = ended ? Infinity : Math.min(...present.map((s) => s.client!.tick));
     const states = new Map(present.map((s) => [s, s.history.at(tick)] as const).filter(([, state]) => state));
+    const rosters = new Map(present.map((s) => [s, s.teams]));
     for (const seat of this.seats) {
-      const others = [...states].filter(([s]) => s !== seat).map(([, state]) => state);
-      seat.draw(clientLens(game, 'state', compare(states.get(seat), others), states.size), ended);
+      const lens = (root: string, views: Map<Seat, unknown>) => {
+        const others = [...views].filter(([s]) => s !== seat).map(([, view]) => view);
+        return clientLens(game, root, compare(views.get(seat), others), views.size);
+      };
+      seat.draw(lens('state', states), lens('roster', rosters), ended);
     }
     this.tree.show(this.state, serverLens(game));
+    this.roster.show(teams(match?.roster), clientLens(game, 'roster'));
     if (!match) return;
     const state = match.state === 'ended' ? 'between rounds' : match.state;
     const phase = ended ? `ended: ${match.outcome}` : match.failure || (match.paused ? 'paused' : state);

@@ -79,7 +79,11 @@ func (p *planner) vacateSeat(team uint32) {
 	}
 	roster := make([]Participant, len(p.seats))
 	for k, s := range p.seats {
-		roster[k] = Participant{ID: s.id, Team: s.who.Team, Spectator: s.who.Spectator}
+		roster[k] = Participant{ID: s.id, Spectator: s.who.Spectator}
+		if p.core.def.SecretTeams { // everybody sees who leaves
+			continue
+		}
+		roster[k].Team = s.who.Team
 		if seated := p.core.find(s.number); seated != nil { // the game may have moved them
 			roster[k].Team = seated.who.Team
 		}

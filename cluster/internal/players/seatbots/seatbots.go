@@ -131,7 +131,7 @@ func (c *crew) update(ctx context.Context, standing bool) bool {
 	if len(i.Lineup) > 0 {
 		c.assign(ctx, queueSeats(i.Lineup))
 	} else if quota, known := c.cfg.Quota(i); known {
-		wanted, surplus := fillerSeats(i, quota)
+		wanted, surplus := fillerSeats(i, quota, c.match.Config().Game.SecretTeams)
 		for _, id := range surplus {
 			_ = c.match.Remove(id, "left") // or else at the next update
 		}

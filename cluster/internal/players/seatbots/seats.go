@@ -39,9 +39,14 @@ func countFillers(i *loop.Info) (n int) {
 }
 
 // fillerSeats returns the fillers that should stay or join, and the ids of those that should leave. Only fillers that
-// give way ever should.
-func fillerSeats(i *loop.Info, q Quota) (wanted seats, surplus []string) {
+// give way ever should. Everybody sees who leaves, so that does not depend on secret teams.
+func fillerSeats(i *loop.Info, q Quota, secretTeams bool) (wanted seats, surplus []string) {
 	roster := slices.Clone(i.Roster)
+	if secretTeams {
+		for k := range roster {
+			roster[k].Team = 0
+		}
+	}
 	for range i.Taken - i.Claimed() - q.Bots {
 		k := loop.SpareFiller(roster, 0)
 		surplus = append(surplus, roster[k].ID)

@@ -28,6 +28,7 @@ type pitch struct {
 // order is a command that any player may send.
 type order struct {
 	Bots          int
+	Team          uint32 // of the sender, unless it is 0
 	Locks, Panics bool
 }
 
@@ -57,8 +58,11 @@ func (c *casual) configure(cfg *cluster.Config) {
 		},
 		Leave: func(m *pitch, _ *structs.Tick, number uint32) { delete(m.Teams, number) },
 		Commands: []structs.Handler[pitch]{
-			structs.Command("order", func(m *pitch, t *structs.Tick, _ uint32, o order) error {
-				m.Order = o
+			structs.Command("order", func(m *pitch, t *structs.Tick, from uint32, o order) error {
+				if m.Order = o; o.Team != 0 {
+					m.Teams[from] = o.Team
+					t.SetTeam(from, o.Team)
+				}
 				t.Lock(o.Locks)
 				return nil
 			}),
@@ -230,6 +234,28 @@ func TestSimBotsPlayOnlyForPeople(t *testing.T) {
 		c.enter("bob", "join", object{"match_id": ada.Match})
 		c.want(ada, "Pb -b")
 		c.wantThinking(true)
+	})
+}
+
+func TestSimTheBotThatLeavesTellsNoSecretTeam(t *testing.T) {
+	simtest.SingleNode(t, 1, func(w *simtest.DiskWorld) {
+		c := &casual{World: w.World}
+		w.Adjust = func(cfg *cluster.Config) {
+			c.configure(cfg)
+			cfg.Games[0].SecretTeams = true
+		}
+		w.Boot("")
+		ada := c.enter("ada", "rooms", object{})
+		c.want(ada, "P ")
+		bob := c.enter("bob", "join", object{"code": ada.Code})
+		c.order(bob, `{"bots": 2}`)
+		c.want(ada, "Pb Pb")
+		c.order(bob, `{"bots": 1, "team": 1}`)
+		c.want(ada, "PPb ") // the latest has left, not the one of the largest team
+		c.order(bob, `{"bots": 2}`)
+		c.want(ada, "PPb b")
+		c.enter("cy", "join", object{"code": ada.Code})
+		c.want(ada, "PPb P")
 	})
 }
 

@@ -48,7 +48,7 @@ func (m *Match) keepEnding(f *loop.Frame, w *farewell, told []*session) {
 	}
 	e := &Ending{
 		Until: time.Now().Add(cfg.SeatHold).UTC(), Epoch: cfg.Epoch, Tick: f.Tick, Hz: cfg.Hz, Every: cfg.Every,
-		MaxSeats: cfg.Seats,
+		MaxSeats: cfg.Seats, Result: f.Result(), // also if everybody has acknowledged it, as between two rounds
 	}
 	var result *keptMessage // the last one is the same for everybody
 	f.Seats(func(s loop.Seat) {

@@ -37,6 +37,8 @@ func (m *finale) Step(t *game.Tick) {
 			t.Send(game.Own(victim), []byte("place 7"))
 			t.Kick(victim, "you are out")
 			m.Kicked = true
+		} else if string(e.Data) == "end" {
+			t.End([]byte(`"first round"`))
 		} else if string(e.Data) == "finish at length" {
 			t.Send(game.All, make([]byte, 8*schema.SlowestRate))
 			t.Finish([]byte(`{}`))
@@ -169,6 +171,24 @@ func TestOfflineAcrossTheEnd(t *testing.T) {
 			v.sawTheEnd(t)
 		})
 	}
+}
+
+func TestEndingBetweenRoundsKeepsTheLastResult(t *testing.T) {
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		m := e.match("m", func(c *loop.Config) {
+			finaleIn(1)(c)
+			c.Game.Intermission, c.Game.Pause = true, 60
+		})
+		v := e.view(ctx, "a", nil)
+		_ = m.Admin([]byte("end"))
+		after(5 * time.Second)
+		_ = m.Admin([]byte("finish"))
+		after(5 * time.Second)
+		v.closedWith(t, schema.CloseMatchOver)
+		if got := m.Ended(); got == nil || string(got.Result) != `"first round"` || got.Seats[0].Message != 0 {
+			t.Errorf("the ending is %+v", got)
+		}
+	})
 }
 
 func TestFarewellIsForTheSeatAndExpires(t *testing.T) {

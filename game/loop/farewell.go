@@ -31,6 +31,15 @@ func (f *Frame) Seats(fn func(Seat)) {
 	}
 }
 
+// Result returns the result of the last round as players were sent it, or nil if a round was still running. It is for
+// the frame of Ender.Ending, and must not be changed.
+func (f *Frame) Result() []byte {
+	if f.core.phase != Ended || len(f.core.result) > maxResult {
+		return nil
+	}
+	return f.core.result
+}
+
 // lastSeat describes the seat of a player who can no longer play.
 func (p *player) lastSeat(tick uint32) Seat {
 	return Seat{

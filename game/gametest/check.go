@@ -47,7 +47,8 @@ type Options struct {
 	Tolerance int
 
 	// Saved holds states from Snapshot, at least one for every version in Def.Loads. Include a state of the current
-	// version to detect a change of format without a change of Def.Version.
+	// version to detect a change of format without a change of Def.Version. CheckVersions adds the states in its
+	// folder. One such test is enough for a game: in further ones, set Def.Loads to nil.
 	Saved []Saved
 
 	// Strict makes Check and CheckVersions fail the test for a finding, such as a call of time.Now in game logic.

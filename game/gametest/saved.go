@@ -47,13 +47,22 @@ func Snapshot(def game.Def, o Options) (Saved, error) {
 	return k, nil
 }
 
+// missingVersion returns a version in Def.Loads of which there is no saved state, if there is one.
+func missingVersion(def game.Def, saved []Saved) (version uint32, found bool) {
+	for _, v := range def.Loads {
+		if !slices.ContainsFunc(saved, func(k Saved) bool { return k.Version == v }) {
+			return v, true
+		}
+	}
+	return 0, false
+}
+
 // verifySaved checks that the definition loads what others of its versions saved.
 func verifySaved(def game.Def, o Options) error {
-	for _, v := range def.Loads {
-		if !slices.ContainsFunc(o.Saved, func(k Saved) bool { return k.Version == v }) {
-			return fmt.Errorf("Def.Loads lists version %d, but Options.Saved has no state of that version; "+
-				"run CheckVersions once on that version's source, and keep the file that it writes", v)
-		}
+	if v, found := missingVersion(def, o.Saved); found {
+		return fmt.Errorf("Def.Loads lists version %d, but Options.Saved has no state of that version, "+
+			"and only CheckVersions reads states from a folder; if another test calls CheckVersions for this game, "+
+			"set def.Loads = nil in this one, and otherwise call CheckVersions here", v)
 	}
 	for i := range o.Saved {
 		k := &o.Saved[i]

@@ -38,6 +38,12 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 			o.Saved = append(o.Saved, f.Saved)
 		}
 	}
+	if v, found := missingVersion(def, o.Saved); found && v != 0 && v != def.Version { // those two fail Def.Validate
+		t.Errorf("game %s: Def.Loads lists version %d, but %s is missing; "+
+			"run this test once on that version's source, and keep the file that it writes",
+			def.Name, v, versionPath(dir, v))
+		return
+	}
 	r := newReporter(t, o)
 	var b *build
 	check(r, def, o, func(played game.Match) []finding.Finding {

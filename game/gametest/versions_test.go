@@ -3,6 +3,7 @@ package gametest_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -58,4 +59,25 @@ func TestCheckVersions(t *testing.T) {
 			t.Fatalf("version %d, loading %v: %q, and %d files", step.def.Version, step.def.Loads, c.text, len(files))
 		}
 	}
+}
+
+// Each error for a missing state says what to do, and doing that helps.
+func TestAdviceForAMissingState(t *testing.T) {
+	dir, o := t.TempDir(), gametest.Options{Runs: 1, Ticks: 20}
+	first, second := vaultGame[int](1, nil), vaultGame[int](2, []uint32{1})
+	c := &complaints{TB: t}
+	gametest.CheckVersions(c, second, dir, o)
+	if !strings.Contains(c.text, filepath.Join(dir, "v1.json")+" is missing; run this test once on that version") {
+		t.Errorf("CheckVersions without the file: %q", c.text)
+	}
+	gametest.CheckVersions(t, first, dir, o)
+	gametest.CheckVersions(t, second, dir, o)
+
+	c = &complaints{TB: t}
+	gametest.Check(c, second, o)
+	if !strings.Contains(c.text, "set def.Loads = nil") || strings.Contains(c.text, "that version's source") {
+		t.Errorf("a further Check: %q", c.text)
+	}
+	second.Loads = nil
+	gametest.Check(t, second, o)
 }

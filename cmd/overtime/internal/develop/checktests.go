@@ -31,7 +31,11 @@ import (
 	%q
 )
 
-func TestOvertimeDev(t *testing.T) { gametest.Check(t, Game(), gametest.Options{}) }
+func TestOvertimeDev(t *testing.T) {
+	def := Game()
+	def.Loads = nil // no test has recorded the earlier versions
+	gametest.Check(t, def, gametest.Options{})
+}
 `
 
 // findChecks returns the author's tests among a program's packages, which know the options that the game needs and

@@ -24,6 +24,7 @@ func twoLevels() game.Def {
 	field := appendSolids([]byte("v 0 5000 0\nmarker 0 0 red_spawn\nmarker 0 0 blue_spawn\n"), 1,
 		level.Box(Vec{}, Vec{X: 200, Y: 10, Z: 200}))
 	def := Game()
+	def.Loads = nil // TestGame checks the earlier versions, whose matches were played on other levels
 	def.Static = level.Static(fstest.MapFS{"bridge.txt": {Data: []byte(bridge)}, "field.txt": {Data: field}}, ".")
 	return def
 }

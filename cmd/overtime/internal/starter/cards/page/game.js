@@ -1,4 +1,4 @@
-import { connect, describeWait, openReplay, Server } from '/overtime.js';
+import { connect, describeWait, openReplay, Server } from './overtime.js';
 
 const element = (id) => document.getElementById(id);
 
@@ -8,7 +8,7 @@ const cardName = (card) => `${SUITS[card >> 3]} ${RANKS[card & 7]}`;
 
 // Join a match. After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
-const server = new Server(location.origin, { playerPerTab });
+const server = new Server(location.href, { playerPerTab });
 element('again').onclick = () => location.assign(location.pathname);
 element('reload').onclick = () => location.reload();
 const onStatus = (wait) => (element('status').textContent = describeWait(wait)); // in line, while the servers are full

@@ -11,7 +11,8 @@ import { byId, notify } from './dom';
 import { type Game as Town, version } from './town.gen';
 import { showTown } from './town';
 
-const server = new Server(location.origin, { clientVersion: version });
+const base = new URL(import.meta.env.BASE_URL, location.href); // follows base in vite.config.js
+const server = new Server(base, { clientVersion: version });
 const status = byId('status');
 const reload = byId('reload');
 reload.onclick = () => location.reload();

@@ -16,7 +16,8 @@ element('reload').onclick = () => location.reload();
 
 // After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
-const server = new Server(location.origin, { playerPerTab, clientVersion: version });
+const base = new URL(import.meta.env.BASE_URL, location.href); // follows base in vite.config.js
+const server = new Server(base, { playerPerTab, clientVersion: version });
 const onStatus = (wait: QueueStatus) => showStatus(describeWait(wait), false); // in line, while the servers are full
 // An address with #replay=TOKEN opens a replay.
 const client = openReplay(server) ?? await server.enter({ onStatus }).then(connect, (error: Error) => {

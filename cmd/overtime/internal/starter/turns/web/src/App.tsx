@@ -6,7 +6,8 @@ import { type Game, type Player, type Reveal, type State, version } from './game
 
 // After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
-const server = new Server(location.origin, { playerPerTab, clientVersion: version });
+const base = new URL(import.meta.env.BASE_URL, location.href); // follows base in vite.config.js
+const server = new Server(base, { playerPerTab, clientVersion: version });
 
 export function App() {
   const [wait, setWait] = useState(''); // in line, while the servers are full

@@ -16,6 +16,8 @@ export interface Proxy {
   port(): number;
   /** The Host header that the port gets; by default the browser's. */
   host?: string;
+  /** A prefix, such as /game, that the proxy removes. It serves nothing outside of it. */
+  prefix?: string;
   /** Changes the headers of a response. */
   respond?(headers: http.IncomingHttpHeaders): void;
 }
@@ -71,7 +73,9 @@ export class Internet {
     const target = this.find(request);
     if (!target) return void response.writeHead(502).end();
     if (typeof target === 'function') return target(request, response);
-    const { method, url } = request;
+    const { method } = request;
+    const url = onwardPath(request, target);
+    if (!url) return void response.writeHead(404).end();
     const options = { host: '127.0.0.1', port: target.port(), method, path: url, agent: false };
     const onward = http.request({ ...options, headers: forwarded(request, target) }, (answer) => {
       target.respond?.(answer.headers);
@@ -82,13 +86,18 @@ export class Internet {
 
   private upgrade(request: http.IncomingMessage, socket: net.Socket, head: Buffer): void {
     const target = this.find(request);
-    if (!target || typeof target === 'function') return void socket.destroy();
+    if (!target || typeof target === 'function' || !onwardPath(request, target)) return void socket.destroy();
     const onward = net.connect(target.port(), '127.0.0.1').setNoDelay();
     const lines = Object.entries(forwarded(request, target)).map(([name, value]) => `${name}: ${String(value)}\r\n`);
-    onward.write(Buffer.concat([Buffer.from(`GET ${request.url} HTTP/1.1\r\n${lines.join('')}\r\n`), head]));
+    const start = `GET ${onwardPath(request, target)} HTTP/1.1\r\n`;
+    onward.write(Buffer.concat([Buffer.from(`${start}${lines.join('')}\r\n`), head]));
     socket.on('error', () => onward.destroy()).pipe(onward);
     onward.on('error', () => socket.destroy()).pipe(socket);
   }
+}
+
+function onwardPath({ url = '' }: http.IncomingMessage, { prefix = '' }: Proxy): string | undefined {
+  return url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : undefined;
 }
 
 function forwarded({ headers }: http.IncomingMessage, proxy: Proxy): http.IncomingHttpHeaders {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -19,6 +19,8 @@ const BUILD_MS = 600_000;
 const PLAY_MS = 240_000;
 /** Points that win a match of the starter game. */
 const GOAL = 20;
+/** Coins on its field. */
+const COINS = 3;
 
 const home = mkdtempSync(path.join(tmpdir(), 'overtime-journey-'));
 const binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
@@ -111,7 +113,7 @@ interface Tab {
 
 async function open(url: string): Promise<Tab> {
   browser ??= await launch();
-  const page = await browser.newPage({ viewport: { width: 500, height: 560 } });
+  const page = await (await browser.newContext({ viewport: { width: 500, height: 640 } })).newPage();
   const tab: Tab = { page, problems: [], loads: 0, predicts: false };
   page.on('pageerror', (error) => tab.problems.push(String(error)));
   page.on('load', () => tab.loads++);
@@ -121,13 +123,15 @@ async function open(url: string): Promise<Tab> {
   return tab;
 }
 
-/** What a tab shows, as sorted lines: kind, position and label of every sprite. */
-function picture({ page }: Tab): Promise<string[]> {
-  return page.locator('#field > *').evaluateAll((sprites) =>
-    sprites.map((s) => `${s.classList[0]} ${s.getAttribute('transform')} ${s.textContent}`.trim()).sort());
+/** What a tab shows, as sorted lines: kind, position and label of every sprite, and the rows of the scoreboard. */
+async function picture({ page }: Tab): Promise<string[]> {
+  const sprites = await page.locator('#field > *').evaluateAll((all) =>
+    all.map((s) => `${s.classList[0]} ${s.getAttribute('transform')} ${s.textContent}`.trim()));
+  return [...sprites, ...(await page.locator('#scores li').allTextContents())].sort();
 }
 
-const points = async ({ page }: Tab) => Number(await page.locator('.player.me').textContent());
+const points = async ({ page }: Tab) =>
+  Number(/: (\d+)/.exec((await page.locator('#scores .mine').textContent())!)![1]);
 
 /** Holds the pointer on the nearest coin until the tab's player has so many points. */
 async function collect(tab: Tab, goal: number): Promise<void> {
@@ -151,21 +155,55 @@ async function collect(tab: Tab, goal: number): Promise<void> {
   await mouse.up();
 }
 
+/** Replaces code in a file of the game. The last line of the new code must be in that section of the tutorial. */
+function change(title: string, file: string, from: string, to: string): void {
+  const text = readFileSync(path.join(cwd, file), 'utf8');
+  assert.ok(section(title).text.includes(to.split('\n').at(-1)!), `the tutorial has no ${to}`);
+  assert.ok(text.includes(from), `${file} has no ${from}`);
+  writeFileSync(path.join(cwd, file), text.replace(from, () => to));
+}
+
+function addToTheState(): void {
+  const title = 'Add to the state';
+  change(title, 'game.go', 'type Player struct {', 'type Player struct {\nShuffles int32 `show:"all"`');
+  change(title, 'game.go', 'p.Points--', 'p.Points--\np.Shuffles++');
+  change(title, 'page/game.js', '${player.points}', '${player.points} (${player.shuffles} shuffles)');
+}
+
 async function develop(): Promise<void> {
   const { text, commands } = section('Play it and change it');
   const url = /http:\S+\d/.exec(text)![0];
   const dev = start(commands[0]!, { OVERTIME_LISTEN: new URL(url).host });
   await until('the first build', () => dev.output.includes('playing, ') || dev.process.exitCode !== null, BUILD_MS);
+  change('Play it and change it', 'game.go', 'goal = 20', 'goal = 1000');
+  await until('the new goal', () => dev.output.includes('reloaded, '), BUILD_MS);
   const tab = await open(url);
   const position = () => tab.page.locator('.player.me').getAttribute('transform');
   const before = await position();
   const key = Number(/\d+/.exec(before!)![0]) < 500 ? 'ArrowRight' : 'ArrowLeft';
   await tab.page.keyboard.down(key);
   await until('the player to move', async () => (await position()) !== before);
-  await tab.page.close();
+  await tab.page.keyboard.up(key);
+
+  const second = await tab.page.context().newPage();
+  await second.goto(url);
+  await second.locator('.player.me[transform]').waitFor();
+  const names = [tab.page, second].map((page) => page.locator('.player.me').textContent());
+  assert.equal(new Set(await Promise.all(names)).size, 2, 'two tabs are two players');
+  await second.close();
+
+  addToTheState();
+  await until('the new field', () => tab.page.locator('#scores .mine', { hasText: '(0 shuffles)' }).count(), BUILD_MS);
+  await collect(tab, 1);
+  await until('a shuffle', async () => { // the point may be only predicted so far
+    await tab.page.locator('#shuffle').click();
+    return tab.page.locator('#scores .mine', { hasText: /\([1-9]\d* shuffles\)/ }).count();
+  });
+  await tab.page.context().close();
   dev.process.kill('SIGINT');
   await dev.exit;
   assert.equal(dev.process.exitCode, 0);
+  change('Play it and change it', 'game.go', 'goal = 1000', 'goal = 20');
 }
 
 interface Match {
@@ -206,7 +244,7 @@ async function playThroughAFailover(): Promise<void> {
   const winner = tabs[owner]!; // its page came from the node that is gone
   await collect(winner, GOAL);
   for (const tab of tabs) {
-    const want = tab === winner ? /^You win!$/ : /^Player \d+ wins\.$/;
+    const want = tab === winner ? /^You win!$/ : /^Guest \d+ wins\.$/;
     await until('the result', async () => want.test((await tab.page.locator('#result').textContent())!));
     await until('the end of the match', () => tab.page.locator('#again').isVisible());
   }
@@ -216,9 +254,9 @@ async function playThroughAFailover(): Promise<void> {
     return first;
   });
   const won = await points(winner);
-  assert.ok(won >= GOAL && final.some((s) => s.startsWith('player') && s.endsWith(` ${won}`)), final.join('\n'));
+  assert.ok(won >= GOAL && final.some((s) => s.startsWith('Guest') && s.includes(`: ${won} `)), final.join('\n'));
   const coins = final.filter((s) => s.startsWith('coin translate')).length;
-  assert.ok(coins >= 1 && coins < 5 && final.length === coins + 3, `the winning coin is gone:\n${final.join('\n')}`);
+  assert.ok(coins < COINS && final.length === coins + 6, `the winning coin is gone:\n${final.join('\n')}`);
   for (const tab of tabs) {
     assert.equal(await tab.page.locator('.player[data-before]').count(), 3, 'the sprites from before the failover');
     assert.deepEqual({ loads: tab.loads, problems: tab.problems }, { loads: 1, problems: [] });

@@ -17,12 +17,49 @@ import { launch } from './tab.js';
 const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const run = (cwd: string, command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' });
 
-/** Creates, builds and starts a game as its README says, and plays it. Then it opens the game on a portal. */
-async function play(t: TestContext, template: string, steps: (page: Page) => Promise<void>): Promise<void> {
+/** Returns the folder of a new game. */
+function create(t: TestContext, template: string): string {
   const dir = mkdtempSync(path.join(tmpdir(), 'overtime-template-'));
   t.after(() => rmSync(dir, { recursive: true, force: true, maxRetries: 5 }));
-  const game = path.join(dir, 'mygame');
   run(dir, overtime, 'new', 'mygame', '--template', template, '--overtime', repo('.'));
+  return path.join(dir, 'mygame');
+}
+
+async function screenshot(page: Page, name: string): Promise<void> {
+  const folder = process.env['SCREENSHOTS'];
+  if (folder) await page.screenshot({ path: path.join(folder, `${name}.png`) });
+}
+
+const UNDER_A_PATH = 'https://example.com/game/';
+
+/** Serves a built game at UNDER_A_PATH, as cluster/HTTP.md says, while steps runs. No request may leave that path. */
+async function underAPath(game: string, flags: string[], steps: (internet: Internet) => Promise<void>): Promise<void> {
+  const port = await freePort();
+  const internet = new Internet();
+  internet.hosts.set('example.com', { port: () => port, prefix: '/game' });
+  const addresses = ['--listen', `127.0.0.1:${port}`, '--admin', '127.0.0.1:0', '--public-url', UNDER_A_PATH];
+  const server = spawn(path.join(game, 'mygame'), [...addresses, ...flags], { cwd: game, stdio: 'ignore' });
+  try {
+    await until('the server', () => fetch(`http://127.0.0.1:${port}/readyz`).then((r) => r.ok, () => false));
+    await steps(internet);
+    assert.deepEqual(internet.requests.filter((request) => !request.startsWith('example.com/game/')), []);
+  } finally {
+    server.kill('SIGKILL');
+    await internet.close();
+  }
+}
+
+/** Opens the game in a new browser, which allows storage. */
+async function visit(internet: Internet, query = ''): Promise<Page> {
+  const page = await (await internet.browser(true)).newPage();
+  await page.goto(UNDER_A_PATH + query);
+  return page;
+}
+
+/** Creates, builds and starts a game as its README says, and plays it. Then it tries a portal, and a proxy's path. */
+async function play(t: TestContext, template: string, steps: (page: Page) => Promise<void>): Promise<void> {
+  const game = create(t, template);
+  const dir = path.dirname(game);
   const types = readFileSync(path.join(game, 'web/src/game.gen.ts'), 'utf8');
   assert.equal(types, run(game, overtime, 'types'), 'the types of the template are out of date');
   run(path.join(game, 'web'), 'npm', 'install');
@@ -46,8 +83,7 @@ async function play(t: TestContext, template: string, steps: (page: Page) => Pro
     await page.goto(`http://${address}/`);
     await page.getByText('Connected').waitFor();
     await steps(page);
-    const folder = process.env['SCREENSHOTS'];
-    if (folder) await page.screenshot({ path: path.join(folder, `${template}.png`) });
+    await screenshot(page, template);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'wider than the screen');
     const problems: string[] = [];
     const [, frame] = await publish(internet, path.join(game, 'web.zip'), problems);
@@ -60,6 +96,7 @@ async function play(t: TestContext, template: string, steps: (page: Page) => Pro
     server.kill('SIGKILL');
     await browser.close();
   }
+  await underAPath(game, [], async (proxy) => (await visit(proxy)).getByText('Connected').waitFor());
 }
 
 test('turns: a round against bots, with only the own dice visible', (t) =>
@@ -82,6 +119,55 @@ test('physics: the pitch is drawn, and a goal is scored', (t) =>
     await page.locator('#score', { hasText: /[1-9]/ }).waitFor({ timeout: 120_000 });
   }));
 
+test('cards: a hand is dealt under a path', async (t) => {
+  const game = create(t, 'cards');
+  run(game, overtime, 'build');
+  await underAPath(game, [], async (internet) => (await visit(internet)).locator('#hand button').nth(1).waitFor());
+});
+
+test('coins, under a path', async (t) => {
+  const game = create(t, 'coins');
+  run(game, overtime, 'build');
+  const scores = (page: Page) => page.locator('#scores li').allTextContents();
+
+  await t.test('bots collect coins and win, and a reopened tab is the same player', () =>
+    underAPath(game, [], async (internet) => {
+      const first = await visit(internet);
+      await first.locator('#scores', { hasText: /Bot \d: [1-9]/ }).waitFor();
+      await until('the prediction module', () => internet.requests.some((request) => request.includes('/v1/rules/')));
+      const page = await first.context().newPage();
+      await first.close();
+      await page.setViewportSize({ width: 375, height: 667 });
+      await page.goto(UNDER_A_PATH);
+      await page.locator('.player.me', { hasText: 'Guest 1' }).waitFor();
+      const names = (await scores(page)).map((row) => row.split(':')[0]).sort();
+      assert.deepEqual(names, ['Bot 1', 'Bot 2', 'Bot 3', 'Guest 1']);
+      await screenshot(page, 'coins');
+
+      await page.locator('#result', { hasText: /^Bot \d wins\.$/ }).waitFor({ timeout: 240_000 });
+      const winner = (await page.locator('#result').textContent())!.replace(' wins.', '');
+      await until('the final score', async () => (await scores(page)).some((row) => row.startsWith(`${winner}: 2`)));
+      await page.getByLabel('Your name').pressSequentially('<b>Ada');
+      await screenshot(page, 'coins-result');
+      assert.ok(await page.evaluate(() => document.body.scrollHeight <= innerHeight), 'higher than the screen');
+      await page.getByText('Play again').click();
+      await page.locator('#scores .mine', { hasText: '<b>Ada: ' }).waitFor();
+    }));
+
+  await t.test('a player sees their place in line, and keeps it in a reopened tab', () =>
+    underAPath(game, ['--bots', '0', '--seats', '1', '--max-matches', '1'], async (internet) => {
+      await (await visit(internet)).getByText('Connected').waitFor();
+      const first = await visit(internet);
+      await first.getByText('number 1 in line').waitFor();
+      await (await visit(internet)).getByText('number 2 in line').waitFor();
+      const reopened = await first.context().newPage();
+      await first.close();
+      await reopened.goto(UNDER_A_PATH);
+      await reopened.getByText('number 1 in line').waitFor();
+      await screenshot(reopened, 'coins-line');
+    }));
+});
+
 test('coins: an open page offers a reload after a deploy, and keeps its seat', async (t) => {
   const dir = mkdtempSync(path.join(tmpdir(), 'overtime-deploy-'));
   const game = path.join(dir, 'mygame');
@@ -95,7 +181,7 @@ test('coins: an open page offers a reload after a deploy, and keeps its seat', a
   run(dir, overtime, 'new', 'mygame', '--overtime', repo('.'));
   const source = readFileSync(path.join(game, 'game.go'), 'utf8');
   const address = `127.0.0.1:${await freePort()}`;
-  const flags = ['--listen', address, '--admin', '127.0.0.1:0', '--data', 'data', '--durable'];
+  const flags = ['--listen', address, '--admin', '127.0.0.1:0', '--data', 'data', '--durable', '--bots', '0'];
   const deploy = async (versions: string) => {
     writeFileSync(path.join(game, 'game.go'), source.replace('Version: 1', versions));
     run(game, 'go', 'build', '-o', 'mygame');

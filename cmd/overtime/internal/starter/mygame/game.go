@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -12,8 +13,8 @@ import (
 const side = 1000 // positions go from 0 to side
 const speed = 10  // distance that a player moves per tick; there are 30 ticks per second
 const reach = 35  // distance from which a coin is picked up
-const coins = 5   // coins on the field
-const goal = 20   // points that win the match
+const coins = 3   // coins on the field
+const goal = 20   // points that win the match; page/index.html tells the players
 
 // Match is the complete state of a running match. Clients receive the fields that have a show tag.
 type Match struct {
@@ -50,6 +51,7 @@ func Game() game.Def {
 		Input:  structs.Input((*Match).move),
 		Step:   (*Match).step,
 		Result: Result{},
+		Bot:    think,
 		Bots:   func(*Match) int { return 0 }, // makes those of --bots give way to people
 
 		Commands: []structs.Handler[Match]{structs.Command("shuffle", (*Match).shuffle)},
@@ -103,11 +105,34 @@ func (m *Match) step(t *structs.Tick) {
 }
 
 func (p *Player) reaches(c Coin) bool {
+	return p.distance(c) < reach
+}
+
+func (p *Player) distance(c Coin) float64 {
 	x, y := p.X-c.X, p.Y-c.Y
-	return x*x+y*y < reach*reach
+	return math.Sqrt(x*x + y*y)
 }
 
 // All randomness comes from t.Rand, so that a standby node computes the same state.
 func randomPosition(t *structs.Tick) float64 {
 	return float64(t.Rand.IntN(side))
+}
+
+// think plays a bot. Like a browser, it sees what its player is sent, and answers with input.
+func think(view *Match, b *structs.Bot) {
+	b.Input(Input{})
+	i := slices.IndexFunc(view.Players, func(p Player) bool { return p.Number == b.Player })
+	if i < 0 || len(view.Coins) == 0 {
+		return
+	}
+	me := &view.Players[i]
+	if j := slices.IndexFunc(view.Coins, func(c Coin) bool { return c.ID == b.Memory }); j >= 0 {
+		coin := view.Coins[j]
+		pace := float64(100+b.Skill) / 200 / max(1, me.distance(coin)) // at the usual skill, 3/4 of a person's speed
+		b.Input(Input{X: (coin.X - me.X) * pace, Y: (coin.Y - me.Y) * pace})
+	} else if b.Rand.Chance(3, b.Hz) { // its coin is gone, and it takes about a third of a second to choose the next
+		choice := slices.Clone(view.Coins)
+		slices.SortFunc(choice, func(c, d Coin) int { return cmp.Compare(me.distance(c), me.distance(d)) })
+		b.Memory = choice[b.Rand.IntN(min(2, len(choice)))].ID // one of the two nearest, or all bots would run together
+	}
 }

@@ -1,20 +1,18 @@
-import { bind, connect, describeWait, openReplay, Server } from '/overtime.js';
+import { bind, connect, describeWait, openReplay, Server } from './overtime.js';
 
-const field = document.getElementById('field');
-const status = document.getElementById('status');
-const result = document.getElementById('result');
-const again = document.getElementById('again');
-const reload = document.getElementById('reload');
-const shuffle = document.getElementById('shuffle');
-const refusal = document.getElementById('refusal');
+const ids = ['field', 'scores', 'status', 'result', 'nickname', 'again', 'reload', 'shuffle', 'refusal'];
+const [field, scores, status, result, nickname, again, reload, shuffle, refusal] =
+  ids.map((id) => document.getElementById(id));
 
-// Join a match. After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
+// Join a match. A reloaded or reopened tab gets its seat back. Under overtime dev, each tab is a player of its own.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
-const server = new Server(location.origin, { playerPerTab });
-again.onclick = () => location.assign(location.pathname);
+const server = new Server(location.href, { playerPerTab });
+const name = (nickname.value = new URLSearchParams(location.search).get('name') ?? '');
+again.onclick = () => location.assign(`?${new URLSearchParams({ name: nickname.value })}`);
+nickname.addEventListener('keydown', (event) => event.key === 'Enter' && again.click());
 reload.onclick = () => location.reload();
 const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
-const start = () => openReplay(server) ?? server.enter({ onStatus }).then(connect); // #replay=TOKEN opens a replay
+const start = () => openReplay(server) ?? server.enter({ name, onStatus }).then(connect); // #replay=TOKEN is a replay
 const client = await server.useServedVersion().then(start).catch((error) => {
   status.textContent = error.message;
   again.hidden = false;
@@ -30,8 +28,14 @@ match.client.on('status', (s) => {
   reload.hidden = !s.updateAvailable; // a deploy has raised Def.Version
 });
 
+// The roster lists everybody in the match. All who have not chosen a name are called Guest.
+function nameOf(number) {
+  const name = match.client.roster.find((member) => member.number === number)?.name ?? 'Guest';
+  return name === 'Guest' ? `Guest ${number}` : name;
+}
+
 match.onResult(({ winner }) => {
-  result.textContent = winner === match.player ? 'You win!' : `Player ${winner} wins.`;
+  result.textContent = winner === match.player ? 'You win!' : `${nameOf(winner)} wins.`;
 });
 match.client.on('seek', () => (result.textContent = '')); // in a replay
 
@@ -41,9 +45,10 @@ shuffle.onclick = () => {
   match.call('shuffle', {}).catch((error) => (refusal.textContent = error.message));
 };
 
-// Keep one sprite for each player and each coin.
-const players = new Map();
+// Keep one sprite for each coin and each player, and one row of the scoreboard for each player.
 const coins = new Map();
+const players = new Map();
+const rows = new Map();
 
 function createSprite(className, radius) {
   const create = (name) => document.createElementNS(field.namespaceURI, name);
@@ -51,25 +56,30 @@ function createSprite(className, radius) {
   const circle = create('circle');
   const label = create('text');
   circle.setAttribute('r', radius);
-  label.setAttribute('x', radius);
-  label.setAttribute('y', -radius);
+  label.setAttribute('y', -radius - 12);
   sprite.setAttribute('class', className);
   sprite.append(circle, label);
   field.append(sprite);
   return sprite;
 }
 
-function removeSprite(sprites, key) {
-  sprites.get(key).remove();
-  sprites.delete(key);
+function remove(elements, key) {
+  elements.get(key).remove();
+  elements.delete(key);
 }
 
-match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 10)));
+match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 14)));
 match.onAdd('players', ({ number }) => {
-  players.set(number, createSprite(number === match.player ? 'player me' : 'player', 20));
+  const isMe = number === match.player;
+  const sprite = createSprite(isMe ? 'player me' : 'player', 22);
+  const row = scores.appendChild(document.createElement('li'));
+  row.classList.toggle('mine', isMe);
+  sprite.style.color = row.style.color = isMe ? 'tomato' : `hsl(${100 + ((number * 77) % 200)} 70% 70%)`;
+  players.set(number, sprite);
+  rows.set(number, row);
 });
-match.onRemove('coins', (coin) => removeSprite(coins, coin.id));
-match.onRemove('players', (player) => removeSprite(players, player.number));
+match.onRemove('coins', (coin) => remove(coins, coin.id));
+match.onRemove('players', ({ number }) => [players, rows].forEach((elements) => remove(elements, number)));
 
 // Move the sprites. The frame is the Match of game.go: other players are interpolated, and the own one is predicted.
 const moveTo = (sprite, { x, y }) => sprite.setAttribute('transform', `translate(${x} ${y})`);
@@ -81,8 +91,11 @@ requestAnimationFrame(function draw() {
   for (const coin of frame.coins) moveTo(coins.get(coin.id), coin);
   for (const player of frame.players) {
     const sprite = players.get(player.number);
+    const row = rows.get(player.number);
     moveTo(sprite, player);
-    sprite.lastChild.textContent = player.points;
+    sprite.lastChild.textContent = nameOf(player.number);
+    row.textContent = `${nameOf(player.number)}: ${player.points}`;
+    row.style.order = -player.points; // the leader comes first
     if (player.number === match.player) me = player;
   }
 });
@@ -90,6 +103,7 @@ requestAnimationFrame(function draw() {
 // Read the controls. Key codes name positions on the keyboard, so WASD works with every layout.
 const keys = new Set();
 addEventListener('keydown', (event) => {
+  if (event.target === nickname) return;
   keys.add(event.code);
   if (event.code.startsWith('Arrow')) event.preventDefault(); // it would scroll the page of a portal
 });

@@ -2,14 +2,12 @@ package main
 
 import (
 	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/server"
@@ -169,7 +167,7 @@ func TestNewFromAFolderOrGit(t *testing.T) {
 }
 
 // The work tree is published through a module proxy in a folder and installed with go install. Every template that
-// this command creates passes its test, builds and serves.
+// this command creates passes its test, builds and serves, and so does its next release.
 func TestNewGames(t *testing.T) {
 	compiles(t)
 	dir := t.TempDir()
@@ -202,6 +200,9 @@ func TestNewGames(t *testing.T) {
 				strings.Contains(mod, "=>") {
 				t.Errorf("go.mod:\n%s", mod)
 			}
+			if i == 0 {
+				writeFiles(t, game, map[string]string{"bots_test.go": readFile(t, "testdata", "coins_test.go")})
+			}
 			sh.run(game, "go", "vet", "./...")
 			sh.run(game, "go", "test", "./...")
 			switch {
@@ -212,48 +213,8 @@ func TestNewGames(t *testing.T) {
 			default: // as the Dockerfile does
 				sh.run(game, "go", "tool", "overtime", "build", "--release", "--out", "server")
 			}
-			playBuiltGame(sh, filepath.Join(game, "server"), i == 0)
+			releaseAgain(sh, installed, game, template)
 		})
-	}
-}
-
-// playBuiltGame starts a game's executable in an empty folder, as a container does, and asks it for its page and a
-// seat.
-func playBuiltGame(sh shell, exe string, predicted bool) {
-	t := sh.t
-	var listen string
-	if err := lasting(&listen); err != nil {
-		t.Fatal(err)
-	}
-	sh.env = []string{"OVERTIME_LISTEN=" + listen, "OVERTIME_ADMIN=" + loopback}
-	var log buffer
-	cmd := exec.Command(exe)
-	cmd.Dir, cmd.Env, cmd.Stderr = t.TempDir(), sh.env, &log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		_ = cmd.Process.Signal(syscall.SIGTERM)
-		if err := cmd.Wait(); err != nil || t.Failed() {
-			t.Errorf("exit: %v\n%s", err, log.String())
-		}
-	}()
-	within(t, "the server runs", func() bool { return playable.MatchString(log.String()) })
-	_ = cmd.Process.Signal(syscall.SIGHUP)
-	sh.run(".", exe, "health")
-	url := "http://" + listen
-	var place struct {
-		Match string `json:"match_id"`
-	}
-	status := ask("POST", url+"/v1/quickplay", "", &place)
-	if status == http.StatusForbidden { // the dungeon
-		status = ask("POST", url+"/v1/enter", `{"match_name":"harbor"}`, &place)
-	}
-	if _, page := get(t, url); status != http.StatusOK || place.Match == "" || !strings.Contains(page, "<title>") {
-		t.Errorf("quickplay %d, page %.200s", status, page)
-	}
-	if predicted {
-		within(t, "the prediction module is loaded", func() bool { return strings.Contains(log.String(), " bytes=") })
 	}
 }
 

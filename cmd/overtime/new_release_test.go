@@ -46,7 +46,7 @@ func releaseAgain(sh shell, overtime, game string, template starter.Template) {
 		t.Fatal("nextReleases lacks this template")
 	}
 	clients := fmt.Sprintf("clients-v%d.json", next.version)
-	writeFiles(t, game, map[string]string{clients: sh.run(game, overtime, "types", "--lang", "json")})
+	sh.run(game, "sh", "-c", `"$0" types --lang json > "$1"`, overtime, clients)
 
 	source := readFile(t, game, next.file)
 	for i := 0; i < len(next.pairs); i += 2 {

@@ -68,14 +68,15 @@ func releaseAgain(sh shell, overtime, game string, template starter.Template) {
 	player := node.join(next.version)
 	before := player.await(t, next.version)
 	stop()
-	node.rehearse(current)
+	reversible := template.Example == "" // games on rows need more than Def.Loads for a rollback, and are warned of that
+	node.rehearse(current, reversible)
 	stop = node.start(current)
 	if after := player.await(t, next.version+1); after != before {
 		t.Errorf("the player had the seat %v, and now has %v", before, after)
 	}
 	stop()
-	if template.Example == "" { // games on rows need more than Def.Loads for a rollback
-		node.rehearse(previous)
+	if reversible {
+		node.rehearse(previous, true)
 	}
 }
 
@@ -143,9 +144,9 @@ func (d builtNode) join(version uint32) *seatWatcher {
 	return player
 }
 
-// rehearse runs an executable's check-matches, which must find the stored match and have no warnings.
-func (d builtNode) rehearse(exe string) {
-	out := d.shell().run(d.dir, exe, "check-matches", "--strict")
+// rehearse runs an executable's check-matches, which must find the stored match.
+func (d builtNode) rehearse(exe string, strict bool) {
+	out := d.shell().run(d.dir, exe, "check-matches", fmt.Sprint("--strict=", strict))
 	if !regexp.MustCompile(`ok: all [1-9]\d* stored matches`).MatchString(out) {
 		d.t.Errorf("%s check-matches:\n%s", exe, out)
 	}

@@ -96,7 +96,8 @@ func (d builtNode) start(exe string) (stop func()) {
 	t, sh := d.t, d.shell()
 	var log buffer
 	cmd := exec.Command(exe)
-	cmd.Dir, cmd.Env, cmd.Stderr = d.dir, sh.env, &log
+	cmd.Dir, cmd.Env = d.dir, sh.env
+	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ var loaded struct {
 	levels map[string]*Level
 	bytes  int
 
-	// The last file that was too large, because prediction asks again for each state.
+	// The last file that a prediction module has refused, because prediction asks again for each state.
 	refused []byte
 	refusal error
 }
@@ -57,10 +57,13 @@ func (f file) load(tight bool) (*Level, error) {
 	text := key[len(key)-f.size:]
 	triangles := countTriangles(text)
 	if tight && triangles > maxPredicted {
-		return nil, f.refuse(triangles)
+		return nil, f.refuse("has " + strconv.Itoa(triangles) + " triangles, and prediction can load " +
+			strconv.Itoa(maxPredicted) + "; simplify its colliders")
 	}
 	l, err := parse(text, triangles) // without the lock, for which other matches would wait
-	if err != nil {
+	if err != nil && tight {
+		return nil, f.refuse(err.Error())
+	} else if err != nil {
 		return nil, f.fail(err.Error())
 	}
 	l.Name, l.triangles = f.name, triangles
@@ -73,10 +76,9 @@ func (f file) load(tight bool) (*Level, error) {
 	return l, nil
 }
 
-// refuse returns the error for a file with too many triangles, and remembers it.
-func (f file) refuse(triangles int) error {
-	err := f.fail("has " + strconv.Itoa(triangles) + " triangles, and prediction can load " +
-		strconv.Itoa(maxPredicted) + "; simplify its colliders")
+// refuse is fail for an error that load remembers.
+func (f file) refuse(text string) error {
+	err := f.fail(text)
 	loaded.Lock()
 	defer loaded.Unlock()
 	loaded.refused, loaded.refusal = f.key, err

@@ -52,6 +52,15 @@ func TestOnlyPredictionRefusesALevelThatIsTooLarge(t *testing.T) {
 	}
 }
 
+func TestPredictionReadsADamagedLevelOnce(t *testing.T) {
+	text := []byte("overtime-level 99\n")
+	later := file{"later", text, len(text)}
+	_, first := later.load(true)
+	if _, again := later.load(true); first == nil || again != first {
+		t.Errorf("the errors are %v and %v", first, again)
+	}
+}
+
 func TestPredictionKeepsOnlyOneLargeLevel(t *testing.T) {
 	for _, n := range []int{100_000, 100_001} {
 		f := withTriangles("", n)

@@ -38,19 +38,12 @@ func (g Go) With(env ...string) Go {
 // ForHost returns g set to build programs that run on this machine, whatever GOOS and GOARCH say.
 func (g Go) ForHost() Go { return g.With("GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH) }
 
-// compilerMemory lets the compiler collect garbage less often, which saves a fifth of its time. The soft limit keeps
-// its peak, which SQLite causes, within a quarter above the usual. The build cache does not depend on either.
-var compilerMemory = []string{"GOGC=400", "GOMEMLIMIT=1GiB"}
-
-// environment returns that of a command. The user's own settings come last, and so count.
-func (g Go) environment() []string { return slices.Concat(compilerMemory, g.With().Env) }
-
 // Run returns the standard output of the go command, also after an error. The error is its standard error.
 func (g Go) Run(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	var stdout bytes.Buffer
 	var stderr commandLog
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = g.Dir, g.environment(), &stdout, &stderr
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = g.Dir, g.Env, &stdout, &stderr
 	if args[0] == "build" && g.Progress != nil {
 		cmd.Args, stderr.verbose = slices.Insert(cmd.Args, 2, "-v"), true
 		defer ReportProgress(func() { g.Progress("%s", stderr.status()) })()

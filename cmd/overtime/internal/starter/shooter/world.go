@@ -31,7 +31,7 @@ type Door struct {
 func (m *Match) level() *level.Level {
 	names := m.levels.Names
 	l, err := m.levels.Load(names[max(0, slices.Index(names, m.Level))])
-	if err != nil { // only in a client, for a level that is too large; it then plays without prediction
+	if err != nil { // only in a client, for a level that it cannot load; it then plays without prediction
 		panic(err)
 	}
 	return l

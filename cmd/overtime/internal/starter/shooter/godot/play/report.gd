@@ -19,6 +19,11 @@ func _ready() -> void:
 	game.roster_changed.connect(_on_roster_changed)
 
 
+## A player who types in a running match stands still, and soon counts as absent. So the text waits until it is over.
+func _process(_delta: float) -> void:
+	_words.visible = game.status.phase == OvertimeStatus.Phase.ENDED
+
+
 ## Whether there is anybody to report.
 func has_players() -> bool:
 	return _players.item_count > 0
@@ -34,7 +39,7 @@ func _on_welcomed(welcome: OvertimeWelcome) -> void:
 
 ## Those who leave stay in the list.
 func _on_roster_changed(roster: Array[OvertimeMember]) -> void:
-	if game.welcome.is_spectator:
+	if game.welcome == null or game.welcome.is_spectator:
 		return
 	for member: OvertimeMember in roster:
 		if member.is_bot or member.is_spectator or member.number == game.player:

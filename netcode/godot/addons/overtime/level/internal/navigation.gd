@@ -36,8 +36,13 @@ func bake() -> void:
 		return
 	var cell := _cell_for(bounds.size.x * bounds.size.z)
 	var triangles := _bake(source, cell)
-	if triangles.is_empty() and cell < COARSE_CELL: # the baker gives up if outlines have too many corners
-		triangles = _bake(source, COARSE_CELL)
+	while triangles.is_empty() and cell < COARSE_CELL: # the baker gives up if outlines have too many corners
+		cell = _cell_for(MAX_FINE_CELLS * cell * cell * 1.01) # the next larger one
+		triangles = _bake(source, cell)
+		if triangles:
+			var opening := (2 * ceilf(level.agent_radius / cell - 1e-6) + 3) * cell
+			push_warning("overtime: %s: the level is too detailed for a fine navigation mesh, " % level.name
+					+ "so bots may not pass openings below %.1f m; simplify its colliders" % opening)
 	for island: PackedVector3Array in _islands(triangles):
 		if not _is_enclosed(island):
 			_contents.walkable.append_array(island)

@@ -10,9 +10,10 @@ import (
 // This file computes the tables of cluster/SIZING.md, which also states the assumptions below.
 
 const (
-	admittedShare = 0.9 // of a node's CPU time, up to which it starts matches; see cluster/CAPACITY.md
-	memoryShare   = 0.7 // likewise of its memory
-	headerBytes   = 52  // of TCP with timestamps and IPv4, for each frame
+	admittedShare = 0.9  // of a node's CPU time, up to which it starts matches; see cluster/CAPACITY.md
+	memoryShare   = 0.7  // likewise of its memory
+	mostMatches   = 1000 // that a node takes by default for each core, and for each GiB; see cluster/LIMITS.md
+	headerBytes   = 52   // of TCP with timestamps and IPv4, for each frame
 )
 
 // usableShare returns the share of their CPU time that so many nodes fill, beside the reserve for a failover.
@@ -26,7 +27,7 @@ func usableShare(nodes float64) float64 {
 
 // cost is what one player takes of a cluster.
 type cost struct {
-	cores              float64
+	cores, matches     float64
 	traffic, links     float64 // bytes a second: to the player with all headers, and between the nodes
 	memory, nodeMemory float64 // bytes: for the player, and for a node without players
 }
@@ -36,6 +37,7 @@ func costOf(all results, name string) cost {
 	got := all[name]
 	return cost{
 		cores:      got.median("cpu") / 1e6,
+		matches:    1 / float64(r.players),
 		traffic:    got.median("bytes") + headerBytes*got.median("frames"),
 		links:      got.median("standby") / float64(r.players),
 		memory:     got.median("memory"),
@@ -66,7 +68,8 @@ func machinesTable(c cost) string {
 	for _, players := range []float64{1e3, 1e4, 1e5, 1e6} {
 		nodes, cores := c.machines(players)
 		memory := (c.nodeMemory + c.memory*players/nodes) / memoryShare
-		t.add(whole(players, ""), whole(nodes, ""), whole(cores, ""), whole(math.Ceil(memory/1e9), " GB"),
+		giB := math.Ceil(max(memory/(1<<30), c.matches*players/nodes/mostMatches))
+		t.add(whole(players, ""), whole(nodes, ""), whole(cores, ""), whole(giB, " GiB"),
 			bandwidth(c.traffic*players), bandwidth(c.links*players))
 	}
 	return t.String()
@@ -108,7 +111,8 @@ func kindsTable(all results) string {
 	t := newTable("game", "players of a match", "players for each core")
 	add := func(title, name string) {
 		r, _ := parseRow(name)
-		t.add(title, fmt.Sprint(r.players), twoDigits(usableShare(3)/costOf(all, name).cores))
+		most := min(usableShare(3)/costOf(all, name).cores, mostMatches*float64(r.players))
+		t.add(title, fmt.Sprint(r.players), twoDigits(most))
 	}
 	add("a card game in which nobody acts", "idle/3")
 	add("the arena", "arena/30x16/3")

@@ -57,11 +57,11 @@ sim test-crashes: export HANG_AFTER ?= 30m
 help:
 	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:[^=]*$$/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# |: .*=/{c=""}' Makefile
 
-# With fewer garbage collections, the compiler takes a fifth less time.
+# With fewer garbage collections, the compiler takes a tenth less time.
 # Build bin/overtime (needs only Go)
 build:
 	@echo 'Compiling Overtime. The first time, this takes 1 to 3 minutes on two cores; later, a few seconds.'
-	@GOGC=$${GOGC:-400} GOMEMLIMIT=$${GOMEMLIMIT:-1GiB} \
+	@GOGC=$${GOGC:-1500} GOMEMLIMIT=$${GOMEMLIMIT:-1GiB} \
 		go build -tags "$(TAGS)" -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
 # Bundle the web client and the admin console from their sources (needs Node.js)
@@ -141,7 +141,7 @@ test-web:
 # Check that every template of overtime new builds and runs, and that overtime dev keeps players
 new:
 	OVERTIME_TEST_NEW=1 go test $(WATCHED) $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
-		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls)$$'
+		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls|DevPlaysTheReadme)$$'
 
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
 engines:

@@ -77,6 +77,21 @@ func TestDevReportsMistakes(t *testing.T) {
 	g.says("math.Sin", 1)
 }
 
+// The README's game is one file with a func main, and has no client.
+func TestDevPlaysTheReadme(t *testing.T) {
+	compiles(t)
+	g := &developed{t: t, log: &buffer{}}
+	g.start("internal/guess")
+	g.says("/_dev/playground plays a match", 1)
+	var place struct{ Token string }
+	if status := ask("POST", g.url+"/v1/quickplay", "", &place); status != http.StatusOK || place.Token == "" {
+		t.Errorf("quickplay: %d", status)
+	}
+	if page := fetched(t, g.url+"/_dev/playground"); !strings.Contains(page, "playground.js") {
+		t.Errorf("the playground is %.200q", page)
+	}
+}
+
 // fetched returns what is at an address, after redirects.
 func fetched(t *testing.T, url string) string {
 	t.Helper()
@@ -150,22 +165,7 @@ func developGame(t *testing.T, prepare ...func(*developed)) *developed {
 	for _, f := range prepare {
 		f(g)
 	}
-	signals, ended := make(chan os.Signal, 2), make(chan int, 1)
-	go func() {
-		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals},
-			[]string{"dev", dir, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"})
-	}()
-	t.Cleanup(func() {
-		signals <- os.Interrupt
-		if code := <-ended; code != exitDone {
-			t.Errorf("exit code %d", code)
-		}
-		if t.Failed() {
-			t.Log(g.log.String())
-		}
-	})
-	g.says("playing, ", 1)
-	g.url = regexp.MustCompile(`http://\S+`).FindString(g.log.String())
+	g.start(dir)
 	var place struct {
 		URL, Token string
 		Match      string `json:"match_id"`
@@ -183,6 +183,27 @@ func developGame(t *testing.T, prepare ...func(*developed)) *developed {
 	go func() { left <- c.Run(ctx) }()
 	t.Cleanup(func() { cancel(); <-left })
 	return g
+}
+
+// start runs overtime dev until the end of the test, and returns once it serves.
+func (g *developed) start(dir string) {
+	t := g.t
+	signals, ended := make(chan os.Signal, 2), make(chan int, 1)
+	go func() {
+		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals},
+			[]string{"dev", dir, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"})
+	}()
+	t.Cleanup(func() {
+		signals <- os.Interrupt
+		if code := <-ended; code != exitDone {
+			t.Errorf("exit code %d", code)
+		}
+		if t.Failed() {
+			t.Log(g.log.String())
+		}
+	})
+	g.says("playing, ", 1)
+	g.url = regexp.MustCompile(`http://\S+`).FindString(g.log.String())
 }
 
 // says waits until the command has said something so many times.

@@ -81,8 +81,8 @@ type world struct {
 }
 
 var worlds = []world{
-	{"20k", 20, 4, "20,000 objects in a slice"},
-	{"20k-collection", 20, 4, "20,000 objects in a collection"},
+	{"20k", 12, 4, "20,000 objects in a slice"},
+	{"20k-collection", 12, 4, "20,000 objects in a collection"},
 	{"churn-collection", 12, 4, "20,000 objects in a collection that come and go"},
 	{"near-collection", 10, 16, "20,000 objects in a collection, with `near`"},
 	{"tiles", 30, 4, "256 × 256 tiles"},

@@ -1,6 +1,9 @@
 package relay
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // queue is one direction of a connection: bytes under way and when they are due. It allocates only while it grows.
 type queue struct {
@@ -19,8 +22,14 @@ type mark struct {
 
 // push adds b, handed in at now, and reports whether it is alone.
 func (q *queue) push(now time.Duration, b []byte) (first bool) {
-	first = q.empty()
-	q.marks = append(q.marks, mark{q.line.Send(now, len(b)), len(b)})
+	first = q.empty() && len(b) > 0
+	size := max(1, len(b))
+	if q.line.p.Rate > 0 { // the first packet of a large write does not wait for the last
+		size = packetSize
+	}
+	for packet := range slices.Chunk(b, size) {
+		q.marks = append(q.marks, mark{q.line.Send(now, len(packet)), len(packet)})
+	}
 	q.data = append(q.data, b...)
 	return first
 }

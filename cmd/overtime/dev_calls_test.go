@@ -133,7 +133,7 @@ func TestDevRunsCalls(t *testing.T) {
 	}
 	for text, want := range map[string]int{
 		"charged for": 1, "msg=ordered": 1, "msg=delivered": 1, "msg=alarm": 1, "asked to": 3,
-		"event ran late": late, "level=INFO": 3 + late, "standby": 0, "level=ERROR": 0,
+		"event ran late": late, "level=INFO": 3, "standby": 0, "level=ERROR": 0,
 	} {
 		if got := strings.Count(log, text); got != want {
 			t.Errorf("%q is printed %d times, want %d", text, got, want)

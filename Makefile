@@ -61,8 +61,8 @@ help:
 # Build bin/overtime (needs only Go)
 build:
 	@echo 'Compiling Overtime. The first time, this takes 1 to 3 minutes on two cores; later, a few seconds.'
-	@GOGC=$${GOGC:-1500} GOMEMLIMIT=$${GOMEMLIMIT:-1GiB} \
-		go build -tags "$(TAGS)" -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
+	@GOGC=$${GOGC:-1500} GOMEMLIMIT=$${GOMEMLIMIT:-1GiB} go build -tags "$(TAGS)" \
+		-ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
 # Bundle the web client and the admin console from their sources (needs Node.js)
 bundle:

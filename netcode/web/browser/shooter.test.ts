@@ -229,7 +229,7 @@ test('a match outlasts the release that removes its level, and only the next one
   await until('the yard', () => player.report!.level === 'Yard' && player.report!.bots > 0, 120_000);
   assert.equal(player.report!.match, match);
   const late = play();
-  await until('a refusal', () => /too old: update the game$/.test(late.report!.notice));
+  await until('a refusal', () => late.report!.notice.endsWith('too old: update the game'));
 });
 
 test('the level changes between rounds, and a client says if it lacks that level or has another version', async (t) => {

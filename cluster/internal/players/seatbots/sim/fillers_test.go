@@ -59,7 +59,8 @@ func (c *casual) configure(cfg *cluster.Config) {
 		Leave: func(m *pitch, _ *structs.Tick, number uint32) { delete(m.Teams, number) },
 		Commands: []structs.Handler[pitch]{
 			structs.Command("order", func(m *pitch, t *structs.Tick, from uint32, o order) error {
-				if m.Order = o; o.Team != 0 {
+				m.Order = o
+				if o.Team != 0 {
 					m.Teams[from] = o.Team
 					t.SetTeam(from, o.Team)
 				}

@@ -75,7 +75,7 @@ test('two players meet by code, play ranked through a failover, and count once',
   await bob.waitForSelector('#rooms li:has-text("Ada")');
   await bob.fill('#code', '222222');
   await bob.press('#code', 'Enter');
-  await bob.waitForSelector('#social-status:has-text("No room has the code")');
+  await bob.waitForSelector('#social-status:has-text("No room has this code")');
   await picture(bob, 'rooms');
   await bob.fill('#code', ` ${code.slice(0, 3)}-${code.slice(3)}`.toLowerCase());
   await bob.press('#code', 'Enter');

@@ -73,7 +73,12 @@ func behindNginx(t *testing.T, underPath bool, flags ...string) nginxSite {
 			t.Log(log.String())
 		}
 	})
-	public := "wss://" + front + printed(t, page, "`--public-url wss://play.example.com", "`")
+	var public string
+	if underPath {
+		public = "https://" + front + printed(t, page, "--public-url https://play.example.com", "\n")
+	} else {
+		public = "wss://" + front + printed(t, page, "`--public-url wss://play.example.com", "`")
+	}
 	flags = append([]string{"serve", "--listen", back, "--admin", loopback, "--public-url", public}, flags...)
 	p := start(nil, flags...)
 	t.Cleanup(func() {

@@ -238,7 +238,9 @@ func TestPackagesAreInTheArchitecture(t *testing.T) {
 		if d.Name() == "sim" { // the tests of the package above
 			files = slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") })
 		}
-		if rel, _ := filepath.Rel(root, p); len(files) > 0 && !bytes.Contains(b, []byte("\n| ["+filepath.ToSlash(rel)+"](")) {
+		rel, _ := filepath.Rel(root, p)
+		row := regexp.MustCompile(`(?m)^\| \[[\w/]+\]\(\.\./` + regexp.QuoteMeta(filepath.ToSlash(rel)) + `\) \|`)
+		if len(files) > 0 && !row.Match(b) {
 			t.Errorf("the table in .github/ARCHITECTURE.md has no line for package %s: | [%[1]s](../%[1]s) | what it is for |", rel)
 		}
 		return err

@@ -46,7 +46,7 @@ func TestDevKeepsPlayers(t *testing.T) {
 	g.edit(`panic("at once")`, `if m.Weather++; m.Weather > 150 {
 			panic("after five seconds")
 		}`)
-	g.says("Replay what led to it: "+g.url+"/_dev/replay", 1)
+	g.says("Watch the recording that led to it: "+g.url+"/_dev/replay", 1)
 	list := fetched(t, g.url+"/_dev/replay")
 	at := regexp.MustCompile(`\?match=[^"]+`).FindString(list)
 	replay := fetched(t, g.url+"/_dev/replay"+at)

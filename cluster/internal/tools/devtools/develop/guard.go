@@ -214,7 +214,7 @@ func (g *guarded) pause(why error) {
 	}
 	failed := why.Error() + "\nThe match is paused at the previous tick, and continues when you save a fix."
 	if g.look != "" {
-		failed += "\nReplay what led to it: " + g.look
+		failed += "\nWatch the recording that led to it: " + g.look
 	}
 	g.say("rules", failed)
 }

@@ -17,6 +17,11 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
+var (
+	errUnknownGame = errors.New("the program has no such game")
+	errSiblingGame = errors.New("the game may belong to another program of the module")
+)
+
 // clientRoots returns the folders that a game's clients are in: its module, and those that it lists.
 func clientRoots(p *project.Project) []string {
 	return append([]string{p.RealRoot()}, engines.Listed(p.RealRoot())...)
@@ -38,7 +43,7 @@ func RewriteTypes(
 					warnings = append(warnings, engines.ShiftedInput(dir, f.Path, old, types)...)
 				}
 			}
-			if err != nil {
+			if err != nil && !errors.Is(err, errSiblingGame) {
 				errs = append(errs, fmt.Errorf("%s: %w", f.Path, err))
 			}
 		}
@@ -48,11 +53,13 @@ func RewriteTypes(
 
 // typesOf returns the types of a game of a running program. Its server has them only in TypeScript.
 func typesOf(ctx context.Context, p *project.Project, running *program, game, lang string) ([]byte, error) {
-	if lang == "typescript" {
-		types, err := fetchTypes(ctx, running.listen, game)
-		if err != nil {
-			return nil, err
-		}
+	types, err := fetchTypes(ctx, running.listen, game)
+	switch {
+	case errors.Is(err, errUnknownGame) && p.HasSiblings:
+		return nil, errSiblingGame
+	case err != nil:
+		return nil, err
+	case lang == "typescript":
 		return enums.Resolve(ctx, p, types)
 	}
 	built := running.exe
@@ -93,9 +100,11 @@ func fetchTypes(ctx context.Context, address, game string) ([]byte, error) {
 		return nil, err
 	}
 	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("no types for the game %s (%s): write the file again with overtime types",
-			game, response.Status)
+	switch response.StatusCode {
+	case http.StatusOK:
+		return io.ReadAll(response.Body)
+	case http.StatusNotFound:
+		return nil, fmt.Errorf("%s: %w: write the file again with overtime types", game, errUnknownGame)
 	}
-	return io.ReadAll(response.Body)
+	return nil, fmt.Errorf("no types for the game %s: %s", game, response.Status)
 }

@@ -29,6 +29,9 @@ type Project struct {
 	Go          // runs in Root
 	Root string // absolute folder of go.mod
 	Main string // absolute folder of the main package
+
+	// HasSiblings says that the module has other game programs too, to which some of its clients may belong.
+	HasSiblings bool
 }
 
 // WithProgress returns a copy of p with Go.Progress set.
@@ -100,6 +103,7 @@ func open(ctx context.Context, dir string, env []string) (*Project, error) {
 			below = append(below, pkg.Dir)
 		}
 	}
+	p.HasSiblings = len(all) > 1
 	switch {
 	case slices.Contains(all, dir):
 		p.Main = dir

@@ -160,6 +160,20 @@ test('a client that ends does not forget the seat of a newer one', async (t) => 
   assert.equal((await tab.page().resume())?.matchId, 'm2');
 });
 
+test('a reloaded tab takes its seat back from another tab, but a client that has played does not', (t) => {
+  const r = new Rig(t, { token: 'player', resume: 'stale' });
+  r.socket.open();
+  r.socket.lose(4005);
+  r.join();
+  assert.deepEqual([r.client.phase, r.socket.hello()!.token()], ['playing', 'player']);
+  for (let i = 0; r.client.phase !== 'ended' && i < 5; i++) {
+    r.socket.lose(i === 0 ? 1006 : 4005);
+    r.pass(100);
+    if (r.client.status.code !== 4005) r.socket.open();
+  }
+  assert.deepEqual([r.client.status.code, r.socket.hello()!.resume()], [4005, 'r1']);
+});
+
 test('a renewed guest token is stored, and an expired one is replaced once', async () => {
   const tab = new Tab();
   tab.renews = true;

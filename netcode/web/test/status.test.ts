@@ -216,3 +216,14 @@ test('a page on a portal is offered no reload for a newer version', (t) => {
   const r = new Rig(t, { clientVersion: 1 }).join({ gameVersion: 2 });
   assert.deepEqual([r.client.welcome?.gameVersion, r.client.status.updateAvailable], [2, undefined]);
 });
+
+test('a page is offered a reload after a rollback, but not for being ahead of a deploy', (t) => {
+  const r = new Rig(t, { clientVersion: 2 }).join({ gameVersion: 1 });
+  const offers = [r.client.status.updateAvailable];
+  for (const gameVersion of [2, 1, 2]) {
+    r.socket.lose(1006);
+    r.pass(100);
+    offers.push(r.join({ gameVersion }).client.status.updateAvailable);
+  }
+  assert.deepEqual(offers, [undefined, undefined, true, undefined]);
+});

@@ -86,6 +86,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private lostAt = -GAP_MS; // when a connection that worked was
   private closing = false;
   private leaving = false;
+  /** The highest version of the game that the present match has had while this client played it. */
+  private highestVersion = 0;
   private leaveTimer: ReturnType<typeof setTimeout> | undefined;
   private readonly beatTimer: ReturnType<typeof setInterval>;
 
@@ -466,8 +468,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private tell(t: Trouble = FINE): void {
     if (this.leaving) return;
     const outdated = t.code === OUTDATED;
-    const isBehind = (this.welcome?.gameVersion ?? 0) > (this.o.clientVersion || Infinity);
-    const updateAvailable = outdated || (isBehind && !portalServer()); // on a portal, a reload brings the same files
+    const [own, served] = [this.o.clientVersion, this.welcome?.gameVersion];
+    // A page that is merely ahead of its match is no news: during a deploy, a reload would bring the same page.
+    const isStale = own && served && (served > own || served < Math.min(own, this.highestVersion));
+    const updateAvailable = outdated || (isStale && !portalServer()); // on a portal, a reload brings the same files
     const s: Status = {
       phase: this.phase, ...t, ...(outdated && { outdated }), ...(updateAvailable && { updateAvailable }),
     };
@@ -557,6 +561,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private welcomeIn(w: Welcome): void {
     const was = this.welcome;
     this.welcome = w;
+    const continues = was?.match === w.match && !this.playback;
+    this.highestVersion = Math.max(w.gameVersion ?? 0, continues ? this.highestVersion : 0);
     this.nextViewpoint = OWN_VIEW;
     this.connection.pace((1000 * w.every) / w.hz);
     this.standbyIs(w.standby);

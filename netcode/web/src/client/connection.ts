@@ -377,7 +377,9 @@ export class Connection {
   /** Goes in by another token, or ends for good. Who has played and is refused has lost the place, and may have another. */
   private async refused({ code, text }: Failure): Promise<void> {
     const token = code === TOKEN || code === RESUME;
-    if (token && this.entry.anew()) {
+    // Another tab has taken the seat from an earlier client. This one is newer than both, as a new tab would be.
+    const isNewest = code === REPLACED && this.entry.isInherited;
+    if ((token || isNewest) && this.entry.anew()) {
       this.begin(this.targets());
       return;
     }

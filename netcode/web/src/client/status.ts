@@ -30,7 +30,10 @@ export interface Status extends Trouble {
   readonly phase: Phase;
   /** The client has ended because this page is too old for the server. Only a reload helps. */
   readonly outdated?: true;
-  /** The page is outdated, or is not on a portal and has a lower clientVersion than the server's game. */
+  /**
+   * The page is outdated. Or it is not on a portal, and its match has a higher version than its clientVersion, or has
+   * been rolled back to a lower one.
+   */
   readonly updateAvailable?: true;
 }
 

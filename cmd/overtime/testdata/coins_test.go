@@ -68,3 +68,20 @@ func TestBotsAreOpponentsWhoCanBeBeaten(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheFirstPersonRestartsTheRace(t *testing.T) {
+	sim, err := gametest.New(Game(), game.Setup{Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim.Bots(3, 50)
+	for i, id := range []string{"first", "second"} {
+		sim.Run(300)
+		sim.Join(game.Player{ID: id})
+		sim.Run(1)
+		players := structs.State[Match](sim.Match).Players
+		if hasPoints := slices.ContainsFunc(players, func(p Player) bool { return p.Points > 0 }); hasPoints != (i > 0) {
+			t.Errorf("after the %s person has joined, the players are %+v", id, players)
+		}
+	}
+}

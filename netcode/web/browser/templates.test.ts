@@ -152,6 +152,19 @@ test('coins, under a path', async (t) => {
       assert.ok(await page.evaluate(() => document.body.scrollHeight <= innerHeight), 'higher than the screen');
       await page.getByText('Play again').click();
       await page.locator('#scores .mine', { hasText: '<b>Ada: ' }).waitFor();
+      assert.equal(page.url(), UNDER_A_PATH);
+    }));
+
+  await t.test('a tab takes its seat back from a newer one', () =>
+    underAPath(game, ['--bots', '0'], async (internet) => {
+      const older = await visit(internet);
+      await older.locator('.player.me').waitFor();
+      const newer = await older.context().newPage();
+      await newer.goto(UNDER_A_PATH);
+      await older.bringToFront();
+      await older.getByText('Play again').click();
+      await newer.getByText('Play again').waitFor();
+      await older.getByText('Connected').waitFor();
     }));
 
   await t.test('a player sees their place in line, and keeps it in a reopened tab', () =>
@@ -206,6 +219,13 @@ test('coins: an open page offers a reload after a deploy, and keeps its seat', a
   await deploy('Version: 2, Loads: []uint32{1}');
   await offer.waitFor();
   await connected.waitFor(); // the old page plays on
+  await reload();
+
+  await deploy('Version: 1'); // a rollback
+  await offer.waitFor();
+  await reload();
+  await deploy('Version: 2, Loads: []uint32{1}');
+  await offer.waitFor();
   await reload();
 
   await deploy('Version: 3, Loads: []uint32{2}, MinClient: 3');

@@ -59,6 +59,12 @@ func Game() game.Def {
 }
 
 func (m *Match) join(t *structs.Tick, p game.Player) {
+	isPerson := func(other Player) bool { return !t.Player(other.Number).Bot }
+	if !p.Bot && !slices.ContainsFunc(m.Players, isPerson) { // bots get no head start on the first person
+		for i := range m.Players {
+			m.Players[i].Points = 0
+		}
+	}
 	m.Players = append(m.Players, Player{Number: p.Number, X: randomPosition(t), Y: randomPosition(t)})
 }
 

@@ -7,8 +7,11 @@ const [field, scores, status, result, nickname, again, reload, shuffle, refusal]
 // Join a match. A reloaded or reopened tab gets its seat back. Under overtime dev, each tab is a player of its own.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
 const server = new Server(location.href, { playerPerTab });
-const name = (nickname.value = new URLSearchParams(location.search).get('name') ?? '');
-again.onclick = () => location.assign(`?${new URLSearchParams({ name: nickname.value })}`);
+const name = (nickname.value = history.state ?? new URLSearchParams(location.search).get('name') ?? '');
+again.onclick = () => {
+  history.replaceState(nickname.value, '', location.pathname); // the name outlasts a reload, and the address has none
+  location.reload();
+};
 nickname.addEventListener('keydown', (event) => event.key === 'Enter' && again.click());
 reload.onclick = () => location.reload();
 const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
@@ -25,7 +28,8 @@ match.client.on('status', (s) => {
   else status.textContent = s.next === 'play' ? 'Connected' : s.text || 'Connecting…';
   status.className = s.next;
   again.hidden = s.phase !== 'ended' || s.outdated;
-  reload.hidden = !s.updateAvailable; // a deploy has raised Def.Version
+  shuffle.disabled = s.phase === 'ended';
+  reload.hidden = !s.updateAvailable; // a deploy has changed Def.Version
 });
 
 // The roster lists everybody in the match. All who have not chosen a name are called Guest.
@@ -40,8 +44,11 @@ match.onResult(({ winner }) => {
 match.client.on('seek', () => (result.textContent = '')); // in a replay
 
 // Send a command. The call fails if its handler in game.go returns an error.
+let refusalTimer;
 shuffle.onclick = () => {
   refusal.textContent = '';
+  clearTimeout(refusalTimer);
+  refusalTimer = setTimeout(() => (refusal.textContent = ''), 4000);
   match.call('shuffle', {}).catch((error) => (refusal.textContent = error.message));
 };
 

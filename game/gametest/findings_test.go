@@ -227,6 +227,12 @@ type (
 	News struct{ Count int32 }
 )
 
+type misspelt struct {
+	Points int32 `show:"all"`
+	Coins  int32 `json:"coins" shwo:"all"`
+	Team   int32 `json:"team" shop:"price"`
+}
+
 func lateClock() game.Def {
 	return ruled(structs.Rules[stopwatch]{Step: func(m *stopwatch, t *structs.Tick) {
 		if t.N > 1000 {
@@ -252,6 +258,7 @@ func TestFindings(t *testing.T) {
 		"hidden on purpose": {ruled(structs.Rules[mailer]{Messages: []any{Redacted{}}}), nil},
 		"linear":            {ruled(structs.Rules[snowfall]{}), []string{"id", "Flakes"}},
 		"parent":            {ruled(structs.Rules[hiddenSnow]{}), []string{"untagged", "Drifts"}},
+		"misspelt key":      {ruled(structs.Rules[misspelt]{}), []string{"untagged", "Coins"}},
 		"second round": {ruled(structs.Rules[keptHolders]{Join: func(m *keptHolders, _ *structs.Tick, p game.Player) {
 			m.Kept = append(m.Kept, Holder{Number: p.Number})
 		}}), []string{"rejoin", "Kept"}},

@@ -164,6 +164,15 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 				walk(inner)
 				continue
 			}
+			if key := misspeltShow(f.tag); key != "" {
+				list = append(list, finding.Finding{
+					Rule: "untagged", Symbol: finding.SymbolOf(n.typ, f.name),
+					Problem:     fmt.Sprintf("%s.%s has the tag %s, which looks like show", n.typ.Name(), f.name, key),
+					Consequence: "clients receive nothing of " + f.name,
+					Fix:         "write show in place of " + key,
+				})
+				continue
+			}
 			tags, _ := members(inner, "")
 			tags = slices.DeleteFunc(tags, func(m member) bool { return m.show.has(wordID | wordPlayer) }) // for loading too
 			_, isSave := m.saveTypes.Load(reflect.PointerTo(inner.typ))
@@ -184,4 +193,22 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 	}
 	walk(m.layout.state)
 	return list
+}
+
+// misspeltShow returns a key of a tag that has most of the letters of "show", and a value that suits show; or "".
+func misspeltShow(tag reflect.StructTag) string {
+	parts := strings.Split(string(tag), `"`)
+	for i := 0; i+1 < len(parts); i += 2 {
+		key, letters := strings.Trim(parts[i], " :"), 0
+		for _, letter := range "show" {
+			if strings.ContainsRune(key, letter) {
+				letters++
+			}
+		}
+		_, err := parseTag(reflect.StructTag(`show:"`+parts[i+1]+`"`), "")
+		if err == nil && letters >= 3 && len(key) <= 5 {
+			return key
+		}
+	}
+	return ""
 }

@@ -102,13 +102,13 @@ func completeGodotProject(c *server.Call, dir string) error {
 	return c.Context.Err()
 }
 
-// removeCreated undoes a failed run. A folder that existed was empty, and stays.
+// removeCreated undoes a failed run. A folder that existed stays, and so does its repository.
 func removeCreated(dir string, existed bool) {
 	if !existed {
 		_ = os.RemoveAll(dir)
 		return
 	}
-	entries, _ := os.ReadDir(dir)
+	entries, _ := starter.Contents(dir)
 	for _, e := range entries {
 		_ = os.RemoveAll(filepath.Join(dir, e.Name()))
 	}

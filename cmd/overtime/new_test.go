@@ -128,6 +128,36 @@ func TestNewFromAClone(t *testing.T) {
 	}
 }
 
+func TestNewInAnEmptyRepository(t *testing.T) {
+	game := filepath.Join(t.TempDir(), "mygame")
+	writeFiles(t, game, map[string]string{".git/HEAD": "mine"})
+	if code, out := newShell(t, "GOPROXY=off", "GOMODCACHE="+t.TempDir()).overtime("new", game); code == exitDone ||
+		!strings.Contains(out, "cannot download") {
+		t.Fatalf("without its dependencies: exit code %d\n%s", code, out)
+	}
+	if code, out := offlineShell(t).overtime("new", game); code != exitDone {
+		t.Fatalf("exit code %d\n%s", code, out)
+	}
+	if head := readFile(t, game, ".git", "HEAD"); head != "mine" {
+		t.Errorf("HEAD is %q", head)
+	}
+	if isDir(filepath.Join(game, "third_party", "overtime", "cluster", "testdata")) {
+		t.Error("the game has Overtime's test data")
+	}
+}
+
+func TestGameThatItsWorkspaceLacks(t *testing.T) {
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{
+		"go.work": "go 1.26.0\nuse ./other\n", "other/go.mod": "module other\n", "game/go.mod": "module game\n",
+		"game/main.go": "package main\n",
+	})
+	code, out := newShell(t, "GOWORK="+filepath.Join(dir, "go.work")).overtime("build", filepath.Join(dir, "game"))
+	if code == exitDone || !strings.Contains(out, `"go work use ."`) {
+		t.Errorf("exit code %d\n%s", code, out)
+	}
+}
+
 func TestNewWithTheNameOfAStandardPackage(t *testing.T) {
 	game, sh := filepath.Join(t.TempDir(), "arena"), offlineShell(t)
 	if code, out := sh.overtime("new", game, "--template", "arena"); code != exitDone {

@@ -126,7 +126,12 @@ func open(ctx context.Context, dir string, env []string) (*Project, error) {
 // noProgram explains why no game was found. A main package whose imports do not parse hides its dependencies.
 func noProgram(root string, packages []Package) error {
 	for _, pkg := range packages {
-		if pkg.Error != nil {
+		switch {
+		case pkg.Error == nil:
+		case strings.Contains(pkg.Error.Err, "listed in go.work"):
+			return fmt.Errorf(`%w in %s: a go.work does not list that module; run "go work use ." there`,
+				ErrNoGame, root)
+		default:
 			return fmt.Errorf("%w in %s: %s", ErrNoGame, root, pkg.Error.Err)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// copy copies a file or folder of Overtime's source into the module, without tests. Test data stays, because some
-// of it is embedded.
+// copy copies a file or folder of Overtime's source into the module, without tests and their data, some of which
+// looks like leaked keys.
 func (g *Game) copy(from, to string) error {
 	source := filepath.Join(g.Source, filepath.FromSlash(from))
 	if content, err := os.ReadFile(source); err == nil {
@@ -28,6 +28,8 @@ func (g *Game) copy(from, to string) error {
 			return true
 		case strings.HasPrefix(full, "cmd/overtime/internal/starter/"): // embedded as it is
 			return false
+		case d.IsDir() && base == "testdata": // but for the protocol's test vectors, some of which are embedded
+			return full != "netcode/delta/testdata" && full != "netcode/conformance/testdata"
 		case d.IsDir():
 			return base == "node_modules" || base[0] == '.' ||
 				full == "netcode/web/build" || full == "netcode/web/test" || full == "netcode/web/browser"

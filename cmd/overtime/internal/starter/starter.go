@@ -62,7 +62,7 @@ const goVersion = "1.26.0"
 
 // Game describes the module to write. Exactly one of Version, Replace and Copy says how it depends on Overtime.
 type Game struct {
-	Dir      string // absolute; must be empty if it exists
+	Dir      string // absolute; must have no [Contents] if it exists
 	Name     string
 	Module   string // path of the module; see ModulePath
 	Template string
@@ -89,11 +89,18 @@ func (g *Game) Check() error {
 	if g.template() == nil {
 		return fmt.Errorf("unknown template %q: choose from %s", g.Template, TemplateList())
 	}
-	entries, err := os.ReadDir(g.Dir)
+	entries, err := Contents(g.Dir)
 	if len(entries) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s already exists and is not an empty folder", g.Dir)
 	}
 	return nil
+}
+
+// Contents lists a folder without what Git and the Finder put into one that its owner takes for empty.
+func Contents(dir string) ([]fs.DirEntry, error) {
+	entries, err := os.ReadDir(dir)
+	isImplicit := func(e fs.DirEntry) bool { return e.Name() == ".git" || e.Name() == ".DS_Store" }
+	return slices.DeleteFunc(entries, isImplicit), err
 }
 
 // ModulePath returns the module path for a game: its name, unless that means something else to the go command, as

@@ -193,7 +193,7 @@ func (c *Client) run(ctx context.Context) error {
 		}
 		c.move = end.move
 		step := plan.next(end, c.now())
-		if (end.code == schema.CloseResumeToken || end.code == schema.CloseToken) && !end.welcomed && c.anew(ctx) {
+		if c.isTokenRefused(end) && c.anew(ctx) {
 			step.err, step.wait = nil, -1
 		}
 		if end.reason == lockedMatch && c.cfg.place.Server != "" { // quickplay has other matches
@@ -224,6 +224,14 @@ func (c *Client) run(ctx context.Context) error {
 			return nil
 		}
 	}
+}
+
+// isTokenRefused reports whether another token may do better. That includes the resume token of an earlier run, whose
+// seat another device has taken since: this client is newer than both.
+func (c *Client) isTokenRefused(end ending) bool {
+	isInherited := c.resume != "" && c.resume == c.cfg.Resume && c.token != ""
+	return !end.welcomed && (end.code == schema.CloseResumeToken || end.code == schema.CloseToken ||
+		end.code == schema.CloseReplaced && isInherited)
 }
 
 // anew finds another way in after a token was refused: the seat may be gone, or the resume token overtaken by a newer one that got lost. Then the

@@ -402,6 +402,22 @@ func TestStatus(t *testing.T) {
 		})
 }
 
+func TestRestartedClientTakesItsSeatBack(t *testing.T) {
+	restart := func(s *server, _ *network, cfg *Config) { cfg.Resume, s.replaced = "stored", "stored" }
+	bubble(t, restart, func(s *server, _ *network, _ *player, c *Client, done chan error) {
+		pass(2 * time.Second)
+		if st := c.Stats(); st.Connects != 1 || len(done) != 0 {
+			t.Fatalf("%+v, %+v", st, c.Status())
+		}
+		s.with(func() { s.replaced = fmt.Sprintf("resume-%d", len(s.hellos)) }) // the token of its own welcome
+		c.Cut()
+		pass(5 * time.Second)
+		if st := c.Status(); st.Phase != Ended || st.Code != schema.CloseReplaced {
+			t.Errorf("a client that has played took the seat from a newer one: %+v", st)
+		}
+	})
+}
+
 // TestSeatGone: where the resume token is refused, the player token leads in again; once.
 func TestSeatGone(t *testing.T) {
 	bubble(t, nil, func(s *server, n *network, p *player, c *Client, done chan error) {

@@ -30,6 +30,8 @@ var testKinds = []game.Kind{
 
 // server is a match with one player on the far end of the in-memory network: enough of one to try the client on.
 type server struct {
+	replaced string // a resume token whose seat another device has
+
 	t  *testing.T
 	mu fenced // guards everything
 	// The match.
@@ -267,6 +269,10 @@ func (p *peer) hello(h schema.Hello) {
 	s.hellos = append(s.hellos, h)
 	if s.refuse != 0 {
 		p.ws.WriteClose(uint16(s.refuse), []byte(s.reason))
+		return
+	}
+	if h.Resume != "" && h.Resume == s.replaced {
+		p.ws.WriteClose(uint16(schema.CloseReplaced), nil)
 		return
 	}
 	if s.onward {

@@ -26,6 +26,7 @@ func _initialize() -> void:
 	await _test_shortcuts()
 	await _test_generated_calls()
 	await _test_scene_changes()
+	await _test_restart()
 	await _test_profiles()
 	await _test_switches("town")
 	await _test_switches("channel")
@@ -88,6 +89,21 @@ func _test_scene_changes() -> void:
 	_check(level.welcome.player_id == str(seat[0]) and level.welcome.name == "Cy", "as the same player, with its name")
 	level.get_parent().free()
 	other.get_parent().free()
+
+
+func _test_restart() -> void:
+	var place := await OvertimeServer.new(_url).create_room()
+	var first := await _play(place)
+	var resume := first.resume_token
+	var other := await _play(place)
+	var tick := other.tick
+	await _until(func() -> bool: return other.tick > tick + 15, "another device takes the seat")
+	first.play(place.url, place.token, resume)
+	await _until(func() -> bool: return other.status.code == 4005, "a restarted client takes it back")
+	await _until(func() -> bool: return first.status.phase == OvertimeStatus.Phase.PLAYING, "and plays")
+	first.leave()
+	first.free()
+	other.free()
 
 
 func _test_profiles() -> void:

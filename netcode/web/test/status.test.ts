@@ -225,5 +225,8 @@ test('a page is offered a reload after a rollback, but not for being ahead of a 
     r.pass(100);
     offers.push(r.join({ gameVersion }).client.status.updateAvailable);
   }
-  assert.deepEqual(offers, [undefined, undefined, true, undefined]);
+  r.socket.lose(1006);
+  r.pass(100);
+  offers.push(r.join({ match: 'next', gameVersion: 1 }).client.status.updateAvailable);
+  assert.deepEqual(offers, [undefined, undefined, true, undefined, true]);
 });

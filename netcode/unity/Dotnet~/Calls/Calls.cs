@@ -66,6 +66,18 @@ async Task Guests()
     Check((await bo.GetProfileAsync()).Name == "Bo" && saved != "expired", "an expired guest is replaced");
 }
 
+async Task Restart()
+{
+    Place place = await new Server(url).CreateRoomAsync();
+    Place stored = (await Play(place)).Place;
+    Match other = await Play(place);
+    uint tick = other.Tick;
+    await Soon(() => other.Tick > tick + 15, "another device takes the seat");
+    Match restarted = await Play(new Place(stored.Url, stored.Token, stored.Resume));
+    await Soon(() => other.Status.Code == 4005, "a restarted client takes it back");
+    restarted.Leave();
+}
+
 async Task OwnRoutes()
 {
     var cy = new Server(url) { GuestToken = "expired" };
@@ -326,6 +338,7 @@ await OwnRoutes();
 await Queues(await Rooms());
 await Progress();
 await Ranked();
+await Restart();
 await SignIn();
 await GeneratedCalls();
 await Switches("town");

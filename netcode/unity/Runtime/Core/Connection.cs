@@ -58,7 +58,7 @@ namespace Overtime
         private bool unlocated; // the issuer has last said that the match does not run
         private Task<Place>? renewing;
         private string standby = "";
-        private bool raced, renewed, ended;
+        private bool raced, renewed, ended, hasPlayed;
         private int echoes;
         private int ticksPerFrame;
         private int setbacks, transfers; // connections and transfers since state last arrived
@@ -363,6 +363,7 @@ namespace Overtime
             candidates.Remove(link);
             CloseAll();
             (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
+            hasPlayed = true;
             RestUntil = transferUntil = welcomedAt = heardAt = frameAt = now;
             Silence.Heard(now);
             Silence.Interval = (double)welcome.TicksPerFrame / welcome.TicksPerSecond;
@@ -386,6 +387,9 @@ namespace Overtime
             link.Due = now + Backoff(++link.Failures + (code == CloseCode.Moved ? 4 : 0));
             link.DeniesMatch = code == CloseCode.MatchOver;
             link.IsGone = unlocated && code == CloseCode.None;
+            // Another device has taken the seat from an earlier run of this program. This client is newer than both.
+            bool isInherited = !hasPlayed && Place.Resume.Length > 0 && Place.Token.Length > 0;
+            if (code == CloseCode.Replaced && isInherited) code = CloseCode.ResumeToken;
             if (code == CloseCode.Replaced && ++echoes <= MaxEchoes) code = CloseCode.None;
             if (code == CloseCode.Token && text == NoHelloReason) code = CloseCode.None;
             if (code == CloseCode.Moved)

@@ -32,6 +32,7 @@ import { afterEnd, FINE, inDevelopment, type Phase, sameStatus, type Status, typ
 import { Steering } from './steering.js';
 import { Ticker } from './ticker.js';
 import { type Anchor, anchorOf, MatchTime, timeAt } from './time.js';
+import { differsFromServer, noteVersions } from './versions.js';
 import type { Entity, View } from './view.js';
 import type { OnRow, OnRowChange } from './watch.js';
 
@@ -86,8 +87,6 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private lostAt = -GAP_MS; // when a connection that worked was
   private closing = false;
   private leaving = false;
-  /** The highest version of the game that the present match has had while this client played it. */
-  private highestVersion = 0;
   private leaveTimer: ReturnType<typeof setTimeout> | undefined;
   private readonly beatTimer: ReturnType<typeof setInterval>;
 
@@ -468,9 +467,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private tell(t: Trouble = FINE): void {
     if (this.leaving) return;
     const outdated = t.code === OUTDATED;
-    const [own, served] = [this.o.clientVersion, this.welcome?.gameVersion];
-    // A page that is merely ahead of its match is no news: during a deploy, a reload would bring the same page.
-    const isStale = own && served && (served > own || served < Math.min(own, this.highestVersion));
+    const isStale = this.welcome && differsFromServer(this.o.clientVersion, this.welcome);
     const updateAvailable = outdated || (isStale && !portalServer()); // on a portal, a reload brings the same files
     const s: Status = {
       phase: this.phase, ...t, ...(outdated && { outdated }), ...(updateAvailable && { updateAvailable }),
@@ -561,8 +558,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private welcomeIn(w: Welcome): void {
     const was = this.welcome;
     this.welcome = w;
-    const continues = was?.match === w.match && !this.playback;
-    this.highestVersion = Math.max(w.gameVersion ?? 0, continues ? this.highestVersion : 0);
+    if (was?.match === w.match && !this.playback) noteVersions(was, w);
     this.nextViewpoint = OWN_VIEW;
     this.connection.pace((1000 * w.every) / w.hz);
     this.standbyIs(w.standby);

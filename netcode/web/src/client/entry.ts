@@ -50,9 +50,9 @@ export class Entry {
     return this.resume !== '';
   }
 
-  /** Whether its resume token is still the one that an earlier client left behind. */
+  /** Whether it wants the seat, and its resume token is still the one that an earlier client left behind. */
   get isInherited(): boolean {
-    return this.resumes && this.resume === this.o.resume;
+    return this.held && this.resume === this.o.resume;
   }
 
   /** Whether the player has a seat that is neither lost nor given up. */

@@ -76,6 +76,7 @@ var _setbacks := 0 # connections since state last arrived
 var _transfers := 0 # likewise
 var _now := NAN
 var _lost_at := 0.0
+var _has_played := false
 var _welcomed_at := 0.0
 var _heard_at := 0.0
 var _frame_at := 0.0
@@ -452,6 +453,7 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	url = link.url
 	_epoch = welcome.epoch
 	_unlocated = ""
+	_has_played = true
 	_welcomed_at = _now
 	_heard_at = _now
 	_frame_at = _now
@@ -484,6 +486,8 @@ func _fail(link: Link, why: String) -> void:
 	link.due = _now + _backoff(link.failures + (4 if code == Code.MOVED else 0))
 	link.denies_match = code == Code.MATCH_OVER
 	link.is_gone = code == Code.NONE and _unlocated != "" and _unlocated == match_id
+	if code == Code.REPLACED and not _has_played and resume_token and token:
+		code = Code.RESUME_TOKEN # another device has taken the seat from an earlier run; this client is newer than both
 	_echoes += int(code == Code.REPLACED)
 	if (code == Code.REPLACED and _echoes <= MAX_ECHOES) or (code == Code.TOKEN and text == "no hello"):
 		code = Code.NONE

@@ -22,7 +22,7 @@ const match = await server.useServedVersion().then(start).catch((error) => {
 match.on('status', (s) => {
   element('status').textContent = s.text === 'finished' ? '' : s.text; // empty while all is well
   element('again').hidden = s.phase !== 'ended' || s.outdated;
-  element('reload').hidden = !s.updateAvailable; // a deploy has raised Def.Version
+  element('reload').hidden = !s.updateAvailable; // a deploy has changed Def.Version
 });
 
 const RESULT = 1; // the kind of message that carries what the game passed to Finish; kind 0 comes from Send

@@ -27,7 +27,7 @@ const client = openReplay(server) ?? await server.enter({ onStatus }).then(conne
 const match = bind<Game>(client);
 
 match.client.on('status', (s) => showStatus(s.text || (s.next === 'play' ? '' : 'Connecting…'), s.phase === 'ended'));
-match.client.on('status', (s) => (element('reload').hidden = !s.updateAvailable)); // a deploy has raised Def.Version
+match.client.on('status', (s) => (element('reload').hidden = !s.updateAvailable)); // a deploy has changed Def.Version
 match.subscribe((state) => {
   element('red').textContent = String(state.red);
   element('blue').textContent = String(state.blue);

@@ -230,7 +230,7 @@ type (
 type misspelt struct {
 	Points int32 `show:"all"`
 	Coins  int32 `json:"coins" shwo:"all"`
-	Team   int32 `json:"team" shop:"price"`
+	Team   int32 `json:"team" shop:"price" host:"id"`
 }
 
 func lateClock() game.Def {

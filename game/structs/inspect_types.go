@@ -195,7 +195,7 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 	return list
 }
 
-// misspeltShow returns a key of a tag that has most of the letters of "show", and a value that suits show; or "".
+// misspeltShow returns a key of a tag that resembles "show" and has a value that suits it, or "".
 func misspeltShow(tag reflect.StructTag) string {
 	parts := strings.Split(string(tag), `"`)
 	for i := 0; i+1 < len(parts); i += 2 {
@@ -206,7 +206,7 @@ func misspeltShow(tag reflect.StructTag) string {
 			}
 		}
 		_, err := parseTag(reflect.StructTag(`show:"`+parts[i+1]+`"`), "")
-		if err == nil && letters >= 3 && len(key) <= 5 {
+		if err == nil && letters >= 3 && len(key) <= 5 && key[0] == 's' {
 			return key
 		}
 	}

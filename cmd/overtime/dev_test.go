@@ -83,6 +83,10 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	g := &developed{t: t, log: &buffer{}}
 	g.start("internal/guess")
 	g.says("/_dev/playground plays a match", 1)
+	g.says("games that this program does not have", 1)
+	if strings.Contains(g.log.String(), " types: ") {
+		t.Error("the types of other programs cause an error")
+	}
 	var place struct{ Token string }
 	if status := ask("POST", g.url+"/v1/quickplay", "", &place); status != http.StatusOK || place.Token == "" {
 		t.Errorf("quickplay: %d", status)

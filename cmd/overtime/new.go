@@ -52,7 +52,8 @@ func newGame(c *server.Call) error {
 		fmt.Fprintln(c.Stderr, "downloading dependencies")
 		goTool.Dir = dir
 		// With -mod=mod, listing the packages adds their modules to go.mod and upgrades none.
-		if _, err = goTool.Run(c.Context, "list", "-mod=mod", "-deps", "-test", "./...", "tool"); err != nil {
+		_, err = goTool.Run(c.Context, "list", "-mod=mod", "-buildvcs=false", "-deps", "-test", "./...", "tool")
+		if err != nil {
 			err = fmt.Errorf("cannot download the game's dependencies:\n%w", err)
 		}
 	}

@@ -135,7 +135,9 @@ func TestNewInAnEmptyRepository(t *testing.T) {
 		!strings.Contains(out, "cannot download") {
 		t.Fatalf("without its dependencies: exit code %d\n%s", code, out)
 	}
-	if code, out := offlineShell(t).overtime("new", game); code != exitDone {
+	sh := offlineShell(t)
+	sh.env = append(sh.env, "GOFLAGS=-buildvcs=auto") // the default, with which Go fails on a repository like this one
+	if code, out := sh.overtime("new", game); code != exitDone {
 		t.Fatalf("exit code %d\n%s", code, out)
 	}
 	if head := readFile(t, game, ".git", "HEAD"); head != "mine" {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -277,9 +278,17 @@ func (d *developer) rewriteClients(ctx context.Context, running *program) {
 	if err != nil && ctx.Err() == nil {
 		d.say("client", "%v", err)
 	}
+	var others []string
 	changed, warnings, err := RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
-		return typesOf(ctx, d.Project, running, game, lang)
+		types, err := typesOf(ctx, d.Project, running, game, lang)
+		if errors.Is(err, errSiblingGame) && !slices.Contains(others, game) {
+			others = append(others, game)
+		}
+		return types, err
 	})
+	if others != nil { // the author may also have renamed a game
+		d.say("", "not updating the types of games that this program does not have: %s", strings.Join(others, ", "))
+	}
 	for _, path := range changed {
 		d.say("", "wrote the types in %s", path)
 	}

@@ -28,8 +28,8 @@ func (g *Game) copy(from, to string) error {
 			return true
 		case strings.HasPrefix(full, "cmd/overtime/internal/starter/"): // embedded as it is
 			return false
-		case d.IsDir() && base == "testdata": // but for the protocol's test vectors, some of which are embedded
-			return full != "netcode/delta/testdata" && full != "netcode/conformance/testdata"
+		case d.IsDir() && base == "testdata": // but for the test vectors that package delta embeds
+			return full != "netcode/delta/testdata"
 		case d.IsDir():
 			return base == "node_modules" || base[0] == '.' ||
 				full == "netcode/web/build" || full == "netcode/web/test" || full == "netcode/web/browser"

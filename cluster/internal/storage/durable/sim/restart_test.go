@@ -31,6 +31,7 @@ func TestSimDurableRestarts(t *testing.T) {
 		for i := range uint32(6) {
 			time.Sleep(2*time.Second + time.Duration(w.Rand.Int64N(int64(3*time.Second))))
 			var data []string
+			down := time.Now()
 			if i%3 == 0 {
 				data = w.ShutDown(0, n)
 			} else {
@@ -43,10 +44,13 @@ func TestSimDurableRestarts(t *testing.T) {
 				}
 			}
 			n = w.Boot(data[0])
-			time.Sleep(time.Second)
+			// A client tries again within 0.5 s and an eighth of the outage. Then it connects, and awaits a tick.
+			const connecting = 200 * time.Millisecond
+			limit := time.Second/2 + time.Since(down)/8 + connecting + time.Second/time.Duration(w.Conditions.Hz)
+			time.Sleep(limit)
 			for _, p := range w.Players {
 				if f, _ := p.Last(); f.Epoch != i+2 {
-					w.Fail("restart %d: player %s is not back within a second", i, p.ID)
+					w.Fail("restart %d: player %s is not back within %v", i, p.ID, limit)
 				}
 			}
 		}

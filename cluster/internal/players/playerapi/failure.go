@@ -35,15 +35,31 @@ type reworded struct {
 func (e reworded) Error() string { return e.text }
 func (e reworded) Unwrap() error { return e.error }
 
-var fullText = lobby.FullText("") + ": try again in a moment"
+func fullText(region string) string { return lobby.FullText(region) + ": try again in a moment" }
+
+// fullRegion is the admin.ErrFull of a player who can play in one region only, and who may want to choose another.
+type fullRegion struct {
+	error
+	region string
+}
+
+func (e fullRegion) Unwrap() error { return e.error }
+
+// inRegions adds to the refusal of a need what the player should know about where it was tried.
+func inRegions(err error, need lobby.Need) error {
+	if len(need.Regions) == 1 && errors.Is(err, admin.ErrFull) {
+		return fullRegion{err, need.Regions[0]}
+	}
+	return err
+}
 
 // playerTexts replace those that are written for backends, and name nodes and their limits. The first that fits counts.
 var playerTexts = []reworded{
 	{peers.ErrWorldFailed, peers.ErrWorldFailed.Error()},
 	{peers.ErrUnloadable, "this match cannot be played right now: try again later"},
 	{peers.ErrNeverFits, "the servers cannot run this match"},
-	{peers.ErrNoRoom, fullText},
-	{admin.ErrFull, fullText},
+	{peers.ErrNoRoom, fullText("")},
+	{admin.ErrFull, fullText("")},
 	{admin.ErrDraining, "the servers take no new players right now: try again later"},
 	{admin.ErrUnreachable, "the server cannot do this right now: try again in a moment"},
 	{admin.ErrClosed, "this match is private"},
@@ -55,9 +71,13 @@ func forPlayer(err error) error {
 		return err
 	}
 	for _, x := range playerTexts {
-		if errors.Is(err, x.error) {
-			return reworded{err, x.text}
+		if !errors.Is(err, x.error) {
+			continue
 		}
+		if full, ok := errors.AsType[fullRegion](err); ok && x.text == fullText("") {
+			x.text = fullText(full.region)
+		}
+		return reworded{err, x.text}
 	}
 	return err
 }

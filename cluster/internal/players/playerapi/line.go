@@ -78,7 +78,8 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	query := r.URL.Query()
 	proof := query.Get("line")
 	if proof == "" {
-		return try(a.cfg.Lobby.Access(need), false)
+		place, err = try(a.cfg.Lobby.Access(need), false)
+		return place, inRegions(err, need)
 	}
 	limit, err := parseWait(query.Get("wait"))
 	if err = cmp.Or(err, a.checkBan(g.ID)); err != nil {
@@ -119,7 +120,7 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 		spot = controller.Unlisted(in)
 	}
 	if spot == nil {
-		return place, cmp.Or(r.Context().Err(), err)
+		return place, cmp.Or(r.Context().Err(), inRegions(err, need))
 	}
 	return Place{}, a.stillWaiting(r, g, in.Player, spot)
 }

@@ -140,7 +140,8 @@ func TestSimRegionsSpillOver(t *testing.T) {
 			wantPlace(w, nodes["eu"][0], "measured", path, object{"latency_ms": near("asia")}, "us")
 			wantPlace(w, nodes["asia"][0], "silent", path, nil, "us")
 			choice := object{"latency_ms": object{"asia": 20}}
-			if status, got := w.Ask(nodes["eu"][0], "chooses", "POST", path, choice); status != 503 {
+			status, got := w.Ask(nodes["eu"][0], "chooses", "POST", path, choice)
+			if status != 503 || !strings.Contains(fmt.Sprint(got["detail"]), "servers in region asia are full") {
 				w.Fail("%s in a chosen region that is full: %d %v", path, status, got)
 			}
 		}

@@ -85,8 +85,11 @@ const (
 	// earlier formats keep inside other data, such as Marks.
 	Format8 Format = 8
 
-	// Format9 stores what Format8 does, and differs in how a match is played.
+	// Format9 is the highest format of v0.8.0. It stores what Format8 does, and differs in how a match is played.
 	Format9 Format = 9
+
+	// Format10 stores what Format9 does, and differs in how a match is played.
+	Format10 Format = 10
 
 	// FormatNewest is the highest format of v0.2.0.
 	FormatNewest = Format3
@@ -96,7 +99,7 @@ const (
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format9 }
+func Latest() Format { return Format10 }
 
 // Default returns the format of a cluster that began before v0.7.0 and has confirmed no later one. Every cluster can
 // write it, whatever its SQL schema, so it does not rise with releases. A match gets a later one if its cluster began

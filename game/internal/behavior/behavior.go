@@ -78,6 +78,8 @@ const (
 	RoundsInReplays  = Behavior(journal.Format9) // a replay's segment ends with a round, for game.Def.OpenRounds
 	SightInReplays   = Behavior(journal.Format9) // a replay has the viewpoint of game.Def.SightView
 	TeamsInReplays   = Behavior(journal.Format9) // a replay has the secret teams that each viewpoint knows
+
+	SubstantialPayments = Behavior(journal.Format10) // a partial payment is at least a third of the largest amount
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -19,8 +19,10 @@ func MatchFormat(schema int) journal.Format {
 		return journal.Format7
 	case schema == 6:
 		return journal.Format8
+	case schema == 7:
+		return journal.Format9
 	}
-	return journal.Format9
+	return journal.Format10
 }
 
 // schemaOf returns the schema that goes with a match format.
@@ -147,6 +149,7 @@ var migrations = []string{`
 	CREATE INDEX overtime_reports_reporter ON overtime_reports (reporter)`,
 	`ALTER TABLE overtime_reports ADD COLUMN closed BIGINT NOT NULL DEFAULT 0;
 	CREATE INDEX overtime_reports_open ON overtime_reports (created, id) WHERE closed = 0`,
+	`SELECT 1`, // schema 8 only stands for match format 10
 }
 
 type table struct {

@@ -88,7 +88,7 @@ func (c *chronicle) Step(t *game.Tick) {
 
 // The commits of releases.
 const thirdRelease, fourthRelease, fifthRelease = "474c762", "ba55478c", "b0b1f30e"
-const seventhRelease = "4e77b4b4"
+const seventhRelease, eighthRelease = "4e77b4b4", "40fc204c"
 
 // chronicleRecords returns the ticks of a match, with every kind of event that a release wrote in a format.
 func chronicleRecords(release string, format journal.Format) []journal.Record {
@@ -158,7 +158,7 @@ func chronicleRecords(release string, format journal.Format) []journal.Record {
 		records[2].Events = slices.Insert(records[2].Events, 0, journal.Event{Kind: journal.EventRetry, Number: 2})
 	}
 	// v0.5.0 did so in Format5 too, whose own release knows neither EventSkip nor EventForget.
-	if release == fifthRelease || release == seventhRelease {
+	if release == fifthRelease || format >= journal.Format7 {
 		skipped := cause.ID{Kind: cause.Command, Player: 2}
 		records[4].Events[0] = journal.Event{Kind: journal.EventSkip, Data: skipped.Append(nil)}
 		for i, e := range []journal.Event{
@@ -233,6 +233,7 @@ func TestReleasedFormats(t *testing.T) {
 		{fifthRelease, 6, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{seventhRelease, 7, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{seventhRelease, 8, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
+		{eighthRelease, 9, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 	} {
 		release, format, notes := sample.release, sample.format, sample.notes
 		t.Run(fmt.Sprint(release, "/", format), func(t *testing.T) {

@@ -20,15 +20,15 @@ import (
 
 var writeSeeded = flag.Bool("write-seeded", false, "write the traces of seeded matches; only for a release's commit")
 
-// Seeded matches have the records, states, pending work and syncs of v0.7.0 in every tick. Each line in testdata has a
-// seed, a byte of the running digest for each tick, and the last digest.
+// Seeded matches have the records, states, pending work and syncs of their release in every tick. Each line in testdata
+// has a seed, a byte of the running digest for each tick, and the last digest.
 func TestSeededMatchesRepeatTheRelease(t *testing.T) {
 	seeds := 48
 	if testing.Short() {
 		seeds = 6
 	}
-	for _, format := range []journal.Format{journal.Format6, journal.Format7, journal.Format8} {
-		name := fmt.Sprintf("testdata/4e77b4b4/seeded%d.txt", format)
+	for format, release := range map[journal.Format]string{6: "4e77b4b4", 7: "4e77b4b4", 8: "4e77b4b4", 9: "40fc204c"} {
+		name := fmt.Sprintf("testdata/%s/seeded%d.txt", release, format)
 		var got []string
 		bubble(t, func(t *testing.T) {
 			for seed := range uint64(seeds) {

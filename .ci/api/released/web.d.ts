@@ -99,13 +99,16 @@ export interface Problem {
     text: string;
     type: string;
     line?: {
-        token: string;
+        token?: string;
         position?: number;
+        rest_s?: number;
         guest_token?: string;
     } | undefined;
 }
 export declare function problem(r: Response): Promise<Problem>;
-export declare const nobody: (host: string, status: number) => string;
+export declare function hint(text: string): void;
+export declare function nobody(host: string, status: number): string;
+export declare const PENDING = "pending=true";
 export declare class ServerError extends Error {
     readonly status: number;
     readonly type: string;
@@ -120,9 +123,12 @@ export declare class ServerError extends Error {
     reason?: string | undefined);
     get outdated(): boolean;
 }
+export declare const isCrowded: (err: ServerError) => boolean;
+export declare const isForeign: (err: ServerError) => boolean;
 export declare const lines: WeakMap<ServerError, {
-    token: string;
+    token?: string;
     position?: number;
+    rest_s?: number;
     guest_token?: string;
 } | undefined>;
 export interface Call {
@@ -132,14 +138,28 @@ export interface Call {
     signal?: AbortSignal | undefined;
     once?: boolean;
     own?: boolean;
+    about?: string | undefined;
+    cache?: RequestCache | undefined;
 }
 export declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
 export declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
+export declare function readJson<T>(r: Response, signal?: AbortSignal): Promise<T>;
+export declare const withQuery: (path: string, query: string) => string;
 export declare function stating(path: string, version: number | undefined): string;
 export type Fields = Readonly<Record<string, unknown>>;
-export declare function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal, once?: boolean): Promise<T>;
+export declare function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, c?: Call): Promise<T>;
 export declare function find(fetcher: Fetch, base: string | URL, match: string): Promise<string>;
 export declare function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T>;
+export interface WaitOptions {
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
+export interface LineToken {
+    get(): string | undefined;
+    set(token: string | undefined): void;
+}
+export declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
+export declare function waitInLine<T>(request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>, { signal, onStatus }: WaitOptions, superseded?: AbortSignal, kept?: LineToken): Promise<T>;
 export declare const PAUSE_MS = 1000;
 export declare const STALE_AFTER = 5;
 export interface ReadyCheck {
@@ -177,6 +197,8 @@ interface QueueTicket<P> {
     reason?: string;
     estimate_s?: number;
     position?: number;
+    rest_s?: number;
+    line_token?: string;
     region?: string;
     hopeless?: boolean;
     accept?: Omit<ReadyCheck, 'leftMs'> & {
@@ -188,12 +210,10 @@ interface QueueTicket<P> {
     choices?: Record<string, string>;
 }
 export declare function refusalStatus(err: ServerError, began: number): QueueStatus;
-export declare function waitInQueue<P>(request: (path: string, c: Call) => Promise<QueueTicket<P>>, queue: string, { name, party, latency, roles, choices, accept, onStatus }: QueueOptions, stop: AbortController, forgetLatency: () => void): Promise<QueueTicket<P>>;
-export declare const isCrowded: (err: ServerError) => boolean;
+export declare function waitInQueue<P>(request: (path: string, c: Call) => Promise<QueueTicket<P>>, queue: string, { name, party, latency, roles, choices, accept, onStatus }: QueueOptions, stop: AbortController, forgetLatency: () => void, kept: LineToken): Promise<QueueTicket<P>>;
 export declare function retryPause(last: ServerError, failures: number, keepPlace: boolean): number;
 export declare function patiently<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T>;
 export declare const pollSeconds: (position?: number) => number;
-export declare const pollRest: (position: number | undefined, sent: number) => number;
 export {};
 export interface Store {
     getItem(key: string): string | null;
@@ -203,6 +223,11 @@ export interface Store {
 export interface Guest {
     readonly id: string;
     readonly token: string;
+}
+export interface Spot {
+    readonly id: string | undefined;
+    readonly token: string;
+    readonly at: number;
 }
 export interface Seat {
     readonly match: string;
@@ -244,12 +269,6 @@ export declare class RegionMeter {
     nearby<T>(request: (fields: Fields) => Promise<T>, chosen: string, canMeasure: boolean, path: string, signal?: AbortSignal): Promise<T>;
     forget(): void;
 }
-export interface WaitOptions {
-    onStatus?: (status: QueueStatus) => void;
-    signal?: AbortSignal;
-}
-export declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
-export declare function waitInLine<T>(request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>, { signal, onStatus }: WaitOptions, superseded?: AbortSignal): Promise<T>;
 export interface RoomOptions extends WaitOptions {
     game?: string;
     name?: string;
@@ -257,10 +276,9 @@ export interface RoomOptions extends WaitOptions {
     seats?: number;
     settings?: unknown;
 }
-export interface JoinCodeOptions {
+export interface JoinCodeOptions extends WaitOptions {
     code: string;
     name?: string;
-    signal?: AbortSignal;
 }
 export interface Room {
     readonly code: string;
@@ -683,6 +701,7 @@ export declare class Entry {
     }): boolean;
     close(): void;
     get resumes(): boolean;
+    get isInherited(): boolean;
     get held(): boolean;
     get resumeToken(): string;
     get selfServed(): boolean;
@@ -781,6 +800,7 @@ export declare class Connection {
     get greeted(): boolean;
     get trying(): boolean;
     get address(): string;
+    get standbyAddress(): string;
     dial(): void;
     send(data: Uint8Array<ArrayBuffer>): void;
     cut(reason: string): void;
@@ -1142,7 +1162,7 @@ export declare class Playhead {
 }
 export declare const damaged: (position: number) => ServerError;
 export declare class ReplaySource {
-    constructor(fetcher: Fetch, server: string, link: string, singleUrl: boolean);
+    constructor(fetcher: Fetch, server: string, link: string, singleUrl: boolean, clientVersion?: number | undefined);
     choose(now: number): string;
     avoid(server: string, now: number): void;
     fetchIndex(signal: AbortSignal): Promise<ReplayIndex>;
@@ -1314,10 +1334,9 @@ export interface EnterOptions extends PlayOptions {
     existing?: boolean;
     rejoin?: readonly string[];
 }
-export interface JoinOptions {
+export interface JoinOptions extends WaitOptions {
     match: string;
     name?: string;
-    signal?: AbortSignal;
 }
 export interface Place extends Options {
     readonly matchId: string;
@@ -1361,6 +1380,7 @@ export declare class Server {
         signal?: AbortSignal;
     }): Promise<ReplayLink>;
     replay<G extends Kinds = AnyKinds>(link: ReplayLink | string, o?: ReplayOptions): Client<G>;
+    spectate<G extends Kinds = AnyKinds>(token: string): Client<G>;
     deleteProfile(): Promise<void>;
     from(path: string, o?: Omit<PlayOptions, 'game'>): Promise<Place>;
     fetch<T = unknown>(path: string, body?: object, o?: Omit<PlayOptions, 'game'>): Promise<T>;

@@ -89,11 +89,11 @@ const released = (commit: string) => repo(`.ci/api/released/${commit}/client/ove
 
 test('the client predicts, also after a panic and a failover', (t) => predictsThroughFaults(t, current));
 test('so does the bundle', async (t) => predictsThroughFaults(t, await import(repo('netcode/web/dist/overtime.js'))));
-for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e', '89a9763b', '4e77b4b4']) {
+for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e', '89a9763b', '4e77b4b4', '40fc204c']) {
   test(`so does the client of ${commit}`, async (t) => predictsThroughFaults(t, await import(released(commit))));
 }
 
-for (const commit of ['89a9763b', '4e77b4b4']) {
+for (const commit of ['89a9763b', '4e77b4b4', '40fc204c']) {
   test(`an open tab of ${commit} predicts with the code that a newer server gives it`, async (t) => {
     const dir = mkdtempSync(path.join(tmpdir(), 'overtime-tab-'));
     t.after(() => rmSync(dir, { recursive: true }));

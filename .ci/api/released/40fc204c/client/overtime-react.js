@@ -1,0 +1,124 @@
+// React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
+import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { bind, Client, connect, ServerError, } from './overtime.js';
+const CONNECTING = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
+const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true };
+/** The state of the row overtime.match during a round. */
+const RUNNING = 1;
+const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
+/**
+ * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
+ * useMatch<Game>(() => server.enter()). Under StrictMode, enter is still called once. Unmounting closes the connection
+ * and keeps the seat; match.client.leave() gives it up. It also aborts the signal that enter gets, so that the player
+ * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ *
+ * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
+ * earlier seat is given up if both were entered by name.
+ *
+ * enter may also return a new client from Server.replay or openReplay.
+ */
+export function useMatch(enter, deps = []) {
+    const [reported, setReported] = useState();
+    const [attempt, setAttempt] = useState(0);
+    const last = useRef(undefined);
+    const key = [attempt, ...deps];
+    useEffect(() => {
+        setReported(undefined);
+        return join(enter, last, (snapshot) => setReported({ key, snapshot }));
+    }, key);
+    useEffect(() => () => last.current?.client.close(), []);
+    // The render after a change comes before the effect.
+    const snapshot = reported?.key.every((dep, i) => Object.is(dep, key[i])) ? reported.snapshot : EMPTY;
+    const { match } = snapshot;
+    const rejoin = useCallback(() => {
+        match?.client.leave();
+        setAttempt((n) => n + 1);
+    }, [match]);
+    return useMemo(() => ({ ...snapshot, rejoin }), [snapshot, rejoin]);
+}
+/** Joins a match and reports every change, until the function that it returns is called. */
+function join(enter, last, report) {
+    const unmounted = new AbortController();
+    let active = true;
+    let stay;
+    let match;
+    let game;
+    let result;
+    const update = () => {
+        if (!active || !match)
+            return;
+        report({ match, game, state: match.state, player: match.player, status: match.client.status, result });
+    };
+    const watch = (typed) => {
+        typed.subscribe(update);
+        typed.onResult((r) => {
+            result = r;
+            update();
+        });
+        return typed;
+    };
+    const run = async () => {
+        await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
+        const place = active ? await enter({ signal: unmounted.signal }) : undefined;
+        if (!active && place instanceof Client)
+            place.close();
+        if (!active || !place)
+            return;
+        const { client } = (stay = last.current = connectAfter(last, place));
+        const byGame = new Map();
+        match = watch(bind(client));
+        client.on('welcome', (w) => byGame.set((game = w.game), match));
+        client.on('moved', (to) => {
+            game = to.game;
+            if (byGame.size > 0)
+                byGame.set(game, (match = byGame.get(game) ?? watch(bind(client, game))));
+            result = undefined;
+            update();
+        });
+        client.on('frame', () => {
+            if (result === undefined || client.state.one('overtime.match')?.['state'] !== RUNNING)
+                return;
+            result = undefined;
+            update();
+        });
+        client.on('status', update);
+        update();
+    };
+    run().catch((error) => {
+        const text = error instanceof Error ? error.message : String(error);
+        const ended = { ...CONNECTING, phase: 'ended', text, next: 'join' };
+        const status = error instanceof ServerError && error.outdated ? { ...ended, ...OUTDATED } : ended;
+        if (active)
+            report({ ...EMPTY, status });
+    });
+    return () => {
+        active = false;
+        unmounted.abort();
+        if (!stay)
+            return;
+        const { client } = stay;
+        const isJoining = game === undefined && !client.replay;
+        if (isJoining)
+            client.on('welcome', () => client.close()); // the next client waits for that
+        else
+            client.close();
+    };
+}
+/** A seat is given up if both its match and the one where the player ends up were entered by name. */
+function connectAfter(last, place) {
+    if (place instanceof Client)
+        return { client: place, named: false };
+    const before = last.current;
+    const named = place.matchName !== undefined;
+    if (!before)
+        return { client: connect(place), named };
+    return { client: before.client.switchTo(place, () => !(before.named && last.current.named)), named };
+}
+/** Calls the latest handler for each message of a type, once each. */
+export function useMessage(match, type, handler) {
+    const latest = useRef(handler);
+    useEffect(() => {
+        latest.current = handler;
+    });
+    useEffect(() => match?.on(type, (message, confirmed) => latest.current(message, confirmed)), [match, type]);
+}

@@ -1,0 +1,269 @@
+// A Vite plugin that runs the game's server and keeps this package up to date:
+//
+//   import overtime from 'overtime-client/vite';
+//
+// It runs in Node.js. The interfaces below are the parts of Vite that it uses, so that it does not depend on Vite.
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { createServer, Socket } from 'node:net';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+const NO_GO = 'the go command is not in PATH: install Go from https://go.dev/dl';
+/** The media type of /_dev/overlay, which tells it from a page with which another server answers all paths. */
+const OVERLAY = 'text/vnd.overtime.overlay';
+/** Settles when the last overtime dev has ended. When Vite restarts, the next one needs the same data folder. */
+let ended = Promise.resolve();
+/**
+ * Runs overtime dev for as long as Vite serves, and passes it every request that is not Vite's. If the variable
+ * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
+ */
+export default function overtime(options = {}) {
+    const project = findProject();
+    const program = path.resolve(project, options.program ?? '.');
+    const external = process.env['GAME_SERVER'];
+    let config;
+    let target;
+    let vite;
+    /** The folders whose files Vite serves. */
+    let folders;
+    /** Why overtime dev does not run; '' as soon as it listens. */
+    let failure = Promise.resolve('');
+    /** The requests that the game does not serve, with its answers. They pass through Vite a second time. */
+    const returned = new WeakMap();
+    function serve(server, listener, served) {
+        [vite, folders] = [server, served.filter((folder) => folder !== '')];
+        const { httpServer } = server;
+        if (!httpServer)
+            return;
+        // Node.js leaves the errors of such a socket to its listeners, and ends the process if there is none.
+        httpServer.on('upgrade', (_, socket) => socket.on('error', () => { }));
+        if (external)
+            return update(project, program, config);
+        httpServer.once('listening', () => {
+            const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
+            const closed = new Promise((resolve) => httpServer.once('close', resolve));
+            const exit = ended.then(() => develop(program, flags, closed));
+            failure = Promise.race([exit, listening(target, exit).then(() => '')]);
+            ended = exit.then((reason) => {
+                if (!httpServer.listening)
+                    return; // Vite has ended it
+                failure = exit;
+                config.logger.error(reason);
+            });
+        });
+    }
+    /** Returns a URL to leave a request to Vite, false to refuse it, or nothing to pass it on. */
+    async function bypass(request) {
+        const url = request.url ?? '/';
+        if (returned.has(request) || isForVite(url, config.base, folders))
+            return url;
+        if (request.socket.encrypted)
+            request.headers['x-forwarded-proto'] ??= 'https';
+        // overtime dev shows errors and replays only to this machine, and takes the proxy for that unless it is told.
+        const { remoteAddress = 'unknown', localAddress } = request.socket;
+        if (remoteAddress !== localAddress)
+            request.headers['x-forwarded-for'] = remoteAddress;
+        return (await failure) ? false : undefined;
+    }
+    function configure(proxy) {
+        ignoreResets(proxy);
+        // The game's own routes come first, so only its answer tells that a URL such as /room/abc is for Vite.
+        proxy.on('proxyReq', (out, request, response, options) => {
+            out.prependOnceListener('response', (answer) => {
+                if (!isUnserved(request, answer))
+                    return;
+                if (!request.url?.startsWith(config.base)) {
+                    if (!wantsPage(request, answer))
+                        return;
+                    request.url = config.base;
+                }
+                Object.assign(options, { selfHandleResponse: true }); // these are the options of this request alone
+                returned.set(request, answer);
+                response.once('close', () => answer.resume());
+                vite.middlewares(request, response);
+            });
+        });
+    }
+    /** Vite answers a fetch of any unknown URL with the page, which must not hide a 404 of the game. */
+    function keepNotFound(request, response, next) {
+        const answer = returned.get(request);
+        const isOtherPage = request.url !== '/index.html' && request.url?.endsWith('.html');
+        if (!answer || wantsPage(request, answer) || isOtherPage)
+            return next();
+        for (const [name, value = ''] of Object.entries(answer.headers)) {
+            if (!/^(?:connection|keep-alive|transfer-encoding)$/.test(name))
+                response.setHeader(name, value);
+        }
+        answer.pipe(response.writeHead(404));
+    }
+    /** Returns a hook of Vite that calls start, and adds keepNotFound after the middleware of all other plugins. */
+    const serverHook = (start) => ({
+        order: 'post',
+        handler(server) {
+            start(server);
+            return () => void server.middlewares.use(keepNotFound);
+        },
+    });
+    const outDir = () => path.resolve(config.root, config.build.outDir);
+    const plugin = {
+        name: 'overtime',
+        async config({ clearScreen = false }, { command }) {
+            if (command === 'build')
+                return undefined;
+            target = external || `http://127.0.0.1:${await freePort()}`;
+            return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
+        },
+        configResolved(resolved) {
+            config = resolved;
+            if (config.command === 'build')
+                update(project, program, config);
+        },
+        closeBundle() {
+            if (config.command === 'build')
+                keepEmbeddable(outDir());
+        },
+        configureServer: serverHook((server) => serve(server, config.server, [config.root, config.publicDir])),
+        configurePreviewServer: serverHook((server) => serve(server, config.preview, [outDir()])),
+        transformIndexHtml: {
+            order: 'post', // Vite must not take the overlay's scripts for its own
+            async handler(html) {
+                if (config.command === 'build')
+                    return html;
+                const reason = await failure;
+                if (reason)
+                    throw new Error(reason);
+                const response = await fetch(new URL('/_dev/overlay', target)).catch(() => undefined);
+                return response?.headers.get('Content-Type')?.startsWith(OVERLAY) ? html + (await response.text()) : html;
+            },
+        },
+    };
+    return plugin;
+}
+/** Returns the folder of the npm project. It fails unless the project links this package, as updates require. */
+function findProject() {
+    const folder = path.resolve(realpathSync(fileURLToPath(import.meta.url)), '../..');
+    if (path.basename(folder) === 'overtime-client' && path.basename(path.dirname(folder)) !== 'node_modules') {
+        return path.dirname(folder);
+    }
+    throw new Error(`overtime-client in ${folder} cannot be kept up to date. Run "go tool overtime client npm ." and then ` +
+        '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client".');
+}
+const inGoModule = (folder) => existsSync(path.join(folder, 'go.mod')) || (path.dirname(folder) !== folder && inGoModule(path.dirname(folder)));
+/** Rewrites this package and the generated types. Without Go, as in a container's stage for Node.js, they stay. */
+function update(project, program, { logger }) {
+    const keep = (reason) => logger.warn(`overtime-client and the generated types stay as is: ${reason}`);
+    if (!inGoModule(program))
+        return keep(`${program} is not in a Go module`);
+    const { error, status } = spawnSync('go', ['tool', 'overtime', 'client', 'npm', project], {
+        cwd: program,
+        stdio: ['ignore', 'ignore', 'inherit'],
+    });
+    if (error)
+        return keep(explain(error, program));
+    if (status !== 0)
+        throw new Error('cannot update overtime-client: "go tool overtime client npm" has failed');
+}
+/** A build that fails leaves its folder empty. Go cannot embed that, so the game would no longer compile. */
+function keepEmbeddable(folder) {
+    if (!existsSync(folder) || readdirSync(folder).length > 0)
+        return;
+    const page = '<!doctype html><title>Not built</title><h1>The last build of the web client has failed</h1>\n';
+    writeFileSync(path.join(folder, 'index.html'), page);
+}
+function explain(error, program) {
+    if (!existsSync(program))
+        return `the folder ${program} does not exist`;
+    return error.code === 'ENOENT' ? NO_GO : error.message;
+}
+/** Returns the flags that tell overtime dev where browsers reach Vite. */
+function describe(server, { https, allowedHosts = [] }) {
+    const { address, family, port } = server.address();
+    const everywhere = address === '::' || address === '0.0.0.0';
+    const local = everywhere || address === '::1' || address === '127.0.0.1';
+    const host = local ? 'localhost' : family === 'IPv6' ? `[${address}]` : address;
+    const flags = ['--behind', `${https ? 'https' : 'http'}://${host}:${port}`];
+    if (everywhere)
+        flags.push('--phones');
+    if (allowedHosts !== true && allowedHosts.length > 0)
+        flags.push('--allow-hosts', allowedHosts.join());
+    return flags;
+}
+/** Runs overtime dev until closed settles, and returns why it has ended. */
+function develop(program, flags, closed) {
+    console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
+    // It ends when its standard input closes, and so also when this process is killed.
+    const child = spawn('go', ['tool', 'overtime', 'dev', ...flags], {
+        cwd: program,
+        stdio: ['pipe', 'inherit', 'inherit'],
+    });
+    child.stdin.on('error', () => { }); // it has ended, which is reported below
+    void closed.then(() => child.stdin.end());
+    // An empty line restarts the round, and a time sets the clock. Vite's own shortcuts are letters.
+    const forward = (line) => {
+        if (/^\s*($|[+\d])/.test(line.toString()))
+            child.stdin.write(line);
+    };
+    const terminal = process.stdin.isTTY && !process.env['CI'] ? process.stdin : undefined; // as Vite decides
+    terminal?.on('data', forward);
+    return new Promise((resolve) => {
+        child.on('error', (error) => resolve(`cannot start overtime dev: ${explain(error, program)}`));
+        child.on('exit', (code, signal) => resolve(`overtime dev has ended (${signal ?? `exit code ${code}`}): see its output, and restart Vite`));
+    }).finally(() => terminal?.off('data', forward));
+}
+/** Waits until a server answers, or has ended. */
+async function listening(url, exit) {
+    const gone = exit.then(() => true);
+    const answers = () => fetch(`${url}/_dev/`, { method: 'HEAD' }).then(() => true, () => false);
+    while (!(await answers())) {
+        if (await Promise.race([gone, sleep(50, false)]))
+            return;
+    }
+}
+/** Whether a URL is that of the page, of one of Vite's own routes, or of a file in one of the folders. */
+function isForVite(url, base, folders) {
+    const [pathname = ''] = url.split('?');
+    if (!pathname.startsWith(base))
+        return pathname === '/';
+    const name = pathname.slice(base.length);
+    if (/^(?:$|@|__|src\/|node_modules\/)/.test(name))
+        return true;
+    try {
+        return folders.some((folder) => existsSync(path.join(folder, decodeURI(name))));
+    }
+    catch {
+        return false; // not valid UTF-8, so no file's name
+    }
+}
+/** Whether the game has answered with its built page for want of a route, or has neither such a page nor a route. */
+function isUnserved({ method }, { statusCode, headers }) {
+    if (method !== 'GET' && method !== 'HEAD')
+        return false; // the game has consumed the body
+    const { 'content-type': type = '', 'content-location': location } = headers;
+    return location === '/' || (statusCode === 404 && type.startsWith('text/plain'));
+}
+/** Whether a request that the game does not serve may be for a route of the client. */
+const wantsPage = ({ headers }, answer) => answer.statusCode !== 404 || (headers.accept ?? '').includes('text/html');
+/** Keeps Vite's proxy from printing stack traces whenever a page with an open WebSocket is closed or reloaded. */
+function ignoreResets(proxy) {
+    // Vite adds its listeners after this call.
+    queueMicrotask(() => {
+        const listeners = proxy.listeners('error');
+        proxy.removeAllListeners('error').removeAllListeners('proxyReqWs');
+        proxy.on('error', (error, request, response) => {
+            if (response instanceof Socket && (error.code === 'ECONNRESET' || error.code === 'EPIPE'))
+                response.end();
+            else
+                for (const listener of listeners)
+                    listener(error, request, response);
+        });
+    });
+}
+async function freePort() {
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = server.address();
+    await once(server.close(), 'close');
+    return port;
+}

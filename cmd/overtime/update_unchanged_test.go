@@ -29,6 +29,7 @@ type recordedRelease struct {
 var recordedReleases = []recordedRelease{
 	{"v0.6.0", "89a9763b", journal.Format7, "c6315d761f595b6b"},
 	{"v0.7.0", "4e77b4b4", journal.Format8, "95f3433481f17b2e"},
+	{"v0.8.0", "40fc204c", journal.Format9, "3680aab4c61b427a"},
 }
 
 func (r recordedRelease) games() string {

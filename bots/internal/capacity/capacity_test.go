@@ -211,6 +211,7 @@ func TestFormat1StaysReadable(t *testing.T) {
 func TestReleasedReports(t *testing.T) {
 	for commit, gaps := range map[string]string{
 		"474c762": `"gap_mean_ms":33.38,"gap_p99_ms":35.33`, "ba55478c": `"gap_mean_ms":33.9,"gap_p99_ms":76.8`,
+		"40fc204c": `"gap_mean_ms":33.31,"gap_p99_ms":35.33`,
 	} {
 		file, err := os.ReadFile("testdata/" + commit + "/ramp.html")
 		if err != nil {
@@ -225,6 +226,9 @@ func TestReleasedReports(t *testing.T) {
 		if got.Result.Players != 4 || got.Result.Cause != "maximum" || len(got.summaries()) != 2 ||
 			!bytes.Contains(steps, []byte(`"players":4,"matches":2,`+gaps)) {
 			t.Errorf("%s: %+v\n%s", commit, got.Result, steps)
+		}
+		if think := runs[0].Steps[1].BotThink; commit == "40fc204c" && think != 0.011 {
+			t.Errorf("the bots thought for %v ms", think)
 		}
 	}
 }

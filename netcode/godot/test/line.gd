@@ -1,6 +1,7 @@
 extends RefCounted
 ## Tests waiting in line at a full server.
 
+const Profiles := preload("../addons/overtime/internal/profiles.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
 
 const FULL := '503 {"type":"full","detail":"no room"}'
@@ -11,6 +12,7 @@ const PLACE := '200 {"match_id":"m","place":{"match_id":"m"}}'
 
 
 static func run(check: Callable) -> void:
+	_test_released_place(check)
 	await _test_giving_up(check)
 	var game := OvertimeMatch.new()
 	Session.tree().root.add_child(game)
@@ -96,6 +98,19 @@ static func run(check: Callable) -> void:
 	game.free()
 	session.give([PLACE])
 	check.call(not (await server.enter()).error, "the server goes on without the match")
+
+
+## The client of v0.8.0 wrote the profile. Only its minute is renewed here.
+static func _test_released_place(check: Callable) -> void:
+	var path := Profiles.file("http://one", "released")
+	var samples := ProjectSettings.globalize_path("res://").path_join("../conformance/testdata/40fc204c")
+	var profile := FileAccess.get_file_as_string(samples.path_join(path.get_file().get_slice("-", 0) + "-1.cfg"))
+	DirAccess.make_dir_recursive_absolute(Profiles.FOLDER)
+	var file := FileAccess.open(path, FileAccess.WRITE)
+	file.store_string(profile.replace("29985004", str(floori(Time.get_unix_time_from_system() / 60))))
+	file.close()
+	check.call(Profiles.session("http://one", "released").line_token == "a", "it has the place of v0.8.0")
+	DirAccess.remove_absolute(path)
 
 
 static func _test_giving_up(check: Callable) -> void:

@@ -19,17 +19,20 @@ function memory(items: Record<string, string>): Store {
 function open(t: TestContext, commit: string, Subject: typeof Server) {
   const stored = JSON.parse(readFileSync(repo(`netcode/web/test/testdata/storage-${commit}.json`), 'utf8'));
   const regions = stored.localStorage['overtime.regions http://one/'];
-  const { at } = JSON.parse(stored.sessionStorage['overtime.seat http://one/'] ?? regions);
+  const line = stored.localStorage['overtime.line http://one/'];
+  const { at } = JSON.parse(stored.sessionStorage['overtime.seat http://one/'] ?? regions ?? line);
   t.mock.method(Date, 'now', () => at + 1000);
   const requests: string[] = [];
   const bodies: unknown[] = [];
+  const queries: URLSearchParams[] = [];
   const fetch = async (url: string, init: RequestInit = {}) => {
     requests.push(`${new URL(url).pathname} ${new Headers(init.headers).get('Authorization')}`);
     bodies.push(init.body);
+    queries.push(new URL(url).searchParams);
     return Response.json({ match_id: 'm8', url: 'ws://two/v1/play', token: 'player8' });
   };
   const [players, seats] = [memory(stored.localStorage), memory(stored.sessionStorage)];
-  return { server: new Subject('http://one/', { players, seats, fetch }), requests, bodies, players };
+  return { server: new Subject('http://one/', { players, seats, fetch }), requests, bodies, queries, players };
 }
 
 // A guest played, signed in without their progress, and created a room.
@@ -67,4 +70,11 @@ test('the bundle sends the latencies that version 0.6 stored', async (t) => {
   const { server, bodies } = open(t, '89a9763b', bundle.Server);
   await server.quickplay();
   assert.deepEqual(JSON.parse(bodies.at(-1) as string).latency_ms, { eu: 21, us: 121 });
+});
+
+test('the bundle sends the place in line that version 0.8 stored', async (t) => {
+  const bundle = (await import(repo('netcode/web/dist/overtime.js'))) as typeof client;
+  const { server, queries } = open(t, '40fc204c', bundle.Server);
+  await server.quickplay();
+  assert.equal(queries.at(-1)?.get('line'), 'line7');
 });

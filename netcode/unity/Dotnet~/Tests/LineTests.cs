@@ -75,6 +75,7 @@ internal static class LineTests
             "the refusal of a game's own route is not taken for a proxy's");
 
         await StoredPlaceExpires(check);
+        await ReleasedPlaceIsSent(check);
         await GivesUpWhenBlind(check);
         await DotNetHttpAborts(check);
     }
@@ -92,6 +93,21 @@ internal static class LineTests
             await http.Server().UseProfile(folder).EnterAsync();
             check(http.Queries[0].StartsWith(want, StringComparison.Ordinal), $"after {age} minutes it sends {want}");
         }
+        Directory.Delete(folder, true);
+    }
+
+    // The client of v0.8.0 wrote the file while it waited. Only its minute is renewed here.
+    private static async Task ReleasedPlaceIsSent(Action<bool, string> check)
+    {
+        string sample = Directory.GetFiles("netcode/conformance/testdata/40fc204c", "*.line").Single();
+        string folder = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+        string minute = FormattableString.Invariant($"{DateTimeOffset.UtcNow.ToUnixTimeSeconds() / 60}");
+        string profiles = Directory.CreateDirectory(Path.Combine(folder, "overtime")).FullName;
+        string dated = (await File.ReadAllTextAsync(sample)).Replace("29985004", minute, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(Path.Combine(profiles, Path.GetFileName(sample)), dated);
+        var http = new Script((200, Place));
+        await http.Server().UseProfile(folder).EnterAsync();
+        check(http.Queries[0].StartsWith("?line=a&", StringComparison.Ordinal), "it sends the place of v0.8.0");
         Directory.Delete(folder, true);
     }
 

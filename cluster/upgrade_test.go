@@ -27,8 +27,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.7.0.
-const previousRelease = "4e77b4b4"
+// previousRelease is v0.8.0.
+const previousRelease = "40fc204c"
 
 // buildOld builds the program of a commit from the history of this checkout.
 func buildOld(t *testing.T, commit string) string {

@@ -41,7 +41,7 @@ func TestDistantWireVersions(t *testing.T) {
 	}
 }
 
-// A node before v0.7.0 is refused whichever of the two joins the other, and the log names the next release for it.
+// A node before v0.8.0 is refused whichever of the two joins the other, and the log names the next release for it.
 func TestEarlyReleasesAreRefused(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -51,12 +51,16 @@ func TestEarlyReleasesAreRefused(t *testing.T) {
 	}{
 		{1, 0, "v0.3.0", false}, {2, 4, "v0.4.0", false}, {3, 5, "v0.5.0", false}, {3, 5, "v0.5.0", true},
 		{3, 6, "v0.6.0", false}, {3, 6, "v0.6.0", true}, {4, 7, "v0.7.0", false}, {4, 7, "v0.7.0", true},
+		{5, 8, "v0.8.0", false}, {5, 8, "v0.8.0", true}, {6, 8, "v0.8.0", false}, {6, 8, "v0.8.0", true},
 	} {
 		var log logtest.Buffer
 		configure := func(c *cluster.Config, old bool) {
 			if old {
 				nodetest.Env(c).Gossip = func(m *member.Config) {
 					m.Meta.Wire, m.Meta.Format, m.Admit = x.wire, x.format, nil
+					if x.format == 8 { // once confirmed, v0.7.0 announces 6, and accepts the same versions as before
+						m.WireMin, m.WireMax = 4, 6
+					}
 				}
 			} else {
 				c.Log = slog.New(slog.NewTextHandler(&log, nil))

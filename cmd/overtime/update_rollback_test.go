@@ -31,24 +31,26 @@ type rollout struct{ before, after []deployment }
 
 // rollouts returns the ways from the previous release to this one and back, by how the cluster has got its format.
 func rollouts(old, this string) map[string]rollout {
-	const confirm = "--confirm-format"
-	upgraded := deployment{"as if upgraded from v0.6.0", old, []string{confirm, "7"}, journal.Format7}
-	keep := func(format journal.Format) []deployment {
-		return []deployment{{"forward", this, nil, format}, {"back", old, nil, format}}
+	asking := func(name, exe string, format journal.Format) deployment {
+		return deployment{name, exe, []string{"--confirm-format", fmt.Sprint(format)}, format}
 	}
-	latest := deployment{"forward, and confirmed for good", this, []string{confirm, "9"}, journal.Format9}
+	upgraded := asking("as if upgraded from v0.6.0", old, journal.Format7)
+	keep := func(format journal.Format) []deployment {
+		return []deployment{
+			{"forward", this, nil, format}, {"back", old, nil, format},
+			asking("forward, and confirmed for good", this, journal.Latest()),
+		}
+	}
 	return map[string]rollout{
-		"new": {
-			[]deployment{{"the previous release", old, nil, journal.Format8}}, append(keep(journal.Format8), latest),
+		"new":       {[]deployment{{"the previous release", old, nil, journal.Format9}}, keep(journal.Format9)},
+		"confirmed": {[]deployment{upgraded, asking("confirmed", old, journal.Format9)}, keep(journal.Format9)},
+		"begun with v0.7.0": {
+			[]deployment{asking("as if upgraded from v0.7.0", old, journal.Format8)}, keep(journal.Format8),
 		},
-		"confirmed": {
-			[]deployment{upgraded, {"confirmed", old, []string{confirm, "8"}, journal.Format8}},
-			append(keep(journal.Format8), latest),
-		},
-		"unconfirmed": {[]deployment{upgraded}, append(keep(journal.Format7), latest)},
+		"unconfirmed": {[]deployment{upgraded}, keep(journal.Format7)},
 		"confirmed in part": {[]deployment{upgraded}, []deployment{
-			{"forward, and confirmed", this, []string{confirm, "8"}, journal.Format8},
-			{"back after the confirmation", old, nil, journal.Format8},
+			asking("forward, and confirmed", this, journal.Format9),
+			{"back after the confirmation", old, nil, journal.Format9},
 		}},
 	}
 }
@@ -125,7 +127,7 @@ func (u *upgrade) awaitMetric(name string, value int) {
 }
 
 // schemas has the SQL schema that goes with each match format.
-var schemas = map[journal.Format]int{journal.Format7: 5, journal.Format8: 6, journal.Format9: 7}
+var schemas = map[journal.Format]int{journal.Format7: 5, journal.Format8: 6, journal.Format9: 7, journal.Format10: 8}
 
 var someUnprotected = regexp.MustCompile(`(?m)^overtime_matches_unprotected\S* [1-9]`)
 

@@ -19,8 +19,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.7.0.
-const previousRelease = "4e77b4b4"
+// previousRelease is v0.8.0.
+const previousRelease = "40fc204c"
 
 // startReleased does for a released program what TestMain does for this one. Its file is initialized last.
 const startReleased = `package main

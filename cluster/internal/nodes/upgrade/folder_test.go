@@ -23,6 +23,7 @@ func TestFolderDecidesOnASingleNode(t *testing.T) {
 		{stageFile, `{"format":8,"stage":3}`, state{8, confirmed}},
 		{stageFile, `{"format":9,"stage":1}`, state{9, fresh}},
 		{stageFile, `{"format":9,"stage":3}`, state{9, confirmed}},
+		{stageFile, `{"format":10,"stage":3}`, state{10, confirmed}},
 		{stageFile, `{"format":7,"stage":3}`, untracked},
 		{stageFile, `{"form`, untracked},
 	} {

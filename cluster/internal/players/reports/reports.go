@@ -234,12 +234,10 @@ func (s *Service) find(ctx context.Context, q store.ReportQuery) (list []store.R
 			silent = append(silent, "store")
 		}
 	}
-	// Nodes of v0.7.0 ignore the query's newer fields.
-	list = slices.DeleteFunc(slices.Concat(parts...), func(r store.Report) bool { return !q.Selects(r) })
-	return newest(list, q.Limit), silent
+	return newest(slices.Concat(parts...), q.Limit), silent
 }
 
-// setClosed is store.Store.CloseReport for the store and all nodes. It has no effect where that has yet to be upgraded.
+// setClosed is store.Store.CloseReport for the store and all nodes. It has no effect on a store of an earlier schema.
 func (s *Service) setClosed(ctx context.Context, id string, closed int64) error {
 	peers.CallAll(ctx, s.cfg.Peers, closeMethod, closeRequest{id, closed})
 	if !s.usesStore() || !s.cfg.DB.Store.CanCloseReports() {

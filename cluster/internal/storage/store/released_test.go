@@ -43,7 +43,7 @@ func copySQLite(t *testing.T, sample string) (address string) {
 func TestOpensReleasedSQLite(t *testing.T) {
 	for _, release := range []string{thirdRelease, fourthRelease, fifthRelease} {
 		t.Run(path.Base(release), func(t *testing.T) {
-			for confirm, want := range map[journal.Format]int{0: 5, journal.Format8: 6, journal.Format9: 7} {
+			for confirm, want := range map[journal.Format]int{0: 5, 8: 6, 9: 7, 10: 8} {
 				s := open(t, copySQLite(t, release+"data/players.db"))
 				_, to, err := s.Migrate(t.Context(), "", confirm)
 				if err != nil || to != want {

@@ -118,9 +118,9 @@ func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
 	})
 }
 
-// Format 8 is neither the default nor the newest, whether a cluster has begun with it or has confirmed it.
+// Formats 8 and 9 are neither the default nor the newest, whether a cluster has begun with one or has confirmed it.
 func TestSimClusterStopsAtTheFormatThatIsAskedFor(t *testing.T) {
-	for _, formats := range [][]journal.Format{{7, 8, 9}, {8, 9}} {
+	for _, formats := range [][]journal.Format{{7, 8, 9, 10}, {8, 10}, {9, 10}} {
 		eachCluster(t, func(w *rig) {
 			for i, format := range formats {
 				w.Format = format

@@ -120,7 +120,7 @@ var rules = map[string]rule{
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
 	"schema":      {own: []string{"schema/wire"}, modules: []string{flatbuffers}, not: remote},
 
-	"netcode/token": {modules: []string{uniseg}, not: []string{"net", "log", "math/rand"}},
+	"netcode/token": {modules: []string{uniseg, "golang.org/x/text"}, not: []string{"net", "log", "math/rand"}},
 	"netcode/delta": {own: []string{"game", "netcode/internal/blockdiff",
 		"schema", "schema/wire"}, modules: []string{flatbuffers}, not: remote},
 	"netcode/cohort": {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: []string{"os", "log", "math/rand"}},
@@ -490,7 +490,7 @@ var rules = map[string]rule{
 
 	shooter: {own: []string{"cluster", "cluster/server", "game", "game/level", "game/structs"},
 		modules: []string{sqlite, pgx}},
-	"game/level": {own: []string{"game"}, not: remote},
+	"game/level": {own: []string{"game"}, modules: []string{"golang.org/x/text"}, not: remote},
 
 	"cmd/overtime/internal/guess":          {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},

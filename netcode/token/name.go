@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rivo/uniseg"
+	"golang.org/x/text/unicode/rangetable"
 )
 
 // Bounds.
@@ -64,10 +65,24 @@ func ShortName(s string) string {
 	return strings.TrimRight(s, " \u200c\u200d")
 }
 
-// signedName returns a name from a token as it is valid today; false if it never was. The first release let more pass.
-func signedName(s string) (string, bool) {
-	if len(s) > maxNameBytes || cut(printed(s, func(r, _ rune) bool { return !unicode.IsPrint(r) })) != s {
-		return "", false
+// unicode15 has the characters that every release knows, whichever Go has built it.
+var unicode15 = rangetable.Assigned("15.0.0")
+
+func afterUnicode15(r rune) bool { return !unicode.Is(unicode15, r) }
+
+// LimitNames makes the keyring drop the characters that came after Unicode 15.0 from the names that it signs, whenever
+// limited returns true. Nodes up to v0.8.0 refuse a token whose name has a character that their Go does not know. Any
+// goroutine may call LimitNames; limited is called by those that sign.
+func (k *Keyring) LimitNames(limited func() bool) { k.limited.Store(&limited) }
+
+// signedName returns what a token gets of a name, or false for an invalid one. A name with later characters may be
+// valid for another Go, so it is cleaned instead of refused.
+func (k *Keyring) signedName(s string) (string, bool) {
+	if !strings.ContainsFunc(s, afterUnicode15) {
+		return s, ValidName(s)
+	}
+	if limited := k.limited.Load(); limited != nil && (*limited)() {
+		s = printed(s, func(r, _ rune) bool { return afterUnicode15(r) })
 	}
 	return CleanName(s), true
 }

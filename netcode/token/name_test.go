@@ -3,6 +3,7 @@ package token
 import (
 	"strings"
 	"testing"
+	"unicode"
 
 	"pgregory.net/rapid"
 )
@@ -65,4 +66,84 @@ func TestValidID(t *testing.T) {
 			t.Errorf("ValidID(%q) is %v", s, !want)
 		}
 	}
+}
+
+// U+1FAE9 is an emoji of Unicode 16, which Go knows from 1.27 on. U+50000 is in a plane that has no characters.
+const laterEmoji, unassigned = "\U0001fae9", "\U00050000"
+
+func TestNoNameInvalidatesASignedToken(t *testing.T) {
+	k := newRing(t, GenerateKey())
+	for name, want := range map[string]string{
+		"Ada " + laterEmoji: CleanName("Ada " + laterEmoji), "A " + unassigned + " da": "A da", unassigned: "",
+		"\x1bAda\xff": "Ada", strings.Repeat("a", 300): strings.Repeat("a", MaxName),
+	} {
+		guest, player := writer{}, writer{}
+		guest.expiry(later)
+		guest.text("g")
+		guest.text(name)
+		s, _ := k.sign(kindGuest, guest)
+		if g, err := k.VerifyGuest(s, now); err != nil || g.ID != "g" || g.Name != want {
+			t.Errorf("the guest %+q: %+v, %v", name, g, err)
+		}
+		player.expiry(later)
+		for _, text := range []string{"m", "g", name} {
+			player.text(text)
+		}
+		player.number(0)
+		player.number(0)
+		s, _ = k.sign(kindPlayer, player)
+		if p, err := k.VerifyPlayer(s, now); err != nil || p.ID != "g" || p.Name != want {
+			t.Errorf("the player %+q: %+v, %v", name, p, err)
+		}
+	}
+}
+
+// nameInTokens signs a name for a guest and for a player, and returns it as their tokens have it.
+func nameInTokens(t rapid.TB, k *Keyring, name string) string {
+	guest, _ := k.SignGuest(Guest{ID: "g", Name: name, Expiry: later})
+	player, _ := k.SignPlayer(Player{Match: "m", ID: "g", Name: name, Expiry: later})
+	g, _ := k.verify(kindGuest, guest, now)
+	p, _ := k.verify(kindPlayer, player, now)
+	if g == nil || p == nil {
+		t.Fatalf("%+q is not signed", name)
+	}
+	g.id()
+	p.id()
+	p.id()
+	signed := g.text()
+	if other := p.text(); other != signed {
+		t.Fatalf("%+q is %+q for a guest, and %+q for a player", name, signed, other)
+	}
+	return signed
+}
+
+// A match or a ticket can bring a name from a node with a later Go.
+func TestLaterCharactersAreSignedOnlyWithoutALimit(t *testing.T) {
+	k, limited := newRing(t, GenerateKey()), true
+	name := "Ada " + laterEmoji + " " + unassigned + " L"
+	if got := nameInTokens(t, k, name); got != CleanName(name) {
+		t.Errorf("by default: %+q", got)
+	}
+	k.LimitNames(func() bool { return limited })
+	if got := nameInTokens(t, k, name); got != "Ada L" {
+		t.Errorf("limited: %+q", got)
+	}
+	limited = false
+	if got := nameInTokens(t, k, name); strings.Contains(got, laterEmoji) != (unicode.Version >= "16") {
+		t.Errorf("with Unicode %s, after the limit: %+q", unicode.Version, got)
+	}
+}
+
+func TestReleasedNodesAcceptLimitedNames(t *testing.T) {
+	k := newRing(t, GenerateKey())
+	k.LimitNames(func() bool { return true })
+	parts := rapid.SampledFrom([]string{"a", "م", " ", "\u200d", "\ufe0f", "\u0301", "\u0897", "❤", laterEmoji})
+	rapid.Check(t, func(t *rapid.T) {
+		typed := strings.Join(rapid.SliceOf(rapid.OneOf(parts, parts, rapid.StringN(1, 1, -1))).Draw(t, "parts"), "")
+		name := nameInTokens(t, k, CleanName(typed))
+		unknown := func(r, _ rune) bool { return !unicode.IsPrint(r) || afterUnicode15(r) }
+		if cut(printed(name, unknown)) != name { // the check of v0.8.0, with Go 1.26
+			t.Fatalf("%+q is signed as %+q", typed, name)
+		}
+	})
 }

@@ -70,11 +70,8 @@ func (r *reader) id() string {
 	return s
 }
 
-func (r *reader) name() string {
-	s, ok := signedName(r.text())
-	r.bad = r.bad || !ok
-	return s
-}
+// name refuses nothing, because the signer may have known other characters, or had other rules.
+func (r *reader) name() string { return CleanName(r.text()) }
 
 func (r *reader) expiry() time.Time { return time.Unix(int64(r.uvarint(maxUnix)), 0) }
 

@@ -85,14 +85,15 @@ const (
 
 // SignPlayer returns the token for p, or ErrInvalid.
 func (k *Keyring) SignPlayer(p Player) (string, error) {
-	if !ValidID(p.Match) || !ValidID(p.ID) || !ValidName(p.Name) || !validClaims(p.Claims) || !p.validWatch() {
+	name, ok := k.signedName(p.Name)
+	if !ValidID(p.Match) || !ValidID(p.ID) || !ok || !validClaims(p.Claims) || !p.validWatch() {
 		return "", ErrInvalid
 	}
 	w := writer{}
 	w.expiry(p.Expiry)
 	w.text(p.Match)
 	w.text(p.ID)
-	w.text(p.Name)
+	w.text(name)
 	w.number(p.Team)
 	w.number(flagIf(p.Bot, flagBot) | flagIf(p.Spectator, flagSpectator) | flagIf(p.Claims != "", flagClaims) |
 		flagIf(p.Watch.Player != "", flagFollows) | flagIf(p.Watch.Team != 0, flagTeamView) |
@@ -118,7 +119,7 @@ func flagIf(set bool, flag uint32) uint32 {
 
 func validClaims(s string) bool { return s == "" || len(s) <= maxClaims && json.Valid([]byte(s)) }
 
-// VerifyPlayer returns what a player token says, if it is genuine and has not expired at now.
+// VerifyPlayer returns what a player token says, if it is genuine and has not expired at now. It cleans the name.
 func (k *Keyring) VerifyPlayer(s string, now time.Time) (Player, error) {
 	r, err := k.verify(kindPlayer, s, now)
 	if err != nil {
@@ -175,17 +176,18 @@ func (k *Keyring) VerifyResume(s string, now time.Time) (Resume, error) {
 
 // SignGuest returns the bearer for g, or ErrInvalid.
 func (k *Keyring) SignGuest(g Guest) (string, error) {
-	if !ValidID(g.ID) || !ValidName(g.Name) {
+	name, ok := k.signedName(g.Name)
+	if !ValidID(g.ID) || !ok {
 		return "", ErrInvalid
 	}
 	w := writer{}
 	w.expiry(g.Expiry)
 	w.text(g.ID)
-	w.text(g.Name)
+	w.text(name)
 	return k.sign(kindGuest, w)
 }
 
-// VerifyGuest returns what a guest bearer says, if it is genuine and has not expired at now.
+// VerifyGuest returns what a guest bearer says, if it is genuine and has not expired at now. It cleans the name.
 func (k *Keyring) VerifyGuest(s string, now time.Time) (Guest, error) {
 	r, err := k.verify(kindGuest, s, now)
 	if err != nil {

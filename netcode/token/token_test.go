@@ -2,6 +2,7 @@ package token
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -195,7 +196,7 @@ func TestFields(t *testing.T) {
 }
 
 // FuzzVerify feeds strings, and payloads with a genuine signature, to every verifier. What is accepted must be exactly
-// what would be signed.
+// what would be signed, except for a name that had to be cleaned.
 func FuzzVerify(f *testing.F) {
 	k := newRing(f, Key{1})
 	for _, s := range signed(f, k) {
@@ -215,10 +216,28 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
+// withCleanName replaces the name in a valid token, which follows some ids, and keeps all other bytes.
+func withCleanName(k *Keyring, kd kind, s string, ids int) string {
+	payload, _ := encoding.DecodeString(s[len(kd.prefix):strings.LastIndexByte(s, '.')])
+	r := reader{p: payload}
+	r.expiry()
+	for range ids {
+		r.id()
+	}
+	w := writer{p: slices.Clone(payload[:len(payload)-len(r.p)])}
+	name := r.text()
+	if ValidName(name) {
+		return s
+	}
+	w.text(CleanName(name))
+	s, _ = k.sign(kd, writer{p: append(w.p, r.p...)})
+	return s
+}
+
 // verifyCanonical fails if s is accepted but is not what signing its content gives.
 func verifyCanonical(t *testing.T, k *Keyring, s string) {
 	if p, err := k.VerifyPlayer(s, now); err == nil {
-		if again, err := k.SignPlayer(p); err != nil || again != s {
+		if again, err := k.SignPlayer(p); err != nil || again != withCleanName(k, kindPlayer, s, 2) {
 			t.Fatalf("%q is accepted, its content is signed as %q, %v", s, again, err)
 		}
 	}
@@ -228,7 +247,7 @@ func verifyCanonical(t *testing.T, k *Keyring, s string) {
 		}
 	}
 	if g, err := k.VerifyGuest(s, now); err == nil {
-		if again, err := k.SignGuest(g); err != nil || again != s {
+		if again, err := k.SignGuest(g); err != nil || again != withCleanName(k, kindGuest, s, 1) {
 			t.Fatalf("%q is accepted, its content is signed as %q, %v", s, again, err)
 		}
 	}

@@ -85,7 +85,7 @@ func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 		return g, httpapi.NewProblem(http.StatusForbidden, "forbidden", "guests are not allowed on this server")
 	case !given:
 		return a.newGuest(name), nil
-	case name != "":
+	case name != "" || g.Name == "": // nothing may be left of a name that another Go has signed
 		g.Name = a.guestName(name)
 	}
 	if !a.isFarBack(r, g.ID) {

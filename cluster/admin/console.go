@@ -21,7 +21,7 @@ func (s *Server) consoleRoutes() []Route {
 		h := w.Header()
 		h.Set("Content-Security-Policy", consolePolicy)
 		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("Cache-Control", "no-cache")
+		h.Set("Cache-Control", "private, no-cache")
 		name := "console/index.html"
 		if r.URL.Path != "/" {
 			name = r.URL.Path[1:]

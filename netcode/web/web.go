@@ -83,6 +83,7 @@ func Handler() http.Handler {
 			w.Header().Set("Allow", "GET, HEAD")
 			http.Error(w, "method not allowed", http.StatusMethodNotAllowed)
 		case f == nil:
+			w.Header().Set("Cache-Control", "no-store")
 			http.NotFound(w, r)
 		default:
 			w.Header().Set("Content-Security-Policy", csp)

@@ -81,7 +81,8 @@ func setHeaders(h http.Header, contentType string) {
 	h.Set("Content-Type", contentType)
 	h.Set("X-Content-Type-Options", "nosniff")
 	if h.Get("Cache-Control") == "" {
-		h.Set("Cache-Control", "no-cache")
+		// Without private, Cloudflare by default tells browsers to keep scripts and styles for four hours.
+		h.Set("Cache-Control", "private, no-cache")
 	}
 }
 

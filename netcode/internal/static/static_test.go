@@ -57,7 +57,7 @@ func TestCompressesAndRevalidates(t *testing.T) {
 			header := w.Header()
 			if header.Get("Content-Encoding") != coding || text(t, w) != script ||
 				!strings.HasPrefix(header.Get("Content-Type"), "text/javascript") ||
-				header.Get("Cache-Control") != "no-cache" ||
+				header.Get("Cache-Control") != "private, no-cache" ||
 				!slices.Equal(header.Values("Vary"), []string{"Origin", "Accept-Encoding"}) {
 				t.Errorf("%s, %q: status %d, %v", name, accept, w.Code, header)
 			}

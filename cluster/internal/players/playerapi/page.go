@@ -1,8 +1,11 @@
 package playerapi
 
 import (
+	"bufio"
+	"io"
 	"io/fs"
 	"mime"
+	"net"
 	"net/http"
 	"path"
 	"strings"
@@ -26,9 +29,47 @@ func Page(page fs.FS, next http.Handler) http.Handler {
 	for _, file := range web.ClientPaths() {
 		mux.Handle(file, ours)
 	}
-	mux.Handle("/", next)
+	mux.Handle("/", uncachedMisses(next))
 	return mux
 }
+
+// uncachedMisses keeps caches from storing a 404, unless next has a Cache-Control for it. During a rolling deploy, a
+// file that this node lacks may already be on another one.
+func uncachedMisses(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if readOnly(r) && r.Header.Get("Upgrade") == "" {
+			w = missWriter{w}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// missWriter marks a 404 for uncachedMisses. It has the optional methods that a game's handler may assert.
+type missWriter struct{ http.ResponseWriter }
+
+func (w missWriter) WriteHeader(status int) {
+	if status == http.StatusNotFound && w.Header().Get("Cache-Control") == "" {
+		w.Header().Set("Cache-Control", "no-store")
+	}
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Flush implements http.Flusher.
+func (w missWriter) Flush() { _ = w.FlushError() }
+
+// FlushError is for http.ResponseController.
+func (w missWriter) FlushError() error { return http.NewResponseController(w.ResponseWriter).Flush() }
+
+// Hijack implements http.Hijacker.
+func (w missWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	return http.NewResponseController(w.ResponseWriter).Hijack()
+}
+
+// ReadFrom implements io.ReaderFrom, with which the kernel sends a file.
+func (w missWriter) ReadFrom(r io.Reader) (int64, error) { return io.Copy(w.ResponseWriter, r) }
+
+// Unwrap is for http.ResponseController.
+func (w missWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // rooted returns the folder that has index.html. //go:embed keeps the path to a folder, such as web/dist, so rooted
 // descends for as long as there is nothing but one folder.

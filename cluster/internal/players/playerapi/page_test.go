@@ -71,3 +71,30 @@ func TestClientRoutes(t *testing.T) {
 		}
 	}
 }
+
+func TestCDNKeepsNeitherFilesNorMisses(t *testing.T) {
+	files := fstest.MapFS{"index.html": {Data: []byte("index")}, "a.js": {Data: []byte("script")}}
+	mux := http.NewServeMux()
+	mux.HandleFunc("/scores", func(w http.ResponseWriter, _ *http.Request) { w.(http.Flusher).Flush() })
+	mux.HandleFunc("/gone.png", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Cache-Control", "max-age=60")
+		w.WriteHeader(http.StatusNotFound)
+	})
+	check := func(page http.Handler, path, want string) {
+		t.Helper()
+		w := httptest.NewRecorder()
+		page.ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		if got := w.Result().Header.Get("Cache-Control"); got != want {
+			t.Errorf("%s: status %d with Cache-Control %q, want %q", path, w.Code, got, want)
+		}
+	}
+	for _, page := range []http.Handler{Page(nil, nil), Page(files, nil), Page(nil, mux), Page(files, mux)} {
+		check(page, "/overtime.js", "private, no-cache")
+		check(page, "/assets/index-4f2a.js", "no-store")
+	}
+	for path, want := range map[string]string{
+		"/": "private, no-cache", "/a.js": "private, no-cache", "/scores": "", "/gone.png": "max-age=60",
+	} {
+		check(Page(files, mux), path, want)
+	}
+}

@@ -254,6 +254,7 @@ func Package(g game.Def) (at string) {
 func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m := s.find(r.PathValue("hash"))
 	if m == nil {
+		w.Header().Set("Cache-Control", "no-store") // another node may have it, or this one after its deploy
 		http.Error(w, "no such prediction module", http.StatusNotFound)
 		return
 	}

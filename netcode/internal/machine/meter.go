@@ -32,7 +32,7 @@ const quotaEvery = 5 * time.Second
 type reading struct {
 	at          time.Time
 	used        float64 // by the process
-	idle, total float64 // of the cores that it may run on; idle includes the work that gives way to the process
+	idle, total float64 // of the cores that it may run on
 }
 
 // NewMeter returns a meter whose first measurement begins now.
@@ -43,8 +43,9 @@ func NewMeter() *Meter {
 }
 
 // Measure returns the cores that the process has used since the last call, and that plus the idle time of the cores
-// that it may run on, up to its present quota. Work of a lower priority (nice) counts as idle time. available is +Inf
-// where the system tells neither idle time nor a quota.
+// that it may run on, up to its present quota. available is +Inf where the system tells neither idle time nor a quota.
+//
+// Work with nice is not idle time: it gives way only within its own cgroup or session; see sched(7).
 func (m *Meter) Measure() (used, available float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -76,15 +77,12 @@ func (m *Meter) Cores() float64 {
 // reading follows proc_pid_stat(5) and proc_stat(5).
 func (s system) reading() reading {
 	r := reading{at: time.Now()}
-	own, nice := s.read("proc/self/stat"), false
-	if f := strings.Fields(own[strings.LastIndexByte(own, ')')+1:]); len(f) > 16 {
-		r.used, nice = number(f[11])+number(f[12]), number(f[16]) > 0
+	own := s.read("proc/self/stat")
+	if f := strings.Fields(own[strings.LastIndexByte(own, ')')+1:]); len(f) > 12 {
+		r.used = number(f[11]) + number(f[12])
 	}
 	for _, f := range s.ownCores() {
 		r.idle += number(f[4]) + number(f[5])
-		if !nice { // else that time includes its own, and the rest does not give way
-			r.idle += number(f[2])
-		}
 		for _, ticks := range f[1:9] {
 			r.total += number(ticks)
 		}

@@ -62,16 +62,14 @@ func TestMeterOnASharedMachine(t *testing.T) {
 	)
 	for name, c := range map[string]struct {
 		allowed string
-		nice    int
 		cores   []string // user, nice, system and idle time in a second
 		want    float64
 	}{
-		"a job with nice gives way":   {"0-2", 0, []string{busy, niced, niced}, 2},
-		"but not to a node with nice": {"0-2", 5, []string{idle, niced, niced}, 1},
-		"LXC has renumbered some":     {"2-5", 0, []string{idle, idle, idle, idle}, 4},
-		"LXC has renumbered all":      {"9,12-14", 0, []string{busy, idle, idle, idle}, 3},
-		"a cpuset":                    {"2-3", 0, []string{idle, idle, busy, idle}, 1},
-		"cores that are not present":  {"0-127", 0, []string{idle, idle}, 2},
+		"jobs with nice":             {"0-2", []string{idle, niced, niced}, 1},
+		"LXC has renumbered some":    {"2-5", []string{idle, idle, idle, idle}, 4},
+		"LXC has renumbered all":     {"9,12-14", []string{busy, idle, idle, idle}, 3},
+		"a cpuset":                   {"2-3", []string{idle, idle, busy, idle}, 1},
+		"cores that are not present": {"0-127", []string{idle, idle}, 2},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			stat := "cpu  1 1 1 1 1 1 1 1 0 0\n"
@@ -80,7 +78,7 @@ func TestMeterOnASharedMachine(t *testing.T) {
 			}
 			m := &Meter{last: reading{at: time.Now()}, system: system{fstest.MapFS{
 				"proc/self/status": {Data: []byte("Cpus_allowed_list:\t" + c.allowed + "\n")},
-				"proc/self/stat":   {Data: fmt.Appendf(nil, "7 (a) S 1 7 7 0 -1 0 5 0 0 0 0 0 0 0 20 %d\n", c.nice)},
+				"proc/self/stat":   {Data: []byte("7 (a) S 1 7 7 0 -1 0 5 0 0 0 0 0 0 0 20 0\n")},
 				"proc/stat":        {Data: []byte(stat)},
 			}}}
 			time.Sleep(time.Second)

@@ -27,30 +27,34 @@ func idFault(s string) string {
 func validID(s string) bool { return idFault(s) == "" }
 
 // valueFault is idFault for the value of a choice, such as the name of a map. It may be in any script, and have spaces
-// between its words.
+// between its words. Its length counts in NFC, unless it is short enough as it is.
 func valueFault(s string) string {
 	if !utf8.ValidString(s) {
 		return "is not valid UTF-8"
 	}
 	for _, c := range s {
-		if !unicode.IsPrint(c) {
+		if !printable(c) {
 			return fmt.Sprintf("must be printable, but contains %#U", c)
 		}
 	}
 	if strings.TrimSpace(s) != s {
 		return "must not begin or end with a space"
 	}
+	const growth = 3 // of a text in UTF-8, at most, from NFC to NFD
+	if len(s) > maxText && len(s) <= growth*maxText {
+		s = norm.NFC.String(s)
+	}
 	return lengthFault(s)
 }
 
-// wishFault is valueFault for a value that a player sends. Decomposed letters may make it longer than the queue's.
-func wishFault(s string) string {
-	const growth = 3 // of a text in UTF-8, at most, from NFC to NFD
-	why := valueFault(s)
-	if why != "" && len(s) <= growth*maxText && valueFault(norm.NFC.String(s)) == "" {
-		return ""
+// printable reports whether a value may have a character. An unassigned one passes, because a later Go may know it.
+func printable(c rune) bool {
+	const nonJoiner, joiner = 0x200c, 0x200d
+	const firstTag, lastTag = 0xe0020, 0xe007f
+	if c == nonJoiner || c == joiner || c >= firstTag && c <= lastTag { // as in Persian, emoji and flags
+		return true
 	}
-	return why
+	return !unicode.In(c, unicode.Cc, unicode.Cf, unicode.Co, unicode.Zl, unicode.Zp, unicode.Noncharacter_Code_Point)
 }
 
 func lengthFault(s string) string {

@@ -10,7 +10,10 @@ import (
 )
 
 func TestMapsHaveOrdinaryNames(t *testing.T) {
-	for _, name := range []string{"Old Mill", "Château d'If", "東京", `"A" <b> & \c`} {
+	for _, name := range []string{
+		"Old Mill", "Château d'If", "東京", `"A" <b> & \c`, "東京\u3000駅", "آسیاب\u200cها", "Fort\u00a0Noir",
+		"Night \U0001fae9", norm.NFD.String(strings.Repeat("\ud55c", maxText/3)), strings.Repeat("\u0958", maxText/3),
+	} {
 		text, _ := json.Marshal(name)
 		file := `{"queues": {"q": {"size": 1, "choices": {"map": ["Dust", ` + string(text) + `]}}}}`
 		rules, err := ParseRules([]byte(file))

@@ -87,14 +87,18 @@ func (all *Files) cut(static []byte) (f file, rest []byte, ok bool) {
 // Load returns the level of a name. It is fast enough for every tick while the name stays the same.
 //
 // It fails if the name is not in Names, or if the file is empty, cut off, damaged or of a later format. In a prediction
-// module, it also fails for a level that is not [Level.Predictable], and keeps only one large level in memory.
+// module, it also fails for a level that is not [Level.Predictable], and keeps only one large level in memory. It
+// needs the exact bytes of Names there, while a server also accepts another normal form of Unicode.
 func (all *Files) Load(name string) (*Level, error) {
 	if l := all.last.Load(); l != nil && l.Name == name {
 		return l, nil
 	}
-	i := slices.Index(all.Names, name)
+	i := indexOfName(all.Names, name)
 	if i < 0 {
 		return nil, errors.New("the match has no level " + strconv.Quote(name))
+	}
+	if l := all.last.Load(); l != nil && l.Name == all.Names[i] {
+		return l, nil
 	}
 	all.last.Store(nil) // frees its memory for the next one
 	l, err := all.files[i].load(inModule)

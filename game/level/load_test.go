@@ -69,3 +69,30 @@ func TestPredictionKeepsOnlyOneLargeLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesMatchInAnyNormalForm(t *testing.T) {
+	forms := []string{"M\u00fchle", "Mu\u0308hle"}
+	text := &fstest.MapFile{Data: []byte("overtime-level 2\nv 0 0 0\nv 0 0 9\nv 9 0 0\nsolid 0 1 2\nend\n")}
+	open := func(folder fstest.MapFS, setting string) *Files {
+		files, err := Open(Static(folder, ".")(game.Setup{Settings: []byte(`{"level": "` + setting + `"}`)}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return files
+	}
+	for _, name := range forms {
+		files := open(fstest.MapFS{name + ".txt": text}, strings.Join(forms, ","))
+		if !slices.Equal(files.Names, []string{name, name}) {
+			t.Errorf("the file %+q gives the levels %+q", name, files.Names)
+		}
+		for _, asked := range forms {
+			if l, err := files.Load(asked); err != nil || l.Name != name {
+				t.Errorf("%+q does not load the file %+q: %v", asked, name, err)
+			}
+		}
+		both := fstest.MapFS{forms[0] + ".txt": text, forms[1] + ".txt": text}
+		if got := open(both, name).Names[0]; got != name {
+			t.Errorf("among both forms, %+q gets %+q", name, got)
+		}
+	}
+}

@@ -22,6 +22,7 @@ const maxStatic = 15 << 20
 //
 // The match's setting "level" is a name, or several with commas between them. Without it, the match gets all levels,
 // in the order of their names. Together they may have 15 MiB. [Load] returns them in that order, or else the error.
+// A name may be in another normal form of Unicode than its file's, whose spelling the level gets.
 //
 // Clients download the levels, so Static does not exist in the prediction module. Call it in a file with the build
 // constraint !wasip1.
@@ -68,9 +69,12 @@ func pack(files fs.FS, folder, setting string) (static []byte) {
 	}
 	packed := map[string]bool{}
 	for _, name := range names {
-		if name = strings.TrimSpace(name); !slices.Contains(all, name) {
+		name = strings.TrimSpace(name)
+		i := indexOfName(all, name)
+		if i < 0 {
 			return fmt.Appendf(nil, settingsPrefix+"there is no level %q; choose from %q", name, all)
 		}
+		name = all[i]
 		if packed[name] {
 			static = append(static, againPrefix+name+"\n"...)
 			continue

@@ -284,6 +284,22 @@ func TestANodeCountsOnTheCoresThatItRequests(t *testing.T) {
 	}
 }
 
+func TestExtraEnvReplacesTheChartsVariables(t *testing.T) {
+	for _, name := range []string{"OVERTIME_ZONE", "OVERTIME_RESERVED_CORES", "OVERTIME_STORE"} {
+		set := "store.secretName=db,extraEnv[0].value=own,extraEnv[0].name=" + name
+		pods := render(t, append(variants(t)["minimal"], "--set", set)...)["StatefulSet mygame"]
+		all := pods.Spec.Template.Spec.Containers[0].Env
+		if len(all) != 3 {
+			t.Errorf("%s: the variables are %+v", name, all)
+		}
+		for _, env := range all {
+			if (env.Name == name) != (env.Value == "own") {
+				t.Errorf("%s: %s is %q", name, env.Name, env.Value)
+			}
+		}
+	}
+}
+
 // An API server accepts objects that refer to names that do not exist.
 func TestObjectsReferToEachOther(t *testing.T) {
 	for name, values := range variants(t) {

@@ -53,13 +53,16 @@ func (r release) want(pods, tag, when string) {
 	}
 }
 
+const noRollback = "Do not use helm rollback yet"
+
 // rollBack continues a release whose first revision has the tag a.
 func (r release) rollBack() {
 	r.t.Helper()
 	r.deploy(chart, "b", "true")
 	r.scale("10")
-	if notes := r.deploy(chart, "c", "true"); strings.Contains(notes, "rollback") {
-		r.t.Errorf("the notes warn without a reason:\n%s", notes)
+	notes := r.deploy(chart, "c", "true")
+	if strings.Contains(notes, noRollback) || !strings.Contains(notes, "must not cross a change of autoscaling") {
+		r.t.Errorf("the notes should only warn of a change of autoscaling:\n%s", notes)
 	}
 	r.want("10", "c", "after an upgrade")
 	r.run(r.helm, "rollback", "mygame")
@@ -78,7 +81,7 @@ func (r release) convert(pods string) {
 			"jsonpath={.items[*].metadata.uid} {.items[*].data}")
 	}
 	before := identity()
-	if notes := r.deploy(chart, "new", "true"); !strings.Contains(notes, "rollback") {
+	if notes := r.deploy(chart, "new", "true"); !strings.Contains(notes, noRollback) {
 		r.t.Errorf("the notes do not warn:\n%s", notes)
 	}
 	r.want(pods, "new", "without the step")

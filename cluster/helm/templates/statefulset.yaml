@@ -114,19 +114,27 @@ spec:
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
+          {{- /* extraEnv replaces a variable of the chart, because Helm 4 refuses a name twice. */}}
+          {{- $extra := dict }}
+          {{- range .Values.extraEnv }}{{ $_ := set $extra (toString .name) true }}{{ end }}
           env:
+            {{- if not $extra.OVERTIME_ZONE }}
             - name: OVERTIME_ZONE
               valueFrom:
                 fieldRef:
                   fieldPath: {{ $zones | ternary "metadata.labels['topology.kubernetes.io/zone']" "spec.nodeName" }}
-            {{- with ((.Values.resources).requests).cpu | default ((.Values.resources).limits).cpu }}
-            - name: OVERTIME_RESERVED_CORES # not a flag, which an earlier image would refuse
-              value: {{ quote . }}
             {{- end }}
-            {{- with (.Values.store).secretName }}
+            {{- $cores := ((.Values.resources).requests).cpu | default ((.Values.resources).limits).cpu }}
+            {{- if and $cores (not $extra.OVERTIME_RESERVED_CORES) }}
+            - name: OVERTIME_RESERVED_CORES # not a flag, which an earlier image would refuse
+              value: {{ quote $cores }}
+            {{- end }}
+            {{- if and (.Values.store).secretName (not $extra.OVERTIME_STORE) }}
             - name: OVERTIME_STORE
               valueFrom:
-                secretKeyRef: {name: {{ quote . }}, key: {{ $.Values.store.key | default "url" | quote }}}
+                secretKeyRef:
+                  name: {{ quote .Values.store.secretName }}
+                  key: {{ .Values.store.key | default "url" | quote }}
             {{- end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:

@@ -18,15 +18,16 @@ import (
 // (DNS rebinding). It lets pages of local development servers, such as Vite, use the game as if they came from here.
 // Requests from all other origins reach the game unchanged, and the game's own list of origins decides.
 func (d *developer) guard(next http.Handler) http.Handler {
-	names := append([]string{d.Listen}, d.Hosts...)
+	own := []string{hostname(d.Listen)}
 	if name, err := os.Hostname(); err == nil {
-		names = append(names, name, strings.TrimSuffix(name, ".local")+".local")
+		own = append(own, hostname(name), strings.TrimSuffix(hostname(name), ".local")+".local")
 	}
-	for i, name := range names {
+	names := slices.Clone(own)
+	for _, name := range d.Hosts {
 		if u, err := url.Parse(name); err == nil && u.Host != "" {
 			name = u.Host
 		}
-		names[i] = hostname(name)
+		names = append(names, hostname(name))
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := hostname(r.Host)
@@ -39,6 +40,9 @@ func (d *developer) guard(next http.Handler) http.Handler {
 			http.Error(w, text, http.StatusForbidden)
 			return
 		}
+		if !isLoopback(host) && !slices.Contains(own, host) && !isOwnAddress(host) {
+			r = r.WithContext(context.WithValue(r.Context(), foreignHost{}, true))
+		}
 		if origin := r.Header.Get("Origin"); isLocalOrigin(origin, r) {
 			if allowOrigin(w, r, origin) {
 				return
@@ -46,6 +50,23 @@ func (d *developer) guard(next http.Handler) http.Handler {
 			r = r.WithContext(context.WithValue(r.Context(), originAllowed{}, true))
 		}
 		next.ServeHTTP(w, r)
+	})
+}
+
+// foreignHost is the context key that marks a request for another machine's name or address. A plain TCP tunnel brings
+// such requests from loopback, and adds no header.
+type foreignHost struct{}
+
+// isOwnAddress reports whether host is an IP address of this machine.
+func isOwnAddress(host string) bool {
+	ip := net.ParseIP(host)
+	if ip == nil {
+		return false
+	}
+	all, _ := net.InterfaceAddrs() // then loopback still works
+	return ip.IsUnspecified() || slices.ContainsFunc(all, func(a net.Addr) bool {
+		own, ok := a.(*net.IPNet)
+		return ok && own.IP.Equal(ip)
 	})
 }
 
@@ -90,7 +111,9 @@ func allowOrigin(w http.ResponseWriter, r *http.Request, origin string) (answere
 func developerOnly(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !isDeveloper(r) || !isSameOrigin(r) {
-			http.Error(w, "open this address directly, on the machine that runs overtime dev", http.StatusForbidden)
+			http.Error(w, "open this address directly, on the machine that runs overtime dev; if that is a container "+
+				"or a remote machine, forward the port with ssh -L or your editor, and use localhost",
+				http.StatusForbidden)
 			return
 		}
 		next(w, r)
@@ -110,6 +133,9 @@ func ownOriginOnly(next http.HandlerFunc) http.HandlerFunc {
 
 // isDeveloper reports whether a request comes from this machine, and not through a tunnel or from a phone.
 func isDeveloper(r *http.Request) bool {
+	if r.Context().Value(foreignHost{}) != nil {
+		return false
+	}
 	from, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil || r.Header.Get("X-Forwarded-For") != "" || r.Header.Get("Forwarded") != "" {
 		return false

@@ -41,6 +41,7 @@ func (d *developer) routePlayground(mux *http.ServeMux) {
 	}
 	handle("GET /games", d.describeGames)
 	handle("POST /seats/{number}", d.openSeat)
+	handle("GET /seats/{number}/play", d.playSeat)
 	handle("POST /seats/{number}/network", d.seats.setNetwork)
 	pass := func(w http.ResponseWriter, r *http.Request) {
 		d.askProgram(w, r, strings.TrimPrefix(r.URL.EscapedPath(), playgroundPath), nil)
@@ -113,28 +114,56 @@ func (d *developer) describeGames(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// openSeat gives a seat a port of its own, and answers with its network.
-func (d *developer) openSeat(w http.ResponseWriter, r *http.Request) {
+// seatPort returns the number of a request's seat, and the port on loopback that has its simulated network. If it
+// cannot, it answers the request.
+func (d *developer) seatPort(w http.ResponseWriter, r *http.Request) (number, port int, ok bool) {
 	number, err := strconv.Atoi(r.PathValue("number"))
 	if err != nil || number < 1 || number > maxPlayers {
 		http.Error(w, fmt.Sprintf("the playground has seats 1 to %d", maxPlayers), http.StatusNotFound)
-		return
+		return 0, 0, false
 	}
-	own, _ := url.Parse(d.pageURL()) // Run has made it
+	own, _ := url.Parse(d.url) // Run has made it
 	ownPort, _ := strconv.Atoi(own.Port())
-	target := own.Host
-	if own.Scheme != "http" { // a player's port has no certificate
-		target = strings.TrimPrefix(d.url, "http://")
-	}
-	ports, err := d.seats.open(number, ownPort+portOffset+maxPlayers, target)
+	ports, err := d.seats.open(number, ownPort+portOffset+maxPlayers, own.Host)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return 0, 0, false
+	}
+	return number, ports[number-1], true
+}
+
+// openSeat answers with a seat's URL and its network. The URL has the page's own port, which may be the only one that
+// is forwarded to the browser.
+func (d *developer) openSeat(w http.ResponseWriter, r *http.Request) {
+	number, _, ok := d.seatPort(w, r)
+	if !ok {
 		return
+	}
+	play := url.URL{Scheme: "ws", Host: r.Host, Path: fmt.Sprintf("%s/seats/%d/play", playgroundPath, number)}
+	if strings.HasPrefix(r.Header.Get("Origin"), "https:") { // a development server in front has a certificate
+		play.Scheme = "wss"
 	}
 	now := d.seats.delays[number-1].get()
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(map[string]any{
-		"url": fmt.Sprintf("ws://127.0.0.1:%d/v1/play", ports[number-1]), "latencies": latencies, "stalls": stalls,
+		"url": play.String(), "latencies": latencies, "stalls": stalls,
 		"latency": now.Latency.Milliseconds(), "stall": now.Stall.Milliseconds(),
 	})
+}
+
+// playSeat passes a seat's WebSocket through its simulated network to /v1/play.
+func (d *developer) playSeat(w http.ResponseWriter, r *http.Request) {
+	_, port, ok := d.seatPort(w, r)
+	if !ok {
+		return
+	}
+	proxy := httputil.ReverseProxy{
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.Out.URL.Scheme, r.Out.URL.Host = "http", fmt.Sprint("127.0.0.1:", port)
+			r.Out.URL.Path, r.Out.URL.RawPath = "/v1/play", ""
+			r.Out.Header.Del("Origin") // developerOnly has checked it
+		},
+		ErrorLog: log.New(io.Discard, "", 0),
+	}
+	proxy.ServeHTTP(w, r)
 }

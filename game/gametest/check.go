@@ -100,6 +100,9 @@ const largeJSON = 10_000
 // game's source, types and behaviour, each with its position, consequence and fix. See Options.Strict, and
 // game/CHECKS.md for the list. To read the source, it runs the go command.
 //
+// One requirement of Verify is only a finding here: prediction from the states that the random matches have reached. A
+// check that a later release adds will also fail only a test that is Strict.
+//
 // It also logs advice, and what it could not check: a handler whose source it could not follow, and a command that
 // never succeeded. Those fail no test.
 func Check(t testing.TB, def game.Def, o Options) {

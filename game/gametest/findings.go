@@ -67,7 +67,7 @@ func (r *reporter) report(list ...finding.Finding) {
 		if f.Line != 0 && !ofVersions {
 			text += "\n  if it is intended: add the comment //overtime:ignore " + f.Rule + " to that line"
 		}
-		if r.strict && (r.source != nil || ofVersions) {
+		if r.strict && (r.source != nil || ofVersions || f.Rule == rulePrediction) {
 			r.t.Errorf("\n%s", text)
 		} else {
 			r.warn(text)

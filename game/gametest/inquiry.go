@@ -104,7 +104,7 @@ func (f *foresight) checkTallies(sample int, contactShare float64) error {
 		case !f.moves(c), f.rows[c.kind] < sample:
 		case share(hiddenEntity) > maxHiddenShare:
 			return fmt.Errorf("%s: most of the time, the movement depends on fields of other entities that the "+
-				"player is not sent; show them", t.example[hiddenEntity])
+				"player is not sent; show them only if they are no secret", t.example[hiddenEntity])
 		case share(serverOnly) > maxHiddenShare:
 			return fmt.Errorf("%s: most of the time, the movement depends on what prediction lacks, such as "+
 				"Tick.Saved, a timer, or code that Tick.Predicting skips; keep what it needs in shown fields",
@@ -391,7 +391,8 @@ func (q *inquiry) advice(m mismatch) string {
 	if d := q.documents(); d.client != nil {
 		fails := func(doc any) bool { return q.disagree(m, d.ideal, &experiment{state: encode(doc)}) }
 		if fails(d.server) {
-			return "it depends on settings that players are not sent; make them public"
+			return "it depends on settings that players are not sent; make them public only if they are no secret, " +
+				"and otherwise skip the code that uses them if Tick.Predicting is set"
 		}
 		at = needed(d.server, d.informed, fails)
 	}
@@ -404,8 +405,9 @@ func (q *inquiry) adviceAbout(at statePath) string {
 	path := at.String()
 	switch {
 	case onStructs && path != "":
-		return fmt.Sprintf(`it depends on the field %s, which the player is not sent, or not exactly; give it a show `+
-			`tag (own is enough), or skip the code that uses it if Tick.Predicting is set`, path[1:])
+		return fmt.Sprintf(`it depends on the field %s, which the player is not sent, or not exactly; if it is a `+
+			`secret, skip the code that uses it if Tick.Predicting is set, and otherwise give it a show tag (own is `+
+			`enough)`, path[1:])
 	case onStructs:
 		return "probably it depends on a field without a show tag"
 	case path != "":

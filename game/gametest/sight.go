@@ -7,9 +7,12 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/predict"
 	"github.com/overtime-server/overtime/game/structs"
 )
+
+const rulePrediction = "prediction"
 
 // What See is proven with.
 const (
@@ -54,28 +57,20 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 		}
 		f := &foresight{def: def.WithDefaults(), alone: players == 1, ticks: max(1, aheadMS*setup.Hz/1000)}
 		f.tolerance, f.tallies, f.rows = int64(o.Tolerance), map[column]*tally{}, map[uint8]int{}
-		f.bystanders = !f.alone && o.Contact
+		f.players, f.bystanders = players, !f.alone && o.Contact
 		f.personal, f.census = personal, census{actors: map[uint8]bool{}, states: map[cell][]int32{}}
 		var err error
 		if f.alone || !o.Contact {
 			err = f.run(setup, players)
 		}
 		compared = compared || len(f.rows) > 0
-		if err == nil && commands {
-			err = f.runReached(o)
-		}
-		if err == nil && f.alone && def.TypeInfo != "" && f.repeats && !f.stores {
-			err = errors.New("the field that is tagged input is always zero, so no input is repeated: store the " +
-				"input in it at the start of the input handler")
+		if err == nil {
+			err = f.runFurther(o, commands, in)
 		}
 		if err != nil {
-			who := "one player"
-			if players > 1 {
-				who = fmt.Sprint(players, " players")
-			}
-			return fmt.Errorf("client-side prediction with %s: %w", who, err)
+			return f.failure(err)
 		}
-		compared, strays = compared || len(f.rows) > 0, strays || f.strays
+		compared, strays = compared || len(f.rows) > 0 || f.reported, strays || f.strays
 		whole = whole || compared && f.alone
 	}
 	switch {
@@ -129,6 +124,8 @@ type foresight struct {
 
 	strays     bool // a predicted list has had elements, while no player had one
 	bystanders bool // all players but the first give no input
+	reported   bool // a failure has become a finding
+	players    int  // in a new match
 
 	personal map[uint8]int // see personalKinds
 	census
@@ -165,6 +162,58 @@ func (f *foresight) run(setup game.Setup, players int) error {
 		}
 	}
 	return f.checkTallies(1, maxContactShare)
+}
+
+// failure says with whom a prediction has failed.
+func (f *foresight) failure(err error) error {
+	if f.alone {
+		return fmt.Errorf("client-side prediction with one player: %w", err)
+	}
+	return fmt.Errorf("client-side prediction with %d players: %w", f.players, err)
+}
+
+// runFurther follows run. For an inspection, what only the reached states show is a finding, even a panic: games have
+// passed Check without them.
+func (f *foresight) runFurther(o Options, commands bool, in *inspection) error {
+	unstored := f.checkStored()
+	if !commands {
+		return unstored
+	}
+	if in == nil {
+		return cmp.Or(f.runReached(o), f.checkStored())
+	}
+	err := cmp.Or(f.tryReached(o), f.checkStored())
+	if unstored != nil && !f.stores {
+		return unstored
+	}
+	if err != nil {
+		f.reported = true
+		in.add([]finding.Finding{{
+			Rule: rulePrediction, Problem: fmt.Sprintf("game %s: %v", f.def.Name, f.failure(err)),
+			Consequence: "players who get that far in a match may see corrections, or a failure",
+			Fix:         "correct the cause; game/PREDICTION_REFERENCE.md lists the differences that are accepted",
+		}})
+	}
+	return nil
+}
+
+// checkStored fails if a player alone has input to repeat, and has never stored any.
+func (f *foresight) checkStored() error {
+	if f.alone && f.def.TypeInfo != "" && f.repeats && !f.stores {
+		return errors.New("the field that is tagged input is always zero, so no input is repeated: store the " +
+			"input in it at the start of the input handler")
+	}
+	return nil
+}
+
+// tryReached is runReached with a panic as an error.
+func (f *foresight) tryReached(o Options) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("after random commands, the game panics with %q; Verify shows where", fmt.Sprint(p))
+		}
+	}()
+	return f.runReached(o)
 }
 
 // runReached predicts from states that the random matches have reached with their commands. It counts afresh, or the

@@ -109,3 +109,38 @@ func TestWhatIsNotCheckedIsLogged(t *testing.T) {
 		t.Errorf("a game that is fully checked logs:\n%s", c.log)
 	}
 }
+
+func TestPredictionBeyondTheLobbyFailsOnlyAStrictCheck(t *testing.T) {
+	t.Parallel()
+	for _, mistake := range []string{"hidden movement", "hidden count", "skipped after the lobby"} {
+		if c := checked(t, villageWith(mistake), false); c.Failed() || !strings.Contains(c.log, "(prediction)") {
+			t.Errorf("%s: got the failure %q, and the log:\n%s", mistake, c.text, c.log)
+		}
+		if c := checked(t, villageWith(mistake), true); !strings.Contains(c.text, "(prediction)") {
+			t.Errorf("%s: a strict test gets %q", mistake, c.text)
+		}
+	}
+}
+
+func TestAdviceKeepsASecret(t *testing.T) {
+	t.Parallel()
+	err := gametest.Verify(minefield(false), gametest.Options{})
+	if err == nil || !strings.Contains(err.Error(), "Mines, which the player is not sent, or not exactly; if it is a "+
+		"secret, skip the code") {
+		t.Errorf("got %v", err)
+	}
+	if err := gametest.Verify(minefield(true), gametest.Options{}); err != nil {
+		t.Errorf("after following the advice: %v", err)
+	}
+}
+
+// minefield is the unchanged game of mines, whose Step may be skipped in prediction.
+func minefield(skips bool) game.Def {
+	rules := v070Mines()
+	rules.Step = func(m *v070Field, t *structs.Tick) {
+		if !skips || !t.Predicting {
+			m.explode(t)
+		}
+	}
+	return rules.Game()
+}

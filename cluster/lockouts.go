@@ -91,6 +91,7 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 		add("matches", "parts of replays were not stored in the last %d minutes (the log says why)", minutes)
 	}
 	n.waitingProblems(add)
+	n.refundProblems(add)
 	stopped := n.host.Stopped()
 	for _, x := range stopped[:min(len(stopped), maxStoppedLines)] {
 		add("matches", "%s", describeStopped(x))
@@ -115,6 +116,17 @@ func (n *Node) waitingProblems(add func(kind, format string, args ...any)) {
 	for game, count := range counts {
 		add("game", "timers, answers and transfers that wait until game %s can handle them: %d (as in match %s)",
 			game, count, example[game])
+	}
+}
+
+// refundProblems has a line for each game whose refunds rest on a partial loss. The cause is in the game's code, so the
+// line stays for as long as the node runs.
+func (n *Node) refundProblems(add func(kind, format string, args ...any)) {
+	for game, s := range n.stats {
+		if count := s.PartlyPaid.Load(); count > 0 {
+			add("game", "grants of game %s whose refund rests on a partial loss: %d (it may give a player more than "+
+				"they have paid; name the sender with SendFrom)", game, count)
+		}
 	}
 }
 

@@ -20,10 +20,12 @@ type postOffice struct {
 type belongings struct {
 	Gold, Food, X, Parcels int32
 	Bag                    []string
+	LastMeal               int32 `json:",omitempty"` // a time, which is no amount of a grant
 }
 
 type parcel struct {
 	Amount int32
+	Food   int32 `json:",omitempty"`
 	Item   string
 }
 
@@ -41,6 +43,8 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 			parcelPost.Send(t, "z", parcel{Item: "sword"})
 		case "bundle":
 			parcelPost.Send(t, "a", parcel{Amount: 1, Item: "sword"})
+		case "hamper":
+			parcelPost.Send(t, "z", parcel{Amount: 10, Food: 1})
 		case "change":
 			parcelPost.Send(t, "a", parcel{Amount: 1})
 		case "own":
@@ -108,6 +112,10 @@ func postedBy(t *testing.T, format journal.Format, seats int, commands ...string
 			structs.Receive(parcelPost, func(m *postOffice, _ *tick, player uint32, p parcel) error {
 				w := m.Wallets[player]
 				w.Gold, w.Parcels, w.Bag = w.Gold+p.Amount, w.Parcels+1, append(w.Bag, strings.Fields(p.Item)...)
+				w.Food += p.Food
+				if p.Food > 0 {
+					w.LastMeal = 1 << 30
+				}
 				return nil
 			}),
 		},
@@ -241,10 +249,41 @@ func TestSenderWhoHasLostAPartOfAGrant(t *testing.T) {
 	}
 }
 
+func TestPartialLossIsAThirdOfTheLargestAmount(t *testing.T) {
+	for _, c := range []struct{ script, format9, format10 string }{
+		{"step fee:b send", "b", "[b]"},
+		{"step fee:bbb send", "b", "[b]"},
+		{"step fee:bbbb send", "b", "b"},
+		{"step fee:bb send fee:bb", "b", "[b]"},
+		{"step earn:abc eat:abc pay:b send", "b", "b"},
+		{"step earn:a pay:a send earn:b pay:b send", "a[b] b[a]", "a[b] b[a]"},
+		{"step find:b unsheathe:b sword", "b", "b"},
+
+		// A small field does not pay for a large one, even if all of it is lost.
+		{"step eat:b hamper", "b", "[b]"},
+		{"step eat:bbbbbb hamper", "b", "[b]"},
+		{"step fee:b eat:b hamper", "b", "[b]"},
+		{"step pay:b hamper", "b", "b"},
+
+		// Nor is a small loss a rival of the payment.
+		{"step earn:b pay:b fee:c send", "[b c]", "b[c]"},
+		{"step earn:a pay:a send fee:b", "[a b]", "a[b]"},
+
+		// The player for whom a handler runs needs no share.
+		{"timer fee:a send", "a", "a"},
+	} {
+		for format, want := range map[journal.Format]string{journal.Format9: c.format9, journal.Format10: c.format10} {
+			if got := postedBy(t, format, 3, c.script); got != want {
+				t.Errorf("format %d, %s: got %s, want %s", format, c.script, got, want)
+			}
+		}
+	}
+}
+
 func TestQueuedGrantKeepsItsPayers(t *testing.T) {
 	for script, want := range map[string]string{
 		"step flood pay:b send":           "b",
-		"step flood fee:b walk:c send":    "b[c]",
+		"step flood fee:bbbb walk:c send": "b[c]",
 		"step flood pay:ab send":          "[a b]",
 		"command flood unsheathe:b sword": "a[b]",
 	} {

@@ -19,6 +19,8 @@ type Stats struct {
 
 	Notices noticeCounts // by the Kind of a Notice
 
+	PartlyPaid atomic.Uint64 // grants that may be refunded to a sender whose save has lost only a part of them
+
 	Applied    atomic.Uint64 // samples applied, merged ones included
 	Merged     atomic.Uint64 // samples merged into another of the same tick
 	Late       atomic.Uint64 // samples refused: older than 250 ms, or the surplus of a backlog

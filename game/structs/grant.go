@@ -37,8 +37,8 @@ func (g Grant[T]) SendFrom(t *Tick, from, to string, value T) {
 //
 // Elsewhere, prefer SendFrom. The sender is then the one player whose save has lost what the grant gives, or else the
 // player for whom the handler runs, if it takes something from their save, or else the one player whose save has lost
-// some of what the grant gives. Otherwise there is none. To learn what the grant gives, Rules.Join and the handler of
-// [Receive] may run on a scratch state.
+// at least a third of the grant's largest amount. Otherwise there is none. To learn what the grant gives, Rules.Join
+// and the handler of [Receive] may run on a scratch state.
 func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 	if !inBrowser && !t.Predicting {
 		t.grant(game.Grant{Kind: g.Name, To: playerID}, value, g.Refund, false)

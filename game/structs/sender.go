@@ -19,6 +19,9 @@ import (
 // With behavior.PartialPayments, rule 1 also fits the only save that has lost some of that worth, since an income may
 // hide the rest. That is weaker evidence: it counts only for a grant that would otherwise reach rule 3, and the grant
 // still depends on the other saves that may have paid.
+//
+// With behavior.SubstantialPayments, a loss of less than the whole worth fits rule 1 only if it is at least a third of
+// the grant's largest amount. Otherwise 1 gold of rent would earn the refund of 500.
 
 // ledger has the grants that await those rules, and the losses around them. It is valid for one Step.
 type ledger struct {
@@ -39,6 +42,7 @@ type unnamedGrant struct {
 	refused bool
 	after   int  // index into ledger.debits of the first that follow it
 	matched bool // a rule fits at least one player
+	refunds bool // it has Refund, or a GrantOutcome handler that may make one
 }
 
 // A debit is what a player's save has lost.
@@ -53,6 +57,7 @@ type debit struct {
 func (m *match) sendUnnamed(g game.Grant, refund bool) {
 	s, pending := &m.saves, m.recorder().Calls
 	x := unnamedGrant{Grant: g, call: pending.CallCount()}
+	x.refunds = refund || m.handler(onGrantOutcome, g.Kind) != nil
 	m.noteSent(g)
 	m.sendGrant(g, refund)
 	if pending.CallCount() == x.call {
@@ -106,7 +111,11 @@ func (m *match) nameSenders() {
 		return
 	}
 	m.collectDebits()
-	m.matchWorths(worth.paidBy)
+	fields, part := worth.paidBy, worth.partlyPaidBy
+	if m.has(behavior.SubstantialPayments) {
+		fields, part = worth.substantiallyPaidBy, worth.substantiallyPartlyPaidBy
+	}
+	m.matchWorths(fields)
 	all := slices.Concat(s.debits...)
 	own := slices.IndexFunc(all, m.isOfSubject)
 	subjectPays := own >= 0 && (m.running.Player == m.subject || len(playersOf(all)) == 1) // a timer may serve anybody
@@ -118,12 +127,15 @@ func (m *match) nameSenders() {
 		}
 		proven[i] = g.From != ""
 	}
-	if m.has(behavior.PartialPayments) && !m.hasRivalPayers() {
-		m.matchWorths(worth.partlyPaidBy)
+	if m.has(behavior.PartialPayments) && !m.hasRivalPayers(part) {
+		m.matchWorths(part)
 	}
 	for i, g := range s.unnamed {
 		if g.From != "" {
 			m.setSender(&g)
+		}
+		if g.From != "" && !proven[i] && g.refunds {
+			m.recorder().PartlyPaid++
 		}
 		if !proven[i] && !g.refused {
 			s.unproven = append(s.unproven, g)
@@ -149,10 +161,10 @@ func (m *match) matchWorths(paid payment) {
 
 // hasRivalPayers reports whether different saves have lost some of a worth before the first grant and after the last.
 // Nothing then tells whether the handler takes first or sends first, as when it charges each player in turn.
-func (m *match) hasRivalPayers() bool {
+func (m *match) hasRivalPayers(paid payment) bool {
 	s := &m.saves
-	before := m.covering(&s.unnamed[0], s.debits[0], worth.partlyPaidBy)
-	after := m.covering(&s.unnamed[len(s.unnamed)-1], s.debits[len(s.debits)-1], worth.partlyPaidBy)
+	before := m.covering(&s.unnamed[0], s.debits[0], paid)
+	after := m.covering(&s.unnamed[len(s.unnamed)-1], s.debits[len(s.debits)-1], paid)
 	return len(before) > 0 && len(after) > 0 && len(playersOf(append(before, after...))) > 1
 }
 

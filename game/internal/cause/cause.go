@@ -151,6 +151,8 @@ type Tracker struct {
 	Notices []Notice
 	Waiting int // events on the waiting list; it outlasts the tick
 
+	PartlyPaid int // grants that may be refunded to a sender whose save has lost only a part of them
+
 	retries  retries
 	declined map[ID]ID
 	reason   ID // of the next ID that Read reads
@@ -176,6 +178,7 @@ func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.New, t.declined, t.reason = isNew, nil, ID{}
 	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
+	t.PartlyPaid = 0
 }
 
 // BeginStep forgets the lists of the last Step. A tick that starts a round may have several.

@@ -27,21 +27,21 @@ jobs:
         go: ["1.26", "1.27"]
         part: [1, 2, 3, 4, 5, 6] # each runs its share of the steps
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases, and make lint compares with one
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: ${{ matrix.go }}
           check-latest: true # the runner's own copy may lack security fixes
           cache-dependency-path: |
             go.sum
             .ci/go.sum
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v2 # .ci/run installs tools from conda-forge
+          node-version: ${{ matrix.go == '1.26' && 20 || 24 }} # the oldest that users may have, and a supported one
+      - uses: mamba-org/setup-micromamba@v3 # .ci/run installs tools from conda-forge
         with:
           init-shell: none
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # the image's test needs a user namespace

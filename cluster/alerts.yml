@@ -56,7 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} matches would not survive the loss of their node: {{ $labels.reason }}"
-          description: Run at least three ready nodes with the same version of the game and a low round-trip time between them.
+          description: Run at least three ready nodes with the same version of the game and a low round-trip time between them. If the reason names Save and Load, GET /v1/problems names the game to fix.
 
       # A node reports matches as lost right at its start, possibly before the first scrape.
       - alert: OvertimeMatchesLost

@@ -139,6 +139,11 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 		add("game", "game %s has failed to start a match in the last minute: %.500s", game, text)
 		list[len(list)-1].Key = "start of " + game
 	}
+	for game, err := range n.host.FailedChecks() {
+		add("game", "Save and Load do not restore the matches of game %s, or it is not deterministic, so a failover "+
+			"may change or end them: %.500v", game, err)
+		list[len(list)-1].Key = "check of " + game
+	}
 	for _, text := range n.players.Problems() {
 		add("players", "%s", text)
 	}

@@ -87,13 +87,11 @@ func (s *Source) need(r *receiver, m *Message) (err error) {
 			return nil
 		}
 	case WantUpgrade:
-		if !s.inexact {
-			s.inexact = true
+		if s.force() {
 			s.cfg.Stats.Upgrades.Add(1)
 		}
 	case WantDiff:
-		if !s.inexact {
-			s.inexact = true
+		if s.force() {
 			s.cfg.Stats.Divergences.Add(1)
 			want, _ := s.history.At(m.Tick)
 			err = &loop.DivergedError{Tick: m.Tick, Want: want, Got: m.Hash}

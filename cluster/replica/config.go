@@ -129,5 +129,6 @@ type Handover struct {
 	History History // of the ticks before, and of Tick
 	Inexact bool    // the match is carried as state differences
 
+	mode  Mode        // see ResumeMode
 	state *loop.State // after Tick, for reading only; may be nil
 }

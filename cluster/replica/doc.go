@@ -33,8 +33,8 @@
 // # Expensive game logic
 //
 // [Source.UseDifferences] makes the same switch without a snapshot, so that the logic runs only on the owner. A
-// receiver drops its core with the first difference, and builds one when it is promoted. Its Handover then keeps the
-// next owner on differences.
+// receiver drops its core with the first difference, and builds one when it is promoted. [Source.UseRecords] is the
+// way back. The caller tells receivers of the [Mode], and gives it to the next owner with [Handover.ResumeMode].
 //
 // # Other versions of the game
 //

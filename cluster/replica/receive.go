@@ -175,6 +175,7 @@ func (s *Standby) step(m *Message) error {
 		rec.Events[i].Data = slices.Clone(rec.Events[i].Data)
 	}
 	if s.core == nil {
+		s.spare = nil // only differences need it
 		if s.core, err = build(s.def, s.header, s.state.Bytes()); err != nil {
 			return err
 		}

@@ -122,6 +122,57 @@ func TestUseDifferences(t *testing.T) {
 	}
 }
 
+// The way back may come at any tick, whatever the links do, and no later owner switches again.
+func TestUseRecords(t *testing.T) {
+	for seed := range uint64(20) {
+		faults := seed%2 == 1
+		w := newWorld(t, games()["tag"], seed, 3, nil)
+		n := w.join("s")
+		w.join("learner")
+		w.run(50, faults)
+		snapshots := w.stats.Snapshots.Load()
+		w.owner.src.UseDifferences()
+		w.run(int(seed), faults)
+		w.owner.src.UseRecords()
+		w.run(50, faults)
+		w.owner.src.UseDifferences()
+		for _, x := range w.nodes {
+			w.mend(x)
+		}
+		w.run(400, false)
+		w.settled()
+		if !faults && w.stats.Snapshots.Load() != snapshots {
+			t.Fatalf("seed %d: the way back took a snapshot", seed)
+		}
+		if src := w.owner.src; src.Mode() != Returned || src.Inexact() || n.standby.Position().Inexact {
+			t.Fatalf("seed %d: mode %q, and the standby has %+v", seed, src.Mode(), n.standby.Position())
+		}
+		if s := w.stats; s.Returned.Load() != 1 || s.Divergences.Load()+s.Diverged.Load()+s.Malformed.Load() > 0 {
+			t.Fatalf("seed %d: %d returns, diverged at %v", seed, s.Returned.Load(), w.diverged)
+		}
+	}
+}
+
+func TestResumeMode(t *testing.T) {
+	for _, c := range []struct {
+		last    Mode
+		inexact bool // the last tick came as a difference, of this version of the game
+		want    Mode
+	}{
+		{Replayed, false, Replayed}, {Replayed, true, Replayed}, {"of a later release", true, Replayed},
+		{Switched, true, Switched}, {Switched, false, Replayed}, {Forced, true, Forced}, {Forced, false, Replayed},
+		{Returned, true, Returned}, {Returned, false, Returned},
+	} {
+		w := newWorld(t, games()["tag"], 1, 3, nil)
+		cfg, over := w.owner.src.cfg, Handover{Inexact: c.inexact}
+		over.ResumeMode(c.last)
+		cfg.From = &over
+		if src, err := NewSource(cfg); err != nil || src.Mode() != c.want || src.Inexact() != c.want.Differs() {
+			t.Errorf("%+v: mode %q, error %v", c, src.Mode(), err)
+		}
+	}
+}
+
 // A receiver that holds the state before the difference can still take over there: nothing acknowledged is lost.
 func TestPromoteAfterDivergence(t *testing.T) {
 	w := newWorld(t, drift(50, true, false), 3, 3, nil)

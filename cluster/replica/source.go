@@ -30,6 +30,7 @@ type Source struct {
 	tick    uint32
 	hash    uint64
 	history History
+	mode    Mode
 	inexact bool  // the tail continues in differences, from the next checkpoint on at the latest
 	based   bool  // it does: save is the state at end
 	save    saved // last checkpoint
@@ -71,13 +72,16 @@ func NewSource(cfg SourceConfig) (*Source, error) {
 	s.tail = tail{maxTicks: cfg.MaxTicks, maxBytes: cfg.MaxBytes}
 	if h := cfg.From; h != nil {
 		s.started, s.tick, s.hash, s.end, s.history = true, h.Tick, h.Hash, h.Tick, h.History
-		s.inexact = s.inexact || h.Inexact
+		s.mode, s.inexact = h.mode, s.inexact || h.Inexact
 		s.keep = h.Tick + handoverSeconds*uint32(cfg.Header.Hz)
 		if h.state != nil { // so that a standby which holds it needs no snapshot before the first difference
 			s.save.ok, s.save.tick, s.save.hash, s.based = true, h.Tick, h.Hash, s.inexact
 			s.save.state.Set(h.state)
 		}
 		s.cfg.From = nil // not needed any more, and large
+	}
+	if !cfg.Exact || s.inexact && s.mode != Switched {
+		s.mode = Forced
 	}
 	return s, nil
 }
@@ -202,6 +206,7 @@ func (s *Source) CheckpointState(tick uint32, state *loop.State) {
 	}
 	s.asked = false
 	s.addDiff(state)
+	s.inexact = s.mode.Differs()
 	s.based = s.inexact
 	s.save.ok, s.save.tick, s.save.hash = true, tick, s.hash
 	s.save.state.Set(state)
@@ -262,9 +267,26 @@ func (s *Source) Enter(epoch uint32, config []byte) {
 	if epoch <= s.epoch || len(config) > MaxConfig {
 		return
 	}
-	s.epoch, s.config = epoch, config
+	s.epoch = epoch
 	for _, r := range s.receivers {
 		r.inEpoch, r.acked = false, 0
+	}
+	s.introduce(config)
+}
+
+// Introduce replaces SourceConfig.Config within an epoch: a Begin goes to every receiver that is up. A config of more
+// than MaxConfig bytes has no effect.
+func (s *Source) Introduce(config []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(config) <= MaxConfig {
+		s.introduce(config)
+	}
+}
+
+func (s *Source) introduce(config []byte) {
+	s.config = config
+	for _, r := range s.receivers {
 		r.greet = r.phase != Down && r.phase != Refused
 	}
 	s.pumpAll()
@@ -275,25 +297,6 @@ func (s *Source) Last() (tick uint32, hash uint64, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.tick, s.hash, s.started
-}
-
-// UseDifferences switches a match whose replay costs too much to state differences, for good. Unlike after a
-// divergence, receivers keep their state: the records lead to the next checkpoint, where the differences begin.
-func (s *Source) UseDifferences() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.inexact {
-		s.inexact = true
-		s.cfg.Stats.Switched.Add(1)
-		s.ask()
-	}
-}
-
-// Inexact reports whether the match is carried as state differences.
-func (s *Source) Inexact() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.inexact
 }
 
 // receiver returns a peer's entry, or nil.

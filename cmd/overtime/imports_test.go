@@ -197,7 +197,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/disk", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/member", "cluster/internal/base/text", "cluster/place", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster/internal/matches/host": {own: []string{"cluster/directory", "cluster/internal/base/epoch", "cluster/internal/nodes/identity",
-		"cluster/internal/nodes/locator",
+		"cluster/internal/nodes/locator", "cluster/replica",
 		"cluster/internal/base/backoff", "cluster/internal/base/names", "cluster/internal/base/rooms",
 		"cluster/internal/nodes/results", "cluster/internal/nodes/routing",
 		"cluster/admin", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/internal/matches/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},

@@ -32,6 +32,9 @@ func (c *Core) NextPlayer() uint32 { return c.lastNum + 1 }
 // Calls returns the pending calls, whose bytes must not be changed.
 func (c *Core) Calls() []Call { return c.pending.Calls() }
 
+// Stepped reports whether the last tick ran the game's Step. It does not while the match waits or is paused.
+func (c *Core) Stepped() bool { return c.cur.stepped }
+
 // RoundEnded reports whether the last tick ended a round or the match.
 func (c *Core) RoundEnded() bool { return c.cur.ended || c.stopped }
 

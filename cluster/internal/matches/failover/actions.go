@@ -170,6 +170,7 @@ func (g *group) show() {
 	}
 	p := host.Protection{
 		Standby: r.Standby, Witness: r.Witness, Epoch: r.Epoch, Protected: r.Protected, Reason: needText(r.Need),
+		Mode: g.mode,
 	}
 	if r.Need == guard.NeedStandby && g.anyExcluded {
 		p.Reason = ReasonSlowStandby
@@ -180,7 +181,7 @@ func (g *group) show() {
 			i.Game, i.Version)
 	}
 	p.Copied = r.Standby != "" && (r.Protected || r.Need == guard.NeedWitness)
-	g.running.SetProtection(p)
+	g.running.SetProtection(p.AfterCheck(g.failedCheck))
 }
 
 // needText says why a match is not protected. The texts are values of a metric's label, so they must not change.

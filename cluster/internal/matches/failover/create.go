@@ -14,7 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
-	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/replica"
@@ -265,83 +264,13 @@ func (g *group) own(from *replica.Handover, start starter) error {
 		return err
 	}
 	g.running, g.ownerTerm = h, ownerTerm{}
+	g.noteMode()
 	g.f.cfg.Memory.Started(g.match, h.StateSize())
 	return nil
 }
 
 // over is called when the match is over, and its result is kept.
 func (g *group) over() { g.inbox.put(event{kind: eventMatchOver}) }
-
-// journalSink is the replica of a match that this node owns: the journal goes out before the guard hears of the tick.
-type journalSink struct {
-	group  *group
-	ready  chan struct{}   // closed when source is set, which takes the header of a match that has started
-	source *replica.Source // nil: the match did not start
-	def    game.Def
-
-	// owned by the match's goroutine
-	deferred bool              // the source holds ticks back
-	meter    *replaycost.Meter // nil before the first tick
-	differs  bool              // the source sends differences, so the meter is done
-}
-
-var (
-	_ loop.DeferringReplica = (*journalSink)(nil)
-	_ loop.StateReplica     = (*journalSink)(nil)
-)
-
-// Record implements loop.Replica.
-func (r *journalSink) Record(rec *journal.Record) {
-	if <-r.ready; r.source != nil {
-		r.source.Record(rec)
-		r.deferred = false
-		r.group.log(rec.Tick)
-	}
-}
-
-// Defer implements loop.DeferringReplica. The guard hears of the tick when it is sent.
-func (r *journalSink) Defer(rec *journal.Record) {
-	if <-r.ready; r.source != nil {
-		r.source.Defer(rec)
-		r.deferred = true
-	}
-}
-
-// State implements loop.StateReplica. It switches to state differences if a replay costs too much.
-func (r *journalSink) State(c *loop.Core, rec *journal.Record) {
-	if rec == nil || r.source == nil || r.differs { // with a record, Record or Defer has waited for the source
-		return
-	}
-	if r.meter == nil {
-		r.meter = replaycost.NewMeter(r.def, c)
-	}
-	if r.differs = r.source.Inexact() || r.meter.Tick(c); r.differs {
-		r.source.UseDifferences()
-		r.meter = nil
-	}
-}
-
-// Checkpoint implements loop.Replica.
-func (r *journalSink) Checkpoint(tick uint32, state []byte) {
-	r.CheckpointState(tick, loop.StateOf(state))
-}
-
-// CheckpointState implements loop.LazyReplica.
-func (r *journalSink) CheckpointState(tick uint32, state *loop.State) {
-	if <-r.ready; r.source != nil {
-		r.source.CheckpointState(tick, state)
-		if r.deferred {
-			r.deferred = false
-			r.group.log(tick)
-		}
-	}
-}
-
-// begin completes a journalSink.
-func (r *journalSink) begin(s *replica.Source) {
-	r.source = s
-	close(r.ready)
-}
 
 // newSource makes the way out of a match's journal. from is nil for a match that begins here.
 func (g *group) newSource(h journal.Header, l guard.List, exact bool, from *replica.Handover) (err error) {

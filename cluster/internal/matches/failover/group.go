@@ -48,6 +48,7 @@ type group struct {
 	standby          *replica.Standby  // follower: the copy
 	copySize         int               // follower: bytes of its state, as the memory budget knows them
 	rollback         uint32            // see introduction
+	mode             replica.Mode      // likewise
 	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it
@@ -87,6 +88,7 @@ type ownerTerm struct {
 	delay          standbyDelay // of the standby
 	pacer          pacer        // of moves
 	help           candidateHelp
+	failedCheck    error // see host.Protection.AfterCheck
 }
 
 // Kinds of one-way messages on links.
@@ -207,6 +209,11 @@ func (g *group) handle(now int64, e *event) {
 		g.respread()
 	case eventReplaceStandby:
 		g.replaceStandby(e.text, e.done)
+	case eventModeChanged:
+		g.noteMode()
+	case eventCheckFailed:
+		g.failedCheck = e.err
+		g.show()
 	case eventDump:
 		e.dump <- g.describe()
 	case eventSnapshotFailed:
@@ -248,6 +255,9 @@ func (g *group) replica(from string, b []byte) {
 	case replica.KindAck, replica.KindNeed:
 		if g.source != nil {
 			err := g.source.Receive(from, &m)
+			if m.Kind == replica.KindNeed {
+				g.noteMode()
+			}
 			if g.logDivergence(err); errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
 				g.noteRefusal(from)
 				// It may hold the match as it was handed over.

@@ -19,7 +19,7 @@ type event struct {
 	text  string      // eventCandidates: standby. eventMove: target
 	also  string      // eventCandidates: witness
 	unfit bool        // eventCandidates: a node that was asked to stand by has not got the rules
-	err   error       // eventLinkDown
+	err   error       // eventLinkDown, eventCheckFailed
 	snap  any         // eventSnapshot: *replica.Snapshot
 	check *exitCheck  // eventExitCheck
 	dump  chan string // eventDump
@@ -52,6 +52,8 @@ const (
 	eventSharedZone                          // two members are in one zone, or the standby is no partner
 	eventReplaceStandby                      // the node in text is to become the standby
 	eventSnapshotFailed                      // a snapshot did not reach a follower
+	eventModeChanged                         // the match has switched to differences, or back
+	eventCheckFailed                         // its Save and Load do not restore it
 	eventDump                                // a test wants a description of the group
 )
 

@@ -27,7 +27,7 @@ func (f *Failover) Count(c *admin.ClusterCounters) {
 		r := &f.replicas[i]
 		addCounts(c.Totals, map[string]*atomic.Uint64{
 			"messages": &r.Messages, "bytes": &r.Bytes, "applied": &r.Applied, "snapshots": &r.Snapshots,
-			"swaps": &r.Swaps, "resumed": &r.Resumed, "switched": &r.Switched,
+			"swaps": &r.Swaps, "resumed": &r.Resumed, "switched": &r.Switched, "returned": &r.Returned,
 		})
 		addCounts(c.Errors, map[string]*atomic.Uint64{
 			"blocked": &r.Blocked, "overflow": &r.Overflow, "oversize": &r.Oversize, "divergence": &r.Divergences,

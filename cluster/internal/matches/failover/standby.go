@@ -16,11 +16,13 @@ import (
 type introduction struct {
 	host.Origin
 	Rollback uint32 `json:"rollback,omitempty"` // game.Def.OldestRollback of the owner
+
+	Mode replica.Mode `json:"mode,omitempty"`
 }
 
 func (g *group) encodeOrigin() []byte {
-	b, _ := json.Marshal(introduction{g.config, g.rollback}) // it was decoded, so it encodes
-	if len(b) > replica.MaxConfig {                          // the match may have begun without it
+	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode}) // it was decoded, so it encodes
+	if len(b) > replica.MaxConfig {                                  // the match may have begun without those
 		b, _ = json.Marshal(g.config)
 	}
 	return b
@@ -125,6 +127,7 @@ func (g *group) follow(from string, m *replica.Message) {
 			return
 		}
 		g.config, g.rollback = in.Origin, in.Rollback
+		g.mode = in.Mode
 	} else {
 		g.stepped = time.Now()
 	}

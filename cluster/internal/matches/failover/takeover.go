@@ -183,6 +183,7 @@ func (g *group) continueMatch(r guard.Record) error {
 	}
 	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped, OwnerLost: g.ownerLost}
 	g.config = g.config.WithToken()
+	over.ResumeMode(g.mode)
 	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {
 		return g.f.host.Continue(cfg, core, g.config, hooks)
 	})

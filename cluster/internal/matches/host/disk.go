@@ -113,6 +113,7 @@ func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]
 func (h *Host) Summary(m *Match) admin.Match {
 	out, i := h.describe(m), m.Info()
 	out.Roster = i.Roster
+	out.Replication, out.ReplicationReason = "", "" // summaries are stored, and outlast the run that these describe
 	for _, r := range i.Results {
 		out.Rounds = append(out.Rounds, admin.RoundResult{Round: r.Round, Tick: r.Tick, Result: asJSON(r.Result)})
 	}

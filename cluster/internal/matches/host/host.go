@@ -70,6 +70,7 @@ type Host struct {
 	departed     seatIndex      // of the players whose matches have just moved away; locks itself
 	stopped      stoppedMatches // locks itself
 	failedStarts failedStarts   // locks itself
+	failedChecks failedChecks   // locks itself
 	stops        stops          // locks itself
 
 	stopping atomic.Bool               // Shutdown was called

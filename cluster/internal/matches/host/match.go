@@ -53,16 +53,6 @@ type Match struct {
 	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet
 }
 
-// Protection is which nodes protect a match.
-type Protection struct {
-	Standby, Witness string // nodes; "": none
-	Epoch            uint32 // of the list that names them
-	Protected        bool   // the match survives the death of this node
-	Copied           bool   // the standby has all that players have seen, whether or not it may continue by itself
-	Reason           string // why it would not, for counters: one of a few
-	Text             string // the same for people
-}
-
 func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
 	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
 	x.synced.tick, x.regrouped, x.keeper = math.MaxUint32, make(chan struct{}, 1), noDisk{}
@@ -86,28 +76,6 @@ func (m *Match) Moved() bool { return m.Info().Outcome == loop.OverMoved }
 
 // Stopped says whether a match ended here only because the node stops: maybe before any other node knew of its last ticks.
 func (m *Match) Stopped() bool { return m.Info().Outcome == loop.OverShutdown }
-
-// SetProtection says which nodes protect the match.
-func (m *Match) SetProtection(p Protection) {
-	was, _ := m.Protection()
-	if m.protection.Store(&p); p.Standby != was.Standby || p.Witness != was.Witness {
-		select {
-		case m.regrouped <- struct{}{}:
-		default: // the last signal has not been taken yet
-		}
-	}
-}
-
-// MembersChanged signals to one goroutine that the standby or the witness has changed.
-func (m *Match) MembersChanged() <-chan struct{} { return m.regrouped }
-
-// Protection returns what SetProtection was told last.
-func (m *Match) Protection() (p Protection, ok bool) {
-	if x := m.protection.Load(); x != nil {
-		return *x, true
-	}
-	return p, false
-}
 
 // Release lets players see ticks up to one: another node has them, or there is none that could continue the match.
 func (m *Match) Release(tick uint32) {
@@ -142,6 +110,7 @@ func (h *Host) describe(m *Match) admin.Match {
 	}
 	if p, ok := m.Protection(); ok {
 		out.Standby, out.Witness, out.Protected, out.Unprotected = p.Standby, p.Witness, p.Protected, p.Text
+		out.Replication, out.ReplicationReason = p.replication()
 	}
 	return out
 }

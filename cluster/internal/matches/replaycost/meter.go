@@ -11,54 +11,110 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// A load that misses its limit is repeated at once, if it is so short that an interruption can explain that.
+// checkEvery is the time between two checks of a match that has switched. Each costs about three ticks of its logic.
+const checkEvery = 10 * time.Second
+
+// A Change is what a Meter asks of its caller.
+type Change uint8
+
+// The changes. After ToReplay and Failed the Meter is done.
 const (
-	loadAttempts = 3
-	shortLoad    = 20 * time.Millisecond
+	None          Change = iota
+	ToDifferences        // a replay costs too much
+	ToReplay             // the state has outgrown differences, and has just passed a check
+	Failed               // a failover by differences would not continue the match as it is; see Meter.Err
 )
 
-// Meter drives the Rule of one match. It belongs to the match's goroutine.
+// Meter drives the Rule of one match, and checks the match once it has switched. It belongs to the match's goroutine.
 type Meter struct {
 	def     game.Def
 	rule    Rule
-	coming  int       // bytes by which players may enlarge the state
-	sampler *sampler  // nil unless the step is Sample
-	loaded  chan load // nil unless the step is Load
+	coming  int      // bytes by which players may enlarge the state
+	sampler *sampler // nil unless the step is Sample
+	check   *check   // in progress, or nil
+
+	due time.Time // of the next check; zero until the match has switched
+	err error
 }
 
-// NewMeter returns the Meter for a match that is about to step a core of def.
-func NewMeter(def game.Def, c *loop.Core) *Meter {
+// NewMeter returns the Meter for a match that is about to step a core of def. switched says that an earlier owner has
+// switched it to differences.
+func NewMeter(def game.Def, c *loop.Core, switched bool) *Meter {
 	head := c.Header()
 	m := &Meter{def: def, rule: NewRule(head.Hz, c.Usage().New)}
 	if head.LargeSaves { // a standby with differences hashes each of them in every tick
 		m.coming = head.Seats * game.MaxLargeSave
 	}
+	if switched {
+		m.beginChecks(c)
+	}
 	return m
 }
 
-// Tick is called after each tick, and reports whether the match is to be protected by differences from now on. It does
-// not block: a load runs on a goroutine of its own.
-func (m *Meter) Tick(c *loop.Core) bool {
+// beginChecks spreads the first checks of matches that switch or fail over together.
+func (m *Meter) beginChecks(c *loop.Core) {
+	const steps = 256
+	early := checkEvery / 2 * time.Duration(c.Hash()%steps) / steps
+	m.due = time.Now().Add(checkEvery - early)
+}
+
+// Tick is called after each tick, with its record. It does not block: the game's code runs on a goroutine of its own.
+func (m *Meter) Tick(c *loop.Core, rec *journal.Record) Change {
+	if m.due.IsZero() {
+		return m.measure(c, rec)
+	}
+	if m.check == nil {
+		if m.outgrows(c.Usage().State) || !time.Now().Before(m.due) {
+			m.check = newCheck(m.def, c, math.MaxInt64)
+		}
+		return None
+	}
+	v, done := m.check.tick(c, rec)
+	if !done {
+		return None
+	}
+	outgrown := m.outgrows(len(m.check.state))
+	m.due, m.check = m.check.began.Add(checkEvery), nil
+	switch m.err = v.err; {
+	case m.err != nil:
+		return Failed
+	case outgrown:
+		return ToReplay
+	}
+	return None
+}
+
+// Err says why Tick has returned Failed.
+func (m *Meter) Err() error { return m.err }
+
+func (m *Meter) outgrows(state int) bool { return state+m.coming > maxState }
+
+// measure is Tick for a match that is replayed.
+func (m *Meter) measure(c *loop.Core, rec *journal.Record) Change {
 	used := c.Usage()
 	step := m.rule.Tick(used.Tick, used.State+m.coming)
 	switch {
 	case step == Sample && m.sampler == nil:
 		m.sampler = &sampler{base: bytes.Clone(c.Save())}
-		return false
+		return None
 	case step == Sample:
 		size, took := m.sampler.take(c)
 		if step = m.rule.Sampled(size, took, seatsTaken(c), c.Header().Seats); step == Load {
-			m.loaded = make(chan load, 1)
-			go tryLoad(m.def, c.Header(), m.sampler.base, m.rule.LoadLimit(), m.loaded) // ends with the game's Load
+			m.check = newCheck(m.def, c, m.rule.LoadLimit())
 		}
-	case step == Load && len(m.loaded) > 0:
-		l := <-m.loaded
-		step, m.loaded = m.rule.Loaded(l.took, l.exact), nil
+	case step == Load:
+		if v, done := m.check.tick(c, rec); done {
+			step, m.check = m.rule.Loaded(v.load, v.err == nil), nil
+		}
 	}
 	if step != Sample {
 		m.sampler = nil
 	}
-	return step == Switch
+	if step != Switch {
+		return None
+	}
+	m.beginChecks(c)
+	return ToDifferences
 }
 
 func seatsTaken(c *loop.Core) (taken int) {
@@ -85,29 +141,4 @@ func (s *sampler) take(c *loop.Core) (size int, took time.Duration) {
 	loop.StateHash(s.applied)
 	s.base = append(s.base[:0], state...)
 	return len(s.diff), time.Since(began)
-}
-
-// load is the outcome of tryLoad.
-type load struct {
-	took  time.Duration
-	exact bool // the loaded core saves the same bytes
-}
-
-// tryLoad does what a standby without a core does when it takes over, and sends one outcome.
-func tryLoad(def game.Def, head journal.Header, state []byte, limit time.Duration, outcome chan<- load) {
-	l := load{took: math.MaxInt64}
-	defer func() {
-		if recover() != nil { // in the game's code, which the match itself has not run
-			l.exact = false
-		}
-		outcome <- l
-	}()
-	for range loadAttempts {
-		saved, began := bytes.Clone(state), time.Now() // a game may keep and change what it loads
-		core, err := loop.Upgrade(def, head, saved)
-		l.took = min(l.took, time.Since(began))
-		if l.exact = err == nil && bytes.Equal(core.Save(), state); !l.exact || l.took <= limit || l.took > shortLoad {
-			return
-		}
-	}
 }

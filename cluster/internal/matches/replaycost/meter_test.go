@@ -1,7 +1,9 @@
 package replaycost
 
 import (
+	"cmp"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,15 +13,15 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// counter is a game of one byte.
+// counter is a game whose state is some bytes that do not change.
 type counter struct {
-	value byte
+	value []byte
 	load  func(*counter, []byte) error
 }
 
 func (*counter) Step(*game.Tick)        {}
 func (*counter) Rows(*game.Rows)        {}
-func (c *counter) Save(b []byte) []byte { return append(b, c.value) }
+func (c *counter) Save(b []byte) []byte { return append(b, c.value...) }
 func (c *counter) Load(b []byte) error  { return c.load(c, b) }
 
 func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
@@ -31,7 +33,7 @@ func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := NewMeter(def, core)
+		m := NewMeter(def, core, false)
 		step := Watch
 		for range 90 {
 			step = m.rule.Tick(ms, core.Usage().State+m.coming)
@@ -42,42 +44,51 @@ func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
 	}
 }
 
-func TestTryLoad(t *testing.T) {
-	taking := func(times ...time.Duration) func(*counter, []byte) error {
-		return func(c *counter, b []byte) error {
-			time.Sleep(times[0])
-			c.value, times = b[0], times[1:] // a further attempt panics
-			return nil
-		}
-	}
+func counterGame(load func(*counter, []byte) error) game.Def {
+	return game.Def{Name: "counter", Version: 1, Unattended: true,
+		New: func(game.Setup) (game.Match, error) { return &counter{load: load}, nil }}
+}
+
+func TestMeterAfterTheSwitch(t *testing.T) {
 	for name, c := range map[string]struct {
-		load  func(*counter, []byte) error
-		took  time.Duration
-		exact bool
+		size   int
+		err    error
+		want   Change
+		within time.Duration
 	}{
-		"fast":        {taking(ms), ms, true},
-		"interrupted": {taking(9*ms, ms), ms, true},
-		"slow":        {taking(9*ms, 5*ms, 7*ms), 5 * ms, true},
-		"very slow":   {taking(time.Second), time.Second, true},
-		"lossy":       {load: func(*counter, []byte) error { return nil }},
-		"failing":     {load: func(*counter, []byte) error { return errors.New("no") }},
-		"panicking":   {load: func(*counter, []byte) error { panic("no") }},
+		"small":                {1000, nil, None, 0},
+		"grown":                {maxState, nil, ToReplay, 300 * ms},
+		"does not load":        {1000, errors.New("no"), Failed, checkEvery},
+		"grown, does not load": {maxState, errors.New("no"), Failed, 300 * ms},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			def := game.Def{Name: "counter", Version: 1,
-				New: func(game.Setup) (game.Match, error) { return &counter{load: c.load}, nil }}
-			head := journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: 1, Hz: 30, Every: 1, Seats: 1}
-			core, err := loop.NewCore(def, head)
-			if err != nil {
-				t.Fatal(err)
+			var loads atomic.Int32
+			def := counterGame(func(m *counter, b []byte) error {
+				loads.Add(1)
+				m.value = b
+				if len(b) > 0 {
+					return c.err
+				}
+				return nil
+			})
+			o := newOwner(t, def)
+			m := NewMeter(def, o.Core, true)
+			play := func(length time.Duration) Change {
+				for began := time.Now(); time.Since(began) <= length; time.Sleep(100 * ms) {
+					if change := m.Tick(o.Core, o.step()); change != None {
+						return change
+					}
+				}
+				return None
 			}
-			state := core.Save()
-			state[len(state)-1] = 7
-			outcome := make(chan load, 1)
-			tryLoad(def, head, state, 2*ms, outcome)
-			if got := <-outcome; got.exact != c.exact || c.exact && got.took != c.took {
-				t.Errorf("%s: %+v", name, got)
+			if change := play(61 * time.Second); change != None || loads.Load() != 6 {
+				t.Errorf("%s: change %d after %d checks in a minute", name, change, loads.Load())
 			}
+			o.Look(func(_ uint32, world game.Match) { world.(*counter).value = make([]byte, c.size) })
+			if change := play(cmp.Or(c.within, time.Minute)); change != c.want || (m.Err() == nil) != (c.err == nil) {
+				t.Errorf("%s: change %d, error %v", name, change, m.Err())
+			}
+			synctest.Wait()
 		})
 	}
 }

@@ -1,5 +1,6 @@
 // Package replaycost decides when a match is cheaper to protect by state differences than by a replay of its ticks,
-// which runs the game logic a second time. Rule is the decision, and Meter takes the measurements for it.
+// which runs the game logic a second time. Rule is the decision, and Meter takes the measurements for it. After the
+// switch, a failover depends on the game's Save and Load, so the Meter keeps checking them on a copy of the match.
 //
 // The decision is not match state. It depends on the machine, and changes nothing that players or recordings get.
 package replaycost
@@ -21,7 +22,8 @@ const (
 	// Below heavyLogic, the differences count as if all seats were taken. Otherwise a game whose state is mostly that
 	// of its players would switch while the first of them waits for the others.
 	heavyLogic = 500 * time.Microsecond
-	// maxState bounds the state in bytes, also after it has kept growing for growthHorizon: there is no way back.
+	// maxState bounds the state in bytes, also after it has kept growing for growthHorizon. A match that outgrows
+	// it all the same returns to the replay for good.
 	maxState      = 256 << 10
 	growthHorizon = 5 * time.Minute
 	// maxLoadTicks bounds Def.New and Load, in ticks of its logic. A standby without a core runs them when it takes
@@ -149,8 +151,8 @@ func (r *Rule) Sampled(bytes int, took time.Duration, taken, seats int) Step {
 // LoadLimit returns the longest time with which Loaded leads to Switch.
 func (r *Rule) LoadLimit() time.Duration { return maxLoadTicks * r.logic }
 
-// Loaded takes the time that Def.New and Load took for the match's state, and whether they restored it exactly. If not,
-// the match keeps the replay for good, because a failover by differences would depend on them.
+// Loaded takes the time that Def.New and Load took for the match's state, and whether the copy passed its check. If
+// not, the match keeps the replay for good, because a failover by differences would depend on them.
 func (r *Rule) Loaded(took time.Duration, exact bool) Step {
 	switch {
 	case !exact:

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/simnet"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -55,6 +56,15 @@ func (w *World) Call(n *Node, method, path, key, body string) (status int, answe
 	b, _ := io.ReadAll(resp.Body)
 	_ = json.Unmarshal(b, &answer) // some answers are empty
 	return resp.StatusCode, answer
+}
+
+// Shown returns what a node's admin API says of a match: nothing if it cannot say.
+func (w *World) Shown(n *Node, match string) (m admin.Match) {
+	if status, answer := w.Call(n, "GET", "/v1/matches/"+match, "", ""); status == http.StatusOK {
+		b, _ := json.Marshal(answer) // it was decoded
+		_ = json.Unmarshal(b, &m)
+	}
+	return m
 }
 
 // Operate makes a request of the admin API that must get a status.

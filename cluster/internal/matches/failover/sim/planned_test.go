@@ -42,6 +42,7 @@ type plannedStep struct {
 	upgrade bool          // all nodes but the owner have a version of the game that the owner cannot load
 
 	switches bool // the step begins just before the match's expensive logic makes it switch to differences
+	returns  bool // it begins just before the state of such a match outgrows them
 }
 
 func moveTo(role int, name string, nodes int) plannedStep {
@@ -79,8 +80,10 @@ func plannedSteps() []plannedStep {
 	upgrade.done = func(r *stepRun, now *guard.Record) bool { return now.Standby == r.nodes[asWitness].ID }
 	switching := moveTo(asStandby, "handover during the switch to differences", 3)
 	switching.switches = true
+	returning := moveTo(asStandby, "handover during the return to re-execution", 3)
+	returning.switches, returning.returns = true, true
 	return []plannedStep{
-		birth, slowBirth, inexact, upgrade, slowStop, switching,
+		birth, slowBirth, inexact, upgrade, slowStop, switching, returning,
 		moveTo(asStandby, "handover", 3), moveTo(asWitness, "migration to the witness", 3),
 		moveTo(asSpare, "migration", 4),
 		stopOf(asOwner, 3), stopOf(asStandby, 3), stopOf(asWitness, 3),
@@ -96,6 +99,7 @@ type stepRun struct {
 	nodes     []*simtest.Node               // by role
 	onMessage atomic.Pointer[func()]        // is called before a node takes a message about the match
 	created   atomic.Pointer[chan struct{}] // hears of the next call of the game's New
+	mishaps   simtest.Mishaps
 }
 
 func prepareStep(w *simtest.World, step plannedStep) *stepRun {
@@ -108,6 +112,9 @@ func prepareStep(w *simtest.World, step plannedStep) *stepRun {
 		def := &c.Games[0]
 		if step.upgrade && w.Started > 1 {
 			def.Version, def.Loads, def.MinRollback = 2, []uint32{1}, 2
+		}
+		if step.switches {
+			r.mishaps.Apply(def)
 		}
 		create := def.New
 		def.New = func(s game.Setup) (game.Match, error) {
@@ -139,7 +146,12 @@ func prepareStep(w *simtest.World, step plannedStep) *stepRun {
 		r.nodes[role], r.nodes[i] = r.nodes[i], r.nodes[role]
 	}
 	if step.switches {
-		r.awaitSwitch()
+		r.awaitCheck()
+	}
+	if step.returns {
+		time.Sleep(time.Second)
+		r.mishaps.Grows.Store(r.comingTick())
+		r.awaitCheck()
 	}
 	return r
 }

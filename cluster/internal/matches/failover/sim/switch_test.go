@@ -32,14 +32,14 @@ func (r *stepRun) switched() (count uint64) {
 	return count
 }
 
-// awaitSwitch returns when the owner tries to load the match, which is the last measurement before a switch.
-func (r *stepRun) awaitSwitch() {
+// awaitCheck returns when the owner loads a copy of the match, which is the last step before a switch or a return.
+func (r *stepRun) awaitCheck() {
 	created := make(chan struct{}, 1)
 	r.created.Store(&created)
 	select {
 	case <-created:
 	case <-time.After(10 * time.Second):
-		r.T.Fatal("the match does not switch to differences")
+		r.T.Fatal("the owner does not check the match")
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
+	"github.com/overtime-server/overtime/cluster/replica"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -34,7 +35,7 @@ type writer struct {
 	// owned by the match's goroutine
 	encoder matchfile.Encoder
 	standby *standby          // nil while no tick is stored as a record
-	meter   *replaycost.Meter // of the standby's replay
+	meter   *replaycost.Meter // nil once the mode is final, or the match has failed a check
 	hz      uint32
 	buf     []byte // blocks that the stream has not been given
 	defers  bool   // the tick at hand is deferred
@@ -51,8 +52,10 @@ type writer struct {
 	events   []results.Event // that have not been spooled
 	timer    *time.Timer     // for the oldest waiting tick
 	armed    bool
-	behind   error // why the match is unprotected
-	reported bool  // the match has been given a protection
+	behind   error // why the disk does not protect the match
+	mode     replica.Mode
+	failure  error // see host.Protection.AfterCheck
+	reported bool  // the match has been given a protection with the present mode and failure
 	ended    bool
 }
 
@@ -143,54 +146,6 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	case sleeps:
 		admit := func() bool { return w.store.addSleeper(w.keeper, m) }
 		w.idle.Tick(w.store.cfg.Sleep, m, c, rec, settled && !behind, admit)
-	}
-}
-
-// replays passes a tick to the standby, and reports whether it may be stored as a record.
-func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
-	if rec != nil && w.standby == nil {
-		return false
-	}
-	_, inexact := w.store.inexact.Load(w.game)
-	switch {
-	case rec == nil && w.def.Exact && !inexact && !storage.TurnBased(c):
-		w.standby = newStandby(w.id, w.def, w.store.cfg.Failover.ReplicaStats())
-		w.meter = replaycost.NewMeter(w.def, c)
-		go w.verify(w.standby)
-	case rec != nil && inexact:
-		w.useDifferences()
-	case rec != nil && w.meter.Tick(c):
-		w.standby.stats.Switched.Add(1)
-		w.useDifferences()
-	}
-	return w.standby != nil && w.standby.follow(c, rec)
-}
-
-// useDifferences ends the replay, from the tick at hand on.
-func (w *writer) useDifferences() {
-	w.standby.stop()
-	w.standby, w.meter = nil, nil
-	w.defers = false // unverified ticks wait for this state
-}
-
-// verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.
-func (w *writer) verify(s *standby) {
-	err := s.run(w.done, func(tick uint32) {
-		w.mu.Lock()
-		w.verified = max(w.verified, tick)
-		awaited := w.cleared > w.released
-		w.mu.Unlock()
-		if awaited {
-			w.release()
-		}
-	})
-	if err == nil {
-		return
-	}
-	s.stats.Diverged.Add(1)
-	if _, known := w.store.inexact.LoadOrStore(w.game, true); !known {
-		w.store.cfg.Log.Warn("the game sets Def.Exact but is not deterministic: storing state differences instead",
-			"game", w.game, "match", w.id, "err", err)
 	}
 }
 
@@ -316,9 +271,11 @@ func (w *writer) protectLocked(m *host.Match, why error) {
 	}
 	w.reported = true
 	if why == nil {
-		m.SetProtection(host.Protection{Protected: true})
+		m.SetProtection(host.Protection{Protected: true, Mode: w.mode}.AfterCheck(w.failure))
 	} else {
-		m.SetProtection(host.Protection{Reason: "disk", Text: "the match is not being saved: " + why.Error()})
+		m.SetProtection(host.Protection{
+			Reason: "disk", Text: "the match is not being saved: " + why.Error(), Mode: w.mode,
+		})
 	}
 }
 

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -71,4 +72,92 @@ func TestSimDurableCrashInTheSwitch(t *testing.T) {
 	if len(moments) != 2 {
 		t.Errorf("crashes by whether the match had switched: %v", moments)
 	}
+}
+
+// bootSwitched starts a node with a match that has switched to differences.
+func bootSwitched(w *simtest.DiskWorld, mishaps *simtest.Mishaps) (n *simtest.Node, match string) {
+	w.Exact = true
+	w.Conditions.Load, w.Conditions.Churn = max(0.3, w.Conditions.Load), false
+	w.Adjust = func(c *cluster.Config) { mishaps.Apply(&c.Games[0]) }
+	n = w.Boot("")
+	match = w.Create(n, 2).ID
+	time.Sleep(8 * time.Second)
+	if m := w.Shown(n, match); m.Replication != "differences" || !m.Protected {
+		w.Fail("before the mishap: %+v", m)
+	}
+	return n, match
+}
+
+// A crash at any moment of the way back takes nothing back: during the check, the load and the first replays.
+func TestSimDurableCrashInTheReturn(t *testing.T) {
+	const perTick, ticks = 3, 8
+	moments := map[bool]int{} // by whether the file had records
+	for i := range ticks * perTick {
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			simtest.Share(t, 1, 10, func(world *simtest.World) {
+				w := &simtest.DiskWorld{World: world, Single: true}
+				var mishaps simtest.Mishaps
+				n, match := bootSwitched(w, &mishaps)
+				mishaps.Grows.Store(n.TickOf(match) + 3)
+				time.Sleep(w.Conditions.Tick() * time.Duration(2*perTick+i) / perTick)
+				data := w.Crash(n)[0]
+				content, _ := os.ReadFile(simtest.MatchFile(data, match))
+				f, err := matchfile.Decode(content)
+				if err != nil {
+					w.T.Fatal(err)
+				}
+				moments[len(f.Records) > 0]++
+
+				n = w.Boot(data)
+				time.Sleep(8 * time.Second)
+				if m := w.Shown(n, match); m.Replication != "reexecution" || w.Log.Has("deterministic") {
+					w.Fail("%+v; the log blames the game: %t", m, w.Log.Has("deterministic"))
+				}
+				w.CheckAllPlay()
+				w.CheckHistories()
+			})
+		})
+	}
+	if len(moments) != 2 {
+		t.Errorf("crashes by whether the file had records: %v", moments)
+	}
+}
+
+func TestSimDurableReturnIsForGood(t *testing.T) {
+	simtest.Seeds(t, 2, func(world *simtest.World) {
+		w := &simtest.DiskWorld{World: world, Single: true}
+		var mishaps simtest.Mishaps
+		n, match := bootSwitched(w, &mishaps)
+		tick := n.TickOf(match)
+		mishaps.Grows.Store(tick + 5)
+		mishaps.Shrinks.Store(tick + 20)
+		time.Sleep(20 * time.Second)
+		m, stats := w.Shown(n, match), n.Failover.ReplicaStats()
+		if m.Replication != "reexecution" || !m.Protected || stats.Switched.Load() != 1 || stats.Returned.Load() != 1 {
+			w.Fail("%+v after %d switches", m, stats.Switched.Load())
+		}
+		w.CheckAllPlay()
+		w.CheckHistories()
+	})
+}
+
+func TestSimDurableFailedCheckIsReported(t *testing.T) {
+	simtest.Seeds(t, 2, func(world *simtest.World) {
+		w := &simtest.DiskWorld{World: world, Single: true}
+		var mishaps simtest.Mishaps
+		n, match := bootSwitched(w, &mishaps)
+		mishaps.Spoils.Store(n.TickOf(match) + 5)
+		time.Sleep(12 * time.Second)
+		if m := w.Shown(n, match); m.Protected || !strings.Contains(m.Unprotected, "Save and Load") ||
+			!w.Log.Has("Save and Load") {
+			w.Fail("%+v", m)
+		}
+		mishaps.Spoils.Store(0)
+		next := w.Create(n, 1).ID
+		time.Sleep(12 * time.Second)
+		if m := w.Shown(n, next); m.Replication != "reexecution" || !m.Protected {
+			w.Fail("the next match: %+v", m)
+		}
+		w.CheckAllPlay()
+	})
 }

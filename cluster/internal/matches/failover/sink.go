@@ -1,0 +1,110 @@
+package failover
+
+import (
+	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
+	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// journalSink is the replica of a match that this node owns: the journal goes out before the guard hears of the tick.
+type journalSink struct {
+	group  *group
+	ready  chan struct{}   // closed when source is set, which takes the header of a match that has started
+	source *replica.Source // nil: the match did not start
+	def    game.Def
+
+	// owned by the match's goroutine
+	deferred bool              // the source holds ticks back
+	meter    *replaycost.Meter // nil before the first tick
+	settled  bool              // the mode is final, or the match has failed a check, so the meter is done
+}
+
+var (
+	_ loop.DeferringReplica = (*journalSink)(nil)
+	_ loop.StateReplica     = (*journalSink)(nil)
+)
+
+// Record implements loop.Replica.
+func (r *journalSink) Record(rec *journal.Record) {
+	if <-r.ready; r.source != nil {
+		r.source.Record(rec)
+		r.deferred = false
+		r.group.log(rec.Tick)
+	}
+}
+
+// Defer implements loop.DeferringReplica. The guard hears of the tick when it is sent.
+func (r *journalSink) Defer(rec *journal.Record) {
+	if <-r.ready; r.source != nil {
+		r.source.Defer(rec)
+		r.deferred = true
+	}
+}
+
+// State implements loop.StateReplica. It changes between records and state differences as the meter says.
+func (r *journalSink) State(c *loop.Core, rec *journal.Record) {
+	if rec == nil || r.source == nil || r.settled { // with a record, Record or Defer has waited for the source
+		return
+	}
+	mode := r.source.Mode()
+	if mode == replica.Returned || mode == replica.Forced {
+		r.settled, r.meter = true, nil
+		return
+	}
+	if r.meter == nil {
+		r.meter = replaycost.NewMeter(r.def, c, mode == replica.Switched)
+	}
+	g := r.group
+	switch r.meter.Tick(c, rec) {
+	case replaycost.ToDifferences:
+		if g.f.host.FailedChecks()[r.def.Name] != nil {
+			r.settled, r.meter = true, nil
+			return
+		}
+		r.source.UseDifferences()
+		g.inbox.put(event{kind: eventModeChanged})
+	case replaycost.ToReplay:
+		r.source.UseRecords()
+		g.inbox.put(event{kind: eventModeChanged})
+	case replaycost.Failed:
+		g.f.host.FailCheck(r.def.Name, g.match, r.meter.Err())
+		g.inbox.put(event{kind: eventCheckFailed, err: r.meter.Err()})
+		r.settled, r.meter = true, nil
+	}
+}
+
+// Checkpoint implements loop.Replica.
+func (r *journalSink) Checkpoint(tick uint32, state []byte) {
+	r.CheckpointState(tick, loop.StateOf(state))
+}
+
+// CheckpointState implements loop.LazyReplica.
+func (r *journalSink) CheckpointState(tick uint32, state *loop.State) {
+	if <-r.ready; r.source != nil {
+		r.source.CheckpointState(tick, state)
+		if r.deferred {
+			r.deferred = false
+			r.group.log(tick)
+		}
+	}
+}
+
+// begin completes a journalSink.
+func (r *journalSink) begin(s *replica.Source) {
+	r.source = s
+	close(r.ready)
+}
+
+// noteMode tells the receivers and the API how the match is replicated by now.
+func (g *group) noteMode() {
+	if g.source == nil {
+		return
+	}
+	if mode := g.source.Mode(); mode != g.mode {
+		g.mode = mode
+		g.source.Introduce(g.encodeOrigin())
+		g.show()
+	}
+}

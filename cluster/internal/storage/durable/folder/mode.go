@@ -1,0 +1,99 @@
+package folder
+
+import (
+	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
+	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
+	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// replays passes a tick to the standby, and reports whether it may be stored as a record. Like all of this file but
+// verify, it belongs to the match's goroutine.
+func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
+	switch {
+	case rec == nil && w.def.Exact && !w.diverges() && !storage.TurnBased(c):
+		w.meter = replaycost.NewMeter(w.def, c, false)
+		w.useRecords(replica.Replayed)
+	case rec == nil:
+		w.show(replica.Forced, nil)
+	case w.standby != nil && w.diverges():
+		w.meter = nil
+		w.useDifferences(replica.Forced)
+	case w.meter != nil:
+		w.measure(c, rec)
+	}
+	return w.standby != nil && w.standby.follow(c, rec)
+}
+
+// diverges reports whether the replay of any match of the game has led to another state.
+func (w *writer) diverges() bool {
+	_, found := w.store.inexact.Load(w.game)
+	return found
+}
+
+// measure changes between records and state differences as the meter says.
+func (w *writer) measure(c *loop.Core, rec *journal.Record) {
+	host, stats := w.store.cfg.Host, w.store.cfg.Failover.ReplicaStats
+	switch w.meter.Tick(c, rec) {
+	case replaycost.ToDifferences:
+		if host.FailedChecks()[w.game] != nil {
+			w.meter = nil
+			return
+		}
+		stats().Switched.Add(1)
+		w.useDifferences(replica.Switched)
+	case replaycost.ToReplay:
+		w.meter = nil
+		stats().Returned.Add(1)
+		w.useRecords(replica.Returned)
+	case replaycost.Failed:
+		host.FailCheck(w.game, w.id, w.meter.Err())
+		w.show(replica.Switched, w.meter.Err())
+		w.meter = nil
+	}
+}
+
+// useRecords begins a replay. Ticks are stored as differences until it has loaded the state after the tick at hand.
+func (w *writer) useRecords(mode replica.Mode) {
+	w.standby = newStandby(w.id, w.def, w.store.cfg.Failover.ReplicaStats())
+	go w.verify(w.standby)
+	w.show(mode, nil)
+}
+
+// useDifferences ends the replay, from the tick at hand on.
+func (w *writer) useDifferences(mode replica.Mode) {
+	w.standby.stop()
+	w.standby = nil
+	w.defers = false // unverified ticks wait for this state
+	w.show(mode, nil)
+}
+
+// show has the next release tell the API how the match is protected.
+func (w *writer) show(mode replica.Mode, failure error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.mode, w.failure = mode, failure
+	w.reported = false
+}
+
+// verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.
+func (w *writer) verify(s *standby) {
+	err := s.run(w.done, func(tick uint32) {
+		w.mu.Lock()
+		w.verified = max(w.verified, tick)
+		awaited := w.cleared > w.released
+		w.mu.Unlock()
+		if awaited {
+			w.release()
+		}
+	})
+	if err == nil {
+		return
+	}
+	s.stats.Diverged.Add(1)
+	if _, known := w.store.inexact.LoadOrStore(w.game, true); !known {
+		w.store.cfg.Log.Warn("the game sets Def.Exact but is not deterministic: storing state differences instead",
+			"game", w.game, "match", w.id, "err", err)
+	}
+}

@@ -1,0 +1,72 @@
+package replica
+
+// Mode says whether ticks go to the receivers as records or as state differences, and why. It is sent between nodes.
+type Mode string
+
+// The modes. A match goes from Replayed to Switched and on to Returned, and from the first or the last to Forced.
+const (
+	Replayed Mode = ""         // records
+	Switched Mode = "switched" // differences, because a replay costs too much
+	Returned Mode = "returned" // records for good, because the state has outgrown differences
+	Forced   Mode = "forced"   // differences for good: the game is not exact, or a receiver cannot replay it
+)
+
+// Differs reports whether ticks go as state differences.
+func (m Mode) Differs() bool { return m == Switched || m == Forced }
+
+// Mode returns how the match is replicated, from the next checkpoint on at the latest.
+func (s *Source) Mode() Mode {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.mode
+}
+
+// Inexact reports whether the match is carried as state differences.
+func (s *Source) Inexact() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.inexact
+}
+
+// UseDifferences changes from Replayed to Switched, and does nothing in another mode. Unlike after a divergence,
+// receivers keep their state: the records lead to the next checkpoint, where the differences begin.
+func (s *Source) UseDifferences() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.mode == Replayed {
+		s.mode, s.inexact = Switched, true
+		s.cfg.Stats.Switched.Add(1)
+		s.ask()
+	}
+}
+
+// UseRecords changes from Switched to Returned, and does nothing in another mode. The differences lead to the next
+// checkpoint, where the records begin. A receiver loads the state that it holds when the first of them comes.
+func (s *Source) UseRecords() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.mode == Switched {
+		s.mode = Returned
+		s.cfg.Stats.Returned.Add(1)
+		s.ask()
+	}
+}
+
+// force changes to differences for a receiver that cannot follow records, and reports whether that is a change.
+func (s *Source) force() bool {
+	if s.inexact {
+		return false
+	}
+	s.mode, s.inexact = Forced, true
+	return true
+}
+
+// ResumeMode says in which mode the last owner said that the match was, for an owner that takes it over. Differences
+// for which it has given no reason end, so that they are decided on again: it has died too early, or is of v0.8.0.
+func (h *Handover) ResumeMode(last Mode) {
+	h.mode = Replayed
+	if last == Returned || last.Differs() && h.Inexact {
+		h.mode = last
+	}
+	h.Inexact = h.mode.Differs()
+}

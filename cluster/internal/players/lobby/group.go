@@ -32,7 +32,7 @@ func (l *line) lead(w *waiter) {
 	}
 }
 
-// useLead keeps a player who was served from leading again by the same place in their group.
+// useLead keeps a player who was served from leading again as the same member of their group.
 func (l *line) useLead(w *waiter) {
 	if !w.Joins {
 		return

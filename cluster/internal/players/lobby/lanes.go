@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Need is what somebody wants room for.
+// Need is what somebody wants capacity for.
 type Need struct {
 	Kind    string   `json:"kind"`            // equal for those who would be refused alike; it has a space
 	Regions []string `json:"regions"`         // the preferred one first; only "" in a cluster without regions
@@ -69,21 +69,21 @@ type Access struct {
 // None reports whether there is no such region.
 func (a Access) None() bool { return len(a.Create)+len(a.Fill) == 0 }
 
-// Outcome is the result of an attempt to get room. Nodes exchange these values.
+// Outcome is the result of an attempt to get capacity. Nodes exchange these values.
 type Outcome string
 
 // The outcomes.
 const (
 	Served    Outcome = "served"
-	Full      Outcome = "full"      // there is no room for a new match
-	NoSeats   Outcome = "no_seats"  // it is seats that are short, so players who fill free ones would take that room
-	Limited   Outcome = "limited"   // there is no room for this Need.Kind, which says nothing about others
+	Full      Outcome = "full"      // there is no capacity for a new match
+	NoSeats   Outcome = "no_seats"  // seats are short, so players who fill free ones would take that capacity
+	Limited   Outcome = "limited"   // there is no capacity for this Need.Kind, which says nothing about others
 	Unwelcome Outcome = "unwelcome" // Full, but there are free seats for other players
 	NotFound  Outcome = "missing"   // the player has no open request, as between two polls
 	Gone      Outcome = "gone"      // they have hung up, or have failed for a reason of their own
 )
 
-// Refused reports whether room was lacking.
+// Refused reports whether capacity was lacking.
 func (o Outcome) Refused() bool { return o == Full || o == NoSeats || o == Limited || o == Unwelcome }
 
 // Closed is a set of lanes in which somebody waits, so that nobody who has come later may use them. Each region has a

@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// The line has all who wait for room, by their time of arrival: tickets for which a match has been found, and players
-// who ask for a seat, a room or a named match. It is not replicated. A new leader gets the times of tickets from the
-// State, and those of players from their requests.
+// The line has all who wait for capacity, by their time of arrival: tickets for which a match has been found, and
+// players who ask for a seat, a room or a named match. It is not replicated. A new leader gets the times of tickets
+// from the State, and those of players from their requests.
 
 const (
 	// ReportEvery is how often a node reports a player whose request is open.
 	ReportEvery = 3 * time.Second
-	// PlaceLife is how long a player's proof of their time of arrival is valid at least.
-	PlaceLife = 30 * time.Minute
+	// PositionLife is how long a player's proof of their time of arrival is valid at least.
+	PositionLife = 30 * time.Minute
 
 	forgetAfter = 2 * time.Minute // of absence, for a player or a parked ticket
 
@@ -25,7 +25,7 @@ const (
 	restartIn  = 10 * time.Second // likewise after a restart, when they pause between their retries
 	maxPassing = 10               // players served from behind, as into free seats, at which the pace does not apply
 	maxHalt    = 10               // a shown position is corrected if the true one is this much beyond its double
-	maxLine    = 500_000          // entries from which further players get no place
+	maxLine    = 500_000          // entries from which further players get no position
 )
 
 // Waiter is a node's report of a player who waits without a ticket.
@@ -34,7 +34,7 @@ type Waiter struct {
 	Player string `json:"player"`
 	Since  int64  `json:"since,omitempty"` // of a Spot that they have been given
 
-	Aliases []string `json:"aliases,omitempty"` // other ids, under which they may have a place from before a sign-in
+	Aliases []string `json:"aliases,omitempty"` // other ids, under which they may have a position from before a sign-in
 
 	// Quiet is how much later than usual the next report may come.
 	Quiet time.Duration `json:"quiet,omitempty"`
@@ -43,7 +43,7 @@ type Waiter struct {
 	Outcome Outcome `json:"outcome,omitempty"`
 }
 
-// Spot is a place in the line.
+// Spot is a position in the line.
 type Spot struct {
 	Since    int64         `json:"since"` // time of arrival, in Unix nanoseconds
 	Waited   time.Duration `json:"waited"`
@@ -99,7 +99,7 @@ type waiter struct {
 
 	// Of a ticket:
 	ticket   *Ticket
-	room     *Proposal // the last one for which room was reserved
+	reserved *Proposal // the last one for which capacity was reserved
 	reached  time.Time // when Regions was set
 	searched time.Time // when it last had no match in the open regions
 	failed   time.Time // when its match was last refused in spite of a reservation
@@ -117,7 +117,7 @@ type line struct {
 	wanted   map[want]bool // by any entry, since the last count
 	players  map[string]*waiter
 	tickets  map[string]*waiter
-	used     usedPlaces
+	used     usedPositions
 	led      recent[bool]  // the rooms whose party has had its lead
 	joined   recent[group] // by Need.Kind
 	added    uint64
@@ -128,7 +128,7 @@ type line struct {
 	apart   map[string]bool   // regions that have a Pass of their own
 	opens   time.Time         // nobody is served before
 	awaited time.Time         // when a turn last came to somebody who rests
-	stuck   map[string]period // in which a kind has had no room in a region
+	stuck   map[string]period // in which a kind has had no capacity in a region
 	passed  time.Time         // when a party last got a match past the head; see stallFor
 	seated  map[string]int    // see SetSeated
 	inRooms map[string]int    // players who wait in the room of their party, by preferred region
@@ -233,7 +233,7 @@ func (l *line) depart(w *waiter, served bool) {
 	w.counted = false
 }
 
-// serve uses up a player's place.
+// serve uses up a player's position.
 func (l *line) serve(now time.Time, w *waiter) {
 	if !w.removed {
 		l.depart(w, true)
@@ -304,12 +304,12 @@ func (m *Matcher) Inherit(now time.Time, last LineStatus, restarted bool) {
 	}
 }
 
-// Wait takes a node's report, and returns the player's one place. It is nil if they have stopped waiting, the place
-// that they name has been used, or the line is full.
+// Wait takes a node's report, and returns the player's one position. It is nil if they have stopped waiting, the
+// position that they name has been used, or the line is full.
 func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 	l := &m.line
 	w := l.players[in.Player]
-	var used usedPlace
+	var used usedPosition
 	if w == nil || w.since != in.Since {
 		used = l.used.of(in.Player)
 	}
@@ -319,7 +319,7 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 	case in.Outcome == Served && w != nil && w.since <= in.Since:
 		l.serve(now, w)
 		return nil
-	case in.Outcome == Served && w == nil && in.Since != 0: // they have come back to free room
+	case in.Outcome == Served && w == nil && in.Since != 0: // they have come back to free capacity
 		l.used.use(now, in.Player, in.Since)
 		return nil
 	case in.Outcome == Gone && w != nil && w.node == node:
@@ -364,10 +364,10 @@ func (m *Matcher) Wait(now time.Time, node string, in Waiter) *Spot {
 	return s
 }
 
-// present reports whether an entry would use room now.
+// present reports whether an entry would use capacity now.
 func (m *Matcher) present(now time.Time, w *waiter) bool {
 	if w.ticket != nil {
-		return !w.removed && !m.Absent(w.ticket.ID) && !m.hasRoom(w)
+		return !w.removed && !m.Absent(w.ticket.ID) && !m.hasCapacity(w)
 	}
 	return !w.removed && !w.gone && now.Sub(w.seen) < presentFor
 }
@@ -398,7 +398,7 @@ func (m *Matcher) Recount(now time.Time) {
 			l.tally(now, w)
 			continue
 		}
-		if !m.hasRoom(w) { // else it departs when it is assigned, or waits on
+		if !m.hasCapacity(w) { // else it departs when it is assigned, or waits on
 			l.depart(w, false)
 		}
 		w.estimate = 0
@@ -417,5 +417,5 @@ func (m *Matcher) LineStatus() LineStatus {
 	return LineStatus{maps.Clone(m.line.closed), maps.Clone(m.line.waiting)}
 }
 
-// Access returns where a newcomer may look for room.
+// Access returns where a newcomer may look for capacity.
 func (m *Matcher) Access(n Need) Access { return m.line.closed.Access(n) }

@@ -36,6 +36,9 @@ func (l *lab) pass(outcomes ...Outcome) string {
 				m.Park(l.clock, x, outcome)
 			}
 			m.EndTurn(l.clock, p, turn, outcome)
+			if err := m.CheckLine(l.clock); err != nil {
+				l.t.Error(err)
+			}
 			names = append(names, name)
 		}
 	}

@@ -48,7 +48,7 @@ type Matcher struct {
 
 	line        line
 	began       time.Time            // see Inherit
-	reserved    map[string]*Proposal // that have a Room
+	reserved    map[string]*Proposal // that have Capacity
 	timeoutFrom map[string]time.Time // of tickets that have, or may have, waited for room
 }
 
@@ -124,7 +124,7 @@ func (m *Matcher) Observe(t *Ticket) {
 		x.take(t)
 	}
 	if t.State != Cancelled {
-		m.usePlace(t.ID)
+		m.usePosition(t.ID)
 	}
 	m.forget(q, t.ID)
 }
@@ -135,7 +135,7 @@ func (m *Matcher) expire(q *queue, id, reason string) {
 		reason = t.Reason
 	}
 	m.expired = append(m.expired, Expiry{Ticket: id, Seq: m.tickets[id].Seq, Reason: reason})
-	m.usePlace(id)
+	m.usePosition(id)
 	m.forget(q, id)
 }
 
@@ -245,7 +245,7 @@ type Proposal struct {
 	Assign Assign // without Match and URL, until the caller has them
 	Held   []*Ticket
 
-	Room Room // see Matcher.Reserved
+	Capacity Capacity // see Matcher.Reserved
 
 	sources map[string]string // by ticket, for those that have one; see Matcher.Attend
 	asked   map[string]bool   // players who have to accept it

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// An estimate is the time that a region needs to serve those ahead who will not give up first. Room often comes in
+// An estimate is the time that a region needs to serve those ahead who will not give up first. Capacity often comes in
 // waves, since matches that start together end together. So a rate is used only for waits that are short beside the
 // period in which it was measured, and long beside the waves.
 

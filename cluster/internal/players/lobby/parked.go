@@ -7,8 +7,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
-// A ticket whose match has no room is parked in the line, by itself. Its match is formed anew when its turn comes: by
-// then, many of the first opponents have left, and their replacements must not come from the end of the line.
+// A ticket whose match has no capacity is parked in the line, by itself. Its match is formed anew when its turn comes:
+// by then, many of the first opponents have left, and their replacements must not come from the end of the line.
 
 const (
 	widenEvery  = 2 * time.Second // between updates of a parked ticket's regions
@@ -16,7 +16,7 @@ const (
 	maxSearches = 32              // of that sort in one pass
 
 	// partyLead puts a party before those who have no seat yet. It has waited for its room, which it holds until it
-	// gets a match. Behind them, it would see all room go to further parties' rooms. A room has that lead once.
+	// gets a match. Behind them, it would see all capacity go to further parties' rooms. A room has that lead once.
 	partyLead = 24 * time.Hour
 
 	// inheritFor is the least time that a ticket has left under a new leader, which does not know who was parked.
@@ -24,8 +24,8 @@ const (
 	inheritFor = 20 * time.Second
 )
 
-// Room is what a node has reserved for the match of a proposal.
-type Room struct{ Node, Match string }
+// Capacity is what a node has reserved for the match of a proposal.
+type Capacity struct{ Node, Match string }
 
 // RegionsFor returns the regions that all tickets of a proposal accept by now, the best first. It is nil if they have
 // named none, or the cluster has only one.
@@ -51,7 +51,7 @@ func (m *Matcher) orAnywhere(regions []string) []string {
 	return regions
 }
 
-// Park dissolves a proposal whose match has no room, and puts its tickets into the line. why is "" if no node was
+// Park dissolves a proposal whose match has no capacity, and puts its tickets into the line. why is "" if no node was
 // asked, because others wait, or if none has refused.
 func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 	if !m.Holds(p) {
@@ -65,14 +65,14 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: m.arrivalOf(t)}
 			l.tickets[t.ID] = w
 			l.add(now, w)
-			m.notePlace(t)
+			m.notePosition(t)
 			m.queues[t.Queue].Park(t.ID, true)
 			m.queues[t.Queue].parked++
 			if why != "" {
 				l.merge(w.Regions[0], lanesOf(need, why))
 			}
 		}
-		if p.Room != (Room{}) && why != "" {
+		if p.Capacity != (Capacity{}) && why != "" {
 			w.failed = now
 		}
 	}
@@ -146,18 +146,19 @@ func (m *Matcher) proposeFor(now time.Time, pass *Pass, w *waiter, regions []str
 	return nil
 }
 
-// Reserved notes the room of a proposal. Unless TakeRoom comes first, SpareRooms returns it when that is dissolved.
-func (m *Matcher) Reserved(p *Proposal, room Room) {
-	p.Room, m.reserved[p.ID] = room, p
+// Reserved notes the capacity of a proposal. Unless TakeCapacity comes first, SpareCapacity returns it when that is
+// dissolved.
+func (m *Matcher) Reserved(p *Proposal, c Capacity) {
+	p.Capacity, m.reserved[p.ID] = c, p
 	for _, id := range p.Tickets {
 		if w := m.line.tickets[id]; w != nil {
-			w.room = p
+			w.reserved = p
 		}
 	}
 }
 
-// TakeRoom reports whether a proposal still holds its tickets. If so, the caller must use or release its room.
-func (m *Matcher) TakeRoom(p *Proposal) bool {
+// TakeCapacity reports whether a proposal still holds its tickets. If so, the caller must use or release its capacity.
+func (m *Matcher) TakeCapacity(p *Proposal) bool {
 	held := m.Holds(p)
 	if held {
 		delete(m.reserved, p.ID)
@@ -165,28 +166,28 @@ func (m *Matcher) TakeRoom(p *Proposal) bool {
 	return held
 }
 
-// SpareRooms returns the rooms of proposals that have been dissolved, each once.
-func (m *Matcher) SpareRooms() (list []Room) {
+// SpareCapacity returns that of proposals that have been dissolved, each once.
+func (m *Matcher) SpareCapacity() (list []Capacity) {
 	for id, p := range m.reserved {
 		if !m.Holds(p) {
-			list = append(list, p.Room)
+			list = append(list, p.Capacity)
 			delete(m.reserved, id)
 		}
 	}
 	return list
 }
 
-func (m *Matcher) hasRoom(w *waiter) bool { return w.room != nil && m.Holds(w.room) }
+func (m *Matcher) hasCapacity(w *waiter) bool { return w.reserved != nil && m.Holds(w.reserved) }
 
-// Spot returns the place of a ticket that waits for room, or nil.
+// Spot returns the position of a ticket that waits for capacity, or nil.
 func (m *Matcher) Spot(now time.Time, id string) *Spot {
-	if w := m.line.tickets[id]; w != nil && !m.hasRoom(w) && m.checkOf(id) == nil {
+	if w := m.line.tickets[id]; w != nil && !m.hasCapacity(w) && m.checkOf(id) == nil {
 		return m.line.spot(now, w)
 	}
 	return nil
 }
 
-// FullText tells a player that a region, or for "" the cluster, has no room.
+// FullText tells a player that a region, or for "" the cluster, has no capacity.
 func FullText(region string) string {
 	if region == "" {
 		return "the servers are full"

@@ -8,12 +8,13 @@ import (
 )
 
 const (
-	// sameTime is how much later than another an entry may have come, and still get room first. So turns can run in
+	// sameTime is how much later than another an entry may have come, and still get capacity first. So turns can run in
 	// parallel, and need not wait for a player's next poll.
 	sameTime = 2 * time.Second
 	// missFor is how long the line waits for a player whose turn has found no request.
 	missFor = 3 * time.Second
-	// blockFor is how long one kind of match keeps all others from the room that becomes free. It may never get enough.
+	// blockFor is how long one kind of match keeps all others from the capacity that becomes free. It may never get
+	// enough.
 	blockFor = 10 * time.Minute
 
 	// drainAfter is how long a new match waits before a running one is no longer refilled. Some never end otherwise.
@@ -36,8 +37,8 @@ func (p period) length() time.Duration { return p.last.Sub(p.first) }
 
 func (p period) until(now time.Time) period { return period{cmp.Or(p.first, now), now} }
 
-// A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so room
-// that becomes free adds up for a large match, and a full region costs one attempt.
+// A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so
+// capacity that becomes free adds up for a large match, and a full region costs one attempt.
 type Pass struct {
 	rest []*waiter
 	closures
@@ -81,7 +82,7 @@ func (m *Matcher) Split(p *Pass, turn Turn) *Pass {
 // Rejoin ends a pass of Split.
 func (m *Matcher) Rejoin(p *Pass) { delete(m.line.apart, p.only) }
 
-// A Turn lets a player, or the tickets of a proposal, look for room.
+// A Turn lets a player, or the tickets of a proposal, look for capacity.
 type Turn struct {
 	Access
 	Proposal     *Proposal // nil for a player
@@ -106,8 +107,9 @@ func (m *Matcher) BeginPass(now time.Time) *Pass {
 	return &Pass{rest: l.order, closures: newClosures(), without: maps.Clone(l.apart)}
 }
 
-// NextTurns returns turns that may run in parallel: one at first, and more while there is room. Each needs an EndTurn
-// before the next call. Once it returns none, the pass is complete, and the lanes in which nobody waits are open again.
+// NextTurns returns turns that may run in parallel: one at first, and more while there is capacity. Each needs an
+// EndTurn before the next call. Once it returns none, the pass is complete, and the lanes in which nobody waits are
+// open again.
 func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 	if m.line.regathering(now) { // the pass stays incomplete
 		return nil
@@ -214,7 +216,7 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 		delete(l.stuck, lane(w.Kind, w.Regions[0]))
 	}
 	switch {
-	case w.ticket != nil: // it keeps its place until it is assigned
+	case w.ticket != nil: // it keeps its position until it is assigned
 	case outcome == Served:
 		l.serve(now, w)
 	case outcome == NotFound && w.rests && m.present(now, w):
@@ -229,7 +231,7 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 }
 
 // miss notes a turn that has found no request, and reports whether the line still waits for the player. A wait that was
-// cut short, because somebody ahead has taken the room, begins again.
+// cut short, because somebody ahead has taken the capacity, begins again.
 func (w *waiter) miss(now time.Time) bool {
 	if w.missed.length() <= missFor && now.Sub(w.missed.last) > missFor {
 		w.missed = period{}

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// A ticket that players poll may be lost with its node, or abandoned. Their proof of a place in line gives the next
-// ticket that time of arrival, in the line only. The place is used up when a ticket ends, unless it is cancelled.
+// A ticket that players poll may be lost with its node, or abandoned. Their proof of a position in line gives the next
+// ticket that time of arrival, in the line only. The position is used up when a ticket ends, unless it is cancelled.
 
 // Proof is a time of arrival that a player of a waiting ticket has proved, in Unix nanoseconds.
 type Proof struct {
 	Ticket string `json:"ticket"`
-	Player string `json:"player"` // the id that has the place
+	Player string `json:"player"` // the id that has the position
 	Since  int64  `json:"since"`
 }
 
@@ -27,7 +27,7 @@ func (m *Matcher) Arrived(id string) int64 {
 	return 0
 }
 
-// Prove moves a ticket up to a place that is not used up, and returns Arrived.
+// Prove moves a ticket up to a position that is not used up, and returns Arrived.
 func (m *Matcher) Prove(p Proof) int64 {
 	a := m.attendance[p.Ticket]
 	if a != nil && p.Since < m.Arrived(p.Ticket) && !m.line.used.of(p.Player).voids(p.Since) {
@@ -40,15 +40,15 @@ func (m *Matcher) Prove(p Proof) int64 {
 	return m.Arrived(p.Ticket)
 }
 
-// notePlace notes that the players of a ticket may have proofs of its place from now on.
-func (m *Matcher) notePlace(t *Ticket) {
+// notePosition notes that the players of a ticket may have proofs of its position from now on.
+func (m *Matcher) notePosition(t *Ticket) {
 	if a := m.attendance[t.ID]; a != nil {
 		a.arrived = cmp.Or(a.arrived, t.Since)
 	}
 }
 
-// usePlace voids the proofs of a ticket's place, if it has had one.
-func (m *Matcher) usePlace(id string) {
+// usePosition voids the proofs of a ticket's position, if it has had one.
+func (m *Matcher) usePosition(id string) {
 	a, t := m.attendance[id], m.tickets[id]
 	if a == nil || a.arrived == 0 {
 		return
@@ -62,7 +62,7 @@ func (m *Matcher) usePlace(id string) {
 	}
 }
 
-// withdrawProof moves a ticket back if the place that it has proved has been used in another way since.
+// withdrawProof moves a ticket back if the position that it has proved has been used in another way since.
 func (m *Matcher) withdrawProof(w *waiter) {
 	if w.ticket == nil {
 		return

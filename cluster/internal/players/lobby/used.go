@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// A place is used up when its player gets a seat. The leader remembers that for as long as a proof of the place may be
-// valid, and gives the place back once if the seat turns out to be worthless.
+// A position is used up when its player gets a seat. The leader remembers that for as long as a proof of the position
+// may be valid, and gives the position back once if the seat turns out to be worthless.
 
 // usedFor is the least time for which it does so. Nodes round the expiry of a proof up.
-const usedFor = PlaceLife * 3 / 2
+const usedFor = PositionLife * 3 / 2
 
-// usedPlace is the last place that a player has used.
-type usedPlace struct {
+// usedPosition is the last position that a player has used.
+type usedPosition struct {
 	since, at int64  // the times of arrival and of use, in Unix nanoseconds
 	match     string // of the seat, once that is reported
 	returned  bool   // it has been given back
@@ -20,33 +20,35 @@ type usedPlace struct {
 }
 
 // voids reports whether the proof of a time of arrival is used up.
-func (u usedPlace) voids(since int64) bool { return since < u.at && (!u.returned || since < u.since) }
-
-// usedPlaces are by PlayerKey, so that no id of a deleted player stays behind.
-type usedPlaces struct {
-	places recent[usedPlace]
-	aged   time.Time
+func (u usedPosition) voids(since int64) bool {
+	return since < u.at && (!u.returned || since < u.since)
 }
 
-func (p *usedPlaces) of(player string) usedPlace { return p.places.get(PlayerKey(player)) }
+// usedPositions are by PlayerKey, so that no id of a deleted player stays behind.
+type usedPositions struct {
+	positions recent[usedPosition]
+	aged      time.Time
+}
 
-func (p *usedPlaces) use(now time.Time, player string, since int64) {
+func (p *usedPositions) of(player string) usedPosition { return p.positions.get(PlayerKey(player)) }
+
+func (p *usedPositions) use(now time.Time, player string, since int64) {
 	last := p.of(player)
-	p.places.set(PlayerKey(player), usedPlace{
+	p.positions.set(PlayerKey(player), usedPosition{
 		since: since, at: now.UnixNano(), final: last.returned && since < last.at,
 	})
 }
 
-// expire forgets places between usedFor and twice that after their use.
-func (p *usedPlaces) expire(now time.Time) {
+// expire forgets positions between usedFor and twice that after their use.
+func (p *usedPositions) expire(now time.Time) {
 	if p.aged = cmp.Or(p.aged, now); now.Sub(p.aged) >= usedFor {
-		p.places, p.aged = recent[usedPlace]{newer: map[string]usedPlace{}, older: p.places.newer}, now
+		p.positions, p.aged = recent[usedPosition]{newer: map[string]usedPosition{}, older: p.positions.newer}, now
 	}
 }
 
-// UsedPlaces returns how many used places are remembered.
-func (m *Matcher) UsedPlaces() int {
-	return len(m.line.used.places.newer) + len(m.line.used.places.older)
+// UsedPositions returns how many used positions are remembered.
+func (m *Matcher) UsedPositions() int {
+	return len(m.line.used.positions.newer) + len(m.line.used.positions.older)
 }
 
 // SeatState says what has become of a seat. Nodes exchange these values.
@@ -54,7 +56,7 @@ type SeatState string
 
 // The states of a seat.
 const (
-	SeatGiven SeatState = "given" // for a place in line
+	SeatGiven SeatState = "given" // for a position in line
 	SeatLost  SeatState = "lost"  // its match has ended or locked before the player was in
 	SeatTaken SeatState = "taken" // after SeatLost: the match has opened again
 )
@@ -66,7 +68,7 @@ type SeatReport struct {
 	State  SeatState `json:"state"`
 }
 
-// FollowSeat takes such a report. A player who gets their place back need not have kept its proof, or may have come
+// FollowSeat takes such a report. A player who gets their position back need not have kept its proof, or may have come
 // back before the report.
 func (m *Matcher) FollowSeat(r SeatReport) {
 	l := &m.line
@@ -87,11 +89,11 @@ func (m *Matcher) FollowSeat(r SeatReport) {
 			l.forget(w)
 		}
 	}
-	l.used.places.set(PlayerKey(r.Player), u)
+	l.used.positions.set(PlayerKey(r.Player), u)
 }
 
 // arrival returns the time of arrival of a player who has no entry. proved is that of their proof, or 0.
-func (u usedPlace) arrival(now time.Time, proved int64) int64 {
+func (u usedPosition) arrival(now time.Time, proved int64) int64 {
 	if u.returned && now.Sub(time.Unix(0, u.at)) < forgetAfter {
 		return u.since
 	}

@@ -39,7 +39,7 @@ func TestUsedPlaceIsRememberedWhileItsProofIsValid(t *testing.T) {
 		l.clock = l.clock.Add(usedFor)
 		l.matcher.Recount(l.clock)
 	}
-	if n := l.matcher.UsedPlaces(); n != 0 {
+	if n := l.matcher.UsedPositions(); n != 0 {
 		t.Errorf("%d places are kept", n)
 	}
 }
@@ -50,7 +50,7 @@ func TestPlaceIsGivenBackOnce(t *testing.T) {
 		since, proof := l.serveFirst(), int64(0)
 		switch back {
 		case "with the proof":
-			proof, l.clock = since, l.clock.Add(PlaceLife)
+			proof, l.clock = since, l.clock.Add(PositionLife)
 			l.wait("b", "room", 0)
 		case "before the report":
 			proof = l.wait("a", "room", 0).Since

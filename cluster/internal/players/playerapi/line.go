@@ -42,20 +42,20 @@ func regionsOf(access lobby.Access) []string {
 	return access.Create
 }
 
-// provedPlace returns what a line token says, if it is a player's. After a sign-in, the place stays under the id that
-// has it, so that it cannot be used twice.
-func (a *API) provedPlace(proof, player string) (holder string, since int64, ok bool) {
+// provedPosition returns what a line token says, if it is a player's. After a sign-in, the position stays under the id
+// that has it, so that it cannot be used twice.
+func (a *API) provedPosition(proof, player string) (holder string, since int64, ok bool) {
 	holder, since, err := a.keys.VerifyLine(proof, time.Now())
 	return holder, since, err == nil && slices.Contains(a.cfg.Players.IDs(player), holder)
 }
 
-// ticketPlace gives a waiting ticket the place that a poll proves. It returns the player's next line token, or "" if
-// they are to keep theirs. That never has the time of another member, or a party could copy an early place.
-func (a *API) ticketPlace(r *http.Request, t controller.Ticket, player, member string) string {
+// ticketPosition gives a waiting ticket the position that a poll proves. It returns the player's next line token, or ""
+// if they are to keep theirs. That never has the time of another member, or a party could copy an early position.
+func (a *API) ticketPosition(r *http.Request, t controller.Ticket, player, member string) string {
 	if t.Arrived == 0 { // it has ended, or the leader is of an earlier release
 		return ""
 	}
-	holder, since, ok := a.provedPlace(r.URL.Query().Get("line"), player)
+	holder, since, ok := a.provedPosition(r.URL.Query().Get("line"), player)
 	if ok && since < t.Arrived {
 		ctx, cancel := context.WithTimeout(r.Context(), time.Second) // the next poll tries again
 		defer cancel()
@@ -71,8 +71,8 @@ func (a *API) ticketPlace(r *http.Request, t controller.Ticket, player, member s
 	return proof
 }
 
-// inLine returns the place that try finds, without passing those who wait for room. If the request asks for that, it
-// waits among them. The arguments of try are those of controller.Attempt.
+// inLine returns the place that try finds, without passing those who wait for capacity. If the request asks for that,
+// it waits among them. The arguments of try are those of controller.Attempt.
 func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 	try func(lobby.Access, bool) (Place, error)) (place Place, err error) {
 	query := r.URL.Query()
@@ -86,29 +86,29 @@ func (a *API) inLine(r *http.Request, g token.Guest, need lobby.Need,
 		return place, err
 	}
 	in := lobby.Waiter{Need: need, Player: g.ID}
-	if player, since, ok := a.provedPlace(proof, g.ID); ok {
+	if player, since, ok := a.provedPosition(proof, g.ID); ok {
 		in.Player, in.Since = player, since
 	} else {
 		in.Aliases = a.cfg.Players.IDs(g.ID)[1:]
 	}
-	placed := in.Since != 0
-	// Those who have a place wait for their address's limit in a lane of their own, which holds nobody else up.
+	hasPosition := in.Since != 0
+	// Those who have a position wait for their address's limit in a lane of their own, which holds nobody else up.
 	network, atLimit := a.limits.atLimit(a.caller(r))
 	own, hasLane := need.Apart(lobby.PlayerKey(network))
 	othersWait := !atLimit && a.cfg.Lobby.Access(own).None() && !a.cfg.Lobby.Access(need).None()
-	separate := hasLane && (placed && atLimit || othersWait)
+	separate := hasLane && (hasPosition && atLimit || othersWait)
 	if separate {
 		in.Need = own
 	}
 	spot := a.cfg.Lobby.Wait(r.Context(), in, limit, func(access lobby.Access, called bool) lobby.Outcome {
 		place, err = try(access, called)
-		placed = placed || called
+		hasPosition = hasPosition || called
 		if separate && errors.Is(err, errAddress) {
 			return lobby.Limited
 		}
 		return outcomeOf(err)
 	})
-	if placed && err == nil && place.Match != "" {
+	if hasPosition && err == nil && place.Match != "" {
 		a.cfg.Lobby.Seated(in.Player, place.Match)
 	}
 	if reason := lockout.Of(err); reason == lockout.WorldLimit || errors.Is(err, peers.ErrNeverFits) {

@@ -17,7 +17,7 @@ func TestALineTokenChangesEveryTenMinutes(t *testing.T) {
 		now := since.Add(waited)
 		expiry := lineExpiry(since, now).Truncate(time.Second)
 		seen[expiry.Unix()] = true
-		if expiry.Sub(now) < lobby.PlaceLife {
+		if expiry.Sub(now) < lobby.PositionLife {
 			t.Fatalf("after %v, the token is valid for %v", waited, expiry.Sub(now))
 		}
 	}

@@ -268,7 +268,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	out := waiting(t.ID)
 	out.Waited, out.Rest = seconds(t.Waited), seconds(restOf(r, t))
 	m := t.Members[max(0, a.member(t, g.ID))]
-	out.LineToken = a.ticketPlace(r, t, g.ID, m.ID)
+	out.LineToken = a.ticketPosition(r, t, g.ID, m.ID)
 	switch t.State {
 	case matchmaker.Assigned:
 		def, _ := a.host.Games().Find(t.Game)

@@ -24,7 +24,7 @@ const (
 	tokenStep = 10 * time.Minute
 )
 
-// waitable is a request for a place that may wait for room. inLine and checkClient read its parameters.
+// waitable is a request for a place that may wait for capacity. inLine and checkClient read its parameters.
 type waitable[T any] struct {
 	Line string `query:"line" doc:"new, to wait in line if the servers are full; then line.token of the last response"`
 	Wait string `query:"wait" doc:"with line: how long to wait for room, such as 3s; at most 10s"`
@@ -43,6 +43,7 @@ type problemMembers struct {
 	Line *placeInLine `json:"line,omitempty" doc:"with the type full: repeat the request at once to wait on"`
 }
 
+// placeInLine has a position. Its name is released, as that of a schema.
 type placeInLine struct {
 	Token  string  `json:"token" doc:"pass it as line"`
 	Waited float64 `json:"waited_s"`
@@ -75,7 +76,7 @@ var mayPend = map[string]bool{
 	"getTicket": true,
 }
 
-// waitingError is the result of a request whose player keeps their place in line.
+// waitingError is the result of a request whose player keeps their position in line.
 type waitingError struct {
 	*httpapi.Problem
 	line *placeInLine
@@ -94,7 +95,7 @@ func lineText(s *lobby.Spot) string {
 	return fmt.Sprintf("%s: you are number %d in line", why, s.Position)
 }
 
-// stillWaiting returns the error that tells a player their place.
+// stillWaiting returns the error that tells a player their position.
 func (a *API) stillWaiting(r *http.Request, g token.Guest, player string, s *lobby.Spot) (err error) {
 	line := &placeInLine{Waited: seconds(s.Waited), lineStatus: lineStatus{
 		Position: s.Position, Estimate: s.Estimate.Seconds(), Rest: seconds(s.Rest), Region: s.Region, Text: lineText(s),
@@ -114,7 +115,7 @@ func (a *API) stillWaiting(r *http.Request, g token.Guest, player string, s *lob
 // same token, and a crowd does not change its tokens all at once.
 func lineExpiry(since, now time.Time) time.Time {
 	// The second makes up for the rounding of a token's expiry.
-	return since.Add(max(0, now.Sub(since)).Truncate(tokenStep) + tokenStep + lobby.PlaceLife + time.Second)
+	return since.Add(max(0, now.Sub(since)).Truncate(tokenStep) + tokenStep + lobby.PositionLife + time.Second)
 }
 
 func seconds(d time.Duration) float64 { return d.Round(time.Millisecond).Seconds() }
@@ -161,8 +162,9 @@ func isCrowded(err error) bool {
 	return errors.Is(err, admin.ErrFull) || errors.Is(err, admin.ErrBusy)
 }
 
-// isFarBack reports whether a request is a poll from the back of the line, under the id that has the place. The store
-// is asked for such a player's other ids only at their turn, or each poll would cost a query. A join needs them sooner.
+// isFarBack reports whether a request is a poll from the back of the line, under the id that has the position. The
+// store is asked for such a player's other ids only at their turn, or each poll would cost a query. A join needs them
+// sooner.
 func (a *API) isFarBack(r *http.Request, player string) bool {
 	polled := r.Pattern == "POST /v1/quickplay" || r.Pattern == "POST /v1/rooms" || r.Pattern == "POST /v1/enter"
 	if !polled || len(a.cfg.Settings().Providers) == 0 { // then nobody has other ids

@@ -50,6 +50,8 @@ type Environment struct {
 	Moved  func() // is called when a stop has migrated the matches
 
 	Receiving func(kind uint8) // is called before the node takes a one-way message of another
+
+	BrokenLine func(error) // see controller.Config
 }
 
 // DialNode connects to another node.

@@ -15,20 +15,20 @@ import (
 const backendWait = time.Second
 
 // InTurn calls create for a backend's new match, unless that would pass the line: then it fails with admin.ErrFull.
-// Each name has its own place in line. Without one, a repeated request cannot be told from another one, so all for a
-// game and a region share a place. create gets the regions that are left, or nil if there is no restriction. It is
-// repeated only if it finds no room.
+// Each name has its own position in line. Without one, a repeated request cannot be told from another one, so all for a
+// game and a region share a position. create gets the regions that are left, or nil if there is no restriction. It is
+// repeated only if it finds no capacity.
 func (c *Controller) InTurn(ctx context.Context, spec admin.MatchSpec, create func(regions []string) error) error {
-	place := "backend " + spec.Game + " " + spec.Region
+	holder := "backend " + spec.Game + " " + spec.Region
 	if spec.Name != "" {
-		place = "backend name " + spec.Game + " " + spec.Name
+		holder = "backend name " + spec.Game + " " + spec.Name
 	}
-	return c.inTurn(ctx, spec, place, false, create)
+	return c.inTurn(ctx, spec, holder, false, create)
 }
 
-// inTurn is InTurn for a place that no player's id equals. A backend may never ask again, so a request starts a line
+// inTurn is InTurn for a holder that no player's id equals. A backend may never ask again, so a request starts a line
 // only if it is known to be repeated.
-func (c *Controller) inTurn(ctx context.Context, spec admin.MatchSpec, place string, repeated bool,
+func (c *Controller) inTurn(ctx context.Context, spec admin.MatchSpec, holder string, repeated bool,
 	create func(regions []string) error) error {
 	regions := c.peers.Near("")
 	if spec.Region != "" && regions != nil {
@@ -50,15 +50,15 @@ func (c *Controller) inTurn(ctx context.Context, spec admin.MatchSpec, place str
 	case spec.Region != "" && !slices.Contains(c.regions(), spec.Region): // waiting does not cure that
 		return create(nil)
 	case access.None() || repeated:
-		c.waitBriefly(ctx, lobby.Waiter{Need: need, Player: place}, try)
+		c.waitBriefly(ctx, lobby.Waiter{Need: need, Player: holder}, try)
 	default:
 		try(access, false)
 	}
 	return err
 }
 
-// waitBriefly is Wait for one request of a backend. The line waits for the next one only once a place has been asked
-// for twice. Otherwise keys that are never repeated would hold up each other, and all players, beside free room.
+// waitBriefly is Wait for one request of a backend. The line waits for the next one only once a position has been asked
+// for twice. Otherwise keys that are never repeated would hold up each other, and all players, beside free capacity.
 func (c *Controller) waitBriefly(ctx context.Context, in lobby.Waiter, try Attempt) {
 	began := time.Now()
 	spot := c.Wait(ctx, in, backendWait, try)

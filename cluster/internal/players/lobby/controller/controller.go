@@ -26,6 +26,10 @@ type Config struct {
 
 	TrustDeaths      bool // a node that membership gives up has exited
 	NoForcedRecovery bool // a minority waits for an operator instead of peers.MajorityMemory
+
+	// BrokenLine is for tests, and otherwise nil. It makes the leader check the line after each operation, and is told
+	// the errors of lobby.Matcher.CheckLine. It must not call the Controller.
+	BrokenLine func(error)
 }
 
 // Controller is a node's part in the lobby. Its methods may be called from any goroutine.
@@ -39,6 +43,7 @@ type Controller struct {
 	host      Host
 	scheduler Scheduler
 	failover  Creator
+	broken    func(error)                  // Config.BrokenLine
 	storage   Storage                      // static after UseStorage
 	lineMark  LineMark                     // static after UseLineMark; may be nil
 	banned    func(player string) bool     // static after UseBans
@@ -72,7 +77,7 @@ type Controller struct {
 
 // New makes a controller. Call Connect and serve Methods before the node joins, then Run.
 func New(cfg Config) *Controller {
-	c := &Controller{peers: cfg.Peers, locator: cfg.Locator, log: cfg.Log, storage: noStorage{}}
+	c := &Controller{peers: cfg.Peers, locator: cfg.Locator, log: cfg.Log, storage: noStorage{}, broken: cfg.BrokenLine}
 	group := consensus.Config{ID: c.peers.ID(), Started: c.peers.Began(), Machine: machine{c}, Log: c.log}
 	if !cfg.NoForcedRecovery {
 		group.ForceAfter = peers.MajorityMemory
@@ -328,7 +333,7 @@ func (c *Controller) Count(k *admin.ClusterCounters) {
 	k.Totals["lobby_commits"], g["lobby_waits"], g["lobby_open_matches"] = c.commits.Load(), c.waits.len(), 0
 	g["lobby_waits"], g["lobby_used_places"] = g["lobby_waits"]+c.waiters.len(), 0
 	if t != nil {
-		t.match(func(m *lobby.Matcher) { g["lobby_used_places"] = m.UsedPlaces() })
+		t.match(func(m *lobby.Matcher) { g["lobby_used_places"] = m.UsedPositions() })
 		t.quickplay.mu.Lock()
 		defer t.quickplay.mu.Unlock()
 		g["lobby_open_matches"] = t.quickplay.seats.Len()

@@ -18,7 +18,7 @@ import (
 // This file is the leader's part in the line; waiters.go is that of the nodes.
 
 const (
-	passTime  = 2 * time.Second // after which a pass begins again, since its full regions may have room by now
+	passTime  = 2 * time.Second // after which a pass begins again, since its full regions may have capacity by now
 	slowTurn  = time.Second / 2 // after which the other regions go on without it
 	briskFor  = 3 * time.Second // after somebody was served, the head has a turn each cycle; then one a second
 	lineEvery = 2 * time.Second // between two announcements, unless lanes open or close
@@ -51,10 +51,10 @@ func Behind(region string) error {
 func (t *term) serveLine() {
 	var served, tried time.Time
 	t.every(lobby.CycleEvery, func() {
-		var spare []lobby.Room
-		t.match(func(m *lobby.Matcher) { spare = m.SpareRooms() })
-		for _, room := range spare {
-			t.release(room)
+		var spare []lobby.Capacity
+		t.match(func(m *lobby.Matcher) { spare = m.SpareCapacity() })
+		for _, c := range spare {
+			t.release(c)
 			served = time.Now()
 		}
 		if t.moved.Swap(false) {
@@ -166,7 +166,7 @@ func (x *runningTurn) ended() bool {
 	}
 }
 
-// give lets the node of a player repeat their request, or reserves room for a proposal and starts it.
+// give lets the node of a player repeat their request, or reserves capacity for a proposal and starts it.
 func (t *term) give(turn lobby.Turn) lobby.Outcome {
 	p := turn.Proposal
 	if p == nil {
@@ -186,20 +186,20 @@ func (t *term) give(turn lobby.Turn) lobby.Outcome {
 		return outcome
 	}
 	if t.start([]lobby.Proposal{*p}, proposed) == 0 {
-		t.release(p.Room)
+		t.release(p.Capacity)
 		time.Sleep(waitPause) // or the next turn may reach the node first, and a cycle is lost
 		return lobby.NotFound
 	}
 	return lobby.Served
 }
 
-// roomFor is how long room is kept for a proposal, besides its ready check.
-const roomFor = 5 * time.Second
+// capacityFor is how long capacity is kept for a proposal, besides its ready check.
+const capacityFor = 5 * time.Second
 
-// reserve has a node keep room for the new match of a proposal, or renew that. If none does, it dissolves the proposal.
-// turn is nil unless it comes from the line.
+// reserve has a node keep capacity for the new match of a proposal, or renew that. If none does, it dissolves the
+// proposal. turn is nil unless it comes from the line.
 func (t *term) reserve(p *lobby.Proposal, turn *lobby.Access) lobby.Outcome {
-	claim := scheduler.Claim{Match: p.Room.Match, Spec: t.c.specFor(p), Players: len(p.Seats), For: roomFor}
+	claim := scheduler.Claim{Match: p.Capacity.Match, Spec: t.c.specFor(p), Players: len(p.Seats), For: capacityFor}
 	for _, x := range p.Held {
 		if x.PartyRoom != "" {
 			claim.Leaving = append(claim.Leaving, x.PartyRoom)
@@ -223,22 +223,22 @@ func (t *term) reserve(p *lobby.Proposal, turn *lobby.Access) lobby.Outcome {
 		if len(open) < len(need.Regions) {
 			claim.Regions = open
 		}
-		claim.Match, claim.For = peers.NewID("m"), roomFor+p.Rules.ReadyCheck
-	} else if region := t.c.peers.RegionOf(p.Room.Node); region != "" {
+		claim.Match, claim.For = peers.NewID("m"), capacityFor+p.Rules.ReadyCheck
+	} else if region := t.c.peers.RegionOf(p.Capacity.Node); region != "" {
 		claim.Regions = []string{region}
 	}
 	node, err := t.c.scheduler.Reserve(t.ctx, claim)
 	if err != nil {
 		return t.fail(p, err)
 	}
-	if p.Room.Node != "" && p.Room.Node != node {
-		t.release(p.Room)
+	if p.Capacity.Node != "" && p.Capacity.Node != node {
+		t.release(p.Capacity)
 	}
-	t.match(func(m *lobby.Matcher) { m.Reserved(p, lobby.Room{Node: node, Match: claim.Match}) })
+	t.match(func(m *lobby.Matcher) { m.Reserved(p, lobby.Capacity{Node: node, Match: claim.Match}) })
 	return lobby.Served
 }
 
-func (t *term) release(room lobby.Room) { t.c.scheduler.Release(room.Node, room.Match) }
+func (t *term) release(c lobby.Capacity) { t.c.scheduler.Release(c.Node, c.Match) }
 
 // lineNews is what the leader tells all nodes while there is a line.
 type lineNews struct {
@@ -329,7 +329,7 @@ func (s *shortages) note(waiting map[string]int) (fresh []string) {
 	return fresh
 }
 
-// Problems has a sentence for each region in which players wait for room. It is empty unless this node leads.
+// Problems has a sentence for each region in which players wait for capacity. It is empty unless this node leads.
 func (c *Controller) Problems() map[string]string {
 	t := c.leading()
 	if t == nil {

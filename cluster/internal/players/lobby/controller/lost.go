@@ -11,8 +11,8 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// Seated tells the leader in which match a player has got a seat for their place in line, so that they get the place
-// back if that seat is lost. It does not block.
+// Seated tells the leader in which match a player has got a seat for their position in line, so that they get the
+// position back if that seat is lost. It does not block.
 func (c *Controller) Seated(player, match string) { c.reportSeat(player, match, lobby.SeatGiven) }
 
 func (c *Controller) reportSeat(player, match string, state lobby.SeatState) {

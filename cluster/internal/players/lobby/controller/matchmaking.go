@@ -156,7 +156,7 @@ func (t *term) advance(p *lobby.Proposal, at stage) {
 	t.match(func(m *lobby.Matcher) { held = m.Holds(p) })
 	switch {
 	case !held:
-	case p.Match == "" && (p.Room.Node == "" || at == accepted) && t.reserve(p, nil) != lobby.Served:
+	case p.Match == "" && (p.Capacity.Node == "" || at == accepted) && t.reserve(p, nil) != lobby.Served:
 	case at < accepted && p.NeedsReadyCheck():
 		t.match(func(m *lobby.Matcher) { m.Ask(t.now(), p) })
 		t.wake(p.Tickets)
@@ -173,7 +173,7 @@ func (t *term) fail(p *lobby.Proposal, err error) lobby.Outcome {
 		t.lineChanged.raise()
 		return outcome
 	}
-	if lacksRoom(err) && !errors.Is(err, admin.ErrFull) && p.Room.Node == "" { // nodes drain or do not answer
+	if lacksRoom(err) && !errors.Is(err, admin.ErrFull) && p.Capacity.Node == "" { // nodes drain or do not answer
 		t.match(func(m *lobby.Matcher) { m.Park(t.now(), p, "") })
 		return lobby.Full
 	}
@@ -250,7 +250,7 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 // play creates the match of a proposal or reserves seats in a running one, and commits the assignment.
 func (t *term) play(p *lobby.Proposal) {
 	held := false
-	t.match(func(m *lobby.Matcher) { held = m.TakeRoom(p) })
+	t.match(func(m *lobby.Matcher) { held = m.TakeCapacity(p) })
 	if !held {
 		return
 	}
@@ -261,7 +261,7 @@ func (t *term) play(p *lobby.Proposal) {
 	if a.Match = p.Match; a.Match != "" {
 		a.URL, err = c.expect(ctx, a.Match, p)
 	} else if a.Match, a.URL, err = c.createFor(ctx, p); err != nil {
-		t.release(p.Room)
+		t.release(p.Capacity)
 		t.fail(p, err)
 		return
 	}
@@ -287,7 +287,7 @@ func (t *term) play(p *lobby.Proposal) {
 
 // createFor creates the match of a proposal, with seats reserved for its players.
 func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, url string, err error) {
-	order := failover.Order{Match: p.Room.Match, Node: p.Room.Node, Spec: c.specFor(p)}
+	order := failover.Order{Match: p.Capacity.Match, Node: p.Capacity.Node, Spec: c.specFor(p)}
 	if region := c.peers.RegionOf(order.Node); region != "" && p.Region != "" {
 		order.Regions = []string{region}
 	}

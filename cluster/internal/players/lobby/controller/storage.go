@@ -58,7 +58,7 @@ type LineMark interface {
 // newcomers get no room before those who were waiting can be back. Call it just before Run.
 func (c *Controller) UseLineMark(mark LineMark) {
 	c.lineMark = mark
-	if age, set := mark.Age(); set && age < lobby.PlaceLife {
+	if age, set := mark.Age(); set && age < lobby.PositionLife {
 		status := lobby.AfterRestart(c.peers.RegionOf(c.peers.ID()))
 		c.line.CompareAndSwap(nil, &lineNews{LineStatus: status, heard: time.Now(), restored: true})
 	}

@@ -140,9 +140,21 @@ func (t *term) match(f func(*lobby.Matcher)) {
 		t.c.mu.Unlock()
 		for _, x := range changes {
 			t.matcher.Observe(x)
+			t.checkLineLocked()
 		}
 	}
 	f(t.matcher)
+	t.checkLineLocked()
+}
+
+// checkLineLocked does nothing without Config.BrokenLine. The caller holds matchMu.
+func (t *term) checkLineLocked() {
+	if t.c.broken == nil {
+		return
+	}
+	if err := t.matcher.CheckLine(t.now()); err != nil {
+		t.c.broken(err)
+	}
 }
 
 // run does the leader's periodic work until the term ends.

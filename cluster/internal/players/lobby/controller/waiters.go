@@ -12,7 +12,7 @@ import (
 )
 
 // A player without a ticket waits in an open request. At their turn, the leader has their node try that request again,
-// so no room is ever kept for somebody who has gone.
+// so no capacity is ever kept for somebody who has gone.
 
 // lineFor is how long a node believes the last news of the line. That outlasts an election.
 const lineFor = 15 * time.Second
@@ -47,7 +47,7 @@ func (c *Controller) handleLine(_ context.Context, _ string, news lineNews) (pee
 	return peers.Nothing{}, nil
 }
 
-// relayLine tells a node of the line. It may have just started, with room that newcomers must not take.
+// relayLine tells a node of the line. It may have just started, with capacity that newcomers must not take.
 func (c *Controller) relayLine(node string) {
 	if news := c.lineNews(); len(news.Closed) > 0 && !news.restored {
 		s := news.LineStatus
@@ -57,7 +57,7 @@ func (c *Controller) relayLine(node string) {
 	}
 }
 
-// Waiting returns how many players wait for room in this node's region, as of a few seconds ago. It is cheap.
+// Waiting returns how many players wait for capacity in this node's region, as of a few seconds ago. It is cheap.
 func (c *Controller) Waiting() int { return c.lineStatus().Waiting[c.peers.RegionOf(c.peers.ID())] }
 
 // WaitsForSeats reports whether somebody waits because this node's region is short of seats. It is cheap.
@@ -65,8 +65,8 @@ func (c *Controller) WaitsForSeats() bool {
 	return c.lineStatus().Closed.Seats(c.peers.RegionOf(c.peers.ID()))
 }
 
-// Access returns where a newcomer may look for room. It makes no call. A node that is just joining has not heard of the
-// line yet, so its first requests wait for up to a second until it knows a leader.
+// Access returns where a newcomer may look for capacity. It makes no call. A node that is just joining has not heard of
+// the line yet, so its first requests wait for up to a second until it knows a leader.
 func (c *Controller) Access(n lobby.Need) lobby.Access {
 	end := c.firstAsked().Add(time.Second)
 	for s, changed := c.group.Status(); s.Leader == "" && time.Now().Before(end); s, changed = c.group.Status() {
@@ -86,7 +86,7 @@ type turnRequest struct {
 
 type turn struct {
 	access  lobby.Access
-	outcome chan lobby.Outcome // has room for one
+	outcome chan lobby.Outcome // has a buffer of one
 }
 
 // waiter is an open request.
@@ -172,8 +172,8 @@ func (c *Controller) handleTurn(ctx context.Context, _ string, in turnRequest) (
 // An Attempt tries to get a player what they want, within some access. called says that it is their turn.
 type Attempt func(access lobby.Access, called bool) lobby.Outcome
 
-// Wait makes attempts for a player, on the caller's goroutine: at once unless this is a poll, which has both a place in
-// line and a limit, and then at their turns. It returns their place if they still wait after limit. Otherwise the
+// Wait makes attempts for a player, on the caller's goroutine: at once unless this is a poll, which has both a position
+// in line and a limit, and then at their turns. It returns their position if they still wait after limit. Otherwise the
 // result of the last attempt stands, which may be a refusal if the line is full or the leader has none; if ctx has
 // ended, there may have been no attempt.
 func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) *lobby.Spot {
@@ -188,7 +188,7 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 		if spot != nil || over {
 			return spot
 		}
-		if err != nil { // they keep their place, and a crowd of them must cause no work
+		if err != nil { // they keep their position, and a crowd of them must cause no work
 			if polls && len(c.Access(in.Need).Create) > 0 && !c.refusesNewcomer(&in, try) {
 				return nil
 			}
@@ -199,7 +199,7 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 			return Unlisted(in)
 		}
 		in.Since = 0
-		if polls && !c.refusesNewcomer(&in, try) { // the place is used up
+		if polls && !c.refusesNewcomer(&in, try) { // the position is used up
 			return nil
 		}
 	}
@@ -210,7 +210,7 @@ func (c *Controller) Wait(ctx context.Context, in lobby.Waiter, limit time.Durat
 	return spot
 }
 
-// refusesNewcomer makes an attempt that passes nobody, and reports whether room was lacking.
+// refusesNewcomer makes an attempt that passes nobody, and reports whether capacity was lacking.
 func (c *Controller) refusesNewcomer(in *lobby.Waiter, try Attempt) bool {
 	access := c.Access(in.Need)
 	outcome := try(access, false)
@@ -224,7 +224,7 @@ func (c *Controller) refusesNewcomer(in *lobby.Waiter, try Attempt) bool {
 	return outcome.Refused()
 }
 
-// Unlisted returns the place of a player who cannot be reported to the leader now.
+// Unlisted returns the position of a player who cannot be reported to the leader now.
 func Unlisted(in lobby.Waiter) *lobby.Spot {
 	since := cmp.Or(in.Since, time.Now().UnixNano())
 	waited := max(0, time.Since(time.Unix(0, since)))
@@ -239,7 +239,7 @@ const quietFrom = 200
 const lastReport = batchEvery * 3 / 2
 
 // stand keeps a player in line for some time, and at least until the leader has answered. over says that they wait no
-// longer. Without that or a spot, they have no place, or err says why that is not known.
+// longer. Without that or a spot, they have no position, or err says why that is not known.
 func (c *Controller) stand(ctx context.Context, in lobby.Waiter, limit time.Duration, try Attempt) (
 	spot *lobby.Spot, over bool, err error) {
 	w := c.waiters.enter(in)

@@ -8,30 +8,32 @@ import (
 
 // The faults that a festival finds.
 const (
-	isPassed        = "is passed"
-	waitsBesideRoom = "waits beside room"
-	losesSeat       = "loses a promised seat"
-	starves         = "starves"
+	isPassed            = "is passed"
+	waitsBesideCapacity = "waits beside capacity"
+	losesSeat           = "loses a promised seat"
+	starves             = "starves"  // while others are served
+	isStuck             = "is stuck" // and so are all others
+	breaksInvariant     = "breaks an invariant"
 )
 
 const (
 	closeCall  = 5 * time.Second  // arrivals, and a return and a turn, may be in any order within it
 	idleFor    = 6 * time.Second  // that somebody may wait although they fit
-	settleTime = 20 * time.Second // after a restart, until room must be used and new promises must hold
-	starvesIn  = time.Minute      // at the head
+	settleTime = 20 * time.Second // after a restart, until capacity must be used and new promises must hold
+	starvesIn  = time.Minute      // at the head, in all
 )
 
 // wish is one wait of a visitor. The mutex of the crowd guards it.
 type wish struct {
-	fan                // nobody who has come clearly after fan.came may pass it
-	earliest time.Time // it may pass those who have come after this
-	usedUp   *wish     // whose token it has begun with, or nil
-	present  time.Time // since when it waits without a break; zero while it does not
-	first    time.Time // see checkProgress
-	leaders  int       // see festival
-	leads    bool      // it is the first ticket of a party
-	returned bool      // its place has been given back
-	checked  bool      // by checkOrder
+	fan                    // nobody who has come clearly after fan.came may pass it
+	earliest time.Time     // it may pass those who have come after this
+	usedUp   *wish         // whose token it has begun with, or nil
+	present  time.Time     // since when it waits without a break; zero while it does not
+	atHead   time.Duration // see checkProgress
+	leaders  int           // see festival
+	leads    bool          // it is the first ticket of a party
+	returned bool          // its position has been given back
+	checked  bool          // by checkOrder
 }
 
 func (x *wish) String() string {
@@ -39,7 +41,7 @@ func (x *wish) String() string {
 		time.Since(x.came).Round(time.Second), x.last.Position)
 }
 
-// inLine reports whether it waits for room now, as opposed to friends or opponents.
+// inLine reports whether it waits for capacity now, as opposed to friends or opponents.
 func (x *wish) inLine() bool {
 	return !x.present.IsZero() && (x.way.path != "/v1/queue" || x.last.Reason == "capacity")
 }
@@ -51,8 +53,12 @@ func (x *wish) forMatch() bool {
 	return x.way.path != byQuickplay.path && x.way.path != "/v1/join" && !x.forWorld()
 }
 
-// fail needs the mutex, as do the checks.
+// fail needs the mutex, as do the checks. Whoever starves is passed first, so that must not end the run of that
+// variant.
 func (f *festival) fail(who any, fault, format string, args ...any) {
+	if f.variant == staysOutside && fault != starves {
+		return
+	}
 	f.faults = append(f.faults, fmt.Sprintf("%s %v %s: %s", f.Clock(), who, fault, fmt.Sprintf(format, args...)))
 }
 
@@ -77,8 +83,15 @@ func (f *festival) missSeat(player, match string, promised time.Time, how string
 	}
 }
 
+// checkInvariants reports what the leaders have found, who check their line after each operation.
+func (f *festival) checkInvariants() {
+	if err := f.broken.Load(); err != nil {
+		f.fail("the line", breaksInvariant, "%v", *err)
+	}
+}
+
 // checkProgress follows who has waited longest, for the world and for all else. They must be served soon, also while
-// others keep coming.
+// others keep coming. Their time at the head adds up, so neither a restart nor somebody's return begins it again.
 func (f *festival) checkProgress() {
 	first := map[bool]*wish{}
 	for _, x := range f.wishes {
@@ -86,14 +99,20 @@ func (f *festival) checkProgress() {
 			first[x.forWorld()] = x
 		}
 	}
+	last := f.checked
+	f.checked = time.Now()
 	for _, x := range f.wishes {
+		if first[x.forWorld()] != x || last.IsZero() || last.Before(f.outage) {
+			continue
+		}
+		x.atHead += time.Since(last)
+		servedLately := func(y *wish) bool { return y.forWorld() == x.forWorld() && time.Since(y.ended) < starvesIn/2 }
 		switch {
-		case first[x.forWorld()] != x, time.Now().Before(f.outage):
-			x.first = time.Time{}
-		case x.first.IsZero():
-			x.first = time.Now()
-		case time.Since(x.first) > starvesIn:
+		case x.atHead <= starvesIn:
+		case slices.ContainsFunc(f.wishes, servedLately):
 			f.fail(x, starves, "%+v", x.last)
+		default:
+			f.fail(x, isStuck, "%+v", x.last)
 		}
 	}
 }
@@ -130,8 +149,8 @@ func (f *festival) precedes(a, b *wish) bool {
 	return a.way.path == b.way.path && a.forWorld() == b.forWorld()
 }
 
-// room is what a node has left, at least. All that is promised or kept counts as used.
-type room struct {
+// capacity is what a node has left, at least. All that is promised or kept counts as used.
+type capacity struct {
 	match       bool // a new one fits
 	seat        bool
 	lounge      bool // it runs there, and has a free seat
@@ -139,13 +158,13 @@ type room struct {
 	open        int  // matches of quickplay with a free seat
 }
 
-func (f *festival) survey() (nodes []room) {
+func (f *festival) survey() (nodes []capacity) {
 	all := 0
 	for _, n := range f.Alive() {
 		all += n.Host.Count()
 	}
 	for _, n := range f.Alive() {
-		r, seats := room{seat: true}, 0
+		r, seats := capacity{seat: true}, 0
 		for _, m := range n.Host.All() {
 			i := m.Info()
 			pending, _ := m.Reservations(i)
@@ -174,11 +193,11 @@ func (f *festival) survey() (nodes []room) {
 	return nodes
 }
 
-// fits reports whether there is room for a wish. Behind the head, that is only a free seat which the head cannot use:
-// all else is being saved for it. head is nil if there is nobody ahead.
-func (f *festival) fits(x, head *wish, nodes []room) bool {
-	awake := slices.ContainsFunc(nodes, func(r room) bool { return r.world })
-	return slices.ContainsFunc(nodes, func(r room) bool {
+// fits reports whether there is capacity for a wish. Behind the head, that is only a free seat which the head cannot
+// use: all else is being saved for it. head is nil if there is nobody ahead.
+func (f *festival) fits(x, head *wish, nodes []capacity) bool {
+	awake := slices.ContainsFunc(nodes, func(r capacity) bool { return r.world })
+	return slices.ContainsFunc(nodes, func(r capacity) bool {
 		seat := r.seat && (head == nil || f.limit != byPlayers)
 		switch {
 		case x.way.path == "/v1/join":
@@ -192,8 +211,8 @@ func (f *festival) fits(x, head *wish, nodes []room) bool {
 	})
 }
 
-// checkRoom follows since when each wish fits, in idle.
-func (f *festival) checkRoom(nodes []room, idle map[*wish]time.Time) {
+// checkCapacity follows since when each wish fits, in idle.
+func (f *festival) checkCapacity(nodes []capacity, idle map[*wish]time.Time) {
 	line := slices.DeleteFunc(slices.Clone(f.wishes), func(x *wish) bool { return !x.inLine() })
 	slices.SortStableFunc(line, func(a, b *wish) int {
 		if a.leads != b.leads {
@@ -201,12 +220,12 @@ func (f *festival) checkRoom(nodes []room, idle map[*wish]time.Time) {
 		}
 		return a.came.Compare(b.came)
 	})
-	worldFull := slices.ContainsFunc(nodes, func(r room) bool { return r.full })
+	worldFull := slices.ContainsFunc(nodes, func(r capacity) bool { return r.full })
 	var head *wish
 	fitting := map[*wish]bool{}
 	for _, x := range line {
 		fitting[x] = time.Since(f.outage) > settleTime && f.fits(x, head, nodes)
-		if head == nil && !(x.forWorld() && worldFull) { // no room would help them
+		if head == nil && !(x.forWorld() && worldFull) { // no capacity would help them
 			head = x
 		}
 	}
@@ -217,21 +236,22 @@ func (f *festival) checkRoom(nodes []room, idle map[*wish]time.Time) {
 		case idle[x].IsZero():
 			idle[x] = time.Now()
 		case time.Since(idle[x]) > idleFor:
-			f.fail(x, waitsBesideRoom, "%+v; the line is %v", nodes, line)
+			f.fail(x, waitsBesideCapacity, "%+v; the line is %v", nodes, line)
 		}
 	}
 }
 
 // checkCoverage fails a run in which some way in has not been through the line.
 func (f *festival) checkCoverage() {
-	waited := map[string]int{}
+	waited, longest := map[string]int{}, time.Duration(0)
 	for _, x := range f.wishes {
+		longest = max(longest, x.atHead)
 		joined := x.way.path == "/v1/join" && x.token != "" // at the head of the line, and so briefly
 		if x.match != "" && (joined || x.ended.Sub(x.came) > closeCall) {
 			waited[fmt.Sprint(x.way.path, map[bool]string{true: " world"}[x.forWorld()])]++
 		}
 	}
-	f.T.Logf("%d wishes; served after a wait: %v", len(f.wishes), waited)
+	f.T.Logf("%d wishes; served after a wait: %v; longest at the head: %v", len(f.wishes), waited, longest)
 	ways := []string{byRoom.path, byQuickplay.path, "/v1/enter", "/v1/enter world", "/v1/queue", backendPath}
 	if f.limit == byPlayers { // no other limit keeps anybody from a small match
 		ways = append(ways, "/v1/join")

@@ -35,7 +35,7 @@ const (
 	worldLine    = 3                 // who wait for the world besides, at most
 	matchSeats   = 4
 	matchLife    = 16 * time.Second
-	allMatches   = 6 // for which the nodes have room together, roughly
+	allMatches   = 6 // for which the nodes have capacity together, roughly
 )
 
 // By default, each limit is tried on one node or on three. With -simseeds, it is tried on both.
@@ -61,21 +61,25 @@ const (
 	forgetsToken   = "a client forgets its token"
 	forgetsLine    = "a restart forgets the line"
 	hidesLoss      = "a lost seat is not reported"
-	backdates      = "a used place counts again"
+	backdates      = "a used position counts again"
 	skipsLine      = "a backend skips the line"
-	hoardsRoom     = "room is kept for nobody"
+	hoardsCapacity = "capacity is kept for nobody"
 	breaksPromise  = "a promised seat is given away"
 	neverFreesSeat = "a world never frees a seat"
+	staysOutside   = "a client waits outside the line"
 )
+
+// faultOf says what each variant must be caught by.
+var faultOf = map[string]string{
+	forgetsToken: isPassed, forgetsLine: isPassed, hidesLoss: isPassed, backdates: isPassed, skipsLine: isPassed,
+	hoardsCapacity: waitsBesideCapacity, breaksPromise: losesSeat, neverFreesSeat: isStuck, staysOutside: starves,
+}
 
 func TestSimFestivalCatchesBrokenVariants(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long simulation: make test-long")
 	}
-	for variant, want := range map[string]string{
-		forgetsToken: isPassed, forgetsLine: isPassed, hidesLoss: isPassed, backdates: isPassed, skipsLine: isPassed,
-		hoardsRoom: waitsBesideRoom, breaksPromise: losesSeat, neverFreesSeat: starves,
-	} {
+	for variant, want := range faultOf {
 		t.Run(variant, func(t *testing.T) {
 			limit, caught := byMatches, false
 			if variant == breaksPromise {
@@ -103,6 +107,8 @@ type festival struct {
 	data           string     // the folder of a single node
 	partying       sync.Mutex // held by a party; it is only tried
 
+	broken atomic.Pointer[error] // the first invariant of the line that has not held
+
 	// guarded by crowd.mu
 	wishes  []*wish
 	inside  map[string][]*simtest.Visitor // by match
@@ -110,6 +116,7 @@ type festival struct {
 	kept    map[string]bool               // rooms that it does not end
 	outage  time.Time                     // when a node was last down; in the future while it is
 	leaders int                           // so far
+	checked time.Time                     // by checkProgress
 	active  int                           // visits
 	faults  []string
 }
@@ -162,6 +169,7 @@ func (f *festival) configure(c *cluster.Config) {
 	c.Games = append(c.Games, world)
 	c.SeatHold = 20 * time.Second
 	c.AddressRate = 10_000
+	env.BrokenLine = func(err error) { f.broken.CompareAndSwap(nil, &err) }
 	if f.nodes == 1 {
 		c.Gossip = ""
 		c.Link = ""
@@ -189,6 +197,9 @@ func (f *festival) run() []string {
 	f.Grow(f.nodes)
 	time.Sleep(5 * time.Second)
 	f.open()
+	if f.variant == staysOutside {
+		f.start((*visitor).outsider)
+	}
 	began, restartAt := time.Now(), time.Now().Add(60*time.Second+time.Duration(f.Rand.IntN(60))*time.Second)
 	seen, idle := map[string]time.Time{}, map[*wish]time.Time{}
 	var next []visit
@@ -209,9 +220,10 @@ func (f *festival) run() []string {
 		f.operate(seen)
 		nodes := f.survey()
 		f.mu.Lock()
+		f.checkInvariants()
 		f.checkProgress()
 		f.checkOrder()
-		f.checkRoom(nodes, idle)
+		f.checkCapacity(nodes, idle)
 		over = len(f.faults) > 0 || !coming && f.active == 0
 		f.mu.Unlock()
 	}
@@ -240,8 +252,8 @@ func (f *festival) operate(seen map[string]time.Time) {
 		if h, ok := nodetest.Env(n.Config).Heap.(*heap); ok { // a new match needs less than 70%
 			h.live.Store(int64(n.Host.Count()*f.nodes) * (710 << 20) / allMatches)
 		}
-		if f.variant == hoardsRoom {
-			f.takeRoom(n, false)
+		if f.variant == hoardsCapacity {
+			f.takeCapacity(n, false)
 		}
 	}
 }

@@ -204,7 +204,7 @@ func (v *visitor) pursue(x *wish, d time.Duration) {
 	}
 }
 
-// again begins a wait with the token of one that has been served. returned says that its place is to be given back.
+// again begins a wait with the token of one that has been served. returned says that its position is to be given back.
 func (v *visitor) again(last *wish, returned bool) *wish {
 	x := v.want(last.way)
 	v.mu.Lock()
@@ -299,7 +299,7 @@ func (v *visitor) backend() {
 		switch n := v.door(v.rng); {
 		case n == nil:
 		case v.variant == skipsLine:
-			v.Eventually(time.Second, func() bool { made.Match = v.takeRoom(n, true); return made.Match != "" })
+			v.Eventually(time.Second, func() bool { made.Match = v.takeCapacity(n, true); return made.Match != "" })
 		default:
 			if got := n.Call(v.ctx, "POST", backendPath, "{}", v.ID); got.Code/100 == 2 {
 				_ = json.Unmarshal(got.Body.Bytes(), &made) // else it asks again
@@ -309,8 +309,8 @@ func (v *visitor) backend() {
 	v.attend(x, false, made.Match)
 }
 
-// takeRoom takes room for a match behind the lobby's back, and returns the match or "".
-func (f *festival) takeRoom(n *simtest.Node, start bool) string {
+// takeCapacity takes capacity for a match behind the lobby's back, and returns the match or "".
+func (f *festival) takeCapacity(n *simtest.Node, start bool) string {
 	ctx, claim := f.T.Context(), scheduler.Claim{Match: peers.NewID("m"), For: time.Minute}
 	node, err := n.Scheduler.Reserve(ctx, claim)
 	if err == nil && start {
@@ -356,6 +356,16 @@ func (v *visitor) absent() {
 	}
 	v.mu.Unlock()
 	v.pursue(x, 0)
+}
+
+// outsider comes once there is a line, and never joins it. So they get a room only when nobody else waits any more.
+func (v *visitor) outsider() {
+	sleep(v.ctx, 30*time.Second)
+	x, got := v.want(byRoom), reply{}
+	for v.attend(x, true, ""); got.Match == "" && sleep(v.ctx, time.Second); {
+		got = v.ask(v.ctx, v.door(v.rng), v.ID, "POST", byRoom.path, nil)
+	}
+	v.attend(x, false, got.Match)
 }
 
 // unlucky gets a seat in a match that ends or locks at once, and does so twice.

@@ -6,8 +6,8 @@ type Kept struct {
 	Counted int // against all other newcomers; at least Sure
 }
 
-// Keep returns what a new room keeps: all its seats, unless it is so large that it would have to wait until most of
-// the node is empty, or for ever. It reads only the limits of n.
+// Keep returns what a new room keeps for a group: all its seats, unless it is so large that it would have to wait until
+// most of the node is empty, or for ever. It reads only the limits of n.
 func (l *Ledger) Keep(n *Node, class Class, seats int) Kept {
 	half, counted := n.MaxPlayers/2, seats
 	if seats > n.MaxPlayers {

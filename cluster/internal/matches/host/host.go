@@ -213,6 +213,7 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 	m.Key, m.Began, m.reserved, m.players = o.Key, time.Now(), reserved, h.cfg.Players
 	m.recorded = cfg.Tap != nil
 	m.dispatch, m.First, m.size = dispatch, first, started.Header().Seats
+	m.group = GroupSize(spec.Seats, m.size)
 	m.departing, m.room = func() { h.noteDeparture(m) }, h.cfg.Room
 	if k := kept(m); k != nil {
 		m.keeper = k

@@ -32,6 +32,7 @@ type Match struct {
 	Began      time.Time         // when it started or resumed on this node
 	First      uint32            // the last tick before that
 	size       int               // seats
+	group      int               // see GroupSize
 	keeper     Keeper
 	reserved   *reservations // locks itself
 	players    *identity.Registry

@@ -13,7 +13,27 @@ import (
 // gatherTime is how long a new room keeps its seats for the friends of its creator.
 const gatherTime = 30 * time.Second
 
-// Gathers reports whether the match is a new room whose free seats count as taken on this node, because its creator's
+// unnamedSeats is the most that a room keeps whose creator has named no number of seats. A game's maximum says nothing
+// about the size of one group.
+const unnamedSeats = 16
+
+// GroupSize returns for how many players a new room keeps seats, with its creator. named is its admin.MatchSpec.Seats.
+func GroupSize(named, seats int) int {
+	if named == 0 {
+		return min(seats, unnamedSeats)
+	}
+	return seats
+}
+
+// GroupSize is the function GroupSize for this match. Any goroutine.
+func (m *Match) GroupSize() int { return m.group }
+
+// KeepsSeatForFriend reports whether the match Gathers, and its group is not complete. Any goroutine.
+func (m *Match) KeepsSeatForFriend() bool {
+	return m.Gathers() && m.Info().Claimed()+m.Awaited() < m.group
+}
+
+// Gathers reports whether the match is a new room whose GroupSize counts as taken on this node, because its creator's
 // friends are yet to come. That ends early if it is locked or deserted, or by ReleaseRooms. Any goroutine.
 func (m *Match) Gathers() bool {
 	i := m.Info()

@@ -92,7 +92,7 @@ func (s *Scheduler) readingLocked(m *host.Match) admission.Match {
 	}
 	r.Young = r.Young || pending > i.Online
 	if m.Gathers() {
-		kept, spectators := s.ledger.Keep(&s.node, r.Class, i.Seats), i.Online-len(i.Playing)
+		kept, spectators := s.ledger.Keep(&s.node, r.Class, m.GroupSize()), i.Online-len(i.Playing)
 		r.Young, r.Kept = true, admission.Kept{Sure: kept.Sure + spectators, Counted: kept.Counted + spectators}
 	}
 	return r
@@ -199,11 +199,12 @@ func (s *Scheduler) classOf(in roomRequest) admission.Class {
 
 // claimLocked returns what a request asks for. The caller holds making.
 func (s *Scheduler) claimLocked(in roomRequest) admission.Claim {
+	named := in.Seats
 	in = s.withDefaults(in)
 	c := admission.Claim{Class: s.classOf(in), Seats: likelySeats(in.Match, in.Seats), Players: in.Players}
 	c.Leaving = in.Leaving
 	if in.Players > 0 && rooms.Code(in.Match) != "" && !in.running { // a room that is woken brings no player
-		c.Kept = s.ledger.Keep(&s.node, c.Class, in.Seats)
+		c.Kept = s.ledger.Keep(&s.node, c.Class, host.GroupSize(named, in.Seats))
 	}
 	return c
 }

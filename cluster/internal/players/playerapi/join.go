@@ -279,7 +279,7 @@ func (a *API) handleAdmit(ctx context.Context, _ string, in askAdmit) (gotAdmit,
 // friends of a new room pass the line, because its creator has waited for their seats too.
 func (a *API) admitPlayer(ctx context.Context, m *host.Match, seat host.Reservation, in askAdmit, full error) error {
 	var refusal error
-	passes := !in.Behind || m.Promised(seat.Player) || m.Gathers()
+	passes := !in.Behind || m.Promised(seat.Player) || m.KeepsSeatForFriend()
 	if passes {
 		refusal = m.AskDoor(ctx, in.Player, in.Visitor)
 	} else {

@@ -54,3 +54,36 @@ func TestSimLateFriendsCompleteTheirGroups(t *testing.T) {
 		}
 	})
 }
+
+// A game's maximum is not the size of a group: only a host who names a number has more than 16 seats kept.
+func TestSimARoomKeepsWhatItsHostHasNamed(t *testing.T) {
+	for seats, want := range map[int]int{0: 12, 50: 4} {
+		simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+			c := newCrowd(w, 100, func(c *cluster.Config) {
+				c.MaxPlayers, c.Games[0].Seats = 200, 50
+				c.AddressRate = 10_000
+			})
+			w.Grow(1)
+			time.Sleep(5 * time.Second)
+			var rooms []string
+			for i := range 20 {
+				if got := c.once(fmt.Sprint("gh", i), way{byRoom.path, object{"seats": seats}}, ""); got.Match != "" {
+					rooms = append(rooms, got.Match)
+				}
+				time.Sleep(200 * time.Millisecond)
+			}
+			if len(rooms) != want {
+				w.T.Fatalf("with seats=%d, %d hosts have a room, want %d", seats, len(rooms), want)
+			}
+			c.send("waiter", byRoom, time.Hour)
+			time.Sleep(3 * time.Second)
+			group := 1
+			for c.once(fmt.Sprint("gf", group), byID(rooms[0]), "?line=new&wait=0s").Match != "" {
+				group++
+			}
+			if group != max(16, seats) {
+				w.Fail("with seats=%d, a group of %d has passed the line", seats, group)
+			}
+		})
+	}
+}

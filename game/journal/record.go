@@ -88,7 +88,7 @@ const (
 	// Format9 is the highest format of v0.8.0. It stores what Format8 does, and differs in how a match is played.
 	Format9 Format = 9
 
-	// Format10 stores what Format9 does, and differs in how a match is played.
+	// Format10 also stores reservations, and differs in how a match is played.
 	Format10 Format = 10
 
 	// FormatNewest is the highest format of v0.2.0.
@@ -160,6 +160,10 @@ const (
 	EventCaughtUp  // Player has connected for the first time since the match was restored
 	EventRestored  // the match continues from a stored state, which may be older than what clients have seen
 	EventMinClient // in a match from a queue: Number is the oldest version whose clients may play from now on
+
+	// The following occur from Format10 on.
+
+	EventReserve // Data lists seats that the node has promised, or no longer does
 )
 
 // Event is one event of a tick as it is journaled.

@@ -107,6 +107,7 @@ func (p *planner) adopt(until uint32) {
 			expected: c.online || p.core.tick-c.gone < ticks(recentlyOnline, p.core.head.Hz),
 		})
 	}
+	p.adoptPasses()
 	p.countReconnecting()
 }
 

@@ -152,6 +152,8 @@ func (c *Core) event(e *journal.Event) error {
 	case journal.EventMinClient:
 		c.contest.ChangeMinClient(c.contestTick(), e.Number)
 		return nil
+	case journal.EventReserve:
+		return c.noteReservations(e)
 	case journal.EventClock:
 		return c.noteClock(e)
 	case journal.EventForget:

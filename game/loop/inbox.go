@@ -68,6 +68,7 @@ const (
 	itemTrip   // number is in microseconds
 	itemStall  // likewise
 	itemOverLimit
+	itemReserve // data is the list
 )
 
 // item is one thing that somebody left for a match.
@@ -110,7 +111,7 @@ func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
-		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget:
+		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget, itemReserve:
 		return true
 	}
 	return false

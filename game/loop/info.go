@@ -40,6 +40,8 @@ type Info struct {
 	// LaterVersion is the version of the game from which the match has been rolled back, or 0.
 	LaterVersion uint32
 
+	Reservations []Reservation // see Match.NoteReservations; a change alone makes no new Info
+
 	Serial    uint32    // see Target
 	Inbound   []Inbound // players of transfers who have not connected yet
 	Unsettled []string  // keys of the calls in StageArrive whose senders may still have to store saves
@@ -115,6 +117,7 @@ func (m *Match) describe() *Info {
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.pending.ForStore())
 	i.LaterVersion = running.LaterVersion(c.world)
 	i.WantedBots = m.wantedBots()
+	i.Reservations = c.contest.Reservations()
 	c.showArrivals(i)
 	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))
 	for s := range c.contest.Leavers() {

@@ -44,6 +44,9 @@ var sections = []section{
 	{tag: diagnosticsTag, append: (*Core).appendDiagnosticsSum, load: (*Core).loadDiagnosticsSum},
 	contestSection(11, contest.SlotAdmittedClient),
 	{tag: 12, append: (*Core).appendWatches, load: (*Core).loadWatches},
+
+	// From Format10 on.
+	contestSection(13, contest.SlotReservations),
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

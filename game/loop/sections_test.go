@@ -34,6 +34,9 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 			c.contest.ChangeMinClient(c.contestTick(), 2)
 			carryScore(c)
 		}
+		if format >= journal.Format10 {
+			c.contest.Reserve(c.contestTick(), Reservation{Player: "c", Until: 9})
+		}
 	}
 	return c
 }

@@ -68,6 +68,7 @@ func (c *Core) Apply(rec *journal.Record) error {
 		}
 	}
 	c.expireSeats()
+	c.contest.ExpireReservations(c.tick)
 	c.attend()
 	c.advanceCalls()
 	c.expireInbound(rec)

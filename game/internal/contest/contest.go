@@ -7,6 +7,7 @@
 //     same order. A list of attendance is nil until then, and that is stored.
 //   - A player who has left stays so for the contest, unless the game gives them a final score as they go.
 //   - With behavior.KeptLeavers, a round has one line for each leaver. CloseRound empties that list.
+//   - A player has at most one reservation, and none while they have a seat.
 //   - Nothing that a method has returned is changed later.
 //
 // When the game is asked for its scores is part of the stored result, since they change within a tick.
@@ -37,6 +38,8 @@ type State struct {
 	// Of a match with a store.
 	leavers []Standing // of the current round, and its final lines
 	carried carried
+
+	reservations []Reservation // of any match
 
 	index  map[string]int // into attendance, by id; derived when it is needed
 	scores []game.Score   // memory for the game's score table
@@ -105,6 +108,7 @@ func (s *State) Join(t *Tick, p game.Player) {
 	})
 	s.lineup.Connect(p, t.N)
 	s.Admit(p)
+	s.unreserve(p.ID)
 }
 
 // Drop notes that a player has lost their connection.

@@ -16,6 +16,9 @@ import (
 
 // AdoptFormat follows a change of the match's format, which an import can also lower.
 func (s *State) AdoptFormat(f journal.Format) {
+	if !behavior.StoredReservations.In(f) {
+		s.reservations = nil
+	}
 	if behavior.CarriedScores.In(f) {
 		return
 	}
@@ -25,16 +28,23 @@ func (s *State) AdoptFormat(f journal.Format) {
 	}
 }
 
-// ConvertTicks changes nothing. Only a world changes its tick rate, and it has no lineup; the ticks of its leavers say
-// only who has left first.
-func (s *State) ConvertTicks(tick uint32, oldHz, newHz int) {}
+// ConvertTicks changes only reservations. Only a world changes its tick rate, and it has no lineup; the ticks of its
+// leavers say only who has left first.
+func (s *State) ConvertTicks(tick uint32, oldHz, newHz int) {
+	for i := range s.reservations {
+		r := &s.reservations[i]
+		r.Until = tick + game.ConvertTicks(r.Until-min(r.Until, tick), oldHz, newHz)
+	}
+}
 
 // Restore takes nothing from the present state of a world. The contest belongs to the round, and goes back with it.
-func (s *State) Restore(present *State, head *journal.Header, tick uint32) {}
+// The reservations of that time have long expired.
+func (s *State) Restore(present *State, head *journal.Header, tick uint32) { s.reservations = nil }
 
 // Forget drops a player who has been deleted from a world.
 func (s *State) Forget(id string) {
 	s.leavers = slices.DeleteFunc(s.leavers, func(x Standing) bool { return x.ID == id })
+	s.unreserve(id)
 }
 
 // A Slot is a place in the saved state of a match.
@@ -47,11 +57,12 @@ const (
 	SlotAttendance
 	SlotCarried
 	SlotAdmittedClient
+	SlotReservations
 	Slots // their number
 )
 
 // Append writes what the state has in a slot.
-func (s *State) Append(b []byte, slot Slot, _ codec.Layout) []byte {
+func (s *State) Append(b []byte, slot Slot, l codec.Layout) []byte {
 	le := binary.LittleEndian
 	switch {
 	case slot == SlotLeavers:
@@ -64,6 +75,8 @@ func (s *State) Append(b []byte, slot Slot, _ codec.Layout) []byte {
 		return s.carried.append(b)
 	case slot == SlotAdmittedClient && s.admittedClient != 0:
 		return le.AppendUint32(b, s.admittedClient)
+	case slot == SlotReservations && behavior.StoredReservations.In(l.Format):
+		return AppendReservations(b, s.reservations)
 	}
 	return b
 }
@@ -86,6 +99,8 @@ func (s *State) Load(r *codec.Reader, slot Slot, _ codec.Layout) {
 		s.carried = readCarried(r)
 	case SlotAdmittedClient:
 		s.admittedClient = r.Uint32()
+	case SlotReservations:
+		s.reservations = ReadReservations(r)
 	}
 }
 

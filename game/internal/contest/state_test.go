@@ -62,6 +62,11 @@ lineup.entries.Team              7     other  =     =     =     =        =     0
 lineup.shared                    -     other  =     =     =     =        =     0  # for copy-on-write
 original                         -     other  =     =     =     =        =     =  # the match saves it; see original.go
 played                           8     ticks  =     =     =     =        =     0  # not in worlds
+reservations.Player             10     player 0     =     =     0        0     0
+reservations.Role               10     other  0     =     =     0        0     0
+reservations.Team               10     other  0     =     =     0        0     0
+reservations.Ticket             10     other  0     =     =     0        0     0
+reservations.Until              10     ticks  0     =     ~     0        0     0
 rounds.Abandoned                 7     other  =     =     =     =        =     0
 rounds.Attendance                8     player =     =     =     =        =     0  # not in worlds
 rounds.CalledOff                 7     other  =     =     =     =        =     0
@@ -91,6 +96,7 @@ func fullState() *State {
 			Abandoned: true, CalledOff: true, Attendance: []Attendance{attendance}}},
 		calledOff: true, attendance: []Attendance{attendance}, played: 50, admittedClient: 2,
 		leavers: []Standing{line}, carried: carried{{Player: 1, Team: 1, Points: 2}},
+		reservations: []Reservation{{Player: "a", Until: 130, Team: 1, Role: "tank", Ticket: "t"}},
 	}
 }
 
@@ -101,6 +107,7 @@ func TestEveryFieldHasItsPlace(t *testing.T) {
 		Slots: Slots, Append: (*State).Append, Load: (*State).Load, Encoding: "Append and Load in state.go",
 		Released: map[journal.Format]string{
 			5: "684bb8eff65e2c84", 6: "684bb8eff65e2c84", 7: "684bb8eff65e2c84", 8: "684bb8eff65e2c84",
+			9: "684bb8eff65e2c84",
 		},
 		Operations: []parttest.Operation[State]{{
 			Where:    "AdoptFormat in state.go",

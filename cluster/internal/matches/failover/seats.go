@@ -10,7 +10,7 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// promisedSeats are the reservations of a match that has moved. They are no part of its replicated state.
+// promisedSeats are the reservations of a match that has moved. Before journal.Format10, its state lacks them.
 type promisedSeats struct {
 	Match string         `json:"match"`
 	Seats []promisedSeat `json:"seats"`
@@ -22,7 +22,7 @@ type promisedSeat struct {
 }
 
 // passSeats tells the new owner of a match who has yet to come. The lobby does that for the players of tickets. If it
-// fails, as with a node of an earlier release, they are newcomers there, as after a failover.
+// fails, as with a node of an earlier release, those whom the state lacks are newcomers there.
 func (f *Failover) passSeats(ctx context.Context, h *host.Match, target string) {
 	i, in := h.Info(), promisedSeats{Match: h.ID()}
 	pending, _ := h.Reservations(i)

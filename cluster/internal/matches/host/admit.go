@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -22,7 +23,9 @@ func (m *Match) Admits(player string) error {
 // has no room for them. fits, if not nil, may refuse them for a reason of its own, given the reservations so far; it
 // must not call Admit. Any goroutine.
 func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Reservation) error) error {
-	return m.admit(list, fits, Standing{})
+	seats, err := m.admit(list, fits, Standing{})
+	m.replicate(seats)
+	return err
 }
 
 // Standing is what a player who wants a seat in one match has to do with the line. Nodes exchange it.
@@ -31,12 +34,19 @@ type Standing struct {
 	Called bool `json:"called,omitempty"` // it is their turn
 }
 
-// AdmitOne is Admit for a player who has asked for this match.
-func (m *Match) AdmitOne(seat Reservation, s Standing) error {
-	return m.admit([]Reservation{seat}, nil, s)
+// AdmitOne is Admit for a player who has asked for this match. The lobby does not know of their seat, so it waits until
+// the match would keep that in a failover, which normally takes a tick.
+func (m *Match) AdmitOne(ctx context.Context, seat Reservation, s Standing) error {
+	seats, err := m.admit([]Reservation{seat}, nil, s)
+	if err != nil {
+		return err
+	}
+	return m.confirm(ctx, seats[0])
 }
 
-func (m *Match) admit(list []Reservation, fits func(*loop.Info, []Reservation) error, s Standing) error {
+// admit reserves seats on this node, and returns them under the ids that the match knows.
+func (m *Match) admit(list []Reservation, fits func(*loop.Info, []Reservation) error, s Standing) (
+	[]Reservation, error) {
 	m.reserved.admitting.Lock()
 	defer m.reserved.admitting.Unlock()
 	i := m.Info()
@@ -52,10 +62,13 @@ func (m *Match) admit(list []Reservation, fits func(*loop.Info, []Reservation) e
 	if err == nil {
 		err = m.askForRoom(i, pending, list, s)
 	}
-	if err == nil && !m.Reserve(list...) {
-		return admin.ErrOver
+	if err != nil {
+		return nil, err
 	}
-	return err
+	if !m.reserved.add(list) {
+		return nil, admin.ErrOver
+	}
+	return list, nil
 }
 
 // askForRoom asks the node about those of some players who have neither a seat nor a promise.

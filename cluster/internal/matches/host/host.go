@@ -209,6 +209,7 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 		recordings.Drop(file)
 		return nil, err
 	}
+	reserved.inherit(started.Info())
 	m := newMatch(started, spec, cfg.Replica != nil)
 	m.Key, m.Began, m.reserved, m.players = o.Key, time.Now(), reserved, h.cfg.Players
 	m.recorded = cfg.Tap != nil

@@ -21,7 +21,7 @@ type Reservation struct {
 	Until  time.Time
 }
 
-// reservations are those of one match on this node. They are not replicated. It locks itself.
+// reservations are those of one match on this node. The match's state has a copy; see promises.go. It locks itself.
 type reservations struct {
 	match string     // static
 	index *seatIndex // static; has the keys of all, until the match is over
@@ -83,8 +83,8 @@ func (m *Match) StopUnlessAwaited() {
 	}
 }
 
-// SleepUnlessAwaited lets the match leave as Asleep if allow agrees, and reports whether it does. Reservations are not
-// stored, so it stays while somebody with one has yet to come. Admit then answers admin.ErrMoved. It does not wait for
+// SleepUnlessAwaited lets the match leave as Asleep if allow agrees, and reports whether it does. It stays while
+// somebody with a reservation has yet to come. Admit then answers admin.ErrMoved. It does not wait for
 // Admit, so the match's goroutine may call it.
 func (m *Match) SleepUnlessAwaited(allow func() bool) bool {
 	if !m.reserved.admitting.TryLock() {
@@ -101,7 +101,12 @@ func (m *Match) SleepUnlessAwaited(allow func() bool) bool {
 // Reserve keeps seats, in place of their players' earlier reservations. It does not check that there is room. It
 // reports false if the match is about to stop.
 func (m *Match) Reserve(list ...Reservation) bool {
-	r := m.reserved
+	defer m.replicate(list)
+	return m.reserved.add(list)
+}
+
+// add is Reserve for this node alone.
+func (r *reservations) add(list []Reservation) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.all == nil {
@@ -120,12 +125,21 @@ func (m *Match) Reserve(list ...Reservation) bool {
 
 // Unreserve frees the seat that is kept for a player. Their reservation counts as used.
 func (m *Match) Unreserve(player string) {
-	r := m.reserved
+	if m.reserved.cancel(player) {
+		m.replicate([]Reservation{{Player: player}})
+	}
+}
+
+// cancel reports whether the player had yet to come.
+func (r *reservations) cancel(player string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if x := r.all[player]; x != nil && !x.came {
-		x.came, x.left = true, true
+	x := r.all[player]
+	if x == nil || x.came {
+		return false
 	}
+	x.came, x.left = true, true
+	return true
 }
 
 // Assigned returns the seat that a queue has given to a player who has not come yet. The match waits for them during

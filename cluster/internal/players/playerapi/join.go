@@ -291,7 +291,7 @@ func (a *API) admitPlayer(ctx context.Context, m *host.Match, seat host.Reservat
 	case !passes:
 		return controller.Behind(a.peers.RegionOf(a.peers.ID()))
 	case in.Reserve:
-		return m.AdmitOne(seat, in.Standing)
+		return m.AdmitOne(ctx, seat, in.Standing)
 	}
 	return nil
 }

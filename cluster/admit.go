@@ -63,6 +63,7 @@ func (n *Node) identify(ctx context.Context, m *netcode.Match, a *loop.Attach) (
 func (n *Node) turnedAway(m *netcode.Match, player string) {
 	if hosted := n.host.Get(m.ID()); hosted != nil {
 		hosted.Unreserve(player)
+		_ = hosted.NoteTurnedAway(player) // the match is over, or has counted its full inbox
 	}
 }
 

@@ -88,7 +88,7 @@ const (
 	// Format9 is the highest format of v0.8.0. It stores what Format8 does, and differs in how a match is played.
 	Format9 Format = 9
 
-	// Format10 also stores reservations, and differs in how a match is played.
+	// Format10 also stores reservations and who was turned away, and differs in how a match is played.
 	Format10 Format = 10
 
 	// FormatNewest is the highest format of v0.2.0.
@@ -163,7 +163,8 @@ const (
 
 	// The following occur from Format10 on.
 
-	EventReserve // Data lists seats that the node has promised, or no longer does
+	EventReserve    // Data lists seats that the node has promised, or no longer does
+	EventTurnedAway // the player of the lineup whose id is in Data has come too late: others have their seat
 )
 
 // Event is one event of a tick as it is journaled.

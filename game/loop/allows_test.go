@@ -13,7 +13,7 @@ var lastKinds = map[journal.Format]journal.EventKind{
 	journal.Format1: journal.EventSay, journal.Format2: journal.EventExclude, journal.Format3: journal.EventExclude,
 	journal.Format4: journal.EventStored, journal.Format5: journal.EventRevived, journal.Format6: journal.EventClock,
 	journal.Format7: journal.EventClock, journal.Format8: journal.EventMinClient,
-	journal.Format9: journal.EventMinClient, journal.Format10: journal.EventReserve,
+	journal.Format9: journal.EventMinClient, journal.Format10: journal.EventTurnedAway,
 }
 
 func TestReleasedFormatsAllowNoLaterEvents(t *testing.T) {

@@ -41,7 +41,7 @@ const MissedAmong = contest.MissedAmong
 // it has the latest that the match knows.
 func (i *Info) Contest(s Standings) Contest {
 	c := Contest{Attendance: s.Attendance, Hz: i.Hz, Over: true, CalledOff: s.CalledOff,
-		Abandoned: i.Concluded && i.Phase == Running}
+		Abandoned: i.Concluded && i.Phase == Running, Refusals: i.refusals}
 	optional := s.Round > 1 && i.Rounds == 0
 	if c.Attendance == nil {
 		c.Attendance = i.attendance

@@ -154,6 +154,9 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventReserve:
 		return c.noteReservations(e)
+	case journal.EventTurnedAway:
+		c.contest.TurnAway(c.contestTick(), string(e.Data))
+		return nil
 	case journal.EventClock:
 		return c.noteClock(e)
 	case journal.EventForget:

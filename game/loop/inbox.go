@@ -68,7 +68,8 @@ const (
 	itemTrip   // number is in microseconds
 	itemStall  // likewise
 	itemOverLimit
-	itemReserve // data is the list
+	itemReserve    // data is the list
+	itemTurnedAway // id says who
 )
 
 // item is one thing that somebody left for a match.
@@ -111,7 +112,7 @@ func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
-		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget, itemReserve:
+		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway:
 		return true
 	}
 	return false

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/internal/running"
 )
 
@@ -66,7 +67,8 @@ type Info struct {
 	Concluded bool        // the match has stopped, and nothing has cut a round short but its players
 	Scored    bool        // with Concluded: the game has scores
 
-	attendance []Attendance // nil without behavior.Attendance; see Contest
+	attendance []Attendance      // nil without behavior.Attendance; see Contest
+	refusals   []contest.Refusal // likewise
 }
 
 // Participant is a player or spectator as the API shows them.

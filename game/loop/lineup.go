@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
@@ -83,7 +84,7 @@ func (p *planner) lostSeat(who journal.Join) bool {
 		return false
 	}
 	if who.Team == 0 || int(who.Team) > len(teams) {
-		return p.freeSeats() <= 0
+		return p.freeSeats() <= p.expected(entries)
 	}
 	free := teams[who.Team-1]
 	for _, e := range entries {
@@ -92,6 +93,35 @@ func (p *planner) lostSeat(who journal.Join) bool {
 		}
 	}
 	return free <= 0
+}
+
+// expected returns how many players of the lineup are on their way to a seat. Earlier formats give it to whoever is
+// first, unless the match has teams.
+func (p *planner) expected(entries game.Lineup) (n int) {
+	for _, e := range entries {
+		s := p.ids[e.ID]
+		if e.Status == game.StatusExpected && (s == nil || s.who.Spectator) && p.core.has(behavior.ReplacedPlayers) {
+			n++
+		}
+	}
+	return n
+}
+
+// NoteTurnedAway says that a player was refused before they could be attached, as by the game's door. That matters for
+// an absent player of the lineup who has been replaced; see PlayerConduct.Replaced. Errors are ErrOver and ErrBusy. Any
+// goroutine.
+func (m *Match) NoteTurnedAway(id string) error {
+	if m.Info().Lineup.Find(id).Status != game.StatusAbsent {
+		return nil
+	}
+	return m.put(item{kind: itemTurnedAway, id: id})
+}
+
+func (p *planner) noteTurnedAway(id string) {
+	c := &p.core.contest
+	if c.MayExcuse(id) && p.lostSeat(journal.Join{ID: id, Team: c.Lineup().Find(id).Team}) {
+		p.event(journal.Event{Kind: journal.EventTurnedAway, Data: []byte(id)})
+	}
 }
 
 // planMinClient journals a game.Def.MinClient that is not the one under which the players were admitted.
@@ -123,6 +153,7 @@ func (c *Core) showLineup(i *Info, stop Outcome) {
 	i.Lineup, i.Terms = s.Lineup, s.Terms
 	i.Earlier, i.CalledOff = s.Earlier, s.CalledOff
 	i.Rounds, i.attendance = contest.Rounds(&c.head), s.Attendance
+	i.refusals = s.Refusals
 	if s.Lineup != nil && c.stopped && (stop == 0 || stop == OverEmpty || stop == OverFinished) {
 		i.Concluded = c.phase == Ended || c.phase == Running && c.deserted()
 		i.Scored = c.contest.Scored(c.contestTick())

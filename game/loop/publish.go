@@ -166,7 +166,8 @@ func (m *Match) changed(rec *journal.Record) bool {
 	for i := range rec.Events {
 		switch rec.Events[i].Kind {
 		case game.EventJoin, game.EventDrop, game.EventReturn, journal.EventStored,
-			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget, journal.EventExpect:
+			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget, journal.EventExpect,
+			journal.EventTurnedAway:
 			return true
 		}
 	}

@@ -47,6 +47,7 @@ var sections = []section{
 
 	// From Format10 on.
 	contestSection(13, contest.SlotReservations),
+	contestSection(14, contest.SlotRefusals),
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

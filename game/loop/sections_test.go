@@ -36,6 +36,11 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 		}
 		if format >= journal.Format10 {
 			c.contest.Reserve(c.contestTick(), Reservation{Player: "c", Until: 9})
+			c.contest.Assign(c.contestTick(), game.Entry{ID: "late"}, false)
+			c.tick, c.round = game.ArrivalSeconds*30, 1
+			c.head.SeatHold = 2 * c.tick
+			c.attend()
+			c.contest.TurnAway(c.contestTick(), "late")
 		}
 	}
 	return c

@@ -231,7 +231,8 @@ func (s *State) attendNextRound(t *Tick) {
 		}
 		return
 	}
-	last := Contest{Attendance: s.attended(t), Hz: t.Head.Hz, Over: true, Seats: SeatsToFill(s.terms, t.Round > 2)}
+	last := Contest{Attendance: s.attended(t), Hz: t.Head.Hz, Over: true, Seats: SeatsToFill(s.terms, t.Round > 2),
+		Refusals: s.refusals}
 	verdict, k := last.Judge(), 0
 	for a, e := range withEntries(list, s.lineup.Entries()) {
 		*a = Attendance{ID: a.ID, Team: a.Team, Party: a.Party, Came: a.Came, Idle: a.Idle, Unchecked: a.Unchecked,

@@ -24,6 +24,7 @@ type Contest struct {
 	CalledOff  bool // by the game
 	Abandoned  bool // it is over because nobody is there
 	Seats      int  // of all teams of an optional contest, which needs them filled; 0 without teams
+	Refusals   []Refusal
 }
 
 // Conduct is what follows from a Contest.
@@ -39,11 +40,14 @@ type PlayerConduct struct {
 	Attendance
 	Blamed bool   // they have left while they were bound to stay
 	Last   bool   // they have left when no opponent was there any more
-	Short  uint32 // tick from which their team has lacked players, of whom one is to blame; otherwise 0
+	Short  uint32 // tick from which their team has lacked players, of whom one is to blame or Replaced; otherwise 0
+
+	// Replaced says that they have never come, but were turned away when they had missed nothing. They are not Blamed.
+	Replaced bool
 }
 
-// Judge says who is to blame. A player who has left is, unless a release has locked them out, or one of these was
-// missing before them:
+// Judge says who is to blame. A player who has left is, unless they are Replaced, a release has locked them out, or one
+// of these was missing before them:
 //   - enough players to spoil the contest;
 //   - a teammate;
 //   - every opponent.
@@ -62,13 +66,14 @@ func (c Contest) Judge() Conduct {
 		if p.Team == last.team && (p.Team != 0 || k == last.index) {
 			opponents = secondLast.missing
 		}
+		p.Replaced = c.replaced(p.Attendance, out.Players)
 		if !p.Left || p.Part == PartNone {
 			continue
 		}
 		p.Last = p.Came && opponents <= p.Away
 		excused := p.Last || spoiledAt < p.Away || team.missing < p.Away
-		p.Blamed = anybodyCame && (!excused || !p.Came) && !c.lockedOut(p.Attendance)
-		deserted[p.Team] = deserted[p.Team] || p.Blamed && p.full()
+		p.Blamed = anybodyCame && (!excused || !p.Came) && !c.lockedOut(p.Attendance) && !p.Replaced
+		deserted[p.Team] = deserted[p.Team] || (p.Blamed || p.Replaced) && p.full()
 	}
 	for k := range out.Players {
 		if p := &out.Players[k]; deserted[p.Team] && teams[p.Team].short != present {

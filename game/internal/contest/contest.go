@@ -32,8 +32,9 @@ type State struct {
 	rounds         []Standings // that have ended, with Terms.RateOnce; never changed in place
 	calledOff      bool        // the match
 	attendance     []Attendance
-	played         uint32 // ticks of the contest in which somebody was connected
-	admittedClient uint32 // the minimum version under which the players were admitted; see lockout.go
+	played         uint32    // ticks of the contest in which somebody was connected
+	admittedClient uint32    // the minimum version under which the players were admitted; see lockout.go
+	refusals       []Refusal // see replaced.go; never changed in place
 
 	// Of a match with a store.
 	leavers []Standing // of the current round, and its final lines
@@ -152,10 +153,11 @@ type Summary struct {
 	Earlier    []Standings  // the rounds that have ended, with Terms.RateOnce and a store
 	CalledOff  bool         // the match
 	Attendance []Attendance // of the contest so far; nil without behavior.Attendance
+	Refusals   []Refusal
 }
 
 // Summary returns the present one.
 func (s *State) Summary(t *Tick) Summary {
 	return Summary{Lineup: s.lineup.Entries(), Terms: s.terms, Earlier: s.rounds, CalledOff: s.calledOff,
-		Attendance: s.attended(t)}
+		Attendance: s.attended(t), Refusals: s.refusals}
 }

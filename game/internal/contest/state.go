@@ -19,6 +19,9 @@ func (s *State) AdoptFormat(f journal.Format) {
 	if !behavior.StoredReservations.In(f) {
 		s.reservations = nil
 	}
+	if !behavior.ReplacedPlayers.In(f) {
+		s.refusals = nil
+	}
 	if behavior.CarriedScores.In(f) {
 		return
 	}
@@ -58,6 +61,7 @@ const (
 	SlotCarried
 	SlotAdmittedClient
 	SlotReservations
+	SlotRefusals
 	Slots // their number
 )
 
@@ -77,6 +81,8 @@ func (s *State) Append(b []byte, slot Slot, l codec.Layout) []byte {
 		return le.AppendUint32(b, s.admittedClient)
 	case slot == SlotReservations && behavior.StoredReservations.In(l.Format):
 		return AppendReservations(b, s.reservations)
+	case slot == SlotRefusals && behavior.ReplacedPlayers.In(l.Format):
+		return appendRefusals(b, s.refusals)
 	}
 	return b
 }
@@ -101,6 +107,8 @@ func (s *State) Load(r *codec.Reader, slot Slot, _ codec.Layout) {
 		s.admittedClient = r.Uint32()
 	case SlotReservations:
 		s.reservations = ReadReservations(r)
+	case SlotRefusals:
+		s.refusals = readRefusals(r)
 	}
 }
 

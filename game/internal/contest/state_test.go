@@ -62,6 +62,8 @@ lineup.entries.Team              7     other  =     =     =     =        =     0
 lineup.shared                    -     other  =     =     =     =        =     0  # for copy-on-write
 original                         -     other  =     =     =     =        =     =  # the match saves it; see original.go
 played                           8     ticks  =     =     =     =        =     0  # not in worlds
+refusals.ID                     10     player 0     =     =     =        =     0  # not in worlds
+refusals.Tick                   10     ticks  0     =     =     =        =     0  # not in worlds
 reservations.Player             10     player 0     =     =     0        0     0
 reservations.Role               10     other  0     =     =     0        0     0
 reservations.Team               10     other  0     =     =     0        0     0
@@ -97,6 +99,7 @@ func fullState() *State {
 		calledOff: true, attendance: []Attendance{attendance}, played: 50, admittedClient: 2,
 		leavers: []Standing{line}, carried: carried{{Player: 1, Team: 1, Points: 2}},
 		reservations: []Reservation{{Player: "a", Until: 130, Team: 1, Role: "tank", Ticket: "t"}},
+		refusals:     []Refusal{{ID: "a", Tick: 20}},
 	}
 }
 

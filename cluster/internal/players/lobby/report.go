@@ -22,6 +22,7 @@ const (
 	Away                     // their seat is held while others play
 	NoShow                   // they never came
 	Left                     // they have abandoned the others
+	Replaced                 // they came before they had missed anything, but a replacement had their seat
 )
 
 // Transient reports whether a presence ends by itself. Owners repeat those once a second.
@@ -64,7 +65,8 @@ func (m *Matcher) Report(now time.Time, s *State, r Report) (marks []Mark) {
 		}
 		k, valid := Mark{Queue: r.Queue, Match: r.Match, At: now.UnixNano()}, false
 		switch {
-		case p == Playing:
+		case p == Playing, p == Replaced: // their absence may have been reported already
+			m.turnout.countReplacement(now, id, r.Match, p == Replaced)
 			valid = true
 		case p == Stranded:
 			k.Kind = KeptPlace

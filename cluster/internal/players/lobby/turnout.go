@@ -71,8 +71,15 @@ type arrival struct {
 	left     bool
 }
 
+// replacements is the debt of a player's unused matches in which they were Replaced. Those are no offences.
+type replacements struct {
+	debt
+	match string // the last one that was counted
+}
+
 type turnout struct {
-	debts    recent[debt] // by address
+	replaced recent[replacements] // by player
+	debts    recent[debt]         // by address
 	players  recent[debt]
 	reliable recent[bool] // players who came to their last match
 	arrivals []arrival    // at most maxTurnout; further tickets are not followed
@@ -84,6 +91,17 @@ type turnout struct {
 // owes reports whether a player of a ticket has a debt of at least n.
 func (t *turnout) owes(now time.Time, x *Ticket, n int) bool {
 	return slices.ContainsFunc(x.Members, func(m Member) bool { return t.players.get(m.ID).value(now) >= n })
+}
+
+// countReplacement counts a match once for a player, who was replaced in it or else has come to it.
+func (t *turnout) countReplacement(now time.Time, player, match string, replaced bool) {
+	r, n := t.replaced.get(player), -1
+	if replaced {
+		n = 1
+	}
+	if owed := r.value(now); r.match != match && (replaced || owed > 0) {
+		t.replaced.set(player, replacements{debt{n: min(owed+n, maxDebt), at: now}, match})
+	}
 }
 
 // chargePlayers adds n to the debt of each player of a ticket.
@@ -125,14 +143,17 @@ func (t *turnout) account(now time.Time, source string, age time.Duration) strin
 }
 
 // pool returns the argument of matchmaker.Queue.Isolate for a waiting ticket. A queue's wait for leavers replaces the
-// isolation of players, but not that of addresses, which is for those who come as new guests.
+// isolation of players, except for the matches that bring no wait. It does not replace that of addresses, which is for
+// those who come as new guests.
 func (m *Matcher) pool(now time.Time, x *Ticket) string {
+	oftenReplaced := func(p Member) bool { return m.turnout.replaced.get(p.ID).value(now) >= isolatePlayerAt }
 	switch t, a := &m.turnout, m.attendance[x.ID]; {
 	case a == nil:
 	case t.debts.get(a.source).value(now) >= isolateAt &&
 		slices.ContainsFunc(x.Members, func(m Member) bool { return !t.reliable.get(m.ID) }):
 		return a.source
-	case t.owes(now, x, isolatePlayerAt) && len(m.rules.For(x.Queue).LeaverWait) == 0:
+	case t.owes(now, x, isolatePlayerAt) && len(m.rules.For(x.Queue).LeaverWait) == 0,
+		slices.ContainsFunc(x.Members, oftenReplaced):
 		return leaversPool
 	}
 	return ""

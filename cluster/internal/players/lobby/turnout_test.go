@@ -153,3 +153,31 @@ func TestPlayersFromBeforeALoopAreCountedApart(t *testing.T) {
 		}
 	}
 }
+
+func TestReplacementsIsolateOnceEachAndAreForgiven(t *testing.T) {
+	d := newDuels(0)
+	d.SetRules(d.now, matchmaker.Rules{Queues: map[string]matchmaker.QueueRules{
+		"q": {Size: 2, LeaverWait: []time.Duration{time.Minute}},
+	}})
+	d.add("slow", "home")
+	for _, step := range []struct {
+		match string
+		p     Presence
+		pause time.Duration
+		want  string
+	}{
+		{"m1", Replaced, 0, ""},
+		{"m1", Replaced, 0, ""}, // by the next owner
+		{"m2", Replaced, 0, leaversPool},
+		{"m3", Playing, 0, ""},
+		{"m3", Playing, 0, ""},
+		{"m4", Replaced, 0, leaversPool},
+		{"m4", Done, forgiveIn, ""},
+	} {
+		d.now = d.now.Add(step.pause)
+		d.Report(d.now, new(State), Report{"q", step.match, map[string]Presence{"slow": step.p}})
+		if got := d.pool(d.now, d.tickets["slow"]); got != step.want {
+			t.Errorf("after %+v, the pool is %q", step, got)
+		}
+	}
+}

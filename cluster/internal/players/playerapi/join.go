@@ -269,6 +269,9 @@ func (a *API) handleAdmit(ctx context.Context, _ string, in askAdmit) (gotAdmit,
 	default:
 		err = offerLine(m, a.admitPlayer(ctx, m, seat, in, err))
 	}
+	if err != nil {
+		_ = m.NoteTurnedAway(id) // the match is over, or has counted its full inbox
+	}
 	cfg := m.Config()
 	got := gotAdmit{Game: i.Game, Team: team, MinClient: cfg.Game.MinClient, Name: cfg.Name}
 	got.WorldLine = cfg.World && cfg.Game.WorldLine

@@ -52,7 +52,8 @@ func (r *Round) Unrated(why store.Reason) (v Verdict) {
 }
 
 // judge ranks the sides, and applies these rules to each player who was meant to play the whole round:
-//   - One who is to blame for leaving is rated as last.
+//   - One who is to blame for leaving is rated as last. One who was replaced before they had missed anything is not
+//     rated.
 //   - If the round is void, so is their party, unless it has stayed and won, or a release is the cause. Nobody else
 //     is rated.
 //   - Their other teammates lose nothing.
@@ -80,6 +81,8 @@ func (r *Round) judge(lowerIsBetter bool) (v Verdict) {
 			why = store.Replacement
 		case p.Part == loop.PartNone:
 			why = store.NotPlayed
+		case p.Replaced:
+			why = store.NoShow
 		case p.Blamed, void != store.Rated && void != store.Update && blamed[p.Party] && (p.Left || !wins(s, sides)):
 			v.Left = append(v.Left, p.ID)
 		case void != store.Rated:

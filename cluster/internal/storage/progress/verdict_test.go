@@ -146,6 +146,27 @@ func TestVerdictsOnLateness(t *testing.T) {
 	}
 }
 
+func TestVerdictsOnAReplacedPlayer(t *testing.T) {
+	const excused, blamed = "no-show ab, replacement e", "b*, no-show a, replacement e"
+	for _, c := range []contest{
+		{"at 0:0", "a b", 1, "+a 16s ?e0 +e +b a1 end", excused},
+		{"in a team", "a|b", 1, "+a 16s ?e2 +e +b a1 end", excused},
+		{"before the replacement", "a b", 1, "+a 16s ?e0 +b +e a1 end", excused},
+		{"in each round", "a b", 2, "+a 16s ?e0 +e +b a1 end 5s a1 end", excused + "; " + excused},
+		{"who never comes", "a b", 1, "+a 16s ?e0 +e a1 end", blamed},
+		{"at 1:0", "a b", 1, "+a 16s ?e0 +e a1 +b end", blamed},
+		{"after the seat hold", "a b", 1, "+a 16s ?e0 +e 6s +b a1 end", blamed},
+		{"after the other has closed the tab", "a b", 1, "+a 16s ?e0 +e ~a +b 30s e1 end", blamed},
+		{"whose friend is there", "a b|c+d", 1, "+a +b +c 16s ?e2 +e +d a1 end", "c*d*, no-show ab, replacement e"},
+		{"whose friend never comes", "a b|c+d", 1, "+a +b 16s ?e2 ?f2 +e +f +d a1 end",
+			"c*, no-show abd, replacement ef"},
+	} {
+		c.check(t, loop.Config{Format: journal.Latest()}, true)
+	}
+	old := contest{"in format 9", "a b", 1, "+a 16s ?e0 +e +b a1 end", blamed}
+	old.check(t, loop.Config{Format: journal.Format9}, true)
+}
+
 func TestLatenessInAMatchWhoseFormatIsRaised(t *testing.T) {
 	for _, c := range []contest{
 		{"after the arrival", "a b", 1, "+a a1 17s +b raise b9 end", "b > a"},

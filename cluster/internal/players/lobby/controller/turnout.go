@@ -108,6 +108,8 @@ func presence(i *loop.Info, e game.Entry, x loop.PlayerConduct, stranded bool, h
 		return lobby.Done // the server has moved or ended the match
 	case stranded:
 		return lobby.Stranded
+	case x.Replaced:
+		return lobby.Replaced
 	case x.Blamed && x.Came:
 		return lobby.Left
 	case x.Blamed:

@@ -82,7 +82,8 @@ func growWithOneSeat(w *simtest.World, durable bool) {
 		c.Games[0].Seats, c.Games[0].Hz = 1, 10
 		c.Games[0].Named = func(string) ([]byte, error) { return nil, nil }
 	}
-	if adjust := w.Change; durable {
+	adjust := w.Change
+	if durable {
 		disks := w.UseDisks(true)
 		disks.Single, disks.Adjust = true, adjust
 		w.Grow(1)

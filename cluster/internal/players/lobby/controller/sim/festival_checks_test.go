@@ -74,7 +74,7 @@ func (f *festival) waiting(forWorld bool) (n int) {
 	return n
 }
 
-// missSeat judges a player who has not got a seat that was promised at a time. Promises are not replicated.
+// missSeat judges a player who has not got a seat that was promised at a time. A visitor does not retry in an outage.
 func (f *festival) missSeat(player, match string, promised time.Time, how string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -1,0 +1,67 @@
+package sim
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+	"github.com/overtime-server/overtime/netcode/client"
+)
+
+// replace lets a player load until another gets their seat. It returns their place, and the search of the other.
+func (v *venue) replace(slow *person, round int) (client.Place, *search) {
+	mine, quick := slow.queue(plain), v.person(fmt.Sprint("quick", round)).queue(plain)
+	quick.who.play(quick.place())
+	place := mine.place()
+	time.Sleep(12 * time.Second)
+	other := v.person(fmt.Sprint("other", round)).queue(plain)
+	if other.place().Match != place.Match {
+		v.T.Fatal("nobody is replaced")
+	}
+	time.Sleep(300 * time.Millisecond) // until the lineup has them
+	return place, other
+}
+
+func TestSimSlowLoaderGetsNoWaitButIsIsolated(t *testing.T) {
+	for _, teams := range []string{"", `,"teams":2`} {
+		onOneAndThree(t, `"size":2,"leaver_wait":["5m"]`+teams, func(v *venue) {
+			time.Sleep(peers.SettleAfter + 2*time.Second) // until a new cluster knows its format
+			slow := v.person("slow")
+			place, other := v.replace(slow, 1)
+			slow.play(place) // before the replacement, whose seat it is
+			other.who.play(other.place())
+			if i := hosted(v, place.Match).Info(); len(i.Playing) != 2 || i.Seated("slow") {
+				v.T.Fatalf("%v play", i.Playing)
+			}
+
+			place, other = v.replace(slow, 2) // so they have had no wait
+			other.who.play(other.place())
+			if _, err := slow.Join(v.ctx, place.Match); err == nil {
+				v.T.Fatal("a full match has a seat")
+			}
+			time.Sleep(2 * time.Second)
+			next := v.person("next").queue(plain)
+			slow.queue(plain).waitsFor("isolated")
+			next.waitsFor("players")
+		})
+	}
+}
+
+func TestSimLoaderWhoComesAfterTheSeatHoldWaits(t *testing.T) {
+	onOneAndThree(t, `"size":2,"leaver_wait":["5m"]`, func(v *venue) {
+		time.Sleep(peers.SettleAfter + 2*time.Second)
+		slow := v.person("slow")
+		place, other := v.replace(slow, 1)
+		other.who.play(other.place())
+		time.Sleep(10 * time.Second)
+		slow.play(place)
+		slow.queue(plain).waitsFor("leaver_wait")
+	})
+}
+
+func hosted(v *venue, match string) *host.Match {
+	return v.Hosts(&simtest.Match{ID: match})[0].Host.Get(match)
+}

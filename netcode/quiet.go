@@ -21,6 +21,13 @@ const (
 	repeatFor      = time.Second            // for which input is still repeated after the match has become active
 )
 
+// A player who rests notices a lost node up to a heartbeat later than one who plays. Above slowHz, that must stay below
+// half a second, of which the clients' random delays take up to 100 ms. Only the tick rate decides, which is no secret.
+const (
+	slowHz        = 10
+	fastHeartbeat = 400 * time.Millisecond
+)
+
 // trend says with hysteresis whether something holds for most state frames: it turns on after limit frames for which it
 // holds, and off when it fails for more than every third one. Pure.
 type trend struct {
@@ -68,7 +75,11 @@ type quietMember struct {
 
 func (q *quietMode) start(f *fanout.Fanout) {
 	frames := func(d time.Duration) uint32 { return uint32(d*time.Duration(f.Hz)/time.Second) / f.Every }
-	q.heartbeat = max(1, min(frames(loop.MaxQuiet), f.MaxGap())) * f.Every
+	heartbeat := loop.MaxQuiet
+	if f.Hz > slowHz {
+		heartbeat = fastHeartbeat
+	}
+	q.heartbeat = max(1, min(frames(heartbeat), f.MaxGap())) * f.Every
 	q.short = min(max(1, frames(shortHeartbeat))*f.Every, q.heartbeat)
 	q.calm.limit = max(4, int(frames(quietAfter)))
 }

@@ -76,8 +76,11 @@ func TestQuietMatchResumes(t *testing.T) {
 				}
 				draw(s, 3*time.Second, aim)
 				in, out := stats.MessagesIn.Load(), stats.MessagesOut.Load()
-				draw(s, 15*time.Second+time.Duration(round)*500*time.Millisecond, aim)
-				if in, out = stats.MessagesIn.Load()-in, stats.MessagesOut.Load()-out; in > 10 || out > 20 {
+				rest := 15*time.Second + time.Duration(round)*500*time.Millisecond
+				draw(s, rest, aim)
+				beats := uint64(rest / fastHeartbeat) // a redundant connection gets each again
+				in, out = stats.MessagesIn.Load()-in, stats.MessagesOut.Load()-out
+				if in > beats+5 || out > 2*beats+10 {
 					t.Errorf("loss %v, round %d: %d messages in and %d out while nothing moved", loss, round, in, out)
 				}
 				if status := s.Status(); status.Text != "" {
@@ -162,7 +165,7 @@ func TestQuietMatchChangesAreDeltas(t *testing.T) {
 		}
 		go func() { _ = c.Run(ctx) }()
 		after(2 * time.Second)
-		before := c.Stats()
+		before, began := c.Stats(), time.Now()
 		const changes = 200
 		for i := range int32(changes) {
 			after(time.Duration(i) * time.Second / 30)
@@ -174,8 +177,8 @@ func TestQuietMatchChangesAreDeltas(t *testing.T) {
 			}
 		}
 		after(time.Second)
-		s := c.Stats()
-		if s.Keyframes != before.Keyframes || s.HashMismatches+s.KeyframeRequests != 0 || s.Frames > 4*changes ||
+		s, most := c.Stats(), 3*changes+uint64(time.Since(began)/fastHeartbeat)
+		if s.Keyframes != before.Keyframes || s.HashMismatches+s.KeyframeRequests != 0 || s.Frames > most ||
 			s.Changed-before.Changed != 2*changes/4 { // the row of All moves, and stops
 			t.Errorf("%+v", s)
 		}
@@ -247,8 +250,10 @@ func TestQuietMatchSendsNewsAtOnce(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		after(100 * time.Second)
 		runtime.ReadMemStats(&now)
-		if perTick := float64(now.Mallocs-before.Mallocs) / 3000; perTick > 1.6 && !raceDetector { // one is the game's
-			t.Errorf("%.2f allocations a tick", perTick)
+		// The game allocates once in each of the 3,000 ticks. One more in each would be 12 for a heartbeat.
+		perBeat := float64(now.Mallocs-before.Mallocs-3000) / float64(100*time.Second/fastHeartbeat)
+		if perBeat > 16 && !raceDetector {
+			t.Errorf("%.2f allocations for each heartbeat", perBeat)
 		}
 	})
 }
@@ -307,7 +312,7 @@ func TestQuietForSomeMembers(t *testing.T) {
 			quiet := m.Config().Stats.Quiet.Load()
 			play(30 * time.Second)
 			a, b := all[0].Stats(), all[3].Stats()
-			if n := b.Frames - bystander.Frames; n > 11 || !b.Quiet || b.Silences+b.Reconnects != 0 {
+			if n := b.Frames - bystander.Frames; n > 76 || !b.Quiet || b.Silences+b.Reconnects != 0 {
 				t.Errorf("busy %t: a bystander got %d frames: %+v", busy, n, b)
 			}
 			if n := a.Frames - actor.Frames; a.Quiet == busy || busy && n < 890 {
@@ -316,7 +321,7 @@ func TestQuietForSomeMembers(t *testing.T) {
 			skipped := m.Config().Stats.Quiet.Load() - quiet
 			var groups []fanout.Group
 			m.Look(func(uint32, game.Match) { groups = m.fan.Groups() }) // on the match's goroutine
-			if !busy && (skipped < 885 || len(groups) != 1 || groups[0].Inside != len(all)) {
+			if !busy && (skipped < 820 || len(groups) != 1 || groups[0].Inside != len(all)) {
 				t.Errorf("%d frames were left out for everybody; groups: %+v", skipped, groups)
 			}
 		}
@@ -338,7 +343,7 @@ func TestQuietMatchAnswersSpectators(t *testing.T) {
 		_, all := startBystanders(t, ctx, e, commander{})
 		after(2 * time.Minute)
 		for i, c := range all {
-			if s := c.Stats(); !s.Quiet || s.Commands < 10 || s.Frames < 60 || s.Silences+s.Reconnects != 0 {
+			if s := c.Stats(); !s.Quiet || s.Commands < 10 || s.Frames < 300 || s.Silences+s.Reconnects != 0 {
 				t.Errorf("client %d: %+v", i, s)
 			}
 		}

@@ -210,7 +210,7 @@ func idleMatch(t *trial) {
 	var before int
 	t.locked(func() { before = len(d.events["frame"]) })
 	r.order("rest")
-	t.pause(8 * time.Second) // two heartbeats
+	t.pause(8 * time.Second) // several heartbeats
 	r.order("wake")
 	t.await("a reliable message was not delivered", func() bool { return len(d.messages("rested ")) > 0 })
 	t.locked(func() {

@@ -193,6 +193,14 @@ func (w *quietWorld) ticksOf(d time.Duration) int32 {
 	return int32(d * time.Duration(w.hz) / time.Second)
 }
 
+// heartbeat returns the time between two frames of the quiet match.
+func (w *quietWorld) heartbeat() time.Duration {
+	if w.hz > 10 {
+		return 400 * time.Millisecond
+	}
+	return loop.MaxQuiet
+}
+
 // wantOnTime checks that the game was stepped for every tick of the time between two commands.
 func (w *quietWorld) wantOnTime(before, after patientCounters, passed time.Duration) {
 	ticks := after.Tick - before.Tick
@@ -251,10 +259,11 @@ func TestSimQuietMatch(t *testing.T) {
 		})
 		after, ticks := w.watcher.client.Stats(), w.watcher.takeTicks()
 		messages := after.MessagesIn - before.MessagesIn
-		if n := after.Frames - before.Frames; n > 12 || after.Sent != before.Sent || messages > 20 {
+		beats := uint64(span / w.heartbeat())
+		if n := after.Frames - before.Frames; n > beats+2 || after.Sent != before.Sent || messages > beats+10 {
 			w.Fail("%d frames in %d messages, and %d samples", n, messages, after.Sent-before.Sent)
 		}
-		if batches < 9 || batches > 12 {
+		if batches < int(beats)-1 || batches > int(beats)+2 {
 			w.Fail("the standby was sent ticks %d times", batches)
 		}
 		if n := int32(len(ticks)); n < w.ticksOf(span)/every-2 || len(slices.Compact(ticks)) != int(n) ||
@@ -396,6 +405,45 @@ func TestSimQuietMatchFrozenOwnerIsNoticed(t *testing.T) {
 	})
 }
 
+// fidget is a player whose input changes in every frame, so that they get every frame.
+type fidget struct{ client.Nop }
+
+func (fidget) Frame(c *client.Client, tick uint32) { c.Send(game.Input{Buttons: uint16(tick)}) }
+
+// Above 10 Hz, a player who rests is back at most half a second after one who plays, even if the owner freezes just
+// after a heartbeat.
+func TestSimRestingPlayerNoticesFrozenOwner(t *testing.T) {
+	quietCluster(t, func(w *quietWorld) {
+		if w.hz <= 10 {
+			return
+		}
+		resting := w.watcher.client
+		active := w.watch("active", func(c *client.Config) { c.Handler = fidget{} }).client
+		time.Sleep(5 * time.Second)
+		if active.Stats().Frames < 95 || !resting.Stats().Quiet {
+			w.Fail("active: %+v, resting: %+v", active.Stats(), resting.Stats())
+		}
+		for frames := resting.Stats().Frames; resting.Stats().Frames == frames; {
+			time.Sleep(time.Millisecond)
+		}
+		w.Pause(w.owner(), true)
+		var activeAway, restingAway time.Duration
+		for range 5000 {
+			time.Sleep(time.Millisecond)
+			if active.Stats().Reconnects == 0 {
+				activeAway += time.Millisecond
+			}
+			if resting.Stats().Reconnects == 0 {
+				restingAway += time.Millisecond
+			}
+		}
+		w.T.Logf("the active player is back after %v, the resting one after %v", activeAway, restingAway)
+		if activeAway > 2*time.Second || restingAway > activeAway+500*time.Millisecond {
+			w.Fail("back after %v and %v", activeAway, restingAway)
+		}
+	})
+}
+
 // On a durable node, a quiet match writes in batches, and a crash takes back nothing that players saw.
 func TestSimQuietMatchOnDisk(t *testing.T) {
 	for _, exact := range []bool{true, false} {
@@ -413,7 +461,7 @@ func TestSimQuietMatchOnDisk(t *testing.T) {
 				}
 				return info.Size()
 			})
-			if writes < 9 || writes > 12 {
+			if beats := int(30 * time.Second / w.heartbeat()); writes < beats-1 || writes > beats+2 {
 				w.Fail("%d writes in 30 s", writes)
 			}
 			first, _ := w.command("show")

@@ -86,7 +86,7 @@ func (s *Sight) Each(kind uint8, f func(id uint32, row, moved []int32)) {
 }
 
 // Mine marks a row as predicted. The client draws such rows as the local simulation computes them, and all others as
-// the server sent them.
+// the server sent them. On a slow link, the first eight marked rows that have changed are in every frame.
 func (s *Sight) Mine(id uint32) { s.Own = append(s.Own, id) }
 
 // Predict is like [Sight.Mine] for a row of another player. Clients draw such rows ahead, but bots do not.

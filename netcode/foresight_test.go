@@ -15,6 +15,7 @@ import (
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/predict"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -57,11 +58,6 @@ type diviner struct {
 	frames int
 	wrong  int // views with the own body elsewhere than it is foreseen
 
-	// With mayLag, corrections of a state that came after skipped frames count, but not their size: on a slow link,
-	// such a state may leave out the player's own body.
-	mayLag    bool
-	last, gap uint32 // the tick of the last state, and by how many it followed the one before
-
 	corrected atomic.Int32 // the length of shifts
 }
 
@@ -71,15 +67,11 @@ func (d *diviner) Think(v game.View, me uint32) game.Input {
 		d.frames++
 		if now, here := d.body(d.c, d.tick); d.tick > v.Tick() && here && now != nil && d.was != nil { // else it died, or came back: nobody foresees that
 			if far := game.Length(now[0]-d.was[0], now[1]-d.was[1]); far > 0 {
-				if d.mayLag && d.gap > 1 {
-					far = 0
-				}
 				d.shifts = append(d.shifts, far)
 				d.corrected.Add(1)
 			}
 		}
 		d.tick = d.c.Target()
-		d.last, d.gap = v.Tick(), v.Tick()-d.last
 		want, _ := d.body(d.c, d.tick-1)
 		v = d.c.ViewAhead(d.rules) // as a person sees it
 		v.Each(arena.KindSelf, func(_ uint32, self []int32) {
@@ -140,7 +132,6 @@ func TestForesight(t *testing.T) {
 				began := time.Now()
 				for i := range 8 {
 					d := &diviner{rules: rulesOf(t, def), Brain: def.Brain(game.BrainSetup{Seed: uint64(i), Hz: def.Hz, Static: static, Skill: 50})}
-					d.mayLag = c.longer != 0
 					all = append(all, d)
 					w := &walker{brain: d}
 					w.onFrame = func(c *client.Client, tick uint32) {
@@ -195,6 +186,62 @@ func TestForesight(t *testing.T) {
 			})
 		})
 	}
+}
+
+// yard is a game in which crates, which everybody predicts, and the players' runners move in no predictable way.
+type yard struct {
+	Crates []struct {
+		ID uint32 `show:"id"`
+		X  int32  `show:"linear"`
+	} `show:"predict"`
+	Runners []yardRunner `show:"predict"`
+}
+
+type yardRunner struct {
+	Number uint32 `show:"player"`
+	X      int32  `show:"linear"`
+}
+
+// wobble is small, so that the runner's errors are the last that a slow link would correct.
+func wobble(tick uint32) int32 { return int32(tick * tick % 7) }
+
+// On a link that has no room for all rows, every frame has the player's own.
+func TestReducedFramesKeepPredictedRows(t *testing.T) {
+	def := structs.Rules[yard]{
+		Def: game.Def{Name: "yard", Version: 1},
+		Join: func(m *yard, _ *structs.Tick, p game.Player) {
+			m.Crates = slices.Grow(m.Crates, 400)[:400]
+			m.Runners = append(m.Runners, yardRunner{Number: p.Number})
+		},
+		Step: func(m *yard, t *structs.Tick) {
+			for i := range m.Crates {
+				m.Crates[i].ID, m.Crates[i].X = uint32(i+1), int32(t.Rand.IntN(10_000))
+			}
+			for i := range m.Runners {
+				m.Runners[i].X = wobble(t.N)
+			}
+		},
+	}.Game()
+	runners := slices.IndexFunc(def.Kinds, func(k game.Kind) bool { return k.Name == "state/runners[]" })
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		e.match("m", func(c *loop.Config) { c.Game = def })
+		var frames, wrong atomic.Int32
+		w := &walker{}
+		w.onFrame = func(c *client.Client, tick uint32) {
+			c.View().Each(uint8(runners), func(_ uint32, row []int32) {
+				frames.Add(1)
+				if row[len(row)-1] != wobble(tick) {
+					wrong.Add(1)
+				}
+			})
+		}
+		slow := relay.Profile{RTT: 50 * time.Millisecond, Rate: 4000}
+		e.playAs(ctx, e.token("m", "slow"), w, e.behind(slow, 1))
+		after(30 * time.Second)
+		if left := e.srv.stats.RowsLeft.Load(); left < 10_000 || frames.Load() < 100 || wrong.Load() > 0 {
+			t.Errorf("%d rows were left out; the runner is wrong in %d of %d frames", left, wrong.Load(), frames.Load())
+		}
+	})
 }
 
 // marksman runs about and shoots at what is on its screen, two frames behind the newest state; the others run.

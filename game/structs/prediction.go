@@ -126,8 +126,13 @@ func (r *reader) repeatInputs(t *table, elem unsafe.Pointer) {
 // mark tells the sight if a row of the element that is being visited is predicted.
 func (r *reader) mark(t *table, id uint32) {
 	switch {
-	case t.owner == nil || r.at.number(t.owner) == 0 || r.at.number(t.owner) == r.sight.Me:
+	case t.owner == nil || r.at.number(t.owner) == 0:
 		r.sight.Mine(id)
+	case r.at.number(t.owner) == r.sight.Me: // before those without an owner: a slow link keeps the first ones
+		r.sight.Mine(id)
+		own := r.sight.Own
+		own[r.owned], own[len(own)-1] = id, own[r.owned]
+		r.owned++
 	case t.others:
 		r.sight.Predict(id)
 	}

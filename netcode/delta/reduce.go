@@ -26,8 +26,9 @@ type Reduced struct {
 	debts         []debt   // rows that are not right in next unless they are taken, ascending by id
 	order         []uint32 // indices into debts, the most urgent first
 	left, cost    int
-	nearness      []uint8 // by row of now, see Prefer
-	atomic        bool    // see Atomic
+	nearness      []uint8  // by row of now, see Prefer
+	atomic        bool     // see Atomic
+	kept          []uint32 // see Keep
 
 	// Of the last Next.
 	old              *Snapshot // has without the chunks that last
@@ -125,6 +126,12 @@ func (r *Reduced) Prefer(nearness []uint8) { r.nearness = nearness }
 // Atomic sets whether Next leaves out only the changes of linear fields. All else is then in every frame, whatever the
 // budget, and a row that has such a change is sent with its linear fields.
 func (r *Reduced) Atomic(on bool) { r.atomic = on }
+
+// maxKept bounds the rows that Keep adds to one frame, so that a player's army or bullets cannot overrun their link.
+const maxKept = 8
+
+// Keep names rows that Next puts right whatever the budget, up to the first 8 that are wrong. The slice is not copied.
+func (r *Reduced) Keep(ids []uint32) { r.kept = ids }
 
 // Next returns the state that the receiver is to have next: what it predicts from Has for the state frame of now, and of the rows where
 // that is wrong so many true ones as budget allows, in bytes before compression, the most urgent first; one, if there is one,
@@ -298,15 +305,16 @@ func residualCost(v int32) uint16 {
 // choose marks the debts that the next frame pays.
 func (r *Reduced) choose(budget int) {
 	r.left, r.cost = 0, 0
-	if r.atomic && budget != Whole {
+	if budget != Whole && (r.atomic || len(r.kept) > 0) {
+		r.takeKept()
 		r.order = slices.DeleteFunc(r.order, func(i uint32) bool {
 			d := &r.debts[i]
-			if d.take = d.event; d.take {
+			if d.take = d.take || r.atomic && d.event; d.take {
 				r.cost += int(d.cost)
 			}
 			return d.take
 		})
-		budget = max(budget, r.cost+r.cost/2) // or steady changes of other fields would stop all movement
+		budget = max(budget, r.cost+r.cost/2) // or what is in every frame would stop all other movement
 	}
 	if budget != Whole {
 		slices.SortFunc(r.order, func(a, b uint32) int { return r.urgent(&r.debts[b], &r.debts[a]) })
@@ -319,6 +327,18 @@ func (r *Reduced) choose(budget int) {
 		}
 		d.take = true
 		r.cost += int(d.cost)
+	}
+}
+
+// takeKept marks the debts of the rows that Keep has named.
+func (r *Reduced) takeKept() {
+	taken := 0
+	for _, id := range r.kept {
+		i, owed := slices.BinarySearchFunc(r.debts, id, func(d debt, id uint32) int { return cmp.Compare(d.id, id) })
+		if owed && taken < maxKept && !(r.atomic && r.debts[i].event) { // which is in the frame anyway
+			r.debts[i].take = true
+			taken++
+		}
 	}
 }
 

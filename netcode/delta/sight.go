@@ -19,3 +19,23 @@ func (s *State) Sight(v *game.Sight, kinds int) {
 		at[from] = i
 	}
 }
+
+// maxSightRows is the size of a channel beyond which AddToSight leaves the resting rows out.
+const maxSightRows = 2048
+
+// AddToSight appends the game's rows of a state of the receiver's channel to v, ascending by id. Of a large state, it
+// leaves out the chunks that the receiver has, so that they still cost nothing. The rows are valid until Next.
+func (r *Reduced) AddToSight(v *game.Sight, now *Snapshot, kinds int) {
+	var has *Snapshot
+	if now.Len() > maxSightRows {
+		has = r.has
+	}
+	now = now.without(has, &r.flatNow)
+	for i := range now.rows {
+		if row := &now.rows[i]; int(row.kind) < kinds {
+			n, all := now.tables.kinds[row.kind].values, now.numbers(row)
+			v.Rows = append(v.Rows,
+				game.SightRow{Channel: now.channel, ID: row.id, Kind: row.kind, Values: all[:n], Moved: all[n:]})
+		}
+	}
+}

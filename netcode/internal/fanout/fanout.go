@@ -26,6 +26,9 @@ type Config struct {
 	Stats      Stats
 
 	SecretTeams bool // see game.Def
+
+	See       func(*game.Sight) // marks the rows that a player predicts; may be nil
+	GameKinds int               // how many of the kinds are the game's, and so for See
 }
 
 // Stats are the counters that a Fanout keeps up to date, shared by all of a server.
@@ -63,6 +66,7 @@ type Fanout struct {
 	ownBuf  []byte     // frames of own rows
 	edited  []game.Row // of withOwnAck
 	enters  []*Member  // into a group's window
+	sight   game.Sight // of keepPredicted
 	write   Write
 	packed  struct{ texts, own, team, near, all, messages []byte } // memory of its frames, if they are one member's
 }
@@ -213,6 +217,7 @@ func (f *Fanout) State(p *Member, texts, messages []byte) *Write {
 	w.Own = f.private(p, &f.packed.own, f.ownFrames(p, w.Key || p.resumed))
 	if p.view != nil {
 		p.view.spent = len(w.Own.Bytes)
+		f.keepPredicted(p)
 	}
 	w.Shared = f.shared(p, w.Key)
 	if p.view != nil {

@@ -30,6 +30,8 @@ type partialView struct {
 	wire      int            // bytes that it has become
 	tick      uint32         // of those
 	sentAt    [32]int64      // by state frame, modulo
+	predicted []uint32       // rows that are in every frame; see keepPredicted
+	seeAt     uint32         // tick at which those are found again
 }
 
 // share is a view's part of one channel.
@@ -137,6 +139,7 @@ func (v *partialView) encode(f *Fanout, q *share, now *delta.Snapshot) {
 		budget = delta.Whole
 	}
 	q.view.Atomic(f.Atomic || v.need == NeedEvents)
+	q.view.Keep(v.predicted)
 	next := q.view.Next(now, budget)
 	v.budget -= q.view.Cost()
 	opt := f.now.opt

@@ -106,6 +106,9 @@ func (m *Match) apply(rec *journal.Record) bool {
 		return m.applyVoid(s, err)
 	}
 	skips, unexplained := s.isolate(err)
+	if unexplained != nil && s.replied && s.broken == nil {
+		skips, unexplained = s.isolateSilently()
+	}
 	if errors.Is(unexplained, errUnpaid) || errors.Is(unexplained, errUnsaved) {
 		m.faults.unpreventable, err = rec.Tick, errUnsaved
 		skips, unexplained = s.attempt(nil)

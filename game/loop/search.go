@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"slices"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -33,6 +34,10 @@ type search struct {
 	canWait map[cause.ID]bool            // events that the game keeps if they are declined
 	unsaved map[cause.ID]cause.SaveFault // events that are declined for a save
 	removed []cause.SaveFault            // whose players leave instead
+
+	mayReply bool // commands are declined instead of skipped, if the game replies to those
+	replies  bool // it does
+	replied  bool // a run has declined a command for that
 }
 
 const (
@@ -52,6 +57,7 @@ func (m *Match) newSearch(rec *journal.Record) *search {
 	s := &search{m: m, rec: rec, events: rec.Events, size: m.size, why: map[cause.ID]error{},
 		untested: map[cause.ID]bool{}, runs: minRuns,
 		canWait: map[cause.ID]bool{}, unsaved: map[cause.ID]cause.SaveFault{}}
+	s.mayReply = m.core.has(behavior.DroppedReplies)
 	if m.faults.runs < windowRuns {
 		s.runs = min(max(searchBytes/max(1, m.before.Len()), minRuns), maxRuns)
 	}
@@ -99,6 +105,16 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		return s.bisect(known, group, err)
 	}
 	return nil, err
+}
+
+// isolateSilently is isolate without the replies to dropped commands, for which the state may have no room.
+func (s *search) isolateSilently() (skips []cause.ID, err error) {
+	s.mayReply, s.applied = false, nil
+	s.runs = max(s.runs, minRuns)
+	if _, err := s.run(nil, false); err != nil {
+		return s.isolate(err)
+	}
+	return nil, nil
 }
 
 // bisect returns known and as few of some suspects as the tick succeeds without, which it does without all of them. The

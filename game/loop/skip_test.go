@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -153,13 +154,15 @@ func (f *farmRig) configure(c *Config) {
 	c.SeatHold, c.Log = time.Second, slog.New(slog.NewTextHandler(&f.log, nil))
 }
 
-func inFarm(t *testing.T, run func(t *testing.T, f *farmRig)) {
+func inFarm(t *testing.T, run func(t *testing.T, f *farmRig)) { inFarmAt(t, journal.Default(), run) }
+
+func inFarmAt(t *testing.T, format journal.Format, run func(t *testing.T, f *farmRig)) {
 	bubble(t, func(t *testing.T) {
 		f := &farmRig{t: t}
 		var recording bytes.Buffer
 		f.Match, f.sink = startTest(t, func(c *Config) {
 			f.configure(c)
-			c.Record = &recording
+			c.Record, c.Format = &recording, format
 		})
 		first := f.Match
 		run(t, f)
@@ -400,6 +403,64 @@ func TestSearchInAGameOnRows(t *testing.T) {
 		wantSeen(t, m, append(want, "echo")...)
 		if r1, r2 := <-failed, <-replied; r1.Err == nil || string(r2.Data) != "hi" || m.cfg.Stats.Panics.Load() != 4 {
 			t.Errorf("%+v, %+v, %d panics", r1, r2, m.cfg.Stats.Panics.Load())
+		}
+	})
+}
+
+// A command that fails its tick is answered in that tick, in its place among the replies.
+func TestDroppedCommandIsAnswered(t *testing.T) {
+	const dropped = `"error":"the game did not handle the command","dropped":true}`
+	for _, format := range []journal.Format{journal.Format9, journal.Format10} {
+		for _, what := range []string{"boom", "spoil"} { // its handler panics, or Step
+			inFarmAt(t, format, func(t *testing.T, f *farmRig) {
+				a := f.enter("a")
+				f.send(a, "say#1", "wheat")
+				f.send(a, "say#2", what)
+				f.send(a, "say#3", "rye")
+				wait(2)
+				want := []string{`{"id":"1","value":null}`, `{"id":"2",` + dropped, `{"id":"3","value":null}`}
+				if format < journal.Format10 {
+					want = slices.Delete(want, 1, 2)
+				}
+				f.want(1, "wheat", "rye")
+				if !slices.Equal(a.texts(), want) {
+					t.Errorf("format %d, %s: the player got %q", format, what, a.texts())
+				}
+			})
+		}
+	}
+}
+
+// prying is a game around one on structs that also reads the commands which that one declines.
+type prying struct{ game.Match }
+
+func (m prying) Step(t *game.Tick) {
+	events := t.Events
+	m.Match.Step(t)
+	if slices.ContainsFunc(events, func(e game.Event) bool { return bytes.Contains(e.Data, []byte("secret")) }) {
+		panic("pried")
+	}
+}
+
+// If the tick fails with the reply too, as at the limit of the state, the match does without it.
+func TestDroppedCommandNeedsNoReply(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		f := &farmRig{t: t}
+		f.Match, f.sink = startTest(t, func(c *Config) {
+			f.configure(c)
+			c.Format = journal.Format10
+			create := c.Game.New
+			c.Game.New = func(s game.Setup) (game.Match, error) {
+				m, err := create(s)
+				return prying{m}, err
+			}
+		})
+		a := f.enter("a")
+		f.send(a, "say#1", "secret")
+		f.send(a, "say#2", "hello")
+		wait(2)
+		if !slices.Equal(a.texts(), []string{`{"id":"2","value":null}`}) || f.Info().Failure != "" {
+			t.Errorf("the player got %q\n%s", a.texts(), &f.log)
 		}
 	})
 }

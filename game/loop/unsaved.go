@@ -62,6 +62,7 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 	for _, id := range s.m.core.causes.CanWait {
 		s.canWait[id] = s.m.before.Len()-s.m.core.diagnostics.size() < journal.MaxState-room
 	}
+	s.replies = s.replies || s.m.core.causes.Replies
 	for _, id := range skips {
 		if f, unsaved := s.unsaved[id]; unsaved {
 			if (f.Grant || s.canWait[id]) && s.rec.Tick < s.m.faults.toldUntil[f.Player] {
@@ -70,6 +71,8 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 			list = append(list, f.Reason.For(f.Player))
 		} else if s.canWait[id] {
 			list = append(list, cause.Panicked.For(0))
+		} else if id.Kind == cause.Command && s.mayReply && s.replies {
+			list, s.replied = append(list, cause.Panicked.For(0)), true
 		}
 		list = append(list, id)
 	}

@@ -40,6 +40,9 @@ func (m *match) amended(a behavior.Amendment) bool { return m.recorder().Amended
 // game has failed.
 func (m *match) handleEvents(t *game.Tick) bool {
 	m.isolation = isolation{causes: cause.Of(t), census: m.census, hostFormat: m.hostFormat}
+	if m.causes != nil {
+		m.causes.Replies = true
+	}
 	m.beginSaves()
 	m.sendQueuedGrants()
 	for i := range t.Events {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
 const inBrowser = false
@@ -289,7 +290,9 @@ func (m *match) reply(player uint32, id string, awaited bool, reply any, err err
 			err = fmt.Errorf("the command was applied, but its reply has more than %d bytes", game.MaxSend)
 		}
 	}
-	if err != nil {
+	if why, _ := err.(cause.Reason); why == cause.Panicked { // or has made the state too large
+		t.buffer = append(t.buffer, `"error":"the game did not handle the command","dropped":true`...)
+	} else if err != nil {
 		t.buffer = appendString(append(t.buffer[:start], `"error":`...), game.CutText(err.Error(), maxReason))
 	}
 	t.buffer = append(t.buffer, '}')

@@ -147,6 +147,7 @@ type Tracker struct {
 	// The tick leaves these for the host.
 	Decided []ID // to be added to a new record
 	CanWait []ID // events whose handlers have run with Detail.Waits
+	Replies bool // the game replies to a command that is declined
 	Faults  []SaveFault
 	Notices []Notice
 	Waiting int // events on the waiting list; it outlasts the tick
@@ -179,6 +180,7 @@ func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
 	t.PartlyPaid = 0
+	t.Replies = false
 }
 
 // BeginStep forgets the lists of the last Step. A tick that starts a round may have several.

@@ -204,6 +204,13 @@ test('a command that is too long or has no finite number is refused unsent', asy
   assert.deepEqual([client.sent, warn.mock.callCount()], [[], 1]);
 });
 
+test('a call whose handler has panicked fails with its reply', async () => {
+  const client = new FakeClient(table);
+  const reply = client.bind().call('say', 'boom');
+  client.say({ id: /#(\w+)/.exec(client.sent[0]!)![1], error: 'not handled', dropped: true });
+  await assert.rejects(reply, { code: 'dropped', message: 'not handled' });
+});
+
 test('messages wait for their listener, and the result is kept', async () => {
   const client = new FakeClient(table);
   const match = client.bind();

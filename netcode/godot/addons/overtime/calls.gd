@@ -176,7 +176,8 @@ func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed
 			deferred._is_doubtful = false # the reply follows this message, so it is not among those lost so far
 	elif kind == OvertimeMatch.MessageKind.GAME:
 		var reason: Variant = _member(json, "error")
-		var error := OvertimeError.new(_string(reason), 0, "refused") if reason != null else null
+		var type := "dropped" if _bool(_member(json, "dropped")) else "refused"
+		var error := OvertimeError.new(_string(reason), 0, type) if reason != null else null
 		_settle(_string(_member(json, "id")), _member(json, "value"), error)
 
 

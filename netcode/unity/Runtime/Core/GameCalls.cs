@@ -214,7 +214,8 @@ namespace Overtime
             }
             Pending? answered = pending.Find(call => call.Id == json["id"].Text);
             string error = json["error"].Text;
-            Settle(answered, json["value"], json["error"].IsNull ? null : new(error, CommandFailure.Refused));
+            CommandFailure failure = json["dropped"].IsTrue ? CommandFailure.Dropped : CommandFailure.Refused;
+            Settle(answered, json["value"], json["error"].IsNull ? null : new(error, failure));
         }
 
         private sealed class Pending

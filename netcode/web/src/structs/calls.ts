@@ -45,11 +45,11 @@ export class Calls {
     });
   }
 
-  settle(id: string, reply: unknown, error: string | undefined): void {
+  settle(id: string, reply: unknown, error: string | undefined, dropped = false): void {
     const call = this.pending.get(id);
     this.pending.delete(id);
     if (error === undefined) call?.resolve(reply);
-    else call?.reject(new CommandError(error, 'refused'));
+    else call?.reject(new CommandError(error, dropped ? 'dropped' : 'refused'));
   }
 
   /** The server has announced a late reply. It follows this message, so it is not among those lost so far. */

@@ -64,6 +64,8 @@ interface Envelope {
   id?: string;
   value?: unknown;
   error?: string;
+  /** With an error: the command had no effect. */
+  dropped?: boolean;
   /** The id of a call whose reply will come from a service. */
   pending?: string;
   /** Of a predicted message. */
@@ -357,7 +359,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       notify(this.resultListeners, json);
     }
     if (m.kind !== FROM_GAME || typeof json !== 'object' || json === null) return;
-    const { type, id, value, error, pending, tick } = json as Envelope;
+    const { type, id, value, error, dropped, pending, tick } = json as Envelope;
     if (type !== undefined) {
       const exact = exactValue(m.data, layout?.messageBigints.get(type), value);
       if (tick !== undefined && this.predictedMessages()?.confirm(m.data, exact)) return;
@@ -367,7 +369,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
     else if (id !== undefined) {
       const read: ReplyReader = (command) => exactValue(m.data, layout?.replyBigints.get(command), value);
-      this.calls.settle(id, read, error);
+      this.calls.settle(id, read, error, dropped);
     }
   }
 

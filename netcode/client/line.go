@@ -19,8 +19,8 @@ const reasonCapacity = "capacity"
 // staleAfter is the number of failed requests in a row after which a position is no longer shown.
 const staleAfter = 5
 
-// blindWait is how long a caller waits who can neither see the line nor cancel, and how long one who sees it, or has a
-// stored place, waits for a node's first answer.
+// blindWait is how long a caller waits who can neither see the line nor cancel, and how long one who has a stored
+// place waits for a node's first answer.
 const blindWait = 15 * time.Second
 
 // lineTokenLife is how long the token of a place in line is good for.
@@ -170,8 +170,7 @@ func (s *Server) restoreLineToken() {
 // waitInLine repeats a request for a place while the servers are full. From then on, only ctx, blindWait or a
 // permanent error ends the wait. It keeps s.LineToken up to date.
 func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, query string) error) error {
-	shown := statusFunc(ctx) != nil
-	blind := ctx.Done() == nil && !shown
+	blind := ctx.Done() == nil && statusFunc(ctx) == nil
 	s.restoreLineToken()
 	var full error // the last refusal for want of room
 	wait, failures := "", 0
@@ -184,7 +183,7 @@ func (s *Server) waitInLine(ctx context.Context, send func(ctx context.Context, 
 			full = err
 		}
 		returning := s.LineToken != "" && (isOutage(err) || refused != nil && refused.Retry != 0)
-		reaching := time.Since(began) < blindWait && (returning || shown && isOutage(err))
+		reaching := time.Since(began) < blindWait && returning
 		if ctx.Done() == nil && blind && (full != nil || reaching) {
 			var stop context.CancelFunc
 			ctx, stop = context.WithTimeout(ctx, blindWait)

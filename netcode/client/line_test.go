@@ -216,7 +216,7 @@ func TestOutageBeforeTheFirstAnswer(t *testing.T) {
 		least, most time.Duration
 	}{
 		{},
-		{shown: true, least: blindWait, most: blindWait + 7*time.Second},
+		{shown: true},
 		{token: "a", least: blindWait, most: blindWait + 7*time.Second},
 	} {
 		for _, answer := range []string{"", "502 <html>"} {

@@ -49,7 +49,7 @@ static func run(check: Callable) -> void:
 
 	session.line_token = ""
 	session.give([DOWN, PLACE])
-	check.call(not (await server.enter()).error, "a game that shows it outlasts an outage before the first answer")
+	check.call((await server.enter()).error != null, "a player who has never been in line learns of an outage at once")
 
 	for end: Callable in [server.leave_queue, server.join_code.bind("ABC")]:
 		session.give([IN_LINE, PLACE])

@@ -201,12 +201,11 @@ test('no page of a proxy ends the wait, or sends it from its path to the top of 
   assert.ok(asked.every((a) => a.path === '/game/v1/quickplay'));
 });
 
-test('a caller with onStatus tries for 15 s to reach the server', async (t) => {
-  const { server, asked, until } = scripted(t, 'dead', [502, '<h1>'], [200, place], ...outage);
-  await Promise.all([server.quickplay({ onStatus }), until(3)]);
-  t.mock.method(Math, 'random', () => 0);
-  await Promise.all([assert.rejects(server.quickplay({ onStatus }), { status: 0 }), until(19)]);
-  assert.equal(Math.floor((asked[18]!.at - asked[3]!.at) / 1000), 15);
+test('a caller who has never been in line learns at once that the server is dead', async (t) => {
+  const { server, asked } = scripted(t, 'dead', [502, '<h1>'], [200, place]);
+  await assert.rejects(server.quickplay({ onStatus }), { status: 0 });
+  await assert.rejects(server.enter({ onStatus }), { status: 502 });
+  assert.equal(asked.length, 2);
 });
 
 for (const call of ['join', 'joinLink'] as const) {

@@ -67,8 +67,8 @@ internal static class LineTests
         check(await TypeOf(refusing.Server().JoinCodeAsync("ABC")) == "full" && !refusing.Queries[0].Contains("line"),
             "a join without a status callback does not wait");
         check(await TypeOf(new Script((502, "<html>")).Server().EnterAsync()) == "" &&
-            (await new Script((502, "<html>"), (0, "x"), (200, Place)).Server().JoinAsync("m", Show)).MatchId == "m",
-            "only a caller who sees it outlasts an outage before the first answer");
+            await TypeOf(new Script((502, "<html>"), (200, Place)).Server().JoinAsync("m", Show)) == "",
+            "a player who has never been in line learns of an outage at once");
 
         Task bought = new Script((409, "{'sold':true}")).Server().FetchAsync("buy");
         check((await Task.WhenAny(bought)).Exception?.InnerException?.Message == "one responded with HTTP 409",

@@ -13,8 +13,8 @@ namespace Overtime
         public const string Pending = "pending=true"; // asks for status 202, which no proxy takes for a failure
         private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1); // between two requests
 
-        // For a caller without a status or a way to cancel. One with a status or a stored place waits so long for a
-        // node's first answer.
+        // For a caller without a status or a way to cancel. One with a stored place waits so long for a node's
+        // first answer.
         private static readonly TimeSpan BlindWait = TimeSpan.FromSeconds(15);
 
         private readonly Session session;
@@ -99,8 +99,7 @@ namespace Overtime
 
             bool Outlasts(ServerException e) => isInLine
                 ? e.IsTransient || e.IsForeign
-                : e.IsCrowded || (waited.Elapsed < BlindWait &&
-                    ((token != "" && e.IsTransient) || (IsShown && e.IsForeign && e.Status is 0 or >= 500)));
+                : e.IsCrowded || (waited.Elapsed < BlindWait && token != "" && e.IsTransient);
         }
 
         /// <summary>Ends the wait after BlindWait. CancelAfter would need a thread, which WebGL lacks.</summary>

@@ -4,8 +4,8 @@ import { isCrowded, isForeign, lines, pause, PENDING, ServerError } from './http
 import { PAUSE_MS, pollSeconds, type QueueStatus, refusalStatus, retryPause, STALE_AFTER } from './queue.js';
 
 /**
- * How long a caller waits who can neither see the line nor cancel, ms. One who sees it, or has a stored place, waits so
- * long for a node's first answer.
+ * How long a caller waits who can neither see the line nor cancel, ms. One who has a stored place waits so long for a
+ * node's first answer.
  */
 const BLIND_WAIT_MS = 15_000;
 
@@ -83,7 +83,7 @@ export async function waitInLine<T>(
         if (refusal) throwIfStopped();
         if (!(err instanceof ServerError)) throw err;
         waits ||= isCrowded(err);
-        const mayReach = (token || (onStatus && isForeign(err))) && err.retryMs && Date.now() - began < BLIND_WAIT_MS;
+        const mayReach = token && err.retryMs && Date.now() - began < BLIND_WAIT_MS;
         if (!waits && !mayReach) throw err;
         if (!signal && !onStatus) limit ??= setTimeout(giveUp, BLIND_WAIT_MS);
         step = new AbortController();

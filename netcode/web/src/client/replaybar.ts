@@ -26,13 +26,14 @@ p::first-letter { text-transform: uppercase }`;
 /**
  * Plays the replay that the page's address names with #replay=TOKEN, and shows its bar. It returns undefined if the
  * address names none. The token goes only to the given server. Leaving loads the page without the fragment.
- * With #watch=TOKEN, which has a spectator's token, it watches that running match, without a bar.
+ * With #watch=TOKEN, which has a spectator's token, it watches that running match, without a bar. Any other value
+ * of watch is left to the page.
  */
 export function openReplay<G extends Kinds = AnyKinds>(server: Server, o: ReplayOptions = {}): Client<G> | undefined {
   addEventListener('hashchange', reloadForReplay);
   const fragment = readFragment();
-  const spectator = fragment.get('watch');
-  if (spectator !== null) return server.spectate<G>(spectator);
+  const spectator = spectatorToken();
+  if (spectator) return server.spectate<G>(spectator);
   const token = fragment.get('replay');
   if (token === null) return undefined;
   const viewpoint = fragment.get('viewpoint') ?? o.viewpoint;
@@ -51,9 +52,12 @@ export function openReplay<G extends Kinds = AnyKinds>(server: Server, o: Replay
 
 const readFragment = () => new URLSearchParams(location.hash.slice(1));
 
+/** The value of watch in the fragment, if it has the form of a player token; see netcode/token. */
+const spectatorToken = () => /^o1p\.[\w-]+\.[\w-]+$/.exec(readFragment().get('watch') ?? '')?.[0];
+
 /** Browsers do not load a link that differs from the open page only in its fragment. */
 function reloadForReplay(): void {
-  if (readFragment().has('replay') || readFragment().has('watch')) location.reload();
+  if (readFragment().has('replay') || spectatorToken()) location.reload();
 }
 
 /**

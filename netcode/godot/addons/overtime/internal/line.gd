@@ -92,8 +92,8 @@ func _query(token: String, wait: String) -> String:
 	return "?line=%s%s&%s" % [token.uri_encode() if token else "new", wait, Session.PENDING]
 
 
-## Whether the wait goes on after an answer. A game that shows it, or has a stored place, also waits a while for a
-## node's first answer.
+## Whether the wait goes on after an answer. A player with a stored place also waits a while for a node's first
+## answer.
 func _outlasts(answer: Answer, is_in_line: bool, has_token: bool, waited: float) -> bool:
 	if not answer.error:
 		return false
@@ -101,8 +101,7 @@ func _outlasts(answer: Answer, is_in_line: bool, has_token: bool, waited: float)
 		return answer.error.is_transient or answer.is_foreign()
 	if answer.is_crowded():
 		return true
-	var is_patient := has_token or (answer.is_foreign() and not _is_blind())
-	return is_patient and answer.error.is_transient and waited < _session.blind_wait
+	return has_token and answer.error.is_transient and waited < _session.blind_wait
 
 
 func _repeat(pause: float, request: Callable, query: String) -> void:

@@ -183,7 +183,7 @@ func (c *Client) run(ctx context.Context) error {
 		}
 		followed := c.follow(end.onward)
 		if c.isLeaving() {
-			c.quit(ctx, end.said() != 0 && !followed)
+			c.quit(ctx, end.said() != 0 && end.final() && !followed)
 			return nil
 		}
 		if followed {

@@ -41,9 +41,14 @@ func (q *commandQueue) add(data []byte) bool {
 	if len(q.items) >= maxCommands || q.size+len(data) > maxCommandBytes {
 		return false
 	}
-	q.items, q.size = append(q.items, bytes.Clone(data)), q.size+len(data)
-	q.last++
+	q.push(bytes.Clone(data))
 	return true
+}
+
+// push adds a command whatever the limits, and keeps its bytes.
+func (q *commandQueue) push(data []byte) {
+	q.items, q.size = append(q.items, data), q.size+len(data)
+	q.last++
 }
 
 // unsent returns how many commands have not been sent on this connection.

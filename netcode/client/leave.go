@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/lxzan/gws"
@@ -13,7 +14,8 @@ import (
 // new one.
 const leaveWait = 2 * time.Second
 
-// Leave gives up the seat and makes [Client.Run] return nil. It is safe to call from any goroutine.
+// Leave gives up the seat and makes [Client.Run] return nil. The commands that were accepted are sent first, but their
+// replies are not awaited. It is safe to call from any goroutine.
 //
 // If the client is disconnected, it reconnects in order to tell the server. Run waits up to 2 seconds for that. The
 // attempt then continues in the background for up to a minute, or Config.GiveUp if that is shorter.
@@ -45,11 +47,12 @@ func sayLeave(ws *gws.Conn) {
 	ws.WriteMessage(gws.OpcodeBinary, w.Leave())
 }
 
-// enter notes that the server has let us in. It returns true if the player has left meanwhile: then the server is told.
+// enter notes that the server has let us in. It returns true if the player has left meanwhile, and no command has
+// yet to leave: then the server is told.
 func (c *Client) enter(ws *gws.Conn) (left bool) {
 	c.mu.Lock()
 	c.inside = true
-	left = c.leaving && !c.told
+	left = c.leaving && !c.told && c.unsent.Load() == 0
 	c.told = c.told || left
 	c.mu.Unlock()
 	if left {
@@ -65,7 +68,9 @@ func (c *Client) quit(ctx context.Context, closed bool) {
 		return
 	}
 	cfg := c.cfg
-	cfg.Handler, cfg.Gap, cfg.Ack, cfg.Renew = quitter{}, nil, nil, nil
+	cfg.Handler = quitter{queued: c.takeQueued()}
+	cfg.Gap, cfg.Ack = nil, nil
+	cfg.Renew = nil
 	token := c.token
 	if c.resume != "" {
 		token = "" // it would make a new seat where the old one is gone
@@ -74,6 +79,9 @@ func (c *Client) quit(ctx context.Context, closed bool) {
 		cfg.URL = c.url
 	}
 	q := &Client{cfg: cfg, start: time.Now(), left: make(chan struct{}), token: token, resume: c.resume, epoch: c.epoch, stoodBy: c.stoodBy}
+	q.welcome = c.welcome // by which it knows whether the commands are for the seat that it gets
+	q.commands = commandQueue{items: slices.Clone(c.commands.items), last: c.commands.last, size: c.commands.size}
+	q.unsent.Store(int32(q.commands.unsent()))
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(cfg.GiveUp, time.Minute))
 	done := make(chan struct{})
 	go func() {
@@ -91,7 +99,25 @@ func (c *Client) quit(ctx context.Context, closed bool) {
 	}
 }
 
-// quitter comes to leave.
-type quitter struct{ Nop }
+// takeQueued returns the commands that a Session has accepted, and not handed to the client yet.
+func (c *Client) takeQueued() [][]byte {
+	if f, ok := c.cfg.Handler.(*feeder); ok {
+		return f.takeCommands()
+	}
+	return nil
+}
 
-func (quitter) Welcome(c *Client, _ *schema.Welcome, _ bool) { c.Leave() }
+// quitter comes to leave.
+type quitter struct {
+	Nop
+	queued [][]byte // commands that follow those of the client
+}
+
+func (q quitter) Welcome(c *Client, _ *schema.Welcome, _ bool) {
+	c.changeCommands(func(all *commandQueue) {
+		for _, data := range q.queued {
+			all.push(data)
+		}
+	})
+	c.Leave()
+}

@@ -115,11 +115,21 @@ func outcome(ends []ending) ending {
 			e.doubt = silent > 0
 			return e
 		}
-		if e.code != schema.CloseMatchOver && (e.final() || !best.final() && e.code != 1006) {
+		if e.code != schema.CloseMatchOver && (e.final() || !best.final() && e.says(&best)) {
 			best = e
 		}
 	}
 	return best
+}
+
+// says reports whether an ending explains as much as another one. A refusal explains more than a dead address.
+func (e *ending) says(other *ending) bool {
+	return isRefusal(e.said()) || e.code != 1006 && !isRefusal(other.said())
+}
+
+// isRefusal reports whether a close code says that a node does not let the player in for now.
+func isRefusal(code schema.CloseCode) bool {
+	return code != 0 && (code.Action() == schema.ActionRetry || code.Action() == schema.ActionBackOff)
 }
 
 // final reports whether an address that ended so need not be tried again.

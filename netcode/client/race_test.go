@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -245,6 +246,7 @@ func TestOutcome(t *testing.T) {
 				open++
 			}
 		}
+		full := slices.ContainsFunc(ends, func(e ending) bool { return e.code == schema.CloseUnavailable })
 		got := outcome(ends)
 		switch {
 		case got.welcomed != won:
@@ -252,6 +254,8 @@ func TestOutcome(t *testing.T) {
 		case !won && spent != (got.code == schema.CloseResumeToken):
 			t.Fatalf("%+v of %+v", got, ends)
 		case !won && !spent && over > 0 != (got.code == schema.CloseMatchOver):
+			t.Fatalf("%+v of %+v", got, ends)
+		case !won && !spent && over == 0 && full != (got.code == schema.CloseUnavailable):
 			t.Fatalf("%+v of %+v", got, ends)
 		case !won && got.code == schema.CloseMatchOver && got.doubt != (open > 0):
 			t.Fatalf("doubt %v of %+v", got.doubt, ends)

@@ -300,6 +300,7 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	c.answered(now, w.Sample)
 	c.applied(w.Command)
 	c.pending.seq = max(c.pending.seq, w.Sample)
+	c.changeCommands(func(q *commandQueue) { q.sent = 0 })
 	if c.enter(l.ws) {
 		l.cut = true // nobody waits for what follows
 		return true

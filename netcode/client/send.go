@@ -98,7 +98,6 @@ func (c *Client) resend(l *link) {
 		c.count.resent.Add(uint64(len(s)))
 		l.write(c.writer.Samples(s, c.state.Received(), c.message))
 	})
-	c.changeCommands(func(q *commandQueue) { q.sent = 0 })
 	c.sendCommands(l)
 	c.pings = 0
 	c.unacked = true

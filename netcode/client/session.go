@@ -300,7 +300,8 @@ func (s *Session) Err() error { return s.now.err }
 // Place returns the current place; see [Client.Place].
 func (s *Session) Place() Place { return s.client.Place() }
 
-// Leave gives up the seat without waiting for the server. [Session.Close] waits for that.
+// Leave sends the commands that were accepted, and gives up the seat, without waiting for the server.
+// [Session.Close] waits for that.
 func (s *Session) Leave() { s.client.Leave() }
 
 // Close ends the session, and waits until the connection is closed. Unless Leave was called first, the server holds the
@@ -393,6 +394,18 @@ func (f *feeder) queueCommands(c *Client) {
 		c.count.commands.Add(1)
 	}
 	f.commands = slices.Delete(f.commands, 0, n)
+}
+
+// takeCommands empties the queue, and returns its commands unless they were for the match before a transfer.
+func (f *feeder) takeCommands() [][]byte {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	all := f.commands
+	f.commands, f.commandBytes = nil, 0
+	if f.next.moved != nil {
+		return nil
+	}
+	return all
 }
 
 func (f *feeder) Message(c *Client, kind uint8, data []byte) {

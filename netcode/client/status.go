@@ -116,7 +116,9 @@ func (c *Client) over(err error) {
 		s.Text = err.Error()
 		if errors.Is(err, ErrGaveUp) {
 			s.Next = NextJoin
-			if !c.replays { // a replay's error has the server's reason
+			if last := c.Status(); isRefusal(last.Code) {
+				s.Text = last.Text
+			} else if !c.replays { // a replay's error has the server's reason
 				s.Text = "the server could not be reached in time"
 			}
 		}

@@ -48,6 +48,7 @@ func (c *Client) follow(to onward) bool {
 		c.cfg.Locate = place.Config(nil).Locate
 	}
 	if c.isLeaving() {
+		c.takeQueued() // they were for the old match
 		return true
 	}
 	if h, ok := c.cfg.Handler.(MovedHandler); ok {

@@ -11,7 +11,7 @@ const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields })
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
 const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost', 'line'];
-emit('ready', { features: [...drawing, ...others, 'pending', 'fallback', 'unicode'] });
+emit('ready', { features: [...drawing, ...others, 'pending', 'fallback', 'unicode', 'last-commands', 'refusals'] });
 
 const clientVersion = task.client_version;
 const cancel = new AbortController();

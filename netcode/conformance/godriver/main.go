@@ -139,7 +139,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
-		"lost", "line", "pending", "fallback", "unicode"}
+		"lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature, texts: task.Texts}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
@@ -180,7 +180,11 @@ func run(ctx context.Context) error {
 			}
 		}()
 	}
-	return c.Run(ctx)
+	err = c.Run(ctx)
+	if task.Feature == "last-commands" {
+		time.Sleep(10 * time.Second)
+	}
+	return err
 }
 
 func main() {

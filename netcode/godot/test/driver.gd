@@ -15,7 +15,7 @@ func _initialize() -> void:
 	Engine.max_fps = _task.get("fps", 60)
 	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
-	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback", "unicode"]
+	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals"]
 	_emit("ready", {"features": _DRAWING + features})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)

@@ -895,13 +895,13 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
      */
     controls(f: () => Controls): void;
     /**
-     * Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered, and in a
-     * replay.
+     * Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered, after
+     * the end, and in a replay.
      */
     command(data: Uint8Array | string): number;
     /**
-     * Gives up the seat, whatever the state of the connection: where there is none just now, it is made in the background for that alone. The
-     * client ends at once.
+     * Sends the commands that are unanswered, and gives up the seat. The client ends at once, and gets no replies.
+     * Without a connection, it makes one in the background for up to a minute.
      */
     leave(): void;
     /** Ends the client and keeps the seat, for a page that goes away: who comes back within a minute has it again. */
@@ -1134,7 +1134,8 @@ declare class Server {
 /**
  * Plays the replay that the page's address names with #replay=TOKEN, and shows its bar. It returns undefined if the
  * address names none. The token goes only to the given server. Leaving loads the page without the fragment.
- * With #watch=TOKEN, which has a spectator's token, it watches that running match, without a bar.
+ * With #watch=TOKEN, which has a spectator's token, it watches that running match, without a bar. Any other value
+ * of watch is left to the page.
  */
 declare function openReplay<G extends Kinds = AnyKinds>(server: Server, o?: ReplayOptions): Client<G> | undefined;
 /**

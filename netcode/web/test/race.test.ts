@@ -253,3 +253,19 @@ test('with route=proxy, the addresses of standbys and moves are never dialled', 
   assert.ok(r.sockets.length > 3);
   assert.deepEqual([...new Set(r.sockets.map((s) => s.url))], [only]);
 });
+
+test('a refusal is told, and not the address that is dead', (t) => {
+  const r = new Rig(t, { giveUpMs: 10_000 }).join({ standby: TWO });
+  r.socket.lose();
+  r.pass(50);
+  r.said.length = 0;
+  for (let seen = 1; r.client.phase !== 'ended'; r.pass(50)) {
+    for (const s of r.sockets.slice(seen)) {
+      if (s.url === TWO) s.open();
+      s.lose(s.url === TWO ? 4013 : 1006, s.url === TWO ? 'the match is full' : '');
+    }
+    seen = r.sockets.length;
+  }
+  assert.deepEqual(r.said,
+    ['reconnecting: the match is full (4013), connect', 'ended: the match is full (1006), join']);
+});

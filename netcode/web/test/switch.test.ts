@@ -91,3 +91,54 @@ for (const [code, ...onward] of [[4006], [4014, 'b', 'game', 'token']] as const)
     assert.equal(r.sockets.length, 3);
   });
 }
+
+/** The numbers of the commands that a socket has sent, and its leave. */
+const lastWords = (s: FakeSocket) => s.sent.flatMap((m) => (m.leave() ? 'leave' : m.commandNumber() || []));
+
+for (const how of ['leave', 'switchTo'] as const) {
+  test(`${how} without a connection sends the unanswered commands first`, (t) => {
+    const { r, to, admit } = playing(t);
+    r.client.command('applied');
+    r.socket.lose();
+    r.client.command('resign');
+    if (how === 'leave') r.client.leave();
+    else {
+      to(r.client, 'b');
+      r.socket.open();
+      admit('b');
+    }
+    r.pass(1);
+    assert.deepEqual([r.client.phase, r.client.command('late')], ['ended', 0]);
+    const back = r.socket;
+    back.open();
+    back.say(welcome({ kinds, match: 'a', command: 1 }));
+    assert.deepEqual([back.hello()!.resume(), lastWords(back)], ['back to a', [2, 'leave']]);
+    back.say(bye(1000, 'left'));
+    assert.equal(back.closedWith, 1000);
+  });
+}
+
+test('commands and a leave that went into a dead connection are sent again, and take no new seat', (t) => {
+  const { r } = playing(t);
+  r.client.command('resign');
+  r.client.leave();
+  for (const resume of ['again', 'once more']) {
+    assert.deepEqual(lastWords(r.socket), [1, 'leave']);
+    r.socket.lose();
+    r.pass(1);
+    r.socket.open();
+    if (resume === 'again') r.socket.say(welcome({ kinds, match: 'a', resume }));
+  }
+  assert.equal(r.socket.hello()!.resume(), 'again');
+  r.socket.lose(4006);
+  r.pass(5000);
+  assert.equal(r.sockets.length, 3);
+});
+
+test('a leave waits for commands that are paced', (t) => {
+  const r = new Rig(t).join({ commandRate: 40 }); // one in each message
+  for (let i = 0; i < 40; i++) r.client.command('x');
+  r.client.leave();
+  r.pass(600);
+  assert.deepEqual(lastWords(r.sockets[0]!), [...Array.from({ length: 40 }, (_, i) => i + 1), 'leave']);
+});

@@ -36,6 +36,7 @@ type peer struct {
 
 	greeted, welcomed, closed bool
 	silent                    bool // nothing is sent, as by a frozen node
+	losesLeave                bool // it falls silent at a leave
 	departed                  bool // the player was transferred, so the script is another match now
 	hello                     schema.Hello
 	issued                    schema.Welcome
@@ -174,6 +175,7 @@ func (p *peer) receive(m *wire.ClientMessage) {
 	}
 	if m.Leave() {
 		p.left = true
+		p.silent = p.silent || p.losesLeave
 		p.enqueue(func() { _ = p.conn.WriteClose(uint16(schema.CloseNormal), nil) })
 	}
 }

@@ -27,6 +27,8 @@ var connectionScenarios = []Scenario{
 	{Name: "old-epoch", About: "does not play on a node of an earlier epoch", run: oldEpoch},
 	{Name: "new-kinds", About: "reads the field tables of every welcome", run: newKinds},
 	{Name: "leave", About: "gives up its seat", run: leave},
+	{Name: "last-commands", About: "sends commands and leave again if the connection breaks", run: lastCommands},
+	{Name: "refusals", About: "reports a refusal, and not an address that is dead", run: refusals},
 }
 
 // playAgain welcomes a connection and waits until the client reports its frames.
@@ -312,4 +314,48 @@ func leave(t *trial) {
 	p.say("leave")
 	t.await("the client did not send leave", func() bool { return p.left })
 	t.await("the client did not end after it left", func() bool { _, ended := d.ended(); return ended })
+}
+
+func lastCommands(t *trial) {
+	s := t.script()
+	s.deaf = true
+	_, p := s.play("last-commands")
+	p.say("command a")
+	p.say("command b")
+	p.expectCommands("commands are not numbered from 1 in order", "1 a", "2 b")
+	t.locked(func() { p.losesLeave, s.command = true, 1 })
+	p.say("leave")
+	t.await("the client did not send leave", func() bool { return p.left })
+	p.cut()
+	next := s.home.accept("the client did not come back, although the server had not confirmed its leave")
+	next.expectToken(p.issued.Resume, "in order to leave")
+	next.welcome()
+	t.await("the client did not send its leave again", func() bool { return next.left })
+	next.expectCommands("the unanswered commands do not precede the leave", "2 b")
+}
+
+func refusals(t *trial) {
+	const reason = "the match is full"
+	s := t.script()
+	standby := s.listen()
+	s.standby = standby.url
+	d, p := s.play("refusals")
+	s.home.stop()
+	p.cut()
+	for began := time.Now(); time.Since(began) < 8*time.Second; {
+		standby.accept("the client did not try again after close code 4013").close(schema.CloseUnavailable, reason)
+	}
+	t.locked(func() {
+		all := d.events["status"]
+		first := slices.IndexFunc(all, func(e event) bool { return e.Text == reason })
+		if first < 0 {
+			t.fail("no status has the server's reason %q", reason)
+			return
+		}
+		for _, e := range all[first:] {
+			if e.Text != reason {
+				t.fail("while a node refuses the player with %q, the status says %q", reason, e.Text)
+			}
+		}
+	})
 }

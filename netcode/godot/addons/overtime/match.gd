@@ -44,6 +44,7 @@ const _Code := preload("internal/close_code.gd")
 const _Connection := preload("internal/connection.gd")
 const _History := preload("internal/history.gd")
 const _Identity := preload("internal/identity.gd")
+const _Leaver := preload("internal/leaver.gd")
 const _MatchTime := preload("internal/match_time.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Quiet := preload("internal/quiet.gd")
@@ -55,7 +56,6 @@ const _State := preload("internal/state.gd")
 const _Timeline := preload("internal/timeline.gd")
 const _TypeCheck := preload("internal/type_check.gd")
 const _Views := preload("internal/views.gd")
-const _Writer := preload("internal/writer.gd")
 const _Phase := OvertimeStatus.Phase
 const _Next := OvertimeStatus.Next
 
@@ -262,12 +262,15 @@ func command(data: PackedByteArray) -> bool:
 	return true
 
 
-## Gives up the seat and ends the client. Without a connection the seat expires by itself.
+## Sends the commands that are unanswered, gives up the seat, and ends the client, which gets no replies. If there are
+## such commands, it tries to deliver them and the leave for up to a minute, also after this node is freed. Otherwise,
+## without a connection, the seat expires by itself.
 func leave() -> void:
 	_seating.leave_line(true)
 	_seating.wish()
 	_seating.release_earlier(true)
-	_connection.send(_Writer.leave())
+	if status.phase != _Phase.ENDED:
+		_Leaver.new(self).leave()
 	_connection.end(_Code.NORMAL, "you have left the match")
 
 

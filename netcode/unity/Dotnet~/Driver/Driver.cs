@@ -18,7 +18,7 @@ void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
     "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"," +
-    "\"line\",\"pending\",\"fallback\",\"unicode\"]");
+    "\"line\",\"pending\",\"fallback\",\"unicode\",\"last-commands\",\"refusals\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -173,4 +173,4 @@ for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
     }
     Thread.Sleep((int)(1000 / (task.GetValueOrDefault("fps") as double? ?? 60)));
 }
-Thread.Sleep(500); // the socket sends its last messages in the background
+Thread.Sleep(Task("feature") == "last-commands" ? 10_000 : 500); // the socket sends its last messages in the background

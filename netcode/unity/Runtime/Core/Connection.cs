@@ -95,6 +95,13 @@ namespace Overtime
 
         private bool HasStandby => standby.Length > 0 && standby != Place.Url;
 
+        /// <summary>What a node has answered explains more than an address that does not respond.</summary>
+        private (int Code, string Text)? Refusal => candidates.Find(link => link.Refusal != null)?.Refusal;
+
+        /// <summary>Returns another connection with only the resume token, so that it cannot take a new seat.</summary>
+        public Connection Resumed(IConnectionOwner next) =>
+            new(new Place(Place.Url, "", Place.Resume), options, next) { standby = standby, Epoch = Epoch };
+
         public void Send(ReadOnlySpan<byte> message) => active?.Socket!.Send(message);
 
         /// <summary>Notes that a state frame was applied.</summary>
@@ -314,7 +321,7 @@ namespace Overtime
         {
             if (now - lostAt > options.GiveUpAfter.TotalSeconds)
             {
-                End(CloseCode.None, "the server could not be reached in time");
+                End(CloseCode.None, Refusal?.Text ?? "the server could not be reached in time");
                 return;
             }
             if (renewing is { IsCompleted: true }) FinishRenewal(renewing);
@@ -385,6 +392,7 @@ namespace Overtime
             if (Follow(link)) return;
             (int code, string text) = link.Close();
             link.Due = now + Backoff(++link.Failures + (code == CloseCode.Moved ? 4 : 0));
+            link.Refusal = null;
             link.DeniesMatch = code == CloseCode.MatchOver;
             link.IsGone = unlocated && code == CloseCode.None;
             // Another device has taken the seat from an earlier run of this program. This client is newer than both.
@@ -415,7 +423,10 @@ namespace Overtime
             else
             {
                 Locate();
-                owner.Troubled(code, text.Length > 0 ? text : code == 0 ? why : CloseCode.Describe(code));
+                if (text.Length == 0) text = code == 0 ? why : CloseCode.Describe(code);
+                if (code != CloseCode.None) link.Refusal = (code, text);
+                (code, text) = Refusal ?? (code, text);
+                owner.Troubled(code, text);
             }
         }
 

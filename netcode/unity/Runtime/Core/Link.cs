@@ -15,6 +15,9 @@ namespace Overtime
         public bool DeniesMatch; // its last answer was that the match is unknown
         public bool IsGone; // it has not responded, after the cluster said that the match does not run
 
+        /// <summary>Its last answer, if that was that it does not let the player in for now.</summary>
+        public (int Code, string Text)? Refusal;
+
         /// <summary>The seat in another match that the server has named in its bye.</summary>
         public Place? Onward;
 

@@ -26,6 +26,7 @@ namespace Overtime
 
         private readonly MatchOptions options;
         private readonly Connection connection;
+        private Leaver? leaver;
         private readonly Writer writer = new();
         private readonly InputLatch latch = new();
         private readonly List<Rows> watched = new();
@@ -218,12 +219,16 @@ namespace Overtime
         public bool Command(string text) => Command(Encoding.UTF8.GetBytes(text));
 
         /// <summary>
-        /// Gives up the seat and ends the client. Without a connection, or if the process exits at once, the seat
-        /// expires by itself.
+        /// Sends the commands that are unanswered, gives up the seat, and ends the client, which gets no replies. If
+        /// there are such commands, it tries to deliver them and the leave for up to a minute, also after Dispose.
+        /// Otherwise, without a connection, the seat expires by itself. So it does if the process exits at once.
         /// </summary>
         public void Leave()
         {
-            connection.Send(writer.Leave());
+            if (Status.Phase == Phase.Ended) return;
+            if (Outbox.HasCommands && connection.Place.Resume.Length > 0)
+                leaver = new Leaver(connection, options, Outbox, Welcome, lastMessage, ClientVersion);
+            Outbox.SendLeave(connection, writer);
             connection.End(CloseCode.Normal, "you have left the match");
         }
 
@@ -239,6 +244,7 @@ namespace Overtime
             polling = true;
             try
             {
+                leaver?.Poll();
                 Now = options.Now();
                 EndIfMisfit();
                 if (Replay != null) PollReplay(Replay);

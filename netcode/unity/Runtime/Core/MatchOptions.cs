@@ -11,7 +11,11 @@ namespace Overtime
         /// <summary>How long the client tries to connect or reconnect; five minutes by default.</summary>
         public TimeSpan GiveUpAfter { get; set; } = TimeSpan.FromMinutes(5);
 
-        /// <summary>Starts to connect to an address; by default with a <see cref="DotNetSocket"/>.</summary>
+        /// <summary>
+        /// Starts to connect to an address; by default with a <see cref="DotNetSocket"/>. After
+        /// <see cref="Match.Leave"/>, in a program without a synchronization context, another thread may call this and
+        /// <see cref="Now"/>.
+        /// </summary>
         public Func<Uri, ISocket> CreateSocket { get; set; } = url => new DotNetSocket(url);
 
         /// <summary>
@@ -40,5 +44,8 @@ namespace Overtime
         /// exception after it has finished its work, so that the client stays consistent.
         /// </summary>
         public Action<Exception>? OnException { get; set; }
+
+        /// <summary>Waits between two polls of a <see cref="Leaver"/>. The default needs a thread.</summary>
+        internal Func<Task> NextPoll { get; set; } = () => Task.Delay(10);
     }
 }

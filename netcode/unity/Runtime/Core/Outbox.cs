@@ -50,6 +50,8 @@ namespace Overtime
         /// <summary>Whether the server has answered everything.</summary>
         public bool IsEmpty => samples.Count + commands.Count == 0;
 
+        public bool HasCommands => commands.Count > 0;
+
         public bool HasUnsentSamples => sentSamples < samples.Count;
 
         /// <summary>How many commands have been added. Unlike their numbers on the wire, it never restarts.</summary>
@@ -114,6 +116,21 @@ namespace Overtime
             }
             (answeredSample, answeredCommand) = (welcome.Sample, welcome.Command);
             sentSamples = sentCommands = 0;
+        }
+
+        /// <summary>Returns another outbox with the same unanswered commands, and nothing else.</summary>
+        public Outbox CopyCommands()
+        {
+            var copy = new Outbox { answeredCommand = answeredCommand };
+            copy.commands.AddRange(commands);
+            return copy;
+        }
+
+        /// <summary>Sends the remaining commands and a leave. The server's burst has room for a full outbox.</summary>
+        public void SendLeave(Connection connection, Writer writer)
+        {
+            while (sentCommands < commands.Count) connection.Send(TakeCommand(writer, double.PositiveInfinity));
+            connection.Send(writer.Leave());
         }
 
         /// <summary>Drops the commands that were meant for a seat which is lost.</summary>

@@ -28,6 +28,7 @@ namespace Overtime
             options.OnException ??= Debug.LogException;
             options.OnWarning ??= Debug.LogWarning;
             options.Download ??= UnityHttp.DownloadAsync;
+            options.NextPoll = async () => await System.Threading.Tasks.Task.Yield();
 #if UNITY_WEBGL && !UNITY_EDITOR
             options.CreateSocket = url => new BrowserSocket(url);
 #endif

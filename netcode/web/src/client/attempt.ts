@@ -56,10 +56,8 @@ export interface AttemptEvents {
 export class Attempt {
   /** Moves that it has followed. */
   moves = 0;
-  /** The match was not known there when last asked. */
-  unknown = false;
-  /** It was not let in at least once. */
-  failed = false;
+  /** Why it was not let in when it last asked. */
+  failure: Failure | undefined;
   /** A hello has left, so the server may have given us a seat. */
   greeted = false;
   private ws: SocketLike | undefined;

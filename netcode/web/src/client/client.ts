@@ -288,24 +288,23 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   /**
-   * Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered, and in a
-   * replay.
+   * Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered, after
+   * the end, and in a replay.
    */
   command(data: Uint8Array | string): number {
-    if (this.playback) return 0;
+    if (this.playback || this.phase === 'ended') return 0;
     const number = this.sender.commands.add(typeof data === 'string' ? new TextEncoder().encode(data) : data);
     this.sender.flush();
     return number;
   }
 
   /**
-   * Gives up the seat, whatever the state of the connection: where there is none just now, it is made in the background for that alone. The
-   * client ends at once.
+   * Sends the commands that are unanswered, and gives up the seat. The client ends at once, and gets no replies.
+   * Without a connection, it makes one in the background for up to a minute.
    */
   leave(): void {
     if (this.phase === 'ended') return;
-    if (this.connection.works || !this.connection.seated) {
-      this.sender.sendLastCommands();
+    if (this.connection.works ? this.sender.commands.unanswered === 0 : !this.connection.seated) {
       this.sender.send({ leave: true });
       this.connection.finish(1000, 'stop', LEFT);
       return;
@@ -313,6 +312,33 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.ended(1000, 'stop', LEFT);
     this.leaving = true;
     this.leaveTimer = setTimeout(() => this.connection.finish(1000, 'stop'), LEAVE_MS);
+    if (this.connection.works) this.sendLeave();
+  }
+
+  /**
+   * Sends the leave after the commands. If there are any, the connection stays until the server closes it: it may be
+   * dead without our knowing, and then the next one sends them again.
+   */
+  private sendLeave(): void {
+    this.sender.drain(() => {
+      this.sender.send({ leave: true });
+      this.entry.leaveSent();
+      if (this.sender.commands.unanswered === 0) this.connection.finish(1000, 'stop');
+    });
+  }
+
+  /** Takes a message after the client has ended, while it gives up its seat. */
+  private takeWhileLeaving(m: ServerMessage): void {
+    if (m.isFrame) return;
+    const { welcome, bye } = m;
+    this.entry.renewed(welcome?.resume || m.resume || m.move?.token);
+    this.connection.note(m);
+    if (bye?.code === 1000) this.connection.finish(1000, 'stop');
+    else if (bye) this.sender.acknowledge(); // the close frame waits for this
+    if (!welcome) return;
+    this.sender.welcomed(welcome, this.welcome);
+    this.welcome = welcome;
+    this.sendLeave();
   }
 
   /** Ends the client and keeps the seat, for a page that goes away: who comes back within a minute has it again. */
@@ -335,11 +361,17 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const handover = this.handover.passOn({
       busy: () => {
         stopTrying(); // also after a hello that has failed, or it would send another
-        return (this.leaving || !this.welcome) && this.connection.trying;
+        return this.givesUpSeat || (!this.welcome && this.connection.trying);
       },
       retire: (match) => this.retire(!this.welcome || this.welcome.match === match || !!keepSeat?.(this.welcome)),
     });
     return new Client<H>({ ...o, handover } as Switching);
+  }
+
+  /** Whether it is connecting in order to leave, or is sending the commands before that. */
+  private get givesUpSeat(): boolean {
+    const { trying, works } = this.connection;
+    return this.leaving && (trying || (works && this.sender.commands.upcoming !== undefined));
   }
 
   private retire(keepSeat: boolean): Earlier | undefined {
@@ -355,8 +387,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     // Without a player token, it cannot take a new seat where the old one is gone.
     const way = { url: connection.address, token: '', resume: entry.resumeToken, renew: undefined, keep: undefined };
     const last = new Client({ ...o, ...way, log: false, handover: undefined } as Switching);
+    last.welcome = this.welcome;
+    last.sender.commands = this.sender.commands;
     last.leave();
-    const busy = () => last.connection.trying;
+    const busy = () => last.givesUpSeat;
     const leaving: Earlier = {
       busy,
       retire: (match) => (match === this.welcome!.match ? void last.close() : busy() ? leaving : undefined),
@@ -414,6 +448,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   private moved(to: Moved): void {
+    if (this.leaving) this.sender.moved();
     if (this.leaving && !this.o.token) this.close(); // see retire: the seat there may be that of the next client
     if (this.leaving) return;
     this.steering.stop();
@@ -436,6 +471,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private ended(code: number, action: Action, text: string): void {
     if (this.leaving) {
       clearTimeout(this.leaveTimer);
+      this.sender.stop();
+      this.pinger.stop();
       return;
     }
     this.steering.stop();
@@ -485,10 +522,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     try {
       const m = open(data);
       if (!this.leaving) this.take(m);
-      else if (m.welcome) { // in the background: the seat is back, and given up
-        this.sender.send({ leave: true });
-        this.connection.finish(1000, 'stop');
-      }
+      else this.takeWhileLeaving(m);
     } catch (err) {
       this.counters.decodeErrors++;
       if (err instanceof FrameError) this.sender.askKeyframe();

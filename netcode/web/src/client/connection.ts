@@ -9,7 +9,7 @@ import { ServerError } from './http.js';
 import { type ServerMessage, SUBPROTOCOL } from './messages.js';
 import type { Moved, Onward } from './options.js';
 import { Plain } from './plain.js';
-import { isFinal, Race, REPLACED, type Target, UNKNOWN } from './race.js';
+import { isFinal, isRefusal, Race, REPLACED, type Target, UNKNOWN } from './race.js';
 import { answers, ask, type Fetch, nobody } from './reach.js';
 import { Redundancy } from './redundant.js';
 import { STANDBY_MS } from './silence.js';
@@ -302,6 +302,11 @@ export class Connection {
       hello: () => this.entry.hello(),
       token: (resume) => this.entry.renewed(resume),
       turned: (url) => (this.url = url),
+      refused: ({ code, text }) => {
+        if (this.active) return;
+        clearTimeout(this.tellTimer); // which would blame an address that does not answer
+        this.events.trouble(trouble(text || closeText(code), code));
+      },
       welcomed: (a, epoch) => this.race === race && this.welcomed(a, epoch),
       received: (data) => {
         this.watchdog.hears();
@@ -371,7 +376,7 @@ export class Connection {
     if (locked) this.finish(locked.code, 'lobby', LOCKED); // it was locked after the place was given
     else if (worst) void this.refused(worst);
     else if (unknown[0] && this.believed(race, unknown.length === failures.length)) this.finish(UNKNOWN, 'stop', unknown[0].text);
-    else void this.retry(failures.find((f) => f.text !== '') ?? failures[0]!);
+    else void this.retry(failures.find(isRefusal) ?? failures.find((f) => f.text !== '') ?? failures[0]!);
   }
 
   /** Goes in by another token, or ends for good. Who has played and is refused has lost the place, and may have another. */

@@ -109,6 +109,11 @@ export class Entry {
     this.left = true;
   }
 
+  /** The server may have got the leave, after which the player token would take a new seat. */
+  leaveSent(): void {
+    this.token = '';
+  }
+
   private keep(resume: string): void {
     if (!this.left) guarded(() => this.place.keep?.(resume, this.game));
   }

@@ -25,6 +25,8 @@ export interface RaceEvents extends Omit<AttemptEvents, 'welcomed' | 'failed'> {
   welcomed(a: Attempt, epoch: number): boolean;
   /** The only address that is tried has sent us to another one. */
   turned(url: string): void;
+  /** A node has refused us for now, and is asked again. */
+  refused(f: Failure): void;
   /** All attempts have failed, or their time is up. */
   settled(failures: readonly Failure[]): void;
 }
@@ -32,6 +34,11 @@ export interface RaceEvents extends Omit<AttemptEvents, 'welcomed' | 'failed'> {
 /** Whether it is no use to try the same again. */
 export function isFinal({ code }: Failure): boolean {
   return code === 0 || ['stop', 'lobby'].includes(actionFor(code));
+}
+
+/** Whether a node has answered that it does not let us in for now. */
+export function isRefusal({ code }: Failure): boolean {
+  return code !== 0 && ['retry', 'backoff'].includes(actionFor(code));
 }
 
 export class Race {
@@ -86,7 +93,7 @@ export class Race {
   /** An attempt was not let in: it follows, tries again, or leaves the race. */
   private failed(a: Attempt, f: Failure, waits: Backoff): void {
     const { code, moveTo } = f;
-    a.failed = true;
+    a.failure = f;
     const others = this.trying.filter((x) => x !== a);
     if (moveTo !== '' && others.every((x) => x.url !== moveTo) && a.moves++ < MAX_MOVES) {
       a.url = moveTo;
@@ -94,11 +101,12 @@ export class Race {
       a.start(0);
       return;
     }
-    a.unknown = code === UNKNOWN;
+    const unknown = code === UNKNOWN;
     // A standby, or a node that looks for a match, may know it a moment later.
-    const agreed = a.unknown && others.every((x) => x.unknown);
-    if (this.contested && moveTo === '' && (a.unknown ? !agreed : !isFinal(f))) {
+    const agreed = unknown && others.every((x) => x.failure?.code === UNKNOWN);
+    if (this.contested && moveTo === '' && (unknown ? !agreed : !isFinal(f))) {
       a.start(Math.max(1, waits.next()));
+      if (isRefusal(f)) this.events.refused(f);
       return;
     }
     this.failures.push(f);
@@ -107,8 +115,10 @@ export class Race {
   }
 
   private settle(): void {
-    this.answered = this.trying.every((a) => a.failed);
-    for (const a of this.trying) this.failures.push({ ...BROKEN, code: a.unknown ? UNKNOWN : 1006 });
+    this.answered = this.trying.every((a) => a.failure);
+    for (const { failure: f = BROKEN } of this.trying) {
+      this.failures.push(isRefusal(f) ? f : { ...BROKEN, code: f.code === UNKNOWN ? UNKNOWN : 1006 });
+    }
     this.drop();
     this.events.settled(this.failures);
   }

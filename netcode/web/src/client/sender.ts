@@ -25,6 +25,7 @@ export class Sender {
   private keyframeAsked = -Infinity;
   private ackedTick = 0;
   private unackedBytes = 0;
+  private afterCommands: (() => void) | undefined;
 
   constructor(
     private readonly connection: Connection,
@@ -55,6 +56,7 @@ export class Sender {
 
   stop(): void {
     clearTimeout(this.flushTimer);
+    this.flushTimer = undefined;
   }
 
   /** Puts reliable messages into the inbox, and calls deliver after each. */
@@ -92,6 +94,13 @@ export class Sender {
     this.sendCommands(this.connection.now() + LAST_COMMANDS_MS);
   }
 
+  /** Sends the commands at their pace, and calls f once the last one has left. A later call replaces f. */
+  drain(f: () => void): void {
+    this.afterCommands = f;
+    this.sendLastCommands();
+    this.flush();
+  }
+
   sendCopy(): void {
     this.connection.redundancy?.sendCopy((seq) => this.samples.after(seq), this.picture.view.received);
   }
@@ -116,11 +125,16 @@ export class Sender {
   /** Sends what is waiting: samples in batches, then commands in order. */
   flush(): void {
     if (!this.connection.works) return;
-    for (let batch = this.samples.take(); batch.length > 0; batch = this.samples.take()) {
+    for (let batch = this.samples.take(); batch.length > 0 && !this.afterCommands; batch = this.samples.take()) {
       this.send({ samples: batch, ...this.acks() });
     }
     this.sendCommands(this.connection.now());
-    if (!this.commands.upcoming) return;
+    if (!this.commands.upcoming || this.commandRate === 0) { // without a rate, only an answer lets more leave
+      const f = this.afterCommands;
+      this.afterCommands = undefined;
+      f?.();
+      return;
+    }
     this.flushTimer ??= setTimeout(() => {
       this.flushTimer = undefined;
       this.flush();

@@ -102,6 +102,14 @@ func is_greeted() -> bool:
 func send(message: PackedByteArray) -> void:
 	if _active:
 		_active.send(message)
+	elif _held:
+		_held.send(message)
+
+
+## Makes another connection lead to the same seat, with only the resume token, so that it cannot take a new one.
+func pass_seat_to(next: RefCounted) -> void:
+	for field: StringName in [&"url", &"resume_token", &"tls", &"_standby", &"_epoch"]:
+		next.set(field, get(field))
 
 
 ## Silence before this time does not count, because of a quiet match or a large transfer.
@@ -160,16 +168,14 @@ func end(code: int, text: String) -> void:
 		ended.emit(code, text if text else Code.describe(code))
 
 
-## Keeps the socket open, and unread, through [method end] and until [method release].
+## Keeps the socket open for [method send], and unread, through [method end] and until [method release].
 func hold() -> void:
 	_held = _active
 	_active = null
 
 
-## Closes the socket that was held, and gives up its seat first if [param leave] is true.
-func release(leave: bool) -> void:
-	if _held and leave:
-		_held.send(Writer.leave())
+## Closes the socket that was held.
+func release() -> void:
 	_now = Time.get_ticks_usec() / 1e6
 	_retire(_held)
 	_held = null
@@ -408,7 +414,8 @@ func _backoff(failures: int) -> float:
 
 func _poll_candidates() -> void:
 	if _now - _lost_at > give_up_after:
-		end(Code.NONE, "the server could not be reached in time")
+		var refusing := _refusing()
+		end(Code.NONE, refusing.refusal_text if refusing else "the server could not be reached in time")
 	for link: Link in _candidates.duplicate():
 		if link in _candidates:
 			_poll_candidate(link)
@@ -484,6 +491,7 @@ func _fail(link: Link, why: String) -> void:
 	_hang_up(link)
 	link.failures += 1
 	link.due = _now + _backoff(link.failures + (4 if code == Code.MOVED else 0))
+	link.refusal = Code.NONE
 	link.denies_match = code == Code.MATCH_OVER
 	link.is_gone = code == Code.NONE and _unlocated != "" and _unlocated == match_id
 	if code == Code.REPLACED and not _has_played and resume_token and token:
@@ -503,8 +511,22 @@ func _fail(link: Link, why: String) -> void:
 	elif _candidates.all(func(c: Link) -> bool: return c.is_gone) and _now - _lost_at > DOUBT_UNKNOWN:
 		end(Code.MATCH_OVER, Code.describe(Code.MATCH_OVER))
 	else:
+		link.refusal = code
+		link.refusal_text = text if text else Code.describe(code)
 		_locate()
-		_trouble(code, text, why)
+		var refusing := _refusing()
+		if refusing:
+			troubled.emit(refusing.refusal, refusing.refusal_text)
+		else:
+			_trouble(code, text, why)
+
+
+## Returns a link whose node has refused the player for now, or null. That explains more than one that does not respond.
+func _refusing() -> Link:
+	for link: Link in _candidates:
+		if link.refusal != Code.NONE:
+			return link
+	return null
 
 
 ## Asks the server that has issued the token where the match is now.
@@ -580,5 +602,7 @@ class Link:
 	var greet_at := INF # if it has opened beside a silent connection: when it takes that one's place
 	var failures := 0
 	var greeted := false
+	var refusal := 0 # the close code of its last answer, if it is worth asking again
+	var refusal_text := ""
 	var denies_match := false # its last answer was that the match is unknown
 	var is_gone := false # it has not responded, after the server said that the match does not run

@@ -116,6 +116,17 @@ func is_empty() -> bool:
 	return samples.is_empty() and _commands.is_empty()
 
 
+func has_commands() -> bool:
+	return not _commands.is_empty()
+
+
+## Passes the remaining commands and a leave to a function. The server's burst has room for a full outbox.
+func send_leave(send: Callable) -> void:
+	while _sent_commands < _commands.size():
+		send.call(take_command(0.0))
+	send.call(Writer.leave())
+
+
 func has_unsent_samples() -> bool:
 	return _sent_samples < samples.size()
 

@@ -6,6 +6,7 @@ signal refused(error: OvertimeError)
 
 const Code := preload("close_code.gd")
 const Connection := preload("connection.gd")
+const Leaver := preload("leaver.gd")
 const ReplayFeed := preload("replay_feed.gd")
 const Phase := OvertimeStatus.Phase
 const Next := OvertimeStatus.Next
@@ -23,6 +24,7 @@ var _wishes := 0 # counts the calls that say where to play; the last one wins
 var _next_place: OvertimePlace # waits for the answer to a hello
 var _next_due := 0.0
 var _earlier: Connection # has a seat that was entered by name, until the next place has let the player in
+var _earlier_leaver: Leaver # gives that seat up
 var _is_named := false # the present place was asked for by a name
 
 
@@ -139,8 +141,11 @@ func switch(place: OvertimePlace, existing: bool) -> bool:
 
 func release_earlier(gives_up_seat: bool) -> void:
 	if _earlier:
-		_earlier.release(gives_up_seat)
+		if gives_up_seat:
+			_earlier_leaver.leave()
+		_earlier.release()
 		_earlier = null
+		_earlier_leaver = null
 
 
 func start(connection: Connection, url: String, token: String, resume: String) -> bool:
@@ -169,6 +174,7 @@ func _start_next() -> bool:
 	var is_elsewhere := seated and not place.error and place.match_id != _game.welcome.match_id
 	if is_elsewhere and _is_named and place._is_named:
 		_earlier = current
+		_earlier_leaver = Leaver.new(_game)
 		_earlier.hold()
 	var is_unused := not started and _game.status.phase == Phase.CONNECTING
 	var resume := current.resume_token

@@ -11,8 +11,9 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
 
-// backendWait is how long a backend's request stays in line, so that a turn can find it.
-const backendWait = time.Second
+// backendWait is how long a backend's request stays in line, so that a turn can find it. The head has one a
+// second, so a request of just that length could lie between two turns each time.
+const backendWait = time.Second + lobby.CycleEvery
 
 // InTurn calls create for a backend's new match, unless that would pass the line: then it fails with admin.ErrFull.
 // Each name has its own position in line. Without one, a repeated request cannot be told from another one, so all for a

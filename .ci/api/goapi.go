@@ -7,6 +7,7 @@ import (
 	"go/constant"
 	"go/format"
 	"go/types"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -145,24 +146,27 @@ func isInternal(f txtar.File) bool { return strings.Contains("/"+f.Name, "/inter
 
 // movedTypes returns the aliases of a package for which a released file defines a type, if they stand for an internal
 // type of the same name. Programs cannot name that, so to them nothing has changed, but apidiff would see another type.
+// A new alias counts too if its package has such a type, because printer.name no longer qualifies that package.
 func movedTypes(pkg *types.Package, file string, released *txtar.Archive) map[string]*types.Named {
 	i := slices.IndexFunc(released.Files, func(f txtar.File) bool { return f.Name == file })
 	if i < 0 || isInternal(released.Files[i]) {
 		return nil
 	}
 	has := func(text string) bool { return bytes.Contains(released.Files[i].Data, []byte(text)) }
-	moved := map[string]*types.Named{}
+	moved, from := map[string]*types.Named{}, map[*types.Package]bool{}
 	for _, name := range pkg.Scope().Names() {
 		o, isType := pkg.Scope().Lookup(name).(*types.TypeName)
-		if !isType || !o.IsAlias() || !has("\ntype "+name+" ") || has("\ntype "+name+" =") {
+		if !isType || !o.IsAlias() || has("\ntype "+name+" =") {
 			continue
 		}
 		n, named := types.Unalias(o.Type()).(*types.Named)
 		if named && n.Obj().Name() == name && n.Obj().Pkg() != nil &&
 			strings.Contains(n.Obj().Pkg().Path(), "/internal/") {
 			moved[name] = n
+			from[n.Obj().Pkg()] = from[n.Obj().Pkg()] || has("\ntype "+name+" ")
 		}
 	}
+	maps.DeleteFunc(moved, func(_ string, n *types.Named) bool { return !from[n.Obj().Pkg()] })
 	return moved
 }
 

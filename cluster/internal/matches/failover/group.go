@@ -256,7 +256,7 @@ func (g *group) replica(from string, b []byte) {
 		if g.source != nil {
 			err := g.source.Receive(from, &m)
 			if m.Kind == replica.KindNeed {
-				g.noteMode()
+				g.noteDivergence(err)
 			}
 			if g.logDivergence(err); errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
 				g.noteRefusal(from)

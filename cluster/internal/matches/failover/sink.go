@@ -1,6 +1,9 @@
 package failover
 
 import (
+	"errors"
+	"fmt"
+
 	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/replica"
 	"github.com/overtime-server/overtime/game"
@@ -107,4 +110,14 @@ func (g *group) noteMode() {
 		g.source.Introduce(g.encodeOrigin())
 		g.show()
 	}
+}
+
+// noteDivergence follows a receiver's request, for which the source has returned err. After a return, the standby has
+// begun with a loaded state, so its replay is the check of Save and Load.
+func (g *group) noteDivergence(err error) {
+	if _, diverged := errors.AsType[*loop.DivergedError](err); diverged && g.mode == replica.Returned {
+		g.failedCheck = fmt.Errorf("the standby has loaded the state, and then reached another: %w", err)
+		g.f.host.FailCheck(g.running.Config().Game.Name, g.match, g.failedCheck)
+	}
+	g.noteMode()
 }

@@ -17,7 +17,8 @@ const (
 	loadAttempts = 3
 	shortLoad    = 20 * time.Millisecond
 
-	// checkTimeout is the time after which the game's code counts as hanging on the copy.
+	// checkTimeout is the time after which the game's code counts as hanging on the copy. It is counted in ticks,
+	// because the whole node may have been frozen.
 	checkTimeout = 30 * time.Second
 )
 
@@ -28,7 +29,9 @@ type check struct {
 	state     []byte        // before the tick; not changed
 	loadLimit time.Duration // a load that takes longer is repeated
 	began     time.Time
-	outcome   chan verdict // nil until the tick has been stepped
+	outcome   chan verdict // nil until the tick has been applied
+	stepped   bool         // that tick has run the game
+	waited    int          // ticks since
 }
 
 // verdict is the outcome of a check.
@@ -44,13 +47,14 @@ func newCheck(def game.Def, c *loop.Core, loadLimit time.Duration) *check {
 
 // tick is called after each following tick until it reports a verdict. It does not block.
 func (k *check) tick(c *loop.Core, rec *journal.Record) (v verdict, done bool) {
+	k.waited++
 	switch {
 	case k.outcome == nil:
-		k.outcome = make(chan verdict, 1)
+		k.outcome, k.stepped = make(chan verdict, 1), c.Stepped()
 		go k.run(c.Header(), journal.AppendRecord(nil, rec), rowsAfterStep(k.def, c)) // ends with the game's code
 	case len(k.outcome) > 0:
 		return <-k.outcome, true
-	case time.Since(k.began) > checkTimeout:
+	case k.waited > int(checkTimeout.Seconds())*c.Header().Hz:
 		return verdict{err: fmt.Errorf("a copy has not been loaded and stepped after %v", checkTimeout)}, true
 	}
 	return verdict{}, false

@@ -175,6 +175,21 @@ func TestCheckOfAPausedMatch(t *testing.T) {
 	})
 }
 
+func TestCheckOutlastsAFrozenNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		thawed := make(chan struct{})
+		def := counterGame(func(*counter, []byte) error { <-thawed; return nil })
+		o := newOwner(t, def)
+		k := newCheck(def, o.Core, math.MaxInt64)
+		k.tick(o.Core, o.step())
+		time.Sleep(time.Hour)
+		if v, done := k.tick(o.Core, o.step()); done {
+			t.Errorf("before the copy has had its turn: %v", v.err)
+		}
+		close(thawed)
+	})
+}
+
 func TestCheckRepeatsAnInterruptedLoad(t *testing.T) {
 	for name, c := range map[string]struct {
 		loads []time.Duration

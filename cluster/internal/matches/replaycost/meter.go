@@ -64,7 +64,7 @@ func (m *Meter) Tick(c *loop.Core, rec *journal.Record) Change {
 		return m.measure(c, rec)
 	}
 	if m.check == nil {
-		if m.outgrows(c.Usage().State) || !time.Now().Before(m.due) {
+		if c.Stepped() && m.outgrows(c.Usage().State) || !time.Now().Before(m.due) {
 			m.check = newCheck(m.def, c, math.MaxInt64)
 		}
 		return None
@@ -73,7 +73,7 @@ func (m *Meter) Tick(c *loop.Core, rec *journal.Record) Change {
 	if !done {
 		return None
 	}
-	outgrown := m.outgrows(len(m.check.state))
+	outgrown := m.check.stepped && m.outgrows(len(m.check.state))
 	m.due, m.check = m.check.began.Add(checkEvery), nil
 	switch m.err = v.err; {
 	case m.err != nil:

@@ -49,6 +49,24 @@ func counterGame(load func(*counter, []byte) error) game.Def {
 		New: func(game.Setup) (game.Match, error) { return &counter{load: load}, nil }}
 }
 
+// A check without a Step says too little, and each one loads the large state.
+func TestPausedMatchDoesNotReturn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var loads atomic.Int32
+		def := counterGame(func(m *counter, b []byte) error { m.value = b; loads.Add(1); return nil })
+		o := newOwner(t, def)
+		m := NewMeter(def, o.Core, true)
+		o.Look(func(_ uint32, world game.Match) { world.(*counter).value = make([]byte, maxState) })
+		o.step(journal.Event{Kind: journal.EventPause, Number: 1})
+		for range 250 {
+			if change := m.Tick(o.Core, o.step()); change != None || loads.Load() > 3 {
+				t.Fatalf("change %d after %d loads", change, loads.Load())
+			}
+			time.Sleep(100 * ms)
+		}
+	})
+}
+
 func TestMeterAfterTheSwitch(t *testing.T) {
 	for name, c := range map[string]struct {
 		size   int

@@ -12,6 +12,7 @@ import (
 type Mishaps struct {
 	Grows, Shrinks atomic.Uint32 // in between, the state is too large for state differences
 	Spoils         atomic.Uint32 // the state does not load any more
+	Recalls        atomic.Uint32 // a field that has been set for a long time, and is not saved, matters
 }
 
 // Apply gives a ledger game the mishaps.
@@ -19,7 +20,7 @@ func (x *Mishaps) Apply(def *game.Def) {
 	create := def.New
 	def.New = func(s game.Setup) (game.Match, error) {
 		m, err := create(s)
-		return &unlucky{Match: m, mishaps: x}, err
+		return &unlucky{Match: m, mishaps: x, hz: s.Hz}, err
 	}
 }
 
@@ -32,12 +33,18 @@ const (
 type unlucky struct {
 	game.Match
 	mishaps        *Mishaps
+	hz             int
 	grown, spoiled bool
+	original       bool // it has been stepped since before the state could have switched
 }
 
 func (m *unlucky) Step(t *game.Tick) {
 	since := func(tick *atomic.Uint32) bool { return tick.Load() != 0 && t.N >= tick.Load() }
 	m.grown, m.spoiled = since(&m.mishaps.Grows) && !since(&m.mishaps.Shrinks), since(&m.mishaps.Spoils)
+	m.original = m.original || t.N < uint32(3*m.hz)
+	if m.original && since(&m.mishaps.Recalls) {
+		t.Rand.Uint64()
+	}
 	m.Match.Step(t)
 }
 

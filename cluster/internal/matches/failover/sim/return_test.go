@@ -121,6 +121,21 @@ func TestSimReturnIsForGood(t *testing.T) {
 	})
 }
 
+// What the check before the return has missed shows when the standby diverges.
+func TestSimDivergenceAfterTheReturnIsReported(t *testing.T) {
+	simtest.Seeds(t, 2, func(w *simtest.World) {
+		r := prepareStep(w, returnStep())
+		time.Sleep(2 * time.Second)
+		r.checkReturned(0)
+		r.mishaps.Recalls.Store(r.comingTick())
+		time.Sleep(3 * time.Second)
+		list := w.Problems(r.nodes[asOwner])
+		if m := r.shown(r.match); m.Protected || len(list) != 1 || !strings.Contains(list[0].Text, "Save and Load") {
+			w.Fail("%+v; problems: %+v", m, list)
+		}
+	})
+}
+
 // Each owner keeps checking a match that has switched.
 func TestSimFailedCheckIsReported(t *testing.T) {
 	for name, before := range map[string]func(*stepRun){

@@ -8,15 +8,15 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// replays passes a tick to the standby, and reports whether it may be stored as a record. Like all of this file but
-// verify, it belongs to the match's goroutine.
+// replays passes a tick to the standby, and reports whether it may be stored as a record. Unless it says
+// otherwise, all of this file belongs to the match's goroutine.
 func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 	switch {
 	case rec == nil && w.def.Exact && !w.diverges() && !storage.TurnBased(c):
 		w.meter = replaycost.NewMeter(w.def, c, false)
 		w.useRecords(replica.Replayed)
 	case rec == nil:
-		w.show(replica.Forced, nil)
+		w.show(replica.Forced)
 	case w.standby != nil && w.diverges():
 		w.meter = nil
 		w.useDifferences(replica.Forced)
@@ -48,8 +48,7 @@ func (w *writer) measure(c *loop.Core, rec *journal.Record) {
 		stats().Returned.Add(1)
 		w.useRecords(replica.Returned)
 	case replaycost.Failed:
-		host.FailCheck(w.game, w.id, w.meter.Err())
-		w.show(replica.Switched, w.meter.Err())
+		w.failCheck(w.meter.Err())
 		w.meter = nil
 	}
 }
@@ -57,8 +56,8 @@ func (w *writer) measure(c *loop.Core, rec *journal.Record) {
 // useRecords begins a replay. Ticks are stored as differences until it has loaded the state after the tick at hand.
 func (w *writer) useRecords(mode replica.Mode) {
 	w.standby = newStandby(w.id, w.def, w.store.cfg.Failover.ReplicaStats())
-	go w.verify(w.standby)
-	w.show(mode, nil)
+	go w.verify(w.standby, mode)
+	w.show(mode)
 }
 
 // useDifferences ends the replay, from the tick at hand on.
@@ -66,19 +65,26 @@ func (w *writer) useDifferences(mode replica.Mode) {
 	w.standby.stop()
 	w.standby = nil
 	w.defers = false // unverified ticks wait for this state
-	w.show(mode, nil)
+	w.show(mode)
 }
 
 // show has the next release tell the API how the match is protected.
-func (w *writer) show(mode replica.Mode, failure error) {
+func (w *writer) show(mode replica.Mode) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.mode, w.failure = mode, failure
-	w.reported = false
+	w.mode, w.reported = mode, false
+}
+
+// failCheck reports that the game's Save and Load do not restore the match. Any goroutine.
+func (w *writer) failCheck(err error) {
+	w.store.cfg.Host.FailCheck(w.game, w.id, err)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.failure, w.reported = err, false
 }
 
 // verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.
-func (w *writer) verify(s *standby) {
+func (w *writer) verify(s *standby, mode replica.Mode) {
 	err := s.run(w.done, func(tick uint32) {
 		w.mu.Lock()
 		w.verified = max(w.verified, tick)
@@ -92,7 +98,10 @@ func (w *writer) verify(s *standby) {
 		return
 	}
 	s.stats.Diverged.Add(1)
-	if _, known := w.store.inexact.LoadOrStore(w.game, true); !known {
+	_, known := w.store.inexact.LoadOrStore(w.game, true)
+	if mode == replica.Returned { // the replay has begun with a loaded state
+		w.failCheck(err)
+	} else if !known {
 		w.store.cfg.Log.Warn("the game sets Def.Exact but is not deterministic: storing state differences instead",
 			"game", w.game, "match", w.id, "err", err)
 	}

@@ -161,3 +161,19 @@ func TestSimDurableFailedCheckIsReported(t *testing.T) {
 		w.CheckAllPlay()
 	})
 }
+
+// What the check before the return has missed shows when the replay differs.
+func TestSimDurableDivergenceAfterTheReturnIsReported(t *testing.T) {
+	simtest.Seeds(t, 2, func(world *simtest.World) {
+		w := &simtest.DiskWorld{World: world, Single: true}
+		var mishaps simtest.Mishaps
+		n, match := bootSwitched(w, &mishaps)
+		mishaps.Grows.Store(n.TickOf(match) + 5)
+		mishaps.Recalls.Store(n.TickOf(match) + 25)
+		time.Sleep(8 * time.Second)
+		if m := w.Shown(n, match); m.Protected || !strings.Contains(m.Unprotected, "Save and Load") {
+			w.Fail("%+v", m)
+		}
+		w.CheckAllPlay()
+	})
+}

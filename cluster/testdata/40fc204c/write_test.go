@@ -20,6 +20,11 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
+// ballGold is the prize of version 1.
+type ballGold struct {
+	Gold int32 `show:"all" save:"Coins"`
+}
+
 // TestWriteSamples wrote this folder; see README.md.
 func TestWriteSamples(t *testing.T) {
 	const out = "../../../../testdata/40fc204c"

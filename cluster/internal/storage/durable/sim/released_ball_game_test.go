@@ -11,15 +11,10 @@ type ball[T any] struct {
 	Prize T     `show:"all"`
 }
 
-// The prizes of versions 1 and 2. Only the saved name says that their fields are the same.
-type (
-	ballGold struct {
-		Gold int32 `show:"all" save:"Coins"`
-	}
-	ballSilver struct {
-		Silver int32 `show:"all" save:"Coins"`
-	}
-)
+// ballSilver is the prize of version 2. That of version 1 has the field Gold, with the same saved name.
+type ballSilver struct {
+	Silver int32 `show:"all" save:"Coins"`
+}
 
 func ballGames[T any](version uint32) []game.Def {
 	return []game.Def{structs.Rules[ball[T]]{

@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -51,6 +52,8 @@ const (
 	// maxFault is how many runs of a faultWindow one player may cause. Each costs a restore and a tick, and a command
 	// that panics takes one or two. Nobody reaches it by clicking.
 	maxFault = 100
+	// runawayRuns is what a handler counts for that was stopped, which takes about a second.
+	runawayRuns = maxFault / 2
 	// maxFaultLines bounds the log lines of a faultWindow, apart from those about something that is lost for good.
 	maxFaultLines = 10
 	// maxLostText bounds the data of a dropped event in the log, in bytes.
@@ -63,10 +66,28 @@ type panicError struct {
 	stack []byte
 }
 
-func (e *panicError) Error() string { return fmt.Sprintf("panic: %v", e.what) }
+func (e *panicError) Error() string {
+	if f, scripted := e.what.(*dynamic.Failure); scripted {
+		return f.Text
+	}
+	return fmt.Sprintf("panic: %v", e.what)
+}
+
+// isRunaway reports whether a tick has failed in a way that is too expensive to repeat.
+func isRunaway(err error) bool {
+	p, panicked := errors.AsType[*panicError](err)
+	if !panicked {
+		return false
+	}
+	f, scripted := p.what.(*dynamic.Failure)
+	return scripted && f.Runaway
+}
 
 // where names the functions and lines of the rules that the panic came from, innermost first.
 func (e *panicError) where() string {
+	if f, scripted := e.what.(*dynamic.Failure); scripted {
+		return f.At
+	}
 	_, rest, _ := bytes.Cut(e.stack, []byte("\npanic("))
 	lines := strings.Split(string(rest), "\n")
 	var at []string
@@ -171,6 +192,7 @@ func errorEvent(err error) string {
 // number.
 func (m *Match) reportSkips(s *search, skips []cause.ID) (count int) {
 	c, caused := m.core, map[uint32]int{} // events, by player
+	runaways := map[uint32]int{}          // those of them that were stopped
 	for _, id := range skips {
 		detail, skipped := c.causes.Skipped[id]
 		if !skipped { // another one that is skipped had led to it
@@ -188,9 +210,12 @@ func (m *Match) reportSkips(s *search, skips []cause.ID) (count int) {
 		if !s.untested[id] && !errors.Is(s.why[id], errStateLimit) {
 			caused[id.Player]++
 		}
+		if isRunaway(s.why[id]) {
+			runaways[id.Player]++
+		}
 	}
 	for _, number := range slices.Sorted(maps.Keys(caused)) {
-		m.blame(number, max(1, s.spent*caused[number]/count))
+		m.blame(number, max(1, s.spent*caused[number]/count, runawayRuns*runaways[number]))
 	}
 	m.cfg.Stats.Panics.Add(uint64(count))
 	return count

@@ -3,12 +3,15 @@ package loop
 import (
 	"math"
 	"time"
+
+	"github.com/overtime-server/overtime/game/internal/running"
 )
 
 // load says how long ticks take, smoothed over about eight; one that takes for ever counts as two intervals. Owned by the match's goroutine.
 type load struct {
 	took   time.Duration
 	budget time.Duration // the tick interval, smoothed like took, so that they compare from the first tick on
+	waited time.Duration // see noteWaiting
 	warned time.Time     // when the log was told last that it is too much
 
 	most    [2]time.Duration // that a tick took in this window and in the one before
@@ -22,6 +25,21 @@ const window = 10 * time.Second
 const warnEvery = time.Minute
 
 func (m *Match) interval() time.Duration { return time.Second / time.Duration(m.cfg.Hz) }
+
+// noteWaiting returns for how long the game has waited for another process in this tick, which costs no CPU time.
+func (m *Match) noteWaiting() time.Duration {
+	if world, ok := running.Of(m.core.world); ok {
+		m.load.waited += time.Duration(world.Waited())
+	}
+	return m.load.waited
+}
+
+// takeWaiting is noteWaiting at the end of a tick.
+func (m *Match) takeWaiting() time.Duration {
+	waited := m.noteWaiting()
+	m.load.waited = 0
+	return waited
+}
 
 // add counts a tick.
 func (l *load) add(m *Match, took, end time.Duration) {

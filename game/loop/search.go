@@ -26,6 +26,7 @@ type search struct {
 	why    map[cause.ID]error // for each event that a run has skipped
 	runs   int                // that are left before the search settles for less precision
 	broken error              // the state cannot be restored
+	futile error              // a runaway that names no event; no further run is tried
 
 	spent    int               // runs
 	untested map[cause.ID]bool // events that are skipped only because the runs were used up
@@ -71,7 +72,10 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		skips, s.why[id] = []cause.ID{id}, first
 	} else if errors.Is(first, errUnsaved) {
 		skips, _ = s.remedy(false)
+	} else if isRunaway(first) {
+		return nil, first
 	}
+	defer func() { s.futile = nil }()
 	skips, err = s.attempt(skips)
 	switch {
 	case s.broken != nil:
@@ -183,6 +187,9 @@ func (s *search) attempt(skips []cause.ID) ([]cause.ID, error) {
 // like it.
 func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err error) {
 	m, tracker := s.m, &s.m.core.causes
+	if s.futile != nil {
+		return nil, s.futile
+	}
 	if s.broken == nil {
 		s.broken = m.restore()
 	}
@@ -212,6 +219,9 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	}
 	if _, panicked := errors.AsType[*panicError](err); panicked && tracker.Current.Kind != 0 {
 		return []cause.ID{tracker.Current}, err
+	}
+	if isRunaway(err) {
+		s.futile = err
 	}
 	return nil, err
 }

@@ -50,7 +50,7 @@ func Try(cfg Config, players int) (Cost, error) {
 		if len(times) >= minTrialTicks && start.Sub(began) > trialBudget || m.try(&rec) != nil || m.core.RoundEnded() {
 			break
 		}
-		times, sizes = append(times, time.Since(start)), append(sizes, m.core.state().Len())
+		times, sizes = append(times, max(0, time.Since(start)-m.takeWaiting())), append(sizes, m.core.state().Len())
 	}
 	if len(times) == 0 {
 		return Cost{}, nil

@@ -32,6 +32,8 @@ type Match interface {
 	RolledBackFrom() uint32
 	// LargeMap returns a map of the state that is slow to save, or "".
 	LargeMap() (field string, entries int)
+	// Waited returns for how long handlers have waited for another process since the last call, without using the CPU.
+	Waited() (nanoseconds int64)
 }
 
 // Of is hosting.Find for a Match. Every tick calls it, and on a server it costs a single type switch.

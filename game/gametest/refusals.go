@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
 )
@@ -104,6 +105,9 @@ var methodName = regexp.MustCompile(`^(.+)\.(?:\(\*(\w+)\)\.(\w+)(?:-fm)?|(\w+)\
 
 // declarationOf returns a finding that has only the position of a function.
 func declarationOf(function any) (f finding.Finding) {
+	if h, scripted := function.(*dynamic.Handler); scripted {
+		return finding.Finding{File: h.File, Line: h.Line}
+	}
 	fn := runtime.FuncForPC(reflect.ValueOf(function).Pointer())
 	if m := methodName.FindStringSubmatch(strings.ReplaceAll(fn.Name(), "[...]", "")); m != nil {
 		f.Symbol = finding.Symbol{Package: strings.ReplaceAll(m[1], "%2e", "."), Type: m[2] + m[4], Member: m[3] + m[5]}

@@ -27,6 +27,10 @@ func (m *match) input(player uint32, in game.Input) {
 	m.rules.Input.apply(m.state, &m.tick, player, in)
 }
 
+func (*match) During(uint32) (restore func())              { return func() {} }
+func (*match) recovers() bool                              { return false }
+func registerConverter(reflect.Type, func(unsafe.Pointer)) {}
+
 // messageName returns the name of a message's type, which it declares when it is first sent. The server reports
 // mistakes.
 func (t *Tick) messageName(_ any, v reflect.Value) string {
@@ -39,7 +43,7 @@ func (t *Tick) messageName(_ any, v reflect.Value) string {
 	if _, ok := t.server.wire[v.Type()]; !ok {
 		_ = t.server.wire.declare(v.Type(), "", nil)
 	}
-	return lowerCamel(v.Type().Name())
+	return lowerCamel(nameOf(v.Type()))
 }
 
 // marshal is json.Marshal for a type that encodes itself, without that package.

@@ -113,7 +113,7 @@ func checkNumberWords(n *node, t tag, path string) error {
 		allowed = wordLinear | wordJump
 	}
 	if extra := t.words & numberWords &^ allowed; extra != 0 {
-		return mistake(path, extra.first()+" does not apply to this "+n.typ.String()+"; remove it")
+		return mistake(path, extra.first()+" does not apply to this "+titleOf(n.typ)+"; remove it")
 	}
 	if t.has(wordJump) && !t.has(wordLinear) {
 		return mistake(path, "jump applies only together with linear; add linear")

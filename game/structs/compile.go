@@ -40,9 +40,9 @@ func (at location) member(name, path string, offset uintptr) location {
 
 // compile builds the layout of a state. input is the name of the root's column that describes the game's input.
 func compile(state reflect.Type, input string) (*layout, error) {
-	path := state.Name()
+	path := nameOf(state)
 	if state.Kind() != reflect.Struct || markerOf(state) != nil {
-		return nil, mistake(state.String(), "the state must be a struct")
+		return nil, mistake(titleOf(state), "the state must be a struct")
 	}
 	n, err := describe(state, path, nil)
 	if err != nil {
@@ -111,7 +111,7 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 	}
 	if len(list) == 0 {
 		return nil, mistake(at.path,
-			"no field of "+n.typ.String()+` is shown; tag those that players see with show:"all"`+spatialHint(n))
+			"no field of "+titleOf(n.typ)+` is shown; tag those that players see with show:"all"`+spatialHint(n))
 	}
 	owner, team, err := roles(list, at)
 	if err != nil {
@@ -174,7 +174,7 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 		if t.has(numberWords) {
 			return nil, mistake(at.path,
 				t.only(numberWords).words.first()+" applies to numbers; move it to the fields of "+
-					n.typ.String()+spatialHint(n))
+					titleOf(n.typ)+spatialHint(n))
 		}
 		owner, team, err := elementRoles(n, at)
 		if err != nil {

@@ -35,8 +35,8 @@ func (p *program) declareHandlers(def *game.Def) error {
 		switch {
 		case h.trigger == onCommand:
 			return mistake(path, "move it from Rules.Handlers to Rules.Commands")
-		case h.trigger == onTimer && (h.argument.PkgPath() == "" || !isIdentifier(h.name)):
-			return mistake("timer "+h.argument.String(), "its event must have a named type, like Explode")
+		case h.trigger == onTimer && (!isDeclared(h.argument) || !isIdentifier(h.name)):
+			return mistake("timer "+titleOf(h.argument), "its event must have a named type, like Explode")
 		case h.trigger == onMethod && !isIdentifier(h.name):
 			return mistake(path, "a name has only letters, digits and underscores")
 		case p.handler(h.trigger, h.name) != h:
@@ -88,18 +88,18 @@ func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
 	case reflect.Map:
 		key := node{kind: t.Key().Kind()}
 		if !key.isInteger() && key.kind != reflect.String && !encodesItself(t.Key()) {
-			return mistake(path, "JSON has no "+t.String()+"; use strings or integers as keys")
+			return mistake(path, "JSON has no "+titleOf(t)+"; use strings or integers as keys")
 		}
 		return checkJSON(t.Elem(), path, outer)
 	case reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
-		return mistake(path, "JSON has no "+t.String())
+		return mistake(path, "JSON has no "+titleOf(t))
 	case reflect.Struct:
 		for f := range t.Fields() {
 			if f.Name == "_" || f.Tag.Get("json") == "-" || !f.IsExported() && f.Tag.Get("save") == "-" {
 				continue
 			}
 			if !f.IsExported() && (!f.Anonymous || f.Type.Kind() != reflect.Struct) {
-				return mistake(path+": "+t.Name()+"."+f.Name, "it travels as JSON, which would lose it; export it")
+				return mistake(path+": "+nameOf(t)+"."+f.Name, "it travels as JSON, which would lose it; export it")
 			}
 			if err := checkJSON(f.Type, path, outer); err != nil {
 				return err

@@ -79,13 +79,13 @@ const (
 
 func newControls(t reflect.Type) (c controls, err error) {
 	if t.Kind() != reflect.Struct {
-		return c, mistake(t.String(), "the input must be a struct")
+		return c, mistake(titleOf(t), "the input must be a struct")
 	}
-	if c.node, err = describe(t, t.Name(), nil); err != nil {
+	if c.node, err = describe(t, nameOf(t), nil); err != nil {
 		return c, err
 	}
 	for _, f := range c.node.fields {
-		path := t.Name() + "." + f.name
+		path := nameOf(t) + "." + f.name
 		if err := c.addField(f, path); err != nil {
 			return c, err
 		}

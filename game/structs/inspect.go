@@ -190,7 +190,7 @@ func (m *match) HasPredicted() (found bool) {
 // symbolAt returns the last field with a show tag on a path such as Match.Players[].X.
 func (l *layout) symbolAt(path string) finding.Symbol {
 	n, symbol := l.state, finding.SymbolOf(l.state.typ, "")
-	for name := range strings.SplitSeq(strings.ReplaceAll(strings.TrimPrefix(path, n.typ.Name()), "[]", ""), ".") {
+	for name := range strings.SplitSeq(strings.ReplaceAll(strings.TrimPrefix(path, nameOf(n.typ)), "[]", ""), ".") {
 		outer := n.innermost()
 		list, _ := members(outer, "") // compile has reported any error
 		for _, f := range list {
@@ -198,7 +198,7 @@ func (l *layout) symbolAt(path string) finding.Symbol {
 				continue
 			}
 			n = f.node
-			if outer.typ.Name() != "" {
+			if nameOf(outer.typ) != "" {
 				symbol = finding.SymbolOf(outer.typ, name)
 			}
 		}

@@ -25,7 +25,7 @@ func (p *program) storedTypes() map[string]reflect.Type {
 	}
 	for key := range p.saveTypes.Range {
 		t := pointee(key.(reflect.Type))
-		types[inspect.SavePrefix+cmp.Or(t.Name(), t.String())] = t
+		types[inspect.SavePrefix+cmp.Or(nameOf(t), t.String())] = t
 	}
 	return types
 }
@@ -180,7 +180,7 @@ func fieldChange(kind inspect.ChangeKind, outer inspect.Change, t reflect.Type, 
 	c := inspect.Change{
 		Kind: kind, Name: outer.Name + "." + field, Holder: outer.Holder, Symbol: outer.Symbol, Tag: "save",
 	}
-	if t.Name() != "" {
+	if nameOf(t) != "" {
 		c.Symbol = finding.SymbolOf(t, field)
 		c.Name = c.Symbol.Type + "." + field
 	}

@@ -41,7 +41,7 @@ func (m *match) scoresFindings() []finding.Finding {
 	if _, declared := reflect.TypeOf(m.typed).MethodByName("Scores"); scores || !declared {
 		return nil
 	}
-	name := m.rules.state.Name()
+	name := nameOf(m.rules.state)
 	return []finding.Finding{{
 		Rule: "scores", Symbol: finding.SymbolOf(m.rules.state, "Scores"),
 		Problem:     name + ".Scores does not have the signature of game.Scorer",
@@ -89,7 +89,7 @@ func audienceFinding(t reflect.Type, f wireField, what string) finding.Finding {
 	return finding.Finding{
 		Rule: "audience", Symbol: finding.SymbolOf(t, f.goName),
 		Problem: fmt.Sprintf("%s.%s is tagged %s, which has no effect in the %s",
-			t.Name(), f.goName, f.show.only(wordOwn|wordTeam).words.first(), what),
+			nameOf(t), f.goName, f.show.only(wordOwn|wordTeam).words.first(), what),
 		Consequence: "everybody who receives the " + what + " can read the field",
 		Fix:         "send the secret to game.Own or game.Team, in a message whose type has no such tag",
 	}
@@ -116,7 +116,7 @@ func (w wireTypes) omittedFindings(t reflect.Type, what string) []finding.Findin
 	return []finding.Finding{{
 		Rule: "untagged", Symbol: finding.SymbolOf(t, omitted[0]),
 		Problem: fmt.Sprintf("%s.%s is tagged %s, and a struct with a show tag sends only its tagged fields",
-			t.Name(), sent[0].goName, sent[0].show.words.first()),
+			nameOf(t), sent[0].goName, sent[0].show.words.first()),
 		Consequence: "in clients, the " + what + " lacks " + names,
 		Fix:         `tag ` + names + ` with show:"all", or with json:"-" what is to stay on the server`,
 	}}
@@ -131,7 +131,7 @@ func (m *match) listFindings() (list []finding.Finding) {
 		name := strings.TrimSuffix(t.path, "[]")
 		f := finding.Finding{
 			Rule: "id", Symbol: m.layout.symbolAt(t.path),
-			Fix: "add ID uint32 `show:\"id\"` to " + cmp.Or(t.elem.typ.Name(), "the elements") +
+			Fix: "add ID uint32 `show:\"id\"` to " + cmp.Or(nameOf(t.elem.typ), "the elements") +
 				" and set it with t.NewID(), or use an array if no element is ever removed",
 		}
 		switch {
@@ -167,7 +167,7 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 			if key := misspeltShow(f.tag); key != "" {
 				list = append(list, finding.Finding{
 					Rule: "untagged", Symbol: finding.SymbolOf(n.typ, f.name),
-					Problem:     fmt.Sprintf("%s.%s has the tag %s, which looks like show", n.typ.Name(), f.name, key),
+					Problem:     fmt.Sprintf("%s.%s has the tag %s, which looks like show", nameOf(n.typ), f.name, key),
 					Consequence: "clients receive nothing of " + f.name,
 					Fix:         "write show in place of " + key,
 				})
@@ -178,14 +178,14 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 			_, isSave := m.saveTypes.Load(reflect.PointerTo(inner.typ))
 			input := m.rules.Input.controls.node
 			hasPurpose := shownTypes[inner.typ] || m.wire[inner.typ] != nil || input != nil && input.typ == inner.typ ||
-				isSave && m.rules.Def.SaveName != "" || inner.typ.Name() != "" && inner.typ.PkgPath() != m.RulesPackage()
+				isSave && m.rules.Def.SaveName != "" || nameOf(inner.typ) != "" && inner.typ.PkgPath() != m.RulesPackage()
 			if len(tags) == 0 || hasPurpose || !unicode.IsUpper([]rune(f.name)[0]) {
 				continue
 			}
 			list = append(list, finding.Finding{
 				Rule: "untagged", Symbol: finding.SymbolOf(n.typ, f.name),
 				Problem: fmt.Sprintf("%s.%s has no show tag, although %s in it has one",
-					n.typ.Name(), f.name, tags[0].name),
+					nameOf(n.typ), f.name, tags[0].name),
 				Consequence: "clients receive nothing of " + f.name,
 				Fix:         `tag ` + f.name + ` too, as with show:"all", or remove the tags within it`,
 			})

@@ -103,6 +103,28 @@ func (m *match) input(player uint32, in game.Input) {
 	})
 }
 
+// During implements dynamic.Host.
+func (m *match) During(player uint32) (restore func()) {
+	var id, current cause.ID
+	if player != 0 {
+		id = cause.ID{Kind: cause.Input, Player: player}
+	}
+	running, subject := m.running, m.subject
+	m.running, m.subject = id, player
+	if m.causes != nil {
+		current, m.causes.Current = m.causes.Current, id
+	}
+	return func() {
+		m.running, m.subject = running, subject
+		if m.causes != nil {
+			m.causes.Current = current
+		}
+	}
+}
+
+// recovers reports whether the host continues the tick after a handler's panic.
+func (m *match) recovers() bool { return m.causes != nil && m.causes.Recover != nil }
+
 // withoutDeclined returns one of the tick's lists as Rules.Step may read it.
 func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (rest []E) {
 	if !causes.DeclinesAny() {

@@ -28,10 +28,12 @@ type rules struct {
 	Look               func(s unsafe.Pointer, from func(player uint32, x, y float64))
 	Bot                func(view unsafe.Pointer, b *Bot)
 	InputDelay         int
+	Scores             func(s unsafe.Pointer, scores []game.Score) []game.Score // of a dynamic game
 
 	state        reflect.Type
 	extrasOffset uintptr // in a world
 	newWorld     func() (typed any, state unsafe.Pointer, _ *extras)
+	newScript    func(*match) *script // nil for a game in Go
 }
 
 func (r *rules) game() game.Def {
@@ -93,6 +95,8 @@ type extras struct {
 
 	deferred deferred
 	release  release
+
+	script *script // not saved; here, handlers find it from the state
 }
 
 // match implements game.Match.
@@ -122,6 +126,9 @@ func (p *program) blankMatch(setup game.Setup) *match {
 	m.seats, m.release.Highest = []seat{}, p.lastMigration()
 	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
 	m.tick.match = m
+	if p.rules.newScript != nil {
+		m.script = p.rules.newScript(m)
+	}
 	if !inBrowser {
 		m.setup = setup
 		m.setup.Previous = nil
@@ -181,10 +188,15 @@ func (m *match) Step(t *game.Tick) {
 	if t.N >= m.release.Until {
 		m.release.Until = 0
 	}
+	if m.script != nil {
+		m.script.begin()
+		defer m.script.End()
+	}
 	runs := m.handleEvents(t)
 	if runs {
 		m.advance(t)
 	}
+	m.script.settle()
 	if m.beforeRounding() {
 		m.layout.root.round(m.state, &m.writer.maps)
 	}
@@ -225,6 +237,7 @@ func (m *match) advance(t *game.Tick) {
 		m.rules.Step(m.state, &m.tick)
 		m.endHandler()
 	}
+	m.script.settle() // queued input may make calls
 	m.answerRefused()
 }
 
@@ -238,6 +251,7 @@ func (m *match) seated(player uint32) bool {
 func (m *match) Rows(r *game.Rows) { m.writeRows(&m.writer, r) }
 
 func (m *match) writeRows(w *writer, r *game.Rows) {
+	m.script.sync()
 	w.write(m.layout, m.state, m.seats, r)
 	if m.rules.Look != nil {
 		m.rules.Look(m.state, w.look)

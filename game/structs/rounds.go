@@ -17,7 +17,7 @@ var almostKept = regexp.MustCompile(`(?i)rounds?\s*[:=]\s*["']?keep`)
 func (p *program) declareRounds(def *game.Def) error {
 	state := p.layout.state
 	for _, f := range state.fields {
-		path := state.typ.Name() + "." + f.name
+		path := nameOf(state.typ) + "." + f.name
 		if value, tagged := lookup(f.tag, "round"); tagged && value != "keep" ||
 			!tagged && almostKept.MatchString(string(f.tag)) {
 			return mistake(path, `the only round tag is round:"keep", with a space between it and other tags`)
@@ -31,7 +31,7 @@ func (p *program) declareRounds(def *game.Def) error {
 	for f := range state.typ.Fields() {
 		_, tagged := lookup(f.Tag, "round")
 		if tagged && skipsSave(f.Tag) {
-			return mistake(state.typ.Name()+"."+f.Name, `a kept field must be saved; remove the tag "-"`)
+			return mistake(nameOf(state.typ)+"."+f.Name, `a kept field must be saved; remove the tag "-"`)
 		}
 	}
 	for _, h := range p.rules.Commands {

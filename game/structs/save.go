@@ -82,11 +82,11 @@ func formatOf(state any) (*format, unsafe.Pointer, error) {
 		return f.(*format), v.UnsafePointer(), nil
 	}
 	t := v.Type().Elem()
-	n, err := describe(t, t.Name(), nil)
+	n, err := describe(t, nameOf(t), nil)
 	if err != nil {
 		return nil, nil, fmt.Errorf("structs: %w", err)
 	}
-	f, err := newFormat(n, t.Name())
+	f, err := newFormat(n, nameOf(t))
 	if err != nil {
 		return nil, nil, fmt.Errorf("structs: %w", err)
 	}

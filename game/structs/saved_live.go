@@ -38,12 +38,12 @@ type writtenSave struct {
 
 func (p *program) declareSave(h *callback, def *game.Def) error {
 	if !def.Saves || h.argument.Kind() != reflect.Struct {
-		return mistake("PlayerSave of "+h.argument.String(),
+		return mistake("PlayerSave of "+titleOf(h.argument),
 			"set Def.Saves, and let it return a pointer to a struct")
 	}
 	for f := range h.argument.Fields() {
 		if t, _ := parseTag(f.Tag, ""); t.has(wordPlayer | wordOwner | wordID) { // compile has reported any error
-			return mistake(h.argument.Name()+"."+f.Name,
+			return mistake(nameOf(h.argument)+"."+f.Name,
 				"it is valid only in one match; keep it outside the struct of PlayerSave")
 		}
 	}
@@ -96,6 +96,7 @@ func (m *match) loadLiveSave(player uint32, defaults any) error {
 
 // replaceLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
 func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) error {
+	m.script.settle()
 	live, data := m.liveSave(player), []byte(nil)
 	if live != nil {
 		delete(m.saves.written, player)

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"sync"
+	"unsafe"
 )
 
 // A save is loaded in three steps: it is decoded, its SaveConverter runs, and the fields that it lacks get their
@@ -43,11 +45,26 @@ func prepareConversion(save any) SaveConverter {
 		v = v.Elem()
 	}
 	c, ok := v.Addr().Interface().(SaveConverter)
+	if convert, registered := converters.Load(v.Type()); registered {
+		c, ok = boundConverter{convert.(func(unsafe.Pointer)), v.Addr().UnsafePointer()}, true
+	}
 	if ok {
 		makeMaps(v)
 	}
 	return c
 }
+
+// converters stand in for the methods of types that are made at run time. Each version of a game has types of its own.
+var converters sync.Map // by reflect.Type
+
+func registerConverter(t reflect.Type, convert func(unsafe.Pointer)) { converters.Store(t, convert) }
+
+type boundConverter struct {
+	convert func(unsafe.Pointer)
+	save    unsafe.Pointer
+}
+
+func (c boundConverter) ConvertOldSave() { c.convert(c.save) }
 
 func makeMaps(v reflect.Value) {
 	switch v = reflect.Indirect(v); {
@@ -69,7 +86,7 @@ func checkConverter(t reflect.Type) error {
 		byValue = byValue && !(f.Anonymous && f.Type.Kind() == reflect.Pointer && f.Type.Implements(converter))
 	}
 	if declared && !p.Implements(converter) || byValue {
-		return mistake(t.Name()+".ConvertOldSave", "declare it as func (s *"+t.Name()+") ConvertOldSave()")
+		return mistake(nameOf(t)+".ConvertOldSave", "declare it as func (s *"+nameOf(t)+") ConvertOldSave()")
 	}
 	return nil
 }

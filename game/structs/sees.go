@@ -19,7 +19,7 @@ func Sees[S, E any](sees func(s *S, player uint32, element *E) bool) Handler[S] 
 		return Handler[S]{}
 	}
 	typ := reflect.TypeFor[E]()
-	return Handler[S]{callback: callback{trigger: onSight, name: typ.String(), argument: typ,
+	return Handler[S]{callback: callback{trigger: onSight, name: titleOf(typ), argument: typ,
 		sees: func(state unsafe.Pointer, player uint32, element unsafe.Pointer) bool {
 			return sees((*S)(state), player, (*E)(element))
 		}}}
@@ -31,11 +31,11 @@ type seesFunc func(state unsafe.Pointer, player uint32, element unsafe.Pointer) 
 // declareSees gives the tables of a type their function.
 func (l *layout) declareSees(typ reflect.Type, sees seesFunc) error {
 	if typ.Kind() != reflect.Struct || typ == l.state.typ {
-		return mistake("Sees for "+typ.String(), "it needs a struct that is the element of a shown list")
+		return mistake("Sees for "+titleOf(typ), "it needs a struct that is the element of a shown list")
 	}
 	found, err := l.root.declareSees(typ, sees)
 	if err == nil && !found {
-		return mistake("Sees for "+typ.String(), "no shown slice, array, map or pointer has such elements")
+		return mistake("Sees for "+titleOf(typ), "no shown slice, array, map or pointer has such elements")
 	}
 	return err
 }

@@ -115,10 +115,10 @@ func (p *program) newFormats(change func(*node)) (f stateFormats, err error) {
 	if !p.defers {
 		plain.fields = full.fields[:len(full.fields)-2]
 	}
-	if f.format, err = newFormat(&plain, plain.typ.Name()); err != nil {
+	if f.format, err = newFormat(&plain, nameOf(plain.typ)); err != nil {
 		return f, err
 	}
-	f.full, err = newFormat(&full, full.typ.Name())
+	f.full, err = newFormat(&full, nameOf(full.typ))
 	return f, err
 }
 
@@ -134,11 +134,11 @@ func (p *program) declareCommands() error {
 			return mistake(path, "it is declared twice; rename one")
 		}
 		p.arguments[h.name] = h.argument
-		if err := p.wire.declare(h.argument, path+": "+h.argument.Name(), nil); err != nil {
+		if err := p.wire.declare(h.argument, path+": "+nameOf(h.argument), nil); err != nil {
 			return err
 		}
 		if h.reply != nil {
-			if err := p.wire.declare(h.reply, path+": "+h.reply.Name(), nil); err != nil {
+			if err := p.wire.declare(h.reply, path+": "+nameOf(h.reply), nil); err != nil {
 				return err
 			}
 		}
@@ -150,15 +150,15 @@ func (p *program) declareMessages() error {
 	names := map[string]bool{}
 	for i, message := range p.rules.Messages {
 		t := reflect.TypeOf(message)
-		if t == nil || t.PkgPath() == "" || !isIdentifier(t.Name()) {
+		if t == nil || !isDeclared(t) || !isIdentifier(nameOf(t)) {
 			return mistake(fmt.Sprintf("Messages[%d]", i), "a message is a value of a named type, like Hint{}")
 		}
-		name := lowerCamel(t.Name())
+		name := lowerCamel(nameOf(t))
 		if names[name] {
-			return mistake(t.String(), "another message is also called "+name+"; rename one")
+			return mistake(titleOf(t), "another message is also called "+name+"; rename one")
 		}
 		names[name], p.messages[t] = true, name
-		if err := p.wire.declare(t, t.Name(), nil); err != nil {
+		if err := p.wire.declare(t, nameOf(t), nil); err != nil {
 			return err
 		}
 	}
@@ -177,17 +177,17 @@ func (p *program) declareSettings(def *game.Def) error {
 	if def.PublicSettings != nil {
 		return errors.New(`Def.PublicSettings follows from the settings' show:"all" tags; remove it`)
 	}
-	if err := p.wire.declare(h.typ, h.typ.Name(), nil); err != nil {
+	if err := p.wire.declare(h.typ, nameOf(h.typ), nil); err != nil {
 		return err
 	}
 	public := slices.DeleteFunc(slices.Clone(p.wire[h.typ]), func(f wireField) bool { return f.show.words == 0 })
 	for i, f := range public {
 		public[i].omitEmpty = false // a client would take the default for a missing value
 		if f.show.words&^(wordAll|wordBigint) != 0 {
-			return mistake(h.typ.Name()+"."+f.goName, `a setting is public, with show:"all", or has no show tag`)
+			return mistake(nameOf(h.typ)+"."+f.goName, `a setting is public, with show:"all", or has no show tag`)
 		}
 		if !p.wire.isPlain(f.typ) {
-			return mistake(h.typ.Name()+"."+f.goName,
+			return mistake(nameOf(h.typ)+"."+f.goName,
 				"a public setting cannot have its own JSON encoding; use a string")
 		}
 	}
@@ -345,6 +345,7 @@ func (t *Tick) encodeResult(result any) []byte {
 
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
+	m.script.sync()
 	f := &m.stateFormats
 	if !m.has(behavior.ExtrasInFields) {
 		f = &m.earlier
@@ -368,6 +369,7 @@ func (m *match) Load(b []byte) error {
 }
 
 func (m *match) beginLoad() {
+	m.script.loaded()
 	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
 	m.saves, m.isolation = liveSaves{}, isolation{hostFormat: m.hostFormat}
 }
@@ -384,6 +386,9 @@ func (s *server) formatFor(b []byte) *format {
 
 // Scores implements game.Scorer.
 func (m *match) Scores(scores []game.Score) []game.Score {
+	if m.rules.Scores != nil {
+		return m.rules.Scores(m.state, scores)
+	}
 	if s, ok := m.typed.(game.Scorer); ok {
 		return s.Scores(scores)
 	}

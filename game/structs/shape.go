@@ -31,7 +31,7 @@ func (m *match) StateShape() []byte {
 }
 
 func typeShape(n *node) *shape {
-	return &shape{Kind: n.kind, Package: n.plainType().PkgPath(), Type: n.plainType().Name()}
+	return &shape{Kind: n.kind, Package: n.plainType().PkgPath(), Type: nameOf(n.plainType())}
 }
 
 // shapeOf describes a value. seen is the guard of whoever has the value at all.

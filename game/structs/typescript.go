@@ -75,7 +75,7 @@ var notInName = regexp.MustCompile(`\[.*|[^\pL\pN_]`) // type arguments, too
 // named returns the name of an interface for a struct. A struct that clients see in two forms gets two names.
 func (ts *tsModule) named(t reflect.Type, members []string) string {
 	body := strings.Join(members, " ")
-	if t.Name() == "" {
+	if nameOf(t) == "" {
 		return "{ " + body + " }"
 	}
 	return ts.declare(t, body, func(name string) string { return declaration(name, members) })
@@ -83,7 +83,7 @@ func (ts *tsModule) named(t reflect.Type, members []string) string {
 
 // declare returns the name for a form of a Go type, and writes its declaration the first time.
 func (ts *tsModule) declare(t reflect.Type, body string, write func(name string) string) string {
-	base := notInName.ReplaceAllString(t.Name(), "")
+	base := notInName.ReplaceAllString(nameOf(t), "")
 	first := []rune(base)[0]
 	base = strings.ToUpper(string(first)) + base[len(string(first)):]
 	name := base
@@ -185,10 +185,10 @@ func (ts *tsModule) scalarType(t reflect.Type, show tag) string {
 	switch {
 	case isBigint(t, show):
 		return "bigint"
-	case !mayBeEnum(t) || !isIdentifier(t.Name()) || !n.isInteger() && n.kind != reflect.String:
+	case !mayBeEnum(t) || !isIdentifier(nameOf(t)) || !n.isInteger() && n.kind != reflect.String:
 		return plain
 	}
-	body := plain + "; // " + t.PkgPath() + "." + t.Name()
+	body := plain + "; // " + t.PkgPath() + "." + nameOf(t)
 	return ts.declare(t, body, func(name string) string { return "\nexport type " + name + " = " + body + "\n" })
 }
 

@@ -19,7 +19,7 @@ func components(n *node, word words, path string) (*node, error) {
 	fits := word == wordVector && (len(list) == 2 || len(list) == 3) || word == wordRotation && len(list) == 4
 	if !fits || slices.ContainsFunc(list, func(f field) bool { return !f.isFloat() }) {
 		return nil, mistake(path, "vector applies to a struct or an array of two or three floats, and rotation to a "+
-			"quaternion of four; this is a "+n.typ.String())
+			"quaternion of four; this is a "+titleOf(n.typ))
 	}
 	if word == wordRotation && (list[0].name == "W" || list[0].name == "w" || list[0].name == "Real") {
 		list = append(list[1:], list[0])

@@ -32,7 +32,7 @@ func (p *program) declareViews(def *game.Def) error {
 		if typ := reflect.TypeOf(value); typ == nil {
 			return mistake("Rules.Reveal", "it needs values of structs, like Seat{}")
 		} else if !found[typ] {
-			return mistake("Rules.Reveal: "+typ.String(), "it is neither the state nor the element of a shown list")
+			return mistake("Rules.Reveal: "+titleOf(typ), "it is neither the state nor the element of a shown list")
 		}
 	}
 	if root := p.layout.root; root.leadsToSeen || root.leadsToRevealed {

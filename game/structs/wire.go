@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // wireTypes encodes commands, replies, messages and results as JSON. Unlike encoding/json, it writes names in lower
@@ -73,7 +75,7 @@ func encodesItself(t reflect.Type) bool {
 // declare checks that a type can be sent, and remembers its structs.
 func (w wireTypes) declare(t reflect.Type, path string, outer []reflect.Type) error {
 	if slices.Contains(outer, t) {
-		return mistake(path, "type "+t.String()+" contains itself; send a list whose items refer to each other by id")
+		return mistake(path, "type "+titleOf(t)+" contains itself; send a list whose items refer to each other by id")
 	}
 	outer = append(outer, t)
 	n := node{kind: t.Kind()}
@@ -89,7 +91,7 @@ func (w wireTypes) declare(t reflect.Type, path string, outer []reflect.Type) er
 			return mistake(path, "the keys of a map that is sent must be integers or strings")
 		}
 	case n.kind != reflect.Slice && n.kind != reflect.Array && n.kind != reflect.Pointer:
-		return mistake(path, "type "+t.String()+` cannot be sent; remove the field or tag it json:"-"`)
+		return mistake(path, "type "+titleOf(t)+` cannot be sent; remove the field or tag it json:"-"`)
 	}
 	return w.declare(t.Elem(), path, outer)
 }
@@ -99,8 +101,8 @@ func (w wireTypes) declareStruct(t reflect.Type, path string, outer []reflect.Ty
 	if err != nil {
 		return err
 	}
-	if len(fields) == 0 && t.NumField() > 0 {
-		return mistake(path, "no field of "+t.String()+" is sent; start their names with a capital letter")
+	if len(fields) == 0 && t.NumField() > 0 && !dynamic.IsEmpty(t) {
+		return mistake(path, "no field of "+titleOf(t)+" is sent; start their names with a capital letter")
 	}
 	for i, f := range fields {
 		if slices.ContainsFunc(fields[:i], func(o wireField) bool { return o.name == f.name }) {

@@ -1,0 +1,165 @@
+// Package dynamic is the seam between package structs and a front end whose types are made at run time, and whose
+// handlers run outside of Go. The state is still a Go value, so all that structs does with it stays as it is.
+package dynamic
+
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Rules is structs.Rules without generic types. T is *structs.Tick, and B is *structs.Bot.
+type Rules[T, B any] struct {
+	Def        game.Def
+	State      reflect.Type
+	Handlers   []Handler
+	Messages   []any
+	Reveal     []any
+	Result     any
+	InputDelay int
+
+	// NewScript is called for each match. tick is valid while a handler with a tick runs.
+	NewScript func(state unsafe.Pointer, tick T, host Host) Script
+
+	// Bot is structs.Rules.Bot, or nil.
+	Bot func(view unsafe.Pointer, b B)
+}
+
+// A Role says when a handler runs. Most are named after a field of structs.Rules, or a function that makes a handler.
+type Role string
+
+// The roles, with the fields of a Call that each gets, and its result.
+const (
+	Settings     Role = "settings"     // Argument; may refuse
+	Start        Role = "start"        // Subject is a game.Setup; may refuse
+	Loaded       Role = "loaded"       //
+	Door         Role = "door"         // Subject is a game.Visitor; may refuse
+	Join         Role = "join"         // Subject is a game.Player
+	Joined       Role = "joined"       // likewise
+	Leave        Role = "leave"        // Number
+	Command      Role = "command"      // Number, Argument; may refuse; a Reply, or the request for its Service
+	Timer        Role = "timer"        // Argument
+	Answer       Role = "answer"       // Argument, and Reply or Err; may refuse
+	Migration    Role = "migration"    // Subject is a game.Migration
+	Input        Role = "input"        // Number, Argument
+	Step         Role = "step"         //
+	Postpone     Role = "postpone"     // Number
+	NextDeadline Role = "nextDeadline" // a uint32
+	Scores       Role = "scores"       // a []game.Score
+	Bots         Role = "bots"         // a uint32
+	Sees         Role = "sees"         // see Script.Sees
+	PlayerSave   Role = "playerSave"   // is never run; see Handler.Locate
+)
+
+// A Handler describes one function of a game.
+type Handler struct {
+	Role     Role
+	Name     string       // of a command, or of the service of an Answer
+	Argument reflect.Type // nil if the role has none; for Sees and PlayerSave, the struct
+	Reply    reflect.Type // of a Command or an Answer; may be nil
+	File     string       // that declares it; may be empty
+	Line     int
+
+	Spectators, DuringPause bool     // of a Command
+	Service                 *Service // that a Command leaves its reply to, or nil
+	Version                 uint32   // of a Migration
+
+	Defaults unsafe.Pointer // of Settings; an Argument that is never changed
+
+	// Of PlayerSave: Locate returns a player's struct in a state, or nil. Convert is structs.SaveConverter, or nil.
+	Locate  func(state unsafe.Pointer, player uint32) unsafe.Pointer
+	Convert func(save unsafe.Pointer)
+}
+
+// Service is a structs.Service.
+type Service struct {
+	Name     string
+	Timeout  float64
+	ReadOnly bool
+	Request  reflect.Type
+}
+
+// A Call has the arguments of a handler. They are not used after Script.Run.
+type Call struct {
+	Number          uint32 // a player, or ticks
+	Argument, Reply unsafe.Pointer
+	Subject         any
+	Err             error
+}
+
+// Malformed is the refusal of an argument that has its Go type, but not the type that the game has declared.
+type Malformed struct{ Cause error }
+
+func (e Malformed) Error() string { return e.Cause.Error() }
+
+// A Script runs the handlers of one match, on a copy of its state. Its methods panic as the handlers would. It belongs
+// to the match's goroutine.
+//
+// Between Begin and End, the copy outlasts a handler, and the state in Go may be stale. At other times, Run leaves it
+// up to date. A game can tell where its copy ends, since two references to one object then become two objects. So
+// Settle must be called at the same points on every node, whereas Sync may be called anywhere.
+type Script interface {
+	// Run runs a handler, by its index in Rules.Handlers. It may only queue one with the role Input. The result is a
+	// pointer, or nil.
+	Run(handler int, c Call) (result any, refusal error)
+
+	// Sees reports whether a player sees an element of the state. players has all who may be asked about.
+	Sees(handler int, players []uint32, player uint32, element unsafe.Pointer) bool
+
+	Begin()   // a Step begins
+	Sync()    // runs the queued handlers, and brings the state in Go up to date
+	Settle()  // does the same and ends the copy, before Go writes to the state
+	End()     // discards the copy, after Settle or a panic
+	Changed() // Go has replaced the state
+
+	// Waited returns for how long the match has waited for its turn since the last call. That is no cost of the game.
+	Waited() (nanoseconds int64)
+}
+
+// A Failure is the value with which a Script panics for a mistake in the game.
+type Failure struct {
+	Text string
+	At   string // positions in the game's source, innermost first; may be empty
+
+	// Runaway says that a handler was stopped for its time or its memory. It is too expensive to run again.
+	Runaway bool
+}
+
+func (f *Failure) Error() string {
+	if f.At == "" {
+		return f.Text
+	}
+	return f.Text + " at " + f.At
+}
+
+// Host is what a Script needs of its match, besides the tick.
+type Host interface {
+	// During makes the queued input of a player the event in progress. With player 0, no event is. If restore is not
+	// called, a panic is blamed accordingly.
+	During(player uint32) (restore func())
+}
+
+// NameField is the first field of a struct that is made at run time. It gives that type a name.
+func NameField(name string) reflect.StructField {
+	return reflect.StructField{
+		Name: "_", PkgPath: "dynamic", Type: reflect.TypeFor[struct{}](),
+		Tag: reflect.StructTag(namePrefix + name + `"`),
+	}
+}
+
+const namePrefix = `type:"`
+
+// NameOf is reflect.Type.Name, also for a struct that begins with a NameField.
+func NameOf(t reflect.Type) string {
+	if t.Name() != "" || t.Kind() != reflect.Struct || t.NumField() == 0 {
+		return t.Name()
+	}
+	if f := t.Field(0); f.Name == "_" && f.PkgPath == "dynamic" {
+		return string(f.Tag[len(namePrefix) : len(f.Tag)-1])
+	}
+	return ""
+}
+
+// IsEmpty reports whether a struct has no field but its NameField.
+func IsEmpty(t reflect.Type) bool { return t.NumField() == 1 && NameOf(t) != t.Name() }

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -20,6 +20,8 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm .ci/statements .ci/watchdog
 PURE     := game|behavior|codec|contest|pending|structs|dungeon|shooter|level|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := NoAbsencePaysOrPunishesOthers|SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
+
+SCRIPT_TOOLS := game/script/node_modules/.package-lock.json
 
 # Under the race detector, these tests of package cluster have more nodes or matches than a share of one core can run.
 ALONE := UpgradeOfManyNodes|OverloadedClusterRecovers
@@ -138,6 +140,13 @@ test-tools:
 test-web:
 	@if command -v node >/dev/null || [ -n "$$CI" ]; then .ci/web test; else echo 'Skipping the TypeScript tests: Node.js is not installed'; fi
 
+# Test game logic in TypeScript; without these tools, its tests skip themselves (needs Node.js)
+test-script: $(SCRIPT_TOOLS)
+	@$(MAKE) --no-print-directory test-go PACKAGES=./game/script/...
+
+$(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
+	cd game/script && npm ci --ignore-scripts && touch node_modules/.package-lock.json
+
 # Check that every template of overtime new builds and runs, and that overtime dev keeps players
 new:
 	OVERTIME_TEST_NEW=1 go test $(WATCHED) $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
@@ -194,8 +203,8 @@ failover:
 fuzz:
 	.ci/fuzz $(FUZZTIME) $(or $(PACKAGES),$(FUZZ_PACKAGES))
 
-# Run gofmt, .ci/statements, go vet, staticcheck and oxlint, and check the manual (needs Node.js)
-lint: .ci/node_modules/.package-lock.json
+# Run gofmt, .ci/statements, go vet, staticcheck, oxlint and tsc, and check the manual (needs Node.js)
+lint: .ci/node_modules/.package-lock.json $(SCRIPT_TOOLS)
 	@bad=$$(find $(GODIRS) -name node_modules -prune -o -name '*.go' -print0 | xargs -0 gofmt -l) && \
 	if [ -n "$$bad" ]; then echo "not formatted by gofmt:"; echo "$$bad"; exit 1; fi
 	go run -C .ci ./statements
@@ -206,6 +215,7 @@ lint: .ci/node_modules/.package-lock.json
 	cd .ci && ../bin/staticcheck ./...
 	git ls-files '*.ts' '*.tsx' '*.mjs' ':!*/dist/*' ':!schema/ts' ':!.ci/api/released' | \
 		xargs .ci/node_modules/.bin/oxlint --config .ci/oxlint.json
+	cd game/script && node_modules/.bin/tsc
 	go test -C .ci $(WATCHED) -count=1 ./pages
 
 # Check the dependencies for known vulnerabilities, if the database is reachable
@@ -317,6 +327,7 @@ newest:
 # Remove the output of builds and tests
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
+	rm -rf game/script/node_modules
 
 # The change is what differs from the branch main. If nothing is uncommitted, it includes at least the last commit.
 SINCE ?= $(shell tip=HEAD; git diff --quiet HEAD && tip=HEAD^; \

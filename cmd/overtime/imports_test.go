@@ -33,6 +33,7 @@ var (
 	remote = []string{"net", "os", "syscall", "log", "math/rand", "crypto/rand"}
 )
 
+const script = "game/script/internal"
 const translate = "cmd/overtime/internal/translate"
 
 const (
@@ -67,7 +68,7 @@ var rules = map[string]rule{
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/rope", "game/internal/screen", "game/internal/shortinput", "game/journal",
 		"game/internal/diagnostics", "game/internal/running", "game/internal/behavior", "game/internal/codec",
-		"game/internal/contest", "game/internal/pending"},
+		"game/internal/contest", "game/internal/pending", "game/internal/dynamic"},
 		modules: []string{xxhash},
 		not:     []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, not: impure},
@@ -80,14 +81,14 @@ var rules = map[string]rule{
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/shortinput", "game/journal", "game/loop", "game/predict", "game/structs",
 		"game/internal/finding", "game/internal/inspect", "game/internal/sourcecheck", "game/internal/binding",
-		"game/internal/running"},
+		"game/internal/running", "game/internal/dynamic"},
 		not: []string{"net"}},
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
 			"game/internal/binding", "game/internal/heapsort", "game/internal/jsonscan", "game/internal/behavior",
 			"game/internal/hosting", "game/internal/rope", "game/internal/shortinput", "game/structs/internal/btree",
 			"game/structs/internal/maporder", "game/internal/finding", "game/internal/inspect",
-			"game/internal/running"},
+			"game/internal/running", "game/internal/dynamic"},
 		not: append([]string{"time"}, remote...)},
 	"game/structs/internal/btree":    {own: []string{"game/internal/heapsort"}, not: remote},
 	"game/structs/internal/maporder": {not: append([]string{"time"}, remote...)},
@@ -95,6 +96,17 @@ var rules = map[string]rule{
 	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
 	"game/structs/internal/sketchrows": {own: []string{"game"}, not: impure},
 	"game/structs/internal/tag":        {own: []string{"game", "game/structs"}, not: impure},
+
+	"game/internal/dynamic": {own: []string{"game"}, not: impure},
+	"game/script": {own: []string{"game", script + "/bundle", script + "/declaration", script + "/engine",
+		script + "/logic"}, not: []string{"net"}},
+	script + "/bundle":      {own: []string{script + "/js"}, not: []string{"net"}},
+	script + "/copying":     {own: []string{"game/internal/dynamic"}, not: impure},
+	script + "/declaration": {own: []string{"game", "game/internal/dynamic", script + "/copying"}, not: impure},
+	script + "/engine":      {not: []string{"net"}},
+	script + "/js":          {not: impure},
+	script + "/logic": {own: []string{"game", "game/internal/cause", "game/internal/dynamic", "game/structs",
+		script + "/copying", script + "/declaration"}, not: remote},
 
 	"game/internal/behavior": {own: []string{"game/journal"}, not: impure},
 	"game/internal/cause": {own: []string{"game", "game/internal/behavior", "game/internal/hosting", "game/journal"},

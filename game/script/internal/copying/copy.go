@@ -1,0 +1,224 @@
+package copying
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"unsafe"
+)
+
+// otherValue takes the place of an enum's index before a string that is none of its values. An earlier version of the
+// game may have stored it, and a migration has to see it.
+const otherValue = 1<<32 - 1
+
+// Write appends the value at p. Every machine that runs Overtime is little-endian, as the copy is.
+func (t *Type) Write(w *Writer, p Pointer) {
+	switch t.Kind {
+	case Scalar:
+		w.Bytes = append(w.Bytes, memory(p, t.size)...)
+	case String:
+		w.String(*(*string)(p))
+	case Enum:
+		s := *(*string)(p)
+		if i := slices.Index(t.Values, s); i >= 0 || s == "" {
+			w.Uint32(uint32(max(i, 0)))
+			return
+		}
+		w.Uint32(otherValue)
+		w.String(s)
+	case Struct:
+		if t.Marked && w.Visit != nil {
+			w.Visit(t, p)
+		}
+		for _, r := range t.runs {
+			w.Bytes = append(w.Bytes, memory(unsafe.Add(p, r.offset), r.size)...)
+		}
+		for i := range t.rest {
+			t.rest[i].Type.Write(w, unsafe.Add(p, t.rest[i].Offset))
+		}
+	case List, Array:
+		t.writeElements(w, p)
+	case Map:
+		t.writeEntries(w, p)
+	case Optional:
+		to := *(*Pointer)(p)
+		w.Bool(to != nil)
+		if to != nil {
+			t.Elem.Write(w, to)
+		}
+	case Boxed:
+		to := *(*Pointer)(p)
+		if to == nil { // from JSON
+			to = t.Elem.New()
+		}
+		t.Elem.Write(w, to)
+	}
+}
+
+func (t *Type) writeElements(w *Writer, p Pointer) {
+	first, n := t.Elements(p)
+	if t.Kind == List {
+		w.Uint32(uint32(n))
+	}
+	if t.Elem.flat {
+		w.Bytes = append(w.Bytes, memory(first, uintptr(n)*t.Elem.size)...)
+		return
+	}
+	for i := range n {
+		t.Elem.Write(w, t.At(first, i))
+	}
+}
+
+func (t *Type) writeEntries(w *Writer, p Pointer) {
+	m := t.Value(p)
+	keys := m.MapKeys()
+	slices.SortFunc(keys, func(a, b reflect.Value) int {
+		switch {
+		case a.CanInt():
+			return cmp.Compare(a.Int(), b.Int())
+		case a.CanUint():
+			return cmp.Compare(a.Uint(), b.Uint())
+		}
+		return cmp.Compare(a.String(), b.String())
+	})
+	w.Uint32(uint32(len(keys)))
+	key, elem := t.Key.New(), t.Elem.New()
+	keyValue, elemValue := t.Key.Value(key), t.Elem.Value(elem)
+	for _, k := range keys {
+		keyValue.Set(k)
+		elemValue.Set(m.MapIndex(k))
+		t.Key.Write(w, key)
+		t.Elem.Write(w, elem)
+	}
+}
+
+// Read replaces the value at p. It reuses that value's memory, which must not be shared with another value.
+func (t *Type) Read(r *Reader, p Pointer) {
+	switch t.Kind {
+	case Scalar:
+		copy(memory(p, t.size), r.take(int(t.size)))
+	case String:
+		if b, s := r.Sized(), (*string)(p); string(b) != *s {
+			*s = string(b)
+		}
+	case Enum:
+		i := r.Uint32()
+		switch {
+		case i == otherValue:
+			*(*string)(p) = r.String()
+		case int(i) < len(t.Values):
+			*(*string)(p) = t.Values[i]
+		default:
+			panic(ErrMalformed)
+		}
+	case Struct:
+		for _, x := range t.runs {
+			copy(memory(unsafe.Add(p, x.offset), x.size), r.take(int(x.size)))
+		}
+		for i := range t.rest {
+			t.rest[i].Type.Read(r, unsafe.Add(p, t.rest[i].Offset))
+		}
+	case List, Array:
+		t.readElements(r, p)
+	case Map:
+		t.readEntries(r, p)
+	case Optional, Boxed:
+		to := (*Pointer)(p)
+		if t.Kind == Optional && !r.Bool() {
+			*to = nil
+			return
+		}
+		if *to == nil {
+			*to = t.Elem.New()
+		}
+		t.Elem.Read(r, *to)
+	}
+}
+
+func (t *Type) readElements(r *Reader, p Pointer) {
+	if t.Kind == List {
+		s, n := (*slice)(p), r.length(t.Elem.least)
+		if room := n + n/4; s.data == nil || n > s.cap || s.cap > 4*room+minCapacity {
+			s.data, s.cap = reflect.MakeSlice(t.Go, n, room).UnsafePointer(), room
+		}
+		s.len = n
+	}
+	first, n := t.Elements(p)
+	if t.Elem.flat {
+		size := uintptr(n) * t.Elem.size
+		copy(memory(first, size), r.take(int(size)))
+		return
+	}
+	for i := range n {
+		t.Elem.Read(r, t.At(first, i))
+	}
+}
+
+// minCapacity is the number of elements below which a list does not give memory back.
+const minCapacity = 16
+
+func (t *Type) readEntries(r *Reader, p Pointer) {
+	n := r.length(t.Key.least + t.Elem.least)
+	m := reflect.MakeMapWithSize(t.Go, n)
+	key, elem := t.Key.New(), t.Elem.New()
+	keyValue, elemValue := t.Key.Value(key), t.Elem.Value(elem)
+	for range n {
+		elemValue.SetZero() // or the entries would share their lists
+		t.Key.Read(r, key)
+		t.Elem.Read(r, elem)
+		m.SetMapIndex(keyValue, elemValue)
+	}
+	t.Value(p).Set(m)
+}
+
+// Normalize makes the value at p canonical.
+func (t *Type) Normalize(p Pointer) {
+	var w Writer
+	t.Write(&w, p)
+	t.Read(&Reader{w.Bytes}, p)
+}
+
+// maxSafeInteger is the largest integer up to which JavaScript's numbers have no gaps.
+const maxSafeInteger = 1<<53 - 1
+
+// Check returns what is wrong with a value that has its Go type, but comes from outside the game.
+func (t *Type) Check(p Pointer) error {
+	switch t.Kind {
+	case Scalar:
+		if v := t.Value(p); v.CanInt() && max(v.Int(), -(v.Int()+1)) >= maxSafeInteger {
+			return fmt.Errorf("%d is too large", v.Int())
+		}
+	case Enum:
+		if s := *(*string)(p); s != "" && !slices.Contains(t.Values, s) {
+			return fmt.Errorf("%.64q is none of %q", s, t.Values)
+		}
+	case Struct:
+		for _, f := range t.Fields {
+			if err := f.Type.Check(unsafe.Add(p, f.Offset)); err != nil {
+				return err
+			}
+		}
+	case List, Array:
+		first, n := t.Elements(p)
+		for i := range n {
+			if err := t.Elem.Check(t.At(first, i)); err != nil {
+				return err
+			}
+		}
+	case Map:
+		key, elem := t.Key.New(), t.Elem.New()
+		for k, v := range t.Value(p).Seq2() {
+			t.Key.Value(key).Set(k)
+			t.Elem.Value(elem).Set(v)
+			if err := cmp.Or(t.Key.Check(key), t.Elem.Check(elem)); err != nil {
+				return err
+			}
+		}
+	case Optional, Boxed:
+		if to := *(*Pointer)(p); to != nil {
+			return t.Elem.Check(to)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,9 @@
+// Package js has the TypeScript half of package script: the author's library, and what runs a game in an engine.
+package js
+
+import "embed"
+
+// Source has the folders game, runtime and node.
+//
+//go:embed game runtime node
+var Source embed.FS

@@ -1,0 +1,202 @@
+import type { Tick } from './tick.ts';
+import { type AnyType, shapeOf, type Type } from './types.ts';
+
+/** What a handler returns to say no; see {@link refuse}. */
+export interface Refusal {
+  /** What the player is told. */
+  readonly $refused: string;
+}
+
+/** Returns a refusal, whose text the player is shown. Changes to the state are not undone, so check first. */
+export const refuse = (why: string): Refusal => ({ $refused: String(why) });
+
+/** A function of the game with the types that it takes. Games make it with the functions of this module. */
+export interface Handler<S, Role extends string> {
+  /** For the server. */
+  readonly role: Role;
+  /** For the server. */
+  readonly run?: (state: S, ...rest: never[]) => unknown;
+  /** For the server: where it is declared. */
+  readonly site: Error;
+  /** For the server. */
+  readonly details: HandlerDetails;
+}
+
+/** What the server knows of a handler. Games have no use for it. */
+export interface HandlerDetails extends CommandOptions {
+  readonly argument?: AnyType;
+  readonly reply?: AnyType;
+  readonly service?: Service<unknown, unknown>;
+  readonly version?: number;
+  readonly defaults?: unknown;
+  /** A function that does not take the state. */
+  readonly alone?: (argument: never) => unknown;
+}
+
+function handler<S, Role extends string>(
+  role: Role,
+  run: Handler<S, Role>['run'],
+  details: HandlerDetails,
+): Handler<S, Role> {
+  if ('argument' in details) shapeOf(details.argument, `the type for ${role}`);
+  if (typeof (run ?? details.alone) !== 'function' && role !== 'playerSave') {
+    throw new TypeError(`${role} needs a function as its handler`);
+  }
+  return { role, run, details, site: new Error() };
+}
+
+/** Who may send a command, and when. */
+export interface CommandOptions {
+  /** Accepts it from spectators too. */
+  readonly allowSpectators?: boolean;
+  /** Also runs it in the pause between rounds, in which the game's other commands are then refused. */
+  readonly duringPause?: boolean;
+}
+
+/** Declares a command for `commands`. It is applied exactly once and in order, even across a failover. */
+export function command<S, A>(
+  argument: Type<A>,
+  run: (state: S, t: Tick, player: number, argument: A) => Refusal | void,
+  options: CommandOptions = {},
+): Handler<S, 'command'> {
+  return handler('command', run, { ...options, argument });
+}
+
+/** Declares a command with a reply, which only its sender receives. */
+export function request<S, A, R>(
+  argument: Type<A>,
+  reply: Type<R>,
+  run: (state: S, t: Tick, player: number, argument: A) => Refusal | NoInfer<R>,
+  options: CommandOptions = {},
+): Handler<S, 'command'> {
+  shapeOf(reply, 'the reply of a request');
+  return handler('command', run, { ...options, argument, reply });
+}
+
+/** Declares a command whose reply comes from a service. The handler checks it, and returns the service's request. */
+export function awaiting<S, A, Q>(
+  argument: Type<A>,
+  service: Service<Q, unknown>,
+  run: (state: S, t: Tick, player: number, argument: A) => Refusal | NoInfer<Q>,
+  options: CommandOptions = {},
+): Handler<S, 'command'> {
+  return handler('command', run, { ...options, argument, service });
+}
+
+/**
+ * Declares what clients send in every tick, for `input`. The handler runs once in each tick for each player. The struct
+ * has up to 16 bools and 12 numbers: a `float` from -1 to 1, an `int8`, a `uint8` or an `int16`.
+ */
+export function input<S, I>(
+  type: Type<I>,
+  run: (state: S, t: Tick, player: number, input: I) => void,
+): Handler<S, 'input'> {
+  return handler('input', run, { argument: type });
+}
+
+/**
+ * Declares the settings of a match, for `settings`. The handler checks them, and copies what the game needs into the
+ * state. Only fields that are shown to `'all'` are public.
+ */
+export function settings<S, C>(
+  type: Type<C>,
+  defaults: Partial<NoInfer<C>>,
+  run: (state: S, settings: C) => Refusal | void,
+): Handler<S, 'settings'> {
+  shapeOf(type, 'the type for settings');
+  return handler('settings', run, { argument: type, defaults: type(defaults) });
+}
+
+/** Declares what a player may ask for in a new room, for `room`. The handler returns the settings that differ. */
+export function room<S, Q>(type: Type<Q>, run: (request: Q) => Refusal | object): Handler<S, 'room'> {
+  return handler<S, 'room'>('room', undefined, { argument: type, alone: run });
+}
+
+/** Declares the handler of the timers that `t.after` and `t.at` start with a struct of this type, for `handlers`. */
+export function timer<S, E>(event: Type<E>, run: (state: S, t: Tick, event: E) => void): Handler<S, 'timer'> {
+  return handler('timer', run, { argument: event });
+}
+
+/**
+ * Declares which players receive each shown element of a type, for `handlers`. They always see their own. The function
+ * runs for each player and element in every state frame, and must not change the state.
+ */
+export function sees<S, E>(
+  element: Type<E>,
+  run: (state: S, player: number, element: E) => boolean,
+): Handler<S, 'sees'> {
+  return handler('sees', run, { argument: element });
+}
+
+/** The change of version that a match is going through. */
+export interface Migration {
+  /** The version that has saved the state. */
+  readonly from: number;
+  /** The version that has loaded it; lower than `from` in a rollback. */
+  readonly to: number;
+  /** The tick rate at which it was saved. */
+  readonly hz: number;
+}
+
+/** Declares what a match of an earlier version needs to continue under this one, for `handlers`. It runs once. */
+export function migration<S>(
+  version: number,
+  run: (state: S, t: Tick, change: Migration) => void,
+): Handler<S, 'migration'> {
+  return handler('migration', run, { version });
+}
+
+/**
+ * Declares that the struct of this type within a player's element is their save, for `handlers`. It is loaded after
+ * `join`, and stored whenever it changes. It needs `def.saves`. `convert` moves the values of old fields into new ones,
+ * and must not change a save that is up to date.
+ */
+export function playerSave<S, T>(type: Type<T>, convert?: (save: T) => void): Handler<S, 'playerSave'> {
+  return handler<S, 'playerSave'>('playerSave', undefined, { argument: type, alone: convert });
+}
+
+/** How a service is called. */
+export interface ServiceOptions {
+  /** Seconds after which the answer is an error. Leave it out for a service with side effects. */
+  readonly timeout?: number;
+  /** Says that it has no side effects, so that a durable node need not sync before a call. */
+  readonly readOnly?: boolean;
+}
+
+/** A function that runs outside the match, such as a shop's. It runs at least once for each call. */
+export interface Service<Q, A> extends ServiceOptions {
+  /** 1 to 32 lower-case letters, digits and hyphens. */
+  readonly name: string;
+  /** The type that it takes. */
+  readonly request: AnyType & (() => Q);
+  /** The type that it returns. */
+  readonly reply: AnyType & (() => A);
+}
+
+/** Declares a service. The rules must have an {@link answer} or {@link awaiting} for it, or list it in `services`. */
+export function service<Q, A>(
+  name: string,
+  request: Type<Q>,
+  reply: Type<A>,
+  options: ServiceOptions = {},
+): Service<Q, A> {
+  shapeOf(request, `the request of service ${name}`);
+  shapeOf(reply, `the reply of service ${name}`);
+  return { ...options, name, request, reply };
+}
+
+/** How a call has ended. After `refused` the service has not run; after `unknown` it may have. */
+export type Outcome<A> =
+  | { readonly ok: true; readonly reply: A }
+  | { readonly ok: false; readonly error: string; readonly kind: 'failed' | 'refused' | 'unknown' };
+
+/**
+ * Declares the handler of a service's answers, for `handlers`. It runs exactly once for each call, maybe after the
+ * player has left. A refusal goes to the player of an {@link awaiting} command.
+ */
+export function answer<S, Q, A>(
+  of: Service<Q, A>,
+  run: (state: S, t: Tick, request: Q, outcome: Outcome<A>) => Refusal | void,
+): Handler<S, 'answer'> {
+  return handler('answer', run, { service: of });
+}

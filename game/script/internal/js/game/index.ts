@@ -1,0 +1,12 @@
+/**
+ * `overtime/game` declares the state and the rules of a game.
+ *
+ * Handlers get the state as plain objects, which last for one tick. Only what the declared state holds afterwards is
+ * kept, sent to players, and continued on another node.
+ * @module
+ */
+export * from './handlers.ts';
+export * from './math.ts';
+export * from './rules.ts';
+export * from './tick.ts';
+export * from './types.ts';

@@ -1,0 +1,168 @@
+import type { Handler, Refusal, Service } from './handlers.ts';
+import type { Bot, Player, Rand, Tick } from './tick.ts';
+import { type AnyType, shapeOf, type Type } from './types.ts';
+
+/** The properties of a game. */
+export interface Def {
+  /** 1 to 32 lower-case letters, digits and hyphens. */
+  name: string;
+  /** From 1. Increase it with every release that changes the logic. */
+  version: number;
+  /** The other versions whose running matches this one continues. */
+  loads?: number[];
+  /** The oldest version that may take matches back in a rollback. */
+  minRollback?: number;
+  /** The oldest version whose clients may play. */
+  minClient?: number;
+  /** Ticks per second. The default is 30. */
+  hz?: number;
+  /** Ticks per state frame, from 1 to 16. */
+  every?: number;
+  /** The default number of players in a match. */
+  seats?: number;
+  /** Raises the number of seats that a match may have. */
+  mostSeats?: number;
+  /** The number of rounds in a match. Without it, they continue while there are players. */
+  rounds?: number;
+  /** Seconds between two rounds. The default is 8, and -1 is none. */
+  pause?: number;
+  /** Keeps the game running between rounds. */
+  intermission?: boolean;
+  /** Seconds for which a disconnected player keeps their seat. */
+  seatHold?: number;
+  /** Lets a match start and continue without players. */
+  unattended?: boolean;
+  /** Lets anybody watch who knows a match's id or room code. */
+  watchable?: boolean;
+  /** Gives a spectator who has a team that team's viewpoint. */
+  teamViews?: boolean;
+  /** Keeps a player's team from all but their teammates. */
+  secretTeams?: boolean;
+  /** Allows the viewpoint that sees the whole map, and what `reveal` lists. */
+  overview?: boolean;
+  /** Allows the viewpoint that has what any player sees around them. */
+  sightView?: boolean;
+  /** Records every match for replays. */
+  replays?: boolean;
+  /** Lets players watch a finished match from every viewpoint. */
+  openReplays?: boolean;
+  /** Does the same for each finished round. */
+  openRounds?: boolean;
+  /** Says that the logic is deterministic, so that a standby node can run it too. The default is true. */
+  exact?: boolean;
+  /** Sizes the cells of a list that is shown as `'near'`, and says how far players see. */
+  near?: { cell: number; reach: number; most?: number };
+  /** Enables `t.now` and `t.at`. */
+  clock?: boolean;
+  /** Enables `t.lineup`, `t.callOffRound` and `t.callOffMatch`. */
+  lineup?: boolean;
+  /** Gives a player the same id before and after they sign in. */
+  stableIDs?: boolean;
+  /** Enables `playerSave`. Players can then join only while the store is available. */
+  saves?: boolean;
+  /** The name under which saves are stored. The default is `name`. */
+  saveName?: string;
+  /** Raises the size limit of a save. */
+  largeSaves?: boolean;
+}
+
+/** What a round starts from. */
+export interface Setup {
+  /** Random numbers for this round. */
+  readonly rand: Rand;
+  /** Ticks per second. */
+  readonly hz: number;
+  /** The number of players that the match can hold. */
+  readonly seats: number;
+  /** From 1. */
+  readonly round: number;
+  /** The other version whose state is about to be loaded, or 0. */
+  readonly saved: number;
+}
+
+/** Somebody who asks for a seat, or to watch. */
+export interface Visitor extends Omit<Player, 'number'> {
+  /** The seats that are neither taken nor reserved for somebody else. */
+  readonly free: number;
+  /** The date, with `def.clock`. */
+  readonly now: number;
+}
+
+/** One line of the scoreboard. */
+export interface Score {
+  /** Leave it out for a team's score. */
+  player?: number;
+  /** The team, if there is one. */
+  team?: number;
+  /** An integer. */
+  points: number;
+}
+
+/**
+ * The rules of a game with the state `S`. In each tick, `join`, `leave` and commands run first, then answers and
+ * timers, then `input` for each player, and then `step`. All of them must be deterministic, and none may be `async`.
+ */
+export interface Rules<S> {
+  /** The game's name, version and other properties. */
+  def: Def;
+  /** Applies the settings of a match before `start`; see `settings`. */
+  settings?: Handler<S, 'settings'>;
+  /** Turns a player's request for a room into settings; see `room`. */
+  room?: Handler<S, 'room'>;
+  /** Initializes the state for a round. It also runs before a saved state is loaded. */
+  start?(state: S, setup: Setup): Refusal | void;
+  /** Brings a saved state up to date. It must not change one that is. */
+  loaded?(state: S): void;
+  /** Decides who gets a seat or may watch. Its changes to the state are discarded. */
+  door?(state: S, visitor: Visitor): Refusal | void;
+  /** Runs when a player takes a seat, and for everybody at the start of a round. */
+  join?(state: S, t: Tick, player: Player): void;
+  /** Runs after `join`, once the player's save has been loaded. */
+  joined?(state: S, t: Tick, player: Player): void;
+  /** Runs when a player leaves, but not while their seat is held. */
+  leave?(state: S, t: Tick, player: number): void;
+  /** What players can send, by name; see `command`, `request` and `awaiting`. */
+  commands?: Record<string, Handler<S, 'command'>>;
+  /** All other handlers; see `timer`, `answer`, `sees`, `playerSave` and `migration`. */
+  handlers?: Handler<S, 'timer' | 'answer' | 'sees' | 'playerSave' | 'migration'>[];
+  /** Applies each player's input; see `input`. */
+  input?: Handler<S, 'input'>;
+  /** Advances the state by one tick. */
+  step?(state: S, t: Tick): void;
+  /** Lets matches sleep. It returns the first tick at which `step` would change anything by itself, or 0. */
+  nextDeadline?(state: S): number;
+  /** Moves the deadlines that the state holds as ticks, while an operator has paused the match. */
+  postpone?(state: S, ticks: number): void;
+  /** Returns the scoreboard, best first, for the admin API, leaderboards and ratings. */
+  scores?(state: S): Score[];
+  /** Returns how many bots the server should keep in the match. */
+  bots?(state: S): number;
+  /** Controls a bot. It runs once for each state frame, with the part of the state that the bot's player receives. */
+  bot?(view: S, bot: Bot): void;
+  /** The types that the game passes to `t.send`. */
+  messages?: AnyType[];
+  /** The type that the game passes to `t.end` and `t.finish`. */
+  result?: AnyType;
+  /** The structs whose `own` and `team` fields the overview shows. */
+  reveal?: AnyType[];
+  /** The services that the game calls without a handler for their answers. */
+  services?: Service<unknown, unknown>[];
+  /** Milliseconds, up to 200, after which a predicting client shows the effect of its player's input. */
+  inputDelay?: number;
+}
+
+/** A game, which is the default export of its module. */
+export interface Game<S> {
+  /** The type of its state. */
+  readonly state: Type<S>;
+  /** Its rules. */
+  readonly rules: Rules<S>;
+  /** For the server: where it is declared. */
+  readonly site: Error;
+}
+
+/** Declares a game. Each match has one value of the type `state`. */
+export function rules<S>(state: Type<S>, declared: Rules<NoInfer<S>>): Game<S> {
+  if (shapeOf(state, 'the state').kind !== 'struct') throw new TypeError('the state must be a struct');
+  return { state, rules: declared, site: new Error() };
+}

@@ -1,0 +1,142 @@
+/** What the server knows of a type. Games have no use for it. */
+export interface Shape {
+  readonly kind: string;
+  readonly name: string;
+  readonly key?: Shape;
+  readonly elem?: Shape;
+  readonly length?: number;
+  readonly values?: readonly string[];
+  readonly fields?: readonly (readonly [name: string, type: AnyType])[];
+}
+
+/** Any {@link Type}, as a constraint. */
+export interface AnyType {
+  (): unknown;
+  /** For the server. */
+  readonly shape: Shape;
+  /** For the server. */
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+/** A type of the state, or of something that is sent. Its methods return a copy with a tag, for a field. */
+export interface Type<T> extends AnyType {
+  /** Returns a new value. The fields of a struct that are not given are zero, empty or `null`. */
+  (fields?: Partial<T>): T;
+  /**
+   * Sends the field to players. Without it, a field is saved but never sent. `words` is a comma-separated list, such as
+   * `'all'`, `'own'`, `'team'`, `'player'`, `'id'`, `'predict'` or `'linear,scale=10'`.
+   */
+  show(words: string): Type<T>;
+  /** Lets a field of the state itself keep its value from one round to the next. */
+  keep(): Type<T>;
+  /** Saves the field under the name that it had in an earlier version, so that stored matches and saves still load. */
+  savedAs(name: string): Type<T>;
+  /** Says how a field of the input is sent: in radians, once for each press, or as a vector or a quaternion. */
+  input(how: 'angle' | 'press' | 'vector' | 'rotation'): Type<T>;
+}
+
+/** The TypeScript type of a declared one, as in `type Player = Of<typeof Player>`. */
+export type Of<X> = X extends Type<infer T> ? T : never;
+
+function type<T>(shape: Shape, make: (fields?: Partial<T>) => T, tags: Record<string, string> = {}): Type<T> {
+  const tagged = (key: string, value: string): Type<T> => type(shape, make, { ...tags, [key]: value });
+  return Object.assign((fields?: Partial<T>) => make(fields), {
+    shape,
+    tags,
+    show: (words: string) => tagged('show', words),
+    keep: () => tagged('round', 'keep'),
+    savedAs: (name: string) => tagged('save', name),
+    input: (how: string) => tagged('input', how),
+  });
+}
+
+/** Returns the shape of what the author has passed as a type. */
+export function shapeOf(declared: unknown, where: string): Shape {
+  const shape = (declared as Partial<AnyType> | undefined)?.shape;
+  if (typeof declared === 'function' && shape) return shape;
+  if (typeof declared === 'function') {
+    throw new TypeError(`${where} is a function, not a type; a recursive type needs Go, so refer to elements by id`);
+  }
+  throw new TypeError(`${where} is ${String(declared)}, not a type such as int32; declare types before their use`);
+}
+
+const number = (kind: string): Type<number> => type({ kind, name: kind }, () => 0);
+
+/** Any number but `NaN`. To show it, give it a precision with `scale=N` or `linear`. */
+export const float: Type<number> = number('float');
+/** A {@link float} that is rounded to 32 bits after each tick. */
+export const float32: Type<number> = number('float32');
+/** An integer from -128 to 127. */
+export const int8: Type<number> = number('int8');
+/** An integer from -32,768 to 32,767. */
+export const int16: Type<number> = number('int16');
+/** An integer from -2,147,483,648 to 2,147,483,647. */
+export const int32: Type<number> = number('int32');
+/** An integer for which `Number.isSafeInteger` is true. */
+export const int64: Type<number> = number('int64');
+/** An integer from 0 to 255. */
+export const uint8: Type<number> = number('uint8');
+/** An integer from 0 to 65,535. */
+export const uint16: Type<number> = number('uint16');
+/** An integer from 0 to 4,294,967,295. Players' numbers, ids and ticks have this type. */
+export const uint32: Type<number> = number('uint32');
+/** A date in milliseconds since 1970, such as `t.now`. */
+export const time: Type<number> = number('time');
+/** `true` or `false`. */
+export const bool: Type<boolean> = type<boolean>({ kind: 'bool', name: 'bool' }, () => false);
+/** Any text. Half of a surrogate pair becomes U+FFFD. */
+export const string: Type<string> = type<string>({ kind: 'string', name: 'string' }, () => '');
+
+/** One of some strings, as in `oneOf('lobby', 'play')`. It begins as the first. */
+export function oneOf<const V extends readonly [string, ...string[]]>(...values: V): Type<V[number]> {
+  const misplaced = values.some((value, i) => typeof value !== 'string' || (value === '' && i > 0));
+  if (values.length === 0 || misplaced || new Set(values).size < values.length) {
+    throw new TypeError('oneOf takes different strings, of which only the first may be empty');
+  }
+  return type<V[number]>({ kind: 'enum', name: 'oneOf', values }, () => values[0]);
+}
+
+/** An array of any length. */
+export function list<T>(of: Type<T>): Type<T[]> {
+  return type<T[]>({ kind: 'list', name: 'list', elem: shapeOf(of, 'the element of a list') }, () => []);
+}
+
+/** An array that always has the given length. */
+export function array<T>(of: Type<T>, length: number): Type<T[]> {
+  const elem = shapeOf(of, 'the element of an array');
+  if (!Number.isInteger(length) || length < 1 || length > 2 ** 20) {
+    throw new RangeError(`an array has 1 to 1,048,576 elements, not ${length}`);
+  }
+  return type<T[]>({ kind: 'array', name: 'array', elem, length }, () => Array.from({ length }, () => of()));
+}
+
+/** A `Map` with integers or strings as keys. Each tick gets it in the order of its keys. Lists are faster. */
+export function map<K extends number | string, V>(keys: Type<K>, values: Type<V>): Type<Map<K, V>> {
+  const key = shapeOf(keys, 'the key of a map');
+  if (!/^(u?int\d+|string|enum)$/.test(key.kind)) throw new TypeError('the keys of a map are integers or strings');
+  const elem = shapeOf(values, 'the value of a map');
+  return type<Map<K, V>>({ kind: 'map', name: 'map', key, elem }, () => new Map());
+}
+
+/** A value or `null`. */
+export function optional<T>(of: Type<T>): Type<T | null> {
+  return type<T | null>({ kind: 'optional', name: 'optional', elem: shapeOf(of, 'an optional value') }, () => null);
+}
+
+/** An object with the given fields. Its name is that of its type in clients, and of a message or a timer. */
+export function struct<F extends Record<string, AnyType>>(name: string, fields: F): Type<{ [K in keyof F]: Of<F[K]> }> {
+  if (typeof name !== 'string') throw new TypeError("a struct has a name first, as in struct('Player', { ... })");
+  const entries = Object.entries(fields);
+  for (const [key, field] of entries) shapeOf(field, `${name}.${key}`);
+  type Value = { [K in keyof F]: Of<F[K]> };
+  return type<Value>({ kind: 'struct', name, fields: entries }, (given?: Partial<Value>) => {
+    const value: Record<string, unknown> = {};
+    for (const [key, field] of entries) {
+      value[key] = (given && Object.hasOwn(given, key) ? given[key] : undefined) ?? field();
+    }
+    return value as Value;
+  });
+}
+
+/** The argument of a command that needs none. */
+export const nothing: Type<Record<never, never>> = struct('Nothing', {});

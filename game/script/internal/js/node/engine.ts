@@ -1,0 +1,132 @@
+// The program of an engine: node engine.cjs LOGIC.js. Package engine starts it. It never returns to the event loop.
+
+import { readFileSync } from 'node:fs';
+import { performance } from 'node:perf_hooks';
+import { runInThisContext } from 'node:vm';
+import { isMainThread, Worker, workerData } from 'node:worker_threads';
+import type { Game } from '../game/rules.ts';
+import { Reader } from '../runtime/buffer.ts';
+import { Program } from '../runtime/declare.ts';
+import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
+import { Flag, type Frame, Input, Kind, Output } from './frames.ts';
+import { guardGlobals, loadGuarded } from './guards.ts';
+import { Source } from './source.ts';
+import { Slot, watch } from './watchdog.ts';
+
+/** Responses wait for those of further requests for up to so many ms. */
+const maxBatch = 1;
+
+/** The exception in a handler whose session the node has ended. */
+const dropped = new Error('the tick has been given up');
+
+class Engine implements Host {
+  readonly out = new Output();
+  runtime: Runtime | undefined;
+
+  private readonly input = new Input();
+  private readonly sessions = new Map<number, Session>();
+  private readonly postponed: Frame[] = []; // that came during a question
+  private running = 0; // the session
+  private abandoned = false; // it was dropped during a question
+  private serial = 0;
+  private began = 0; // when the engine began to work on its last frame
+
+  constructor(
+    readonly progress: Int32Array,
+    private readonly source: Source,
+  ) {}
+
+  explain(thrown: unknown): [text: string, at: string] {
+    return this.source.explain(thrown);
+  }
+
+  /** Ends a frame, with the microseconds of work. */
+  private reply(kind: Kind): void {
+    const now = performance.now();
+    this.out.end(this.running, kind, Math.round(1000 * (now - this.began)));
+    this.began = now;
+  }
+
+  ask(): Reader {
+    if (this.abandoned) throw dropped;
+    // No notice of the watchdog may come between these bytes. The request keeps its serial, and so its limits.
+    this.progress[Slot.Serial] = 0;
+    this.reply(Kind.Question);
+    this.out.flush();
+    this.out.begin();
+    let frame = this.input.next(false);
+    for (; frame.session !== this.running; frame = this.input.next(false)) this.postponed.push(frame);
+    this.progress[Slot.Serial] = this.serial;
+    this.began = performance.now();
+    this.abandoned = frame.kind !== Kind.Answer;
+    if (this.abandoned) throw dropped;
+    return new Reader(frame.from.bytes.subarray(frame.start, frame.end));
+  }
+
+  serve(): never {
+    for (let flushed = 0; ; ) {
+      const idle = this.postponed.length === 0 && !this.input.hasFrame();
+      if (idle || this.began - flushed > maxBatch) {
+        this.out.flush();
+        flushed = this.began;
+      }
+      const frame = this.postponed.shift() ?? this.input.next(true);
+      if (idle) flushed = this.began = performance.now();
+      if (frame.kind === Kind.Request) this.request(frame);
+      else this.sessions.delete(frame.session);
+    }
+  }
+
+  private request({ session: id, value, from, start, end }: Frame): void {
+    const { progress, sessions } = this;
+    const last = (value & Flag.Last) !== 0;
+    const session = sessions.get(id) ?? {};
+    if (value & Flag.Announce) this.out.send(id, Kind.Running, 0);
+    this.running = id;
+    this.abandoned = false;
+    this.serial = (this.serial % 0x3fffffff) + 1;
+    progress[Slot.Session] = id;
+    progress[Slot.Limit] = value & Flag.Limit;
+    progress[Slot.Serial] = this.serial;
+    this.out.begin();
+    from.at = start;
+    this.runtime!.serve(session, from, end, last);
+    progress[Slot.Serial] = 0;
+    this.reply(Kind.Response);
+    if (last || this.abandoned) sessions.delete(id);
+    else sessions.set(id, session);
+  }
+}
+
+function load(path: string): Game<unknown> {
+  const bundle = readFileSync(path, 'utf8');
+  loadGuarded(bundle, () => runInThisContext(bundle, { filename: path, displayErrors: false }));
+  const game = (globalThis as { overtimeRules?: Partial<Game<unknown>> }).overtimeRules;
+  if (!game?.state || !game.rules) throw new TypeError("the default export of the game's module must be rules(...)");
+  return game as Game<unknown>;
+}
+
+function main(path: string): void {
+  // A terminal signals the whole process group, and the node needs its engines until it has stopped.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
+  const progress = new Int32Array(new SharedArrayBuffer(4 * Slot.Count));
+  new Worker(__filename, { workerData: progress, stdout: true, stderr: true }).unref();
+  Error.stackTraceLimit = 50; // a package's frames may come before the author's
+  const source = new Source(path);
+  const engine = new Engine(progress, source);
+  let declaration: string;
+  try {
+    guardGlobals(() => engine.runtime);
+    const program = new Program(load(path));
+    declaration = program.describe((site) => source.positions(site)[0]);
+    engine.runtime = new Runtime(program, engine);
+  } catch (thrown) {
+    const [text, at] = source.explain(thrown);
+    return engine.out.send(0, Kind.Unfit, 0, at ? `${at.split(' < ')[0]}: ${text}` : text);
+  }
+  engine.out.send(0, Kind.Ready, 0, declaration);
+  engine.serve();
+}
+
+if (isMainThread) main(process.argv[2]!);
+else watch(workerData as Int32Array);

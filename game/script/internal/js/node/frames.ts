@@ -1,0 +1,132 @@
+// The other half of engine/frame.go, on standard input and output.
+
+import { readSync, writeSync } from 'node:fs';
+import { Reader, Writer } from '../runtime/buffer.ts';
+
+export const headerSize = 16;
+
+export const enum Kind {
+  Request = 1,
+  Answer,
+  Drop,
+  Ready,
+  Unfit,
+  Response,
+  Question,
+  Running,
+  Stuck,
+  Looping,
+  Bloated,
+}
+
+export const enum Flag {
+  Last = 1 << 30,
+  Announce = 1 << 29,
+  Limit = (1 << 29) - 1,
+}
+
+/** A frame from the node. Its body is in `from`, between `start` and `end`. */
+export interface Frame {
+  readonly session: number;
+  readonly kind: Kind;
+  readonly value: number;
+  readonly from: Reader;
+  readonly start: number;
+  readonly end: number;
+}
+
+const { exit } = process;
+
+/** Repeats a system call that a signal has interrupted. Any other error means that the node has gone. */
+function retry(call: () => number): number {
+  for (;;) {
+    try {
+      return call();
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EINTR') exit();
+    }
+  }
+}
+
+const inputSize = 1 << 18;
+
+/** Reads frames. The memory of one stays as it is until a call with `reuse`. */
+export class Input {
+  private from = new Reader(new Uint8Array(inputSize));
+  private start = 0; // of the next frame
+  private end = 0; // of what has been read
+
+  /** Reports whether `next` would not have to wait. */
+  hasFrame(): boolean {
+    return this.end - this.start >= this.needed();
+  }
+
+  private needed(): number {
+    return headerSize + (this.end - this.start >= 4 ? this.from.view.getUint32(this.start, true) : 0);
+  }
+
+  /** Waits for a frame, and ends the process at the end of the input. `reuse` says that no earlier one is in use. */
+  next(reuse: boolean): Frame {
+    while (!this.hasFrame()) {
+      this.makeRoom(reuse);
+      const { bytes } = this.from;
+      this.end += retry(() => readSync(0, bytes, this.end, bytes.length - this.end, null)) || exit();
+    }
+    const { from, start } = this;
+    this.start += this.needed();
+    return {
+      session: from.view.getUint32(start + 4, true),
+      kind: from.view.getUint32(start + 8, true),
+      value: from.view.getUint32(start + 12, true),
+      from,
+      start: start + headerSize,
+      end: this.start,
+    };
+  }
+
+  private makeRoom(reuse: boolean): void {
+    const { bytes } = this.from;
+    const needed = this.needed();
+    if (!reuse && this.start + needed <= bytes.length) return;
+    if (reuse && needed <= bytes.length) {
+      bytes.copyWithin(0, this.start, this.end);
+    } else {
+      this.from = new Reader(new Uint8Array(Math.max(inputSize, 2 * needed)));
+      this.from.bytes.set(bytes.subarray(this.start, this.end));
+    }
+    this.end -= this.start;
+    this.start = 0;
+  }
+}
+
+/** Collects frames, so that several share a system call. */
+export class Output extends Writer {
+  private start = 0; // of the frame that is being written
+
+  begin(): void {
+    this.start = this.reserve(headerSize);
+  }
+
+  end(session: number, kind: Kind, value: number): void {
+    const { view, start } = this;
+    view.setUint32(start, this.at - start - headerSize, true);
+    view.setUint32(start + 4, session, true);
+    view.setUint32(start + 8, kind, true);
+    view.setUint32(start + 12, value, true);
+  }
+
+  flush(): void {
+    for (let done = 0; done < this.at; ) done += retry(() => writeSync(1, this.bytes, done, this.at - done));
+    this.at = 0;
+  }
+
+  /** Sends a frame at once, after those that wait. */
+  send(session: number, kind: Kind, value: number, body = ''): void {
+    this.begin();
+    const bytes = Buffer.from(body);
+    const at = this.reserve(bytes.length);
+    this.bytes.set(bytes, at);
+    this.end(session, kind, value);
+    this.flush();
+  }
+}

@@ -1,0 +1,45 @@
+// Finds the author's lines for the positions in a bundle.
+
+import { readFileSync } from 'node:fs';
+import { SourceMap } from 'node:module';
+import { DeclarationError, type Position } from '../runtime/declare.ts';
+
+/** How many of the author's lines a message names. */
+const maxPositions = 4;
+
+export class Source {
+  private map: SourceMap | undefined;
+
+  constructor(private readonly bundle: string) {}
+
+  /** Returns the positions of an error's stack that are not in a package, innermost first. */
+  positions(error: unknown): Position[] {
+    const site = error instanceof DeclarationError ? error.site : error;
+    const found: Position[] = [];
+    for (const frame of site instanceof Error ? String(site.stack).split('\n') : []) {
+      const [, line, column] = /^ +at .*:(\d+):(\d+)\)?$/.exec(frame) ?? [];
+      if (!line || !frame.includes(`${this.bundle}:${line}:`)) continue;
+      this.map ??= new SourceMap(JSON.parse(readFileSync(`${this.bundle}.map`, 'utf8')));
+      const entry = this.map.findEntry(Number(line) - 1, Number(column) - 1);
+      if ('originalSource' in entry && !entry.originalSource.includes('node_modules/')) {
+        found.push({ file: entry.originalSource, line: entry.originalLine + 1 });
+      }
+    }
+    return found;
+  }
+
+  /** Is Host.explain. */
+  explain(thrown: unknown): [text: string, at: string] {
+    let text: string;
+    try {
+      text = thrown instanceof DeclarationError ? thrown.message : String(thrown);
+    } catch {
+      text = 'an exception without a text';
+    }
+    if (/read.only property|is not extensible|Cannot delete property/.test(text)) {
+      text += ' (the variables of a module are read-only, since a failover would lose them: keep it in the state)';
+    }
+    const at = new Set(this.positions(thrown).map(({ file, line }) => `${file}:${line}`));
+    return [text, [...at].slice(0, maxPositions).join(' < ')];
+  }
+}

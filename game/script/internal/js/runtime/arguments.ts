@@ -1,0 +1,75 @@
+// Reads what logic/arguments.go writes. The members of an object are evaluated in their order.
+
+import type { Outcome } from '../game/handlers.ts';
+import type { Score } from '../game/rules.ts';
+import type { Entry, Event, Player } from '../game/tick.ts';
+import type { Reader, Writer } from './buffer.ts';
+
+export function readPlayer(from: Reader): Player {
+  return {
+    number: from.uint32(),
+    team: from.uint32(),
+    online: from.bool(),
+    bot: from.bool(),
+    spectator: from.bool(),
+    name: from.string(),
+    id: from.string(),
+    claims: from.string(),
+  };
+}
+
+/** By game.EventKind, which begins with 1. Commands are left out. */
+const eventKinds = [undefined, 'join', 'leave', 'drop', 'return', undefined, 'admin'] as const;
+
+export function readRoster(from: Reader): { players: Player[]; events: Event[] } {
+  const players = Array.from({ length: from.uint32() }, () => readPlayer(from));
+  const events: Event[] = [];
+  while (from.at < from.bytes.length) {
+    events.push({ kind: eventKinds[from.uint8()]!, player: from.uint32(), data: from.string() });
+  }
+  return { players, events };
+}
+
+export function readEntry(from: Reader): Entry {
+  return {
+    id: from.string(),
+    name: from.string(),
+    role: from.string(),
+    status: from.string() as Entry['status'],
+    number: from.uint32(),
+    team: from.uint32(),
+    party: from.uint32(),
+    since: from.uint32(),
+    came: from.uint32(),
+    bot: from.bool(),
+    replacement: from.bool(),
+    finished: from.bool(),
+    early: from.bool(),
+  };
+}
+
+export function readOutcome(from: Reader, readReply: (from: Reader) => unknown): Outcome<unknown> {
+  const kind = ([undefined, 'failed', 'refused', 'unknown'] as const)[from.uint8()];
+  return kind ? { ok: false, kind, error: from.string() } : { ok: true, reply: readReply(from) };
+}
+
+/** Returns a number that must be a uint32. */
+export function whole(value: unknown, name: string): number {
+  if (typeof value === 'number' && value >>> 0 === value) return value;
+  throw new TypeError(`${name} is ${String(value)}, but must be an integer from 0 to 4,294,967,295`);
+}
+
+/** Returns a number that must be an int32. */
+export function points(value: unknown): number {
+  if (typeof value === 'number' && (value | 0) === value) return value;
+  throw new TypeError(`the points are ${String(value)}, which does not fit int32`);
+}
+
+export function writeScores(to: Writer, scores: readonly Score[]): void {
+  to.uint32(scores.length);
+  for (const score of scores) {
+    to.uint32(whole(score.player ?? 0, 'the player of a score'));
+    to.uint32(whole(score.team ?? 0, 'the team of a score'));
+    to.uint32(points(score.points));
+  }
+}

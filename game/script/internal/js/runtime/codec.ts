@@ -1,0 +1,202 @@
+// The other half of package copying. It compiles one function to read and one to write each type, so that the engine
+// sees objects of one layout at each place.
+
+import type { Shape } from '../game/types.ts';
+import type { Reader, Writer } from './buffer.ts';
+
+export interface Codec {
+  read(from: Reader): unknown;
+  /** Throws if the value does not fit its type. `name` is what the message calls it. */
+  write(to: Writer, value: unknown, name: string): void;
+}
+
+/** Is told of each struct of a marked type, before its fields are read. It returns what to call with that struct. */
+export type Visit = (type: number) => (value: unknown) => void;
+
+interface Scalar {
+  size: number;
+  read(at: string): string;
+  fits(value: string): string;
+  write(at: string, value: string): string;
+}
+
+function viewed(method: string, size: number, fits: (value: string) => string): Scalar {
+  return {
+    size,
+    fits,
+    read: (at) => `view.get${method}(${at}, true)`,
+    write: (at, value) => `view.set${method}(${at}, ${value}, true);`,
+  };
+}
+
+// typeof comes first, so that no other value is converted.
+const integer = (method: string, size: number, same: string): Scalar =>
+  viewed(method, size, (v) => `typeof ${v} === 'number' && (${v} ${same}) === ${v}`);
+const isNumber = (v: string): string => `typeof ${v} === 'number' && ${v} === ${v}`;
+
+const int64: Scalar = {
+  size: 8,
+  fits: (v) => `Number.isSafeInteger(${v})`,
+  read: (at) => `view.getInt32(${at} + 4, true) * 2 ** 32 + view.getUint32(${at}, true)`,
+  write: (at, v) => `view.setUint32(${at}, ${v}, true); view.setInt32(${at} + 4, Math.floor(${v} / 2 ** 32), true);`,
+};
+
+const scalars: Record<string, Scalar | undefined> = {
+  bool: {
+    size: 1,
+    fits: (v) => `typeof ${v} === 'boolean'`,
+    read: (at) => `view.getUint8(${at}) !== 0`,
+    write: (at, v) => `view.setUint8(${at}, ${v} ? 1 : 0);`,
+  },
+  int8: integer('Int8', 1, '<< 24 >> 24'),
+  int16: integer('Int16', 2, '<< 16 >> 16'),
+  int32: integer('Int32', 4, '| 0'),
+  uint8: integer('Uint8', 1, '& 0xff'),
+  uint16: integer('Uint16', 2, '& 0xffff'),
+  uint32: integer('Uint32', 4, '>>> 0'),
+  int64,
+  time: int64,
+  float: viewed('Float64', 8, isNumber),
+  float32: viewed('Float32', 4, isNumber),
+};
+
+/** Takes the place of an enum's index before a string that an earlier version has stored. */
+const otherValue = 2 ** 32 - 1;
+
+const quote = JSON.stringify;
+
+function misfit(name: string, value: unknown, type: string): never {
+  let shown = typeof value === 'string' ? quote(value.slice(0, 64)) : `a value of type ${typeof value}`;
+  if (value === null || ['number', 'boolean', 'undefined'].includes(typeof value)) shown = String(value);
+  if (Array.isArray(value)) shown = `an array of ${value.length}`;
+  throw new TypeError(`${name} is ${shown}, which does not fit ${type}`);
+}
+
+function titleOf(shape: Shape): string {
+  if (shape.values) return `oneOf(${shape.values.map((value) => quote(value)).join(', ')})`;
+  return shape.length ? `an array of ${shape.length}` : `its type ${shape.name}`;
+}
+
+/** Has the bodies of a type's two functions: `(r)` returns a value, and `(w, v, name)` writes one. */
+type Bodies = [read: string, write: string];
+
+class Compiler {
+  constructor(
+    private readonly indexOf: (shape: Shape) => number,
+    private readonly marked: ReadonlySet<Shape>,
+  ) {}
+
+  private read = (shape: Shape): string => `read${this.indexOf(shape)}(r)`;
+  private write = (shape: Shape, v: string, name: string): string => `write${this.indexOf(shape)}(w, ${v}, ${name});`;
+
+  private check(shape: Shape, fits: string, v = 'v', name = 'name'): string {
+    return `if (!(${fits})) misfit(${name}, ${v}, ${quote(titleOf(shape))});`;
+  }
+
+  bodies(shape: Shape): Bodies {
+    const scalar = scalars[shape.kind];
+    if (scalar) {
+      return [
+        `const view = r.view, at = r.at; r.at += ${scalar.size}; return ${scalar.read('at')};`,
+        `${this.check(shape, scalar.fits('v'))} const at = w.reserve(${scalar.size}), view = w.view;
+        ${scalar.write('at', 'v')}`,
+      ];
+    }
+    switch (shape.kind) {
+      case 'string':
+        return ['return r.string();', `${this.check(shape, "typeof v === 'string'")} w.string(v);`];
+      case 'enum':
+        return this.enum(shape, shape.values!);
+      case 'optional':
+        return [
+          `return r.bool() ? ${this.read(shape.elem!)} : null;`,
+          `w.bool(v != null); if (v != null) ${this.write(shape.elem!, 'v', 'name')}`,
+        ];
+      case 'map':
+        return this.map(shape, shape.key!, shape.elem!);
+      case 'struct':
+        return this.struct(shape);
+      default:
+        return this.list(shape, shape.elem!);
+    }
+  }
+
+  private enum(shape: Shape, values: readonly string[]): Bodies {
+    const reads = values.map((value, i) => `case ${i}: return ${quote(value)};`);
+    const writes = values.map((value, i) => `case ${quote(value)}: return w.uint32(${i});`);
+    return [
+      `switch (r.uint32()) { ${reads.join(' ')} case ${otherValue}: return r.string(); }`,
+      `switch (v) { ${writes.join(' ')} } ${this.check(shape, 'false')}`,
+    ];
+  }
+
+  private list(shape: Shape, elem: Shape): Bodies {
+    const fits = shape.length ? `Array.isArray(v) && v.length === ${shape.length}` : 'Array.isArray(v)';
+    return [
+      `const n = ${shape.length ?? 'r.uint32()'}, list = [];
+      for (let i = 0; i < n; i++) list.push(${this.read(elem)});
+      return list;`,
+      `${this.check(shape, fits)} const n = v.length, element = 'an element of ' + name;
+      ${shape.length ? '' : 'w.uint32(n);'}
+      for (let i = 0; i < n; i++) ${this.write(elem, 'v[i]', 'element')}`,
+    ];
+  }
+
+  private map(shape: Shape, key: Shape, elem: Shape): Bodies {
+    return [
+      `const map = new Map();
+      for (let n = r.uint32(); n > 0; n--) map.set(${this.read(key)}, ${this.read(elem)});
+      return map;`,
+      `${this.check(shape, 'v instanceof Map')} const keyName = 'a key of ' + name, element = 'a value of ' + name;
+      w.uint32(v.size);
+      for (const [key, value] of v) { ${this.write(key, 'key', 'keyName')} ${this.write(elem, 'value', 'element')} }`,
+    ];
+  }
+
+  private struct(shape: Shape): Bodies {
+    const reads: string[] = [];
+    const fixed: string[] = [];
+    const rest: string[] = [];
+    let size = 0;
+    for (const [key, { shape: field }] of shape.fields!) {
+      const scalar = scalars[field.kind];
+      const name = quote(`${shape.name}.${key}`);
+      const value = `v[${quote(key)}]`;
+      reads.push(`${quote(key)}: ${scalar ? scalar.read(`at + ${size}`) : this.read(field)}`);
+      if (scalar) {
+        fixed.push(`{ const x = ${value}; ${this.check(field, scalar.fits('x'), 'x', name)}
+          ${scalar.write(`at + ${size}`, 'x')} }`);
+        size += scalar.size;
+      } else {
+        rest.push(this.write(field, value, name));
+      }
+    }
+    const marked = this.marked.has(shape);
+    return [
+      `const view = r.view, at = r.at; r.at += ${size};
+      ${marked ? `const found = hooks.visit?.(${this.indexOf(shape)});` : ''}
+      const value = { ${reads.join(', ')} };
+      ${marked ? 'found?.(value);' : ''} return value;`,
+      `${this.check(shape, "typeof v === 'object' && v !== null")} const at = w.reserve(${size}), view = w.view;
+      ${fixed.join('\n')} ${rest.join('\n')}`,
+    ];
+  }
+}
+
+/** Returns the codec of each type. A type's index is its place in `shapes`, where the first is none. */
+export function compile(
+  shapes: readonly (Shape | undefined)[],
+  marked: ReadonlySet<Shape>,
+  hooks: { visit?: Visit },
+): Codec[] {
+  const indexes = new Map(shapes.map((shape, i) => [shape, i]));
+  const compiler = new Compiler((shape) => indexes.get(shape)!, marked);
+  const functions = shapes.map((shape, i) => {
+    const [read, write] = shape ? compiler.bodies(shape) : ['', ''];
+    return `function read${i}(r) { ${read} }\nfunction write${i}(w, v, name) { ${write} }`;
+  });
+  const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i} }`);
+  // oxlint-disable-next-line no-new-func -- all text from the game is quoted
+  const make = new Function('misfit', 'hooks', `'use strict';\n${functions.join('\n')}\nreturn [${codecs.join()}];`);
+  return make(misfit, hooks) as Codec[];
+}

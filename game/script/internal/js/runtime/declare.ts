@@ -1,0 +1,164 @@
+// Checks a game's rules, and describes them for package declaration.
+
+import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
+import type { Game } from '../game/rules.ts';
+import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
+import { Writer } from './buffer.ts';
+import { type Codec, compile, type Visit } from './codec.ts';
+import { protocol } from './protocol.ts';
+
+export type Run = (...all: unknown[]) => unknown;
+
+/** A handler, whichever way the rules have it. */
+export interface Declared extends HandlerDetails {
+  readonly role: string;
+  readonly name?: string;
+  readonly run: Run;
+  readonly site: Error;
+}
+
+/** A place in the author's source. */
+export interface Position {
+  file: string;
+  line: number;
+}
+
+const plainHandlers = [
+  'start', 'loaded', 'door', 'join', 'joined', 'leave', 'step', 'nextDeadline', 'postpone', 'scores', 'bots', 'bot',
+];
+const typedHandlers = ['settings', 'input', 'room'];
+const listedRoles = ['timer', 'answer', 'sees', 'playerSave', 'migration'];
+const otherFields = ['def', 'commands', 'handlers', 'messages', 'result', 'reveal', 'services', 'inputDelay'];
+const leftToGo = ['look', 'viewpoint'];
+
+/** Package structs does not run these, so they come after those that it knows by their indexes. */
+const lastRoles = ['bot', 'room'];
+
+/** A mistake in the declaration, which is reported where `site` was made. */
+export class DeclarationError extends TypeError {
+  constructor(
+    message: string,
+    readonly site: Error,
+  ) {
+    super(message);
+  }
+}
+
+function handlersOf({ rules, site }: Game<unknown>): Declared[] {
+  const all: Declared[] = [];
+  const add = (value: unknown, roles: string[], where: string, name?: string): void => {
+    const h = value as Partial<Handler<unknown, string>> | undefined;
+    if (!h?.role || !h.site || !roles.includes(h.role)) {
+      throw new DeclarationError(`${where} must be made with ${roles.join(' or ')}(...)`, h?.site ?? site);
+    }
+    all.push({ ...h.details, role: h.role, name, site: h.site, run: (h.run ?? h.details?.alone) as Run });
+  };
+  for (const [key, value] of Object.entries(rules)) {
+    if (value === undefined || otherFields.includes(key)) continue;
+    if (typedHandlers.includes(key)) {
+      add(value, [key], key);
+    } else if (plainHandlers.includes(key)) {
+      if (typeof value !== 'function') throw new DeclarationError(`${key} must be a function`, site);
+      all.push({ role: key, run: value as Run, site });
+    } else if (leftToGo.includes(key)) {
+      const problem = `${key} is not available in TypeScript; a game that needs it must be written in Go`;
+      throw new DeclarationError(problem, site);
+    } else {
+      throw new DeclarationError(`the rules have no field ${key}`, site);
+    }
+  }
+  for (const [name, h] of Object.entries(rules.commands ?? {})) add(h, ['command'], `commands.${name}`, name);
+  for (const [i, h] of (rules.handlers ?? []).entries()) add(h, listedRoles, `handlers[${i}]`);
+  return [...all.filter((h) => !lastRoles.includes(h.role)), ...all.filter((h) => lastRoles.includes(h.role))];
+}
+
+/** A game whose handlers, types and services have indexes. */
+export class Program {
+  readonly handlers: Declared[];
+  readonly services: Service<unknown, unknown>[];
+  readonly codecs: Codec[];
+  readonly hooks: { visit?: Visit } = {};
+
+  private readonly shapes: (Shape | undefined)[] = [undefined];
+  private readonly indexes = new Map<Shape, number>();
+  private readonly marked = new Set<Shape>();
+
+  constructor(readonly game: Game<unknown>) {
+    const { state, rules, site } = game;
+    this.handlers = handlersOf(game);
+    this.services = [...new Set([...this.handlers.flatMap((h) => h.service ?? []), ...(rules.services ?? [])])];
+    const twice = this.services.find((s, i) => this.services.findIndex((other) => other.name === s.name) < i);
+    if (twice) throw new DeclarationError(`two services are called ${twice.name}`, site);
+    const used = [
+      state,
+      ...(rules.result ? [rules.result] : []),
+      ...(rules.messages ?? []),
+      ...(rules.reveal ?? []),
+      ...this.handlers.flatMap((h) => [h.argument ?? [], h.reply ?? []].flat()),
+      ...this.services.flatMap((s) => [s.request, s.reply]),
+    ];
+    for (const type of used) this.add(shapeOf(type, 'a message or another type of the rules'));
+    for (const h of this.handlers) {
+      if (h.role === 'sees' || h.role === 'playerSave') this.marked.add(h.argument!.shape);
+    }
+    this.codecs = compile(this.shapes, this.marked, this.hooks);
+  }
+
+  private add(shape: Shape | undefined): void {
+    if (!shape || this.indexes.has(shape)) return;
+    for (const inner of [shape.key, shape.elem, ...(shape.fields ?? []).map(([, type]) => type.shape)]) this.add(inner);
+    this.indexes.set(shape, this.shapes.push(shape) - 1);
+  }
+
+  /** Returns the index of a type that the game has declared, or 0. */
+  indexOf(type: AnyType | undefined): number {
+    return (type && this.indexes.get(type.shape)) ?? 0;
+  }
+
+  codecOf(type: AnyType | undefined): Codec {
+    return this.codecs[this.indexOf(type)]!;
+  }
+
+  /** Returns the JSON that declaration.Parse reads. */
+  describe(locate: (site: Error) => Position | undefined): string {
+    const { state, rules } = this.game;
+    const index = (type?: AnyType): number => this.indexOf(type);
+    const inner = (shape?: Shape): number => (shape ? this.indexes.get(shape)! : 0);
+    return JSON.stringify({
+      protocol,
+      def: rules.def,
+      inputDelay: rules.inputDelay,
+      state: index(state),
+      result: index(rules.result),
+      messages: rules.messages?.map(index),
+      reveal: rules.reveal?.map(index),
+      services: this.services.map((s) => ({ ...s, request: index(s.request), reply: index(s.reply) })),
+      types: this.shapes.map((shape) => ({
+        ...shape,
+        key: inner(shape?.key),
+        elem: inner(shape?.elem),
+        marked: shape && this.marked.has(shape),
+        fields: shape?.fields?.map(([name, type]) => ({ name, type: index(type), tags: type.tags })),
+      })),
+      handlers: this.handlers.map((h) => ({
+        ...locate(h.site),
+        role: h.role,
+        name: h.name,
+        version: h.version,
+        argument: index(h.argument),
+        reply: index(h.reply),
+        service: h.service && this.services.indexOf(h.service),
+        spectators: h.allowSpectators,
+        duringPause: h.duringPause,
+        converts: h.role === 'playerSave' && h.run !== undefined,
+        defaults: h.role === 'settings' ? this.base64(h.argument, h.defaults) : undefined,
+      })),
+    });
+  }
+
+  private base64(type: AnyType | undefined, value: unknown): string {
+    const to = new Writer();
+    this.codecOf(type).write(to, value, 'the default settings');
+    return btoa(Array.from(to.bytes.subarray(0, to.at), (byte) => String.fromCharCode(byte)).join(''));
+  }
+}

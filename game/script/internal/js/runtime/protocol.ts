@@ -1,0 +1,57 @@
+// The numbers of logic/protocol.go. A value is the index of its type, and then its copy.
+
+/** The version of all that a bundle and the server say to each other; see declaration.Protocol. */
+export const protocol = 1;
+
+/** The parts of a request. */
+export const enum Op {
+  Open = 1, // the state
+  Tick, // see readTick
+  Rand, // its 128 bits
+  Call, // the handler, a number, and the arguments of its role
+  Input, // the player, and their input
+  Sees, // the players, and the state
+  Copy, // asks for the state
+}
+
+/** The parts of a response. A question is the last, and its answer begins with whether it has succeeded. */
+export const enum Item {
+  Input = 1, // the player whose input has the following effects, or 0
+  Rand,
+  State,
+  Bots, // their number
+  Result, // of the last call
+  Refusal, // its text
+  Thrown, // the index of the call or -1, the text, and the positions
+
+  Send,
+  SendPredicted,
+  End,
+  SetTeam,
+  Kick,
+  Lock,
+  SetAbsent,
+  FinalScore,
+  Points,
+  Emit,
+  Log,
+  Call,
+  BotInput,
+  BotSend,
+
+  AskID,
+  AskAfter,
+  AskAt,
+  AskCancel,
+  AskShuffle,
+  AskLineup,
+  AskLag,
+}
+
+/** The ways in which Item.End ends a round. */
+export const enum Ending {
+  Round,
+  Match,
+  CallOffRound,
+  CallOffMatch,
+}

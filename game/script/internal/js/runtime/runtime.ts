@@ -1,0 +1,267 @@
+// Carries out the requests of package logic. It needs neither Node.js nor a browser.
+
+import type { Refusal } from '../game/handlers.ts';
+import type { Score } from '../game/rules.ts';
+import { readOutcome, readPlayer, whole, writeScores } from './arguments.ts';
+import type { Reader, Writer } from './buffer.ts';
+import type { Declared, Program } from './declare.ts';
+import { Item, Op } from './protocol.ts';
+import { Generator } from './rand.ts';
+import { type Link, readBot, RunningTick, stringify } from './tick.ts';
+
+/** What an engine keeps between the requests of one tick. */
+export interface Session {
+  state?: unknown;
+  tick?: RunningTick;
+}
+
+/** What the runtime needs of its engine. */
+export interface Host {
+  /** Gets the responses. */
+  readonly out: Writer;
+  /** Its first element is set to the index of the call in progress, or to -1, for a watchdog. */
+  readonly progress: Int32Array;
+  /** Sends the response so far as a question, begins the next part, and returns the answer. */
+  ask(): Reader;
+  /** Returns the text of an exception, and its positions in the author's source. */
+  explain(thrown: unknown): [text: string, at: string];
+}
+
+const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial<Refusal>)?.$refused === 'string';
+
+/** The roles whose handlers may return a refusal. */
+const refusing = new Set(['command', 'answer', 'start', 'settings', 'door', 'room']);
+
+export class Runtime implements Link {
+  readonly rand = new Generator();
+  /** Of the request in progress, if it has one. */
+  tick: RunningTick | undefined;
+
+  private readonly out: Writer;
+  private readonly input: Declared | undefined;
+  private readonly bots: Declared | undefined;
+  private player = 0; // whose input is running
+  private told = 0; // and whose the response's last effects are
+
+  constructor(
+    readonly program: Program,
+    private readonly host: Host,
+  ) {
+    this.out = host.out;
+    this.input = program.handlers.find((h) => h.role === 'input');
+    this.bots = program.handlers.find((h) => h.role === 'bots');
+  }
+
+  effect(item: Item, write?: (to: Writer) => void): void {
+    const { out } = this;
+    this.tellPlayer();
+    const start = out.at;
+    try {
+      out.uint8(item);
+      write?.(out);
+    } catch (thrown) {
+      out.at = start;
+      throw thrown;
+    }
+  }
+
+  private tellPlayer(): void {
+    if (this.told === this.player) return;
+    this.told = this.player;
+    this.out.uint8(Item.Input);
+    this.out.uint32(this.player);
+  }
+
+  private returnRand(): void {
+    if (!this.rand.drawn) return;
+    this.out.uint8(Item.Rand);
+    this.rand.write(this.out);
+  }
+
+  ask(item: Item, write?: (to: Writer) => void): Reader {
+    this.returnRand();
+    this.effect(item, write);
+    const answer = this.host.ask();
+    if (!answer.bool()) throw new Error(answer.string());
+    return answer;
+  }
+
+  /** Appends the response to the request that `from` has up to `end`. `last` says that the session ends with it. */
+  serve(session: Session, from: Reader, end: number, last: boolean): void {
+    const { progress } = this.host;
+    this.tick = session.tick;
+    this.player = this.told = 0;
+    this.rand.ready = this.rand.drawn = false;
+    try {
+      for (let calls = 0; from.at < end; ) {
+        const op: Op = from.uint8();
+        progress[0] = op === Op.Call || op === Op.Input ? calls++ : -1;
+        this.perform(op, session, from);
+      }
+      this.returnRand();
+    } catch (thrown) {
+      const [text, at] = this.host.explain(thrown);
+      this.returnRand();
+      this.effect(Item.Thrown, (to) => {
+        to.uint32(progress[0]!);
+        to.string(text);
+        to.string(at);
+      });
+    } finally {
+      if (!last) session.tick?.outlast();
+      this.tick = undefined;
+      this.program.hooks.visit = undefined;
+    }
+  }
+
+  private perform(op: Op, session: Session, from: Reader): void {
+    const { program } = this;
+    this.player = 0;
+    switch (op) {
+      case Op.Open:
+        session.state = program.codecOf(program.game.state).read(from);
+        return;
+      case Op.Tick:
+        this.tick = session.tick = new RunningTick(this, session.state, from);
+        return;
+      case Op.Rand:
+        return this.rand.read(from);
+      case Op.Input: {
+        const { run, argument } = this.input!;
+        this.player = from.uint32();
+        run(session.state, this.tick, this.player, program.codecOf(argument).read(from));
+        return;
+      }
+      case Op.Call:
+        return this.call(program.handlers[from.uint32()]!, session.state, from);
+      case Op.Sees:
+        return this.sees(from);
+      case Op.Copy:
+        return this.copy(session.state);
+    }
+  }
+
+  /** The number of bots goes with the state, because the server asks for it in every tick. */
+  private copy(state: unknown): void {
+    const { program, bots } = this;
+    this.effect(Item.State, (to) => program.codecOf(program.game.state).write(to, state, 'the state'));
+    if (!bots || !this.tick) return;
+    const { tick, rand } = this;
+    const { ready } = rand;
+    this.tick = undefined;
+    rand.ready = false;
+    try {
+      this.effect(Item.Bots, (to) => to.uint32(count(bots.run(state))));
+    } catch {
+      // The server asks by itself then, and the exception costs no event.
+    }
+    this.tick = tick;
+    rand.ready = ready;
+  }
+
+  private call(h: Declared, state: unknown, from: Reader): void {
+    const { program } = this;
+    const number = from.uint32();
+    if (h.role === 'bot') return this.think(h, from);
+    if (h.role === 'playerSave') {
+      const codec = program.codecOf(h.argument);
+      const save = codec.read(from);
+      h.run(save);
+      return this.effect(Item.Result, (to) => codec.write(to, save, 'the save'));
+    }
+    const { run } = h;
+    const result = run(...this.argumentsOf(h, state, number, from));
+    if (isRefusal(result)) {
+      if (!refusing.has(h.role)) throw new TypeError(`${h.role} cannot refuse`);
+      return this.effect(Item.Refusal, (to) => to.string(result.$refused));
+    }
+    const type = h.role === 'command' ? (h.service?.request ?? h.reply) : undefined;
+    if (type) {
+      this.effect(Item.Result, (to) => program.codecOf(type).write(to, result, `the result of ${h.name}`));
+    } else if (h.role === 'room') {
+      this.effect(Item.Result, (to) => to.string(stringify(result)));
+    } else if (h.role === 'scores') {
+      this.effect(Item.Result, (to) => writeScores(to, result as Score[]));
+    } else if (h.role === 'bots') {
+      this.effect(Item.Result, (to) => to.uint32(count(result)));
+    } else if (h.role === 'nextDeadline') {
+      this.effect(Item.Result, (to) => to.uint32(whole(result, 'the result of nextDeadline')));
+    }
+  }
+
+  private argumentsOf(h: Declared, state: unknown, number: number, from: Reader): unknown[] {
+    const { program, tick, rand } = this;
+    const argument = (): unknown => program.codecOf(h.argument ?? h.service?.request).read(from);
+    switch (h.role) {
+      case 'step':
+        return [state, tick];
+      case 'command':
+        return [state, tick, number, argument()];
+      case 'timer':
+        return [state, tick, argument()];
+      case 'answer':
+        return [state, tick, argument(), readOutcome(from, program.codecOf(h.service!.reply).read)];
+      case 'join':
+      case 'joined':
+        return [state, tick, readPlayer(from)];
+      case 'leave':
+        return [state, tick, number];
+      case 'migration':
+        return [state, tick, { from: from.uint32(), to: from.uint32(), hz: from.uint32() }];
+      case 'settings':
+        return [state, argument()];
+      case 'start':
+        return [state, { rand, hz: from.uint32(), seats: from.uint32(), round: from.uint32(), saved: from.uint32() }];
+      case 'door':
+        return [state, { ...readPlayer(from), free: from.uint32(), now: from.float64() }];
+      case 'postpone':
+        return [state, number];
+      case 'room':
+        return [argument()];
+      default:
+        return [state];
+    }
+  }
+
+  private think({ run }: Declared, from: Reader): void {
+    const bot = readBot(this, from);
+    run(this.program.codecOf(this.program.game.state).read(from), bot);
+    const memory = stringify(bot.memory);
+    this.effect(Item.Result, (to) => to.string(memory));
+  }
+
+  /** Answers for each marked element of the state, in the order of the copy, which players see it. */
+  private sees(from: Reader): void {
+    const { program } = this;
+    const players = Array.from({ length: from.uint32() }, () => from.uint32());
+    const types: number[] = [];
+    const elements: unknown[] = [];
+    program.hooks.visit = (type) => {
+      const i = types.push(type) - 1;
+      elements.push(undefined);
+      return (value) => (elements[i] = value);
+    };
+    const state = program.codecOf(program.game.state).read(from);
+    const handlers = new Map(
+      program.handlers.flatMap((h, i) => (h.role === 'sees' ? [[program.indexOf(h.argument), i]] : [])),
+    );
+    const seen = new Uint8Array(elements.length * players.length);
+    for (const [i, element] of elements.entries()) {
+      const handler = handlers.get(types[i]!);
+      if (handler === undefined) continue;
+      const { run } = program.handlers[handler]!;
+      this.host.progress[0] = handler;
+      for (let k = 0; k < players.length; k++) seen[i * players.length + k] = run(state, players[k], element) ? 1 : 0;
+    }
+    this.effect(Item.Result, (to) => {
+      to.uint32(seen.length);
+      const at = to.reserve(seen.length);
+      to.bytes.set(seen, at);
+    });
+  }
+}
+
+/** Returns the result of `bots`, of which any number below 0 means none. */
+function count(bots: unknown): number {
+  return whole(typeof bots === 'number' ? Math.max(bots, 0) : bots, 'the result of bots');
+}

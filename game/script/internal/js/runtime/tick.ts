@@ -1,0 +1,298 @@
+// What handlers call. Most methods only note an effect, which logic/effects.go carries out after the handler.
+
+import type { Service } from '../game/handlers.ts';
+import type { Bot, Channel, Entry, Event, Player, Tick } from '../game/tick.ts';
+import type { AnyType, Type } from '../game/types.ts';
+import { points, readEntry, readRoster, whole, writeScores } from './arguments.ts';
+import { Reader, type Writer } from './buffer.ts';
+import type { Program } from './declare.ts';
+import { Ending, Item } from './protocol.ts';
+import type { Generator } from './rand.ts';
+
+/** The request in progress. */
+export interface Link {
+  readonly program: Program;
+  readonly rand: Generator;
+  /** Adds an item to the response, or nothing if `write` throws. */
+  effect(item: Item, write: (to: Writer) => void): void;
+  /** Does the same for a question, and waits for the answer. It throws if that is an error. */
+  ask(item: Item, write?: (to: Writer) => void): Reader;
+}
+
+function writeValue({ program }: Link, to: Writer, type: AnyType | undefined, value: unknown, name: string): void {
+  to.uint32(program.indexOf(type));
+  program.codecOf(type).write(to, value, name);
+}
+
+function text(value: unknown, name: string): string {
+  if (typeof value !== 'string') throw new TypeError(`${name} must be a string, not ${typeof value}`);
+  return value;
+}
+
+/** Is JSON.stringify, but makes a Map an object, as Go does. */
+export function stringify(value: unknown): string {
+  return JSON.stringify(value, (_, v: unknown) => (v instanceof Map ? Object.fromEntries(v) : v)) ?? '';
+}
+
+export class RunningTick implements Tick {
+  readonly n: number;
+  readonly hz: number;
+  readonly dt: number;
+  readonly intermission: boolean;
+  readonly predicting: boolean;
+  readonly revived: boolean;
+  readonly rand: Generator;
+
+  readonly #link: Link;
+  readonly #state: unknown;
+  readonly #date: number;
+  #roster: Uint8Array | ReturnType<typeof readRoster>;
+
+  constructor(link: Link, state: unknown, from: Reader) {
+    this.#link = link;
+    this.#state = state;
+    this.rand = link.rand;
+    this.n = from.uint32();
+    this.hz = from.uint32();
+    this.dt = 1 / this.hz;
+    this.intermission = from.bool();
+    this.predicting = from.bool();
+    this.revived = from.bool();
+    this.#date = from.float64();
+    const length = from.uint32();
+    this.#roster = from.bytes.subarray(from.at, (from.at += length));
+  }
+
+  /** Copies what is still in the request's memory, which the next request reuses. */
+  outlast(): void {
+    this.#present();
+  }
+
+  /** Returns what `Date.now` does: the date, or without a clock the time since the match began. */
+  milliseconds(): number {
+    return this.#link.program.game.rules.def.clock ? this.#date : Math.floor((1000 * this.n) / this.hz);
+  }
+
+  #present(): ReturnType<typeof readRoster> {
+    if (this.#roster instanceof Uint8Array) this.#roster = readRoster(new Reader(this.#roster));
+    return this.#roster;
+  }
+
+  #need(field: 'clock' | 'lineup', user: string): void {
+    if (!this.#link.program.game.rules.def[field]) throw new TypeError(`t.${user} needs ${field}: true in def`);
+  }
+
+  get now(): number {
+    this.#need('clock', 'now');
+    return this.#date;
+  }
+
+  get players(): readonly Player[] {
+    return [...this.#present().players]; // a handler may sort it
+  }
+
+  get events(): readonly Event[] {
+    return [...this.#present().events];
+  }
+
+  player(number: number): Player | undefined {
+    return this.#present().players.find((p) => p.number === number);
+  }
+
+  roomHost(): number {
+    return this.#present().players.find((p) => p.online && !p.bot && !p.spectator)?.number ?? 0;
+  }
+
+  lineup(): Entry[] {
+    this.#need('lineup', 'lineup');
+    const scores = this.#link.program.game.rules.scores?.(this.#state) ?? [];
+    const from = this.#link.ask(Item.AskLineup, (to) => writeScores(to, scores));
+    return Array.from({ length: from.uint32() }, () => readEntry(from));
+  }
+
+  lag(player: number): number {
+    return this.#link.ask(Item.AskLag, (to) => to.uint32(whole(player, 'the player'))).float64();
+  }
+
+  newID(): number {
+    return this.#link.ask(Item.AskID).uint32();
+  }
+
+  shuffle<T>(array: T[]): T[] {
+    const from = this.#link.ask(Item.AskShuffle, (to) => to.uint32(whole(array.length, 'the length of the array')));
+    const others = array.map(() => from.uint32());
+    this.rand.read(from);
+    for (const [i, j] of others.entries()) [array[i], array[j]] = [array[j]!, array[i]!];
+    return array;
+  }
+
+  #message(to: Writer, type: AnyType, message: unknown): void {
+    if (!this.#link.program.game.rules.messages?.some((listed) => listed.shape === type?.shape)) {
+      throw new TypeError(`${type?.shape?.name ?? 'this'} is not a message of this game; add its type to messages`);
+    }
+    writeValue(this.#link, to, type, message, 'the message');
+  }
+
+  send<T>(channel: Channel, type: Type<T>, message: T): void {
+    this.#link.effect(Item.Send, (to) => {
+      to.uint32(whole(channel, 'the channel'));
+      this.#message(to, type, message);
+    });
+  }
+
+  sendPredicted<T>(channel: Channel, key: number, type: Type<T>, message: T): void {
+    this.#link.effect(Item.SendPredicted, (to) => {
+      to.uint32(whole(channel, 'the channel'));
+      to.uint32(whole(key, 'the key'));
+      this.#message(to, type, message);
+    });
+  }
+
+  #timer(item: Item, when: number, type: AnyType, event: unknown): number {
+    if (!this.#link.program.handlers.some((h) => h.role === 'timer' && h.argument?.shape === type?.shape)) {
+      throw new TypeError(`${type?.shape?.name ?? 'this'} has no handler; add a timer for its type to handlers`);
+    }
+    if (!Number.isFinite(when)) throw new TypeError(`the time of a timer is ${when}`);
+    const from = this.#link.ask(item, (to) => {
+      to.float64(when);
+      writeValue(this.#link, to, type, event, 'the event');
+    });
+    return from.uint32();
+  }
+
+  after<T>(seconds: number, type: Type<T>, event: T): number {
+    return this.#timer(Item.AskAfter, seconds, type, event);
+  }
+
+  at<T>(date: number, type: Type<T>, event: T): number {
+    this.#need('clock', 'at');
+    return this.#timer(Item.AskAt, Math.min(Math.max(date, 0), Number.MAX_SAFE_INTEGER), type, event);
+  }
+
+  cancel(timer: number): boolean {
+    return this.#link.ask(Item.AskCancel, (to) => to.uint32(whole(timer, 'the timer'))).bool();
+  }
+
+  call<Q>(service: Service<Q, unknown>, request: Q): void {
+    const index = this.#link.program.services.indexOf(service);
+    if (index < 0) {
+      throw new TypeError(`service ${service?.name} has no handler; add its answer to handlers, or it to services`);
+    }
+    this.#link.effect(Item.Call, (to) => {
+      to.uint32(index);
+      writeValue(this.#link, to, service.request, request, 'the request');
+    });
+  }
+
+  #about(item: Item, player: number, write: (to: Writer) => void): void {
+    this.#link.effect(item, (to) => {
+      to.uint32(whole(player, 'the player'));
+      write(to);
+    });
+  }
+
+  setTeam(player: number, team: number): void {
+    this.#about(Item.SetTeam, player, (to) => to.uint32(whole(team, 'the team')));
+    const { players } = this.#present();
+    const i = players.findIndex((p) => p.number === player);
+    if (i >= 0) players[i] = { ...players[i]!, team };
+  }
+
+  kick(player: number, why: string): void {
+    this.#about(Item.Kick, player, (to) => to.string(text(why, 'the reason')));
+  }
+
+  setAbsent(player: number, absent: boolean): void {
+    this.#about(Item.SetAbsent, player, (to) => to.bool(absent));
+  }
+
+  finalScore(player: number, score: number): void {
+    this.#about(Item.FinalScore, player, (to) => to.uint32(points(score)));
+  }
+
+  lock(on: boolean): void {
+    this.#link.effect(Item.Lock, (to) => to.bool(on));
+  }
+
+  #end(how: Ending, result: object | undefined): void {
+    const type = result === undefined ? undefined : this.#link.program.game.rules.result;
+    if (result !== undefined && !type) throw new TypeError('a result needs its type as result in the rules');
+    this.#link.effect(Item.End, (to) => {
+      to.uint8(how);
+      writeValue(this.#link, to, type, result, 'the result');
+    });
+  }
+
+  end(result?: object): void {
+    this.#end(Ending.Round, result);
+  }
+
+  finish(result?: object): void {
+    this.#end(Ending.Match, result);
+  }
+
+  callOffRound(result?: object): void {
+    this.#need('lineup', 'callOffRound');
+    this.#end(Ending.CallOffRound, result);
+  }
+
+  callOffMatch(result?: object): void {
+    this.#need('lineup', 'callOffMatch');
+    this.#end(Ending.CallOffMatch, result);
+  }
+
+  #points(best: boolean, board: string, playerID: string, amount: number): void {
+    if (!Number.isSafeInteger(amount)) throw new TypeError(`the points are ${amount}, but must be an integer`);
+    this.#link.effect(Item.Points, (to) => {
+      to.bool(best);
+      to.string(text(board, 'the board'));
+      to.string(text(playerID, "the player's id"));
+      to.float64(amount);
+    });
+  }
+
+  addPoints(board: string, playerID: string, amount: number): void {
+    this.#points(false, board, playerID, amount);
+  }
+
+  bestPoints(board: string, playerID: string, amount: number): void {
+    this.#points(true, board, playerID, amount);
+  }
+
+  emit(name: string, data?: unknown): void {
+    const json = stringify(data);
+    this.#link.effect(Item.Emit, (to) => {
+      to.string(text(name, 'the name'));
+      to.string(json);
+    });
+  }
+
+  log(line: string): void {
+    this.#link.effect(Item.Log, (to) => to.string(String(line)));
+  }
+}
+
+export function readBot(link: Link, from: Reader): Bot {
+  const { rules } = link.program.game;
+  return {
+    player: from.uint32(),
+    tick: from.uint32(),
+    hz: from.uint32(),
+    skill: from.uint32(),
+    memory: JSON.parse(from.string() || 'null') ?? undefined,
+    rand: link.rand,
+    input(input) {
+      const type = rules.input?.details.argument as Type<object> | undefined;
+      if (!type) throw new TypeError('the rules have no input');
+      link.effect(Item.BotInput, (to) => writeValue(link, to, type, type(input), 'the input'));
+    },
+    send(name, argument = {}) {
+      const type = rules.commands?.[name]?.details?.argument;
+      if (!type) throw new TypeError(`the rules have no command ${name}`);
+      link.effect(Item.BotSend, (to) => {
+        to.string(name);
+        writeValue(link, to, type, argument, 'the argument');
+      });
+    },
+  };
+}

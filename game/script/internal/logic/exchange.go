@@ -1,0 +1,216 @@
+package logic
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
+	"github.com/overtime-server/overtime/game/script/internal/copying"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// The CPU time that one request may take. A tick that the owner has got through must not fail on a slower standby.
+const (
+	timeLimit       = time.Second
+	replayTimeLimit = 4 * timeLimit
+)
+
+// An exchange collects a request, sends it, and carries out the response. It belongs to one goroutine.
+type exchange struct {
+	*program
+
+	// What the handlers work on; each may be nil.
+	script *script
+	tick   *structs.Tick
+	bot    *structs.Bot
+	rand   *game.Rand
+
+	replays    bool                  // the tick has a record already
+	readResult func(*copying.Reader) // of the last call
+
+	session Session // nil until the first request
+	*buffers
+	waited time.Duration
+}
+
+// buffers is memory that an exchange needs only while it is in use.
+type buffers struct {
+	request copying.Writer
+	calls   []call // of that request
+	reader  copying.Reader
+}
+
+var allBuffers = sync.Pool{New: func() any { return new(buffers) }}
+
+// call is one handler within a request.
+type call struct {
+	handler int
+	player  uint32 // whose input it is; otherwise 0
+}
+
+// begin begins a part of the request.
+func (x *exchange) begin(op uint8) *copying.Writer {
+	if x.buffers == nil {
+		x.buffers = allBuffers.Get().(*buffers)
+	}
+	x.request.Uint8(op)
+	return &x.request
+}
+
+// call begins the call of a handler, whose arguments follow.
+func (x *exchange) call(handler int, player uint32) {
+	if player == 0 {
+		x.begin(opCall).Uint32(uint32(handler))
+	} else {
+		x.begin(opInput).Uint32(player)
+	}
+	x.calls = append(x.calls, call{handler, player})
+}
+
+func (x *exchange) writeRand() {
+	if x.rand != nil {
+		writeRand(x.begin(opRand), x.rand)
+	}
+}
+
+func writeRand(w *copying.Writer, r *game.Rand) {
+	w.Uint64(r.Lo)
+	w.Uint64(r.Hi)
+}
+
+// close ends the session, and discards what has not been sent.
+func (x *exchange) close() {
+	if x.session != nil {
+		x.waited += x.session.Close()
+	}
+	if x.buffers != nil {
+		*x.buffers = buffers{request: copying.Writer{Bytes: x.request.Bytes[:0]}, calls: x.calls[:0]}
+		allBuffers.Put(x.buffers)
+	}
+	x.session, x.buffers = nil, nil
+}
+
+// flush sends the request, and carries out its response. It returns the refusal of the last call, and panics if a
+// handler has failed.
+func (x *exchange) flush(last bool) (refusal error) {
+	if x.session == nil {
+		x.session = x.open()
+	}
+	limit, own := timeLimit, x.buffers
+	if x.replays {
+		limit = replayTimeLimit
+	}
+	defer func() { own.request.Bytes, own.calls = own.request.Bytes[:0], own.calls[:0] }()
+	reply, question, err := x.session.Request(x.request.Bytes, limit, last)
+	for run := (response{exchange: x}); ; reply, question, err = x.session.Answer(x.request.Bytes) {
+		if err != nil {
+			panic(x.failure(err))
+		}
+		x.reader.Bytes, x.request.Bytes = reply, x.request.Bytes[:0]
+		for len(x.reader.Bytes) > 0 {
+			run.item(x.reader.Uint8())
+		}
+		if !question {
+			run.leaveInput()
+			return run.refusal
+		}
+	}
+}
+
+// failure returns the panic for a session's error, and blames the event that has caused it.
+func (x *exchange) failure(err error) *dynamic.Failure {
+	runaway, stopped := errors.AsType[Runaway](err)
+	if !stopped {
+		return &dynamic.Failure{Text: err.Error()}
+	}
+	i, what := runaway.Culprit()
+	if i < 0 && len(x.calls) == 1 {
+		i = 0
+	}
+	if i < 0 || i >= len(x.calls) {
+		x.blame(-1)
+		return &dynamic.Failure{Text: err.Error(), Runaway: true}
+	}
+	x.blame(i)
+	h := &x.Handlers[x.calls[i].handler]
+	f := &dynamic.Failure{Text: "the handler " + h.Title() + " " + what, Runaway: true}
+	if h.File != "" {
+		f.At = fmt.Sprintf("%s:%d", h.File, h.Line)
+	}
+	return f
+}
+
+// blame leaves the event of a call as the one in progress, or none if the index is negative. Any call but a queued
+// input is in progress anyway.
+func (x *exchange) blame(call int) {
+	switch {
+	case x.script == nil:
+	case call < 0:
+		x.script.host.During(0)
+	case x.calls[call].player != 0:
+		x.script.host.During(x.calls[call].player)
+	}
+}
+
+// response is the reading of one response.
+type response struct {
+	*exchange
+	refusal error
+	restore func() // not nil while the effects are those of an input
+}
+
+func (r *response) leaveInput() {
+	if r.restore != nil {
+		r.restore()
+		r.restore = nil
+	}
+}
+
+func (r *response) item(item uint8) {
+	in := &r.reader
+	switch item {
+	case itemInput:
+		r.leaveInput()
+		if player := in.Uint32(); player != 0 {
+			r.restore = r.script.host.During(player)
+		}
+	case itemRand:
+		r.rand.Lo = in.Uint64()
+		r.rand.Hi = in.Uint64()
+	case itemState:
+		r.State.Read(in, r.script.state)
+	case itemBots:
+		r.script.known.bots = new(in.Uint32())
+	case itemResult:
+		r.readResult(in)
+	case itemRefusal:
+		r.refusal = errors.New(in.String())
+	case itemThrown:
+		r.leaveInput()
+		r.blame(int(int32(in.Uint32())))
+		f := &dynamic.Failure{Text: in.String()}
+		f.At = in.String()
+		panic(f)
+	default:
+		r.effect(item)
+	}
+}
+
+// value reads the index of a type, and a value of it. The index 0 is nil.
+func (r *response) value() any {
+	t := r.Types[r.reader.Uint32()]
+	if t == nil {
+		return nil
+	}
+	return t.Value(readNew(t, &r.reader)).Interface()
+}
+
+func readNew(t *copying.Type, r *copying.Reader) unsafe.Pointer {
+	p := t.New()
+	t.Read(r, p)
+	return p
+}

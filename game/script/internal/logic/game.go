@@ -1,0 +1,132 @@
+// Package logic turns the handlers of a game in TypeScript into requests for an engine, and their responses into what
+// the same handlers would have done in Go.
+//
+// An ordinary tick is one request: the state, each player's input, the step, and the state again. What a handler does
+// with its tick comes back as a list of effects. Only a method with a result, such as newID, needs a question.
+package logic
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
+	"github.com/overtime-server/overtime/game/script/internal/copying"
+	"github.com/overtime-server/overtime/game/script/internal/declaration"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// A Session is a series of requests for which an engine keeps its objects; see engine.Session.
+type Session interface {
+	Request(request []byte, limit time.Duration, last bool) (reply []byte, question bool, err error)
+	Answer(answer []byte) (reply []byte, question bool, err error)
+	Close() (waited time.Duration)
+}
+
+// A Runaway is the error of a Session whose request had to be stopped.
+type Runaway interface {
+	error
+	// Culprit returns the index of the call within the request, or a negative number, and what it has done.
+	Culprit() (call int, what string)
+}
+
+// program is what the matches of a game share. It does not change.
+type program struct {
+	*declaration.Game
+	open func() Session
+}
+
+// Game returns the definition of a declared game, whose handlers run in the sessions that open returns. Any goroutine
+// may call open. As with structs.Rules.Game, the definition's Err names a mistake in the declaration.
+func Game(declared *declaration.Game, open func() Session) game.Def {
+	p := &program{declared, open}
+	rules := dynamic.Rules[*structs.Tick, *structs.Bot]{
+		Def: p.Def, State: p.State.Go, InputDelay: p.InputDelay, Messages: zeros(p.Messages), Reveal: zeros(p.Reveal),
+		NewScript: p.newScript,
+	}
+	if p.Result != nil {
+		rules.Result = reflect.Zero(p.Result.Go).Interface()
+	}
+	answered := map[string]bool{}
+	for i, h := range p.Handlers { // those that are not for package structs are the last, so the indexes agree
+		switch {
+		case h.Role == declaration.Bot:
+			rules.Bot = func(view unsafe.Pointer, b *structs.Bot) { p.think(i, view, b) }
+			continue
+		case h.Role == declaration.Room:
+			rules.Def.Room = func(request []byte) ([]byte, error) { return p.room(i, request) }
+			continue
+		case h.Role == dynamic.Answer:
+			answered[h.Name] = true
+		case h.Service != nil:
+			answered[h.Service.Name] = true
+		case h.Converts:
+			h.Convert = func(save unsafe.Pointer) { p.convert(i, save) }
+		}
+		rules.Handlers = append(rules.Handlers, h.Handler)
+	}
+	for _, s := range p.Services {
+		if !answered[s.Name] {
+			rules.Def.Services = append(rules.Def.Services, s.Name)
+		}
+	}
+	return structs.Dynamic(rules)
+}
+
+func zeros(types []*copying.Type) (values []any) {
+	for _, t := range types {
+		values = append(values, reflect.Zero(t.Go).Interface())
+	}
+	return values
+}
+
+// alone runs a handler that has no match. write appends its arguments.
+func (p *program) alone(handler int, x *exchange, write func(*copying.Writer), read func(*copying.Reader)) error {
+	x.program, x.readResult = p, read
+	defer x.close()
+	x.writeRand()
+	x.call(handler, 0)
+	x.request.Uint32(0)
+	write(&x.request)
+	return x.flush(true)
+}
+
+// think is structs.Rules.Bot. The bot's memory is JSON, since no engine keeps anything.
+func (p *program) think(handler int, view unsafe.Pointer, b *structs.Bot) {
+	_ = p.alone(handler, &exchange{bot: b, rand: b.Rand}, func(w *copying.Writer) { // it cannot refuse
+		memory, _ := b.Memory.(string)
+		for _, n := range [...]uint32{b.Player, b.Tick, uint32(b.Hz), uint32(b.Skill)} {
+			w.Uint32(n)
+		}
+		w.String(memory)
+		p.State.Write(w, view)
+	}, func(r *copying.Reader) { b.Memory = r.String() })
+}
+
+// room is game.Def.Room.
+func (p *program) room(handler int, request []byte) (settings []byte, err error) {
+	t := p.Handlers[handler].Argument
+	argument := t.New()
+	if len(request) > 0 {
+		err = declaration.DecodeStrictly(request, t.Value(argument).Addr().Interface())
+	}
+	if err != nil {
+		return nil, errors.New("the request for a room has an unknown field, or a value of the wrong type")
+	}
+	if err := t.Check(argument); err != nil {
+		return nil, fmt.Errorf("the request for a room is invalid: %w", err)
+	}
+	err = p.alone(handler, &exchange{}, func(w *copying.Writer) { t.Write(w, argument) },
+		func(r *copying.Reader) { settings = []byte(r.String()) })
+	return settings, err
+}
+
+// convert is structs.SaveConverter.
+func (p *program) convert(handler int, save unsafe.Pointer) {
+	t := p.Handlers[handler].Argument
+	_ = p.alone(handler, &exchange{}, func(w *copying.Writer) { t.Write(w, save) }, // it cannot refuse
+		func(r *copying.Reader) { t.Read(r, save) })
+}

@@ -1,0 +1,98 @@
+// Package script runs games whose logic is written in TypeScript. The overtime command uses it; a game in Go does not.
+//
+// It is a front end of package structs. The game declares its state, from which this package makes Go structs. For
+// each tick, the state is copied into a child process of Node.js, which runs the handlers, and back. So failover,
+// hidden fields, saves and recordings are those of a game in Go.
+package script
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/script/internal/bundle"
+	"github.com/overtime-server/overtime/game/script/internal/declaration"
+	"github.com/overtime-server/overtime/game/script/internal/engine"
+	"github.com/overtime-server/overtime/game/script/internal/logic"
+)
+
+// oldestNode is the first major version of Node.js that can be an engine.
+const oldestNode = 20
+
+// Build compiles the module entry, whose default export is the game's rules, into the folder out. The error has the
+// compiler's messages, or says that esbuild is missing.
+func Build(ctx context.Context, entry, out string) error { return bundle.Write(ctx, entry, out) }
+
+// A Program is a built game with its engines. Any goroutine may use it.
+type Program struct {
+	def     game.Def
+	engines *engine.Pool
+}
+
+// Start starts the first engine for a folder that Build has written. stderr gets what Node.js itself prints. The error
+// says that Node.js is missing, or names a mistake in the game's declaration.
+func Start(dir string, log *slog.Logger, stderr io.Writer) (*Program, error) {
+	node, err := findNode()
+	if err != nil {
+		return nil, err
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return nil, err
+	}
+	command := func() *exec.Cmd {
+		// The watchdog stops a handler long before the heap is at this limit.
+		cmd := exec.Command(node, "--max-old-space-size=1024", "--single-threaded-gc",
+			filepath.Join(dir, bundle.Engine), filepath.Join(dir, bundle.Logic))
+		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
+		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
+		cmd.Stderr = stderr
+		return cmd
+	}
+	engines, text, err := engine.Start(engine.Config{Command: command, Log: log})
+	if err != nil {
+		return nil, err
+	}
+	p := &Program{engines: engines}
+	declared, err := declaration.Parse(text)
+	if err == nil {
+		p.def = logic.Game(declared, func() logic.Session { return engines.Open() })
+		err = p.def.WithDefaults().Validate()
+	}
+	if err != nil {
+		p.Close()
+		return nil, err
+	}
+	return p, nil
+}
+
+// Game returns the definition of the game. Its handlers panic after Close.
+func (p *Program) Game() game.Def { return p.def }
+
+// Close ends the engines, and waits for that.
+func (p *Program) Close() { p.engines.Close() }
+
+// findNode returns the path of Node.js itself. That on the PATH may be a version manager's script, which needs the
+// environment.
+func findNode() (string, error) {
+	need := fmt.Sprintf("a game in TypeScript needs Node.js %d or later (https://nodejs.org)", oldestNode)
+	out, err := exec.Command("node", "-p", "process.versions.node + ' ' + process.execPath").Output()
+	if errors.Is(err, exec.ErrNotFound) {
+		return "", errors.New(need + ", but node is not on the PATH")
+	}
+	if err != nil {
+		return "", fmt.Errorf("%s, but node fails: %w", need, err)
+	}
+	version, path, _ := strings.Cut(strings.TrimSpace(string(out)), " ")
+	var major int
+	if _, err := fmt.Sscanf(version, "%d.", &major); err != nil || major < oldestNode {
+		return "", fmt.Errorf("%s, but node has version %s", need, version)
+	}
+	return path, nil
+}

@@ -31,7 +31,7 @@ const quotaEvery = 5 * time.Second
 // reading has CPU times in clock ticks.
 type reading struct {
 	at          time.Time
-	used        float64 // by the process
+	used        float64 // by the process, with its counted children
 	idle, total float64 // of the cores that it may run on
 }
 
@@ -52,7 +52,7 @@ func (m *Meter) Measure() (used, available float64) {
 	was, now := m.last, m.system.reading()
 	m.last = now
 	ticks := max(1, now.at.Sub(was.at).Seconds()*clockTicks)
-	if used = (now.used - was.used) / ticks; now.total <= was.total {
+	if used = max(0, now.used-was.used) / ticks; now.total <= was.total {
 		available = math.Inf(1)
 	} else {
 		available = used + max(0, now.idle-was.idle)/ticks
@@ -74,13 +74,9 @@ func (m *Meter) Cores() float64 {
 	return lower(float64(min(runtime.GOMAXPROCS(0), runtime.NumCPU())), m.quotaLocked())
 }
 
-// reading follows proc_pid_stat(5) and proc_stat(5).
+// reading follows proc_stat(5).
 func (s system) reading() reading {
-	r := reading{at: time.Now()}
-	own := s.read("proc/self/stat")
-	if f := strings.Fields(own[strings.LastIndexByte(own, ')')+1:]); len(f) > 12 {
-		r.used = number(f[11]) + number(f[12])
-	}
+	r := reading{at: time.Now(), used: s.usedTime()}
 	for _, f := range s.ownCores() {
 		r.idle += number(f[4]) + number(f[5])
 		for _, ticks := range f[1:9] {

@@ -99,11 +99,11 @@ var rules = map[string]rule{
 
 	"game/internal/dynamic": {own: []string{"game"}, not: impure},
 	"game/script": {own: []string{"game", script + "/bundle", script + "/declaration", script + "/engine",
-		script + "/logic"}, not: []string{"net"}},
+		script + "/logic"}},
 	script + "/bundle":      {own: []string{script + "/js"}, not: []string{"net"}},
 	script + "/copying":     {own: []string{"game/internal/dynamic"}, not: impure},
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", script + "/copying"}, not: impure},
-	script + "/engine":      {not: []string{"net"}},
+	script + "/engine":      {not: []string{"net/http"}},
 	script + "/js":          {not: impure},
 	script + "/logic": {own: []string{"game", "game/internal/cause", "game/internal/dynamic", "game/structs",
 		script + "/copying", script + "/declaration"}, not: remote},

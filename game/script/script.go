@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,6 +27,9 @@ import (
 // oldestNode is the first major version of Node.js that can be an engine.
 const oldestNode = 20
 
+// inspector is where debuggers look for Node.js by default.
+var inspector = netip.MustParseAddrPort("127.0.0.1:9229")
+
 // Build compiles the module entry, whose default export is the game's rules, into the folder out. The error has the
 // compiler's messages, or says that esbuild is missing.
 func Build(ctx context.Context, entry, out string) error { return bundle.Write(ctx, entry, out) }
@@ -36,9 +40,20 @@ type Program struct {
 	engines *engine.Pool
 }
 
-// Start starts the first engine for a folder that Build has written. stderr gets what Node.js itself prints. The error
-// says that Node.js is missing, or names a mistake in the game's declaration.
-func Start(dir string, log *slog.Logger, stderr io.Writer) (*Program, error) {
+// Options say how a Program runs.
+type Options struct {
+	Log    *slog.Logger // required
+	Stderr io.Writer    // gets what Node.js itself prints
+
+	// Inspect is for development. One engine at a time runs the handlers, and accepts a debugger at 127.0.0.1:9229 once
+	// that port is free. It may stand still for any time; the limit of a handler's CPU time stays. The debugger finds
+	// the author's files from the working directory.
+	Inspect bool
+}
+
+// Start starts the first engine for a folder that Build has written. The error says that Node.js is missing, or names a
+// mistake in the game's declaration.
+func Start(dir string, o Options) (*Program, error) {
 	node, err := findNode()
 	if err != nil {
 		return nil, err
@@ -52,10 +67,17 @@ func Start(dir string, log *slog.Logger, stderr io.Writer) (*Program, error) {
 			filepath.Join(dir, bundle.Engine), filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
-		cmd.Stderr = stderr
+		if o.Inspect {
+			cmd.Args = append(cmd.Args, "inspect")
+		}
+		cmd.Stderr = o.Stderr
 		return cmd
 	}
-	engines, text, err := engine.Start(engine.Config{Command: command, Log: log})
+	config := engine.Config{Command: command, Log: o.Log}
+	if o.Inspect {
+		config.Inspector = inspector
+	}
+	engines, text, err := engine.Start(config)
 	if err != nil {
 		return nil, err
 	}
@@ -74,6 +96,9 @@ func Start(dir string, log *slog.Logger, stderr io.Writer) (*Program, error) {
 
 // Game returns the definition of the game. Its handlers panic after Close.
 func (p *Program) Game() game.Def { return p.def }
+
+// PIDs returns the ids of the program's processes, whose CPU time and memory belong to its node.
+func (p *Program) PIDs() []int { return p.engines.PIDs() }
 
 // Close ends the engines, and waits for that.
 func (p *Program) Close() { p.engines.Close() }

@@ -47,7 +47,7 @@ func tryFile(t testing.TB, entry string) (*Program, error) {
 		return nil, err
 	}
 	var log logBuffer
-	p, err := Start(out, log.logger(), &log)
+	p, err := Start(out, Options{Log: log.logger(), Stderr: &log})
 	if err == nil {
 		t.Cleanup(p.Close)
 	}
@@ -57,8 +57,13 @@ func tryFile(t testing.TB, entry string) (*Program, error) {
 // library is the first line of each game that a test writes.
 const library = "import * as o from 'overtime/game';"
 
-// try is tryFile for a game.ts that consists of library and source. files has other names, each with its content.
+// try is tryFile for the result of writeGame.
 func try(t testing.TB, source string, files ...string) (*Program, error) {
+	return tryFile(t, writeGame(t, source, files...))
+}
+
+// writeGame returns a game.ts that consists of library and source. files has other names, each with its content.
+func writeGame(t testing.TB, source string, files ...string) string {
 	needTools(t)
 	dir := t.TempDir()
 	tools, _ := filepath.Abs("node_modules/.bin")
@@ -69,7 +74,7 @@ func try(t testing.TB, source string, files ...string) (*Program, error) {
 		check(t, os.WriteFile(path, []byte(files[i+1]), 0o644))
 	}
 	check(t, os.Symlink(tools, filepath.Join(dir, "node_modules/.bin")))
-	return tryFile(t, filepath.Join(dir, "game.ts"))
+	return filepath.Join(dir, "game.ts")
 }
 
 func start(t testing.TB, source string, files ...string) *Program {
@@ -115,7 +120,7 @@ func TestMissingTools(t *testing.T) {
 		t.Errorf("without esbuild: %v", err)
 	}
 	t.Setenv("PATH", dir)
-	if _, err := Start(dir, slog.Default(), nil); err == nil || !strings.Contains(err.Error(), "Node.js 20 or later") {
+	if _, err := Start(dir, Options{Log: slog.Default()}); err == nil || !strings.Contains(err.Error(), "Node.js 20 or later") {
 		t.Errorf("without Node.js: %v", err)
 	}
 }

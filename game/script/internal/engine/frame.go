@@ -17,11 +17,12 @@ const maxBody = 256 << 20
 
 type kind uint32
 
-// Frames to an engine. Each but a drop gets one reply.
+// Frames to an engine. A request and an answer get one reply.
 const (
 	kindRequest kind = iota + 1 // value: the limit of CPU time in ms, and the flags below
 	kindAnswer                  // to a question
 	kindDrop                    // the session has ended, also in the middle of a question
+	kindInspect                 // wakes it for its debugger; value: a port at which to accept one, or 0
 )
 
 // The flags of a request.
@@ -32,7 +33,7 @@ const (
 
 // Frames from an engine.
 const (
-	kindReady    kind = iota + 4 // the game is loaded; body: its declaration
+	kindReady    kind = iota + 5 // the game is loaded; body: its declaration
 	kindUnfit                    // it cannot be loaded; body: why
 	kindResponse                 // value: µs that the engine has worked since the session's last frame
 	kindQuestion                 // likewise

@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"os/exec"
 	"runtime"
 	"slices"
@@ -42,6 +43,10 @@ type Config struct {
 	Command func() *exec.Cmd // returns a command for an engine, without its input and output
 	Log     *slog.Logger
 	Cores   int // the most engines that work at once; the default is GOMAXPROCS
+
+	// Inspector is where the oldest engine accepts a debugger, if it is valid. That engine then does all the work, and
+	// no engine is given up for standing still.
+	Inspector netip.AddrPort
 }
 
 // Stats counts what has happened to the engines of a pool.
@@ -75,6 +80,10 @@ type Pool struct {
 // game cannot be loaded.
 func Start(cfg Config) (*Pool, []byte, error) {
 	cfg.Cores = cmp.Or(cfg.Cores, runtime.GOMAXPROCS(0))
+	supervise := (*Pool).watch
+	if cfg.Inspector.IsValid() {
+		cfg.Cores, supervise = 1, (*Pool).inspect
+	}
 	pool := &Pool{cfg: cfg, done: make(chan struct{})}
 	pool.change.L = &pool.mu
 	first, declaration, err := startProcess(pool)
@@ -82,7 +91,7 @@ func Start(cfg Config) (*Pool, []byte, error) {
 		return nil, nil, err
 	}
 	pool.addLocked(first)
-	pool.running.Go(pool.watch)
+	pool.running.Go(func() { supervise(pool) })
 	return pool, declaration, nil
 }
 

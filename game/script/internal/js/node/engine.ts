@@ -1,4 +1,5 @@
-// The program of an engine: node engine.cjs LOGIC.js. Package engine starts it. It never returns to the event loop.
+// The program of an engine: node engine.cjs LOGIC.js [inspect]. Package engine starts it. It never returns to the event
+// loop.
 
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
@@ -10,6 +11,7 @@ import { Program } from '../runtime/declare.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { Flag, type Frame, Input, Kind, Output } from './frames.ts';
 import { guardGlobals, loadGuarded } from './guards.ts';
+import { acceptDebugger, inlineSourceMap } from './inspect.ts';
 import { Source } from './source.ts';
 import { Slot, watch } from './watchdog.ts';
 
@@ -73,6 +75,7 @@ class Engine implements Host {
       const frame = this.postponed.shift() ?? this.input.next(true);
       if (idle) flushed = this.began = performance.now();
       if (frame.kind === Kind.Request) this.request(frame);
+      else if (frame.kind === Kind.Inspect) acceptDebugger(frame.value);
       else this.sessions.delete(frame.session);
     }
   }
@@ -98,15 +101,16 @@ class Engine implements Host {
   }
 }
 
-function load(path: string): Game<unknown> {
+function load(path: string, inspected: boolean): Game<unknown> {
   const bundle = readFileSync(path, 'utf8');
-  loadGuarded(bundle, () => runInThisContext(bundle, { filename: path, displayErrors: false }));
+  const script = inspected ? bundle + inlineSourceMap(path) : bundle;
+  loadGuarded(bundle, () => runInThisContext(script, { filename: path, displayErrors: false }));
   const game = (globalThis as { overtimeRules?: Partial<Game<unknown>> }).overtimeRules;
   if (!game?.state || !game.rules) throw new TypeError("the default export of the game's module must be rules(...)");
   return game as Game<unknown>;
 }
 
-function main(path: string): void {
+function main(path: string, inspected: boolean): void {
   // A terminal signals the whole process group, and the node needs its engines until it has stopped.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
   const progress = new Int32Array(new SharedArrayBuffer(4 * Slot.Count));
@@ -117,7 +121,7 @@ function main(path: string): void {
   let declaration: string;
   try {
     guardGlobals(() => engine.runtime);
-    const program = new Program(load(path));
+    const program = new Program(load(path, inspected));
     declaration = program.describe((site) => source.positions(site)[0]);
     engine.runtime = new Runtime(program, engine);
   } catch (thrown) {
@@ -128,5 +132,5 @@ function main(path: string): void {
   engine.serve();
 }
 
-if (isMainThread) main(process.argv[2]!);
+if (isMainThread) main(process.argv[2]!, process.argv[3] === 'inspect');
 else watch(workerData as Int32Array);

@@ -9,6 +9,7 @@ export const enum Kind {
   Request = 1,
   Answer,
   Drop,
+  Inspect,
   Ready,
   Unfit,
   Response,

@@ -1,0 +1,24 @@
+// Lets a debugger stop in the author's files, during development.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** Returns the comment for the end of a bundle by which a debugger shows its sources, from the working directory. */
+export function inlineSourceMap(bundle: string): string {
+  const map = JSON.parse(readFileSync(`${bundle}.map`, 'utf8')) as { sources: string[] };
+  const files = map.sources.map((source) => resolve(source));
+  const complete = JSON.stringify({
+    ...map,
+    sources: files.map((file) => pathToFileURL(file).href),
+    sourcesContent: files.map((file) => (existsSync(file) ? readFileSync(file, 'utf8') : null)),
+  });
+  return `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(complete).toString('base64')}\n`;
+}
+
+/** Listens on a port of the loopback interface, unless that is 0. */
+export function acceptDebugger(port: number): void {
+  if (port === 0) return;
+  const inspector = require('node:inspector') as typeof import('node:inspector'); // some builds of Node.js have none
+  if (inspector.url() === undefined) inspector.open(port, '127.0.0.1');
+}

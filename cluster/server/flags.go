@@ -41,6 +41,7 @@ func (c *Call) Parse(atLeast, atMost int) ([]string, error) {
 			return nil, c.parseError(err)
 		}
 		after := c.Flags.Args()
+		c.flagArgs = append(c.flagArgs, args[:len(args)-len(after)]...)
 		if len(after) == 0 {
 			break
 		}

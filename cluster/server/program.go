@@ -90,6 +90,8 @@ type Call struct {
 	groups  []flagGroup
 	common  []string // the flags that --help lists, besides those of the program; nil: all
 	allHelp bool     // the help command lists all flags
+
+	flagArgs []string // Args without the positional arguments, after Parse
 }
 
 // An ExitError makes a command exit with the given code. Err is printed unless it is nil.
@@ -174,8 +176,12 @@ func (p *Program) name() string {
 
 func (p *Program) commands() []Command {
 	all := slices.Clone(p.Commands)
+	serveArgs := "[flags]"
+	if p.Tool != nil {
+		serveArgs = "[DIR] [flags]"
+	}
 	for _, builtin := range []Command{
-		{"serve", "[flags]", "run a node: players connect to --listen, operators to --admin",
+		{"serve", serveArgs, "run a node: players connect to --listen, operators to --admin",
 			"--listen 0.0.0.0:8080 --data ./data", serve},
 		{"health", "[flags]", "check the node on this machine; takes the flags and variables of serve",
 			"--ready", health},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/signal"
 	"strings"
 	"syscall"
@@ -16,7 +17,7 @@ func serve(c *Call) error {
 	c.common = []string{
 		"listen", "domain", "data", "origins", "proxies", "bots", "players", "secret-file", "gossip", "join",
 	}
-	if _, err := c.Parse(0, 0); err != nil {
+	if done, err := c.parseServe(); done || err != nil {
 		return err
 	}
 	cfg, err := o.config(c)
@@ -50,6 +51,27 @@ func serve(c *Call) error {
 		return Failure(err)
 	}
 	return nil
+}
+
+// parseServe parses the arguments of serve. A tool also takes the folder of a built game, and then serves that.
+func (c *Call) parseServe() (done bool, err error) {
+	if c.program.Tool == nil {
+		_, err := c.Parse(0, 0)
+		return false, err
+	}
+	args, err := c.Parse(0, -1)
+	if err != nil || len(args) == 0 {
+		return false, err
+	}
+	if info, err := os.Stat(args[0]); err != nil || !info.IsDir() {
+		return false, fmt.Errorf("too many arguments: %s (the only one is DIR, and there is no such folder)",
+			unexpected(args[0]))
+	}
+	if len(args) > 1 {
+		return false, fmt.Errorf("too many arguments: %s (the only one is DIR)", unexpected(args[1]))
+	}
+	c.Args = c.flagArgs
+	return c.program.Tool.Delegate(c, args[0], "")
 }
 
 // supervise reloads the node on SIGHUP, and returns when the node has to stop.

@@ -13,7 +13,7 @@ type Tool interface {
 	Find(c *Call) string
 
 	// Delegate builds the game in dir and runs the call's command with it. If optional names a game that is not in dir,
-	// nothing is run and done is false.
+	// nothing is run and done is false. For serve, dir is a built game, and the call's arguments are without it.
 	Delegate(c *Call, dir, optional string) (done bool, err error)
 
 	// Replay is [cluster.Replay] with the games in dir.

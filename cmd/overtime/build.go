@@ -42,7 +42,8 @@ func init() {
 
 // build runs overtime build: it compiles a game into one executable that contains its prediction modules.
 func build(c *server.Call) error {
-	out := c.Flags.String("out", "", "`FILE` to write; by default the module's name, in the current folder")
+	out := c.Flags.String("out", "",
+		"`PATH` to write; by default the module's name in the current folder, or dist for a game in TypeScript")
 	goos := c.Flags.String("os", "",
 		"target `SYSTEM`, such as linux, windows or darwin; by default GOOS or this machine's")
 	goarch := c.Flags.String("arch", "", "target `CPU`, such as amd64 or arm64; by default GOARCH or this machine's")
@@ -53,9 +54,12 @@ func build(c *server.Call) error {
 	if err != nil {
 		return err
 	}
-	p, err := openProject(c, cmp.Or(strings.Join(args, ""), "."))
+	p, err := findProject(c, cmp.Or(strings.Join(args, ""), "."))
 	if err != nil {
 		return err
+	}
+	if p.Script {
+		return buildScript(c, p, *out)
 	}
 	if p.Go, *goos, *goarch, err = forTarget(c, p.Go, *goos, *goarch); err != nil {
 		return err

@@ -510,7 +510,10 @@ var rules = map[string]rule{
 	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop",
 		"cmd/overtime/internal/enginerules", "cmd/overtime/internal/gdextension",
 		"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
-		"game/tag", "cmd/overtime/internal/portal", "netcode/web"}},
+		"game/tag", "cmd/overtime/internal/portal", "netcode/web", "cmd/overtime/internal/scripted"}},
+
+	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
+		"game/script"}},
 }
 
 // testModules are the modules that tests alone may import.

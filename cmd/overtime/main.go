@@ -6,6 +6,9 @@
 package main
 
 import (
+	"cmp"
+	"os"
+
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/server"
 )
@@ -13,7 +16,7 @@ import (
 // built is the version that the linker was given, if any: -X main.built=...
 var built string
 
-func main() { overtime().Main() }
+func main() { cmp.Or(builtProgram(os.Args[1:]), overtime()).Main() }
 
 func overtime() *server.Program {
 	return &server.Program{
@@ -36,7 +39,7 @@ func overtime() *server.Program {
 			},
 			{
 				Name: "build", Args: "[DIR] [flags]", Example: "--os linux --arch arm64", Run: build,
-				Summary: "compile a game into one executable, with its web client and prediction module",
+				Summary: "compile a game and its web client into one executable, or for TypeScript into a folder",
 			},
 			{
 				Name: "zip", Args: "[DIR] --server URL [flags]", Example: "--server https://play.example.com",

@@ -32,6 +32,9 @@ func (tool) Find(c *server.Call) string {
 }
 
 func (tool) Delegate(c *server.Call, dir, optional string) (done bool, err error) {
+	if c.Flags.Name() == "serve" {
+		return true, serveScript(c, dir)
+	}
 	p, err := openToBuild(c, dir)
 	if err != nil {
 		return false, err
@@ -86,6 +89,15 @@ func openToBuild(c *server.Call, dir string) (*project.Project, error) {
 // openProject opens a game whose long builds say what they are doing.
 func openProject(c *server.Call, dir string) (*project.Project, error) {
 	p, err := project.Open(c.Context, dir, c.Env)
+	if err != nil {
+		return nil, err
+	}
+	return p.WithProgress(lineWriter(c)), nil
+}
+
+// findProject is openProject for a game in Go or TypeScript.
+func findProject(c *server.Call, dir string) (*project.Project, error) {
+	p, err := project.Find(c.Context, dir, c.Env)
 	if err != nil {
 		return nil, err
 	}

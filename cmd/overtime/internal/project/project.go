@@ -32,6 +32,9 @@ type Project struct {
 
 	// HasSiblings says that the module has other game programs too, to which some of its clients may belong.
 	HasSiblings bool
+
+	// Script says that the game is written in TypeScript. Root and Main are then its folder, and Go must not be run.
+	Script bool
 }
 
 // WithProgress returns a copy of p with Go.Progress set.

@@ -1,0 +1,63 @@
+// Package scripted builds the folder of a game in TypeScript, and makes a node's configuration of the result. It does
+// for the overtime command what main.go does for a game in Go.
+package scripted
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/script"
+)
+
+// PageDir is the folder of the web client, in a game's source and in its built folder.
+const PageDir = "page"
+
+// Compile writes the code of the game in the folder source to the folder out. The error has the compiler's messages.
+func Compile(ctx context.Context, source, out string) error {
+	return script.Build(ctx, filepath.Join(source, project.ScriptEntry), out)
+}
+
+// Options say how to run a game.
+type Options struct {
+	Log    *slog.Logger
+	Stderr io.Writer // gets what Node.js itself prints
+	Page   string    // folder of the web client, which need not exist
+
+	Inspect bool // see script.Options
+}
+
+// A Game is compiled code that runs. Any goroutine may use it.
+type Game struct {
+	// Config has the game, its web client and the defaults of the flags of serve.
+	Config cluster.Config
+
+	program *script.Program
+}
+
+// Start runs the code that Compile has written to dir. The caller must call Close. The error says that Node.js is
+// missing, or names a mistake in the game's declaration.
+func Start(dir string, o Options) (*Game, error) {
+	program, err := script.Start(dir, script.Options{Log: o.Log, Stderr: o.Stderr, Inspect: o.Inspect})
+	if err != nil {
+		return nil, err
+	}
+	g := &Game{Config: cluster.Config{Games: []game.Def{program.Game()}}, program: program}
+	if isDir(o.Page) {
+		g.Config.Page = publicFiles{os.DirFS(o.Page)}
+	}
+	return g, nil
+}
+
+// Close ends the game's processes, and waits for that.
+func (g *Game) Close() { g.program.Close() }
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}

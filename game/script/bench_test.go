@@ -1,0 +1,31 @@
+package script
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+)
+
+// BenchmarkTick steps one match of 16 players. Its time includes the engine's, and the rows.
+func BenchmarkTick(b *testing.B) {
+	p, err := tryFile(b, "testdata/twins/world.ts")
+	check(b, err)
+	for _, size := range []struct{ monsters, props int }{{0, 0}, {100, 0}, {0, 2000}} {
+		b.Run(fmt.Sprintf("%d moving, %d resting", size.monsters, size.props), func(b *testing.B) {
+			settings := fmt.Appendf(nil, `{"monsters":%d,"props":%d}`, size.monsters, size.props)
+			sim, err := gametest.New(p.Game(), game.Setup{Seed: 7, Settings: settings})
+			check(b, err)
+			for range 16 {
+				sim.Join(game.Player{})
+			}
+			for range 2000 { // until V8 has compiled the handlers
+				sim.Step()
+			}
+			for b.Loop() {
+				sim.Step()
+			}
+		})
+	}
+}

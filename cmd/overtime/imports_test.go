@@ -513,7 +513,7 @@ var rules = map[string]rule{
 		"game/tag", "cmd/overtime/internal/portal", "netcode/web", "cmd/overtime/internal/scripted"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
-		"game/script"}},
+		"game/script", "netcode"}},
 }
 
 // testModules are the modules that tests alone may import.

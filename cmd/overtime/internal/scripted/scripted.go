@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script"
+	"github.com/overtime-server/overtime/netcode"
 )
 
 // PageDir is the folder of the web client, in a game's source and in its built folder.
@@ -47,6 +48,7 @@ func Start(dir string, o Options) (*Game, error) {
 	if err != nil {
 		return nil, err
 	}
+	netcode.CountChildren(program.PIDs) // a process has one game
 	g := &Game{Config: cluster.Config{Games: []game.Def{program.Game()}}, program: program}
 	if isDir(o.Page) {
 		g.Config.Page = publicFiles{os.DirFS(o.Page)}

@@ -20,6 +20,9 @@ const labelledBlock = `^\*\*%s\*\* \(\[.+\)\):\n\n` + "```%s\n(?:(?:[^`\n].*)?\n
 var (
 	inAllLanguages = regexp.MustCompile("(?m)" + fmt.Sprintf(labelledBlock, "TypeScript", "ts") +
 		fmt.Sprintf(labelledBlock, "C#", "csharp") + fmt.Sprintf(labelledBlock, "GDScript", "gdscript"))
+	// Game logic is shown in its two languages.
+	inLogicLanguages = regexp.MustCompile("(?m)" + fmt.Sprintf(labelledBlock, "Go", "go") +
+		fmt.Sprintf(labelledBlock, "TypeScript", "ts"))
 	clientBlock = regexp.MustCompile("(?m)^ *```(?:tsx?|js|csharp|gdscript)\n.*")
 )
 
@@ -33,7 +36,8 @@ func TestPagesShowEveryClientLanguage(t *testing.T) {
 		if !inAllLanguages.Match(text) {
 			t.Errorf("%s has no example in TypeScript, C# and GDScript", name)
 		}
-		for _, block := range clientBlock.FindAll(inAllLanguages.ReplaceAll(text, nil), -1) {
+		rest := inLogicLanguages.ReplaceAll(inAllLanguages.ReplaceAll(text, nil), nil)
+		for _, block := range clientBlock.FindAll(rest, -1) {
 			t.Errorf("%s: show %q in TypeScript, C# and GDScript, in that order, each after a line such as %q",
 				name, block, "**C#** ([Lobby.cs](PATH)):")
 		}

@@ -5,6 +5,7 @@ import "github.com/overtime-server/overtime/cluster/internal/tools/inside"
 func init() {
 	inside.EnvironmentOf = func(config any) *inside.Environment { return &config.(*Config).env }
 	inside.FeaturesOff = func(config any, has inside.Means) []string { return config.(*Config).predictFeaturesOff(has) }
+	inside.SettingsOf = func(config any) inside.Settings { return config.(*Config).settings() }
 	inside.PartsOf = func(node any) (inside.Parts, any) {
 		n := node.(*Node)
 		return inside.Parts{
@@ -18,5 +19,23 @@ func init() {
 				n.servers.Wait()
 			},
 		}, &n.cfg
+	}
+}
+
+func (c *Config) settings() inside.Settings {
+	c.clean()
+	return inside.Settings{
+		Games: &c.Games, Log: &c.Log, Env: &c.env,
+		Listen: &c.Listen, Admin: &c.Admin, Gossip: &c.Gossip, Link: &c.Link, Join: &c.Join, Proxy: &c.Proxy,
+		AdminKey: &c.AdminKey, AdminKeyFile: &c.AdminKeyFile, SecretFile: &c.SecretFile,
+		Data: &c.Data, Store: &c.Store, Record: &c.Record, ConfirmFormat: &c.ConfirmFormat,
+		ReplayMaxBytes: &c.ReplayMaxBytes, EmptyAfter: &c.EmptyAfter, RecordLast: &c.recordLast,
+		DevURL: &c.devURL, DevReplays: &c.devReplays, DevRoutes: &c.devRoutes, Ahead: &c.ahead,
+		Unpublish: func() {
+			c.Public, c.Domains = "", nil
+			c.Advertise, c.AdvertiseLink = "", ""
+			c.TLSCert, c.TLSKey = "", ""
+			c.AdminTLSCert, c.AdminTLSKey = "", ""
+		},
 	}
 }

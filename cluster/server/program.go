@@ -16,6 +16,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 )
 
 // Main runs the command named by the process's arguments, serve by default, and then exits the process. cfg supplies
@@ -132,6 +133,17 @@ func (p *Program) Main() {
 		Env: os.Environ(), Stdout: os.Stdout, Stderr: os.Stderr, Signals: signals, Hangups: hangups,
 		terminalClosed: terminalClosed, ownHangups: ownHangups,
 	}, p.arguments(signals)))
+}
+
+// arguments returns the arguments to run the program with: those that the overtime command has ordered, if any.
+func (p *Program) arguments(signals chan<- os.Signal) []string {
+	if tools := inside.Development; tools != nil {
+		if args := tools.Command(p.Config.Games, signals); args != nil {
+			p.Name, p.Commands = "overtime", nil
+			return args
+		}
+	}
+	return os.Args[1:]
 }
 
 // Run runs the command named by args, which do not include the program's name, and returns its exit code. Unlike

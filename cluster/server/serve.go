@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 )
 
 func serve(c *Call) error {
@@ -29,8 +30,8 @@ func serve(c *Call) error {
 			return err
 		}
 	}
-	if devBuild && c.Getenv("OVERTIME_DEV") != "" {
-		c.noteLogLevel()
+	if tools := inside.Development; tools != nil && c.Getenv("OVERTIME_DEV") != "" {
+		tools.LevelChosen = c.given("log-level")
 		return cluster.Run(c.Context, cfg) // which takes its orders from overtime dev
 	}
 	for _, name := range c.unknownVariables() {

@@ -10,5 +10,6 @@
 // The command's playground learns the games' types from PlaygroundRoutes.
 //
 // What the author must know goes to the command, which shows it in the terminal and over the game. A program that is built without the tag contains
-// none of this.
+// none of this. For a game in TypeScript, the program is a process of the overtime command, in which package
+// cluster/devserver calls Enable.
 package develop

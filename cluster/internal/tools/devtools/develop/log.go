@@ -6,17 +6,16 @@ import (
 	"os"
 	"slices"
 	"strings"
-)
 
-// LevelChosen says that the program itself was given a log level. Package cluster/server sets it before cluster.Run.
-var LevelChosen bool
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
+)
 
 // Logger returns the node's logger. own is the program's, or nil. Unless the author has chosen a level, the node's
 // routine events are left out, because every reload causes a dozen of them.
 func (o *Order) Logger(own *slog.Logger) *slog.Logger {
 	var level slog.Level
 	switch {
-	case LevelChosen && own != nil:
+	case inside.Development != nil && inside.Development.LevelChosen && own != nil:
 		return own
 	case level.UnmarshalText([]byte(o.LogLevel)) == nil:
 		return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level}))

@@ -1,0 +1,42 @@
+// Package devserver gives a process of the overtime command what the build tag overtimedev gives a game in Go, so that
+// it can be a server of overtime dev for a game in TypeScript. Games have no use for it.
+package devserver
+
+import (
+	"errors"
+	"os"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/tools/devtools/develop"
+)
+
+// A Process is this process, which the overtime command has started with an order.
+type Process struct{ order develop.Order }
+
+// Enable makes package cluster/server follow the order of this process. Call it before that package runs a program. It
+// fails, and changes nothing, if there is no order.
+func Enable() (*Process, error) {
+	order, given, err := develop.Read()
+	if err != nil {
+		return nil, err
+	}
+	if !given {
+		return nil, errors.New("only the overtime command itself starts this; run overtime dev")
+	}
+	develop.Enable(cluster.Replay, cluster.ServeReplay)
+	return &Process{order}, nil
+}
+
+// IsNode reports whether the order is to play matches, and not to run a command or a recording.
+func (p *Process) IsNode() bool { return p.order.Build != 0 }
+
+// Refuse shows the author of a node's game why it cannot start, as an error of the compiler is shown, and exits.
+func (p *Process) Refuse(why error) {
+	p.order.Report("build", why.Error())
+	os.Exit(develop.Refused)
+}
+
+// AllowDebugger lets the game's logic stand still for any time, so it must end an endless loop by itself. resume is
+// called on another goroutine if the node is slow to stop, and must make the logic leave its breakpoint. Call
+// AllowDebugger before the node starts.
+func (p *Process) AllowDebugger(resume func()) { develop.AllowDebugger(resume) }

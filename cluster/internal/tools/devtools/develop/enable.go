@@ -1,0 +1,83 @@
+package develop
+
+import (
+	"context"
+	"io"
+	"math"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
+	"github.com/overtime-server/overtime/game"
+)
+
+// Enable makes this process follow its Order, if it has one. Its arguments are cluster.Replay and cluster.ServeReplay,
+// since that package imports this one. Call it before the program runs.
+func Enable[Config, Report any](
+	replay func(context.Context, io.Reader, []game.Def) (Report, error),
+	serve func(ctx context.Context, file string, cfg Config, ready func(url string)) error,
+) {
+	adapt := func(ctx context.Context, config any) (context.Context, error) {
+		o, given, err := Read()
+		if err != nil || !given {
+			return ctx, err
+		}
+		if o.Command != nil && RunCommand != nil {
+			RunCommand(*config.(*Config))
+		}
+		cfg := inside.SettingsOf(config)
+		if o.Replay != "" {
+			*cfg.Listen = o.Listen
+			os.Exit(o.Play(ctx, Recording{
+				Games:  *cfg.Games,
+				Replay: func(file io.Reader, games []game.Def) (any, error) { return replay(ctx, file, games) },
+				Serve:  func(ctx context.Context) error { return serve(ctx, o.Replay, *config.(*Config), func(string) {}) },
+			}))
+		}
+		return o.adapt(ctx, cfg)
+	}
+	inside.Development = &inside.Tools{Adapt: adapt, Command: command}
+}
+
+// command is inside.Tools.Command. The overtime command closes standard input to interrupt the program.
+func command(games []game.Def, signals chan<- os.Signal) []string {
+	o, ok, _ := Read() // serve reports an invalid order
+	if !ok || o.Command == nil {
+		return nil
+	}
+	if o.Game != "" && !slices.ContainsFunc(games, func(g game.Def) bool { return g.Name == o.Game }) {
+		os.Exit(NoSuchGame)
+	}
+	go func() { // ends with the process
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		signals <- os.Interrupt
+	}()
+	return o.Command
+}
+
+// resumeLogic makes the game's logic leave a breakpoint. It is nil if no debugger is expected.
+var resumeLogic func()
+
+// resumeEvery is how often that is done while a node stops. Its successor waits for its matches meanwhile.
+const resumeEvery = time.Second
+
+// AllowDebugger lets the logic of running matches take any time. resume is called when a node is slow to stop. Call it
+// before the node starts.
+func AllowDebugger(resume func()) { resumeLogic = resume }
+
+// patience returns how long the logic of a running match may take before it is given up.
+func patience() time.Duration {
+	if resumeLogic != nil {
+		return math.MaxInt64
+	}
+	return stuck
+}
+
+// keepResuming is a goroutine of a node that is stopping. It ends with the process.
+func keepResuming() {
+	for resumeLogic != nil {
+		time.Sleep(resumeEvery)
+		resumeLogic()
+	}
+}

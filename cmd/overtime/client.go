@@ -79,6 +79,10 @@ func installClient(c *server.Call, program, game string, target *engines.Project
 	if p, err = openToBuild(c, program); err != nil {
 		return nil, done, err
 	}
+	if p.Script {
+		return nil, done, errors.New("for a game in TypeScript, this command sets up only npm projects: copy the " +
+			"engine's client from Overtime's source, and write the game's types with overtime types --lang " + target.Lang)
+	}
 	if target.Types, err = develop.Types(c.Context, p, "", game, target.Lang); err != nil {
 		return nil, done, err
 	}
@@ -104,7 +108,7 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	if _, err := os.Stat(filepath.Join(dir, "package.json")); err != nil {
 		return fmt.Errorf("%s is no npm project: it has no package.json", dir)
 	}
-	p, err := openProject(c, program)
+	p, err := findProject(c, program)
 	if err != nil {
 		return err
 	}
@@ -118,6 +122,17 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	}
 	if updated {
 		fmt.Fprintln(c.Stderr, "updated the client in", client)
+	}
+	packages := "./" + engines.PackageDir
+	if p.Script && sameFolder(dir, p.Root) {
+		library, updated, err := develop.InstallLibrary(p)
+		if err != nil {
+			return err
+		}
+		if updated {
+			fmt.Fprintln(c.Stderr, "updated the game's library in", library)
+		}
+		packages += " ./" + engines.LibraryDir
 	}
 	changed, warnings, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
 		return develop.Types(c.Context, p, "", game, lang)
@@ -135,8 +150,14 @@ func setUpPackage(c *server.Call, program, dir string) error {
 		fmt.Fprintln(c.Stderr, "warning: the types may be out of date:", err)
 	}
 	_, err = fmt.Fprintf(c.Stdout, "Set up the client in %s. Unless that project depends on it already, run there:\n\n"+
-		"  npm install ./%s\n", dir, engines.PackageDir)
+		"  npm install %s\n", dir, packages)
 	return err
+}
+
+func sameFolder(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
 // listIfOutside lets overtime dev find a client's project that is outside the game's module, or has its own go.mod.
@@ -145,7 +166,8 @@ func listIfOutside(p *project.Project, dir string) error {
 	if err == nil {
 		dir, err = filepath.EvalSymlinks(dir)
 	}
-	if err == nil && project.Root(dir) != p.RealRoot() {
+	inside := project.Root(dir) == p.RealRoot() || p.Script && project.Within(p.Root, dir)
+	if err == nil && !inside {
 		err = engines.AddToList(p.RealRoot(), dir)
 	}
 	return err

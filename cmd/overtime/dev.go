@@ -61,7 +61,7 @@ func dev(c *server.Call) error {
 			return fmt.Errorf("--behind %s: want a URL with a port, such as http://localhost:5173", *behind)
 		}
 	}
-	p, err := project.Open(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
+	p, err := project.Find(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
 	if err != nil {
 		return err
 	}

@@ -6,17 +6,39 @@
 package main
 
 import (
-	"cmp"
+	"fmt"
 	"os"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 )
 
 // built is the version that the linker was given, if any: -X main.built=...
 var built string
 
-func main() { cmp.Or(builtProgram(os.Args[1:]), overtime()).Main() }
+func main() {
+	p, err := chooseProgram()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "overtime:", err)
+		os.Exit(2)
+	}
+	p.Main()
+}
+
+// chooseProgram returns the overtime command, or the program of a game in TypeScript that this process stands in for.
+func chooseProgram() (*server.Program, error) {
+	switch args := os.Args[1:]; {
+	case len(args) >= 3 && args[0] == develop.ScriptCommand:
+		os.Args = slices.Concat(os.Args[:1], args[3:])
+		return developedProgram(args[1], args[2])
+	case len(args) > 0 && slices.Contains(builtCommands, args[0]) && scripted.IsBuilt("."):
+		return builtProgram(args[0])
+	}
+	return overtime(), nil
+}
 
 func overtime() *server.Program {
 	return &server.Program{

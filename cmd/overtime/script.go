@@ -5,14 +5,16 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/devserver"
 	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 )
@@ -91,22 +93,48 @@ func runWith(c *server.Call, cfg cluster.Config) error {
 	return nil
 }
 
-// nodeCommands take the flags of serve, and work on the node that those describe.
-var nodeCommands = []string{"health", "migrate", "backup", "verify", "restore"}
+// builtCommands are those that work on the game in a built folder when they are run there, as in its image.
+var builtCommands = []string{"health", "bots", "replay", "check-matches", "migrate", "backup", "verify", "restore"}
 
-// builtProgram returns the program for one of nodeCommands in a built folder, as in its image; otherwise nil.
-func builtProgram(args []string) *server.Program {
-	if len(args) == 0 || !slices.Contains(nodeCommands, args[0]) || !scripted.IsBuilt(".") {
-		return nil
+// builtProgram returns the program for one of builtCommands. The game's processes end with this one.
+func builtProgram(command string) (*server.Program, error) {
+	p := &server.Program{Name: "overtime"}
+	if command != "health" { // which runs every few seconds
+		g, err := scripted.Open(".", scripted.Options{Log: warnings(), Stderr: os.Stderr})
+		if err != nil {
+			return nil, err
+		}
+		p.Config = g.Config
 	}
-	return &server.Program{
-		Name: "overtime", Config: cluster.Config{Version: built},
-		Setup: func(_ context.Context, cfg *cluster.Config) error {
-			g, err := scripted.Open(".", scripted.Options{Log: cfg.Log, Stderr: os.Stderr}) // ends with this process
-			if err == nil {
-				cfg.Games = g.Config.Games
-			}
-			return err
-		},
+	p.Config.Version = built
+	return p, nil
+}
+
+// developedProgram returns the program of a process that package develop has started, for the game in the folder
+// source that it has compiled to dir. No other process of this command has the tools of overtime dev. The game's
+// processes end with this one.
+func developedProgram(dir, source string) (*server.Program, error) {
+	process, err := devserver.Enable()
+	if err != nil {
+		return nil, err
 	}
+	g, err := scripted.Start(dir, scripted.Options{
+		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), Inspect: process.IsNode(),
+	})
+	if err != nil {
+		if process.IsNode() {
+			process.Refuse(err)
+		}
+		return nil, err
+	}
+	if process.IsNode() {
+		process.AllowDebugger(g.Resume)
+	}
+	g.Config.Version = built
+	return &server.Program{Name: "overtime", Config: g.Config}, develop.AnnounceEnums(dir, g.Enums())
+}
+
+// warnings returns the logger of a game that starts before the flags are parsed.
+func warnings() *slog.Logger {
+	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 }

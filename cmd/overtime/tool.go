@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -9,7 +8,6 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
@@ -20,6 +18,9 @@ func (tool) Find(c *server.Call) string {
 	wd, err := os.Getwd()
 	if err != nil {
 		return ""
+	}
+	if project.ScriptRoot(wd) != "" {
+		return "."
 	}
 	if root := project.Root(wd); root == "" || isCheckout(root) {
 		return ""
@@ -41,17 +42,7 @@ func (tool) Delegate(c *server.Call, dir, optional string) (done bool, err error
 	}
 	args := append([]string{c.Flags.Name()}, c.Args...)
 	command := develop.Command{Args: args, Game: optional, Stdout: c.Stdout, Stderr: c.Stderr}
-	var types bytes.Buffer
-	if args[0] == "types" {
-		command.Stdout = &types
-	}
 	code, err := command.Run(c.Context, p)
-	if err == nil && types.Len() > 0 {
-		var file []byte
-		if file, err = enums.Resolve(c.Context, p, types.Bytes()); err == nil {
-			_, err = c.Stdout.Write(file)
-		}
-	}
 	switch {
 	case errors.Is(err, develop.ErrNotRun):
 		fmt.Fprintln(c.Stderr, err)
@@ -79,7 +70,7 @@ func (tool) ServeReplay(c *server.Call, dir, file, listen string, ready func(url
 }
 
 func openToBuild(c *server.Call, dir string) (*project.Project, error) {
-	p, err := openProject(c, dir)
+	p, err := findProject(c, dir)
 	if err == nil {
 		fmt.Fprintf(c.Stderr, "building the game in %s\n", p.Main)
 	}

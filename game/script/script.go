@@ -38,6 +38,8 @@ func Build(ctx context.Context, entry, out string) error { return bundle.Write(c
 type Program struct {
 	def     game.Def
 	engines *engine.Pool
+
+	declared *declaration.Game
 }
 
 // Options say how a Program runs.
@@ -84,6 +86,7 @@ func Start(dir string, o Options) (*Program, error) {
 	p := &Program{engines: engines}
 	declared, err := declaration.Parse(text)
 	if err == nil {
+		p.declared = declared
 		p.def = logic.Game(declared, func() logic.Session { return engines.Open() })
 		err = p.def.WithDefaults().Validate()
 	}

@@ -21,6 +21,9 @@ const slowCheck = time.Minute
 // check runs the game's tests that call gametest.Check, and prints what they find. It starts once a build plays, and
 // uses only the CPU time that is left.
 func (d *developer) check(ctx context.Context) {
+	if d.Project.Script { // it has no Go tests
+		return
+	}
 	slow := time.AfterFunc(slowCheck, func() { d.say("", "check: still running; go test -timeout 30s shows where") })
 	findings, err := runChecks(ctx, d.Project, d.tmp)
 	slow.Stop()

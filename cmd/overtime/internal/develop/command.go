@@ -1,6 +1,7 @@
 package develop
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -29,12 +30,12 @@ type Command struct {
 }
 
 // Run builds the game, runs the command in the current directory and returns its exit code. It also works for a
-// program that calls cluster.Run.
+// program that calls cluster.Run. The output of types gets the game's enums and constants.
 func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err error) {
 	if c.Built != "" {
 		return c.run(ctx, p, c.Built)
 	}
-	if list, err := p.List(ctx, project.ServerPackage); err != nil || len(list) != 1 || list[0].Error != nil {
+	if !canHaveCommands(ctx, p) {
 		return 0, fmt.Errorf("%w: it depends on an older version of Overtime", ErrNotRun)
 	}
 	tmp, err := os.MkdirTemp("", "overtime-command-")
@@ -54,8 +55,19 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 	return c.run(ctx, p, exe)
 }
 
+func canHaveCommands(ctx context.Context, p *project.Project) bool {
+	if p.Script {
+		return true
+	}
+	list, err := p.List(ctx, project.ServerPackage)
+	return err == nil && len(list) == 1 && list[0].Error == nil
+}
+
 // hasCommands reports whether a program has package cluster/server. One that calls cluster.Run does not.
 func hasCommands(ctx context.Context, p *project.Project) bool {
+	if p.Script {
+		return true
+	}
 	list, err := p.List(ctx, p.Main)
 	return err == nil && len(list) == 1 && slices.Contains(list[0].Deps, project.ServerPackage)
 }
@@ -66,8 +78,12 @@ func (c Command) run(ctx context.Context, p *project.Project, exe string) (exitC
 		return 0, err
 	}
 	order := map[string]any{"Command": c.Args, "Game": c.Game}
-	running, err := launch(launchConfig{exe: exe, dir: dir, env: p.Env, order: order, stdout: c.Stdout,
-		stderr: c.Stderr})
+	config := launchConfig{project: p, exe: exe, dir: dir, order: order, stdout: c.Stdout, stderr: c.Stderr}
+	var types bytes.Buffer
+	if c.Args[0] == "types" {
+		config.stdout = &types
+	}
+	running, err := launch(config)
 	if err != nil {
 		return 0, err
 	}
@@ -81,5 +97,12 @@ func (c Command) run(ctx context.Context, p *project.Project, exe string) (exitC
 	if exitCode = running.cmd.ProcessState.ExitCode(); exitCode == noSuchGameCode {
 		return 0, fmt.Errorf("%w: it has no game %q", ErrNotRun, c.Game)
 	}
-	return exitCode, nil
+	if types.Len() == 0 {
+		return exitCode, nil
+	}
+	file, err := resolve(ctx, p, exe, types.Bytes())
+	if err == nil {
+		_, err = c.Stdout.Write(file)
+	}
+	return exitCode, err
 }

@@ -7,10 +7,14 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 )
 
-// compile builds a game with what it needs to be developed. The error is what the Go command says.
+// compile builds a game with what it needs to be developed. The error is what the compiler says.
 func compile(ctx context.Context, p *project.Project, exe string, overlay map[string][]byte) error {
+	if p.Script {
+		return scripted.Compile(ctx, p.Root, exe)
+	}
 	packages, err := p.Packages(ctx)
 	if err != nil {
 		return err
@@ -21,6 +25,9 @@ func compile(ctx context.Context, p *project.Project, exe string, overlay map[st
 // recompile is compile for a program whose packages are being listed meanwhile; needsCgo waits for that. Only the first
 // build waits before it starts. The others assume that the answer has not changed, and start again if it has.
 func (d *developer) recompile(ctx context.Context, exe string, needsCgo func() bool) error {
+	if d.Project.Script {
+		return compile(ctx, d.Project, exe, nil)
+	}
 	if d.playing() != nil {
 		err := goBuild(ctx, d.Project, d.cgo, exe, nil)
 		if needsCgo() == d.cgo {

@@ -150,7 +150,11 @@ func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 
 // watch builds and starts the program, and replaces it whenever its sources change, until ctx is done.
 func (d *developer) watch(ctx context.Context) {
-	w := newWatcher(sources{root: d.Project.RealRoot()})
+	first := sources{root: d.Project.RealRoot()}
+	if d.Project.Script {
+		first = scriptSources(d.Project, nil)
+	}
+	w := newWatcher(first)
 	defer w.close()
 	var rules, checks background
 	defer rules.wait()
@@ -163,6 +167,9 @@ func (d *developer) watch(ctx context.Context) {
 		var listing sync.WaitGroup
 		cgo := d.cgo
 		listing.Go(func() { // the change may have added imports or embedded files
+			if d.Project.Script { // whose bundle lists them
+				return
+			}
 			if s, err := findSources(ctx, d.Project); err == nil {
 				w.update(s)
 				cgo = s.cgo
@@ -180,6 +187,9 @@ func (d *developer) watch(ctx context.Context) {
 		}
 		tried()
 		listing.Wait()
+		if d.Project.Script {
+			w.update(scriptSources(d.Project, d.playing()))
+		}
 	}
 }
 
@@ -249,7 +259,7 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 		old.leave()
 		d.ended.Go(func() {
 			old.end(d.Now)
-			_ = os.Remove(old.exe) // fails on Windows while it shows a replay; then it goes with the folder
+			_ = os.RemoveAll(old.exe) // fails on Windows while it shows a replay; then it goes with the folder
 		})
 		select {
 		case <-d.moved:

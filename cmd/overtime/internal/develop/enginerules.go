@@ -61,7 +61,7 @@ func typesWithRules(roots []string) (csharp, godot []engines.Generated) {
 // then an optimized one.
 func (d *developer) rewriteRules(ctx context.Context) {
 	csharp, godot := typesWithRules(clientRoots(d.Project))
-	if csharp == nil && godot == nil {
+	if csharp == nil && godot == nil || d.Project.Script { // engines predict only games in Go
 		return
 	}
 	report := func(err error) {

@@ -14,8 +14,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-
-	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 )
 
 // playgroundFiles are the page /_dev/playground. make bundle writes its script from netcode/web/src/dev/playground.
@@ -103,7 +101,7 @@ func (d *developer) describeGames(w http.ResponseWriter, r *http.Request) {
 		for _, g := range list.Games {
 			contract, _ := g["contract"].(string)
 			// While the source has an error, enums are plain numbers and texts.
-			if resolved, err := enums.Resolve(r.Context(), d.Project, []byte(contract)); err == nil {
+			if resolved, err := resolve(r.Context(), d.Project, d.playing().exe, []byte(contract)); err == nil {
 				g["contract"] = string(resolved)
 			}
 		}

@@ -68,14 +68,15 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 
 // launchConfig says how to start a program.
 type launchConfig struct {
+	project        *project.Project
 	exe, dir       string
-	args, env      []string
+	args           []string
 	order          map[string]any // an Order of cluster/internal/tools/devtools/develop
 	stdout, stderr io.Writer
 }
 
 func newLaunchConfig(p *project.Project, exe string, order map[string]any, log io.Writer) launchConfig {
-	return launchConfig{exe: exe, dir: p.WorkDir(), env: p.Env, order: order, stdout: log, stderr: log}
+	return launchConfig{project: p, exe: exe, dir: p.WorkDir(), order: order, stdout: log, stderr: log}
 }
 
 func (d *developer) launchConfig(exe string, order map[string]any, log io.Writer) launchConfig {
@@ -90,13 +91,19 @@ func launch(c launchConfig) (*program, error) {
 	if err != nil {
 		return nil, err
 	}
+	exe, args, err := commandLine(c.project, c.exe)
+	if err != nil {
+		return nil, err
+	}
 	listen, _ := c.order["Listen"].(string)
-	p := &program{exe: c.exe, listen: listen, cmd: exec.Command(c.exe, c.args...), gone: make(chan struct{})}
-	p.cmd.Dir, p.cmd.Env = c.dir, append(slices.Clip(c.env), "PWD="+c.dir, "OVERTIME_DEV="+string(text))
+	p := &program{exe: c.exe, listen: listen, gone: make(chan struct{})}
+	p.cmd = exec.Command(exe, append(args, c.args...)...)
+	p.cmd.Dir, p.cmd.Env = c.dir, append(slices.Clip(c.project.Env), "PWD="+c.dir, "OVERTIME_DEV="+string(text))
 	p.cmd.Stdout, p.cmd.Stderr = c.stdout, io.MultiWriter(c.stderr, &p.tail)
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
+	p.cmd.WaitDelay = time.Second // for its children that keep the output open
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}

@@ -21,12 +21,15 @@ const (
 	embedded             // matched by go:embed; browsers reload after a change
 )
 
-// sources describes the files that go build reads. All paths are absolute.
+// sources describes the files that a build reads. All paths are absolute.
 type sources struct {
 	root   string   // the module: every source file below it counts, also of packages that are not imported yet
 	dirs   []string // folders outside root with packages, a go.mod or a go.work
 	embeds []string // go:embed patterns
 	cgo    bool     // the program needs it
+
+	script  bool     // the game is in TypeScript, and embeds has its web client
+	imports []string // the files in its last bundle
 }
 
 // findSources asks the go command what a program is built from.
@@ -77,6 +80,9 @@ func (s *sources) role(path string) role {
 				return embedded
 			}
 		}
+	}
+	if s.script {
+		return s.scriptRole(path)
 	}
 	source := slices.Contains(sourceExtensions, filepath.Ext(name)) && !strings.HasSuffix(name, "_test.go") &&
 		name[0] != '.' && name[0] != '_'

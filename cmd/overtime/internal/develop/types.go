@@ -60,7 +60,7 @@ func typesOf(ctx context.Context, p *project.Project, running *program, game, la
 	case err != nil:
 		return nil, err
 	case lang == "typescript":
-		return enums.Resolve(ctx, p, types)
+		return resolve(ctx, p, running.exe, types)
 	}
 	built := running.exe
 	if !hasCommands(ctx, p) {
@@ -84,7 +84,15 @@ func Types(ctx context.Context, p *project.Project, built, game, lang string) ([
 	if err != nil {
 		return nil, err
 	}
-	return enums.Resolve(ctx, p, out.Bytes())
+	return out.Bytes(), nil
+}
+
+// resolve adds to the types that a program has written what it cannot see by reflection.
+func resolve(ctx context.Context, p *project.Project, exe string, types []byte) ([]byte, error) {
+	if p.Script {
+		return declareEnums(exe, types)
+	}
+	return enums.Resolve(ctx, p, types)
 }
 
 func fetchTypes(ctx context.Context, address, game string) ([]byte, error) {

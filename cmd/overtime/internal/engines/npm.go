@@ -21,11 +21,21 @@ const packageMark = "A copy of the client in the game's version of Overtime. The
 // InstallPackage makes a folder the npm package whose source is in the folder web, and reports whether that has changed
 // it. It leaves equal files untouched, and refuses a folder that has anything else than such a package.
 func InstallPackage(web, dir string) (changed bool, err error) {
+	return InstallPackageFrom(os.DirFS(web), dir)
+}
+
+// InstallPackageFrom is InstallPackage for a source that is in no folder.
+func InstallPackageFrom(web fs.FS, dir string) (changed bool, err error) {
 	files, err := packageFiles(web)
 	if err != nil {
-		return false, err
+		return false, fmt.Errorf("the source of the client: %w", err)
 	}
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 && !isPackage(dir) {
+	return installFiles(files, dir, packageMark, "dist/*")
+}
+
+// installFiles writes a package whose description is mark, and removes other files that match a pattern.
+func installFiles(files fileSet, dir, mark, pattern string) (changed bool, err error) {
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 && !hasMark(dir, mark) {
 		return false, fmt.Errorf("%s already exists: move it away, and try again", dir)
 	}
 	write := func(name string) error {
@@ -43,7 +53,7 @@ func InstallPackage(web, dir string) (changed bool, err error) {
 	for name := range files {
 		errs = append(errs, write(name))
 	}
-	old, _ := fs.Glob(os.DirFS(dir), "dist/*") // the pattern is valid
+	old, _ := fs.Glob(os.DirFS(dir), pattern) // the pattern is valid
 	for _, name := range slices.DeleteFunc(old, func(name string) bool { return files[name] != nil }) {
 		changed, errs = true, append(errs, os.Remove(filepath.Join(dir, filepath.FromSlash(name))))
 	}
@@ -53,9 +63,9 @@ func InstallPackage(web, dir string) (changed bool, err error) {
 func withLF(text []byte) []byte { return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) }
 
 // packageFiles reads the files that the source's package.json lists.
-func packageFiles(web string) (fileSet, error) {
-	source := filepath.Join(web, "package.json")
-	text, err := os.ReadFile(source)
+func packageFiles(web fs.FS) (fileSet, error) {
+	const source = "package.json"
+	text, err := fs.ReadFile(web, source)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +79,7 @@ func packageFiles(web string) (fileSet, error) {
 	}
 	files := fileSet{".gitignore": []byte("# Commit all of this folder, even if the game ignores dist.\n!*\n")}
 	for _, name := range names {
-		if files[name], err = fs.ReadFile(os.DirFS(web), name); err != nil {
+		if files[name], err = fs.ReadFile(web, name); err != nil {
 			return nil, err
 		}
 	}
@@ -85,15 +95,15 @@ func packageFiles(web string) (fileSet, error) {
 	return files, err
 }
 
-func isPackage(dir string) bool {
+func hasMark(dir, mark string) bool {
 	manifest, _ := os.ReadFile(filepath.Join(dir, "package.json"))
-	return bytes.Contains(manifest, []byte(packageMark))
+	return bytes.Contains(manifest, []byte(mark))
 }
 
 // FindPackages returns the folders that InstallPackage has written, where FindGenerated would look.
 func FindPackages(root string) (dirs []string) {
 	walkOwn(root, func(path string, d fs.DirEntry) {
-		if d.IsDir() && d.Name() == PackageDir && isPackage(path) {
+		if d.IsDir() && d.Name() == PackageDir && hasMark(path, packageMark) {
 			dirs = append(dirs, path)
 		}
 	})

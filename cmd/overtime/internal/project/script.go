@@ -13,6 +13,9 @@ const ScriptEntry = "game.ts"
 // Find is Open for the commands that also take a game in TypeScript.
 func Find(ctx context.Context, dir string, env []string) (*Project, error) {
 	if root := ScriptRoot(dir); root != "" {
+		if env == nil {
+			env = os.Environ()
+		}
 		return &Project{Go: Go{Dir: root, Env: env}, Root: root, Main: root, Script: true}, nil
 	}
 	return Open(ctx, dir, env)

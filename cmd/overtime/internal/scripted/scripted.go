@@ -56,6 +56,18 @@ func Start(dir string, o Options) (*Game, error) {
 	return g, nil
 }
 
+// Enums is script.Program.Enums.
+func (g *Game) Enums() map[string][]string { return g.program.Enums() }
+
+// Resume makes a handler leave its breakpoint. It kills the engines, so that the handler runs again on a new one.
+func (g *Game) Resume() {
+	for _, id := range g.program.PIDs() {
+		if engine, err := os.FindProcess(id); err == nil {
+			_ = engine.Kill() // it may have ended
+		}
+	}
+}
+
 // Close ends the game's processes, and waits for that.
 func (g *Game) Close() { g.program.Close() }
 

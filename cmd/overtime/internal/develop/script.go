@@ -1,0 +1,106 @@
+package develop
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
+)
+
+// The program of a game in TypeScript is a folder that scripted.Compile has written. Another process of the overtime
+// command runs it, and takes the same orders as a game in Go.
+
+// ScriptCommand is the first argument of that process. The compiled folder, the game's folder and the arguments of the
+// program follow.
+const ScriptCommand = "run-for-overtime-dev"
+
+// enumsFile is where that process leaves the game's enums, in the compiled folder.
+const enumsFile = "enums.json"
+
+// commandLine returns the executable and the arguments that run a program.
+func commandLine(p *project.Project, exe string) (_ string, args []string, err error) {
+	if !p.Script {
+		return exe, nil, nil
+	}
+	self, err := os.Executable()
+	return self, []string{ScriptCommand, exe, p.Root}, err
+}
+
+// AnnounceEnums gives the process that has compiled a folder the values of its game's enums, by path.
+func AnnounceEnums(dir string, values map[string][]string) error {
+	text, _ := json.Marshal(values) // strings always encode
+	file := filepath.Join(dir, enumsFile)
+	if _, err := os.Stat(file); err == nil { // from an earlier process; it may be being read
+		return nil
+	}
+	return os.WriteFile(file, text, 0o600)
+}
+
+// declareEnums is enums.Resolve for a program in TypeScript that has started.
+func declareEnums(dir string, file []byte) ([]byte, error) {
+	text, err := os.ReadFile(filepath.Join(dir, enumsFile))
+	if err != nil {
+		return nil, err
+	}
+	var values map[string][]string
+	if err := json.Unmarshal(text, &values); err != nil {
+		return nil, err
+	}
+	return enums.Declare(file, values), nil
+}
+
+// scriptSources describes the files of a game in TypeScript. running may be nil; its source maps name what the game
+// imports.
+func scriptSources(p *project.Project, running *program) sources {
+	s := sources{root: p.Root, script: true, embeds: []string{filepath.Join(literal(p.Root), scripted.PageDir)}}
+	if running == nil {
+		return s
+	}
+	maps, _ := filepath.Glob(filepath.Join(literal(running.exe), "*.map")) // the pattern is valid
+	for _, file := range maps {
+		var bundle struct{ Sources []string }
+		if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &bundle) != nil {
+			continue
+		}
+		for _, path := range bundle.Sources {
+			if strings.Contains(path, "node_modules/") { // the lock file stands for those
+				continue
+			}
+			if path = filepath.FromSlash(path); !filepath.IsAbs(path) {
+				path = filepath.Join(p.Root, path)
+			}
+			s.imports, s.dirs = append(s.imports, path), append(s.dirs, filepath.Dir(path))
+		}
+	}
+	return s
+}
+
+var (
+	scriptExtensions = strings.Fields(".ts .mts .cts .tsx .js .mjs .cjs .jsx")
+	npmFiles         = strings.Fields("package.json package-lock.json pnpm-lock.yaml yarn.lock tsconfig.json")
+)
+
+// scriptRole is role for a file outside the web client. Modules that are not imported yet count too, since a build may
+// have failed for them, but not those of another npm project or of a built folder.
+func (s *sources) scriptRole(path string) role {
+	dir, name := filepath.Dir(path), filepath.Base(path)
+	if slices.Contains(s.imports, path) || dir == s.root && slices.Contains(npmFiles, name) {
+		return code
+	}
+	if !slices.Contains(scriptExtensions, filepath.Ext(name)) || name[0] == '.' || !project.Within(s.root, dir) ||
+		strings.Contains(name, ".test.") || strings.Contains(name, ".gen.") {
+		return unused
+	}
+	for ; dir != s.root; dir = filepath.Dir(dir) {
+		_, err := os.Stat(filepath.Join(dir, "package.json"))
+		if err == nil || isIgnoredDir(filepath.Base(dir)) || scripted.IsBuilt(dir) {
+			return unused
+		}
+	}
+	return code
+}

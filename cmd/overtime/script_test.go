@@ -1,0 +1,349 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/netcode/token"
+	"github.com/overtime-server/overtime/schema"
+)
+
+// guessFolder copies the README's game in TypeScript, with parts of game.ts replaced. It leaves only Node.js on the PATH.
+func guessFolder(t *testing.T, pairs ...string) string {
+	t.Helper()
+	modules, _ := filepath.Abs("../../game/script/node_modules")
+	if _, err := os.Stat(filepath.Join(modules, ".bin", "esbuild")); err != nil {
+		t.Skip("needs Node.js and esbuild: make test-script")
+	}
+	node, err := exec.Command("node", "-p", "process.execPath").Output()
+	if err != nil {
+		t.Skip("needs Node.js: ", err)
+	}
+	dir, bin := t.TempDir(), t.TempDir()
+	err = errors.Join(
+		os.CopyFS(dir, os.DirFS("../../game/script/testdata/guess")),
+		os.MkdirAll(filepath.Join(dir, "node_modules"), 0o700),
+		os.Symlink(filepath.Join(modules, ".bin"), filepath.Join(dir, "node_modules", ".bin")),
+		os.Symlink(strings.TrimSpace(string(node)), filepath.Join(bin, "node")),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", bin)
+	if pairs != nil {
+		(&developed{t: t, rules: filepath.Join(dir, "game.ts")}).edit(pairs...)
+	}
+	return dir
+}
+
+// putFiles writes pairs of names and contents into a folder.
+func putFiles(t *testing.T, dir string, pairs ...string) {
+	t.Helper()
+	for pair := range slices.Chunk(pairs, 2) {
+		path := filepath.Join(dir, pair[0])
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(pair[1]), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// runIn runs the command in a process, checks its exit code and that its output has a text, and returns that output.
+func runIn(t *testing.T, dir string, code int, want string, args ...string) string {
+	t.Helper()
+	exe, _ := os.Executable()
+	cmd := exec.CommandContext(t.Context(), exe, args...)
+	cmd.Dir = dir
+	out, _ := cmd.CombinedOutput()
+	if got := cmd.ProcessState.ExitCode(); got != code || !strings.Contains(string(out), want) {
+		t.Fatalf("%v: exit code %d, want %d and %q\n%s", args, got, code, want, out)
+	}
+	return string(out)
+}
+
+// guesser is a player of that game.
+type guesser struct {
+	stayer
+	*client.Client
+	kinds []schema.Kind
+	low   atomic.Int32
+}
+
+// Welcome implements client.Handler.
+func (g *guesser) Welcome(_ *client.Client, w *schema.Welcome, _ bool) { g.kinds = w.Kinds }
+
+// Frame implements client.Handler.
+func (g *guesser) Frame(c *client.Client, tick uint32) {
+	if c.Player() != g.player {
+		g.player = c.Player()
+		g.seats.Add(1)
+	}
+	for kind, k := range g.kinds {
+		if i := slices.IndexFunc(k.Fields, func(f schema.Field) bool { return f.Name == "low" }); i >= 0 {
+			c.View().Each(uint8(kind), func(_ uint32, row []int32) { g.low.Store(row[i]) })
+		}
+	}
+	if last := g.tick.Swap(tick); tick+30 < last {
+		g.back.Store(true)
+	}
+}
+
+// fixedSecret lets a test guess too low.
+var fixedSecret = []string{"t.rand.range(1, 100)", "90"}
+
+// joinGuess joins a match by quickplay, and returns once its first step has run.
+func joinGuess(t *testing.T, url string) (g *guesser, match string) {
+	t.Helper()
+	var place struct {
+		URL, Token string
+		Match      string `json:"match_id"`
+	}
+	within(t, "quickplay", func() bool { return ask("POST", url+"/v1/quickplay", "", &place) == http.StatusOK })
+	g = &guesser{}
+	var err error
+	if g.Client, err = client.New(client.Config{URL: place.URL, Token: place.Token, Handler: g}); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	left := make(chan error, 1)
+	go func() { left <- g.Run(ctx) }()
+	t.Cleanup(func() { cancel(); <-left })
+	within(t, "the match starts", func() bool { return g.low.Load() == 1 })
+	return g, place.Match
+}
+
+func (g *guesser) guess(t *testing.T, n int) {
+	t.Helper()
+	if err := g.Command(fmt.Append(nil, "guess ", n)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// sees waits for a lower bound, and checks that the player is where they were.
+func (g *guesser) sees(t *testing.T, low int32) {
+	t.Helper()
+	within(t, fmt.Sprint("the lower bound is ", low), func() bool { return g.low.Load() == low })
+	if g.seats.Load() != 1 || g.back.Load() {
+		t.Error("the player has another seat, or the match began anew")
+	}
+}
+
+// serveBuilt starts a node for the folder dist in dir, in place of one that has ended if at is not nil.
+func serveBuilt(t *testing.T, dir string, at *node, join []string, flags ...string) *node {
+	t.Helper()
+	secret := filepath.Join(dir, "secret")
+	if _, err := os.Stat(secret); err != nil {
+		putFiles(t, dir, "secret", token.GenerateKey().Line())
+	}
+	exe, _ := os.Executable()
+	n := startProgram(t, exe, secret, at, join, func(cmd *exec.Cmd) {
+		cmd.Args = append(append(cmd.Args, filepath.Join(dir, "dist")), flags...)
+		// It would give a program of overtime dev its tools.
+		cmd.Env = append(os.Environ(), `OVERTIME_DEV={"Build":1}`)
+	})
+	within(t, "the node is ready", func() bool { return n.ready() > 0 })
+	return n
+}
+
+func TestScriptServesOnlyThePage(t *testing.T) {
+	const marker = "no player may read this"
+	dir := guessFolder(t)
+	putFiles(t, dir, "page/server.ts", marker, "page/src/loot.server.ts", marker, "page/app.js.map", marker,
+		"page/app.js", "public", "page/cave.map", "public", "page/observer.ts", "public")
+	runIn(t, dir, exitDone, "dist", "build")
+	n := serveBuilt(t, dir, nil, nil)
+	for path, want := range map[string]string{
+		"/": "Guess the number", "/app.js": "public", "/cave.map": "public", "/observer.ts": "public",
+		"/overtime.js": "export",
+	} {
+		if _, body := get(t, "http://"+n.player+path); !strings.Contains(body, want) {
+			t.Errorf("%s is %.100q", path, body)
+		}
+	}
+	for _, path := range strings.Fields("/server.ts /src/loot.server.ts /app.js.map /logic.js /logic.js.map /game.ts") {
+		if status, body := get(t, "http://"+n.player+path); status != http.StatusNotFound {
+			t.Errorf("%s: %d %.100q", path, status, body)
+		}
+	}
+	if status, _ := get(t, "http://"+n.admin+"/_dev/games"); status != http.StatusNotFound {
+		t.Errorf("the tools of overtime dev answer with %d", status)
+	}
+	runIn(t, filepath.Join(dir, "dist"), exitDone, "ok", "health", "--listen", n.player)
+	if err := n.Terminate(); err != nil || n.State().ExitCode() != exitDone {
+		t.Errorf("after SIGTERM: %v, %v", err, n.State())
+	}
+}
+
+func TestScriptMistakesOfUse(t *testing.T) {
+	dir := guessFolder(t)
+	runIn(t, dir, exitUsage, "is not a built game", "serve", ".")
+	runIn(t, dir, exitUsage, "there is no such folder", "serve", "dist")
+	runIn(t, dir, exitFound, "players could download", "build", "--out", "page/out")
+	runIn(t, dir, exitFound, "files that overtime build did not write", "build", "--out", ".")
+	runIn(t, dir, exitUsage, "--os is for games in Go", "build", "--os", "linux")
+	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir)
+
+	// Neither a second build nor a failed one touches other files.
+	putFiles(t, dir, "page/old.js", "")
+	runIn(t, dir, exitDone, "dist", "build")
+	putFiles(t, dir, "dist/data/kept", "")
+	if err := os.Remove(filepath.Join(dir, "page/old.js")); err != nil {
+		t.Fatal(err)
+	}
+	runIn(t, filepath.Join(dir, "page"), exitDone, "dist", "build", "--out", "../dist")
+	(&developed{t: t, rules: filepath.Join(dir, "game.ts")}).edit("step(m", "setp(m")
+	runIn(t, dir, exitFound, "the rules have no field setp", "build")
+	for name, want := range map[string]bool{"data/kept": true, "page/index.html": true, "page/old.js": false} {
+		if _, err := os.Stat(filepath.Join(dir, "dist", name)); (err == nil) != want {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+
+	manifest, _ := os.ReadFile(filepath.Join(dir, "dist/overtime-build.json"))
+	dockerfile, _ := os.ReadFile(filepath.Join(dir, "dist/Dockerfile"))
+	major := regexp.MustCompile(`"node": (\d+)`).FindStringSubmatch(string(manifest))
+	if major == nil || !strings.Contains(string(dockerfile), "FROM node:"+major[1]+"-slim") {
+		t.Fatalf("the manifest is %s, and the Dockerfile %s", manifest, dockerfile)
+	}
+	t.Run("without Node.js", func(t *testing.T) {
+		t.Setenv("PATH", dir)
+		runIn(t, dir, exitUsage, "needs Node.js 20 or later", "serve", "dist")
+		runIn(t, dir, exitFound, "needs Node.js 20 or later", "build")
+	})
+	putFiles(t, dir, "dist/overtime-build.json", `{"node": 1}`)
+	runIn(t, dir, exitUsage, "built for Node.js 1, but node has version "+major[1], "serve", "dist")
+
+	if err := os.RemoveAll(filepath.Join(dir, "node_modules")); err != nil {
+		t.Fatal(err)
+	}
+	runIn(t, dir, exitFound, "npm install --save-dev esbuild", "build")
+	putFiles(t, dir, "go.mod", "module guess\n")
+	runIn(t, dir, exitUsage, "the go command is not in PATH", "build")
+}
+
+func TestScriptMatchOutlivesItsNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster of processes: make test-script")
+	}
+	dir := guessFolder(t, fixedSecret...)
+	runIn(t, dir, exitDone, "dist", "build")
+	nodes := []*node{serveBuilt(t, dir, nil, nil)}
+	for range 2 {
+		nodes = append(nodes, serveBuilt(t, dir, nil, []string{nodes[0].gossip}))
+	}
+	within(t, "all know each other", func() bool {
+		return nodes[0].ready() == 3 && nodes[1].ready() == 3 && nodes[2].ready() == 3
+	})
+	g, id := joinGuess(t, "http://"+nodes[0].player)
+	g.guess(t, 10)
+	g.sees(t, 11)
+	within(t, "the match is protected", func() bool { m, _ := nodes[0].match(id); return m.Protected })
+	owner, _ := whose(t, nodes, id)
+	owner.Stop(0)
+	g.guess(t, 5) // which is ruled out
+	g.guess(t, 89)
+	g.sees(t, 90)
+}
+
+// A match continues after its only node is killed. The tools then work on what that node has left.
+func TestScriptMatchSurvivesARestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("restarts a process: make test-script")
+	}
+	dir := guessFolder(t, fixedSecret...)
+	runIn(t, dir, exitDone, "dist", "build")
+	data, recordings := filepath.Join(dir, "data"), filepath.Join(dir, "recordings")
+	serve := func(at *node) *node {
+		exe, _ := os.Executable()
+		n := startProgram(t, exe, "", at, nil, func(cmd *exec.Cmd) { // with only the first two addresses
+			cmd.Args = append(cmd.Args[:6], filepath.Join(dir, "dist"), "--data", data, "--durable", "--record", recordings)
+		})
+		within(t, "the node is ready", func() bool { return n.ready() > 0 })
+		return n
+	}
+	n := serve(nil)
+	g, _ := joinGuess(t, "http://"+n.player)
+	g.guess(t, 10)
+	g.sees(t, 11)
+	n.Stop(patience)
+	n = serve(n)
+	g.guess(t, 20)
+	g.sees(t, 21)
+	n.Stop(0)
+	n = serve(n)
+	g.guess(t, 89)
+	within(t, "the secret has survived", func() bool { return g.low.Load() == 90 })
+
+	runIn(t, dir, exitDone, `"seats_lost":0`, "bots", "--target", "http://"+n.player, "--admin", "http://"+n.admin,
+		"--matches", "1", "--players", "2", "--duration", "1s", "--json")
+	n.Stop(patience)
+	files, _ := filepath.Glob(filepath.Join(recordings, "*.otj"))
+	if len(files) == 0 {
+		t.Fatal("there is no recording")
+	}
+	for _, from := range []string{dir, filepath.Join(dir, "dist")} {
+		runIn(t, from, exitDone, "ok", "check-matches", "--data", data)
+		runIn(t, from, exitDone, "differences  0", "replay", files[0])
+	}
+	(&developed{t: t, rules: filepath.Join(dir, "game.ts")}).edit("version: 1", "version: 2")
+	runIn(t, dir, exitFound, "guess", "check-matches", "--data", data)
+}
+
+func TestScriptTypes(t *testing.T) {
+	dir := guessFolder(t,
+		"import { command,", "import { list, map, oneOf, optional, string, command,",
+		"const Match =", "const Suit = oneOf('red', 'blue');\nconst Card = struct('Card', { suit: Suit, name: string });\n"+
+			"const Match =",
+		"  secret: int32,", "  phase: oneOf('lobby', 'play').show('all'),\n  suits: list(Suit).show('all'),\n"+
+			"  hidden: oneOf('unseen'),\n  secret: int32,",
+		"{ winner: uint32 }", "{ winner: uint32, best: optional(Suit), cards: map(Suit, Card) }",
+		"{ winner: player }", "{ winner: player, best: null, cards: new Map() }",
+		"  commands: {", "  commands: {\n    pick: command(Suit, () => {}),")
+	types := runIn(t, dir, exitDone, "export interface Game", "types")
+	for _, want := range []string{
+		"readonly phase: 'lobby' | 'play';", "readonly suits: readonly ('red' | 'blue')[];",
+		"pick: { argument: 'red' | 'blue'; reply: void };", "readonly best: 'red' | 'blue' | null;",
+		"readonly suit: 'red' | 'blue';", "readonly name: string;", "{ readonly [key: string]: Card }",
+	} {
+		if !strings.Contains(types, want) {
+			t.Errorf("the types lack %s\n%s", want, types)
+		}
+	}
+	runIn(t, dir, exitDone, "class", "types", "--lang", "csharp")
+	contract := runIn(t, dir, exitDone, `"lobby"`, "types", "--lang", "json")
+	if strings.Contains(types+contract, "unseen") {
+		t.Error("clients learn the values of a hidden field")
+	}
+	putFiles(t, dir, "v1.json", contract[strings.Index(contract, "{"):], "page/game.gen.ts", types[strings.Index(types, "//"):])
+	runIn(t, dir, exitDone, "ok: clients of guess version 1", "check-clients", "v1.json")
+
+	// tsc finds the library and the client as after npm install, with no option but strict.
+	runIn(t, dir, exitDone, "npm install ./overtime-client ./overtime-game", "client", "npm", ".")
+	for name, target := range map[string]string{"overtime": "overtime-game", "overtime-client": "overtime-client"} {
+		if err := os.Symlink(filepath.Join(dir, target), filepath.Join(dir, "node_modules", name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	putFiles(t, dir, "page/main.ts", "export { Server } from 'overtime-client';\nexport type { Game } from './game.gen.js';\n")
+	for _, module := range []string{"nodenext", "preserve"} {
+		tsc := exec.Command(filepath.Join(dir, "node_modules/.bin/tsc"), "--strict", "--noEmit", "--module", module,
+			"game.ts", "page/main.ts")
+		tsc.Dir = dir
+		if out, err := tsc.CombinedOutput(); err != nil {
+			t.Errorf("tsc --module %s: %v\n%s", module, err, out)
+		}
+	}
+
+	(&developed{t: t, rules: filepath.Join(dir, "game.ts")}).edit("'red', 'blue'", "'red', 'green'")
+	runIn(t, dir, exitFound, "blue", "check-clients", "v1.json")
+}

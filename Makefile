@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
+.PHONY: help build bundle run ranked thousand rules script-module test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -89,6 +89,11 @@ ranked: rules
 # Compile the example games' WebAssembly modules for client-side prediction
 rules: build
 	bin/overtime page $(RULES)
+
+# Build bin/overtime-predict.wasm, the prediction module of all games in TypeScript
+script-module:
+	GOOS=wasip1 GOARCH=wasm CGO_ENABLED=0 go build -buildmode=c-shared -buildvcs=false -trimpath -ldflags '-s -w' \
+		-o bin/overtime-predict.wasm ./game/script/internal/predictor
 
 # Serve one match with 1,000 seats, in which BOTS (900) bots play
 thousand: BOTS = 900
@@ -269,7 +274,7 @@ browser: rules
 	.ci/web test:browser
 
 # Follow the tutorial from an empty folder to a failover, and play the templates in Chromium (needs PostgreSQL)
-journey: build
+journey: build script-module $(SCRIPT_TOOLS)
 	.ci/postgres .ci/web test:journey
 
 # Play for two minutes through reloads, network outages and a failover (BROWSER=chromium or firefox)
@@ -277,7 +282,7 @@ browser-outage: build
 	OVERTIME_BROWSER=$(BROWSER) .ci/web test:outage
 
 # Test the web client in headless Firefox (firefox-esr, or FIREFOX=PATH); not part of make ci-full
-browser-firefox: build
+browser-firefox: build script-module $(SCRIPT_TOOLS)
 	.ci/web test:firefox
 
 # Update the screenshots of the web client and the admin console

@@ -122,6 +122,8 @@ func bundle(web string) (map[string][]byte, error) {
 		return nil, err
 	}
 	log.Printf("overtime.js is %d bytes with gzip", packed(client))
+	// The address of a game's script is known only at run time. esbuild removes the comments that tell bundlers so.
+	predict = bytes.ReplaceAll(predict, []byte("import("), []byte("import(/* webpackIgnore: true *//* @vite-ignore */"))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
 	for _, name := range []string{"react.js", "react.d.ts", "vite.js", "vite.d.ts"} {
 		if files[apart+name], err = compiled(web, name); err != nil {

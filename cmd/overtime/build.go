@@ -59,7 +59,7 @@ func build(c *server.Call) error {
 		return err
 	}
 	if p.Script {
-		return buildScript(c, p, *out)
+		return buildScript(c, p, *out, *prediction)
 	}
 	if p.Go, *goos, *goarch, err = forTarget(c, p.Go, *goos, *goarch); err != nil {
 		return err

@@ -81,7 +81,8 @@ func installClient(c *server.Call, program, game string, target *engines.Project
 	}
 	if p.Script {
 		return nil, done, errors.New("for a game in TypeScript, this command sets up only npm projects: copy the " +
-			"engine's client from Overtime's source, and write the game's types with overtime types --lang " + target.Lang)
+			"engine's client from Overtime's source, and write the game's types with overtime types --lang " +
+			target.Lang + ". That client interpolates, since only the web client can predict such a game")
 	}
 	if target.Types, err = develop.Types(c.Context, p, "", game, target.Lang); err != nil {
 		return nil, done, err

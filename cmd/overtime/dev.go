@@ -89,6 +89,6 @@ func dev(c *server.Call) error {
 	return develop.Run(ctx, develop.Config{
 		Project: p, Args: programArgs, Listen: *listen, Hosts: strings.Fields(strings.ReplaceAll(*hosts, ",", " ")),
 		Admin: *admin, LogLevel: logLevel, Lines: lines, Log: c.Stderr, Now: c.Force, Behind: front, Phones: *phones,
-		Network: relay.Profile{RTT: *latency, Loss: *loss / 100},
+		Network: relay.Profile{RTT: *latency, Loss: *loss / 100}, Predictor: *newPredictor(c),
 	})
 }

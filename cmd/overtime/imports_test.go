@@ -106,6 +106,8 @@ var rules = map[string]rule{
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", script + "/copying"}, not: impure},
 	script + "/engine":      {not: []string{"net/http"}},
 	script + "/js":          {not: impure},
+	script + "/predictor": {own: []string{"game/page", script + "/copying", script + "/declaration", script + "/logic"},
+		not: remote},
 	script + "/logic": {own: []string{"game", "game/internal/cause", "game/internal/dynamic", "game/structs",
 		script + "/copying", script + "/declaration"}, not: remote},
 
@@ -490,7 +492,8 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/enums":   {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/portal":  {modules: []string{"golang.org/x/net"}, not: []string{"os", "net/http", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
-	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, modules: []string{brotli},
+		not: []string{"net", "log"}},
 	"cluster/internal/tools/devtools/develop": {own: []string{"cluster/internal/base/sandbox", "game", "game/gametest", "game/loop",
 		"cluster/internal/base/address", "cluster/internal/nodes/files", "cluster/internal/storage/store",
 		"cluster/internal/tools/inside", "cluster/internal/tools/modules",
@@ -512,14 +515,14 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/guess":          {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
-	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop",
+	"cmd/overtime": {modules: []string{sqlite, pgx}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop",
 		"cmd/overtime/internal/enginerules", "cmd/overtime/internal/gdextension",
 		"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag", "cmd/overtime/internal/portal", "netcode/web", "cmd/overtime/internal/scripted",
 		"cluster/devserver"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
-		"game/script", "netcode"}},
+		"cmd/overtime/internal/modules", "game/script", "netcode"}},
 }
 
 // testModules are the modules that tests alone may import.

@@ -1,14 +1,9 @@
 package main
 
 import (
-	"bytes"
-	"compress/gzip"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-
-	"github.com/andybalholm/brotli"
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/modules"
@@ -76,14 +71,9 @@ func compileModule(c *server.Call, b modules.Builder, pkg *project.Package, name
 		return nil, err
 	}
 	fmt.Fprintf(c.Stderr, "%s: compressing it\n", name)
-	var gz, br bytes.Buffer
-	gzipWriter, _ := gzip.NewWriterLevel(&gz, gzip.BestCompression) // the level is valid
-	for _, w := range []io.WriteCloser{gzipWriter, brotli.NewWriterLevel(&br, brotli.BestCompression)} {
-		_, _ = w.Write(module) // a Buffer does not fail
-		_ = w.Close()
-	}
-	fmt.Fprintf(c.Stderr, "%s: %d kB with brotli, %d kB with gzip\n", name, br.Len()/1000, gz.Len()/1000)
-	return map[string][]byte{name + ".gz": gz.Bytes(), name + ".br": br.Bytes()}, nil
+	gz, br := modules.Compress(module)
+	fmt.Fprintf(c.Stderr, "%s: %d kB with brotli, %d kB with gzip\n", name, len(br)/1000, len(gz)/1000)
+	return map[string][]byte{name + ".gz": gz, name + ".br": br}, nil
 }
 
 // replaceFile writes a file atomically, because a server may be reading it.

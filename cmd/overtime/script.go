@@ -20,7 +20,7 @@ import (
 )
 
 // buildScript is overtime build for a game in TypeScript.
-func buildScript(c *server.Call, p *project.Project, out string) (err error) {
+func buildScript(c *server.Call, p *project.Project, out string, prediction bool) (err error) {
 	c.Flags.Visit(func(f *flag.Flag) {
 		if f.Name == "os" || f.Name == "arch" {
 			err = fmt.Errorf("--%s is for games in Go: the folder of a game in TypeScript runs on any platform", f.Name)
@@ -40,7 +40,11 @@ func buildScript(c *server.Call, p *project.Project, out string) (err error) {
 		}
 	}
 	out = cmp.Or(out, "dist")
-	if err := scripted.Build(c.Context, p.Root, out, self, scripted.Options{Log: log, Stderr: c.Stderr}); err != nil {
+	o := scripted.Options{Log: log, Stderr: c.Stderr}
+	if prediction {
+		o.Predictor = newPredictor(c)
+	}
+	if err := scripted.Build(c.Context, p.Root, out, self, o); err != nil {
 		return server.Failure(err)
 	}
 	if self == "" {
@@ -49,6 +53,10 @@ func buildScript(c *server.Call, p *project.Project, out string) (err error) {
 	}
 	_, err = fmt.Fprintln(c.Stdout, out)
 	return err
+}
+
+func newPredictor(c *server.Call) *scripted.Predictor {
+	return &scripted.Predictor{Go: project.Go{Dir: ownCheckout(), Env: c.Env, Progress: lineWriter(c)}}
 }
 
 // serveScript is overtime serve DIR.

@@ -73,18 +73,23 @@ export class Server {
     private readonly bots: number,
     private readonly env: Record<string, string>,
     private readonly binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime'),
+    private readonly folder?: string,
   ) {}
 
-  /** Starts one; env has flags as variables, OVERTIME_ROUTE for --route. binary is a game's own program. */
-  static async start(bots: number, env: Record<string, string> = {}, binary?: string): Promise<Server> {
+  /**
+   * Starts one; env has flags as variables, OVERTIME_ROUTE for --route. binary is a game's own program, and folder a
+   * built game in TypeScript.
+   */
+  static async start(bots: number, env: Record<string, string> = {}, binary?: string, folder?: string): Promise<Server> {
     const address = async () => `http://127.0.0.1:${await freePort()}`;
-    const s = new Server(await address(), await address(), bots, env, binary);
+    const s = new Server(await address(), await address(), bots, env, binary, folder);
     await s.run();
     return s;
   }
 
   private async run(): Promise<void> {
     const args = ['serve', '--listen', this.url, '--admin', this.admin, '--data', this.dir, '--bots', String(this.bots)];
+    if (this.folder) args.splice(1, 0, this.folder);
     const env = { ...process.env, ...this.env };
     this.child = spawn(this.binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env });
     this.child.stderr!.on('data', (d) => (this.log += String(d)));

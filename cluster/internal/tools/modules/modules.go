@@ -116,30 +116,31 @@ func Unserved(games []game.Def) map[string]string {
 // look reads what is new, and reports whether anything is.
 func (s *Store) look(hashes map[string]string) (changed bool) {
 	for _, g := range s.games {
-		name := s.locate(g)
-		state := ""
-		for _, end := range []string{".br", ".gz"} {
-			info, err := fs.Stat(s.files, name+end)
-			if err != nil || !info.Mode().IsRegular() || info.Size() > maxBytes {
-				state = ""
-				break
-			}
-			state += fmt.Sprint(info.Size(), info.ModTime().UnixNano(), " ")
+		names := []string{s.locate(g)}
+		if _, err := fs.Stat(s.files, g.Name+scriptCode+".gz"); err == nil {
+			names = []string{g.Name + scriptModule, g.Name + scriptCode}
 		}
-		if state == "" || s.seen[name] == state {
+		state := s.stateOf(names)
+		if state == "" || s.seen[names[0]] == state {
 			continue
 		}
-		s.seen[name] = state
-		m, err := read(s.files, name)
+		s.seen[names[0]] = state
+		parts, err := readAll(s.files, names)
 		if err != nil {
 			s.log.Warn("cannot read the prediction module", "game", g.Name, "err", err)
 			continue
 		}
-		if hashes[g.Name] != m.hash {
-			hashes[g.Name], changed = m.hash, true
-			s.add(m)
-			s.log.Info("prediction module loaded", "game", g.Name, "bytes", m.size)
-			if m.stale {
+		hash, size := parts[0].hash, parts[0].size
+		for _, m := range parts[1:] {
+			hash, size = Pair(hash, m.hash), size+m.size
+		}
+		if hashes[g.Name] != hash {
+			hashes[g.Name], changed = hash, true
+			for _, m := range parts {
+				s.add(m)
+			}
+			s.log.Info("prediction module loaded", "game", g.Name, "bytes", size)
+			if parts[0].stale {
 				s.log.Warn("the prediction module is from an earlier release of Overtime, so current clients do not "+
 					"predict: rebuild it", "game", g.Name, "fix", "overtime build, or overtime page")
 			}
@@ -147,6 +148,30 @@ func (s *Store) look(hashes map[string]string) (changed bool) {
 	}
 	return changed
 }
+
+// stateOf returns a text that changes with the files of some names, or "" if one is missing.
+func (s *Store) stateOf(names []string) (state string) {
+	for _, name := range names {
+		for _, end := range []string{".br", ".gz"} {
+			info, err := fs.Stat(s.files, name+end)
+			if err != nil || !info.Mode().IsRegular() || info.Size() > maxBytes {
+				return ""
+			}
+			state += fmt.Sprint(info.Size(), info.ModTime().UnixNano(), " ")
+		}
+	}
+	return state
+}
+
+// A game in TypeScript has two files, whose names are the game's with these endings: the module of all such games, and
+// its own script.
+const (
+	scriptModule = ".predict.wasm"
+	scriptCode   = ".predict.js"
+)
+
+// Pair returns what clients are told in place of one hash.
+func Pair(module, script string) string { return module + "+" + script }
 
 // locate returns the path of a game's module without its ending.
 func (s *Store) locate(g game.Def) string {
@@ -166,6 +191,17 @@ func search(files fs.FS) (all []string) {
 		all = append(all, found...)
 	}
 	return all
+}
+
+func readAll(files fs.FS, names []string) (all []*module, err error) {
+	for _, name := range names {
+		m, err := read(files, name)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, m)
+	}
+	return all, nil
 }
 
 func read(files fs.FS, name string) (*module, error) {
@@ -191,7 +227,11 @@ func read(files fs.FS, name string) (*module, error) {
 	sum := sha256.Sum256(body)
 	hash := hex.EncodeToString(sum[:16])
 	stale := !bytes.Contains(body, []byte(exchangeExport))
-	return &module{web.Precompressed("application/wasm", hash, bytes.Clone(body), gz, br), hash, len(br), stale}, nil
+	contentType := "application/wasm"
+	if strings.HasSuffix(name, scriptCode) {
+		contentType = "text/javascript; charset=utf-8"
+	}
+	return &module{web.Precompressed(contentType, hash, bytes.Clone(body), gz, br), hash, len(br), stale}, nil
 }
 
 func (s *Store) add(m *module) {
@@ -221,23 +261,28 @@ func (s *Store) advise(hashes, packages map[string]string) {
 	}
 }
 
-// Package returns the package of a game's rules where they can be played ahead, else "".
-func Package(g game.Def) (at string) {
-	defer func() {
-		if recover() != nil {
-			at = "" // the match will say it
-		}
-	}()
+// Predicts reports whether a game can be played ahead.
+func Predicts(g game.Def) bool { return newSeer(g) != nil }
+
+// newSeer returns a match of such a game, or nil.
+func newSeer(g game.Def) game.Match {
+	defer func() { _ = recover() }() // the match will say it
 	g = g.WithDefaults()
 	setup := game.Setup{Seed: 1, Round: 1, Hz: g.Hz, Seats: g.Seats}
 	if g.Static != nil {
 		setup.Static = g.Static(setup)
 	}
 	m, err := g.New(setup)
-	if err != nil {
-		return ""
+	if _, ok := m.(game.Seer); !ok || err != nil {
+		return nil
 	}
-	if _, ok := m.(game.Seer); !ok {
+	return m
+}
+
+// Package returns the package of a game's rules where they can be played ahead and are in Go, else "".
+func Package(g game.Def) string {
+	m := newSeer(g)
+	if m == nil {
 		return ""
 	}
 	if m, ok := structs.Inspect(m); ok {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/overtime-server/overtime/bots/relay"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -33,6 +34,8 @@ type Config struct {
 	Log     io.Writer       // what the author reads
 	Now     context.Context // done: end at once
 
+	// Predictor finds the prediction module of a game in TypeScript.
+	Predictor scripted.Predictor
 	// Network is simulated on all connections to Listen.
 	Network relay.Profile
 	// Behind is the URL of a development server that serves the page and passes other requests to Listen; may be nil.

@@ -32,21 +32,28 @@ func (d *developer) serveModule(w http.ResponseWriter, r *http.Request) bool {
 	if hash != filepath.Base(hash) {
 		return false
 	}
+	if d.Project.Script {
+		return d.serveScript(w, r, hash)
+	}
 	pkg, err := os.ReadFile(filepath.Join(d.tmp, "rules-"+hash))
 	if err != nil {
 		return false
 	}
 	file, err := d.module(r.Context(), hash, string(pkg))
 	if err != nil {
-		if r.Context().Err() == nil {
-			d.say("", "no client-side prediction: %v", err)
-		}
-		http.Error(w, "the prediction module does not compile", http.StatusNotFound)
+		d.refuseModule(w, r, err)
 		return true
 	}
 	w.Header().Set("Content-Type", "application/wasm")
 	http.ServeFile(w, r, file)
 	return true
+}
+
+func (d *developer) refuseModule(w http.ResponseWriter, r *http.Request, why error) {
+	if r.Context().Err() == nil {
+		d.say("", "no client-side prediction: %v", why)
+	}
+	http.Error(w, "the prediction module does not compile", http.StatusNotFound)
 }
 
 // module returns the file of a prediction module. hint is the package that the program named for the game.

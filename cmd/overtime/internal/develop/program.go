@@ -52,6 +52,7 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 		"States": d.tmp, "Look": d.pageURL() + "/_dev/replay",
 		"PlayURL": "ws" + strings.TrimPrefix(d.url, "http") + "/v1/play",
 		"Console": d.Admin, "LogLevel": d.LogLevel, "Mute": muteMark, "Unmute": unmuteMark,
+		"ScriptModule": d.scriptModule(),
 	}
 	if old != nil {
 		order["Loads"], order["Join"] = []uint32{old.build}, []string{old.gossip}

@@ -72,6 +72,11 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 		return 0, err
 	}
 	g.Close()
+	if def := g.Config.Games[0]; o.Predictor != nil && predicts(def) {
+		if err := o.Predictor.write(ctx, source, dir, def.Name); err != nil {
+			return 0, fmt.Errorf("%w\nTo do without client-side prediction, build with --prediction=false", err)
+		}
+	}
 	if node, err = nodeVersion(); err != nil {
 		return 0, err
 	}

@@ -31,6 +31,8 @@ type Options struct {
 	Page   string    // folder of the web client, which need not exist
 
 	Inspect bool // see script.Options
+
+	Predictor *Predictor // for Build; without one, browsers get none of the game's logic
 }
 
 // A Game is compiled code that runs. Any goroutine may use it.
@@ -50,6 +52,7 @@ func Start(dir string, o Options) (*Game, error) {
 	}
 	netcode.CountChildren(program.PIDs) // a process has one game
 	g := &Game{Config: cluster.Config{Games: []game.Def{program.Game()}}, program: program}
+	g.Config.Rules = os.DirFS(filepath.Join(dir, rulesDir))
 	if isDir(o.Page) {
 		g.Config.Page = publicFiles{os.DirFS(o.Page)}
 	}

@@ -3,7 +3,7 @@ package js
 
 import "embed"
 
-// Source has the folders game, runtime and node.
+// Source has the folders game, runtime, node and browser.
 //
-//go:embed game runtime node
+//go:embed game runtime node browser
 var Source embed.FS

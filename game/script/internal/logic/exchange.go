@@ -105,15 +105,15 @@ func (x *exchange) flush(last bool) (refusal error) {
 		limit = replayTimeLimit
 	}
 	defer func() { own.request.Bytes, own.calls = own.request.Bytes[:0], own.calls[:0] }()
+	if nested, ok := x.session.(Nested); ok {
+		return x.sendNested(nested, last)
+	}
 	reply, question, err := x.session.Request(x.request.Bytes, limit, last)
 	for run := (response{exchange: x}); ; reply, question, err = x.session.Answer(x.request.Bytes) {
 		if err != nil {
 			panic(x.failure(err))
 		}
-		x.reader.Bytes, x.request.Bytes = reply, x.request.Bytes[:0]
-		for len(x.reader.Bytes) > 0 {
-			run.item(x.reader.Uint8())
-		}
+		run.read(reply)
 		if !question {
 			run.leaveInput()
 			return run.refusal
@@ -161,6 +161,14 @@ type response struct {
 	*exchange
 	refusal error
 	restore func() // not nil while the effects are those of an input
+}
+
+// read carries out a part of the response. If that is a question, it leaves the answer in place of the request.
+func (r *response) read(reply []byte) {
+	r.reader.Bytes, r.request.Bytes = reply, r.request.Bytes[:0]
+	for len(r.reader.Bytes) > 0 {
+		r.item(r.reader.Uint8())
+	}
 }
 
 func (r *response) leaveInput() {

@@ -14,8 +14,11 @@ export interface Exports {
   result(): number;
 }
 
+/** The handlers of a game in TypeScript, which returns the further imports for one instance of the module. */
+export type Script = (exports: () => Exports) => WebAssembly.ModuleImports;
+
 /** Starts a module. It fails if the module talks in another way than this client. */
-export async function instantiate(module: WebAssembly.Module): Promise<Exports> {
+export async function instantiate(module: WebAssembly.Module, script?: Script): Promise<Exports> {
   let x: Exports;
   let said = ''; // by the rules, piece by piece
   let clock = new Uint32Array();
@@ -55,7 +58,8 @@ export async function instantiate(module: WebAssembly.Module): Promise<Exports> 
   for (const { name } of WebAssembly.Module.imports(module)) {
     imports[name] = (system[name] ?? (() => EBADF)) as WebAssembly.ImportValue;
   }
-  x = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: imports })).exports as unknown as Exports;
+  const all = { wasi_snapshot_preview1: imports, overtime: script?.(() => x) ?? {} };
+  x = (await WebAssembly.instantiate(module, all)).exports as unknown as Exports;
   x._initialize();
   if (x.version?.() !== VERSION || !('exchange' in x)) {
     throw new Error('the prediction module and the client differ in version: rebuild it with overtime page');

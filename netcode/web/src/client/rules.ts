@@ -3,7 +3,7 @@
 import type { Table } from './flat.js';
 import type { Foresight } from './foresight.js';
 import type { Welcome } from './messages.js';
-import { instantiate } from './module.js';
+import { instantiate, type Script } from './module.js';
 import { type Playing, setupRequest, signature } from './playing.js';
 import { Prediction } from './prediction.js';
 
@@ -29,8 +29,8 @@ export async function load(c: Loading, message: Table): Promise<void> {
   if (all.prediction) all.prediction.retired = true;
   const settings = message.data(1)?.slice() ?? new Uint8Array();
   const warn = (err: unknown) => console.warn('overtime: client-side prediction is off:', err);
-  const start = async ([module, map]: [WebAssembly.Module, Uint8Array]) => {
-    const x = await instantiate(module);
+  const start = async ([module, map, script]: Download) => {
+    const x = await instantiate(module, script);
     if (all.loading !== key) return;
     const setup = () => setupRequest(welcome, map, settings);
     all.foresight = all.prediction = new Prediction(x, c, welcome, setup, all.prediction);
@@ -49,13 +49,32 @@ export async function load(c: Loading, message: Table): Promise<void> {
   }
 }
 
-/** Returns the module and the map. It also fails where the browser may not run the module. */
-function download(hash: string, server: string, w: Welcome): Promise<[WebAssembly.Module, Uint8Array]> {
-  const at = (path: string) => fetch(new URL(path, server.replace(/^ws/, 'http'))); // beside /v1/play
+type Download = [module: WebAssembly.Module, map: Uint8Array, script: Script | undefined];
+
+/** It also fails where the browser may not run the module. A game in TypeScript has a second hash, of its script. */
+function download(hashes: string, server: string, w: Welcome): Promise<Download> {
+  const at = (path: string) => new URL(path, server.replace(/^ws/, 'http')); // beside /v1/play
+  const [module, script] = hashes.split('+');
   return Promise.all([
-    at(`rules/${hash}`).then(compile),
-    w.mapHash ? at(`maps/${w.mapHash}`).then(bytes) : new Uint8Array(),
+    fetch(at(`rules/${module}`)).then(compile),
+    w.mapHash ? fetch(at(`maps/${w.mapHash}`)).then(bytes) : new Uint8Array(),
+    script ? importScript(at(`rules/${script}`)) : undefined,
   ]);
+}
+
+/** A browser may remember a failed import, so the next attempt has another fragment. */
+let failedImports = 0;
+
+/** Where a page's policy allows only its own scripts, the node that has served the page has this one too. */
+async function importScript(url: URL): Promise<Script> {
+  const from = async (address: URL) => ((await import(`${address}#${failedImports}`)) as { default: Script }).default;
+  try {
+    return await from(url);
+  } catch (err) {
+    failedImports++;
+    if (typeof location === 'undefined' || location.origin === url.origin) throw err;
+    return from(new URL(url.pathname, location.href)).catch(() => Promise.reject(err));
+  }
 }
 
 async function bytes(r: Response): Promise<Uint8Array> {

@@ -43,6 +43,8 @@ class Host {
   }
 
   private async load(url: string): Promise<void> {
+    // The address has two hashes with a plus sign between them; see rules.ts.
+    if (/%2B[^/]*$/i.test(url)) throw new Error('only the web client can predict a game in TypeScript');
     const response = await fetch(url);
     if (!response.ok) throw new Error(`cannot fetch the prediction module: HTTP ${response.status}`);
     this.exports = await instantiate(await WebAssembly.compile(await response.arrayBuffer()));

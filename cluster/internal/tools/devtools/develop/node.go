@@ -75,6 +75,8 @@ func (o *Order) adapt(ctx context.Context, cfg inside.Settings) (context.Context
 	for i, g := range *cfg.Games {
 		if at := modules.Package(g); at != "" {
 			(*cfg.Ahead)[g.Name] = o.Ahead(g.Name, at)
+		} else if o.ScriptModule != "" && modules.Predicts(g) {
+			(*cfg.Ahead)[g.Name] = modules.Pair(o.ScriptModule, o.Ahead(g.Name, ""))
 		}
 		if err := Rehearse(g, *o); err != nil {
 			o.Report("rules", err.Error()+"\nThe previous version of the game keeps running.")

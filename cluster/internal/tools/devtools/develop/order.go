@@ -58,6 +58,8 @@ type Order struct {
 	Mute     string // written to standard output or error, it makes the command discard that stream until Unmute
 	Unmute   string
 
+	ScriptModule string // for a game in TypeScript, the hash under which the command serves the module of all such games
+
 	Command []string // command of package cluster/server to run in place of a node, with its arguments
 	Game    string   // if set and not among the program's games, the program exits with NoSuchGame instead
 }

@@ -2,6 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import { format } from 'node:util';
+import { forbidden, replacements } from '../runtime/globals.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 
 const world = globalThis as unknown as Record<string, unknown>;
@@ -10,53 +11,16 @@ function replace(owner: object, name: string, value: unknown): void {
   Object.defineProperty(owner, name, { value, writable: true, configurable: true });
 }
 
-function forbidden(name: string, advice: string): () => never {
-  return function () {
-    throw new TypeError(`${name} is not for game logic: ${advice}`);
-  };
-}
-
 /** Replaces the globals. `running` returns nothing while the game is being loaded. */
 export function guardGlobals(running: () => Runtime | undefined): void {
-  let seed = 1; // some packages draw numbers while they load
-  Math.random = () => running()?.rand.float() ?? (seed = (seed * 48271) % 0x7fffffff) / 0x7fffffff;
-
-  const now = (): number => running()?.tick?.milliseconds() ?? 0;
-  const noDate = forbidden('the present date', 'use t.n, or t.now with def.clock');
-  Date.now = now;
-  const date = new Proxy(Date, {
-    apply: noDate,
-    construct: (target, parts, made) => (parts.length === 0 ? noDate() : Reflect.construct(target, parts, made)),
-  });
-  replace(world, 'Date', date);
-  replace(world, 'performance', { now });
-
-  // An async function has been compiled to a call of this.
-  const noPromise = forbidden('async code', 'start a timer with t.after, or call a service');
-  const promise = new Proxy(Promise, {
-    construct: (target, parts, made) => (running() ? noPromise() : Reflect.construct(target, parts, made)),
-  });
-  replace(world, 'Promise', promise);
-
-  const advice = {
-    'use t.after': ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'],
-    'call a service': ['fetch', 'WebSocket'],
-    'keep it in the state': ['WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer'],
-  };
-  for (const [instead, names] of Object.entries(advice)) {
-    for (const name of names) replace(world, name, forbidden(name, instead));
-  }
-  const noRandom = forbidden('crypto', 'use t.rand or t.newID');
-  replace(world, 'crypto', { getRandomValues: noRandom, randomUUID: noRandom });
-  replace(world, 'process', undefined);
-
-  const log = (...parts: unknown[]): void => {
+  const { random, now, globals } = replacements(running, (...parts) => {
     const tick = running()?.tick;
     if (tick) tick.log(format(...parts));
     else if (running()) writeSync(2, `${format(...parts)}\n`);
-  };
-  const quiet = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]));
-  replace(world, 'console', { ...quiet, log, info: log, debug: log, warn: log, error: log, trace: log, dir: log });
+  });
+  Math.random = random;
+  Date.now = now;
+  for (const [name, value] of Object.entries(globals)) replace(world, name, value);
 }
 
 /** Returns the variables that the packages of a bundle declare. esbuild starts each file with its path. */

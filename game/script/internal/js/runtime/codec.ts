@@ -183,11 +183,21 @@ class Compiler {
   }
 }
 
+/** The compiled code of all codecs. */
+export type Linker = (fail: typeof misfit, hooks: { visit?: Visit }) => Codec[];
+
+/** Makes a Linker of its body, which the policy of a page may forbid. */
+export function evaluate(body: string): Linker {
+  // oxlint-disable-next-line no-new-func -- all text from the game is quoted
+  return new Function('misfit', 'hooks', `'use strict';\n${body}`) as Linker;
+}
+
 /** Returns the codec of each type. A type's index is its place in `shapes`, where the first is none. */
 export function compile(
   shapes: readonly (Shape | undefined)[],
   marked: ReadonlySet<Shape>,
   hooks: { visit?: Visit },
+  link: typeof evaluate,
 ): Codec[] {
   const indexes = new Map(shapes.map((shape, i) => [shape, i]));
   const compiler = new Compiler((shape) => indexes.get(shape)!, marked);
@@ -196,7 +206,5 @@ export function compile(
     return `function read${i}(r) { ${read} }\nfunction write${i}(w, v, name) { ${write} }`;
   });
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i} }`);
-  // oxlint-disable-next-line no-new-func -- all text from the game is quoted
-  const make = new Function('misfit', 'hooks', `'use strict';\n${functions.join('\n')}\nreturn [${codecs.join()}];`);
-  return make(misfit, hooks) as Codec[];
+  return link(`${functions.join('\n')}\nreturn [${codecs.join()}];`)(misfit, hooks);
 }

@@ -4,7 +4,7 @@ import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
 import type { Game } from '../game/rules.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { Writer } from './buffer.ts';
-import { type Codec, compile, type Visit } from './codec.ts';
+import { type Codec, compile, evaluate, type Visit } from './codec.ts';
 import { protocol } from './protocol.ts';
 
 export type Run = (...all: unknown[]) => unknown;
@@ -83,7 +83,10 @@ export class Program {
   private readonly indexes = new Map<Shape, number>();
   private readonly marked = new Set<Shape>();
 
-  constructor(readonly game: Game<unknown>) {
+  constructor(
+    readonly game: Game<unknown>,
+    link = evaluate,
+  ) {
     const { state, rules, site } = game;
     this.handlers = handlersOf(game);
     this.services = [...new Set([...this.handlers.flatMap((h) => h.service ?? []), ...(rules.services ?? [])])];
@@ -101,7 +104,7 @@ export class Program {
     for (const h of this.handlers) {
       if (h.role === 'sees' || h.role === 'playerSave') this.marked.add(h.argument!.shape);
     }
-    this.codecs = compile(this.shapes, this.marked, this.hooks);
+    this.codecs = compile(this.shapes, this.marked, this.hooks, link);
   }
 
   private add(shape: Shape | undefined): void {

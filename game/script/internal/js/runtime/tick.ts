@@ -149,6 +149,7 @@ export class RunningTick implements Tick {
   }
 
   #timer(item: Item, when: number, type: AnyType, event: unknown): number {
+    if (this.predicting) return 0; // a browser has neither timers nor their handlers
     if (!this.#link.program.handlers.some((h) => h.role === 'timer' && h.argument?.shape === type?.shape)) {
       throw new TypeError(`${type?.shape?.name ?? 'this'} has no handler; add a timer for its type to handlers`);
     }
@@ -174,6 +175,7 @@ export class RunningTick implements Tick {
   }
 
   call<Q>(service: Service<Q, unknown>, request: Q): void {
+    if (this.predicting) return; // nor services
     const index = this.#link.program.services.indexOf(service);
     if (index < 0) {
       throw new TypeError(`service ${service?.name} has no handler; add its answer to handlers, or it to services`);

@@ -1,0 +1,96 @@
+package scripted
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/modules"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/script"
+)
+
+// rulesDir is the folder of the compiled code that is cluster.Config.Rules.
+const rulesDir = "rules"
+
+// ModuleFile is the prediction module of all games in TypeScript, as make script-module writes it.
+const ModuleFile = "overtime-predict.wasm"
+
+// ErrNoModule says that there is no such file, nor a way to compile it.
+var ErrNoModule = errors.New("the prediction module " + ModuleFile + " is neither beside the overtime command nor in " +
+	"node_modules/overtime: run make script-module in a clone of Overtime, and copy it from bin to one of them")
+
+// A Predictor makes the files with which browsers predict a game. Any goroutine may use it.
+type Predictor struct {
+	Go project.Go // compiles a module that is missing, if its Dir is a clone of Overtime and not ""
+}
+
+// predicts reports whether a game has a field that is tagged predict. It needs no engine, and no valid settings.
+func predicts(def game.Def) bool {
+	var info struct{ Prediction *struct{} }
+	return json.Unmarshal([]byte(def.TypeInfo), &info) == nil && info.Prediction != nil
+}
+
+// Script returns what browsers get of the game in the folder source. The error names a mistake in the game.
+func Script(ctx context.Context, source string) ([]byte, error) {
+	return script.BuildPrediction(ctx, filepath.Join(source, project.ScriptEntry))
+}
+
+// write adds the module and the script of the game of a name to the folder of its compiled code.
+func (p Predictor) write(ctx context.Context, source, dir, name string) error {
+	code, err := Script(ctx, source)
+	if err != nil {
+		return err
+	}
+	module, err := p.Module(ctx, source)
+	if err != nil {
+		return err
+	}
+	if p.Go.Progress != nil {
+		p.Go.Progress("compressing the prediction module")
+	}
+	errs := []error{os.MkdirAll(filepath.Join(dir, rulesDir), 0o755)}
+	for ending, content := range map[string][]byte{".predict.wasm": module, ".predict.js": code} {
+		gz, br := modules.Compress(content)
+		file := filepath.Join(dir, rulesDir, name+ending)
+		errs = append(errs, os.WriteFile(file+".gz", gz, 0o644), os.WriteFile(file+".br", br, 0o644))
+	}
+	return errors.Join(errs...)
+}
+
+// Module returns the module for the game in the absolute folder source, or ErrNoModule. It looks beside this program,
+// which the module must fit, and then where Node.js looks for the game's packages.
+func (p Predictor) Module(ctx context.Context, source string) ([]byte, error) {
+	var places []string
+	if self, err := os.Executable(); err == nil {
+		places = append(places, filepath.Dir(self))
+	}
+	for dir, last := source, ""; dir != last; dir, last = filepath.Dir(dir), dir {
+		places = append(places, filepath.Join(dir, "node_modules", "overtime"))
+	}
+	for _, dir := range places {
+		if module, err := os.ReadFile(filepath.Join(dir, ModuleFile)); !errors.Is(err, fs.ErrNotExist) {
+			return module, err
+		}
+	}
+	if p.Go.Dir == "" {
+		return nil, ErrNoModule
+	}
+	tmp, err := os.MkdirTemp("", "overtime-predict-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(tmp)
+	out := filepath.Join(tmp, ModuleFile)
+	_, err = p.Go.With("GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0").Run(ctx, "build", "-buildmode=c-shared",
+		"-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", out, "./game/script/internal/predictor")
+	if err != nil {
+		return nil, fmt.Errorf("%w; compiling it in %s has failed: %w", ErrNoModule, p.Go.Dir, err)
+	}
+	return os.ReadFile(out)
+}

@@ -1,0 +1,86 @@
+package scripted
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// predictingGame returns the folder of a game with a secret, whose list has a show tag.
+func predictingGame(t *testing.T, show string) string {
+	tools, _ := filepath.Abs("../../../../game/script/node_modules/.bin")
+	if _, err := os.Stat(filepath.Join(tools, "esbuild")); err != nil {
+		t.Skip("needs Node.js and esbuild: make test-script")
+	}
+	dir := t.TempDir()
+	err := errors.Join(
+		os.MkdirAll(filepath.Join(dir, "node_modules", "overtime"), 0o755),
+		os.Symlink(tools, filepath.Join(dir, "node_modules", ".bin")),
+		os.WriteFile(filepath.Join(dir, "word.server.ts"), []byte(`export const word = 'swordfish';`), 0o644),
+		os.WriteFile(filepath.Join(dir, "game.ts"), []byte(`import * as o from 'overtime/game';
+import { word } from './word.server';
+const Ball = o.struct('Ball', { id: o.uint32.show('id'), x: o.float.show('linear') });
+export default o.rules(o.struct('Match', { balls: o.list(Ball).show('`+show+`'), word: o.string }), {
+  def: { name: 'balls', version: 1 }, start(m) { m.word = word; }, step() {} });`), 0o644),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// downloads builds a game, and returns the files of its prediction by name.
+func downloads(t *testing.T, source string, p *Predictor) (map[string]string, error) {
+	out := filepath.Join(t.TempDir(), "dist")
+	o := Options{Log: slog.New(slog.DiscardHandler), Predictor: p}
+	if err := Build(t.Context(), source, out, "", o); err != nil {
+		return nil, err
+	}
+	g, err := Open(out, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer g.Close()
+	files := map[string]string{}
+	names, _ := fs.Glob(g.Config.Rules, "*.gz")
+	for _, name := range names {
+		zipped, _ := fs.ReadFile(g.Config.Rules, name)
+		r, err := gzip.NewReader(bytes.NewReader(zipped))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, _ := io.ReadAll(r)
+		files[name] = string(text)
+	}
+	return files, nil
+}
+
+func TestOnlyAPredictingGameShipsLogic(t *testing.T) {
+	t.Parallel()
+	if files, err := downloads(t, predictingGame(t, "all"), &Predictor{}); err != nil || len(files) > 0 {
+		t.Errorf("a game that does not predict: %d files, %v", len(files), err)
+	}
+	source := predictingGame(t, "predict")
+	if files, err := downloads(t, source, nil); err != nil || len(files) > 0 {
+		t.Errorf("without prediction: %d files, %v", len(files), err)
+	}
+	if _, err := downloads(t, source, &Predictor{}); !errors.Is(err, ErrNoModule) {
+		t.Errorf("without the module: %v", err)
+	}
+	if err := os.WriteFile(filepath.Join(source, "node_modules/overtime", ModuleFile), []byte("m"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	files, err := downloads(t, source, &Predictor{})
+	code := files["balls.predict.js.gz"]
+	if err != nil || files["balls.predict.wasm.gz"] != "m" || len(files) != 2 || !strings.Contains(code, `"Ball"`) ||
+		strings.Contains(code, "swordfish") {
+		t.Errorf("%v: %.200q", err, files)
+	}
+}

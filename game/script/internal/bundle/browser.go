@@ -1,0 +1,139 @@
+package bundle
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/game/script/internal/js"
+)
+
+// isPrivate reports whether a path from the game's folder is one that players must not get.
+func isPrivate(file string) bool {
+	name := "." + strings.ToLower(strings.TrimSuffix(path.Base(file), path.Ext(file)))
+	return strings.HasSuffix(name, ".server") && !strings.Contains("/"+file, "/node_modules/")
+}
+
+// ForBrowsers returns the module entry as a script for the prediction module, without server.ts and *.server.ts. node
+// is the path of Node.js. An error has the compiler's messages, or says what the game needs of those files.
+func ForBrowsers(ctx context.Context, node, entry string) ([]byte, error) {
+	entry, err := filepath.Abs(entry)
+	if err != nil {
+		return nil, err
+	}
+	dir := filepath.Dir(entry)
+	esbuild, err := findEsbuild(dir)
+	if err != nil {
+		return nil, err
+	}
+	scratch, err := os.MkdirTemp("", "overtime-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(scratch)
+	library := filepath.Join(scratch, "node_modules", "overtime")
+	if err := os.CopyFS(library, js.Source); err != nil {
+		return nil, err
+	}
+	b := browserBuild{ctx, esbuild, dir}
+	code, err := b.publicCode(filepath.Base(entry), library, filepath.Join(scratch, "meta.json"))
+	if err != nil {
+		return nil, err
+	}
+	file, program := filepath.Join(scratch, "game.js"), filepath.Join(scratch, "precompile.cjs")
+	if err := os.WriteFile(file, code, 0o600); err != nil {
+		return nil, err
+	}
+	_, err = b.compile(nil, filepath.Join(library, "node", "precompile.ts"), "--outfile="+program, "--platform=node")
+	if err != nil {
+		return nil, err
+	}
+	if code, err = b.run(nil, node, program, file); err != nil {
+		return nil, err
+	}
+	return b.compile(code, "--format=esm", "--target=es2022", "--minify-syntax",
+		"--alias:overtime/browser="+filepath.Join(library, "browser", "engine.ts"))
+}
+
+// browserBuild runs programs in a game's folder.
+type browserBuild struct {
+	ctx          context.Context
+	esbuild, dir string
+}
+
+func (b browserBuild) run(input []byte, program string, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(b.ctx, program, args...)
+	var messages bytes.Buffer
+	cmd.Dir, cmd.Stdin = b.dir, bytes.NewReader(input)
+	cmd.Stderr = &messages
+	out, err := cmd.Output()
+	if err != nil && messages.Len() > 0 {
+		return nil, fmt.Errorf("%s", bytes.TrimSpace(messages.Bytes()))
+	}
+	return out, err
+}
+
+// compile keeps the names of functions, and removes the comments, some of which have paths of this machine.
+func (b browserBuild) compile(input []byte, args ...string) ([]byte, error) {
+	return b.run(input, b.esbuild, append(args, "--bundle", "--minify-whitespace", "--log-level=error",
+		"--color=false")...)
+}
+
+// publicCode compiles the game until none of its inputs is private. So it does not matter how an import names a file.
+func (b browserBuild) publicCode(entry, library, meta string) ([]byte, error) {
+	args := []string{
+		"./" + entry, "--format=cjs", "--platform=browser", "--target=es2022", "--supported:async-await=false",
+		`--define:process.env.NODE_ENV="production"`,
+		"--alias:overtime/game=" + filepath.Join(library, "game", "index.ts"),
+	}
+	for first := true; ; first = false {
+		if _, err := b.compile(nil, append(args, "--outfile="+meta+".js", "--metafile="+meta)...); err != nil {
+			return nil, err
+		}
+		private, err := privateInputs(meta)
+		switch {
+		case err != nil:
+			return nil, err
+		case len(private) == 0 && first:
+			return os.ReadFile(meta + ".js")
+		case len(private) == 0: // a file would name the private ones by their paths from its own folder
+			return b.compile(nil, args...)
+		case !first:
+			return nil, fmt.Errorf("%s cannot be kept from players; import it by a relative path", private[0])
+		}
+		for _, file := range private {
+			args = append(args, "--external:./"+file)
+		}
+	}
+}
+
+// importDetails matches the query and the attributes of an import, with which an input's name ends.
+var importDetails = regexp.MustCompile(`([?#][^/]*| with \{.*)$`)
+
+// privateInputs returns the private files that a metafile of esbuild lists.
+func privateInputs(meta string) ([]string, error) {
+	text, err := os.ReadFile(meta)
+	if err != nil {
+		return nil, err
+	}
+	var used struct{ Inputs map[string]struct{} }
+	if err := json.Unmarshal(text, &used); err != nil {
+		return nil, err
+	}
+	var private []string
+	for input := range used.Inputs {
+		if file := importDetails.ReplaceAllString(input, ""); isPrivate(file) {
+			private = append(private, file)
+		}
+	}
+	slices.Sort(private)
+	return private, nil
+}

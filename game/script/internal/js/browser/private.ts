@@ -1,0 +1,43 @@
+// What the imports from server.ts and *.server.ts are in a browser, which does not get those files.
+
+/** The exception for a use of such an import. */
+export class PrivateError extends TypeError {
+  constructor(name: string, file: string) {
+    super(`${name} is imported from ${file}, which players do not get`);
+  }
+}
+
+const placeholders = new WeakSet<object>();
+
+/** Reports whether a value stands for such an import. */
+export const isPrivate = (value: unknown): boolean => placeholders.has(value as object);
+
+/** Returns a value that the rules can pass on, as a handler for example. Any other use throws. */
+function placeholder(name: string, file: string): object {
+  const refuse = (): never => {
+    throw new PrivateError(name, file);
+  };
+  const value = new Proxy(function () {}, {
+    apply: refuse, construct: refuse, get: refuse, set: refuse, has: refuse, ownKeys: refuse, getPrototypeOf: refuse,
+  });
+  placeholders.add(value);
+  return value;
+}
+
+/**
+ * Returns the exports of a private file. A bundle looks an import up at each use, so once the game is `loaded`, even a
+ * comparison with one throws. A namespace keeps only the module's prototype, and a default import is the module.
+ */
+export function privateModule(file: string, loaded: () => boolean): object {
+  const get = (_: object, key: string | symbol): unknown => {
+    if (key === '__esModule') return true;
+    if (loaded()) throw new PrivateError(String(key), file);
+    return placeholder(String(key), file);
+  };
+  const exports = (): never => {
+    throw new PrivateError('default', file);
+  };
+  for (const key of Reflect.ownKeys(exports)) Reflect.deleteProperty(exports, key);
+  placeholders.add(exports);
+  return Object.setPrototypeOf(exports, new Proxy({}, { get }));
+}

@@ -1,0 +1,55 @@
+// What game logic gets in place of the globals that no other machine could repeat. These replacements find mistakes;
+// they are no sandbox.
+
+import type { Runtime } from './runtime.ts';
+
+/** Returns a function that throws. */
+export function forbidden(name: string, advice: string): () => never {
+  return function () {
+    throw new TypeError(`${name} is not for game logic: ${advice}`);
+  };
+}
+
+export interface Replacements {
+  /** For `Math.random`. */
+  readonly random: () => number;
+  /** For `Date.now`. */
+  readonly now: () => number;
+  /** By name. */
+  readonly globals: Record<string, unknown>;
+}
+
+/** Returns the replacements, and changes nothing. `running` returns nothing while the game is being loaded. */
+export function replacements(running: () => Runtime | undefined, log: (...parts: unknown[]) => void): Replacements {
+  let seed = 1; // some packages draw numbers while they load
+  const random = (): number => running()?.rand.float() ?? (seed = (seed * 48271) % 0x7fffffff) / 0x7fffffff;
+  const now = (): number => running()?.tick?.milliseconds() ?? 0;
+  const noDate = forbidden('the present date', 'use t.n, or t.now with def.clock');
+  const noPromise = forbidden('async code', 'start a timer with t.after, or call a service');
+  const noRandom = forbidden('crypto', 'use t.rand or t.newID');
+  const quiet = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]));
+  const globals: Record<string, unknown> = {
+    Date: new Proxy(Date, {
+      apply: noDate,
+      construct: (target, parts, made) => (parts.length === 0 ? noDate() : Reflect.construct(target, parts, made)),
+      get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
+    }),
+    performance: { now },
+    // An async function has been compiled to a call of this.
+    Promise: new Proxy(Promise, {
+      construct: (target, parts, made) => (running() ? noPromise() : Reflect.construct(target, parts, made)),
+    }),
+    crypto: { getRandomValues: noRandom, randomUUID: noRandom },
+    process: undefined,
+    console: { ...quiet, log, info: log, debug: log, warn: log, error: log, trace: log, dir: log },
+  };
+  const advice = {
+    'use t.after': ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'],
+    'call a service': ['fetch', 'WebSocket'],
+    'keep it in the state': ['WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer'],
+  };
+  for (const [instead, names] of Object.entries(advice)) {
+    for (const name of names) globals[name] = forbidden(name, instead);
+  }
+  return { random, now, globals };
+}

@@ -1,0 +1,18 @@
+package script
+
+import (
+	"context"
+
+	"github.com/overtime-server/overtime/game/script/internal/bundle"
+)
+
+// BuildPrediction compiles the module entry into the script that a browser loads beside the prediction module of
+// internal/predictor. It has all of the game but server.ts and *.server.ts. The error says that a tool is missing, or
+// that prediction would need one of those files.
+func BuildPrediction(ctx context.Context, entry string) ([]byte, error) {
+	node, err := findNode()
+	if err != nil {
+		return nil, err
+	}
+	return bundle.ForBrowsers(ctx, node, entry)
+}

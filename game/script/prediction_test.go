@@ -1,0 +1,107 @@
+package script
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// predicted returns a game whose rules have more fields.
+func predicted(fields string) string {
+	return `
+const Ball = o.struct('Ball', { id: o.uint32.show('id'), x: o.float.show('linear') });
+export default o.rules(o.struct('Match', { balls: o.list(Ball).show('predict') }), {
+  def: { name: 'g', version: 1 }, ` + fields + ` });`
+}
+
+const secret = `export const word = 'swordfish'; export default 'swordfish';`
+
+func TestPlayersGetNoPrivateFile(t *testing.T) {
+	t.Parallel()
+	source := `
+import { word as a } from './server';
+import b from './words.server.js';
+import * as c from './deep/list.server.ts';
+import { word as d } from '@hidden';
+import { word as e } from './again';
+import f from './answers.server.json' with { type: 'json' };
+import { word as g } from './deep/server.ts';
+import { lent } from './borrows.server';
+import { open } from './observer';
+import { packaged } from 'kit/server.js';
+` + predicted(`step(_, t) { t.log(open + packaged); if (!t.predicting) t.log([a, b, c.word, d, e, f, g, lent] + ''); }`)
+	files := []string{
+		"server.ts", secret, "words.server.ts", secret, "deep/list.server.ts", secret, "deep/server.ts", secret,
+		"aliased.server.ts", secret, "tsconfig.json", `{"compilerOptions":{"paths":{"@hidden":["./aliased.server.ts"]}}}`,
+		"again.ts", `export * from './words.server';`, "answers.server.json", `["swordfish"]`,
+		"borrows.server.ts", `export { word as lent } from './lender';`, "lender.ts", secret,
+		"observer.ts", `export const open = 'for everybody';`,
+		"node_modules/kit/server.js", `export const packaged = 'from a package';`,
+	}
+	entry := writeGame(t, source, files...)
+	code, err := BuildPrediction(t.Context(), entry)
+	check(t, err)
+	for _, text := range []string{"swordfish", "sourceMappingURL", t.Name(), "overtime-"} { // the last are folders
+		if bytes.Contains(code, []byte(text)) {
+			t.Errorf("the script has %q", text)
+		}
+	}
+	for _, text := range []string{"for everybody", "from a package"} {
+		if !bytes.Contains(code, []byte(text)) {
+			t.Errorf("the script lacks %q", text)
+		}
+	}
+	// A node may be asked for the script that another has announced, so separate builds must agree.
+	again, err := BuildPrediction(t.Context(), writeGame(t, source, files...))
+	check(t, err)
+	if !bytes.Equal(again, code) {
+		t.Error("a build in another folder differs")
+	}
+}
+
+func TestPredictionCannotNeedAPrivateFile(t *testing.T) {
+	t.Parallel()
+	const private = `import * as o from 'overtime/game';
+export const words = ['a'], Hidden = o.struct('Hidden', {}), step = () => {}, steer = o.input(Hidden, step);
+export default step;`
+	for name, source := range map[string]string{
+		"words":   `import { words } from './x.server'; const n = words.length;` + predicted(`step() { n; }`),
+		"Hidden":  `import { Hidden } from './x.server';` + predicted(`messages: [o.struct('M', { h: Hidden })]`),
+		"step":    `import { step } from './x.server';` + predicted(`step`),
+		"steer":   `import { steer } from './x.server';` + predicted(`input: steer`),
+		"default": `import step from './x.server';` + predicted(`step`),
+	} {
+		_, err := BuildPrediction(t.Context(), writeGame(t, source, "x.server.ts", private))
+		if err == nil || !strings.HasPrefix(err.Error(), name+" is imported from ./x.server.ts, which players do not") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// The game draws the same numbers while it loads as on a server, where they may end up in a table.
+func TestTheScriptHasItsOwnGlobals(t *testing.T) {
+	t.Parallel()
+	code, err := BuildPrediction(t.Context(), writeGame(t, `
+const refused = (f: () => unknown) => { try { f(); } catch (e) { return /not for game logic/.test(String(e)); } };
+const seen = [Math.random() * 0x7fffffff, globalThis.Math.random() * 0x7fffffff, Math.floor(2.5), Date.now(),
+  globalThis.Date.now(), new Date(5).getTime(), typeof window, typeof globalThis.Map, refused(() => new Date()),
+  refused(() => setTimeout(() => {})), refused(() => globalThis.fetch(''))];
+globalThis.report?.(seen.map((v) => (typeof v === 'number' ? Math.round(v) : v)).join());
+`+predicted(`step() {}`)))
+	check(t, err)
+	dir := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(dir, "game.mjs"), code, 0o600))
+	cmd := exec.Command("node", "--disallow-code-generation-from-strings", "--input-type=module", "-e", `
+Object.assign(globalThis, { window: {}, report: console.log });
+const page = () => [Math, Math.random, Date, Date.now, setTimeout, fetch], before = page();
+(await import('./game.mjs')).default();
+console.log(page().every((v, i) => v === before[i]));`)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	if want := "48271,182605794,2,0,0,5,undefined,function,true,true,true\ntrue\n"; err != nil || string(out) != want {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

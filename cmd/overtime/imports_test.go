@@ -98,9 +98,10 @@ var rules = map[string]rule{
 	"game/structs/internal/tag":        {own: []string{"game", "game/structs"}, not: impure},
 
 	"game/internal/dynamic": {own: []string{"game"}, not: impure},
-	"game/script": {own: []string{"game", script + "/js",
+	"game/script": {own: []string{"game", script + "/js", script + "/backend", script + "/copying", "game/structs",
 		script + "/bundle", script + "/declaration", script + "/engine",
 		script + "/logic"}},
+	script + "/backend":     {not: []string{"net"}},
 	script + "/bundle":      {own: []string{script + "/js"}, not: []string{"net"}},
 	script + "/copying":     {own: []string{"game/internal/dynamic"}, not: impure},
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", script + "/copying"}, not: impure},
@@ -522,7 +523,7 @@ var rules = map[string]rule{
 		"cluster/devserver"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
-		"cmd/overtime/internal/modules", "game/script", "netcode"}},
+		"cmd/overtime/internal/modules", "game/script", "game/structs", "netcode"}},
 }
 
 // testModules are the modules that tests alone may import.

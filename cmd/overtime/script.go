@@ -108,7 +108,7 @@ var builtCommands = []string{"health", "bots", "replay", "check-matches", "migra
 func builtProgram(command string) (*server.Program, error) {
 	p := &server.Program{Name: "overtime"}
 	if command != "health" { // which runs every few seconds
-		g, err := scripted.Open(".", scripted.Options{Log: warnings(), Stderr: os.Stderr})
+		g, err := scripted.Open(".", scripted.Options{Log: warnings(), Stderr: os.Stderr, LogicOnly: true})
 		if err != nil {
 			return nil, err
 		}
@@ -128,6 +128,7 @@ func developedProgram(dir, source string) (*server.Program, error) {
 	}
 	g, err := scripted.Start(dir, scripted.Options{
 		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), Inspect: process.IsNode(),
+		LogicOnly: !process.IsNode(),
 	})
 	if err != nil {
 		if process.IsNode() {

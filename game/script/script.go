@@ -30,8 +30,8 @@ const oldestNode = 20
 // inspector is where debuggers look for Node.js by default.
 var inspector = netip.MustParseAddrPort("127.0.0.1:9229")
 
-// Build compiles the module entry, whose default export is the game's rules, into the folder out. The error has the
-// compiler's messages, or says that esbuild is missing.
+// Build compiles the module entry, whose default export is the game's rules, into the folder out, and so a server.ts
+// beside it. The error has the compiler's messages, or says that esbuild is missing.
 func Build(ctx context.Context, entry, out string) error { return bundle.Write(ctx, entry, out) }
 
 // A Program is a built game with its engines. Any goroutine may use it.

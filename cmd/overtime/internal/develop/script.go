@@ -62,7 +62,8 @@ func scriptSources(p *project.Project, running *program) sources {
 		return s
 	}
 	maps, _ := filepath.Glob(filepath.Join(literal(running.exe), "*.map")) // the pattern is valid
-	for _, file := range maps {
+	servers, _ := filepath.Glob(filepath.Join(literal(running.exe), "server", "*.map"))
+	for _, file := range append(maps, servers...) {
 		var bundle struct{ Sources []string }
 		if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &bundle) != nil {
 			continue

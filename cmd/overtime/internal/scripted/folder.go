@@ -67,6 +67,7 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 	if err := Compile(ctx, source, dir); err != nil {
 		return 0, err
 	}
+	o.LogicOnly = true
 	g, err := Start(dir, o)
 	if err != nil {
 		return 0, err

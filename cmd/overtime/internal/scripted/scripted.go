@@ -32,6 +32,9 @@ type Options struct {
 
 	Inspect bool // see script.Options
 
+	// LogicOnly leaves out server.ts, which may need secrets and databases. It is for commands that run no node.
+	LogicOnly bool
+
 	Predictor *Predictor // for Build; without one, browsers get none of the game's logic
 }
 
@@ -41,6 +44,7 @@ type Game struct {
 	Config cluster.Config
 
 	program *script.Program
+	server  *script.Server // may be nil
 }
 
 // Start runs the code that Compile has written to dir. The caller must call Close. The error says that Node.js is
@@ -55,6 +59,13 @@ func Start(dir string, o Options) (*Game, error) {
 	g.Config.Rules = os.DirFS(filepath.Join(dir, rulesDir))
 	if isDir(o.Page) {
 		g.Config.Page = publicFiles{os.DirFS(o.Page)}
+	}
+	if o.LogicOnly {
+		return g, nil
+	}
+	if err := g.startServer(dir, o); err != nil {
+		g.Close()
+		return nil, err
 	}
 	return g, nil
 }
@@ -72,7 +83,12 @@ func (g *Game) Resume() {
 }
 
 // Close ends the game's processes, and waits for that.
-func (g *Game) Close() { g.program.Close() }
+func (g *Game) Close() {
+	if g.server != nil {
+		g.server.Close()
+	}
+	g.program.Close()
+}
 
 func isDir(path string) bool {
 	info, err := os.Stat(path)

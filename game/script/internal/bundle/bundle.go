@@ -69,6 +69,9 @@ func Write(ctx context.Context, entry, out string) error {
 	if err == nil {
 		err = relocate(filepath.Join(out, Logic+".map"), dir)
 	}
+	if err == nil {
+		err = writeServer(run, entry, library, out)
+	}
 	if err != nil {
 		return err
 	}

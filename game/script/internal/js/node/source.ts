@@ -10,7 +10,11 @@ const maxPositions = 4;
 export class Source {
   private map: SourceMap | undefined;
 
-  constructor(private readonly bundle: string) {}
+  /** `inStacks` is what a stack calls the file `bundle`. */
+  constructor(
+    private readonly bundle: string,
+    private readonly inStacks = bundle,
+  ) {}
 
   /** Returns the positions of an error's stack that are not in a package, innermost first. */
   positions(error: unknown): Position[] {
@@ -18,7 +22,7 @@ export class Source {
     const found: Position[] = [];
     for (const frame of site instanceof Error ? String(site.stack).split('\n') : []) {
       const [, line, column] = /^ +at .*:(\d+):(\d+)\)?$/.exec(frame) ?? [];
-      if (!line || !frame.includes(`${this.bundle}:${line}:`)) continue;
+      if (!line || !frame.includes(`${this.inStacks}:${line}:`)) continue;
       this.map ??= new SourceMap(JSON.parse(readFileSync(`${this.bundle}.map`, 'utf8')));
       const entry = this.map.findEntry(Number(line) - 1, Number(column) - 1);
       if ('originalSource' in entry && !entry.originalSource.includes('node_modules/')) {

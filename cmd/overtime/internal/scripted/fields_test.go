@@ -1,0 +1,56 @@
+package scripted
+
+import (
+	"maps"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/game/script"
+)
+
+// Each field of cluster.Config is in server.ts, has a flag, or is left to Go. The test of the same name in game/script
+// has the game's side.
+func TestMirror(t *testing.T) {
+	listed := slices.Concat(mirrored, derived, leftToGo, slices.Collect(maps.Keys(flags)))
+	for field := range reflect.TypeFor[cluster.Config]().Fields() {
+		if i := slices.Index(listed, field.Name); i >= 0 {
+			listed = slices.Delete(listed, i, i+1)
+		} else if field.IsExported() {
+			t.Errorf("cluster.Config has %s: mirror it, or list it with its flag or as left to Go", field.Name)
+		}
+	}
+	if len(listed) > 0 {
+		t.Errorf("cluster.Config lacks %v, or they are listed twice", listed)
+	}
+
+	var help strings.Builder
+	new(server.Program).Run(server.Process{Stdout: &help, Stderr: &help}, []string{"help", "serve"})
+	for field, flag := range flags {
+		if !regexp.MustCompile(`(?m)^\s+--` + flag + `[\s=\[]`).MatchString(help.String()) {
+			t.Errorf("serve has no flag --%s for %s", flag, field)
+		}
+	}
+
+	library, err := os.ReadFile("../../../../game/script/internal/js/server/index.ts")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var declared []string
+	body := regexp.MustCompile(`(?ms)^export interface Config .*?^}`).Find(library)
+	for _, m := range regexp.MustCompile(`(?m)^  (\w+)`).FindAllStringSubmatch(string(body), -1) {
+		declared = append(declared, strings.ToUpper(m[1][:1])+m[1][1:])
+		err := configure(new(cluster.Config), new(script.Server), m[1])
+		if err != nil && err.Error() == unmirrored(m[1]).Error() {
+			t.Errorf("overtime/server declares %s, but: %v", m[1], err)
+		}
+	}
+	if !slices.Equal(declared, mirrored) {
+		t.Errorf("overtime/server declares %v, want %v", declared, mirrored)
+	}
+}

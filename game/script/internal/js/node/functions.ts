@@ -1,0 +1,103 @@
+// Checks the default export of server.ts, and gives its functions the form in which a node calls them.
+
+import type { Game } from '../game/rules.ts';
+import { nothing } from '../game/types.ts';
+import { Reader, Writer } from '../runtime/buffer.ts';
+import { DeclarationError, Program } from '../runtime/declare.ts';
+import type { Call, Config, Result, Served, Server, Visit, Writes } from '../server/index.ts';
+
+/** A function that takes and returns JSON values, or a refusal. */
+export interface Callable {
+  run(argument: never, signal: AbortSignal): Promise<unknown>;
+  /** Stands in for an exception that has none of the author's lines. */
+  readonly site: Error;
+}
+
+export function refusalOf(value: unknown): string | undefined {
+  const text = (value as { $refused?: unknown } | null | undefined)?.$refused;
+  return typeof text === 'string' ? text : undefined;
+}
+
+/** Requests and replies are copied as those of an engine, so that the game's types are checked in one way. */
+function service({ service, run, site }: Served, types: Program): Callable {
+  const to = new Writer();
+  return {
+    site,
+    async run({ request, ...call }: Omit<Call, 'signal'> & { request: string | null }, signal) {
+      const argument = types.codecOf(service.request).read(new Reader(Buffer.from(request ?? '', 'base64')));
+      const reply = await run(argument as never, { ...call, signal });
+      if (refusalOf(reply) !== undefined) return reply;
+      to.at = 0;
+      types.codecOf(service.reply).write(to, reply, 'the reply');
+      return Buffer.from(to.bytes.subarray(0, to.at)).toString('base64');
+    },
+  };
+}
+
+async function onAuth(config: Config, visit: Visit, signal: AbortSignal): Promise<unknown> {
+  const outcome: unknown = await config.onAuth!(visit, signal);
+  if (outcome === undefined) return { player: visit.player, skill: visit.skill };
+  if (refusalOf(outcome) !== undefined) return outcome;
+  throw new TypeError('it must return refuse(...) or nothing'); // false must not let the player in
+}
+
+async function onResult(config: Config, result: Result, signal: AbortSignal): Promise<unknown> {
+  const list: object[] = [];
+  const score = (method: string) => (name: string, player: string, points: number) => {
+    if (!Number.isSafeInteger(points)) throw new TypeError(`points must be an integer, not ${points}`);
+    list.push({ method, name, player, points });
+  };
+  const writes: Writes = {
+    add: score('add'),
+    best: score('best'),
+    rate: (name) => void list.push({ method: 'rate', name }),
+    default: () => void list.push({ method: 'default' }),
+  };
+  await config.onResult!({ ...result, ended: new Date(result.ended) }, writes, signal);
+  return list;
+}
+
+async function onDelete(config: Config, ids: string[], signal: AbortSignal): Promise<unknown> {
+  const outcome: unknown = await config.onDelete!(ids, signal);
+  return refusalOf(outcome) === undefined ? null : outcome;
+}
+
+const hooks = { onAuth, onResult, onDelete };
+
+/** Returns the functions by name, and the declaration that script.StartServer reads. */
+export function declare(exported: unknown): [functions: Map<string, Callable>, declaration: object] {
+  const { config, site } = (exported ?? {}) as Partial<Server>;
+  if (!config || !site) throw new TypeError('the default export must be made with server(...)');
+  const functions = new Map<string, Callable>();
+  const { services = [], signIn = {} } = config;
+  if (!Array.isArray(services) || services.some((s) => !s?.service || !s.site)) {
+    throw new DeclarationError('services must be a list of serve(...)', site);
+  }
+  const rules = { def: {}, services: services.map((s) => s.service) };
+  const types = new Program({ state: nothing, rules, site } as Game<unknown>);
+  const concurrency: Record<string, number> = {};
+  for (const s of services) {
+    const { name } = s.service;
+    if (Object.hasOwn(concurrency, name)) throw new DeclarationError(`services has ${name} twice`, s.site);
+    concurrency[name] = s.concurrency ?? 0;
+    if (!Number.isSafeInteger(concurrency[name]) || concurrency[name] < 0) {
+      throw new DeclarationError(`the concurrency of ${name} must be a positive integer`, s.site);
+    }
+    functions.set(`service ${name}`, service(s, types));
+  }
+  if (typeof signIn !== 'object') throw new DeclarationError('signIn must have a function for each provider', site);
+  for (const [name, verify] of Object.entries(signIn)) {
+    if (typeof verify !== 'function') throw new DeclarationError(`signIn.${name} must be a function`, site);
+    functions.set(`signIn ${name}`, { site, run: async (token: string, signal) => verify(token, signal) });
+  }
+  const fields: Record<string, unknown> = { ...config, services: concurrency, signIn: Object.keys(signIn) };
+  for (const [name, value] of Object.entries(fields)) {
+    if (Object.hasOwn(hooks, name) && value !== undefined) {
+      if (typeof value !== 'function') throw new DeclarationError(`${name} must be a function`, site);
+      const hook = hooks[name as keyof typeof hooks];
+      functions.set(name, { site, run: (argument, signal) => hook(config, argument, signal) });
+    }
+    if (typeof value === 'function') fields[name] = 'a function'; // JSON would leave it out
+  }
+  return [functions, { types: JSON.parse(types.describe(() => undefined)), config: fields }];
+}

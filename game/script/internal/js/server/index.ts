@@ -1,0 +1,219 @@
+/**
+ * `overtime/server` declares what runs outside the matches: services, sign-in, and what a round writes.
+ *
+ * It is for the file `server.ts` beside `game.ts`. Its functions run in an ordinary process of Node.js, with the node's
+ * environment variables, so they may be `async`, and use `fetch` and any npm package. Each node has its own process,
+ * which may be restarted at any time. Players download none of it.
+ * @module
+ */
+import type { Refusal, Service } from '../game/handlers.ts';
+import { shapeOf } from '../game/types.ts';
+
+export { type Refusal, refuse } from '../game/handlers.ts';
+
+/** What a function returns, with or without `async`. */
+export type Eventually<T> = T | Promise<T>;
+
+/** One call of a service. */
+export interface Call {
+  /**
+   * An idempotency key: it is the same whenever this call runs again, and differs from that of every other call. It has
+   * at most 100 printable ASCII characters.
+   */
+  readonly key: string;
+  /** The id of the calling match. */
+  readonly match: string;
+  /** The name of its game. */
+  readonly game: string;
+  /** Is aborted when the call times out, or when the match leaves this node before it has ended. */
+  readonly signal: AbortSignal;
+}
+
+/** How a service runs. */
+export interface ServeOptions {
+  /** The number of calls that can run at once on a node. The default is 64. */
+  readonly concurrency?: number;
+}
+
+/** A service with its function; see {@link serve}. */
+export interface Served extends ServeOptions {
+  /** The service that it answers. */
+  readonly service: Service<unknown, unknown>;
+  /** Its function. */
+  readonly run: (request: never, call: Call) => unknown;
+  /** For the server: where it is declared. */
+  readonly site: Error;
+}
+
+/**
+ * Gives a service its function, for `services`. The function runs at least once for each call, and may run on two nodes
+ * at the same time, so use `call.key` to make side effects idempotent. After a refusal, the game's outcome is `failed`
+ * with that text. After an exception, it is `unknown`. Neither is retried.
+ */
+export function serve<Q, A>(
+  service: Service<Q, A>,
+  run: (request: Q, call: Call) => Eventually<Refusal | NoInfer<A>>,
+  options: ServeOptions = {},
+): Served {
+  if (typeof service?.name !== 'string' || typeof run !== 'function') {
+    throw new TypeError('serve takes a service that is made with service(...), and a function');
+  }
+  shapeOf(service.request, `the request of service ${service.name}`);
+  return { ...options, service, run, site: new Error() };
+}
+
+/** A player's request, for `onAuth`. That may change `skill`, and any field of `player` except `id`. */
+export interface Visit {
+  /** The HTTP request. The names of its headers are in lower case, and `url` has the path and the query. */
+  readonly request: {
+    readonly method: string;
+    readonly url: string;
+    readonly headers: Readonly<Record<string, string | undefined>>;
+  };
+  /** What the player asks for. `room` is creating one, and `ticket` is taking its seat. */
+  readonly action: 'signin' | 'quickplay' | 'room' | 'join' | 'watch' | 'enter' | 'queue' | 'ticket';
+  /** The player, as the game will get them. `claims` is JSON of at most 256 bytes, or `''`. */
+  readonly player: {
+    readonly id: string;
+    name: string;
+    team: number;
+    bot: boolean;
+    spectator: boolean;
+    claims: string;
+  };
+  /** True if the player has signed in. */
+  readonly account: boolean;
+  /** Empty for `signin`. */
+  readonly game: string;
+  /** For `join`, `watch` and `ticket`. */
+  readonly match: string;
+  /** For `queue` and `ticket`. */
+  readonly queue: string;
+  /** For `queue`: the stored rating, or 0 without a store. */
+  skill: number;
+  /** The id that the player keeps through a sign-in; see `def.stableIDs`. It is empty for `signin`. */
+  readonly stableID: string;
+}
+
+/** An identity that a sign-in provider has verified. */
+export interface Account {
+  /** The provider's permanent id for the player. */
+  subject: string;
+  /** Identifies the provider in the player's id. The default is its key in `signIn`. */
+  issuer?: string;
+  /** The display name, unless the player chooses one. */
+  name?: string;
+}
+
+/** One player's outcome in a round. */
+export interface Standing {
+  /** Identifies them across matches. */
+  readonly id: string;
+  /** The name to display. */
+  readonly name: string;
+  /** Their team, or 0 for none. */
+  readonly team: number;
+  /** From `scores` or `t.finalScore`; otherwise 0. */
+  readonly points: number;
+  /** True for a bot. */
+  readonly bot: boolean;
+  /** True if they gave up their seat during the round, or never joined. */
+  readonly left: boolean;
+  /** True if `scores` had no entry for them. */
+  readonly unscored: boolean;
+}
+
+/** A finished or abandoned round, for `onResult`. */
+export interface Result {
+  /** The id of the match. */
+  readonly match: string;
+  /** The name of its game. */
+  readonly game: string;
+  /** From 1. */
+  readonly round: number;
+  /** After a failover, it is when the new owner processed the round. */
+  readonly ended: Date;
+  /** The queue that created the match, or `''`. */
+  readonly queue: string;
+  /** True if a player created the match, and may have chosen its settings. */
+  readonly room: boolean;
+  /** The labels of the match. */
+  readonly labels: Readonly<Record<string, string | undefined>>;
+  /** What the game has passed to `t.end` or `t.finish`, as JSON values, or `null`. */
+  readonly result: unknown;
+  /** Everybody who had a seat in the round, or was assigned one. */
+  readonly players: readonly Standing[];
+  /** True if the match ended during the round, because all players had left. */
+  readonly abandoned: boolean;
+  /** True if the game has called the round off. `add` and `best` then do nothing. */
+  readonly calledOff: boolean;
+}
+
+/** Collects a round's changes to the store. They are applied exactly once, after `onResult` has returned. */
+export interface Writes {
+  /** Adds points, an integer, to a player's entry on a leaderboard. */
+  add(board: string, playerID: string, points: number): void;
+  /** Sets that entry to the points, unless it is better already. */
+  best(board: string, playerID: string, points: number): void;
+  /** Updates the players' ratings in a queue from the round's scores. The last call wins. */
+  rate(queue: string): void;
+  /** Makes the writes that apply without `onResult`: personal bests, and ratings in the match's queue. */
+  default(): void;
+}
+
+/** The options of a leaderboard. */
+export interface Board {
+  /** Ranks the lowest points first. */
+  lowerIsBetter?: boolean;
+  /** Shows everybody the ids and names of players whose tokens come from the game's backend. */
+  public?: boolean;
+}
+
+/** The functions and defaults of a server. All else is set with the flags of `overtime serve`. */
+export interface Config {
+  /** A function for each service that the game calls; see {@link serve}. */
+  services?: Served[];
+  /**
+   * Additional sign-in providers, by name. Each verifies a token, and returns its account or a refusal. After an
+   * exception, the player is told to try again.
+   */
+  signIn?: Record<string, (token: string, signal: AbortSignal) => Eventually<Account | Refusal>>;
+  /**
+   * Runs before a player signs in, or gets a seat or a ticket. The player is shown the text of a refusal. After an
+   * exception, they are told to try again.
+   */
+  onAuth?(visit: Visit, signal: AbortSignal): Eventually<Refusal | void>;
+  /**
+   * Decides what a round writes to the store. It may run again for the same round. After an exception, the round is not
+   * counted.
+   */
+  onResult?(result: Result, writes: Writes, signal: AbortSignal): Eventually<void>;
+  /**
+   * Runs after a player's data has been deleted, with all ids that they had. It runs at least once, on any node, and
+   * again until it ends without an exception.
+   */
+  onDelete?(ids: string[], signal: AbortSignal): Eventually<void>;
+  /** Declares leaderboards, by name or by a prefix followed by `*`. */
+  boards?: Record<string, Board>;
+  /** The default of `--bots`: the number of bots in each quickplay match. */
+  bots?: number;
+  /** The default of `--durable`: with `--data`, matches survive a restart, and can sleep. */
+  durable?: boolean;
+  /** The default of `--queues`, as the content of that file: the size, teams and other rules of each queue. */
+  queues?: { queues: Record<string, object> };
+  /** The default of `--players`, as the content of that file: the queues and providers that players may use. */
+  players?: { queues?: Record<string, object>; sign_in?: Record<string, object>; boards?: Record<string, object> };
+}
+
+/** A server, which is the default export of `server.ts`. */
+export interface Server {
+  /** Its functions and defaults. */
+  readonly config: Config;
+  /** For the server: where it is declared. */
+  readonly site: Error;
+}
+
+/** Declares a server. */
+export function server(config: Config): Server {
+  return { config, site: new Error() };
+}

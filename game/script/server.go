@@ -1,0 +1,188 @@
+package script
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/script/internal/backend"
+	"github.com/overtime-server/overtime/game/script/internal/bundle"
+	"github.com/overtime-server/overtime/game/script/internal/copying"
+	"github.com/overtime-server/overtime/game/script/internal/declaration"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// A Refusal is the error of a function of server.ts that has returned refuse(text).
+type Refusal = backend.Refusal
+
+// A Server is a game's server.ts, in a supervised process of Node.js. Any goroutine may use it.
+type Server struct {
+	// Config has the fields of the argument of server(...) as JSON. A function is a string. The field services has the
+	// concurrency of each by its name, and signIn the names of the providers.
+	Config map[string]json.RawMessage
+
+	services []declaration.Service
+	process  *backend.Supervisor
+}
+
+// StartServer runs the server.ts of a folder that Build has written, with the environment and the working directory of
+// this process. It returns nil if the game has none. The error says that Node.js is missing, or names a mistake.
+func StartServer(dir string, o Options) (*Server, error) {
+	dir, err := filepath.Abs(filepath.Join(dir, bundle.ServerFolder))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := os.Stat(filepath.Join(dir, bundle.Backend)); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	node, err := findNode()
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{}
+	var types []byte
+	s.process, err = backend.Start(backend.Config{
+		Log: o.Log, Output: cmp.Or(o.Stderr, io.Discard),
+		Command: func() *exec.Cmd {
+			return exec.Command(node, filepath.Join(dir, bundle.Backend), filepath.Join(dir, bundle.Server))
+		},
+		Accept: func(text []byte) error {
+			var d struct {
+				Types  json.RawMessage
+				Config map[string]json.RawMessage
+			}
+			if err := json.Unmarshal(text, &d); err != nil {
+				return fmt.Errorf("the declaration of server.ts is malformed: %w", err)
+			}
+			if types == nil {
+				types, s.Config = d.Types, d.Config
+				return s.readServices(types)
+			}
+			if !bytes.Equal(d.Types, types) {
+				return errors.New("the services of server.ts have changed since the node started: restart the node")
+			}
+			return nil
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *Server) readServices(types []byte) error {
+	declared, err := declaration.Parse(types)
+	if err != nil {
+		return fmt.Errorf("server.ts: %w", err)
+	}
+	s.services = declared.Services
+	return nil
+}
+
+// PIDs is like [Program.PIDs].
+func (s *Server) PIDs() []int { return s.process.PIDs() }
+
+// Close ends the process, and waits for that. Calls then fail.
+func (s *Server) Close() { s.process.Close() }
+
+// Call runs onAuth, onResult, onDelete or "signIn NAME", and decodes its value into result; see js/node/functions.ts.
+// The function runs again if its process ends. When ctx ends, Call aborts the function's signal, and returns at once.
+func (s *Server) Call(ctx context.Context, function string, argument, result any) error {
+	var value []byte
+	done := make(chan error, 1)
+	go func() { // the supervisor bounds these
+		var err error
+		value, err = s.process.Call(ctx, function, argument)
+		done <- err
+	}()
+	select {
+	case <-ctx.Done():
+		return fmt.Errorf("%s in server.ts has not returned: %w", function, ctx.Err())
+	case err := <-done:
+		if err != nil {
+			return err
+		}
+	}
+	if err := json.Unmarshal(value, result); err != nil {
+		return fmt.Errorf("%s in server.ts has a result that does not fit: %w", function, err)
+	}
+	return nil
+}
+
+// A ServiceCall is one call of a service.
+type ServiceCall struct {
+	Service, Key, Match, Game string
+	Request                   []byte // as the game has encoded it
+
+	// Unread is called if the service's type cannot hold all of the request. Its error, if any, ends the call.
+	Unread func() error
+}
+
+// Serve is the function of a service in Config, with the outcomes of one in Go: the error of a refusal has its text,
+// and an exception is a panic, which names the author's line. When ctx ends, Serve still waits for the function.
+func (s *Server) Serve(ctx context.Context, c ServiceCall) (reply []byte, err error) {
+	i := slices.IndexFunc(s.services, func(x declaration.Service) bool { return x.Name == c.Service })
+	if i < 0 {
+		return nil, fmt.Errorf("%w: server.ts has no service %s", game.ErrCallUnknown, c.Service)
+	}
+	request, err := copyRequest(s.services[i].Request, c)
+	if err != nil {
+		return nil, err
+	}
+	value, err := s.process.Call(ctx, "service "+c.Service,
+		map[string]any{"request": request, "key": c.Key, "match": c.Match, "game": c.Game})
+	if _, refused := errors.AsType[Refusal](err); refused {
+		return nil, err
+	}
+	if err != nil && ctx.Err() != nil { // such as the exception of an aborted fetch
+		return nil, ctx.Err()
+	}
+	if _, thrown := errors.AsType[backend.Exception](err); thrown {
+		panic(err)
+	}
+	if err == nil {
+		reply, err = encodeReply(s.services[i].Reply, value)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: service %s: %w", game.ErrCallUnknown, c.Service, err)
+	}
+	return reply, nil
+}
+
+// copyRequest returns a request as package copying writes it.
+func copyRequest(t *copying.Type, c ServiceCall) ([]byte, error) {
+	request := t.New()
+	err := cmp.Or(structs.Unmarshal(c.Request, t.Value(request).Addr().Interface()), t.Check(request))
+	if err != nil || len(structs.DynamicDropped(t.Go, c.Request)) > 0 {
+		if err := c.Unread(); err != nil {
+			return nil, err
+		}
+	}
+	if err != nil { // another version has made it, and may have run it
+		return nil, fmt.Errorf("%w: request of service %s: %w", game.ErrCallUnknown, c.Service, err)
+	}
+	var w copying.Writer
+	t.Write(&w, request)
+	return w.Bytes, nil
+}
+
+// encodeReply returns what the game decodes.
+func encodeReply(t *copying.Type, value []byte) ([]byte, error) {
+	var r copying.Reader
+	if err := json.Unmarshal(value, &r.Bytes); err != nil {
+		return nil, err
+	}
+	reply := t.New()
+	t.Read(&r, reply)
+	return structs.Marshal(t.Value(reply).Interface())
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
@@ -40,6 +41,8 @@ type build struct {
 	match   game.Match
 	enums   map[string]finding.Symbol
 	dropped []string
+
+	scripted bool // its enums are choices of strings, which have no constants
 }
 
 // newBuild takes a match of a game that has been played. src may be nil.
@@ -56,6 +59,16 @@ func newBuild(def game.Def, match game.Match, src source, o Options) *build {
 	b.Shapes = m.Shapes()
 	if src == nil {
 		return b
+	}
+	if s, ok := src.(scriptSource); ok {
+		b.scripted = true
+		for field, values := range s.Enums() {
+			name := field.Type + "." + field.Member
+			b.Enums[name], b.enums[name] = map[string]string{}, field
+			for _, v := range values {
+				b.Enums[name][v] = strconv.Quote(v)
+			}
+		}
 	}
 	for _, t := range m.NamedScalars() {
 		if constants := src.Enum(t); len(constants) > 0 {
@@ -260,6 +273,15 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 				is = "nothing" // a text has been renamed with its constant, or removed
 			}
 			if is == "" || is == was {
+				continue
+			}
+			if b.scripted {
+				list = append(list, loss{name: "value " + name, Finding: finding.Finding{
+					Symbol:      b.enums[enum],
+					Problem:     fmt.Sprintf("%s can no longer be %s", enum, was),
+					Consequence: "a match or a save that has this value fails",
+					Fix:         "keep it in oneOf, or replace it in a migration",
+				}})
 				continue
 			}
 			list = append(list, loss{name: "constant " + name, Finding: finding.Finding{

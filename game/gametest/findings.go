@@ -22,6 +22,15 @@ type source interface {
 	Enum(finding.Symbol) map[string]string
 }
 
+// scriptSource is the source of a game in TypeScript, to which the rules for Go do not apply.
+type scriptSource struct{ finding.Script }
+
+func (scriptSource) check(game.Def, finding.Symbol) (found, unfollowed []finding.Finding, err error) {
+	return nil, nil, nil
+}
+
+func (scriptSource) Enum(finding.Symbol) map[string]string { return nil }
+
 // reporter passes the findings of one check on to its test.
 type reporter struct {
 	t      testing.TB
@@ -40,6 +49,10 @@ type findingKey struct {
 func newReporter(t testing.TB, o Options) *reporter {
 	t.Helper()
 	r := &reporter{t: t, strict: o.Strict && !underDev()}
+	if s, ok := t.(finding.Script); ok {
+		r.source = scriptSource{s}
+		return r
+	}
 	var err error
 	if r.source, err = loadSource(); err != nil {
 		r.warn(fmt.Sprintf("the game's source is not checked: %v", err))

@@ -5,6 +5,7 @@ package structs
 import (
 	"fmt"
 	"reflect"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -25,6 +26,15 @@ func (p *program) newBrain(s game.BrainSetup) game.Brain {
 }
 
 func (b *brain) Think(v game.View, me uint32) game.Input {
+	b.bot.Player, b.bot.Tick, b.bot.commands = me, v.Tick(), nil
+	if view := b.see(v); view != nil {
+		b.program.rules.Bot(view, &b.bot)
+	}
+	return b.bot.input
+}
+
+// see returns a new state with all that a view has, or nil if no state has arrived yet.
+func (b *brain) see(v game.View) unsafe.Pointer {
 	l := b.program.layout
 	var revisions game.Revisions
 	if v, ok := v.(interface{ Revisions() game.Revisions }); ok {
@@ -43,13 +53,12 @@ func (b *brain) Think(v game.View, me uint32) game.Input {
 			b.reader.add(kind, id, b.values[len(b.values)-len(row):])
 		})
 	}
-	b.bot.Player, b.bot.Tick, b.bot.commands = me, v.Tick(), nil
-	if len(b.reader.rows[l.root.parts[0].kind]) > 0 { // otherwise no state has arrived yet
-		view := l.state.alloc()
-		b.reader.read(l, view)
-		b.program.rules.Bot(view, &b.bot)
+	if len(b.reader.rows[l.root.parts[0].kind]) == 0 {
+		return nil
 	}
-	return b.bot.input
+	view := l.state.alloc()
+	b.reader.read(l, view)
+	return view
 }
 
 func (b *brain) Commands(game.View, uint32) [][]byte { return b.bot.commands }

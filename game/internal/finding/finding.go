@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // A Finding is a likely mistake. Its three texts are single lines without a final period.
@@ -34,7 +36,7 @@ func SymbolOf(t reflect.Type, member string) Symbol {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	name, _, _ := strings.Cut(t.Name(), "[") // without type arguments
+	name, _, _ := strings.Cut(dynamic.NameOf(t), "[") // without type arguments
 	return Symbol{t.PkgPath(), name, member}
 }
 
@@ -48,4 +50,15 @@ func (f Finding) String() string {
 		position = f.File + ": "
 	}
 	return fmt.Sprintf("%s%s (%s)\n  consequence: %s\n  fix: %s", position, f.Problem, f.Rule, f.Consequence, f.Fix)
+}
+
+// A Script is the source of a game that is not written in Go. If the test that gametest.Check gets is a Script, the
+// check asks it in place of the package under test.
+type Script interface {
+	// Locate gives a finding the position of its Symbol.
+	Locate(Finding) Finding
+	// Silenced reports whether a comment accepts a finding.
+	Silenced(Finding) bool
+	// Enums returns the strings that each stored field with a choice of them may have.
+	Enums() map[Symbol][]string
 }

@@ -147,7 +147,8 @@ test-web:
 
 # Test game logic in TypeScript; without these tools, its tests skip themselves (needs Node.js)
 test-script: $(SCRIPT_TOOLS)
-	@$(MAKE) --no-print-directory test-go PACKAGES='./game/script/... ./cmd/overtime/internal/scripted'
+	@$(MAKE) --no-print-directory test-go \
+		PACKAGES='./game/script/... ./cmd/overtime/internal/scripted ./cmd/overtime/internal/scripttest'
 
 $(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
 	cd game/script && npm ci --ignore-scripts && touch node_modules/.package-lock.json

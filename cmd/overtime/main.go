@@ -59,6 +59,7 @@ func overtime() *server.Program {
 				Example: "--phones -- --bots 0    (flags after -- go to the game's program)", Run: dev,
 				Summary: "run a game and hot-reload it on every save, without disconnecting players",
 			},
+			testCommand,
 			{
 				Name: "build", Args: "[DIR] [flags]", Example: "--os linux --arch arm64", Run: build,
 				Summary: "compile a game and its web client into one executable, or for TypeScript into a folder",

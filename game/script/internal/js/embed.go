@@ -3,7 +3,7 @@ package js
 
 import "embed"
 
-// Source has the folders game, server, runtime, node and browser.
+// Source has the folders game, server, test, runtime, node and browser.
 //
-//go:embed game server runtime node browser
+//go:embed game server test runtime node browser
 var Source embed.FS

@@ -1,0 +1,96 @@
+// Package scripttest does for a game in TypeScript what go test does for one in Go.
+package scripttest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/script"
+)
+
+// versionsDir is the folder of a game that has its recorded versions.
+const versionsDir = "testdata"
+
+// ErrFailed is the error for a game that has not passed. The output says why.
+var ErrFailed = errors.New("the game has not passed its tests")
+
+// A Run tests one game.
+type Run struct {
+	Dir            string // the game's absolute folder
+	Log            *slog.Logger
+	Stdout, Stderr io.Writer
+	Env            []string // of the author's tests
+	Executable     string   // the overtime command, which those start
+}
+
+// Test checks the game, and then runs the author's tests. The error is ErrFailed, or says why it could not be tested.
+func (r *Run) Test(ctx context.Context, o gametest.Options) error {
+	var checked bool
+	err := r.with(ctx, func(p *script.Program, built string) (err error) {
+		checked, err = p.Check(r.Dir, built, nearby(filepath.Join(r.Dir, versionsDir)), o, r.Stdout)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	r.verdict(checked, project.ScriptEntry)
+	passed, err := r.runFiles(ctx)
+	if err == nil && (!checked || !passed) {
+		return ErrFailed
+	}
+	return err
+}
+
+// Drive is script.Program.Drive for the game, with the responses on Stdout.
+func (r *Run) Drive(ctx context.Context, in io.Reader) error {
+	return r.with(ctx, func(p *script.Program, _ string) error { return p.Drive(in, r.Stdout) })
+}
+
+// with compiles and starts the game for f. It does not wait for f once ctx is done.
+func (r *Run) with(ctx context.Context, f func(p *script.Program, built string) error) error {
+	built, err := os.MkdirTemp("", "overtime-test-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(built)
+	if err := script.Build(ctx, filepath.Join(r.Dir, project.ScriptEntry), built); err != nil {
+		return err
+	}
+	p, err := script.Start(built, script.Options{Log: r.Log, Stderr: r.Stderr})
+	if err != nil {
+		return err
+	}
+	defer p.Close()
+	done := make(chan error, 1)
+	go func() { done <- f(p, built) }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (r *Run) verdict(passed bool, name string) {
+	word := "FAIL"
+	if passed {
+		word = "ok"
+	}
+	fmt.Fprintf(r.Stdout, "%-4s %s\n", word, name)
+}
+
+// nearby returns a path from the working directory if it is below that, for messages.
+func nearby(path string) string {
+	here, _ := os.Getwd() // without it, Rel fails
+	if rel, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(rel) {
+		return rel
+	}
+	return path
+}

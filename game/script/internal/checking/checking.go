@@ -1,0 +1,77 @@
+// Package checking runs gametest.CheckVersions for a game in TypeScript, without go test, and reports in the terms of
+// that game's author.
+package checking
+
+import (
+	"fmt"
+	"io"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
+	"github.com/overtime-server/overtime/game/script/internal/declaration"
+)
+
+// A Game is what is checked.
+type Game struct {
+	Def      game.Def
+	Declared *declaration.Game
+	Dir      string   // the author's folder
+	Files    []string // the game's modules, from there
+}
+
+// Run writes what the check finds to out, and reports whether the game has passed. versions is the folder of the
+// recorded versions.
+func Run(g Game, versions string, o gametest.Options, out io.Writer) (passed bool) {
+	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out}
+	defer func() {
+		switch p := recover().(type) {
+		case nil, stop:
+		case runtime.Error: // no mistake of the author's
+			panic(p)
+		case *dynamic.Failure:
+			t.print("error: " + p.Error()) // in the author's own words
+		default:
+			t.Error(p)
+		}
+	}()
+	gametest.CheckVersions(t, g.Def, versions, withChoices(g, o))
+	return !t.failed
+}
+
+// stop is the panic with which Fatal ends a check.
+type stop struct{}
+
+// test has the methods of testing.TB that package gametest calls. It is also a finding.Script.
+type test struct {
+	testing.TB // nil
+	*source
+
+	wording *wording
+	out     io.Writer
+	failed  bool
+}
+
+func (t *test) print(text string) { fmt.Fprintln(t.out, text) }
+
+func (t *test) Helper()      {}
+func (t *test) Failed() bool { return t.failed }
+
+func (t *test) Logf(format string, args ...any) {
+	t.print(t.wording.translate(fmt.Sprintf(format, args...)))
+}
+
+func (t *test) Errorf(format string, args ...any) { t.Error(fmt.Sprintf(format, args...)) }
+
+func (t *test) Error(args ...any) {
+	t.failed = true
+	t.print("error: " + t.wording.translate(strings.TrimSpace(fmt.Sprint(args...))))
+}
+
+func (t *test) Fatal(args ...any) {
+	t.Error(args...)
+	panic(stop{})
+}

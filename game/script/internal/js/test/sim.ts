@@ -1,0 +1,312 @@
+import type { Refusal, Service } from '../game/handlers.ts';
+import type { Game, Score } from '../game/rules.ts';
+import type { Player } from '../game/tick.ts';
+import type { AnyType, Type } from '../game/types.ts';
+import { Child, Refused } from './child.ts';
+import { revive } from './values.ts';
+
+/** How a match begins. */
+export interface SimOptions {
+  /** The same seed gives the same match. The default is 1. */
+  seed?: number;
+  /** The settings of the match. What is left out has its default. */
+  settings?: object;
+  /** The default is `def.seats`. */
+  seats?: number;
+  /** The folder with `game.ts`. The default is the working directory. */
+  dir?: string;
+}
+
+/** Somebody who joins. Each gets a name and an id of their own by default. */
+export interface Joiner extends Partial<Pick<Player, 'name' | 'id' | 'team' | 'spectator' | 'claims'>> {
+  /** What earlier matches have stored for them; see `playerSave`. */
+  save?: object;
+}
+
+/** The reply to a command. The step in which the game answers fills it in. */
+export interface Reply {
+  /** Whether the game has answered. */
+  readonly done: boolean;
+  /** What a request has returned. */
+  readonly value?: unknown;
+  /** Why the command was refused, if it was. */
+  readonly refused?: string;
+}
+
+/** What a handler has passed to `t.send`. */
+export interface Message {
+  /** The name of its struct. */
+  readonly type: string;
+  /** Its fields. */
+  readonly value: unknown;
+}
+
+interface News {
+  tick: number;
+  round: number;
+  ended: boolean;
+  finished: boolean;
+  result: string;
+  sent: { to: number[]; data: string }[] | null;
+  emitted: { name: string; data: string }[] | null;
+  calls: { service: string; data: string }[] | null;
+  logged: string[] | null;
+}
+
+/** The longest that `call` waits for a service, in seconds of the match. */
+const maxWait = 60;
+
+const parse = (type: AnyType | undefined, text: string): unknown =>
+  type ? revive(type.shape, JSON.parse(text)) : JSON.parse(text);
+
+/**
+ * Starts a match. `game` is the default export of `game.ts`. It throws if the game does not compile, or refuses the
+ * settings.
+ */
+export function simulate<S>(game: Game<S>, options: SimOptions = {}): Sim<S> {
+  return new Sim(game, options);
+}
+
+/**
+ * A match with the state `S`. What players do takes effect in the next `step`. If a handler throws, so does that step,
+ * with the handler's lines.
+ */
+export class Sim<S> {
+  /** The lines of `t.log` and `console.log` so far. */
+  readonly logged: string[] = [];
+  /** The events of `t.emit` so far. */
+  readonly emitted: { name: string; data: unknown }[] = [];
+  /** Ticks per second. */
+  readonly hz: number;
+
+  private readonly game: Game<S>;
+  private readonly child: Child;
+  private readonly match: number;
+  private readonly fakes = new Map<string, (request: never) => unknown>();
+  private readonly replies = new Map<string, { reply: Reply; type: AnyType | undefined }>();
+  private readonly received: (Message & { to: number[] })[] = [];
+  private commands = 0;
+  private news: News = {
+    tick: 0, round: 1, ended: false, finished: false, result: '', sent: null, emitted: null, calls: null, logged: null,
+  };
+
+  /** Use {@link simulate}. */
+  constructor(game: Game<S>, { seed = 1, settings, seats, dir = '.' }: SimOptions) {
+    if (!game?.rules?.def) throw new TypeError('simulate takes the default export of game.ts');
+    this.game = game;
+    this.child = Child.of(dir);
+    const created = this.child.ask({ op: 'new', name: game.rules.def.name, seed, seats, value: settings });
+    ({ match: this.match, hz: this.hz } = created as { match: number; hz: number });
+  }
+
+  /** The last tick that has run. */
+  get tick(): number {
+    return this.news.tick;
+  }
+
+  /** From 1. */
+  get round(): number {
+    return this.news.round;
+  }
+
+  /** Whether the round has ended. */
+  get ended(): boolean {
+    return this.news.ended;
+  }
+
+  /** Whether `t.finish` has ended the match. */
+  get finished(): boolean {
+    return this.news.finished;
+  }
+
+  /** What the game has passed to `t.end` or `t.finish` in this round, or `undefined`. */
+  get result(): unknown {
+    return this.news.result ? parse(this.game.rules.result, this.news.result) : undefined;
+  }
+
+  /** A copy of the whole state, with the fields that no player is sent. */
+  get state(): S {
+    return revive(this.game.state.shape, this.ask('state')) as S;
+  }
+
+  /** The players, bots and spectators. */
+  get players(): Player[] {
+    return this.ask('players') as Player[];
+  }
+
+  /** What the handler `scores` returns. */
+  get scores(): Required<Score>[] {
+    return this.ask('scores') as Required<Score>[];
+  }
+
+  /** The calls to services that have not been answered, oldest first. */
+  get calls(): { service: string; request: unknown }[] {
+    return (this.news.calls ?? []).map(({ service, data }) => ({
+      service,
+      request: parse(this.service(service)?.request, data),
+    }));
+  }
+
+  /** Adds a player, and returns their number. It throws {@link Refused} if the door does not let them in. */
+  join({ save, ...player }: Joiner = {}): number {
+    return this.ask('join', { ...player, value: save }) as number;
+  }
+
+  /** Adds a player whom the handler `bot` controls, and returns their number. `skill` is from 0 to 100. */
+  bot({ skill = 50, team = 0 }: { skill?: number; team?: number } = {}): number {
+    return this.ask('bot', { skill, team }) as number;
+  }
+
+  /** Removes a player. */
+  leave(player: number): void {
+    this.ask('leave', { player });
+  }
+
+  /** Disconnects a player, whose seat is held. */
+  drop(player: number): void {
+    this.ask('drop', { player });
+  }
+
+  /** Connects a player again after `drop`. */
+  return(player: number): void {
+    this.ask('return', { player });
+  }
+
+  /** Sets a player's input for the next tick alone. Fields that are left out are zero. */
+  input(player: number, input: object): void {
+    this.ask('input', { player, value: input });
+  }
+
+  /** Sends a command for the next tick. */
+  send(player: number, command: string, argument: unknown = null): Reply {
+    const commands = this.game.rules.commands ?? {};
+    if (!Object.hasOwn(commands, command)) throw new TypeError(`the rules have no command ${command}`);
+    const { details } = commands[command]!;
+    const id = String(++this.commands);
+    const reply = { done: false };
+    this.ask('command', { player, name: command, id, value: argument });
+    this.replies.set(id, { reply, type: details.service?.reply ?? details.reply });
+    return reply;
+  }
+
+  /** Sends a command, steps until the game has answered, and returns the reply's value or throws {@link Refused}. */
+  call(player: number, command: string, argument?: unknown): unknown {
+    const reply = this.send(player, command, argument);
+    for (let ticks = 0; !reply.done; ticks++) {
+      if (ticks === maxWait * this.hz) throw new Error(`${command} gets no reply: does its service have a fake?`);
+      this.step();
+    }
+    if (reply.refused !== undefined) throw new Refused(reply.refused);
+    return reply.value;
+  }
+
+  /** Runs some ticks, even after the round has ended. In each, the fakes answer and the bots play. */
+  step(ticks = 1): void {
+    for (let i = 0; i < ticks; i++) {
+      this.answerCalls();
+      this.take(this.ask('step') as News);
+    }
+  }
+
+  /** Is like `step`, but stops when the round has ended. */
+  run(ticks: number): void {
+    for (let i = 0; i < ticks && !this.ended; i++) this.step();
+  }
+
+  /** Starts the next round. Everybody joins again in its first step. */
+  nextRound(): void {
+    this.take(this.ask('nextRound') as News);
+  }
+
+  /** Saves the match, and continues with a new one that has loaded it. */
+  failover(): void {
+    this.ask('failover');
+  }
+
+  /** Returns the state as a player has received it. Hidden fields are zero, and hidden elements are left out. */
+  view(player: number): S {
+    return revive(this.game.state.shape, this.ask('view', { player })) as S;
+  }
+
+  /** Returns the messages that a player has been sent so far. */
+  messages(player: number): Message[];
+  /** Returns the values of those that have one type. */
+  messages<T>(player: number, type: Type<T>): T[];
+  messages(player: number, only?: AnyType): unknown[] {
+    const all = this.received.filter(({ to }) => to.includes(player)).map(({ type, value }) => ({ type, value }));
+    return only ? all.filter(({ type }) => type === only.shape.name).map(({ value }) => value) : all;
+  }
+
+  /** Returns what is stored for a player, also after they have left, or `undefined`. Pass it to a later `join`. */
+  saved<T extends object = Record<string, unknown>>(player: number): T | undefined {
+    const type = this.game.rules.handlers?.find((h) => h.role === 'playerSave')?.details.argument;
+    const text = this.ask('saved', { player }) as string | undefined;
+    return text ? (parse(type, text) as T) : undefined;
+  }
+
+  /**
+   * Answers each call to a service in the tick after it. `answer` returns the reply or `refuse(...)`, or throws for a
+   * service that fails. Without a fake, a call waits in `calls` until it times out.
+   */
+  fake<Q, A>(service: Service<Q, A> | string, answer: (request: Q) => NoInfer<A> | Refusal): void {
+    const name = typeof service === 'string' ? service : service.name;
+    if (!this.service(name)) throw new TypeError(`the rules have no service ${name}`);
+    this.fakes.set(name, answer);
+  }
+
+  private ask(op: string, fields: object = {}): unknown {
+    return this.child.ask({ ...fields, op, match: this.match });
+  }
+
+  private service(name: string): Service<unknown, unknown> | undefined {
+    const { commands = {}, handlers = [], services = [] } = this.game.rules;
+    const ofHandlers = [...Object.values(commands), ...handlers].flatMap((h) => h.details.service ?? []);
+    return [...services, ...ofHandlers].find((s) => s.name === name);
+  }
+
+  private answerCalls(): void {
+    let call = 0;
+    for (const { service, request } of this.calls) {
+      const fake = this.fakes.get(service);
+      if (!fake) {
+        call++;
+        continue;
+      }
+      this.ask('answer', { call, ...outcome(() => fake(request as never)) });
+      this.news.calls!.splice(call, 1);
+    }
+  }
+
+  private take(news: News): void {
+    this.news = news;
+    this.logged.push(...(news.logged ?? []));
+    for (const { name, data } of news.emitted ?? []) this.emitted.push({ name, data: JSON.parse(data || 'null') });
+    for (const { to, data } of news.sent ?? []) {
+      const { id, type, value, error } = JSON.parse(data);
+      const waiting = this.replies.get(id);
+      if (type !== undefined) {
+        // Clients get the name in lower camel case.
+        const { shape } = this.game.rules.messages!.find((m) => m.shape.name.toLowerCase() === type.toLowerCase())!;
+        this.received.push({ to, type: shape.name, value: revive(shape, value) });
+      } else if (waiting) {
+        const accepted = waiting.type && { value: revive(waiting.type.shape, value) };
+        Object.assign(waiting.reply, { done: true }, error === undefined ? accepted : { refused: error });
+        this.replies.delete(id);
+      }
+    }
+  }
+}
+
+/** Returns the fields of a request that answers a call. */
+function outcome(fake: () => unknown): object {
+  let value: unknown;
+  try {
+    value = fake();
+  } catch (thrown) {
+    if (thrown instanceof Error && thrown.name === 'AssertionError') throw thrown; // it fails the test, not the call
+    return { failure: thrown instanceof Error ? thrown.message : String(thrown) };
+  }
+  if (value instanceof Promise) throw new TypeError('a fake returns its reply at once, and cannot be async');
+  const refused = (value as Partial<Refusal> | null | undefined)?.$refused;
+  return refused === undefined ? { value: value ?? null } : { failure: refused, refused: true };
+}

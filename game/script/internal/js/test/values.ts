@@ -1,0 +1,37 @@
+// Makes the values that handlers have from JSON.
+
+import type { Shape } from '../game/types.ts';
+
+/** What is missing becomes zero, as in a new value. */
+export function revive(shape: Shape, json: unknown): unknown {
+  const members = (json ?? {}) as Record<string, unknown>;
+  switch (shape.kind) {
+    case 'bool':
+      return json ?? false;
+    case 'string':
+      return json ?? '';
+    case 'enum':
+      return json || shape.values![0];
+    case 'optional':
+      return json === null || json === undefined ? null : revive(shape.elem!, json);
+    case 'list':
+      if (typeof json === 'string') return [...Buffer.from(json, 'base64')]; // stored bytes
+      return ((json ?? []) as unknown[]).map((element) => revive(shape.elem!, element));
+    case 'array':
+      return Array.from({ length: shape.length! }, (_, i) => revive(shape.elem!, members[i]));
+    case 'map': {
+      const keys = Object.keys(members).map((key) => revive(shape.key!, key) as number | string);
+      keys.sort((a, b) => (a < b ? -1 : 1));
+      return new Map(keys.map((key) => [key, revive(shape.elem!, members[key])]));
+    }
+    case 'struct':
+      return Object.fromEntries(
+        shape.fields!.map(([name, type]) => [
+          name,
+          revive(type.shape, Object.hasOwn(members, name) ? members[name] : undefined),
+        ]),
+      );
+    default:
+      return Number(json ?? 0);
+  }
+}

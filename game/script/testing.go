@@ -1,0 +1,34 @@
+package script
+
+import (
+	"context"
+	"io"
+
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/script/internal/bundle"
+	"github.com/overtime-server/overtime/game/script/internal/checking"
+	"github.com/overtime-server/overtime/game/script/internal/driving"
+)
+
+// Check is gametest.CheckVersions with the folder versions, for the program that Build has compiled from the folder
+// source to the folder built. It writes what it finds to out, in the terms of TypeScript, and generates commands and
+// the replies of services itself. The error says that built cannot be read.
+func (p *Program) Check(source, built, versions string, o gametest.Options, out io.Writer) (passed bool, err error) {
+	files, err := bundle.Sources(built)
+	if err != nil {
+		return false, err
+	}
+	g := checking.Game{Def: p.def, Declared: p.declared, Dir: source, Files: files}
+	return checking.Run(g, versions, o, out), nil
+}
+
+// Drive answers the requests of the library overtime/test until in ends. The error is one of in or out.
+func (p *Program) Drive(in io.Reader, out io.Writer) error {
+	return driving.Serve(p.def, p.declared, in, out)
+}
+
+// BuildTest compiles a test of the game in the folder dir to the module out, which must have a new folder within dir to
+// itself. The paths are absolute. The error is like that of Build.
+func BuildTest(ctx context.Context, dir, test, out string) error {
+	return bundle.WriteTest(ctx, dir, test, out)
+}

@@ -37,6 +37,6 @@ func (p *Process) Refuse(why error) {
 }
 
 // AllowDebugger lets the game's logic stand still for any time, so it must end an endless loop by itself. resume is
-// called on another goroutine if the node is slow to stop, and must make the logic leave its breakpoint. Call
-// AllowDebugger before the node starts.
+// called on another goroutine if the logic holds up the node's stop, and must make it leave its breakpoint.
+// Call AllowDebugger before the node starts.
 func (p *Process) AllowDebugger(resume func()) { develop.AllowDebugger(resume) }

@@ -3,10 +3,8 @@ package develop
 import (
 	"context"
 	"io"
-	"math"
 	"os"
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
@@ -54,30 +52,4 @@ func command(games []game.Def, signals chan<- os.Signal) []string {
 		signals <- os.Interrupt
 	}()
 	return o.Command
-}
-
-// resumeLogic makes the game's logic leave a breakpoint. It is nil if no debugger is expected.
-var resumeLogic func()
-
-// resumeEvery is how often that is done while a node stops. Its successor waits for its matches meanwhile.
-const resumeEvery = time.Second
-
-// AllowDebugger lets the logic of running matches take any time. resume is called when a node is slow to stop. Call it
-// before the node starts.
-func AllowDebugger(resume func()) { resumeLogic = resume }
-
-// patience returns how long the logic of a running match may take before it is given up.
-func patience() time.Duration {
-	if resumeLogic != nil {
-		return math.MaxInt64
-	}
-	return stuck
-}
-
-// keepResuming is a goroutine of a node that is stopping. It ends with the process.
-func keepResuming() {
-	for resumeLogic != nil {
-		time.Sleep(resumeEvery)
-		resumeLogic()
-	}
 }

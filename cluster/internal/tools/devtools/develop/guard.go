@@ -169,7 +169,7 @@ func (g *guarded) call(name string, f func(game.Match)) error {
 		g.last = g.Match.Save(nil)
 	}
 	m := g.Match.Match
-	err := sandbox.Run(patience(), func() error { f(m); return nil })
+	err := runLogic(func() error { f(m); return nil })
 	if errors.Is(err, sandbox.ErrStuck) {
 		g.pause(fmt.Errorf("in %s: %w", name, err))
 	} else if err != nil {
@@ -242,7 +242,7 @@ func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 	}
 	var saved []byte
 	m, rows, write, size := g.Match, g.rows, g.write, len(g.last)
-	err := sandbox.Run(patience(), func() error {
+	err := runLogic(func() error {
 		step(t)
 		rows.Reset()
 		write(rows)

@@ -86,7 +86,7 @@ func (o *Order) adapt(ctx context.Context, cfg inside.Settings) (context.Context
 	}
 	ctx, end := context.WithCancel(ctx)
 	go o.Follow(end, clock)
-	context.AfterFunc(ctx, keepResuming)
+	context.AfterFunc(ctx, beginStop)
 	return ctx, nil
 }
 

@@ -149,6 +149,7 @@ test-web:
 test-script: $(SCRIPT_TOOLS)
 	@$(MAKE) --no-print-directory test-go \
 		PACKAGES='./game/script/... ./cmd/overtime/internal/scripted ./cmd/overtime/internal/scripttest'
+	go test $(WATCHED) $(SHORT) ./cmd/overtime -run '^TestScript'
 
 $(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
 	cd game/script && npm ci --ignore-scripts && touch node_modules/.package-lock.json

@@ -46,10 +46,10 @@ func tryServer(t *testing.T, source string, files ...string) (*Server, *logBuffe
 }
 
 // startService starts a server whose service "test" has a function from a string to a string.
-func startService(t *testing.T, function string, files ...string) (*Server, *logBuffer) {
+func startService(t *testing.T, function string) (*Server, *logBuffer) {
 	t.Helper()
-	s, log, err := tryServer(t, "\nexport default s.server({ services: [s.serve(o.service('test', o.string, o.string), "+
-		function+")] });", files...)
+	const service = "o.service('test', o.string, o.string)"
+	s, log, err := tryServer(t, "\nexport default s.server({ services: [s.serve("+service+", "+function+")] });")
 	check(t, err)
 	return s, log
 }
@@ -136,7 +136,8 @@ func TestAServiceGetsTheValuesOfTheGame(t *testing.T) {
 	check(t, err)
 	for request, want := range map[string]string{
 		`{}`: `{"m":{"2":"anull"},"bytes":"Aw==","e":"a","n":null}`,
-		`{"m":{"1":"x"},"bytes":"AQI=","e":"b","n":-5,"new":0}`: `{"m":{"1":"x","2":"b-5"},"bytes":"AQID","e":"b","n":-5}`,
+		`{"m":{"1":"x"},"bytes":"AQI=","e":"b","n":-5,"new":0}`: `{"m":{"1":"x","2":"b-5"},"bytes":"AQID",` +
+			`"e":"b","n":-5}`,
 
 		`{"new":1}`: "error: " + errUnread.Error(),
 		`{"e":"c"}`: "error: " + errUnread.Error(),
@@ -185,7 +186,7 @@ func TestCallsThatNeverReturnAreBounded(t *testing.T) {
 
 func TestACallThatEndsItsProcessCostsNoOther(t *testing.T) {
 	t.Parallel()
-	// The innocent call returns once the other has had two attempts, and never in the process of the second.
+	// The innocent call returns only once the other has begun its second attempt.
 	s, log := startService(t, `async (what) => {
 		const file = `+strconv.Quote(filepath.Join(t.TempDir(), "attempts"))+`;
 		if (what === 'crash') {

@@ -48,29 +48,36 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// compileTavern returns the compiled example. server, unless empty, replaces its server.ts, and "none" removes that.
-func compileTavern(t *testing.T, server string) string {
+// copyTavern returns a copy of the example. server, unless empty, replaces its server.ts, and "none" removes that.
+func copyTavern(t *testing.T, server string) string {
 	tools, _ := filepath.Abs(tavernTools)
 	if _, err := os.Stat(filepath.Join(tools, "esbuild")); err != nil {
 		t.Skip("needs Node.js and esbuild: make test-script")
 	}
-	source, out := t.TempDir(), t.TempDir()
+	source := t.TempDir()
 	succeed(t, os.CopyFS(source, os.DirFS(tavernSource)))
 	succeed(t, os.Mkdir(filepath.Join(source, "node_modules"), 0o755))
 	succeed(t, os.Symlink(tools, filepath.Join(source, "node_modules", ".bin")))
-	if file := filepath.Join(source, "server.ts"); server == "none" {
+	file := filepath.Join(source, "server.ts")
+	if server == "none" {
 		succeed(t, os.Remove(file))
 	} else if server != "" {
 		succeed(t, os.WriteFile(file, []byte(server), 0o644))
 	}
-	succeed(t, Compile(t.Context(), source, out))
+	return source
+}
+
+func compileTavern(t *testing.T, server string) string {
+	out := t.TempDir()
+	succeed(t, Compile(t.Context(), copyTavern(t, server), out))
 	return out
 }
 
 // tavernWith returns a server.ts for the example, with more fields.
 func tavernWith(fields string) string {
 	return "import { refuse, serve, server } from 'overtime/server'; import { shop } from './game.ts';\n" +
-		"export default server({ services: [serve(shop, () => refuse('closed'), { concurrency: 3 })], " + fields + " });"
+		"export default server({ services: [serve(shop, () => refuse('closed'), { concurrency: 3 })], " +
+		fields + " });"
 }
 
 // mockShop is the backend of the example. It charges once for each idempotency key.
@@ -205,7 +212,8 @@ func startTavern(t *testing.T, built, data string) *cluster.Node {
 
 func wantStatus(t *testing.T, err error, status int, text string) {
 	t.Helper()
-	if e, ok := errors.AsType[*client.ServerError](err); !ok || e.Status != status || !strings.Contains(e.Error(), text) {
+	e, ok := errors.AsType[*client.ServerError](err)
+	if !ok || e.Status != status || !strings.Contains(e.Error(), text) {
 		t.Errorf("got %v, want status %d with %q", err, status, text)
 	}
 }
@@ -309,6 +317,15 @@ func TestServerTSIsRefusedByName(t *testing.T) {
 				t.Errorf("got %v", err)
 			}
 		})
+	}
+}
+
+func TestBuildingDoesNotRunServerTS(t *testing.T) {
+	t.Parallel()
+	out, o := filepath.Join(t.TempDir(), "dist"), Options{Log: slog.New(slog.DiscardHandler)}
+	succeed(t, Build(t.Context(), copyTavern(t, "throw new Error('no database');"), out, "", o))
+	if _, err := Open(out, o); err == nil || err.Error() != "server.ts:1: Error: no database" {
+		t.Errorf("serving it: %v", err)
 	}
 }
 

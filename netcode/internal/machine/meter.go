@@ -52,7 +52,8 @@ func (m *Meter) Measure() (used, available float64) {
 	was, now := m.last, m.system.reading()
 	m.last = now
 	ticks := max(1, now.at.Sub(was.at).Seconds()*clockTicks)
-	if used = max(0, now.used-was.used) / ticks; now.total <= was.total {
+	used = max(0, now.used-was.used) / ticks
+	if now.total <= was.total {
 		available = math.Inf(1)
 	} else {
 		available = used + max(0, now.idle-was.idle)/ticks

@@ -21,12 +21,13 @@ func play(t *testing.T, def game.Def) (ticks []string) {
 	commands := []string{`guess#1 {"text":"House"}`, `guess#2 {"text":"tree"}`, `draw#3 {"points":[1,2]}`,
 		`draw#4 {"new":true,"points":[3]}`}
 	for r := game.NewRand(1); !sim.Ended && sim.Tick < 5000; {
-		if len(sim.Players) < 3 {
+		switch {
+		case len(sim.Players) < 3:
 			sim.Join(game.Player{Name: fmt.Sprint("Zoë ", sim.Tick)})
-		} else if p := sim.Players[r.IntN(3)]; r.Chance(1, 20) {
-			sim.Leave(p.Number)
-		} else {
-			sim.Command(p.Number, []byte(commands[r.IntN(len(commands))]))
+		case r.Chance(1, 20):
+			sim.Leave(sim.Players[r.IntN(3)].Number)
+		default:
+			sim.Command(sim.Players[r.IntN(3)].Number, []byte(commands[r.IntN(len(commands))]))
 		}
 		sim.Step()
 		var sent strings.Builder

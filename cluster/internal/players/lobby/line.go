@@ -123,6 +123,9 @@ type line struct {
 	added    uint64
 	served   int // players
 
+	passes   uint64             // that have begun
+	missedIn map[*waiter]uint64 // the number of the last pass whose turn has not found a player; see endSkippedWaits
+
 	closures
 	streak  map[string]int    // turns that were not refused, by preferred region; halved after each pass
 	apart   map[string]bool   // regions that have a Pass of their own
@@ -144,7 +147,7 @@ func newLine() line {
 		players: map[string]*waiter{}, tickets: map[string]*waiter{}, alike: map[want]int{},
 		stuck: map[string]period{}, ahead: map[string]int{}, waiting: map[string]int{}, paces: map[string]*pace{},
 		wanted: map[want]bool{}, closures: newClosures(), streak: map[string]int{}, apart: map[string]bool{},
-		inRooms: map[string]int{},
+		inRooms: map[string]int{}, missedIn: map[*waiter]uint64{},
 	}
 }
 
@@ -250,6 +253,7 @@ func (l *line) remove(now time.Time, w *waiter) {
 func (l *line) forget(w *waiter) {
 	w.removed = true
 	delete(l.players, w.player)
+	delete(l.missedIn, w)
 }
 
 // backdate moves an entry up to a time of arrival, if that is earlier.

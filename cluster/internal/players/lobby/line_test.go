@@ -117,6 +117,67 @@ func TestLineWaitsOnlyBrieflyForAMissingPlayer(t *testing.T) {
 	}
 }
 
+// A backend pauses between its requests. Two pauses do not add up if it has had no turn between them.
+func TestMissedTurnsAddUpOnlyWhileTheLineWaits(t *testing.T) {
+	for name, x := range map[string]struct {
+		skipped bool
+		want    string
+	}{"a pass has skipped it": {true, "[backend]"}, "its turn was slow": {false, "[backend late]"}} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			after := func(d time.Duration, players ...string) {
+				l.clock = l.clock.Add(d)
+				for _, player := range players {
+					l.wait(player, "room", 0)
+				}
+			}
+			after(0, "early")
+			l.matcher.Wait(l.clock, "n", Waiter{Player: "early", Outcome: Gone})
+			after(3*time.Second, "backend")
+			after(3*time.Second, "backend", "late")
+			l.wantTurns("[backend]", NotFound)
+			after(time.Second, "backend", "late")
+			if x.skipped {
+				after(0, "early")
+				l.wantTurns("[early]")
+			}
+			after(1500*time.Millisecond, "backend", "late")
+			l.matcher.Wait(l.clock, "n", Waiter{Player: "early", Outcome: Gone})
+			l.wantTurns("[backend]", NotFound)
+			after(time.Second, "backend", "late")
+			l.wantTurns(x.want, NotFound)
+			after(2500*time.Millisecond, "backend", "late")
+			l.wantTurns("[backend late]", NotFound) // the new wait has its limit too
+		})
+	}
+}
+
+func TestTicketsOfOneCycleAreNumberedByArrival(t *testing.T) {
+	l := newLab(t)
+	l.wait("host", "room", 0)
+	players := []string{"a", "b", "c", "d", "e", "f"}
+	for _, name := range players {
+		l.clock = l.clock.Add(time.Millisecond)
+		l.want(add(name, 2, name), nil)
+	}
+	var list []*Proposal
+	for _, p := range slices.Backward(l.cycle()) {
+		list = append(list, &p)
+	}
+	if left := l.matcher.ParkBehind(l.clock, list); len(left) != 3 {
+		t.Fatalf("%d proposals may use an open lane, want 3", len(left))
+	}
+	l.wantTurns("[host]")
+	if left := l.matcher.ParkBehind(l.clock, list); len(left) != 0 {
+		t.Fatalf("%d proposals may pass the line", len(left))
+	}
+	for i, name := range players {
+		if s := l.matcher.Spot(l.clock, id(name)); s == nil || s.Position != i+2 {
+			t.Errorf("%s has %+v, want position %d", name, s, i+2)
+		}
+	}
+}
+
 func TestOneKindDoesNotBlockForEver(t *testing.T) {
 	l := newLab(t)
 	for _, want := range []string{"[a]", "[a b]"} {

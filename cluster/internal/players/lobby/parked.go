@@ -1,7 +1,9 @@
 package lobby
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/matchmaker"
@@ -57,25 +59,60 @@ func (m *Matcher) Park(now time.Time, p *Proposal, why Outcome) {
 	if !m.Holds(p) {
 		return
 	}
-	l, need := &m.line, m.NeedOf(now, p)
+	need := m.NeedOf(now, p)
 	m.Withdraw(p)
 	for _, t := range p.Held {
-		w := l.tickets[t.ID]
-		if w == nil {
-			w = &waiter{Need: need, ticket: t, players: len(t.Members), since: m.arrivalOf(t)}
-			l.tickets[t.ID] = w
-			l.add(now, w)
-			m.notePosition(t)
-			m.queues[t.Queue].Park(t.ID, true)
-			m.queues[t.Queue].parked++
-			if why != "" {
-				l.merge(w.Regions[0], lanesOf(need, why))
-			}
-		}
+		w := m.park(now, t, need, why)
 		if p.Capacity != (Capacity{}) && why != "" {
 			w.failed = now
 		}
 	}
+}
+
+// ParkBehind parks the proposals for new matches that have no capacity yet, and no region in which nobody waits. It
+// returns the others. Their tickets enter the line in the order of their arrival: a shown position never rises, so one
+// that entered too early would keep that of an older ticket.
+func (m *Matcher) ParkBehind(now time.Time, proposals []*Proposal) (others []*Proposal) {
+	var tickets []*Ticket
+	needs := map[*Ticket]Need{}
+	for _, p := range proposals {
+		if p.Match != "" || p.Capacity != (Capacity{}) || !m.Holds(p) {
+			others = append(others, p)
+			continue
+		}
+		need := m.NeedOf(now, p)
+		if len(m.Access(need).Create) > 0 {
+			others = append(others, p)
+			continue
+		}
+		m.Withdraw(p)
+		for _, t := range p.Held {
+			tickets, needs[t] = append(tickets, t), need
+		}
+	}
+	slices.SortStableFunc(tickets, func(a, b *Ticket) int { return cmp.Compare(m.arrivalOf(a), m.arrivalOf(b)) })
+	for _, t := range tickets {
+		m.park(now, t, needs[t], "")
+	}
+	return others
+}
+
+// park returns the entry of a ticket, which it adds to the line if there is none.
+func (m *Matcher) park(now time.Time, t *Ticket, need Need, why Outcome) *waiter {
+	l := &m.line
+	if w := l.tickets[t.ID]; w != nil {
+		return w
+	}
+	w := &waiter{Need: need, ticket: t, players: len(t.Members), since: m.arrivalOf(t)}
+	l.tickets[t.ID] = w
+	l.add(now, w)
+	m.notePosition(t)
+	m.queues[t.Queue].Park(t.ID, true)
+	m.queues[t.Queue].parked++
+	if why != "" {
+		l.merge(w.Regions[0], lanesOf(need, why))
+	}
+	return w
 }
 
 // arrivalOf returns the time by which a ticket is ordered in the line.

@@ -40,7 +40,8 @@ func (p period) until(now time.Time) period { return period{cmp.Or(p.first, now)
 // A Pass goes through the line once, from its head. Whoever is refused closes their lanes to all behind them, so
 // capacity that becomes free adds up for a large match, and a full region costs one attempt.
 type Pass struct {
-	rest []*waiter
+	number uint64 // shared with those of Split
+	rest   []*waiter
 	closures
 	missing   []*waiter // who close their lanes once the pass is sameTime beyond them
 	searches  int       // that have found no match
@@ -69,7 +70,7 @@ func (l *line) access(p *Pass, n Need) Access {
 // must not be "". That one takes the outcomes of their turns. No other pass serves them until Rejoin.
 func (m *Matcher) Split(p *Pass, turn Turn) *Pass {
 	home := turn.Home
-	own := &Pass{rest: p.rest, closures: newClosures(), missing: slices.Clone(p.missing), only: home}
+	own := &Pass{number: p.number, rest: p.rest, closures: newClosures(), missing: slices.Clone(p.missing), only: home}
 	for region, lanes := range p.closedBy {
 		own.merge(region, lanes)
 	}
@@ -104,7 +105,8 @@ func (m *Matcher) BeginPass(now time.Time) *Pass {
 	if l.unsorted {
 		l.sort()
 	}
-	return &Pass{rest: l.order, closures: newClosures(), without: maps.Clone(l.apart)}
+	l.passes++
+	return &Pass{number: l.passes, rest: l.order, closures: newClosures(), without: maps.Clone(l.apart)}
 }
 
 // NextTurns returns turns that may run in parallel: one at first, and more while there is capacity. Each needs an
@@ -155,6 +157,7 @@ func (m *Matcher) NextTurns(now time.Time, p *Pass) (turns []Turn) {
 	if turns == nil {
 		p.awaitMissing(now.UnixNano())
 		m.line.complete(p)
+		m.line.endSkippedWaits(p)
 	}
 	return turns
 }
@@ -221,7 +224,7 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 		l.serve(now, w)
 	case outcome == NotFound && w.rests && m.present(now, w):
 		l.await(now, p, w)
-	case outcome != NotFound || !w.miss(now):
+	case outcome != NotFound || !l.miss(now, p, w):
 		w.gone = true
 	case w.refusal != "": // they are at the head
 		p.merge(turn.Home, lanesOf(w.Need, w.refusal))
@@ -230,14 +233,30 @@ func (m *Matcher) EndTurn(now time.Time, p *Pass, turn Turn, outcome Outcome) {
 	}
 }
 
-// miss notes a turn that has found no request, and reports whether the line still waits for the player. A wait that was
-// cut short, because somebody ahead has taken the capacity, begins again.
-func (w *waiter) miss(now time.Time) bool {
+// miss notes a turn that has found no request, and reports whether the line still waits for the player. A wait begins
+// again after a long time without any turn; see also endSkippedWaits.
+func (l *line) miss(now time.Time, p *Pass, w *waiter) bool {
 	if w.missed.length() <= missFor && now.Sub(w.missed.last) > missFor {
 		w.missed = period{}
 	}
 	w.missed = w.missed.until(now)
+	l.missedIn[w] = p.number
 	return w.missed.length() <= missFor
+}
+
+// endSkippedWaits forgets the missed turns of those whom a complete pass has given none, as when somebody ahead has
+// taken the capacity. They may have had a request open meanwhile. The time between two turns cannot tell that, since
+// turns on a silent node are slow. A wait that has run out does not begin again.
+func (l *line) endSkippedWaits(p *Pass) {
+	for w, number := range l.missedIn {
+		if number >= p.number || !p.serves(w.Regions[0]) {
+			continue
+		}
+		if w.missed.length() <= missFor {
+			w.missed = period{}
+		}
+		delete(l.missedIn, w)
+	}
 }
 
 // SetSeated takes the number of seats that are taken in each region, named as in Need. It keeps the map.

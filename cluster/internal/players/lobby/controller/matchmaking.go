@@ -135,6 +135,7 @@ func (t *term) start(proposals []lobby.Proposal, at stage) int {
 			}
 		})
 	}
+	t.match(func(m *lobby.Matcher) { ready = m.ParkBehind(t.now(), ready) })
 	for _, p := range ready {
 		select {
 		case <-t.slots:

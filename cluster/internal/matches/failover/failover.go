@@ -291,6 +291,32 @@ func (f *Failover) Message(from string, kind uint8, body []byte) {
 	}
 }
 
+// Crowded reports whether this node has no part in a match, and no room for one. An owner must learn that while it
+// searches: a candidate that refuses later delays the start of a new match by seconds. Any goroutine.
+func (f *Failover) Crowded(match string) bool {
+	promised := f.promisedBefore(match)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.get([]byte(match)) == nil && f.freePartsLocked() <= promised
+}
+
+func (f *Failover) freePartsLocked() int {
+	return maxGroups*f.cfg.MaxMatches - f.count + int(f.retired.Load())
+}
+
+// promisedBefore returns how many free parts a match must leave to those for whose copy this node keeps room.
+func (f *Failover) promisedBefore(match string) (parts int) {
+	for _, other := range f.scheduler.HeldCopies() {
+		if other == match {
+			return 0
+		}
+		if f.get([]byte(other)) == nil {
+			parts++
+		}
+	}
+	return parts
+}
+
 // join answers a message about a match that this node has no part in: it takes one if it is asked to and has room.
 func (f *Failover) join(from, match string, body []byte) *group {
 	var m guard.Message
@@ -298,12 +324,16 @@ func (f *Failover) join(from, match string, body []byte) *group {
 		f.malformed.Add(1)
 		return nil
 	}
+	promised := 0
+	if m.Kind == guard.KindEnlist {
+		promised = f.promisedBefore(match)
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if g := f.get([]byte(match)); g != nil {
 		return g
 	}
-	room := f.count-int(f.retired.Load()) < maxGroups*f.cfg.MaxMatches && !f.scheduler.Draining()
+	room := f.freePartsLocked() > promised && !f.scheduler.Draining()
 	if m.Kind == guard.KindEnlist && room {
 		g := f.newGroup(match)
 		var err error

@@ -244,6 +244,7 @@ func (s *Scheduler) roomForCopy(in roomRequest) (got roomResponse) {
 	extra, unfit := s.penalty(in.Rules)
 	overloaded := in.Partner && !s.hasCPUForStandby()
 	short := in.Game != "" && !unfit && s.lacksMemory(in, false) // only a standby is asked for a game
+	crowded := in.Match != "" && !in.Move && s.cfg.Crowded != nil && s.cfg.Crowded(in.Match)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	copies += len(s.held)
@@ -252,7 +253,7 @@ func (s *Scheduler) roomForCopy(in roomRequest) (got roomResponse) {
 	switch {
 	case unfit:
 		got.Status, got.Unfit = place.Refused, true
-	case s.draining.Load(), busy, short, in.Move && !s.arrivals.expect(in.Match, s.draining.Load):
+	case s.draining.Load(), busy, short, crowded, in.Move && !s.arrivals.expect(in.Match, s.draining.Load):
 		got.Status = place.Refused
 	case in.Hold && got.Load > in.Limit:
 		got.Status = place.Risen
@@ -261,6 +262,18 @@ func (s *Scheduler) roomForCopy(in roomRequest) (got roomResponse) {
 		s.held[in.Match] = time.Now()
 	}
 	return got
+}
+
+// HeldCopies returns the matches for whose copy this node keeps room.
+func (s *Scheduler) HeldCopies() (matches []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for match, at := range s.held {
+		if time.Since(at) <= reserveFor {
+			matches = append(matches, match)
+		}
+	}
+	return matches
 }
 
 // countCopies returns the number of copies here. It frees the room that was kept for those, or for too long.

@@ -48,6 +48,9 @@ type Config struct {
 	// Copies returns the number of matches of which there is a copy here, and Copied whether a match is one of them.
 	Copies func() int
 	Copied func(match string) bool
+	// Crowded reports whether this node would refuse to become the standby or the witness of a match, because it has a
+	// part in too many. It may be nil.
+	Crowded func(match string) bool
 }
 
 // resizable is a meter that knows the present value of Config.Cores.

@@ -60,6 +60,17 @@ func (m *Match) confirm(ctx context.Context, seat Reservation) error {
 	return nil
 }
 
+// ConfirmPromises waits until the match would keep its reservations and its lineup in a failover, which normally takes
+// a tick, and at most for a second. The errors are admin.ErrMoved and ErrOver. Any goroutine.
+func (m *Match) ConfirmPromises(ctx context.Context) error {
+	pending, _ := m.Reservations(m.Info())
+	k := slices.IndexFunc(pending, func(r Reservation) bool { return !loop.IsStandIn(r.Player) })
+	if k < 0 || !m.replicated {
+		return nil
+	}
+	return m.confirm(ctx, pending[k]) // whatever came before it is released with it
+}
+
 // inherit takes the reservations of the state from which the match continues. The time in which it has not run does not
 // count.
 func (r *reservations) inherit(i *loop.Info) {

@@ -133,14 +133,18 @@ func (c *Controller) handleExpect(ctx context.Context, _ string, in expectReques
 		}
 		return nil
 	})
+	if err == nil {
+		c.turnout.follow(m)
+		c.announce(m, in.Seats)
+	}
+	if err == nil && in.AdmittedClient != nil { // replacements; the first players are in the match's first state
+		err = m.ConfirmPromises(ctx)
+	}
 	switch { // as leaders expect them
 	case errors.Is(err, admin.ErrMatchFull):
 		return out, admin.ErrFull
 	case errors.Is(err, admin.ErrOver), errors.Is(err, admin.ErrLocked), errors.Is(err, admin.ErrRemoved):
 		return out, admin.ErrClosed
-	case err == nil:
-		c.turnout.follow(m)
-		c.announce(m, in.Seats)
 	}
 	return out, err
 }

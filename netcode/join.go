@@ -204,6 +204,9 @@ func (x *session) attach(m *Match, e *entry) bool {
 	}
 	why, full := x.srv.full()
 	if !x.srv.hasSeat(m, &e.attach) && (full || x.srv.cfg.Behind != nil && x.srv.cfg.Behind(m, &e.attach)) {
+		if !e.attach.Who.Spectator { // a replacement may have their seat, and with it their connection
+			_ = m.NoteTurnedAway(e.attach.Who.ID) // the match is over, or has counted its full inbox
+		}
 		x.refuse(schema.CloseUnavailable, cmp.Or(why, "full"))
 		return true
 	}

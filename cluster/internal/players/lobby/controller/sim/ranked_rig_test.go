@@ -38,22 +38,28 @@ func onOneAndThree(t *testing.T, settings string, test func(v *venue)) {
 }
 
 func playOnOneAndThree(t *testing.T, def game.Def, settings string, test func(v *venue)) {
-	queues, players := writeQueues(t, `{"queues":{"q":{`+settings+`}}}`), writeQueues(t, `{"queues":{"q":{}}}`)
 	for i, name := range []string{"one", "three"} {
 		t.Run(name, func(t *testing.T) {
-			simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-				w.Change = func(c *cluster.Config) {
-					c.Queues, c.Players, c.Games, c.SeatHold = queues, players, []game.Def{def}, 20*time.Second
-				}
-				w.Grow(1 + 2*i)
-				ctx, cancel := context.WithCancel(context.Background())
-				v := &venue{World: w, ctx: ctx, front: byRole(w)[2*i]}
-				defer v.running.Wait()
-				defer cancel()
-				test(v)
-			})
+			playOn(t, 1+2*i, func(c *cluster.Config) { c.Games = []game.Def{def} }, settings, test)
 		})
 	}
+}
+
+// playOn runs a test on some nodes. change must set their game.
+func playOn(t *testing.T, nodes int, change func(*cluster.Config), settings string, test func(v *venue)) {
+	queues, players := writeQueues(t, `{"queues":{"q":{`+settings+`}}}`), writeQueues(t, `{"queues":{"q":{}}}`)
+	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+		w.Change = func(c *cluster.Config) {
+			c.Queues, c.Players, c.SeatHold = queues, players, 20*time.Second
+			change(c)
+		}
+		w.Grow(nodes)
+		ctx, cancel := context.WithCancel(context.Background())
+		v := &venue{World: w, ctx: ctx, front: byRole(w)[nodes-1]}
+		defer v.running.Wait()
+		defer cancel()
+		test(v)
+	})
 }
 
 // killLeader does nothing on one node.

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,9 @@ type belongings struct {
 	Gold, Food, X, Parcels int32
 	Bag                    []string
 	LastMeal               int32 `json:",omitempty"` // a time, which is no amount of a grant
+
+	LastGift game.Time   `json:",omitempty"`
+	Gifts    []game.Time `json:",omitempty"`
 }
 
 type parcel struct {
@@ -45,6 +49,8 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 			parcelPost.Send(t, "a", parcel{Amount: 1, Item: "sword"})
 		case "hamper":
 			parcelPost.Send(t, "z", parcel{Amount: 10, Food: 1})
+		case "picnic":
+			parcelPost.Send(t, "z", parcel{Amount: 10, Food: 4})
 		case "change":
 			parcelPost.Send(t, "a", parcel{Amount: 1})
 		case "own":
@@ -85,9 +91,27 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 
 // postedBy returns the sender of each grant, or its payers in brackets. "a" gives the commands.
 func postedBy(t *testing.T, format journal.Format, seats int, commands ...string) string {
+	senders, _ := postedWith(t, format, seats, receiveParcel, commands...)
+	return senders
+}
+
+// A receiver is the handler of a parcel.
+type receiver func(w *belongings, t *structs.Tick, p parcel) error
+
+func receiveParcel(w *belongings, _ *structs.Tick, p parcel) error {
+	w.Gold, w.Parcels, w.Bag = w.Gold+p.Amount, w.Parcels+1, append(w.Bag, strings.Fields(p.Item)...)
+	w.Food += p.Food
+	if p.Food > 0 {
+		w.LastMeal = 1 << 30
+	}
+	return nil
+}
+
+// postedWith is postedBy with any receiver. It also counts the grants that are partly paid.
+func postedWith(t *testing.T, format journal.Format, seats int, receive receiver, commands ...string) (string, int) {
 	type tick = structs.Tick
 	def := structs.Rules[postOffice]{
-		Def:   game.Def{Name: "post", Version: 1, Saves: true},
+		Def:   game.Def{Name: "post", Version: 1, Saves: true, Clock: true},
 		Start: func(m *postOffice, _ game.Setup) error { m.Wallets = map[uint32]*belongings{}; return nil },
 		Join: func(m *postOffice, _ *tick, p game.Player) {
 			m.Wallets[p.Number] = &belongings{Gold: 100, Food: 50, Bag: []string{"sword", "axe"}}
@@ -109,14 +133,8 @@ func postedBy(t *testing.T, format journal.Format, seats int, commands ...string
 		Handlers: []structs.Handler[postOffice]{
 			structs.Timer((*postOffice).run),
 			structs.PlayerSave(func(m *postOffice, player uint32) *belongings { return m.Wallets[player] }),
-			structs.Receive(parcelPost, func(m *postOffice, _ *tick, player uint32, p parcel) error {
-				w := m.Wallets[player]
-				w.Gold, w.Parcels, w.Bag = w.Gold+p.Amount, w.Parcels+1, append(w.Bag, strings.Fields(p.Item)...)
-				w.Food += p.Food
-				if p.Food > 0 {
-					w.LastMeal = 1 << 30
-				}
-				return nil
+			structs.Receive(parcelPost, func(m *postOffice, t *tick, player uint32, p parcel) error {
+				return receive(m.Wallets[player], t, p)
 			}),
 		},
 	}.Game()
@@ -133,12 +151,14 @@ func postedBy(t *testing.T, format journal.Format, seats int, commands ...string
 		e := journal.Event{Kind: game.EventCommand, Player: 1, Data: fmt.Appendf(nil, "do %q", command)}
 		records[1].Events = append(records[1].Events, e)
 	}
+	partly := 0
 	var loaded *Core // a node that has just got the state must decide alike
 	for i := range records {
 		loaded, err = Upgrade(def, head, c.Save())
 		ok(t, err)
 		ok(t, c.Apply(&records[i]))
 		records[i].Hash = c.Hash()
+		partly += c.causes.PartlyPaid
 		ok(t, loaded.Replay(records[i:i+1]))
 	}
 	ok(t, loaded.Load(c.Save()))
@@ -150,7 +170,7 @@ func postedBy(t *testing.T, format journal.Format, seats int, commands ...string
 		}
 		senders = append(senders, g.From)
 	}
-	return strings.Join(senders, " ")
+	return strings.Join(senders, " "), partly
 }
 
 func TestSenderOfAGrant(t *testing.T) {
@@ -276,6 +296,79 @@ func TestPartialLossIsAThirdOfTheLargestAmount(t *testing.T) {
 			if got := postedBy(t, format, 3, c.script); got != want {
 				t.Errorf("format %d, %s: got %s, want %s", format, c.script, got, want)
 			}
+		}
+	}
+}
+
+func TestLargestAmountIsWhatReceiveAdds(t *testing.T) {
+	type tick = structs.Tick
+	now := func(t *tick) game.Time { return t.Now() + 1<<40 } // the records set no date
+	receivers := map[string]receiver{
+		"counter": receiveParcel,
+		"fee": func(w *belongings, _ *tick, p parcel) error {
+			w.Gold, w.Food = w.Gold+p.Amount*9/10, w.Food+p.Food
+			return nil
+		},
+		"catalog": func(w *belongings, _ *tick, _ parcel) error {
+			w.Gold, w.Food = w.Gold+20, w.Food+1
+			return nil
+		},
+		"elsewhere": func(*belongings, *tick, parcel) error { return nil },
+		"time": func(w *belongings, t *tick, p parcel) error {
+			w.Gold, w.LastGift = w.Gold+p.Amount, now(t)
+			return nil
+		},
+		"log": func(w *belongings, t *tick, p parcel) error {
+			w.Gold, w.Gifts = w.Gold+p.Amount, append(w.Gifts, now(t))
+			return nil
+		},
+		"cooldown": func(w *belongings, t *tick, p parcel) error {
+			if p.Amount == 0 || now(t) < w.LastGift+game.Second {
+				return errors.New("not now")
+			}
+			w.Gold, w.LastGift = w.Gold+p.Amount, now(t)
+			return nil
+		},
+		"cap": func(w *belongings, _ *tick, p parcel) error {
+			w.Gold, w.Food = min(w.Gold+p.Amount, 115), w.Food+p.Food
+			return nil
+		},
+	}
+	for _, c := range []struct {
+		receiver, script, want string
+		partly                 int
+	}{
+		{"fee", "eat:b hamper", "[b]", 0},
+		{"catalog", "eat:b sword", "[b]", 0},
+		{"elsewhere", "eat:b hamper", "[b]", 0},
+		{"cap", "eat:b hamper", "[b]", 0},
+
+		// A field that is large enough pays for the others, which is reported.
+		{"counter", "eat:bbbb picnic", "b", 1},
+		{"counter", "pay:b hamper", "b", 1},
+		{"fee", "pay:b hamper", "b", 1},
+		{"catalog", "pay:bb sword", "b", 1},
+		{"elsewhere", "eat:bbbb picnic", "b", 1},
+
+		// Counters and times are no part of a grant.
+		{"counter", "pay:b send", "b", 0},
+		{"counter", "unsheathe:b sword", "b", 0},
+		{"fee", "pay:b eat:b hamper", "b", 0},
+		{"catalog", "pay:bb eat:b sword", "b", 0},
+		{"time", "pay:b send", "b", 0},
+		{"log", "pay:b send", "b", 0},
+		{"cooldown", "pay:b send", "b", 0},
+		{"time", "earn:b pay:b send", "b", 1},
+		{"log", "earn:b pay:b send", "b", 1},
+		{"cooldown", "earn:b pay:b send", "b", 1},
+		{"time", "fee:bbb send", "[b]", 0},
+	} {
+		receive, script := receivers[c.receiver], "step "+c.script
+		if got, partly := postedWith(t, journal.Format10, 3, receive, script); got != c.want || partly != c.partly {
+			t.Errorf("%+v: got %s, and %d partly paid", c, got, partly)
+		}
+		if got, _ := postedWith(t, journal.Format9, 3, receive, script); got != "b" {
+			t.Errorf("%+v: got %s in format 9", c, got)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -69,25 +70,14 @@ func (h holdings) beyond(other holdings) holdings {
 	return more
 }
 
-// among returns the part of h whose amounts other has too, under any name.
-func (h holdings) among(other holdings) holdings {
-	amounts, both := slices.Collect(maps.Values(other)), holdings{}
-	for k, amount := range h {
-		if slices.ContainsFunc(amounts, func(x float64) bool { return min(x, amount) >= max(x, amount)*rounding }) {
-			both[k] = amount
-		}
-	}
-	return both
-}
-
 // A worth says what a grant is in terms of a save.
 type worth struct {
 	// gains are what the game's Receive handler adds to a save: the first time, and the second, when a stack exists.
 	gains []holdings
 	// value is the grant's own, if there are no gains.
 	value holdings
-	// carried is the grant's own in any case. It tells the grant's amounts from a counter or a time among the gains.
-	carried holdings
+	// size takes further trials, so it is found on demand.
+	size func() grantSize
 }
 
 const rounding = 1 - 1e-5 // of a float32
@@ -130,40 +120,6 @@ func (w worth) partlyPaidBy(loss holdings) holdings {
 		}
 	}
 	return paid
-}
-
-// substantiallyPaidBy is paidBy, unless the fields that are lost are too small a part of what the grant carries.
-func (w worth) substantiallyPaidBy(loss holdings) holdings {
-	for _, gain := range w.gains {
-		paid := worth{gains: []holdings{gain}}.paidBy(loss)
-		if len(paid) > 0 && isSubstantial(paid, gain.among(w.carried).largest()) {
-			return paid
-		}
-	}
-	return worth{value: w.value}.paidBy(loss) // whose numbers may be ids
-}
-
-// substantiallyPartlyPaidBy is partlyPaidBy, unless the loss is too small a part of what the grant gives.
-func (w worth) substantiallyPartlyPaidBy(loss holdings) holdings {
-	for _, gain := range w.gains {
-		if isSubstantial(worth{gains: []holdings{gain}}.partlyPaidBy(loss), gain.largest()) {
-			return w.partlyPaidBy(loss)
-		}
-	}
-	return nil
-}
-
-// isSubstantial reports whether a payment is at least a third of a grant's largest amount.
-func isSubstantial(paid holdings, largest float64) bool { return 3*paid.largest() >= largest*rounding }
-
-// largest returns the largest amount. The length of a list is none.
-func (h holdings) largest() (most float64) {
-	for k, amount := range h {
-		if !k.isLength() {
-			most = max(most, amount)
-		}
-	}
-	return most
 }
 
 // without returns what is left of a worth after a result of paidBy.
@@ -214,12 +170,12 @@ func (m *match) worthOf(g game.Grant) worth {
 	if known {
 		return w
 	}
-	var tree any
-	_ = json.Unmarshal(g.Data, &tree) // Tick.grant has encoded it
-	w.carried = holdingsOf(tree)
-	if w.gains = m.tryReceive(g); len(w.gains) == 0 {
-		w.value = w.carried
+	if w.gains = m.tryReceive(g, 0); len(w.gains) == 0 {
+		var tree any
+		_ = json.Unmarshal(g.Data, &tree) // Tick.grant has encoded it
+		w.value = holdingsOf(tree)
 	}
+	w.size = sync.OnceValue(func() grantSize { return m.sizeOf(g, w) })
 	if m.saves.worths == nil {
 		m.saves.worths = map[string]worth{}
 	}
@@ -228,8 +184,8 @@ func (m *match) worthOf(g game.Grant) worth {
 }
 
 // tryReceive returns worth.gains for a new player in a scratch match. That does without Rules.Start, which may take
-// many ticks' time.
-func (m *match) tryReceive(g game.Grant) (gains []holdings) {
+// many ticks' time. The trial is so many days from now, each of which counts as 65,536 ticks.
+func (m *match) tryReceive(g game.Grant, days uint32) (gains []holdings) {
 	h := m.handler(onGrant, g.Kind)
 	if h == nil {
 		return nil
@@ -238,6 +194,8 @@ func (m *match) tryReceive(g game.Grant) (gains []holdings) {
 	scratch, p, host := m.blankMatch(m.setup), game.Player{Number: 1, ID: g.To}, &trialHost{}
 	makeMaps(reflect.ValueOf(scratch.typed))
 	t := game.Tick{N: m.tick.N, Rand: game.NewRand(1), Players: []game.Player{p}, Clock: m.tick.Clock, Host: host}
+	t.N, t.Clock.Tick = t.N+days<<16, t.Clock.Tick+days<<16
+	t.Clock.Time += game.Time(days) * 24 * 3600 * game.Second
 	scratch.newcomer(t, p)
 	scratch.tick.Tick, scratch.seats, scratch.saves.joining = &t, []seat{{Number: p.Number}}, 0
 	held := func() holdings {

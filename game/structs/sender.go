@@ -21,7 +21,7 @@ import (
 // still depends on the other saves that may have paid.
 //
 // With behavior.SubstantialPayments, a loss of less than the whole worth fits rule 1 only if it is at least a third of
-// the grant's largest amount. Otherwise 1 gold of rent would earn the refund of 500.
+// the grant's largest amount; see grantSize. Otherwise 1 gold of rent would earn the refund of 500.
 
 // ledger has the grants that await those rules, and the losses around them. It is valid for one Step.
 type ledger struct {
@@ -43,6 +43,8 @@ type unnamedGrant struct {
 	after   int  // index into ledger.debits of the first that follow it
 	matched bool // a rule fits at least one player
 	refunds bool // it has Refund, or a GrantOutcome handler that may make one
+
+	paid holdings // what its sender has lost for it, by rule 1
 }
 
 // A debit is what a player's save has lost.
@@ -134,7 +136,7 @@ func (m *match) nameSenders() {
 		if g.From != "" {
 			m.setSender(&g)
 		}
-		if g.From != "" && !proven[i] && g.refunds {
+		if g.refunds && len(g.paid) > 0 && (!proven[i] || m.worthOf(g.Grant).exceeds(g.paid)) {
 			m.recorder().PartlyPaid++
 		}
 		if !proven[i] && !g.refused {
@@ -199,7 +201,8 @@ func (m *match) matchWorth(g *unnamedGrant, later bool, paid payment) {
 		return
 	}
 	d := list[0]
-	g.From, d.loss = d.id, d.loss.beyond(paid(m.worthOf(g.Grant), d.loss))
+	g.From, g.paid = d.id, paid(m.worthOf(g.Grant), d.loss)
+	d.loss = d.loss.beyond(g.paid)
 }
 
 func (m *match) isOfSubject(d *debit) bool { return d.player == m.subject }

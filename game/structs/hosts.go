@@ -28,5 +28,5 @@ func Inspect(m game.Match) (inspect.Match, bool) { return hosting.Find[inspect.M
 func (p *program) newUnstarted(setup game.Setup) (game.Match, error) {
 	m := p.blankMatch(p.completeSetup(setup))
 	m.unstarted = true
-	return m, nil
+	return m.withPrediction(), nil
 }

@@ -291,7 +291,7 @@ func (m *seer) See(s *game.Sight) {
 	clear(m.reader.made)
 	m.reader.reset(m.layout, s.Revisions)
 	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
-	m.reader.owned = 0
+	m.reader.owned, m.reader.body = 0, 0
 	m.reader.updateCollections(m.layout)
 	for i := 0; i < len(s.Rows); i++ {
 		switch r := &s.Rows[i]; {

@@ -123,19 +123,32 @@ func (r *reader) repeatInputs(t *table, elem unsafe.Pointer) {
 	}
 }
 
-// mark tells the sight if a row of the element that is being visited is predicted.
+// mark tells the sight if a row of the element that is being visited is predicted. A slow link keeps the first rows, so
+// the player's body comes first, then what else they own, and then what has no owner.
 func (r *reader) mark(t *table, id uint32) {
 	switch {
 	case t.owner == nil || r.at.number(t.owner) == 0:
 		r.sight.Mine(id)
-	case r.at.number(t.owner) == r.sight.Me: // before those without an owner: a slow link keeps the first ones
+	case r.at.number(t.owner) == r.sight.Me:
 		r.sight.Mine(id)
 		own := r.sight.Own
 		own[r.owned], own[len(own)-1] = id, own[r.owned]
+		if t.isBody() {
+			own[r.body], own[r.owned] = id, own[r.body]
+			r.body++
+		}
 		r.owned++
 	case t.others:
 		r.sight.Predict(id)
 	}
+}
+
+// isBody reports whether the elements of a table with an owner are keyed by player, or are a single part of those.
+func (t *table) isBody() bool {
+	if t.owner.depth == t.depth {
+		return t.owner.inKey || t.key != nil && !t.keyIsID
+	}
+	return (t.of.kind == reflect.Struct || t.of.kind == reflect.Pointer) && t.outer.isBody()
 }
 
 // SendPredicted is like [Tick.Send] for a sound or an effect. A predicting client delivers the message as soon as its

@@ -16,6 +16,7 @@ type reader struct {
 	text     func(value int32) string
 	sight    *game.Sight // is told which rows are predicted; nil for bots
 	owned    int         // rows at the front of sight.Own that are the player's
+	body     int         // rows at the front of those that are the player's body
 	controls *controls   // of the game, for the sight
 	// received has the ids from the server that look provisional, such as negative ones; see cursor.provisionalID.
 	received keySet

@@ -15,6 +15,7 @@ import "github.com/overtime-server/overtime/game"
 // These are asked of the outermost match on purpose, so a Wrapper hides them:
 //
 //   - game.Seer and binding.Predictor: prediction would step the wrapper too. It takes sandbox.Unwrapped.
+//     loop.Match.Seer steps nothing, and so uses Find.
 //   - rope.Saver: Restore would replace the wrapper by a bare match. Save and Load give the same bytes and hashes.
 //   - game.AsSleeper: a match that is being developed or replayed stays awake, unless it is a world.
 //   - loop.Idler, which is deprecated.

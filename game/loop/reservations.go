@@ -2,7 +2,9 @@ package loop
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/journal"
@@ -56,4 +58,20 @@ func (p *planner) adoptPasses() {
 	for earlier, r := range p.core.contest.Reservations() {
 		p.passes[r.Player] = pass{until: r.Until, free: max(1, free-earlier)}
 	}
+}
+
+// promisedToOthers reports whether all free seats are reserved for others. A token outlasts its reservation, and that
+// of a backend has none. Bots make their own reservations, or give way.
+func (p *planner) promisedToOthers(id string) bool {
+	if p.ahead == nil || IsStandIn(id) || p.core.contest.Lineup().Find(id).Status == game.StatusExpected {
+		return false
+	}
+	free := p.freeSeats()
+	for _, other := range p.ahead(id) {
+		s := p.ids[other]
+		if (s == nil || s.who.Spectator) && !IsStandIn(other) && !slices.Contains(p.reserved, other) {
+			free--
+		}
+	}
+	return free <= 0
 }

@@ -160,7 +160,7 @@ func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 			return admin.ErrLocked
 		case !Reserved(pending, w.Player):
 			needed++
-		case i.Claimed() >= i.Seats: // a backend's token, which needs no reservation, has taken the seat
+		case i.Claimed() >= i.Seats: // somebody who needs no reservation, such as a transfer, has the seat
 			return admin.ErrMatchFull
 		}
 	}

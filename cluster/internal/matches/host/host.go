@@ -181,6 +181,7 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 	}
 	seats, reserved := h.seats.follow(cfg.ID), &reservations{match: cfg.ID, index: &h.coming}
 	cfg.Awaited, cfg.Coming, cfg.Saving = reserved.awaited, h.coming.follow(cfg.ID), h.saving.follow(cfg.ID)
+	cfg.Ahead = reserved.ahead
 	cfg.Present = func(players []string) {
 		seats(players)
 		reserved.follow(players)

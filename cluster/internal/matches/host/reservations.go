@@ -75,6 +75,23 @@ func (r *reservations) awaited() bool {
 	return false
 }
 
+// ahead is the match's loop.Config.Ahead.
+func (r *reservations) ahead(player string) (others []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now := time.Now()
+	pending := func(x *reservation) bool { return x != nil && !x.left && now.Before(x.Until) }
+	if pending(r.all[player]) {
+		return nil
+	}
+	for id, x := range r.all {
+		if pending(x) {
+			others = append(others, id)
+		}
+	}
+	return others
+}
+
 // StopUnlessAwaited ends the match as empty at its next tick, unless somebody with a reservation has yet to come. If it
 // does, no seat can be reserved meanwhile. Any goroutine.
 func (m *Match) StopUnlessAwaited() {

@@ -76,6 +76,22 @@ func TestSimASeatThatWasGivenUpIsFreeAfterAFailover(t *testing.T) {
 	}
 }
 
+func TestSimNoTokenTakesAPromisedSeat(t *testing.T) {
+	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+		growWithOneSeat(w, false)
+		spec := map[string]any{"labels": map[string]string{"open": "true"}}
+		match := w.Operate(http.StatusCreated, "POST", "/v1/matches", spec)["match_id"].(string)
+		time.Sleep(2 * time.Second)
+		wantStatus(w, http.StatusOK, "late", "/v1/join", byID(match))
+		time.Sleep(31 * time.Second)
+		wantStatus(w, http.StatusOK, "loading", "/v1/join", byID(match))
+		owner := ownerOf(w, match)
+		wantPlaying(w, w.TakeSeat(owner, match, "late"), false)
+		wantPlaying(w, w.TakeSeat(owner, match, "invited"), false)
+		wantPlaying(w, w.TakeSeat(owner, match, "loading"), true)
+	})
+}
+
 // growWithOneSeat starts a durable node, or three others.
 func growWithOneSeat(w *simtest.World, durable bool) {
 	w.Change = func(c *cluster.Config) {

@@ -146,7 +146,7 @@ func (m *Matcher) explainSearch(now time.Time, t *Ticket) matchmaker.Explanation
 	}
 	if len(m.line.closed) > 0 {
 		regions := m.orAnywhere(q.Reach(now, t.ID))
-		if m.Access(Need{Regions: regions}).None() { // the wait for room will follow that for opponents
+		if m.Access(Need{Regions: regions}).None() { // the wait in line will follow that for opponents
 			e.EstimateS = nil
 		}
 	}

@@ -23,7 +23,7 @@ const (
 	idleFor = 15 * time.Minute // an empty queue is kept after its last match, for its estimates
 )
 
-// Matcher forms matches from the waiting tickets of a State, and keeps the line of those who wait for room.
+// Matcher forms matches from the waiting tickets of a State, and keeps the line of those who wait for capacity.
 // It is not safe for concurrent use.
 type Matcher struct {
 	origin  string // makes the ids of proposals unique
@@ -49,7 +49,7 @@ type Matcher struct {
 	line        line
 	began       time.Time            // see Inherit
 	reserved    map[string]*Proposal // that have Capacity
-	timeoutFrom map[string]time.Time // of tickets that have, or may have, waited for room
+	timeoutFrom map[string]time.Time // of tickets that have, or may have, waited for capacity
 }
 
 type queue struct {
@@ -182,7 +182,7 @@ func (m *Matcher) SetRegions(regions []string) {
 }
 
 // FitRegions returns a ticket's players with the regions that its queue keeps for them. A queue tells only so many
-// regions apart, and those without a node must not crowd out the others: they are dropped if there is no room, and with
+// regions apart, and those without a node must not crowd out the others: they are dropped if none is free, and with
 // lenient set whenever some node has a region. A player who is left with none then accepts any; without lenient, that
 // is matchmaker.ErrInvalid.
 func (m *Matcher) FitRegions(queue string, players []matchmaker.Player, lenient bool) ([]matchmaker.Player, error) {
@@ -312,8 +312,8 @@ func (m *Matcher) Defer(now time.Time, p *Proposal, busy []string) {
 	}
 }
 
-// Reject dissolves a proposal whose match has failed for another reason than a lack of room; broken says that the game
-// is to blame. It reports whether the queue had no problem before.
+// Reject dissolves a proposal whose match has failed for another reason than a lack of capacity; broken says that the
+// game is to blame. It reports whether the queue had no problem before.
 func (m *Matcher) Reject(now time.Time, p *Proposal, why string, broken bool) (first bool) {
 	q := m.queues[p.Queue]
 	if q == nil || q.Reject(p.ID) != nil {

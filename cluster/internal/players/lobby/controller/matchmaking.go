@@ -174,7 +174,7 @@ func (t *term) fail(p *lobby.Proposal, err error) lobby.Outcome {
 		t.lineChanged.raise()
 		return outcome
 	}
-	if lacksRoom(err) && !errors.Is(err, admin.ErrFull) && p.Capacity.Node == "" { // nodes drain or do not answer
+	if lacksCapacity(err) && !errors.Is(err, admin.ErrFull) && p.Capacity.Node == "" { // nodes drain or do not answer
 		t.match(func(m *lobby.Matcher) { m.Park(t.now(), p, "") })
 		return lobby.Full
 	}

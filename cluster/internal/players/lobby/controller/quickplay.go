@@ -107,7 +107,7 @@ func (t *term) seat(ctx context.Context, from string, in SeatRequest) (string, e
 		if behind && !in.Existing && errors.Is(err, peers.ErrRefused) { // a new match may take them
 			err = unwelcome(Behind(region))
 		}
-		if !lacksRoom(err) || in.Existing { // whoever may start no match has not found the region full
+		if !lacksCapacity(err) || in.Existing { // whoever may start no match has not found the region full
 			return match, err
 		}
 		if behind && !errors.Is(err, peers.ErrUnwelcome) {
@@ -153,8 +153,8 @@ func (t *term) usable(wanted []string, home string) []string {
 	return []string{""}
 }
 
-// lacksRoom reports whether a region has failed to create a match that another one may take.
-func lacksRoom(err error) bool {
+// lacksCapacity reports whether a region has failed to create a match that another one may take.
+func lacksCapacity(err error) bool {
 	return errors.Is(err, admin.ErrFull) || errors.Is(err, admin.ErrDraining) || errors.Is(err, admin.ErrRegion) ||
 		errors.Is(err, admin.ErrUnreachable)
 }

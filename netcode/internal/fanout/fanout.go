@@ -26,9 +26,6 @@ type Config struct {
 	Stats      Stats
 
 	SecretTeams bool // see game.Def
-
-	See       func(*game.Sight) // marks the rows that a player predicts; may be nil
-	GameKinds int               // how many of the kinds are the game's, and so for See
 }
 
 // Stats are the counters that a Fanout keeps up to date, shared by all of a server.
@@ -48,6 +45,11 @@ func count(to *atomic.Uint64, n int) {
 // Fanout is the state of one match as its members are sent it.
 type Fanout struct {
 	Config
+
+	// These may be set before the first frame. A Config outlives its match, so it must not refer to that.
+	See       func(*game.Sight) // marks the rows that a player predicts; may be nil
+	GameKinds int               // how many of the kinds are the game's, and so for See
+
 	ring int // snapshots kept per channel
 
 	now      frameContext

@@ -121,14 +121,14 @@ func builtProgram(command string) (*server.Program, error) {
 // developedProgram returns the program of a process that package develop has started, for the game in the folder
 // source that it has compiled to dir. No other process of this command has the tools of overtime dev. The game's
 // processes end with this one.
-func developedProgram(dir, source string) (*server.Program, error) {
+func developedProgram(dir, source, node string) (*server.Program, error) {
 	process, err := devserver.Enable()
 	if err != nil {
 		return nil, err
 	}
 	g, err := scripted.Start(dir, scripted.Options{
 		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), Inspect: process.IsNode(),
-		LogicOnly: !process.IsNode(),
+		LogicOnly: !process.IsNode(), Node: node,
 	})
 	if err != nil {
 		if process.IsNode() {

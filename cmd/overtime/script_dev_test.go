@@ -85,6 +85,18 @@ func TestScriptDevKeepsPlayers(t *testing.T) {
 	t.Log(regexp.MustCompile(`reloaded, .*`).FindAllString(d.log.String(), -1))
 }
 
+// The checks of overtime test run after a reload, and write no file.
+func TestScriptDevReportsMistakes(t *testing.T) {
+	dir := guessFolder(t)
+	d, _ := developGuess(t, dir)
+	d.says("check: no mistakes found", 1)
+	d.edit("return refuse(", "return m.high++, refuse(")
+	d.says("the command guess", 1)
+	if _, err := os.Stat(filepath.Join(dir, "testdata")); err == nil {
+		t.Error("the check has recorded a version")
+	}
+}
+
 // debugger is a client of Node's inspector.
 type debugger struct {
 	gws.BuiltinEventHandler
@@ -133,5 +145,4 @@ func TestScriptDevBreakpoint(t *testing.T) {
 	if log := d.log.String(); strings.Contains(log, "The match is paused") {
 		t.Error("the breakpoint is taken for an endless loop")
 	}
-	t.Log(d.log.String())
 }

@@ -191,7 +191,7 @@ func TestScriptMistakesOfUse(t *testing.T) {
 	runIn(t, dir, exitFound, "players could download", "build", "--out", "page/out")
 	runIn(t, dir, exitFound, "files that overtime build did not write", "build", "--out", ".")
 	runIn(t, dir, exitUsage, "--os is for games in Go", "build", "--os", "linux")
-	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir)
+	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir, "")
 
 	// Neither a second build nor a failed one touches other files.
 	putFiles(t, dir, "page/old.js", "")

@@ -91,7 +91,7 @@ func (r *reporter) report(list ...finding.Finding) {
 // warn prints a text even without go test -v.
 func (r *reporter) warn(text string) {
 	r.t.Helper()
-	if underDev() {
+	if _, rewords := r.t.(finding.Script); underDev() && !rewords {
 		if err := reportToDev(text); err != nil {
 			r.t.Error(err)
 		}

@@ -10,7 +10,7 @@ import (
 // internal/predictor. It has all of the game but server.ts and *.server.ts. The error says that a tool is missing, or
 // that prediction would need one of those files.
 func BuildPrediction(ctx context.Context, entry string) ([]byte, error) {
-	node, err := findNode()
+	node, err := FindNode()
 	if err != nil {
 		return nil, err
 	}

@@ -46,6 +46,7 @@ type Program struct {
 type Options struct {
 	Log    *slog.Logger // required
 	Stderr io.Writer    // gets what Node.js itself prints
+	Node   string       // an earlier result of FindNode, which is slow; may be empty
 
 	// Inspect is for development. One engine at a time runs the handlers, and accepts a debugger at 127.0.0.1:9229 once
 	// that port is free. It may stand still for any time; the limit of a handler's CPU time stays. The debugger finds
@@ -56,7 +57,7 @@ type Options struct {
 // Start starts the first engine for a folder that Build has written. The error says that Node.js is missing, or names a
 // mistake in the game's declaration.
 func Start(dir string, o Options) (*Program, error) {
-	node, err := findNode()
+	node, err := o.node()
 	if err != nil {
 		return nil, err
 	}
@@ -106,9 +107,16 @@ func (p *Program) PIDs() []int { return p.engines.PIDs() }
 // Close ends the engines, and waits for that.
 func (p *Program) Close() { p.engines.Close() }
 
-// findNode returns the path of Node.js itself. That on the PATH may be a version manager's script, which needs the
-// environment.
-func findNode() (string, error) {
+func (o *Options) node() (string, error) {
+	if o.Node != "" {
+		return o.Node, nil
+	}
+	return FindNode()
+}
+
+// FindNode returns the path of Node.js itself. That on the PATH may be a version manager's script, which needs the
+// environment. The error says that it is missing or too old.
+func FindNode() (string, error) {
 	need := fmt.Sprintf("a game in TypeScript needs Node.js %d or later (https://nodejs.org)", oldestNode)
 	out, err := exec.Command("node", "-p", "process.versions.node + ' ' + process.execPath").Output()
 	if errors.Is(err, exec.ErrNotFound) {

@@ -45,7 +45,7 @@ func StartServer(dir string, o Options) (*Server, error) {
 	if _, err := os.Stat(filepath.Join(dir, bundle.Backend)); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	node, err := findNode()
+	node, err := o.node()
 	if err != nil {
 		return nil, err
 	}

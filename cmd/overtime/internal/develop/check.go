@@ -21,10 +21,11 @@ const slowCheck = time.Minute
 // check runs the game's tests that call gametest.Check, and prints what they find. It starts once a build plays, and
 // uses only the CPU time that is left.
 func (d *developer) check(ctx context.Context) {
-	if d.Project.Script { // it has no Go tests
-		return
+	hint := "; go test -timeout 30s shows where"
+	if d.Project.Script {
+		hint = ""
 	}
-	slow := time.AfterFunc(slowCheck, func() { d.say("", "check: still running; go test -timeout 30s shows where") })
+	slow := time.AfterFunc(slowCheck, func() { d.say("", "check: still running%s", hint) })
 	findings, err := runChecks(ctx, d.Project, d.tmp)
 	slow.Stop()
 	if ctx.Err() != nil {
@@ -59,6 +60,9 @@ func runChecks(ctx context.Context, p *project.Project, tmp string) (findings []
 		return nil, err
 	}
 	defer os.RemoveAll(tmp)
+	if p.Script {
+		return checkScript(ctx, p, tmp)
+	}
 	idle := *p
 	idle.Background = true
 	packages, err := idle.Packages(ctx)

@@ -1,26 +1,40 @@
 package develop
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
+	"github.com/overtime-server/overtime/game/script"
 )
 
 // The program of a game in TypeScript is a folder that scripted.Compile has written. Another process of the overtime
 // command runs it, and takes the same orders as a game in Go.
 
-// ScriptCommand is the first argument of that process. The compiled folder, the game's folder and the arguments of the
-// program follow.
+// ScriptCommand is the first argument of that process. The compiled folder, the game's folder, the path of Node.js and
+// the arguments of the program follow.
 const ScriptCommand = "run-for-overtime-dev"
 
 // enumsFile is where that process leaves the game's enums, in the compiled folder.
 const enumsFile = "enums.json"
+
+// nodePath saves each reload a start of Node.js. If it is empty, the process searches by itself and says what is wrong.
+var nodePath = sync.OnceValue(func() string {
+	path, _ := script.FindNode()
+	return path
+})
 
 // commandLine returns the executable and the arguments that run a program.
 func commandLine(p *project.Project, exe string) (_ string, args []string, err error) {
@@ -28,7 +42,7 @@ func commandLine(p *project.Project, exe string) (_ string, args []string, err e
 		return exe, nil, nil
 	}
 	self, err := os.Executable()
-	return self, []string{ScriptCommand, exe, p.Root}, err
+	return self, []string{ScriptCommand, exe, p.Root, nodePath()}, err
 }
 
 // AnnounceEnums gives the process that has compiled a folder the values of its game's enums, by path.
@@ -52,6 +66,28 @@ func declareEnums(dir string, file []byte) ([]byte, error) {
 		return nil, err
 	}
 	return enums.Declare(file, values), nil
+}
+
+var findingStart = regexp.MustCompile(`(?m)^(warning|error): `)
+
+// checkScript is runChecks for a game in TypeScript: the checks of overtime test, without the author's tests.
+func checkScript(ctx context.Context, p *project.Project, tmp string) (findings []string, err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	var out, complaint strings.Builder
+	cmd := exec.CommandContext(ctx, self, "test", "--log-level", "error")
+	cmd.Env = p.With("TMPDIR="+tmp, "TMP="+tmp, reportVariable+"="+filepath.Join(tmp, "report")).Env
+	cmd.Dir, cmd.WaitDelay = p.Root, time.Second
+	cmd.Stdout, cmd.Stderr = &out, &complaint
+	if err := project.RunInBackground(cmd); err != nil {
+		return nil, errors.New(describeFailure("", fmt.Errorf("%w: %s", err, complaint.String())))
+	}
+	for _, text := range findingStart.Split(out.String(), -1)[1:] {
+		findings = append(findings, strings.TrimSpace(text))
+	}
+	return findings, nil
 }
 
 // scriptSources describes the files of a game in TypeScript. running may be nil; its source maps name what the game

@@ -9,7 +9,8 @@ import (
 
 const lowestPriority = 19
 
-func runInBackground(cmd *exec.Cmd) error {
+// RunInBackground runs a command of exec.CommandContext as Go.Background describes.
+func RunInBackground(cmd *exec.Cmd) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if err := cmd.Start(); err != nil {

@@ -50,7 +50,7 @@ func (g Go) Run(ctx context.Context, args ...string) (string, error) {
 	}
 	run := (*exec.Cmd).Run
 	if g.Background {
-		run = runInBackground
+		run = RunInBackground
 	}
 	err := run(cmd)
 	switch {

@@ -18,7 +18,7 @@ import (
 
 // startServer runs the game's server.ts, if it has one, and adds what that declares to the configuration.
 func (g *Game) startServer(dir string, o Options) (err error) {
-	if g.server, err = script.StartServer(dir, script.Options{Log: o.Log, Stderr: o.Stderr}); err != nil {
+	if g.server, err = script.StartServer(dir, script.Options{Log: o.Log, Stderr: o.Stderr, Node: o.Node}); err != nil {
 		return err
 	}
 	if g.server != nil {

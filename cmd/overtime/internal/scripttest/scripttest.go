@@ -18,6 +18,9 @@ import (
 // versionsDir is the folder of a game that has its recorded versions.
 const versionsDir = "testdata"
 
+// DevVariable is set by overtime dev. Test then only prints what its checks find, and records no version.
+const DevVariable = "OVERTIME_GAMETEST_REPORT"
+
 // ErrFailed is the error for a game that has not passed. The output says why.
 var ErrFailed = errors.New("the game has not passed its tests")
 
@@ -39,6 +42,9 @@ func (r *Run) Test(ctx context.Context, o gametest.Options) error {
 	})
 	if err != nil {
 		return err
+	}
+	if os.Getenv(DevVariable) != "" {
+		return nil
 	}
 	r.verdict(checked, project.ScriptEntry)
 	passed, err := r.runFiles(ctx)

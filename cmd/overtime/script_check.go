@@ -58,7 +58,7 @@ func testScript(c *server.Call) error {
 	}
 	run := scripttest.Run{Dir: project.ScriptRoot(dir), Stdout: c.Stdout, Stderr: c.Stderr, Env: c.Env}
 	if run.Dir == "" && project.Root(dir) != "" {
-		return errors.New("this command is for games in TypeScript; for a game with a go.mod, run go test ./... instead")
+		return errors.New("this command is for games in TypeScript; in a module of Go, run go test ./... instead")
 	}
 	if run.Dir == "" {
 		return fmt.Errorf("%s is in no game: one in TypeScript has package.json and %s", dir, project.ScriptEntry)

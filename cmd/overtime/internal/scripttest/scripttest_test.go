@@ -145,6 +145,14 @@ func TestMistakes(t *testing.T) {
 			"(m, t, p, { to }) => { if (to === 'down') throw new Error('fell'); }) }", []string{"fell at game.ts:5"}},
 		"refusal": {number, "commands: {\nbuy: o.command(o.nothing, (m) => { m.n -= 3; return o.refuse('no'); }) }",
 			[]string{`game.ts:6: the command buy refuses with "no" after it has changed state.n`, "ignore refusal"}},
+		"deadline": {number, "step(m) { m.n++; }, nextDeadline: () => 0",
+			[]string{"nextDeadline returned 0, but step changed", "in state.n,"}},
+		"prediction": {"heroes: o.list(o.struct('Hero', { number: o.uint32.show('player'), " +
+			"x: o.float.show('linear'), topSpeed: o.int32 })).show('predict')",
+			`join(m, t, { number }) { m.heroes.push({ number, x: 0, topSpeed: 3 }); },
+			input: o.input(o.struct('Input', { x: o.float }), (m, t, number, { x }) => {
+				for (const h of m.heroes) if (h.number === number) h.x += x * h.topSpeed; })`,
+			[]string{"depends on the field heroes[0].topSpeed", "give it .show('own')", "--tolerance"}},
 		"no id": {"balls: o.list(o.struct('Ball', { x: o.float.show('linear') })).show('all')", "",
 			[]string{"game.ts:3: the elements of Match.balls", "add id: uint32.show('id') to Ball"}},
 		"not shown": {number + ", myBall: o.struct('Ball', { x: o.int32.show('all') })", "",
@@ -181,7 +189,8 @@ func TestCorrectGameWithEnums(t *testing.T) {
 		const Save = o.struct('Save', { rank: Rank, xp: o.int64 });
 		const Hero = o.struct('Hero', { number: o.uint32.show('player'), save: Save });
 		const ask = o.service('ask', o.uint32, o.struct('Told', { rank: Rank }));
-		export default o.rules(o.struct('Match', { heroes: o.list(Hero).show('all'), ranks: o.list(Rank), f: o.float }), {
+		const Match = o.struct('Match', { heroes: o.list(Hero).show('all'), ranks: o.list(Rank), f: o.float });
+		export default o.rules(Match, {
 			def: { name: 'g', version: 1, saves: true },
 			loaded(m) { m.f = Math.max(m.f, 0); },
 			join(m, t, p) { m.heroes.push(Hero({ number: p.number })); },

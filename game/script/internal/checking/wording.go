@@ -56,14 +56,16 @@ var patterns = []struct {
 	find    *regexp.Regexp
 	replace string
 }{
-	{regexp.MustCompile("tag the renamed field `save:\"(\\w+)\"`"), "add .savedAs('" + mark + "$1') to the renamed field"},
+	{regexp.MustCompile("tag the renamed field `save:\"(\\w+)\"`"),
+		"add .savedAs('" + mark + "$1') to the renamed field"},
 	{regexp.MustCompile("add ID uint32 `show:\"id\"`"), "add id: uint32.show('id')"},
 	{regexp.MustCompile(`tag (\w+) too, as with show:"all", or remove the tags`),
 		"add .show('all') to " + mark + "$1, or remove .show()"},
 	{regexp.MustCompile(`tag [\w, ]+ with show:"all", or with json:"-" what is to stay on the server`),
 		"add .show('all') to the other fields, or send a struct without them"},
-	{regexp.MustCompile(`(although|nothing of|lacks) ([A-Z]\w*)`), "$1 " + mark + "$2"},
-	{regexp.MustCompile(`(differ in) \.`), "$1 state."},
+	{regexp.MustCompile(`(although|nothing of|lacks|on the field) ([A-Z]\w*)`), "$1 " + mark + "$2"},
+	{regexp.MustCompile(` +in \.([A-Z])`), " in state.$1"},
+	{regexp.MustCompile(`give it a show tag \(own is enough\)`), "give it .show('own')"},
 	{regexp.MustCompile(`(tick \d+) panics`), "$1 fails"},
 	{regexp.MustCompile(`\bDef\.`), "def."},
 	{regexp.MustCompile(`\bTick\.`), "t."},

@@ -9,9 +9,6 @@ import (
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
-// DynamicDropped is [Dropped] for a game in another language. Games have no use for it.
-func DynamicDropped(t reflect.Type, data []byte) []string { return droppedMembers(t, data) }
-
 // Dynamic is [Rules.Game] for a game in another language. Games have no use for it, and its argument may change in any
 // release.
 func Dynamic(d dynamic.Rules[*Tick, *Bot]) game.Def {

@@ -33,6 +33,9 @@ func Unmarshal(data []byte, v any) error { return explain(unmarshal(data, v)) }
 // module does not have it.
 func Dropped[T any](data []byte) []string { return droppedMembers(reflect.TypeFor[T](), data) }
 
+// DynamicDropped is [Dropped] for a game in another language. Games have no use for it.
+func DynamicDropped(t reflect.Type, data []byte) []string { return droppedMembers(t, data) }
+
 // These are worded here and not by the Go release, because they can become part of the state.
 var (
 	errStored = errors.New("the value does not fit its type")

@@ -495,7 +495,9 @@ var rules = map[string]rule{
 
 	"cmd/overtime/internal/engines": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/scripted", "game/script", "netcode/web",
-		"bots/relay", "cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
+		"bots/relay", "cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines",
+		"cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project",
+		"netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
 	"cmd/overtime/internal/enums":   {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/portal":  {modules: []string{"golang.org/x/net"}, not: []string{"os", "net/http", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},

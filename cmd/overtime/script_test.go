@@ -19,7 +19,7 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// guessFolder copies the README's game in TypeScript, with parts of game.ts replaced. It leaves only Node.js on the PATH.
+// guessFolder copies the README's game in TypeScript, with parts of game.ts replaced. The PATH then has only node.
 func guessFolder(t *testing.T, pairs ...string) string {
 	t.Helper()
 	modules, _ := filepath.Abs("../../game/script/node_modules")
@@ -52,7 +52,8 @@ func putFiles(t *testing.T, dir string, pairs ...string) {
 	t.Helper()
 	for pair := range slices.Chunk(pairs, 2) {
 		path := filepath.Join(dir, pair[0])
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(pair[1]), 0o600)); err != nil {
+		err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(pair[1]), 0o600))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -266,7 +267,8 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 	serve := func(at *node) *node {
 		exe, _ := os.Executable()
 		n := startProgram(t, exe, "", at, nil, func(cmd *exec.Cmd) { // with only the first two addresses
-			cmd.Args = append(cmd.Args[:6], filepath.Join(dir, "dist"), "--data", data, "--durable", "--record", recordings)
+			cmd.Args = append(cmd.Args[:6], filepath.Join(dir, "dist"), "--data", data, "--durable",
+				"--record", recordings)
 		})
 		within(t, "the node is ready", func() bool { return n.ready() > 0 })
 		return n
@@ -302,8 +304,8 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 func TestScriptTypes(t *testing.T) {
 	dir := guessFolder(t,
 		"import { command,", "import { list, map, oneOf, optional, string, command,",
-		"const Match =", "const Suit = oneOf('red', 'blue');\nconst Card = struct('Card', { suit: Suit, name: string });\n"+
-			"const Match =",
+		"const Match =", "const Suit = oneOf('red', 'blue');\n"+
+			"const Card = struct('Card', { suit: Suit, name: string });\nconst Match =",
 		"  secret: int32,", "  phase: oneOf('lobby', 'play').show('all'),\n  suits: list(Suit).show('all'),\n"+
 			"  hidden: oneOf('unseen'),\n  secret: int32,",
 		"{ winner: uint32 }", "{ winner: uint32, best: optional(Suit), cards: map(Suit, Card) }",
@@ -320,11 +322,13 @@ func TestScriptTypes(t *testing.T) {
 		}
 	}
 	runIn(t, dir, exitDone, "class", "types", "--lang", "csharp")
+	runIn(t, dir, exitDone, "extends OvertimeTypes", "types", "--lang", "gdscript")
 	contract := runIn(t, dir, exitDone, `"lobby"`, "types", "--lang", "json")
 	if strings.Contains(types+contract, "unseen") {
 		t.Error("clients learn the values of a hidden field")
 	}
-	putFiles(t, dir, "v1.json", contract[strings.Index(contract, "{"):], "page/game.gen.ts", types[strings.Index(types, "//"):])
+	putFiles(t, dir, "v1.json", contract[strings.Index(contract, "{"):],
+		"page/game.gen.ts", types[strings.Index(types, "//"):])
 	runIn(t, dir, exitDone, "ok: clients of guess version 1", "check-clients", "v1.json")
 
 	// tsc finds the library and the client as after npm install, with no option but strict.
@@ -334,7 +338,8 @@ func TestScriptTypes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	putFiles(t, dir, "page/main.ts", "export { Server } from 'overtime-client';\nexport type { Game } from './game.gen.js';\n")
+	putFiles(t, dir, "page/main.ts",
+		"export { Server } from 'overtime-client';\nexport type { Game } from './game.gen.js';\n")
 	for _, module := range []string{"nodenext", "preserve"} {
 		tsc := exec.Command(filepath.Join(dir, "node_modules/.bin/tsc"), "--strict", "--noEmit", "--module", module,
 			"game.ts", "page/main.ts")

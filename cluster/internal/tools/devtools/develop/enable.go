@@ -30,7 +30,9 @@ func Enable[Config, Report any](
 			os.Exit(o.Play(ctx, Recording{
 				Games:  *cfg.Games,
 				Replay: func(file io.Reader, games []game.Def) (any, error) { return replay(ctx, file, games) },
-				Serve:  func(ctx context.Context) error { return serve(ctx, o.Replay, *config.(*Config), func(string) {}) },
+				Serve: func(ctx context.Context) error {
+					return serve(ctx, o.Replay, *config.(*Config), func(string) {})
+				},
 			}))
 		}
 		return o.adapt(ctx, cfg)

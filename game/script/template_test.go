@@ -5,23 +5,45 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"testing"
 )
 
-// The template is a program, which no test can import. So it is compiled with another func main.
-func TestTheTemplateAndItsTwinDoTheSame(t *testing.T) {
-	t.Parallel()
+// compareProgram compares a game in Go with its twin. The game is a program, which no test can import. So it is
+// compiled with testdata/twins/compare.go, and with other files in place of, or beside, its own.
+func compareProgram(t *testing.T, program, twin string, files map[string]string) {
 	needTools(t)
-	const template = "../../cmd/overtime/internal/starter/mygame"
 	built, overlay := t.TempDir(), filepath.Join(t.TempDir(), "overlay.json")
-	check(t, Build(t.Context(), "testdata/twins/mygame.ts", built))
-	text, err := json.Marshal(map[string]map[string]string{
-		"Replace": {template + "/main.go": "testdata/twins/mygame.go"},
-	})
+	check(t, Build(t.Context(), twin, built))
+	replaced := map[string]string{program + "/compare.go": "testdata/twins/compare.go"}
+	for name, file := range files {
+		replaced[program+"/"+name] = file
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replaced})
 	check(t, err)
 	check(t, os.WriteFile(overlay, text, 0o600))
-	cmd := exec.CommandContext(t.Context(), "go", "run", "-overlay", overlay, template, built)
+	cmd := exec.CommandContext(t.Context(), "go", "run", "-overlay", overlay, program, built)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+}
+
+func TestTheTemplateAndItsTwinDoTheSame(t *testing.T) {
+	t.Parallel()
+	compareProgram(t, "../../cmd/overtime/internal/starter/mygame", "testdata/twins/mygame.ts",
+		map[string]string{"main.go": "testdata/twins/mygame.go"})
+}
+
+// The README's game is declared in its func main, which here compares the game and does not serve it.
+func TestTheReadmeAndItsTwinDoTheSame(t *testing.T) {
+	t.Parallel()
+	const program = "../../cmd/overtime/internal/guess"
+	source, err := os.ReadFile(program + "/main.go")
+	check(t, err)
+	source = regexp.MustCompile(`".*/cluster(/server)?"`).ReplaceAll(source, nil)
+	source = regexp.MustCompile(`server\.Main\(.*`).ReplaceAll(source, []byte("compare(rules.Game())"))
+	changed := filepath.Join(t.TempDir(), "main.go")
+	check(t, os.WriteFile(changed, source, 0o600))
+	compareProgram(t, program, "testdata/guess/game.ts",
+		map[string]string{"main.go": changed, "play.go": "testdata/twins/guess.go"})
 }

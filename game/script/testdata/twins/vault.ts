@@ -32,7 +32,8 @@ type Match = Of<typeof Match>;
 
 const Spring = struct('Spring', { trap: uint32 });
 const Sprung = struct('Sprung', { trap: uint32, text: string });
-const fence = service('fence', struct('Offer', { player: uint32, card: uint8 }), struct('Price', { gold: int32 }));
+const Offer = struct('Offer', { player: uint32, card: uint8 });
+export const fence = service('fence', Offer, struct('Price', { gold: int32 }));
 
 const thiefOf = (m: Match, number: number) => m.thieves.find((p) => p.number === number);
 

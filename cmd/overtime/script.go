@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
@@ -121,13 +122,17 @@ func builtProgram(command string) (*server.Program, error) {
 // developedProgram returns the program of a process that package develop has started, for the game in the folder
 // source that it has compiled to dir. No other process of this command has the tools of overtime dev. The game's
 // processes end with this one.
-func developedProgram(dir, source, node string) (*server.Program, error) {
+func developedProgram(dir, source, node, debugPort string) (*server.Program, error) {
 	process, err := devserver.Enable()
 	if err != nil {
 		return nil, err
 	}
+	port, err := strconv.ParseUint(debugPort, 10, 16)
+	if err != nil {
+		return nil, err
+	}
 	g, err := scripted.Start(dir, scripted.Options{
-		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), Inspect: process.IsNode(),
+		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), DebugPort: uint16(port),
 		LogicOnly: !process.IsNode(), Node: node,
 	})
 	if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -20,8 +21,7 @@ func developGuess(t *testing.T, dir string) (*developed, *guesser) {
 	}
 	d := &developed{t: t, rules: filepath.Join(dir, "game.ts"), log: &buffer{}}
 	d.start(dir)
-	g, _ := joinGuess(t, d.url)
-	return d, g
+	return d, joinGuess(t, d.url)
 }
 
 func TestScriptDevKeepsPlayers(t *testing.T) {
@@ -108,9 +108,13 @@ func (d *debugger) OnMessage(_ *gws.Conn, m *gws.Message) {
 	m.Close()
 }
 
-// A player outlasts a minute at a breakpoint, and also a save while the game stands there.
+// A player outlasts a minute at a breakpoint, and also a save while the game stands there. Another program has the
+// debugger's usual port.
 func TestScriptDevBreakpoint(t *testing.T) {
 	dir := guessFolder(t, append(fixedSecret, "if (n < m.secret)", "debugger;\nif (n < m.secret)")...)
+	if taken, err := net.Listen("tcp", "127.0.0.1:9229"); err == nil {
+		defer taken.Close()
+	}
 	d, g := developGuess(t, dir)
 	d.says("Debugger listening on", 1)
 	inspector := &debugger{}
@@ -142,6 +146,10 @@ func TestScriptDevBreakpoint(t *testing.T) {
 	g.sees(t, 21)
 	g.guess(t, 30)
 	g.sees(t, 31)
+	d.says("Debugger listening on", 2)
+	if at := regexp.MustCompile(`listening on ws://[^/]+`).FindAllString(d.log.String(), -1); at[0] != at[1] {
+		t.Errorf("after a reload, the debugger must find another port: %q", at)
+	}
 	if log := d.log.String(); strings.Contains(log, "The match is paused") {
 		t.Error("the breakpoint is taken for an endless loop")
 	}

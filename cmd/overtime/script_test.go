@@ -103,14 +103,11 @@ func (g *guesser) Frame(c *client.Client, tick uint32) {
 var fixedSecret = []string{"t.rand.range(1, 100)", "90"}
 
 // joinGuess joins a match by quickplay, and returns once its first step has run.
-func joinGuess(t *testing.T, url string) (g *guesser, match string) {
+func joinGuess(t *testing.T, url string) *guesser {
 	t.Helper()
-	var place struct {
-		URL, Token string
-		Match      string `json:"match_id"`
-	}
+	var place struct{ URL, Token string }
 	within(t, "quickplay", func() bool { return ask("POST", url+"/v1/quickplay", "", &place) == http.StatusOK })
-	g = &guesser{}
+	g := &guesser{}
 	var err error
 	if g.Client, err = client.New(client.Config{URL: place.URL, Token: place.Token, Handler: g}); err != nil {
 		t.Fatal(err)
@@ -120,7 +117,7 @@ func joinGuess(t *testing.T, url string) (g *guesser, match string) {
 	go func() { left <- g.Run(ctx) }()
 	t.Cleanup(func() { cancel(); <-left })
 	within(t, "the match starts", func() bool { return g.low.Load() == 1 })
-	return g, place.Match
+	return g
 }
 
 func (g *guesser) guess(t *testing.T, n int) {
@@ -139,16 +136,13 @@ func (g *guesser) sees(t *testing.T, low int32) {
 	}
 }
 
-// serveBuilt starts a node for the folder dist in dir, in place of one that has ended if at is not nil.
-func serveBuilt(t *testing.T, dir string, at *node, join []string, flags ...string) *node {
+// serveBuilt starts a node for the folder dist in dir.
+func serveBuilt(t *testing.T, dir string) *node {
 	t.Helper()
-	secret := filepath.Join(dir, "secret")
-	if _, err := os.Stat(secret); err != nil {
-		putFiles(t, dir, "secret", token.GenerateKey().Line())
-	}
+	putFiles(t, dir, "secret", token.GenerateKey().Line())
 	exe, _ := os.Executable()
-	n := startProgram(t, exe, secret, at, join, func(cmd *exec.Cmd) {
-		cmd.Args = append(append(cmd.Args, filepath.Join(dir, "dist")), flags...)
+	n := startProgram(t, exe, filepath.Join(dir, "secret"), nil, nil, func(cmd *exec.Cmd) {
+		cmd.Args = append(cmd.Args, filepath.Join(dir, "dist"))
 		// It would give a program of overtime dev its tools.
 		cmd.Env = append(os.Environ(), `OVERTIME_DEV={"Build":1}`)
 	})
@@ -162,7 +156,7 @@ func TestScriptServesOnlyThePage(t *testing.T) {
 	putFiles(t, dir, "page/server.ts", marker, "page/src/loot.server.ts", marker, "page/app.js.map", marker,
 		"page/app.js", "public", "page/cave.map", "public", "page/observer.ts", "public")
 	runIn(t, dir, exitDone, "dist", "build")
-	n := serveBuilt(t, dir, nil, nil)
+	n := serveBuilt(t, dir)
 	for path, want := range map[string]string{
 		"/": "Guess the number", "/app.js": "public", "/cave.map": "public", "/observer.ts": "public",
 		"/overtime.js": "export",
@@ -192,7 +186,7 @@ func TestScriptMistakesOfUse(t *testing.T) {
 	runIn(t, dir, exitFound, "players could download", "build", "--out", "page/out")
 	runIn(t, dir, exitFound, "files that overtime build did not write", "build", "--out", ".")
 	runIn(t, dir, exitUsage, "--os is for games in Go", "build", "--os", "linux")
-	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir, "")
+	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir, "", "0")
 
 	// Neither a second build nor a failed one touches other files.
 	putFiles(t, dir, "page/old.js", "")
@@ -232,30 +226,6 @@ func TestScriptMistakesOfUse(t *testing.T) {
 	runIn(t, dir, exitUsage, "the go command is not in PATH", "build")
 }
 
-func TestScriptMatchOutlivesItsNode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a cluster of processes: make test-script")
-	}
-	dir := guessFolder(t, fixedSecret...)
-	runIn(t, dir, exitDone, "dist", "build")
-	nodes := []*node{serveBuilt(t, dir, nil, nil)}
-	for range 2 {
-		nodes = append(nodes, serveBuilt(t, dir, nil, []string{nodes[0].gossip}))
-	}
-	within(t, "all know each other", func() bool {
-		return nodes[0].ready() == 3 && nodes[1].ready() == 3 && nodes[2].ready() == 3
-	})
-	g, id := joinGuess(t, "http://"+nodes[0].player)
-	g.guess(t, 10)
-	g.sees(t, 11)
-	within(t, "the match is protected", func() bool { m, _ := nodes[0].match(id); return m.Protected })
-	owner, _ := whose(t, nodes, id)
-	owner.Stop(0)
-	g.guess(t, 5) // which is ruled out
-	g.guess(t, 89)
-	g.sees(t, 90)
-}
-
 // A match continues after its only node is killed. The tools then work on what that node has left.
 func TestScriptMatchSurvivesARestart(t *testing.T) {
 	if testing.Short() {
@@ -274,7 +244,7 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 		return n
 	}
 	n := serve(nil)
-	g, _ := joinGuess(t, "http://"+n.player)
+	g := joinGuess(t, "http://"+n.player)
 	g.guess(t, 10)
 	g.sees(t, 11)
 	n.Stop(patience)

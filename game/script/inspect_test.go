@@ -37,7 +37,7 @@ func (d *debugger) await(t *testing.T, part string) string {
 	}
 }
 
-func debuggerURL(t *testing.T) string {
+func debuggerURL(t *testing.T, inspector netip.AddrPort) string {
 	for range 600 {
 		if r, err := http.Get("http://" + inspector.String() + "/json"); err == nil {
 			defer r.Body.Close()
@@ -54,8 +54,7 @@ func debuggerURL(t *testing.T) string {
 func TestBreakpointHoldsTheTick(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0") // as by the node before a reload
 	check(t, err)
-	defer func(was netip.AddrPort) { inspector = was }(inspector)
-	inspector = netip.MustParseAddrPort(taken.Addr().String())
+	inspector := netip.MustParseAddrPort(taken.Addr().String())
 
 	const source = `export default o.rules(o.struct('Match', { n: o.int32.show('all') }), {
   def: { name: 'held', version: 1 },
@@ -65,14 +64,14 @@ func TestBreakpointHoldsTheTick(t *testing.T) {
 	check(t, Build(t.Context(), entry, out))
 	t.Chdir(filepath.Dir(entry))
 	var log logBuffer
-	p, err := Start(out, Options{Log: log.logger(), Stderr: os.Stderr, Inspect: true})
+	p, err := Start(out, Options{Log: log.logger(), Stderr: os.Stderr, DebugPort: inspector.Port()})
 	check(t, err)
 	defer p.Close()
 	sim := newSim(t, p.Game(), 1)
 	check(t, taken.Close())
 
 	d := &debugger{messages: make(chan string, 10_000)}
-	conn, _, err := gws.NewClient(d, &gws.ClientOption{Addr: debuggerURL(t), HandshakeTimeout: time.Minute})
+	conn, _, err := gws.NewClient(d, &gws.ClientOption{Addr: debuggerURL(t, inspector), HandshakeTimeout: time.Minute})
 	check(t, err)
 	defer conn.NetConn().Close()
 	go conn.ReadLoop()

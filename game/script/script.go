@@ -27,9 +27,6 @@ import (
 // oldestNode is the first major version of Node.js that can be an engine.
 const oldestNode = 20
 
-// inspector is where debuggers look for Node.js by default.
-var inspector = netip.MustParseAddrPort("127.0.0.1:9229")
-
 // Build compiles the module entry, whose default export is the game's rules, into the folder out, and so a server.ts
 // beside it. The error has the compiler's messages, or says that esbuild is missing.
 func Build(ctx context.Context, entry, out string) error { return bundle.Write(ctx, entry, out) }
@@ -48,10 +45,10 @@ type Options struct {
 	Stderr io.Writer    // gets what Node.js itself prints
 	Node   string       // an earlier result of FindNode, which is slow; may be empty
 
-	// Inspect is for development. One engine at a time runs the handlers, and accepts a debugger at 127.0.0.1:9229 once
-	// that port is free. It may stand still for any time; the limit of a handler's CPU time stays. The debugger finds
-	// the author's files from the working directory.
-	Inspect bool
+	// DebugPort is for development. Unless it is 0, one engine at a time runs the handlers, and accepts a debugger at
+	// that port of 127.0.0.1 once it is free. It may stand still for any time; the limit of a handler's CPU time stays.
+	// The debugger finds the author's files from the working directory.
+	DebugPort uint16
 }
 
 // Start starts the first engine for a folder that Build has written. The error says that Node.js is missing, or names a
@@ -70,15 +67,15 @@ func Start(dir string, o Options) (*Program, error) {
 			filepath.Join(dir, bundle.Engine), filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
-		if o.Inspect {
+		if o.DebugPort != 0 {
 			cmd.Args = append(cmd.Args, "inspect")
 		}
 		cmd.Stderr = o.Stderr
 		return cmd
 	}
 	config := engine.Config{Command: command, Log: o.Log}
-	if o.Inspect {
-		config.Inspector = inspector
+	if o.DebugPort != 0 {
+		config.Inspector = netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), o.DebugPort)
 	}
 	engines, text, err := engine.Start(config)
 	if err != nil {

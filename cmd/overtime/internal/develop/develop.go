@@ -69,6 +69,8 @@ type developer struct {
 
 	mu      sync.Mutex // guards the following
 	current *program   // newest that takes matches; nil: none yet
+
+	debugPort int // of a game in TypeScript; start chooses it once, so that a debugger can reconnect after a reload
 }
 
 // Run develops a game until ctx is done. It ends what it has started.

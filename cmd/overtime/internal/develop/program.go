@@ -57,7 +57,13 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 	if old != nil {
 		order["Loads"], order["Join"] = []uint32{old.build}, []string{old.gossip}
 	}
+	if d.Project.Script && d.debugPort == 0 {
+		if d.debugPort, err = chooseDebugPort(); err != nil {
+			return nil, err
+		}
+	}
 	c := d.launchConfig(exe, order, d.Log)
+	c.debugPort = d.debugPort
 	c.stdout, c.stderr = &muter{to: d.Log}, &muter{to: d.Log}
 	p, err := launch(c)
 	if err != nil {
@@ -74,6 +80,7 @@ type launchConfig struct {
 	args           []string
 	order          map[string]any // an Order of cluster/internal/tools/devtools/develop
 	stdout, stderr io.Writer
+	debugPort      int // for a game in TypeScript, or 0
 }
 
 func newLaunchConfig(p *project.Project, exe string, order map[string]any, log io.Writer) launchConfig {
@@ -92,7 +99,7 @@ func launch(c launchConfig) (*program, error) {
 	if err != nil {
 		return nil, err
 	}
-	exe, args, err := commandLine(c.project, c.exe)
+	exe, args, err := c.commandLine()
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,8 +24,8 @@ import (
 // The program of a game in TypeScript is a folder that scripted.Compile has written. Another process of the overtime
 // command runs it, and takes the same orders as a game in Go.
 
-// ScriptCommand is the first argument of that process. The compiled folder, the game's folder, the path of Node.js and
-// the arguments of the program follow.
+// ScriptCommand is the first argument of that process. The compiled folder, the game's folder, the path of Node.js, the
+// port for a debugger or 0, and the arguments of the program follow.
 const ScriptCommand = "run-for-overtime-dev"
 
 // enumsFile is where that process leaves the game's enums, in the compiled folder.
@@ -37,12 +38,24 @@ var nodePath = sync.OnceValue(func() string {
 })
 
 // commandLine returns the executable and the arguments that run a program.
-func commandLine(p *project.Project, exe string) (_ string, args []string, err error) {
-	if !p.Script {
-		return exe, nil, nil
+func (c *launchConfig) commandLine() (exe string, args []string, err error) {
+	if !c.project.Script {
+		return c.exe, nil, nil
 	}
 	self, err := os.Executable()
-	return self, []string{ScriptCommand, exe, p.Root, nodePath()}, err
+	return self, []string{ScriptCommand, c.exe, c.project.Root, nodePath(), fmt.Sprint(c.debugPort)}, err
+}
+
+// chooseDebugPort returns the port at which debuggers look for Node.js by default, or a free one if that is taken.
+func chooseDebugPort() (int, error) {
+	l, err := net.Listen("tcp", "127.0.0.1:9229")
+	if err != nil {
+		l, err = net.Listen("tcp", "127.0.0.1:0")
+	}
+	if err != nil {
+		return 0, err
+	}
+	return l.Addr().(*net.TCPAddr).Port, l.Close()
 }
 
 // AnnounceEnums gives the process that has compiled a folder the values of its game's enums, by path.

@@ -30,8 +30,8 @@ type Options struct {
 	Stderr io.Writer // gets what Node.js itself prints
 	Page   string    // folder of the web client, which need not exist
 
-	Inspect bool   // see script.Options
-	Node    string // likewise
+	DebugPort uint16 // see script.Options
+	Node      string // likewise
 
 	// LogicOnly leaves out server.ts, which may need secrets and databases. It is for commands that run no node.
 	LogicOnly bool
@@ -51,7 +51,9 @@ type Game struct {
 // Start runs the code that Compile has written to dir. The caller must call Close. The error says that Node.js is
 // missing, or names a mistake in the game's declaration.
 func Start(dir string, o Options) (*Game, error) {
-	program, err := script.Start(dir, script.Options{Log: o.Log, Stderr: o.Stderr, Inspect: o.Inspect, Node: o.Node})
+	program, err := script.Start(dir, script.Options{
+		Log: o.Log, Stderr: o.Stderr, DebugPort: o.DebugPort, Node: o.Node,
+	})
 	if err != nil {
 		return nil, err
 	}

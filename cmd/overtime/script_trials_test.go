@@ -58,7 +58,7 @@ var twins = []twin{
 }
 
 // build builds the twin in a folder of guessFolder, and returns the built folder. Version 2 adds a field, a value of
-// a oneOf, and a migration that sets the field.
+// a oneOf, and a migration that sets both.
 func (w *twin) build(t *testing.T, dir string, version int) string {
 	t.Helper()
 	const testdata = "../../game/script/testdata/"
@@ -78,7 +78,7 @@ func (w *twin) build(t *testing.T, dir string, version int) string {
 		}
 		d.edit("version: 1", "version: 2, loads: [1]")
 		d.edit("'rain').show('all'),", "'rain', 'snow').show('all'), migrations: o.int32.show('all'),")
-		d.edit("handlers: [", "handlers: [o.migration(2, (m) => { m.migrations++; }),")
+		d.edit("handlers: [", "handlers: [o.migration(2, (m) => { m.migrations++; m.weather = 'snow'; }),")
 	}
 	out := filepath.Join(dir, fmt.Sprint("v", version))
 	runIn(t, dir, exitDone, "", "build", "--prediction=false", "--out", out)

@@ -11,7 +11,8 @@ import (
 
 // The node of a duel crashes while a player with a ticket loads. The seat stays theirs.
 func TestSimTheSeatOfATicketOutlastsACrash(t *testing.T) {
-	const atOnce, later, replacement = "at once", "a second later", "of a replacement, at once"
+	const atOnce, later = "at once", "a second later"
+	const replacement = "of a replacement, at once"
 	for fault, durable := range map[string]bool{"failover": false, "durable": true} {
 		for _, when := range []string{atOnce, later, replacement} {
 			t.Run(fault+", "+when, func(t *testing.T) {

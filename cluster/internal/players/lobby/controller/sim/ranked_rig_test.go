@@ -50,7 +50,8 @@ func playOn(t *testing.T, nodes int, change func(*cluster.Config), settings stri
 	queues, players := writeQueues(t, `{"queues":{"q":{`+settings+`}}}`), writeQueues(t, `{"queues":{"q":{}}}`)
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) {
-			c.Queues, c.Players, c.SeatHold = queues, players, 20*time.Second
+			c.Queues, c.Players = queues, players
+			c.SeatHold = 20 * time.Second
 			change(c)
 		}
 		w.Grow(nodes)

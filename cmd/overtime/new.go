@@ -10,13 +10,15 @@ import (
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/enginerules"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/npm"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
 
-// newGame runs overtime new: it creates the module of a game that is ready to run.
+// newGame runs overtime new: it creates a game that is ready to run.
 func newGame(c *server.Call) error {
 	template := c.Flags.String("template", starter.Templates[0].Name, "`GAME` to start from: "+starter.TemplateList())
+	script := c.Flags.Bool("typescript", false, "write the game's logic in TypeScript, not in Go")
 	from := c.Flags.String("overtime", "",
 		"`SOURCE` of Overtime: a version, a folder or a git URL; by default what this command was built from")
 	args, err := c.Parse(1, 1)
@@ -27,11 +29,14 @@ func newGame(c *server.Call) error {
 	if err != nil {
 		return err
 	}
-	g := &starter.Game{Dir: dir, Name: filepath.Base(dir), Template: *template}
+	g := &starter.Game{Dir: dir, Name: filepath.Base(dir), Template: *template, Script: *script}
 	if err := g.Check(); err != nil {
 		return err
 	}
 	goTool := project.Go{Env: c.Env}.With("GOWORK=off").ForHost()
+	if g.Script {
+		return newScript(c, goTool, *from, g, args[0])
+	}
 	goroot, err := goTool.Run(c.Context, "env", "GOROOT")
 	if err != nil {
 		return err
@@ -68,10 +73,7 @@ func newGame(c *server.Call) error {
 		fmt.Fprintf(c.Stderr, "copied the source of Overtime to %s, so that the game builds anywhere\n",
 			starter.CopyDir)
 	}
-	cd := args[0]
-	if strings.ContainsAny(cd, " \t") {
-		cd = `"` + cd + `"`
-	}
+	cd := quoted(args[0])
 	if g.UsesGodot() {
 		_, err = fmt.Fprintf(c.Stdout, "Created %s. To serve it while you edit it, run:\n\n  cd %s\n  %s dev\n\n"+
 			"Then open its folder %s in Godot, and press Play.\n", g.Name, cd, invocation(), starter.GodotDir)
@@ -85,6 +87,47 @@ func newGame(c *server.Call) error {
 	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://127.0.0.1:8080 while you edit it, run:\n\n"+
 		"  cd %s\n  %s dev\n", g.Name, cd, invocation())
 	return err
+}
+
+// newScript creates a game in TypeScript, whose folder the user has called typed. Only one that gets its own copies of
+// the packages needs Go.
+func newScript(c *server.Call, goTool project.Go, from string, g *starter.Game, typed string) error {
+	var packer *npm.Packer
+	if g.Version = publishedVersion(from); g.Version == "" {
+		cleanup, err := findOvertime(c, goTool, from, g)
+		if err != nil {
+			return err
+		}
+		defer cleanup()
+		goTool.Dir, goTool.Progress = g.Source, lineWriter(c)
+		packer = &npm.Packer{Go: goTool, Version: g.Version, Platforms: starter.CopiedPlatforms(), Copies: true}
+		g.Version = ""
+	}
+	if beforeNpm.MatchString(g.Version) || packer != nil && g.SourceIsTooOld() {
+		return fmt.Errorf("--overtime %s is too old for games in TypeScript", from)
+	}
+	existed := isDir(g.Dir)
+	err := g.Write()
+	if err == nil && packer != nil {
+		fmt.Fprintf(c.Stderr, "packing Overtime into %s, so that the game needs no Go; the first time, this takes "+
+			"minutes\n", starter.TarballDir)
+		err = packer.Pack(c.Context, filepath.Join(g.Dir, starter.TarballDir))
+	}
+	if err != nil {
+		removeCreated(g.Dir, existed)
+		return err
+	}
+	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it while you edit it, run:\n\n"+
+		"  cd %s\n  npm install\n  npm run dev\n", g.Name, quoted(typed))
+	return err
+}
+
+// quoted returns a path as it is typed in a shell.
+func quoted(path string) string {
+	if strings.ContainsAny(path, " \t") {
+		return `"` + path + `"`
+	}
+	return path
 }
 
 // completeGodotProject does what overtime client does for the project of a new game. overtime dev optimizes its logic.

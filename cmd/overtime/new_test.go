@@ -222,6 +222,9 @@ func TestNewGames(t *testing.T) {
 	installed := filepath.Join(dir, project.Executable("overtime", runtime.GOOS))
 
 	for i, template := range starter.Templates {
+		if template.Dir == "" { // make test-npm has the games in TypeScript
+			continue
+		}
 		t.Run(template.Name, func(t *testing.T) {
 			if i > 0 { // the first one fills the build cache
 				t.Parallel()

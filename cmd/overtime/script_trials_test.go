@@ -28,6 +28,9 @@ type twin struct {
 	first, each int32                   // its value at first, and its change by each move
 }
 
+// coinsDir is the default template in TypeScript, from game/script/testdata.
+const coinsDir = "../../../cmd/overtime/internal/starter/mygame-ts/"
+
 var twins = []twin{
 	{
 		name: "guess", file: "guess/game.ts", field: "low", first: 1, each: 1,
@@ -35,9 +38,9 @@ var twins = []twin{
 		move:  func(done int32) string { return fmt.Sprint("guess ", done+1) },
 	},
 	{
-		name: "mygame", file: "twins/mygame.ts", field: "points", first: 1e6, each: -1,
+		name: "mygame", file: coinsDir + "game.ts", field: "points", first: 1e6, each: -1,
 		edits:  []string{"goal = 20", "goal = 2e6", "reach = 35", "reach = 0", "Player({ ", "Player({ points: 1e6, "},
-		server: "twins/mygame.server.ts",
+		server: coinsDir + "server.ts",
 		move:   func(int32) string { return "shuffle {}" },
 	},
 	{ // A move draws from the secret deck, and sets a timer that pays into the save.

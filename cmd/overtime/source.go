@@ -24,6 +24,8 @@ var checkout string
 var (
 	moduleVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
 	gitDescribe   = regexp.MustCompile(`-\d+-g[0-9a-f]+$|-dirty$`) // looks like a version, but is none
+	pseudoVersion = regexp.MustCompile(`[.-]\d{14}-[0-9a-f]{12}$`) // Go's name for a commit
+	beforeNpm     = regexp.MustCompile(`^v0\.[0-8]\.\d+$`)
 	gitURL        = regexp.MustCompile(`^[a-z+]+://|^[\w.-]+@[\w.-]+:|\.git[/\\]?(#.*)?$`)
 	ourGoMod      = regexp.MustCompile(`(?m)^module\s+` + regexp.QuoteMeta(project.Overtime) + `\s*$`)
 )
@@ -79,6 +81,25 @@ func useOwnSource(c *server.Call, goTool project.Go, g *starter.Game) error {
 	}
 	return errors.New("cannot find the source that this command was built from: " +
 		"pass --overtime with the folder of your clone, a git URL or a version")
+}
+
+// publishedVersion returns the version of the npm packages for a value of --overtime, or "" if they have to be packed
+// from the source that findOvertime finds.
+func publishedVersion(from string) string {
+	if from == "" {
+		var module debug.Module
+		if info, ok := debug.ReadBuildInfo(); ok {
+			module = info.Main
+		}
+		from = cmp.Or(built, module.Version)
+		if module.Sum == "" && ownCheckout() != "" || gitDescribe.MatchString(from) {
+			return ""
+		}
+	}
+	if from == "latest" || moduleVersion.MatchString(from) && !pseudoVersion.MatchString(from) {
+		return from
+	}
+	return ""
 }
 
 // ownCheckout looks for the clone that this program was built from, and returns "" if there is none.

@@ -30,8 +30,14 @@ func compareProgram(t *testing.T, program, twin string, files map[string]string)
 
 func TestTheTemplateAndItsTwinDoTheSame(t *testing.T) {
 	t.Parallel()
-	compareProgram(t, "../../cmd/overtime/internal/starter/mygame", "testdata/twins/mygame.ts",
-		map[string]string{"main.go": "testdata/twins/mygame.go"})
+	const program = "../../cmd/overtime/internal/starter/mygame"
+	twin := t.TempDir() // the template's own folder has no compiler
+	check(t, os.CopyFS(twin, os.DirFS(program+"-ts")))
+	tools, err := filepath.Abs("node_modules")
+	check(t, err)
+	needTools(t)
+	check(t, os.Symlink(tools, filepath.Join(twin, "node_modules")))
+	compareProgram(t, program, filepath.Join(twin, "game.ts"), map[string]string{"main.go": "testdata/twins/mygame.go"})
 }
 
 // The README's game is declared in its func main, which here compares the game and does not serve it.

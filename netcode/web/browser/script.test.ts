@@ -13,7 +13,8 @@ import { freePort, Server, until } from './rig.js';
 import { openTab, type Tab } from './tab.js';
 
 const tool = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
-const TWIN = readFileSync(repo('game/script/testdata/twins/mygame.ts'), 'utf8').replace('goal = 20', 'goal = 60000');
+const TWIN = readFileSync(repo('cmd/overtime/internal/starter/mygame-ts/game.ts'), 'utf8')
+  .replace('goal = 20', 'goal = 60000');
 const PAGE = `<!doctype html><link rel="icon" href="data:,">
 <meta http-equiv="Content-Security-Policy" content="script-src 'self' 'wasm-unsafe-eval'">`;
 

@@ -26,10 +26,11 @@ func InstallPackage(web, dir string) (changed bool, err error) {
 
 // InstallPackageFrom is InstallPackage for a source that is in no folder.
 func InstallPackageFrom(web fs.FS, dir string) (changed bool, err error) {
-	files, err := packageFiles(web)
+	files, err := packageFiles(web, packageMark)
 	if err != nil {
 		return false, fmt.Errorf("the source of the client: %w", err)
 	}
+	files[".gitignore"] = []byte("# Commit all of this folder, even if the game ignores dist.\n!*\n")
 	return installFiles(files, dir, packageMark, "dist/*")
 }
 
@@ -62,8 +63,11 @@ func installFiles(files fileSet, dir, mark, pattern string) (changed bool, err e
 
 func withLF(text []byte) []byte { return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) }
 
-// packageFiles reads the files that the source's package.json lists.
-func packageFiles(web fs.FS) (fileSet, error) {
+// PackageFiles returns the files of the published client by their paths, given its source.
+func PackageFiles(web fs.FS) (map[string][]byte, error) { return packageFiles(web, "") }
+
+// packageFiles reads the files that the source's package.json lists. A mark, unless empty, replaces the description.
+func packageFiles(web fs.FS, mark string) (fileSet, error) {
 	const source = "package.json"
 	text, err := fs.ReadFile(web, source)
 	if err != nil {
@@ -77,7 +81,7 @@ func packageFiles(web fs.FS) (fileSet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", source, err)
 	}
-	files := fileSet{".gitignore": []byte("# Commit all of this folder, even if the game ignores dist.\n!*\n")}
+	files := fileSet{}
 	for _, name := range names {
 		if files[name], err = fs.ReadFile(web, name); err != nil {
 			return nil, err
@@ -85,7 +89,9 @@ func packageFiles(web fs.FS) (fileSet, error) {
 	}
 	delete(manifest, "scripts")
 	delete(manifest, "devDependencies") // npm installs those of a linked folder
-	manifest["description"] = json.RawMessage(`"` + packageMark + `"`)
+	if mark != "" {
+		manifest["description"] = json.RawMessage(`"` + mark + `"`)
+	}
 	var b bytes.Buffer
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)

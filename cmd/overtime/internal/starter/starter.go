@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -15,20 +16,24 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/npm"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 //go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon all:shooter
+//go:embed all:common-ts all:mygame-ts
 var files embed.FS
 
 // Template is a game to start from.
 type Template struct {
 	Name    string
 	Summary string
-	Dir     string // folder of this package
+	Dir     string // folder of this package with the game in Go; optional
 	Example string // package below game/ that is copied into the module, from the Overtime that it uses; optional
 	Vite    bool   // the web client is a Vite project in the folder web; it gets a copy of the npm package
 	Godot   bool   // the client is a Godot project in the folder GodotDir, which "overtime client" completes
+
+	ScriptDir string // folder of this package with the game in TypeScript; optional
 }
 
 // GodotDir is the folder of a game's module that holds its Godot project.
@@ -36,7 +41,7 @@ const GodotDir = "godot"
 
 // Templates lists the templates. The first is the default.
 var Templates = []Template{
-	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame"},
+	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame", ScriptDir: "mygame-ts"},
 	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
 	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
 	{Name: "dungeon", Summary: "a whole game: a lasting town, parties and saves", Dir: "dungeon", Vite: true},
@@ -60,12 +65,14 @@ const CopyDir = "third_party/overtime"
 // goVersion is the minimum that Overtime needs.
 const goVersion = "1.26.0"
 
-// Game describes the module to write. Exactly one of Version, Replace and Copy says how it depends on Overtime.
+// Game describes the game to write. In Go, exactly one of Version, Replace and Copy says how it depends on Overtime. In
+// TypeScript, it depends on the npm packages of Version, or else on tarballs in TarballDir.
 type Game struct {
 	Dir      string // absolute; must have no [Contents] if it exists
 	Name     string
 	Module   string // path of the module; see ModulePath
 	Template string
+	Script   bool   // the game is in TypeScript; Check sets it for a template that has no other language
 	Source   string // folder with the source of Overtime
 	Version  string // Source is this published version
 	Replace  string // go.mod refers to Source by this path
@@ -88,6 +95,16 @@ func (g *Game) Check() error {
 	}
 	if g.template() == nil {
 		return fmt.Errorf("unknown template %q: choose from %s", g.Template, TemplateList())
+	}
+	if g.Script = g.Script || g.template().Dir == ""; g.Script && g.template().ScriptDir == "" {
+		var names []string
+		for _, t := range Templates {
+			if t.ScriptDir != "" {
+				names = append(names, t.Name)
+			}
+		}
+		return fmt.Errorf("the template %s is only in Go: for TypeScript, choose from %s", g.Template,
+			strings.Join(names, ", "))
 	}
 	entries, err := Contents(g.Dir)
 	if len(entries) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -129,7 +146,9 @@ func (g *Game) UsesGodot() bool { return g.template().Godot }
 // SourceIsTooOld reports whether Source lacks what the template needs. The game must have passed Check.
 func (g *Game) SourceIsTooOld() bool {
 	needed := "cluster/server"
-	if g.UsesVite() {
+	if g.Script {
+		needed = npm.SourceDir
+	} else if g.UsesVite() {
 		needed = "netcode/web/dist/overtime-vite.js"
 	} else if g.UsesGodot() {
 		needed = "netcode/godot/addons/overtime/level/level.gd"
@@ -138,34 +157,14 @@ func (g *Game) SourceIsTooOld() bool {
 	return err != nil
 }
 
-// Write writes the module, which must have passed Check. The go command then completes its go.mod.
+// Write writes the game, which must have passed Check. The caller then completes its go.mod, or packs its tarballs.
 func (g *Game) Write() error {
+	if g.Script {
+		return g.writeScript()
+	}
 	t := g.template()
-	rename := strings.NewReplacer(
-		project.Overtime+"/cmd/overtime/internal/starter/"+t.Dir, g.Module,
-		`"mygame/`, `"`+g.Module+"/",
-		"mygame", g.Name,
-		"Mygame", strings.ToUpper(g.Name[:1])+g.Name[1:],
-		"\r\n", "\n",
-	)
 	for _, dir := range []string{"common", t.Dir} {
-		tree, _ := fs.Sub(files, dir) // the name is valid
-		err := walk(tree, nil, func(name string, content []byte) error {
-			if isCurrentVersion(tree, name) {
-				return nil
-			}
-			if isText(content) {
-				content = []byte(rename.Replace(string(content)))
-			}
-			if name = strings.TrimSuffix(name, ".tmpl"); path.Ext(name) == ".go" {
-				var err error
-				if content, err = format.Source(content); err != nil { // the module's name changes the order of imports
-					return err
-				}
-			}
-			return g.write(name, content)
-		})
-		if err != nil {
+		if err := g.lay(dir, ""); err != nil {
 			return err
 		}
 	}
@@ -200,6 +199,33 @@ func (g *Game) Write() error {
 		return err
 	}
 	return g.write("go.mod", append(g.goMod(), indirectRequirements(own)...))
+}
+
+// lay writes a folder of this package to a folder of the game, with the game's name in it.
+func (g *Game) lay(from, to string) error {
+	rename := strings.NewReplacer(
+		project.Overtime+"/cmd/overtime/internal/starter/"+from, g.Module,
+		`"mygame/`, `"`+cmp.Or(g.Module, g.Name)+"/",
+		"mygame", g.Name,
+		"Mygame", strings.ToUpper(g.Name[:1])+g.Name[1:],
+		"\r\n", "\n",
+	)
+	tree, _ := fs.Sub(files, from) // the name is valid
+	return walk(tree, nil, func(name string, content []byte) error {
+		if isCurrentVersion(tree, name) {
+			return nil
+		}
+		if isText(content) {
+			content = []byte(rename.Replace(string(content)))
+		}
+		if name = strings.TrimSuffix(name, ".tmpl"); path.Ext(name) == ".go" {
+			var err error
+			if content, err = format.Source(content); err != nil { // the module's name changes the order of imports
+				return err
+			}
+		}
+		return g.write(path.Join(to, name), content)
+	})
 }
 
 // isCurrentVersion reports whether a file is gametest.CheckVersions' record of a template's newest version. A new game

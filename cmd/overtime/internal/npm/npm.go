@@ -1,0 +1,181 @@
+package npm
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+)
+
+// The packages that are the same on all platforms.
+const (
+	Main   = "overtime"
+	Client = "overtime-client"
+	Create = "create-overtime"
+)
+
+// SourceDir is the folder of Overtime's source that has the packages' own files.
+const SourceDir = "cmd/overtime/internal/npm/packages"
+
+// A Packer writes the packages.
+type Packer struct {
+	Go        project.Go // its Dir is the source of Overtime; its Progress also hears what is being compiled
+	Version   string     // such as v1.2.3; by default what git describe says
+	Platforms []Platform
+
+	// Copies makes packages for a game that lists them all by their files. They refer to nothing of Overtime in a
+	// registry, and Create is left out.
+	Copies bool
+}
+
+// Pack compiles the programs, and writes each package to its Tarball in the folder out.
+func (p Packer) Pack(ctx context.Context, out string) error {
+	if p.Version == "" {
+		described, _ := exec.CommandContext(ctx, "git", "--git-dir", filepath.Join(p.Go.Dir, ".git"), "describe",
+			"--tags").Output() // the source need not be a repository
+		p.Version = strings.TrimSpace(string(described))
+	}
+	if !semantic.MatchString(p.Version) {
+		p.Version = "v0.0.0-dev"
+	}
+	packages := map[string]func(context.Context) (files, error){Main: p.main, Client: p.client}
+	if !p.Copies {
+		packages[Create] = p.create
+	}
+	for _, platform := range p.Platforms {
+		packages[platform.Package()] = func(ctx context.Context) (files, error) { return p.program(ctx, platform) }
+	}
+	license, err := os.ReadFile(filepath.Join(p.Go.Dir, "LICENSE"))
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(out, 0o755); err != nil {
+		return err
+	}
+	for name, read := range packages {
+		f, err := read(ctx)
+		if err == nil {
+			f["LICENSE"] = license
+			err = f.set(map[string]any{
+				"name": name, "version": p.Version[1:], "license": "Apache-2.0", "private": nil,
+				"homepage": "https://" + project.Overtime,
+				// Provenance requires the repository of the workflow that publishes.
+				"repository": map[string]string{"type": "git", "url": "git+https://" + project.Overtime + ".git"},
+			})
+		}
+		if err == nil {
+			err = f.write(filepath.Join(out, Tarball(name)))
+		}
+		if err != nil {
+			return fmt.Errorf("npm package %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+var semantic = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
+
+// relativeImport matches the name of a module with its extension, which tsc accepts only with an option.
+var relativeImport = regexp.MustCompile(`(from '\.\.?/[^']+)\.ts'`)
+
+func (p Packer) main(ctx context.Context) (files, error) {
+	f, err := p.read(path.Join(SourceDir, Main), "package.json", "README.md", "bin/*")
+	if err != nil {
+		return nil, err
+	}
+	library, err := p.read("game/script/internal/js", "game/*.ts", "server/*.ts", "test/*.ts")
+	if err != nil {
+		return nil, err
+	}
+	for name, text := range library { // for tsc and editors: a build takes the library from the program
+		f[name] = relativeImport.ReplaceAll(text, []byte("$1.js'"))
+	}
+	f["overtime-predict.wasm"], err = p.compile(ctx, "the prediction module", Platform{"wasip1", "wasm"},
+		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
+	if err != nil || p.Copies {
+		return f, err
+	}
+	programs := map[string]string{}
+	for _, platform := range p.Platforms {
+		programs[platform.Package()] = p.Version[1:]
+	}
+	return f, f.set(map[string]any{"optionalDependencies": programs})
+}
+
+func (p Packer) client(context.Context) (files, error) {
+	f, err := p.read(path.Join(SourceDir, Client), "README.md")
+	if err != nil {
+		return nil, err
+	}
+	published, err := engines.PackageFiles(os.DirFS(filepath.Join(p.Go.Dir, "netcode", "web")))
+	maps.Copy(f, published)
+	return f, err
+}
+
+func (p Packer) create(context.Context) (files, error) {
+	f, err := p.read(path.Join(SourceDir, Create), "package.json", "README.md", "bin/*")
+	if err != nil {
+		return nil, err
+	}
+	return f, f.set(map[string]any{"dependencies": map[string]string{Main: p.Version[1:]}})
+}
+
+// program leaves -trimpath to GOFLAGS, since a build with it shares nothing with the cache of one without.
+func (p Packer) program(ctx context.Context, platform Platform) (files, error) {
+	program, err := p.compile(ctx, "the overtime command for "+platform.String(), platform,
+		"-ldflags=-s -w -X main.built="+p.Version, "./cmd/overtime")
+	if err != nil {
+		return nil, err
+	}
+	f := files{"package.json": []byte("{}"), "bin/" + project.Executable("overtime", platform.OS): program}
+	system, cpu, _ := strings.Cut(platform.String(), "-")
+	return f, f.set(map[string]any{
+		"description": "The overtime command for " + platform.String() + ". Install the package " + Main + " instead.",
+		"os":          []string{system}, "cpu": []string{cpu},
+		"preferUnplugged": true, // Yarn would keep it in a zip file, where it cannot run
+	})
+}
+
+// compile returns what go build makes of its arguments.
+func (p Packer) compile(ctx context.Context, what string, platform Platform, args ...string) ([]byte, error) {
+	tmp, err := os.MkdirTemp("", "overtime-npm-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(tmp)
+	if p.Go.Progress != nil {
+		p.Go.Progress("compiling %s", what)
+	}
+	out := filepath.Join(tmp, "out")
+	goTool := p.Go.With("GOOS="+platform.OS, "GOARCH="+platform.Arch, "CGO_ENABLED=0", "GOWORK=off")
+	if _, err := goTool.Run(ctx, append([]string{"build", "-buildvcs=false", "-o", out}, args...)...); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(out)
+}
+
+// read returns the files in a folder of the source that match patterns, each of which must match one.
+func (p Packer) read(dir string, patterns ...string) (files, error) {
+	f, tree := files{}, os.DirFS(filepath.Join(p.Go.Dir, filepath.FromSlash(dir)))
+	for _, pattern := range patterns {
+		names, err := fs.Glob(tree, pattern)
+		if len(names) == 0 {
+			return nil, fmt.Errorf("%s has no %s/%s", p.Go.Dir, dir, pattern)
+		}
+		for _, name := range names {
+			if f[name], err = fs.ReadFile(tree, name); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return f, nil
+}

@@ -1,0 +1,29 @@
+// Pack writes the npm packages of the Overtime in the current folder. make npm runs it.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/npm"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+)
+
+func main() {
+	say := func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
+	p := npm.Packer{Go: project.Go{Dir: ".", Progress: say}}
+	flag.StringVar(&p.Version, "version", "", "`VERSION` such as v1.2.3; by default what git describe says")
+	platforms := flag.String("platforms", "", "all, or a `LIST` such as linux-x64,darwin-arm64; by default this machine")
+	out := flag.String("out", "bin/npm", "`FOLDER` for the tarballs")
+	flag.Parse()
+	var err error
+	if p.Platforms, err = npm.ParsePlatforms(*platforms); err == nil {
+		err = p.Pack(context.Background(), *out)
+	}
+	if err != nil {
+		say("%v", err)
+		os.Exit(1)
+	}
+}

@@ -122,6 +122,8 @@ func (h scripted) declare() {
 		r.Join = join
 	case dynamic.Joined:
 		r.Joined = join
+	case dynamic.Renamed:
+		r.Renamed = join
 	case dynamic.Leave:
 		r.Leave = func(s unsafe.Pointer, _ *Tick, player uint32) { h.do(s, dynamic.Call{Number: player}) }
 	case dynamic.Input:

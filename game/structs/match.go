@@ -17,6 +17,7 @@ type rules struct {
 	Loaded             func(s unsafe.Pointer)
 	Door               func(s unsafe.Pointer, v game.Visitor) error
 	Join, Joined       func(s unsafe.Pointer, t *Tick, p game.Player)
+	Renamed            func(s unsafe.Pointer, t *Tick, p game.Player)
 	Leave              func(s unsafe.Pointer, t *Tick, player uint32)
 	Commands, Handlers []callback
 	Input              inputCallback

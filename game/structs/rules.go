@@ -10,9 +10,9 @@ import (
 // Rules defines a game whose state is the struct S. Every field except Def is optional. The functions are usually
 // method expressions, such as (*Match).step. They are never called concurrently for the same state.
 //
-// In each tick, Join, Leave and the command handlers run first, in the order of their events. The handlers of answers,
-// transfers, methods and timers follow, then Input for each player, and then Step. Finally, floats are rounded as their
-// tags specify. All of these functions must be deterministic; see package game.
+// In each tick, Join, Renamed, Leave and the command handlers run first, in the order of their events. The handlers of
+// answers, transfers, methods and timers follow, then Input for each player, and then Step. Finally, floats are rounded
+// as their tags specify. All of these functions must be deterministic; see package game.
 //
 // Each round starts from a new state, except for the fields of S that have the tag round:"keep". A game with such a
 // field, or with a command marked [Handler.DuringPause], also runs between its rounds, but without timers, Input and
@@ -46,6 +46,10 @@ type Rules[S any] struct {
 	// Joined is called right after Join, once the player's stored save has replaced the struct of [PlayerSave]. Use it
 	// for what depends on the save, such as a daily bonus. It is not called for a player whose save does not fit.
 	Joined func(s *S, t *Tick, p game.Player)
+
+	// Renamed is called when a player who has joined changes their name; see game.Def.Renames. p has the new name. A
+	// game that copies names into its state needs it.
+	Renamed func(s *S, t *Tick, p game.Player)
 
 	// Leave is called when a player who has joined leaves the match. It is not called for a lost connection while the
 	// seat is held; see game.Player.Online and Tick.Events.
@@ -151,6 +155,9 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.Joined; f != nil {
 		u.Joined = func(s unsafe.Pointer, t *Tick, p game.Player) { f((*S)(s), t, p) }
+	}
+	if f := r.Renamed; f != nil {
+		u.Renamed = func(s unsafe.Pointer, t *Tick, p game.Player) { f((*S)(s), t, p) }
 	}
 	if f := r.Leave; f != nil {
 		u.Leave = func(s unsafe.Pointer, t *Tick, player uint32) { f((*S)(s), t, player) }

@@ -68,6 +68,9 @@ func (p *program) prepareServer(def *game.Def) error {
 			return err
 		}
 	}
+	if r.Renamed != nil && !def.Renames {
+		return errors.New("Rules.Renamed never runs without Def.Renames; set that")
+	}
 	if r.Door != nil {
 		def.Door = func(m game.Match, v game.Visitor) error { return matchOf(m).door(v) }
 	}
@@ -212,6 +215,10 @@ func (m *match) event(e *game.Event) {
 			m.seats = slices.Insert(m.seats, i, seat{p.Number, p.Team})
 		}
 		m.join(p)
+	case game.EventRename:
+		if p := m.tick.Player(e.Player); m.rules.Renamed != nil && p.Number != 0 && m.seated(p.Number) {
+			m.rules.Renamed(m.state, &m.tick, p)
+		}
 	case game.EventLeave:
 		if m.seated(e.Player) {
 			m.leave(e.Player)

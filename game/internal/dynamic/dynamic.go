@@ -37,6 +37,7 @@ const (
 	Door         Role = "door"         // Subject is a game.Visitor; may refuse
 	Join         Role = "join"         // Subject is a game.Player
 	Joined       Role = "joined"       // likewise
+	Renamed      Role = "renamed"      // likewise
 	Leave        Role = "leave"        // Number
 	Command      Role = "command"      // Number, Argument; may refuse; a Reply, or the request for its Service
 	Timer        Role = "timer"        // Argument

@@ -52,6 +52,8 @@ export interface Def {
   exact?: boolean;
   /** Sizes the cells of a list that is shown as `'near'`, and says how far players see. */
   near?: { cell: number; reach: number; most?: number };
+  /** Lets a seated player change their name by entering again with another one; see `renamed`. */
+  renames?: boolean;
   /** Enables `t.now` and `t.at`. */
   clock?: boolean;
   /** Enables `t.lineup`, `t.callOffRound` and `t.callOffMatch`. */
@@ -119,6 +121,8 @@ export interface Rules<S> {
   join?(state: S, t: Tick, player: Player): void;
   /** Runs after `join`, once the player's save has been loaded. */
   joined?(state: S, t: Tick, player: Player): void;
+  /** Runs when a player has changed their name, with `def.renames`. A game that copies names into its state needs it. */
+  renamed?(state: S, t: Tick, player: Player): void;
   /** Runs when a player leaves, but not while their seat is held. */
   leave?(state: S, t: Tick, player: number): void;
   /** What players can send, by name; see `command`, `request` and `awaiting`. */

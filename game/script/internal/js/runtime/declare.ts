@@ -24,7 +24,8 @@ export interface Position {
 }
 
 const plainHandlers = [
-  'start', 'loaded', 'door', 'join', 'joined', 'leave', 'step', 'nextDeadline', 'postpone', 'scores', 'bots', 'bot',
+  'start', 'loaded', 'door', 'join', 'joined', 'renamed', 'leave', 'step', 'nextDeadline', 'postpone', 'scores', 'bots',
+  'bot',
 ];
 const typedHandlers = ['settings', 'input', 'room'];
 const listedRoles = ['timer', 'answer', 'sees', 'playerSave', 'migration'];

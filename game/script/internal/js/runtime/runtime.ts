@@ -203,6 +203,7 @@ export class Runtime implements Link {
         return [state, tick, argument(), readOutcome(from, program.codecOf(h.service!.reply).read)];
       case 'join':
       case 'joined':
+      case 'renamed':
         return [state, tick, readPlayer(from)];
       case 'leave':
         return [state, tick, number];

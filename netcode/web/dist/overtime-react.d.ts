@@ -1,4 +1,4 @@
-import { type AnyGame, Client, type GameTypes, type Options, type Status, type TypedMatch } from './overtime.js';
+import { type AnyGame, Client, type GameTypes, type Options, type Place, type Status, type TypedMatch } from './overtime.js';
 /** What useMatch returns. */
 export interface MatchHandle<G extends GameTypes> {
     /** For send and call; undefined until a place in a match is found. */
@@ -7,6 +7,8 @@ export interface MatchHandle<G extends GameTypes> {
     readonly state: G['state'] | undefined;
     /** The name of the game; absent until connected. After a transfer, match and state are those of the new game. */
     readonly game?: string | undefined;
+    /** The place that enter has found, with its link, code and fallback; absent until then, and for a replay. */
+    readonly place?: Place | undefined;
     /** The number of the player; 0 until connected. */
     readonly player: number;
     /** The state of the connection. If no place was found, its text says why and next is 'join' or 'stop'. */

@@ -42,12 +42,14 @@ function join(enter, last, report) {
     let active = true;
     let stay;
     let match;
+    let found;
     let game;
     let result;
     const update = () => {
         if (!active || !match)
             return;
-        report({ match, game, state: match.state, player: match.player, status: match.client.status, result });
+        const { state, player, client } = match;
+        report({ match, place: found, game, state, player, status: client.status, result });
     };
     const watch = (typed) => {
         typed.subscribe(update);
@@ -64,6 +66,8 @@ function join(enter, last, report) {
             place.close();
         if (!active || !place)
             return;
+        if ('matchId' in place)
+            found = place;
         const { client } = (stay = last.current = connectAfter(last, place));
         const byGame = new Map();
         match = watch(bind(client));

@@ -619,7 +619,7 @@ type Phase = 'connecting' | 'playing' | 'reconnecting' | 'ended';
 type Next = 'play' | 'wait' | 'connect' | 'join' | 'stop';
 /** What is the matter. */
 interface Trouble {
-    /** The server's own words where it said any. */
+    /** The server's own words where it said any. A lost connection has none for its first second. */
     readonly text: string;
     /** WebSocket close code (1000 and above), or HTTP status (below); 0: neither. */
     readonly code: number;
@@ -920,6 +920,20 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     /** Whether the match is idle and the server owes no answer, so that the newest state holds at every tick. */
     get resting(): boolean;
 }
+/** Why enter has not followed the page's invite link. */
+interface Fallback {
+    /** The match of the link. */
+    readonly matchId: string;
+    /** As in ServerError.type. A match that has ended is not found after a while. */
+    readonly type: 'not-found' | 'match-over' | 'match-locked' | 'player-removed';
+    /** The reason, which a page may show as it is. */
+    readonly text: string;
+}
+/**
+ * The id of the match that an address invites to, by default the page's; undefined if it is no invite link. It asks no
+ * server and takes no seat, so a page can ask for a name first, and then pass the id to Server.join.
+ */
+declare function invitation(href?: string): string | undefined;
 /** Where to play, and the right to. */
 interface Ticket {
     /** WebSocket address. */
@@ -1004,6 +1018,10 @@ interface Place extends Options {
     readonly role?: string;
     /** The value of each choice, from a queue that has choices. */
     readonly choices?: Readonly<Record<string, string>>;
+    /** Present if enter has led somewhere else than the page's invite link. Tell the player its text. */
+    readonly fallback?: Fallback;
+    /** What OnAuth has said, if enter has returned to the tab's seat without the new name that it was called with. */
+    readonly nameRefused?: string;
 }
 /**
  * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
@@ -1034,9 +1052,12 @@ declare class Server {
     /**
      * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
      * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who
-     * missed the end is led to the result, once. Calls at the same time, as in React's StrictMode, get the same guest and
-     * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
-     * match where they began, but not for a name while a client of this page plays on it.
+     * missed the end is led to the result, once. Place.fallback says why it has skipped an invitation. Calls at the same
+     * time, as in React's StrictMode, get the same guest and seat. With matchName, it leads to the match of that name. A
+     * seat that transfers have led to counts as one in the match where they began, but not for a name while a client of
+     * this page plays on it.
+     *
+     * In a game with Def.Renames, a name renames a player who has a seat. A client that plays on it need not reconnect.
      */
     enter(o?: EnterOptions): Promise<Place>;
     /** A place in a match that has room, or in a new one. */
@@ -1123,7 +1144,8 @@ declare class Server {
     fetch<T = unknown>(path: string, body?: object, o?: Omit<PlayOptions, 'game'>): Promise<T>;
     /**
      * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
-     * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.
+     * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once. To
+     * learn the reason, pass the result of invitation to join, which throws it.
      */
     joinLink(href?: string, o?: Omit<PlayOptions, 'game'>): Promise<Place | undefined>;
     /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
@@ -1267,4 +1289,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

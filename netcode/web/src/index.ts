@@ -26,6 +26,7 @@ export type { AnyKinds, End, Events, Kinds, Moved, Onward, Options, RowOf } from
 export type { CorrectionSizes, Foresight, SentAhead } from './client/foresight.js';
 export type { Own } from './client/predict.js';
 export { ServerError } from './client/http.js';
+export { type Fallback, invitation } from './client/invite.js';
 export type { Store } from './client/keep.js';
 export type { Field, Kind } from './client/kinds.js';
 export { describeWait, type WaitOptions } from './client/line.js';

@@ -14,6 +14,8 @@ export interface MatchHandle<G extends GameTypes> {
   readonly state: G['state'] | undefined;
   /** The name of the game; absent until connected. After a transfer, match and state are those of the new game. */
   readonly game?: string | undefined;
+  /** The place that enter has found, with its link, code and fallback; absent until then, and for a replay. */
+  readonly place?: Place | undefined;
   /** The number of the player; 0 until connected. */
   readonly player: number;
   /** The state of the connection. If no place was found, its text says why and next is 'join' or 'stop'. */
@@ -83,11 +85,13 @@ function join<G extends GameTypes>(
   let active = true;
   let stay: Stay | undefined;
   let match: TypedMatch<G> | undefined;
+  let found: Place | undefined;
   let game: string | undefined;
   let result: G['result'] | undefined;
   const update = () => {
     if (!active || !match) return;
-    report({ match, game, state: match.state, player: match.player, status: match.client.status, result });
+    const { state, player, client } = match;
+    report({ match, place: found, game, state, player, status: client.status, result });
   };
   const watch = (typed: TypedMatch<G>) => {
     typed.subscribe(update);
@@ -102,6 +106,7 @@ function join<G extends GameTypes>(
     const place = active ? await enter({ signal: unmounted.signal }) : undefined;
     if (!active && place instanceof Client) place.close();
     if (!active || !place) return;
+    if ('matchId' in place) found = place as Place;
     const { client } = (stay = last.current = connectAfter(last, place));
     const byGame = new Map<string, TypedMatch<G>>();
     match = watch(bind<G>(client));

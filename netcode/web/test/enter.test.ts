@@ -6,7 +6,7 @@ import type { Store } from '../src/client/keep.js';
 import { bye } from './frames.js';
 import { repo } from './repo.js';
 import { Rig } from './rig.js';
-import { Server } from './subject.js';
+import { invitation, Server } from './subject.js';
 
 function memory(items: Record<string, string> = {}): Store {
   return { getItem: (k) => items[k] ?? null, setItem: (k, v) => void (items[k] = v), removeItem: (k) => void delete items[k] };
@@ -25,6 +25,10 @@ class Tab {
   /** Problem types by match or by guest token. */
   refuses: Record<string, string> = {};
   renews = false;
+  /** The matches that list the player. */
+  seated: string[] = [];
+  /** The game has Def.Renames, and tokens have the name. */
+  renames = false;
   /** Answers that are held back until a promise resolves, by match. */
   delays: Record<string, Promise<void>> = {};
   /** Where transfers that the player has not followed lead, by match. */
@@ -48,7 +52,7 @@ class Tab {
     await new Promise((done) => setImmediate(done));
     const { pathname } = new URL(url);
     if (pathname === '/v1/route') return Response.json({ url: 'ws://two/v1/play' });
-    if (pathname === '/v1/me/matches') return Response.json({ matches: [] });
+    if (pathname === '/v1/me/matches') return Response.json({ matches: this.seated.map((id) => ({ match_id: id })) });
     if (pathname === '/v1/guest') return Response.json({ player_id: `g${++this.guests}`, token: `guest${this.guests}` });
     const bearer = new Headers(init.headers).get('Authorization')!.slice(7);
     this.bearers.push(bearer);
@@ -58,9 +62,10 @@ class Tab {
     const type = this.refuses[bearer] ?? this.refuses[asked] ?? (body.existing && 'not-found');
     const headers = { 'Content-Type': 'application/problem+json' };
     const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
-    if (type) return new Response(problem, { status: type === 'unauthorized' ? 401 : 409, headers });
+    if (type) return new Response(problem, { status: { unauthorized: 401, 'not-found': 404 }[type as string] ?? 409, headers });
     const id = this.onward[asked] ?? asked ?? `m${++this.matches}`;
-    const place = { match_id: id, url: 'ws://two/v1/play', token: 'player' };
+    const token = this.renames ? { token: `player ${body.name}`, renames: true } : { token: 'player' };
+    const place = { match_id: id, url: 'ws://two/v1/play', ...token };
     return Response.json({ ...place, player_id: `g${bearer[5]}`, guest_token: this.renews ? `${bearer}+` : undefined });
   };
 }
@@ -88,6 +93,56 @@ for (const type of ['match-over', 'match-locked', 'player-removed']) {
     assert.equal(await tab.sit(), 'm3');
   });
 }
+
+for (const type of ['not-found', 'match-over', 'match-locked', 'player-removed']) {
+  test(`enter says why it has skipped an invitation that answers ${type}`, async (t) => {
+    const tab = new Tab();
+    tab.refuses['room'] = type;
+    at(t, 'http://one/?match=room');
+    for (const resume of ['', 'resume']) { // into quickplay, and then back to that seat
+      const place = await tab.page().enter();
+      assert.deepEqual([place.matchId, place.resume], ['m1', resume]);
+      assert.deepEqual([place.fallback?.matchId, place.fallback?.type], ['room', type]);
+      assert.match(place.fallback!.text, /invited/);
+      place.keep!('resume', 'tag');
+    }
+    assert.equal(await tab.page().joinLink(), undefined);
+    await assert.rejects(tab.page().join({ match: invitation()! }), { type });
+  });
+}
+
+test('a place has no fallback without an invitation, or with one that works', async (t) => {
+  const tab = new Tab();
+  tab.refuses[await tab.sit()] = 'match-over';
+  assert.equal('fallback' in (await tab.page().enter()), false);
+  at(t, 'http://one/?match=room');
+  assert.equal('fallback' in (await tab.page().enter()), false);
+});
+
+test('invitation reads an address', (t) => {
+  assert.equal(invitation(), undefined);
+  at(t, 'http://one/?lang=de&match=a%20b#top');
+  assert.equal(invitation(), 'a b');
+  const others = ['http://one/', 'http://one/?match=', 'http://one/?rematch=a', 'http://one/#/lobby?match=b'];
+  assert.deepEqual(others.map((href) => invitation(href)), [undefined, undefined, undefined, 'b']);
+});
+
+test('a new name resumes the seat, and replaces the token that has the old one', async () => {
+  const tab = new Tab();
+  const enter = async (name?: string) => {
+    const place = await tab.page().enter(name ? { name } : {});
+    place.keep!('resume', 'tag');
+    return [place.token, place.resume, place.nameRefused];
+  };
+  tab.renames = true;
+  await enter('Ada');
+  assert.deepEqual(await enter('Bo'), ['player Bo', 'resume', undefined]);
+  assert.deepEqual(await enter(), ['player Bo', 'resume', undefined]);
+  tab.refuses['m1'] = 'refused';
+  tab.seated = ['m1'];
+  assert.deepEqual(await enter('Rude'), ['player Bo', 'resume', 'refused']);
+  assert.deepEqual(await enter('Bo'), ['player Bo', 'resume', undefined], 'OnAuth may refuse every join by id');
+});
 
 test('a name leads to its match, and a reload to the seat there', async (t) => {
   const tab = new Tab();

@@ -56,6 +56,21 @@ test('messages wait for the first listener, in order', async (t) => {
   assert.deepEqual(got, ['a', 'b', 'c', 'f after 2']);
 });
 
+test('a reconnection has no text until it has taken a second', (t) => {
+  const r = new Rig(t).join();
+  r.socket.lose(1006);
+  r.pass(300);
+  assert.equal(lastOf(r), 'reconnecting: , connect');
+  r.join();
+  r.pass(50);
+  assert.deepEqual(r.said.filter((s) => !s.includes(': ,')), []);
+  r.socket.lose(1006);
+  r.pass(990);
+  assert.equal(r.client.status.text, '');
+  r.pass(20);
+  assert.equal(lastOf(r), 'reconnecting: the connection was lost, connect');
+});
+
 test('says what the server says, and when it tries again', (t) => {
   const r = new Rig(t);
   r.socket.open();

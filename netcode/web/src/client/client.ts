@@ -23,7 +23,7 @@ import type { Cue } from './playhead.js';
 import { portalServer } from './portal.js';
 import type { Own } from './predict.js';
 import type { QuietClock } from './quiet.js';
-import { REPLACED } from './race.js';
+import { isRefusal, REPLACED } from './race.js';
 import { type Replay, ReplayPlayer, type ReplaySetup } from './replay.js';
 import { GameRows } from './rows.js';
 import { Sender } from './sender.js';
@@ -88,6 +88,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private closing = false;
   private leaving = false;
   private leaveTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Tells the reason of a reconnection that is still too short to mention. */
+  private tellTimer: ReturnType<typeof setTimeout> | undefined;
   private readonly beatTimer: ReturnType<typeof setInterval>;
 
   constructor(protected readonly o: Options) {
@@ -502,6 +504,19 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** Says how it stands if that is news. */
   private tell(t: Trouble = FINE): void {
+    clearTimeout(this.tellTimer);
+    if (this.leaving) return;
+    const grace = this.lostAt + GAP_MS - this.ms;
+    const isLoss = this.phase === 'reconnecting' && t.next === 'connect' && !isRefusal(t);
+    if (isLoss && t.text && !this.status.text && grace > 0) {
+      const later = { ...t, inMs: Math.max(0, Math.round(t.inMs - grace)) };
+      this.tellTimer = setTimeout(() => this.announce(later), grace);
+      t = { ...t, text: '' }; // a failover is over before anybody could read it
+    }
+    this.announce(t);
+  }
+
+  private announce(t: Trouble): void {
     if (this.leaving) return;
     const outdated = t.code === OUTDATED;
     const isStale = this.welcome && differsFromServer(this.o.clientVersion, this.welcome);

@@ -37,7 +37,7 @@ export function isFinal({ code }: Failure): boolean {
 }
 
 /** Whether a node has answered that it does not let us in for now. */
-export function isRefusal({ code }: Failure): boolean {
+export function isRefusal({ code }: Pick<Failure, 'code'>): boolean {
   return code !== 0 && ['retry', 'backoff'].includes(actionFor(code));
 }
 

@@ -9,11 +9,12 @@ import {
   type Call, call, type Fields, find, isCrowded, isForeign, pause, PENDING, post, readJson, ServerError, stating,
   unlessAborted, withQuery,
 } from './http.js';
+import { type Fallback, fallbackFrom, invitation, linkTo } from './invite.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Spot, type Store, tab } from './keep.js';
 import { type LineToken, waitInLine, type WaitOptions } from './line.js';
 import { issuedBy, nodesOf, noteNodes } from './nodes.js';
-import { portalServer, portalVersion, serverAt } from './portal.js';
+import { portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
   type ReportOptions,
@@ -31,8 +32,6 @@ import { ReplaySource } from './segments.js';
 const SEAT_MS = 3600_000;
 /** How long the token of a place in line is good for, ms. */
 const LINE_MS = 1800_000;
-/** Name of the match in an invite link. */
-const LINK = 'match';
 /** Problem types of a match that will not take the player, however long they wait. */
 const SHUT_OUT = ['match-over', 'match-locked', 'player-removed'];
 /** Statuses of a match that is over, or no longer has a seat for the player. */
@@ -106,6 +105,10 @@ export interface Place extends Options {
   readonly role?: string;
   /** The value of each choice, from a queue that has choices. */
   readonly choices?: Readonly<Record<string, string>>;
+  /** Present if enter has led somewhere else than the page's invite link. Tell the player its text. */
+  readonly fallback?: Fallback;
+  /** What OnAuth has said, if enter has returned to the tab's seat without the new name that it was called with. */
+  readonly nameRefused?: string;
 }
 
 /** The options of a call for a place, with a signal that the next such call aborts. */
@@ -138,6 +141,8 @@ interface Answer {
   code?: string;
   region?: string;
   spectator?: boolean;
+  /** The player may change the name in this token. */
+  renames?: boolean;
 }
 
 /**
@@ -213,9 +218,12 @@ export class Server {
   /**
    * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
    * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who
-   * missed the end is led to the result, once. Calls at the same time, as in React's StrictMode, get the same guest and
-   * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
-   * match where they began, but not for a name while a client of this page plays on it.
+   * missed the end is led to the result, once. Place.fallback says why it has skipped an invitation. Calls at the same
+   * time, as in React's StrictMode, get the same guest and seat. With matchName, it leads to the match of that name. A
+   * seat that transfers have led to counts as one in the match where they began, but not for a name while a client of
+   * this page plays on it.
+   *
+   * In a game with Def.Renames, a name renames a player who has a seat. A client that plays on it need not reconnect.
    */
   enter(o: EnterOptions = {}): Promise<Place> {
     return this.inOrder(o, (turn) => this.choose(turn), ['enter', o.game, o.name, o.matchName, o.existing, o.rejoin]);
@@ -249,13 +257,14 @@ export class Server {
     }
     const invited = invitation();
     const backFirst = !invited || invited === seat?.match || invited === seat?.origin?.match;
-    return (
+    let fallback: Fallback | undefined;
+    const place =
       (backFirst ? await this.back(o, invited ? undefined : o.game) : undefined) ??
-      (await this.invitedTo(invited, o)) ??
+      (await this.invitedTo(invited, o, (why) => (fallback = why))) ??
       (backFirst ? undefined : await this.back(o, o.game)) ??
       (await this.held(o)) ??
-      (await this.ask('v1/quickplay', { game, name }, o))
-    );
+      (await this.ask('v1/quickplay', { game, name }, o));
+    return fallback ? { ...place, fallback } : place;
   }
 
   /**
@@ -299,7 +308,11 @@ export class Server {
       // OnAuth may refuse to join a match by its id, whereas a door never refuses a player who has a seat.
       const isSeatGone = () => this.matches().then((all) => !all.some((m) => m.match === seat.match), () => false);
       const shutOut = [...SHUT_OUT, 'match-full'].includes(type) || (type === 'refused' && (await isSeatGone()));
-      if (!shutOut) return this.stored();
+      if (!shutOut) {
+        const place = await this.stored();
+        const isNewName = type === 'refused' && seat.renames && name && name !== seat.name;
+        return place && isNewName ? { ...place, nameRefused: (err as ServerError).message } : place;
+      }
       this.seat.set(undefined);
       return undefined;
     }
@@ -307,7 +320,9 @@ export class Server {
     // A match may also take a player who has since moved on in another tab, and whose new seat that would end.
     const elsewhere = await this.held(o, seat.match);
     // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
-    return elsewhere ?? this.place({ ...seat, url: a.url, stableId: a.stable_id, region: a.region });
+    // One without a handler has the old name, which would come back if the seat has expired.
+    const renamed = seat.renames && name && name !== seat.name && { name, token: a.token };
+    return elsewhere ?? this.place({ ...seat, ...renamed, url: a.url, stableId: a.stable_id, region: a.region });
   }
 
   /** The tab's seat, unless somebody else has signed in or out since, also in another tab. */
@@ -565,15 +580,22 @@ export class Server {
 
   /**
    * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
-   * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.
+   * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once. To
+   * learn the reason, pass the result of invitation to join, which throws it.
    */
   joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
     const match = invitation(href);
     return this.inOrder(o, (turn) => this.invitedTo(match, turn), ['link', match, o.name]);
   }
 
-  private async invitedTo(match: string | null, o: Omit<PlayOptions, 'game'>): Promise<Place | undefined> {
-    return match ? this.ask('v1/join', { match_id: match, name: o.name }, o).catch(unlessOver) : undefined;
+  private async invitedTo(match: string | undefined, o: Turn, failed?: (why: Fallback) => void) {
+    if (!match) return undefined;
+    return this.ask('v1/join', { match_id: match, name: o.name }, o).catch((err: unknown) => {
+      const why = fallbackFrom(match, err);
+      if (!why) throw err;
+      failed?.(why);
+      return undefined;
+    });
   }
 
   /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
@@ -614,7 +636,7 @@ export class Server {
       // The first request is shared, so one caller's signal must not cancel it.
       return repeat ? send() : unlessAborted(this.guest.once(key, send), signal);
     };
-    return this.fresh(await (waits ? waitInLine(request, o, o.superseded, this.line) : request()), named);
+    return this.fresh(await (waits ? waitInLine(request, o, o.superseded, this.line) : request()), named, name);
   }
 
   /** Like asPlayer, but it adds the latencies if the call takes them and has none. Once stopped, it is not repeated. */
@@ -628,9 +650,9 @@ export class Server {
     return this.meter.nearby(request, this.region, canMeasure, path, stopped ?? c.signal);
   }
 
-  private fresh(a: Answer, named?: string): Place {
-    const { url, token, code, region } = a;
-    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named };
+  private fresh(a: Answer, named?: string, name?: string): Place {
+    const { url, token, code, region, renames } = a;
+    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named, renames, name };
     const owner = this.playerId();
     return this.place({ ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() });
   }
@@ -746,21 +768,4 @@ function unlessOver(err: unknown): undefined {
 /** Passes every error on but that a seat is gone. */
 function unlessGone(err: unknown): undefined {
   if (!(err instanceof ServerError) || err.outdated || !GONE.includes(err.status)) throw err;
-}
-
-/** The match that an address invites to, or null. */
-function invitation(href = typeof location === 'object' ? location.href : ''): string | null {
-  return new URLSearchParams(/\?([^#]*)/.exec(href)?.[1]).get(LINK);
-}
-
-/**
- * The page's address with a match in it. Other parameters and the fragment stay exactly as they are. Portals pass no
- * parameters to their frames, so there the link leads to the page on the server.
- */
-function linkTo(match: string): string {
-  if (typeof location !== 'object') return '';
-  const u = new URL(portalServer() ?? location.href);
-  const others = u.search.slice(1).split('&').filter((p) => p !== '' && p.split('=')[0] !== LINK);
-  u.search = [...others, `${LINK}=${encodeURIComponent(match)}`].join('&');
-  return u.href;
 }

@@ -17,7 +17,7 @@ export type Next = 'play' | 'wait' | 'connect' | 'join' | 'stop';
 
 /** What is the matter. */
 export interface Trouble {
-  /** The server's own words where it said any. */
+  /** The server's own words where it said any. A lost connection has none for its first second. */
   readonly text: string;
   /** WebSocket close code (1000 and above), or HTTP status (below); 0: neither. */
   readonly code: number;

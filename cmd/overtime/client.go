@@ -114,26 +114,17 @@ func setUpPackage(c *server.Call, program, dir string) error {
 		return err
 	}
 	client := filepath.Join(dir, engines.PackageDir)
-	updated, err := develop.InstallPackage(c.Context, p, client)
-	if err == nil {
-		err = listIfOutside(p, dir)
-	}
-	if err != nil {
-		return err
-	}
-	if updated {
-		fmt.Fprintln(c.Stderr, "updated the client in", client)
-	}
-	packages := "./" + engines.PackageDir
-	if p.Script && sameFolder(dir, p.Root) {
-		library, updated, err := develop.InstallLibrary(p)
+	if !p.Script { // whose package manager installs the client
+		updated, err := develop.InstallPackage(c.Context, p, client)
 		if err != nil {
 			return err
 		}
 		if updated {
-			fmt.Fprintln(c.Stderr, "updated the game's library in", library)
+			fmt.Fprintln(c.Stderr, "updated the client in", client)
 		}
-		packages += " ./" + engines.LibraryDir
+	}
+	if err := listIfOutside(p, dir); err != nil {
+		return err
 	}
 	changed, warnings, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
 		return develop.Types(c.Context, p, "", game, lang)
@@ -150,15 +141,12 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	if err != nil { // not fatal: a game that embeds its web client may not compile until that is built
 		fmt.Fprintln(c.Stderr, "warning: the types may be out of date:", err)
 	}
+	if p.Script {
+		return nil
+	}
 	_, err = fmt.Fprintf(c.Stdout, "Set up the client in %s. Unless that project depends on it already, run there:\n\n"+
-		"  npm install %s\n", dir, packages)
+		"  npm install ./%s\n", dir, engines.PackageDir)
 	return err
-}
-
-func sameFolder(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
 // listIfOutside lets overtime dev find a client's project that is outside the game's module, or has its own go.mod.

@@ -80,7 +80,7 @@ var (
 
 	// An indented block is a transcript that begins with a prompt, or has a shell command in each line.
 	shellBlock = regexp.MustCompile(`^ +\$ |^(?: +(?:[A-Z_]+=\S+ )?` +
-		`(?:\./\S+|\(umask|cd|curl|docker|git|go [a-z]+|make|npm|overtime|scp|sudo)(?: .*)?\n)+$`)
+		`(?:\./\S+|\(umask|cd|curl|docker|git|go [a-z]+|make|np[mx]|overtime|scp|sudo)(?: .*)?\n)+$`)
 
 	indentation = regexp.MustCompile(`(?m)^[ \t]*`)
 	filledLine  = regexp.MustCompile(`(?m)^.+`)
@@ -376,7 +376,8 @@ func TestPageServeFlags(t *testing.T) {
 
 // otherFlags are flags of other programs that pages show.
 var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "experimental-websocket", "headless",
-	"import", "server-side", "field-manager", "size", "reuse-values", "reset-then-reuse-values"}
+	"import", "server-side", "field-manager", "size", "reuse-values", "reset-then-reuse-values",
+	"save-optional"}
 
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}

@@ -301,24 +301,7 @@ func TestScriptTypes(t *testing.T) {
 		"page/game.gen.ts", types[strings.Index(types, "//"):])
 	runIn(t, dir, exitDone, "ok: clients of guess version 1", "check-clients", "v1.json")
 
-	// tsc finds the library and the client as after npm install, with no option but strict.
-	runIn(t, dir, exitDone, "npm install ./overtime-client ./overtime-game", "client", "npm", ".")
-	for name, target := range map[string]string{"overtime": "overtime-game", "overtime-client": "overtime-client"} {
-		if err := os.Symlink(filepath.Join(dir, target), filepath.Join(dir, "node_modules", name)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	putFiles(t, dir, "page/main.ts",
-		"export { Server } from 'overtime-client';\nexport type { Game } from './game.gen.js';\n")
-	for _, module := range []string{"nodenext", "preserve"} {
-		tsc := exec.Command(filepath.Join(dir, "node_modules/.bin/tsc"), "--strict", "--noEmit", "--module", module,
-			"game.ts", "page/main.ts")
-		tsc.Dir = dir
-		if out, err := tsc.CombinedOutput(); err != nil {
-			t.Errorf("tsc --module %s: %v\n%s", module, err, out)
-		}
-	}
-
 	(&developed{t: t, rules: filepath.Join(dir, "game.ts")}).edit("'red', 'blue'", "'red', 'green'")
+	runIn(t, dir, exitDone, "wrote the types in", "client", "npm", ".")
 	runIn(t, dir, exitFound, "blue", "check-clients", "v1.json")
 }

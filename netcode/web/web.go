@@ -48,9 +48,6 @@ const (
 var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts",
 	"dist/overtime-react.js", "dist/overtime-react.d.ts", "dist/overtime-vite.js", "dist/overtime-vite.d.ts"}
 
-// Source returns the files of the npm package unpacked: its package.json, and those that it lists.
-func Source() fs.FS { return files }
-
 // Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
 // index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other
 // than GET and HEAD, go to next. The handler is safe for concurrent use.

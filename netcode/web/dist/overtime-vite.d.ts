@@ -1,5 +1,5 @@
 export interface PluginOptions {
-    /** A folder of the game's Go module, or that of its program if it has several. By default, the npm project's. */
+    /** A folder of the game, or that of its program if its Go module has several. By default, the npm project's. */
     readonly program?: string;
     /** Arguments for overtime dev, such as ['--', '--bots', '0']. */
     readonly args?: readonly string[];

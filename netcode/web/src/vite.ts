@@ -7,6 +7,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { type EventEmitter, once } from 'node:events';
 import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
+import { createRequire } from 'node:module';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +15,7 @@ import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 
 export interface PluginOptions {
-  /** A folder of the game's Go module, or that of its program if it has several. By default, the npm project's. */
+  /** A folder of the game, or that of its program if its Go module has several. By default, the npm project's. */
   readonly program?: string;
   /** Arguments for overtime dev, such as ['--', '--bots', '0']. */
   readonly args?: readonly string[];
@@ -57,8 +58,7 @@ let ended: Promise<unknown> = Promise.resolve();
  * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
  */
 export default function overtime(options: PluginOptions = {}): { name: string } {
-  const project = findProject();
-  const program = path.resolve(project, options.program ?? '.');
+  const game = findGame(options.program ?? '.');
   const external = process.env['GAME_SERVER'];
   let config: ViteConfig;
   let target: string;
@@ -76,11 +76,11 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
     if (!httpServer) return;
     // Node.js leaves the errors of such a socket to its listeners, and ends the process if there is none.
     httpServer.on('upgrade', (_: IncomingMessage, socket: Socket) => socket.on('error', () => {}));
-    if (external) return update(project, program, config);
+    if (external) return update(game, config);
     httpServer.once('listening', () => {
       const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
       const closed = new Promise((resolve) => httpServer.once('close', resolve));
-      const exit = ended.then(() => develop(program, flags, closed));
+      const exit = ended.then(() => develop(game, flags, closed));
       failure = Promise.race([exit, listening(target, exit).then(() => '')]);
       ended = exit.then((reason) => {
         if (!httpServer.listening) return; // Vite has ended it
@@ -150,7 +150,7 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
     },
     configResolved(resolved: ViteConfig): void {
       config = resolved;
-      if (config.command === 'build') update(project, program, config);
+      if (config.command === 'build') update(game, config);
     },
     closeBundle(): void {
       if (config.command === 'build') keepEmbeddable(outDir());
@@ -171,31 +171,49 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   return plugin;
 }
 
-/** Returns the folder of the npm project. It fails unless the project links this package, as updates require. */
-function findProject(): string {
+interface Game {
+  /** The folder of the npm project. */
+  readonly project: string;
+  readonly program: string;
+  /** The script that runs the overtime command of a game in TypeScript. A game in Go has the command as a tool. */
+  readonly launcher?: string;
+}
+
+/** Fails unless the game has the package overtime, or the project links this package, as updates by Go require. */
+function findGame(relative: string): Game {
   const folder = path.resolve(realpathSync(fileURLToPath(import.meta.url)), '../..');
   if (path.basename(folder) === 'overtime-client' && path.basename(path.dirname(folder)) !== 'node_modules') {
-    return path.dirname(folder);
+    return { project: path.dirname(folder), program: path.resolve(folder, '..', relative) };
   }
+  const program = path.resolve(relative);
+  const launcher = createRequire(path.join(program, 'package.json')).resolve.paths('overtime')
+    ?.map((modules) => path.join(modules, 'overtime/bin/overtime.mjs')).find((file) => existsSync(file));
+  if (launcher) return { project: process.cwd(), program, launcher };
   throw new Error(
     `overtime-client in ${folder} cannot be kept up to date. Run "go tool overtime client npm ." and then ` +
-      '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client".',
+      '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client". A game in ' +
+      'TypeScript needs the package overtime instead.',
   );
 }
+
+/** Returns the program and the arguments that run the overtime command. */
+const overtimeCommand = ({ launcher }: Game, ...args: string[]): [string, string[]] =>
+  launcher ? [process.execPath, [launcher, ...args]] : ['go', ['tool', 'overtime', ...args]];
 
 const inGoModule = (folder: string): boolean =>
   existsSync(path.join(folder, 'go.mod')) || (path.dirname(folder) !== folder && inGoModule(path.dirname(folder)));
 
 /** Rewrites this package and the generated types. Without Go, as in a container's stage for Node.js, they stay. */
-function update(project: string, program: string, { logger }: ViteConfig): void {
+function update(game: Game, { logger }: ViteConfig): void {
+  const { project, program, launcher } = game;
   const keep = (reason: string): void => logger.warn(`overtime-client and the generated types stay as is: ${reason}`);
-  if (!inGoModule(program)) return keep(`${program} is not in a Go module`);
-  const { error, status } = spawnSync('go', ['tool', 'overtime', 'client', 'npm', project], {
+  if (!launcher && !inGoModule(program)) return keep(`${program} is not in a Go module`);
+  const { error, status } = spawnSync(...overtimeCommand(game, 'client', 'npm', project), {
     cwd: program,
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   if (error) return keep(explain(error, program));
-  if (status !== 0) throw new Error('cannot update overtime-client: "go tool overtime client npm" has failed');
+  if (status !== 0) throw new Error('cannot update the client: "overtime client npm" has failed');
 }
 
 /** A build that fails leaves its folder empty. Go cannot embed that, so the game would no longer compile. */
@@ -223,10 +241,11 @@ function describe(server: Server, { https, allowedHosts = [] }: ViteListener): s
 }
 
 /** Runs overtime dev until closed settles, and returns why it has ended. */
-function develop(program: string, flags: readonly string[], closed: Promise<unknown>): Promise<string> {
-  console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
+function develop(game: Game, flags: readonly string[], closed: Promise<unknown>): Promise<string> {
+  const { program, launcher } = game;
+  if (!launcher) console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
   // It ends when its standard input closes, and so also when this process is killed.
-  const child = spawn('go', ['tool', 'overtime', 'dev', ...flags], {
+  const child = spawn(...overtimeCommand(game, 'dev', ...flags), {
     cwd: program,
     stdio: ['pipe', 'inherit', 'inherit'],
   });

@@ -21,22 +21,12 @@ const packageMark = "A copy of the client in the game's version of Overtime. The
 // InstallPackage makes a folder the npm package whose source is in the folder web, and reports whether that has changed
 // it. It leaves equal files untouched, and refuses a folder that has anything else than such a package.
 func InstallPackage(web, dir string) (changed bool, err error) {
-	return InstallPackageFrom(os.DirFS(web), dir)
-}
-
-// InstallPackageFrom is InstallPackage for a source that is in no folder.
-func InstallPackageFrom(web fs.FS, dir string) (changed bool, err error) {
-	files, err := packageFiles(web, packageMark)
+	files, err := packageFiles(os.DirFS(web), packageMark)
 	if err != nil {
 		return false, fmt.Errorf("the source of the client: %w", err)
 	}
 	files[".gitignore"] = []byte("# Commit all of this folder, even if the game ignores dist.\n!*\n")
-	return installFiles(files, dir, packageMark, "dist/*")
-}
-
-// installFiles writes a package whose description is mark, and removes other files that match a pattern.
-func installFiles(files fileSet, dir, mark, pattern string) (changed bool, err error) {
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 && !hasMark(dir, mark) {
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 && !hasMark(dir) {
 		return false, fmt.Errorf("%s already exists: move it away, and try again", dir)
 	}
 	write := func(name string) error {
@@ -54,7 +44,7 @@ func installFiles(files fileSet, dir, mark, pattern string) (changed bool, err e
 	for name := range files {
 		errs = append(errs, write(name))
 	}
-	old, _ := fs.Glob(os.DirFS(dir), pattern) // the pattern is valid
+	old, _ := fs.Glob(os.DirFS(dir), "dist/*") // the pattern is valid
 	for _, name := range slices.DeleteFunc(old, func(name string) bool { return files[name] != nil }) {
 		changed, errs = true, append(errs, os.Remove(filepath.Join(dir, filepath.FromSlash(name))))
 	}
@@ -101,15 +91,15 @@ func packageFiles(web fs.FS, mark string) (fileSet, error) {
 	return files, err
 }
 
-func hasMark(dir, mark string) bool {
+func hasMark(dir string) bool {
 	manifest, _ := os.ReadFile(filepath.Join(dir, "package.json"))
-	return bytes.Contains(manifest, []byte(mark))
+	return bytes.Contains(manifest, []byte(packageMark))
 }
 
 // FindPackages returns the folders that InstallPackage has written, where FindGenerated would look.
 func FindPackages(root string) (dirs []string) {
 	walkOwn(root, func(path string, d fs.DirEntry) {
-		if d.IsDir() && d.Name() == PackageDir && hasMark(path, packageMark) {
+		if d.IsDir() && d.Name() == PackageDir && hasMark(path) {
 			dirs = append(dirs, path)
 		}
 	})

@@ -1,10 +1,10 @@
 package npm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -41,11 +41,11 @@ type Packer struct {
 func (p Packer) Pack(ctx context.Context, out string) error {
 	if p.Version == "" {
 		described, _ := exec.CommandContext(ctx, "git", "--git-dir", filepath.Join(p.Go.Dir, ".git"), "describe",
-			"--tags").Output() // the source need not be a repository
+			"--tags", "--always").Output() // the source need not be a repository
 		p.Version = strings.TrimSpace(string(described))
 	}
-	if !semantic.MatchString(p.Version) {
-		p.Version = "v0.0.0-dev"
+	if !semantic.MatchString(p.Version) { // in the form of git describe, which overtime new takes for no release
+		p.Version = "v0.0.0-0-g" + cmp.Or(commit.FindString(p.Version), "0")
 	}
 	packages := map[string]func(context.Context) (files, error){Main: p.main, Client: p.client}
 	if !p.Copies {
@@ -54,7 +54,8 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 	for _, platform := range p.Platforms {
 		packages[platform.Package()] = func(ctx context.Context) (files, error) { return p.program(ctx, platform) }
 	}
-	license, err := os.ReadFile(filepath.Join(p.Go.Dir, "LICENSE"))
+	const readme = SourceDir + "/README.md.tmpl"
+	common, err := p.read(".", "LICENSE", readme)
 	if err != nil {
 		return err
 	}
@@ -64,7 +65,7 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 	for name, read := range packages {
 		f, err := read(ctx)
 		if err == nil {
-			f["LICENSE"] = license
+			f["LICENSE"], f["README.md"] = common["LICENSE"], common[readme]
 			err = f.set(map[string]any{
 				"name": name, "version": p.Version[1:], "license": "Apache-2.0", "private": nil,
 				"homepage": "https://" + project.Overtime,
@@ -82,13 +83,16 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 	return nil
 }
 
-var semantic = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
+var (
+	semantic = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
+	commit   = regexp.MustCompile(`^[0-9a-f]{7}`)
+)
 
 // relativeImport matches the name of a module with its extension, which tsc accepts only with an option.
 var relativeImport = regexp.MustCompile(`(from '\.\.?/[^']+)\.ts'`)
 
 func (p Packer) main(ctx context.Context) (files, error) {
-	f, err := p.read(path.Join(SourceDir, Main), "package.json", "README.md", "bin/*")
+	f, err := p.read(path.Join(SourceDir, Main), "package.json", "bin/*")
 	if err != nil {
 		return nil, err
 	}
@@ -112,17 +116,11 @@ func (p Packer) main(ctx context.Context) (files, error) {
 }
 
 func (p Packer) client(context.Context) (files, error) {
-	f, err := p.read(path.Join(SourceDir, Client), "README.md")
-	if err != nil {
-		return nil, err
-	}
-	published, err := engines.PackageFiles(os.DirFS(filepath.Join(p.Go.Dir, "netcode", "web")))
-	maps.Copy(f, published)
-	return f, err
+	return engines.PackageFiles(os.DirFS(filepath.Join(p.Go.Dir, "netcode", "web")))
 }
 
 func (p Packer) create(context.Context) (files, error) {
-	f, err := p.read(path.Join(SourceDir, Create), "package.json", "README.md", "bin/*")
+	f, err := p.read(path.Join(SourceDir, Create), "package.json", "bin/*")
 	if err != nil {
 		return nil, err
 	}
@@ -167,14 +165,16 @@ func (p Packer) compile(ctx context.Context, what string, platform Platform, arg
 func (p Packer) read(dir string, patterns ...string) (files, error) {
 	f, tree := files{}, os.DirFS(filepath.Join(p.Go.Dir, filepath.FromSlash(dir)))
 	for _, pattern := range patterns {
-		names, err := fs.Glob(tree, pattern)
+		names, _ := fs.Glob(tree, pattern) // the pattern is valid
 		if len(names) == 0 {
-			return nil, fmt.Errorf("%s has no %s/%s", p.Go.Dir, dir, pattern)
+			return nil, fmt.Errorf("%s has no %s", p.Go.Dir, path.Join(dir, pattern))
 		}
 		for _, name := range names {
-			if f[name], err = fs.ReadFile(tree, name); err != nil {
+			content, err := fs.ReadFile(tree, name)
+			if err != nil {
 				return nil, err
 			}
+			f[name] = content
 		}
 	}
 	return f, nil

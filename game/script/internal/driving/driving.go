@@ -95,7 +95,7 @@ func (s *server) handle(text []byte) (value any, err error) {
 	}()
 	switch {
 	case q.Protocol != protocol:
-		return nil, errors.New(`overtime/test is from another release than this command: run "overtime client npm ."`)
+		return nil, errors.New(`overtime/test is from another release than this command: use "npx overtime"`)
 	case q.Op == "new":
 		return s.create(&q)
 	case q.Match < 1 || q.Match > len(s.matches):

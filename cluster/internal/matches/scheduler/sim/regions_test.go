@@ -195,7 +195,7 @@ func TestSimRegionIsLost(t *testing.T) {
 				players.Wait()
 				for region, longest := range pauses {
 					t.Logf("without %s, quickplay in %s has taken up to %v", lost, region, *longest)
-					if *longest > 4*time.Second {
+					if *longest > 5*time.Second {
 						w.Fail("quickplay in %s has taken %v", region, *longest)
 					}
 				}

@@ -12,7 +12,7 @@ import (
 	"github.com/overtime-server/overtime/game/script"
 )
 
-// hookTimeout limits onAuth, onResult and a sign-in, for which the node sets no deadline.
+// hookTimeout limits onAuth and a sign-in, for which the node sets no deadline.
 const hookTimeout = 30 * time.Second
 
 // hooks has the functions of a cluster.Config that call those of server.ts. The library overtime/server declares the
@@ -71,7 +71,8 @@ func (h hooks) signIn(provider string) cluster.SignIn {
 	}
 }
 
-// onResult panics if the function fails. The node logs that, and does not count the round.
+// onResult panics if the function fails. The node logs that, and does not count the round. So it has no
+// deadline: the round waits while the process is down.
 func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 	players := []object{}
 	for _, p := range r.Players {
@@ -90,7 +91,7 @@ func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 		Method, Name, Player string
 		Points               int64
 	}
-	err := h.call(context.Background(), "onResult", object{
+	err := h.server.Call(context.Background(), "onResult", object{
 		"match": r.Match, "game": r.Game, "round": r.Round, "ended": r.Ended.UnixMilli(), "queue": r.Queue,
 		"room": r.Room, "labels": r.Labels, "result": json.RawMessage(r.Result), "players": players,
 		"abandoned": r.Abandoned, "calledOff": r.CalledOff,

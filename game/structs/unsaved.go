@@ -251,6 +251,8 @@ func (m *match) checkWatched(id cause.ID, player uint32, live any) {
 	if failed {
 		f.Event = id
 		m.fault(f)
+		m.script.settle() // or its copy would bring the change back
+		m.script.loaded()
 	}
 	if !failed || before == nil || Load(before, live) != nil { // the next handlers are judged without a bad change
 		m.saves.blameless[player] = image

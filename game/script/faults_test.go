@@ -26,6 +26,7 @@ const of = (run: (m: any, t: o.Tick) => unknown) =>
   o.command(o.nothing, (m: any, t) => { m.done++; return run(m, t) as any; });
 export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
   input: o.input(o.struct('Input', { fail: o.bool, loop: o.bool }), (m, t, player, input) => {
+    if (m.loops) t.newID(); // a question just before the step
     if (input.fail) throw new Error('bad input of ' + player); // input
     while (input.loop) m.x++; }),
   step(m) { m.ticks++; while (m.loops) m.x++; },

@@ -8,8 +8,8 @@ import (
 	"unsafe"
 )
 
-// otherValue takes the place of an enum's index before a string that is none of its values. An earlier version of the
-// game may have stored it, and a migration has to see it.
+// otherValue takes the place of an enum's index before a string that is none of its values. Another version of the
+// game may have stored it. It stays until a handler replaces it.
 const otherValue = 1<<32 - 1
 
 // Write appends the value at p. Every machine that runs Overtime is little-endian, as the copy is.
@@ -177,6 +177,34 @@ func (t *Type) Normalize(p Pointer) {
 	var w Writer
 	t.Write(&w, p)
 	t.Read(&Reader{w.Bytes}, p)
+}
+
+// KeepZeros undoes what Normalize does to the zero values of was, in a copy of it at p. So a value that has passed an
+// engine unchanged still counts as missing. It does not look into lists and maps.
+func (t *Type) KeepZeros(p, was Pointer) {
+	switch t.Kind {
+	case Enum:
+		if *(*string)(was) == "" && *(*string)(p) == t.Values[0] {
+			*(*string)(p) = ""
+		}
+	case List:
+		if (*slice)(was).data == nil && (*slice)(p).len == 0 {
+			t.Value(p).SetZero()
+		}
+	case Struct:
+		for _, f := range t.rest {
+			f.Type.KeepZeros(unsafe.Add(p, f.Offset), unsafe.Add(was, f.Offset))
+		}
+	case Array:
+		_, n := t.Elements(p)
+		for i := range n {
+			t.Elem.KeepZeros(t.At(p, i), t.At(was, i))
+		}
+	case Optional:
+		if to, from := *(*Pointer)(p), *(*Pointer)(was); to != nil && from != nil {
+			t.Elem.KeepZeros(to, from)
+		}
+	}
 }
 
 // maxSafeInteger is the largest integer up to which JavaScript's numbers have no gaps.

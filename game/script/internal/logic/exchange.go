@@ -29,7 +29,7 @@ type exchange struct {
 	bot    *structs.Bot
 	rand   *game.Rand
 
-	replays    bool                  // the tick has a record already
+	replays    bool                  // another node may have got through this already
 	readResult func(*copying.Reader) // of the last call
 
 	session Session // nil until the first request
@@ -111,6 +111,7 @@ func (x *exchange) flush(last bool) (refusal error) {
 	reply, question, err := x.session.Request(x.request.Bytes, limit, last)
 	for run := (response{exchange: x}); ; reply, question, err = x.session.Answer(x.request.Bytes) {
 		if err != nil {
+			run.leaveInput()
 			panic(x.failure(err))
 		}
 		run.read(reply)

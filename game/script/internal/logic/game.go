@@ -128,5 +128,9 @@ func (p *program) room(handler int, request []byte) (settings []byte, err error)
 func (p *program) convert(handler int, save unsafe.Pointer) {
 	t := p.Handlers[handler].Argument
 	_ = p.alone(handler, &exchange{}, func(w *copying.Writer) { t.Write(w, save) }, // it cannot refuse
-		func(r *copying.Reader) { t.Read(r, save) })
+		func(r *copying.Reader) {
+			converted := readNew(t, r)
+			t.KeepZeros(converted, save) // new fields get their defaults afterwards
+			t.Value(save).Set(t.Value(converted))
+		})
 }

@@ -138,7 +138,7 @@ func (s *script) prepare(role dynamic.Role, c dynamic.Call) {
 func (s *script) openCopy(role dynamic.Role, c dynamic.Call) {
 	s.State.Write(s.begin(opOpen), s.state)
 	s.tick, s.rand = nil, nil
-	s.replays = false
+	s.replays = true // or it cannot be told, without a tick
 	switch role {
 	case dynamic.Start:
 		s.rand = game.NewRand(c.Subject.(game.Setup).Seed)

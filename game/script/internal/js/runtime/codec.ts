@@ -13,6 +13,13 @@ export interface Codec {
 /** Is told of each struct of a marked type, before its fields are read. It returns what to call with that struct. */
 export type Visit = (type: number) => (value: unknown) => void;
 
+/** What the codecs share with the request in progress. */
+export interface Hooks {
+  visit?: Visit;
+  /** The values of enums that its session has read from another version's data. Only those may be written back. */
+  foreign?: Set<string>;
+}
+
 interface Scalar {
   size: number;
   read(at: string): string;
@@ -60,7 +67,7 @@ const scalars: Record<string, Scalar | undefined> = {
   float32: viewed('Float32', 4, isNumber),
 };
 
-/** Takes the place of an enum's index before a string that an earlier version has stored. */
+/** Takes the place of an enum's index before a string that another version has stored. */
 const otherValue = 2 ** 32 - 1;
 
 const quote = JSON.stringify;
@@ -125,8 +132,10 @@ class Compiler {
     const reads = values.map((value, i) => `case ${i}: return ${quote(value)};`);
     const writes = values.map((value, i) => `case ${quote(value)}: return w.uint32(${i});`);
     return [
-      `switch (r.uint32()) { ${reads.join(' ')} case ${otherValue}: return r.string(); }`,
-      `switch (v) { ${writes.join(' ')} } ${this.check(shape, 'false')}`,
+      `switch (r.uint32()) { ${reads.join(' ')} }
+      const v = r.string(); (hooks.foreign ??= new Set()).add(v); return v;`,
+      `switch (v) { ${writes.join(' ')} }
+      ${this.check(shape, 'hooks.foreign?.has(v)')} w.uint32(${otherValue}); w.string(v);`,
     ];
   }
 
@@ -184,7 +193,7 @@ class Compiler {
 }
 
 /** The compiled code of all codecs. */
-export type Linker = (fail: typeof misfit, hooks: { visit?: Visit }) => Codec[];
+export type Linker = (fail: typeof misfit, hooks: Hooks) => Codec[];
 
 /** Makes a Linker of its body, which the policy of a page may forbid. */
 export function evaluate(body: string): Linker {
@@ -196,7 +205,7 @@ export function evaluate(body: string): Linker {
 export function compile(
   shapes: readonly (Shape | undefined)[],
   marked: ReadonlySet<Shape>,
-  hooks: { visit?: Visit },
+  hooks: Hooks,
   link: typeof evaluate,
 ): Codec[] {
   const indexes = new Map(shapes.map((shape, i) => [shape, i]));

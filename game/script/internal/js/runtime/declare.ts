@@ -4,7 +4,7 @@ import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
 import type { Game } from '../game/rules.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { Writer } from './buffer.ts';
-import { type Codec, compile, evaluate, type Visit } from './codec.ts';
+import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
 import { protocol } from './protocol.ts';
 
 export type Run = (...all: unknown[]) => unknown;
@@ -77,7 +77,7 @@ export class Program {
   readonly handlers: Declared[];
   readonly services: Service<unknown, unknown>[];
   readonly codecs: Codec[];
-  readonly hooks: { visit?: Visit } = {};
+  readonly hooks: Hooks = {};
 
   private readonly shapes: (Shape | undefined)[] = [undefined];
   private readonly indexes = new Map<Shape, number>();

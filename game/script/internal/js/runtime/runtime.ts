@@ -13,6 +13,7 @@ import { type Link, readBot, RunningTick, stringify } from './tick.ts';
 export interface Session {
   state?: unknown;
   tick?: RunningTick;
+  foreign?: Set<string>; // see Hooks
 }
 
 /** What the runtime needs of its engine. */
@@ -90,6 +91,7 @@ export class Runtime implements Link {
   serve(session: Session, from: Reader, end: number, last: boolean): void {
     const { progress } = this.host;
     this.tick = session.tick;
+    this.program.hooks.foreign = session.foreign;
     this.player = this.told = 0;
     this.rand.ready = this.rand.drawn = false;
     try {
@@ -111,6 +113,7 @@ export class Runtime implements Link {
       if (!last) session.tick?.outlast();
       this.tick = undefined;
       this.program.hooks.visit = undefined;
+      session.foreign = this.program.hooks.foreign;
     }
   }
 

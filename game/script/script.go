@@ -74,6 +74,13 @@ func Start(dir string, o Options) (*Program, error) {
 		return cmd
 	}
 	config := engine.Config{Command: command, Log: o.Log}
+	for _, name := range []string{bundle.Logic, bundle.Logic + ".map"} { // a deploy may replace them
+		file, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return nil, err
+		}
+		config.Files = append(config.Files, file)
+	}
 	if o.DebugPort != 0 {
 		config.Inspector = netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), o.DebugPort)
 	}

@@ -134,6 +134,7 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 	for source, want := range map[string]string{
 		"\nlet = 1 +;":                                     "game.ts:2",
 		"import 'node:fs';" + rules(def):                   `Could not resolve "node:fs"`,
+		"for (;;);" + rules(def):                           "top level of the game's modules does not end",
 		"export default 1;":                                "the default export",
 		"\n\nsetInterval(() => {}, 1);" + rules(def):       "game.ts:3: TypeError: setInterval is not for game logic",
 		rules(def + ", look() {}"):                         "game.ts:2: look is not available in TypeScript",

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -55,6 +56,10 @@ func startProcess(pool *Pool) (*process, []byte, error) {
 	}
 	p.in, p.out = in, bufio.NewReaderSize(out, 64<<10)
 	defer pool.killUnlessLoaded(p)()
+	for _, file := range pool.cfg.Files {
+		h := header{length: uint32(len(file))}
+		_, _ = in.Write(append(h.append(nil), file...)) // if it has exited, reading fails
+	}
 	h, err := p.readHeader()
 	var body []byte
 	if err == nil {
@@ -65,8 +70,13 @@ func startProcess(pool *Pool) (*process, []byte, error) {
 	}
 	p.kill()
 	exit := p.cmd.Wait()
-	if err == nil && h.kind == kindUnfit {
-		return nil, nil, errors.New(string(body))
+	switch h.kind {
+	case kindUnfit:
+		return nil, nil, cmp.Or(err, errors.New(string(body)))
+	case kindLooping:
+		return nil, nil, errors.New("the code at the top level of the game's modules does not end")
+	case kindBloated:
+		return nil, nil, errors.New("the code at the top level of the game's modules has used too much memory")
 	}
 	return nil, nil, fmt.Errorf("the engine has not loaded the game: %v", exit)
 }

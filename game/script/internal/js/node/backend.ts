@@ -1,6 +1,6 @@
 // The program that runs server.ts: node backend.cjs SERVER.mjs. Package backend starts it, and describes the messages.
 
-import { realpathSync, writeSync } from 'node:fs';
+import { readFileSync, realpathSync, writeSync } from 'node:fs';
 import { url as debuggerURL } from 'node:inspector';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
@@ -85,7 +85,7 @@ function explain(source: Source, thrown: unknown, site?: Error): string {
 
 async function main(bundle: string): Promise<void> {
   const url = pathToFileURL(realpathSync(bundle)).href;
-  const source = new Source(bundle, url);
+  const source = new Source(url, () => readFileSync(`${bundle}.map`, 'utf8'));
   const running = new Map<number, AbortController>();
   let functions = new Map<string, Callable>();
 

@@ -1,7 +1,6 @@
 // The program of an engine: node engine.cjs LOGIC.js [inspect]. Package engine starts it. It never returns to the event
-// loop.
+// loop. Its first two frames are the bundle with that name, and its source map.
 
-import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
@@ -18,6 +17,9 @@ import { Slot, watch } from './watchdog.ts';
 /** Responses wait for those of further requests for up to so many ms. */
 const maxBatch = 1;
 
+/** The CPU time in ms that the top level of the game's modules may take. */
+const loadLimit = 10_000;
+
 /** The exception in a handler whose session the node has ended. */
 const dropped = new Error('the tick has been given up');
 
@@ -25,7 +27,6 @@ class Engine implements Host {
   readonly out = new Output();
   runtime: Runtime | undefined;
 
-  private readonly input = new Input();
   private readonly sessions = new Map<number, Session>();
   private readonly postponed: Frame[] = []; // that came during a question
   private running = 0; // the session
@@ -35,6 +36,7 @@ class Engine implements Host {
 
   constructor(
     readonly progress: Int32Array,
+    private readonly input: Input,
     private readonly source: Source,
   ) {}
 
@@ -101,10 +103,13 @@ class Engine implements Host {
   }
 }
 
-function load(path: string, inspected: boolean): Game<unknown> {
-  const bundle = readFileSync(path, 'utf8');
-  const script = inspected ? bundle + inlineSourceMap(path) : bundle;
-  loadGuarded(bundle, () => runInThisContext(script, { filename: path, displayErrors: false }));
+function readText(input: Input): string {
+  const { from, start, end } = input.next(true);
+  return new TextDecoder().decode(from.bytes.subarray(start, end));
+}
+
+function load(path: string, bundle: string, comment: string): Game<unknown> {
+  loadGuarded(bundle, () => runInThisContext(bundle + comment, { filename: path, displayErrors: false }));
   const game = (globalThis as { overtimeRules?: Partial<Game<unknown>> }).overtimeRules;
   if (!game?.state || !game.rules) throw new TypeError("the default export of the game's module must be rules(...)");
   return game as Game<unknown>;
@@ -116,20 +121,26 @@ function main(path: string, inspected: boolean): void {
   const progress = new Int32Array(new SharedArrayBuffer(4 * Slot.Count));
   new Worker(__filename, { workerData: progress, stdout: true, stderr: true }).unref();
   Error.stackTraceLimit = 50; // a package's frames may come before the author's
-  const source = new Source(path);
-  const engine = new Engine(progress, source);
-  let declaration: string;
+  const input = new Input();
+  const bundle = readText(input);
+  const map = readText(input);
+  const source = new Source(path, () => map);
+  const engine = new Engine(progress, input, source);
+  let outcome: [Kind, string];
+  progress[Slot.Limit] = loadLimit;
+  progress[Slot.Serial] = -1;
   try {
     guardGlobals(() => engine.runtime);
-    const program = new Program(load(path, inspected));
-    declaration = program.describe((site) => source.positions(site)[0]);
+    const program = new Program(load(path, bundle, inspected ? inlineSourceMap(map) : ''));
+    outcome = [Kind.Ready, program.describe((site) => source.positions(site)[0])];
     engine.runtime = new Runtime(program, engine);
   } catch (thrown) {
     const [text, at] = source.explain(thrown);
-    return engine.out.send(0, Kind.Unfit, 0, at ? `${at.split(' < ')[0]}: ${text}` : text);
+    outcome = [Kind.Unfit, at ? `${at.split(' < ')[0]}: ${text}` : text];
   }
-  engine.out.send(0, Kind.Ready, 0, declaration);
-  engine.serve();
+  progress[Slot.Serial] = 0;
+  engine.out.send(0, outcome[0], 0, outcome[1]);
+  if (outcome[0] === Kind.Ready) engine.serve();
 }
 
 if (isMainThread) main(process.argv[2]!, process.argv[3] === 'inspect');

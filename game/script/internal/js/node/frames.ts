@@ -36,7 +36,12 @@ export interface Frame {
   readonly end: number;
 }
 
-const { exit } = process;
+const own = process; // game logic has no such global
+
+/** Ends the process from any thread, also while a handler loops. */
+export function exit(): never {
+  for (;;) own.kill(own.pid, 'SIGKILL');
+}
 
 /** Repeats a system call that a signal has interrupted. Any other error means that the node has gone. */
 function retry(call: () => number): number {

@@ -5,8 +5,8 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** Returns the comment for the end of a bundle by which a debugger shows its sources, from the working directory. */
-export function inlineSourceMap(bundle: string): string {
-  const map = JSON.parse(readFileSync(`${bundle}.map`, 'utf8')) as { sources: string[] };
+export function inlineSourceMap(text: string): string {
+  const map = JSON.parse(text) as { sources: string[] };
   const files = map.sources.map((source) => resolve(source));
   const complete = JSON.stringify({
     ...map,

@@ -1,6 +1,5 @@
 // Finds the author's lines for the positions in a bundle.
 
-import { readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { DeclarationError, type Position } from '../runtime/declare.ts';
 
@@ -10,10 +9,10 @@ const maxPositions = 4;
 export class Source {
   private map: SourceMap | undefined;
 
-  /** `inStacks` is what a stack calls the file `bundle`. */
+  /** `inStacks` is what a stack calls the bundle. */
   constructor(
-    private readonly bundle: string,
-    private readonly inStacks = bundle,
+    private readonly inStacks: string,
+    private readonly readMap: () => string,
   ) {}
 
   /** Returns the positions of an error's stack that are not in a package, innermost first. */
@@ -23,7 +22,7 @@ export class Source {
     for (const frame of site instanceof Error ? String(site.stack).split('\n') : []) {
       const [, line, column] = /^ +at .*:(\d+):(\d+)\)?$/.exec(frame) ?? [];
       if (!line || !frame.includes(`${this.inStacks}:${line}:`)) continue;
-      this.map ??= new SourceMap(JSON.parse(readFileSync(`${this.bundle}.map`, 'utf8')));
+      this.map ??= new SourceMap(JSON.parse(this.readMap()));
       const entry = this.map.findEntry(Number(line) - 1, Number(column) - 1);
       if ('originalSource' in entry && !entry.originalSource.includes('node_modules/')) {
         found.push({ file: entry.originalSource, line: entry.originalLine + 1 });

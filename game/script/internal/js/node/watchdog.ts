@@ -1,13 +1,13 @@
 // A thread that stops a handler which takes too much time or memory. The main thread tells it what is running through
 // shared memory, which costs no system call.
 
-import { Kind, Output } from './frames.ts';
+import { exit, Kind, Output } from './frames.ts';
 
 /** The elements of the shared memory. */
 export const enum Slot {
   Call, // see Host.progress
   Serial, // changes with each request; 0 while none is running
-  Session,
+  Session, // 0 while the game is loading
   Limit, // of its CPU time, in ms
   Count,
 }
@@ -40,9 +40,9 @@ export function watch(shared: Int32Array): never {
     const looping = now.cpu - seen.cpu >= Atomics.load(shared, Slot.Limit);
     if (looping || now.memory - seen.memory > maxGrowth) {
       out.send(session, looping ? Kind.Looping : Kind.Bloated, call);
-      process.kill(process.pid, 'SIGKILL');
+      exit();
     }
-    if (!seen.stuck && now.cpu - seen.cpu >= stuckAfter) {
+    if (session !== 0 && !seen.stuck && now.cpu - seen.cpu >= stuckAfter) {
       seen.stuck = true;
       out.send(session, Kind.Stuck, 0);
     }

@@ -18,6 +18,7 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
 
 // buildScript is overtime build for a game in TypeScript.
@@ -57,7 +58,12 @@ func buildScript(c *server.Call, p *project.Project, out string, prediction bool
 }
 
 func newPredictor(c *server.Call) *scripted.Predictor {
-	return &scripted.Predictor{Go: project.Go{Dir: ownCheckout(), Env: c.Env, Progress: lineWriter(c)}}
+	goTool := project.Go{Env: c.Env, Progress: lineWriter(c)}
+	return &scripted.Predictor{Go: goTool, Source: func() string {
+		var g starter.Game
+		_ = useOwnSource(c, goTool, &g) // its advice is for overtime new
+		return g.Source
+	}}
 }
 
 // serveScript is overtime serve DIR.

@@ -22,12 +22,14 @@ const rulesDir = "rules"
 const ModuleFile = "overtime-predict.wasm"
 
 // ErrNoModule says that there is no such file, nor a way to compile it.
-var ErrNoModule = errors.New("the prediction module " + ModuleFile + " is neither beside the overtime command nor in " +
-	"node_modules/overtime: run make script-module in a clone of Overtime, and copy it from bin to one of them")
+var ErrNoModule = errors.New("the prediction module " + ModuleFile + " is missing")
 
 // A Predictor makes the files with which browsers predict a game. Any goroutine may use it.
 type Predictor struct {
-	Go project.Go // compiles a module that is missing, if its Dir is a clone of Overtime and not ""
+	Go project.Go // compiles a module that is missing
+
+	// Source returns the folder of the Overtime that this program was built from, or "". It may be nil.
+	Source func() string
 }
 
 // predicts reports whether a game has a field that is tagged predict. It needs no engine, and no valid settings.
@@ -78,8 +80,20 @@ func (p Predictor) Module(ctx context.Context, source string) ([]byte, error) {
 			return module, err
 		}
 	}
+	module, err := p.compile(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%w, and cannot be compiled: %w\nRun make script-module in the clone of Overtime that "+
+			"this command is from, and copy bin/%s to %s", ErrNoModule, err, ModuleFile, places[0])
+	}
+	return module, nil
+}
+
+func (p Predictor) compile(ctx context.Context) ([]byte, error) {
+	if p.Source != nil {
+		p.Go.Dir = p.Source()
+	}
 	if p.Go.Dir == "" {
-		return nil, ErrNoModule
+		return nil, errors.New("this command cannot find its source, which has moved or was built with -trimpath")
 	}
 	tmp, err := os.MkdirTemp("", "overtime-predict-")
 	if err != nil {
@@ -90,7 +104,7 @@ func (p Predictor) Module(ctx context.Context, source string) ([]byte, error) {
 	_, err = p.Go.With("GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0").Run(ctx, "build", "-buildmode=c-shared",
 		"-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", out, "./game/script/internal/predictor")
 	if err != nil {
-		return nil, fmt.Errorf("%w; compiling it in %s has failed: %w", ErrNoModule, p.Go.Dir, err)
+		return nil, fmt.Errorf("in %s: %w", p.Go.Dir, err)
 	}
 	return os.ReadFile(out)
 }

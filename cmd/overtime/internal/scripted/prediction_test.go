@@ -71,8 +71,13 @@ func TestOnlyAPredictingGameShipsLogic(t *testing.T) {
 	if files, err := downloads(t, source, nil); err != nil || len(files) > 0 {
 		t.Errorf("without prediction: %d files, %v", len(files), err)
 	}
-	if _, err := downloads(t, source, &Predictor{}); !errors.Is(err, ErrNoModule) {
-		t.Errorf("without the module: %v", err)
+	self, _ := os.Executable()
+	for folder, cause := range map[string]string{"": "-trimpath", source: "cannot be compiled: in " + source} {
+		_, err := downloads(t, source, &Predictor{Source: func() string { return folder }})
+		if !errors.Is(err, ErrNoModule) || !strings.Contains(err.Error(), cause) ||
+			!strings.Contains(err.Error(), "copy bin/"+ModuleFile+" to "+filepath.Dir(self)) {
+			t.Errorf("without the module: %v", err)
+		}
 	}
 	if err := os.WriteFile(filepath.Join(source, "node_modules/overtime", ModuleFile), []byte("m"), 0o644); err != nil {
 		t.Fatal(err)

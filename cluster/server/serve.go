@@ -65,8 +65,8 @@ func (c *Call) parseServe() (done bool, err error) {
 		return false, err
 	}
 	if info, err := os.Stat(args[0]); err != nil || !info.IsDir() {
-		return false, fmt.Errorf("too many arguments: %s (the only one is DIR, and there is no such folder)",
-			unexpected(args[0]))
+		return false, fmt.Errorf("too many arguments: %s (the only one is DIR, and there is no such folder; "+
+			"overtime build writes it for a game in TypeScript)", unexpected(args[0]))
 	}
 	if len(args) > 1 {
 		return false, fmt.Errorf("too many arguments: %s (the only one is DIR)", unexpected(args[1]))

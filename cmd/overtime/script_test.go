@@ -181,8 +181,8 @@ func TestScriptServesOnlyThePage(t *testing.T) {
 
 func TestScriptMistakesOfUse(t *testing.T) {
 	dir := guessFolder(t)
-	runIn(t, dir, exitUsage, "is not a built game", "serve", ".")
-	runIn(t, dir, exitUsage, "there is no such folder", "serve", "dist")
+	runIn(t, dir, exitUsage, "is not a built game: run overtime build", "serve", ".")
+	runIn(t, dir, exitUsage, "there is no such folder; overtime build writes it", "serve", "dist")
 	runIn(t, dir, exitFound, "players could download", "build", "--out", "page/out")
 	runIn(t, dir, exitFound, "files that overtime build did not write", "build", "--out", ".")
 	runIn(t, dir, exitUsage, "--os is for games in Go", "build", "--os", "linux")

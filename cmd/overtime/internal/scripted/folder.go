@@ -73,7 +73,11 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 		return 0, err
 	}
 	g.Close()
-	if def := g.Config.Games[0]; o.Predictor != nil && predicts(def) {
+	def := g.Config.Games[0]
+	if _, err := os.Stat(filepath.Join(source, "server.ts")); err != nil && len(def.Services) > 0 {
+		return 0, missingService(def.Services[0]) // what the file serves is known only once it runs
+	}
+	if o.Predictor != nil && predicts(def) {
 		if err := o.Predictor.write(ctx, source, dir, def.Name); err != nil {
 			return 0, fmt.Errorf("%w\nTo do without client-side prediction, build with --prediction=false", err)
 		}
@@ -95,7 +99,7 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 			return 0, err
 		}
 	}
-	text := strings.NewReplacer("{{node}}", strconv.Itoa(node), "{{name}}", g.Config.Games[0].Name).Replace(dockerfile)
+	text := strings.NewReplacer("{{node}}", strconv.Itoa(node), "{{name}}", def.Name).Replace(dockerfile)
 	return node, os.WriteFile(filepath.Join(dir, "Dockerfile"), []byte(text), 0o644)
 }
 
@@ -151,8 +155,8 @@ func IsBuilt(dir string) bool {
 func Open(dir string, o Options) (*Game, error) {
 	m, err := readManifest(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is not a built game: name the folder that overtime build writes for a game in "+
-			"TypeScript", dir)
+		return nil, fmt.Errorf("%s is not a built game: run overtime build in the folder of a game in TypeScript, "+
+			"and then overtime serve dist", dir)
 	} else if err != nil {
 		return nil, err
 	}

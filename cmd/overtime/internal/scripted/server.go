@@ -31,11 +31,14 @@ func (g *Game) startServer(dir string, o Options) (err error) {
 	}
 	for _, name := range g.program.Game().Services {
 		if !slices.ContainsFunc(g.Config.Services, func(s cluster.Service) bool { return s.Name == name }) {
-			return fmt.Errorf("the game calls service %s: add its function to services in server.ts with serve(...)",
-				name)
+			return missingService(name)
 		}
 	}
 	return nil
+}
+
+func missingService(name string) error {
+	return fmt.Errorf("the game calls service %s: add its function to services in server.ts with serve(...)", name)
 }
 
 // configure applies one field of server(...).

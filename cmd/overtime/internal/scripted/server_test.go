@@ -419,3 +419,11 @@ func TestAPurchaseIsChargedAndDeliveredOnceThroughKills(t *testing.T) {
 		t.Errorf("%d gems are left after three purchases with the receipts %v", shop.gems, shop.receipts)
 	}
 }
+
+func TestABuildNeedsAServerForItsServices(t *testing.T) {
+	t.Parallel()
+	err := Build(t.Context(), copyTavern(t, "none"), t.TempDir(), "", Options{Log: slog.New(slog.DiscardHandler)})
+	if err == nil || !strings.Contains(err.Error(), "the game calls service shop") {
+		t.Errorf("the error is %v", err)
+	}
+}

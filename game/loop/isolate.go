@@ -42,6 +42,7 @@ type windowFaults struct {
 	players map[uint32]int    // the share of those that a player's input and commands have caused, by number
 	recent  map[cause.ID]bool // sourceOf the input and commands that were dropped
 	printed int               // log lines
+	muted   bool              // the log has said that it leaves out the rest
 }
 
 // sourceOf returns what the events of one kind from one player have in common.
@@ -256,6 +257,11 @@ func (m *Match) faultLog(err error, always bool) *slog.Logger {
 	case errors.Is(err, errStateLimit):
 		return m.limitLog()
 	case m.faults.printed >= maxFaultLines:
+		if !m.faults.muted {
+			m.faults.muted = true
+			m.cfg.Log.Warn("too many errors in the game logic: further ones are not logged for a while",
+				"match", m.cfg.ID, "game", m.cfg.Game.Name, "until_tick", m.faults.since+ticks(faultWindow, m.cfg.Hz))
+		}
 		return slog.New(slog.DiscardHandler)
 	default:
 		m.faults.printed++
@@ -273,9 +279,15 @@ func (m *Match) blame(number uint32, runs int) {
 	if m.cfg.World { // which would keep them out after a fix
 		remove = m.Remove
 	}
-	if m.faults.players[number] += runs; m.faults.players[number] >= maxFault {
-		_ = remove(p.who.ID, "your input caused repeated errors in the game") // if the inbox is full, the next time
+	before := m.faults.players[number]
+	if m.faults.players[number] += runs; before+runs < maxFault {
+		return
 	}
+	if before < maxFault {
+		m.cfg.Log.Warn("player removed: their input or commands have caused repeated errors in the game logic",
+			"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "player", number, "player_id", p.who.ID)
+	}
+	_ = remove(p.who.ID, "your input caused repeated errors in the game") // if the inbox is full, the next time
 }
 
 // report logs what the tick may have lost, and what is wrong with the rules, once for each kind.

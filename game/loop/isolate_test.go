@@ -3,6 +3,7 @@ package loop
 import (
 	"bytes"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -14,8 +15,10 @@ import (
 // What one player sends costs them this command, in a flood their seat, and the others nothing. The recording replays.
 func TestPanicCostsWhoCausedIt(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		var file bytes.Buffer
-		m, s, f := startFollowed(t, 0, func(c *Config) { c.Record = &file })
+		var file, log bytes.Buffer
+		m, s, f := startFollowed(t, 0, func(c *Config) {
+			c.Record, c.Log = &file, slog.New(slog.NewTextHandler(&log, nil))
+		})
 		a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
 		sum := func() int32 { return slices.Concat(s.rows[1], []int32{0})[0] }
 		const attempts = maxFault / 2 // each takes two runs
@@ -32,6 +35,11 @@ func TestPanicCostsWhoCausedIt(t *testing.T) {
 		wait(2)
 		if b.gone != GoneRemoved || !a.holds() || s.over != 0 || m.cfg.Stats.Panics.Load() != attempts {
 			t.Errorf("b is gone as %v, outcome %v, %d panics", b.gone, s.over, m.cfg.Stats.Panics.Load())
+		}
+		for _, text := range []string{"further ones are not logged", "player removed"} {
+			if n := bytes.Count(log.Bytes(), []byte(text)); n != 1 {
+				t.Errorf("the log has %q %d times:\n%s", text, n, &log)
+			}
 		}
 		back := &link{name: "b again"}
 		ok(t, m.Attach(back, who("b")))

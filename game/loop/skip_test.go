@@ -341,9 +341,10 @@ func TestThousandTimersCostAFewRuns(t *testing.T) {
 		before := f.loads.Load()
 		f.want(1000, slices.Repeat([]string{"fine"}, 1000)...)
 		if runs, lines := f.loads.Load()-before, strings.Count(f.log.String(), "\n"); runs > exactRuns+2 ||
-			lines > maxFaultLines {
+			lines != maxFaultLines+1 {
 			t.Errorf("%d runs, %d log lines", runs, lines)
 		}
+		f.wantLog("further ones are not logged")
 	})
 }
 

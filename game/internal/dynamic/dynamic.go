@@ -126,6 +126,9 @@ type Failure struct {
 	Runaway bool
 }
 
+// Scripted tells package sandbox that the stack of Go says nothing about the cause.
+func (*Failure) Scripted() {}
+
 func (f *Failure) Error() string {
 	if f.At == "" {
 		return f.Text

@@ -24,7 +24,11 @@ func Run(limit time.Duration, f func() error) error {
 	done := make(chan error, 1)
 	go func() {
 		defer func() {
-			if p := recover(); p != nil {
+			switch p := recover().(type) {
+			case nil:
+			case scripted:
+				done <- fmt.Errorf("panic: %w", p)
+			default:
 				done <- fmt.Errorf("panic: %v%s", p, where())
 			}
 		}()
@@ -36,6 +40,12 @@ func Run(limit time.Duration, f func() error) error {
 	case <-time.After(limit):
 		return ErrStuck
 	}
+}
+
+// scripted is dynamic.Failure, which this package cannot import. Its text has the lines of a game in TypeScript.
+type scripted interface {
+	error
+	Scripted()
 }
 
 // where lists the lines of the rules that a panic came from, the innermost first, for the function that recovers.

@@ -39,6 +39,17 @@ func TestRun(t *testing.T) {
 	})
 }
 
+type scriptFailure struct{ error }
+
+func (scriptFailure) Scripted() {}
+
+func TestAScriptsFailureHasNoLinesOfGo(t *testing.T) {
+	err := Run(time.Minute, func() error { panic(scriptFailure{errors.New("Error: no at game.ts:3")}) })
+	if err == nil || err.Error() != "panic: Error: no at game.ts:3" {
+		t.Errorf("the error is %q", err)
+	}
+}
+
 // A host that asserts the type of a game.Match does not look through Match. It takes hosting.Find, or Own.
 func TestNothingIsHiddenByMistake(t *testing.T) {
 	// See hosting.Find.

@@ -102,8 +102,11 @@ func (s *service) protect(ctx context.Context, c Call, request []byte, done chan
 	defer func() {
 		if p := recover(); !returned {
 			s.panicked.Add(1)
-			s.report(troublePanic, "service panicked", "match", c.Match, "key", c.Key, "err", p,
-				"stack", string(debug.Stack()))
+			attrs := []any{"match", c.Match, "key", c.Key, "err", p}
+			if _, scripted := p.(interface{ Scripted() }); !scripted { // whose text has the lines of server.ts
+				attrs = append(attrs, "stack", string(debug.Stack()))
+			}
+			s.report(troublePanic, "service panicked", attrs...)
 			done <- outcome{err: fmt.Errorf("%w: service %s panicked", game.ErrCallUnknown, s.Name)}
 		}
 	}()

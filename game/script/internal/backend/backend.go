@@ -43,6 +43,9 @@ type Exception string
 
 func (e Exception) Error() string { return string(e) }
 
+// Scripted tells the node that the stack of Go says nothing about the cause.
+func (Exception) Scripted() {}
+
 var errClosed = errors.New("the process of server.ts has been stopped")
 
 // Config configures a Supervisor.

@@ -94,7 +94,7 @@ func featuresOff(features []feature, has inside.Means) (lines []string) {
 		}
 		lacks := func(what string) { lines = append(lines, f.name+" "+f.effect+": it needs "+what) }
 		if f.store && !has.Store {
-			lacks("a store, which takes a database driver, and --store or, on a single node, --data")
+			lacks("a store, which takes " + storeNeeds())
 		}
 		if f.data && !has.Data {
 			lacks("a data folder (--data)")

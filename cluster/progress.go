@@ -192,6 +192,15 @@ func (n *Node) writes(r *progress.Round) store.Result {
 	return w.result
 }
 
+// storeNeeds says what a node without a store lacks.
+func storeNeeds() string {
+	const flags = "--store or, on a single node, --data"
+	if store.HasSQLite() {
+		return flags
+	}
+	return "a database driver, and " + flags
+}
+
 // openProgress returns nil if the node has no store.
 func (n *Node) openProgress() (*progress.Service, error) {
 	c := &n.cfg
@@ -201,8 +210,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 		return nil, nil
 	case address == "":
 		if c.Players != "" { // its queues are rated by default
-			c.Log.Info("player progress is not stored: it requires a database driver, and --store or, " +
-				"on a single node, --data")
+			c.Log.Info("player progress is not stored: it requires " + storeNeeds())
 		}
 		return nil, nil
 	case c.Gossip != "" && !store.IsPostgres(address) && !c.env.SharedFile:

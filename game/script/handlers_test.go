@@ -46,6 +46,38 @@ func TestRoom(t *testing.T) {
 	}
 }
 
+func TestARoomKeepsTheDefaultsThatItsHostLeavesOut(t *testing.T) {
+	t.Parallel()
+	def := start(t, `
+		const Size = o.struct('Size', { w: o.int32, h: o.int32 });
+		const Settings = o.struct('Settings', { goal: o.int32.show('all'), fog: o.bool, map: o.oneOf('dust', 'mill'),
+			size: Size, bans: o.list(o.string), motto: o.optional(o.string) });
+		const usual = { goal: 10, fog: true, map: 'mill', size: { w: 4, h: 3 }, bans: ['axe'], motto: 'go' };
+		export default o.rules(o.struct('Match', { text: o.string.show('all') }), {
+			def: { name: 'g', version: 1 },
+			settings: o.settings(Settings, usual, (m, s) => {
+				m.text = [s.goal, s.fog, s.map, s.size.w, s.size.h, s.bans, s.motto].join();
+			}),
+			room: o.room(Settings, (wish) => wish),
+			commands: { get: o.request(o.nothing, o.string, (m) => m.text) },
+		});`).Game()
+	for request, want := range map[string]string{
+		``:                                 "10,true,mill,4,3,axe,go",
+		`{"size":{"h":0},"motto":"run"}`:   "10,true,mill,4,0,axe,run",
+		`{"goal":0,"fog":false,"bans":[]}`: "0,false,mill,4,3,,go",
+		`{"map":"dust","goal":null}`:       "10,true,dust,4,3,axe,go",
+	} {
+		settings, err := def.Room([]byte(request))
+		check(t, err)
+		sim, err := gametest.New(def, game.Setup{Settings: settings})
+		check(t, err)
+		sim.Join(game.Player{})
+		if got := call(sim, "get", "{}"); got != `"value":"`+want+`"` {
+			t.Errorf("%s: got %s, want %s", request, got, want)
+		}
+	}
+}
+
 func TestMigration(t *testing.T) {
 	t.Parallel()
 	old := start(t, `export default o.rules(o.struct('Match', { coins: o.int32.show('all') }), {

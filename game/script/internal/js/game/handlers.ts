@@ -1,5 +1,5 @@
 import type { Tick } from './tick.ts';
-import { type AnyType, shapeOf, type Type } from './types.ts';
+import { type AnyType, optional, type Shape, shapeOf, struct, type Type } from './types.ts';
 
 /** What a handler returns to say no; see {@link refuse}. */
 export interface Refusal {
@@ -107,9 +107,33 @@ export function settings<S, C>(
   return handler('settings', run, { argument: type, defaults: type(defaults) });
 }
 
-/** Declares what a player may ask for in a new room, for `room`. The handler returns the settings that differ. */
-export function room<S, Q>(type: Type<Q>, run: (request: Q) => Refusal | object): Handler<S, 'room'> {
-  return handler<S, 'room'>('room', undefined, { argument: type, alone: run });
+/** A request for a room, which has only the fields that the player has given. */
+export type RoomRequest<Q> = Q extends unknown[] | Map<unknown, unknown> ? Q : { [K in keyof Q]?: RoomRequest<Q[K]> };
+
+/** Returns a type in which each field of a struct can be `null`. */
+function withOptionalFields(type: AnyType): AnyType {
+  const { name, fields } = type.shape;
+  if (!fields) return type;
+  const loose = (f: AnyType) => (f.shape.kind === 'optional' ? f : optional(withOptionalFields(f) as Type<unknown>));
+  return struct(name, Object.fromEntries(fields.map(([key, field]) => [key, loose(field)])));
+}
+
+/** Returns a value of such a type without those fields. */
+function givenFields({ fields }: Shape, value: unknown): unknown {
+  if (!fields) return value;
+  const all = value as Record<string, unknown>;
+  const given = fields.filter(([key]) => all[key] !== null);
+  return Object.fromEntries(given.map(([key, field]) => [key, givenFields(field.shape, all[key])]));
+}
+
+/**
+ * Declares what a player may ask for in a new room, for `room`. The handler returns the settings that differ from the
+ * defaults. What the player leaves out is `undefined` in the request, and so keeps its default if it is passed on.
+ */
+export function room<S, Q>(type: Type<Q>, run: (request: RoomRequest<Q>) => Refusal | object): Handler<S, 'room'> {
+  const declared = handler<S, 'room'>('room', undefined, { argument: type, alone: run });
+  const alone = (request: unknown) => run(givenFields(type.shape, request) as RoomRequest<Q>);
+  return { ...declared, details: { argument: withOptionalFields(type), alone } };
 }
 
 /** Declares the handler of the timers that `t.after` and `t.at` start with a struct of this type, for `handlers`. */

@@ -133,7 +133,7 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 	}
 	for source, want := range map[string]string{
 		"\nlet = 1 +;":                                     "game.ts:2",
-		"import 'node:fs';" + rules(def):                   `Could not resolve "node:fs"`,
+		"import 'node:fs';" + rules(def):                   "move that code to a service in server.ts",
 		"for (;;);" + rules(def):                           "top level of the game's modules does not end",
 		"export default 1;":                                "the default export",
 		"\n\nsetInterval(() => {}, 1);" + rules(def):       "game.ts:3: TypeError: setInterval is not for game logic",
@@ -160,5 +160,33 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 				t.Errorf("%s\ngot: %v", source, err)
 			}
 		})
+	}
+}
+
+func TestARefusalMustBeReturned(t *testing.T) {
+	t.Parallel()
+	const mistake = ".ts: refuse(...) has no effect without return: "
+	build := func(body string, files ...string) error {
+		return Build(t.Context(), writeGame(t, `export default o.rules(o.struct('Match', { n: o.int32 }), {
+			door(m) { `+body+` } });`, files...), t.TempDir())
+	}
+	for body, wrong := range map[string]bool{
+		`o.refuse('no');`:                                                       true,
+		`if (m.n > 1) o.refuse('no'); m.n++;`:                                   true,
+		`if (m.n > 1) m.n++; else o.refuse('no');`:                              true,
+		`if (m.n > 1) { m.n++; o.refuse('no ' + m.n) }`:                         true,
+		`if (m.n > 1) return o.refuse('no');`:                                   false,
+		`const no = () => o.refuse('no'); if (!no()) m.n++;`:                    false,
+		"const all = [\no.refuse('a'),\no.refuse('b')\n]; return all[m.n];":     false,
+		`const no = o.refuse(''); { const refuse = (n) => m.n++; refuse(no); }`: false,
+	} {
+		if err := build(body); (err != nil) != wrong || wrong && !strings.Contains(err.Error(), "game"+mistake) {
+			t.Errorf("%s: %v", body, err)
+		}
+	}
+	err := build("", "server.ts", `import { refuse as no, server } from 'overtime/server';
+		export default server({ onAuth(visit) { if (!visit.account) no('sign in'); } });`)
+	if err == nil || !strings.Contains(err.Error(), "server"+mistake+`if (!visit.account) refuse("sign in");`) {
+		t.Errorf("server.ts: %v", err)
 	}
 }

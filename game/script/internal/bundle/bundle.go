@@ -54,7 +54,7 @@ func Write(ctx context.Context, entry, out string) error {
 		cmd.Dir, cmd.Stdin = dir, strings.NewReader(input)
 		cmd.Stderr = &messages
 		if err := cmd.Run(); err != nil {
-			return fmt.Errorf("esbuild: %w\n%s", err, bytes.TrimSpace(messages.Bytes()))
+			return fmt.Errorf("esbuild: %w\n%s", err, advise(messages.Bytes()))
 		}
 		return nil
 	}
@@ -66,6 +66,9 @@ func Write(ctx context.Context, entry, out string) error {
 		`--banner:js="use strict";`, `--define:process.env.NODE_ENV="production"`,
 		"--sourcemap=external", "--sources-content=false",
 		"--alias:overtime/game="+filepath.Join(library, "game", "index.ts"))
+	if err == nil {
+		err = checkRefusals(filepath.Join(out, Logic))
+	}
 	if err == nil {
 		err = relocate(filepath.Join(out, Logic+".map"), dir)
 	}

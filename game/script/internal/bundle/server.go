@@ -65,6 +65,9 @@ func writeServer(run compiler, entry, library, out string) error {
 	if err := run("", args...); err != nil {
 		return err
 	}
+	if err := checkRefusals(filepath.Join(out, Server)); err != nil {
+		return err
+	}
 	return errors.Join(relocate(filepath.Join(out, Server+".map"), dir), copyPackages(dir, out, copied))
 }
 

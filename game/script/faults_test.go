@@ -133,7 +133,7 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 		"message":  {"Match is not a message of this game", lineOf("message")},
 		"overflow": {"Match.hp is 256, which does not fit its type uint8"},
 		"fraction": {"Match.ticks is 1.5, which does not fit its type int32"},
-		"nan":      {"Match.y is NaN"},
+		"nan":      {"Match.y is NaN", "after the handler command fine or command nan or input or step"},
 		"mood":     {"Match.mood is", "sad", "which does not fit oneOf("},
 		"names":    {"an element of Match.names is 7"},
 		"loop":     {"the handler command loop does not return", lineOf("loop")},

@@ -11,6 +11,8 @@ import { type Link, readBot, RunningTick, stringify } from './tick.ts';
 
 /** What an engine keeps between the requests of one tick. */
 export interface Session {
+  /** The handlers that have run since the state was last copied, in either direction. */
+  ran?: Declared[];
   state?: unknown;
   tick?: RunningTick;
   foreign?: Set<string>; // see Hooks
@@ -123,6 +125,7 @@ export class Runtime implements Link {
     switch (op) {
       case Op.Open:
         session.state = program.codecOf(program.game.state).read(from);
+        session.ran = [];
         return;
       case Op.Tick:
         this.tick = session.tick = new RunningTick(this, session.state, from);
@@ -132,22 +135,29 @@ export class Runtime implements Link {
       case Op.Input: {
         const { run, argument } = this.input!;
         this.player = from.uint32();
+        note(session, this.input!);
         run(session.state, this.tick, this.player, program.codecOf(argument).read(from));
         return;
       }
       case Op.Call:
-        return this.call(program.handlers[from.uint32()]!, session.state, from);
+        return this.call(note(session, program.handlers[from.uint32()]!), session.state, from);
       case Op.Sees:
         return this.sees(from);
       case Op.Copy:
-        return this.copy(session.state);
+        return this.copy(session);
     }
   }
 
   /** The number of bots goes with the state, because the server asks for it in every tick. */
-  private copy(state: unknown): void {
+  private copy({ state, ran = [] }: Session): void {
     const { program, bots } = this;
-    this.effect(Item.State, (to) => program.codecOf(program.game.state).write(to, state, 'the state'));
+    try {
+      this.effect(Item.State, (to) => program.codecOf(program.game.state).write(to, state, 'the state'));
+    } catch (thrown) {
+      if (thrown instanceof TypeError) thrown.message += `, after the handler ${ran.map(titleOf).join(' or ')}`;
+      throw thrown;
+    }
+    ran.length = 0;
     if (!bots || !this.tick) return;
     const { tick, rand } = this;
     const { ready } = rand;
@@ -262,6 +272,16 @@ export class Runtime implements Link {
       to.bytes.set(seen, at);
     });
   }
+}
+
+function note({ ran }: Session, h: Declared): Declared {
+  if (ran && !ran.includes(h)) ran.push(h);
+  return h;
+}
+
+/** Is declaration.Handler.Title. */
+function titleOf({ role, name, argument, service, version }: Declared): string {
+  return `${role} ${name ?? service?.name ?? version ?? (role === 'timer' ? argument!.shape.name : '')}`.trim();
 }
 
 /** Returns the result of `bots`, of which any number below 0 means none. */

@@ -46,6 +46,7 @@ test('each player gets their own part', () => {
   const [ann, bob] = [sim.join(), sim.join()];
   const card = sim.call(ann, 'draw');
   assert.deepEqual([sim.view(ann).thieves[0]?.hand, sim.view(bob).thieves[0]?.hand], [[card], []]);
+  assert.deepEqual([sim.view(ann).thieves[0]?.role, sim.view(bob).thieves[0]?.role], [sim.state.thieves[0]?.role, '']);
   assert.deepEqual([sim.state.deck.length, sim.view(ann).deck], [11, []]);
   assert.equal(sim.view(ann).guards.get('nord')?.awake, true);
   const [taunt, defuse] = [sim.send(ann, 'taunt', 'psst'), sim.send(bob, 'defuse')];

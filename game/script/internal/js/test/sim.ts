@@ -223,9 +223,12 @@ export class Sim<S> {
     this.ask('failover');
   }
 
-  /** Returns the state as a player has received it. Hidden fields are zero, and hidden elements are left out. */
+  /**
+   * Returns the state as a player has received it. Hidden fields are zero, or `''` for a `oneOf`, and hidden elements
+   * are left out.
+   */
   view(player: number): S {
-    return revive(this.game.state.shape, this.ask('view', { player })) as S;
+    return revive(this.game.state.shape, this.ask('view', { player }), true) as S;
   }
 
   /** Returns the messages that a player has been sent so far. */

@@ -2,8 +2,8 @@
 
 import type { Shape } from '../game/types.ts';
 
-/** What is missing becomes zero, as in a new value. */
-export function revive(shape: Shape, json: unknown): unknown {
+/** What is missing becomes zero, as in a new value. In a view, no value of an enum may stand for a hidden one. */
+export function revive(shape: Shape, json: unknown, isView = false): unknown {
   const members = (json ?? {}) as Record<string, unknown>;
   switch (shape.kind) {
     case 'bool':
@@ -11,24 +11,24 @@ export function revive(shape: Shape, json: unknown): unknown {
     case 'string':
       return json ?? '';
     case 'enum':
-      return json || shape.values![0];
+      return json || (isView ? '' : shape.values![0]);
     case 'optional':
-      return json === null || json === undefined ? null : revive(shape.elem!, json);
+      return json === null || json === undefined ? null : revive(shape.elem!, json, isView);
     case 'list':
       if (typeof json === 'string') return [...Buffer.from(json, 'base64')]; // stored bytes
-      return ((json ?? []) as unknown[]).map((element) => revive(shape.elem!, element));
+      return ((json ?? []) as unknown[]).map((element) => revive(shape.elem!, element, isView));
     case 'array':
-      return Array.from({ length: shape.length! }, (_, i) => revive(shape.elem!, members[i]));
+      return Array.from({ length: shape.length! }, (_, i) => revive(shape.elem!, members[i], isView));
     case 'map': {
       const keys = Object.keys(members).map((key) => revive(shape.key!, key) as number | string);
       keys.sort((a, b) => (a < b ? -1 : 1));
-      return new Map(keys.map((key) => [key, revive(shape.elem!, members[key])]));
+      return new Map(keys.map((key) => [key, revive(shape.elem!, members[key], isView)]));
     }
     case 'struct':
       return Object.fromEntries(
         shape.fields!.map(([name, type]) => [
           name,
-          revive(type.shape, Object.hasOwn(members, name) ? members[name] : undefined),
+          revive(type.shape, Object.hasOwn(members, name) ? members[name] : undefined, isView),
         ]),
       );
     default:

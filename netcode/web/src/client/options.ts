@@ -26,7 +26,11 @@ export interface Options extends ConnectionOptions {
    * Without it, only keep stays in use.
    */
   follow?: (to: Onward) => Pick<Options, 'locate' | 'renew' | 'keep' | 'follow'>;
-  /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
+  /**
+   * false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown
+   * as the server had them, or as predict says. Outside a browser, those of a game in TypeScript are loaded only
+   * with true, since they run without a sandbox.
+   */
   rules?: boolean;
   /** false: no redundant connections are opened when the client sees packet loss. */
   redundancy?: boolean;

@@ -39,7 +39,8 @@ export async function load(c: Loading, message: Table): Promise<void> {
   while (all.loading === key) {
     const { url } = c.connection;
     try {
-      await start(await download(hash, url, welcome)).catch(warn); // a module that does not fit is not tried again
+      // A module that does not fit is not tried again.
+      await start(await download(hash, url, welcome, c.o.rules)).catch(warn);
       return;
     } catch (err) {
       if (c.connection.url !== url) continue; // the match has moved during the download
@@ -52,27 +53,36 @@ export async function load(c: Loading, message: Table): Promise<void> {
 type Download = [module: WebAssembly.Module, map: Uint8Array, script: Script | undefined];
 
 /** It also fails where the browser may not run the module. A game in TypeScript has a second hash, of its script. */
-function download(hashes: string, server: string, w: Welcome): Promise<Download> {
+function download(hashes: string, server: string, w: Welcome, asked = false): Promise<Download> {
   const at = (path: string) => new URL(path, server.replace(/^ws/, 'http')); // beside /v1/play
   const [module, script] = hashes.split('+');
   return Promise.all([
     fetch(at(`rules/${module}`)).then(compile),
     w.mapHash ? fetch(at(`maps/${w.mapHash}`)).then(bytes) : new Uint8Array(),
-    script ? importScript(at(`rules/${script}`)) : undefined,
+    script ? importScript(at(`rules/${script}`), asked) : undefined,
   ]);
 }
 
 /** A browser may remember a failed import, so the next attempt has another fragment. */
 let failedImports = 0;
 
-/** Where a page's policy allows only its own scripts, the node that has served the page has this one too. */
-async function importScript(url: URL): Promise<Script> {
-  const from = async (address: URL) => ((await import(`${address}#${failedImports}`)) as { default: Script }).default;
+/**
+ * Where a page's policy allows only its own scripts, the node that has served the page has this one too. Node.js
+ * imports nothing over HTTP, and has no sandbox, so there the caller must have asked for the server's code.
+ */
+export async function importScript(url: URL, asked: boolean): Promise<Script> {
+  const from = async (at: URL | string) => ((await import(`${at}#${failedImports}`)) as { default: Script }).default;
+  if (typeof location === 'undefined') {
+    if (!asked) throw new Error("set rules: true to run this server's JavaScript outside a browser, or rules: false");
+    const r = await fetch(url);
+    if (!r.ok) throw new Error(`cannot fetch the game's script: HTTP ${r.status}`);
+    return from(`data:text/javascript,${encodeURIComponent(await r.text())}`);
+  }
   try {
     return await from(url);
   } catch (err) {
     failedImports++;
-    if (typeof location === 'undefined' || location.origin === url.origin) throw err;
+    if (location.origin === url.origin) throw err;
     return from(new URL(url.pathname, location.href)).catch(() => Promise.reject(err));
   }
 }

@@ -28,6 +28,30 @@ func TestRoundsOfTheManual(t *testing.T) {
 	}
 }
 
+func TestRoomOfTheManual(t *testing.T) {
+	t.Parallel()
+	p, err := tryFile(t, "testdata/twins/room.ts")
+	check(t, err)
+	if settings, err := p.Game().Room([]byte(`{"map":"mill"}`)); string(settings) != `{"map":"mill"}` {
+		t.Errorf("the settings are %s: %v", settings, err)
+	}
+	if _, err := p.Game().Room([]byte(`{"goal":0}`)); err == nil {
+		t.Error("a goal of 0 is accepted")
+	}
+}
+
+func TestMigrationOfTheManual(t *testing.T) {
+	t.Parallel()
+	old := start(t, `const crops = o.list(o.struct('Crop', { id: o.uint32.show('id') })).show('all');
+		export default o.rules(o.struct('Farm', { crops }), {
+			def: { name: 'farm', version: 1 }, join: (m, t) => void m.crops.push({ id: t.newID() }) });`)
+	saved, err := gametest.Snapshot(old.Game(), gametest.Options{Ticks: 5})
+	check(t, err)
+	p, err := tryFile(t, "testdata/twins/farm.ts")
+	check(t, err)
+	check(t, gametest.Rehearse(p.Game(), saved, 10))
+}
+
 func TestWorldOfTheBenchmarks(t *testing.T) {
 	t.Parallel()
 	p, err := tryFile(t, "testdata/twins/world.ts")

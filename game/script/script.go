@@ -28,8 +28,16 @@ import (
 const oldestNode = 20
 
 // Build compiles the module entry, whose default export is the game's rules, into the folder out, and so a server.ts
-// beside it. The error has the compiler's messages, or says that esbuild is missing.
-func Build(ctx context.Context, entry, out string) error { return bundle.Write(ctx, entry, out) }
+// beside it. The error has the compiler's messages, or says that esbuild or Node.js is missing.
+func Build(ctx context.Context, entry, out string) error {
+	err := bundle.Write(ctx, entry, out)
+	if _, failed := errors.AsType[*exec.ExitError](err); failed { // esbuild's command may be a script for Node.js
+		if _, err := FindNode(); err != nil {
+			return err
+		}
+	}
+	return err
+}
 
 // A Program is a built game with its engines. Any goroutine may use it.
 type Program struct {

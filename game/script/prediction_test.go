@@ -62,6 +62,13 @@ import { packaged } from 'kit/server.js';
 	}
 }
 
+func TestAStrictGameIsPredicted(t *testing.T) {
+	t.Parallel()
+	entry := writeGame(t, predicted(`step() {}`), "tsconfig.json", `{"compilerOptions":{"strict":true}}`)
+	_, err := BuildPrediction(t.Context(), entry)
+	check(t, err)
+}
+
 func TestPredictionCannotNeedAPrivateFile(t *testing.T) {
 	t.Parallel()
 	const private = `import * as o from 'overtime/game';

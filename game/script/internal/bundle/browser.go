@@ -48,6 +48,8 @@ func ForBrowsers(ctx context.Context, node, entry string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A strict tsconfig.json adds this. The code becomes the body of a function that is strict, but may not say so.
+	code = bytes.TrimPrefix(code, []byte(`"use strict";`))
 	file, program := filepath.Join(scratch, "game.js"), filepath.Join(scratch, "precompile.cjs")
 	if err := os.WriteFile(file, code, 0o600); err != nil {
 		return nil, err

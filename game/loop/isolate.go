@@ -280,7 +280,8 @@ func (m *Match) blame(number uint32, runs int) {
 		remove = m.Remove
 	}
 	before := m.faults.players[number]
-	if m.faults.players[number] += runs; before+runs < maxFault {
+	m.faults.players[number] += runs
+	if before+runs < maxFault {
 		return
 	}
 	if before < maxFault {

@@ -26,6 +26,7 @@ const of = (run: (m: any, t: o.Tick) => unknown) =>
   o.command(o.nothing, (m: any, t) => { m.done++; return run(m, t) as any; });
 export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
   input: o.input(o.struct('Input', { fail: o.bool, loop: o.bool }), (m, t, player, input) => {
+    if (m.loops) t.newID(); // a question just before the step
     if (input.fail) throw new Error('bad input of ' + player); // input
     while (input.loop) m.x++; }),
   step(m) { m.ticks++; while (m.loops) m.x++; },
@@ -132,7 +133,7 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 		"message":  {"Match is not a message of this game", lineOf("message")},
 		"overflow": {"Match.hp is 256, which does not fit its type uint8"},
 		"fraction": {"Match.ticks is 1.5, which does not fit its type int32"},
-		"nan":      {"Match.y is NaN"},
+		"nan":      {"Match.y is NaN", "after the handler command fine or command nan or input or step"},
 		"mood":     {"Match.mood is", "sad", "which does not fit oneOf("},
 		"names":    {"an element of Match.names is 7"},
 		"loop":     {"the handler command loop does not return", lineOf("loop")},

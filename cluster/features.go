@@ -63,6 +63,7 @@ func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 				effect: "is not recorded in replays"},
 			feature{declared: g.SecretTeams && g.Replays, name: "Def.SecretTeams", format: loop.FormatForKnownTeams,
 				effect: "hides all teams in replays, also the viewer's own"},
+			feature{declared: g.Renames, name: "Def.Renames", format: loop.FormatForRenames, effect: "renames nobody"},
 			feature{declared: g.Overview, name: "Def.Overview", format: loop.FormatForViewpoints,
 				effect: "cannot be given by a token"},
 			feature{declared: g.Watchable, name: "Def.Watchable", format: loop.FormatForViewpoints,

@@ -36,7 +36,7 @@ func (x *session) join(h *schema.Hello) {
 	}
 	x.enter(&entry{match: t.Match, epoch: h.Epoch, attach: loop.Attach{
 		Who: journal.Join{ID: t.ID, Name: t.Name, Team: t.Team, Bot: t.Bot, Spectator: t.Spectator, Claims: t.Claims,
-			Watch: journal.Watch(t.Watch)},
+			Watch: journal.Watch(t.Watch), Renames: t.Renames},
 	}})
 }
 

@@ -57,6 +57,8 @@ func (s *Sim) noteEvent(kind game.EventKind, p game.Player, tick uint32) {
 	case !s.lineup.Exists():
 	case kind == game.EventJoin || kind == game.EventReturn:
 		s.lineup.Connect(p, tick)
+	case kind == game.EventRename:
+		s.lineup.Rename(p)
 	case kind == game.EventDrop:
 		s.noteDisconnect(p, game.StatusAway, tick)
 	case kind == game.EventLeave && s.lineup.Find(p.ID).Seated():

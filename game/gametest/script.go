@@ -37,6 +37,7 @@ const (
 	actSettle
 	actArrive
 	actSkipTime
+	actRename
 )
 
 func (a act) apply(s *Sim) {
@@ -51,6 +52,8 @@ func (a act) apply(s *Sim) {
 		s.Return(a.player)
 	case actReload:
 		s.Reload(a.player)
+	case actRename:
+		s.Rename(a.player, string(a.data))
 	case actCommand:
 		s.Command(a.player, a.data)
 	case actAdmin:
@@ -99,6 +102,9 @@ func newDriver(seed uint64, o Options) *driver {
 		services: o.Services}
 }
 
+// renameEvery is the number of ticks between two changes of a player's name, in a game with Def.Renames.
+const renameEvery = 211
+
 // drive does one tick's worth of things to s and returns the list of them.
 func (d *driver) drive(s *Sim) []act {
 	d.acts = nil
@@ -113,6 +119,9 @@ func (d *driver) drive(s *Sim) []act {
 			d.play(s, p.Number)
 		}
 		d.talk(s, p.Number)
+		if s.Def.Renames && !p.Bot && (s.Tick+renameEvery/5*p.Number)%renameEvery == 0 {
+			d.do(s, act{kind: actRename, player: p.Number, data: fmt.Append(nil, "renamed ", s.Tick)})
+		}
 	}
 	if d.rand.Chance(1, 200) {
 		d.do(s, act{kind: actAdmin, data: d.garbage(200)})

@@ -216,6 +216,15 @@ func (s *Sim) Reload(player uint32) {
 	}
 }
 
+// Rename changes a player's name, as when they enter again with another one. As on a server, it does nothing for a
+// spectator, or in a game without Def.Renames.
+func (s *Sim) Rename(player uint32, name string) {
+	if i := s.index(player); i >= 0 && s.Def.Renames && !s.Players[i].Spectator && s.Players[i].Name != name {
+		s.Players[i].Name = name
+		s.event(game.EventRename, player, nil)
+	}
+}
+
 func (s *Sim) setOnline(player uint32, on bool, kind game.EventKind) {
 	if i := s.index(player); i >= 0 && s.Players[i].Online != on {
 		s.Players[i].Online = on

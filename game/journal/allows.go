@@ -22,7 +22,7 @@ var firstFormats = [256]Format{
 	EventDecline: Format8, EventRedeliver: Format8, EventCaughtUp: Format8, EventRestored: Format8,
 	EventMinClient: Format8,
 
-	EventReserve: Format10, EventTurnedAway: Format10,
+	EventReserve: Format10, EventTurnedAway: Format10, game.EventRename: Format10,
 }
 
 // Allows reports whether an event of a kind may be written to a journal of this format. Readers must not check it:

@@ -188,7 +188,8 @@ func decodeEvent(d *decoder) Event {
 		return e
 	}
 	e.Join = Join{ID: d.string(), Name: d.string(), Team: d.uint32()}
-	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave | flagReceipts)
+	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave | flagReceipts | flagRenames)
+	e.Join.Renames = flags&flagRenames != 0
 	e.Join.Bot, e.Join.Spectator = flags&flagBot != 0, flags&flagSpectator != 0
 	if flags&flagClaims != 0 {
 		e.Join.Claims = d.string()

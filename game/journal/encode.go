@@ -15,6 +15,7 @@ const (
 	flagClaims    = 1 << 2 // claims follow
 	flagSave      = 1 << 3 // lease and save follow
 	flagReceipts  = 1 << 4 // and then receipts
+	flagRenames   = 1 << 5
 
 	flagSamples = 3      // inputs: number of samples
 	flagCounts  = 1 << 2 // inputs: merged, late and refused follow
@@ -156,6 +157,9 @@ func appendEvent(b []byte, e *Event) []byte {
 	}
 	if e.Join.Receipts != "" {
 		flags |= flagReceipts
+	}
+	if e.Join.Renames {
+		flags |= flagRenames
 	}
 	if b = append(b, flags); flags&flagClaims != 0 {
 		b = appendString(b, e.Join.Claims)

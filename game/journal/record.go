@@ -88,7 +88,7 @@ const (
 	// Format9 is the highest format of v0.8.0. It stores what Format8 does, and differs in how a match is played.
 	Format9 Format = 9
 
-	// Format10 also stores reservations and who was turned away, and differs in how a match is played.
+	// Format10 also stores reservations, who was turned away and changes of names, and differs in how a match is played.
 	Format10 Format = 10
 
 	// FormatNewest is the highest format of v0.2.0.
@@ -187,6 +187,7 @@ type Join struct {
 	Team      uint32
 	Bot       bool
 	Spectator bool
+	Renames   bool   // from Format10 on: they may change Name; a game.EventRename has the new one in Data
 	Claims    string // what the player's token says besides, JSON; from Format2 on
 
 	// From Format4 on: the player's save (see MarkSave), and the store's permission to replace it (0: none).

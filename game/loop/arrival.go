@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
@@ -56,6 +57,9 @@ func (p *planner) offer(it *item) error {
 	x, err := ParseTransfer(it.data)
 	if err != nil {
 		return err
+	}
+	for i := range x.Players {
+		x.Players[i].Renames = x.Players[i].Renames && p.core.has(behavior.Renames)
 	}
 	known, refusal, err := p.core.pending.Review(&x)
 	if _, repeated := p.offers[x.Target.Key]; repeated || errors.Is(err, pending.ErrCrowded) {

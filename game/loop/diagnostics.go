@@ -176,6 +176,9 @@ func (m *Match) observePlayers(rec *journal.Record, at time.Duration) {
 		o.sample(p.seats, now, at)
 	}
 	for i := range rec.Events {
+		if e := &rec.Events[i]; e.Kind == game.EventRename && o.seats[e.Player] != nil {
+			o.seats[e.Player].Name = game.CutText(string(e.Data), maxName)
+		}
 		// Whoever has not followed the match to this node has lost their connection by the change of node.
 		if e := &rec.Events[i]; e.Kind == game.EventDrop {
 			if s := o.seats[e.Player]; s != nil && s.linked {

@@ -14,4 +14,6 @@ const (
 	FormatForOpenRounds = journal.Format(behavior.RoundsInReplays) // Def.OpenRounds
 	FormatForSightView  = journal.Format(behavior.SightInReplays)  // recording Def.SightView
 	FormatForKnownTeams = journal.Format(behavior.TeamsInReplays)  // recording a viewpoint's own secret team
+
+	FormatForRenames = journal.Format(behavior.Renames) // Def.Renames
 )

@@ -190,6 +190,9 @@ func (c *Core) event(e *journal.Event) error {
 	case game.EventReturn:
 		p.online, p.gone = true, 0
 		c.contest.Return(c.contestTick(), p.seat())
+	case game.EventRename:
+		c.rename(p, string(e.Data))
+		return nil
 	case game.EventLeave:
 		c.leave(e.Player, Removal{Player: e.Player, Why: string(e.Data)})
 		return nil

@@ -70,6 +70,7 @@ const (
 	itemOverLimit
 	itemReserve    // data is the list
 	itemTurnedAway // id says who
+	itemRename     // likewise; data is the name
 )
 
 // item is one thing that somebody left for a match.
@@ -112,7 +113,8 @@ func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
-		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway:
+		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway,
+		itemRename:
 		return true
 	}
 	return false

@@ -103,6 +103,8 @@ func (c *Core) keep() {
 			c.keepLeave(e)
 		case game.EventDrop, game.EventReturn:
 			c.keepPresence(e)
+		case game.EventRename:
+			c.keepRename(e)
 		case game.EventJoin:
 			c.kept = append(c.kept, e)
 		default:

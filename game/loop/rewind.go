@@ -23,7 +23,7 @@ func (c *Core) Vacate(step bool) error {
 		c.late = append(c.late, game.Event{Kind: game.EventLeave, Player: p.number})
 	}
 	c.parting, c.players, c.savedFor = append(c.parting, c.players...), nil, 0
-	c.kept = slices.DeleteFunc(c.kept, fromOutside)
+	c.kept = slices.DeleteFunc(c.kept, func(e game.Event) bool { return fromOutside(e) || e.Kind == game.EventRename })
 	if !step || len(c.late)+len(c.parting)+len(c.kept) == 0 {
 		return nil
 	}

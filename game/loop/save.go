@@ -156,7 +156,8 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 	c.kept = nil
 	for n := r.Count(9); n > 0; n-- {
 		e := game.Event{Kind: game.EventKind(r.Byte()), Player: r.Uint32(), Data: slices.Clone(r.Bytes())}
-		r.Require(e.Kind >= game.EventJoin && e.Kind <= game.EventAdmin)
+		r.Require(e.Kind >= game.EventJoin && e.Kind <= game.EventAdmin ||
+			e.Kind == game.EventRename && c.has(behavior.Renames))
 		c.kept = append(c.kept, e)
 	}
 	c.players = c.players[:0]

@@ -48,6 +48,7 @@ var sections = []section{
 	// From Format10 on.
 	contestSection(13, contest.SlotReservations),
 	contestSection(14, contest.SlotRefusals),
+	{tag: 15, append: (*Core).appendRenamers, load: (*Core).loadRenamers},
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

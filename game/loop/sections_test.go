@@ -35,6 +35,7 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 			carryScore(c)
 		}
 		if format >= journal.Format10 {
+			c.players[0].who.Renames = true
 			c.contest.Reserve(c.contestTick(), Reservation{Player: "c", Until: 9})
 			c.contest.Assign(c.contestTick(), game.Entry{ID: "late"}, false)
 			c.tick, c.round = game.ArrivalSeconds*30, 1

@@ -96,7 +96,7 @@ type Frame struct {
 	State     bool       // this tick has a state frame: Rows is set
 	Shed      bool       // the next tick follows at once, or the standby was too late: remember the rows, send nothing
 	Rows      *game.Rows // sorted
-	Roster    bool       // somebody joined, left, dropped, returned or changed team since the last frame
+	Roster    bool       // somebody joined, left, dropped, returned, or changed team or name since the last frame
 	Same      bool       // for QuietSink.Skip only: it dropped the state frame before, which had the same rows
 	core      *Core
 	lenses    *lenses

@@ -31,7 +31,7 @@ type tickState struct {
 	stepped    bool // the game has run
 	ended      bool // a round or the match has got a result
 	roundEnded bool // a round that was running has
-	moved      bool // somebody's team was changed
+	moved      bool // somebody's team or name was changed
 	removed    []Removal
 	departed   []*player // as they were when they were removed
 	oversized  []string  // ids of the players whose last save was too large; see checkSaves

@@ -40,10 +40,10 @@ func ParseTransfer(b []byte) (x Transfer, err error) { return pending.ParseTrans
 // Transfer implements game.Transferer.
 func (h host) Transfer(asked game.Transfer) error {
 	c := h.c
-	var players []game.Player
+	var players []pending.Seated
 	for _, number := range asked.Players {
 		if p := c.find(number); p != nil {
-			players = append(players, p.seat())
+			players = append(players, pending.Seated{Player: p.seat(), Renames: p.who.Renames})
 		}
 	}
 	effects, err := c.pending.Transfer(c.facts(), asked, players, c.closing)

@@ -78,6 +78,24 @@ func TestARoomKeepsTheDefaultsThatItsHostLeavesOut(t *testing.T) {
 	}
 }
 
+func TestRenamed(t *testing.T) {
+	t.Parallel()
+	def := start(t, `export default o.rules(o.struct('Match', { n: o.int32.show('all'), notes: o.list(o.string) }), {
+		def: { name: 'g', version: 1, renames: true },
+		renamed(m, t, p) { m.notes.push(p.name, ...t.events.map((e) => e.kind + ' ' + e.player)); },
+		commands: { get: o.request(o.nothing, o.string, (m) => m.notes.join()) },
+	});`).Game()
+	sim, err := gametest.New(def, game.Setup{})
+	check(t, err)
+	player := sim.Join(game.Player{Name: "Guest"})
+	sim.Step()
+	sim.Rename(player, "Ada")
+	sim.Step()
+	if got := call(sim, "get", "{}"); !strings.Contains(got, `"Ada,rename 1"`) {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestMigration(t *testing.T) {
 	t.Parallel()
 	old := start(t, `export default o.rules(o.struct('Match', { coins: o.int32.show('all') }), {

@@ -54,8 +54,8 @@ func TestMirror(t *testing.T) {
 		mirrored: declaration.Mirrored, otherwise: declaration.Derived, leftToGo: declaration.LeftToGo,
 	}, {
 		name: "Rules", file: "rules.ts", inGo: membersOf(reflect.TypeFor[structs.Rules[struct{}]]()),
-		mirrored: strings.Fields(`Def Settings Start Loaded Door Join Joined Leave Commands Handlers Input Step
-			NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay`),
+		mirrored: strings.Fields(`Def Settings Start Loaded Door Join Joined Renamed Leave Commands Handlers Input
+			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay`),
 		leftToGo: strings.Fields(`Look Viewpoint`),
 		added:    strings.Fields(`Room Services Scores`), // in Go, fields of Def and a method of the state
 	}, {

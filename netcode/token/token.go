@@ -32,6 +32,10 @@ type Player struct {
 	Expiry    time.Time // seconds count
 	Claims    string    // what the rules are to know besides: JSON, at most 256 bytes; nodes of the first release refuse a token with any
 	Watch     Watch     // only for a spectator; nodes up to v0.6.0 refuse a token in which it is not zero
+
+	// Renames says that the player has chosen Name, and may change it; see game.Def.Renames. Nodes up to v0.8.0 refuse
+	// a token with it.
+	Renames bool
 }
 
 // Watch says how a spectator watches. At most one of the first three fields is set.
@@ -80,7 +84,8 @@ const (
 	flagTeamView  = 16 // or Watch.Team
 	flagOverview  = 32
 	flagAnonymous = 64
-	allFlags      = 127
+	flagRenames   = 128
+	allFlags      = 255
 )
 
 // SignPlayer returns the token for p, or ErrInvalid.
@@ -97,7 +102,8 @@ func (k *Keyring) SignPlayer(p Player) (string, error) {
 	w.number(p.Team)
 	w.number(flagIf(p.Bot, flagBot) | flagIf(p.Spectator, flagSpectator) | flagIf(p.Claims != "", flagClaims) |
 		flagIf(p.Watch.Player != "", flagFollows) | flagIf(p.Watch.Team != 0, flagTeamView) |
-		flagIf(p.Watch.Overview, flagOverview) | flagIf(p.Watch.Anonymous, flagAnonymous))
+		flagIf(p.Watch.Overview, flagOverview) | flagIf(p.Watch.Anonymous, flagAnonymous) |
+		flagIf(p.Renames, flagRenames))
 	if p.Claims != "" {
 		w.text(p.Claims)
 	}
@@ -128,6 +134,7 @@ func (k *Keyring) VerifyPlayer(s string, now time.Time) (Player, error) {
 	p := Player{Expiry: r.expires, Match: r.id(), ID: r.id(), Name: r.name(), Team: r.number()}
 	flags := r.number()
 	p.Bot, p.Spectator = flags&flagBot != 0, flags&flagSpectator != 0
+	p.Renames = flags&flagRenames != 0
 	if flags&flagClaims != 0 {
 		p.Claims = r.text()
 		r.bad = r.bad || p.Claims == "" || !validClaims(p.Claims)

@@ -80,6 +80,7 @@ const (
 	TeamsInReplays   = Behavior(journal.Format9) // a replay has the secret teams that each viewpoint knows
 
 	DroppedReplies      = Behavior(journal.Format10) // a command that fails its tick is declined, and so gets a reply
+	Renames             = Behavior(journal.Format10) // the state says which players may change their names
 	ReplacedPlayers     = Behavior(journal.Format10) // a replacement has the seat; who is turned away at 0:0 is excused
 	StoredReservations  = Behavior(journal.Format10) // promised seats are part of the state
 	SubstantialPayments = Behavior(journal.Format10) // a partial payment is at least a third of the largest amount

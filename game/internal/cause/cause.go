@@ -17,7 +17,7 @@ type Kind uint8
 // The comments say which fields of an ID are set.
 const (
 	Leave    Kind = iota + 1 // Player
-	Presence                 // a drop or a return: Player, and Number is its index in the tick's events
+	Presence                 // a drop, a return or a rename: Player, and Number is its index in the tick's events
 	Join                     // Player
 	Arrival                  // Number is that of the call
 	Outcome                  // likewise
@@ -38,7 +38,7 @@ const (
 
 // String returns the name that logs use.
 func (k Kind) String() string {
-	return [...]string{"", "leave", "drop or return", "join", "arrival", "outcome of a transfer", "answer",
+	return [...]string{"", "leave", "drop, return or rename", "join", "arrival", "outcome of a transfer", "answer",
 		"refused call", "timer", "method", "admin event", "command", "input", "lock", "farewell", "halt"}[k]
 }
 

@@ -80,6 +80,9 @@ func (s *State) Assign(t *Tick, e game.Entry, awaited bool) {
 // SetTeam notes a player's new team.
 func (s *State) SetTeam(p game.Player) { s.lineup.SetTeam(p) }
 
+// Rename follows a change of a player's name.
+func (s *State) Rename(p game.Player) { s.lineup.Rename(p) }
+
 // CallOff follows the end of a round, or of the whole match, that the game has called off. running says that the round
 // was running until then.
 func (s *State) CallOff(t *Tick, running, wholeMatch bool) {

@@ -119,6 +119,13 @@ func (l *Lineup) SetTeam(p game.Player) {
 	}
 }
 
+// Rename notes a player's new name.
+func (l *Lineup) Rename(p game.Player) {
+	if e := l.edit(p.ID); e != nil {
+		e.Name = p.Name
+	}
+}
+
 // Finish notes that a player has a final score.
 func (l *Lineup) Finish(id string) {
 	if e := l.edit(id); e != nil {

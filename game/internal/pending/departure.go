@@ -14,9 +14,15 @@ import (
 // settleSeconds bounds StageSettle, unless the sender may last: a receiver never drops the unsettled receipts of those.
 const settleSeconds = 10 * 60
 
+// Seated is a player whom a game wants to transfer.
+type Seated struct {
+	game.Player
+	Renames bool // see journal.Join
+}
+
 // Transfer starts a transfer of the game. players are those of asked.Players whom the match has, and closing says that
 // the game has ended it. The error says why the game cannot start the transfer.
-func (s *State) Transfer(f Facts, asked game.Transfer, players []game.Player, closing bool) (Effects, error) {
+func (s *State) Transfer(f Facts, asked game.Transfer, players []Seated, closing bool) (Effects, error) {
 	switch {
 	case !f.Head.Outbox:
 		return 0, ErrNoOutbox
@@ -30,8 +36,8 @@ func (s *State) Transfer(f Facts, asked game.Transfer, players []game.Player, cl
 		moving = s.Moving()
 	}
 	err := calls.AdmitTransfer(&asked, func(number uint32) (game.Player, bool) {
-		if i := slices.IndexFunc(players, func(p game.Player) bool { return p.Number == number }); i >= 0 {
-			return players[i], slices.Contains(moving, number)
+		if i := slices.IndexFunc(players, func(p Seated) bool { return p.Number == number }); i >= 0 {
+			return players[i].Player, slices.Contains(moving, number)
 		}
 		return game.Player{}, false
 	})
@@ -40,7 +46,8 @@ func (s *State) Transfer(f Facts, asked game.Transfer, players []game.Player, cl
 	}
 	x := Transfer{Stage: StageFind, Kind: asked.Kind, To: asked.To, Data: asked.Data}
 	for _, p := range players {
-		x.Players = append(x.Players, Traveler{Number: p.Number, ID: p.ID, Name: p.Name, Claims: p.Claims, Bot: p.Bot})
+		x.Players = append(x.Players, Traveler{Number: p.Number, ID: p.ID, Name: p.Name, Claims: p.Claims, Bot: p.Bot,
+			Renames: p.Renames})
 	}
 	return s.add(f, x.call()), nil
 }

@@ -44,7 +44,7 @@ func (s *State) Append(b []byte, slot Slot, l codec.Layout) []byte {
 	case SlotStore:
 		return s.appendSaves(contest.AppendRounds(b, s.rounds), l)
 	case SlotOutbox:
-		return s.appendCalls(s.appendEvents(b), l.Format)
+		return s.appendCalls(s.appendEvents(b, l), l.Format)
 	case SlotReceipts:
 		for i := range s.saves {
 			b = codec.AppendText(b, s.saves[i].Receipts)
@@ -102,13 +102,13 @@ func (s *State) loadSaves(r *codec.Reader, l codec.Layout) {
 const withArrivals = 1 << 31
 
 // appendEvents writes all of SlotOutbox up to the calls.
-func (s *State) appendEvents(b []byte) []byte {
+func (s *State) appendEvents(b []byte, l codec.Layout) []byte {
 	le := binary.LittleEndian
 	b = le.AppendUint32(le.AppendUint64(b, s.owner), s.lastCall)
 	if s.arrivals.serial == 0 {
 		b = le.AppendUint32(b, uint32(len(s.events)))
 	} else {
-		b = s.arrivals.append(le.AppendUint32(b, uint32(len(s.events))|withArrivals))
+		b = s.arrivals.append(le.AppendUint32(b, uint32(len(s.events))|withArrivals), l.Format)
 	}
 	for _, e := range s.events {
 		b = append(le.AppendUint32(b, e.Tick), byte(e.Index))
@@ -235,7 +235,7 @@ func (c *Call) loadPayment(r *codec.Reader, payers *[]string) {
 	}
 }
 
-func (a *arrivals) append(b []byte) []byte {
+func (a *arrivals) append(b []byte, f journal.Format) []byte {
 	le := binary.LittleEndian
 	b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, a.serial), a.stale), a.forgotten)
 	b = le.AppendUint32(b, uint32(len(a.receipts)))
@@ -245,6 +245,7 @@ func (a *arrivals) append(b []byte) []byte {
 	}
 	b = le.AppendUint32(b, uint32(len(a.inbound)))
 	for _, in := range a.inbound {
+		in.Renames = in.Renames && behavior.Renames.In(f)
 		b = le.AppendUint32(codec.AppendText(codec.AppendText(in.append(b), in.from.Match), in.from.Game), in.tick)
 	}
 	return b

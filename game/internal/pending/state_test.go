@@ -20,6 +20,7 @@ arrivals.inbound.Traveler.Claims 5     player =     =     =     0        0     =
 arrivals.inbound.Traveler.ID     5     player =     =     =     0        0     =    =     =
 arrivals.inbound.Traveler.Name   5     player =     =     =     0        0     =    =     =
 arrivals.inbound.Traveler.Number 5     other  =     =     =     0        0     =    =     =
+arrivals.inbound.Traveler.Renames 10   other  =     =     =     0        0     =    =     =
 arrivals.inbound.from.Game       5     other  =     =     =     0        0     =    =     =
 arrivals.inbound.from.Match      5     other  =     =     =     0        0     =    =     =
 arrivals.inbound.from.Name       -     other  =     =     =     =        =     =    =     =  # never set
@@ -84,7 +85,8 @@ func fullState() *State {
 		arrivals: arrivals{
 			serial: 6, stale: 5, forgotten: 4,
 			receipts: []receipt{{key: "k", refusal: "full", serial: 6, lasting: true, settled: true}},
-			inbound: []inbound{{Traveler: Traveler{Number: 1, ID: "a", Name: "Ann", Claims: "{}", Bot: true},
+			inbound: []inbound{{Traveler: Traveler{Number: 1, ID: "a", Name: "Ann", Claims: "{}", Bot: true,
+				Renames: true},
 				from: game.Origin{Match: "m", Game: "g"}, tick: 81}},
 		},
 	}

@@ -57,21 +57,24 @@ type Traveler struct {
 	Number           uint32 // in the sending match
 	ID, Name, Claims string
 	Bot              bool
+	Renames          bool // see journal.Join
 }
 
 // Join returns the traveler as a match seats them, without a save.
 func (t Traveler) Join() journal.Join {
-	return journal.Join{ID: t.ID, Name: t.Name, Claims: t.Claims, Bot: t.Bot}
+	return journal.Join{ID: t.ID, Name: t.Name, Claims: t.Claims, Bot: t.Bot, Renames: t.Renames}
 }
 
 func (t Traveler) append(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint32(b, t.Number)
 	b = codec.AppendText(codec.AppendText(codec.AppendText(b, t.ID), t.Name), t.Claims)
-	return append(b, codec.Flags(t.Bot))
+	return append(b, codec.Flags(t.Bot, t.Renames))
 }
 
 func readTraveler(r *codec.Reader) Traveler {
-	return Traveler{r.Uint32(), r.Text(), r.Text(), r.Text(), r.Byte()&1 != 0}
+	t := Traveler{Number: r.Uint32(), ID: r.Text(), Name: r.Text(), Claims: r.Text()}
+	r.Flags(&t.Bot, &t.Renames)
+	return t
 }
 
 // Transfer is the request of a call to TransferService.

@@ -35,7 +35,8 @@ func TestTransferGoesThroughItsStages(t *testing.T) {
 		{game.ErrCallUnknown, []Stage{stageDone}, false}, // the receiver may still accept it
 	} {
 		r := newRig(t)
-		asked, players := game.Transfer{Kind: "coach", Players: []uint32{4}}, []game.Player{{Number: 4, ID: "a"}}
+		asked := game.Transfer{Kind: "coach", Players: []uint32{4}}
+		players := []Seated{{Player: game.Player{Number: 4, ID: "a"}}}
 		r.want("looking for a receiver", r.must(r.Transfer(r.Facts, asked, players, false)), Changed)
 		if _, err := r.Transfer(r.Facts, asked, players, false); err == nil {
 			t.Error("a player is in two transfers")
@@ -137,4 +138,19 @@ func TestRestoreRunsNoCallAgain(t *testing.T) {
 	earlier.want("waiting", []bool{earlier.Waits(1), earlier.Waits(2)}, []bool{false, true})
 	earlier.want("the purchase", errors.Is(earlier.take(false)[0].Err, game.ErrCallUnknown), true)
 	earlier.want("timeline", earlier.Timeline(), 1)
+}
+
+func TestTravelerKeepsTheRightToRename(t *testing.T) {
+	r := newRig(t)
+	players := []Seated{{game.Player{Number: 1, ID: "guest"}, true}, {game.Player{Number: 2, ID: "bot", Bot: true}, false}}
+	r.must(r.Transfer(r.Facts, game.Transfer{Kind: "coach", Players: []uint32{1, 2}}, players, false))
+	x, err := ParseTransfer(r.calls[0].Request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, p := range x.Players {
+		if who := p.Join(); who.Renames != players[i].Renames || who.Bot != players[i].Bot {
+			t.Errorf("%+v arrives as %+v", players[i], who)
+		}
+	}
 }

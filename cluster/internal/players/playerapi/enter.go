@@ -46,6 +46,7 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 		return Place{}, err
 	}
 	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
+	v.typedName = in.Name
 	v.Creates = !in.Existing && (a.cfg.OnAuth == nil || !a.cfg.Worlds.MayExist(r.Context(), def, spec.Name))
 	place, err := a.enterNamed(r, g, v, def, spec, regions)
 	if errors.Is(err, worlds.ErrMissing) && !in.Existing { // it has ended just now, and OnAuth has to know
@@ -110,7 +111,7 @@ func (a *API) namedSeat(r *http.Request, where whereabouts, at attempt, hasLine 
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
 			if rec, err = enter(ctx); err == nil {
 				if onward, ok := a.onward(ctx, where, from(rec.Match)); ok {
-					return onward.Match, onward, nil
+					return onward.Match, onward, a.rename(ctx, onward.Match, who)
 				}
 				rec, err = a.reserveSeat(ctx, rec.Match, who)
 				err = forOneMatch(err)

@@ -129,7 +129,7 @@ func (j *joining) join(at attempt) (Place, error) {
 	// A caller who cannot wait is refused only if the node is really full, unless the game has asked for a line.
 	at.behind = at.behind && (at.Waits || got.WorldLine)
 	if j.seatIn != match {
-		v := Visit{Action: "join", Game: got.Game, Match: match, MatchName: got.Name}
+		v := Visit{Action: "join", Game: got.Game, Match: match, MatchName: got.Name, typedName: j.in.Body.Name}
 		v.Player.Team = got.Team
 		j.seat, j.seatIn = j.seating(r, j.guest, v), match
 	}
@@ -185,10 +185,25 @@ func (a *API) admits(r *http.Request, match, player string) (gotAdmit, error) {
 func (a *API) reserveSeat(ctx context.Context, match string, who applicant) (directory.Record, error) {
 	in := askAdmit{Match: match, Player: who.id, Reserve: true, Visitor: who.door, Spectator: who.spectator}
 	in.Behind, in.Standing = who.behind, who.Standing
+	in.Rename = who.newName
 	if _, err := routing.CallOwner(ctx, a.router, match, admitMethod, in); err != nil {
 		return directory.Record{}, err
 	}
 	return a.router.Running(ctx, match)
+}
+
+// rename passes on the new name of a player who returns to a seat without reserveSeat. It fails only if a repeat may
+// do better. Whatever else is wrong, the player learns when they connect.
+func (a *API) rename(ctx context.Context, match string, who applicant) error {
+	if who.newName == "" {
+		return nil
+	}
+	in := askAdmit{Match: match, Player: who.id, Rename: who.newName}
+	_, err := routing.CallOwner(ctx, a.router, match, admitMethod, in)
+	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrBusy) {
+		return err
+	}
+	return nil
 }
 
 // askDoor returns the refusal of a match's door, if any. Whatever else is wrong, the player learns when they connect.
@@ -233,6 +248,8 @@ type askAdmit struct {
 	Behind bool `json:"behind,omitempty"`
 	// Standing matters with Reserve.
 	Standing host.Standing `json:"standing,omitzero"`
+	// Rename is the new name of a player who has a seat, and whom Config.OnAuth has accepted.
+	Rename string `json:"rename,omitempty"`
 }
 
 // handleAdmit says whether a player may join a match of this node: one who has a seat there always, others
@@ -271,6 +288,8 @@ func (a *API) handleAdmit(ctx context.Context, _ string, in askAdmit) (gotAdmit,
 	}
 	if err != nil {
 		_ = m.NoteTurnedAway(id) // the match is over, or has counted its full inbox
+	} else {
+		err = m.Rename(ctx, in.Player, in.Rename)
 	}
 	cfg := m.Config()
 	got := gotAdmit{Game: i.Game, Team: team, MinClient: cfg.Game.MinClient, Name: cfg.Name}

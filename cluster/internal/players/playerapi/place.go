@@ -27,6 +27,8 @@ type Place struct {
 	Spectator bool `json:"spectator,omitempty" doc:"the token is for watching"`
 
 	Region string `json:"region,omitempty" doc:"where the match runs, in a response to a player"`
+
+	Renames bool `json:"renames,omitempty" doc:"the player can change the name of a seat that this token takes"`
 }
 
 // Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request

@@ -71,6 +71,8 @@ type Config struct {
 	Create   func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error
 
 	UnpolledTickets bool // see cluster.Config
+
+	MayRename func() bool // whether all nodes accept a token with token.Player.Renames; nil: no
 }
 
 // API answers what players may ask over HTTP. All methods may be called from any goroutine.

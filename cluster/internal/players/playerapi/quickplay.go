@@ -37,7 +37,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	if err != nil {
 		return Place{}, err
 	}
-	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
+	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}, typedName: asked.Name}
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
 	need := controller.SeatNeed(def.Name, regions)
 	place, err := a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
@@ -58,11 +58,11 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 	return func(who applicant) (match string, rec directory.Record, err error) {
 		ofGame := func(to host.Arrival) bool { return to.Game == in.Game || to.From.Game == in.Game }
 		if rec, ok := a.onward(r.Context(), where, ofGame); ok {
-			return rec.Match, rec, nil
+			return rec.Match, rec, a.rename(r.Context(), rec.Match, who)
 		}
 		for _, kept := range where().OpenSeats(in.Game) { // a player who reloads the page goes back there
 			if rec, err := a.router.Running(r.Context(), kept); err == nil {
-				return kept, rec, nil
+				return kept, rec, a.rename(r.Context(), kept, who)
 			}
 		}
 		mayStart, done := a.limits.start(a.caller(r))

@@ -30,6 +30,8 @@ type Visit struct {
 	MatchName          string
 	Creates            bool
 	StableID           string
+
+	typedName string // that the request has, if it may rename a player who has a seat
 }
 
 // applicant is an authorized player as a match is told of them.
@@ -37,6 +39,8 @@ type applicant struct {
 	id        string        // under which they take a seat
 	door      *host.Visitor // nil if the game has no door
 	spectator bool
+	renames   bool   // they may change the name under which they take a seat
+	newName   string // for a seat that they have already; "" keeps the name
 	attempt
 }
 
@@ -73,6 +77,7 @@ func (a *API) seating(r *http.Request, g token.Guest, v Visit) func(reservation)
 func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve reservation) (_ Place, err error) {
 	p, who := v.Player, a.applicant(&v)
 	p.ID, p.Match = who.id, v.Match
+	p.Renames = who.renames
 	var rec directory.Record
 	if reserve != nil {
 		p.Match, rec, err = reserve(who)
@@ -89,6 +94,7 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
 	place.URL, _ = a.playersURL(owner, r) // the request's host has been checked
 	place.Spectator, place.Region = p.Spectator, a.regionOf(owner)
+	place.Renames = p.Renames
 	p.Expiry = time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err == nil {
 		place.Guest, err = a.signGuest(g)
@@ -102,6 +108,10 @@ func (a *API) applicant(v *Visit) applicant {
 	p, who := &v.Player, applicant{id: v.Player.ID, spectator: v.Player.Spectator}
 	if def.StableIDs {
 		who.id = v.StableID
+	}
+	who.renames = def.Renames && !p.Spectator && a.cfg.MayRename != nil && a.cfg.MayRename()
+	if who.renames && token.CleanName(v.typedName) != "" {
+		who.newName = p.Name // as OnAuth has left it
 	}
 	if def.Door != nil {
 		who.door = &host.Visitor{Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims}

@@ -75,6 +75,11 @@ func (m *match) doForPlayer(q *request) (any, error) {
 		sim.Drop(q.Player)
 	case "return":
 		sim.Return(q.Player)
+	case "rename":
+		if !sim.Def.Renames {
+			return nil, errors.New("a player can be renamed only with def.renames")
+		}
+		sim.Rename(q.Player, q.Name)
 	case "command":
 		sim.Command(q.Player, fmt.Appendf(nil, "%s#%s %s", q.Name, q.ID, q.Value))
 	case "input":

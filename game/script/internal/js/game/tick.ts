@@ -24,7 +24,7 @@ export interface Player {
 /** Something other than input or a command that has happened since the last tick. */
 export interface Event {
   /** `drop` is a lost connection whose seat is held, and `return` its end. `admin` comes from an operator. */
-  readonly kind: 'join' | 'leave' | 'drop' | 'return' | 'admin';
+  readonly kind: 'join' | 'leave' | 'drop' | 'return' | 'admin' | 'rename';
   /** The player's number, or 0. */
   readonly player: number;
   /** What the operator has sent. For `return`, it is not empty if the client was restarted. */

@@ -19,7 +19,7 @@ export function readPlayer(from: Reader): Player {
 }
 
 /** By game.EventKind, which begins with 1. Commands are left out. */
-const eventKinds = [undefined, 'join', 'leave', 'drop', 'return', undefined, 'admin'] as const;
+const eventKinds = [undefined, 'join', 'leave', 'drop', 'return', undefined, 'admin', 'rename'] as const;
 
 export function readRoster(from: Reader): { players: Player[]; events: Event[] } {
   const players = Array.from({ length: from.uint32() }, () => readPlayer(from));

@@ -172,6 +172,11 @@ export class Sim<S> {
     this.ask('return', { player });
   }
 
+  /** Changes a player's name, as when they enter again with another one. It needs `def.renames`. */
+  rename(player: number, name: string): void {
+    this.ask('rename', { player, name });
+  }
+
   /** Sets a player's input for the next tick alone. Fields that are left out are zero. */
   input(player: number, input: object): void {
     this.ask('input', { player, value: input });

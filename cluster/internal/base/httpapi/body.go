@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"mime"
 	"net/http"
@@ -15,18 +16,23 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
-// Errors of request bodies.
-var (
-	ErrTooLarge = NewProblem(http.StatusRequestEntityTooLarge, "too-large", "the request body is too large")
-	// ErrMediaType asks for a content type that no HTML form can send.
-	ErrMediaType = NewProblem(http.StatusUnsupportedMediaType, "media-type", "Content-Type must be application/json")
-)
+// ErrMediaType asks for a content type that no HTML form can send.
+var ErrMediaType = NewProblem(http.StatusUnsupportedMediaType, "media-type", "Content-Type must be application/json")
+
+// TooLarge says that something exceeds a limit in bytes. what is the start of the sentence, such as "the body is".
+func TooLarge(what string, limit int64) *Problem {
+	size := fmt.Sprint(limit, " bytes")
+	if limit%1024 == 0 {
+		size = fmt.Sprint(limit/1024, " KiB")
+	}
+	return NewProblem(http.StatusRequestEntityTooLarge, "too-large", what+" too large: the limit is "+size)
+}
 
 // ReadBody reads a request's body of at most limit bytes. Errors are a *Problem.
 func ReadBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, error) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return nil, ErrTooLarge
+		return nil, TooLarge("the request body is", limit)
 	}
 	if err != nil {
 		return nil, Invalid("cannot read the request body")

@@ -152,15 +152,26 @@ func op[In, Out any](a *API, id, pattern string, status int, summary, problems s
 func bind(w http.ResponseWriter, r *http.Request, declared *httpapi.Operation, in any) (err error) {
 	var body []byte
 	if declared.HasBody() {
-		limit := int64(MaxBody)
-		if _, ok := in.(*posted[signInRequest]); ok {
-			limit = maxSignInBody
-		}
-		if body, err = httpapi.ReadBody(w, r, limit); err != nil {
+		if body, err = readBody(w, r, in); err != nil {
 			return err
 		}
 	}
 	return declared.Bind(in, r, r.PathValue, body)
+}
+
+// readBody applies the limit for the type of a request.
+func readBody(w http.ResponseWriter, r *http.Request, in any) ([]byte, error) {
+	switch in.(type) {
+	case *posted[signInRequest]:
+		return httpapi.ReadBody(w, r, maxSignInBody)
+	case *waitable[roomRequest]:
+		body, err := httpapi.ReadBody(w, r, maxRoomSettings+MaxBody)
+		if p, ok := errors.AsType[*httpapi.Problem](err); ok && p.Kind == errRoomSettings.Kind {
+			err = errRoomSettings // nothing else in the request is large
+		}
+		return body, err
+	}
+	return httpapi.ReadBody(w, r, MaxBody)
 }
 
 // posted is a request that has only a body.

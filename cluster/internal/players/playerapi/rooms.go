@@ -16,6 +16,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // roomLabel is "public" or "private" on a room. It does not make a match a room; only its id does.
@@ -24,16 +25,24 @@ const roomLabel = "room"
 // codeDelay is how long a record that has been sent may take to reach this node, even if only gossip carries it.
 const codeDelay = 300 * time.Millisecond
 
+// maxRoomSettings bounds the JSON that a player may send as a room's settings, in bytes. Def.Room may double it.
+const maxRoomSettings = journal.MaxSettings / 2
+
+var errRoomSettings = httpapi.TooLarge("the room's settings are", maxRoomSettings)
+
 type roomRequest struct {
 	location
 	Game     string          `json:"game,omitempty" doc:"default: the node's first game"`
 	Name     string          `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Public   bool            `json:"public,omitempty" doc:"show the room in the list"`
 	Seats    int             `json:"seats,omitempty" doc:"default and maximum: the game's seats"`
-	Settings json.RawMessage `json:"settings,omitempty" doc:"any JSON that the game's Def.Room accepts"`
+	Settings json.RawMessage `json:"settings,omitempty" doc:"any JSON that the game's Def.Room accepts, up to 32 KiB"`
 }
 
 func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
+	if len(in.Settings) > maxRoomSettings { // before they wait in line
+		return Place{}, errRoomSettings
+	}
 	g, err := a.identify(r, in.Name)
 	if err != nil {
 		return Place{}, err
@@ -132,6 +141,8 @@ func roomSpec(def game.Def, in roomRequest) (spec admin.MatchSpec, err error) {
 	case err != nil:
 		return spec, httpapi.Invalid("%v", err)
 	case len(settings) == 0:
+	case len(settings) > journal.MaxSettings:
+		return spec, httpapi.TooLarge("the settings that the game makes of this request are", journal.MaxSettings)
 	case !json.Valid(settings):
 		return spec, fmt.Errorf("game %s: Def.Room returned settings that are not valid JSON", def.Name)
 	default:

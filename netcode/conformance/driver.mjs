@@ -11,7 +11,8 @@ const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields })
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
 const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost', 'line'];
-emit('ready', { features: [...drawing, ...others, 'pending', 'fallback', 'unicode', 'last-commands', 'refusals'] });
+others.push('pending', 'fallback', 'unicode', 'last-commands', 'refusals', 'rename');
+emit('ready', { features: [...drawing, ...others] });
 
 const clientVersion = task.client_version;
 const cancel = new AbortController();
@@ -69,6 +70,7 @@ match.on('message', ({ kind, data }) => {
   const text = new TextDecoder().decode(data);
   emit('message', { kind, text, rows: task.feature === 'state' ? newest() : undefined });
   if (text.startsWith('command ')) match.command(text.slice('command '.length));
+  else if (text.startsWith('rename ')) void server.enter({ ...asked, name: text.slice('rename '.length) });
   else if (text === 'leave') match.leave();
 });
 

@@ -33,7 +33,8 @@ func emit(event string, fields object) {
 type driver struct {
 	feature string
 	kinds   []schema.Kind
-	entered func()   // runs in the background after the first welcome; may be nil
+	entered func() // runs in the background after the first welcome; may be nil
+	rename  func(name string)
 	texts   [][]rune // that are yet to be sent
 }
 
@@ -96,6 +97,8 @@ func (d *driver) Message(c *client.Client, kind uint8, data []byte) {
 		if err := c.Command([]byte(command)); err != nil {
 			log.Fatal(err)
 		}
+	} else if name, ok := strings.CutPrefix(string(data), "rename "); ok {
+		go d.rename(name)
 	} else if string(data) == "leave" {
 		c.Leave()
 	}
@@ -139,7 +142,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
-		"lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals"}
+		"lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals", "rename"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature, texts: task.Texts}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
@@ -154,6 +157,12 @@ func run(ctx context.Context) error {
 		}
 		cfg = place.Config(handler)
 		handler.entered = func() { task.afterWelcome(ctx, server, place.Match) }
+		handler.rename = func(name string) {
+			server.Name = name
+			if _, err := server.Quickplay(ctx, "drill"); err != nil {
+				log.Fatal(err)
+			}
+		}
 	}
 	if task.CA != "" {
 		pem, err := os.ReadFile(task.CA)

@@ -16,6 +16,7 @@ func _initialize() -> void:
 	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
 	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals"]
+	features += ["rename"]
 	_emit("ready", {"features": _DRAWING + features})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
@@ -142,6 +143,9 @@ func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed
 	_emit("message", {"kind": kind, "text": text, "rows": _list(&"latest") if _text("feature") == "state" else []})
 	if text.begins_with("command "):
 		_game.command(text.trim_prefix("command ").to_utf8_buffer())
+	elif text.begins_with("rename "):
+		_game.player_name = text.trim_prefix("rename ")
+		_game.enter(_text("server"))
 	elif text == "shoot":
 		_trigger = 1
 	elif text == "leave":

@@ -29,6 +29,7 @@ const (
 	secretID    = 7
 	maxUnechoed = 16
 	bigMessage  = 16 << 10
+	drillName   = "Zoë 🎲"
 	drillResult = `{"winner":"ann"}`
 )
 
@@ -125,6 +126,8 @@ func (m *drillMatch) obey(t *game.Tick, order string) {
 	switch {
 	case strings.Contains(order, "finish"):
 		t.Finish([]byte(drillResult))
+	case strings.Contains(order, "rename"):
+		t.Send(game.All, []byte("rename "+drillName))
 	case strings.Contains(order, "travel"):
 		x := game.Transfer{Kind: "travel"}
 		for _, r := range m.Runners {

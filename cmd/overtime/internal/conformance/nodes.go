@@ -45,6 +45,7 @@ type nodeConfig struct {
 	Every     int    // of the vault
 	MinClient uint32 // of the drill, whose version is then one more
 	Clock     bool   // of the drill
+	Renames   bool   // of the drill
 	Tavern    bool   // the game is the tavern
 	Change    string // of the tavern, in a later version
 
@@ -62,7 +63,7 @@ func (nc nodeConfig) game() game.Def {
 		return tavern.Game()
 	}
 	def := drill()
-	def.Clock = nc.Clock
+	def.Clock, def.Renames = nc.Clock, nc.Renames
 	if nc.MinClient > 0 {
 		def.Version, def.MinClient = nc.MinClient+1, nc.MinClient
 	}

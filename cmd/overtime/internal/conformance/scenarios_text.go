@@ -3,12 +3,14 @@ package conformance
 import (
 	"encoding/hex"
 	"fmt"
+	"slices"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/conformance/tavern"
 )
 
 // textScenarios check what becomes of the text that players type or paste.
 var textScenarios = []Scenario{
+	{Name: "rename", About: "changes the name of a seated player by entering again", run: rename},
 	{Name: "unicode", About: "sends any Unicode text in a command, unchanged (optional)", run: sendsAnyText},
 }
 
@@ -49,4 +51,24 @@ func sendsAnyText(t *trial) {
 			t.fail("the game has received the text %+q, want %+q", got, string(text))
 		}
 	}
+}
+
+const featureRename = "rename"
+
+func rename(t *trial) {
+	n := t.startNode(nodeConfig{Renames: true})
+	d := t.start(task{Feature: featureRename, Server: n.Players})
+	d.awaitPlaying("the client did not enter a match")
+	first := d.await("welcome", 0, "")
+	r := &rig{t: t, nodes: []*node{n}, owner: n, match: first.Match}
+	r.order("rename")
+	t.await("the roster does not have the new name after the client has entered again", func() bool {
+		return slices.ContainsFunc(d.last("roster").Members, func(m member) bool { return m.Name == drillName })
+	})
+	d.awaitPlaying("the client did not play on under its new name")
+	t.locked(func() {
+		if all := d.last("roster").Members; len(all) != 1 || all[0].Number != first.Player {
+			t.fail("the client took another seat: it was player %d, and the roster is %v", first.Player, all)
+		}
+	})
 }

@@ -18,7 +18,7 @@ void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
     "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"," +
-    "\"line\",\"pending\",\"fallback\",\"unicode\",\"last-commands\",\"refusals\"]");
+    "\"line\",\"pending\",\"fallback\",\"unicode\",\"last-commands\",\"refusals\",\"rename\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -100,6 +100,11 @@ match.MessageReceived += message =>
     Emit("message", $"\"kind\":{(int)message.Kind},\"text\":{Json.Quote(message.Text)}{rows}");
     if (message.Text.StartsWith("command ", StringComparison.Ordinal)) match.Command(message.Text["command ".Length..]);
     else if (message.Text == "leave") match.Leave();
+    else if (message.Text.StartsWith("rename ", StringComparison.Ordinal))
+    {
+        server!.PlayerName = message.Text["rename ".Length..];
+        _ = server.EnterAsync();
+    }
 };
 
 async System.Threading.Tasks.Task Tell(System.Threading.Tasks.Task call)

@@ -66,6 +66,7 @@ func Game() game.Def {
 		Exact:   true,
 		Hz:      hz,
 		Seats:   seats,
+		Renames: true,
 		Kinds: []game.Kind{
 			kindTable: {Name: "table", Fields: []game.Field{
 				{Name: "top", Bits: 6, Signed: true}, // the top card of the pile, or -1
@@ -122,6 +123,10 @@ func (m *match) Step(t *game.Tick) {
 			if p := t.Player(e.Player); !p.Spectator && m.Pile == nil {
 				m.Players = append(m.Players, player{Number: p.Number, ID: p.ID, Name: p.Name})
 				m.Since = t.N
+			}
+		case game.EventRename:
+			if p := t.Player(e.Player); i >= 0 && p.Number != 0 { // or else they have left within this tick
+				m.Players[i].Name = p.Name
 			}
 		case game.EventLeave:
 			if i >= 0 {

@@ -4,6 +4,7 @@ import {
   Backoff, type Client, connect, describeWait, type End, fetchMap, openReplay, type Place, type QueueStatus, Server,
   ServerError, showReplayBar,
 } from '../index.js';
+import { type Fallback, fallbackFrom } from '../client/invite.js';
 import type { Arena } from './arena.js';
 import { Renderer } from './draw.js';
 import { Effects } from './effects.js';
@@ -104,13 +105,19 @@ function remembered(name?: string): string {
 /** The match of the invite link that the page was opened with, once, or any. */
 async function enter(): Promise<Place> {
   const o = { name: name.value.trim() };
-  const invited = query.get('match') ? await server.joinLink(location.href, o) : undefined;
+  const match = query.get('match');
+  let fallback: Fallback | undefined;
+  const invited = match && (await server.join({ ...o, match }).catch((err: unknown) => {
+    fallback = fallbackFrom(match, err);
+    if (!fallback) throw err;
+  }));
   query.delete('match');
   history.replaceState(null, '', `${location.pathname}?${query}`.replace(/\?$/, ''));
   if (invited) return invited;
   const waiting = new AbortController();
   cancel.onclick = () => waiting.abort();
-  return server.quickplay({ ...o, game: 'arena', signal: waiting.signal, onStatus: showLine }).finally(showLine);
+  const asked = { ...o, game: 'arena', signal: waiting.signal, onStatus: showLine };
+  return { ...(await server.quickplay(asked).finally(showLine)), ...(fallback && { fallback }) };
 }
 
 /** Shows the place in line while the servers are full, or else the button to play. */
@@ -159,6 +166,10 @@ function start(p: Place): void {
   show(c);
   c.on('status', (s) => {
     if (s.phase === 'connecting' && s.text) notice.textContent = `${s.text}…`;
+  });
+  const stopTelling = c.on('frame', () => {
+    stopTelling();
+    if (p.fallback) hud.told(`This is another match: ${p.fallback.text}.`);
   });
   c.on('end', (e) => client === c && ended(e));
   c.controls(() => input.read());

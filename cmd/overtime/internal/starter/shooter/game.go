@@ -74,13 +74,14 @@ func Game() game.Def {
 	return structs.Rules[Match]{
 		Def: game.Def{
 			Name: "mygame", Version: 1, Hz: 60, Seats: 2 * teamSize, Exact: true, Lineup: true,
-			Static: static, Pinned: true, Room: roomSettings,
+			Static: static, Pinned: true, Room: roomSettings, Renames: true,
 			TeamViews: true, Overview: true, Replays: true, OpenReplays: true,
 		},
 		Settings: structs.Settings(Settings{Points: 50, Seconds: 480}, (*Match).configure),
 		Start:    (*Match).start,
 		Loaded:   (*Match).fitLevel,
 		Join:     (*Match).join,
+		Renamed:  (*Match).renamed,
 		Leave:    (*Match).leave,
 		Input:    structs.Input((*Match).control),
 		Step:     (*Match).step,
@@ -142,6 +143,12 @@ func (m *Match) join(t *structs.Tick, p game.Player) {
 	}
 	player.Number, player.ID, player.Name, player.Team = p.Number, p.ID, p.Name, p.Team
 	m.Players = append(m.Players, player)
+}
+
+func (m *Match) renamed(_ *structs.Tick, p game.Player) {
+	if player := m.player(p.Number); player != nil {
+		player.Name = p.Name
+	}
 }
 
 // leave remembers the player, so that joining again is no way to heal, to rearm, or to reach a spawn sooner.

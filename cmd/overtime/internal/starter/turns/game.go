@@ -63,9 +63,10 @@ type Result struct {
 // Game describes the game to the server.
 func Game() game.Def {
 	return structs.Rules[Match]{
-		Def:   game.Def{Name: "mygame", Version: 1, Hz: hz, Seats: 6, Exact: true},
-		Join:  (*Match).join,
-		Leave: (*Match).leave,
+		Def:     game.Def{Name: "mygame", Version: 1, Hz: hz, Seats: 6, Exact: true, Renames: true},
+		Join:    (*Match).join,
+		Renamed: (*Match).renamed,
+		Leave:   (*Match).leave,
 		Commands: []structs.Handler[Match]{
 			structs.Command("start", (*Match).start),
 			structs.Command("bid", (*Match).bid),
@@ -81,12 +82,22 @@ func Game() game.Def {
 }
 
 func (m *Match) join(_ *structs.Tick, p game.Player) {
-	if p.Name == "Guest" { // the name of everybody who has not chosen one
-		p.Name = "Guest " + strconv.Itoa(int(p.Number))
-	}
 	if m.Turn == 0 {
-		m.Players = append(m.Players, Player{Number: p.Number, Name: p.Name, Count: diceEach})
+		m.Players = append(m.Players, Player{Number: p.Number, Name: nameOf(p), Count: diceEach})
 	}
+}
+
+func (m *Match) renamed(_ *structs.Tick, p game.Player) {
+	if player := m.player(p.Number); player != nil {
+		player.Name = nameOf(p)
+	}
+}
+
+func nameOf(p game.Player) string {
+	if p.Name == "Guest" { // the name of everybody who has not chosen one
+		return "Guest " + strconv.Itoa(int(p.Number))
+	}
+	return p.Name
 }
 
 func (m *Match) leave(t *structs.Tick, number uint32) {

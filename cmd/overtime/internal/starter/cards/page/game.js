@@ -12,7 +12,11 @@ const server = new Server(location.href, { playerPerTab });
 element('again').onclick = () => location.assign(location.pathname);
 element('reload').onclick = () => location.reload();
 const onStatus = (wait) => (element('status').textContent = describeWait(wait)); // in line, while the servers are full
-const start = () => openReplay(server) ?? server.enter({ onStatus }).then(connect); // #replay=TOKEN opens a replay
+function play(place) {
+  if (place.fallback) element('invitation').textContent = `This is another match: ${place.fallback.text}.`;
+  return connect(place);
+}
+const start = () => openReplay(server) ?? server.enter({ onStatus }).then(play); // #replay=TOKEN opens a replay
 const match = await server.useServedVersion().then(start).catch((error) => {
   element('status').textContent = error.message;
   element('again').hidden = false;

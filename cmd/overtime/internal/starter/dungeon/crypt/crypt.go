@@ -45,13 +45,14 @@ func Game() game.Def {
 	return structs.Rules[Crypt]{
 		Def: game.Def{
 			Name: "crypt", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: hero.PartySize, Pause: 1,
-			Saves: true, SaveName: hero.SaveName, StableIDs: true,
+			Saves: true, SaveName: hero.SaveName, StableIDs: true, Renames: true,
 		},
-		Start: (*Crypt).start,
-		Join:  (*Crypt).join,
-		Leave: (*Crypt).leave,
-		Input: structs.Input((*Crypt).act),
-		Step:  (*Crypt).step,
+		Start:   (*Crypt).start,
+		Join:    (*Crypt).join,
+		Renamed: (*Crypt).renamed,
+		Leave:   (*Crypt).leave,
+		Input:   structs.Input((*Crypt).act),
+		Step:    (*Crypt).step,
 		Commands: []structs.Handler[Crypt]{
 			structs.Command("drink", (*Crypt).drink),
 			structs.Command("flee", (*Crypt).flee),

@@ -88,6 +88,12 @@ func (m *Crypt) anybodyActive() bool {
 	return slices.ContainsFunc(m.Heroes, func(h Hero) bool { return h.active() })
 }
 
+func (m *Crypt) renamed(_ *structs.Tick, p game.Player) {
+	if h := m.hero(p.Number); h != nil {
+		h.Name = p.Name
+	}
+}
+
 // join also runs for everybody at the start of each floor. The player's save fills the sheet afterwards.
 func (m *Crypt) join(_ *structs.Tick, p game.Player) {
 	if m.hero(p.Number) == nil {

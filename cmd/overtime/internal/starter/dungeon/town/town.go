@@ -56,15 +56,16 @@ func Game() game.Def {
 		Def: game.Def{
 			Name: "town", Version: hero.Version, Loads: hero.Loads(), Exact: true,
 			Seats: openSeats + keptSeats, SeatHold: 30,
-			Saves: true, SaveName: hero.SaveName, StableIDs: true,
+			Saves: true, SaveName: hero.SaveName, StableIDs: true, Renames: true,
 			Worlds: true, WorldLine: true, Named: checkName, Clock: true,
 		},
-		Start:  func(m *Town, _ game.Setup) error { return m.build() },
-		Loaded: (*Town).rebuild,
-		Door:   (*Town).door,
-		Join:   (*Town).join,
-		Leave:  (*Town).leave,
-		Input:  structs.Input((*Town).walk),
+		Start:   func(m *Town, _ game.Setup) error { return m.build() },
+		Loaded:  (*Town).rebuild,
+		Door:    (*Town).door,
+		Join:    (*Town).join,
+		Renamed: (*Town).renamed,
+		Leave:   (*Town).leave,
+		Input:   structs.Input((*Town).walk),
 		Commands: []structs.Handler[Town]{
 			structs.Command("say", (*Town).say),
 			structs.Command("claim", (*Town).claim),
@@ -152,6 +153,12 @@ func (m *Town) join(t *structs.Tick, p game.Player) {
 	v.Point = m.freeSpot(t, m.square)
 	v.foundParty(t)
 	m.Villagers = append(m.Villagers, v)
+}
+
+func (m *Town) renamed(_ *structs.Tick, p game.Player) {
+	if v := m.villager(p.Number); v != nil {
+		v.Name = p.Name
+	}
 }
 
 // colorVillagers is the migration to version 3.

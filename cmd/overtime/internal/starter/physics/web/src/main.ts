@@ -1,4 +1,4 @@
-import { bind, connect, describeWait, openReplay, type QueueStatus, Server } from 'overtime-client';
+import { bind, connect, describeWait, openReplay, type Place, type QueueStatus, Server } from 'overtime-client';
 import Phaser from 'phaser';
 import { type Game, version } from './game.gen'; // overtime dev rewrites it from game.go
 import { HEIGHT, Pitch, WIDTH } from './pitch';
@@ -19,8 +19,12 @@ const playerPerTab = document.getElementById('overtime-dev') !== null;
 const base = new URL(import.meta.env.BASE_URL, location.href); // follows base in vite.config.js
 const server = new Server(base, { playerPerTab, clientVersion: version });
 const onStatus = (wait: QueueStatus) => showStatus(describeWait(wait), false); // in line, while the servers are full
+function play(place: Place) {
+  if (place.fallback) element('invitation').textContent = `This is another match: ${place.fallback.text}.`;
+  return connect(place);
+}
 // An address with #replay=TOKEN opens a replay.
-const client = openReplay(server) ?? await server.enter({ onStatus }).then(connect, (error: Error) => {
+const client = openReplay(server) ?? await server.enter({ onStatus }).then(play, (error: Error) => {
   showStatus(error.message, true);
   throw error;
 });

@@ -14,13 +14,17 @@ export function App() {
   const enter = ({ signal }: { signal: AbortSignal }) =>
     openReplay(server) ?? // if the address has #replay=TOKEN
     server.enter({ signal, onStatus: (s) => setWait(describeWait(s)) }).finally(() => setWait(''));
-  const { match, state, player, status, result, rejoin } = useMatch<Game>(enter);
+  const { match, place, state, player, status, result, rejoin } = useMatch<Game>(enter);
   const [notice, setNotice] = useState('');
   useMessage(match, 'notice', (n) => setNotice(n.text));
 
   // A call fails with the error that the handler in game.go has returned.
   const attempt = (call: Promise<void>) => call.then(() => setNotice(''), (error: Error) => setNotice(error.message));
   const connected = status.next === 'play';
+  const playAgain = () => {
+    history.replaceState(null, '', location.pathname); // without the invitation to the match that is over
+    rejoin();
+  };
 
   return (
     <main>
@@ -30,6 +34,7 @@ export function App() {
           {connected ? 'Connected' : result ? 'Game over' : status.text || wait || 'Connecting…'}
         </span>
       </header>
+      {place?.fallback && <p role="alert">This is another match: {place.fallback.text}.</p>}
       <p className="hint">Bid how many dice on the whole table show a face, or doubt the last bid. Whoever is wrong
         loses a die.</p>
       <ul>
@@ -40,7 +45,7 @@ export function App() {
       {state?.last && <LastRound reveal={state.last} />}
       {result && <h2>{result.winner === player ? 'You win!' : `${result.name} wins.`}</h2>}
       {status.updateAvailable && <button onClick={() => location.reload()}>Load the new version</button>}
-      {status.phase === 'ended' && !status.outdated && <button onClick={rejoin}>Play again</button>}
+      {status.phase === 'ended' && !status.outdated && <button onClick={playAgain}>Play again</button>}
       {match && state && status.phase !== 'ended' && <Moves match={match} state={state} attempt={attempt} />}
       <p role="alert">{notice}</p>
     </main>

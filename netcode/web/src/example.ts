@@ -1,6 +1,8 @@
 // The examples of the manual.
 
-import { bind, CommandError, connect, describeWait, type Place, Server, type TypedMatch } from './index.js';
+import {
+  bind, type Client, CommandError, connect, describeWait, invitation, type Place, Server, type TypedMatch,
+} from './index.js';
 
 /** The keys or the touch stick of a page; x and y go from -1 to 1. */
 export interface Stick {
@@ -39,6 +41,14 @@ export async function playStarter(stick: Stick, screen: Screen): Promise<void> {
     }
     requestAnimationFrame(draw);
   });
+}
+
+export async function playInRoom(server: Server, askName: () => Promise<string>): Promise<Client> {
+  const invited = invitation();
+  const seat = await server.resume(); // after a reload
+  if (seat && (!invited || invited === seat.matchId)) return connect(seat);
+  const name = await askName();
+  return connect(await (invited ? server.join({ match: invited, name }) : server.createRoom({ name })));
 }
 
 export async function playTag(stick: Stick, screen: Screen): Promise<void> {

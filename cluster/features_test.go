@@ -44,6 +44,7 @@ func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	def.Pinned, def.MinClient = true, 1
 	def.Replays = true
 	def.OpenRounds, def.SightView = true, true
+	def.Renames = true
 	def.Overview, def.Watchable = true, true
 	def.Saves, def.Grants = true, []game.GrantKind{{Name: "gold"}}
 	data, queues := t.TempDir(), filepath.Join(t.TempDir(), "queues.json")
@@ -55,7 +56,7 @@ func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	needUpgrade := append([]string{"Def.Pinned", "Def.MinClient", "Def.Overview", "Def.Watchable", "--guest-expiry"},
 		needData...)
 	needUpgrade = append(needUpgrade, "Def.Replays of game tag gives links", `"replay" of queue * gives links`,
-		"Def.OpenRounds", "Def.SightView")
+		"Def.OpenRounds", "Def.SightView", "Def.Renames")
 	old, newest := journal.Default(), journal.Latest()
 	for _, step := range []struct {
 		has  inside.Means

@@ -139,3 +139,13 @@ test('an invite link leads into the same match, in another tab as another player
   assert.equal(first['state'], 'playing');
   assert.notEqual(first['player'], second['player']);
 });
+
+test('a friend whose invitation leads nowhere is told that they play another match', async (t) => {
+  const context = await browser.newContext();
+  t.after(() => context.close());
+  const friend = await context.newPage();
+  await friend.goto(`${server.url}/?match=gone`);
+  await friend.locator('#play').click();
+  await friend.locator('#feed', { hasText: 'the match that you were invited to is over' }).waitFor();
+  assert.equal((await dataset(friend))['state'], 'playing');
+});

@@ -47,9 +47,7 @@ export interface Seat {
   readonly region?: string | undefined;
   /** The game and the match's name that the page has asked for, if it asked for a name. */
   readonly named?: string | undefined;
-  /** The player may change their name on this seat. */
-  readonly renames?: boolean | undefined;
-  /** The player's name that the page has last asked for. */
+  /** The player's name that the page has last asked for, or ''; absent if they cannot change it on this seat. */
   readonly name?: string | undefined;
   /** The match that the page has entered, if transfers have led from there to this seat. */
   readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;

@@ -297,6 +297,7 @@ export class Server {
     if (game && ![seat, seat.origin].some((s) => s && (s.game ?? game) === game)) return undefined;
     const guest = this.signedIn.get() ?? this.guest.get();
     if (!guest || !this.isPlayer(seat.player)) return this.stored(); // the game's own handler has named the player
+    const isNewName = !!name && seat.name !== undefined && name !== seat.name;
     let a: Answer;
     try {
       const fields = { match_id: seat.match, name };
@@ -310,8 +311,7 @@ export class Server {
       const shutOut = [...SHUT_OUT, 'match-full'].includes(type) || (type === 'refused' && (await isSeatGone()));
       if (!shutOut) {
         const place = await this.stored();
-        const isNewName = type === 'refused' && seat.renames && name && name !== seat.name;
-        return place && isNewName ? { ...place, nameRefused: (err as ServerError).message } : place;
+        return place && isNewName && type === 'refused' ? { ...place, nameRefused: (err as ServerError).message } : place;
       }
       this.seat.set(undefined);
       return undefined;
@@ -321,7 +321,7 @@ export class Server {
     const elsewhere = await this.held(o, seat.match);
     // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
     // One without a handler has the old name, which would come back if the seat has expired.
-    const renamed = seat.renames && name && name !== seat.name && { name, token: a.token };
+    const renamed = isNewName && { name, token: a.token };
     return elsewhere ?? this.place({ ...seat, ...renamed, url: a.url, stableId: a.stable_id, region: a.region });
   }
 
@@ -651,8 +651,9 @@ export class Server {
   }
 
   private fresh(a: Answer, named?: string, name?: string): Place {
-    const { url, token, code, region, renames } = a;
-    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named, renames, name };
+    const { url, token, code, region } = a;
+    const renames = a.renames && { name: name ?? '' };
+    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named, ...renames };
     const owner = this.playerId();
     return this.place({ ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() });
   }

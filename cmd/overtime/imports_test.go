@@ -395,7 +395,7 @@ var rules = map[string]rule{
 	"cluster/internal/base/sandbox": {own: []string{"game"}, not: remote},
 	"cluster/internal/tools/devtools/playback": {own: []string{"cluster/admin", "cluster/internal/base/address",
 		"cluster/internal/players/playerapi", "cluster/internal/tools/devtools/replay", "cluster/internal/base/sandbox",
-		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
+		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web"}},
 
 	"cluster/internal/testing/logtest":  {},
 	"cluster/internal/testing/nodetest": {rig: true},

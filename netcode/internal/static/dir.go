@@ -176,6 +176,7 @@ func (d *dir) load(name string, e *entry) error {
 	if compressible && e.size <= maxCachedFile {
 		body := bytes.NewBuffer(append(make([]byte, 0, e.size+bytes.MinRead), head...))
 		_, err = body.ReadFrom(source)
+		e.file.Type = withTrueCharset(e.file.Type, body.Bytes())
 		if zipped := compress(body.Bytes()); d.reserve(name, e, len(zipped)) {
 			e.file.Gzip = zipped
 		} else {

@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/overtime-server/overtime/netcode/web"
 )
 
 // forwardedTLS matches a Forwarded header (RFC 7239) whose first proxy was reached over HTTPS.
@@ -163,7 +165,7 @@ func (d *developer) addOverlay(a *http.Response) error {
 		return err
 	}
 	a.Body.Close()
-	page = append(page, d.news.overlay()...)
+	page = append(page, web.MarkupFor(page, d.news.overlay())...)
 	a.Body, a.ContentLength = io.NopCloser(bytes.NewReader(page)), int64(len(page))
 	a.Header.Set("Content-Length", strconv.Itoa(len(page)))
 	a.Header.Set("Cache-Control", "no-store")

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/netcode/web"
 )
 
 // status is what the bar shows.
@@ -116,7 +117,7 @@ func (s *server) answer(w http.ResponseWriter, r *http.Request, order func()) {
 }
 
 //go:embed bar.html
-var bar []byte
+var bar string
 
 // withBar adds the bar to a page. The page's own policy would not let it run.
 func withBar(next http.Handler) http.Handler {
@@ -127,7 +128,7 @@ func withBar(next http.Handler) http.Handler {
 		p := &pageWriter{ResponseWriter: w}
 		next.ServeHTTP(p, r)
 		if p.html && r.Method != http.MethodHead {
-			_, _ = w.Write(bar)
+			_, _ = w.Write(web.MarkupFor(p.start, bar))
 		}
 	})
 }
@@ -136,6 +137,7 @@ func withBar(next http.Handler) http.Handler {
 type pageWriter struct {
 	http.ResponseWriter
 	told, html bool
+	start      []byte // the first two bytes, which may be a byte order mark
 }
 
 func (p *pageWriter) WriteHeader(status int) {
@@ -154,5 +156,6 @@ func (p *pageWriter) Write(b []byte) (int, error) {
 	if !p.told {
 		p.WriteHeader(http.StatusOK)
 	}
+	p.start = append(p.start, b[:min(len(b), 2-len(p.start))]...)
 	return p.ResponseWriter.Write(b)
 }

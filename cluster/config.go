@@ -87,7 +87,7 @@ type Config struct {
 
 	// Page holds the game's web client, with index.html at its root or in its only folder. The player listener serves
 	// its files beside the built-in routes (/v1/, /overtime.js, /healthz and /readyz). If Page and Handler are both
-	// nil, the node serves the client of the arena example.
+	// nil, a node with the game "arena" serves that example's client, and any other says that it has no page.
 	Page fs.FS
 
 	// Handler returns the handler for requests that match neither a built-in route nor a file of Page. It is called

@@ -91,6 +91,9 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	if status := ask("POST", g.url+"/v1/quickplay", "", &place); status != http.StatusOK || place.Token == "" {
 		t.Errorf("quickplay: %d", status)
 	}
+	if page := fetched(t, g.url); !strings.Contains(page, "It has no web page") {
+		t.Errorf("a client that is no browser gets %.200q", page)
+	}
 	if page := fetched(t, g.url+"/_dev/playground"); !strings.Contains(page, "playground.js") {
 		t.Errorf("the playground is %.200q", page)
 	}

@@ -168,6 +168,8 @@ func (a *API) Handler() http.Handler {
 	}
 	if own != nil {
 		own = a.guarded(own)
+	} else if _, err := a.host.Games().Find("arena"); err != nil && a.cfg.Page == nil {
+		own = http.HandlerFunc(noPage)
 	}
 	mux.Handle("/", Page(a.cfg.Page, own))
 	return mux

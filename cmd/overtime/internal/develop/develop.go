@@ -69,6 +69,7 @@ type developer struct {
 
 	mu      sync.Mutex // guards the following
 	current *program   // newest that takes matches; nil: none yet
+	step    string     // what a long build has last said of itself
 
 	debugPort int // of a game in TypeScript; start chooses it once, so that a debugger can reconnect after a reload
 }
@@ -82,7 +83,7 @@ func Run(ctx context.Context, c Config) error {
 	defer os.RemoveAll(tmp)
 	d := &developer{Config: c, tmp: tmp, reportKey: rand.Text(), began: time.Now(), moved: make(chan struct{}, 1)}
 	d.tried = make(chan struct{})
-	d.Project = c.Project.WithProgress(func(format string, args ...any) { d.say("", format, args...) })
+	d.Project = c.Project.WithProgress(func(format string, args ...any) { d.noteProgress(fmt.Sprintf(format, args...)) })
 	if err := os.WriteFile(d.secret(), []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		return err
 	}

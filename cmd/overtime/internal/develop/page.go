@@ -37,40 +37,8 @@ func forward(r *httputil.ProxyRequest, address string) {
 
 // routes passes everything on to the newest program, but for what begins with /_dev/.
 func (d *developer) routes() http.Handler {
-	proxy := &httputil.ReverseProxy{
-		Rewrite: func(r *httputil.ProxyRequest) {
-			forward(r, d.playing().listen)
-			if strings.Contains(r.In.Header.Get("Accept"), "text/html") {
-				for _, name := range []string{"Accept-Encoding", "If-None-Match", "If-Modified-Since"} {
-					r.Out.Header.Del(name)
-				}
-			}
-		},
-		ModifyResponse: func(a *http.Response) error {
-			dropGameCORS(a)
-			return d.addOverlay(a)
-		},
-		ErrorLog: log.New(io.Discard, "", 0),
-	}
-	pass := func(w http.ResponseWriter, r *http.Request) {
-		for d.playing() == nil { // the first build takes its time
-			if u, _ := d.news.read(); u.Text != "" {
-				w.Header().Set("Content-Type", "text/html; charset=utf-8")
-				w.WriteHeader(http.StatusServiceUnavailable)
-				_, _ = io.WriteString(w,
-					"<!doctype html><title>The game does not build yet</title><body>"+d.news.overlay())
-				return
-			}
-			select {
-			case <-r.Context().Done():
-				return
-			case <-time.After(20 * time.Millisecond):
-			}
-		}
-		proxy.ServeHTTP(w, r)
-	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("/", pass)
+	mux.HandleFunc("/", d.pass)
 	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
 	mux.HandleFunc("GET /_dev/news", d.news.serve)
 	mux.HandleFunc("GET /_dev/overlay", d.serveOverlay)
@@ -82,10 +50,50 @@ func (d *developer) routes() http.Handler {
 	mux.HandleFunc("/_dev/", http.NotFound)
 	mux.HandleFunc("GET /v1/rules/{hash}", func(w http.ResponseWriter, r *http.Request) {
 		if !d.serveModule(w, r) {
-			pass(w, r)
+			d.pass(w, r)
 		}
 	})
 	return d.guard(mux)
+}
+
+// pass hands a request to the newest program. It waits for the first one, but a browser's tab gets the progress.
+func (d *developer) pass(w http.ResponseWriter, r *http.Request) {
+	for arrived := time.Now(); d.playing() == nil; {
+		if u, _ := d.news.read(); u.Text != "" {
+			w.Header().Set("Content-Type", "text/html; charset=utf-8")
+			w.WriteHeader(http.StatusServiceUnavailable)
+			_, _ = io.WriteString(w, "<!doctype html><title>The game does not build yet</title><body>"+d.news.overlay())
+			return
+		}
+		if wantsPage(r) && time.Since(arrived) > patience {
+			d.serveProgress(w, r)
+			return
+		}
+		select {
+		case <-r.Context().Done():
+			return
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+	proxy := httputil.ReverseProxy{
+		Rewrite: func(r *httputil.ProxyRequest) {
+			forward(r, d.playing().listen)
+			if strings.Contains(r.In.Header.Get("Accept"), "text/html") {
+				for _, name := range []string{"Accept-Encoding", "If-None-Match", "If-Modified-Since"} {
+					r.Out.Header.Del(name)
+				}
+			}
+		},
+		ModifyResponse: func(a *http.Response) error {
+			if leadsToPlayground(a, r) {
+				redirect(a, playgroundPath)
+			}
+			dropGameCORS(a)
+			return d.addOverlay(a)
+		},
+		ErrorLog: log.New(io.Discard, "", 0),
+	}
+	proxy.ServeHTTP(w, r)
 }
 
 // report answers POST /_dev/report/{key}, with which a program tells the author something.
@@ -143,10 +151,18 @@ func (r recording) Match() string { return path.Base(r.name) }
 func (r recording) Build() string { return path.Dir(r.name) }
 
 // serveOverlay answers GET /_dev/overlay with the markup that the Vite plugin adds to its pages. It waits for the first
-// build, so that such a page loads no client or types that are about to be replaced.
+// build, so that such a page loads no client or types that are about to be replaced. With ?progress, a long wait
+// ends with the page to show instead.
 func (d *developer) serveOverlay(w http.ResponseWriter, r *http.Request) {
+	var impatient <-chan time.Time
+	if r.URL.Query().Has("progress") {
+		impatient = time.After(patience)
+	}
 	select {
 	case <-d.tried:
+	case <-impatient:
+		d.serveProgress(w, r)
+		return
 	case <-r.Context().Done():
 		return
 	}

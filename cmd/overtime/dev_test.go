@@ -83,9 +83,9 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	g := &developed{t: t, log: &buffer{}}
 	g.start("internal/guess")
 	g.says("/_dev/playground plays a match", 1)
-	g.says("games that this program does not have", 1)
-	if strings.Contains(g.log.String(), " types: ") {
-		t.Error("the types of other programs cause an error")
+	g.says("check: no mistakes found", 1) // which follows the types
+	if log := g.log.String(); strings.Contains(log, " types") {
+		t.Errorf("Overtime's templates and test data are taken for the game's clients:\n%s", log)
 	}
 	var place struct{ Token string }
 	if status := ask("POST", g.url+"/v1/quickplay", "", &place); status != http.StatusOK || place.Token == "" {

@@ -24,7 +24,7 @@ var (
 
 // clientRoots returns the folders that a game's clients are in: its module, and those that it lists.
 func clientRoots(p *project.Project) []string {
-	return append([]string{p.RealRoot()}, engines.Listed(p.RealRoot())...)
+	return append([]string{p.OwnRoot()}, engines.Listed(p.RealRoot())...)
 }
 
 // RewriteTypes updates every file below some folders that "overtime types" has written, and returns those that changed.

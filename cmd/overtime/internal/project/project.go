@@ -33,6 +33,9 @@ type Project struct {
 	// HasSiblings says that the module has other game programs too, to which some of its clients may belong.
 	HasSiblings bool
 
+	// InOvertime says that the module is Overtime's own, as for the README's game.
+	InOvertime bool
+
 	// Script says that the game is written in TypeScript. Root and Main are then its folder, and Go must not be run.
 	Script bool
 }
@@ -50,6 +53,14 @@ func (p *Project) RealRoot() string {
 		return resolved
 	}
 	return p.Root
+}
+
+// OwnRoot returns the folder with the files that belong to the game: RealRoot, or Main in Overtime's own module.
+func (p *Project) OwnRoot() string {
+	if p.InOvertime {
+		return p.Main
+	}
+	return p.RealRoot()
 }
 
 // Root returns the folder of the go.mod that dir belongs to, or "".
@@ -102,6 +113,7 @@ func open(ctx context.Context, dir string, env []string) (*Project, error) {
 			!slices.Contains(pkg.Deps, ClusterPackage) && !slices.Contains(pkg.Deps, ServerPackage) {
 			continue
 		}
+		p.InOvertime = pkg.Module != nil && pkg.Module.Path == Overtime
 		if all = append(all, pkg.Dir); Within(dir, pkg.Dir) {
 			below = append(below, pkg.Dir)
 		}

@@ -84,6 +84,7 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	g.start("internal/guess")
 	g.says("/_dev/playground plays a match", 1)
 	g.says("check: no mistakes found", 1) // which follows the types
+	g.says("check: note: game guess is not declared deterministic", 1)
 	if log := g.log.String(); strings.Contains(log, " types") {
 		t.Errorf("Overtime's templates and test data are taken for the game's clients:\n%s", log)
 	}

@@ -139,20 +139,20 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 		t.Fatal(err)
 	}
 	for _, what := range in.unchecked() {
-		t.Logf("game %s: %s", def.Name, what)
+		r.note("game %s: %s", def.Name, what)
 	}
 	if !def.Exact {
-		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
+		r.note("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
 			"standbys receive state differences instead of input, and recordings may not replay", def.Name)
 	}
 	if def.TypeInfo == "" { // a game on structs saves no JSON
 		if s, err := Snapshot(def, o); err == nil && len(s.State) >= largeJSON && json.Valid(s.State) {
-			t.Logf("game %s saves %d kB of JSON in every tick: structs.Save and structs.Load are many times faster "+
+			r.note("game %s saves %d kB of JSON in every tick: structs.Save and structs.Load are many times faster "+
 				"(see game/ROWS.md)", def.Name, len(s.State)/1000)
 		}
 	}
 	if in.largeMap != "" {
-		t.Logf("game %s: the map %s has %d entries, which are sorted in every tick: a structs.Collection costs only "+
+		r.note("game %s: the map %s has %d entries, which are sorted in every tick: a structs.Collection costs only "+
 			"what changes (see game/COLLECTIONS.md)", def.Name, in.largeMap, in.entries)
 	}
 	if o.Lines && !underDev() {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// reportVariable is set by "overtime dev". It names a file that gets the findings, which then fail no test. A test
-// writes no other file then.
+// reportVariable is set by "overtime dev". It names a file that gets the findings, which then fail no test, and
+// the notes. A test writes no other file then.
 const reportVariable = "OVERTIME_GAMETEST_REPORT"
 
 func underDev() bool { return os.Getenv(reportVariable) != "" }

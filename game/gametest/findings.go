@@ -91,10 +91,7 @@ func (r *reporter) report(list ...finding.Finding) {
 // warn prints a text even without go test -v.
 func (r *reporter) warn(text string) {
 	r.t.Helper()
-	if _, rewords := r.t.(finding.Script); underDev() && !rewords {
-		if err := reportToDev(text); err != nil {
-			r.t.Error(err)
-		}
+	if r.toDev(text) {
 		return
 	}
 	if _, isTest := r.t.(*testing.T); isTest && testing.Testing() && !testing.Verbose() {
@@ -102,6 +99,30 @@ func (r *reporter) warn(text string) {
 	} else {
 		r.t.Logf("warning: %s", text)
 	}
+}
+
+// note logs advice, or what was not checked. "overtime dev" prints it too, and tells it from a finding by its prefix.
+func (r *reporter) note(format string, args ...any) {
+	r.t.Helper()
+	text := fmt.Sprintf(format, args...)
+	if underDev() {
+		text = "note: " + text
+	}
+	if !r.toDev(text) {
+		r.t.Logf("%s", text)
+	}
+}
+
+// toDev passes a text to "overtime dev", if that reads the report. For a game in TypeScript it reads the log.
+func (r *reporter) toDev(text string) bool {
+	r.t.Helper()
+	if _, rewords := r.t.(finding.Script); !underDev() || rewords {
+		return false
+	}
+	if err := reportToDev(text); err != nil {
+		r.t.Error(err)
+	}
+	return true
 }
 
 // displayPath makes a path relative to the package under test. "overtime dev" has another folder.

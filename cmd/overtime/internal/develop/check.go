@@ -40,16 +40,24 @@ func (d *developer) check(ctx context.Context) {
 	d.findings = append([]string{}, findings...)
 }
 
-// describeFindings shortens the findings that the last check had too. last is nil before the first check.
+// isNote reports whether a finding is no mistake, but what go test -v adds: advice, or what was not checked.
+func isNote(finding string) bool { return strings.HasPrefix(finding, "note: ") }
+
+// describeFindings shortens the mistakes that the last check had too, and leaves out its notes. last is nil before the
+// first check.
 func describeFindings(last, now []string) (lines []string) {
-	if len(now) == 0 && (last == nil || len(last) > 0) {
-		return []string{"no mistakes found"}
+	isMistake := func(finding string) bool { return !isNote(finding) }
+	if !slices.ContainsFunc(now, isMistake) && (last == nil || slices.ContainsFunc(last, isMistake)) {
+		lines, last = []string{"no mistakes found"}, nil // which is only true together with all notes
 	}
 	for _, text := range now {
-		if slices.Contains(last, text) {
-			text, _, _ = strings.Cut(text, "\n")
+		switch {
+		case !slices.Contains(last, text):
+			lines = append(lines, text)
+		case isMistake(text):
+			first, _, _ := strings.Cut(text, "\n")
+			lines = append(lines, first)
 		}
-		lines = append(lines, text)
 	}
 	return lines
 }

@@ -33,6 +33,10 @@ func TestRepeatedFindingsTakeOneLine(t *testing.T) {
 		{nil, nil, []string{"no mistakes found"}},
 		{[]string{}, nil, nil},
 		{[]string{"a\nfix"}, nil, []string{"no mistakes found"}},
+		{nil, []string{"note: a"}, []string{"no mistakes found", "note: a"}},
+		{[]string{"note: a"}, []string{"note: a", "note: b"}, []string{"note: b"}},
+		{[]string{"note: a"}, []string{"b", "note: a"}, []string{"b"}},
+		{[]string{"b", "note: a"}, []string{"note: a"}, []string{"no mistakes found", "note: a"}},
 		{[]string{"a\nfix"}, []string{"a\nfix", "b\nfix"}, []string{"a", "b\nfix"}},
 	} {
 		if got := describeFindings(c.last, c.now); !slices.Equal(got, c.want) {

@@ -81,7 +81,7 @@ func declareEnums(dir string, file []byte) ([]byte, error) {
 	return enums.Declare(file, values), nil
 }
 
-var findingStart = regexp.MustCompile(`(?m)^(warning|error): `)
+var findingStart = regexp.MustCompile(`(?m)^(?:warning: |error: |(note: ))`)
 
 // checkScript is runChecks for a game in TypeScript: the checks of overtime test, without the author's tests.
 func checkScript(ctx context.Context, p *project.Project, tmp string) (findings []string, err error) {
@@ -97,7 +97,7 @@ func checkScript(ctx context.Context, p *project.Project, tmp string) (findings 
 	if err := project.RunInBackground(cmd); err != nil {
 		return nil, errors.New(describeFailure("", fmt.Errorf("%w: %s", err, complaint.String())))
 	}
-	for _, text := range findingStart.Split(out.String(), -1)[1:] {
+	for _, text := range strings.Split(findingStart.ReplaceAllString(out.String(), "\x00$1"), "\x00")[1:] {
 		findings = append(findings, strings.TrimSpace(text))
 	}
 	return findings, nil

@@ -99,6 +99,17 @@ describe('the console', { concurrency: true }, () => {
     }
   });
 
+  test('a room shows its code', async () => {
+    const { code } = await new PlayerApi(server.url).createRoom({ game: 'tag' });
+    const { page } = await open(390, 844);
+    await page.goto(`${server.admin}/#matches`);
+    await enter(page, READ_KEY);
+    await page.getByPlaceholder('Search').fill(code!);
+    await page.locator('#match-list li', { hasText: `code ${code}` }).getByRole('link').click();
+    await page.locator('#panel').getByText(code!, { exact: true }).waitFor();
+    await page.close();
+  });
+
   test('lag is looked up by match, player and time', async () => {
     const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'tag' });
     const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>('POST', `matches/${id}/tokens`,
@@ -212,6 +223,9 @@ describe('the console', { concurrency: true }, () => {
       await tab.locator('body[data-state="playing"]').waitFor({ state: 'attached' });
       await tab.close();
     }
+    const tops = await page.locator('.seat', { hasText: MARKUP }).getByRole('button')
+      .evaluateAll((all) => all.map((b) => b.getBoundingClientRect().top));
+    assert.deepEqual(tops, [tops[0], tops[0]], 'Follow and Kick are in one row');
     await page.locator('.seat', { hasText: MARKUP }).getByRole('button', { name: 'Kick' }).click();
     await page.locator('dialog input').fill('took a nap');
     await confirm(page, 'Kick', /was kicked/);

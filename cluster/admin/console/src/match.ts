@@ -5,13 +5,15 @@ import { button, count, duration, el, Facts, link, ms, type Row, Rows, since, te
 import { annul, end, kick, pause, tell } from './actions.js';
 import { offers } from './feed.js';
 import { LAG_PATH, lagHash } from './lag.js';
-import { exposed, slow, state } from './matches.js';
+import { exposed, roomCode, slow, state } from './matches.js';
 import { playerHash } from './players.js';
 import { watcher } from './watch.js';
 
 function describe(f: Facts, m: Match): void {
   const over = m.outcome !== undefined;
   if (m.name) f.set('id', m.match_id);
+  const code = roomCode(m);
+  if (code) f.set('room code', code);
   f.set('game', m.game);
   f.set('players', `${m.players} of ${m.seats}${over ? '' : `, ${m.online} online`}`);
   f.set(over ? 'lasted' : 'running for',

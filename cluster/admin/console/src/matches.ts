@@ -30,6 +30,10 @@ export const fold = (s: string): string => s.normalize().toLowerCase();
 /** Shows a match's name, or its id if it has none. */
 export const title = (m: Match): HTMLElement => (m.name ? el('bdi', '', m.name) : el('code', '', m.match_id));
 
+/** The code with which players join a room, which its id contains; see package cluster/internal/base/rooms. */
+export const roomCode = (m: Match): string | undefined =>
+  /^r([2-9cdfghjkmnpqrtvwx]{6}).{10}$/.exec(m.match_id)?.[1]?.toUpperCase();
+
 /** Where a match is shown. A world that does not run is shown as a world, because its panel as a match wakes it. */
 export const address = (m: Match): string =>
   `#${m.world && (m.sleeping || m.failure) ? 'worlds' : 'matches'}/${m.match_id}`;
@@ -96,7 +100,8 @@ function makeRow(first: Match): Row<Match> {
       const [word, color] = state(m);
       link.href = address(m);
       const labels = Object.entries(m.labels ?? {}).map(([k, v]) => `${k}=${v}`);
-      text(game, [m.world ? `world of ${m.game}` : m.game, ...labels].join(' · '));
+      const code = roomCode(m);
+      text(game, [m.world ? `world of ${m.game}` : m.game, ...(code ? [`code ${code}`] : []), ...labels].join(' · '));
       text(is, word);
       is.className = color;
       text(age, duration(since(m.started)));

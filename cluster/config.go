@@ -310,7 +310,7 @@ type Config struct {
 
 	devURL string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
 
-	devRoutes []admin.Route // that the admin API has only under overtime dev
+	devRoutes func(inside.Look) []admin.Route // those that the admin API has only under overtime dev; may be nil
 }
 
 // Webhook configures the delivery of match results to a backend. Each result is delivered at least once, in no

@@ -186,6 +186,21 @@ test('a message for all is no secret of a seat that it reaches late', async () =
   assert.match(await read(card(server).locator('.log')), /^dealt {cards \d} → every seat$/);
 });
 
+test('timers are listed, and skipped one by one', async () => {
+  const skip = page.getByRole('button', { name: 'Skip to the next timer' });
+  assert.ok(await skip.isDisabled());
+  await press(card(first), 'later');
+  await shows('Timers', /^3 timersKnock {"For":1} in 10 minKnock.* in (29|30) minKnock.* in 8 h$/);
+  await skip.click();
+  await shows('Timers', /^2 timersKnock {"For":1} in 19 minKnock.* in 8 h$/);
+  await shows(first, /knocks 1/);
+  await skip.click();
+  await shows('Timers', /^1 timerKnock {"For":1} in 8 h$/);
+  await skip.click();
+  await shows(first, /knocks 3/);
+  await card('Timers').waitFor({ state: 'hidden' });
+});
+
 test('each seat shows the teams that its roster names', async () => {
   await newMatch({ Players: 3, Teams: 2 });
   await shows(server, /"Player 3", team 1/);

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -33,24 +34,32 @@ func (h *Host) StateRoute() admin.Route {
 		Fails(admin.ErrNotFound, admin.ErrOver, admin.ErrBusy).At(h.cfg.Router.Owner).Only(admin.RoleOperate)
 }
 
-func (h *Host) state(c *admin.Call, in stateIn) (MatchState, error) {
-	m, err := h.Find(in.ID)
+// Look is loop.Match.Look for a match of this node. It returns the errors of Find, admin.ErrOver, or admin.ErrBusy
+// when ctx is done; f may then still be called. Any goroutine but the match's.
+func (h *Host) Look(ctx context.Context, id string, f func(tick uint32, world game.Match)) error {
+	m, err := h.Find(id)
 	if err != nil {
-		return MatchState{}, err
+		return err
 	}
-	var tick uint32
-	var saved []byte
 	done := make(chan error, 1)
-	go func() { // Look waits for as long as a tick hangs
-		done <- m.Look(func(n uint32, world game.Match) { tick, saved = n, world.Save(nil) })
-	}()
+	go func() { done <- m.Look(f) }() // it waits for as long as a tick hangs
 	select {
-	case <-c.Done():
-		return MatchState{}, admin.ErrBusy
+	case <-ctx.Done():
+		return admin.ErrBusy
 	case err := <-done:
 		if err != nil {
-			return MatchState{}, admin.ErrOver
+			return admin.ErrOver
 		}
+		return nil
+	}
+}
+
+func (h *Host) state(c *admin.Call, in stateIn) (MatchState, error) {
+	var tick uint32
+	var saved []byte
+	err := h.Look(c, in.ID, func(n uint32, world game.Match) { tick, saved = n, world.Save(nil) })
+	if err != nil {
+		return MatchState{}, err
 	}
 	answer := MatchState{Tick: tick}
 	if answer.State, err = structs.JSON(saved); err != nil {

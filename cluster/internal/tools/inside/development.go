@@ -46,9 +46,12 @@ type Settings struct {
 	EmptyAfter, RecordLast             *time.Duration
 
 	DevURL, DevReplays *string
-	DevRoutes          *[]admin.Route
+	DevRoutes          *func(Look) []admin.Route
 	Ahead              *map[string]string
 
 	// Unpublish clears the node's public addresses and certificates.
 	Unpublish func()
 }
+
+// Look is host.Host.Look: it calls f between two ticks of a match of the node.
+type Look func(ctx context.Context, id string, f func(tick uint32, world game.Match)) error

@@ -27,6 +27,7 @@ const playgroundPath = "/_dev/playground"
 var playgroundCalls = []string{
 	"POST /v1/matches", "GET /v1/matches/{id}", "DELETE /v1/matches/{id}", "GET /v1/matches/{id}/state",
 	"POST /v1/matches/{id}/tokens", "POST /v1/matches/{id}/pause", "POST /_dev/games/{game}/room",
+	"GET /_dev/matches/{id}/timers", "POST /_dev/matches/{id}/skip",
 }
 
 // routePlayground adds the playground, which only the developer may use: it shows every secret of a match.

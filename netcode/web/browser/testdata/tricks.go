@@ -51,6 +51,9 @@ type Whisper struct {
 	Cards []Card
 }
 
+// Knock is a timer that knocks for a player.
+type Knock struct{ For uint32 }
+
 type Dealt struct{ Cards int32 }
 
 type Played struct{ Left int32 }
@@ -61,6 +64,7 @@ func Game() game.Def {
 	return structs.Rules[Match]{
 		Def: game.Def{
 			Name: "mygame", Version: 1, Hz: 10, Seats: 12, Exact: true, Room: room, Pause: 600, SecretTeams: true,
+			Clock: true,
 		},
 		Settings: structs.Settings(Settings{Cards: 3}, func(m *Match, s Settings) error {
 			m.Cards = s.Cards
@@ -91,6 +95,15 @@ func Game() game.Def {
 				t.Send(game.Own(w.To), w)
 				return nil
 			}),
+			structs.Command("later", func(_ *Match, t *structs.Tick, from uint32, _ struct{}) error {
+				t.After(630, Knock{from})
+				t.After(1800, Knock{from})
+				t.At(t.Now()+8*game.Hour+30*game.Minute, Knock{from})
+				return nil
+			}),
+		},
+		Handlers: []structs.Handler[Match]{
+			structs.Timer(func(m *Match, _ *structs.Tick, k Knock) { m.player(k.For).Knocks++ }),
 		},
 		Step: func(m *Match, t *structs.Tick) {
 			for i, p := range m.Players {

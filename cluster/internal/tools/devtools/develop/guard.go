@@ -82,7 +82,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 			return nil, err
 		}
 		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
-			world: def.Worlds && s.Name != "", standby: o.isSuccessor(name, s.Saved),
+			world: def.Worlds && s.Name != "", standby: o.isSuccessor(name, s.Saved), hz: s.Hz,
 			kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s),
 			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
 	}
@@ -116,6 +116,9 @@ type guarded struct {
 	held    held
 
 	viewsHang bool // Viewpoint or ViewRows has not returned
+
+	hz   int
+	skip atomic.Bool // the author wants the next timer to fire; any goroutine
 }
 
 // Step implements game.Match.
@@ -143,6 +146,7 @@ func (g *guarded) Step(t *game.Tick) {
 	if g.last == nil {
 		g.last = g.Match.Save(nil)
 	}
+	g.skipToTimer(t.N)
 	state, err := g.attempt(&own, g.Match.Step)
 	if err != nil {
 		g.held.add(&fresh)

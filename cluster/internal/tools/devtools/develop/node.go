@@ -40,7 +40,8 @@ func (o *Order) adapt(ctx context.Context, cfg inside.Settings) (context.Context
 		clock = OpenClock(o.lastingDir(cfg))
 		cfg.Env.Ahead = clock.Leads()
 	}
-	*cfg.DevRoutes = PlaygroundRoutes(*cfg.Games)
+	own := *cfg.Games
+	*cfg.DevRoutes = func(look inside.Look) []admin.Route { return PlaygroundRoutes(own, look, clock) }
 	*cfg.Games = slices.Clone(*cfg.Games)
 	for i := range *cfg.Games {
 		if g := &(*cfg.Games)[i]; g.Worlds && (*cfg.Store == "" || strings.EqualFold(*cfg.Store, "off")) {

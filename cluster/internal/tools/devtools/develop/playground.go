@@ -10,17 +10,18 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
 )
 
 // PlaygroundRoutes returns what the command's playground needs of a program besides the admin API. The games are the
-// author's own definitions, not those of Guard.
-func PlaygroundRoutes(games []game.Def) []admin.Route {
+// author's own definitions, not those of Guard. clock is nil if no game has one.
+func PlaygroundRoutes(games []game.Def, look inside.Look, clock *Clock) []admin.Route {
 	p := playground(games)
-	return []admin.Route{
+	return append(timers{look, clock}.routes(),
 		admin.Op("listDevGames", "GET /_dev/games", http.StatusOK, "Describe the games", p.list),
 		admin.Op("checkDevRoom", "POST /_dev/games/{game}/room", http.StatusOK, "Call Def.Room", p.room),
-	}
+	)
 }
 
 // AnnounceKey gives the command the key of this build's admin API, which may be empty.

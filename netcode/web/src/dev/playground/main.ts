@@ -83,6 +83,7 @@ function draw(): void {
   const began = performance.now();
   table?.draw();
   text(byId('pause'), table?.match?.paused ? 'Resume' : 'Pause');
+  byId<HTMLButtonElement>('skip').disabled = !table?.timers.running || !!table.match?.paused;
   byId<HTMLFieldSetElement>('running').disabled = !table || table.ended;
   setTimeout(draw, Math.max(DRAW_MS, DRAW_SHARE * (performance.now() - began)));
 }
@@ -98,6 +99,7 @@ byId('setup').onsubmit = acting(newMatch);
 byId('add-player').onclick = acting(() => table?.add(false));
 byId('add-spectator').onclick = acting(() => table?.add(true));
 byId('pause').onclick = acting(() => table?.pause());
+byId('skip').onclick = acting(() => table?.timers.skip());
 void follow();
 draw();
 listen();

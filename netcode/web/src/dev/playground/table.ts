@@ -6,6 +6,7 @@ import { clientLens, seenBy, serverLens } from './lenses.js';
 import { type Host, type Occupant, Seat } from './seat.js';
 import { at, byId, el, parse, text } from './shared.js';
 import { compare, Deliveries, type Delivery, teams } from './sight.js';
+import { Timers } from './timers.js';
 import { Log, setMark, Tree } from './view.js';
 
 /** What the admin API says of a match. */
@@ -44,6 +45,7 @@ export class Table implements Host {
   readonly id: string;
   /** Undefined until the server has answered. */
   match: Match | undefined;
+  readonly timers: Timers;
   private seats: Seat[] = [];
   private closed = false;
   private state: unknown;
@@ -56,8 +58,9 @@ export class Table implements Host {
 
   constructor(private readonly sitting: Sitting, public game: Game) {
     this.id = sitting.id;
+    this.timers = new Timers(this.id);
     byId('seats').replaceChildren();
-    byId('truth').replaceChildren(this.tree.el, this.roster.el, this.log.el);
+    byId('truth').replaceChildren(this.timers.el, this.tree.el, this.roster.el, this.log.el);
   }
 
   get ended(): boolean {
@@ -112,10 +115,11 @@ export class Table implements Host {
     text(to, ` → ${mark || seats < 2 ? delivery.seats.map((s) => s.who.name).join(', ') : 'every seat'}`);
   }
 
-  /** Asks the server for the match and its state. */
+  /** Asks the server for the match, its timers and its state. */
   async poll(): Promise<void> {
     if (this.ended) return;
     this.match = await call<Match>('GET', `v1/matches/${this.id}`);
+    await this.timers.poll(this.match.state === 'ended');
     try {
       const answer = parse(await request('GET', `v1/matches/${this.id}/state`));
       this.state = plain(at(answer, 'state')) ?? { state: 'the game has its own save format' };
@@ -143,6 +147,7 @@ export class Table implements Host {
       };
       seat.draw(lens('state', states), lens('roster', rosters), ended);
     }
+    this.timers.draw();
     this.tree.show(this.state, serverLens(game));
     this.roster.show(teams(match?.roster), clientLens(game, 'roster'));
     if (!match) return;

@@ -16,6 +16,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/modules"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 )
 
 // embedSource is added to the main package to embed the prediction modules in the folder embedDir.
@@ -59,6 +60,7 @@ func build(c *server.Call) error {
 		return err
 	}
 	if p.Script {
+		warnOfPages(c, p, filepath.Join(p.Root, scripted.PageDir))
 		return buildScript(c, p, *out, *prediction)
 	}
 	if p.Go, *goos, *goarch, err = forTarget(c, p.Go, *goos, *goarch); err != nil {
@@ -68,6 +70,7 @@ func build(c *server.Call) error {
 	if err != nil {
 		return err
 	}
+	warnOfPages(c, p, embeddedPages(p, packages)...)
 	main := &packages[len(packages)-1]
 	var overlay map[string][]byte
 	if *prediction {

@@ -46,6 +46,9 @@ func zipClient(c *server.Call) error {
 	if err != nil {
 		return err
 	}
+	if dir, err := filepath.Abs(*page); err == nil && *page != "" && noProgram == nil {
+		warnOfPages(c, p, dir)
+	}
 	var types struct{ Version uint32 }
 	if site.NeedsVersion() {
 		if noProgram != nil {
@@ -121,10 +124,9 @@ func embeddedPage(c *server.Call, p *project.Project) (string, error) {
 			continue
 		}
 		isArena = isArena || pkg.Name == "arena"
-		for _, pattern := range pkg.EmbedPatterns {
-			folder := strings.TrimSuffix(strings.TrimPrefix(pattern, "all:"), "/*")
-			if _, err := fs.Stat(os.DirFS(pkg.Dir), folder+"/index.html"); err == nil {
-				found = append(found, filepath.Join(pkg.Dir, folder))
+		for _, dir := range embeddedFolders(pkg) {
+			if _, err := os.Stat(filepath.Join(dir, "index.html")); err == nil {
+				found = append(found, dir)
 			}
 		}
 	}

@@ -102,6 +102,11 @@ thousand: build
 
 # Run the quick Go tests, and the TypeScript tests if Node.js is installed
 test: test-go test-web
+	@printf '%s\n' 'These were the quick tests. Not run:' \
+		'  make test-store   the packages that link SQLite, among them cluster and cmd/overtime' \
+		'  make test-script  game logic in TypeScript, unless its tools were installed' \
+		'  make test-long    simulations, load tests and clusters of processes' \
+		'  make ci-full      all of these, and the browser, Godot and C# clients'
 
 # Run the quick Go tests of the packages that do not link SQLite, or of PACKAGES
 test-go:

@@ -14,6 +14,20 @@ import { fileURLToPath } from 'node:url';
 const NO_GO = 'the go command is not in PATH: install Go from https://go.dev/dl';
 /** The media type of /_dev/overlay, which tells it from a page with which another server answers all paths. */
 const OVERLAY = 'text/vnd.overtime.overlay';
+/** What a tab shows until overtime dev runs, which then has a page like it with the progress of the game's build. */
+const STARTING = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>Starting overtime dev</title>
+<link rel="icon" href="data:,">
+<body style="font: 1rem/1.5 system-ui, sans-serif; max-width: 36rem; margin: 15vh auto; padding: 0 1rem">
+<h1>Starting overtime dev</h1>
+<p>The first start can take some minutes. The game then opens here by itself.</p>
+<script>setTimeout(() => location.reload(), 200)</script>
+`;
+const PATIENCE_MS = 1000;
 /** Settles when the last overtime dev has ended. When Vite restarts, the next one needs the same data folder. */
 let ended = Promise.resolve();
 /**
@@ -131,10 +145,15 @@ export default function overtime(options = {}) {
             async handler(html) {
                 if (config.command === 'build')
                     return html;
-                const reason = await failure;
+                const reason = await Promise.race([failure, sleep(PATIENCE_MS)]);
+                if (reason === undefined)
+                    return STARTING;
                 if (reason)
                     throw new Error(reason);
-                const response = await fetch(new URL('/_dev/overlay', target)).catch(() => undefined);
+                const query = external ? '' : '?progress'; // another server's 503 may mean anything
+                const response = await fetch(new URL(`/_dev/overlay${query}`, target)).catch(() => undefined);
+                if (query && response?.status === 503)
+                    return response.text();
                 return response?.headers.get('Content-Type')?.startsWith(OVERLAY) ? html + (await response.text()) : html;
             },
         },

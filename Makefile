@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules script-module test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
+.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -95,6 +95,12 @@ script-module:
 	GOOS=wasip1 GOARCH=wasm CGO_ENABLED=0 go build -buildmode=c-shared -buildvcs=false -trimpath -ldflags '-s -w' \
 		-o bin/overtime-predict.wasm ./game/script/internal/predictor
 
+# PLATFORMS is all, or a list such as linux-x64,darwin-arm64. Each further one compiles for minutes.
+# Pack the npm packages into bin/npm, with the program for this machine or for PLATFORMS (needs only Go)
+npm:
+	rm -rf bin/npm
+	go run ./cmd/overtime/internal/npm/pack -version "$(VERSION)" -platforms "$(PLATFORMS)"
+
 # Serve one match with 1,000 seats, in which BOTS (900) bots play
 thousand: BOTS = 900
 thousand: build
@@ -163,6 +169,10 @@ $(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
 new:
 	OVERTIME_TEST_NEW=1 go test $(WATCHED) $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
 		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls|DevPlaysTheReadme)$$'
+
+# Install the npm packages with npm and pnpm where there is no Go, and play in Chromium
+test-npm: build npm .ci/node_modules/.package-lock.json
+	.ci/web test:npm
 
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
 engines:
@@ -355,7 +365,7 @@ VISIBLE = $(strip $(foreach f,$(shell $(changes)),\
 
 # The steps of the three targets. Those in the background use the CPU time that the others leave.
 FIRST_STEPS      := $(addprefix cached-,lint api check-generated check-bundle test-tools test-go)
-CLIENT_STEPS     := $(addprefix cached-,browser engines new acme helm)
+CLIENT_STEPS     := $(addprefix cached-,browser engines new test-npm acme helm)
 LONG_STEPS       := $(addprefix cached-,test-rest journey race-rest fuzz)
 BACKGROUND_STEPS := $(addprefix cached-,test-sim determinism site)
 ci: CI_STEPS = test $(FIRST_STEPS) $(LONG_STEPS) cached-failover $(if $(VISIBLE),$(CLIENT_STEPS))
@@ -395,7 +405,7 @@ PROGRAMS := files .github '*.md' '*_test.go' !.ci !cmd/overtime/internal/starter
 	!netcode/web/README.md !netcode/unity !netcode/godot !netcode/conformance/testdata
 
 # The inputs of each step, as .ci/cached takes them: all files but those that are named, or those of Go packages.
-$(addprefix cached-,api check-generated check-bundle test-web browser engines acme cross): INPUTS = $(PROGRAMS)
+$(addprefix cached-,api check-generated check-bundle test-web test-npm browser engines acme cross): INPUTS = $(PROGRAMS)
 cached-journey: INPUTS = $(PROGRAMS) !game/TUTORIAL.md !netcode/web/DISCORD.md
 cached-helm: INPUTS = $(PROGRAMS) !cluster/helm !cluster/CONTAINERS.md
 cached-new cached-failover: INPUTS = $(PROGRAMS) '!cmd/overtime/*.go'

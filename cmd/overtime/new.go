@@ -73,7 +73,10 @@ func newGame(c *server.Call) error {
 		fmt.Fprintf(c.Stderr, "copied the source of Overtime to %s, so that the game builds anywhere\n",
 			starter.CopyDir)
 	}
-	cd := quoted(args[0])
+	if command := invocation(); command != "overtime" {
+		fmt.Fprintf(c.Stderr, "this command is not in your PATH, so type %q where the manual says overtime\n", command)
+	}
+	cd := shellWord(args[0])
 	if g.UsesGodot() {
 		_, err = fmt.Fprintf(c.Stdout, "Created %s. To serve it while you edit it, run:\n\n  cd %s\n  %s dev\n\n"+
 			"Then open its folder %s in Godot, and press Play.\n", g.Name, cd, invocation(), starter.GodotDir)
@@ -118,12 +121,12 @@ func newScript(c *server.Call, goTool project.Go, from string, g *starter.Game, 
 		return err
 	}
 	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it while you edit it, run:\n\n"+
-		"  cd %s\n  npm install\n  npm run dev\n", g.Name, quoted(typed))
+		"  cd %s\n  npm install\n  npm run dev\n", g.Name, shellWord(typed))
 	return err
 }
 
-// quoted returns a path as it is typed in a shell.
-func quoted(path string) string {
+// shellWord returns a path as it is typed in a shell.
+func shellWord(path string) string {
 	if strings.ContainsAny(path, " \t") {
 		return `"` + path + `"`
 	}

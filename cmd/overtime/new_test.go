@@ -86,14 +86,16 @@ func TestNewRefuses(t *testing.T) {
 	writeFiles(t, ".", map[string]string{"taken": ""})
 	sh := newShell(t, "GOPROXY=off")
 	for args, want := range map[string]string{
-		"MyGame":                      "lower-case",
-		"con":                         "reserved",
-		"":                            "missing argument",
-		"x --template chess":          "cards (turn-based",
-		"taken":                       "taken already exists",
-		"x --overtime nowhere":        "want a version",
-		"x --overtime v0.0.99":        "GOPROXY=off", // the reason that the go command gives
-		"x --overtime ./missing.git/": "git clone",
+		"MyGame":                           "lower-case",
+		"con":                              "reserved",
+		"":                                 "missing argument",
+		"x --template chess":               "cards (turn-based",
+		"x --template cards --typescript":  "only in Go",
+		"x --typescript --overtime v0.8.0": "too old",
+		"taken":                            "taken already exists",
+		"x --overtime nowhere":             "want a version",
+		"x --overtime v0.0.99":             "GOPROXY=off", // the reason that the go command gives
+		"x --overtime ./missing.git/":      "git clone",
 	} {
 		if code, out := sh.overtime(strings.Fields("new " + args)...); code != exitUsage ||
 			!strings.Contains(out, want) {
@@ -124,6 +126,35 @@ func TestNewFromAClone(t *testing.T) {
 		"page/index.html"} {
 		if text := readFile(t, game, name); strings.Contains(text, "mygame") || !strings.Contains(text, "space-race") {
 			t.Errorf("%s does not have the game's name:\n%s", name, text)
+		}
+	}
+}
+
+func TestNewInTypeScriptFromARelease(t *testing.T) {
+	for _, template := range starter.Templates {
+		if template.ScriptDir == "" {
+			continue
+		}
+		game := filepath.Join(t.TempDir(), "space-race")
+		code, out := newShell(t).overtime("new", game, "--template", template.Name, "--typescript", "--overtime",
+			"v1.2.3")
+		if code != exitDone || isDir(filepath.Join(game, starter.TarballDir)) {
+			t.Fatalf("%s: exit code %d\n%s", template.Name, code, out)
+		}
+		manifest := readFile(t, game, "package.json")
+		if !strings.Contains(manifest, `"overtime": "1.2.3"`) || strings.Contains(manifest, `"*"`) {
+			t.Errorf("%s: package.json:\n%s", template.Name, manifest)
+		}
+		for _, name := range []string{"Dockerfile", "README.md", "AGENTS.md", "game.ts", "package.json"} {
+			text := readFile(t, game, name)
+			if strings.Contains(text, "mygame") || !strings.Contains(text, "space-race") {
+				t.Errorf("%s: %s does not have the game's name:\n%s", template.Name, name, text)
+			}
+			for _, m := range regexp.MustCompile(`npm (?:run (\w+)|(test|start))`).FindAllStringSubmatch(text, -1) {
+				if !strings.Contains(manifest, `"`+m[1]+m[2]+`":`) {
+					t.Errorf("%s: %s has %q, but package.json has no such script", template.Name, name, m[0])
+				}
+			}
 		}
 	}
 }

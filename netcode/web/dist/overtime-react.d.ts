@@ -1,4 +1,4 @@
-import { type AnyGame, Client, type GameTypes, type Options, type Place, type Status, type TypedMatch } from './overtime.js';
+import { type AnyGame, Client, type GameTypes, type Member, type Options, type Place, type Status, type TypedMatch } from './overtime.js';
 /** What useMatch returns. */
 export interface MatchHandle<G extends GameTypes> {
     /** For send and call; undefined until a place in a match is found. */
@@ -32,5 +32,7 @@ export interface MatchHandle<G extends GameTypes> {
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;
 }) => Options | Client | Promise<Options | Client>, deps?: readonly unknown[]): MatchHandle<G>;
+/** Returns everybody in the match, and renders the component again when one comes, goes, drops or is renamed. */
+export declare function useRoster<G extends GameTypes>(match: TypedMatch<G> | undefined): readonly Member[];
 /** Calls the latest handler for each message of a type, once each. */
 export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;

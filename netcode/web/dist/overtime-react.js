@@ -1,10 +1,11 @@
 // React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
-import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import { bind, Client, connect, ServerError, } from './overtime.js';
 const CONNECTING = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
 const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true };
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
+const NOBODY = [];
 const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
@@ -117,6 +118,12 @@ function connectAfter(last, place) {
     if (!before)
         return { client: connect(place), named };
     return { client: before.client.switchTo(place, () => !(before.named && last.current.named)), named };
+}
+/** Returns everybody in the match, and renders the component again when one comes, goes, drops or is renamed. */
+export function useRoster(match) {
+    const client = match?.client;
+    const subscribe = useCallback((changed) => client?.on('roster', changed) ?? (() => { }), [client]);
+    return useSyncExternalStore(subscribe, () => client?.roster ?? NOBODY, () => NOBODY);
 }
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {

@@ -1,8 +1,8 @@
 // React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
 
-import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import {
-  type AnyGame, bind, Client, connect, type GameTypes, type Options, type Place, ServerError, type Status,
+  type AnyGame, bind, Client, connect, type GameTypes, type Member, type Options, type Place, ServerError, type Status,
   type TypedMatch,
 } from './index.js';
 
@@ -39,6 +39,7 @@ const CONNECTING: Status = { phase: 'connecting', text: '', code: 0, next: 'conn
 const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true } as const;
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
+const NOBODY: readonly Member[] = [];
 const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
 
 /**
@@ -149,6 +150,13 @@ function connectAfter(last: { current: Stay | undefined }, place: Options | Clie
   const named = (place as Place).matchName !== undefined;
   if (!before) return { client: connect(place), named };
   return { client: before.client.switchTo(place, () => !(before.named && last.current!.named)), named };
+}
+
+/** Returns everybody in the match, and renders the component again when one comes, goes, drops or is renamed. */
+export function useRoster<G extends GameTypes>(match: TypedMatch<G> | undefined): readonly Member[] {
+  const client = match?.client;
+  const subscribe = useCallback((changed: () => void) => client?.on('roster', changed) ?? (() => {}), [client]);
+  return useSyncExternalStore(subscribe, () => client?.roster ?? NOBODY, () => NOBODY);
 }
 
 /** Calls the latest handler for each message of a type, once each. */

@@ -5,8 +5,8 @@ import { act, createElement, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { rowHash } from '../src/client/channel.js';
 import { type AnyGame, type Client, type Options, Server } from '../src/index.js';
-import { type MatchHandle, useMatch, useMessage } from '../src/react.js';
-import { bye, frame, messages, tables, welcome } from './frames.js';
+import { type MatchHandle, useMatch, useMessage, useRoster } from '../src/react.js';
+import { bye, frame, messages, roster, rosterChanges, tables, welcome } from './frames.js';
 import { FakeSocket } from './rig.js';
 
 // The component renders nothing, so React needs next to no DOM.
@@ -15,10 +15,11 @@ const page = { ...quiet, nodeType: 9 };
 Object.assign(globalThis, { IS_REACT_ACT_ENVIRONMENT: true, window: { HTMLIFrameElement: class {}, document: page } });
 
 async function mount(enter: (o: { signal: AbortSignal }) => Promise<Options | Client>) {
-  const view = { handle: undefined as unknown as MatchHandle<AnyGame>, heard: [] as unknown[] };
+  const view = { handle: undefined as unknown as MatchHandle<AnyGame>, heard: [] as unknown[], names: '' };
   function Game() {
     view.handle = useMatch(enter);
     useMessage(view.handle.match, 'hint', (h) => view.heard.push(h));
+    view.names = useRoster(view.handle.match).map((member) => member.name).join();
     return null;
   }
   const root = createRoot({ ...quiet, nodeType: 1, tagName: 'DIV', ownerDocument: page } as unknown as Element);
@@ -47,6 +48,23 @@ test('joins once under StrictMode, hears each message once, and keeps the seat o
   assert.ok(sockets[0]!.sent.some((m) => m.leave()));
   await unmount();
   assert.ok(sockets[1]!.closedWith !== undefined && !sockets[1]!.sent.some((m) => m.leave()));
+});
+
+test('renders again when only the roster changes', async () => {
+  const socket = new FakeSocket('ws://one/');
+  const { view, unmount } = await mount(async () => ({ url: 'ws://one/', token: 't', log: false, socket: () => socket }));
+  await act(async () => {
+    socket.open();
+    socket.say(
+      welcome({ kinds: [{ name: 'state', fields: [{ name: '$input', bits: 1 }] }] }),
+      roster([{ number: 1, name: 'Guest' }]),
+      frame({ tick: 1, keyframe: true, epoch: 1 }),
+    );
+  });
+  assert.equal(view.names, 'Guest');
+  await act(async () => socket.say(rosterChanges([{ number: 1, name: 'Ann' }, { number: 2, name: 'Bob' }], [])));
+  assert.equal(view.names, 'Ann,Bob');
+  await unmount();
 });
 
 test('has no result while the next round runs', async () => {

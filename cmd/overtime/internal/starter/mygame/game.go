@@ -14,7 +14,7 @@ const side = 1000 // positions go from 0 to side
 const speed = 10  // distance that a player moves per tick; there are 30 ticks per second
 const reach = 35  // distance from which a coin is picked up
 const coins = 3   // coins on the field
-const goal = 20   // points that win the match; page/index.html tells the players
+const goal = 20   // points that win the match; the files in page have this number too
 
 // Match is the complete state of a running match. Clients receive the fields that have a show tag.
 type Match struct {
@@ -45,7 +45,7 @@ type Result struct {
 // Game describes the game to the server.
 func Game() game.Def {
 	return structs.Rules[Match]{
-		Def:    game.Def{Name: "mygame", Version: 1, Seats: 8, Exact: true},
+		Def:    game.Def{Name: "mygame", Version: 1, Seats: 8, Exact: true, Renames: true},
 		Join:   (*Match).join,
 		Leave:  (*Match).leave,
 		Input:  structs.Input((*Match).move),

@@ -1,8 +1,15 @@
 import { bind, connect, describeWait, openReplay, Server } from './overtime.js';
 
-const ids = ['field', 'scores', 'status', 'result', 'nickname', 'again', 'reload', 'shuffle', 'refusal'];
-const [field, scores, status, result, nickname, again, reload, shuffle, refusal] =
+const ids = ['field', 'scores', 'status', 'result', 'nickname', 'again', 'reload', 'shuffle', 'invite', 'notice'];
+const [field, scores, status, result, nickname, again, reload, shuffle, invite, notice] =
   ids.map((id) => document.getElementById(id));
+
+let noticeTimer;
+function notify(text, seconds = 4) {
+  notice.textContent = text;
+  clearTimeout(noticeTimer);
+  noticeTimer = setTimeout(() => (notice.textContent = ''), 1000 * seconds);
+}
 
 // Join a match. A reloaded or reopened tab gets its seat back. Under overtime dev, each tab is a player of its own.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
@@ -12,16 +19,40 @@ again.onclick = () => {
   history.replaceState(nickname.value, '', location.pathname); // the name outlasts a reload, and the address has none
   location.reload();
 };
-nickname.addEventListener('keydown', (event) => event.key === 'Enter' && again.click());
 reload.onclick = () => location.reload();
 const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
-const start = () => openReplay(server) ?? server.enter({ name, onStatus }).then(connect); // #replay=TOKEN is a replay
+const start = () => openReplay(server) ?? server.enter({ name, onStatus }).then(play); // #replay=TOKEN is a replay
 const client = await server.useServedVersion().then(start).catch((error) => {
   status.textContent = error.message;
   again.hidden = false;
   throw error;
 });
 const match = bind(client);
+
+function play(place) {
+  if (place.fallback) notify(`${place.fallback.text}, so you are in another match.`, 15); // a friend's link has failed
+  invite.hidden = false;
+  invite.onclick = async () => {
+    try {
+      await navigator.clipboard.writeText(place.link);
+      notify('The link is copied. Send it to a friend.');
+    } catch {
+      prompt('Send this link to a friend:', place.link); // the clipboard needs HTTPS
+    }
+  };
+  return connect(place);
+}
+
+// The game sets Def.Renames, so entering again with a name renames the player.
+nickname.onchange = () => {
+  history.replaceState(nickname.value, '');
+  if (client.phase !== 'playing' || match.replay) return;
+  server.enter({ name: nickname.value })
+    .then((place) => place.nameRefused && notify(place.nameRefused), (error) => notify(error.message));
+};
+nickname.addEventListener('keydown', (event) => {
+  if (event.key === 'Enter') again.hidden ? nickname.blur() : again.click();
+});
 
 match.client.on('status', (s) => {
   if (s.phase === 'ended' && result.textContent) status.textContent = ''; // the result says it all
@@ -43,29 +74,25 @@ match.onResult(({ winner }) => {
 });
 match.client.on('seek', () => (result.textContent = '')); // in a replay
 
-// Send a command. The call fails if its handler in game.go returns an error.
-let refusalTimer;
-shuffle.onclick = () => {
-  refusal.textContent = '';
-  clearTimeout(refusalTimer);
-  refusalTimer = setTimeout(() => (refusal.textContent = ''), 4000);
-  match.call('shuffle', {}).catch((error) => (refusal.textContent = error.message));
-};
+// Send a command. The call fails if the game's handler refuses it.
+shuffle.onclick = () => match.call('shuffle', {}).catch((error) => notify(error.message));
 
 // Keep one sprite for each coin and each player, and one row of the scoreboard for each player.
 const coins = new Map();
 const players = new Map();
 const rows = new Map();
 
-function createSprite(className, radius) {
+function createSprite(kind, radius) {
   const create = (name) => document.createElementNS(field.namespaceURI, name);
   const sprite = create('g');
   const circle = create('circle');
+  const artwork = create('use');
   const label = create('text');
   circle.setAttribute('r', radius);
+  artwork.setAttribute('href', `#${kind}`); // in index.html
   label.setAttribute('y', -radius - 12);
-  sprite.setAttribute('class', className);
-  sprite.append(circle, label);
+  sprite.classList.add(kind);
+  sprite.append(circle, artwork, label);
   field.append(sprite);
   return sprite;
 }
@@ -75,20 +102,21 @@ function remove(elements, key) {
   elements.delete(key);
 }
 
-match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 14)));
+match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 19)));
 match.onAdd('players', ({ number }) => {
   const isMe = number === match.player;
-  const sprite = createSprite(isMe ? 'player me' : 'player', 22);
+  const sprite = createSprite('player', 28);
   const row = scores.appendChild(document.createElement('li'));
+  sprite.classList.toggle('me', isMe);
   row.classList.toggle('mine', isMe);
-  sprite.style.color = row.style.color = isMe ? 'tomato' : `hsl(${100 + ((number * 77) % 200)} 70% 70%)`;
+  sprite.style.color = row.style.color = isMe ? '#ff6b6b' : `hsl(${100 + ((number * 77) % 200)} 70% 70%)`;
   players.set(number, sprite);
   rows.set(number, row);
 });
 match.onRemove('coins', (coin) => remove(coins, coin.id));
 match.onRemove('players', ({ number }) => [players, rows].forEach((elements) => remove(elements, number)));
 
-// Move the sprites. The frame is the Match of game.go: other players are interpolated, and the own one is predicted.
+// Move the sprites. The frame is the game's Match: other players are interpolated, and the own one is predicted.
 const moveTo = (sprite, { x, y }) => sprite.setAttribute('transform', `translate(${x} ${y})`);
 let me = { x: 0, y: 0 };
 requestAnimationFrame(function draw() {
@@ -103,6 +131,7 @@ requestAnimationFrame(function draw() {
     sprite.lastChild.textContent = nameOf(player.number);
     row.textContent = `${nameOf(player.number)}: ${player.points}`;
     row.style.order = -player.points; // the leader comes first
+    row.style.setProperty('--points', player.points);
     if (player.number === match.player) me = player;
   }
 });

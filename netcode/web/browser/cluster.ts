@@ -23,11 +23,12 @@ export class Cluster {
   private readonly dir = mkdtempSync(path.join(tmpdir(), 'overtime-cluster-'));
   private readonly nodes: Node[] = [];
 
-  /** Quickplay matches have some bots. */
+  /** Quickplay matches have some bots. folder is a built game in TypeScript. */
   constructor(
     private readonly network: Network,
     private readonly bots = 3,
     private binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime'),
+    private folder?: string,
   ) {}
 
   /** The address of a node that runs. */
@@ -51,7 +52,8 @@ export class Cluster {
     for (const n of this.nodes) {
       if (n.child) continue;
       const cwd = mkdtempSync(path.join(this.dir, 'node-')); // a program may have a data folder by default
-      const child = spawn(path.resolve(this.binary), n.args, { cwd, stdio: 'ignore' });
+      const args = ['serve', ...(this.folder ? [this.folder] : []), ...n.args];
+      const child = spawn(path.resolve(this.binary), args, { cwd, stdio: 'ignore' });
       child.once('exit', () => (n.child = undefined));
       n.child = child;
     }
@@ -66,9 +68,10 @@ export class Cluster {
     await ended(child);
   }
 
-  /** Replaces one node after the other with another program. */
-  async deploy(binary: string): Promise<void> {
+  /** Replaces one node after the other with another program, or another built game. */
+  async deploy(binary: string, folder?: string): Promise<void> {
     this.binary = binary;
+    this.folder = folder;
     for (const n of this.nodes) {
       await ended(n.child, 'SIGTERM');
       await this.start();
@@ -92,7 +95,7 @@ export class Cluster {
       await this.network.link(p.outside, p.inside);
       const url = `http://${at(p.outside)}`;
       const args = [
-        'serve', '--listen', at(p.inside), '--admin', at(p.admin), '--public-url', url, '--gossip', at(p.gossip), '--link', at(p.link), '--secret-file', keys,
+        '--listen', at(p.inside), '--admin', at(p.admin), '--public-url', url, '--gossip', at(p.gossip), '--link', at(p.link), '--secret-file', keys,
         '--join', all.map((x) => at(x.gossip)).join(), '--origins', all.map((x) => `http://${at(x.outside)}`).join(), '--bots', String(this.bots),
       ];
       this.nodes.push({ url, admin: `http://${at(p.admin)}`, args, child: undefined });

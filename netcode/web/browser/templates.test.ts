@@ -155,6 +155,17 @@ test('coins, under a path', async (t) => {
       assert.equal(page.url(), UNDER_A_PATH);
     }));
 
+  await t.test('a friend is told that a link has failed, and changes their name during the match', () =>
+    underAPath(game, ['--bots', '0'], async (internet) => {
+      const stranger = await visit(internet);
+      const friend = await visit(internet, '?match=gone');
+      await friend.getByRole('alert').getByText('is over or does not exist').waitFor();
+      await friend.locator('.player.me').waitFor();
+      await friend.getByLabel('Your name').fill('Ada');
+      await friend.keyboard.press('Enter');
+      await stranger.locator('#scores', { hasText: 'Ada: ' }).waitFor();
+    }));
+
   await t.test('a tab takes its seat back from a newer one', () =>
     underAPath(game, ['--bots', '0'], async (internet) => {
       const older = await visit(internet);

@@ -52,7 +52,8 @@ test('joins once under StrictMode, hears each message once, and keeps the seat o
 
 test('renders again when only the roster changes', async () => {
   const socket = new FakeSocket('ws://one/');
-  const { view, unmount } = await mount(async () => ({ url: 'ws://one/', token: 't', log: false, socket: () => socket }));
+  const place = { url: 'ws://one/', token: 't', log: false, socket: () => socket };
+  const { view, unmount } = await mount(async () => place);
   await act(async () => {
     socket.open();
     socket.say(

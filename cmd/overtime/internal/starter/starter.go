@@ -21,7 +21,7 @@ import (
 )
 
 //go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon all:shooter
-//go:embed all:common-ts all:mygame-ts
+//go:embed all:common-ts all:mygame-ts all:party
 var files embed.FS
 
 // Template is a game to start from.
@@ -42,6 +42,7 @@ const GodotDir = "godot"
 // Templates lists the templates. The first is the default.
 var Templates = []Template{
 	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame", ScriptDir: "mygame-ts"},
+	{Name: "party", Summary: "a party game for phones, in TypeScript with React", ScriptDir: "party"},
 	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
 	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
 	{Name: "dungeon", Summary: "a whole game: a lasting town, parties and saves", Dir: "dungeon", Vite: true},

@@ -1,0 +1,120 @@
+// The game itself. Each player in turn chooses a word and draws it, and then the word is revealed.
+import { bool, command, list, nothing, refuse, struct, type Tick, timer, uint8, uint16 } from 'overtime/game';
+import { post, whisper } from './chat.ts';
+import { finish, online, setPhase } from './lobby.ts';
+import { type Match, type Player, playerOf, Stroke } from './state.ts';
+import { isClose, offerWords, plain } from './words.ts';
+
+const chooseSeconds = 15;
+const revealSeconds = 5;
+const maxInk = 12_000; // coordinates in one drawing; whatever a command appends to needs a bound
+const maxStrokes = 400;
+
+const TimeUp = struct('TimeUp', {});
+const Hint = struct('Hint', {});
+
+function startPhase(m: Match, t: Tick, phase: Match['phase'], seconds: number): void {
+  setPhase(m, t, phase);
+  m.deadline = t.n + seconds * t.hz;
+  m.timers.push(t.after(seconds, TimeUp, {}));
+}
+
+export const timeUp = timer(TimeUp, (m: Match, t) => {
+  const drawer = online(m, t).find((p) => p.number === m.drawer);
+  if (m.phase === 'draw') reveal(m, t);
+  else if (m.phase === 'choose' && drawer) startDrawing(m, t, drawer, drawer.choices[0]!);
+  else nextTurn(m, t);
+});
+
+/** Players draw in the order in which they have joined, so a latecomer gets a turn in the current lap. */
+export function nextTurn(m: Match, t: Tick): void {
+  const next = m.players.find((p) => p.number > m.drawer);
+  const drawer = next ?? m.players[0];
+  if (!drawer || (!next && m.lap === m.options.laps)) return finish(m, t);
+  if (!next || m.lap === 0) m.lap++;
+  for (const p of m.players) Object.assign(p, { gained: 0, solved: false, choices: [], word: '' });
+  Object.assign(m, { drawer: drawer.number, strokes: [], word: '', clue: '' });
+  drawer.choices = offerWords(m, t, 3);
+  startPhase(m, t, 'choose', chooseSeconds);
+}
+
+export const choose = command(uint8, (m: Match, t, from, index) => {
+  const p = playerOf(m, from);
+  const word = p?.choices[index];
+  if (m.phase !== 'choose' || !p || !word) return refuse('You cannot choose that word.');
+  startDrawing(m, t, p, word);
+});
+
+function startDrawing(m: Match, t: Tick, drawer: Player, word: string): void {
+  m.word = drawer.word = word;
+  m.clue = word.replace(/[^ -]/gu, '_');
+  m.usedWords.push(word);
+  drawer.choices = [];
+  startPhase(m, t, 'draw', m.options.seconds);
+  for (const share of [0.5, 0.75]) m.timers.push(t.after(share * m.options.seconds, Hint, {}));
+}
+
+/** Gives a letter away, unless too few would be left to guess. */
+export const hint = timer(Hint, (m: Match, t) => {
+  const clue = Array.from(m.clue);
+  const hidden = clue.flatMap((letter, i) => (letter === '_' ? [i] : []));
+  if (hidden.length < 3) return;
+  const shown = hidden[t.rand.intN(hidden.length)];
+  m.clue = Array.from(m.word, (letter, i) => (i === shown ? letter : clue[i])).join('');
+});
+
+// A page sends a stroke in pieces, while it is being drawn.
+const Piece = struct('Piece', { first: bool, color: uint8, width: uint8, points: list(uint16) });
+
+export const draw = command(Piece, (m: Match, _, from, { first, color, width, points }) => {
+  if (m.phase !== 'draw' || from !== m.drawer) return refuse('It is not your turn to draw.');
+  if (points.length % 2 !== 0) return refuse('A point has two coordinates.');
+  const ink = m.strokes.reduce((sum, s) => sum + s.points.length, points.length);
+  if (ink > maxInk || (first && m.strokes.length >= maxStrokes)) return refuse('You are out of ink: undo something.');
+  if (first) m.strokes.push(Stroke({ color, width }));
+  m.strokes.at(-1)?.points.push(...points);
+});
+
+export const undo = command(nothing, (m: Match, _, from) => {
+  if (m.phase !== 'draw' || from !== m.drawer) return refuse('It is not your turn to draw.');
+  m.strokes.pop();
+});
+
+/** Takes the lines out of the chat that would give the word away. */
+export function hear(m: Match, t: Tick, p: Player, text: string): boolean {
+  if (m.phase !== 'draw') return false;
+  if (p.word !== '') whisper(t, m.players.filter((other) => other.word !== ''), p.number, text);
+  else if (plain(text) === plain(m.word)) solve(m, t, p);
+  else if (isClose(text, m.word)) whisper(t, [p], 0, `“${text}” is close!`);
+  else return false;
+  return true;
+}
+
+/** A guess is worth 50 to 100 points, by its speed. The drawer gets the average of all guessers. */
+function solve(m: Match, t: Tick, p: Player): void {
+  const points = 50 + Math.round((50 * (m.deadline - t.n)) / (m.options.seconds * t.hz));
+  award(p, points);
+  award(playerOf(m, m.drawer)!, Math.round(points / (m.players.length - 1)));
+  p.solved = true;
+  p.word = m.word;
+  post(m, t, 'success', p.number, 'has guessed it!');
+  if (allKnow(m, t)) reveal(m, t);
+}
+
+function award(p: Player, points: number): void {
+  p.gained += points;
+  p.score += points;
+}
+
+const allKnow = (m: Match, t: Tick) => online(m, t).every((p) => p.word !== '');
+
+function reveal(m: Match, t: Tick): void {
+  m.clue = m.word;
+  post(m, t, 'news', 0, `The word was “${m.word}”.`);
+  startPhase(m, t, 'reveal', revealSeconds);
+}
+
+export function leave(m: Match, t: Tick, number: number): void {
+  if (m.phase === 'choose' && number === m.drawer) nextTurn(m, t);
+  else if (m.phase === 'draw' && (number === m.drawer || allKnow(m, t))) reveal(m, t);
+}

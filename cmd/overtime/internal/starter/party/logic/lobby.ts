@@ -1,0 +1,79 @@
+// What any party game needs: players who come and go, the host's commands, the podium and the rematch.
+import { command, nothing, type Player as Member, refuse, type Tick, uint32 } from 'overtime/game';
+import { post } from './chat.ts';
+import { type Match, Options, Player, playerOf } from './state.ts';
+
+export const minPlayers = 2;
+
+export const online = (m: Match, t: Tick) => m.players.filter((p) => t.player(p.number)?.online);
+
+export function open(m: Match): void {
+  if (m.options.laps === 0) m.options = Options({ laps: 3, seconds: 80 }); // after a rematch, they are kept
+}
+
+/** Runs for a newcomer, in any phase, and for everybody after a rematch. */
+export function join(m: Match, t: Tick, { number }: Member): void {
+  m.players.push(Player({ number }));
+  if (m.wins.has(number)) return;
+  m.wins.set(number, 0);
+  post(m, t, 'news', number, 'has joined');
+}
+
+export function leave(m: Match, t: Tick, number: number): void {
+  m.players = m.players.filter((p) => p.number !== number);
+  m.wins.delete(number);
+  if (m.phase === 'podium') countVotes(m, t);
+  else if (m.phase !== 'lobby' && m.players.length < minPlayers) finish(m, t);
+}
+
+export const setOptions = command(Options, (m: Match, t, from, options) => {
+  if (from !== t.roomHost()) return refuse('Only the host can change the settings.');
+  if (m.phase !== 'lobby') return refuse('The game has started.');
+  if (options.laps < 1 || options.laps > 5) return refuse('Choose 1 to 5 rounds.');
+  if (options.seconds < 30 || options.seconds > 180) return refuse('Choose 30 to 180 seconds.');
+  m.options = options;
+  t.lock(options.locked);
+});
+
+export const kick = command(uint32, (m: Match, t, from, number) => {
+  if (from !== t.roomHost()) return refuse('Only the host can remove a player.');
+  if (number === from || !playerOf(m, number)) return refuse('Choose another player.');
+  post(m, t, 'news', number, 'was removed by the host');
+  t.kick(number, 'The host has removed you from the room.');
+}, { duringPause: true });
+
+/** The command that leaves the lobby, and calls begin. */
+export const start = (begin: (m: Match, t: Tick) => void) =>
+  command(nothing, (m: Match, t, from) => {
+    if (from !== t.roomHost()) return refuse('Only the host can start the game.');
+    if (m.phase !== 'lobby') return refuse('The game has started.');
+    if (online(m, t).length < minPlayers) return refuse(`It takes ${minPlayers} players.`);
+    begin(m, t);
+  });
+
+/** Enters a phase, and stops the timers of the last one. */
+export function setPhase(m: Match, t: Tick, phase: Match['phase']): void {
+  for (const timer of m.timers) t.cancel(timer);
+  m.timers = [];
+  m.phase = phase;
+}
+
+/** Ends the game. Only commands with duringPause run on the podium. */
+export function finish(m: Match, t: Tick): void {
+  setPhase(m, t, 'podium');
+  const best = Math.max(1, ...m.players.map((p) => p.score));
+  const winners = m.players.filter((p) => p.score === best).map((p) => p.number);
+  for (const number of winners) m.wins.set(number, (m.wins.get(number) ?? 0) + 1);
+  t.end({ winners });
+}
+
+export const rematch = command(nothing, (m: Match, t, from) => {
+  const p = playerOf(m, from);
+  if (!p || !t.intermission) return refuse('The game is not over.');
+  p.wantsRematch = true;
+  countVotes(m, t);
+}, { duringPause: true });
+
+function countVotes(m: Match, t: Tick): void {
+  if (t.intermission && online(m, t).every((p) => p.wantsRematch)) t.end(); // cuts the pause short
+}

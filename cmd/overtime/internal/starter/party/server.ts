@@ -1,0 +1,3 @@
+import { server } from 'overtime/server';
+
+export default server({ durable: true }); // with --data, rooms survive a restart

@@ -1,0 +1,10 @@
+import react from '@vitejs/plugin-react';
+import overtime from 'overtime-client/vite';
+import { defineConfig } from 'vite';
+
+export default defineConfig({
+  root: 'web',
+  base: './', // a portal serves the page from a folder
+  plugins: [react(), overtime()], // runs the game's server
+  build: { outDir: '../page', emptyOutDir: true }, // overtime build ships this folder
+});

@@ -1,0 +1,79 @@
+import type { Client, Place } from 'overtime-client';
+import { useMatch, useRoster } from 'overtime-client/react';
+import { useEffect, useRef, useState } from 'react';
+import { Chat } from './Chat';
+import { RoomContext, type RoomView } from './context';
+import type { Game } from './game.gen';
+import { Invite } from './Invite';
+import { Lobby } from './Lobby';
+import { People } from './People';
+import { Podium } from './Podium';
+import { Turn } from './Turn';
+
+/** Connects to a room, and shows the screen of its phase. All of it comes from the state, so a reload loses nothing. */
+export function Room(props: { place: Place | Client; onExit: () => void }) {
+  const { match, state, player, place, status } = useMatch<Game>(() => props.place);
+  const roster = useRoster(match);
+  const [toast, setToast] = useState<{ text: string }>();
+  const menu = useRef<HTMLDialogElement>(null);
+  useEffect(() => {
+    const timer = setTimeout(() => setToast(undefined), 4000);
+    return () => clearTimeout(timer);
+  }, [toast]);
+
+  const leave = () => {
+    match?.client.leave();
+    props.onExit();
+  };
+  const reload = <button onClick={() => location.reload()}>Load the new version</button>;
+  if (!match || !state || status.phase === 'ended') {
+    return (
+      <main className="home">
+        <div className="card">
+          <p role="status" className="verdict">{status.text || 'Connecting…'}</p>
+          {status.outdated ? reload : <button onClick={leave}>Back to the start</button>}
+        </div>
+      </main>
+    );
+  }
+
+  const people = state.players.map((p) => {
+    const { name = '', online = false } = roster.find((member) => member.number === p.number) ?? {};
+    return { ...p, name, online };
+  });
+  const notify = (text: string) => setToast({ text });
+  const view: RoomView = {
+    match, state, people, place, notify,
+    host: people.find((p) => p.online)?.number ?? 0,
+    me: people.find((p) => p.number === player),
+    attempt: (call) => call.then(() => true, (error: Error) => (notify(error.message), false)),
+  };
+  const notice = <p role="alert" className="toast">{status.text || toast?.text}</p>;
+  return (
+    <RoomContext value={view}>
+      <main className="room" data-phase={state.phase}>
+        <nav>
+          <strong>{['lobby', 'podium'].includes(state.phase) ? 'Doodle Party' :
+            `Round ${state.lap} of ${state.options.laps}`}</strong>
+          {status.updateAvailable && reload}
+          {state.phase === 'lobby' ? <button onClick={leave}>Leave</button> :
+            <button onClick={() => menu.current!.showModal()}>Room {place?.code}</button>}
+        </nav>
+        {state.phase === 'lobby' ? <Lobby /> : state.phase === 'podium' ? <Podium /> : <Turn />}
+        <Chat />
+        {notice}
+        {state.phase !== 'lobby' && (
+          <dialog ref={menu}>
+            <Invite />
+            <People />
+            <form method="dialog" className="row">
+              <button onClick={leave}>Leave</button>
+              <button className="primary">Back to the game</button>
+            </form>
+            {notice}
+          </dialog>
+        )}
+      </main>
+    </RoomContext>
+  );
+}

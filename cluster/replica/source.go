@@ -264,7 +264,7 @@ func (s *Source) trim() {
 func (s *Source) Enter(epoch uint32, config []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if epoch <= s.epoch || len(config) > MaxConfig {
+	if epoch <= s.epoch || len(config) > s.cfg.maxConfig() {
 		return
 	}
 	s.epoch = epoch
@@ -274,12 +274,12 @@ func (s *Source) Enter(epoch uint32, config []byte) {
 	s.introduce(config)
 }
 
-// Introduce replaces SourceConfig.Config within an epoch: a Begin goes to every receiver that is up. A config of more
-// than MaxConfig bytes has no effect.
+// Introduce replaces SourceConfig.Config within an epoch: a Begin goes to every receiver that is up. A config that is
+// too large has no effect.
 func (s *Source) Introduce(config []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(config) <= MaxConfig {
+	if len(config) <= s.cfg.maxConfig() {
 		s.introduce(config)
 	}
 }

@@ -22,8 +22,11 @@ type introduction struct {
 
 func (g *group) encodeOrigin() []byte {
 	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode}) // it was decoded, so it encodes
-	if len(b) > replica.MaxConfig {                                  // the match may have begun without those
-		b, _ = json.Marshal(g.config)
+	if len(b) <= replica.MaxConfig {
+		return b
+	}
+	if bare, _ := json.Marshal(g.config); len(bare) <= replica.MaxConfig { // the match may have begun without the rest
+		return bare
 	}
 	return b
 }

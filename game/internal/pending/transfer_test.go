@@ -142,7 +142,7 @@ func TestRestoreRunsNoCallAgain(t *testing.T) {
 
 func TestTravelerKeepsTheRightToRename(t *testing.T) {
 	r := newRig(t)
-	players := []Seated{{game.Player{Number: 1, ID: "guest"}, true}, {game.Player{Number: 2, ID: "bot", Bot: true}, false}}
+	players := []Seated{{game.Player{Number: 1, ID: "a"}, true}, {game.Player{Number: 2, ID: "b", Bot: true}, false}}
 	r.must(r.Transfer(r.Facts, game.Transfer{Kind: "coach", Players: []uint32{1, 2}}, players, false))
 	x, err := ParseTransfer(r.calls[0].Request)
 	if err != nil {

@@ -62,7 +62,8 @@ class Tab {
     const type = this.refuses[bearer] ?? this.refuses[asked] ?? (body.existing && 'not-found');
     const headers = { 'Content-Type': 'application/problem+json' };
     const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
-    if (type) return new Response(problem, { status: { unauthorized: 401, 'not-found': 404 }[type as string] ?? 409, headers });
+    const status = { unauthorized: 401, 'not-found': 404 }[type as string] ?? 409;
+    if (type) return new Response(problem, { status, headers });
     const id = this.onward[asked] ?? asked ?? `m${++this.matches}`;
     const token = this.renames ? { token: `player ${body.name}`, renames: true } : { token: 'player' };
     const place = { match_id: id, url: 'ws://two/v1/play', ...token };

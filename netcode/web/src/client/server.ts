@@ -311,7 +311,8 @@ export class Server {
       const shutOut = [...SHUT_OUT, 'match-full'].includes(type) || (type === 'refused' && (await isSeatGone()));
       if (!shutOut) {
         const place = await this.stored();
-        return place && isNewName && type === 'refused' ? { ...place, nameRefused: (err as ServerError).message } : place;
+        const isNameRefused = isNewName && type === 'refused';
+        return place && isNameRefused ? { ...place, nameRefused: (err as ServerError).message } : place;
       }
       this.seat.set(undefined);
       return undefined;

@@ -121,7 +121,7 @@ export interface Rules<S> {
   join?(state: S, t: Tick, player: Player): void;
   /** Runs after `join`, once the player's save has been loaded. */
   joined?(state: S, t: Tick, player: Player): void;
-  /** Runs when a player has changed their name, with `def.renames`. A game that copies names into its state needs it. */
+  /** Runs when a player has changed their name, with `def.renames`. Update the state's copies of the name here. */
   renamed?(state: S, t: Tick, player: Player): void;
   /** Runs when a player leaves, but not while their seat is held. */
   leave?(state: S, t: Tick, player: number): void;

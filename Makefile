@@ -96,10 +96,12 @@ script-module:
 		-o bin/overtime-predict.wasm ./game/script/internal/predictor
 
 # PLATFORMS is all, or a list such as linux-x64,darwin-arm64. Each further one compiles for minutes.
+# GAME=FOLDER replaces the copies of a game in TypeScript instead.
 # Pack the npm packages into bin/npm, with the program for this machine or for PLATFORMS (needs only Go)
 npm:
-	rm -rf bin/npm
-	go run ./cmd/overtime/internal/npm/pack -version "$(VERSION)" -platforms "$(PLATFORMS)"
+	$(if $(GAME),,rm -rf bin/npm)
+	go run ./cmd/overtime/internal/npm/pack -version "$(VERSION)" -platforms "$(PLATFORMS)" \
+		$(if $(GAME),-copies "$(GAME)/third_party")
 
 # Serve one match with 1,000 seats, in which BOTS (900) bots play
 thousand: BOTS = 900

@@ -126,7 +126,9 @@ test('a game from a clone has its own packages, with which the steps of its Dock
   const dockerfile = readFileSync(path.join(game, 'Dockerfile'), 'utf8');
   await run(game, /^RUN (npm .*)$/m.exec(dockerfile)![1]!);
   rmSync(path.join(game, 'node_modules', PROGRAM), { recursive: true });
-  await assert.rejects(run(game, 'npx overtime version'), /make npm PLATFORMS=/);
+  await assert.rejects(run(game, 'npx overtime version'), /make npm GAME=/);
+  await promisify(execFile)('make', ['npm', `GAME=${game}`, 'VERSION=v9.9.9'], { cwd: repo('.') });
+  assert.match(await run(game, 'npm install ./third_party/overtime*.tgz && npx overtime version'), / v9\.9\.9 /);
   rmSync(path.join(game, 'node_modules'), { recursive: true });
   assert.equal(await play(t, path.join(game, 'dist'), './overtime serve .'), 0);
 });

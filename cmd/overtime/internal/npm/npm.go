@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
@@ -81,6 +82,22 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 		}
 	}
 	return nil
+}
+
+// Update replaces a game's copies in a folder. It adds the platforms that are there to Platforms, since all programs
+// must have the same version.
+func (p Packer) Update(ctx context.Context, dir string) error {
+	if _, err := os.Stat(filepath.Join(dir, Tarball(Main))); err != nil {
+		return fmt.Errorf("the game has no copies of the packages: %w", err)
+	}
+	for _, platform := range Platforms {
+		_, err := os.Stat(filepath.Join(dir, Tarball(platform.Package())))
+		if err == nil && !slices.Contains(p.Platforms, platform) {
+			p.Platforms = append(slices.Clip(p.Platforms), platform)
+		}
+	}
+	p.Copies = true
+	return p.Pack(ctx, dir)
 }
 
 var (

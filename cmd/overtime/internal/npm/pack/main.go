@@ -16,11 +16,14 @@ func main() {
 	p := npm.Packer{Go: project.Go{Dir: ".", Progress: say}}
 	flag.StringVar(&p.Version, "version", "", "`VERSION` such as v1.2.3; by default what git describe says")
 	platforms := flag.String("platforms", "", "all, or a `LIST` such as linux-x64,darwin-arm64; by default this machine")
-	out := flag.String("out", "bin/npm", "`FOLDER` for the tarballs")
+	copies := flag.String("copies", "", "`FOLDER` with a game's own copies, to replace in place of writing bin/npm")
 	flag.Parse()
 	var err error
-	if p.Platforms, err = npm.ParsePlatforms(*platforms); err == nil {
-		err = p.Pack(context.Background(), *out)
+	p.Platforms, err = npm.ParsePlatforms(*platforms)
+	if err == nil && *copies != "" {
+		err = p.Update(context.Background(), *copies)
+	} else if err == nil {
+		err = p.Pack(context.Background(), "bin/npm")
 	}
 	if err != nil {
 		say("%v", err)

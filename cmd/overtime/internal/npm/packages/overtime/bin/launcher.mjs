@@ -18,8 +18,8 @@ function remedy() {
   if (!published) {
     return (
       `This game has its own copies of Overtime's packages. In the clone that they are from (${version}), run\n\n` +
-      `  make npm PLATFORMS=${platform}\n\n` +
-      `Copy bin/npm/overtime-server-${platform}.tgz to the game's folder third_party, and run\n\n` +
+      `  make npm GAME=FOLDER PLATFORMS=${platform}\n\n` +
+      `with the game's folder. Then run there\n\n` +
       `  npm install --save-optional ./third_party/overtime-server-${platform}.tgz`
     );
   }

@@ -18,7 +18,7 @@ type SourceConfig struct {
 	Header journal.Header // how the match began; required
 	Epoch  uint32         // of the list of members that is decided now; from 1
 	Since  uint32         // term: the first epoch of this owner, at most Epoch
-	Config []byte         // for Begin; before match format 10, at most MaxConfig bytes; not changed by the caller
+	Config []byte         // for Begin; at most MaxConfig bytes before format 10; not changed by the caller
 	Exact  bool           // game.Def.Exact: records are sent until a hash differs; otherwise state differences from the start
 	From   *Handover      // nil: the match begins here; else what Standby.Promote returned
 

@@ -1,7 +1,8 @@
 // The game itself. Each player in turn chooses a word and draws it, and then the word is revealed.
 import { bool, command, list, nothing, refuse, struct, type Tick, timer, uint8, uint16 } from 'overtime/game';
 import { post, whisper } from './chat.ts';
-import { finish, online, setPhase } from './lobby.ts';
+import { finish, online } from './lobby.ts';
+import { startPhase, TimeUp } from './phase.ts';
 import { type Match, type Player, playerOf, Stroke } from './state.ts';
 import { isClose, offerWords, plain } from './words.ts';
 
@@ -10,14 +11,7 @@ const revealSeconds = 5;
 const maxInk = 12_000; // coordinates in one drawing; whatever a command appends to needs a bound
 const maxStrokes = 400;
 
-const TimeUp = struct('TimeUp', {});
 const Hint = struct('Hint', {});
-
-function startPhase(m: Match, t: Tick, phase: Match['phase'], seconds: number): void {
-  setPhase(m, t, phase);
-  m.deadline = t.n + seconds * t.hz;
-  m.timers.push(t.after(seconds, TimeUp, {}));
-}
 
 export const timeUp = timer(TimeUp, (m: Match, t) => {
   const drawer = online(m, t).find((p) => p.number === m.drawer);

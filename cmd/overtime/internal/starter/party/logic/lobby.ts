@@ -51,16 +51,10 @@ export const start = (begin: (m: Match, t: Tick) => void) =>
     begin(m, t);
   });
 
-/** Enters a phase, and stops the timers of the last one. */
-export function setPhase(m: Match, t: Tick, phase: Match['phase']): void {
-  for (const timer of m.timers) t.cancel(timer);
-  m.timers = [];
-  m.phase = phase;
-}
-
 /** Ends the game. Only commands with duringPause run on the podium. */
 export function finish(m: Match, t: Tick): void {
-  setPhase(m, t, 'podium');
+  for (const timer of m.timers) t.cancel(timer); // one may be due in this very tick
+  m.phase = 'podium';
   const best = Math.max(1, ...m.players.map((p) => p.score));
   const winners = m.players.filter((p) => p.score === best).map((p) => p.number);
   for (const number of winners) m.wins.set(number, (m.wins.get(number) ?? 0) + 1);

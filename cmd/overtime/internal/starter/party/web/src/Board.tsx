@@ -10,6 +10,13 @@ const palette = Object.entries({
 });
 const widths = Object.entries({ thin: 10, thick: 28, huge: 90 });
 
+/** A browser would take a fast stroke for a fling, and ignore the next tap. React's own listeners cannot stop that. */
+function preventGestures(svg: SVGSVGElement) {
+  const prevent = (event: TouchEvent) => event.preventDefault();
+  svg.addEventListener('touchstart', prevent, { passive: false });
+  return () => svg.removeEventListener('touchstart', prevent);
+}
+
 /** The drawing, and for the drawer also the tools. Its children cover it. */
 export function Board({ canDraw, children }: { canDraw: boolean; children: ReactNode }) {
   const { match, state, attempt } = useRoom();
@@ -38,6 +45,7 @@ export function Board({ canDraw, children }: { canDraw: boolean; children: React
       <div className="easel">
         <div className="board">
           <svg viewBox={`0 0 ${size.width} ${size.height}`} role="img" aria-label="The drawing"
+            ref={canDraw ? preventGestures : undefined}
             onPointerDown={press} onPointerMove={move} onLostPointerCapture={() => setDown(false)}>
             <g>{state.strokes.map((stroke, i) => <Path key={i} stroke={stroke} />)}</g>
             {pen.echo.map((stroke, i) => <Path key={i} stroke={stroke} />)}

@@ -1,7 +1,7 @@
-import { useEffect, useState } from 'react';
 import { Avatar } from './Avatar';
 import { Board } from './Board';
 import { useRoom } from './context';
+import { Countdown } from './Countdown';
 
 /** One player's turn: they choose a word and draw it, and then it is revealed. */
 export function Turn() {
@@ -43,16 +43,4 @@ export function Turn() {
       </ul>
     </div>
   );
-}
-
-/** The state has only the deadline, so the server sends nothing while the seconds pass. */
-function Countdown() {
-  const { match: { client }, state: { deadline } } = useRoom();
-  const [tick, setTick] = useState(client.tick);
-  useEffect(() => {
-    const timer = setInterval(() => setTick(client.tick), 250);
-    return () => clearInterval(timer);
-  }, [client]);
-  const seconds = Math.max(0, Math.ceil((deadline - Math.max(tick, client.tick)) / client.welcome!.hz));
-  return <span role="timer" className={seconds <= 10 ? 'hurry' : ''}>{seconds}</span>;
 }

@@ -102,9 +102,9 @@ func (d *driver) checkPositions(want ...float64) {
 func waitBehindProxy(t *trial) {
 	s, f := t.script(), t.front()
 	d := t.start(task{Server: f.url, Feature: featurePending})
-	f.poll(quickplayRoute, "new", "", "at first").errorPage(http.StatusBadGateway)
-	r := f.poll(quickplayRoute, "new", "", "after a proxy's 502")
-	r = f.pollAfterRest(r, http.StatusAccepted, shedAnswer, "new", "")
+	r := f.poll(quickplayRoute, "new", "", "at first")
+	f.pollAfterRest(r, http.StatusAccepted, shedAnswer, "new", "").errorPage(http.StatusBadGateway)
+	r = f.poll(quickplayRoute, "new", "", "after a proxy's 502")
 	r = f.pollAfterRest(r, http.StatusAccepted, inLine("a", 151, scriptRest), "a", "10s")
 	r.answer(http.StatusAccepted, inLine("a", 150, 0))
 	f.poll(quickplayRoute, "a", "3s", "at position 150").errorPage(http.StatusGatewayTimeout)

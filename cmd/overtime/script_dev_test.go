@@ -92,7 +92,8 @@ func TestScriptDevReportsMistakes(t *testing.T) {
 	d.says("check: no mistakes found", 1)
 	d.edit("return refuse(", "return m.high++, refuse(")
 	d.says("the command guess", 1)
-	d.edit("return m.high++, refuse(", "return refuse(", "if (n < m.secret)", "if (n) return refuse('no');\nif (n < m.secret)")
+	d.edit("return m.high++, refuse(", "return refuse(",
+		"if (n < m.secret)", "if (n) return refuse('no');\nif (n < m.secret)")
 	d.says("check: note: game guess: these commands never succeeded", 1)
 	if _, err := os.Stat(filepath.Join(dir, "testdata")); err == nil {
 		t.Error("the check has recorded a version")

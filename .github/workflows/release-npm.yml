@@ -1,0 +1,33 @@
+name: Release on npm
+
+# A version on npm cannot be replaced, so this waits until somebody has published the draft.
+on:
+  release:
+    types: [published]
+
+jobs:
+  npm:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    environment: npm
+    permissions:
+      contents: read
+      id-token: write # for provenance and trusted publishing
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+          check-latest: true
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24 # trusted publishing needs npm 11.5.1
+          registry-url: https://registry.npmjs.org
+      - run: make npm PLATFORMS=all VERSION="$GITHUB_REF_NAME"
+        env:
+          GOFLAGS: -trimpath
+      - run: .ci/publish-npm --provenance
+        env:
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }} # only for the first release of a package

@@ -36,6 +36,13 @@ test('only the host sets options, starts and kicks, and the next player takes ov
   assert.throws(() => sim.call(bob, 'start'), /takes 2 players/);
 });
 
+test('during a game, the host can change only the lock', () => {
+  const { sim, ann } = drawing();
+  sim.call(ann, 'setOptions', { ...sim.state.options, locked: true });
+  assert.equal(sim.state.options.locked, true);
+  assert.throws(() => sim.call(ann, 'setOptions', { ...sim.state.options, laps: 2 }), /has started/);
+});
+
 test('the word reaches only those who know it, whatever they type', () => {
   const { sim, ann, bob, cat, word, sees } = drawing();
   sim.call(ann, 'say', `it is a ${word}`);

@@ -28,12 +28,13 @@ export function leave(m: Match, t: Tick, number: number): void {
 
 export const setOptions = command(Options, (m: Match, t, from, options) => {
   if (from !== t.roomHost()) return refuse('Only the host can change the settings.');
-  if (m.phase !== 'lobby') return refuse('The game has started.');
+  const onlyLock = options.laps === m.options.laps && options.seconds === m.options.seconds;
+  if (m.phase !== 'lobby' && !onlyLock) return refuse('The game has started.');
   if (options.laps < 1 || options.laps > 5) return refuse('Choose 1 to 5 rounds.');
   if (options.seconds < 30 || options.seconds > 180) return refuse('Choose 30 to 180 seconds.');
   m.options = options;
   t.lock(options.locked);
-});
+}, { duringPause: true });
 
 export const kick = command(uint32, (m: Match, t, from, number) => {
   if (from !== t.roomHost()) return refuse('Only the host can remove a player.');

@@ -8,6 +8,7 @@ import { Invite } from './Invite';
 import { Lobby } from './Lobby';
 import { People } from './People';
 import { Podium } from './Podium';
+import { Settings } from './Settings';
 import { Turn } from './Turn';
 
 /** Connects to a room, and shows the screen of its phase. All of it comes from the state, so a reload loses nothing. */
@@ -66,6 +67,7 @@ export function Room(props: { place: Place | Client; onExit: () => void }) {
           <dialog ref={menu}>
             <Invite />
             <People />
+            <Settings />
             <form method="dialog" className="row">
               <button onClick={leave}>Leave</button>
               <button className="primary">Back to the game</button>

@@ -50,6 +50,7 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,
 		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.MaxMatches,
 	}
+	c.MaxSettings = n.failover.MaxSettings
 	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error {
 		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: regions, Players: 1})
 		return err

@@ -505,7 +505,7 @@ var rules = map[string]rule{
 		not: []string{"net", "log"}},
 	"cluster/internal/tools/devtools/develop": {own: []string{"cluster/internal/base/sandbox", "game", "game/gametest", "game/loop",
 		"cluster/internal/base/address", "cluster/internal/nodes/files", "cluster/internal/storage/store",
-		"cluster/internal/tools/inside", "cluster/internal/tools/modules",
+		"cluster/internal/tools/inside", "cluster/internal/tools/modules", "cluster/internal/players/playerapi",
 		"cluster/admin", "cluster/internal/tools/contract", "cluster/internal/base/text", "game/journal", "game/structs"}},
 	"cluster/devserver": {own: []string{"cluster", "cluster/internal/tools/devtools/develop"}},
 	"cmd/overtime/internal/npm": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/project"},

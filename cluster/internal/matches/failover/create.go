@@ -3,6 +3,8 @@ package failover
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
+	"fmt"
 	"maps"
 	"net"
 	"sync"
@@ -159,13 +161,23 @@ func (f *Failover) start(def game.Def, o Order) error {
 	if f.scheduler.Draining() {
 		return admin.ErrDraining
 	}
-	cfg := loop.Config{ID: o.Match, Game: def, Format: max(f.scheduler.Format(), loop.MinFormat(def))}
+	cfg := loop.Config{ID: o.Match, Game: def, Format: f.formatFor(def)}
 	cfg.Lineup, cfg.Terms, cfg.AdmittedClient = o.Lineup, o.Terms, o.AdmittedClient
 	origin := host.Origin{Spec: o.Spec, Key: o.Key}.WithToken()
+	settings, _ := json.Marshal(o.Spec.Settings) // the game refuses what is not JSON
+	if most := f.MaxSettings(def, origin); len(settings) > most && !f.peers.Alone() {
+		return fmt.Errorf("%w: the settings are too large: with these labels, the limit is %d bytes until match "+
+			"format %d is confirmed", admin.ErrInvalid, most, FormatForLargeSettings)
+	}
 	_, err := f.launch(o.Match, 1, origin, func(hooks host.Hooks) (*host.Match, error) {
 		return f.host.Start(cfg, origin, hooks)
 	})
 	return err
+}
+
+// formatFor returns the format of a game's new matches.
+func (f *Failover) formatFor(def game.Def) journal.Format {
+	return max(f.scheduler.Format(), loop.MinFormat(def))
 }
 
 // Resume continues a stored match that no other node has, in cfg.Epoch or later. core is nil if it has never run.
@@ -274,6 +286,7 @@ func (g *group) over() { g.inbox.put(event{kind: eventMatchOver}) }
 
 // newSource makes the way out of a match's journal. from is nil for a match that begins here.
 func (g *group) newSource(h journal.Header, l guard.List, exact bool, from *replica.Handover) (err error) {
+	g.format = h.Format
 	g.source, err = replica.NewSource(replica.SourceConfig{
 		Match: g.match, Header: h, Epoch: l.Epoch, Since: l.Since, Exact: exact, From: from, Config: g.encodeOrigin(),
 		Out:  func(peer string, msg []byte) bool { return g.f.peers.Send(peer, KindJournal, msg) == nil },

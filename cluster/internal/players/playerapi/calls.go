@@ -165,7 +165,7 @@ func readBody(w http.ResponseWriter, r *http.Request, in any) ([]byte, error) {
 	case *posted[signInRequest]:
 		return httpapi.ReadBody(w, r, maxSignInBody)
 	case *waitable[roomRequest]:
-		body, err := httpapi.ReadBody(w, r, maxRoomSettings+MaxBody)
+		body, err := httpapi.ReadBody(w, r, MaxRoomSettings+MaxBody)
 		if p, ok := errors.AsType[*httpapi.Problem](err); ok && p.Kind == errRoomSettings.Kind {
 			err = errRoomSettings // nothing else in the request is large
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
@@ -78,7 +79,7 @@ type roomRequest struct {
 }
 
 type roomBody struct {
-	Settings string `json:"settings" max:"4096"` // JSON, or empty
+	Settings string `json:"settings"` // JSON, or empty
 }
 
 type roomAnswer roomBody
@@ -87,6 +88,10 @@ func (p playground) room(_ *admin.Call, in roomRequest) (roomAnswer, error) {
 	i := slices.IndexFunc(p, func(def game.Def) bool { return def.Name == in.Game })
 	if i < 0 {
 		return roomAnswer{}, admin.ErrGame
+	}
+	if len(in.Body.Settings) > playerapi.MaxRoomSettings {
+		return roomAnswer{}, fmt.Errorf("%w: the room's settings are too large: the limit is %d KiB",
+			admin.ErrInvalid, playerapi.MaxRoomSettings>>10)
 	}
 	settings, err := roomSettings(p[i], []byte(in.Body.Settings))
 	if err != nil {

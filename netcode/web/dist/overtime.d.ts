@@ -1024,7 +1024,7 @@ interface Place extends Options {
     readonly choices?: Readonly<Record<string, string>>;
     /** Present if enter has led somewhere else than the page's invite link. Tell the player its text. */
     readonly fallback?: Fallback;
-    /** What OnAuth has said, if enter has returned to the tab's seat without the new name that it was called with. */
+    /** Why enter has returned to the tab's seat without the new name: what OnAuth has said, or what has failed. */
     readonly nameRefused?: string;
 }
 /**

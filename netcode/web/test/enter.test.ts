@@ -62,7 +62,8 @@ class Tab {
     const type = this.refuses[bearer] ?? this.refuses[asked] ?? (body.existing && 'not-found');
     const headers = { 'Content-Type': 'application/problem+json' };
     const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
-    const status = { unauthorized: 401, 'not-found': 404 }[type as string] ?? 409;
+    const status = { unauthorized: 401, 'not-found': 404, unreachable: 503 }[type as string] ?? 409;
+    if (type === 'offline') throw new TypeError('fetch failed');
     if (type) return new Response(problem, { status, headers });
     const id = this.onward[asked] ?? asked ?? `m${++this.matches}`;
     const token = this.renames ? { token: `player ${body.name}`, renames: true } : { token: 'player' };
@@ -143,6 +144,12 @@ test('a new name resumes the seat, and replaces the token that has the old one',
   tab.seated = ['m1'];
   assert.deepEqual(await enter('Rude'), ['player Bo', 'resume', 'refused']);
   assert.deepEqual(await enter('Bo'), ['player Bo', 'resume', undefined], 'OnAuth may refuse every join by id');
+  for (const type of ['banned', 'unreachable', 'unauthorized', 'offline']) {
+    tab.refuses['m1'] = type;
+    const [token, resume, reason] = await enter('Cy');
+    assert.deepEqual([token, resume, !!reason], ['player Bo', 'resume', true], type);
+    assert.deepEqual(await enter('Bo'), ['player Bo', 'resume', undefined], type);
+  }
 });
 
 test('a name leads to its match, and a reload to the seat there', async (t) => {

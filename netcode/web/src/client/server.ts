@@ -107,7 +107,7 @@ export interface Place extends Options {
   readonly choices?: Readonly<Record<string, string>>;
   /** Present if enter has led somewhere else than the page's invite link. Tell the player its text. */
   readonly fallback?: Fallback;
-  /** What OnAuth has said, if enter has returned to the tab's seat without the new name that it was called with. */
+  /** Why enter has returned to the tab's seat without the new name: what OnAuth has said, or what has failed. */
   readonly nameRefused?: string;
 }
 
@@ -311,8 +311,7 @@ export class Server {
       const shutOut = [...SHUT_OUT, 'match-full'].includes(type) || (type === 'refused' && (await isSeatGone()));
       if (!shutOut) {
         const place = await this.stored();
-        const isNameRefused = isNewName && type === 'refused';
-        return place && isNameRefused ? { ...place, nameRefused: (err as ServerError).message } : place;
+        return place && isNewName ? { ...place, nameRefused: (err as Error).message } : place;
       }
       this.seat.set(undefined);
       return undefined;

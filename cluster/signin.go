@@ -33,11 +33,11 @@ type Visit struct {
 	Player  Player
 	Account bool    // the player has signed in
 	Game    string  // empty for signin
-	Match   string  // for join, watch and ticket
+	Match   string  // for join, watch and ticket; also for quickplay and enter when they rename a seated player
 	Queue   string  // for queue and ticket
 	Skill   float64 // for queue: the stored rating, or 0 without a store
 
-	MatchName string // for enter, and for join and watch if the match has a name
+	MatchName string // for enter, and with Match if that match has a name, except for ticket
 	Creates   bool   // for enter: no match has the name, so the request would create one
 
 	// StableID is the id that the player keeps through a sign-in; see game.Def.StableIDs. It is empty for signin. In a

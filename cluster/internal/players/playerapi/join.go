@@ -192,14 +192,20 @@ func (a *API) reserveSeat(ctx context.Context, match string, who applicant) (dir
 	return a.router.Running(ctx, match)
 }
 
-// rename passes on the new name of a player who returns to a seat without reserveSeat. It fails only if a repeat may
-// do better. Whatever else is wrong, the player learns when they connect.
+// rename passes on the new name of a player who returns to a seat without reserveSeat. It fails only if the player is
+// not authorized for that match, or if a repeat may do better. Whatever else is wrong, they learn when they connect.
 func (a *API) rename(ctx context.Context, match string, who applicant) error {
 	if who.newName == "" {
 		return nil
 	}
-	in := askAdmit{Match: match, Player: who.id, Rename: who.newName}
-	_, err := routing.CallOwner(ctx, a.router, match, admitMethod, in)
+	in := askAdmit{Match: match, Player: who.id}
+	there, err := routing.CallOwner(ctx, a.router, match, admitMethod, in)
+	if err == nil {
+		if in.Rename, err = who.newNameIn(match, there); err != nil {
+			return err
+		}
+		_, err = routing.CallOwner(ctx, a.router, match, admitMethod, in)
+	}
 	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrBusy) {
 		return err
 	}

@@ -272,11 +272,12 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	switch t.State {
 	case matchmaker.Assigned:
 		def, _ := a.host.Games().Find(t.Game)
+		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
 		// An account keeps its name on the ticket of its guest, unless its own tickets have that id too.
 		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs {
 			g.Name = a.guestName(m.Name)
+			v.nameStays = !t.Polled // only players' own tickets have that
 		}
-		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
 		v.Player.Team, v.Player.Claims = uint32(m.Team), m.Claims
 		a.limits.charge(a.caller(r), t.Match)
 		place, err := a.seat(r, g, v, nil)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
@@ -90,6 +91,88 @@ func TestOnAuthDecidesAboutANewNameAndTheDoorDoesNot(t *testing.T) {
 		_, err = player.Join(t.Context(), room.Match)
 		check(t, err)
 		n.wantNames(t, room.Match, "[{BO}]")
+	})
+}
+
+// sendsOn is visits, in which the operator's event "send" transfers the first player to the match named cellar.
+type sendsOn struct{ *visits }
+
+func (sendsOn) Step(t *game.Tick) {
+	for _, e := range t.Events {
+		if string(e.Data) == `"send"` {
+			to := game.Destination{Name: "cellar"}
+			_ = t.Transfer(game.Transfer{Kind: "walk", To: to, Players: []uint32{t.Players[0].Number}})
+		}
+	}
+}
+
+func TestOnAuthSeesTheMatchThatGetsANewName(t *testing.T) {
+	for _, way := range []string{"kept", "onward by quickplay", "onward by enter"} {
+		t.Run(way, func(t *testing.T) {
+			simtest.Loopback(t, func(t *testing.T) {
+				def := renamingGame()
+				def.Arrivals = []string{"walk"}
+				def.New = func(game.Setup) (game.Match, error) { return sendsOn{&visits{}}, nil }
+				var last atomic.Pointer[cluster.Visit]
+				onAuth := func(_ context.Context, v *cluster.Visit) error {
+					if last.Store(v); v.Match == "" {
+						return nil
+					}
+					if v.Player.Name == "Rude" {
+						return cluster.Refuse("choose another name")
+					}
+					v.Player.Name = strings.ToUpper(v.Player.Name)
+					return nil
+				}
+				n := start(t, cluster.Config{Games: []game.Def{def}, OnAuth: onAuth})
+				player, matchName := n.player("Ada"), ""
+				enter := func() (client.Place, error) { return player.Quickplay(t.Context(), "") }
+				if way == "onward by enter" {
+					enter = func() (client.Place, error) { return player.Enter(t.Context(), "", "inn") }
+				}
+				first := connect(t)(enter())
+				if first.disconnect(); way != "kept" {
+					n.event(t, first.Match, "send")
+					matchName = "cellar"
+				}
+				time.Sleep(2 * time.Second)
+				player.Name = "Rude"
+				_, err := enter()
+				wantProblem(t, err, "refused", "another name")
+				player.Name = "Bo"
+				place, err := enter()
+				check(t, err)
+				if v := last.Load(); v.Match != place.Match || v.MatchName != matchName || v.Creates {
+					t.Errorf("OnAuth saw %q, named %q, want %q, named %q", v.Match, v.MatchName, place.Match, matchName)
+				}
+				n.wantNames(t, place.Match, "[{BO}]")
+			})
+		})
+	}
+}
+
+func TestANameFromABackendsTicketStays(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		n := start(t, cluster.Config{Games: []game.Def{renamingGame()}, Players: file(t, `{"queues": {"duel": {}}}`)})
+		ada, bob := n.player("Ada"), n.player("Bob")
+		own, err := ada.Enter(t.Context(), "", "inn")
+		check(t, err)
+		var made struct {
+			ID string `json:"ticket_id"`
+		}
+		ticket := fmt.Sprintf(`{"queue": "duel", "players": [{"id": %q, "name": "Signed"}]}`, own.Player)
+		check(t, json.Unmarshal([]byte(n.operate(t, "POST", "/v1/tickets", ticket)), &made))
+		match := connect(t)(bob.Queue(t.Context(), "duel", client.QueueOptions{})).Match
+		var polled struct{ Place struct{ URL, Token string } }
+		_, answer := do(t, "GET", n.url+"/v1/queue/"+made.ID+"?wait=5s", "", "Authorization", "Bearer "+ada.Token)
+		check(t, json.Unmarshal([]byte(answer), &polled))
+		connect(t)(client.Place{Match: match, URL: polled.Place.URL, Token: polled.Place.Token}, nil)
+		for _, player := range []*client.Server{ada, bob} {
+			player.Name = "New"
+			_, err = player.Join(t.Context(), match)
+			check(t, err)
+		}
+		n.wantNames(t, match, "[{New} {Signed}]")
 	})
 }
 

@@ -32,6 +32,7 @@ type Visit struct {
 	StableID           string
 
 	typedName string // that the request has, if it may rename a player who has a seat
+	nameStays bool   // a backend has chosen the name
 }
 
 // applicant is an authorized player as a match is told of them.
@@ -42,6 +43,9 @@ type applicant struct {
 	renames   bool   // they may change the name under which they take a seat
 	newName   string // for a seat that they have already; "" keeps the name
 	attempt
+
+	// newNameIn returns newName as Config.OnAuth decides it for a match that the request has not named.
+	newNameIn func(match string, there gotAdmit) (string, error)
 }
 
 // Refusal is an error of Config.OnAuth whose text the player is shown.
@@ -78,6 +82,15 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 	p, who := v.Player, a.applicant(&v)
 	p.ID, p.Match = who.id, v.Match
 	p.Renames = who.renames
+	who.newNameIn = func(match string, there gotAdmit) (string, error) {
+		again := Visit{Action: v.Action, Game: there.Game, Match: match, MatchName: there.Name, typedName: v.typedName}
+		again.Player.Team, again.Player.Bot = there.Team, p.Bot
+		if err := a.authorize(r, g, &again); err != nil {
+			return "", err
+		}
+		p.Name = again.Player.Name // the token is for that match too
+		return a.applicant(&again).newName, nil
+	}
 	var rec directory.Record
 	if reserve != nil {
 		p.Match, rec, err = reserve(who)
@@ -109,7 +122,7 @@ func (a *API) applicant(v *Visit) applicant {
 	if def.StableIDs {
 		who.id = v.StableID
 	}
-	who.renames = def.Renames && !p.Spectator && a.cfg.MayRename != nil && a.cfg.MayRename()
+	who.renames = def.Renames && !v.nameStays && !p.Spectator && a.cfg.MayRename != nil && a.cfg.MayRename()
 	if who.renames && token.CleanName(v.typedName) != "" {
 		who.newName = p.Name // as OnAuth has left it
 	}

@@ -14,7 +14,8 @@ import (
 func TestTheIntroductionIsCutOnlyIfTheFormatNeedsIt(t *testing.T) {
 	f := newFailover(t, true)
 	g := f.newGroup("m")
-	g.config, g.rollback, g.mode = g.config.WithToken(), 3, replica.Forced
+	g.config = g.config.WithToken()
+	g.rollback, g.mode = 3, replica.Forced
 	g.config.Spec.Settings = []byte(`"` + strings.Repeat("x", f.MaxSettings(tag.Game(), g.config)-2) + `"`)
 	for format, isWhole := range map[journal.Format]bool{journal.Format9: false, journal.Format10: true} {
 		header := journal.Header{Game: "g", Hz: 30, Every: 1, Seats: 2, Format: format}

@@ -115,7 +115,8 @@ func TestOnAuthSeesTheMatchThatGetsANewName(t *testing.T) {
 				def.New = func(game.Setup) (game.Match, error) { return sendsOn{&visits{}}, nil }
 				var last atomic.Pointer[cluster.Visit]
 				onAuth := func(_ context.Context, v *cluster.Visit) error {
-					if last.Store(v); v.Match == "" {
+					last.Store(v)
+					if v.Match == "" {
 						return nil
 					}
 					if v.Player.Name == "Rude" {
@@ -131,7 +132,8 @@ func TestOnAuthSeesTheMatchThatGetsANewName(t *testing.T) {
 					enter = func() (client.Place, error) { return player.Enter(t.Context(), "", "inn") }
 				}
 				first := connect(t)(enter())
-				if first.disconnect(); way != "kept" {
+				first.disconnect()
+				if way != "kept" {
 					n.event(t, first.Match, "send")
 					matchName = "cellar"
 				}

@@ -23,7 +23,8 @@ func TestThePlaygroundTakesTheRoomSettingsThatPlayersMaySend(t *testing.T) {
 		body := strings.NewReader(`{"settings":"` + strings.Repeat("1", size) + `"}`)
 		r, w := httptest.NewRequest("POST", "http://127.0.0.1:1/_dev/games/words/room", body), httptest.NewRecorder()
 		r.Header.Set("Content-Type", "application/json")
-		if api.ServeHTTP(w, r); !strings.Contains(w.Body.String(), want) {
+		api.ServeHTTP(w, r)
+		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("%d bytes: %d %s", size, w.Code, w.Body)
 		}
 	}

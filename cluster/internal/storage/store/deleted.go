@@ -46,6 +46,7 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 		c.deleteRows(id)
 		c.deleteDiagnosed(id, math.MaxInt64)
 		c.deleteFromReports(id, math.MaxInt64)
+		c.deleteFromAudit(id, math.MaxInt64)
 		c.exec(`DELETE FROM overtime_deleted WHERE hash = $1`, hash([]byte(id)))
 		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, '', 0, $2)`,
 			hash([]byte(id)), now())

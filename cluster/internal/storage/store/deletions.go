@@ -80,6 +80,7 @@ func (s *Store) FinishDeletion(ctx context.Context, id int64) error {
 		for player := range strings.FieldsSeq(players) { // these are added without a lock, and may have overlapped
 			c.deleteDiagnosed(player, deleted)
 			c.deleteFromReports(player, deleted)
+			c.deleteFromAudit(player, deleted)
 		}
 		c.markUnerased()
 	})

@@ -297,7 +297,7 @@ func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64,
 	return skill, err
 }
 
-// Prune deletes old records of applied results, grants, reports and deletions.
+// Prune deletes old records of applied results, grants, reports, operators' changes and deletions.
 func (s *Store) Prune(ctx context.Context) error {
 	if err := s.finishAnnulments(ctx); err != nil {
 		return err
@@ -309,5 +309,6 @@ func (s *Store) Prune(ctx context.Context) error {
 		c.pruneMatches()
 		c.pruneGrants()
 		c.pruneReports(maxReports)
+		c.pruneAudit()
 	})
 }

@@ -149,7 +149,14 @@ var migrations = []string{`
 	CREATE INDEX overtime_reports_reporter ON overtime_reports (reporter)`,
 	`ALTER TABLE overtime_reports ADD COLUMN closed BIGINT NOT NULL DEFAULT 0;
 	CREATE INDEX overtime_reports_open ON overtime_reports (created, id) WHERE closed = 0`,
-	`SELECT 1`, // schema 8 only stands for match format 10
+	`CREATE TABLE overtime_audit (
+		id TEXT PRIMARY KEY, created BIGINT NOT NULL, who TEXT NOT NULL, role TEXT NOT NULL, address TEXT NOT NULL,
+		operation TEXT NOT NULL, path TEXT NOT NULL, match_id TEXT NOT NULL, player TEXT NOT NULL,
+		reason TEXT NOT NULL, body TEXT NOT NULL, status BIGINT NOT NULL, player_hash TEXT NOT NULL);
+	CREATE INDEX overtime_audit_time ON overtime_audit (created, id);
+	CREATE INDEX overtime_audit_who ON overtime_audit (who, created, id);
+	CREATE INDEX overtime_audit_match ON overtime_audit (match_id);
+	CREATE INDEX overtime_audit_player ON overtime_audit (player_hash)`,
 }
 
 type table struct {
@@ -187,6 +194,7 @@ var tables = []table{
 	{"overtime_diagnostics", 6, "match_id, ended, data"},
 	{"overtime_diagnosed", 6, "match_id, player, joined, seen, data"},
 	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics, closed"},
+	{"overtime_audit", auditSchema, auditColumns + ", player_hash"},
 }
 
 // tablesOf returns the tables that a schema has.

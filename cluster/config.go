@@ -41,7 +41,7 @@ type Config struct {
 	Listen string
 
 	// Admin is the address of the admin listener. The default is 127.0.0.1:8081. An address other than loopback
-	// requires an admin key.
+	// requires an admin key or Operators.
 	Admin string
 
 	// AdminKey is the bearer token for the admin API. Without a key, any user of the machine can call the API.
@@ -55,6 +55,10 @@ type Config struct {
 
 	// ReadKeyFile names a file with the read-only admin key, as an alternative to AdminReadKey. Node.Reload reloads it.
 	ReadKeyFile string
+
+	// Operators names a file with the people who may use the admin API, and their roles; see admin/OPERATORS.md. The
+	// node follows its changes. With it, nobody gets in without a key or a sign-in proxy's token.
+	Operators string
 
 	// Public is the HOST:PORT or URL at which clients reach the player listener. By default, it is derived from each
 	// request or, in a cluster, from the advertised address.
@@ -408,7 +412,7 @@ func (c *Config) clean() {
 		*s = text.Value(*s)
 	}
 	for _, s := range []*string{&c.TLSCert, &c.TLSKey, &c.AdminTLSCert, &c.AdminTLSKey, &c.AdminKeyFile, &c.ReadKeyFile,
-		&c.Data, &c.SecretFile, &c.Record, &c.Queues, &c.Webhook.SecretFile, &c.Players, &c.Store} {
+		&c.Data, &c.SecretFile, &c.Record, &c.Queues, &c.Webhook.SecretFile, &c.Players, &c.Store, &c.Operators} {
 		*s = text.Path(*s)
 	}
 	c.Origins, c.Join = text.Values(c.Origins), text.Values(c.Join)

@@ -22,7 +22,7 @@ type nodePath struct {
 // nodeProblem is something that only one node knows of, and that its operator should see.
 type nodeProblem struct {
 	Node string `json:"node"`
-	Kind string `json:"kind" enum:"certificate,clock,game,matches,memory,players,store"`
+	Kind string `json:"kind" enum:"certificate,clock,game,matches,memory,operators,players,store"`
 	Text string `json:"text"`
 }
 
@@ -111,6 +111,12 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 		case left < min(certificate.Soon, c.Expires.Sub(c.Issued)/4):
 			add("certificate", "the certificate for %s expires on %s", name, c.Expires.UTC().Format(time.DateOnly))
 		}
+	}
+	if text := n.roster.Problem(); text != "" {
+		add("operators", "the previous list of operators still holds, because its file cannot be used: %s", text)
+	}
+	if text := n.trail.Problem(); text != "" {
+		add("operators", "%s", text)
 	}
 	if text := n.upgrade.Problem(); text != "" {
 		add("store", "%s", text)

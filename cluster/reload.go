@@ -7,8 +7,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
 )
 
-// Reload reloads and logs the files with keys, certificates, the webhook secret, and the queue and player
-// configuration. If a file is invalid, Reload returns an error and changes nothing.
+// Reload reloads and logs the files with keys, certificates, the webhook secret, the operators, and the queue and
+// player configuration. If a file is invalid, Reload returns an error and changes nothing.
 //
 // Use it to rotate keys without a restart: tokens and gossip are signed with the first key in Config.SecretFile, and
 // verified with all of them.
@@ -50,6 +50,12 @@ func sources(n *Node) []files.Source {
 			}
 			operate, read, err := n.adminKeys()
 			return func() error { return n.api.SetKeys(operate, read) }, err
+		}},
+		{Name: "operators", Read: func() (func() error, error) {
+			if n.roster == nil {
+				return nil, nil
+			}
+			return n.roster.Reload()
 		}},
 		{Name: "webhook secret", Read: func() (func() error, error) {
 			use, err := n.results.Reload()

@@ -5,15 +5,13 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
-	"net/url"
 	"strings"
 	"sync"
 	"time"
-	"unicode"
 )
 
-// audit writes into the log who changes something with the API, and who is refused: with the address and the name of the key, never with the key,
-// a token or a body. It locks itself.
+// audit writes into the log who changes something with the API, and who is refused: with the address and the name of the key or person,
+// never with a key or a token. It locks itself.
 type audit struct {
 	log *slog.Logger // static
 
@@ -31,14 +29,15 @@ func newAudit(log *slog.Logger) *audit {
 
 // keyName is what the log calls the key of somebody with a role.
 func (s *Server) keyName(role Role) string {
-	if s.keys.Load().operate == "" {
+	if s.isKeyless() {
 		return "none"
 	}
 	return [...]string{"none", "read", "admin"}[role]
 }
 
 // refuse counts a request that may not do what it asks for, and logs the first of each minute.
-func (a *audit) refuse(r *http.Request, role Role, err error) {
+func (s *Server) refuse(r *http.Request, who *caller, err error) {
+	a := s.audit
 	kind, now := problemOf(err).Kind, time.Now()
 	a.mu.Lock()
 	a.refused[kind]++
@@ -48,7 +47,12 @@ func (a *audit) refuse(r *http.Request, role Role, err error) {
 	}
 	a.mu.Unlock()
 	if say {
-		a.log.Warn("admin request refused", "why", kind, "from", r.RemoteAddr, "role", role.String(), "method", r.Method, "path", short(r.URL.Path), "refused", count)
+		attrs := []any{"why", kind, "from", r.RemoteAddr, "role", who.role.String()}
+		if p := who.person; p != nil {
+			attrs = []any{"why", kind, "from", r.RemoteAddr, "role", p.Role, "who", p.Name}
+		}
+		attrs = append(attrs, "method", r.Method, "path", short(s.censor(r, r.URL.Path)), "refused", count)
+		a.log.Warn("admin request refused", attrs...)
 	}
 }
 
@@ -59,32 +63,30 @@ func (a *audit) counts() map[string]uint64 {
 	return maps.Clone(a.refused)
 }
 
-// changed logs a request that was to change something, once it is answered.
-func (a *audit) changed(r *http.Request, key string, route *Route, status int) {
-	attrs := []any{"do", route.id, "path", fmt.Sprintf("%.*s", maxPath, r.URL.Path), "status", status,
-		"from", r.RemoteAddr, "key", key}
-	if reason := reasonOf(r); reason != "" {
-		attrs = append(attrs, "reason", reason)
+// maxLogged is how many players a change's line names.
+const maxLogged = 16
+
+// changed logs a change, once it is answered. key is the name of the shared key, if it has used one.
+func (a *audit) changed(c *Change, key string) {
+	attrs := []any{"do", c.Operation, "path", c.Path, "status", c.Status, "from", c.From}
+	add := func(name, value string) {
+		if value != "" {
+			attrs = append(attrs, name, value)
+		}
+	}
+	if c.Who == "" {
+		add("key", key)
+	} else {
+		add("who", c.Who)
+		add("role", c.Role)
+	}
+	add("reason", c.Reason)
+	add("match", c.Match)
+	add("player", strings.Join(c.Players[:min(len(c.Players), maxLogged)], " "))
+	if c.Who != "" { // a backend's bodies are many, and may be private
+		add("body", c.Body)
 	}
 	a.log.Info("admin request", attrs...)
-}
-
-// Characters of a change's line.
-const (
-	maxPath   = 160 // which has room for a player's id and the name of a save
-	maxReason = 500
-)
-
-// reasonOf returns why a request is made, as one line. Browsers send only Latin-1, so it may be percent-encoded.
-func reasonOf(r *http.Request) string {
-	reason := r.Header.Get("Overtime-Reason")
-	if decoded, err := url.PathUnescape(reason); err == nil {
-		reason = decoded
-	}
-	words := strings.FieldsFunc(strings.ToValidUTF8(reason, "\uFFFD"), func(r rune) bool {
-		return unicode.IsSpace(r) || unicode.IsControl(r)
-	})
-	return fmt.Sprintf("%.*s", maxReason, strings.Join(words, " "))
 }
 
 func short(path string) string { return fmt.Sprintf("%.40s", path) }

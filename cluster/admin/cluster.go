@@ -49,6 +49,9 @@ var (
 
 	mReports = counter("reports_total", "Reports of players, by outcome: accepted, repeated or evicted.", "outcome")
 
+	mAudit = counter("audit_writes_total",
+		"Writes of the audit trail to the store, by outcome: stored, failed or dropped.", "outcome")
+
 	mReplayBytes     = gauge("replay_bytes", "Size of the replays in the data folder.")
 	mReplayUnchecked = gauge("replays_unchecked", "Replays on this node that may lack a second copy.")
 	mReplayTicks     = counter("replay_ticks_lost_total", "Ticks left out of replays because too many waited.")
@@ -107,6 +110,7 @@ func (p putter) cluster(k *Counters) {
 	labelled(p, mClaims, k.Claims)
 	labelled(p, mTransfers, k.Transfers)
 	labelled(p, mReports, k.Reports)
+	labelled(p, mAudit, k.Audit)
 	p.value(mReplayBytes, float64(k.Replays.Bytes))
 	p.value(mReplayUnchecked, float64(k.Replays.Unchecked))
 	p.value(mReplayTicks, float64(k.Replays.TicksLost))

@@ -37,8 +37,23 @@ func (s *Server) consoleRoutes() []Route {
 
 // consoleSession tells the console what it cannot learn from the API. It needs a key, and is no part of the API.
 func (s *Server) consoleSession(w http.ResponseWriter, r *http.Request) {
+	who, ok := r.Context().Value(callerKey{}).(*caller)
+	if !ok { // no node passes this request on
+		s.fail(w, r, errNoPath)
+		return
+	}
+	operations, readOnly := []string{}, true
+	for _, route := range s.table {
+		if route.name != "" && who.may(route) {
+			operations, readOnly = append(operations, route.name), readOnly && !route.changes()
+		}
+	}
+	name, role := who.names()
 	JSON(w, http.StatusOK, map[string]any{
-		"read_only":   s.roleOf(r) < RoleOperate,
+		"who":         name,
+		"role":        role,
+		"operations":  operations,
+		"read_only":   readOnly,
 		"development": s.cfg.Development,
 		"games":       slices.Sorted(maps.Keys(s.cfg.Node.Counters().Games)),
 	})

@@ -59,7 +59,7 @@ func (s *Server) operateRoutes() []Route {
 		Op("endMatch", "POST /v1/matches/{id}/end", http.StatusOK, "End a match with a result", s.end).
 			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge).At(n.Owner).Slow(),
 		Op("sendEvent", "POST /v1/matches/{id}/admin", http.StatusAccepted, "Send a custom event to the game", s.event).
-			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge, ErrUnreachable).At(n.Owner),
+			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge, ErrUnreachable).At(n.Owner).asOpaque(),
 		Op("sendMessage", "POST /v1/messages", http.StatusOK, "Send a message to players", s.message).
 			Fails(ErrNotFound, ErrNoNode, ErrOver, ErrBusy, ErrUnreachable),
 	}

@@ -39,8 +39,13 @@ func (s *Server) Answer(ctx context.Context, q Request) Response {
 	if q.Kind != "" {
 		r.Header.Set("Content-Type", q.Kind)
 	}
+	return s.answerAdmitted(r)
+}
+
+// answerAdmitted answers a request whose caller has been checked and recorded already.
+func (s *Server) answerAdmitted(r *http.Request) Response {
 	w := &recorder{Response{Status: http.StatusOK, Header: http.Header{}}}
-	s.serve(w, r, RoleOperate)
+	s.serve(w, r, &caller{role: RoleOperate})
 	return w.Response
 }
 

@@ -13,33 +13,47 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
-// admit says what a request may do, or why it may do nothing: only what an operator can have meant gets in.
-func (s *Server) admit(r *http.Request) (Role, error) {
-	if s.keys.Load().operate == "" && !s.hostAllowed(r.Host) {
+// admit says who has sent a request, or why it may do nothing: only what an operator can have meant gets in.
+func (s *Server) admit(r *http.Request) (*caller, error) {
+	nobody := &caller{}
+	if s.isKeyless() && !s.hostAllowed(r.Host) {
 		// Without a key, a page of a foreign name that resolves to our address must not get in (DNS rebinding).
-		return RoleNone, errHost
+		return nobody, errHost
 	}
 	if !originAllowed(r) || !s.siteAllowed(r) {
-		return RoleNone, errOrigin
+		return nobody, errOrigin
 	}
 	if !s.limiter.Allow(r) { // before the key: it cannot be guessed quickly either
-		return RoleNone, errRate
+		return nobody, errRate
 	}
-	role := s.roleOf(r)
-	if role == RoleNone {
-		return RoleNone, errKeyMissing
+	if role := s.roleOf(r); role != RoleNone {
+		return &caller{role: role, recorded: true}, nil
 	}
-	return role, nil
+	if s.open(r) {
+		return nobody, nil
+	}
+	if s.cfg.Identify == nil {
+		return nobody, errKeyMissing
+	}
+	switch p, err := s.cfg.Identify(r, bearer(r)); {
+	case err != nil && problemOf(err) != nil:
+		return nobody, err
+	case err != nil || p == nil:
+		return nobody, errKeyMissing
+	default:
+		return &caller{role: p.Rights, person: p, recorded: true}, nil
+	}
 }
 
-// roleOf compares digests, so that the time taken says nothing about a key or its length.
-func (s *Server) roleOf(r *http.Request) Role {
-	keys := s.keys.Load()
-	if keys.operate == "" {
-		return RoleOperate
+// isKeyless reports whether everybody who reaches the listener may do everything.
+func (s *Server) isKeyless() bool { return s.keys.Load().operate == "" && s.cfg.Identify == nil }
+
+// bearer returns the key in a request, or "".
+func bearer(r *http.Request) string {
+	scheme, given, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if !strings.EqualFold(scheme, "Bearer") {
+		return ""
 	}
-	scheme, given, ok := strings.Cut(r.Header.Get("Authorization"), " ")
-	ok = ok && strings.EqualFold(scheme, "Bearer")
 	if !utf8.ValidString(given) { // browsers send a header's letters such as ü as Latin-1, others as UTF-8
 		letters := make([]rune, len(given))
 		for i := range len(given) {
@@ -47,10 +61,20 @@ func (s *Server) roleOf(r *http.Request) Role {
 		}
 		given = string(letters)
 	}
-	sum := sha256.Sum256([]byte(text.Value(given))) // as the key itself is read
+	return text.Value(given) // as the key itself is read
+}
+
+// roleOf returns the role of a shared key. It compares digests, so that the time taken says nothing about a key or its
+// length.
+func (s *Server) roleOf(r *http.Request) Role {
+	if s.isKeyless() {
+		return RoleOperate
+	}
+	keys, given := s.keys.Load(), bearer(r)
+	sum := sha256.Sum256([]byte(given))
 	is := func(key string) bool {
 		k := sha256.Sum256([]byte(text.Value(key)))
-		return subtle.ConstantTimeCompare(sum[:], k[:]) == 1 && ok && key != ""
+		return subtle.ConstantTimeCompare(sum[:], k[:]) == 1 && given != ""
 	}
 	operate, read := is(keys.operate), is(keys.read)
 	switch {

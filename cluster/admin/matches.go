@@ -64,6 +64,8 @@ func (s *Server) matchRoutes() []Route {
 		Op("signTokens", "POST /v1/matches/{id}/tokens", http.StatusOK, "Create player tokens for a match",
 			s.signTokens).
 			Fails(ErrNotFound, ErrBusy).At(n.Owner),
+		Op("watchMatch", "POST /v1/matches/{id}/watch", http.StatusOK, "Create a token for watching a match", s.watch).
+			Fails(ErrNotFound, ErrBusy, ErrUnreachable),
 	}
 }
 
@@ -78,6 +80,7 @@ func (s *Server) createMatch(c *Call, in createMatchIn) (createdMatch, error) {
 	if made.URL == "" {
 		made.URL = s.cfg.Node.PlayerURL(c.Host)
 	}
+	c.Concerns(made.ID, "")
 	c.Header.Set("Location", "/v1/matches/"+made.ID)
 	return createdMatch(made), nil
 }

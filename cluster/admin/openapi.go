@@ -24,7 +24,8 @@ func newAPI(version string) *httpapi.API {
 		}},
 		Bearer: "key",
 		BearerDescription: "OVERTIME_ADMIN_KEY for all requests, or OVERTIME_ADMIN_READ_KEY for GET. " +
-			"Not required on loopback if the node has no key.",
+			"An operator's own key allows what their role does. " +
+			"Not required on loopback if the node has neither a key nor operators.",
 	})
 }
 

@@ -24,12 +24,20 @@ func pathParts(r *http.Request) ([]string, error) {
 }
 
 // operate answers a request with an operation, here or on the node that has to answer. An error has not been answered yet.
-func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, vars map[string]string, role Role) error {
+func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, vars map[string]string,
+	who *caller) error {
 	body, release, err := s.read(w, r, route)
 	if err != nil {
 		return err
 	}
 	defer release()
+	if who.change != nil {
+		s.addBody(who.change, r, route, body)
+		s.record(who.change)
+	}
+	if who.person != nil && who.person.Valid.Err() != nil {
+		return errRevoked
+	}
 	hops, _ := r.Context().Value(passedOn{}).(int)
 	look := route.at != nil && hops == 0
 	for end := time.Now().Add(followTime); ; look = true {
@@ -39,10 +47,10 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 				return err
 			}
 			if node != "" {
-				return s.forward(w, r, route, node, hops, body, role)
+				return s.forward(w, r, route, node, hops, body, who.role)
 			}
 		}
-		err := s.answer(w, r, route, vars, body, role)
+		err := s.answer(w, r, route, vars, body, who)
 		if !errors.Is(err, ErrMoved) || hops >= maxHops || time.Now().After(end) {
 			return err
 		}
@@ -61,12 +69,14 @@ const (
 )
 
 // answer answers a request here.
-func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, vars map[string]string, body []byte, role Role) error {
+func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, vars map[string]string, body []byte,
+	who *caller) error {
 	bind := func(in any) error { return route.op.Bind(in, r, func(name string) string { return vars[name] }, body) }
-	if route.list && s.answers[role].used.Load() > maxAnswers-longAnswer {
+	if route.list && s.answers[who.role].used.Load() > maxAnswers-longAnswer {
 		return ErrBusy
 	}
-	b, err := s.run(&Call{Context: r.Context(), Host: hostname(r.Host), Header: w.Header()}, route, bind)
+	call := &Call{Context: r.Context(), Host: hostname(r.Host), Header: w.Header(), change: who.change}
+	b, err := s.run(call, route, bind)
 	if err != nil {
 		return err
 	}
@@ -75,7 +85,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, va
 		w.WriteHeader(route.status)
 		return nil
 	}
-	return s.hold(role, b, func() { httpapi.Send(w, route.status, "application/json", b) })
+	return s.hold(who.role, b, func() { httpapi.Send(w, route.status, "application/json", b) })
 }
 
 // hold calls send, which takes as long as the caller needs to read b, within the bound for all such answers.

@@ -42,6 +42,7 @@ var problems = []problem{
 	{ErrTooLarge, http.StatusRequestEntityTooLarge, "too-large", false},
 	{errRate, http.StatusTooManyRequests, "rate-limited", true},
 	{errKeyMissing, http.StatusUnauthorized, "unauthorized", false},
+	{errRevoked, http.StatusUnauthorized, "unauthorized", false},
 	{errRole, http.StatusForbidden, "forbidden", false},
 	{errOrigin, http.StatusForbidden, "foreign-origin", false},
 	{errHost, http.StatusMisdirectedRequest, "misdirected", false},
@@ -55,6 +56,7 @@ var problems = []problem{
 var (
 	errRate       = errors.New("too many requests from this address")
 	errKeyMissing = errors.New("missing or wrong admin key: send the header Authorization: Bearer KEY")
+	errRevoked    = errors.New("your rights have been revoked or changed during this request")
 	errRole       = errors.New("this admin key is read-only")
 	errOrigin     = errors.New("cross-origin requests are not allowed")
 	errHost       = errors.New("the Host header does not match the admin listener's address")
@@ -103,7 +105,7 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		Fail(w, ErrUnreachable) // the caller left, or a node took too long
 	default:
-		s.cfg.Log.Error("admin request failed", "method", r.Method, "path", r.URL.Path, "err", err)
+		s.cfg.Log.Error("admin request failed", "method", r.Method, "path", s.censor(r, r.URL.Path), "err", err)
 		Fail(w, errInternal)
 	}
 }

@@ -28,6 +28,7 @@ func (r Role) String() string { return [...]string{"none", "read", "operate"}[r]
 type Route struct {
 	// static after New
 	id      string // operationId
+	name    string // id, also if the route is Disabled
 	method  string
 	path    string
 	parts   []string // of path; {name} takes any one
@@ -39,6 +40,7 @@ type Route struct {
 	run     func(c *Call, bind func(in any) error) (out any, err error)
 	list    bool               // the answer may be long
 	large   bool               // the body may be as long as an answer
+	opaque  bool               // the body is the game's, and names no player or match of the API
 	slow    bool               // see Slow
 	in, out reflect.Type       // out is nil for Nothing
 	op      *httpapi.Operation // made by New
@@ -51,6 +53,8 @@ type Call struct {
 	context.Context
 	Host   string      // name under which the caller reached this listener, without the port
 	Header http.Header // of the response
+
+	change *Change // nil if the request is not recorded here
 }
 
 // Nothing is what an operation answers that has no body.
@@ -92,6 +96,7 @@ func Raw(id, pattern, kind, summary string, h http.Handler) Route {
 func route(id, pattern string, status int, summary string) Route {
 	method, path, _ := strings.Cut(pattern, " ")
 	r := Route{id: id, method: method, path: path, status: status, summary: summary, role: RoleOperate, parts: strings.Split(path[1:], "/")}
+	r.name = id
 	if method == http.MethodGet {
 		r.role = RoleRead
 	}
@@ -125,7 +130,7 @@ func (r Route) Only(role Role) Route {
 
 // Large returns the route as one whose body may be as large as any response. It cannot be combined with At.
 func (r Route) Large() Route {
-	r.large = true
+	r.large, r.opaque = true, true
 	return r
 }
 
@@ -133,7 +138,15 @@ func (r Route) Large() Route {
 // request with err, which is an error as for Fails.
 func (r Route) Disabled(err error) Route {
 	refuse := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { Fail(w, err) })
-	return Raw("", r.method+" "+r.path, "", "", refuse).Only(r.role)
+	disabled := Raw("", r.method+" "+r.path, "", "", refuse).Only(r.role)
+	disabled.name = r.name
+	return disabled
+}
+
+// asOpaque returns the route as one whose body is the game's.
+func (r Route) asOpaque() Route {
+	r.opaque = true
+	return r
 }
 
 // asList returns the route as one whose answer may be long.

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -25,6 +26,15 @@ type Config struct {
 	Log     *slog.Logger // default: slog.Default
 
 	Development bool // the node runs under overtime dev, so the console expects no standbys
+
+	// Identify returns the person who has sent a request without a shared key, or nil. key is its bearer token, if any.
+	// An error is answered like that of an operation. With Identify, no key is required, and nobody gets in without
+	// being known. It is called by many goroutines at once.
+	Identify func(r *http.Request, key string) (*Person, error)
+
+	// Record, if not nil, gets each change on the node that has received it: without a Status before the operation,
+	// unless that is refused, and with one afterwards. The request waits for it. It is called by many goroutines at once.
+	Record func(Change)
 }
 
 // errKey is what Validate says about a listener that everybody can reach.
@@ -32,10 +42,10 @@ var errKey = errors.New("--admin on a non-loopback address requires a key: set O
 
 // Validate reports the first thing wrong with a configuration, or nil.
 func (c Config) Validate() error {
-	switch {
-	case c.Key == "" && !IsLoopback(hostname(c.Addr)):
+	switch keyless := c.Key == "" && c.Identify == nil; {
+	case keyless && !IsLoopback(hostname(c.Addr)):
 		return errKey
-	case c.Key == "" && c.ReadKey != "":
+	case keyless && c.ReadKey != "":
 		return errors.New("OVERTIME_ADMIN_READ_KEY requires OVERTIME_ADMIN_KEY")
 	case c.Key == c.ReadKey && c.Key != "":
 		return errors.New("the admin key and the read-only admin key must differ")
@@ -111,17 +121,28 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength != 0 {
 		bodyTime(w, readBody) // also where nobody reads it: net/http waits for the rest of it
 	}
-	role, err := s.admit(r)
-	if err != nil && !(errors.Is(err, errKeyMissing) && s.open(r)) {
-		s.audit.refuse(r, role, err)
+	who, err := s.admit(r)
+	if err != nil {
+		s.refuse(r, who, err)
 		s.fail(w, r, err)
 		return
 	}
+	if who.person != nil {
+		var release func()
+		w, r, release = untilRevoked(who.person.Valid, w, r)
+		defer release()
+	}
 	answer := &noted{ResponseWriter: w, status: http.StatusOK}
-	if route := s.serve(answer, r, role); route != nil && route.changes() {
-		s.audit.changed(r, s.keyName(role), route, answer.status)
+	s.serve(answer, r.WithContext(context.WithValue(r.Context(), callerKey{}, who)), who)
+	if c := who.change; c != nil {
+		c.Status = answer.status
+		s.audit.changed(c, s.keyName(who.role))
+		s.record(c)
 	}
 }
+
+// callerKey is the context key of a request's *caller.
+type callerKey struct{}
 
 // open says whether a request may come from anybody who reaches the listener.
 func (s *Server) open(r *http.Request) bool {
@@ -133,33 +154,33 @@ func (s *Server) open(r *http.Request) bool {
 	return route != nil && route.role == RoleNone
 }
 
-// serve answers a request of somebody with a role. It returns the operation, if that was called.
-func (s *Server) serve(w http.ResponseWriter, r *http.Request, role Role) (called *Route) {
+// serve answers a request of somebody who has been admitted.
+func (s *Server) serve(w http.ResponseWriter, r *http.Request, who *caller) {
 	parts, err := pathParts(r)
 	if err != nil {
 		s.fail(w, r, errNoPath)
-		return nil
+		return
 	}
 	route, vars, allowed := s.table.find(r.Method, parts)
+	if route != nil && route.changes() && who.recorded && (who.person != nil || who.may(route)) {
+		who.change = s.newChange(r, route, vars["id"], who)
+	}
 	switch {
 	case route == nil && len(allowed) == 0:
 		s.fail(w, r, errNoPath)
 	case route == nil:
 		w.Header()["Allow"] = allowed
 		s.fail(w, r, errMethod)
-	case route.role > role:
-		s.audit.refuse(r, role, errRole)
-		s.fail(w, r, errRole)
+	case !who.may(route):
+		s.refuse(r, who, errRole)
+		s.fail(w, r, who.forbidden())
 	case route.raw != nil:
 		route.raw.ServeHTTP(w, r)
-		return route
 	default:
-		if err := s.operate(w, r, route, vars, role); err != nil {
+		if err := s.operate(w, r, route, vars, who); err != nil {
 			s.fail(w, r, err)
 		}
-		return route
 	}
-	return nil
 }
 
 // NotHere answers a request that no route of mux takes: 405 where other methods are served, else 404. The player listener uses it.

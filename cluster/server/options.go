@@ -92,6 +92,8 @@ func (o *options) authenticationFlags(f *flag.FlagSet) {
 		"`FILE` with the admin key; alternative to OVERTIME_ADMIN_KEY")
 	f.StringVar(&o.ReadKeyFile, "admin-read-key-file", o.ReadKeyFile,
 		"`FILE` with a read-only admin key; alternative to OVERTIME_ADMIN_READ_KEY")
+	f.StringVar(&o.Operators, "operators", o.Operators,
+		"`FILE` with the people who may use the admin API and console, and their roles; changes apply by themselves")
 }
 
 func (o *options) gameFlags(f *flag.FlagSet) {

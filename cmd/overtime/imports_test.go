@@ -350,6 +350,15 @@ var rules = map[string]rule{
 		"cluster/internal/matches/replays/archive", "cluster/internal/matches/replays/segment", "cluster/internal/nodes/routing",
 		"cluster/place", "game", "game/journal", "game/loop", "netcode", "netcode/token",
 	}, modules: []string{"golang.org/x/sync"}},
+	"cluster/internal/operators/roster": {modules: []string{hujson}, own: []string{
+		"cluster/admin", "cluster/internal/base/disk", "cluster/internal/base/httpapi", "cluster/internal/base/text",
+		"cluster/internal/nodes/files", "cluster/internal/players/signin",
+	}},
+	"cluster/internal/operators/trail": {own: []string{
+		"cluster/admin", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
+		"cluster/internal/operators/roster", "cluster/internal/storage/progress/database",
+		"cluster/internal/storage/store",
+	}},
 	"cluster/internal/players/reports": {own: []string{
 		"cluster/internal/matches/replays",
 		"cluster/admin", "cluster/internal/players/diagnose", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
@@ -414,6 +423,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/member", "game/journal",
 	}},
 	"cluster": {own: []string{
+		"cluster/internal/operators/roster", "cluster/internal/operators/trail",
 		"cluster/internal/nodes/upgrade", "cluster/internal/players/diagnose", "cluster/internal/players/reports", "cluster/internal/storage/rehearsal",
 		"cluster/internal/base/memory", "cluster/internal/matches/replays",
 		"cluster/internal/tools/inside", "cluster/internal/base/httpapi",
@@ -458,6 +468,7 @@ var rules = map[string]rule{
 	"cluster/internal/tools/rowtypes": {own: []string{"game", "game/loop", "game/structs"}, not: remote},
 
 	"cluster/server": {own: []string{
+		"cluster/internal/operators/roster",
 		"bots", "cluster", "cluster/internal/base/address", "cluster/internal/tools/devtools/develop", "cluster/internal/nodes/files",
 		"cluster/internal/tools/contract", "cluster/internal/storage/durable", "cluster/internal/storage/rehearsal",
 		"cluster/internal/tools/inside", "cluster/internal/nodes/upgrade",

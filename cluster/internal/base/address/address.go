@@ -194,3 +194,8 @@ func Known(addr string) string {
 // DefaultMatches is how many matches one client address may have started, where a node's limit follows the machine. It
 // does not grow with the cores, because the number of players behind an address does not.
 const DefaultMatches = 334
+
+// Base returns the URL of the player listener that has a WebSocket URL.
+func Base(playURL string) string {
+	return "http" + strings.TrimPrefix(strings.TrimSuffix(playURL, PlayPath), "ws")
+}

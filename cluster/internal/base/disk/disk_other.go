@@ -19,5 +19,7 @@ func release(f *os.File) { _ = f.Close() }
 
 func owner(os.FileInfo) (uid int, ok bool) { return 0, false }
 
+func keepOwner(*os.File, os.FileInfo) {}
+
 // MaxOpen is not known here.
 func MaxOpen() int { return 0 }

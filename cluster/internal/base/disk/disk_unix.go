@@ -44,6 +44,13 @@ func owner(info os.FileInfo) (uid int, ok bool) {
 	return 0, false
 }
 
+// keepOwner gives f the owner and group of another file, as far as this process may.
+func keepOwner(f *os.File, info os.FileInfo) {
+	if s, ok := info.Sys().(*syscall.Stat_t); ok && f.Chown(int(s.Uid), int(s.Gid)) != nil {
+		_ = f.Chown(-1, int(s.Gid))
+	}
+}
+
 // MaxOpen returns how many of a node's files a process may keep open, and still have descriptors for other work.
 func MaxOpen() int {
 	var limit syscall.Rlimit

@@ -36,5 +36,7 @@ func release(f *os.File) { _ = f.Close() }
 
 func owner(os.FileInfo) (uid int, ok bool) { return 0, false }
 
+func keepOwner(*os.File, os.FileInfo) {}
+
 // MaxOpen is 0 here, because a node cannot replace a file that another process has open.
 func MaxOpen() int { return 0 }

@@ -190,11 +190,6 @@ func (s *Service) sign(playURL string, link token.Replay, life time.Duration) (R
 	if err != nil {
 		return ReplayLink{}, httpapi.Invalid("too many viewpoints for one link: use teams, players or screens")
 	}
-	base := baseURL(playURL)
+	base := address.Base(playURL)
 	return ReplayLink{base + Path + signed, signed, base + "/#replay=" + signed, link.Expiry}, nil
-}
-
-// baseURL returns the URL of the player listener that has a WebSocket URL.
-func baseURL(playURL string) string {
-	return "http" + strings.TrimPrefix(strings.TrimSuffix(playURL, address.PlayPath), "ws")
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/segment"
@@ -96,7 +97,7 @@ func (s *Service) serveIndex(w http.ResponseWriter, signed string, link *token.R
 	x.GameVersion = s.namesVersion(x.Game)
 	for _, node := range place.Homes(x.Match, s.others()) {
 		if url := s.cfg.Peers.DirectURL(node); url != "" {
-			x.Alternatives = append(x.Alternatives, baseURL(url)+Path+signed)
+			x.Alternatives = append(x.Alternatives, address.Base(url)+Path+signed)
 		}
 	}
 	w.Header().Set("Cache-Control", "public, max-age=1")

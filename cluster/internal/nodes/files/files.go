@@ -56,7 +56,7 @@ func (f *Files) Reload() (names []string, err error) {
 }
 
 type reloaded struct {
-	Reloaded []string `json:"reloaded" doc:"any of: keys, certificate, admin certificate, admin keys, webhook secret, rules of queues"`
+	Reloaded []string `json:"reloaded" doc:"any of: keys, certificate, admin certificate, admin keys, operators, webhook secret, rules of queues"`
 }
 
 type reloadNodeIn struct {

@@ -13,11 +13,7 @@ import (
 // the log warns of one that everybody may read. Files without a name, or that are not there, are left to those who read them.
 func Private(log *slog.Logger, paths ...string) error {
 	for _, path := range paths {
-		info, err := os.Stat(path)
-		if path == "" || err != nil || !disk.HasModes(path) || !reachable(path) {
-			continue
-		}
-		switch mode := info.Mode().Perm(); {
+		switch mode := exposedMode(path); {
 		case mode&0o002 != 0:
 			return fmt.Errorf("%s is world-writable (mode %04o): chmod 600 it, "+
 				"and replace the secret if others use this machine", path, mode)
@@ -26,6 +22,23 @@ func Private(log *slog.Logger, paths ...string) error {
 		}
 	}
 	return nil
+}
+
+// Protected refuses a file that everybody on this machine may write. It is Private for a file that has no secret.
+func Protected(path string) error {
+	if mode := exposedMode(path); mode&0o002 != 0 {
+		return fmt.Errorf("%s is world-writable (mode %04o): chmod 644 it, and check its content", path, mode)
+	}
+	return nil
+}
+
+// exposedMode returns the permissions of a file, or 0 if they do not decide whether others can use it.
+func exposedMode(path string) os.FileMode {
+	info, err := os.Stat(path)
+	if path == "" || err != nil || !disk.HasModes(path) || !reachable(path) {
+		return 0
+	}
+	return info.Mode().Perm()
 }
 
 // reachable reports whether everybody may enter all folders above a file.

@@ -72,7 +72,7 @@ func (s *Settings) parse(b []byte, dir string) error {
 		SignIn map[string]providerSettings `json:"sign_in"`
 		Boards progress.Boards             `json:"boards"`
 	}
-	if err := decodeSettings(b, &file); err != nil {
+	if err := text.DecodeSettings(b, &file); err != nil {
 		return err
 	}
 	for name, p := range file.SignIn {
@@ -119,10 +119,9 @@ func (s *Settings) AddBoards(boards progress.Boards) error {
 func (s *Settings) verifier(name string, p providerSettings, dir string) (signin.Verifier, error) {
 	isDiscord := p.ClientID != "" || p.BotKeyFile != ""
 	if !isDiscord && p.App == 0 && p.KeyFile == "" {
-		audience := []string{""}
-		if p.Audience != nil && json.Unmarshal(p.Audience, &audience[0]) != nil &&
-			json.Unmarshal(p.Audience, &audience) != nil {
-			return nil, errors.New("audience must be a string or a list of strings")
+		audience, err := text.Strings("audience", p.Audience)
+		if err != nil {
+			return nil, err
 		}
 		return signin.OIDC{
 			Issuer: p.Issuer, Audience: audience, Keys: p.Keys, Anonymous: p.Anonymous, Nonce: p.Nonce, Cache: s.keys,

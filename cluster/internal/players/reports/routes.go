@@ -128,6 +128,7 @@ type getIn struct {
 func (s *Service) get(c *admin.Call, in getIn) (Report, error) {
 	switch list, silent := s.find(c, store.ReportQuery{ID: in.ID, Limit: 1}); {
 	case len(list) > 0:
+		c.Concerns(list[0].Match, list[0].Player.ID)
 		return showWhole(list[0]), nil
 	case len(silent) > 0:
 		return Report{}, peers.Unavailable("no answer from %s", strings.Join(silent, ", "))

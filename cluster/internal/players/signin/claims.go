@@ -23,6 +23,14 @@ func (c claims) anonymous() bool {
 		claims(firebase).text("sign_in_provider") == "anonymous" || c.text("sign_in_provider") == "anonymous"
 }
 
+// email returns the user's address, unless it is marked as unverified. Sign-in proxies send no such mark.
+func (c claims) email() string {
+	if c["email_verified"] == false || c.text("email_verified") == "false" {
+		return ""
+	}
+	return c.text("email")
+}
+
 // publicName returns a name that may be shown to other players, or "". Providers fill name claims with an email
 // address, its local part (Auth0's default nickname) or a phone number.
 func (c claims) publicName() string {

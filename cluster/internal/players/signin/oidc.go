@@ -119,7 +119,7 @@ func (p *provider) verify(ctx context.Context, raw, nonce string) (Account, erro
 	if err := checkNonce(token.Nonce, nonce, p.Nonce); err != nil {
 		return Account{}, err
 	}
-	return Account{Issuer: p.Issuer, Subject: token.Subject, Name: c.publicName()}, nil
+	return Account{Issuer: p.Issuer, Subject: token.Subject, Name: c.publicName(), Email: c.email()}, nil
 }
 
 // keySource answers go-oidc's requests for the key set. go-oidc sends one for every token that it cannot verify, so

@@ -26,6 +26,7 @@ type Account struct {
 	Issuer  string
 	Subject string // unique and permanent within Issuer
 	Name    string // may be empty
+	Email   string // empty if the provider names none, or says that it is unverified
 
 	AccessToken string // for the client, if the server has redeemed a code
 }

@@ -36,14 +36,14 @@ type Settings struct {
 	Log   **slog.Logger
 	Env   *Environment
 
-	Listen, Admin, Gossip, Link        *string
-	Join                               *[]string
-	Proxy                              *bool
-	AdminKey, AdminKeyFile, SecretFile *string
-	Data, Store, Record                *string
-	ConfirmFormat                      *int
-	ReplayMaxBytes                     *int64
-	EmptyAfter, RecordLast             *time.Duration
+	Listen, Admin, Gossip, Link                   *string
+	Join                                          *[]string
+	Proxy                                         *bool
+	AdminKey, AdminKeyFile, SecretFile, Operators *string
+	Data, Store, Record                           *string
+	ConfirmFormat                                 *int
+	ReplayMaxBytes                                *int64
+	EmptyAfter, RecordLast                        *time.Duration
 
 	DevURL, DevReplays *string
 	DevRoutes          *func(Look) []admin.Route

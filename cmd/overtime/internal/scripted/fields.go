@@ -35,7 +35,7 @@ var (
 		"ReservedCores": "reserved-cores", "MaxRedundant": "max-redundant", "PlayerRate": "player-rate",
 		"AdminRate": "admin-rate", "EmptyAfter": "empty-after", "SeatHold": "seat-hold", "StopWithin": "grace",
 		"AddressRate": "address-rate", "AddressCodes": "address-codes", "AddressMatches": "address-matches",
-		"Log": "log-level",
+		"Log": "log-level", "Operators": "operators",
 	}
 )
 

@@ -3,6 +3,7 @@ package develop
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -97,6 +98,9 @@ func (o *Order) announceAdmin(cfg inside.Settings) error {
 	at, err := address.Listen(cmp.Or(o.Console, *cfg.Admin, "127.0.0.1:8081"))
 	if err != nil {
 		return fmt.Errorf("--admin: %w", err)
+	}
+	if *cfg.Operators != "" && *cfg.AdminKey == "" && *cfg.AdminKeyFile == "" {
+		*cfg.AdminKey = rand.Text() // for the playground
 	}
 	if !admin.IsLoopback(address.Host(at)) {
 		if *cfg.AdminKey == "" && *cfg.AdminKeyFile == "" {

@@ -1,4 +1,4 @@
-package playerapi
+package text
 
 import (
 	"bytes"
@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// decodeSettings decodes the file of --players strictly, with errors in the file's terms.
-func decodeSettings(b []byte, v any) error {
+// DecodeSettings decodes the JSON of a file with settings strictly, with errors in the file's terms.
+func DecodeSettings(b []byte, v any) error {
 	at := func(offset int64, format string, args ...any) error {
 		line := 1 + bytes.Count(b[:min(int(offset), len(b))], []byte("\n"))
 		return fmt.Errorf("line %d: %s", line, fmt.Sprintf(format, args...))
@@ -47,8 +47,8 @@ func decodeSettings(b []byte, v any) error {
 	return nil
 }
 
-// duplicateKey reads a value of valid JSON, and stops after a key that an object has twice. The names of queues and
-// providers, at depth 1, differ by case; those of settings do not.
+// duplicateKey reads a value of valid JSON, and stops after a key that an object has twice. The names of queues,
+// providers and people, at depth 1, differ by case; those of settings do not.
 func duplicateKey(d *json.Decoder, depth int) (key string, found bool) {
 	open, _ := d.Token()
 	if open != json.Delim('{') && open != json.Delim('[') {
@@ -73,4 +73,13 @@ func duplicateKey(d *json.Decoder, depth int) (key string, found bool) {
 	}
 	_, _ = d.Token() // the closing bracket
 	return "", false
+}
+
+// Strings decodes a setting that is a string or a list of strings. A missing one is the empty string.
+func Strings(name string, setting json.RawMessage) ([]string, error) {
+	list := []string{""}
+	if setting != nil && json.Unmarshal(setting, &list[0]) != nil && json.Unmarshal(setting, &list) != nil {
+		return nil, fmt.Errorf("%s must be a string or a list of strings", name)
+	}
+	return list, nil
 }

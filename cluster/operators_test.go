@@ -1,0 +1,120 @@
+package cluster_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/operators/roster"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+)
+
+// operatorsFile has a person for each role, whose key is the role's name.
+func operatorsFile(t *testing.T) string {
+	file := filepath.Join(t.TempDir(), "operators.json")
+	for role := roster.Read; role <= roster.Admin; role++ {
+		if err := roster.Add(file, role.String()+"-1", role, role.String()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return file
+}
+
+func withKey(t *testing.T, n *cluster.Node, key, method, path, body string) nodetest.Answer {
+	t.Helper()
+	return nodetest.Do(t, method, n.AdminURL()+path, body, "Authorization", "Bearer "+key)
+}
+
+func TestEveryOperationHasItsLeastRole(t *testing.T) {
+	t.Parallel()
+	full := func(c *cluster.Config) { c.Data, c.Durable = t.TempDir(), true }
+	operations := nodetest.Operations(t, nodetest.Start(t, full))
+	n := nodetest.Start(t, func(c *cluster.Config) {
+		full(c)
+		c.Operators, c.AdminReadKey = operatorsFile(t), "shared"
+	})
+	for _, path := range []string{"", "cmdline", "profile?seconds=-1&", "heap", "goroutine", "symbol", "trace"} {
+		nodetest.WantProblem(t, withKey(t, n, "support", "GET", "/debug/pprof/"+path, ""), 403)
+	}
+	for role := roster.Read; role <= roster.Admin; role++ {
+		var session struct {
+			Who, Role  string
+			Operations []string
+		}
+		_ = json.Unmarshal(withKey(t, n, role.String(), "GET", "/console/session", "").Body, &session)
+		if session.Who != role.String()+"-1" || session.Role != role.String() {
+			t.Errorf("the session of %v is %+v", role, session)
+		}
+		for _, op := range operations {
+			id, path := op.Spec["operationId"].(string), regexp.MustCompile(`{\w+}`).ReplaceAllString(op.Path, "1")
+			least, listed := roster.LeastRole(id)
+			if !listed {
+				t.Fatalf("the table of roles lacks %s", id)
+			}
+			got := withKey(t, n, role.String(), op.Method, path, "").Status
+			if may := role >= least; may == (got == 403) || got == 401 || may != slices.Contains(session.Operations, id) {
+				t.Errorf("%s as %v: status %d", id, role, got)
+			}
+			if role == roster.Read {
+				nodetest.WantProblem(t, nodetest.Do(t, op.Method, n.AdminURL()+path, ""), 401)
+				if shared := withKey(t, n, "shared", op.Method, path, "").Status; shared != got {
+					t.Errorf("%s: %d for the role read, %d for the read-only key", id, got, shared)
+				}
+			}
+		}
+	}
+	for path, want := range map[string]int{"/": 200, "/console/console.js": 200, "/console/session": 401} {
+		if got := nodetest.Do(t, "GET", n.AdminURL()+path, "").Status; got != want {
+			t.Errorf("%s without a key: %d, want %d", path, got, want)
+		}
+	}
+}
+
+func TestAModeratorWatchesThroughAnyNodeAndSeatsNobody(t *testing.T) {
+	t.Parallel()
+	file := operatorsFile(t)
+	nodes := nodetest.StartCluster(t, 2, func(_ int, c *cluster.Config) { c.Operators = file })
+	match := nodetest.Insist(t, "POST", nodes[0].AdminURL()+"/v1/matches", "{}", "Authorization", "Bearer admin").
+		Field(t, "match_id")
+	path := "/v1/matches/" + match
+	for _, n := range nodes {
+		var a nodetest.Answer
+		nodetest.Eventually(t, "the node knows the match", func() bool {
+			a = withKey(t, n, "moderator", "POST", path+"/watch", "")
+			return a.Status == 200
+		})
+		signed := a.Field(t, "token")
+		p, err := nodetest.Inside(n).Keys.VerifyPlayer(signed, time.Now())
+		if err != nil || !p.Spectator || p.Match != match || !strings.HasSuffix(a.Field(t, "page_url"), "/#watch="+signed) {
+			t.Errorf("%s has the token %+v, %v", a.Body, p, err)
+		}
+		for _, body := range []string{`{"id":"p1"}`, `{"spectator":false}`, `{"viewpoint":{"team":1,"player":"p1"}}`} {
+			nodetest.WantProblem(t, withKey(t, n, "moderator", "POST", path+"/watch", body), 400)
+		}
+		nodetest.WantProblem(t, withKey(t, n, "moderator", "POST", path+"%2Ftokens%3F/watch", ""), 404)
+		nodetest.WantProblem(t, withKey(t, n, "support", "POST", path+"/tokens", `{"players":[{"id":"p1"}]}`), 403)
+		nodetest.WantProblem(t, withKey(t, n, "support", "GET", path+"/state", ""), 403)
+	}
+}
+
+func TestAnInvalidFileOfOperatorsStopsAStart(t *testing.T) {
+	t.Parallel()
+	file := operatorsFile(t)
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Operators = file })
+	if err := os.WriteFile(file, []byte("{"), 0); err != nil {
+		t.Fatal(err)
+	}
+	if err := n.Reload(); err == nil || withKey(t, n, "read", "GET", "/v1/nodes", "").Status != 200 {
+		t.Errorf("reload: %v", err)
+	}
+	_, err := cluster.Start(cluster.Config{Games: nodetest.Games(), Operators: file})
+	if err == nil || !strings.Contains(err.Error(), file) {
+		t.Errorf("start: %v", err)
+	}
+}

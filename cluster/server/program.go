@@ -220,7 +220,7 @@ func (p *Program) commands() []Command {
 		{"restore", "FILE [flags]", "fill an empty data folder and store from a backup; takes the flags of serve",
 			"game.zip --data /var/lib/mygame", restoreBackup},
 		{"add-operator", "NAME [flags]", "add a person to the file of --operators, and print their key",
-			"mira --role moderator --operators operators.json", addOperator},
+			"moderator-1 --role moderator --operators operators.json", addOperator},
 		{"version", "", "print the version", "", version},
 		{"help", "[COMMAND]", "list the commands, or the flags of one command", "", help},
 	} {

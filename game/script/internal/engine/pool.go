@@ -30,8 +30,11 @@ const (
 	// maxStuck is how many engines may be started in place of those that are stuck.
 	maxStuck = 4
 
+	// loadTimeout ends an engine that is stopped or blocked while it loads. On a busy machine it must still come after
+	// the 10 s of CPU time at which the engine itself reports a loop.
+	loadTimeout = 3 * time.Minute
+
 	checkEvery   = 250 * time.Millisecond
-	loadTimeout  = 30 * time.Second
 	restartPause = time.Second // after an engine has failed to start
 )
 

@@ -628,7 +628,7 @@ func TestImportsPointOneWay(t *testing.T) {
 }
 
 // layers are the folders of cluster/internal, from the bottom up.
-var layers = []string{"base", "nodes", "matches", "storage", "players", "tools", "testing"}
+var layers = []string{"base", "nodes", "matches", "storage", "players", "operators", "tools", "testing"}
 
 func TestLayersImportDownwards(t *testing.T) {
 	const internal = "cluster/internal/"

@@ -98,6 +98,7 @@ type pod struct {
 		VolumeMounts []struct {
 			Name      string
 			MountPath string `yaml:"mountPath"`
+			SubPath   string `yaml:"subPath"`
 		} `yaml:"volumeMounts"`
 	}
 	Volumes []struct {

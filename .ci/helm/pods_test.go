@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
@@ -75,6 +76,9 @@ func mount(t *testing.T, objects map[string]object, root string) {
 	paths := map[string]string{}
 	for _, m := range spec.Containers[0].VolumeMounts {
 		paths[m.Name] = filepath.Join(root, m.MountPath)
+		if m.SubPath != "" {
+			t.Errorf("%s has a subPath, which the kubelet does not update", m.Name)
+		}
 	}
 	for _, v := range spec.Volumes {
 		secrets := []string{v.Secret.SecretName}
@@ -118,12 +122,21 @@ func TestPods(t *testing.T) {
 	node := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0]
 	program := filepath.Join(t.TempDir(), "mygame")
 	output(t, exec.Command("go", "build", "-C", "../..", "-o", program, "./cmd/overtime"))
+	file := filepath.Join(t.TempDir(), "operators.json")
+	personal := output(t, exec.Command(program, "add-operator", "mona", "--role", "moderator", "--operators", file))
+	operators, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	objects["ConfigMap mygame-operators"] = object{Data: map[string]string{"operators.json": string(operators)}}
 
 	gossip := []string{freeAddress(t), freeAddress(t)}
 	var pods []*exec.Cmd
 	var logs []func() string
+	var roots []string
 	for _, own := range gossip {
 		root := t.TempDir()
+		roots = append(roots, root)
 		mount(t, objects, root)
 		local := strings.NewReplacer("=/", "="+root+"/", "0.0.0.0:7946", own, "0.0.0.0:8080", "127.0.0.1:0",
 			"0.0.0.0:8081", "127.0.0.1:0", "mygame-nodes,mygame-0.mygame-nodes", strings.Join(gossip, ","))
@@ -144,6 +157,9 @@ func TestPods(t *testing.T) {
 	}
 
 	secret := func(name string) []byte {
+		if name == "mona" {
+			return bytes.TrimSpace(personal)
+		}
 		b, _ := base64.StdEncoding.DecodeString(objects["Secret mygame-keys"].Data[name]) // mount has checked it
 		return b
 	}
@@ -163,7 +179,7 @@ func TestPods(t *testing.T) {
 		body, _ := io.ReadAll(resp.Body)
 		return resp.StatusCode, body
 	}
-	for _, log := range logs {
+	for i, log := range logs {
 		var urls []string
 		until(t, "the pod serves", func() bool {
 			urls = regexp.MustCompile(`players=(\S+) admin=(\S+) `).FindStringSubmatch(log())
@@ -197,6 +213,15 @@ func TestPods(t *testing.T) {
 		if match.URL != "wss://play.example.com/v1/play" {
 			t.Errorf("players are sent to %s", match.URL)
 		}
+		if status, body := call("GET", urls[2]+"/v1/nodes", "mona"); status != http.StatusOK {
+			t.Errorf("with an operator's key: %d %s", status, body)
+		}
+		objects["ConfigMap mygame-operators"].Data["operators.json"] = `{"people": {}}`
+		mount(t, objects, roots[i])
+		until(t, "the running pod revokes the operator", func() bool {
+			status, _ := call("GET", urls[2]+"/v1/nodes", "mona")
+			return status == http.StatusUnauthorized
+		})
 	}
 	for _, pod := range pods {
 		_ = pod.Process.Signal(os.Interrupt)

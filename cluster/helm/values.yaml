@@ -66,6 +66,10 @@ players: {}
 # A Secret of your own whose entries lie beside that file, such as steam.key for a provider's key_file.
 providerSecret: ""
 
+# A ConfigMap of your own whose entry operators.json is the file for --operators. Running pods follow its changes.
+# It is no part of the release, so that a rollback does not let a revoked person in again.
+operatorsConfigMap: ""
+
 store:
   # A Secret of your own, and its entry with the URL of a PostgreSQL database for saves, boards and accounts.
   secretName: ""

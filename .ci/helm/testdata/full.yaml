@@ -23,3 +23,4 @@ players:
 providerSecret: mygame-providers
 store: {secretName: mygame-database, key: uri}
 autoscaling: {enabled: true, maxReplicas: 20, target: 55}
+operatorsConfigMap: mygame-operators

@@ -111,6 +111,9 @@ spec:
             {{- if .Values.players }}
             - --players=/config/players.json
             {{- end }}
+            {{- if .Values.operatorsConfigMap }}
+            - --operators=/operators/operators.json
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -165,6 +168,9 @@ spec:
             {{- if $config }}
             - {name: config, mountPath: /config, readOnly: true}
             {{- end }}
+            {{- if .Values.operatorsConfigMap }}
+            - {name: operators, mountPath: /operators, readOnly: true} # a subPath would not follow changes
+            {{- end }}
       volumes:
         - name: secret
           secret:
@@ -179,6 +185,13 @@ spec:
               {{- with .Values.providerSecret }}
               - secret: {name: {{ quote . }}}
               {{- end }}
+        {{- end }}
+        {{- with .Values.operatorsConfigMap }}
+        - name: operators
+          projected:
+            defaultMode: 288 # 0440
+            sources:
+              - configMap: {name: {{ quote . }}}
         {{- end }}
         {{- if not .Values.persistence.enabled }}
         - name: data

@@ -2,7 +2,7 @@
 // Support works on the game in testdata/farm. SCREENSHOTS names a folder for pictures.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -84,17 +84,28 @@ async function confirm(page: Page, verb: string, said: RegExp): Promise<void> {
 /** Whether the page is as wide as the window: nothing is cut off, nothing to scroll sideways. */
 const fits = (page: Page): Promise<boolean> => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth);
 
+async function picture(page: Page, name: string): Promise<void> {
+  assert.ok(await fits(page), name);
+  const folder = process.env['SCREENSHOTS'];
+  if (folder) await page.screenshot({ path: path.join(folder, `console-${name}.png`) });
+}
+
 describe('the console', { concurrency: true }, () => {
   test('the state of a match is shown to the full key only', async () => {
     const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'tag' });
-    for (const [key, shown] of [[KEY, /"Players"/], [READ_KEY, /key/]] as const) {
+    for (const key of [KEY, READ_KEY]) {
       const { page } = await open(390, 844);
       await page.goto(server.admin);
       await enter(page, key);
       await page.getByRole('link', { name: /^Matches/ }).click();
       await page.getByRole('link', { name: id }).click();
-      await page.locator('.state summary').click();
-      await page.locator('.state pre').getByText(shown).waitFor();
+      await page.locator('#panel').getByText('tick time').waitFor();
+      if (key === KEY) {
+        await page.locator('.state summary').click();
+        await page.locator('.state pre').getByText(/"Players"/).waitFor();
+      } else {
+        assert.ok(await page.locator('.state summary').isHidden());
+      }
       await page.close();
     }
   });
@@ -401,12 +412,6 @@ describe('support in the console', { concurrency: true }, () => {
       (line) => line.includes(operation) && line.includes(reason) && /status\W+20\d/.test(line)));
   }
 
-  async function picture(page: Page, name: string): Promise<void> {
-    assert.ok(await fits(page), name);
-    const folder = process.env['SCREENSHOTS'];
-    if (folder) await page.screenshot({ path: path.join(folder, `console-${name}.png`) });
-  }
-
   test('a player is found, and gets a grant once', async () => {
     await visit(await create('meadow'), 'ann', MARKUP);
     await absent('namesake', MARKUP);
@@ -564,7 +569,7 @@ describe('support in the console', { concurrency: true }, () => {
     await ask('POST', 'worlds/import?replace=true', await ask('GET', `worlds/${id}/export`));
     await visit(id, 'cat', 'Cat');
     const { page, problems, panel } = await desk(390, READ_KEY, '#player/cat');
-    await page.getByText('Read-only key').waitFor();
+    await page.getByText('Shared key · read').waitFor();
     await shows(panel, 'Seed', SEED);
     assert.equal(await panel.getByRole('button').count(), 0);
     await panel.getByRole('link', { name: 'hill' }).click();
@@ -596,5 +601,182 @@ describe('support in the console', { concurrency: true }, () => {
     await panel.getByText('2 bytes').waitFor();
     await panel.getByRole('link', { name: 'm1' }).waitFor();
     assert.equal(await panel.getByRole('button', { name: 'Correct' }).count(), 0);
+  });
+});
+
+describe('named operators in the console', () => {
+  const file = path.join(dir, 'operators.json');
+  const keys: Record<string, string> = {};
+  const clients: Client[] = [];
+  let node: Server;
+
+  before(async () => {
+    const binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
+    const people = { rita: 'read', mona: 'moderator', sam: 'support', ada: 'admin', leo: 'support' };
+    for (const [name, role] of Object.entries(people)) {
+      const args = ['add-operator', name, '--role', role, '--operators', file];
+      keys[name] = execFileSync(binary, args, { encoding: 'utf8', stdio: 'pipe' }).trim();
+    }
+    node = await Server.start(0, { OVERTIME_ADMIN_KEY: KEY, OVERTIME_OPERATORS: file, OVERTIME_ADMIN_RATE: '1000' });
+  });
+
+  after(async () => {
+    for (const c of clients) c.leave();
+    await node?.stop();
+  });
+
+  async function desk(name: string, hash: string, width = 1440) {
+    const { page, problems } = await open(width, 900);
+    await page.goto(`${node.admin}/${hash}`);
+    await enter(page, keys[name]!);
+    await page.locator('#signed-in').getByText(name).waitFor();
+    return { page, problems, panel: page.locator('#panel') };
+  }
+
+  /** Creates a match with a replay, in which somebody reports a player. */
+  async function reported(player: string): Promise<string> {
+    const { match_id: id } = await api<Match>('POST', 'matches', { game: 'arena', replay: true }, node);
+    const players = [{ id: player, name: MARKUP }, { id: `victim-of-${player}` }];
+    const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>(
+      'POST', `matches/${id}/tokens`, { players }, node);
+    const socket = (u: string, protocol: string) => new WebSocket(u, protocol) as unknown as SocketLike;
+    const both = players.map((p) => connect({ url, token: tokens[p.id]!, socket }));
+    clients.push(...both);
+    await until('some play', () => both.every((c) => c.player > 0 && c.state.tick > 60));
+    await new PlayerApi(node.url).report(id, both[0]!.player, 'aimbot', { token: tokens[players[1]!.id]! });
+    return id;
+  }
+
+  /** Gives a person another role, or revokes them. */
+  function setRole(name: string, role?: string): void {
+    const { people } = JSON.parse(readFileSync(file, 'utf8')) as { people: Record<string, object | undefined> };
+    people[name] = role ? { ...people[name], role } : undefined;
+    writeFileSync(`${file}.new`, JSON.stringify({ people }), { mode: 0o600 });
+    renameSync(`${file}.new`, file);
+  }
+
+  test('a moderator gets from a report to its replay and to a ban, which support finds in the trail', async () => {
+    const match = await reported('cheater');
+    await api('POST', `matches/${match}/end`, {}, node);
+    const mona = await desk('mona', '#reports');
+    await mona.page.getByText('mona · moderator').waitFor();
+    await mona.page.getByRole('button', { name: 'Review' }).click();
+    const opened = mona.page.context().waitForEvent('page');
+    await mona.page.getByRole('link', { name: 'Watch the replay' }).click();
+    await (await opened).locator('body[data-state="playing"]').waitFor({ state: 'attached' });
+    await (await opened).close();
+    await picture(mona.page, 'moderator');
+    await mona.page.getByRole('button', { name: 'Ban' }).click();
+    assert.equal(await mona.page.getByLabel('Reason').inputValue(), 'aimbot');
+    await mona.page.getByLabel('Reason').fill(MARKUP);
+    await confirm(mona.page, 'Ban', /is banned/);
+    await mona.page.getByRole('button', { name: 'Close report' }).click();
+    await mona.page.getByText('No reports.').waitFor();
+    assert.equal((await api<Player>('GET', 'players/cheater', undefined, node)).ban?.reason, MARKUP);
+    await mona.page.getByRole('button', { name: 'Sign out' }).click();
+    await mona.page.getByLabel('Admin key').waitFor();
+    await mona.page.close();
+
+    const { page, problems, panel } = await desk('sam', '#audit');
+    const list = page.locator('#audit');
+    const ban = list.locator('li', { hasText: 'mona banPlayer done' });
+    assert.equal(await ban.locator('.words').textContent(), MARKUP);
+    await ban.locator('summary').click();
+    await ban.getByText(JSON.stringify({ reason: MARKUP })).waitFor();
+    await ban.getByRole('link', { name: 'cheater' }).click();
+    await panel.getByRole('region', { name: 'Audit trail' }).getByText(MARKUP, { exact: true }).waitFor();
+    await picture(page, 'audit');
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.keyboard.press('Escape');
+    await ban.waitFor();
+    await picture(page, 'audit-phone');
+
+    for (let i = 0; i < 21; i++) {
+      await api('POST', 'players/pest/ban', {}, node, { 'Overtime-Reason': `offence ${i}` });
+    }
+    await page.getByLabel('Affected player').fill('pest');
+    await list.getByText('offence 20').waitFor();
+    await page.getByRole('button', { name: 'Older' }).click();
+    await list.getByText('offence 0').waitFor();
+    assert.equal(await list.locator('li', { hasText: 'shared key' }).count(), 1);
+    await page.getByRole('button', { name: 'Newer' }).click();
+    await list.getByText('offence 20').waitFor();
+    await page.getByLabel('Operator').fill('mona');
+    await list.getByText('No changes are recorded.').waitFor();
+    await page.getByLabel('Affected player').fill('');
+    await ban.waitFor();
+
+    await fetch(`${node.admin}/v1/players/cheater`, { method: 'DELETE', headers: { Authorization: `Bearer ${KEY}` } });
+    await ban.getByText('the player was deleted').waitFor();
+    assert.doesNotMatch((await ban.textContent())!, /cheater|<img/);
+    const problem = { type: 'urn:overtime:problem:no-store', detail: 'the audit trail is only in the log' };
+    await page.route('**/v1/audit?*', (r) => r.fulfill({ status: 404, json: problem }));
+    await list.locator('.dim', { hasText: 'The audit trail is only in the log.' }).waitFor();
+    assert.deepEqual([...mona.problems, ...problems], []);
+    await page.close();
+  });
+
+  test('each role is shown what it may do', async () => {
+    const match = await reported('suspect');
+    const { paths } = await api<{ paths: Record<string, Record<string, { operationId: string }>> }>(
+      'GET', 'openapi.json', undefined, node);
+    const known = Object.values(paths).flatMap((methods) => Object.values(methods).map((o) => o.operationId));
+    const expected: string[] = [];
+    for (const [name, adds] of Object.entries({
+      rita: [],
+      mona: ['Review', 'Ban', 'Close report', 'Watch', 'Follow', 'Kick'],
+      sam: ['Audit', 'Message', 'Annul'],
+      ada: ['Drain', 'Pause', 'End', 'State'],
+    })) {
+      expected.push(...adds);
+      const { page, problems } = await desk(name, '#nodes');
+      const shown = new Set<string>();
+      for (const [hash, ready] of [
+        ['nodes', '.node'], ['reports', '.report'], [`matches/${match}`, '.seat'], ['player/suspect', '.player'],
+      ] as const) {
+        await page.goto(`${node.admin}/#${hash}`);
+        await page.locator(ready).first().waitFor();
+        const controls = page.locator('#all button:visible, .state summary:visible, #tile-audit span:visible');
+        for (const label of await controls.allTextContents()) shown.add(label);
+        const needed = await page.locator('[data-needs]').evaluateAll((all) => all.map((e) => e.dataset['needs']!));
+        assert.deepEqual(needed.filter((id) => !known.includes(id)), [], 'no such operations');
+      }
+      assert.deepEqual([...shown].sort(), [...expected].sort(), name);
+      assert.equal(await page.getByRole('region', { name: 'Audit trail' }).isVisible(), expected.includes('Audit'));
+      assert.deepEqual(problems, []);
+      await page.close();
+    }
+  });
+
+  test('an open page follows a change of role, and keeps nothing after a revocation', async () => {
+    const match = await reported('witness');
+    const { page, problems } = await desk('leo', '#audit');
+    await page.getByLabel('Operator').waitFor();
+    setRole('leo', 'moderator');
+    await page.getByText('leo · moderator').waitFor();
+    await page.locator('.node').waitFor();
+    assert.ok(await page.locator('#tile-audit').isHidden());
+    await page.goto(`${node.admin}/#matches/${match}`);
+    await page.locator('.seat', { hasText: MARKUP }).getByRole('button', { name: 'Kick' }).click();
+    setRole('leo');
+    await page.getByText('This admin key is not valid.').waitFor();
+    assert.doesNotMatch((await page.locator('body').textContent())!, /witness|leo|arena/);
+    assert.equal(await page.evaluate(() => sessionStorage.length), 0);
+    assert.deepEqual(problems, []);
+    await page.close();
+  });
+
+  test('behind a sign-in proxy there is no key, and a refusal says why', async () => {
+    const { page, problems } = await open(390, 844);
+    await page.setExtraHTTPHeaders({ Authorization: `Bearer ${keys['mona']}` }); // in place of the proxy's token
+    await page.goto(node.admin);
+    await page.getByText('mona · moderator').waitFor();
+    assert.ok(await page.getByRole('button', { name: 'Sign out' }).isHidden());
+    const json = { type: 'urn:overtime:problem:unauthorized', detail: 'mona@example.com is not among the operators' };
+    await page.route('**/v1/**', (r) => r.fulfill({ status: 401, json }));
+    await page.getByText(json.detail).waitFor();
+    assert.equal(await page.locator('.node').count(), 0);
+    assert.deepEqual(problems, []);
+    await page.close();
   });
 });

@@ -2,9 +2,13 @@
 
 import type { Json } from './json.js';
 
-/** What the node says about the key and about itself. */
+/** What the node says about the caller and about itself. Nodes of earlier releases send no who, role or operations. */
 export interface Session {
-  read_only: boolean;
+  /** Empty for a shared key, or none. */
+  who?: string;
+  role?: string;
+  /** The operationIds that the caller may use. */
+  operations?: string[];
   development: boolean;
   games: string[];
 }
@@ -232,6 +236,29 @@ export interface ReportList {
   missing?: string[];
 }
 
+/** The path, player_id, reason and body are empty after the player's deletion. */
+export interface AuditEntry {
+  entry_id: string;
+  time: string;
+  /** Empty for a shared key. */
+  who: string;
+  role: string;
+  from: string;
+  operation: string;
+  path: string;
+  player_id: string;
+  match_id: string;
+  reason: string;
+  body: string;
+  /** Of the response; 0 if it is not known. */
+  status: number;
+}
+
+export interface AuditList {
+  entries: AuditEntry[];
+  next?: string;
+}
+
 /** An answer that is no success, in the words of the server. */
 export class Refusal extends Error {
   constructor(
@@ -252,6 +279,13 @@ export const hasKey = (): boolean => sessionStorage.getItem(KEY) !== null;
 export const setKey = (key: string): void => sessionStorage.setItem(KEY, key);
 export const forgetKey = (): void => sessionStorage.removeItem(KEY);
 
+let shutOut = (_: Refusal): void => {};
+
+/** Calls a function whenever a request is refused because the node does not know the caller. */
+export function onUnauthorized(f: (why: Refusal) => void): void {
+  shutOut = f;
+}
+
 type Method = 'GET' | 'POST' | 'DELETE';
 
 /**
@@ -265,7 +299,8 @@ export async function call<T>(method: Method, path: string, body?: object | stri
 
 /** Like call, but it returns the response as text. */
 export async function request(method: Method, path: string, body?: string, more?: object): Promise<string> {
-  const headers: Record<string, string> = { ...more };
+  // With this header, a sign-in proxy whose session has expired answers 401 instead of a redirect.
+  const headers: Record<string, string> = { ...more, 'X-Requested-With': 'XMLHttpRequest' };
   const key = sessionStorage.getItem(KEY);
   if (key !== null) headers['Authorization'] = `Bearer ${key}`;
   if (body !== undefined) headers['Content-Type'] = 'application/json';
@@ -278,8 +313,10 @@ export async function request(method: Method, path: string, body?: string, more?
   } catch {
     throw new Refusal('', 'the node that serves this page is not responding');
   }
-  if (!r.ok) throw refusal(r, text);
-  return text;
+  if (r.ok) return text;
+  const why = refusal(r, text);
+  if (r.status === 401 && key === sessionStorage.getItem(KEY)) shutOut(why); // else it was for the previous key
+  throw why;
 }
 
 function refusal(r: Response, text: string): Refusal {

@@ -28,6 +28,8 @@ export interface Question {
   needsReason?: boolean;
   /** The player sees the reason too. */
   showsReason?: boolean;
+  /** A reason to begin with. */
+  reason?: string;
   /** Does it, and returns what to say then. An error is shown, and the question stays. */
   run: (answer: Answer) => Promise<string>;
 }
@@ -66,6 +68,7 @@ export function ask(q: Question): void {
     controls.append(labelled(q.field.label, input));
   }
   why = Object.assign(el('input'), { required: !!q.needsReason, maxLength: MAX_REASON, autocomplete: 'off' });
+  why.value = q.reason ?? '';
   const use = q.showsReason ? 'shown to the player and logged' : 'for the log';
   controls.append(labelled(`Reason, ${use}${q.needsReason ? '' : ' (optional)'}`, why));
   dialog.showModal();
@@ -97,7 +100,6 @@ byId('ask-form').addEventListener('submit', async (e) => {
     say(said);
     changed();
   } catch (err) {
-    if (err instanceof Refusal && err.kind === 'forbidden') document.body.classList.add('reader'); // there is no more to press
     const words = err instanceof Refusal || err instanceof SyntaxError ? sentence(err.message) : String(err);
     if (!stillOpen()) return say(words);
     text(trouble, words);

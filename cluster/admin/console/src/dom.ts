@@ -32,6 +32,10 @@ export function byId<T extends HTMLElement>(id: string): T {
   return e as T;
 }
 
+/** The filled fields of a form, as parameters of the admin API. */
+export const formQuery = (form: HTMLFormElement): Record<string, string> =>
+  Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, v]) => v));
+
 /** Sets a text if it has changed, so that a selection in the page stays. */
 export function text(e: HTMLElement, s: string | number): void {
   const want = String(s);

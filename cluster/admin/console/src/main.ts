@@ -2,8 +2,9 @@
 // node that it is from, which answers for all nodes.
 
 import { removeDeadNodes } from './actions.js';
-import { forgetKey, hasKey, type Refusal, setKey } from './api.js';
+import { forgetKey, hasKey, onUnauthorized, type Refusal, setKey } from './api.js';
 import { afterChange, sentence } from './ask.js';
+import * as audit from './audit.js';
 import { ago, byId, count, duration, el, kind, Rows, short, text } from './dom.js';
 import * as feed from './feed.js';
 import * as lag from './lag.js';
@@ -15,21 +16,22 @@ import * as queues from './queues.js';
 import * as regions from './regions.js';
 import * as reports from './reports.js';
 import * as results from './results.js';
+import { applyRights, may } from './rights.js';
 import * as worlds from './worlds.js';
 
 /** How often the lists of the open view are asked for, and those of the others, ms. */
 const OPEN_MS = 2000;
 const OTHER_MS = 10_000;
-/** How often the node is asked what it offers, ms. */
+/** How often the node is asked what it offers, and what the operator may do, ms. */
 const OFFERS_MS = 60_000;
+const SESSION_MS = 5000;
 
-const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results', 'reports'] as const;
+const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results', 'reports', 'audit'] as const;
 type View = (typeof VIEWS)[number];
 
 let view: View = 'nodes';
 let refresh: (() => Promise<void>) | undefined; // of the panel; undefined: it is closed
 let locked = false;
-let keysEntered = 0;
 
 const panel = byId('panel');
 const inside = byId('panel-body');
@@ -112,15 +114,21 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
     : filed.next ? 'and more' : latest ? `open, last ${ago(latest.created)}` : 'none open', '');
 }
 
-/** The list of each view. */
-const FEEDS: Record<View, feed.Feed<unknown>> = {
+/** The list of each view. The audit trail looks after its own. */
+const FEEDS: Partial<Record<View, feed.Feed<unknown>>> = {
   nodes: feed.nodes, matches: feed.matches, worlds: feed.worlds, queues: feed.queues, results: feed.ended,
   reports: reports.filtered,
 };
 
+/** Who is signed in, and with which role; nothing on a node that lets everybody in. */
+function signedIn(): string {
+  const { who, role } = feed.session.value ?? {};
+  return role && (who || hasKey()) ? `${who || 'Shared key'} · ${role}` : '';
+}
+
 /** Shows everything that is known. */
 function draw(): void {
-  const lost = [feed.nodes, FEEDS[view]].find((f) => f.trouble);
+  const lost = [feed.nodes, FEEDS[view]].find((f) => f?.trouble);
   const list = feed.nodes.value ? nodes.observe(feed.nodes.value, feed.matches.value?.matches ?? [], feed.matches.value?.missing ?? []) : [];
   const all = alarms(list);
   lines.show(all);
@@ -129,7 +137,9 @@ function draw(): void {
   byId('lost').hidden = !lost;
   if (lost) text(byId('lost'), `${sentence(lost.trouble!.message)} What you see is ${duration((Date.now() - lost.answered) / 1000)} old.`);
   document.title = all.length > 0 ? `(${all.length}) Overtime` : 'Overtime';
-  if (feed.session.value) kind(document.body, 'reader', feed.session.value.read_only);
+  text(byId('signed-in'), signedIn());
+  applyRights();
+  if (view === 'audit' && feed.session.value && !may('listAudit')) location.replace('#nodes');
   byId('player-find').hidden = locked || !(feed.offers('/v1/players') || feed.offers(lag.LAG_PATH));
   byId<HTMLInputElement>('player-search').placeholder = feed.offers('/v1/players') ? 'Player name or id' : 'Player id';
   byId('tile-worlds').hidden = !feed.offers('/v1/worlds');
@@ -150,21 +160,29 @@ const answered = (f: feed.Feed<unknown>): boolean => f.value !== undefined || f.
 /** Asks for a list if its time has come, and shows the news. */
 async function follow(f: feed.Feed<unknown>, every: number): Promise<void> {
   const first = !answered(f);
-  const key = keysEntered;
   if (!(await f.look(every))) return;
   if (f.trouble?.kind === 'unauthorized') {
     f.trouble = undefined;
-    return key === keysEntered ? lock() : f.hurry(); // else the refusal was for the previous key
+    return f.hurry(); // for the next key
   }
   draw();
   if (first) look(); // other lists may have waited for this one
   if (first && f === feed.operations) void lookInside();
 }
 
-function lock(): void {
+/**
+ * Asks for a key. A page that has data is loaded anew first, which leaves none of it. That also lets a person go on
+ * whose open requests were refused only because their role has changed.
+ */
+function lock(why: Refusal): void {
   if (locked) return;
   locked = true;
-  text(byId('key-trouble'), hasKey() ? 'This admin key is not valid.' : '');
+  if (feed.nodes.value) {
+    document.body.hidden = true;
+    return location.reload();
+  }
+  const plain = why.message.startsWith('missing or wrong admin key'); // else it is about a sign-in proxy
+  text(byId('key-trouble'), !plain ? sentence(why.message) : hasKey() ? 'This admin key is not valid.' : '');
   forgetKey();
   byId('key').hidden = false;
   byId('all').hidden = true;
@@ -172,6 +190,7 @@ function lock(): void {
   byId('key-input').focus();
 }
 
+onUnauthorized(lock);
 byId('remove-dead').addEventListener('click', removeDeadNodes);
 
 const feeds = [feed.session, feed.operations, feed.lobby, feed.problems, feed.deliveries, feed.reports,
@@ -184,7 +203,8 @@ function look(): void {
   if (locked || document.hidden) return;
   void follow(feed.nodes, OPEN_MS);
   if (!feed.nodes.value) return; // it may ask for a key: that is said once
-  for (const f of [feed.session, feed.operations]) void follow(f, f.value ? OFFERS_MS : OTHER_MS);
+  void follow(feed.session, SESSION_MS);
+  void follow(feed.operations, feed.operations.value ? OFFERS_MS : OTHER_MS);
   if (!answered(feed.session)) return; // it decides what is an alarm
   void follow(feed.lobby, OPEN_MS);
   void follow(feed.problems, OTHER_MS);
@@ -197,6 +217,7 @@ function look(): void {
   void follow(feed.deliveries, pace('results'));
   if (feed.offers(reports.REPORTS_PATH)) void follow(feed.reports, pace('reports'));
   if (feed.offers(reports.REPORTS_PATH) && view === 'reports') void follow(reports.filtered, OPEN_MS);
+  if (view === 'audit' && may('listAudit')) void audit.filtered.refresh(OPEN_MS);
 }
 
 let refreshing = false;
@@ -256,7 +277,6 @@ byId('key').addEventListener('submit', (e) => {
   setKey(input.value.trim());
   input.value = '';
   locked = false;
-  keysEntered++;
   for (const f of feeds) f.hurry();
   byId('key').hidden = true;
   byId('all').hidden = false;

@@ -7,6 +7,7 @@ import { offers } from './feed.js';
 import { LAG_PATH, lagHash } from './lag.js';
 import { exposed, roomCode, slow, state } from './matches.js';
 import { playerHash } from './players.js';
+import { needs } from './rights.js';
 import { watcher } from './watch.js';
 
 function describe(f: Facts, m: Match): void {
@@ -41,7 +42,8 @@ function makeSeat(now: () => Match, watch: (p: Participant) => void): (first: Se
     const points = el('span');
     return {
       el: el('li', 'seat', el('div', 'who', name, about), points,
-        p.spectator ? '' : button('Follow', '', () => watch(p)), button('Kick', '', () => kick(now(), p))),
+        p.spectator ? '' : needs('watchMatch', button('Follow', '', () => watch(p))),
+        needs('kickPlayer', button('Kick', '', () => kick(now(), p)))),
       show(x) {
         p = x;
         const notes = [p.id, p.team > 0 ? `team ${p.team}` : '', p.bot ? 'bot' : '', p.spectator ? 'watches' : '', p.online ? '' : 'away'];
@@ -64,10 +66,10 @@ function seats(m: Match): Seat[] {
 
 const line = (s: Score): string => `${s.name || s.id || `team ${s.team}`}: ${s.points}`;
 
-/** The game's state, which is fetched only while it is open. A read-only key sees the server's refusal instead. */
+/** The game's state, which is fetched only while it is open. */
 function stateView(id: string): { el: HTMLElement; refresh(): Promise<void> } {
   const body = el('pre');
-  const details = el('details', 'state', el('summary', '', 'State'), body);
+  const details = needs('getMatchState', el('details', 'state', el('summary', '', 'State'), body));
   let refused = false;
   const refresh = async () => {
     if (!details.open || refused) return;
@@ -90,13 +92,13 @@ function stateView(id: string): { el: HTMLElement; refresh(): Promise<void> } {
 export function panel(id: string, into: HTMLElement): () => Promise<void> {
   let m: Match | undefined;
   const is = el('b');
-  const go = button('Pause', '', () => m && pause(m));
+  const go = needs('pauseMatch', button('Pause', '', () => m && pause(m)));
   const stop = button('End', 'danger', () => m && end(m));
   const history = link('History', `#worlds/${id}`);
-  const message = button('Message', '', () => m && tell(m));
-  const undo = button('Annul', 'danger', () => annul(id));
+  const message = needs('sendMessage', button('Message', '', () => m && tell(m)));
+  const undo = needs('annulMatch', button('Annul', 'danger', () => annul(id)));
   const watching = watcher(id);
-  const watch = button('Watch', '', () => watching.ask());
+  const watch = needs('watchMatch', button('Watch', '', () => watching.ask()));
   const actions = el('p', 'actions', watch, go, message, stop, undo, history);
   const title = el('h2', '', el('code', '', id));
   const facts = new Facts();
@@ -122,7 +124,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     watch.hidden = watching.el.hidden = go.hidden = message.hidden = stop.hidden = over;
     undo.hidden ||= !!m.world;
     history.hidden = over || !m.world;
-    text(stop, m.world ? 'Erase' : 'End');
+    text(needs(m.world ? 'deleteWorld' : 'endMatch', stop), m.world ? 'Erase' : 'End');
     text(go, m.paused ? 'Resume' : 'Pause');
     if (labels.childElementCount === 0) labels.append(...Object.entries(m.labels ?? {}).map(([k, v]) => el('span', '', `${k}=${v}`)));
     describe(facts, m);

@@ -5,6 +5,7 @@ import type { Match, NodeInfo } from './api.js';
 import { button, byId, count, duration, el, kind, ms, type Row, Rows, short, text } from './dom.js';
 import { developing } from './feed.js';
 import { address, exposed, slow, state } from './matches.js';
+import { needs } from './rights.js';
 
 /** A node as it is shown. The list of the API drops those that are gone after a while; the page does not until it is told to. */
 interface Seen extends NodeInfo {
@@ -84,8 +85,8 @@ function makeRow(first: Seen): Row<Seen> {
   const share = el('small');
   const region = el('span');
   const build = el('small');
-  const action = button('Drain', '', () => {
-    if (n.lost === undefined) return n.state === 'draining' ? undrain(n) : drain(n);
+  const action = button('Drain', '', () => (n.state === 'draining' ? undrain(n) : drain(n)));
+  const forget = button('Forget', '', () => {
     seen.delete(n.id);
     row.remove();
   });
@@ -93,7 +94,7 @@ function makeRow(first: Seen): Row<Seen> {
   const squares = new Rows<Match>(cells, (m) => m.match_id, makeCell);
   const row = el('li', 'row node',
     el('div', 'who', id, at), el('div', 'state', is, why), el('div', 'matches', matches, players), el('div', 'tick', ticks, slowest),
-    el('div', 'load', el('span', 'bar', load), share), el('div', 'region', region, build), el('div', 'act', action), cells);
+    el('div', 'load', el('span', 'bar', load), share), el('div', 'region', region, build), el('div', 'act', action, forget), cells);
   return {
     el: row,
     show(x) {
@@ -116,8 +117,10 @@ function makeRow(first: Seen): Row<Seen> {
       text(share, gone ? '' : `${Math.round(100 * n.load)} % full`);
       text(region, [n.region, n.zone].filter(Boolean).join(', ') || 'no region');
       text(build, n.version);
-      text(action, n.lost !== undefined ? 'Forget' : n.state === 'draining' ? 'Undo drain' : 'Drain');
-      action.hidden = n.lost === undefined && (n.state === 'left' || n.state === 'dead');
+      const draining = n.state === 'draining';
+      text(needs(draining ? 'undrainNode' : 'drainNode', action), draining ? 'Undo drain' : 'Drain');
+      action.hidden = n.state === 'left' || gone;
+      forget.hidden = n.lost === undefined;
       kind(row, 'off', off);
     },
   };

@@ -1,13 +1,16 @@
 // Looks players up, and shows one in the panel: where they are, their saves, and the grants that wait for them.
 
 import { call, type Grant, type GrantKind, type Place, type Player } from './api.js';
+import { Trail } from './audit.js';
 import { ago, button, byId, count, el, link, type Row, Rows, text } from './dom.js';
 import { offers, reportPage } from './feed.js';
 import { fields, type Opened } from './fields.js';
 import { LAG_PATH, lagHash } from './lag.js';
 import { REPORTS_PATH, reportsHash } from './reports.js';
+import { may, needs } from './rights.js';
 import {
-  annulPlayer, cancelGrant, changeBan, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
+  annulPlayer, banPlayer, cancelGrant, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
+  unbanPlayer,
 } from './support.js';
 
 byId('player-find').addEventListener('submit', (e) => {
@@ -65,7 +68,7 @@ function makePlace(first: Place): Row<Place> {
 
 function makeGrant(g: Grant, now: () => Player): Row<Grant> {
   const about = el('small');
-  const cancel = button('Cancel', '', () => cancelGrant(now(), g));
+  const cancel = needs('cancelGrant', button('Cancel', '', () => cancelGrant(now(), g)));
   cancel.setAttribute('aria-label', `Cancel grant ${g.grant_id}`);
   cancel.hidden = g.delivered !== undefined;
   return {
@@ -77,7 +80,7 @@ function makeGrant(g: Grant, now: () => Player): Row<Grant> {
 }
 
 function makeSave(name: string, now: () => Player): Row<string> {
-  const correct = button('Correct', '', () => correctSave(now(), name));
+  const correct = needs('correctSave', button('Correct', '', () => correctSave(now(), name)));
   correct.setAttribute('aria-label', `Correct the save ${name}`);
   const body = el('div');
   const opened: Opened = new Map();
@@ -127,9 +130,9 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const name = el('h2', '', id);
   const about = el('p', 'dim');
   const banned = el('p', 'bad');
-  const give = button('Send a grant', '', () => sendGrant(p, kinds!));
-  const ban = button('Ban', '', () => changeBan(p));
-  const annul = button('Annul their matches', 'danger', () => annulPlayer(p));
+  const give = needs('sendGrant', button('Send a grant', '', () => sendGrant(p, kinds!)));
+  const ban = button('Ban', '', () => (p.ban ? unbanPlayer(p) : banPlayer(p.player_id, nameOf(p))));
+  const annul = needs('annulPlayer', button('Annul their matches', 'danger', () => annulPlayer(p)));
   const reported = link('', reportsHash({ player: id }));
   const places = part<Place>('Where', 'In no match or world.', (x) => x.match_id, makePlace);
   const grants = part<Grant>('Waiting grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
@@ -137,8 +140,11 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const saves = part<string>('Saves', 'None.', (x) => x, (x) => makeSave(x, () => p));
   const scores = part('Scores and ratings', '', ([board]) => board, makeScore);
   const lag = link('Recent matches and lag', lagHash('player', id));
+  const trail = new Trail(() => ({ player: id }));
+  const audit = needs('listAudit', el('section', '', el('h3', '', 'Audit trail'), trail.el));
+  audit.setAttribute('aria-label', 'Audit trail');
   const all = el('div', 'player', about, banned, el('p', 'actions', give, ban, annul, lag), el('p', '', reported),
-    places.el, grants.el, saves.el, scores.el, delivered.el);
+    places.el, grants.el, saves.el, scores.el, delivered.el, audit);
   all.hidden = give.hidden = true;
   into.replaceChildren(name, all);
   return async () => {
@@ -150,7 +156,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     text(about, `${p.player_id}${stable} · ${seen(p)}`);
     const until = p.ban?.expires ? ` until ${new Date(p.ban.expires).toLocaleString()}` : '';
     text(banned, p.ban ? `Banned${until}${p.ban.reason ? `: ${p.ban.reason}` : ''}` : '');
-    text(ban, p.ban ? 'Lift the ban' : 'Ban');
+    text(needs(p.ban ? 'unbanPlayer' : 'banPlayer', ban), p.ban ? 'Lift the ban' : 'Ban');
     annul.hidden = !p.ban || !offers('/v1/players/{id}/annul');
     places.show(p.places ?? p.matches.map((match_id) => ({ match_id })));
     grants.show(p.grants ?? []);
@@ -158,6 +164,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     saves.show(Object.keys(p.saves));
     const ratings = Object.entries(p.ratings ?? {}).map(([q, n]): [string, number] => [`${q} rating`, Math.round(n)]);
     scores.show([...Object.entries(p.scores ?? {}), ...ratings]);
+    if (may('listAudit')) void trail.refresh(0);
     if (offers('/v1/grant-kinds')) kinds ??= await getGrantKinds();
     give.hidden = !kinds?.length;
     if (!offers(REPORTS_PATH)) return;

@@ -4,6 +4,7 @@ import { call, type Explanation, type Queue, Refusal, type Ticket, ticketPath } 
 import { sentence } from './ask.js';
 import { button, byId, count, duration, el, type Row, Rows, text } from './dom.js';
 import { cancel } from './actions.js';
+import { needs } from './rights.js';
 
 function makeQueue(first: Queue): Row<Queue> {
   const link = el('a', '', first.queue);
@@ -65,7 +66,8 @@ function makeTicket(first: Ticket): Row<Ticket> {
   const id = first.ticket_id;
   return {
     el: el('li', 'ticket',
-      el('div', 'line', el('b', '', first.players.join(', ')), waited, button('Why?', 'read', () => void explain(id, why)), button('Cancel', '', () => cancel(id))),
+      el('div', 'line', el('b', '', first.players.join(', ')), waited, button('Why?', '', () => void explain(id, why)),
+        needs('deleteTicket', button('Cancel', '', () => cancel(id)))),
       why),
     show(t) {
       const check = t.accept && `${t.accept.accepted} of ${t.accept.players} ready, ${duration(t.accept.left_s)} left`;

@@ -1,9 +1,11 @@
 // The reports that players have made of each other: all of them as a view, and some or one in the panel.
 
 import { call, Refusal, type Report, type ReportList } from './api.js';
-import { ago, button, byId, el, link, type Row, Rows, text } from './dom.js';
+import { ago, button, byId, el, formQuery, link, type Row, Rows, text } from './dom.js';
 import { Feed, offers, reportPage, reports as openReports } from './feed.js';
 import { lagHash } from './lag.js';
+import { needs } from './rights.js';
+import { banPlayer } from './support.js';
 import { type Diagnostics, timeline } from './timeline.js';
 import { watchLinks } from './watch.js';
 
@@ -20,10 +22,10 @@ function person(id: string, name: string): HTMLElement {
   return el('bdi', '', link(name || id, hash));
 }
 
-/** Buttons that ask for a link to the replay, with the reported player's screen first, and that close the report. */
+/** Buttons that ask for a link to the replay, with the reported player's screen first, ban, and close the report. */
 function actions(r: Report): HTMLElement {
   const path = `v1/reports/${encodeURIComponent(r.report_id)}`;
-  const outcome = el('div', 'review');
+  const outcome = needs('reviewReport', el('div', 'review'));
   outcome.setAttribute('role', 'status');
   const ask = async () => {
     type Link = { url: string; page_url?: string; expires: string };
@@ -39,7 +41,10 @@ function actions(r: Report): HTMLElement {
   };
   const close = button(r.closed ? 'Reopen' : 'Close report', '', () => void toggle().catch(explain));
   close.hidden = !offers('/v1/reports/{id}/close');
-  return el('div', 'actions', button('Review', '', () => void ask().catch(explain)), close, outcome);
+  const ban = button('Ban', '', () => banPlayer(r.player_id, r.player_name || r.player_id, r.reason));
+  ban.hidden = r.player_id === '' || !offers('/v1/players/{id}/ban');
+  return el('div', 'actions', needs('reviewReport', button('Review', '', () => void ask().catch(explain))),
+    needs('banPlayer', ban), needs(r.closed ? 'reopenReport' : 'closeReport', close), outcome);
 }
 
 function describe(r: Report, about: HTMLElement): HTMLElement[] {
@@ -53,7 +58,7 @@ function describe(r: Report, about: HTMLElement): HTMLElement[] {
     el('p', '', person(r.player_id, r.player_name), el('span', 'dim', ' was reported for '), el('code', '', r.reason),
       el('span', 'dim', ' by '), person(r.reporter_id, r.reporter_name)),
     words,
-    remedy,
+    needs('annulMatch', remedy),
     el('small', '', about, ` · ${r.game} · `, link(r.match_id, match),
       r.closed ? ` · closed ${new Date(r.closed).toLocaleString()}` : ''),
     actions(r),
@@ -89,9 +94,7 @@ function list(query: () => Record<string, string>): Row<ReportList> {
 
 const form = byId<HTMLFormElement>('report-filter');
 
-/** The form as parameters of the admin API. */
-const filter = (): Record<string, string> =>
-  Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, v]) => v));
+const filter = (): Record<string, string> => formQuery(form);
 
 /** The reports that the view's form selects. */
 export const filtered: Feed<ReportList> = new Feed(() => reportPage(filter()));

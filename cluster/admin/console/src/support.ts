@@ -37,22 +37,26 @@ export function decodeSave(base64: string): Json | undefined {
   }
 }
 
-export function changeBan(p: Player): void {
-  const path = `${playerPath(p.player_id)}/ban`;
-  const who = nameOf(p);
-  ask(p.ban ? {
-    title: `Lift the ban of ${who}?`,
-    text: 'They can play again at once.',
-    verb: 'Lift the ban',
-    needsReason: true,
-    run: ({ order }) => order('DELETE', path).then(() => `${who} may play again.`),
-  } : {
+/** Bans a player. The reason is a suggestion, which the operator can change. */
+export function banPlayer(id: string, who: string, reason = ''): void {
+  ask({
     title: `Ban ${who}?`,
     text: 'Their sessions end on all nodes, and they stay out until you lift the ban.',
     verb: 'Ban',
     needsReason: true,
     showsReason: true,
-    run: ({ order, reason }) => order('POST', path, { reason }).then(() => `${who} is banned.`),
+    reason,
+    run: (a) => a.order('POST', `${playerPath(id)}/ban`, { reason: a.reason }).then(() => `${who} is banned.`),
+  });
+}
+
+export function unbanPlayer(p: Player): void {
+  ask({
+    title: `Lift the ban of ${nameOf(p)}?`,
+    text: 'They can play again at once.',
+    verb: 'Lift the ban',
+    needsReason: true,
+    run: ({ order }) => order('DELETE', `${playerPath(p.player_id)}/ban`).then(() => `${nameOf(p)} may play again.`),
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { call, matchPath, type Participant, Refusal } from './api.js';
 import { el, labelled, link, text } from './dom.js';
+import { needs } from './rights.js';
 
 /** A link to the game's page, and fields from which to copy what another client needs. */
 export function watchLinks(title: string, page: string, fields: Record<string, string>): HTMLElement[] {
@@ -13,23 +14,18 @@ export function watchLinks(title: string, page: string, fields: Record<string, s
   })];
 }
 
-async function spectatorToken(match: string, viewpoint?: object): Promise<{ url: string; token: string }> {
-  const id = `operator-${Math.random().toString(36).slice(2)}`;
-  const { url, tokens } = await call<{ url: string; tokens: Record<string, string> }>('POST',
-    `${matchPath(match)}/tokens`, { players: [{ id, name: 'Operator', spectator: true, viewpoint }] });
-  return { url, token: tokens[id]! };
-}
-
 /** Shows links for watching a running match: as a player sees it, or else from the overview if the game has one. */
 export function watcher(match: string): { el: HTMLElement; ask(p?: Participant): void } {
-  const outcome = el('div', 'review');
+  const outcome = needs('watchMatch', el('div', 'review'));
   outcome.setAttribute('role', 'status');
+  const watch = (body: object) =>
+    call<{ url: string; token: string; page_url: string }>('POST', `${matchPath(match)}/watch`, body);
   const show = async (p?: Participant) => {
-    const { url, token } = await spectatorToken(match, p ? { player: p.id } : { overview: true }).catch((err) => {
-      if (p || !(err instanceof Refusal) || err.kind === '') throw err;
-      return spectatorToken(match);
+    const viewpoint = p ? { player: p.id } : { overview: true };
+    const { url, token, page_url: page } = await watch({ viewpoint }).catch((err) => {
+      if (p || !(err instanceof Refusal) || err.kind !== 'invalid') throw err;
+      return watch({});
     });
-    const page = `${url.replace(/^ws/, 'http').replace(/v1\/play(\?.*)?$/, '')}#watch=${encodeURIComponent(token)}`;
     outcome.replaceChildren(
       ...watchLinks(p ? `Watch as ${p.name || p.id}` : 'Watch the match', page, { URL: url, Token: token }),
       el('small', '', 'You join as a spectator named Operator, whom the players can see in the roster.'));

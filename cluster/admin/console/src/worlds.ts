@@ -6,6 +6,7 @@ import { sentence } from './ask.js';
 import { ago, button, byId, bytes, count, el, Facts, kind, link, type Row, Rows, text } from './dom.js';
 import * as feed from './feed.js';
 import { exposed, fold, state } from './matches.js';
+import { needs } from './rights.js';
 
 /** How many lines are there at first, and how many more each time. */
 const PAGE = 100;
@@ -104,7 +105,7 @@ const WHY_KEPT: Record<string, string> = {
 
 function makeEntry(e: HistoryEntry, click: () => void): Row<HistoryEntry> {
   const about = el('small');
-  const back = button('Restore', '', click);
+  const back = needs('restoreWorld', button('Restore', '', click));
   back.setAttribute('aria-label', `Restore entry ${e.entry}`);
   return {
     el: el('li', 'entry', el('div', 'who', el('span', '', new Date(e.time).toLocaleString()), about), back),
@@ -129,7 +130,8 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const note = el('p', 'dim');
   const entries = new Rows<HistoryEntry>(el('ul'), (e) => String(e.entry),
     (e) => makeEntry(e, () => restore(world.value!.match, e, hurry)));
-  const actions = el('p', 'actions', live, button('Erase', 'danger', () => erase(world.value!.match)));
+  const actions = el('p', 'actions', live,
+    needs('deleteWorld', button('Erase', 'danger', () => erase(world.value!.match))));
   const all = el('div', '', el('p', '', is), wrong, actions, facts.el, el('h3', '', 'History'), note, entries.el);
   all.hidden = true;
   into.replaceChildren(name, all);

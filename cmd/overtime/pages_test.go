@@ -384,7 +384,7 @@ func TestPageCommands(t *testing.T) {
 	all := append(slices.Clone(otherFlags), "help")
 	for _, c := range []string{
 		"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance", "types", "migrate",
-		"client", "check-clients", "check-matches", "zip", "worlds", "test",
+		"client", "check-clients", "check-matches", "zip", "worlds", "test", "add-operator",
 	} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {

@@ -128,7 +128,8 @@ func TestTheListFollowsAValidFile(t *testing.T) {
 		path := saved(t, people(keyed("gone", "admin"), keyed("demoted", "admin"), keyed("kept", "read")))
 		r := open(t, path)
 		go r.Watch(t.Context())
-		gone, demoted, kept := withKey(r, "gone"), withKey(r, "demoted"), withKey(r, "kept")
+		gone, demoted := withKey(r, "gone"), withKey(r, "demoted")
+		kept := withKey(r, "kept")
 		check(t, os.WriteFile(path, []byte(`{"people": `), 0))
 		time.Sleep(watchEvery + time.Second)
 		if !strings.Contains(r.Problem(), "line 1") || withKey(r, "gone") == nil {

@@ -148,7 +148,10 @@ func TestSimTheTrailDelaysLittleAndWaitsForTheStore(t *testing.T) {
 					entries = append(entries, "admin pauseMatch 202 why "+body)
 					time.Sleep(time.Minute)
 				}
-				w.SetDatabase(func() { w.Outage, w.Silent, w.Latency = false, false, 0 })
+				w.SetDatabase(func() {
+					w.Outage, w.Silent = false, false
+					w.Latency = 0
+				})
 				time.Sleep(2 * time.Minute)
 				w.want("", entries...)
 			})

@@ -49,7 +49,8 @@ func (s *Store) WriteAudit(ctx context.Context, entries []AuditEntry) error {
 				sum = hash([]byte(e.Player))
 			}
 			if e.Created <= deleted[e.Player] {
-				e.Path, e.Player, e.Reason, e.Body = "", "", "", ""
+				e.Path, e.Player = "", ""
+				e.Reason, e.Body = "", ""
 			}
 			rows = append(rows, []any{e.ID, e.Created, e.Who, e.Role, e.From, e.Operation, e.Path, e.Match, e.Player,
 				e.Reason, e.Body, e.Status, sum})

@@ -51,7 +51,7 @@ func (s *Server) refuse(r *http.Request, who *caller, err error) {
 		if p := who.person; p != nil {
 			attrs = []any{"why", kind, "from", r.RemoteAddr, "role", p.Role, "who", p.Name}
 		}
-		attrs = append(attrs, "method", r.Method, "path", short(s.censor(r, r.URL.Path)), "refused", count)
+		attrs = append(attrs, "method", r.Method, "path", short(s.censor(bearer(r), r.URL.Path)), "refused", count)
 		a.log.Warn("admin request refused", attrs...)
 	}
 }

@@ -1,11 +1,13 @@
 package admin
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -46,9 +48,9 @@ const (
 func (s *Server) newChange(r *http.Request, route *Route, id string, who *caller) *Change {
 	c := &Change{ID: rand.Text(), Time: time.Now(), From: r.RemoteAddr, Operation: route.name}
 	c.Who, c.Role = who.names()
-	c.Path = fmt.Sprintf("%.*s", maxPath, s.censor(r, r.URL.Path))
-	c.Reason = fmt.Sprintf("%.*s", maxReason, s.censor(r, reasonOf(r)))
-	if s.censor(r, id) == id {
+	c.Path = fmt.Sprintf("%.*s", maxPath, s.censor(who.key, r.URL.Path))
+	c.Reason = fmt.Sprintf("%.*s", maxReason, s.censor(who.key, reasonOf(r)))
+	if s.censor(who.key, id) == id {
 		switch route.tag() {
 		case "players":
 			c.concerns("", id)
@@ -78,11 +80,15 @@ func (c *Call) Concerns(match, player string) {
 	}
 }
 
-// addBody completes a change with the request's body.
-func (s *Server) addBody(c *Change, r *http.Request, route *Route, body []byte) {
-	excerpt := s.censor(r, string(body[:min(len(body), 8*maxExcerpt)])) // cutting first could hide a key from it
+// addBody completes a caller's change with the request's body. It names players only if the operation takes that body.
+func (s *Server) addBody(who *caller, route *Route, body []byte, bind func(in any) error) {
+	c, compact := who.change, new(bytes.Buffer)
+	if json.Compact(compact, body) == nil { // else white space could fill the excerpt
+		body = compact.Bytes()
+	}
+	excerpt := s.censor(who.key, string(body[:min(len(body), 8*maxExcerpt)])) // cutting first could hide a key from it
 	c.Body = strings.ToValidUTF8(excerpt[:min(len(excerpt), maxExcerpt)], "")
-	if route.opaque {
+	if route.opaque || len(body) == 0 {
 		return
 	}
 	var named struct {
@@ -90,31 +96,46 @@ func (s *Server) addBody(c *Change, r *http.Request, route *Route, body []byte) 
 		Player    string
 		PlayerID  string `json:"player_id"`
 		Viewpoint struct{ Player string }
-		Players   []struct{ ID string }
+		Players   []listedPlayer
 	}
 	_ = json.Unmarshal(body, &named) // the operation refuses a malformed body
 	players := []string{named.Player, named.PlayerID, named.Viewpoint.Player}
-	for _, p := range named.Players {
-		players = append(players, p.ID)
+	if who.person != nil { // a backend lists players all day
+		if bind(reflect.New(route.in).Interface()) != nil {
+			return
+		}
+		for _, p := range named.Players {
+			players = append(players, p.ID)
+		}
 	}
-	isSecret := func(id string) bool { return s.censor(r, id) != id }
+	isSecret := func(id string) bool { return s.censor(who.key, id) != id }
 	if isSecret(named.Match) {
 		named.Match = ""
 	}
 	c.concerns(named.Match, slices.DeleteFunc(players, isSecret)...)
 }
 
+// listedPlayer is an element of a request's players: an id, or an object with one.
+type listedPlayer struct{ ID string }
+
+func (p *listedPlayer) UnmarshalJSON(b []byte) error {
+	if json.Unmarshal(b, &p.ID) == nil {
+		return nil
+	}
+	return json.Unmarshal(b, (*struct{ ID string })(p))
+}
+
 // secrets matches Overtime's tokens and personal keys, and JSON Web Tokens.
-var secrets = regexp.MustCompile(`o1[a-z]\.[\w.-]{16,}|eyJ[\w-]{8,}\.[\w.-]+`)
+var secrets = regexp.MustCompile(`o1[a-z]\.[\w.-]{40,}|eyJ[\w-]{8,}\.[\w.-]+`)
 
 // minKey is the length from which a key is told from an ordinary word.
 const minKey = 6
 
-// censor returns a text of a request as one line of valid UTF-8, without keys and tokens.
-func (s *Server) censor(r *http.Request, text string) string {
+// censor returns a text of a request as one line of valid UTF-8, without tokens, the shared keys and own.
+func (s *Server) censor(own, text string) string {
 	const mark = "[secret]"
 	keys := s.keys.Load()
-	for _, key := range []string{keys.operate, keys.read, bearer(r)} {
+	for _, key := range []string{keys.operate, keys.read, own} {
 		if len(key) >= minKey {
 			text = strings.ReplaceAll(text, key, mark)
 		}

@@ -40,6 +40,8 @@ func (s *Server) admit(r *http.Request) (*caller, error) {
 		return nobody, err
 	case err != nil || p == nil:
 		return nobody, errKeyMissing
+	case p.HasKey:
+		return &caller{role: p.Rights, person: p, key: bearer(r), recorded: true}, nil
 	default:
 		return &caller{role: p.Rights, person: p, recorded: true}, nil
 	}

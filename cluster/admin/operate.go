@@ -31,8 +31,9 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 		return err
 	}
 	defer release()
+	bind := func(in any) error { return route.op.Bind(in, r, func(name string) string { return vars[name] }, body) }
 	if who.change != nil {
-		s.addBody(who.change, r, route, body)
+		s.addBody(who, route, body, bind)
 		s.record(who.change)
 	}
 	if who.person != nil && who.person.Valid.Err() != nil {
@@ -50,7 +51,7 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 				return s.forward(w, r, route, node, hops, body, who.role)
 			}
 		}
-		err := s.answer(w, r, route, vars, body, who)
+		err := s.answer(w, r, route, bind, who)
 		if !errors.Is(err, ErrMoved) || hops >= maxHops || time.Now().After(end) {
 			return err
 		}
@@ -69,9 +70,8 @@ const (
 )
 
 // answer answers a request here.
-func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, vars map[string]string, body []byte,
+func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, bind func(in any) error,
 	who *caller) error {
-	bind := func(in any) error { return route.op.Bind(in, r, func(name string) string { return vars[name] }, body) }
 	if route.list && s.answers[who.role].used.Load() > maxAnswers-longAnswer {
 		return ErrBusy
 	}

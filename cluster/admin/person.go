@@ -16,6 +16,9 @@ type Person struct {
 	// Rights decides about the routes that have no id, such as profiles.
 	Rights Role
 
+	// HasKey says that the bearer token has identified them, so it must not be recorded.
+	HasKey bool
+
 	// Valid is done when the person is revoked. That ends their open requests.
 	Valid context.Context
 }
@@ -24,6 +27,7 @@ type Person struct {
 type caller struct {
 	role   Role
 	person *Person // nil for a shared key
+	key    string  // the person's own, if it has admitted them: any other bearer token is the caller's to choose
 
 	recorded bool    // their changes are logged here; false if another node, or this one, has passed the request on
 	change   *Change // once it is known that the request is one to log
@@ -63,7 +67,7 @@ func (c *caller) names() (who, role string) {
 const refusalTime = time.Second
 
 // untilRevoked returns a request that ends when valid is done, and a writer that then sends nothing more of the
-// answer. The handler must call release before it returns.
+// answer. The handler must defer release, which aborts it if the answer was cut off.
 func untilRevoked(valid context.Context, w http.ResponseWriter, r *http.Request) (
 	_ http.ResponseWriter, _ *http.Request, release func()) {
 	ctx, cancel := context.WithCancel(r.Context())
@@ -75,11 +79,16 @@ func untilRevoked(valid context.Context, w http.ResponseWriter, r *http.Request)
 		_ = connection.SetReadDeadline(time.Now()) // these fail only if there is no connection to wait for
 		_ = connection.SetWriteDeadline(time.Now().Add(refusalTime))
 	})
-	return &revocable{ResponseWriter: w, valid: valid}, r.WithContext(ctx), func() {
-		if !stop() {
-			<-ended
+	answer := &revocable{ResponseWriter: w, valid: valid}
+	return answer, r.WithContext(ctx), func() {
+		defer cancel()
+		if stop() {
+			return
 		}
-		cancel()
+		<-ended
+		if !answer.refused {
+			panic(http.ErrAbortHandler) // the deadline has spoilt the connection, which a proxy would use again
+		}
 	}
 }
 
@@ -87,7 +96,8 @@ func untilRevoked(valid context.Context, w http.ResponseWriter, r *http.Request)
 type revocable struct {
 	http.ResponseWriter
 	valid context.Context
-	begun bool
+
+	begun, refused bool
 }
 
 func (w *revocable) WriteHeader(status int) {
@@ -99,6 +109,7 @@ func (w *revocable) WriteHeader(status int) {
 		w.ResponseWriter.WriteHeader(status)
 		return
 	}
+	w.refused = true
 	clear(w.Header())
 	w.Header().Set("Connection", "close")
 	Fail(w.ResponseWriter, errRevoked)

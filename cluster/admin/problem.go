@@ -105,7 +105,8 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		Fail(w, ErrUnreachable) // the caller left, or a node took too long
 	default:
-		s.cfg.Log.Error("admin request failed", "method", r.Method, "path", s.censor(r, r.URL.Path), "err", err)
+		path := s.censor(bearer(r), r.URL.Path)
+		s.cfg.Log.Error("admin request failed", "method", r.Method, "path", path, "err", err)
 		Fail(w, errInternal)
 	}
 }

@@ -657,7 +657,7 @@ describe('named operators in the console', () => {
 
   test('a moderator gets from a report to its replay and to a ban, which support finds in the trail', async () => {
     const match = await reported('cheater');
-    await api('POST', `matches/${match}/end`, {}, node);
+    await api('POST', `matches/${match}/end`, { result: {} }, node);
     const mona = await desk('mona', '#reports');
     await mona.page.getByText('mona · moderator').waitFor();
     await mona.page.getByRole('button', { name: 'Review' }).click();

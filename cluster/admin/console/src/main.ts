@@ -177,7 +177,7 @@ async function follow(f: feed.Feed<unknown>, every: number): Promise<void> {
 function lock(why: Refusal): void {
   if (locked) return;
   locked = true;
-  if (feed.nodes.value) {
+  if (feed.session.value) {
     document.body.hidden = true;
     return location.reload();
   }

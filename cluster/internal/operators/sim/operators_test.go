@@ -159,6 +159,24 @@ func TestSimTheTrailDelaysLittleAndWaitsForTheStore(t *testing.T) {
 	}
 }
 
+func TestSimReadingTheTrailInAnOutageDisplacesNoChange(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := open(sim, journal.Latest())
+		n, pause := w.other(m), "POST /v1/matches/"+m.ID+"/pause"
+		w.SetDatabase(func() { w.Outage = true })
+		time.Sleep(20 * time.Second)
+		w.as("admin", n, 202, pause, `{"paused":true}`)
+		for range 4200 {
+			w.as("support", n, 503, "GET /v1/audit", "")
+			time.Sleep(25 * time.Millisecond)
+		}
+		w.as("admin", n, 202, pause, `{"paused":false}`)
+		w.SetDatabase(func() { w.Outage = false })
+		time.Sleep(time.Minute)
+		w.want("", `admin pauseMatch 202 why {"paused":true}`, `admin pauseMatch 202 why {"paused":false}`)
+	})
+}
+
 func TestSimRolesNeedNoConfirmedUpgrade(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w, m := open(sim, journal.Format9)

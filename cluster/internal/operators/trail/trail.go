@@ -75,7 +75,7 @@ func (t *Trail) Record(c admin.Change) {
 
 // Flush waits briefly for the changes that have been recorded. t may be nil.
 func (t *Trail) Flush(ctx context.Context) {
-	if t == nil {
+	if t == nil || t.db.Down() { // marks would fill the queue
 		return
 	}
 	mark := write{done: make(chan struct{})}

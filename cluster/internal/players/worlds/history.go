@@ -125,6 +125,7 @@ func (s *Service) restore(c *admin.Call, in restoreIn) (restoredWorld, error) {
 }
 
 func (s *Service) putBack(c *admin.Call, id string, to durable.Earlier) (restoredWorld, error) {
+	c.Concerns(id, "")
 	undo, err := s.cfg.Durable.PutBack(c, id, to)
 	return restoredWorld{id, undo, savesNote}, problemOf(err)
 }
@@ -184,6 +185,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 	rec, err := s.enter(c, def, spec, Unlimited, s.cfg.MaxWorlds, add)
 	switch {
 	case out.ID != "": // even if it cannot be woken right now
+		c.Concerns(out.ID, "")
 		return out, nil
 	case err != nil:
 		return out, problemOf(err)

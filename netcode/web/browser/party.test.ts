@@ -185,7 +185,7 @@ test('a kicked player and a locked-out one are told why', async () => {
   await ann.getByLabel('Players').getByText('<b>Bob').waitFor();
   cat = await phone(linkAt(2), 'Cat');
   await button(cat, 'Join the room').tap();
-  await cat.getByRole('alert').getByText('not accepting new players').waitFor();
+  await cat.getByRole('alert').getByText('The host has locked this room.').waitFor();
   await look(cat, 'locked');
   await button(ann, 'Open').tap();
   await bob.getByRole('button', { name: 'Open', pressed: true }).waitFor();

@@ -103,6 +103,21 @@ test('the game goes on without a drawer who leaves, and ends with the last oppon
   assert.deepEqual([sim.state.phase, sim.result], ['podium', { winners: [] }]);
 });
 
+test('the game waits for a reload, but not for players who have lost their connection', () => {
+  const { sim, ann, bob, cat, word, wait } = drawing();
+  sim.call(cat, 'say', word);
+  sim.drop(bob);
+  wait(8);
+  assert.equal(sim.state.phase, 'draw');
+  wait(10);
+  assert.deepEqual([sim.state.phase, sim.state.drawer], ['choose', cat]);
+  sim.call(cat, 'choose', 0);
+  sim.drop(cat);
+  wait(13);
+  assert.equal(sim.state.phase, 'reveal');
+  assert.deepEqual(sim.state.players.map((p) => p.number), [ann, bob, cat]);
+});
+
 test('the chat takes five lines at once, and then one per second', () => {
   const { sim, ann, bob, wait } = lobby();
   for (let i = 0; i < 5; i++) sim.call(ann, 'say', 'hello');

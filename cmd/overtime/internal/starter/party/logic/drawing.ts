@@ -1,7 +1,7 @@
 // The game itself. Each player in turn chooses a word and draws it, and then the word is revealed.
 import { bool, command, list, nothing, refuse, struct, type Tick, timer, uint8, uint16 } from 'overtime/game';
 import { post, whisper } from './chat.ts';
-import { finish, online } from './lobby.ts';
+import { finish, isGone, online } from './lobby.ts';
 import { startPhase, TimeUp } from './phase.ts';
 import { type Match, type Player, playerOf, Stroke } from './state.ts';
 import { isClose, offerWords, plain } from './words.ts';
@@ -22,8 +22,9 @@ export const timeUp = timer(TimeUp, (m: Match, t) => {
 
 /** Players draw in the order in which they have joined, so a latecomer gets a turn in the current lap. */
 export function nextTurn(m: Match, t: Tick): void {
-  const next = m.players.find((p) => p.number > m.drawer);
-  const drawer = next ?? m.players[0];
+  const present = m.players.filter((p) => !isGone(t, p));
+  const next = present.find((p) => p.number > m.drawer);
+  const drawer = next ?? present[0];
   if (!drawer || (!next && m.lap === m.options.laps)) return finish(m, t);
   if (!next || m.lap === 0) m.lap++;
   for (const p of m.players) Object.assign(p, { gained: 0, solved: false, choices: [], word: '' });
@@ -100,7 +101,7 @@ function award(p: Player, points: number): void {
   p.score += points;
 }
 
-const allKnow = (m: Match, t: Tick) => online(m, t).every((p) => p.word !== '');
+const allKnow = (m: Match, t: Tick) => m.players.every((p) => p.word !== '' || isGone(t, p));
 
 function reveal(m: Match, t: Tick): void {
   m.clue = m.word;
@@ -108,7 +109,7 @@ function reveal(m: Match, t: Tick): void {
   startPhase(m, t, 'reveal', revealSeconds);
 }
 
-export function leave(m: Match, t: Tick, number: number): void {
+export function goOnWithout(m: Match, t: Tick, number: number): void {
   if (m.phase === 'choose' && number === m.drawer) nextTurn(m, t);
   else if (m.phase === 'draw' && (number === m.drawer || allKnow(m, t))) reveal(m, t);
 }

@@ -1,11 +1,24 @@
 // What any party game needs: players who come and go, the host's commands, the podium and the rematch.
-import { command, nothing, type Player as Member, refuse, type Tick, uint32 } from 'overtime/game';
+import { command, nothing, type Player as Member, refuse, type Tick, timer, uint32 } from 'overtime/game';
 import { post } from './chat.ts';
+import { RollCall, rollCallSeconds } from './phase.ts';
 import { type Match, Options, Player, playerOf } from './state.ts';
 
 export const minPlayers = 2;
 
 export const online = (m: Match, t: Tick) => m.players.filter((p) => t.player(p.number)?.online);
+
+/** True once a player has been away for longer than a reload takes. They keep their seat and their score. */
+export const isGone = (t: Tick, p: Player) => p.missedCalls >= 3 && !t.player(p.number)?.online;
+
+/** The timer that tells the game to go on without a player who is gone. */
+export const rollCall = (goOn: (m: Match, t: Tick, number: number) => void) =>
+  timer(RollCall, (m: Match, t) => {
+    m.timers.push(t.after(rollCallSeconds, RollCall, {}));
+    if (online(m, t).length === 0) return; // they may share a network that is down
+    for (const p of m.players) p.missedCalls = t.player(p.number)?.online ? 0 : Math.min(p.missedCalls + 1, 3);
+    for (const p of m.players) if (isGone(t, p)) goOn(m, t, p.number);
+  });
 
 export function open(m: Match): void {
   if (m.options.laps === 0) m.options = Options({ laps: 3, seconds: 80 }); // after a rematch, they are kept
@@ -54,7 +67,7 @@ export const start = (begin: (m: Match, t: Tick) => void) =>
 
 /** Ends the game. Only commands with duringPause run on the podium. */
 export function finish(m: Match, t: Tick): void {
-  for (const timer of m.timers) t.cancel(timer); // one may be due in this very tick
+  for (const id of m.timers) t.cancel(id); // one may be due in this very tick
   m.phase = 'podium';
   const best = Math.max(1, ...m.players.map((p) => p.score));
   const winners = m.players.filter((p) => p.score === best).map((p) => p.number);

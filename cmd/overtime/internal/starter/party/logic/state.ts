@@ -16,6 +16,7 @@ export const Player = struct('Player', {
   wantsRematch: bool.show('all'),
   whispers: list(Line).show('own'), // lines of the chat that not everybody may read
   chatDebt: uint32, // the tick until which their lines count against the rate limit
+  missedCalls: uint8, // roll calls in a row at which they were not connected
 
   gained: uint32.show('all'), // points in this turn
   solved: bool.show('all'),

@@ -1,4 +1,4 @@
-import { describeWait, invitation, type Place, type QueueStatus } from 'overtime-client';
+import { describeWait, invitation, type Place, type QueueStatus, ServerError } from 'overtime-client';
 import { type ReactNode, useRef, useState } from 'react';
 import { Avatar } from './Avatar';
 import { rememberName, server } from './server';
@@ -8,6 +8,15 @@ interface Props {
   /** Removes the invitation from the address. */
   onDecline: () => void;
 }
+
+const refusals: Record<string, string> = {
+  'not-found': 'There is no such room, or it has closed.',
+  'match-over': 'This room has closed.',
+  'match-locked': 'The host has locked this room.',
+  'match-full': 'This room is full.',
+  'player-removed': 'The host has removed you from this room.',
+};
+const explain = (error: Error) => (error instanceof ServerError && refusals[error.type]) || error.message;
 
 /** Asks for a name, and then creates a room, or joins that of a code or of the invitation in the address. */
 export function Home({ onEnter, onDecline }: Props) {
@@ -33,7 +42,7 @@ export function Home({ onEnter, onDecline }: Props) {
         if (!nameField.current!.reportValidity()) return;
         rememberName(options.name);
         setBusy(true);
-        find().then(onEnter, (error: Error) => setNotice(error.message)).finally(() => setBusy(false));
+        find().then(onEnter, (error: Error) => setNotice(explain(error))).finally(() => setBusy(false));
       }}
     >
       <fieldset disabled={busy}>{fields}</fieldset>

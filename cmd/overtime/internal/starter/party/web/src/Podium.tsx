@@ -1,3 +1,4 @@
+import { useEffect } from 'react';
 import { Avatar } from './Avatar';
 import { useRoom } from './context';
 
@@ -8,10 +9,14 @@ export function Podium() {
   const winners = ranked.filter((p) => p.score > 0 && rankOf(p.score) === 1);
   const online = people.filter((p) => p.online);
   const votes = `${online.filter((p) => p.wantsRematch).length} of ${online.length}`;
+  const agreed = !!me && online.every((p) => p.wantsRematch);
+  // No timer runs on the podium. So if the last player to vote loses their connection, the others vote again.
+  useEffect(() => void (agreed && match.call('rematch').catch(() => {})), [agreed, match]);
+  const winner = winners[0] === me ? 'You win!' : `${winners[0]?.name} wins!`;
   return (
     <div className="screen">
       <div className="scroll">
-        <h1>{winners.length !== 1 ? 'It’s a tie!' : winners[0] === me ? 'You win!' : `${winners[0]!.name} wins!`}</h1>
+        <h1>{winners.length === 0 ? 'Nobody has scored' : winners.length > 1 ? 'It’s a tie!' : winner}</h1>
         <ol className="podium">
           {ranked.slice(0, 3).map((p) => (
             <li key={p.number}>

@@ -103,6 +103,18 @@ func TestAModeratorWatchesThroughAnyNodeAndSeatsNobody(t *testing.T) {
 	}
 }
 
+func TestAModeratorSignsNoLongLinkAndBansNoBot(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Data, c.Operators = t.TempDir(), operatorsFile(t) })
+	link := func(key, more string) nodetest.Answer {
+		return withKey(t, n, key, "POST", "/v1/matches/unknown/replay", `{"viewpoints":["players"],`+more+`}`)
+	}
+	nodetest.WantProblem(t, link("support", `"ttl_seconds":86401`), 403)
+	nodetest.WantProblem(t, link("moderator", `"ttl_seconds":86460,"delay_seconds":60`), 404)
+	nodetest.WantProblem(t, link("admin", `"ttl_seconds":31536000`), 404)
+	nodetest.WantProblem(t, withKey(t, n, "moderator", "POST", "/v1/players/overtime-bot-fill-1/ban", ""), 400)
+}
+
 func TestAnInvalidFileOfOperatorsStopsAStart(t *testing.T) {
 	t.Parallel()
 	file := operatorsFile(t)

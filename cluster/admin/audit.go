@@ -66,9 +66,22 @@ func (a *audit) counts() map[string]uint64 {
 // maxLogged is how many players a change's line names.
 const maxLogged = 16
 
+// starts logs a person's change before it is made, so that a crash leaves none without a line.
+func (a *audit) starts(c *Change) {
+	if c.Who != "" {
+		a.log.Info("admin change starts", c.attrs("")...)
+	}
+}
+
 // changed logs a change, once it is answered. key is the name of the shared key, if it has used one.
-func (a *audit) changed(c *Change, key string) {
-	attrs := []any{"do", c.Operation, "path", c.Path, "status", c.Status, "from", c.From}
+func (a *audit) changed(c *Change, key string) { a.log.Info("admin request", c.attrs(key)...) }
+
+func (c *Change) attrs(key string) []any {
+	attrs := []any{"do", c.Operation, "path", c.Path}
+	if c.Status != 0 {
+		attrs = append(attrs, "status", c.Status)
+	}
+	attrs = append(attrs, "from", c.From)
 	add := func(name, value string) {
 		if value != "" {
 			attrs = append(attrs, name, value)
@@ -86,7 +99,7 @@ func (a *audit) changed(c *Change, key string) {
 	if c.Who != "" { // a backend's bodies are many, and may be private
 		add("body", c.Body)
 	}
-	a.log.Info("admin request", attrs...)
+	return attrs
 }
 
 func short(path string) string { return fmt.Sprintf("%.40s", path) }

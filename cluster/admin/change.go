@@ -75,8 +75,8 @@ func (c *Change) concerns(match string, players ...string) {
 // Concerns tells the audit trail of a match and a player that the request does not name. Either may be empty. It has no
 // effect in a route with [Route.At]. Call it from the operation's goroutine.
 func (c *Call) Concerns(match, player string) {
-	if c.change != nil {
-		c.change.concerns(match, player)
+	if c.who != nil && c.who.change != nil {
+		c.who.change.concerns(match, player)
 	}
 }
 

@@ -27,16 +27,19 @@ func pathParts(r *http.Request) ([]string, error) {
 func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, vars map[string]string,
 	who *caller) error {
 	body, release, err := s.read(w, r, route)
-	if err != nil {
+	if err != nil && who.isRevoked() {
+		return errRevoked
+	} else if err != nil {
 		return err
 	}
 	defer release()
 	bind := func(in any) error { return route.op.Bind(in, r, func(name string) string { return vars[name] }, body) }
 	if who.change != nil {
 		s.addBody(who, route, body, bind)
+		s.audit.starts(who.change)
 		s.record(who.change)
 	}
-	if who.person != nil && who.person.Valid.Err() != nil {
+	if who.isRevoked() {
 		return errRevoked
 	}
 	hops, _ := r.Context().Value(passedOn{}).(int)
@@ -75,7 +78,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, bi
 	if route.list && s.answers[who.role].used.Load() > maxAnswers-longAnswer {
 		return ErrBusy
 	}
-	call := &Call{Context: r.Context(), Host: hostname(r.Host), Header: w.Header(), change: who.change}
+	call := &Call{Context: r.Context(), Host: hostname(r.Host), Header: w.Header(), who: who}
 	b, err := s.run(call, route, bind)
 	if err != nil {
 		return err

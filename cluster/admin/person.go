@@ -41,6 +41,17 @@ func (c *caller) may(r *Route) bool {
 	return r.role <= c.role
 }
 
+func (c *caller) isRevoked() bool { return c.person != nil && c.person.Valid.Err() != nil }
+
+// Role returns the caller's role, which for a person is Person.Rights. It is RoleOperate if another node has passed the
+// request on.
+func (c *Call) Role() Role {
+	if c.who == nil {
+		return RoleNone
+	}
+	return c.who.role
+}
+
 // forbidden returns the error for a caller who may not use a route.
 func (c *caller) forbidden() error {
 	if c.person != nil {

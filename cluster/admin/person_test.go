@@ -52,7 +52,7 @@ func TestAChangeHasNoSecretAndStaysOneLine(t *testing.T) {
 		}
 	}
 	want := `who=one role=admin reason="a b ` + "\uFFFD" + strings.Repeat(" [secret]", 4) + `" match=m1 player=p1 body=`
-	if strings.Count(all, "\n") != 4 || !strings.Contains(all, want) {
+	if strings.Count(all, "\n") != 8 || !strings.Contains(all, want) {
 		t.Errorf("the log lacks %s: %s", want, &log)
 	}
 }

@@ -54,7 +54,7 @@ type Call struct {
 	Host   string      // name under which the caller reached this listener, without the port
 	Header http.Header // of the response
 
-	change *Change // nil if the request is not recorded here
+	who *caller
 }
 
 // Nothing is what an operation answers that has no body.

@@ -61,7 +61,7 @@ async function api<T>(method: string, at: string, body?: unknown, of = server, h
 async function open(width: number, height: number): Promise<{ page: Page; problems: string[] }> {
   const context = await browser.newContext({ viewport: { width, height } });
   const page = await context.newPage();
-  page.setDefaultTimeout(120_000); // the machine may be busy
+  context.setDefaultTimeout(120_000); // the machine may be busy
   // In a loaded page, the first route can miss a request that follows at once. So interception is on from the start.
   await page.route('**/never-requested', (r) => r.abort());
   const problems: string[] = [];
@@ -669,6 +669,7 @@ describe('named operators in the console', () => {
     await mona.page.getByRole('button', { name: 'Ban' }).click();
     assert.equal(await mona.page.getByLabel('Reason').inputValue(), 'aimbot');
     await mona.page.getByLabel('Reason').fill(MARKUP);
+    await mona.page.getByLabel('Duration').selectOption('One day');
     await confirm(mona.page, 'Ban', /is banned/);
     await mona.page.getByRole('button', { name: 'Close report' }).click();
     await mona.page.getByText('No reports.').waitFor();
@@ -682,7 +683,7 @@ describe('named operators in the console', () => {
     const ban = list.locator('li', { hasText: 'mona banPlayer done' });
     assert.equal(await ban.locator('.words').textContent(), MARKUP);
     await ban.locator('summary').click();
-    await ban.getByText(JSON.stringify({ reason: MARKUP })).waitFor();
+    await ban.getByText(JSON.stringify({ reason: MARKUP, seconds: 86_400 })).waitFor();
     await ban.getByRole('link', { name: 'cheater' }).click();
     await panel.getByRole('region', { name: 'Audit trail' }).getByText(MARKUP, { exact: true }).waitFor();
     await picture(page, 'audit');
@@ -772,9 +773,12 @@ describe('named operators in the console', () => {
     await page.goto(node.admin);
     await page.getByText('mona · moderator').waitFor();
     assert.ok(await page.getByRole('button', { name: 'Sign out' }).isHidden());
-    const json = { type: 'urn:overtime:problem:unauthorized', detail: 'mona@example.com is not among the operators' };
+    const json = { type: 'urn:overtime:problem:unauthorized', detail: 'The address mona@example.com is unknown' };
     await page.route('**/v1/**', (r) => r.fulfill({ status: 401, json }));
     await page.getByText(json.detail).waitFor();
+    await page.route('**/v1/**', (r) => r.fulfill({ status: 302, headers: { Location: '/sign-in' } }));
+    await page.reload();
+    await page.getByText('Reload this page to sign in again.').waitFor();
     assert.equal(await page.locator('.node').count(), 0);
     assert.deepEqual(problems, []);
     await page.close();

@@ -279,7 +279,7 @@ export const hasKey = (): boolean => sessionStorage.getItem(KEY) !== null;
 export const setKey = (key: string): void => sessionStorage.setItem(KEY, key);
 export const forgetKey = (): void => sessionStorage.removeItem(KEY);
 
-let shutOut = (_: Refusal): void => {};
+let shutOut: (why: Refusal) => void = () => {};
 
 /** Calls a function whenever a request is refused because the node does not know the caller. */
 export function onUnauthorized(f: (why: Refusal) => void): void {
@@ -308,14 +308,17 @@ export async function request(method: Method, path: string, body?: string, more?
   let r: Response;
   let text: string;
   try {
-    r = await fetch(path, { method, headers, body: body ?? null, signal: AbortSignal.timeout(patience) });
+    const signal = AbortSignal.timeout(patience);
+    r = await fetch(path, { method, headers, body: body ?? null, redirect: 'manual', signal });
     text = await r.text();
   } catch {
     throw new Refusal('', 'the node that serves this page is not responding');
   }
   if (r.ok) return text;
-  const why = refusal(r, text);
-  if (r.status === 401 && key === sessionStorage.getItem(KEY)) shutOut(why); // else it was for the previous key
+  const expired = r.type === 'opaqueredirect'; // a node never redirects, but a sign-in proxy does
+  const why = expired ? new Refusal('unauthorized', 'reload this page to sign in again') : refusal(r, text);
+  // A refusal may have been for the previous key.
+  if ((expired || r.status === 401) && key === sessionStorage.getItem(KEY)) shutOut(why);
   throw why;
 }
 

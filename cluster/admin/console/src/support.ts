@@ -37,16 +37,25 @@ export function decodeSave(base64: string): Json | undefined {
   }
 }
 
+/** The lengths of a ban, in days. */
+const BANS = { 'Until it is lifted': 0, 'One day': 1, 'One week': 7, '30 days': 30 };
+
 /** Bans a player. The reason is a suggestion, which the operator can change. */
 export function banPlayer(id: string, who: string, reason = ''): void {
+  const length = el('select', '', ...Object.entries(BANS).map(([label, days]) => new Option(label, String(days))));
   ask({
     title: `Ban ${who}?`,
-    text: 'Their sessions end on all nodes, and they stay out until you lift the ban.',
+    text: 'Their sessions end on all nodes, and they stay out while the ban lasts.',
+    controls: [labelled('Duration', length)],
     verb: 'Ban',
     needsReason: true,
     showsReason: true,
     reason,
-    run: (a) => a.order('POST', `${playerPath(id)}/ban`, { reason: a.reason }).then(() => `${who} is banned.`),
+    run: async (a) => {
+      const seconds = Number(length.value) * 86_400;
+      await a.order('POST', `${playerPath(id)}/ban`, { reason: a.reason, ...(seconds > 0 && { seconds }) });
+      return `${who} is banned.`;
+    },
   });
 }
 

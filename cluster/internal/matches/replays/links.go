@@ -34,7 +34,9 @@ var (
 	// ErrNoReplay is the problem of a match without a replay.
 	ErrNoReplay = httpapi.NewProblem(http.StatusNotFound, "no-replay",
 		"this match was not recorded, or its replay has expired or was deleted")
-	errNoSeat = httpapi.NewProblem(http.StatusForbidden, "forbidden", "you have had no seat in this match")
+	errNoSeat   = httpapi.NewProblem(http.StatusForbidden, "forbidden", "you have had no seat in this match")
+	errLongLink = httpapi.NewProblem(http.StatusForbidden, "forbidden",
+		"only an admin may set ttl_seconds to more than a day and the delay")
 )
 
 // ReplayLink lets its bearer watch a match.

@@ -162,13 +162,14 @@ func (r *Roster) Identify(req *http.Request, key string) (*admin.Person, error) 
 	account, err := l.verify(req.Context(), token, "")
 	switch e, known := l.byName[fold(account.Email)]; {
 	case errors.Is(err, signin.ErrUnavailable):
-		return nil, fmt.Errorf("%w: the keys of the sign-in proxy cannot be fetched: %.300v", admin.ErrUnreachable, err)
+		return nil, httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable",
+			fmt.Sprintf("the keys of the sign-in proxy cannot be fetched: %.300v", err))
 	case err != nil:
 		return nil, unauthorized("the token of the sign-in proxy is invalid: %.300v", err)
 	case !strings.Contains(account.Email, "@"):
 		return nil, unauthorized("the token of the sign-in proxy has no verified email address")
 	case !known:
-		return nil, unauthorized("%.254s is not among the operators", account.Email)
+		return nil, unauthorized("the address %.254s is not among the operators", account.Email)
 	default:
 		return r.admit(session{e, l.proxy}), nil
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -153,6 +154,9 @@ type banPlayerIn struct {
 func (s *Service) banPlayer(c *admin.Call, in banPlayerIn) (out admin.Nothing, err error) {
 	if !isText(in.Body.Reason) {
 		return out, fmt.Errorf("%w: the reason must be one line of text", admin.ErrInvalid)
+	}
+	if loop.IsStandIn(in.ID) { // every match would lack it
+		return out, fmt.Errorf("%w: this is one of the server's own bots, which cannot be banned", admin.ErrInvalid)
 	}
 	ban := &store.Ban{Reason: in.Body.Reason}
 	if in.Body.Seconds > 0 {

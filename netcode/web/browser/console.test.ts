@@ -54,7 +54,7 @@ async function api<T>(method: string, at: string, body?: unknown, of = server, h
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
   assert.ok(r.ok, `${method} ${at}: ${r.status}`);
-  return (await r.json()) as T;
+  return (r.status === 204 ? undefined : await r.json()) as T;
 }
 
 /** Opens the console; what the browser complains of is in the list. A refused request is none. */
@@ -663,7 +663,7 @@ describe('named operators in the console', () => {
     await mona.page.getByRole('button', { name: 'Review' }).click();
     const opened = mona.page.context().waitForEvent('page');
     await mona.page.getByRole('link', { name: 'Watch the replay' }).click();
-    await (await opened).locator('body[data-state="playing"]').waitFor({ state: 'attached' });
+    await (await opened).locator('body[data-state="replay"]').waitFor({ state: 'attached' });
     await (await opened).close();
     await picture(mona.page, 'moderator');
     await mona.page.getByRole('button', { name: 'Ban' }).click();

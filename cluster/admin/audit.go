@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// audit writes into the log who changes something with the API, and who is refused: with the address and the name of the key or person,
-// never with a key or a token. It locks itself.
+// audit writes into the log who changes something with the API, and who is refused: with the address and the name of
+// the key or person, never with a key or a token. It locks itself.
 type audit struct {
 	log *slog.Logger // static
 

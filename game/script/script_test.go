@@ -120,7 +120,8 @@ func TestMissingTools(t *testing.T) {
 		t.Errorf("without esbuild: %v", err)
 	}
 	t.Setenv("PATH", dir)
-	if _, err := Start(dir, Options{Log: slog.Default()}); err == nil || !strings.Contains(err.Error(), "Node.js 20 or later") {
+	_, err := Start(dir, Options{Log: slog.Default()})
+	if err == nil || !strings.Contains(err.Error(), "Node.js 20 or later") {
 		t.Errorf("without Node.js: %v", err)
 	}
 }

@@ -126,7 +126,8 @@ func (l *list) add(name string, x fileEntry) (err error) {
 	return nil
 }
 
-// fold lowers only the letters of ASCII. Unicode would also turn the Kelvin sign into k, and so one address into another.
+// fold lowers only the letters of ASCII. Unicode would also turn the Kelvin sign into k, and so one address into
+// another.
 func fold(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r < utf8.RuneSelf {

@@ -75,6 +75,8 @@ func TestDevReportsMistakes(t *testing.T) {
 	}
 	g.edit("p.Points--", "p.Points -= int32(math.Sin(p.X))")
 	g.says("math.Sin", 1)
+	g.edit("Exact: true", "Exact: false")
+	g.says("check: note: game mygame is not declared deterministic", 1)
 }
 
 // The README's game is one file with a func main, and has no client.
@@ -83,8 +85,7 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	g := &developed{t: t, log: &buffer{}}
 	g.start("internal/guess")
 	g.says("/_dev/playground plays a match", 1)
-	g.says("check: no mistakes found", 1) // which follows the types
-	g.says("check: note: game guess is not declared deterministic", 1)
+	g.says("check: the game is not checked: move its rules into a func Game", 1) // which follows the types
 	if log := g.log.String(); strings.Contains(log, " types") {
 		t.Errorf("Overtime's templates and test data are taken for the game's clients:\n%s", log)
 	}

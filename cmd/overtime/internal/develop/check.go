@@ -2,6 +2,7 @@ package develop
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -77,7 +78,11 @@ func runChecks(ctx context.Context, p *project.Project, tmp string) (findings []
 	if err != nil {
 		return nil, err
 	}
-	for i, test := range findChecks(p, packages) {
+	checks := findChecks(p, packages)
+	if len(checks) == 0 {
+		return nil, errors.New("move its rules into a func Game() game.Def, or add a test that calls gametest.Check")
+	}
+	for i, test := range checks {
 		report := filepath.Join(tmp, fmt.Sprint("report-", i))
 		g := goFor(&idle, needsCgo(packages)).With("GOTMPDIR="+tmp, reportVariable+"="+report)
 		out, failed := g.RunWithOverlay(ctx, "test", test.overlay, "-vet=off", "-count=1", "-timeout=2m",

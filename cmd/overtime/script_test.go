@@ -76,8 +76,9 @@ func runIn(t *testing.T, dir string, code int, want string, args ...string) stri
 type guesser struct {
 	stayer
 	*client.Client
-	kinds []schema.Kind
-	low   atomic.Int32
+	kinds   []schema.Kind
+	low     atomic.Int32
+	guesses chan int // to Frame, because only the handler may send
 }
 
 // Welcome implements client.Handler.
@@ -97,6 +98,9 @@ func (g *guesser) Frame(c *client.Client, tick uint32) {
 	if last := g.tick.Swap(tick); tick+30 < last {
 		g.back.Store(true)
 	}
+	for len(g.guesses) > 0 {
+		_ = c.Command(fmt.Append(nil, "guess ", <-g.guesses)) // sees notices a failure
+	}
 }
 
 // fixedSecret lets a test guess too low.
@@ -107,7 +111,7 @@ func joinGuess(t *testing.T, url string) *guesser {
 	t.Helper()
 	var place struct{ URL, Token string }
 	within(t, "quickplay", func() bool { return ask("POST", url+"/v1/quickplay", "", &place) == http.StatusOK })
-	g := &guesser{}
+	g := &guesser{guesses: make(chan int, 8)}
 	var err error
 	if g.Client, err = client.New(client.Config{URL: place.URL, Token: place.Token, Handler: g}); err != nil {
 		t.Fatal(err)
@@ -120,12 +124,7 @@ func joinGuess(t *testing.T, url string) *guesser {
 	return g
 }
 
-func (g *guesser) guess(t *testing.T, n int) {
-	t.Helper()
-	if err := g.Command(fmt.Append(nil, "guess ", n)); err != nil {
-		t.Fatal(err)
-	}
-}
+func (g *guesser) guess(n int) { g.guesses <- n }
 
 // sees waits for a lower bound, and checks that the player is where they were.
 func (g *guesser) sees(t *testing.T, low int32) {
@@ -245,15 +244,15 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 	}
 	n := serve(nil)
 	g := joinGuess(t, "http://"+n.player)
-	g.guess(t, 10)
+	g.guess(10)
 	g.sees(t, 11)
 	n.Stop(patience)
 	n = serve(n)
-	g.guess(t, 20)
+	g.guess(20)
 	g.sees(t, 21)
 	n.Stop(0)
 	n = serve(n)
-	g.guess(t, 89)
+	g.guess(89)
 	within(t, "the secret has survived", func() bool { return g.low.Load() == 90 })
 
 	runIn(t, dir, exitDone, `"seats_lost":0`, "bots", "--target", "http://"+n.player, "--admin", "http://"+n.admin,

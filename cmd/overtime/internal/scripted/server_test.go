@@ -144,9 +144,15 @@ type buyer struct {
 	playing atomic.Bool
 	replies sync.Map // by id
 	sent    int
+	unsent  chan []byte // to Frame, because only the handler may send
 }
 
-func (b *buyer) Frame(*client.Client, uint32) { b.playing.Store(true) }
+func (b *buyer) Frame(c *client.Client, _ uint32) {
+	b.playing.Store(true)
+	for len(b.unsent) > 0 {
+		_ = c.Command(<-b.unsent) // expect notices a failure
+	}
+}
 
 func (b *buyer) Message(_ *client.Client, _ uint8, data []byte) {
 	var reply struct {
@@ -159,7 +165,7 @@ func (b *buyer) Message(_ *client.Client, _ uint8, data []byte) {
 }
 
 func newBuyer(t *testing.T, cfg client.Config) *buyer {
-	b := &buyer{}
+	b := &buyer{unsent: make(chan []byte, 8)}
 	cfg.Handler = b
 	var err error
 	b.client, err = client.New(cfg)
@@ -171,9 +177,9 @@ func newBuyer(t *testing.T, cfg client.Config) *buyer {
 	return b
 }
 
-func (b *buyer) send(t *testing.T, command, argument string) {
+func (b *buyer) send(command, argument string) {
 	b.sent++
-	succeed(t, b.client.Command(fmt.Appendf(nil, "%s#%d %s", command, b.sent, argument)))
+	b.unsent <- fmt.Appendf(nil, "%s#%d %s", command, b.sent, argument)
 }
 
 // expect checks the reply to the last command.
@@ -242,11 +248,11 @@ func TestServerTSConfiguresANode(t *testing.T) {
 		{"buy", `"sword"`, `{"gemsLeft":10}`},
 		{"buy", `"sword"`, "not enough gems"},
 	} {
-		b.send(t, x[0], x[1])
+		b.send(x[0], x[1])
 		b.expect(t, x[2])
 	}
 	before := time.Now().UTC()
-	b.send(t, "close", "{}")
+	b.send("close", "{}")
 	hasPoint := func(name string) bool {
 		board, _ := server.Board(ctx, name, client.Page{})
 		return len(board.Entries) == 1 && board.Entries[0].Points == 1 && board.Entries[0].Player == place.Player
@@ -406,12 +412,12 @@ func TestAPurchaseIsChargedAndDeliveredOnceThroughKills(t *testing.T) {
 		},
 	} {
 		shop.hold.Store(true)
-		b.send(t, "buy", `"sword"`)
+		b.send("buy", `"sword"`)
 		eventually(t, "the charge", func() bool { return int(shop.held.Load()) == i+1 })
 		fault()
 		b.expect(t, fmt.Sprintf(`{"gemsLeft":%d}`, 1000-30*(i+1)))
 	}
-	b.send(t, "items", "{}")
+	b.send("items", "{}")
 	b.expect(t, `["sword","sword","sword"]`)
 	shop.mu.Lock()
 	defer shop.mu.Unlock()

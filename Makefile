@@ -420,7 +420,7 @@ cached-race-rest: INPUTS = packages $(call touched-unless,$(CI_FULL),$(RACE_PACK
 cached-race-alone: INPUTS = packages ./cluster
 cached-race-sim: INPUTS = packages $(SIM_PACKAGES)
 cached-fuzz: INPUTS = packages $(call touched-unless,$(CI_RELEASE),$(FUZZ_PACKAGES))
-cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker ./game/level
+cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/internal/base/matchmaker ./game/level
 
 cached-%: bin/cached
 	@bin/cached $* $(or $(INPUTS),files) -- $(MAKE) --no-print-directory $*

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/member"
 )
 
 // maxRoundTrip is a little less than the time in which a probe of package member must be answered.

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

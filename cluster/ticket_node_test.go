@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // ticketOf reads a ticket from an answer.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
-	"github.com/overtime-server/overtime/cluster/member"
 )
 
 // Nodes whose wire versions are further apart stay apart, and both say why.

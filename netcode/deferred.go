@@ -3,7 +3,7 @@ package netcode
 import (
 	"slices"
 
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/netcode/internal/fanout"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/schema"
 )
 

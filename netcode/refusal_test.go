@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game/loop"
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/netcode/token"
 	"github.com/overtime-server/overtime/schema"
 	"github.com/overtime-server/overtime/schema/wire"

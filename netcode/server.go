@@ -16,8 +16,8 @@ import (
 	"github.com/lxzan/gws"
 
 	"github.com/overtime-server/overtime/game/loop"
-	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/netcode/delta"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/netcode/internal/machine"
 	"github.com/overtime-server/overtime/schema"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game/loop"
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 )
 
 // ledger is a connection to nowhere that remembers what was written.

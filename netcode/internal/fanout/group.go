@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 )
 
 // group is a set of members who are sent the same bytes and so share one compression window: those of one team, or

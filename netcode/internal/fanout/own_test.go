@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 )
 
 // What a player has of their own costs the same after a gap as without: rows that were there all the time are not said anew.

@@ -3,7 +3,7 @@ package fanout
 import (
 	"slices"
 
-	"github.com/overtime-server/overtime/netcode/cohort"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 )
 
 // A member's own rows, texts and messages are private: they never enter a window that others share. A connection has

@@ -2,8 +2,8 @@ package fanout
 
 import (
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/netcode/delta"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 )
 
 // stream is one shared channel (All, or a team's) of a match: its snapshots, and this tick's messages, one per base that somebody

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/netcode/delta"
+	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/schema"
 )
 

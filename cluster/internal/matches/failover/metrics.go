@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 )
 
 // Count adds to the counters of a node.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 )
 
 // moveAhead is how many ticks before the last one here everybody is told where the match goes.

@@ -3,7 +3,7 @@ package failover
 import (
 	"math"
 
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 )
 
 // A node has to catch up with a running match before it can become its standby or its owner. It never does if it

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"

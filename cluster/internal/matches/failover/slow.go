@@ -3,7 +3,7 @@ package failover
 import (
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/guard"
+	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 

@@ -6,9 +6,9 @@ import (
 	"net"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/cluster/replica"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"

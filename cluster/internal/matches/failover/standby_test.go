@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/guard"
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/tag"
 )

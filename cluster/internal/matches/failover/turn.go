@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/guard"
+	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 )
 
 // Whoever has a group's turn drives its guard. The group's goroutine has it, except while it waits. In that time, the

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 )
 
 // Protection is which nodes protect a match, and how.

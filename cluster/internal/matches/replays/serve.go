@@ -17,7 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/segment"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )

@@ -3,7 +3,7 @@ package scheduler
 import (
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
 
 // settleTime is how long the nodes must have stayed the same before running matches change to a node's partners.

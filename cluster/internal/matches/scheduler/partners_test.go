@@ -3,7 +3,7 @@ package scheduler
 import (
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
 
 func TestSoleHeir(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/matches/admission"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 	"github.com/overtime-server/overtime/game/journal"
 )
 

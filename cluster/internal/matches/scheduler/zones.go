@@ -3,7 +3,7 @@ package scheduler
 import (
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
 
 // Respread says which member of a match of this node shares a zone with another one, and returns the nodes that could

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 )

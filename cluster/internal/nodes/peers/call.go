@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
-	"github.com/overtime-server/overtime/cluster/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 )
 
 func TestCausesCrossCalls(t *testing.T) {

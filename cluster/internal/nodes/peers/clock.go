@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 // The cluster's time is the median of the clocks of a few nodes, which are the same for all. Between two comparisons it

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 // showGone is how long a node that is gone stays in the list.

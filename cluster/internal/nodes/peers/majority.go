@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 // MajorityMemory is how long a node that sees only half of the cluster, or less, says of a match that no node here knows that it may be known

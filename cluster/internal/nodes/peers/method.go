@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 )
 
 // Method is one kind of call between nodes, with the types of its request and its response. Both travel as JSON. Its

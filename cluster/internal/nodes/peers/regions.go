@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 // A node measures its round-trip time to one node of each other region, and learns from the answer how far that region

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 // Status says whether a node lives, with the evidence that there is for it. Later ones are worse: whoever only needs to know

@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 // A refused dial proves that a process has ended only where its end of the link said so first: a firewall that comes in between refuses dials, too.

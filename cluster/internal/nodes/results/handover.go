@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
 
 const (

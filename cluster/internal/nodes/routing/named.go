@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 )
 
 // takeOverTime is how long a node that others name as the owner of a match has to start it. It is longer than a guard

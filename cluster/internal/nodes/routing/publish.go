@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/directory"
-	"github.com/overtime-server/overtime/cluster/place"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
 
 // A node tells all others of a change at once only while that takes few packets. Otherwise it gathers its changes, for

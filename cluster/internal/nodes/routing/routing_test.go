@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/cluster/member"
 )
 
 // nothingHere is a node without matches.

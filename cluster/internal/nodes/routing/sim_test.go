@@ -10,11 +10,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 var simNodes = flag.Int("simnodes", 50, "nodes of the simulated cluster")

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game/journal"
 )
 

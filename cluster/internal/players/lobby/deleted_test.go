@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 )
 
 func (l *lab) deletePlayer(ids ...string) {

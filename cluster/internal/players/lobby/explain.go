@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 )
 
 // Values of Ticket.Reason, besides the matchmaker's. They are stored.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 )
 
 func TestUnknownRegionsLeaveRoomForKnownOnes(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 )
 
 // How long things are kept.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 )
 

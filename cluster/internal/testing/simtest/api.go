@@ -16,7 +16,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 // Fault breaks something and returns what mends it; nil if it cannot be done right now.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 // Loopback runs a test that is written for package nodetest in virtual time, once for each seed. Meanwhile nodetest.Net

@@ -6,8 +6,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/cluster/simnet"
 )
 
 // A standby that is further away than a tick lasts, but near enough to be taken for one, acknowledges always too late.

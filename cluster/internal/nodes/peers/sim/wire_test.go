@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
+	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/cluster/link"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/replica"
 )
 
 // Nodes of neighbouring wire versions are one cluster: they place, protect and move matches among each other, and skip

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // A node asks the leader about all who wait there in one call a second, with a row for each poll.

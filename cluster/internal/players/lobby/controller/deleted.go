@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // maxUntold bounds the deletions that wait on a node for the lobby to come back. Further ones are dropped and logged.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/nodes/consensus"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/member"
 )
 
 // What the lobby uses of the links between nodes.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 const strictQueue = `{"queues":{"q":{"game":"duel","size":2,"teams":2,"ready_check":"1m","leaver_wait":["10m"]}}}`

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/place"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 var (

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // Add asks for a ticket.

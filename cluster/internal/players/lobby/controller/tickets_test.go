@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 const duelQueue = `{"queues":{"q":{"game":"duel","size":2,"teams":2,"timeout":"1m","tick_hz":10}}}`

@@ -20,8 +20,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/signin/signintest"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store/storetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/cluster/simnet"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
 )

@@ -2,8 +2,8 @@ package folder
 
 import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
-	"github.com/overtime-server/overtime/cluster/replica"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )

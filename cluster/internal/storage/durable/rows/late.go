@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 )
 

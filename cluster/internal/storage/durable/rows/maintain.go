@@ -8,9 +8,9 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
-	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
 )
 

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/simnet"
 )
 
 // lobbyOwner is the node that leads the lobby; nil if none does.

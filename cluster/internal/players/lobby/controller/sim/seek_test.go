@@ -17,9 +17,9 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // seekers are players who look for a match again and again, in parties of one for matches of some.

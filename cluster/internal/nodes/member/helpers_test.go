@@ -11,12 +11,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
-// seeds makes the tests of luck longer, such as go test -run Loss ./cluster/member -seeds 100.
+// seeds makes the tests of luck longer, such as go test -run Loss ./cluster/internal/nodes/member -seeds 100.
 var seeds = flag.Uint64("seeds", 1, "seeds to run tests of packet loss and pauses with")
 
 var key = bytes.Repeat([]byte{7}, 32)

@@ -24,7 +24,7 @@
 // is declared lost before no further death came for SettleAfter, and a death without majority takes back every declaration
 // that is still waiting. When the partition heals, nodes come back one by one, and the first of them may make a majority: so
 // that, and every return, restarts the wait. A declaration may still be wrong, because a frozen node looks dead.
-// Its owner then finds it in lost of Apply, and outbids it with the next epoch (see cluster/guard): a live record beats
+// Its owner then finds it in lost of Apply, and outbids it with the next epoch (see cluster/internal/matches/guard): a live record beats
 // Lost of the same epoch. So for DoubtFor, Lost alone is no reason to tell anybody that a match is over.
 //
 // All methods of Directory may be called from any goroutine. Time is an argument; it must not run backwards by much.

@@ -13,7 +13,7 @@ import (
 // BenchmarkOverhead prints what one of a hundred nodes on loopback costs: share of a core and garbage, first with nothing happening,
 // then while the load of every node changes all the time. It takes about 40 s:
 //
-//	go test ./cluster/member -run '^$' -bench Overhead -benchtime 1x
+//	go test ./cluster/internal/nodes/member -run '^$' -bench Overhead -benchtime 1x
 func BenchmarkOverhead(b *testing.B) {
 	const count, look = 100, 10 * time.Second
 	for range b.N {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 // Names are looked up by Config.Resolve alone, and again and again: the first node of a set finds only itself, later ones

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
 func TestNodesFindEachOther(t *testing.T) {

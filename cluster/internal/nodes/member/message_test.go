@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 // got returns when a node got a message; zero: not yet.

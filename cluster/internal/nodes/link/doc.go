@@ -6,5 +6,5 @@
 //
 // [README.md] specifies the wire format, and how simultaneous dials are resolved.
 //
-// [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/link/README.md
+// [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/internal/nodes/link/README.md
 package link

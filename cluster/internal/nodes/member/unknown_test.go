@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
 func TestRosterTellsOfStrangersOnce(t *testing.T) {

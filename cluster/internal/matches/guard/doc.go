@@ -8,5 +8,5 @@
 // One goroutine at a time passes events to a guard, and executes the actions that it returns. [README.md] describes
 // the protocol, how to drive a guard, and the assumptions on which its safety depends.
 //
-// [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/guard/README.md
+// [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/internal/matches/guard/README.md
 package guard

@@ -39,7 +39,7 @@ func TestStoreCommands(t *testing.T) {
 		{"migrate --data data", exitOK, "up to date"},
 		{"migrate --store old.db --confirm-format 7", exitOK, "from version 0 to 5"},
 		{"migrate --store old.db --confirm-format 8", exitOK, "from version 5 to 6"},
-		{"migrate --store old.db", exitOK, "that of match format 8: --confirm-format 10"},
+		{"migrate --store old.db", exitOK, "that of match format 8: --confirm-format 11"},
 		{"migrate --store old.db --confirm-format 9", exitOK, "from version 6 to 7"},
 		{"migrate --store old.db --confirm-format 10", exitOK, "from version 7 to 8"},
 		{"migrate --data data --grant game", exitFailure, "no roles"},

@@ -91,6 +91,9 @@ const (
 	// Format10 also stores reservations, who was turned away and changes of names, and differs in how a match is played.
 	Format10 Format = 10
 
+	// Format11 lets only one seat change a save, guesses no sender of a grant, and completes calls after a match's result.
+	Format11 Format = 11
+
 	// FormatNewest is the highest format of v0.2.0.
 	FormatNewest = Format3
 	// FormatMax is the highest format of v0.3.0.
@@ -99,7 +102,7 @@ const (
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format10 }
+func Latest() Format { return Format11 }
 
 // Default returns the format of a cluster that began before v0.7.0 and has confirmed no later one. Every cluster can
 // write it, whatever its SQL schema, so it does not rise with releases. A match gets a later one if its cluster began

@@ -21,8 +21,10 @@ func MatchFormat(schema int) journal.Format {
 		return journal.Format8
 	case schema == 7:
 		return journal.Format9
+	case schema == 8:
+		return journal.Format10
 	}
-	return journal.Format10
+	return journal.Format11
 }
 
 // schemaOf returns the schema that goes with a match format.
@@ -157,6 +159,7 @@ var migrations = []string{`
 	CREATE INDEX overtime_audit_who ON overtime_audit (who, created, id);
 	CREATE INDEX overtime_audit_match ON overtime_audit (match_id);
 	CREATE INDEX overtime_audit_player ON overtime_audit (player_hash)`,
+	`SELECT 1`, // schema 9 only stands for match format 11
 }
 
 type table struct {

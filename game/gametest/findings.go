@@ -70,17 +70,17 @@ func (r *reporter) report(list ...finding.Finding) {
 		r.seen = append(r.seen, key)
 		if r.source != nil {
 			f = r.source.Locate(f)
-			if r.source.Silenced(f) {
+			if !f.Fails && r.source.Silenced(f) {
 				continue
 			}
 		}
 		f.File = displayPath(f.File)
 		text := f.String()
 		ofVersions := f.Rule == ruleDropped || f.Rule == ruleVersion // these are accepted without a comment
-		if f.Line != 0 && !ofVersions {
+		if f.Line != 0 && !ofVersions && !f.Fails {
 			text += "\n  if it is intended: add the comment //overtime:ignore " + f.Rule + " to that line"
 		}
-		if r.strict && (r.source != nil || ofVersions || f.Rule == rulePrediction) {
+		if f.Fails && !underDev() || r.strict && (r.source != nil || ofVersions || f.Rule == rulePrediction) {
 			r.t.Errorf("\n%s", text)
 		} else {
 			r.warn(text)

@@ -17,6 +17,10 @@ type Finding struct {
 	Consequence string // what players or operators would suffer
 	Fix         string // what to do, in the imperative
 
+	// Fails marks a wrong result, as opposed to a likely mistake. It fails a test that is not Strict too, and no comment
+	// silences it.
+	Fails bool
+
 	File string // "" if it is unknown
 	Line int    // 0 if it is about the whole file
 

@@ -19,6 +19,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/bundle"
+	"github.com/overtime-server/overtime/game/script/internal/child"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 	"github.com/overtime-server/overtime/game/script/internal/engine"
 	"github.com/overtime-server/overtime/game/script/internal/logic"
@@ -69,16 +70,20 @@ func Start(dir string, o Options) (*Program, error) {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
+	program, err := os.ReadFile(filepath.Join(dir, bundle.Engine))
+	if err != nil {
+		return nil, err
+	}
 	command := func() *exec.Cmd {
 		// The watchdog stops a handler long before the heap is at this limit.
-		cmd := exec.Command(node, "--max-old-space-size=1024", "--single-threaded-gc",
-			filepath.Join(dir, bundle.Engine), filepath.Join(dir, bundle.Logic))
+		flags := []string{"--max-old-space-size=1024", "--single-threaded-gc"}
+		cmd := child.Command(node, flags, program, filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
 		if o.DebugPort != 0 {
 			cmd.Args = append(cmd.Args, "inspect")
 		}
-		cmd.Stderr = o.Stderr
+		cmd.Stdout, cmd.Stderr = o.Stderr, o.Stderr
 		return cmd
 	}
 	config := engine.Config{Command: command, Log: o.Log}

@@ -17,6 +17,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/backend"
 	"github.com/overtime-server/overtime/game/script/internal/bundle"
+	"github.com/overtime-server/overtime/game/script/internal/child"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 	"github.com/overtime-server/overtime/game/structs"
@@ -42,8 +43,11 @@ func StartServer(dir string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := os.Stat(filepath.Join(dir, bundle.Backend)); errors.Is(err, fs.ErrNotExist) {
+	program, err := os.ReadFile(filepath.Join(dir, bundle.Backend))
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
 	node, err := o.node()
 	if err != nil {
@@ -54,7 +58,7 @@ func StartServer(dir string, o Options) (*Server, error) {
 	s.process, err = backend.Start(backend.Config{
 		Log: o.Log, Output: cmp.Or(o.Stderr, io.Discard),
 		Command: func() *exec.Cmd {
-			return exec.Command(node, filepath.Join(dir, bundle.Backend), filepath.Join(dir, bundle.Server))
+			return child.Command(node, nil, program, filepath.Join(dir, bundle.Server))
 		},
 		Accept: func(text []byte) error {
 			var d struct {

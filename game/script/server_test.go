@@ -114,7 +114,7 @@ func TestOutcomesOfAService(t *testing.T) {
 			t.Errorf("%s: got %.200s, want %s", request, got, want)
 		}
 	}
-	for _, text := range []string{"a line\n", "half a line\n", "server.ts:11: Error: forgotten"} {
+	for _, text := range []string{"a line\n", "half a line", "server.ts:11: Error: forgotten"} {
 		awaitLog(t, log, text)
 	}
 	if strings.Contains(log.String(), "restarted") {

@@ -1,7 +1,7 @@
 package backend
 
 import (
-	"bytes"
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,19 +10,18 @@ import (
 	"os/exec"
 	"sync"
 	"time"
+
+	"github.com/overtime-server/overtime/game/script/internal/child"
 )
 
 const (
-	// marker begins each line of the standard output that is a message. Packages write other lines there too.
-	marker = "\x1eovertime "
-
 	maxMessage = 4 << 20 // bytes of JSON from the process
 
 	loadWithin = time.Minute
 	exitWithin = 2 * time.Second // after the end of its input
 )
 
-// request is a line of the standard input. Without a function, it aborts the call with its id.
+// request is a line to the process. Without a function, it aborts the call with its id.
 type request struct {
 	ID       uint64          `json:"id"`
 	Function string          `json:"function,omitempty"`
@@ -55,10 +54,9 @@ var errExited = errors.New("the process of server.ts has ended")
 type process struct {
 	cfg      *Config
 	cmd      *exec.Cmd
-	in       io.WriteCloser
+	link     child.Channel
 	requests chan request  // has no buffer: a caller waits for the writer
 	done     chan struct{} // closed when it has exited, and all its output is read
-	line     []byte        // the start of a line of output; only Write uses it
 
 	mu      sync.Mutex // guards the following
 	waiting map[uint64]chan message
@@ -72,18 +70,13 @@ func startProcess(ctx context.Context, cfg *Config) (p *process, declaration jso
 		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), done: make(chan struct{}),
 		waiting: map[uint64]chan message{0: loaded},
 	}
-	p.cmd.Stdout, p.cmd.Stderr = p, cfg.Output
+	// With a file of the node as its standard output, Node.js would make that file non-blocking for both.
+	p.cmd.Stdout, p.cmd.Stderr = struct{ io.Writer }{cfg.Output}, cfg.Output
 	p.cmd.WaitDelay = time.Second // a child of the process may keep the pipes open
-	if p.in, err = p.cmd.StdinPipe(); err != nil {
+	if p.link, err = child.Start(p.cmd); err != nil {
 		return nil, nil, err
 	}
-	if err := p.cmd.Start(); err != nil {
-		return nil, nil, err
-	}
-	go func() {
-		_ = p.cmd.Wait() // ProcessState has the cause
-		close(p.done)
-	}()
+	go p.readMessages()
 	go p.writeRequests()
 	select {
 	case m := <-loaded:
@@ -106,7 +99,7 @@ func (p *process) kill() { _ = p.cmd.Process.Kill() } // it may have exited
 
 // stop ends the process, and waits for that.
 func (p *process) stop() {
-	_ = p.in.Close() // Wait may have closed it
+	_ = p.link.To.Close() // it may be closed
 	defer time.AfterFunc(exitWithin, p.kill).Stop()
 	<-p.done
 }
@@ -121,7 +114,7 @@ func (p *process) exited() bool {
 }
 
 func (p *process) writeRequests() {
-	encoder := json.NewEncoder(p.in)
+	encoder := json.NewEncoder(p.link.To)
 	for {
 		select {
 		case r := <-p.requests:
@@ -134,26 +127,22 @@ func (p *process) writeRequests() {
 	}
 }
 
-// Write takes the standard output.
-func (p *process) Write(data []byte) (int, error) {
-	for part := range bytes.Lines(data) {
-		p.line = append(p.line, part...)
-		if part[len(part)-1] != '\n' && len(p.line) <= len(marker)+maxMessage {
-			continue
-		}
-		if text, isMessage := bytes.CutPrefix(p.line, []byte(marker)); isMessage {
-			p.receive(text)
-		} else if len(p.line) > 1 { // each message begins with a line break
-			_, _ = p.cfg.Output.Write(p.line) // calls continue without it
-		}
-		p.line = p.line[:0]
+// readMessages is a goroutine, which ends after the process.
+func (p *process) readMessages() {
+	lines := bufio.NewScanner(p.link.From)
+	lines.Buffer(nil, maxMessage)
+	for lines.Scan() {
+		p.receive(lines.Bytes())
 	}
-	return len(data), nil
+	defer time.AfterFunc(exitWithin, p.kill).Stop() // it is of no use without its channel
+	_ = p.cmd.Wait()                                // ProcessState has the cause
+	p.link.Close()
+	close(p.done)
 }
 
 func (p *process) receive(text []byte) {
 	var m message
-	if json.Unmarshal(text, &m) != nil { // another thread has written into it
+	if json.Unmarshal(text, &m) != nil {
 		p.cfg.Log.Error("the process of server.ts has sent a malformed message")
 		p.kill()
 		return

@@ -43,7 +43,7 @@ var ErrClosed = errors.New("the engines have been stopped")
 
 // Config is what a Pool is made from.
 type Config struct {
-	Command func() *exec.Cmd // returns a command for an engine, without its input and output
+	Command func() *exec.Cmd // returns a result of child.Command
 	Files   [][]byte         // are sent to each engine first, so that all have the same code
 	Log     *slog.Logger
 	Cores   int // the most engines that work at once; the default is GOMAXPROCS

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/overtime-server/overtime/game/script/internal/child"
 )
 
 // An engine that owes a reply and sends nothing for so many checks is left by its sessions, and then killed. Checks
@@ -25,7 +27,7 @@ type process struct {
 	// static
 	pool *Pool
 	cmd  *exec.Cmd
-	in   io.WriteCloser
+	link child.Channel
 	out  *bufio.Reader
 	wake chan struct{} // of size 1: frames wait
 	done chan struct{} // closed when it has exited
@@ -46,19 +48,15 @@ type process struct {
 func startProcess(pool *Pool) (*process, []byte, error) {
 	p := &process{pool: pool, cmd: pool.cfg.Command(), wake: make(chan struct{}, 1), done: make(chan struct{})}
 	p.waiting = map[uint32]*Session{}
-	in, inErr := p.cmd.StdinPipe()
-	out, outErr := p.cmd.StdoutPipe()
-	if err := errors.Join(inErr, outErr); err != nil {
+	var err error
+	if p.link, err = child.Start(p.cmd); err != nil {
 		return nil, nil, err
 	}
-	if err := p.cmd.Start(); err != nil {
-		return nil, nil, err
-	}
-	p.in, p.out = in, bufio.NewReaderSize(out, 64<<10)
+	p.out = bufio.NewReaderSize(p.link.From, 64<<10)
 	defer pool.killUnlessLoaded(p)()
 	for _, file := range pool.cfg.Files {
 		h := header{length: uint32(len(file))}
-		_, _ = in.Write(append(h.append(nil), file...)) // if it has exited, reading fails
+		_, _ = p.link.To.Write(append(h.append(nil), file...)) // if it has exited, reading fails
 	}
 	h, err := p.readHeader()
 	var body []byte
@@ -68,8 +66,7 @@ func startProcess(pool *Pool) (*process, []byte, error) {
 	if err == nil && h.kind == kindReady {
 		return p, body, nil
 	}
-	p.kill()
-	exit := p.cmd.Wait()
+	exit := p.end()
 	switch h.kind {
 	case kindUnfit:
 		return nil, nil, cmp.Or(err, errors.New(string(body)))
@@ -82,6 +79,13 @@ func startProcess(pool *Pool) (*process, []byte, error) {
 }
 
 func (p *process) kill() { _ = p.cmd.Process.Kill() } // it may have exited
+
+// end kills the engine, and returns how it has exited.
+func (p *process) end() error {
+	p.kill()
+	defer p.link.Close()
+	return p.cmd.Wait()
+}
 
 func (p *process) readHeader() (header, error) {
 	b, err := p.out.Peek(headerSize)
@@ -166,7 +170,7 @@ func (p *process) write() {
 		p.mu.Lock()
 		frames, p.frames = p.frames, frames[:0]
 		p.mu.Unlock()
-		if _, err := p.in.Write(frames); err != nil {
+		if _, err := p.link.To.Write(frames); err != nil {
 			p.kill() // the reader deals with it
 		}
 	}
@@ -175,8 +179,7 @@ func (p *process) write() {
 // read is a goroutine, which ends after the process.
 func (p *process) read() {
 	runaway := p.deliver()
-	p.kill()
-	exit := p.cmd.Wait()
+	exit := p.end()
 	p.mu.Lock()
 	p.dead, p.frames = true, nil
 	for id, s := range p.waiting {

@@ -1,16 +1,17 @@
-// The program that runs server.ts: node backend.cjs SERVER.mjs. Package backend starts it, and describes the messages.
+// The program that runs server.ts, with the argument SERVER.mjs. Package backend starts it, and describes the messages.
 
 import { readFileSync, realpathSync, writeSync } from 'node:fs';
 import { url as debuggerURL } from 'node:inspector';
+import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { isMainThread, Worker, workerData } from 'node:worker_threads';
+import { isMainThread, workerData } from 'node:worker_threads';
 import { DeclarationError } from '../runtime/declare.ts';
+import { type Channel, openChannel, startThread, writeAll } from './channel.ts';
 import { type Callable, declare, refusalOf } from './functions.ts';
 import { Source } from './source.ts';
 
-/** See marker and maxMessage in package backend. */
-const marker = '\x1eovertime ';
+/** See maxMessage in package backend. */
 const maxMessage = 4 << 20;
 
 /** The watchdog checks every so many ms. It ends a process whose event loop has not run for so many checks. */
@@ -53,7 +54,7 @@ function startWatchdog(): () => void {
   const uncounted = -(2 ** 31);
   const silence = new Int32Array(new SharedArrayBuffer(4)).fill(uncounted);
   const watched: Watched = { parent: process.ppid, silence };
-  new Worker(__filename, { workerData: watched }).unref();
+  startThread({ workerData: watched });
   const beat = () => Atomics.store(silence, 0, debuggerURL() ? uncounted : 0);
   return () => {
     beat();
@@ -61,12 +62,14 @@ function startWatchdog(): () => void {
   };
 }
 
-const write = process.stdout.write.bind(process.stdout); // a package may replace it
-
-function send(message: object): void {
-  const text = JSON.stringify(message);
-  if (Buffer.byteLength(text) > maxMessage) throw new RangeError(`the result exceeds ${maxMessage >> 20} MiB`);
-  write(`\n${marker}${text}\n`);
+function sendTo(output: number, message: object): void {
+  const line = Buffer.from(`${JSON.stringify(message)}\n`);
+  if (line.length > maxMessage) throw new RangeError(`the result exceeds ${maxMessage >> 20} MiB`);
+  try {
+    writeAll(output, line, line.length);
+  } catch {
+    process.exit(0); // the node has gone
+  }
 }
 
 /** Returns the text of an exception after the author's lines, or else after those of `site`. */
@@ -83,7 +86,9 @@ function explain(source: Source, thrown: unknown, site?: Error): string {
   return `${at || 'server.ts'}: ${text.slice(0, 2000)}`;
 }
 
-async function main(bundle: string): Promise<void> {
+async function main({ input, output }: Channel): Promise<void> {
+  const bundle = process.argv[2]!;
+  const send = (message: object): void => sendTo(output, message);
   const url = pathToFileURL(realpathSync(bundle)).href;
   const source = new Source(url, () => readFileSync(`${bundle}.map`, 'utf8'));
   const running = new Map<number, AbortController>();
@@ -114,7 +119,7 @@ async function main(bundle: string): Promise<void> {
     process.exit(1);
   });
   const watchLoop = startWatchdog();
-  createInterface({ input: process.stdin })
+  createInterface({ input: new Socket({ fd: input, readable: true, writable: false }) })
     .on('line', (line) => void handle(JSON.parse(line)))
     .on('close', () => process.exit(0));
   try {
@@ -127,5 +132,5 @@ async function main(bundle: string): Promise<void> {
   }
 }
 
-if (isMainThread) void main(process.argv[2]!);
+if (isMainThread) void main(openChannel());
 else watch(workerData);

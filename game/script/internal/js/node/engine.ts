@@ -1,18 +1,19 @@
-// The program of an engine: node engine.cjs LOGIC.js [inspect]. Package engine starts it. It never returns to the event
-// loop. Its first two frames are the bundle with that name, and its source map.
+// The program of an engine, with the arguments LOGIC.js [inspect]. Package engine starts it. It never returns to the
+// event loop. Its first two frames are the bundle with that name, and its source map.
 
 import { performance } from 'node:perf_hooks';
 import { runInThisContext } from 'node:vm';
-import { isMainThread, Worker, workerData } from 'node:worker_threads';
+import { isMainThread, workerData } from 'node:worker_threads';
 import type { Game } from '../game/rules.ts';
 import { Reader } from '../runtime/buffer.ts';
 import { Program } from '../runtime/declare.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
+import { type Channel, openChannel, startThread } from './channel.ts';
 import { Flag, type Frame, Input, Kind, Output } from './frames.ts';
 import { guardGlobals, loadGuarded } from './guards.ts';
 import { acceptDebugger, inlineSourceMap } from './inspect.ts';
 import { Source } from './source.ts';
-import { Slot, watch } from './watchdog.ts';
+import { Slot, watch, type Watched } from './watchdog.ts';
 
 /** Responses wait for those of further requests for up to so many ms. */
 const maxBatch = 1;
@@ -24,7 +25,6 @@ const loadLimit = 10_000;
 const dropped = new Error('the tick has been given up');
 
 class Engine implements Host {
-  readonly out = new Output();
   runtime: Runtime | undefined;
 
   private readonly sessions = new Map<number, Session>();
@@ -36,6 +36,7 @@ class Engine implements Host {
 
   constructor(
     readonly progress: Int32Array,
+    readonly out: Output,
     private readonly input: Input,
     private readonly source: Source,
   ) {}
@@ -53,7 +54,7 @@ class Engine implements Host {
 
   ask(): Reader {
     if (this.abandoned) throw dropped;
-    // No notice of the watchdog may come between these bytes. The request keeps its serial, and so its limits.
+    // The watchdog leaves a request alone while it waits. It keeps its serial, and so its limits.
     this.progress[Slot.Serial] = 0;
     this.reply(Kind.Question);
     this.out.flush();
@@ -115,17 +116,20 @@ function load(path: string, bundle: string, comment: string): Game<unknown> {
   return game as Game<unknown>;
 }
 
-function main(path: string, inspected: boolean): void {
+function main(channel: Channel): void {
+  const path = process.argv[2]!;
+  const inspected = process.argv[3] === 'inspect';
   // A terminal signals the whole process group, and the node needs its engines until it has stopped.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
   const progress = new Int32Array(new SharedArrayBuffer(4 * Slot.Count));
-  new Worker(__filename, { workerData: progress, stdout: true, stderr: true }).unref();
+  const outlet = { pipe: channel.output, lock: new Int32Array(new SharedArrayBuffer(4)) };
+  startThread({ workerData: { shared: progress, outlet } satisfies Watched, stdout: true, stderr: true });
   Error.stackTraceLimit = 50; // a package's frames may come before the author's
-  const input = new Input();
+  const input = new Input(channel.input);
   const bundle = readText(input);
   const map = readText(input);
   const source = new Source(path, () => map);
-  const engine = new Engine(progress, input, source);
+  const engine = new Engine(progress, new Output(outlet), input, source);
   let outcome: [Kind, string];
   progress[Slot.Limit] = loadLimit;
   progress[Slot.Serial] = -1;
@@ -143,5 +147,5 @@ function main(path: string, inspected: boolean): void {
   if (outcome[0] === Kind.Ready) engine.serve();
 }
 
-if (isMainThread) main(process.argv[2]!, process.argv[3] === 'inspect');
-else watch(workerData as Int32Array);
+if (isMainThread) main(openChannel());
+else watch(workerData as Watched);

@@ -1,7 +1,8 @@
-// The other half of engine/frame.go, on standard input and output.
+// The other half of engine/frame.go.
 
-import { readSync, writeSync } from 'node:fs';
+import { readSync } from 'node:fs';
 import { Reader, Writer } from '../runtime/buffer.ts';
+import { uninterrupted, writeAll } from './channel.ts';
 
 export const headerSize = 16;
 
@@ -43,17 +44,6 @@ export function exit(): never {
   for (;;) own.kill(own.pid, 'SIGKILL');
 }
 
-/** Repeats a system call that a signal has interrupted. Any other error means that the node has gone. */
-function retry(call: () => number): number {
-  for (;;) {
-    try {
-      return call();
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EINTR') exit();
-    }
-  }
-}
-
 const inputSize = 1 << 18;
 
 /** Reads frames. The memory of one stays as it is until a call with `reuse`. */
@@ -61,6 +51,8 @@ export class Input {
   private from = new Reader(new Uint8Array(inputSize));
   private start = 0; // of the next frame
   private end = 0; // of what has been read
+
+  constructor(private readonly pipe: number) {}
 
   /** Reports whether `next` would not have to wait. */
   hasFrame(): boolean {
@@ -75,8 +67,7 @@ export class Input {
   next(reuse: boolean): Frame {
     while (!this.hasFrame()) {
       this.makeRoom(reuse);
-      const { bytes } = this.from;
-      this.end += retry(() => readSync(0, bytes, this.end, bytes.length - this.end, null)) || exit();
+      this.end += this.read() || exit();
     }
     const { from, start } = this;
     this.start += this.needed();
@@ -88,6 +79,16 @@ export class Input {
       start: start + headerSize,
       end: this.start,
     };
+  }
+
+  /** Returns the number of new bytes, or 0 if the node has gone. */
+  private read(): number {
+    const { bytes } = this.from;
+    try {
+      return uninterrupted(() => readSync(this.pipe, bytes, this.end, bytes.length - this.end, null));
+    } catch {
+      return 0;
+    }
   }
 
   private makeRoom(reuse: boolean): void {
@@ -105,9 +106,20 @@ export class Input {
   }
 }
 
+/** The pipe to the node, which the threads of an engine share. */
+export interface Outlet {
+  readonly pipe: number;
+  /** Has one element in shared memory, which is 1 while a thread writes. */
+  readonly lock: Int32Array;
+}
+
 /** Collects frames, so that several share a system call. */
 export class Output extends Writer {
   private start = 0; // of the frame that is being written
+
+  constructor(private readonly outlet: Outlet) {
+    super();
+  }
 
   begin(): void {
     this.start = this.reserve(headerSize);
@@ -121,9 +133,26 @@ export class Output extends Writer {
     view.setUint32(start + 12, value, true);
   }
 
-  flush(): void {
-    for (let done = 0; done < this.at; ) done += retry(() => writeSync(1, this.bytes, done, this.at - done));
+  /** Writes the frames whole. If `valid` returns false once no other thread can write, it drops them instead. */
+  flush(valid?: () => boolean): boolean {
+    const { pipe, lock } = this.outlet;
+    while (Atomics.exchange(lock, 0, 1) === 1) Atomics.wait(lock, 0, 1, 1); // rare, so nobody notifies
+    const written = valid?.() ?? true;
+    try {
+      if (written) writeAll(pipe, this.bytes, this.at);
+    } catch {
+      exit();
+    }
+    Atomics.store(lock, 0, 0);
     this.at = 0;
+    return written;
+  }
+
+  /** Sends a frame without a body, unless it is no longer `valid`; see `flush`. */
+  notify(session: number, kind: Kind, value: number, valid: () => boolean): boolean {
+    this.begin();
+    this.end(session, kind, value);
+    return this.flush(valid);
   }
 
   /** Sends a frame at once, after those that wait. */

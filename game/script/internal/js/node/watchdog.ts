@@ -1,7 +1,7 @@
 // A thread that stops a handler which takes too much time or memory. The main thread tells it what is running through
 // shared memory, which costs no system call.
 
-import { exit, Kind, Output } from './frames.ts';
+import { exit, Kind, type Outlet, Output } from './frames.ts';
 
 /** The elements of the shared memory. */
 export const enum Slot {
@@ -10,6 +10,12 @@ export const enum Slot {
   Session, // 0 while the game is loading
   Limit, // of its CPU time, in ms
   Count,
+}
+
+/** What the watchdog gets from the main thread. */
+export interface Watched {
+  readonly shared: Int32Array;
+  readonly outlet: Outlet;
 }
 
 const lookEvery = 50; // ms
@@ -22,8 +28,8 @@ function cpuTime(): number {
 }
 
 /** Never returns. It counts CPU time, so neither a busy machine nor a breakpoint stops a handler. */
-export function watch(shared: Int32Array): never {
-  const out = new Output();
+export function watch({ shared, outlet }: Watched): never {
+  const out = new Output(outlet);
   const pause = new Int32Array(new SharedArrayBuffer(4));
   let seen = { serial: 0, cpu: 0, memory: 0, stuck: false };
   for (;;) {
@@ -37,14 +43,13 @@ export function watch(shared: Int32Array): never {
       seen = now;
       continue;
     }
+    const running = (): boolean => Atomics.load(shared, Slot.Serial) === serial; // no notice may follow the reply
     const looping = now.cpu - seen.cpu >= Atomics.load(shared, Slot.Limit);
     if (looping || now.memory - seen.memory > maxGrowth) {
-      out.send(session, looping ? Kind.Looping : Kind.Bloated, call);
-      exit();
+      if (out.notify(session, looping ? Kind.Looping : Kind.Bloated, call, running)) exit();
     }
     if (session !== 0 && !seen.stuck && now.cpu - seen.cpu >= stuckAfter) {
-      seen.stuck = true;
-      out.send(session, Kind.Stuck, 0);
+      seen.stuck = out.notify(session, Kind.Stuck, 0, running);
     }
   }
 }

@@ -46,12 +46,6 @@ const (
 	ActFail
 	// ActWatch: Peers has changed: keep links to exactly those.
 	ActWatch
-	// ActClaim: (Config.Proven) this node would own the match from now on. Have a quorum of the cluster put the list of Record on record, unless it has
-	// a newer one than Message.List, from which this node continues; then call Claimed. Comes again while that is not answered with yes.
-	ActClaim
-	// ActBackup: (Config.Proven) others go on without this node's copy, which comes before what is done with it. It has all that was shown up to
-	// Message.List: keep a backup, for it is the last copy if those others end before any other node has theirs.
-	ActBackup
 )
 
 // Why is the reason of an ActStop or ActDrop.

@@ -22,17 +22,6 @@ type Config struct {
 	Pair  Policy // lists of two nodes
 	Last  Policy // the last one alive of three
 
-	// Proven: a quorum of the cluster has the newest list on record, and a new owner starts when it has put its own there: see ActClaim. So the last
-	// one alive of three or two continues alone: at once when the processes of all others are known to have ended, otherwise after
-	// LostAfter. Pair and Last are Safe then. A standby that is slow is kept for longer: see Stall, and so is a copy without a majority: see Forsake.
-	//
-	// On ActClaim, the driver records the list and calls Claimed. A node that the others continue without gets
-	// ActBackup and keeps its copy, which is complete if they fail before releasing anything in a later recorded list.
-	// If another match has replaced this one, a node with a complete copy (see Guard.Whole) hands it over.
-	//
-	// Deprecated: it served the lobby, which runs on Raft. No node sets it.
-	Proven bool
-
 	// Await is how much longer than LostAfter a witness without a majority waits for members that are only silent. The
 	// default is 0. With Volatile the owner and the standby wait too, because no disk keeps a match that they give up.
 	Await    int64
@@ -44,28 +33,23 @@ type Config struct {
 	BackoffMax int64  //
 	Retry      int64  // messages without an answer are sent again after this: 100
 	Contact    int64  // a member not heard of at all, neither Up nor Down nor message, counts as silent after this: 1000
-	Stall      int64  // a standby that acknowledges nothing for this long while there is something is dropped: 1000; with Proven 10000
+	Stall      int64  // a standby that acknowledges nothing for this long while there is something is dropped: 1000
 	Need       int64  // ActNeed is repeated after this: 500
 	Enlist     int64  // a candidate that does not answer for this long is given up: 1000
 	Learn      int64  // a candidate that makes no progress for this long is given up: 5000
 	Move       int64  // at tick K, target and standby get this long to acknowledge K; then ActThaw: 500
 	LostAfter  int64  // without a majority for this long: see Last. 15000
-	Claim      int64  // (Proven) ActClaim is repeated after this, and then after twice and four times as long: 1000
-	Forsake    int64  // (Proven) a member that may not continue alone gives the match up after this: 540000
 	Keep       int64  // Done is true this long after the guard had its last part in the match: 60000
 	Lag        uint32 // a learner this many entries behind has caught up: 2
 }
 
 // WithDefaults fills in what is zero.
 func (c Config) WithDefaults() Config {
-	if c.Proven && c.Stall == 0 {
-		c.Stall = 10_000
-	}
 	for _, d := range []struct {
 		v *int64
 		d int64
 	}{{&c.Suspect, 100}, {&c.Probe, 100}, {&c.BackoffMin, 50}, {&c.BackoffMax, 150}, {&c.Retry, 100}, {&c.Contact, 1000},
-		{&c.Stall, 1000}, {&c.Need, 500}, {&c.Enlist, 1000}, {&c.Learn, 5000}, {&c.Move, 500}, {&c.LostAfter, 15000}, {&c.Claim, 1000}, {&c.Forsake, 540000}, {&c.Keep, 60000}} {
+		{&c.Stall, 1000}, {&c.Need, 500}, {&c.Enlist, 1000}, {&c.Learn, 5000}, {&c.Move, 500}, {&c.LostAfter, 15000}, {&c.Keep, 60000}} {
 		if *d.v == 0 {
 			*d.v = d.d
 		}
@@ -84,10 +68,7 @@ func (c Config) Validate() error {
 	if c.Pair > Available || c.Last > Available {
 		return fmt.Errorf("guard: unknown policy %d or %d", c.Pair, c.Last)
 	}
-	if c.Proven && (c.Pair != Safe || c.Last != Safe) {
-		return fmt.Errorf("guard: Proven requires the Safe policy, got %d and %d", c.Pair, c.Last)
-	}
-	for _, t := range []int64{c.Suspect, c.Probe, c.BackoffMin, c.Retry, c.Contact, c.Stall, c.Need, c.Enlist, c.Learn, c.Move, c.LostAfter, c.Claim, c.Forsake, c.Keep} {
+	for _, t := range []int64{c.Suspect, c.Probe, c.BackoffMin, c.Retry, c.Contact, c.Stall, c.Need, c.Enlist, c.Learn, c.Move, c.LostAfter, c.Keep} {
 		if t <= 0 || t > 24*3600*1000 {
 			return fmt.Errorf("guard: duration %d ms must be between 1 ms and 24 h", t)
 		}

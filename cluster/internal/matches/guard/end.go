@@ -116,17 +116,10 @@ func (g *Guard) judge(now int64) {
 	case RoleHeir:
 		alone = true
 	}
-	if g.cfg.Proven && alone && !g.over && g.othersEnded() {
-		g.askAlone(now)
-	}
-	patience := g.cfg.LostAfter
-	if g.asked || g.waits {
-		patience = g.cfg.Forsake
-	}
 	if !alone {
 		g.awaited = 0
 	}
-	g.keep(timerLost, alone && !g.over, now+patience)
+	g.keep(timerLost, alone && !g.over, now+g.cfg.LostAfter)
 }
 
 // majorityLost: no majority for LostAfter.
@@ -135,10 +128,6 @@ func (g *Guard) majorityLost(now int64) {
 	if g.cfg.Last == Available && g.list.voted() && (role == RoleOwner || role == RoleStandby && g.promotable()) {
 		g.takeAlone(now)
 		return
-	}
-	if g.cfg.Proven && !g.asked && g.mayGoAlone() {
-		g.askAlone(now)
-		return // and wait as long once more
 	}
 	if g.awaited < g.cfg.Await && g.awaits(role) {
 		g.awaited += g.cfg.LostAfter

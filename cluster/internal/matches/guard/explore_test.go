@@ -17,7 +17,7 @@ func newModel(o modelOptions) *model {
 	for i := range 5 {
 		m.ids = append(m.ids, fmt.Sprintf("n%d", i))
 	}
-	cfg := Config{Match: "m", BackoffMin: 50, BackoffMax: 50, Lag: 100, Proven: o.proven}
+	cfg := Config{Match: "m", BackoffMin: 50, BackoffMax: 50, Lag: 100}
 	for i := range 5 {
 		cfg.Self = m.ids[i]
 		g, err := Join(cfg, List{})
@@ -79,12 +79,6 @@ func (m *model) begin(w world) {
 	}
 	h := m.hists.All[w.hist]
 	h.client = 2
-	first := m.nodes[w.n[0]]
-	if first.at = first.g.list; !m.opt.proven {
-		first.at = List{}
-	}
-	h.record = onRecord(&first.g.list)
-	h.said = h.record
 	if !m.opt.client {
 		h.client = 0
 	}
@@ -174,7 +168,6 @@ func (m *model) each(w world, f func(label, world)) {
 		if w.dead>>i&1 == 1 {
 			continue
 		}
-		m.eachProven(w, i, try)
 		n := m.nodes[w.n[i]]
 		g := n.g
 		for _, t := range explored {
@@ -214,7 +207,7 @@ func (m *model) eachOwner(w world, i int, try func(int, input)) {
 	if w.inputs < m.opt.inputs && g.move.stage != moveStill {
 		try(i, mkInput(inAppend, 0))
 	}
-	if g.newS.id != "" || g.newW.id != "" || g.move.stage != moveNone || m.hists.All[w.hist].replaced {
+	if g.newS.id != "" || g.newW.id != "" || g.move.stage != moveNone {
 		return
 	}
 	solo := g.list.Standby == ""
@@ -328,25 +321,6 @@ func (m *model) move(w world, l label) (world, bool) {
 		w.msgs = m.sets.Of(m.prune(w, slices.Clone(m.sets.All[w.msgs])))
 		w.n[l.node] = m.nobody
 		return w, true
-	case inShow:
-		if l.in == mkInput(inShow, 1) {
-			h.edit().replaced = true
-			w.hist = m.hists.Of(*h.hist)
-			return w, true
-		}
-		if l.in == mkInput(inShow, 2) {
-			m.handOver(&h, m.nodes[w.n[l.node]])
-			m.survives(&w)
-			return w, true
-		}
-		return m.show(w, l.node, &h), true
-	case inDeliver:
-		if x := &m.msgs.All[uint32(l.in)&(1<<28-1)]; x.m.Kind == kindEnd {
-			if !m.record(&h, m.nodes[w.n[l.node]], &x.m) {
-				return w, true
-			}
-			l.in = mkInput(inClaimed, x.m.Epoch)
-		}
 	}
 	set := slices.Clone(m.sets.All[w.msgs])
 	todo := []label{l}
@@ -377,12 +351,8 @@ func (m *model) move(w world, l label) (world, bool) {
 				} else {
 					set = append(set, id)
 				}
-			case ActClaim:
-				set = append(set, m.msgs.Of(modelMsg{l.node, l.node, e.msg}))
 			case ActRelease:
-				if !m.opt.proven {
-					m.released(&h, m.nodes[r.next], e.i)
-				}
+				m.released(&h, m.nodes[r.next], e.i)
 			case ActOwn:
 				m.started(&h, m.nodes[r.next])
 				m.only(&w, l.node)

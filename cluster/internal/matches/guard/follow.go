@@ -114,9 +114,6 @@ func (tr *transfer) drop(why Why) {
 
 // leave: no part in the match from now on, but the record stays.
 func (g *Guard) leave(now int64, why Why) {
-	if why != Over {
-		g.backup(&List{})
-	}
 	g.learner, g.copies, g.dirty = false, false, true
 	g.drop(why)
 	g.stop(timerLearn)

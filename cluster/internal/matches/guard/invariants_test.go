@@ -23,7 +23,7 @@ func (r *histRef) edit() *hist {
 func (m *model) check(h *histRef, node uint8, n *modelNode, was uint32) {
 	l := n.g.list
 	if l.Epoch > 0 && l.Epoch != was {
-		if old := h.lists[l.Epoch]; old.Epoch > 0 && old != l && !m.opt.proven {
+		if old := h.lists[l.Epoch]; old.Epoch > 0 && old != l {
 			m.failure = fmt.Sprintf("I1: two lists of epoch %d: %+v, %+v", l.Epoch, old, l)
 		}
 		if h.lists[l.Epoch] != l {
@@ -41,11 +41,17 @@ func (m *model) started(h *histRef, n *modelNode) {
 	c := h.edit()
 	c.start[e], c.term[e] = n.log, n.log
 	for i := range e {
-		if m.opt.proven {
-			break
-		}
 		if !strings.HasPrefix(n.log, h.acked[i]) {
 			m.failure = fmt.Sprintf("I2: %s owns epoch %d with log %q, but players saw %q in epoch %d", n.g.cfg.Self, e, n.log, h.acked[i], i)
+		}
+	}
+}
+
+// only checks that nobody else who lives owns the match, where none can have been given up while it lives.
+func (m *model) only(w *world, i uint8) {
+	for j := range m.opt.nodes {
+		if other := m.nodes[w.n[j]]; m.opt.steady && j != int(i) && w.dead>>j&1 == 0 && other.g.owning {
+			m.failure = fmt.Sprintf("%s and %s own the match", m.ids[i], other.g.cfg.Self)
 		}
 	}
 }
@@ -99,9 +105,6 @@ func (m *model) prune(w world, set []uint32) []uint32 {
 
 func (m *model) spent(x *modelMsg, to *Guard) (dead bool, answer Message) {
 	c := &x.m
-	if c.Kind == kindEnd {
-		return !(to.asked && c.Epoch == to.list.Epoch+1 || to.waits && c.Epoch == to.list.Epoch), answer
-	}
 	if c.Kind == KindDecided {
 		return c.Epoch <= to.list.Epoch, answer
 	}

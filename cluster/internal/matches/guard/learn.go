@@ -5,7 +5,6 @@ import "slices"
 // learn enters the epoch of a decided list: the only way in which a role changes.
 func (g *Guard) learn(now int64, next List) {
 	old := g.list
-	g.backup(&next)
 	stood := (g.frozen || !old.voted() && g.promotable()) && old.Standby == g.cfg.Self && next.Epoch == old.Epoch+1
 	reached := g.index >= next.Base && g.index >= g.acked
 	g.inherits = g.inheritsCopy(&next)
@@ -13,15 +12,14 @@ func (g *Guard) learn(now int64, next List) {
 	g.promised, g.voted, g.vote, g.mute = 0, 0, Value{}, false
 	g.prop, g.request = proposal{}, request{}
 	g.sealed, g.rival, g.stalled, g.frozen, g.suspect = false, false, false, false, false
-	g.asked, g.waits = false, false
 	g.counts, g.ack, g.acked = false, 0, 0
 	g.shrinks, g.pairs, g.renews = false, false, false
-	for _, k := range []timer{timerRetry, timerBallot, timerSuspect, timerProbe, timerStall, timerLost, timerClaim} {
+	for _, k := range []timer{timerRetry, timerBallot, timerSuspect, timerProbe, timerStall, timerLost} {
 		g.stop(k)
 	}
 	if g.list.seat(g.cfg.Self) == 0 {
 		fresh := next.Since == next.Epoch && g.term != 0
-		g.lead(now, old, fresh && (g.term == next.Prev || stood) && (reached || g.violation&startsEarly != 0))
+		g.lead(now, fresh && (g.term == next.Prev || stood) && (reached || g.violation&startsEarly != 0))
 		return
 	}
 	g.stepDown(next.Epoch == old.Epoch)
@@ -45,7 +43,7 @@ func (g *Guard) learn(now int64, next List) {
 }
 
 // lead is learn for the new list's owner; start says whether its copy is good enough for a new term.
-func (g *Guard) lead(now int64, old List, start bool) {
+func (g *Guard) lead(now int64, start bool) {
 	goesOn := g.owning && g.term == g.list.Since
 	if g.learner {
 		g.learner = false
@@ -60,12 +58,6 @@ func (g *Guard) lead(now int64, old List, start bool) {
 			g.sendMembers(Message{Kind: KindRefuse}, 0) // so that the standby asks at once
 			return
 		}
-		if g.cfg.Proven && g.claimed != g.list.Epoch {
-			g.waits = true
-			g.claim(now, g.list, old)
-			g.spread(now, g.list.Standby, g.list.Witness)
-			return
-		}
 		g.start(now)
 		return
 	}
@@ -78,8 +70,6 @@ func (g *Guard) lead(now int64, old List, start bool) {
 
 // start begins this node's term.
 func (g *Guard) start(now int64) {
-	g.waits = false
-	g.stop(timerClaim)
 	g.owning, g.term, g.released = true, g.list.Since, 0
 	g.do(Action{Kind: ActOwn, Index: g.index, Record: g.Record()})
 	g.open(now)

@@ -3,7 +3,6 @@ package guard
 import (
 	"cmp"
 	"encoding/binary"
-	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/testing/modelcheck"
@@ -59,13 +58,7 @@ type modelOptions struct {
 	progress  int  // ask every so many states for progress
 	crashes   bool // in every state, the match must survive the crash of any one node
 	newborn   bool // begin before the first trio
-
-	// Config.Proven: the newest list is on record before anything is shown in it.
-	proven    bool
-	ends      int  // processes that end
 	steady    bool // nobody loses the link to a node that lives
-	impatient bool // a member may think at any time that all others are lost for good
-	replaced  bool // another match takes the place of this one at some time
 }
 
 // plan is what an owner of a full list may do without need.
@@ -86,24 +79,13 @@ type wrap uint8
 const (
 	acksAfter   wrap = 1 << iota // a standby continues acknowledging after it has taken over
 	clientTakes                  // a client takes frames of older epochs
-	showsFirst                   // an owner shows something before its list is on record
-	anyCopy                      // any copy of a match that was replaced is handed over
-	noBackup                     // a copy is gone when others go on without it
 	startsAlone                  // a new match does not await its standby
 	dropsAtStop                  // an owner that has handed over keeps no copy
 )
 
 type modelNode struct {
-	g      *Guard
-	log    string // an entry is the term that appended it
-	at     List   // (Proven) in which something was released last
-	backup modelBackup
-}
-
-// modelBackup is the last copy that others went on without.
-type modelBackup struct {
-	list List
-	log  string
+	g   *Guard
+	log string // an entry is the term that appended it
 }
 
 type modelMsg struct {
@@ -119,11 +101,6 @@ type hist struct {
 	start  [maxEpochs]string // by epoch: the log with which its owner started a term; "-" not yet
 	term   [maxEpochs]string // by term: its owner's log
 	client uint32
-
-	record   recorded // the newest
-	said     recorded // in which something was shown last
-	shown    string   // of the log of those that were on record
-	replaced bool     // nothing more is shown: who has all that was hands it over
 }
 
 type world struct {
@@ -155,11 +132,8 @@ const (
 	inDropped
 	inAckAfter
 	inClient
-	inEnd     // the process ends
-	inGone    // it is known that another one has
-	inLost    // all others seem to be lost
-	inShow    // what was released is shown; 1: another match takes the place of this one; 2: which gets the copy that is here
-	inClaimed // a new list is on record
+	inEnd  // the process ends
+	inGone // it is known that another one has
 )
 
 // offerNobody is the argument of an inOffer after which the owner does without a witness.
@@ -216,7 +190,7 @@ func (n *modelNode) encode() string {
 	num(g.term)
 	num(g.index)
 	bits(g.owning, g.sealed, g.rival, g.stalled, g.counts, g.learner, g.copies, g.frozen, g.suspect,
-		g.newS.enlisted, g.newW.enlisted, g.mute, g.asked, g.waits, g.over,
+		g.newS.enlisted, g.newW.enlisted, g.mute, g.over,
 		g.newS.holds, g.newS.close, g.pairs, g.inherits && !g.counts)
 	num(g.ack)
 	num(g.released)
@@ -250,9 +224,6 @@ func (n *modelNode) encode() string {
 	}
 	for k := range g.timers {
 		bits(g.armed(timer(k)))
-	}
-	if n.at.Epoch > 2 || n.backup != (modelBackup{}) {
-		b = fmt.Append(b, n.at, n.backup)
 	}
 	return string(append(b, n.log...))
 }
@@ -290,7 +261,7 @@ func (n *modelNode) clone() *modelNode {
 	g := *n.g
 	g.wire()
 	g.peers = slices.Clone(g.peers)
-	return &modelNode{&g, n.log, n.at, n.backup}
+	return &modelNode{&g, n.log}
 }
 
 func (m *model) intern(n *modelNode) uint32 {
@@ -322,9 +293,6 @@ func (m *model) step(state uint32, in input) *stepResult {
 				r.ballot = max(r.ballot, a.Message.Ballot)
 				r.effects = append(r.effects, effect{kind: ActSend, to: a.Peer[1] - '0', msg: a.Message})
 			case ActRelease, ActOwn:
-				if a.Kind == ActRelease && m.opt.proven {
-					n.at = n.g.list
-				}
 				r.effects = append(r.effects, effect{kind: a.Kind, i: a.Index})
 			case ActStop:
 				if m.opt.wraps&dropsAtStop != 0 {
@@ -332,12 +300,6 @@ func (m *model) step(state uint32, in input) *stepResult {
 				}
 			case ActDrop:
 				n.log = ""
-			case ActBackup:
-				if l := a.Message.List; m.opt.replaced && m.opt.wraps&noBackup == 0 && l.Epoch > n.backup.list.Epoch {
-					n.backup = modelBackup{l, n.log}
-				}
-			case ActClaim:
-				r.effects = append(r.effects, effect{kind: ActClaim, msg: Message{Kind: kindEnd, Epoch: a.Record.Epoch, List: a.Message.List, Value: Value{Owner: a.Record.Owner, Standby: a.Record.Standby, Witness: a.Record.Witness}}})
 			case ActMoveReady:
 				n.g.MoveAt(0, n.g.index+1+m.opt.ahead)
 				again = true
@@ -364,9 +326,6 @@ func (m *model) feed(n *modelNode, in input) {
 		g.Down(0, g.list.Owner, Silence)
 	case inAppend:
 		n.log += string(rune('0' + g.term))
-		if g.cfg.Proven { // a term that is not on record may have the number of another
-			n.log = n.log[:len(n.log)-1] + string(rune('A'+5*g.term+uint32(g.cfg.Self[1]-'0')))
-		}
 		g.Logged(0, uint32(len(n.log)))
 		if g.move.stage == moveAt && g.index == g.move.k {
 			g.Frozen(0, g.index)
@@ -383,11 +342,6 @@ func (m *model) feed(n *modelNode, in input) {
 		g.Dropped(0)
 	case inGone:
 		g.Down(0, m.ids[arg], Gone)
-	case inLost:
-		g.majorityLost(0)
-		g.settle(0)
-	case inClaimed:
-		g.Claimed(0, arg, true)
 	case inTake:
 		n.log = m.logs.All[arg]
 		g.Held(0, g.list.Since, uint32(len(n.log)), 0)

@@ -22,14 +22,8 @@ type votes struct {
 	renews   bool // owner: wants a next epoch, see Renew
 
 	// Without a majority, see alone.go.
-	unsafe  bool   // continued by policy, without a vote
-	asked   bool   // whether it may continue alone, in this epoch
-	waits   bool   // named owner, starts when that is on record
-	claimed uint32 // epoch whose list this node has put on record
-	next    List   // that is to be put on record, while asked or waits
-	from    List   // that it follows
-	awaited int64  // ms of Config.Await that are used up
-	claims  int    // how often that was asked for
+	unsafe  bool  // continued by policy, without a vote
+	awaited int64 // ms of Config.Await that are used up
 }
 
 type phase uint8

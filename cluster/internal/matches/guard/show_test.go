@@ -9,7 +9,7 @@ var kindNames = [...]string{"?", "enlist", "enlisted", "prepare", "promise", "pr
 	"ack", "probe", "alive", "dismiss", "ended", "refuse", "is on record"}
 
 var actNames = [...]string{"?", "send", "release", "hold", "OWN", "STOP", "follow", "drop", "feed", "unfeed", "need", "publish",
-	"move ready", "freeze", "thaw", "move failed", "FAIL", "watch", "claim", "backup"}
+	"move ready", "freeze", "thaw", "move failed", "FAIL", "watch"}
 
 func showList(o, s, w string) string { return fmt.Sprintf("[%s %s %s]", o, s, w) }
 
@@ -90,10 +90,6 @@ func (m *model) showLabel(l label) string {
 		return who + "ENDS"
 	case inGone:
 		return who + "learns that n" + string(rune('0'+arg)) + " has ended"
-	case inLost:
-		return who + "has lost all others for too long"
-	case inShow:
-		return who + "shows what it has released"
 	}
 	return who + "answers the client"
 }

@@ -17,7 +17,6 @@ const (
 	timerLearn                // the candidates make no progress; this candidate is forgotten
 	timerMove                 // target or standby did not acknowledge tick K
 	timerLost                 // no majority for too long
-	timerClaim                // ask once more for a list to be put on record
 	timerContact              // members that nothing was heard of
 	timerAt                   // ask for the journal once more
 	timerKeep                 // the guard may go
@@ -75,8 +74,6 @@ func (g *Guard) fire(now int64, k timer) {
 		g.CancelMove(now)
 	case timerLost:
 		g.majorityLost(now)
-	case timerClaim:
-		g.reclaim(now)
 	case timerContact:
 		g.noContact()
 	case timerAt:

@@ -15,7 +15,6 @@ const (
 	forgetsVote  // a member forgets what it promised and voted
 	ignoresVotes // a proposer ignores earlier votes
 	actsEarly    // the owner acts on [O] before it is decided
-	unrecorded   // the last one continues alone without asking whether its list is the newest
 
 	namesEarly // a new standby is named before it holds what was released
 	noRelay    // a standby does not pass the next list on

@@ -100,7 +100,6 @@ func (q *Queue) SetBackfill(_ time.Time, b Backfill) error {
 	in.group = q.group(b.Game, slices.Clone(shape(b.Layout)), values, "")
 	q.forget(q.backfills[b.Match])
 	q.backfills[b.Match] = in
-	q.changed.backfill(b.Match)
 	return nil
 }
 
@@ -109,7 +108,6 @@ func (q *Queue) RemoveBackfill(match string) {
 	if b := q.backfills[match]; b != nil {
 		q.forget(b)
 		delete(q.backfills, match)
-		q.changed.backfill(match)
 	}
 }
 

@@ -89,7 +89,6 @@ func benchRequests(b *testing.B, requests []Request, rules QueueRules) {
 				b.Fatal(err)
 			}
 		}
-		q.Changes(sec(1))
 		b.StartTimer()
 	}
 	b.ReportMetric(float64(made), "matches/cycle")
@@ -174,18 +173,6 @@ func BenchmarkExplain(b *testing.B) {
 	}
 }
 
-func BenchmarkSnapshot(b *testing.B) {
-	q := New("q", versus(16), "n1")
-	for _, r := range crowd(rand.New(rand.NewPCG(2, 2)), 10_000, 1) {
-		add(b, q, start, r)
-	}
-	n := 0
-	for b.Loop() {
-		n = len(q.Snapshot(sec(1)))
-	}
-	b.ReportMetric(float64(n)/10_000, "B/ticket")
-}
-
 // BenchmarkMemory prints what a waiting ticket of one player with three regions and an attribute costs, indexes included.
 func BenchmarkMemory(b *testing.B) {
 	for b.Loop() {
@@ -197,7 +184,6 @@ func BenchmarkMemory(b *testing.B) {
 			r.Players[0].Attributes = map[string]string{"mode": "ctf"}
 			add(b, q, start, r)
 		}
-		q.Changes(sec(0))
 		runtime.GC()
 		runtime.ReadMemStats(&after)
 		b.ReportMetric(float64(int64(after.HeapAlloc)-int64(before.HeapAlloc))/10_000, "B/ticket")

@@ -59,9 +59,8 @@ func (q *Queue) sweep(now time.Time) (expired []string) {
 			q.finish(now, t, Expired, "no match within "+q.rules.Timeout.String())
 			q.stats.Expired++
 			expired = append(expired, t.id)
-		case (t.state == Assigned || t.state == Expired) && now.UnixNano()-max(t.ended, t.kept) >= int64(KeepFor):
+		case (t.state == Assigned || t.state == Expired) && now.UnixNano()-t.ended >= int64(KeepFor):
 			q.drop(t)
-			q.changed.ticket(t.id)
 		}
 	}
 	q.order = slices.DeleteFunc(q.order, func(t *ticket) bool { return t.state == 0 })
@@ -73,7 +72,6 @@ func (q *Queue) Defer(until time.Time, ids ...string) {
 	for _, id := range ids {
 		if t := q.tickets[id]; t != nil && t.state == Waiting {
 			t.rests = until.UnixNano()
-			q.changed.ticket(id)
 		}
 	}
 }

@@ -24,13 +24,4 @@
 // the teams, and casting.go gives the players their roles. Choices work like regions: a match shares one combination.
 //
 // Explain counts with the predicate that Cycle uses (predicate.go), and then makes the very search of Cycle.
-//
-// # Moving to another node
-//
-// The methods for this are deprecated, because the lobby is replicated with Raft. Their bytes have no roles, choices
-// or barred players.
-//
-// Changes returns what changed since it was last called, Snapshot everything, as bytes with ages instead of times of day; a
-// second Queue that is given them with Apply can take over at any moment. A proposal's name is unique for ever and so fit to
-// be the idempotency key of the match's creation: a successor asks whether the match is there and confirms, or rejects.
 package matchmaker

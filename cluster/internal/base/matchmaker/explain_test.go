@@ -9,30 +9,30 @@ import (
 	"pgregory.net/rapid"
 )
 
-// lifted is a copy of a queue under other rules.
-func lifted(t failer, q *Queue, now time.Time, change func(*QueueRules)) *Queue {
-	t.Helper()
-	rules := q.rules
-	change(&rules)
-	out := New(q.name, rules, "n2")
-	if err := out.Apply(now, q.Snapshot(now)); err != nil {
-		t.Fatalf("%v", err)
-	}
-	return out
-}
-
 // TestExplainAgreesWithCycle: matches of two, so that a candidate is all it takes. After a cycle nobody has one; and when
 // the rule that Explain names is lifted, the next cycle matches the oldest ticket if and only if Explain counted somebody there.
 func TestExplainAgreesWithCycle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := drawRules(t)
 		rules.Layout, rules.MinPlayers, rules.Timeout = []int{1, 1}, 0, time.Hour
-		q := New("q", rules, "n1")
+		var requests []Request
 		for i := range rapid.IntRange(1, 12).Draw(t, "tickets") {
-			_ = q.Add(sec(float64(i)/4), drawRequest(t, fmt.Sprint("t", i), 1))
+			requests = append(requests, drawRequest(t, fmt.Sprint("t", i), 1))
 		}
 		now := sec(float64(rapid.IntRange(3, 20).Draw(t, "now")))
-		cycle(q, now)
+		// lifted is the queue after a cycle, under rules that have changed since.
+		lifted := func(change func(*QueueRules)) *Queue {
+			q := New("q", rules, "n1")
+			for i, r := range requests {
+				_ = q.Add(sec(float64(i)/4), r)
+			}
+			cycle(q, now)
+			changed := rules
+			change(&changed)
+			q.SetRules(now, changed)
+			return q
+		}
+		q := lifted(func(*QueueRules) {})
 		var left []string
 		for _, tk := range q.order {
 			if tk.state == Waiting {
@@ -58,18 +58,18 @@ func TestExplainAgreesWithCycle(t *testing.T) {
 		}
 		e, _ := q.Explain(now, left[0])
 		// Skill is asked last: who is under it is kept away by nothing else.
-		free := lifted(t, q, now, func(r *QueueRules) { r.Skill = Window{Any: true} })
+		free := lifted(func(r *QueueRules) { r.Skill = Window{Any: true} })
 		cycle(free, now)
 		if tk, _ := free.Get(left[0]); (tk.State == Proposed) != (e.Excluded["skill"] > 0) {
 			t.Fatalf("skill lifted: %s is %s, explained as %+v", left[0], tk.State, e)
 		}
 		// Who is under latency may be kept away by skill, too; both lifted, nothing is left but region and attributes.
-		free = lifted(t, q, now, func(r *QueueRules) { r.Skill, r.Latency = Window{Any: true}, Window{Any: true} })
+		free = lifted(func(r *QueueRules) { r.Skill, r.Latency = Window{Any: true}, Window{Any: true} })
 		cycle(free, now)
 		if tk, _ := free.Get(left[0]); (tk.State == Proposed) != (e.Excluded["skill"]+e.Excluded["latency"] > 0) {
 			t.Fatalf("skill and latency lifted: %s is %s, explained as %+v", left[0], tk.State, e)
 		}
-		free = lifted(t, q, now, func(r *QueueRules) { r.Equal = nil })
+		free = lifted(func(r *QueueRules) { r.Equal = nil })
 		if f, _ := free.Explain(now, left[0]); f.Candidates > e.Excluded["attribute:mode"] || f.Excluded["attribute:mode"] > 0 {
 			t.Fatalf("attributes lifted: %+v, before %+v", f, e)
 		}

@@ -1,9 +1,6 @@
 package matchmaker
 
 import (
-	"fmt"
-	"maps"
-	"slices"
 	"time"
 )
 
@@ -16,20 +13,18 @@ func (q *Queue) Forget(id string) {
 			q.dissolve(q.proposals[t.proposal])
 		}
 		q.drop(t)
-		q.changed.ticket(id)
 	}
 }
 
 // SetAge has a live ticket count as waiting since a time, for its windows and its place in the queue. Its Timeout runs
-// from timeoutFrom. Both may be in the future. Only since is part of a queue's saved state.
+// from timeoutFrom. Both may be in the future.
 func (q *Queue) SetAge(id string, since, timeoutFrom time.Time) {
 	if t := q.tickets[id]; t != nil && t.live() {
 		t.since, t.credit = since.UnixNano(), timeoutFrom.Sub(since)
-		q.changed.ticket(id)
 	}
 }
 
-// Extend holds a proposal's tickets until a time, instead of for HoldFor. That is not part of a queue's saved state.
+// Extend holds a proposal's tickets until a time, instead of for HoldFor.
 func (q *Queue) Extend(proposal string, until time.Time) {
 	if p := q.proposals[proposal]; p != nil {
 		p.until = until.UnixNano()
@@ -51,17 +46,12 @@ func (q *Queue) Split(proposal string) (parts []Proposal) {
 		part.seats = []held{h}
 		q.register(&part)
 		q.tickets[h.ticket].proposal = part.id
-		q.changed.ticket(h.ticket)
 		parts = append(parts, q.show(&part))
 	}
 	delete(q.proposals, p.id)
-	q.changed.proposal(p.id)
 	q.stats.Made += uint64(len(parts) - 1)
 	return parts
 }
-
-// DiscardChanges frees what Changes would return. A copy of the queue needs a Snapshot afterwards.
-func (q *Queue) DiscardChanges() { q.changed = changes{version: q.changed.version + 1} }
 
 // CheckRegions returns the ErrInvalid that Add would return for the regions of a party, or nil.
 func (q *Queue) CheckRegions(players []Player) error {
@@ -69,38 +59,4 @@ func (q *Queue) CheckRegions(players []Player) error {
 	err := q.regions.reach(t, players)
 	q.regions.leave(t)
 	return err
-}
-
-// ParseExport reads what Export wrote. The Request makes a ticket that matches like the exported one; its players all
-// have the party's latencies. Error: ErrBytes.
-func ParseExport(now time.Time, b []byte) (Ticket, Request, error) {
-	u, err := decode(now, b)
-	if err != nil {
-		return Ticket{}, Request{}, err
-	}
-	if len(u.tickets) != 1 {
-		return Ticket{}, Request{}, fmt.Errorf("%w: %d tickets", ErrBytes, len(u.tickets))
-	}
-	t := u.tickets[0]
-	r := Request{ID: t.id, Game: t.game, Layout: slices.Clone(t.own)}
-	for i, m := range t.players {
-		p := Player{ID: m.id, Skill: float64(m.skill) / 1000, Latency: map[string]int{},
-			Attributes: map[string]string{}}
-		for _, x := range u.reach[0] {
-			p.Latency[x.region] = int(x.ms)
-		}
-		for _, a := range t.attrs {
-			if !a.mixed {
-				p.Attributes[a.key] = a.value
-			} else if i == 0 {
-				p.Attributes[a.key] = "mixed" // the other players have none, so the party still differs in it
-			}
-		}
-		if len(p.Attributes) > MaxAttributes { // a party may differ in more attributes than one player may have
-			maps.DeleteFunc(p.Attributes, func(_, v string) bool { return v == "mixed" })
-		}
-		r.Players = append(r.Players, p)
-	}
-	out, _ := (&Queue{tickets: map[string]*ticket{t.id: t}}).Get(t.id)
-	return out, r, nil
 }

@@ -1,11 +1,9 @@
 package matchmaker
 
 import (
-	"errors"
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
-	"reflect"
 	"testing"
 	"time"
 )
@@ -32,30 +30,6 @@ func TestGoldenTeams(t *testing.T) {
 	}
 	if got := sum.Sum64(); got != 0xe1f2ea0d156badb1 {
 		t.Errorf("the teams hash to %#x", got)
-	}
-}
-
-func TestParseExport(t *testing.T) {
-	now, q := time.Unix(1e9, 0), New("q", DefaultRules(), "p")
-	in := Request{ID: "t", Game: "tag", Size: 4, Teams: 2, Players: []Player{
-		{ID: "a", Skill: 1.5, Latency: map[string]int{"eu": 10, "us": 90},
-			Attributes: map[string]string{"mode": "x", "side": "l"}},
-		{ID: "b", Skill: 7, Latency: map[string]int{"eu": 30}, Attributes: map[string]string{"mode": "x", "side": "r"}},
-	}}
-	if err := q.Add(now, in); err != nil {
-		t.Fatal(err)
-	}
-	exported := q.Export(now.Add(time.Minute), "t")
-	x, r, err := ParseExport(now.Add(time.Minute), exported)
-	again := New("q", DefaultRules(), "p")
-	if err = errors.Join(err, again.Add(x.Since, r)); err != nil || x.State != Waiting {
-		t.Fatal(x, err)
-	}
-	if got := again.Export(now.Add(time.Minute), "t"); !reflect.DeepEqual(got, exported) {
-		t.Errorf("%+v is another ticket", r)
-	}
-	if _, _, err := ParseExport(now, exported[:9]); !errors.Is(err, ErrBytes) {
-		t.Errorf("cut short: %v", err)
 	}
 }
 

@@ -9,6 +9,12 @@ import (
 	"time"
 )
 
+// Bounds of what an assignment may hold, in bytes.
+const (
+	maxURL   = 1024
+	maxToken = 1024 // of one player; longer ones are not kept
+)
+
 // Proposal is a match that Cycle wants to be made, or players for one that runs. Its tickets are held until Confirm, Reject, or
 // until HoldFor has passed.
 type Proposal struct {
@@ -83,7 +89,6 @@ func (q *Queue) propose(now time.Time, match string, m found) Proposal {
 			}
 		}
 		p.seats = append(p.seats, h)
-		q.changed.ticket(t.id)
 	}
 	q.stats.Made++
 	return q.describe(p, func(i int) *ticket { return m.parties[i].f.t })
@@ -94,7 +99,6 @@ func (q *Queue) register(p *proposal) {
 	q.seq++
 	p.id, p.seq = q.origin+"-"+strconv.FormatUint(q.seq, 10), q.seq
 	q.proposals[p.id] = p
-	q.changed.proposal(p.id)
 }
 
 func (q *Queue) show(p *proposal) Proposal {
@@ -198,7 +202,6 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 		for _, h := range p.seats {
 			b.filled(h, len(q.tickets[h.ticket].players))
 		}
-		q.changed.backfill(b.Match)
 	}
 	var out []string
 	for _, h := range p.seats {
@@ -219,7 +222,6 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 		out = append(out, t.id)
 	}
 	delete(q.proposals, id)
-	q.changed.proposal(id)
 	q.stats.Confirmed++
 	q.stats.Assigned += uint64(len(out))
 	return out, nil
@@ -240,9 +242,7 @@ func (q *Queue) dissolve(p *proposal) {
 	for _, h := range p.seats {
 		t := q.tickets[h.ticket]
 		t.state, t.proposal = Waiting, ""
-		q.changed.ticket(t.id)
 	}
 	delete(q.proposals, p.id)
-	q.changed.proposal(p.id)
 	q.stats.Rejected++
 }

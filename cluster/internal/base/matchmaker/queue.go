@@ -34,8 +34,7 @@ type Queue struct {
 	regions   regionTable
 	seq       uint64 // last number given to a ticket or proposal
 
-	changed changes
-	stats   Stats
+	stats Stats
 }
 
 // Stats are plain counters of a queue. Those above the blank line are numbers of now, the others never go back.
@@ -75,7 +74,6 @@ func (q *Queue) clear() {
 	q.backfills = make(map[string]*backfill)
 	q.groups = make(map[string]*group)
 	q.regions = regionTable{}
-	q.changed = changes{version: q.changed.version}
 }
 
 // Name returns the queue's name.
@@ -155,7 +153,6 @@ func (q *Queue) add(now time.Time, r Request) (string, error) {
 	}
 	q.seq++
 	q.insert(t)
-	q.changed.ticket(t.id)
 	return "", nil
 }
 
@@ -193,8 +190,7 @@ func (q *Queue) drop(t *ticket) {
 // finish makes a live ticket final.
 func (q *Queue) finish(now time.Time, t *ticket, s State, reason string) {
 	q.release(t)
-	t.state, t.reason, t.proposal, t.ended, t.kept = s, reason, "", now.UnixNano(), now.UnixNano()
-	q.changed.ticket(t.id)
+	t.state, t.reason, t.proposal, t.ended = s, reason, "", now.UnixNano()
 }
 
 // Remove takes a ticket out; one that is proposed dissolves its proposal, so that Confirm will fail. Errors: ErrNotFound,
@@ -211,7 +207,6 @@ func (q *Queue) Remove(now time.Time, id string) error {
 		q.dissolve(q.proposals[t.proposal])
 	}
 	q.drop(t)
-	q.changed.ticket(id)
 	q.stats.Removed++
 	return nil
 }

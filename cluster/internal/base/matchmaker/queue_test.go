@@ -132,24 +132,6 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-func TestRegistry(t *testing.T) {
-	var r Registry
-	must(t, r.Claim("q1", "t1", []string{"a", "b"}))
-	var be *BusyError
-	if err := r.Claim("q2", "t2", []string{"c", "b"}); !errors.As(err, &be) || be.Player != "b" || be.Queue != "q1" || be.Ticket != "t1" {
-		t.Fatal(err)
-	}
-	if _, _, ok := r.Where("c"); ok {
-		t.Fatal("a refused claim kept a player")
-	}
-	must(t, r.Claim("q1", "t1", []string{"a"}))
-	r.Release("q1", "t1")
-	must(t, r.Claim("q2", "t2", []string{"c", "b"}))
-	if r.Len() != 2 {
-		t.Fatal(r.Len())
-	}
-}
-
 func TestSetRules(t *testing.T) {
 	q := New("q", DefaultRules(), "n1")
 	big := team("big", 0, 0, 0)

@@ -120,7 +120,6 @@ type ticket struct {
 	seq     uint64        // order of arrival in this queue; never used twice
 	since   int64         // Unix nanoseconds
 	ended   int64         // when it became Assigned or Expired
-	kept    int64         // when it was last said that it is still needed; from ended on
 	rests   int64         // while Waiting: Cycle leaves it out until then; 0: it does not
 	credit  time.Duration // the part of its wait that does not count towards the timeout
 	parked  bool          // see Queue.Park
@@ -143,8 +142,6 @@ type ticket struct {
 	proposal string
 	assigned Assignment
 	reason   string
-
-	bytes []byte // as AppendState wrote it last; empty: it has changed since
 }
 
 // member is a player inside a ticket.

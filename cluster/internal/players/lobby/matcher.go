@@ -219,7 +219,6 @@ func (m *Matcher) Due(now time.Time) (names []string) {
 				q.stopFilling(match)
 			}
 		}
-		q.DiscardChanges()
 		switch empty := q.Len() == 0 && len(q.fills) == 0; {
 		case empty && (now.Sub(q.matched) > idleFor || len(m.queues) > maxQueues):
 			delete(m.queues, name)

@@ -49,23 +49,4 @@
 //
 //	row    kind, id, predict.Mode plus 4 for Behind. Show and Move take a float for each field
 //	event  predict.EventType, kind or handle, provisional id, id, bytes
-//
-// # Earlier web clients
-//
-// Web clients from before exchange decide themselves what to draw. They call these instead, with arguments at room:
-//
-//	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and
-//	                     settings, each as its number of bytes and the bytes; returns 0 if the rules take them. Then 1
-//	                     if the client draws other players ahead
-//	clock(tick, hi, lo)  in a game with Def.Clock, before see or patch: a game.Clock, with the upper and lower 32 bits
-//	                     of its time
-//	see()                tick, player, players (number, team, flags 1 online, 2 bot, 4 spectator), rows (channel, id, kind, values, displacements);
-//	                     then, optionally, the texts of those rows (number, and bytes as above)
-//	patch()              what changed since the last see or patch: tick, player and players as above; ids in ascending
-//	                     order, each with the list of rows that have it now; texts of numbers that had none
-//	play(to)             the last sample answered and those that are not: (tick, seq, buttons, four axes) each; then buttons and axes of now. Returns the number
-//	                     of words at result()
-//	result()             rows: id, kind, flags, and the values after tick to and after the next. Flag 1 says that the row
-//	                     is there after the first of these, 2 after the second, and 4 that it is another player's. Bits
-//	                     8 to 18 and 20 to 30 are its predict.Row.Lag, in 1/2047. Then the predicted messages, as bytes
 package page

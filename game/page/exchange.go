@@ -123,7 +123,7 @@ func (m *module) rows(request []int32) {
 		c.Dropped = append(c.Dropped, uint32(id))
 	}
 	for w.more() {
-		c.Rows = append(c.Rows, w.row(m.kinds, 1))
+		c.Rows = append(c.Rows, w.row(m.kinds))
 	}
 	wanted := m.screen.WantedTexts(c)
 	m.out.put(len(wanted))

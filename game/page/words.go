@@ -98,9 +98,9 @@ func (w *words) texts(to map[int32]string) {
 	}
 }
 
-// row returns the next row, which points into the words. So many words after its kind are ignored.
-func (w *words) row(kinds []game.Kind, ignored int) game.SightRow {
-	head := w.take(3 + ignored)
+// row returns the next row, which points into the words. The word after its kind is ignored.
+func (w *words) row(kinds []game.Kind) game.SightRow {
+	head := w.take(4)
 	if uint32(head[2]) >= uint32(len(kinds)) {
 		panic(malformed("a row has an unknown kind"))
 	}

@@ -50,13 +50,9 @@ type Store struct {
 // module is one game's rules.
 type module struct {
 	http.Handler
-	hash  string
-	size  int  // bytes that a browser downloads
-	stale bool // only web clients of earlier releases can use it
+	hash string
+	size int // bytes that a browser downloads
 }
-
-// exchangeExport is how a module lists the function that clients call: the name's length, the name, and its sort.
-const exchangeExport = "\x08exchange\x00"
 
 // New returns a store of what is in files; nil: nothing ever is, and Run must not be called.
 func New(files fs.FS, games []game.Def, log *slog.Logger) *Store {
@@ -140,10 +136,6 @@ func (s *Store) look(hashes map[string]string) (changed bool) {
 				s.add(m)
 			}
 			s.log.Info("prediction module loaded", "game", g.Name, "bytes", size)
-			if parts[0].stale {
-				s.log.Warn("the prediction module is from an earlier release of Overtime, so current clients do not "+
-					"predict: rebuild it", "game", g.Name, "fix", "overtime build, or overtime page")
-			}
 		}
 	}
 	return changed
@@ -226,12 +218,11 @@ func read(files fs.FS, name string) (*module, error) {
 	}
 	sum := sha256.Sum256(body)
 	hash := hex.EncodeToString(sum[:16])
-	stale := !bytes.Contains(body, []byte(exchangeExport))
 	contentType := "application/wasm"
 	if strings.HasSuffix(name, scriptCode) {
 		contentType = "text/javascript; charset=utf-8"
 	}
-	return &module{web.Precompressed(contentType, hash, bytes.Clone(body), gz, br), hash, len(br), stale}, nil
+	return &module{web.Precompressed(contentType, hash, bytes.Clone(body), gz, br), hash, len(br)}, nil
 }
 
 func (s *Store) add(m *module) {

@@ -133,16 +133,6 @@ func TestEmbeddedModulesAreFound(t *testing.T) {
 	}
 }
 
-func TestAModuleOfAnEarlierReleaseIsServedWithAWarning(t *testing.T) {
-	for exports, stale := range map[string]bool{"\x04play\x00": true, "\x08exchange\x00": false} {
-		files := built("tag-1")
-		files["tag-1.wasm.gz"].Data = zipped(exports)
-		if _, hash, log := run(files); hash == "" || strings.Contains(log, "earlier release") != stale {
-			t.Errorf("exports %q: hash %q, log %s", exports, hash, log)
-		}
-	}
-}
-
 // A request costs no decompression, and a shared cache keeps the responses for different origins apart.
 func TestServingIsCheapAndKeepsVary(t *testing.T) {
 	files := built("tag-1")

@@ -29,7 +29,7 @@ func (s *Server) SignInWithNonce(ctx context.Context, provider, token, nonce str
 		Token string
 	}
 	body := map[string]string{"provider": provider, "token": token, "name": s.Name}
-	if nonce != "" { // servers of v0.3.0 refuse the field
+	if nonce != "" {
 		body["nonce"] = nonce
 	}
 	if err := s.call(ctx, http.MethodPost, "v1/signin", body, &answer); err != nil {

@@ -59,7 +59,7 @@ const (
 	firstRemeasure, lastRemeasure = 1, 11
 )
 
-// body leaves out the options that are not set, because earlier servers refuse them.
+// body leaves out the options that are not set.
 func (o *QueueOptions) body(queue, name string) map[string]any {
 	body := map[string]any{"queue": queue, "name": name, "party": o.Party}
 	if o.Latency != nil {

@@ -129,11 +129,7 @@ func (s *Server) nearby(ctx context.Context, forQueue bool, body map[string]any,
 		if canMeasure {
 			extended["can_measure"] = true
 		}
-		err := send(extended)
-		if len(extended) > len(body) && predatesRegions(err) {
-			return send(body)
-		}
-		return err
+		return send(extended)
 	}
 	if s.Region != "" {
 		if _, known := s.chosenLatency(); forQueue && !known {
@@ -154,11 +150,4 @@ func (s *Server) nearby(ctx context.Context, forQueue bool, body map[string]any,
 		return send(body)
 	}
 	return try(s.latency(), false)
-}
-
-// predatesRegions reports whether a node has refused a field of nearby, as those up to v0.5.0 do.
-func predatesRegions(err error) bool {
-	e, ok := errors.AsType[*ServerError](err)
-	return ok && e.Status == http.StatusBadRequest &&
-		(strings.Contains(e.Detail, `field "can_measure"`) || strings.Contains(e.Detail, `field "latency_ms"`))
 }

@@ -20,7 +20,6 @@ type fakeRegions struct {
 	t          *testing.T
 	delays     map[string][]time.Duration // of each region's answers in ms; the last one repeats
 	listStatus int                        // of v1/regions, if it fails
-	old        bool                       // the node refuses the fields, as in v0.5.0
 
 	mu     sync.Mutex
 	probed map[string]int
@@ -80,10 +79,6 @@ func (f *fakeRegions) serve(w http.ResponseWriter, r *http.Request) {
 	case path == "regions":
 		f.listed++
 		fmt.Fprintf(w, `{"regions":[%s]}`, strings.Join(list, ","))
-	case f.old && in.CanMeasure:
-		http.Error(w, `{"detail":"invalid request body: unknown field \"can_measure\""}`, http.StatusBadRequest)
-	case f.old && in.Latency != nil && path != "queue":
-		http.Error(w, `{"detail":"invalid request body: unknown field \"latency_ms\""}`, http.StatusBadRequest)
 	case in.CanMeasure && lacks:
 		http.Error(w, `{"type":"urn:overtime:problem:regions-unmeasured"}`, http.StatusPreconditionRequired)
 	case f.queue != nil && f.queue.serve(w, r, in.Latency):
@@ -157,16 +152,6 @@ func TestRegions(t *testing.T) {
 		f.listStatus = 0
 		f.expect("regions queue[EU:90]")(s.Queue(t.Context(), "q", QueueOptions{}))
 		f.expect("queue[EU:90]")(s.Queue(t.Context(), "q", QueueOptions{}))
-	})
-	testRegions(t, "server of v0.5.0", func(t *testing.T, f *fakeRegions, s *Server) {
-		f.old, f.listStatus = true, http.StatusNotFound
-		f.expect("quickplay? quickplay")(s.Quickplay(t.Context(), ""))
-		f.expect("queue? queue")(s.Queue(t.Context(), "q", QueueOptions{}))
-		s.Region = "eu"
-		f.expect("rooms[eu:0] rooms")(s.CreateRoom(t.Context(), RoomOptions{}))
-		if got, err := s.Regions(t.Context()); len(got) > 0 || err != nil {
-			t.Errorf("%v, %v", got, err)
-		}
 	})
 	testRegions(t, "cancelled", func(t *testing.T, f *fakeRegions, s *Server) {
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)

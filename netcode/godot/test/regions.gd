@@ -72,20 +72,10 @@ static func run(check: Callable) -> void:
 	check.call(cluster.latency["EU"] >= 200, "and the result is sent: %s" % cluster.latency)
 	expect.call(await server.queue("q"), "queue[EU]", "it is measured once")
 
-	server.region = "eu"
-	cluster.is_old = true
-	cluster.list_status = 404
-	expect.call(await server.enter(), "quickplay[eu] quickplay", "a server of v0.5.0 refuses a region")
-	server.region = ""
-	var none := await server.list_regions()
-	check.call(not none.error and none.regions.is_empty(), "and has no regions")
-	expect.call(await server.queue("q"), "regions queue? queue", "and refuses the offer to measure")
-
 
 class FakeCluster extends Session:
 	var regions: Dictionary[String, FakeRegion] = {}
 	var list_status := 200
-	var is_old := false
 	var slowness := 1 # by which frames are longer
 	var latency := {} # of the last request
 	var asked: Array[String] = [] # the path, the regions, and ? for can_measure
@@ -108,9 +98,6 @@ class FakeCluster extends Session:
 			for name: String in regions:
 				list.append({"name": name, "url": regions[name].url})
 			return _parse(list_status, JSON.stringify({"regions": list}))
-		if is_old and (can_measure or (names and path != "queue")):
-			var field := "can_measure" if can_measure else "latency_ms"
-			return _parse(400, JSON.stringify({"detail": 'invalid request body: unknown field "%s"' % field}))
 		if can_measure and not latency.has_all(regions.keys()):
 			return _parse(428, '{"type":"urn:overtime:problem:regions-unmeasured"}')
 		return Answer.new({"region": "us", "place": {"region": "us"}, "rooms": [{"region": "us"}]})

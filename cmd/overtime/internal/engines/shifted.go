@@ -30,8 +30,6 @@ func ShiftedInput(root, typesFile string, old, types []byte) (warnings []string)
 	fix := "Name the arguments, as in Input(" + after[0] + ": ...)."
 	if m := inputAdvice.FindSubmatch(types); m != nil { // GDScript, where the input's class can have another name
 		fix = string(m[1])
-	} else if filepath.Ext(typesFile) != ".cs" { // from a game that is built with an earlier release
-		fix = "Reorder the arguments."
 	}
 	walkOwn(root, func(path string, d fs.DirEntry) {
 		if d.IsDir() || filepath.Ext(path) != filepath.Ext(typesFile) {

@@ -50,14 +50,10 @@ func TestShiftedInputAdvisesWhatTheTypesHave(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "a.gd"), []byte("Fleet.input(a, b, c, d)"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for want, types := range map[string]string{
-		"PlayerInput2.new()":    strings.ReplaceAll(string(generated), "PlayerInput", "PlayerInput2"),
-		"Reorder the arguments": strings.ReplaceAll(string(generated), "@deprecated", ""),
-	} {
-		old := strings.Replace(types, "lock := false, ", "", 1)
-		got := ShiftedInput(dir, "fleet.gd", []byte(old), []byte(types))
-		if len(got) != 1 || !strings.Contains(got[0], want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
+	types := strings.ReplaceAll(string(generated), "PlayerInput", "PlayerInput2")
+	old := strings.Replace(types, "lock := false, ", "", 1)
+	got := ShiftedInput(dir, "fleet.gd", []byte(old), []byte(types))
+	if len(got) != 1 || !strings.Contains(got[0], "PlayerInput2.new()") {
+		t.Errorf("got %q", got)
 	}
 }

@@ -78,14 +78,6 @@ internal static class RegionTests
         await Expect(server.EnterAsync(), "regions quickplay[eu,silent!,us]? quickplay? regions quickplay[eu,us]",
             "an inflated result serves polls in line, but no other call");
 
-        now = now.AddMinutes(11);
-        server.Region = "eu";
-        (http.IsOld, http.ListStatus) = (true, 404);
-        await Expect(server.EnterAsync(), "quickplay[eu] quickplay", "a server of v0.5.0 refuses a region");
-        server.Region = "";
-        await Expect(server.QueueAsync("q"), "queue? queue", "and the offer to measure");
-        check((await server.ListRegionsAsync()).Count == 0, "and has no regions");
-
         await KeepsTheConnection(check);
     }
 
@@ -128,7 +120,6 @@ internal static class RegionTests
 
         public List<string> Names { get; } = new();
         public int ListStatus { get; set; } = 200;
-        public bool IsOld { get; set; }
         public int Probes { get; private set; }
 
         /// <summary>Each has the path, the regions (with ! for 60000 ms), and ? for can_measure.</summary>
@@ -166,8 +157,6 @@ internal static class RegionTests
                 IEnumerable<string> list = Names.Select(n => $"{{\"name\":\"{n}\",\"url\":\"http://{n}/healthz\"}}");
                 return (ListStatus, $"{{\"regions\":[{string.Join(",", list)}]}}");
             }
-            if (IsOld && (canMeasure || latency.Count > 0 && path != "queue"))
-                return (400, $"{{\"detail\":\"unknown field \\\"{(canMeasure ? "can_measure" : "latency_ms")}\\\"\"}}");
             if (canMeasure && !Names.All(latency.ContainsKey))
                 return (428, "{\"type\":\"urn:overtime:problem:regions-unmeasured\"}");
             return (200, $"{{{Place},\"place\":{{{Place}}},\"rooms\":[{{\"region\":\"us\"}}]}}");

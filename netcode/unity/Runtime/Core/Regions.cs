@@ -24,7 +24,6 @@ namespace Overtime
     /// <summary>Measures the regions, and adds the result to the requests that the server places by latency.</summary>
     internal sealed class RegionMeter
     {
-        private const int BadRequest = 400, NotFound = 404;
         private static readonly Stopwatch Uptime = Stopwatch.StartNew();
 
         private readonly Session session;
@@ -81,17 +80,8 @@ namespace Overtime
             }
             return await TellAsync(await TryMeasureAsync(cancel), canMeasure: false);
 
-            async Task<JsonObject> TellAsync(RegionLatency[] regions, bool canMeasure)
-            {
-                try
-                {
-                    return await SendAsync(Extend(body, regions, canMeasure));
-                }
-                catch (ServerException e) when (PredatesRegions(e))
-                {
-                    return await SendAsync(body);
-                }
-            }
+            Task<JsonObject> TellAsync(RegionLatency[] regions, bool canMeasure) =>
+                SendAsync(Extend(body, regions, canMeasure));
 
             Task<JsonObject> SendAsync(string json)
             {
@@ -128,10 +118,6 @@ namespace Overtime
             return body[..^1] + (body == "{}" ? "" : ",") + Json.Format(added)[1..];
         }
 
-        /// <summary>Nodes up to v0.5.0 refuse fields that they do not know.</summary>
-        private static bool PredatesRegions(ServerException e) => e.Status == BadRequest &&
-            (e.Message.Contains("field \"can_measure\"") || e.Message.Contains("field \"latency_ms\""));
-
         private RegionLatency[] Remembered(string path)
         {
             lock (gate)
@@ -145,15 +131,7 @@ namespace Overtime
 
         private async Task<RegionLatency[]> MeasureAllAsync()
         {
-            JsonObject[] listed;
-            try
-            {
-                listed = (await session.SendAsync("GET", "v1/regions")).List("regions", region => region);
-            }
-            catch (ServerException e) when (e.Status == NotFound) // up to v0.5.0
-            {
-                listed = Array.Empty<JsonObject>();
-            }
+            JsonObject[] listed = (await session.SendAsync("GET", "v1/regions")).List("regions", region => region);
             using HttpClient? kept = session.Http is DotNetHttp { KeepsConnections: false } ? new HttpClient() : null;
             IHttp http = kept != null ? new DotNetHttp(kept) : session.Http;
             var probe = new RegionProbe(http, Milliseconds);

@@ -61,7 +61,7 @@ export interface Layout {
   encodeInput(input: Readonly<Record<string, unknown>>): Controls;
 }
 
-/** The description in a welcome; game/structs/typeinfo.go defines it. Servers up to v0.3.0 send none. */
+/** The description in a welcome; game/structs/typeinfo.go defines it. */
 interface TypeInfo {
   ids?: Record<string, string>;
   replies?: Record<string, Bigints>;

@@ -197,7 +197,7 @@ func measure() -> Answer:
 		return await _measured
 	_measuring = true
 	var answer := await send(GET, "v1/regions")
-	if not answer.error or answer.error.status == HTTPClient.RESPONSE_NOT_FOUND: # as up to v0.5.0
+	if not answer.error:
 		answer = Answer.new(await _probe(answer.list("regions")))
 	_measuring = false
 	_measured.emit(answer)
@@ -228,12 +228,7 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "", onc
 
 func _post_with(added: Dictionary, path: String, fields: Dictionary, once: bool, game: String, abort: Signal) -> Answer:
 	var about := str(fields.get("party", ""))
-	var answer := await as_player(POST, path, body(added.merged(fields)), once, game, abort, about)
-	if answer.error and answer.error.status == HTTPClient.RESPONSE_BAD_REQUEST:
-		for key: String in added:
-			if 'field "%s"' % key in answer.error.text: # nodes up to v0.5.0 refuse fields that they do not know
-				return await as_player(POST, path, body(fields), once, game, abort, about)
-	return answer
+	return await as_player(POST, path, body(added.merged(fields)), once, game, abort, about)
 
 
 ## Returns the latencies, and remembers them unless long frames may have made one longer.

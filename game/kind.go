@@ -5,7 +5,7 @@ import "slices"
 // Limits of Def.Kinds.
 const (
 	MaxKinds         = 32  // kinds of rows that every client supports
-	MaxExtendedKinds = 248 // kinds of rows in a game; above MaxKinds, clients up to v0.3.0 are refused
+	MaxExtendedKinds = 248 // kinds of rows in a game; above MaxKinds, a client must support extended kinds
 	MaxFields        = 24  // fields of one kind
 )
 

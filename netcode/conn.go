@@ -63,7 +63,6 @@ type Conn struct {
 	bytesOut  atomic.Uint64
 	framesIn  atomic.Uint64
 	framesOut atomic.Uint64
-	skipped   atomic.Uint64
 
 	// Under mu: the order of what goes out.
 	mu     sync.Mutex

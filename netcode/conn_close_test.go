@@ -53,7 +53,7 @@ func TestClientVanishes(t *testing.T) {
 			if code, local := u.conn.Cause(); code != closeAbnormal || local {
 				t.Errorf("cause %d, local %v", code, local)
 			}
-			if u.conn.SendFrame([]byte{0x82, 0}) || u.conn.SendReliable([]byte{0x82, 0}) == nil {
+			if sendUnlessBusy(u.conn, []byte{0x82, 0}) || u.conn.SendReliable([]byte{0x82, 0}) == nil {
 				t.Error("a dead connection takes frames")
 			}
 		})
@@ -71,7 +71,7 @@ func TestServerCloses(t *testing.T) {
 		u.conn.CloseWith(schema.CloseReplaced, "")
 		u.conn.CloseWith(schema.CloseRemoved, "the first wins")
 		_ = u.conn.Flush()
-		if u.conn.SendFrame(frame) {
+		if sendUnlessBusy(u.conn, frame) {
 			t.Error("a closed connection takes a frame")
 		}
 		if b0, p, err := u.client.next(); err != nil || b0 != 0x82 || p != "last words" {
@@ -133,7 +133,7 @@ func TestCorkIsOneWrite(t *testing.T) {
 		u.send(clientFrame(finBit|opBinary, "echo")) // answered by gws from its own goroutine
 		synctest.Wait()
 		u.conn.Cork()
-		if !u.conn.SendFrame(AppendFrame(nil, false, []byte("state"))) {
+		if !sendUnlessBusy(u.conn, AppendFrame(nil, false, []byte("state"))) {
 			t.Error("not sent")
 		}
 		_ = u.conn.Flush()
@@ -167,7 +167,7 @@ func TestSlowClientOverflows(t *testing.T) {
 			if sent++; sent == 1 && !u.conn.Busy() {
 				t.Error("not busy")
 			}
-			if u.conn.SendFrame(frame) {
+			if sendUnlessBusy(u.conn, frame) {
 				t.Fatal("a state frame was queued behind others")
 			}
 			if q := u.conn.sock.Queued(); q > DefaultConnConfig().PendMax {
@@ -189,9 +189,6 @@ func TestSlowClientOverflows(t *testing.T) {
 		<-u.ended
 		if code, local := u.conn.Cause(); code != schema.CloseTooSlow || !local {
 			t.Errorf("cause %d, local %v", code, local)
-		}
-		if s := u.conn.Stats(); s.Skipped != uint64(sent) {
-			t.Errorf("%d skipped, want %d", s.Skipped, sent)
 		}
 	})
 }
@@ -252,3 +249,6 @@ func TestConnConfigValidate(t *testing.T) {
 		}
 	}
 }
+
+// sendUnlessBusy sends a frame as a match sends a state, and reports whether the connection has taken it.
+func sendUnlessBusy(c *Conn, frame []byte) bool { return !c.Busy() && c.SendReliable(frame) == nil }

@@ -18,7 +18,7 @@ func BenchmarkCrowd(b *testing.B) {
 	onStage(b, players, (*edge).member, func(m *Match, frame loop.Frame) {
 		def := arena.Game()
 		core, err := loop.NewCore(def, journal.Header{Match: "m", Epoch: 1, Game: "arena", Version: def.Version, Seed: 7, Hz: 30, Every: 1, Seats: players,
-			SeatHold: 1800, Settings: []byte(`{"minutes":60}`), Format: journal.FormatNewest})
+			SeatHold: 1800, Settings: []byte(`{"minutes":60}`), Format: journal.Latest()})
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -29,23 +29,6 @@ func (c *Conn) Flush() error {
 // Busy says that bytes still wait for the kernel: the peer is slow, and a state frame would only grow old in a queue.
 func (c *Conn) Busy() bool { return c.sock.Queued() > 0 }
 
-// SendFrame sends a state frame, one that [AppendFrame] has built, or drops it: false means that the connection is
-// busy or closed and that the newest state has to be sent later. It keeps no reference to frame.
-//
-// Deprecated: a match writes a state together with its texts and messages, and does not use it.
-func (c *Conn) SendFrame(frame []byte) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.closing.Load() {
-		return false
-	}
-	if c.Busy() {
-		c.skipped.Add(1)
-		return false
-	}
-	return c.send(frame, nil) == nil
-}
-
 // SendReliable sends a frame that must not be dropped. If the connection is busy the frame waits; if more than PendMax
 // bytes wait, the connection is closed with 4011 instead.
 func (c *Conn) SendReliable(frame []byte) error {
@@ -160,13 +143,12 @@ func (c *Conn) put(p []byte) error {
 // is not the handshake's answer, but BytesOut includes it.
 type ConnStats struct {
 	BytesIn, BytesOut, FramesIn, FramesOut uint64
-	Skipped                                uint64 // frames that SendFrame dropped because the connection was busy
 }
 
 // Stats returns the counters so far.
 func (c *Conn) Stats() ConnStats {
 	return ConnStats{
 		BytesIn: c.bytesIn.Load(), BytesOut: c.bytesOut.Load(),
-		FramesIn: c.framesIn.Load(), FramesOut: c.framesOut.Load(), Skipped: c.skipped.Load(),
+		FramesIn: c.framesIn.Load(), FramesOut: c.framesOut.Load(),
 	}
 }

@@ -81,20 +81,3 @@ func BenchmarkReadRecord(b *testing.B) {
 		left--
 	}
 }
-
-// BenchmarkLog appends such records to a log, with a checkpoint of 4 kB every 60.
-func BenchmarkLog(b *testing.B) {
-	l, r, state := NewLog(LogConfig{}), tickRecord(1), make([]byte, 4000)
-	b.ReportAllocs()
-	for b.Loop() {
-		if err := l.Append(r); err != nil {
-			b.Fatal(err)
-		}
-		if r.Tick%60 == 0 {
-			if err := l.Checkpoint(r.Tick, state); err != nil {
-				b.Fatal(err)
-			}
-		}
-		r.Tick++
-	}
-}

@@ -6,7 +6,7 @@
 //
 // A journal is a [Header], then, if the match did not begin here, a checkpoint of the tick it goes on from, then a [Record]
 // for every tick without a gap. A checkpoint holds the state after the tick of the record before it. The last block says why the
-// match ended. [Writer], [Reader] and [Log] all refuse anything else.
+// match ended. [Writer] and [Reader] refuse anything else.
 //
 // # Format, version 1
 //
@@ -30,7 +30,7 @@
 //
 // # Who uses what
 //
-// The loop of a match owns a [Log] and, if the match is recorded, a [Writer] over a [Spool], so that a disk never blocks a
+// The loop of a match that is recorded owns a [Writer] over a [Spool], so that a disk never blocks a
 // tick. Replay uses a [Reader]. Files are untrusted: every length is checked against the limits in limits.go and against the
 // bytes that are really there, and memory never grows beyond twice what has been read plus 2 MiB.
 package journal

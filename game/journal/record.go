@@ -93,11 +93,6 @@ const (
 
 	// Format11 lets only one seat change a save, guesses no sender of a grant, and completes calls after a match's result.
 	Format11 Format = 11
-
-	// FormatNewest is the highest format of v0.2.0.
-	FormatNewest = Format3
-	// FormatMax is the highest format of v0.3.0.
-	FormatMax = Format4
 )
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
@@ -231,13 +226,6 @@ type Record struct {
 
 	// Diagnostics, unless empty, replaces those of the match's state; see loop.Match.Diagnostics. From Format8 on.
 	Diagnostics string
-}
-
-// BeyondFormat5 reports whether the record has an event that v0.4.0 cannot apply, although it reads the match's format.
-//
-// Deprecated: Use Format.Allows.
-func (r *Record) BeyondFormat5() bool {
-	return r.Skips() || slices.ContainsFunc(r.Events, func(e Event) bool { return e.Kind == EventForget })
 }
 
 // Skips reports whether the record begins with an EventSkip, or with one of the events that stand in its place.

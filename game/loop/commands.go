@@ -189,9 +189,9 @@ func (p *planner) commanders(ticks uint32) *[]uint32 {
 	return new(numbers)
 }
 
-// A client of v0.3.0 takes a call for dropped if a state frame acknowledges its command long after an earlier frame
-// did, and the reply has not come. After a reconnect, the reply follows the first frame. So until the client has the
-// messages that it lacks, and for a second at most, its frames acknowledge no command.
+// A client may take a call for dropped if a state frame acknowledges its command, and the reply has not come. After a
+// reconnect, the reply follows the first frame. So until the client has the messages that it lacks, and for a second at
+// most, its frames acknowledge no command.
 
 // resent is what a resumed player is sent again.
 type resent struct {

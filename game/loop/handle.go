@@ -108,9 +108,6 @@ func (m *Match) put(it item) error {
 	if err == ErrBusy {
 		m.cfg.Stats.InboxFull.Add(1)
 	}
-	if m.asleep.Load() {
-		m.signal()
-	}
 	return err
 }
 

@@ -147,12 +147,6 @@ func (b *inbox) put(it item) error {
 	return nil
 }
 
-func (b *inbox) empty() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.items) == 0
-}
-
 // swap hands the items over and takes an empty slice with the memory of the ones before.
 func (b *inbox) swap(empty []item) []item {
 	b.mu.Lock()

@@ -33,9 +33,6 @@ func (m *Match) Changed() <-chan struct{} {
 // journal. Every tick up to that one gets an Info, so it should not be far ahead. Any goroutine.
 func (m *Match) Refresh(tick uint32) {
 	raise(&m.refresh, tick)
-	if m.asleep.Load() {
-		m.signal()
-	}
 }
 
 // owesInfo reports whether a call of Refresh still needs a tick.

@@ -28,8 +28,7 @@ var (
 
 // Keyring signs and verifies tokens. It is safe for all goroutines.
 type Keyring struct {
-	keys    atomic.Pointer[[]derived]   // by cluster key; what it points to never changes
-	limited atomic.Pointer[func() bool] // see LimitNames
+	keys atomic.Pointer[[]derived] // by cluster key; what it points to never changes
 }
 
 // derived holds the keys that are derived from one cluster key.

@@ -54,35 +54,16 @@ func cut(s string) string {
 	return strings.TrimRight(s[:end], " \u200c\u200d")
 }
 
-// ShortName cuts a clean name to 24 bytes at a rune, which is all that nodes of the first release take.
-//
-// Deprecated: no node runs beside one of that release any more.
-func ShortName(s string) string {
-	for len(s) > MaxName {
-		_, size := utf8.DecodeLastRuneInString(s)
-		s = s[:len(s)-size]
-	}
-	return strings.TrimRight(s, " \u200c\u200d")
-}
-
 // unicode15 has the characters that every release knows, whichever Go has built it.
 var unicode15 = rangetable.Assigned("15.0.0")
 
 func afterUnicode15(r rune) bool { return !unicode.Is(unicode15, r) }
 
-// LimitNames makes the keyring drop the characters that came after Unicode 15.0 from the names that it signs, whenever
-// limited returns true. Nodes up to v0.8.0 refuse a token whose name has a character that their Go does not know. Any
-// goroutine may call LimitNames; limited is called by those that sign.
-func (k *Keyring) LimitNames(limited func() bool) { k.limited.Store(&limited) }
-
 // signedName returns what a token gets of a name, or false for an invalid one. A name with later characters may be
 // valid for another Go, so it is cleaned instead of refused.
-func (k *Keyring) signedName(s string) (string, bool) {
+func signedName(s string) (string, bool) {
 	if !strings.ContainsFunc(s, afterUnicode15) {
 		return s, ValidName(s)
-	}
-	if limited := k.limited.Load(); limited != nil && (*limited)() {
-		s = printed(s, func(r, _ rune) bool { return afterUnicode15(r) })
 	}
 	return CleanName(s), true
 }

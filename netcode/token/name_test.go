@@ -118,32 +118,13 @@ func nameInTokens(t rapid.TB, k *Keyring, name string) string {
 }
 
 // A match or a ticket can bring a name from a node with a later Go.
-func TestLaterCharactersAreSignedOnlyWithoutALimit(t *testing.T) {
-	k, limited := newRing(t, GenerateKey()), true
+func TestLaterCharactersAreSignedIfTheyAreKnown(t *testing.T) {
+	k := newRing(t, GenerateKey())
 	name := "Ada " + laterEmoji + " " + unassigned + " L"
 	if got := nameInTokens(t, k, name); got != CleanName(name) {
 		t.Errorf("by default: %+q", got)
 	}
-	k.LimitNames(func() bool { return limited })
-	if got := nameInTokens(t, k, name); got != "Ada L" {
-		t.Errorf("limited: %+q", got)
-	}
-	limited = false
 	if got := nameInTokens(t, k, name); strings.Contains(got, laterEmoji) != (unicode.Version >= "16") {
-		t.Errorf("with Unicode %s, after the limit: %+q", unicode.Version, got)
+		t.Errorf("with Unicode %s: %+q", unicode.Version, got)
 	}
-}
-
-func TestReleasedNodesAcceptLimitedNames(t *testing.T) {
-	k := newRing(t, GenerateKey())
-	k.LimitNames(func() bool { return true })
-	parts := rapid.SampledFrom([]string{"a", "م", " ", "\u200d", "\ufe0f", "\u0301", "\u0897", "❤", laterEmoji})
-	rapid.Check(t, func(t *rapid.T) {
-		typed := strings.Join(rapid.SliceOf(rapid.OneOf(parts, parts, rapid.StringN(1, 1, -1))).Draw(t, "parts"), "")
-		name := nameInTokens(t, k, CleanName(typed))
-		unknown := func(r, _ rune) bool { return !unicode.IsPrint(r) || afterUnicode15(r) }
-		if cut(printed(name, unknown)) != name { // the check of v0.8.0, with Go 1.26
-			t.Fatalf("%+q is signed as %+q", typed, name)
-		}
-	})
 }

@@ -30,11 +30,10 @@ type Player struct {
 	Bot       bool
 	Spectator bool      // takes no seat
 	Expiry    time.Time // seconds count
-	Claims    string    // what the rules are to know besides: JSON, at most 256 bytes; nodes of the first release refuse a token with any
-	Watch     Watch     // only for a spectator; nodes up to v0.6.0 refuse a token in which it is not zero
+	Claims    string    // what the rules are to know besides: JSON, at most 256 bytes
+	Watch     Watch     // only for a spectator
 
-	// Renames says that the player has chosen Name, and may change it; see game.Def.Renames. Nodes up to v0.8.0 refuse
-	// a token with it.
+	// Renames says that the player has chosen Name, and may change it; see game.Def.Renames.
 	Renames bool
 }
 
@@ -90,7 +89,7 @@ const (
 
 // SignPlayer returns the token for p, or ErrInvalid.
 func (k *Keyring) SignPlayer(p Player) (string, error) {
-	name, ok := k.signedName(p.Name)
+	name, ok := signedName(p.Name)
 	if !ValidID(p.Match) || !ValidID(p.ID) || !ok || !validClaims(p.Claims) || !p.validWatch() {
 		return "", ErrInvalid
 	}
@@ -183,7 +182,7 @@ func (k *Keyring) VerifyResume(s string, now time.Time) (Resume, error) {
 
 // SignGuest returns the bearer for g, or ErrInvalid.
 func (k *Keyring) SignGuest(g Guest) (string, error) {
-	name, ok := k.signedName(g.Name)
+	name, ok := signedName(g.Name)
 	if !ValidID(g.ID) || !ok {
 		return "", ErrInvalid
 	}

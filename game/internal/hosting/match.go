@@ -18,7 +18,6 @@ import "github.com/overtime-server/overtime/game"
 //     loop.Match.Seer steps nothing, and so uses Find.
 //   - rope.Saver: Restore would replace the wrapper by a bare match. Save and Load give the same bytes and hashes.
 //   - game.AsSleeper: a match that is being developed or replayed stays awake, unless it is a world.
-//   - loop.Idler, which is deprecated.
 
 // A Wrapper is a match of this module that runs the game's own match; see package sandbox.
 type Wrapper interface {

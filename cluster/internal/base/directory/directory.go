@@ -21,11 +21,6 @@ const (
 // Capacity bounds the records of one directory. Beyond it, those of other nodes are refused and counted.
 const Capacity = 1 << 22
 
-// MaxRecords was the bound up to v0.4.0.
-//
-// Deprecated: use Capacity.
-const MaxRecords = 1 << 18
-
 // Directory is one node's copy of all records.
 type Directory struct {
 	self     string // static

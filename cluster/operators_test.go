@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/operators/roster"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
@@ -18,7 +19,7 @@ import (
 // operatorsFile has a person for each role, whose key is the role's name.
 func operatorsFile(t *testing.T) string {
 	file := filepath.Join(t.TempDir(), "operators.json")
-	for role := roster.Read; role <= roster.Admin; role++ {
+	for role := admin.RoleRead; role <= admin.RoleAdmin; role++ {
 		if err := roster.Add(file, role.String()+"-1", role, role.String()); err != nil {
 			t.Fatal(err)
 		}
@@ -42,7 +43,7 @@ func TestEveryOperationHasItsLeastRole(t *testing.T) {
 	for _, path := range []string{"", "cmdline", "profile?seconds=-1&", "heap", "goroutine", "symbol", "trace"} {
 		nodetest.WantProblem(t, withKey(t, n, "support", "GET", "/debug/pprof/"+path, ""), 403)
 	}
-	for role := roster.Read; role <= roster.Admin; role++ {
+	for role := admin.RoleRead; role <= admin.RoleAdmin; role++ {
 		var session struct {
 			Who, Role  string
 			Operations []string
@@ -53,7 +54,7 @@ func TestEveryOperationHasItsLeastRole(t *testing.T) {
 		}
 		for _, op := range operations {
 			id, path := op.Spec["operationId"].(string), regexp.MustCompile(`{\w+}`).ReplaceAllString(op.Path, "1")
-			least, listed := roster.LeastRole(id)
+			least, listed := admin.LeastRole(id)
 			if !listed {
 				t.Fatalf("the table of roles lacks %s", id)
 			}
@@ -61,7 +62,7 @@ func TestEveryOperationHasItsLeastRole(t *testing.T) {
 			if may := role >= least; may == (got == 403) || got == 401 || may != slices.Contains(session.Operations, id) {
 				t.Errorf("%s as %v: status %d", id, role, got)
 			}
-			if role == roster.Read {
+			if role == admin.RoleRead {
 				nodetest.WantProblem(t, nodetest.Do(t, op.Method, n.AdminURL()+path, ""), 401)
 				if shared := withKey(t, n, "shared", op.Method, path, "").Status; shared != got {
 					t.Errorf("%s: %d for the role read, %d for the read-only key", id, got, shared)

@@ -32,7 +32,7 @@ func (s *Server) keyName(role Role) string {
 	if s.isKeyless() {
 		return "none"
 	}
-	return [...]string{"none", "read", "admin"}[role]
+	return role.String()
 }
 
 // refuse counts a request that may not do what it asks for, and logs the first of each minute.
@@ -49,7 +49,7 @@ func (s *Server) refuse(r *http.Request, who *caller, err error) {
 	if say {
 		attrs := []any{"why", kind, "from", r.RemoteAddr, "role", who.role.String()}
 		if p := who.person; p != nil {
-			attrs = []any{"why", kind, "from", r.RemoteAddr, "role", p.Role, "who", p.Name}
+			attrs = append(attrs, "who", p.Name)
 		}
 		attrs = append(attrs, "method", r.Method, "path", short(s.censor(bearer(r), r.URL.Path)), "refused", count)
 		a.log.Warn("admin request refused", attrs...)

@@ -29,8 +29,11 @@ func (s *Server) consoleRoutes() []Route {
 		http.ServeFileFS(w, r, consoleFiles, name)
 	})
 	list := []Route{Raw("", "GET /console/session", "", "", http.HandlerFunc(s.consoleSession))}
+	list[0].role = RoleRead
 	for _, path := range []string{"/", "/console/console.js", "/console/console.css"} {
-		list = append(list, Raw("", "GET "+path, "", "", page).Only(RoleNone))
+		file := Raw("", "GET "+path, "", "", page)
+		file.role = RoleNone
+		list = append(list, file)
 	}
 	return list
 }

@@ -45,7 +45,7 @@ func (s *Server) Answer(ctx context.Context, q Request) Response {
 // answerAdmitted answers a request whose caller has been checked and recorded already.
 func (s *Server) answerAdmitted(r *http.Request) Response {
 	w := &recorder{Response{Status: http.StatusOK, Header: http.Header{}}}
-	s.serve(w, r, &caller{role: RoleOperate})
+	s.serve(w, r, &caller{role: RoleAdmin})
 	return w.Response
 }
 

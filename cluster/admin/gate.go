@@ -41,9 +41,9 @@ func (s *Server) admit(r *http.Request) (*caller, error) {
 	case err != nil || p == nil:
 		return nobody, errKeyMissing
 	case p.HasKey:
-		return &caller{role: p.Rights, person: p, key: bearer(r), recorded: true}, nil
+		return &caller{role: p.Role, person: p, key: bearer(r), recorded: true}, nil
 	default:
-		return &caller{role: p.Rights, person: p, recorded: true}, nil
+		return &caller{role: p.Role, person: p, recorded: true}, nil
 	}
 }
 
@@ -70,7 +70,7 @@ func bearer(r *http.Request) string {
 // length.
 func (s *Server) roleOf(r *http.Request) Role {
 	if s.isKeyless() {
-		return RoleOperate
+		return RoleAdmin
 	}
 	keys, given := s.keys.Load(), bearer(r)
 	sum := sha256.Sum256([]byte(given))
@@ -81,7 +81,7 @@ func (s *Server) roleOf(r *http.Request) Role {
 	operate, read := is(keys.operate), is(keys.read)
 	switch {
 	case operate:
-		return RoleOperate
+		return RoleAdmin
 	case read:
 		return RoleRead
 	}

@@ -34,7 +34,7 @@ func (r *Route) declare(api *httpapi.API) {
 	r.op = api.Add(httpapi.Spec{
 		ID: r.id, Pattern: r.method + " " + r.path, Status: r.status, Summary: r.summary,
 		In: r.in, Out: r.out, ContentType: r.kind,
-		Extra: httpapi.Object{"tags": []string{r.tag()}, "x-role": r.role.String()},
+		Extra: httpapi.Object{"tags": []string{r.tag()}, "x-role": r.role.sharedKey()},
 	})
 	for _, err := range r.failures() {
 		p := problemOf(err)

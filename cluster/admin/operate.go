@@ -75,7 +75,7 @@ const (
 // answer answers a request here.
 func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, bind func(in any) error,
 	who *caller) error {
-	if route.list && s.answers[who.role].used.Load() > maxAnswers-longAnswer {
+	if route.list && s.answersOf(who.role).used.Load() > maxAnswers-longAnswer {
 		return ErrBusy
 	}
 	call := &Call{Context: r.Context(), Host: hostname(r.Host), Header: w.Header(), who: who}
@@ -91,13 +91,21 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, bi
 	return s.hold(who.role, b, func() { httpapi.Send(w, route.status, "application/json", b) })
 }
 
+// answersOf returns the room for a role's answers. Lower roles cannot keep admins from their lists.
+func (s *Server) answersOf(role Role) *room {
+	if role == RoleAdmin {
+		return &s.answers[0]
+	}
+	return &s.answers[1]
+}
+
 // hold calls send, which takes as long as the caller needs to read b, within the bound for all such answers.
 func (s *Server) hold(role Role, b []byte, send func()) error {
 	if size := int64(len(b)); size > freeAnswer {
-		if !s.answers[role].take(size, maxAnswers) {
+		if !s.answersOf(role).take(size, maxAnswers) {
 			return ErrBusy
 		}
-		defer s.answers[role].give(size)
+		defer s.answersOf(role).give(size)
 	}
 	send()
 	return nil

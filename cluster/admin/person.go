@@ -8,13 +8,8 @@ import (
 
 // A Person is an operator whom Config.Identify has recognized. It must not change afterwards.
 type Person struct {
-	Name, Role string // for the audit trail and the console
-
-	// May reports whether they may call the operation with an id. Any goroutine.
-	May func(operation string) bool
-
-	// Rights decides about the routes that have no id, such as profiles.
-	Rights Role
+	Name string // for the audit trail and the console
+	Role Role
 
 	// HasKey says that the bearer token has identified them, so it must not be recorded.
 	HasKey bool
@@ -34,17 +29,11 @@ type caller struct {
 }
 
 // may reports whether a caller may use a route.
-func (c *caller) may(r *Route) bool {
-	if c.person != nil && r.name != "" {
-		return c.person.May(r.name)
-	}
-	return r.role <= c.role
-}
+func (c *caller) may(r *Route) bool { return r.role <= c.role }
 
 func (c *caller) isRevoked() bool { return c.person != nil && c.person.Valid.Err() != nil }
 
-// Role returns the caller's role, which for a person is Person.Rights. It is RoleOperate if another node has passed the
-// request on.
+// Role returns the caller's role. It is RoleAdmin if another node has passed the request on.
 func (c *Call) Role() Role {
 	if c.who == nil {
 		return RoleNone
@@ -55,7 +44,7 @@ func (c *Call) Role() Role {
 // forbidden returns the error for a caller who may not use a route.
 func (c *caller) forbidden() error {
 	if c.person != nil {
-		return &roleError{c.person.Role}
+		return &roleError{c.role.String()}
 	}
 	return errRole
 }
@@ -69,9 +58,9 @@ func (e *roleError) Unwrap() error { return errRole }
 // names returns the name and the role of a caller. A shared key has no name.
 func (c *caller) names() (who, role string) {
 	if c.person != nil {
-		return c.person.Name, c.person.Role
+		return c.person.Name, c.role.String()
 	}
-	return "", [...]string{"none", "read", "admin"}[c.role]
+	return "", c.role.String()
 }
 
 // refusalTime is how long a revoked person's connection has for taking the refusal.

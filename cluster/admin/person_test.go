@@ -16,7 +16,7 @@ import (
 
 // knows returns an Identify that takes every request with a key for one admin's.
 func knows(valid context.Context) func(*http.Request, string) (*Person, error) {
-	p := &Person{Name: "one", Role: "admin", May: func(string) bool { return true }, Rights: RoleOperate, Valid: valid}
+	p := &Person{Name: "one", Role: RoleAdmin, Valid: valid}
 	p.HasKey = true
 	return func(_ *http.Request, key string) (*Person, error) {
 		if key == "" {

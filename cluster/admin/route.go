@@ -11,18 +11,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 )
 
-// Role is what a key lets its bearer do.
-type Role uint8
-
-// Roles, each with the rights of the ones before.
-const (
-	RoleNone    Role = iota
-	RoleRead         // see everything that is no secret
-	RoleOperate      // change everything
-)
-
-func (r Role) String() string { return [...]string{"none", "read", "operate"}[r] }
-
 // Route is one operation of the API: what the router, the check of roles, the reading of requests, the 405s and the
 // OpenAPI document are made from. Make one with [Op] or [Raw], then name its errors with Fails.
 type Route struct {
@@ -60,8 +48,8 @@ type Call struct {
 // Nothing is what an operation answers that has no body.
 type Nothing struct{}
 
-// Op makes the route of an operation. pattern is METHOD and path, with {name} for a parameter. status is that of success. GET is for both
-// roles, everything else for RoleOperate.
+// Op makes the route of an operation. pattern is METHOD and path, with {name} for a parameter. status is that of success. [LeastRole] says
+// who may call it.
 //
 // In is a struct that the request is read into. Its fields are tagged path:"name", query:"name" (string, int or []string for one that
 // may come again) or header:"Name", and at most one of them body:"required" or body:"optional". Out is what is answered as JSON, or
@@ -95,11 +83,9 @@ func Raw(id, pattern, kind, summary string, h http.Handler) Route {
 
 func route(id, pattern string, status int, summary string) Route {
 	method, path, _ := strings.Cut(pattern, " ")
-	r := Route{id: id, method: method, path: path, status: status, summary: summary, role: RoleOperate, parts: strings.Split(path[1:], "/")}
+	r := Route{id: id, method: method, path: path, status: status, summary: summary, parts: strings.Split(path[1:], "/")}
 	r.name = id
-	if method == http.MethodGet {
-		r.role = RoleRead
-	}
+	r.role, _ = LeastRole(id)
 	return r
 }
 
@@ -122,12 +108,6 @@ func (r Route) Slow() Route {
 	return r
 }
 
-// Only returns the route for a role.
-func (r Route) Only(role Role) Route {
-	r.role = role
-	return r
-}
-
 // Large returns the route as one whose body may be as large as any response. It cannot be combined with At.
 func (r Route) Large() Route {
 	r.large, r.opaque = true, true
@@ -138,8 +118,8 @@ func (r Route) Large() Route {
 // request with err, which is an error as for Fails.
 func (r Route) Disabled(err error) Route {
 	refuse := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { Fail(w, err) })
-	disabled := Raw("", r.method+" "+r.path, "", "", refuse).Only(r.role)
-	disabled.name = r.name
+	disabled := Raw("", r.method+" "+r.path, "", "", refuse)
+	disabled.name, disabled.role = r.name, r.role
 	return disabled
 }
 

@@ -66,10 +66,10 @@ type Server struct {
 	audit   *audit   // locks itself
 	keys    atomic.Pointer[keys]
 
-	bodies  room                  // of requests that are being answered
-	large   room                  // of those to a Route.Large
-	answers [RoleOperate + 1]room // that are being sent, by role: whoever may only read does not keep operators from their lists
-	lists   chan struct{}         // has an entry for each list that is being made
+	bodies  room          // of requests that are being answered
+	large   room          // of those to a Route.Large
+	answers [2]room       // that are being sent; see answersOf
+	lists   chan struct{} // has an entry for each list that is being made
 }
 
 // New returns the API of a node. It panics over routes that contradict each other.
@@ -111,7 +111,7 @@ func (s *Server) otherRoutes(openAPI http.Handler) []Route {
 	for path, h := range map[string]http.HandlerFunc{
 		"": pprof.Index, "cmdline": pprof.Cmdline, "profile": pprof.Profile, "symbol": pprof.Symbol, "trace": pprof.Trace,
 	} {
-		list = append(list, Raw("", "GET /debug/pprof/"+path, "", "", h).Only(RoleOperate)) // memory holds secrets
+		list = append(list, Raw("", "GET /debug/pprof/"+path, "", "", h)) // for admins: memory holds secrets
 	}
 	return list
 }

@@ -135,9 +135,9 @@ func TestConnectionsThatStandStill(t *testing.T) {
 				if took := time.Since(began); took > c.most {
 					t.Errorf("the connection is held for %v", took)
 				}
-				if used := s.answers[RoleOperate].used.Load() + s.bodies.used.Load(); used != 0 {
+				if used := s.answersOf(RoleAdmin).used.Load() + s.bodies.used.Load(); used != 0 {
 					synctest.Wait()
-					if used = s.answers[RoleOperate].used.Load() + s.bodies.used.Load(); used != 0 {
+					if used = s.answersOf(RoleAdmin).used.Load() + s.bodies.used.Load(); used != 0 {
 						t.Errorf("%d bytes are still reserved", used)
 					}
 				}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 	"github.com/overtime-server/overtime/cluster/internal/operators/roster"
 )
@@ -21,7 +22,7 @@ func addOperator(c *Call) error {
 	if path == "" {
 		return errors.New("--operators is missing: name the file, such as operators.json")
 	}
-	role, err := roster.ParseRole(*roleName)
+	role, err := admin.ParseRole(*roleName)
 	if err != nil {
 		return fmt.Errorf("--%w", err)
 	}

@@ -31,7 +31,7 @@ type MatchState struct {
 func (h *Host) StateRoute() admin.Route {
 	const summary = "Get the state of a running match, including hidden fields"
 	return admin.Op("getMatchState", "GET /v1/matches/{id}/state", http.StatusOK, summary, h.state).
-		Fails(admin.ErrNotFound, admin.ErrOver, admin.ErrBusy).At(h.cfg.Router.Owner).Only(admin.RoleOperate)
+		Fails(admin.ErrNotFound, admin.ErrOver, admin.ErrBusy).At(h.cfg.Router.Owner)
 }
 
 // Look is loop.Match.Look for a match of this node. It returns the errors of Find, admin.ErrOver, or admin.ErrBusy

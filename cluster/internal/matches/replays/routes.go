@@ -25,7 +25,7 @@ type linkIn struct {
 
 func (s *Service) createLink(c *admin.Call, in linkIn) (ReplayLink, error) {
 	// A link outlasts the revocation of whoever has signed it, and may follow a world for as long.
-	if c.Role() != admin.RoleOperate && time.Duration(in.Body.TTL-in.Body.Delay)*time.Second > linkLife {
+	if c.Role() != admin.RoleAdmin && time.Duration(in.Body.TTL-in.Body.Delay)*time.Second > linkLife {
 		return ReplayLink{}, errLongLink
 	}
 	return s.Link(c, s.cfg.PlayURL(c.Host), in.ID, in.Body)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tailscale/hujson"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
@@ -21,7 +22,7 @@ func NewKey() string { return "o1k." + rand.Text() + rand.Text() }
 
 // Add adds a person to a file of operators, which it makes if there is none. Comments in it are kept. With an empty
 // key, the person signs in at the proxy. After an error, the file is as it was.
-func Add(path, name string, role Role, key string) error {
+func Add(path, name string, role admin.Role, key string) error {
 	if text.IsVariable(path) {
 		return fmt.Errorf("%s is an environment variable: add the person to a file, and set it from that", path)
 	}

@@ -13,6 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
 )
@@ -40,7 +41,7 @@ type digest = [sha256.Size]byte
 // entry is one person. Any difference makes them another.
 type entry struct {
 	name string
-	role Role
+	role admin.Role
 	key  digest // zero: they have none
 }
 
@@ -99,7 +100,7 @@ func (l *list) add(name string, x fileEntry) (err error) {
 		return fmt.Errorf("a name has 1 to %d visible characters, and no spaces around them", maxName)
 	}
 	e := entry{name: name}
-	if e.role, err = ParseRole(x.Role); err != nil {
+	if e.role, err = admin.ParseRole(x.Role); err != nil {
 		return err
 	}
 	if other, taken := l.byName[fold(name)]; taken {

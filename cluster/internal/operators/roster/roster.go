@@ -188,11 +188,7 @@ func (r *Roster) admit(s session) *admin.Person {
 	}
 	p := r.sessions[s]
 	if p == nil {
-		p = &person{Person: admin.Person{Name: s.name, Role: s.role.String(), May: s.role.May, Rights: admin.RoleRead}}
-		p.HasKey = s.proxy == ""
-		if s.role == Admin {
-			p.Rights = admin.RoleOperate
-		}
+		p = &person{Person: admin.Person{Name: s.name, Role: s.role, HasKey: s.proxy == ""}}
 		p.Valid, p.revoke = context.WithCancel(context.Background())
 		r.sessions[s] = p
 	}

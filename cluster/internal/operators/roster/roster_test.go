@@ -89,15 +89,15 @@ func TestAddKeepsWhatPeopleHaveSaved(t *testing.T) {
 		path := saved(t, content)
 		link := path + "-link"
 		check(t, os.Symlink(path, link))
-		check(t, Add(link, `new "one"`, Support, "key"))
+		check(t, Add(link, `new "one"`, admin.RoleSupport, "key"))
 		r := open(t, path)
 		after, _ := os.ReadFile(path)
 		info, _ := os.Stat(path)
-		if withKey(r, "jörg") == nil || withKey(r, "key").Role != "support" || info.Mode().Perm() != 0o640 ||
+		if withKey(r, "jörg") == nil || withKey(r, "key").Role != admin.RoleSupport || info.Mode().Perm() != 0o640 ||
 			!strings.Contains(string(after), "// nights\n    \"new") || !strings.HasPrefix(string(after), "// staff") {
 			t.Errorf("%q has become %s, with mode %v", content, after, info.Mode())
 		}
-		if err := Add(path, `NEW "one"`, Admin, "other"); err == nil {
+		if err := Add(path, `NEW "one"`, admin.RoleAdmin, "other"); err == nil {
 			t.Error("a name is added twice")
 		}
 		if same, _ := os.ReadFile(path); string(same) != string(after) {
@@ -111,7 +111,7 @@ func TestConcurrentAddsLoseNobody(t *testing.T) {
 		var adds sync.WaitGroup
 		for _, name := range strings.Fields("a b c d") {
 			adds.Go(func() {
-				if err := Add(path, name, Read, name); err != nil {
+				if err := Add(path, name, admin.RoleRead, name); err != nil {
 					t.Error(err)
 				}
 			})
@@ -137,7 +137,7 @@ func TestTheListFollowsAValidFile(t *testing.T) {
 		}
 		check(t, os.WriteFile(path, []byte(people(keyed("demoted", "read"), keyed("kept", "read"))), 0))
 		time.Sleep(watchEvery)
-		if r.Problem() != "" || withKey(r, "gone") != nil || withKey(r, "demoted").May("banPlayer") {
+		if r.Problem() != "" || withKey(r, "gone") != nil || withKey(r, "demoted").Role != admin.RoleRead {
 			t.Errorf("the old list holds, and the problem is %q", r.Problem())
 		}
 		if gone.Valid.Err() == nil || demoted.Valid.Err() == nil || kept.Valid.Err() != nil {
@@ -169,7 +169,7 @@ func TestTheProxyVouchesForAnAddress(t *testing.T) {
 	proxy := fmt.Sprintf(`"proxy": {"header": "Cf-Access-Jwt-Assertion", "issuer": %q, "keys": %q, "audience": "tag"}`,
 		server.URL, server.URL+"/keys")
 	path := saved(t, `{`+proxy+`, "people": {`+keyed("local", "admin")+`}}`)
-	check(t, Add(path, "Kim@example.com", Support, ""))
+	check(t, Add(path, "Kim@example.com", admin.RoleSupport, ""))
 	r := open(t, path)
 	identify := func(from *signintest.Issuer, claim string, value any) (*admin.Person, error) {
 		claims := map[string]any{"aud": []string{"tag"}, "email": "kim@Example.com", "type": "app"}
@@ -179,7 +179,7 @@ func TestTheProxyVouchesForAnAddress(t *testing.T) {
 		return r.Identify(req, "")
 	}
 	kim, err := identify(issuer, "country", "US")
-	if err != nil || kim.Name != "Kim@example.com" || kim.Role != "support" {
+	if err != nil || kim.Name != "Kim@example.com" || kim.Role != admin.RoleSupport {
 		t.Fatalf("got %+v, %v", kim, err)
 	}
 	for _, c := range []struct {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/operators/roster"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
@@ -22,7 +23,7 @@ type world struct{ *simtest.RealmWorld }
 // open starts four nodes with a store and a person named after each role, and a match with the players u1 and u2.
 func open(sim *simtest.World, format journal.Format) (world, *simtest.Match) {
 	w, file := world{sim.OpenRealm(false, false)}, filepath.Join(sim.T.TempDir(), "operators.json")
-	for role := roster.Read; role <= roster.Admin; role++ {
+	for role := admin.RoleRead; role <= admin.RoleAdmin; role++ {
 		if err := roster.Add(file, role.String(), role, "key of "+role.String()); err != nil {
 			sim.T.Fatal(err)
 		}

@@ -27,7 +27,7 @@ var (
 // Routes are the operations of the admin API about the trail. If t is nil, they only say that they need a store.
 func (t *Trail) Routes() []admin.Route {
 	list := admin.Op("listAudit", "GET /v1/audit", http.StatusOK, "List operators' changes, newest first", t.list).
-		Fails(errUnconfirmed, admin.ErrUnreachable).Only(admin.RoleOperate)
+		Fails(errUnconfirmed, admin.ErrUnreachable)
 	if t == nil {
 		list = list.Disabled(errNoStore)
 	}

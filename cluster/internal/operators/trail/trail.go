@@ -13,7 +13,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
-	"github.com/overtime-server/overtime/cluster/internal/operators/roster"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
@@ -142,7 +141,7 @@ func entriesOf(c *admin.Change) (list []store.AuditEntry) {
 		Created: c.Time.UnixMilli(), Who: c.Who, Role: c.Role, From: c.From, Operation: c.Operation, Path: c.Path,
 		Match: c.Match, Reason: c.Reason, Status: c.Status,
 	}
-	if roster.Support.May(c.Operation) || slices.Contains(plainBodies, c.Operation) {
+	if least, _ := admin.LeastRole(c.Operation); least <= admin.RoleSupport || slices.Contains(plainBodies, c.Operation) {
 		e.Body = c.Body
 	}
 	for i := range max(1, len(c.Players)) {

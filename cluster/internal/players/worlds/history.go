@@ -51,7 +51,7 @@ func (s *Service) historyRoutes() []admin.Route {
 		admin.Op("listWorldHistory", "GET /v1/worlds/{id}/history", ok,
 			"List the earlier states of a world, newest first", s.history).Fails(fails...),
 		admin.Op("exportWorldHistory", "GET /v1/worlds/{id}/history/{entry}/export", ok,
-			"Get an earlier state of a world", s.exportEntry).Fails(fails...).Fails(errNoEntry).Only(admin.RoleOperate),
+			"Get an earlier state of a world", s.exportEntry).Fails(fails...).Fails(errNoEntry),
 		admin.Op("restoreWorld", "POST /v1/worlds/{id}/restore", ok,
 			"Restore a world to an earlier state; players' saves are not restored", s.restore).
 			Fails(fails...).Fails(errNoEntry),

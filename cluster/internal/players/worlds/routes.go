@@ -40,7 +40,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("getWorld", "GET /v1/worlds/{id}", ok, "Get a world as it was last stored, without waking it", s.get).
 			Fails(missing...),
 		admin.Op("exportWorld", "GET /v1/worlds/{id}/export", ok, "Get the last stored state of a world", s.export).
-			Fails(missing...).Only(admin.RoleOperate),
+			Fails(missing...),
 		admin.Op("resetWorld", "POST /v1/worlds/{id}/reset", http.StatusCreated,
 			"End a world, and create a new one with its name", s.reset).Fails(admin.ErrNotFound,
 			admin.ErrBusy).At(owner).Slow(),

@@ -100,7 +100,7 @@ export class Runtime implements Link {
       for (let calls = 0; from.at < end; ) {
         const op: Op = from.uint8();
         progress[0] = op === Op.Call || op === Op.Input ? calls++ : -1;
-        this.perform(op, session, from);
+        this.perform(op, session, from, last);
       }
       this.returnRand();
     } catch (thrown) {
@@ -119,7 +119,7 @@ export class Runtime implements Link {
     }
   }
 
-  private perform(op: Op, session: Session, from: Reader): void {
+  private perform(op: Op, session: Session, from: Reader, last: boolean): void {
     const { program } = this;
     this.player = 0;
     switch (op) {
@@ -144,12 +144,15 @@ export class Runtime implements Link {
       case Op.Sees:
         return this.sees(from);
       case Op.Copy:
-        return this.copy(session);
+        return this.copy(session, last);
     }
   }
 
-  /** The number of bots goes with the state, because the server asks for it in every tick. */
-  private copy({ state, ran = [] }: Session): void {
+  /**
+   * The number of bots goes with a session's last state, because the server asks for it in every tick. In an earlier
+   * one, later handlers would see what `bots` has changed.
+   */
+  private copy({ state, ran = [] }: Session, last: boolean): void {
     const { program, bots } = this;
     try {
       this.effect(Item.State, (to) => program.codecOf(program.game.state).write(to, state, 'the state'));
@@ -158,7 +161,7 @@ export class Runtime implements Link {
       throw thrown;
     }
     ran.length = 0;
-    if (!bots || !this.tick) return;
+    if (!bots || !this.tick || !last) return;
     const { tick, rand } = this;
     const { ready } = rand;
     this.tick = undefined;

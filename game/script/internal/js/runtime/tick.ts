@@ -4,7 +4,7 @@ import type { Service } from '../game/handlers.ts';
 import type { Bot, Channel, Entry, Event, Player, Tick } from '../game/tick.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { points, readEntry, readRoster, whole, writeScores } from './arguments.ts';
-import { Reader, type Writer } from './buffer.ts';
+import { Reader, Writer } from './buffer.ts';
 import type { Program } from './declare.ts';
 import { Ending, Item } from './protocol.ts';
 import type { Generator } from './rand.ts';
@@ -22,6 +22,17 @@ export interface Link {
 function writeValue({ program }: Link, to: Writer, type: AnyType | undefined, value: unknown, name: string): void {
   to.uint32(program.indexOf(type));
   program.codecOf(type).write(to, value, name);
+}
+
+let copyBuffer: Writer | undefined;
+
+/** Returns the state as a handler gets it whose changes must not count. */
+function copyOfState(program: Program, state: unknown): unknown {
+  const codec = program.codecOf(program.game.state);
+  const to = (copyBuffer ??= new Writer());
+  to.at = 0;
+  codec.write(to, state, 'the state');
+  return codec.read(new Reader(to.bytes));
 }
 
 function text(value: unknown, name: string): string {
@@ -105,7 +116,8 @@ export class RunningTick implements Tick {
 
   lineup(): Entry[] {
     this.#need('lineup', 'lineup');
-    const scores = this.#link.program.game.rules.scores?.(this.#state) ?? [];
+    const { program } = this.#link;
+    const scores = program.game.rules.scores?.(copyOfState(program, this.#state)) ?? [];
     const from = this.#link.ask(Item.AskLineup, (to) => writeScores(to, scores));
     return Array.from({ length: from.uint32() }, () => readEntry(from));
   }

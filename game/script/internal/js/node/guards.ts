@@ -23,33 +23,44 @@ export function guardGlobals(running: () => Runtime | undefined): void {
   for (const [name, value] of Object.entries(globals)) replace(world, name, value);
 }
 
-/** Returns the variables that the packages of a bundle declare. esbuild starts each file with its path. */
-function packageVariables(bundle: string): Set<string> {
-  const names = new Set<string>();
+/** Returns the author's code in a bundle, and the variables of its packages. esbuild starts each file with its path. */
+function divide(bundle: string): [own: string, theirs: Set<string>] {
+  const own: string[] = [];
+  const theirs = new Set<string>();
   for (const [i, file] of bundle.split('\n// ').entries()) {
-    if (i > 0 && !file.slice(0, file.indexOf('\n')).includes('node_modules/')) continue;
-    for (const [, name] of file.matchAll(/^(?:var|function\*?) ([\w$]+)/gm)) names.add(name!);
+    if (i > 0 && !file.slice(0, file.indexOf('\n')).includes('node_modules/')) own.push(file);
+    else for (const [, name] of file.matchAll(/^(?:var|function\*?) ([\w$]+)/gm)) theirs.add(name!);
   }
-  return names;
+  return [own.join('\n// '), theirs];
 }
 
 const noChange = forbidden("a change to a module's Map or Set", 'keep it in the state');
 
-/** Freezes plain data. An instance of a class may be a package's, which needs to write to it. */
-function freeze(root: unknown, seen: Set<unknown>): void {
+/**
+ * Freezes plain data, and the author's functions, classes and instances. A package may need to write to an instance of
+ * its class, or of a class that extends it. Prototypes stay as they are, or no instance could override a method.
+ */
+function freeze(root: unknown, seen: Set<unknown>, isOwn: (value: unknown) => boolean): void {
   for (const open = [root]; open.length > 0; ) {
-    const value = open.pop();
-    if (typeof value !== 'object' || value === null || seen.has(value)) continue;
+    const value = open.pop() as object;
+    if (Object(value) !== value || seen.has(value)) continue;
     seen.add(value);
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Map.prototype || prototype === Set.prototype) {
-      for (const entry of (value as Map<unknown, unknown>).entries()) open.push(...entry);
+    const isFunction = typeof value === 'function';
+    let base = Object.getPrototypeOf(value) as object | null;
+    for (; base && Object.hasOwn(base, 'constructor') && isOwn(base.constructor); base = Object.getPrototypeOf(base)) {
+      open.push(base.constructor);
+    }
+    if (base === Map.prototype || base === Set.prototype) {
+      for (const entry of (base as Set<unknown>).entries.call(value)) open.push(...entry);
       if (!Object.isExtensible(value)) continue;
       for (const name of ['set', 'add', 'delete', 'clear']) replace(value, name, noChange);
-    } else if (prototype === Object.prototype || prototype === Array.prototype || prototype === null) {
-      for (const property of Object.values(Object.getOwnPropertyDescriptors(value))) open.push(property.value);
-      Object.freeze(value);
+    } else if (isFunction ? !isOwn(value) : base !== Object.prototype && base !== Array.prototype && base !== null) {
+      continue;
     }
+    for (const key of Reflect.ownKeys(value)) {
+      if (!isFunction || key !== 'prototype') open.push(Object.getOwnPropertyDescriptor(value, key)!.value);
+    }
+    Object.freeze(value);
   }
 }
 
@@ -60,12 +71,18 @@ function freeze(root: unknown, seen: Set<unknown>): void {
 export function loadGuarded(bundle: string, run: () => void): void {
   const before = new Set(Object.getOwnPropertyNames(world));
   run();
-  const theirs = packageVariables(bundle);
+  const [own, theirs] = divide(bundle);
+  const known = new Map<unknown, boolean>();
+  const isOwn = (value: unknown): boolean => {
+    if (typeof value !== 'function') return false;
+    if (!known.has(value)) known.set(value, own.includes(Function.prototype.toString.call(value)));
+    return known.get(value)!;
+  };
   const seen = new Set<unknown>([world, Math, JSON, Reflect, Intl, world.console, world.performance, world.crypto]);
   for (const name of Object.getOwnPropertyNames(world)) {
     // A variable that a script declares cannot be deleted, unlike a property that it assigns.
     if (before.has(name) || theirs.has(name) || Object.getOwnPropertyDescriptor(world, name)?.configurable) continue;
-    freeze(world[name], seen);
+    freeze(world[name], seen, isOwn);
     Object.defineProperty(world, name, { writable: false });
   }
 }

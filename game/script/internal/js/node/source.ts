@@ -6,6 +6,10 @@ import { DeclarationError, type Position } from '../runtime/declare.ts';
 /** How many of the author's lines a message names. */
 const maxPositions = 4;
 
+const readOnlyAdvice =
+  "a module's variables, the instances in them and static fields are read-only, since all matches share them and a " +
+  'failover would lose them: keep it in the state, and scratch space in a local variable or a typed array';
+
 export class Source {
   private map: SourceMap | undefined;
 
@@ -39,8 +43,8 @@ export class Source {
     } catch {
       text = 'an exception without a text';
     }
-    if (/read.only property|is not extensible|Cannot delete property/.test(text)) {
-      text += ' (the variables of a module are read-only, since a failover would lose them: keep it in the state)';
+    if (/read.only property|is not extensible|Cannot (delete|redefine) property|sealed array/.test(text)) {
+      text += ` (${readOnlyAdvice})`;
     }
     const at = new Set(this.positions(thrown).map(({ file, line }) => `${file}:${line}`));
     return [text, [...at].slice(0, maxPositions).join(' < ')];

@@ -1,0 +1,73 @@
+package script
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestTheAuthorsClassesAreReadOnly(t *testing.T) {
+	t.Parallel()
+	def := start(t, `
+import { Pool } from 'kit';
+class Chat { lines = []; add(text) { this.lines.push(text); } }
+class Item { static count = 0; static all = []; id = ++Item.count; }
+class Registry extends Map {}
+class Level { walls = new Uint8Array(4); pool = new Pool(); doors = new Set(); size() { return 4; } }
+class Cave extends Level { depth = 0; }
+class Bullets extends Pool {}
+class Bound { constructor() { this.run = this.run.bind(this); } run() {} }
+function cached() { cached.value = 1; }
+const chat = new Chat(), registry = new Registry(), levels = { cave: new Cave() }, bullets = new Bullets();
+const local = (() => { class Local { static n = 0; n = 0; } return new Local(); })();
+const of = (run) => o.command(o.nothing, () => { run(); });
+export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { name: 'g', version: 1 }, commands: {
+  instance: of(() => chat.add('hello')),
+  splice: of(() => chat.lines.splice(0, 0, 'hello')),
+  static: of(() => new Item()),
+  staticList: of(() => Item.all.push(1)),
+  subclass: of(() => levels.cave.depth++),
+  set: of(() => levels.cave.doors.add(1)),
+  map: of(() => registry.set(1, 2)),
+  function: of(cached),
+  local: of(() => local.n++),
+  localStatic: of(() => local.constructor.n++),
+  fine: of(() => {
+    levels.cave.walls[0] = levels.cave.size(); levels.cave.pool.take(); bullets.take();
+    new Chat().add('hello'); new Registry().set(1, 2); new Bound(); console.log('all is well'); }),
+} });`, "node_modules/kit/index.js",
+		"export class Pool { static made = 0; used = []; take() { this.used[0] = Pool.made++; } }").Game()
+	for _, command := range strings.Fields(
+		"instance splice static staticList subclass set map function local localStatic") {
+		x := newTable(t, def)
+		x.send(command)
+		x.step()
+		if log := x.log.String(); !strings.Contains(log, "keep it in the state") || !strings.Contains(log, "game.ts:") {
+			t.Errorf("%s: the log has no remedy or no place:\n%s", command, log)
+		}
+	}
+	if log := newTable(t, def).state(); strings.Contains(log, "dropped") || !strings.Contains(log, "all is well") {
+		t.Errorf("typed arrays, a package's objects and new instances must be writable:\n%s", log)
+	}
+}
+
+func TestScoresAndBotsCannotChangeTheState(t *testing.T) {
+	t.Parallel()
+	sim := newSim(t, start(t, `
+export default o.rules(o.struct('Match', { ranks: o.list(o.int32).show('all') }), {
+  def: { name: 'g', version: 1, lineup: true },
+  start(m) { m.ranks = [3, 1]; },
+  scores(m) { console.log('sorted ' + m.ranks.sort()); return []; },
+  bots(m) { m.ranks.pop(); return 0; },
+  commands: { look: o.request(o.nothing, o.string, (m, t) => {
+    m.ranks.push(2);
+    t.lineup();
+    return String(m.ranks); }) } });`).Game(), 1)
+	for _, want := range []string{`"value":"3,1,2"`, `"value":"3,1,2,2"`} {
+		if got := call(sim, "look", "{}"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	if log := strings.Join(sim.Logged, "\n"); !strings.Contains(log, "sorted 1,2,2,3") {
+		t.Errorf("scores does not get what the handler has changed so far: %s", log)
+	}
+}

@@ -48,8 +48,19 @@ func (s *Sim) compareOutputs(want []output, loaded bool) []finding.Finding {
 	if slices.Equal(want, got) {
 		return nil
 	}
+	return []finding.Finding{{
+		Rule: "output", Symbol: stateSymbol(s.Match),
+		Problem: fmt.Sprintf("tick %d: %s", s.Tick,
+			outputDifference(want, got, " between two runs with the same input")),
+		Consequence: "a standby or a replay computes something else than what players have seen",
+		Fix:         "compute it from the saved state and the tick alone; " + usualCause(&s.Def, loaded),
+	}}
+}
+
+// outputDifference names the first output in which two unequal lists differ. where follows the word "differs".
+func outputDifference(want, got []output, where string) string {
 	none := newOutput("", "", nil)
-	want, got = append(slices.Clip(want), none), append(got, none)
+	want, got = append(slices.Clip(want), none), append(slices.Clip(got), none)
 	i := 0
 	for want[i] == got[i] {
 		i++
@@ -58,11 +69,5 @@ func (s *Sim) compareOutputs(want []output, loaded bool) []finding.Finding {
 	if a == b {
 		a, b = "for "+want[i].to, "for "+got[i].to
 	}
-	return []finding.Finding{{
-		Rule: "output", Symbol: stateSymbol(s.Match),
-		Problem: fmt.Sprintf("tick %d: %s differs between two runs with the same input: %#.100q and %#.100q",
-			s.Tick, cmp.Or(want[i].what, got[i].what), a, b),
-		Consequence: "a standby or a replay computes something else than what players have seen",
-		Fix:         "compute it from the saved state and the tick alone; " + usualCause(&s.Def, loaded),
-	}}
+	return fmt.Sprintf("%s differs%s: %#.100q and %#.100q", cmp.Or(want[i].what, got[i].what), where, a, b)
 }

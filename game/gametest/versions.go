@@ -50,6 +50,11 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 		b = newBuild(def, played, r.source, o)
 		return b.findings(files)
 	})
+	if engines, ok := t.(engineStarter); ok {
+		if err := verifyIsolation(engines, def, o); err != nil {
+			t.Errorf("game %s, %v", def.Name, err)
+		}
+	}
 	if b == nil || t.Failed() || underDev() {
 		return
 	}

@@ -3,7 +3,9 @@ package script
 import (
 	"context"
 	"io"
+	"log/slog"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/script/internal/bundle"
 	"github.com/overtime-server/overtime/game/script/internal/checking"
@@ -12,13 +14,24 @@ import (
 
 // Check is gametest.CheckVersions with the folder versions, for the program that Build has compiled from the folder
 // source to the folder built. It writes what it finds to out, in the terms of TypeScript, and generates commands and
-// the replies of services itself. The error says that built cannot be read.
+// the replies of services itself. The error says that built cannot be read, or that Node.js is missing.
 func (p *Program) Check(source, built, versions string, o gametest.Options, out io.Writer) (passed bool, err error) {
 	files, err := bundle.Sources(built)
 	if err != nil {
 		return false, err
 	}
-	g := checking.Game{Def: p.def, Declared: p.declared, Dir: source, Files: files}
+	node, err := FindNode()
+	if err != nil {
+		return false, err
+	}
+	start := func() (game.Def, func(), error) {
+		fresh, err := Start(built, Options{Log: slog.New(slog.DiscardHandler), Node: node})
+		if err != nil {
+			return game.Def{}, nil, err
+		}
+		return fresh.def, fresh.Close, nil
+	}
+	g := checking.Game{Def: p.def, Declared: p.declared, Dir: source, Files: files, Start: start}
 	return checking.Run(g, versions, o, out), nil
 }
 

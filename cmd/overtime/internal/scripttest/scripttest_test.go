@@ -169,6 +169,43 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
+func TestStateOutsideTheMatch(t *testing.T) {
+	const memoize = `const memoize = (f) => { const all = new Map();
+		return (key, ...more) => all.get(key) ?? all.set(key, f(...more)).get(key); };`
+	const passes = "something passes from one match to another"
+	for name, c := range map[string]struct{ top, def, rules, want string }{
+		"memoized by round": {top: memoize + "const deal = memoize((rand) => rand.intN(1000));",
+			rules: "start(m, setup) { m.n = deal(setup.round, setup.rand); }", want: "the states differ in state.n"},
+		"only in a reply": {top: memoize + "const deal = memoize((t) => t.shuffle([1, 2, 3, 4, 5, 6, 7, 8]));",
+			rules: "commands: { deal: o.request(o.nothing, o.list(o.int32), (m, t) => deal(0, t)) }",
+			want:  "a message differs"},
+		"private field": {top: "const box = new (class { #n = 0; set(n) { this.#n = n; } get() { return this.#n; } })();",
+			rules: "start(m, { rand }) { box.set(rand.intN(1000)); }, step(m, t) { if (t.n < 30) m.n = box.get(); }",
+			want:  passes},
+		"typed array": {top: "const last = new Int32Array(1);",
+			rules: "step(m, t) { if (t.n > 1 && t.n < 30) m.n = last[0]; last[0] = t.n; }", want: passes},
+		"lost in a failover": {top: "const begun = new Int32Array(1);",
+			rules: "step(m, t) { if (t.n === 1) begun[0] = 1; m.n = begun[0]; }", want: passes},
+		"package": {top: "import { once } from 'kit'; const first = once(Math.random);", def: ", exact: false",
+			rules: "step(m) { m.n = Math.floor(1000 * first()); }", want: passes},
+		"scratch and pure cache": {top: memoize + "const square = memoize((n) => n * n), all = new Int32Array(1);",
+			rules: "step(m, t) { all[0] = t.rand.intN(9); m.n += square(all[0], all[0]); }"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFolder(t)
+			f.o.Strict = false
+			f.write("node_modules/kit.js", "export const once = (f) => { let v; return () => (v ??= f()); };")
+			f.write("game.ts", "import * as o from 'overtime/game';"+c.top+"export default o.rules(o.struct('Match', {"+
+				number+"}), { def: { name: 'g', version: 1"+c.def+" }, "+c.rules+" });")
+			if c.want == "" {
+				f.expect(nil, "ok   game.ts")
+			} else {
+				f.expect(ErrFailed, c.want, "a memoized function", "move it into the state")
+			}
+		})
+	}
+}
+
 func TestAcceptedFindings(t *testing.T) {
 	f := newFolder(t)
 	const buy = "commands: { buy: o.command(o.nothing, (m) => { m.n -= 3; return o.refuse('no'); }) }"

@@ -21,12 +21,15 @@ type Game struct {
 	Declared *declaration.Game
 	Dir      string   // the author's folder
 	Files    []string // the game's modules, from there
+
+	// Start returns the game on an engine that has run no handler yet, and the function that ends that engine.
+	Start func() (def game.Def, stop func(), err error)
 }
 
 // Run writes what the check finds to out, and reports whether the game has passed. versions is the folder of the
 // recorded versions.
 func Run(g Game, versions string, o gametest.Options, out io.Writer) (passed bool) {
-	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out}
+	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out, start: g.Start}
 	defer func() {
 		switch p := recover().(type) {
 		case nil, stop:
@@ -52,8 +55,12 @@ type test struct {
 
 	wording *wording
 	out     io.Writer
+	start   func() (game.Def, func(), error)
 	failed  bool
 }
+
+// StartEngine makes package gametest look for what passes from one match to another.
+func (t *test) StartEngine() (def game.Def, stop func(), err error) { return t.start() }
 
 func (t *test) print(text string) { fmt.Fprintln(t.out, text) }
 

@@ -7,7 +7,8 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
 
-const outsideState = "a closure, or an object of a package, keeps something from tick to tick; move it into the state"
+const outsideState = "a closure, a memoized function, a #private field, a typed array or a package keeps something " +
+	"from tick to tick; move it into the state"
 
 // phrases has, in turn, words of packages gametest and structs that apply only to Go, and what TypeScript has in their
 // place. A test checks that those packages still say them.

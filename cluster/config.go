@@ -37,6 +37,10 @@ type Config struct {
 	// Def.Services.
 	Services []Service
 
+	// Runtimes reports on the processes that run parts of a game in TypeScript, by name. The overtime command sets it;
+	// a program in Go needs none. The functions are called several times a second, and must not block.
+	Runtimes map[string]func() RuntimeStatus
+
 	// Listen is the address of the player listener. The default is 127.0.0.1:8080.
 	Listen string
 

@@ -81,11 +81,15 @@ func DefaultLimits() (matches, players, redundant int) {
 }
 
 // SystemMemory returns the bytes of memory that the process's container has, or else its machine. It is 0 on systems
-// other than Linux. What the processes of CountChildren use is taken off. Any goroutine.
-func SystemMemory() int64 { return int64(min(machine.MemoryLeft(), 1<<62)) }
+// other than Linux. Any goroutine.
+func SystemMemory() int64 { return int64(min(machine.Present().Memory, 1<<62)) }
 
-// CountChildren makes SystemCPU and SystemMemory count child processes as part of this one. list returns the ids of all
-// that have not been waited for, and is called from any goroutine. It replaces an earlier one. Any goroutine.
+// ChildrenMemory returns the bytes of memory that the processes of CountChildren use. It is 0 on systems other than
+// Linux. Any goroutine.
+func ChildrenMemory() int64 { return int64(machine.ChildrenMemory()) }
+
+// CountChildren makes SystemCPU and ChildrenMemory count child processes as part of this one. list returns the ids of
+// all that have not been waited for, and is called from any goroutine. It replaces an earlier one. Any goroutine.
 func CountChildren(list func() []int) { machine.CountChildren(list) }
 
 // SystemCPU returns how many cores' worth of CPU time the process may use, and a new meter for it.

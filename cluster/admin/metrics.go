@@ -91,6 +91,10 @@ var (
 		"game")
 	mGameErrs = counter("game_errors_total", "Failures in game logic, by game.", "game", "kind")
 
+	mRuntimeEvents = counter("runtime_events_total", "Events in the processes of a game in TypeScript.",
+		"runtime", "what")
+	mRuntimeNow = gauge("runtime_now", "Current values of the processes of a game in TypeScript.", "runtime", "what")
+
 	mDuration = prometheus.NewDesc("overtime_tick_duration_seconds", "Time to simulate a tick and publish it.",
 		[]string{"game"}, nil)
 	mLateness = prometheus.NewDesc("overtime_tick_lateness_seconds",
@@ -114,6 +118,14 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	labelled(put, mMatches, k.Matches)
 	for game, s := range k.Games {
 		put.game(game, s)
+	}
+	for name, r := range k.Runtimes {
+		for what, count := range r.Events {
+			put.value(mRuntimeEvents, float64(count), name, what)
+		}
+		for what, value := range r.Now {
+			put.value(mRuntimeNow, value, name, what)
+		}
 	}
 }
 

@@ -40,13 +40,11 @@ func (s system) usedTime() (ticks float64) {
 	return ticks
 }
 
-// memoryLeft returns the bytes that the counted children leave of a limit, but at least a quarter of it. Their code
-// does not count, since they share it.
-func (s system) memoryLeft(limit float64) float64 {
+// childrenMemory returns the bytes of the counted children. Their code does not count, since they share it.
+func (s system) childrenMemory() (bytes float64) {
 	dirs, _ := childFolders()
-	left := limit
 	for _, dir := range dirs {
-		left -= 1024 * number(s.field(dir+"/status", "RssAnon:"))
+		bytes += 1024 * number(s.field(dir+"/status", "RssAnon:"))
 	}
-	return max(left, limit/4)
+	return bytes
 }

@@ -16,24 +16,21 @@ func TestChildrenCountForTheProcess(t *testing.T) {
 	s := system{root}
 	want := func(ticks, kiB float64) {
 		t.Helper()
-		if used, left := s.usedTime(), s.memoryLeft(1000<<10)/1024; used != ticks || left != kiB {
-			t.Errorf("%v ticks and %v KiB left, want %v and %v", used, left, ticks, kiB)
+		if used, held := s.usedTime(), s.childrenMemory()/1024; used != ticks || held != kiB {
+			t.Errorf("%v ticks and %v KiB, want %v and %v", used, held, ticks, kiB)
 		}
 	}
 	set("self", 100, 5, 50)
 	set("7", 20, 2, 100)
 	set("8", 30, 2, 200)
-	want(100, 1000)
+	want(100, 0)
 
 	CountChildren(func() []int { return []int{7, 8} })
 	defer children.Store(nil)
-	want(159, 700)
+	want(159, 300)
 
 	delete(root, "proc/7/stat") // it has been waited for
 	delete(root, "proc/7/status")
 	set("self", 100, 27, 50)
-	want(159, 800)
-
-	set("8", 30, 2, 2000)
-	want(159, 250)
+	want(159, 200)
 }

@@ -32,8 +32,8 @@ func Present() Limits {
 	return system{os.DirFS("/")}.limits()
 }
 
-// MemoryLeft returns the Memory of Present, without what the counted children use. Any goroutine.
-func MemoryLeft() float64 { return system{os.DirFS("/")}.memoryLeft(Present().Memory) }
+// ChildrenMemory returns the bytes that the counted children use. Any goroutine.
+func ChildrenMemory() float64 { return system{os.DirFS("/")}.childrenMemory() }
 
 // system is the root of a file system. What cannot be read there is empty, and an invalid number is 0.
 type system struct{ root fs.FS }

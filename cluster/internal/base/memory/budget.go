@@ -218,6 +218,7 @@ func (b *Budget) ExpectGrowth(state, players int) {
 // Status is what operators see. It is zero without a limit.
 type Status struct {
 	Used, Limit int64   // bytes; Used includes estimates and reserves
+	Children    int64   // the part of Used that child processes have
 	Capacity    float64 // from 1, new matches are refused
 	Refused     uint64  // requests for room since the start
 	Short       bool    // now, or in the last seconds
@@ -226,7 +227,7 @@ type Status struct {
 // Status returns the present state.
 func (b *Budget) Status() (s Status) {
 	b.update(func(l *ledger) {
-		s = Status{Used: l.used(), Limit: l.Limit, Refused: b.refused}
+		s = Status{Used: l.used(), Limit: l.Limit, Children: l.Children, Refused: b.refused}
 		if s.Capacity = float64(s.Used+l.growth) / (newShare * float64(s.Limit)); s.Capacity >= 1 {
 			b.shortAt = time.Now()
 		}
@@ -237,7 +238,11 @@ func (b *Budget) Status() (s Status) {
 
 // String says how much is used.
 func (s Status) String() string {
-	return fmt.Sprintf("%d of %d MiB are used or reserved", s.Used>>20, s.Limit>>20)
+	text := fmt.Sprintf("%d of %d MiB are used or reserved", s.Used>>20, s.Limit>>20)
+	if s.Children > 0 {
+		text += fmt.Sprintf(", %d of them by the game's processes of Node.js", s.Children>>20)
+	}
+	return text
 }
 
 // Run replaces estimates with measurements, and logs when a shortage begins and ends, until ctx ends. It forces

@@ -181,7 +181,7 @@ func TestHeapLimit(t *testing.T) {
 }
 
 func TestProcessCountsNoGarbage(t *testing.T) {
-	p := &process{system: func() int64 { return 0 }, collector: math.MaxInt64}
+	p := &process{children: func() int64 { return 0 }, system: func() int64 { return 0 }, collector: math.MaxInt64}
 	data := make([]byte, 64*mib)
 	p.Collect()
 	with := p.Read()

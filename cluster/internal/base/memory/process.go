@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"math"
 	"os"
 	"runtime"
@@ -20,16 +21,18 @@ type Heap interface {
 // Reading is the state of a Heap. Sizes are in bytes.
 type Reading struct {
 	Limit     int64 // 0: there is none
-	Live      int64 // in use at the last collection
+	Live      int64 // in use at the last collection, and Children
+	Children  int64 // in use by child processes
 	Allocated int64 // since the process started, garbage included
 	Cycles    int64 // completed collections
 }
 
-// Process returns the heap of this process, and has Go's collector keep it within the memory of the container or
-// machine. system returns the size of that in bytes, or 0 if it is not known. It is asked again every resizeEvery.
-func Process(system func() int64) Heap {
-	p := &process{system: system, collector: debug.SetMemoryLimit(-1)}
-	p.presentLimit()
+// Process returns the memory of this process and its children, and has Go's collector keep both within that of the
+// container or machine. system returns the size of that in bytes, or 0 if it is not known, and children what those use.
+// They are asked again every resizeEvery and measureEvery.
+func Process(system, children func() int64) Heap {
+	p := &process{system: system, children: children, collector: debug.SetMemoryLimit(-1)}
+	p.measure()
 	return p
 }
 
@@ -42,34 +45,38 @@ func heapLimit(system, collector int64) int64 {
 	return system - min(system/2, max(system/10, 32<<20))
 }
 
-// resizeEvery is how soon a node notices that its container has been resized.
-const resizeEvery = 10 * time.Second
+const (
+	resizeEvery  = 10 * time.Second // how soon a node notices that its container has been resized
+	measureEvery = time.Second      // and that its children have grown
+)
 
 type process struct {
 	// static
-	system    func() int64
-	collector int64 // its limit at the start
+	system, children func() int64
+	collector        int64 // its limit at the start
 
-	mu    sync.Mutex // guards the following
-	limit int64
-	next  time.Time // when system is asked again
+	mu                sync.Mutex // guards the following
+	limit, taken      int64      // Reading.Limit and Reading.Children
+	left              int64      // the collector's present limit
+	resized, measured time.Time
 }
 
-// presentLimit returns Reading.Limit, and tells the collector when it changes.
-func (p *process) presentLimit() int64 {
+// measure returns Reading.Limit and Reading.Children, and tells the collector what those leave to it. That is at least
+// a quarter, since it would otherwise run without a pause.
+func (p *process) measure() (limit, children int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if time.Now().Before(p.next) {
-		return p.limit
+	if time.Since(p.resized) >= resizeEvery {
+		p.resized, p.limit = time.Now(), cmp.Or(heapLimit(p.system(), p.collector), p.limit)
 	}
-	p.next = time.Now().Add(resizeEvery)
-	if limit := heapLimit(p.system(), p.collector); limit > 0 && limit != p.limit {
-		p.limit = limit
-		if os.Getenv("GOMEMLIMIT") != "off" {
-			debug.SetMemoryLimit(limit)
-		}
+	if time.Since(p.measured) >= measureEvery {
+		p.measured, p.taken = time.Now(), p.children()
 	}
-	return p.limit
+	if left := max(p.limit-p.taken, p.limit/4); left > 0 && left != p.left && os.Getenv("GOMEMLIMIT") != "off" {
+		p.left = left
+		debug.SetMemoryLimit(left)
+	}
+	return p.limit, p.taken
 }
 
 func (*process) Collect() { runtime.GC() }
@@ -85,5 +92,8 @@ func (p *process) Read() Reading {
 	metrics.Read(samples)
 	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
 	overhead := value(3) - value(4) - value(5) - value(6) - value(7) // stacks, and the runtime's own data
-	return Reading{Limit: p.presentLimit(), Live: value(0) + overhead, Allocated: value(1), Cycles: value(2)}
+	limit, children := p.measure()
+	return Reading{
+		Limit: limit, Live: value(0) + overhead + children, Children: children, Allocated: value(1), Cycles: value(2),
+	}
 }

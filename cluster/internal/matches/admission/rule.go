@@ -42,7 +42,8 @@ const (
 	Players Shortage = "players"
 	Size    Shortage = "size" // it could not take the match even if it were empty
 	CPU     Shortage = "cpu"
-	Memory  Shortage = "memory" // see Ledger.Growth
+	Memory  Shortage = "memory"  // see Ledger.Growth
+	Runtime Shortage = "runtime" // the processes that run the game do not work
 
 	// Unmeasured says that the answer depends on the cost of the class; see Ledger.Estimate.
 	Unmeasured Shortage = "unmeasured"

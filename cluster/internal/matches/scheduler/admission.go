@@ -60,6 +60,8 @@ func fullError(region string, lacks admission.Shortage) error {
 		cause = errors.New("short of CPU")
 	case admission.Memory:
 		cause = memory.ErrShort
+	case admission.Runtime:
+		cause = errors.New("a node is not ready, because the game cannot run there")
 	}
 	return fmt.Errorf("%w%s: %w; try again later, or add a node", admin.ErrFull, region, cause)
 }
@@ -180,7 +182,7 @@ func (s *Scheduler) measureCosts() {
 // a drain, or from recovering from overload. It is cheap.
 func (s *Scheduler) Refills(match string) bool {
 	surplus := s.surplus.Load()
-	return !s.Draining() && (surplus == nil || !(*surplus)[match])
+	return !s.Draining() && !s.unready() && (surplus == nil || !(*surplus)[match])
 }
 
 // withDefaults fills in those of the game.
@@ -211,6 +213,9 @@ func (s *Scheduler) claimLocked(in roomRequest) admission.Claim {
 
 // checkLocked returns why this node cannot take a match. The caller holds making.
 func (s *Scheduler) checkLocked(in roomRequest) admission.Shortage {
+	if s.unready() && !in.Move {
+		return admission.Runtime
+	}
 	n, claim := s.nodeLocked(), s.claimLocked(in)
 	s.ledger.Hint(claim.Class, in.Cores)
 	lacks := s.ledger.Check(n, claim, in.priority())

@@ -133,7 +133,7 @@ func (s *Scheduler) handleSurvey(context.Context, string, peers.Nothing) (Report
 
 // reportLocked includes what is on its way here. The caller holds making.
 func (s *Scheduler) reportLocked() Report {
-	spare := s.ledger.CheckStandby(s.nodeLocked()) == ""
+	spare := !s.unready() && s.ledger.CheckStandby(s.nodeLocked()) == ""
 	used, copies, coming := s.usageLocked(), s.cfg.Copies(), 0
 	r := Report{
 		Matches: balance.Node{Load: float64(used.weighed) / seatsPerMatch, Count: used.matches, Limit: s.cfg.MaxMatches},

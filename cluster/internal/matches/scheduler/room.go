@@ -24,6 +24,8 @@ const (
 	otherVersionPenalty = 1e6
 	// earlierVersionPenalty takes its place if the match would go back, which is the last resort.
 	earlierVersionPenalty = 2 * otherVersionPenalty
+	// unreadyPenalty comes after both: a match that has to leave its node may wait here, or else end.
+	unreadyPenalty = 4 * otherVersionPenalty
 )
 
 // Rules say what a node must have to take a match.
@@ -107,22 +109,27 @@ type roomResponse struct {
 
 // penalty says how well this node's rules carry a match: what to add to its load, or that they do not.
 func (s *Scheduler) penalty(r Rules) (load float64, unfit bool) {
-	switch {
-	case r.Game == "":
+	if r.Game == "" {
 		return 0, false
-	case r.Version == 0:
+	}
+	if s.unready() {
+		load = unreadyPenalty
+	}
+	if r.Version == 0 {
 		_, err := s.host.Games().Find(r.Game)
-		return 0, err != nil
+		return load, err != nil
 	}
 	def, ok := s.host.Loading(r.Game, r.Version, r.Rollback, admin.MatchSpec{})
 	switch {
 	case ok && def.Version < r.Version:
-		load = earlierVersionPenalty
+		load += earlierVersionPenalty
 	case ok && def.Version > r.Version:
-		load = otherVersionPenalty
+		load += otherVersionPenalty
 	}
 	return load, !ok
 }
+
+func (s *Scheduler) unready() bool { return s.cfg.Unready != nil && s.cfg.Unready() }
 
 // handleReserve tells the load, or keeps room for a match.
 func (s *Scheduler) handleReserve(_ context.Context, _ string, in roomRequest) (roomResponse, error) {

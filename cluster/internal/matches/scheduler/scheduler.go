@@ -45,6 +45,8 @@ type Config struct {
 	Connections func() int
 	// Overloaded reports whether the matches here are being slowed down for lack of CPU.
 	Overloaded func() bool
+	// Unready reports whether the processes that run the game do not work. It takes no lock, and may be nil.
+	Unready func() bool
 	// Copies returns the number of matches of which there is a copy here, and Copied whether a match is one of them.
 	Copies func() int
 	Copied func(match string) bool
@@ -220,7 +222,7 @@ func (s *Scheduler) moveRequest(m *host.Match) roomRequest {
 
 // reported has the shortages in the order in which they displace each other in an error.
 var reported = []admission.Shortage{
-	admission.Size, "", admission.Matches, admission.CPU, admission.Players, admission.Memory,
+	admission.Size, "", admission.Matches, admission.CPU, admission.Players, admission.Memory, admission.Runtime,
 }
 
 // reserve has the best node of the first tier with room keep that for a match. unfit are nodes that cannot load it.

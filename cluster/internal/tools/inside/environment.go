@@ -66,7 +66,7 @@ func (e Environment) DialNode(ctx context.Context, network, addr string) (net.Co
 // WithDefaults fills in the fields that a node uses without checking for zero.
 func (e Environment) WithDefaults() Environment {
 	if e.Heap == nil && e.Listen == nil {
-		e.Heap = memory.Process(netcode.SystemMemory)
+		e.Heap = memory.Process(netcode.SystemMemory, netcode.ChildrenMemory)
 	}
 	if e.Cores == 0 && e.Listen == nil {
 		e.Cores, e.CPU = netcode.SystemCPU()

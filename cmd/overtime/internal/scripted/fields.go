@@ -12,7 +12,7 @@ var (
 	mirrored = strings.Fields(`Services SignIn OnAuth OnResult OnDelete Boards Bots Durable Queues Players`)
 
 	// derived follow from the game's folder and from the command.
-	derived = strings.Fields(`Games Page Rules Version`)
+	derived = strings.Fields(`Games Page Rules Runtimes Version`)
 
 	// leftToGo are refused by name.
 	leftToGo = strings.Fields(`Handler`)

@@ -59,6 +59,7 @@ func Start(dir string, o Options) (*Game, error) {
 	}
 	netcode.CountChildren(program.PIDs) // a process has one game
 	g := &Game{Config: cluster.Config{Games: []game.Def{program.Game()}}, program: program}
+	g.Config.Runtimes = map[string]func() cluster.RuntimeStatus{"engines": asRuntime(program.Status)}
 	g.Config.Rules = os.DirFS(filepath.Join(dir, rulesDir))
 	if isDir(o.Page) {
 		g.Config.Page = publicFiles{os.DirFS(o.Page)}
@@ -71,6 +72,10 @@ func Start(dir string, o Options) (*Game, error) {
 		return nil, err
 	}
 	return g, nil
+}
+
+func asRuntime(status func() script.Status) func() cluster.RuntimeStatus {
+	return func() cluster.RuntimeStatus { return cluster.RuntimeStatus(status()) }
 }
 
 // Enums is script.Program.Enums.

@@ -65,7 +65,7 @@ func (m *Market) receive(_ *structs.Tick, player uint32, _ Gift) error {
 func (m *Market) sent(t *structs.Tick, to string, g Gift, err error) {
 	switch {
 	case errors.Is(err, game.ErrCallRefused) && to != g.From:
-		Apple.Send(t, g.From, g)
+		Apple.SendFrom(t, "", g.From, g)
 	case err != nil:
 		t.Log("apple not delivered", "to", to, "err", err)
 	case to != g.From:

@@ -119,13 +119,13 @@ func (n *Node) waitingProblems(add func(kind, format string, args ...any)) {
 	}
 }
 
-// refundProblems has a line for each game whose refunds rest on a partial loss. The cause is in the game's code, so the
-// line stays for as long as the node runs.
+// refundProblems has a line for each game whose refunds can reach nobody. The cause is in the game's code, so the line
+// stays for as long as the node runs.
 func (n *Node) refundProblems(add func(kind, format string, args ...any)) {
 	for game, s := range n.stats {
-		if count := s.PartlyPaid.Load(); count > 0 {
-			add("game", "grants of game %s whose refund rests on a partial loss: %d (it may give a player more than "+
-				"they have paid; name the sender with SendFrom)", game, count)
+		if s.Senderless.Load() > 0 {
+			add("game", "game %s sends grants with Refund that name no sender (outside a command, use SendFrom; "+
+				"the log has their kinds)", game)
 		}
 	}
 }

@@ -101,7 +101,7 @@ const largeJSON = 10_000
 // game/CHECKS.md for the list. To read the source, it runs the go command.
 //
 // One requirement of Verify is only a finding here: prediction from the states that the random matches have reached. A
-// check that a later release adds will also fail only a test that is Strict.
+// finding of a wrong result, such as a refund that can reach nobody, also fails a test that is not Strict.
 //
 // It also logs advice, and what it could not check: a handler whose source it could not follow, and a command that
 // never succeeded. Those fail no test.
@@ -258,6 +258,7 @@ func verifyRun(def game.Def, setup game.Setup, o Options, in *inspection) error 
 		return err
 	}
 	first.lapseSeats()
+	in.checkSenders(first)
 	if !def.Exact {
 		return nil
 	}

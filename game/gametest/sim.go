@@ -95,6 +95,8 @@ type Sim struct {
 	before  []byte // the match before the running tick, in a game with saves
 	unsaved error  // of a save that was too large in the last tick
 
+	senderless []string // all cause.Tracker.Senderless so far
+
 	rand    game.Rand
 	lastID  uint32
 	events  []game.Event
@@ -346,6 +348,7 @@ func (s *Sim) stepGame(declined []cause.SaveFault) {
 	for _, n := range s.causes.Notices {
 		s.logNotice(n)
 	}
+	s.noteSenderless()
 }
 
 // step runs the game once.

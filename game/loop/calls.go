@@ -50,11 +50,12 @@ func (h host) QueueGrant(call game.Call) {
 }
 
 func (h host) SetSender(index int, request []byte, payers []string) {
-	call := h.c.pending.SetSender(h.c.facts(), index, request, payers)
-	if g, _ := call.Grant(); len(call.Note) > 0 { // it has Refund
-		h.c.remark("grant "+g.Kind+" names no sender", "use SendFrom to say who pays, and gets a refund")
-	}
+	h.c.pending.SetSender(h.c.facts(), index, request, payers)
 }
+
+// Senderless returns the kinds of the grants with Refund that the last tick, or a migration since, has sent with Send
+// outside a command.
+func (c *Core) Senderless() []string { return c.causes.Senderless }
 
 // advanceCalls follows the events of a tick. Calls time out, and transfers go on to their next stages.
 func (c *Core) advanceCalls() {

@@ -294,8 +294,9 @@ func (m *Match) blame(number uint32, runs int) {
 // report logs what the tick may have lost, and what is wrong with the rules, once for each kind.
 func (m *Match) report() {
 	m.reportNotices(m.core.Notices())
-	if n := m.core.causes.PartlyPaid; n > 0 {
-		m.cfg.Stats.PartlyPaid.Add(uint64(n))
+	for _, kind := range m.core.Senderless() {
+		m.cfg.Stats.Senderless.Add(1)
+		m.core.remark("grant "+kind+" names no sender", "use SendFrom to say who pays, and gets a refund")
 	}
 	for _, d := range m.core.cur.stranded {
 		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,

@@ -91,8 +91,7 @@ func (m *postOffice) run(t *structs.Tick, s postScript) {
 
 // postedBy returns the sender of each grant, or its payers in brackets. "a" gives the commands.
 func postedBy(t *testing.T, format journal.Format, seats int, commands ...string) string {
-	senders, _ := postedWith(t, format, seats, receiveParcel, commands...)
-	return senders
+	return postedWith(t, format, seats, receiveParcel, commands...)
 }
 
 // A receiver is the handler of a parcel.
@@ -107,8 +106,8 @@ func receiveParcel(w *belongings, _ *structs.Tick, p parcel) error {
 	return nil
 }
 
-// postedWith is postedBy with any receiver. It also counts the grants that are partly paid.
-func postedWith(t *testing.T, format journal.Format, seats int, receive receiver, commands ...string) (string, int) {
+// postedWith is postedBy with any receiver.
+func postedWith(t *testing.T, format journal.Format, seats int, receive receiver, commands ...string) string {
 	type tick = structs.Tick
 	def := structs.Rules[postOffice]{
 		Def:   game.Def{Name: "post", Version: 1, Saves: true, Clock: true},
@@ -151,14 +150,12 @@ func postedWith(t *testing.T, format journal.Format, seats int, receive receiver
 		e := journal.Event{Kind: game.EventCommand, Player: 1, Data: fmt.Appendf(nil, "do %q", command)}
 		records[1].Events = append(records[1].Events, e)
 	}
-	partly := 0
 	var loaded *Core // a node that has just got the state must decide alike
 	for i := range records {
 		loaded, err = Upgrade(def, head, c.Save())
 		ok(t, err)
 		ok(t, c.Apply(&records[i]))
 		records[i].Hash = c.Hash()
-		partly += c.causes.PartlyPaid
 		ok(t, loaded.Replay(records[i:i+1]))
 	}
 	ok(t, loaded.Load(c.Save()))
@@ -170,10 +167,28 @@ func postedWith(t *testing.T, format journal.Format, seats int, receive receiver
 		}
 		senders = append(senders, g.From)
 	}
-	return strings.Join(senders, " "), partly
+	return strings.Join(senders, " ")
 }
 
-func TestSenderOfAGrant(t *testing.T) {
+func TestOnlyCommandsAndSendFromNameASender(t *testing.T) {
+	for script, want := range map[string]string{
+		"command pay:a send":                   "a",
+		"command pay:a send unsheathe:b sword": "a a",
+		"step pay:b from:c":                    "c",
+		"command pay:a from":                   "[]",
+		"step pay:b send":                      "[]",
+		"step fee:bbbb send":                   "[]",
+		"step pay:ab send":                     "[]",
+		"timer pay:a send":                     "[]",
+		"command pay:a send; step pay:b send":  "a []",
+	} {
+		if got := postedBy(t, journal.Format11, 3, strings.Split(script, "; ")...); got != want {
+			t.Errorf("%s: got %s, want %s", script, got, want)
+		}
+	}
+}
+
+func TestGuessedSenderOfAGrant(t *testing.T) {
 	for script, want := range map[string]string{
 		// Named.
 		"command walk:b send": "a",
@@ -226,7 +241,7 @@ func TestSenderOfAGrant(t *testing.T) {
 		"command fee:ab send":                         "a[b]",
 		"command pay:a send; step pay:b":              "a",
 	} {
-		for format := journal.Format8; format <= journal.Latest(); format++ {
+		for format := journal.Format8; format <= journal.Format10; format++ {
 			if got := postedBy(t, format, 3, strings.Split(script, "; ")...); got != want {
 				t.Errorf("format %d, %s: got %s, want %s", format, script, got, want)
 			}
@@ -334,40 +349,37 @@ func TestLargestAmountIsWhatReceiveAdds(t *testing.T) {
 			return nil
 		},
 	}
-	for _, c := range []struct {
-		receiver, script, want string
-		partly                 int
-	}{
-		{"fee", "eat:b hamper", "[b]", 0},
-		{"catalog", "eat:b sword", "[b]", 0},
-		{"elsewhere", "eat:b hamper", "[b]", 0},
-		{"cap", "eat:b hamper", "[b]", 0},
+	for _, c := range []struct{ receiver, script, want string }{
+		{"fee", "eat:b hamper", "[b]"},
+		{"catalog", "eat:b sword", "[b]"},
+		{"elsewhere", "eat:b hamper", "[b]"},
+		{"cap", "eat:b hamper", "[b]"},
 
-		// A field that is large enough pays for the others, which is reported.
-		{"counter", "eat:bbbb picnic", "b", 1},
-		{"counter", "pay:b hamper", "b", 1},
-		{"fee", "pay:b hamper", "b", 1},
-		{"catalog", "pay:bb sword", "b", 1},
-		{"elsewhere", "eat:bbbb picnic", "b", 1},
+		// A field that is large enough pays for the others.
+		{"counter", "eat:bbbb picnic", "b"},
+		{"counter", "pay:b hamper", "b"},
+		{"fee", "pay:b hamper", "b"},
+		{"catalog", "pay:bb sword", "b"},
+		{"elsewhere", "eat:bbbb picnic", "b"},
 
 		// Counters and times are no part of a grant.
-		{"counter", "pay:b send", "b", 0},
-		{"counter", "unsheathe:b sword", "b", 0},
-		{"fee", "pay:b eat:b hamper", "b", 0},
-		{"catalog", "pay:bb eat:b sword", "b", 0},
-		{"time", "pay:b send", "b", 0},
-		{"log", "pay:b send", "b", 0},
-		{"cooldown", "pay:b send", "b", 0},
-		{"time", "earn:b pay:b send", "b", 1},
-		{"log", "earn:b pay:b send", "b", 1},
-		{"cooldown", "earn:b pay:b send", "b", 1},
-		{"time", "fee:bbb send", "[b]", 0},
+		{"counter", "pay:b send", "b"},
+		{"counter", "unsheathe:b sword", "b"},
+		{"fee", "pay:b eat:b hamper", "b"},
+		{"catalog", "pay:bb eat:b sword", "b"},
+		{"time", "pay:b send", "b"},
+		{"log", "pay:b send", "b"},
+		{"cooldown", "pay:b send", "b"},
+		{"time", "earn:b pay:b send", "b"},
+		{"log", "earn:b pay:b send", "b"},
+		{"cooldown", "earn:b pay:b send", "b"},
+		{"time", "fee:bbb send", "[b]"},
 	} {
 		receive, script := receivers[c.receiver], "step "+c.script
-		if got, partly := postedWith(t, journal.Format10, 3, receive, script); got != c.want || partly != c.partly {
-			t.Errorf("%+v: got %s, and %d partly paid", c, got, partly)
+		if got := postedWith(t, journal.Format10, 3, receive, script); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
-		if got, _ := postedWith(t, journal.Format9, 3, receive, script); got != "b" {
+		if got := postedWith(t, journal.Format9, 3, receive, script); got != "b" {
 			t.Errorf("%+v: got %s in format 9", c, got)
 		}
 	}
@@ -380,7 +392,7 @@ func TestQueuedGrantKeepsItsPayers(t *testing.T) {
 		"step flood pay:ab send":          "[a b]",
 		"command flood unsheathe:b sword": "a[b]",
 	} {
-		if got := strings.TrimLeft(postedBy(t, journal.Latest(), 3, script), "z "); got != want {
+		if got := strings.TrimLeft(postedBy(t, journal.Format10, 3, script), "z "); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)
 		}
 	}
@@ -394,7 +406,7 @@ func TestQueueOfGrantsIsBounded(t *testing.T) {
 }
 
 func TestSenderIsFoundAfterMoreGrantsThanATickCompares(t *testing.T) {
-	got := postedBy(t, journal.Latest(), 200, "timer "+strings.Repeat("sword ", 200)+"pay:b send")
+	got := postedBy(t, journal.Format10, 200, "timer "+strings.Repeat("sword ", 200)+"pay:b send")
 	if want := strings.Repeat("[b] ", 200) + "b"; got != want {
 		t.Error(got)
 	}

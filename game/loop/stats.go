@@ -19,7 +19,7 @@ type Stats struct {
 
 	Notices noticeCounts // by the Kind of a Notice
 
-	PartlyPaid atomic.Uint64 // grants that may be refunded to a sender whose save has lost only a part of them
+	Senderless atomic.Uint64 // results of Core.Senderless
 
 	Applied    atomic.Uint64 // samples applied, merged ones included
 	Merged     atomic.Uint64 // samples merged into another of the same tick

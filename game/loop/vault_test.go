@@ -59,6 +59,8 @@ func (m *vault) run(t *structs.Tick, s recipe) {
 			gold.Send(t, "friend", 5)
 		case "gift":
 			refundedGold.Send(t, "friend", 5)
+		case "named":
+			refundedGold.SendFrom(t, "a", "friend", 5)
 		case "mail":
 			gold.Send(t, "a", 5)
 		case "overfill", "overpay":
@@ -161,6 +163,8 @@ type vaultRig struct {
 	links []*link
 	log   bytes.Buffer
 	told  []string // errors of the server's invocations
+
+	guesses bool // the server guesses senders, which a Sim never does
 }
 
 func inVault(t *testing.T, name string, run func(t *testing.T, v *vaultRig)) {
@@ -281,5 +285,7 @@ func (v *vaultRig) want(runs, gold int32, grants ...string) {
 		inSim = append(inSim, c.Call)
 	}
 	ok(v.t, v.Look(func(_ uint32, w game.Match) { check("server", w, pending.Saves[0].Data, onServer) }))
-	check("Sim", v.sim.Match, string(v.sim.Saves[1]), inSim)
+	if !v.guesses {
+		check("Sim", v.sim.Match, string(v.sim.Saves[1]), inSim)
+	}
 }

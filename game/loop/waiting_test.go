@@ -18,14 +18,21 @@ import (
 
 func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 	for _, handler := range vaultHandlers {
-		for _, words := range []string{"take gift", "gift take"} {
-			inVault(t, handler+" "+words, func(_ *testing.T, v *vaultRig) {
+		refunded := func(words string) func(*testing.T, *vaultRig) {
+			return func(_ *testing.T, v *vaultRig) {
+				v.guesses = words != "take named"
 				v.order(2, "command", "take")
 				v.play(handler, words)
 				v.want(2, 95, "a>friend")
 				v.resolve(nil, storeRefusal(calls.NoPlayer))
 				v.want(2, 95, ">a")
-			})
+			}
+		}
+		inVault(t, handler, refunded("take named"))
+		for _, words := range []string{"take gift", "gift take"} {
+			for format := journal.Format7; format <= journal.Format10; format++ {
+				inVaultAt(t, handler+" "+words, format, vaultRules(), refunded(words))
+			}
 		}
 	}
 	inVault(t, "prize", func(t *testing.T, v *vaultRig) {

@@ -35,10 +35,8 @@ func (g Grant[T]) SendFrom(t *Tick, from, to string, value T) {
 
 // Send is [Grant.SendFrom] for the player whose command is running.
 //
-// Elsewhere, prefer SendFrom. The sender is then the one player whose save has lost what the grant gives, or else the
-// player for whom the handler runs, if it takes something from their save, or else the one player whose save has lost
-// at least a third of the grant's largest amount. Otherwise there is none. To learn what the grant gives, Rules.Join
-// and the handler of [Receive] may run on a scratch state.
+// Elsewhere the grant has no sender, and so nobody gets a refund. For a kind with Refund that is a mistake: the grant is
+// delivered, but gametest.Check and check-matches fail.
 func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 	if !inBrowser && !t.Predicting {
 		t.grant(game.Grant{Kind: g.Name, To: playerID}, value, g.Refund, false)

@@ -6,10 +6,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
@@ -33,21 +33,14 @@ func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 	m := t.match
 	switch {
 	case named:
-		if i := slices.IndexFunc(t.Players, func(p game.Player) bool { return p.ID == g.From }); i >= 0 {
-			m.noteNamed(t.Players[i].Number)
-		}
-	case t.sender != 0 || !m.rules.Def.Saves || m.saves.blameless == nil: // the last is a migration
+	case t.sender != 0:
 		g.From = t.presentOrLeaving(t.sender).ID
-		m.noteNamed(t.sender)
-		if t.sender != 0 && m.rules.Def.Saves && m.has(behavior.GrantPayments) && m.recorder() != nil {
-			m.sendCommanded(g, refund)
-			return
-		}
-	case m.has(behavior.GrantPayments) && m.recorder() != nil:
-		m.sendUnnamed(g, refund)
+	case refund:
+		cmp.Or(m.recorder(), cause.Of(t.Tick)).NoteSenderless(g.Kind) // a migration has no recorder
+	}
+	if m.guessesSenders() {
+		m.sendGuessing(g, refund, named)
 		return
-	default:
-		m.setPayer(&g)
 	}
 	m.noteSent(g)
 	m.sendGrant(g, refund)

@@ -82,8 +82,8 @@ func (t *Tick) addTimer(due uint32, date game.Time, event any) uint32 {
 	}
 	d.LastTimer++
 	detail := timerDetail{date: date}
-	if m := t.match; m.rules.Def.Saves && m.running.Kind != cause.Timer { // one that repeats is no longer the player's
-		detail.player = m.subject
+	if m := t.match; m.rules.Def.Saves && m.guessesSenders() && m.running.Kind != cause.Timer {
+		detail.player = m.subject // one that repeats is no longer the player's
 	}
 	x := t.match.newTimer(due, d.LastTimer, name, data, detail)
 	at, _ := slices.BinarySearchFunc(d.Timers, x, compareTimers)

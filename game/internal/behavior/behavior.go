@@ -84,6 +84,9 @@ const (
 	ReplacedPlayers     = Behavior(journal.Format10) // a replacement has the seat; who is turned away at 0:0 is excused
 	StoredReservations  = Behavior(journal.Format10) // promised seats are part of the state
 	SubstantialPayments = Behavior(journal.Format10) // a partial payment is at least a third of the largest amount
+
+	NamedSenders = Behavior(journal.Format11) // only a command and SendFrom give a grant a sender
+	FinalAnswers = Behavior(journal.Format11) // a match that ends first gets the answers of its services
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

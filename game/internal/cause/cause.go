@@ -5,6 +5,7 @@ package cause
 import (
 	"cmp"
 	"encoding/binary"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
@@ -152,7 +153,7 @@ type Tracker struct {
 	Notices []Notice
 	Waiting int // events on the waiting list; it outlasts the tick
 
-	PartlyPaid int // grants that may be refunded to a sender whose save has lost only a part of them
+	Senderless []string // see NoteSenderless
 
 	retries  retries
 	declined map[ID]ID
@@ -179,7 +180,7 @@ func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.New, t.declined, t.reason = isNew, nil, ID{}
 	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
-	t.PartlyPaid = 0
+	t.Senderless = nil
 	t.Replies = false
 }
 
@@ -199,6 +200,13 @@ func (t *Tracker) Skips(id ID) bool { return t.SkipsAny() && t.skip[id] }
 
 // Halted reports whether the game has failed, so that it handles nothing but leaves.
 func (t *Tracker) Halted() bool { return t.Skips(ID{Kind: Farewell}) || t.Skips(ID{Kind: Halt}) }
+
+// NoteSenderless notes the kind of a grant with Refund that Send has sent outside a command.
+func (t *Tracker) NoteSenderless(kind string) {
+	if t != nil && !slices.Contains(t.Senderless, kind) {
+		t.Senderless = append(t.Senderless, kind)
+	}
+}
 
 // See notes that the game gets an event.
 func (t *Tracker) See(id ID) {

@@ -138,12 +138,15 @@ func (c *checker) checkDeclared() {
 }
 
 // serviceName returns the constant name of a structs.Service, or "" if that is not known.
-func (c *checker) serviceName(e ast.Expr) string {
+func (c *checker) serviceName(e ast.Expr) string { return c.constantField(e, "Name") }
+
+// constantField returns the constant that a struct's only literal gives a field, or "" if that is not known.
+func (c *checker) constantField(e ast.Expr, field string) string {
 	if sources := c.sources[c.variable(e)]; len(sources) == 1 {
 		e = sources[0].Expr
 	}
 	for pair := range all[*ast.KeyValueExpr](e) {
-		if c.parent[pair] == e && text(pair.Key) == "Name" {
+		if c.parent[pair] == e && text(pair.Key) == field {
 			return c.constant(pair.Value)
 		}
 	}

@@ -85,14 +85,15 @@ func (c *checker) checkDeadlines() {
 
 func (s *Source) isTickNumber(e ast.Expr) bool { return fullName(s.object(e)) == "game.N" }
 
-// checkSenders reports a Grant.Send that no command reaches.
+// checkSenders reports a Grant.Send that no command reaches. With Refund, that is a wrong result.
 func (c *checker) checkSenders() {
 	commands := c.follow(c.handlers["Commands"]...)
 	for f, call := range each[*ast.CallExpr](c.logic) {
 		if c.called(call) == "structs.Grant.Send" && commands.around(call) == nil && c.isFullyKnown() {
 			c.report(f, call, "sender", "calls "+text(call.Fun)+" outside a command, so the grant names no sender",
-				"the server has to infer who has paid, and may refund nobody",
+				"nobody gets a refund, and the grant does not depend on a payment",
 				`call SendFrom with the id of the player who pays, or with "" for a reward`)
+			c.findings[len(c.findings)-1].Fails = c.constantField(c.receiver(call), "Refund") == "true"
 		}
 	}
 }

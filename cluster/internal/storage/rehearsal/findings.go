@@ -29,6 +29,16 @@ func (o *outcome) warn(lines ...string) {
 	}
 }
 
+// collect takes what the last tick, or a migration, has found.
+func (s *stage) collect() {
+	for _, n := range s.core.Notices() {
+		s.notice(n)
+	}
+	for _, kind := range s.core.Senderless() {
+		s.fail(fmt.Errorf("grant %s has Refund, but Send names no sender outside a command: use SendFrom", kind))
+	}
+}
+
 // notice takes what the operator would be told of. What only waits is left to review, which also finds it before it is
 // due, and to errorLog.
 func (s *stage) notice(n loop.Notice) {

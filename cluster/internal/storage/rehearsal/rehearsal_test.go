@@ -28,7 +28,10 @@ type (
 	hero1   struct{ Gold, Silver int }
 )
 
-var bank = structs.Service[int, int]{Name: "bank"}
+var (
+	bank = structs.Service[int, int]{Name: "bank"}
+	rent = structs.Grant[int]{Name: "rent", Refund: true}
+)
 
 func townDef(version uint32) game.Def {
 	def := game.Def{Name: "town", Version: version, Hz: 10, Saves: true}
@@ -133,6 +136,19 @@ func TestFindings(t *testing.T) {
 		"a later timer panics": {new: second(func(r *rules) {
 			r.Handlers = handlers{structs.Timer(func(*town1, *structs.Tick, respawn) { panic("boom") })}
 		}), want: "warning: matches of town version 1: timer respawn: panic: boom"},
+		"a timer names no sender": {new: second(func(r *rules) {
+			r.Handlers = handlers{structs.Timer(func(_ *town1, t *structs.Tick, _ respawn) { rent.Send(t, "ada", 1) })}
+		}), want: "grant rent has Refund, but Send names no sender outside a command: use SendFrom", fails: true},
+		"a migration names no sender": {new: second(func(r *rules) {
+			r.Handlers = append(r.Handlers,
+				structs.Migration(2, func(_ *town1, t *structs.Tick, _ game.Migration) { rent.Send(t, "ada", 1) }))
+		}), want: "use SendFrom", fails: true},
+		"a timer sends rewards": {new: second(func(r *rules) {
+			r.Handlers = handlers{structs.Timer(func(_ *town1, t *structs.Tick, _ respawn) {
+				rent.SendFrom(t, "", "ada", 1)
+				structs.Grant[int]{Name: "prize"}.Send(t, "ada", 1)
+			})}
+		})},
 		"a timer is gone":   {new: second(func(r *rules) { r.Handlers = nil }), want: "timer respawn would wait"},
 		"a service is gone": {old: calling.Game(), new: second(func(*rules) {}), want: "service bank"},
 		"a field is gone": {new: reshaped[struct {

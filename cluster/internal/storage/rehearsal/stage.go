@@ -70,9 +70,7 @@ func (s *stage) load(f *matchfile.File) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, n := range s.core.Notices() {
-		s.notice(n)
-	}
+	s.collect()
 	return s.wake(0)
 }
 
@@ -105,9 +103,7 @@ func (s *stage) tick() {
 		s.failed, s.warnings = true, s.warnings[:known]
 		s.fail(errors.New(why))
 	}
-	for _, n := range s.core.Notices() {
-		s.notice(n)
-	}
+	s.collect()
 }
 
 // answer accepts what is for the store, lets arriving players in, and refuses any other call.

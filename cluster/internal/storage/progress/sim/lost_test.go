@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -21,7 +20,7 @@ import (
 func loseAfterPayment(sim *simtest.World, style string, pay func(*fairWorld, *simtest.Visitor)) [2]int32 {
 	var watched atomic.Pointer[store.Store]
 	w := openFair(sim, 1, false, func(c *cluster.Config) {
-		c.Games = append(slices.Clip(c.Games), stall(style))
+		addStall(c, style)
 		route := nodetest.Env(c).Store
 		nodetest.Env(c).Store = func(ctx context.Context, query func(context.Context) error) error {
 			return route(ctx, func(ctx context.Context) error {

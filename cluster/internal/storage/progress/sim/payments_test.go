@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -170,7 +171,15 @@ func payWithTwoTabs(sim *simtest.World, style string, steps []string) [2]int32 {
 }
 
 func openStall(sim *simtest.World, nodes int, style string) *fairWorld {
-	return openFair(sim, nodes, false, func(c *cluster.Config) { c.Games = append(slices.Clip(c.Games), stall(style)) })
+	return openFair(sim, nodes, false, func(c *cluster.Config) { addStall(c, style) })
+}
+
+// addStall gives a node the game. A style that leaves its payers to the server's guess needs a format that has that.
+func addStall(c *cluster.Config, style string) {
+	c.Games = append(slices.Clip(c.Games), stall(style))
+	if strings.Contains(style, "unnamed") || strings.Contains(style, "joint") {
+		c.ConfirmFormat = cmp.Or(c.ConfirmFormat, int(journal.Format10))
+	}
 }
 
 func (w *fairWorld) hostOf(v *simtest.Visitor) *simtest.Node {
@@ -210,8 +219,7 @@ func TestSimQueuedGrantStandsOrFallsWithItsPayment(t *testing.T) {
 	}
 }
 
-// This is a limit that game/GRANTS_REFERENCE.md states: "gb" has paid for a grant that fails because of "ga". Nothing
-// is duplicated.
+// This is a limit of guessed payers: "gb" has paid for a grant that fails because of "ga". Nothing is duplicated.
 func TestSimJointGrantFailsWithOnePayer(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		if got := payWithTwoTabs(sim, "joint", []string{"pay", "close1", "close2"}); got != [2]int32{100, 95} {

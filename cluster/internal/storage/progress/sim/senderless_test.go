@@ -2,10 +2,10 @@ package sim
 
 import (
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -17,14 +17,14 @@ type tenancy struct {
 	Rents int32 `show:"all"`
 }
 
-func tenancyGame(name string, rent int32) game.Def {
-	reward := structs.Grant[int32]{Name: name + "-reward", Refund: true}
+func tenancyGame() game.Def {
+	reward := structs.Grant[int32]{Name: "reward", Refund: true}
 	return structs.Rules[tenancy]{
-		Def: game.Def{Name: name, Version: 1, Hz: 5, Seats: 1, Exact: true, Saves: true,
+		Def: game.Def{Name: "tenancy", Version: 1, Hz: 5, Seats: 1, Exact: true, Saves: true,
 			Named: func(string) ([]byte, error) { return nil, nil }},
 		Step: func(m *tenancy, t *structs.Tick) {
 			if len(t.Players) > 0 && t.N%5 == 0 {
-				m.Purse.Gold -= rent
+				m.Purse.Gold -= 167
 				m.Rents++
 				reward.Send(t, "nobody", 500)
 			}
@@ -39,18 +39,21 @@ func tenancyGame(name string, rent int32) game.Def {
 	}.Game()
 }
 
-func TestSimRefundOfAPartialLossIsAProblem(t *testing.T) {
+func TestSimRentEarnsNoRefundOfAReward(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := &fairWorld{RealmWorld: sim.OpenRealm(true, false)}
-		w.Games = []game.Def{tenancyGame("cheap", 166), tenancyGame("partial", 167), tenancyGame("whole", 500)}
+		w.Games = []game.Def{tenancyGame()}
 		w.Boot("")
-		for _, g := range w.Games {
-			w.Stay("g"+g.Name, g.Name, "north")
-		}
+		_, v := w.Stay("ga", "tenancy", "north")
 		time.Sleep(3 * time.Second)
-		answer := w.wantAnswer("GET /v1/problems", "", "", http.StatusOK, "game partial whose refund rests", "SendFrom")
-		if strings.Count(answer, "partial loss") != 1 {
-			w.T.Errorf("other games are named too: %s", answer)
+		w.wantAnswer("GET /v1/problems", "", "", http.StatusOK, "game tenancy sends grants with Refund", "SendFrom")
+		err := w.hostOf(v).Host.Get(*v.Match.Load()).Look(func(_ uint32, world game.Match) {
+			if m := structs.State[tenancy](sandbox.Own(world)); m.Rents == 0 || m.Purse.Gold != -167*m.Rents {
+				w.T.Errorf("after %d rents, the player has %d gold", m.Rents, m.Purse.Gold)
+			}
+		})
+		if err != nil {
+			w.T.Error(err)
 		}
 	})
 }

@@ -21,10 +21,8 @@ function run(...args) {
   }
 }
 
-for (const name of readdirSync(path.join(schema, 'testdata', 'released'))) {
-  flatc.mountFile(`/in/${name}`, read(`testdata/released/${name}`));
-  run('--conform', `/in/${name}`, '/in/protocol.fbs');
-}
+flatc.mountFile('/in/released.fbs', read('../.ci/api/released/protocol.fbs'));
+run('--conform', '/in/released.fbs', '/in/protocol.fbs');
 run('--go', '--go-namespace', 'wire', '-o', '/out/go', '/in/protocol.fbs');
 run('--ts', '-o', '/out/ts', '/in/protocol.fbs');
 

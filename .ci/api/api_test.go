@@ -1,11 +1,14 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/tools/txtar"
 )
 
 // parse reads promises, a line each.
@@ -176,7 +179,7 @@ func TestGoBreaks(t *testing.T) {
 		"type Brain interface{ Think(v View, me uint32) Input }", "type Brain interface{}",
 		"type Seat struct {", "type Seat struct { Lost int\n",
 		"const EventJoin EventKind = 1", "const EventJoin EventKind = 9",
-		"type Traveler struct {", "type Traveler struct { Lost int\n", // which is an alias by now
+		"type Welcome struct {", "type Welcome struct { Lost int\n", // which only a signature names
 	)
 	got, err := goBreaks("..", file)
 	if err != nil {
@@ -184,11 +187,46 @@ func TestGoBreaks(t *testing.T) {
 	}
 	for _, want := range []string{
 		"game.Gone: removed", "game.MaxSeats: value changed", "game.EventJoin: value changed",
-		"game.Brain.Think: added", "bots.Seat.Lost: removed", "loop.Traveler.Lost: removed",
+		"game.Brain.Think: added", "bots.Seat.Lost: removed", "schema.Welcome.Lost: removed",
 	} {
 		if !slices.ContainsFunc(got, func(s string) bool { return strings.Contains(s, want) }) {
 			t.Errorf("nothing about %s in %q", want, got)
 		}
+	}
+}
+
+func TestOnlyWhatTheManualListsIsPromised(t *testing.T) {
+	a, err := goDeclarations("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(txtar.Format(a))
+	for part, want := range map[string]bool{
+		"type Tick struct": true, "var ErrUnreachable": true, "func Play(": true, "const CloseReplaced": true,
+		"-- game/loop/": false, "-- netcode/token/": false, "func NewLimiter(": false,
+	} {
+		if strings.Contains(text, part) != want {
+			t.Errorf("%q is promised: %v", part, !want)
+		}
+	}
+}
+
+func TestLibraryNames(t *testing.T) {
+	p := promises{}
+	p.typescript("overtime/game", `export interface Tick {
+  readonly now: number;
+  /** @internal */
+  flush(): void;
+  send<T>(to: number): void;
+}
+export function rules() {
+  check(1);
+}
+function hidden() {}
+`)
+	got := strings.ReplaceAll(strings.Join(slices.Sorted(maps.Keys(p)), " "), "library overtime/game ", "")
+	if want := "Tick Tick.now Tick.send rules"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
@@ -199,7 +237,7 @@ func TestWebBreaks(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	if err := os.CopyFS(dir, os.DirFS(releases)); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(released)); err != nil {
 		t.Fatal(err)
 	}
 	change(t, webFile, filepath.Join(dir, "web.d.ts"),

@@ -1,16 +1,15 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"go/constant"
 	"go/format"
+	"go/token"
 	"go/types"
 	"maps"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -33,7 +32,7 @@ func goBreaks(root, released string) (breaks []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	now, err := goDeclarations(root, before)
+	now, err := goDeclarations(root)
 	if err != nil {
 		return nil, err
 	}
@@ -89,128 +88,124 @@ func apidiff(dir string, args ...string) (string, error) {
 
 // writeGo replaces the last release's goDeclarations in a file by the module's.
 func writeGo(root, file string) error {
-	released, err := txtar.ParseFile(file)
-	if err != nil {
-		return err
-	}
-	a, err := goDeclarations(root, released)
+	a, err := goDeclarations(root)
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(file, txtar.Format(a), 0o644)
 }
 
-// goDeclarations returns all that the module exports, without comments, bodies and unexported fields. So that it
-// compiles, it includes the internal packages whose types those declarations name. A type that has moved to an internal
-// package stands where the released declarations have it; see movedTypes.
-func goDeclarations(root string, released *txtar.Archive) (*txtar.Archive, error) {
-	cfg := &packages.Config{Dir: root, Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps}
-	list, err := packages.Load(cfg, "./...")
+// goDeclarations returns what the manual promises of the module, and the types that those declarations name. It leaves
+// out comments, bodies and unexported fields.
+func goDeclarations(root string) (*txtar.Archive, error) {
+	listed, err := listedGoNames(filepath.Join(root, manualIndex))
 	if err != nil {
 		return nil, err
 	}
+	list, err := load(root, slices.Sorted(maps.Keys(listed)))
+	if err != nil {
+		return nil, err
+	}
+	d := &declarations{added: map[string]bool{}, printers: map[string]*printer{}}
+	for _, pkg := range list {
+		if len(pkg.Errors) > 0 {
+			return nil, pkg.Errors[0]
+		}
+		names := listed[pkg.PkgPath]
+		if names == nil {
+			names = slices.DeleteFunc(pkg.Types.Scope().Names(), func(name string) bool { return !token.IsExported(name) })
+		}
+		for _, name := range names {
+			o := pkg.Types.Scope().Lookup(name)
+			if o == nil {
+				return nil, fmt.Errorf("%s lists %s.%s, which does not exist", manualIndex, pkg.PkgPath, name)
+			}
+			d.add(o)
+		}
+	}
+	return d.archive()
+}
+
+// wasmOnly is the package that has its API only in WebAssembly.
+const wasmOnly = module + "/game/page"
+
+func load(root string, paths []string) ([]*packages.Package, error) {
+	mode := packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps
+	cfg := &packages.Config{Dir: root, Mode: mode}
+	native := slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return path == wasmOnly })
+	list, err := packages.Load(cfg, native...)
+	if err != nil || len(native) == len(paths) {
+		return list, err
+	}
+	cfg.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
+	wasm, err := packages.Load(cfg, wasmOnly)
+	return append(list, wasm...), err
+}
+
+// declarations are the promised objects of all packages.
+type declarations struct {
+	objects  []types.Object
+	added    map[string]bool     // by import path and name
+	printers map[string]*printer // by import path
+}
+
+// add promises an object of the module. A type comes with its constants.
+func (d *declarations) add(o types.Object) {
+	if o.Pkg() == nil || !strings.HasPrefix(o.Pkg().Path(), module) || d.added[o.Pkg().Path()+"."+o.Name()] {
+		return
+	}
+	d.added[o.Pkg().Path()+"."+o.Name()] = true
+	d.objects = append(d.objects, o)
+	for _, name := range o.Pkg().Scope().Names() {
+		if c, ok := o.Pkg().Scope().Lookup(name).(*types.Const); ok && c.Exported() && isTypeOf(o, c) {
+			d.add(c)
+		}
+	}
+}
+
+func isTypeOf(o types.Object, c *types.Const) bool {
+	n, named := c.Type().(*types.Named)
+	return named && n.Obj() == o
+}
+
+// archive has a file for each package.
+func (d *declarations) archive() (*txtar.Archive, error) {
+	for i := 0; i < len(d.objects); i++ { // it grows meanwhile
+		o := d.objects[i]
+		if d.printers[o.Pkg().Path()] == nil {
+			d.printers[o.Pkg().Path()] = &printer{pkg: o.Pkg(), imports: map[string]string{}, all: d}
+		}
+		d.printers[o.Pkg().Path()].object(o)
+	}
 	var a txtar.Archive
-	var internal []txtar.File
-	for _, p := range list {
-		if len(p.Errors) > 0 {
-			return nil, p.Errors[0]
+	for _, path := range slices.Sorted(maps.Keys(d.printers)) {
+		p := d.printers[path]
+		head := "package " + p.pkg.Name() + "\n"
+		for _, name := range slices.Sorted(maps.Keys(p.imports)) {
+			head += fmt.Sprintf("import %s %q\n", name, p.imports[name])
 		}
-		path := strings.TrimPrefix(p.PkgPath, module+"/")
-		if p.Name == "main" {
-			continue
-		}
-		file := txtar.File{Name: path + "/" + p.Name + ".go"}
-		file.Data, err = declarations(p.Types, movedTypes(p.Types, file.Name, released))
+		data, err := format.Source([]byte(head + p.String()))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		if isInternal(file) {
-			internal = append(internal, file)
-		} else {
-			a.Files = append(a.Files, file)
-		}
-	}
-	for i := 0; i < len(a.Files); i++ { // it grows meanwhile
-		internal = slices.DeleteFunc(internal, func(f txtar.File) bool {
-			imported := bytes.Contains(a.Files[i].Data, []byte(strconv.Quote(module+"/"+path.Dir(f.Name))))
-			if imported {
-				a.Files = append(a.Files, f)
-			}
-			return imported
-		})
+		name := strings.TrimPrefix(path, module+"/") + "/" + p.pkg.Name() + ".go"
+		a.Files = append(a.Files, txtar.File{Name: name, Data: data})
 	}
 	return &a, nil
-}
-
-func isInternal(f txtar.File) bool { return strings.Contains("/"+f.Name, "/internal/") }
-
-// movedTypes returns the aliases of a package for which a released file defines a type, if they stand for an internal
-// type of the same name. Programs cannot name that, so to them nothing has changed, but apidiff would see another type.
-// A new alias counts too if its package has such a type, because printer.name no longer qualifies that package.
-func movedTypes(pkg *types.Package, file string, released *txtar.Archive) map[string]*types.Named {
-	i := slices.IndexFunc(released.Files, func(f txtar.File) bool { return f.Name == file })
-	if i < 0 || isInternal(released.Files[i]) {
-		return nil
-	}
-	has := func(text string) bool { return bytes.Contains(released.Files[i].Data, []byte(text)) }
-	moved, from := map[string]*types.Named{}, map[*types.Package]bool{}
-	for _, name := range pkg.Scope().Names() {
-		o, isType := pkg.Scope().Lookup(name).(*types.TypeName)
-		if !isType || !o.IsAlias() || has("\ntype "+name+" =") {
-			continue
-		}
-		n, named := types.Unalias(o.Type()).(*types.Named)
-		if named && n.Obj().Name() == name && n.Obj().Pkg() != nil &&
-			strings.Contains(n.Obj().Pkg().Path(), "/internal/") {
-			moved[name] = n
-			from[n.Obj().Pkg()] = from[n.Obj().Pkg()] || has("\ntype "+name+" ")
-		}
-	}
-	maps.DeleteFunc(moved, func(_ string, n *types.Named) bool { return !from[n.Obj().Pkg()] })
-	return moved
 }
 
 // printer writes the declarations of one package.
 type printer struct {
 	strings.Builder
 	pkg     *types.Package
-	imports map[string]string       // path by name
-	hidden  []*types.TypeName       // unexported types that exported ones need
-	moved   map[string]*types.Named // see movedTypes
+	imports map[string]string // path by name
+	all     *declarations
 }
 
-func declarations(pkg *types.Package, moved map[string]*types.Named) ([]byte, error) {
-	p := &printer{pkg: pkg, imports: map[string]string{}, moved: moved}
-	for _, name := range pkg.Scope().Names() {
-		if o := pkg.Scope().Lookup(name); o.Exported() {
-			p.object(o)
-		}
-	}
-	for i := 0; i < len(p.hidden); i++ { // it grows meanwhile
-		p.object(p.hidden[i])
-	}
-	head := "package " + pkg.Name() + "\n"
-	for _, name := range slices.Sorted(func(yield func(string) bool) {
-		for name := range p.imports {
-			if !yield(name) {
-				return
-			}
-		}
-	}) {
-		head += fmt.Sprintf("import %s %q\n", name, p.imports[name])
-	}
-	return format.Source([]byte(head + p.String()))
-}
-
-// name qualifies what is from other packages. All that a moved type names in its package must have moved with it.
+// name qualifies what is from other packages.
 func (p *printer) name(other *types.Package) string {
-	if other == p.pkg {
+	if other.Path() == p.pkg.Path() {
 		return ""
-	}
-	for _, n := range p.moved {
-		if n.Obj().Pkg() == other {
-			return ""
-		}
 	}
 	name := other.Name()
 	for n := 2; p.imports[name] != "" && p.imports[name] != other.Path(); n++ {
@@ -226,22 +221,17 @@ func (p *printer) text(t types.Type) string {
 	return types.TypeString(t, p.name)
 }
 
-// need finds the unexported types of the package that a type is made from.
+// need promises the types that a type is made from.
 func (p *printer) need(t types.Type, seen map[types.Type]bool) {
 	if t == nil || seen[t] {
 		return
 	}
 	seen[t] = true
-	also := func(o *types.TypeName) {
-		if o.Pkg() == p.pkg && !o.Exported() && !slices.Contains(p.hidden, o) && o.Parent() == p.pkg.Scope() {
-			p.hidden = append(p.hidden, o)
-		}
-	}
 	switch t := t.(type) {
 	case *types.Alias:
-		also(t.Obj())
+		p.all.add(t.Obj())
 	case *types.Named:
-		also(t.Obj())
+		p.all.add(t.Obj())
 		for a := range t.TypeArgs().Types() {
 			p.need(a, seen)
 		}
@@ -293,7 +283,7 @@ func (p *printer) function(receiver string, f *types.Func) {
 }
 
 func (p *printer) typeName(o *types.TypeName) {
-	if a, ok := o.Type().(*types.Alias); ok && p.moved[o.Name()] == nil {
+	if a, ok := o.Type().(*types.Alias); ok {
 		fmt.Fprintf(p, "type %s = %s\n", o.Name(), p.text(a.Rhs()))
 		return
 	}
@@ -304,6 +294,10 @@ func (p *printer) typeName(o *types.TypeName) {
 	}
 	if params != "" {
 		params = "[" + params + "]"
+	}
+	if strings.Contains(p.pkg.Path(), "/internal/") { // no program can name it, and apidiff skips its package
+		fmt.Fprintf(p, "type %s%s int\n", o.Name(), params)
+		return
 	}
 	fmt.Fprintf(p, "type %s%s %s\n", o.Name(), params, p.underlying(n.Underlying()))
 	for m := range n.Methods() {

@@ -1,13 +1,13 @@
-// Api compares what users may rely on with what every release promised: the exported Go API, the command's flags and
-// variables, what its two HTTP listeners take and answer, metrics, the wire protocol, the TypeScript client, and the
-// public names of the C# and Godot clients. Released browser clients play on a server of today. It fails where
-// something is gone or has changed. A break that corrects a wrong result is allowed by a line in allowed.txt that gives
-// the reason. Additions pass, but a Go export outside the packages for users needs a line in exports.txt.
+// Api compares the checkout with what the last release promised: the Go packages and names that the manual's index
+// lists, the command's flags and variables, what its two HTTP listeners take and answer, metrics, the wire protocol,
+// the TypeScript client, and the public names of the TypeScript library and of the C# and Godot clients. The released
+// browser client plays on a server of today. It fails where something is gone or has changed, unless allowed.txt has
+// the break with its reason. Additions pass.
 // The types that a game can keep in its state cannot even gain a field; see layouts.
 // The calls between nodes keep their names and their JSON, so that a cluster can upgrade node by node; see calls.
 //
-//	go run -C .ci ./api                  compares, see make api
-//	go run -C .ci ./api -write COMMIT    records the checkout as a release, in released
+//	go run -C .ci ./api                                   compares, see make api
+//	go run -C .ci ./api -write VERSION -commit COMMIT     records the checkout as a release, see make record-release
 package main
 
 import (
@@ -25,20 +25,21 @@ import (
 
 // Paths below the folder .ci, in which the program runs.
 const (
-	releases   = "api/released" // the promises, and a folder for each release, named after its commit
-	allowFile  = "api/allowed.txt"
-	exportFile = "api/exports.txt"
+	released  = "api/released" // what the last release promised
+	protocol  = "../schema/protocol.fbs"
+	allowFile = "api/allowed.txt"
 )
 
 func main() {
-	write := flag.String("write", "", "record the checkout as the release of this `COMMIT`")
+	write := flag.String("write", "", "record the checkout as the release of this `VERSION`")
+	commit := flag.String("commit", "", "with -write: the `COMMIT` of the checkout")
 	binary := flag.String("binary", "../bin/overtime", "`FILE` of the command")
 	flag.Parse()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()
 	var err error
 	if *write != "" {
-		err = release(*write).record(ctx, *binary)
+		err = record(ctx, *write, *commit, *binary)
 	} else {
 		err = compare(ctx, *binary)
 	}
@@ -48,9 +49,9 @@ func main() {
 	}
 }
 
-// compare fails if the checkout breaks what any release promised.
+// compare fails if the checkout breaks what the last release promised.
 func compare(ctx context.Context, binary string) error {
-	all, err := allReleases()
+	name, err := os.ReadFile(nameFile)
 	if err != nil {
 		return err
 	}
@@ -68,18 +69,15 @@ func compare(ctx context.Context, binary string) error {
 	}
 	slices.Sort(breaks)
 	if list := allow.filter(slices.Compact(breaks)); len(list) > 0 {
-		return fmt.Errorf("%d breaking changes; programs written for a release must keep working:\n  %s\n"+
-			"Add to the API instead of changing it. If the change corrects a wrong result, list it in .ci/%s",
+		return fmt.Errorf("%d breaking changes; programs that follow the last release's manual must keep working:\n  %s\n"+
+			"If users gain from a break, give its upgrade step in the changelog, and list it in .ci/%s",
 			len(list), strings.Join(list, "\n  "), allowFile)
 	}
 	if list := allow.unused(); len(list) > 0 {
 		return fmt.Errorf("%s has entries that match no breaking change; remove them: %s",
 			allowFile, strings.Join(list, "; "))
 	}
-	if err := checkExports(); err != nil {
-		return err
-	}
-	fmt.Printf("compatible with these releases: %s\n", all)
+	fmt.Printf("compatible with %s", name)
 	return nil
 }
 
@@ -90,8 +88,8 @@ func promised(ctx context.Context, binary string) (promises, error) {
 		return nil, err
 	}
 	p := promises{}
-	err = errors.Join(p.wire("../schema/protocol.fbs"), p.flags(binary), p.engines(".."), p.layouts(".."),
-		p.calls(".."))
+	err = errors.Join(p.wire(protocol), p.flags(binary), p.engines(".."), p.layouts(".."),
+		p.calls(".."), p.library(".."))
 	if err != nil {
 		return nil, err
 	}

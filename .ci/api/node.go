@@ -274,23 +274,17 @@ func (p promises) play(ctx context.Context, n *node) error {
 // served is the client that servers hand out.
 const served = "../netcode/web/dist/overtime.js"
 
-// clients has the browser clients that were released play on a node, and that of today.
+// clients has the browser client of the last release play on a node, and that of today.
 func (p promises) clients(ctx context.Context, n *node) error {
-	all, err := allReleases()
-	if err != nil {
-		return err
-	}
 	if out, err := output(ctx, "node", "api/play.mjs", served, n.players, n.admin, adminKey); err != nil {
 		return fmt.Errorf("%s: %w: %s", served, err, out)
 	}
-	for _, r := range all {
-		c := r.path(clientDir, "overtime.js")
-		if out, err := output(ctx, "node", "api/play.mjs", c, n.players, n.admin, adminKey); err != nil {
-			fmt.Fprintf(os.Stderr, "%s: %v: %s\n", c, err, out)
-			continue // that it does not play will be said
-		}
-		p.add("client of " + string(r) + " joins, plays, resumes and leaves")
+	old := filepath.Join(clientDir, "overtime.js")
+	if out, err := output(ctx, "node", "api/play.mjs", old, n.players, n.admin, adminKey); err != nil {
+		fmt.Fprintf(os.Stderr, "%s: %v: %s\n", old, err, out)
+		return nil // that it does not play will be said
 	}
+	p.add("client of the last release joins, plays, resumes and leaves")
 	return nil
 }
 

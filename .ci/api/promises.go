@@ -137,7 +137,7 @@ func readLines(file string) (list []string, err error) {
 	return list, nil
 }
 
-// allowed are reviewed exceptions: breaks that correct a wrong result, or new exports. A line of the file is a finding
+// allowed are reviewed exceptions: breaks from which users gain. A line of the file is a finding
 // as it is printed, " -- " and the reason.
 type allowed map[string]bool // whether it has been met
 

@@ -7,60 +7,31 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
-// What the last release promised. That includes the promises of all earlier ones, because a release is recorded only if
-// it keeps them. The check.ts and tsconfig.json beside these files are written by hand.
+// What the last release promised. The check.ts and tsconfig.json beside these files are written by hand.
 const (
-	goFile      = releases + "/go.txtar"
-	webFile     = releases + "/web.d.ts"
-	promiseFile = releases + "/promises.txt"
+	nameFile    = released + "/release.txt" // its version and its commit
+	goFile      = released + "/go.txtar"
+	webFile     = released + "/web.d.ts"
+	promiseFile = released + "/promises.txt"
+	wireFile    = released + "/protocol.fbs"
+	clientDir   = released + "/client" // overtime.js, and the modules that it loads
 )
 
-// release is the commit of a release. Its folder holds its browser client.
-type release string
-
-const clientDir = "client" // overtime.js, and the modules that it loads
-
-func (r release) path(names ...string) string {
-	return filepath.Join(releases, string(r), filepath.Join(names...))
-}
-
-// allReleases lists the recorded releases; there must be at least one.
-func allReleases() (all []release, err error) {
-	entries, err := os.ReadDir(releases)
-	if err != nil {
-		return nil, err
-	}
-	for _, e := range entries {
-		if e.IsDir() {
-			all = append(all, release(e.Name()))
-		}
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("%s contains no release", releases)
-	}
-	return all, nil
-}
-
-// record keeps the checkout's browser client, and replaces the released promises by those of the checkout. It writes
-// nothing if the checkout breaks one.
-func (r release) record(ctx context.Context, binary string) error {
-	if err := compare(ctx, binary); err != nil {
-		return err
-	}
+// record replaces the last release's promises and browser client by those of the checkout, which is at a commit.
+func record(ctx context.Context, version, commit, binary string) error {
 	modules, err := filepath.Glob(filepath.Join(filepath.Dir(served), "overtime*.js"))
-	if err = errors.Join(err, os.MkdirAll(r.path(clientDir), 0o755)); err != nil {
+	if err != nil {
 		return err
 	}
+	err = errors.Join(os.RemoveAll(clientDir), os.MkdirAll(clientDir, 0o755), copyFile(protocol, wireFile))
 	for _, file := range modules {
-		js, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		if err := os.WriteFile(r.path(clientDir, filepath.Base(file)), js, 0o644); err != nil {
-			return err
-		}
+		err = errors.Join(err, copyFile(file, filepath.Join(clientDir, filepath.Base(file))))
+	}
+	if err != nil {
+		return err
 	}
 	now, err := promised(ctx, binary)
 	if err != nil {
@@ -70,7 +41,27 @@ func (r release) record(ctx context.Context, binary string) error {
 		now.write(promiseFile),
 		writeGo("..", goFile),
 		writeWeb("../netcode/web/build/netcode/web/src", webFile),
+		os.WriteFile(nameFile, fmt.Appendln(nil, version, commit), 0o644),
+		clearAllowed(allowFile),
 	)
+}
+
+func copyFile(from, to string) error {
+	data, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(to, data, 0o644)
+}
+
+// clearAllowed leaves only the comments of a file of exceptions.
+func clearAllowed(file string) error {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	lines := slices.DeleteFunc(slices.Collect(strings.Lines(string(text))), func(l string) bool { return l[0] != '#' })
+	return os.WriteFile(file, []byte(strings.Join(lines, "")), 0o644)
 }
 
 // broken lists the released promises that the checkout does not keep.
@@ -83,6 +74,6 @@ func broken(ctx context.Context, now promises) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	inWeb, err := webBreaks(ctx, releases)
+	inWeb, err := webBreaks(ctx, released)
 	return slices.Concat(old.breaks(now), inGo, inWeb), err
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// This file is also compiled into every release from v0.6.0 on, so it may use only what that release has.
+// This file is also compiled into the last release, like the games, so it may use only what that has.
 
 // scriptPatience bounds each wait of a script. Only a release that lacks the awaited behavior uses it up.
 const scriptPatience = time.Minute
@@ -34,7 +34,7 @@ type scriptedServer struct {
 	scripts map[string]func(*script)
 }
 
-// scriptedServers has the servers by their value of asProgram, which begins with their release.
+// scriptedServers has the servers by their value of asProgram.
 var scriptedServers = map[string]scriptedServer{}
 
 // runScripted runs the server of that name and exits, or returns if there is none. The command "play URL ADMIN" runs

@@ -1,4 +1,4 @@
-// Compiles if the client's exports can be used wherever those of any release were. A missing name, a new required
+// Compiles if the client's exports can be used wherever those of the last release were. A missing name, a new required
 // option, a result without a field and a new value in a union are errors here.
 
 import * as now from '../../../netcode/web/src/index.js';
@@ -24,11 +24,13 @@ export const values = [
   same<typeof old.CommandError>(now.CommandError),
   same<typeof old.TypedMatch>(now.TypedMatch),
   same<typeof old.describeWait>(now.describeWait),
+  same<typeof old.invitation>(now.invitation),
   same<Bind>(now.bind),
   same<OpenReplay>(now.openReplay),
   same<ShowReplayBar>(now.showReplayBar),
   same<UseMatch>(react.useMatch),
   same<UseMessage>(react.useMessage),
+  same<UseRoster>(react.useRoster),
 ];
 
 // These take a class with private members, which only the current client can have created.
@@ -42,6 +44,7 @@ type UseMatch = <G extends old.GameTypes = old.AnyGame>(
   enter: (o: { signal: AbortSignal }) => old.Options | now.Client | Promise<old.Options | now.Client>,
   deps?: readonly unknown[],
 ) => old.MatchHandle<G>;
+type UseRoster = <G extends old.GameTypes>(match: now.TypedMatch<G> | undefined) => readonly old.Member[];
 type UseMessage = <G extends old.GameTypes, K extends keyof G['messages'] & string>(
   match: now.TypedMatch<G> | undefined,
   type: K,
@@ -84,6 +87,7 @@ export const given = {
   pluginOptions: (x: old.PluginOptions): vite.PluginOptions => x,
   reportOptions: (x: old.ReportOptions): now.ReportOptions => x,
   waitOptions: (x: old.WaitOptions): now.WaitOptions => x,
+  fallback: (x: old.Fallback): now.Fallback => x,
   replayOptions: (x: old.ReplayOptions): now.ReplayOptions => x,
 };
 

@@ -243,6 +243,7 @@ export interface Seat {
     readonly code?: string | undefined;
     readonly region?: string | undefined;
     readonly named?: string | undefined;
+    readonly name?: string | undefined;
     readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;
 }
 export declare class Kept<T extends object> {
@@ -711,6 +712,7 @@ export declare class Entry {
     renewed(resume?: string): void;
     works(): void;
     end(): void;
+    leaveSent(): void;
     anew(): boolean;
     another(): Promise<string> | undefined;
 }
@@ -902,7 +904,8 @@ export interface Exports {
     exchange(): number;
     result(): number;
 }
-export declare function instantiate(module: WebAssembly.Module): Promise<Exports>;
+export type Script = (exports: () => Exports) => WebAssembly.ModuleImports;
+export declare function instantiate(module: WebAssembly.Module, script?: Script): Promise<Exports>;
 export declare const OP: {
     readonly setup: 1;
     readonly rows: 2;
@@ -1085,6 +1088,7 @@ export interface Loading extends Playing {
     };
 }
 export declare function load(c: Loading, message: Table): Promise<void>;
+export declare function importScript(url: URL, asked: boolean): Promise<Script>;
 export interface Own<T> {
     mine(row: T): boolean;
     step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
@@ -1302,6 +1306,14 @@ export declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> 
     stats(): Stats;
     get resting(): boolean;
 }
+export interface Fallback {
+    readonly matchId: string;
+    readonly type: 'not-found' | 'match-over' | 'match-locked' | 'player-removed';
+    readonly text: string;
+}
+export declare function fallbackFrom(matchId: string, err: unknown): Fallback | undefined;
+export declare function invitation(href?: string): string | undefined;
+export declare function linkTo(match: string): string;
 export interface Ticket {
     readonly url: string;
     readonly token: string;
@@ -1347,6 +1359,8 @@ export interface Place extends Options {
     readonly stableId?: string;
     readonly role?: string;
     readonly choices?: Readonly<Record<string, string>>;
+    readonly fallback?: Fallback;
+    readonly nameRefused?: string;
 }
 export declare class Server {
     readonly url: string;
@@ -1398,7 +1412,7 @@ export declare class CommandError extends Error {
 }
 export declare class Calls {
     start(send: (id: string) => number): Promise<unknown>;
-    settle(id: string, reply: unknown, error: string | undefined): void;
+    settle(id: string, reply: unknown, error: string | undefined, dropped?: boolean): void;
     defer(id: string): void;
     expire(acknowledged: number, tick: number, grace: number): void;
     resumed(): void;
@@ -1461,6 +1475,7 @@ export interface MatchHandle<G extends GameTypes> {
     readonly match: TypedMatch<G> | undefined;
     readonly state: G['state'] | undefined;
     readonly game?: string | undefined;
+    readonly place?: Place | undefined;
     readonly player: number;
     readonly status: Status;
     readonly result: G['result'] | undefined;
@@ -1469,6 +1484,7 @@ export interface MatchHandle<G extends GameTypes> {
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;
 }) => Options | Client | Promise<Options | Client>, deps?: readonly unknown[]): MatchHandle<G>;
+export declare function useRoster<G extends GameTypes>(match: TypedMatch<G> | undefined): readonly Member[];
 export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;
 export interface PluginOptions {
     readonly program?: string;

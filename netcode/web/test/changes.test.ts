@@ -1,4 +1,4 @@
-// A client that works from changes shows what one shows that rebuilds everything: version 0.3, which did that.
+// A client that works from changes shows what the client of the last release shows.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { SightFeed } from '../src/client/sight.js';
@@ -7,7 +7,7 @@ import { texts } from './frames.js';
 import { repo } from './repo.js';
 import { kindSpec, random, type Value, Viewer, World } from './world.js';
 
-const plain = (await import(repo('.ci/api/released/474c762/client/overtime.js'))) as typeof current;
+const plain = (await import(repo('.ci/api/released/client/overtime.js'))) as typeof current;
 
 const OWN = 0x80000007;
 const NEAR = 0x20000000;

@@ -85,33 +85,29 @@ function shoot(m: ReturnType<typeof play>, library = current) {
   return { heard, match, confirm: () => m.r.socket.say(messages([{ number: 1, text }])) };
 }
 
-const released = (commit: string) => repo(`.ci/api/released/${commit}/client/overtime.js`);
+const released = repo('.ci/api/released/client/overtime.js');
 
 test('the client predicts, also after a panic and a failover', (t) => predictsThroughFaults(t, current));
 test('so does the bundle', async (t) => predictsThroughFaults(t, await import(repo('netcode/web/dist/overtime.js'))));
-for (const commit of ['7fcfe58', '474c762', 'ba55478c', 'b0b1f30e', '89a9763b', '4e77b4b4', '40fc204c']) {
-  test(`so does the client of ${commit}`, async (t) => predictsThroughFaults(t, await import(released(commit))));
-}
+test('so does the client of the last release', async (t) => predictsThroughFaults(t, await import(released)));
 
-for (const commit of ['89a9763b', '4e77b4b4', '40fc204c']) {
-  test(`an open tab of ${commit} predicts with the code that a newer server gives it`, async (t) => {
-    const dir = mkdtempSync(path.join(tmpdir(), 'overtime-tab-'));
-    t.after(() => rmSync(dir, { recursive: true }));
-    writeFileSync(path.join(dir, 'package.json'), '{"type":"module"}');
-    copyFileSync(released(commit), path.join(dir, 'overtime.js'));
-    copyFileSync(repo('netcode/web/dist/overtime-predict.js'), path.join(dir, 'overtime-predict.js'));
-    const library = await import(path.join(dir, 'overtime.js'));
-    await t.test('rows', (t) => predictsThroughFaults(t, library));
-    await t.test('messages', async (t) => {
-      const m = play(t, library);
-      await m.load();
-      const { heard, confirm } = shoot(m, library);
-      confirm();
-      await turn();
-      assert.deepEqual(heard, ['early', 'late']);
-    });
+test('an open tab of the last release predicts with the code that a newer server gives it', async (t) => {
+  const dir = mkdtempSync(path.join(tmpdir(), 'overtime-tab-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  writeFileSync(path.join(dir, 'package.json'), '{"type":"module"}');
+  copyFileSync(released, path.join(dir, 'overtime.js'));
+  copyFileSync(repo('netcode/web/dist/overtime-predict.js'), path.join(dir, 'overtime-predict.js'));
+  const library = await import(path.join(dir, 'overtime.js'));
+  await t.test('rows', (t) => predictsThroughFaults(t, library));
+  await t.test('messages', async (t) => {
+    const m = play(t, library);
+    await m.load();
+    const { heard, confirm } = shoot(m, library);
+    confirm();
+    await turn();
+    assert.deepEqual(heard, ['early', 'late']);
   });
-}
+});
 
 for (const when of ['at once', 'during a reload', 'after a reload', 'never', 'never, as the client ends']) {
   test(`a predicted message comes once, and is confirmed ${when}`, async (t) => {

@@ -6,6 +6,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createServer, Socket } from 'node:net';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,6 +14,20 @@ import { fileURLToPath } from 'node:url';
 const NO_GO = 'the go command is not in PATH: install Go from https://go.dev/dl';
 /** The media type of /_dev/overlay, which tells it from a page with which another server answers all paths. */
 const OVERLAY = 'text/vnd.overtime.overlay';
+/** What a tab shows until overtime dev runs, which then has a page like it with the progress of the game's build. */
+const STARTING = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>Starting overtime dev</title>
+<link rel="icon" href="data:,">
+<body style="font: 1rem/1.5 system-ui, sans-serif; max-width: 36rem; margin: 15vh auto; padding: 0 1rem">
+<h1>Starting overtime dev</h1>
+<p>The first start can take some minutes. The game then opens here by itself.</p>
+<script>setTimeout(() => location.reload(), 200)</script>
+`;
+const PATIENCE_MS = 1000;
 /** Settles when the last overtime dev has ended. When Vite restarts, the next one needs the same data folder. */
 let ended = Promise.resolve();
 /**
@@ -20,8 +35,7 @@ let ended = Promise.resolve();
  * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
  */
 export default function overtime(options = {}) {
-    const project = findProject();
-    const program = path.resolve(project, options.program ?? '.');
+    const game = findGame(options.program ?? '.');
     const external = process.env['GAME_SERVER'];
     let config;
     let target;
@@ -40,11 +54,11 @@ export default function overtime(options = {}) {
         // Node.js leaves the errors of such a socket to its listeners, and ends the process if there is none.
         httpServer.on('upgrade', (_, socket) => socket.on('error', () => { }));
         if (external)
-            return update(project, program, config);
+            return update(game, config);
         httpServer.once('listening', () => {
             const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
             const closed = new Promise((resolve) => httpServer.once('close', resolve));
-            const exit = ended.then(() => develop(program, flags, closed));
+            const exit = ended.then(() => develop(game, flags, closed));
             failure = Promise.race([exit, listening(target, exit).then(() => '')]);
             ended = exit.then((reason) => {
                 if (!httpServer.listening)
@@ -118,7 +132,7 @@ export default function overtime(options = {}) {
         configResolved(resolved) {
             config = resolved;
             if (config.command === 'build')
-                update(project, program, config);
+                update(game, config);
         },
         closeBundle() {
             if (config.command === 'build')
@@ -131,39 +145,53 @@ export default function overtime(options = {}) {
             async handler(html) {
                 if (config.command === 'build')
                     return html;
-                const reason = await failure;
+                const reason = await Promise.race([failure, sleep(PATIENCE_MS)]);
+                if (reason === undefined)
+                    return STARTING;
                 if (reason)
                     throw new Error(reason);
-                const response = await fetch(new URL('/_dev/overlay', target)).catch(() => undefined);
+                const query = external ? '' : '?progress'; // another server's 503 may mean anything
+                const response = await fetch(new URL(`/_dev/overlay${query}`, target)).catch(() => undefined);
+                if (query && response?.status === 503)
+                    return response.text();
                 return response?.headers.get('Content-Type')?.startsWith(OVERLAY) ? html + (await response.text()) : html;
             },
         },
     };
     return plugin;
 }
-/** Returns the folder of the npm project. It fails unless the project links this package, as updates require. */
-function findProject() {
+/** Fails unless the game has the package overtime, or the project links this package, as updates by Go require. */
+function findGame(relative) {
     const folder = path.resolve(realpathSync(fileURLToPath(import.meta.url)), '../..');
     if (path.basename(folder) === 'overtime-client' && path.basename(path.dirname(folder)) !== 'node_modules') {
-        return path.dirname(folder);
+        return { project: path.dirname(folder), program: path.resolve(folder, '..', relative) };
     }
+    const program = path.resolve(relative);
+    const launcher = createRequire(path.join(program, 'package.json')).resolve.paths('overtime')
+        ?.map((modules) => path.join(modules, 'overtime/bin/overtime.mjs')).find((file) => existsSync(file));
+    if (launcher)
+        return { project: process.cwd(), program, launcher };
     throw new Error(`overtime-client in ${folder} cannot be kept up to date. Run "go tool overtime client npm ." and then ` +
-        '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client".');
+        '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client". A game in ' +
+        'TypeScript needs the package overtime instead.');
 }
+/** Returns the program and the arguments that run the overtime command. */
+const overtimeCommand = ({ launcher }, ...args) => launcher ? [process.execPath, [launcher, ...args]] : ['go', ['tool', 'overtime', ...args]];
 const inGoModule = (folder) => existsSync(path.join(folder, 'go.mod')) || (path.dirname(folder) !== folder && inGoModule(path.dirname(folder)));
 /** Rewrites this package and the generated types. Without Go, as in a container's stage for Node.js, they stay. */
-function update(project, program, { logger }) {
+function update(game, { logger }) {
+    const { project, program, launcher } = game;
     const keep = (reason) => logger.warn(`overtime-client and the generated types stay as is: ${reason}`);
-    if (!inGoModule(program))
+    if (!launcher && !inGoModule(program))
         return keep(`${program} is not in a Go module`);
-    const { error, status } = spawnSync('go', ['tool', 'overtime', 'client', 'npm', project], {
+    const { error, status } = spawnSync(...overtimeCommand(game, 'client', 'npm', project), {
         cwd: program,
         stdio: ['ignore', 'ignore', 'inherit'],
     });
     if (error)
         return keep(explain(error, program));
     if (status !== 0)
-        throw new Error('cannot update overtime-client: "go tool overtime client npm" has failed');
+        throw new Error('cannot update the client: "overtime client npm" has failed');
 }
 /** A build that fails leaves its folder empty. Go cannot embed that, so the game would no longer compile. */
 function keepEmbeddable(folder) {
@@ -191,10 +219,12 @@ function describe(server, { https, allowedHosts = [] }) {
     return flags;
 }
 /** Runs overtime dev until closed settles, and returns why it has ended. */
-function develop(program, flags, closed) {
-    console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
+function develop(game, flags, closed) {
+    const { program, launcher } = game;
+    if (!launcher)
+        console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
     // It ends when its standard input closes, and so also when this process is killed.
-    const child = spawn('go', ['tool', 'overtime', 'dev', ...flags], {
+    const child = spawn(...overtimeCommand(game, 'dev', ...flags), {
         cwd: program,
         stdio: ['pipe', 'inherit', 'inherit'],
     });

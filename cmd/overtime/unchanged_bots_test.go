@@ -9,10 +9,10 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// These games and scripts were written for v0.7.0. Never edit this file; see TestUnchangedGames.
+// Games for TestUnchangedGames: bots, idle players, senders and the line.
 
 func init() {
-	scriptedServers["v0.7.0"] = scriptedServer{
+	scriptedServers["bots"] = scriptedServer{
 		games: []game.Def{hospitableGame(), watchfulGame(), stampOfficeGame(), shufflingGame()},
 		flags: []string{"--bots", "1", "--queues", "queues.json", "--players", "players.json"},
 		files: map[string]string{
@@ -24,7 +24,7 @@ func init() {
 			"shuffle": shuffleDecks,
 		},
 	}
-	scriptedServers["v0.7.0-full"] = scriptedServer{
+	scriptedServers["bots-full"] = scriptedServer{
 		games: []game.Def{shufflingGame()}, flags: []string{"--max-matches", "1"},
 		scripts: map[string]func(*script){"line": waitInLine},
 	}

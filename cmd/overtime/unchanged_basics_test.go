@@ -15,10 +15,10 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// These games and scripts were written for v0.6.0. Never edit this file; see TestUnchangedGames.
+// Games for TestUnchangedGames: rounds, ratings, saves, grants, refusals and random numbers.
 
 func init() {
-	scriptedServers["v0.6.0"] = scriptedServer{
+	scriptedServers["basics"] = scriptedServer{
 		games: []game.Def{
 			sparringRules().Game(), boutRules("bout", 300).Game(), boutRules("bout-by-mail", 86400).Game(),
 			marketRules().Game(), puzzleRules().Game(),
@@ -52,7 +52,7 @@ func init() {
 			"duel against a bot": sparWithBot,
 		},
 	}
-	scriptedServers["v0.6.0-full"] = scriptedServer{
+	scriptedServers["basics-full"] = scriptedServer{
 		games: []game.Def{puzzleRules().Game()}, flags: []string{"--max-matches", "1"},
 		scripts: map[string]func(*script){"quickplay": askFullServer},
 	}

@@ -1,24 +1,35 @@
 // React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
-import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { bind, connect, ServerError, } from './overtime.js';
+import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
+import { bind, Client, connect, ServerError, } from './overtime.js';
 const CONNECTING = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
 const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true };
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
+const NOBODY = [];
 const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
- * useMatch<Game>(() => server.enter()). It joins again when one of deps changes. Under StrictMode, enter is still
- * called once. Unmounting closes the connection and keeps the seat; match.client.leave() gives it up. It also aborts the
- * signal that enter gets, so that the player leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ * useMatch<Game>(() => server.enter()). Under StrictMode, enter is still called once. Unmounting closes the connection
+ * and keeps the seat; match.client.leave() gives it up. It also aborts the signal that enter gets, so that the player
+ * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ *
+ * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
+ * earlier seat is given up if both were entered by name.
+ *
+ * enter may also return a new client from Server.replay or openReplay.
  */
 export function useMatch(enter, deps = []) {
-    const [snapshot, setSnapshot] = useState(EMPTY);
+    const [reported, setReported] = useState();
     const [attempt, setAttempt] = useState(0);
+    const last = useRef(undefined);
+    const key = [attempt, ...deps];
     useEffect(() => {
-        setSnapshot(EMPTY);
-        return join(enter, setSnapshot);
-    }, [attempt, ...deps]);
+        setReported(undefined);
+        return join(enter, last, (snapshot) => setReported({ key, snapshot }));
+    }, key);
+    useEffect(() => () => last.current?.client.close(), []);
+    // The render after a change comes before the effect.
+    const snapshot = reported?.key.every((dep, i) => Object.is(dep, key[i])) ? reported.snapshot : EMPTY;
     const { match } = snapshot;
     const rejoin = useCallback(() => {
         match?.client.leave();
@@ -27,16 +38,19 @@ export function useMatch(enter, deps = []) {
     return useMemo(() => ({ ...snapshot, rejoin }), [snapshot, rejoin]);
 }
 /** Joins a match and reports every change, until the function that it returns is called. */
-function join(enter, report) {
+function join(enter, last, report) {
     const unmounted = new AbortController();
     let active = true;
+    let stay;
     let match;
+    let found;
     let game;
     let result;
     const update = () => {
         if (!active || !match)
             return;
-        report({ match, game, state: match.state, player: match.player, status: match.client.status, result });
+        const { state, player, client } = match;
+        report({ match, place: found, game, state, player, status: client.status, result });
     };
     const watch = (typed) => {
         typed.subscribe(update);
@@ -49,9 +63,13 @@ function join(enter, report) {
     const run = async () => {
         await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
         const place = active ? await enter({ signal: unmounted.signal }) : undefined;
+        if (!active && place instanceof Client)
+            place.close();
         if (!active || !place)
             return;
-        const client = connect(place);
+        if ('matchId' in place)
+            found = place;
+        const { client } = (stay = last.current = connectAfter(last, place));
         const byGame = new Map();
         match = watch(bind(client));
         client.on('welcome', (w) => byGame.set((game = w.game), match));
@@ -81,8 +99,31 @@ function join(enter, report) {
     return () => {
         active = false;
         unmounted.abort();
-        match?.client.close();
+        if (!stay)
+            return;
+        const { client } = stay;
+        const isJoining = game === undefined && !client.replay;
+        if (isJoining)
+            client.on('welcome', () => client.close()); // the next client waits for that
+        else
+            client.close();
     };
+}
+/** A seat is given up if both its match and the one where the player ends up were entered by name. */
+function connectAfter(last, place) {
+    if (place instanceof Client)
+        return { client: place, named: false };
+    const before = last.current;
+    const named = place.matchName !== undefined;
+    if (!before)
+        return { client: connect(place), named };
+    return { client: before.client.switchTo(place, () => !(before.named && last.current.named)), named };
+}
+/** Returns everybody in the match, and renders the component again when one comes, goes, drops or is renamed. */
+export function useRoster(match) {
+    const client = match?.client;
+    const subscribe = useCallback((changed) => client?.on('roster', changed) ?? (() => { }), [client]);
+    return useSyncExternalStore(subscribe, () => client?.roster ?? NOBODY, () => NOBODY);
 }
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {
@@ -90,5 +131,5 @@ export function useMessage(match, type, handler) {
     useEffect(() => {
         latest.current = handler;
     });
-    useEffect(() => match?.on(type, (message) => latest.current(message)), [match, type]);
+    useEffect(() => match?.on(type, (message, confirmed) => latest.current(message, confirmed)), [match, type]);
 }

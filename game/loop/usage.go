@@ -1,6 +1,10 @@
 package loop
 
-import "time"
+import (
+	"time"
+
+	"github.com/overtime-server/overtime/game/internal/running"
+)
 
 // Usage is what a core takes on this node. Its times include waiting for a CPU. It is not match state.
 type Usage struct {
@@ -11,3 +15,10 @@ type Usage struct {
 
 // Usage returns what the core has taken. It saves the state, unless that has been hashed since the last Apply.
 func (c *Core) Usage() Usage { return Usage{Tick: c.tickTook, New: c.newTook, State: c.state().Len()} }
+
+// Scripted reports whether the game's handlers run in an engine, as those in TypeScript do. Usage.Tick then includes
+// the cost of calling it.
+func (c *Core) Scripted() bool {
+	world, ok := running.Of(c.world)
+	return ok && world.Scripted()
+}

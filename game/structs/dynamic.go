@@ -76,6 +76,9 @@ func (m *match) Waited() (nanoseconds int64) {
 	return m.script.Waited()
 }
 
+// Scripted implements running.Match.
+func (m *match) Scripted() bool { return m.script != nil }
+
 // scripted is one handler of a dynamic game.
 type scripted struct {
 	rules *rules

@@ -34,6 +34,8 @@ type Match interface {
 	LargeMap() (field string, entries int)
 	// Waited returns for how long handlers have waited for another process since the last call, without using the CPU.
 	Waited() (nanoseconds int64)
+	// Scripted reports whether the handlers run in an engine.
+	Scripted() bool
 }
 
 // Of is hosting.Find for a Match. Every tick calls it, and on a server it costs a single type switch.

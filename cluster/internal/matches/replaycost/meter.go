@@ -41,7 +41,7 @@ type Meter struct {
 // switched it to differences.
 func NewMeter(def game.Def, c *loop.Core, switched bool) *Meter {
 	head := c.Header()
-	m := &Meter{def: def, rule: NewRule(head.Hz, c.Usage().New)}
+	m := &Meter{def: def, rule: NewRule(head.Hz, c.Usage().New, c.Scripted())}
 	if head.LargeSaves { // a standby with differences hashes each of them in every tick
 		m.coming = head.Seats * game.MaxLargeSave
 	}

@@ -15,6 +15,9 @@ const (
 	// minLogic is the time that the logic of a tick must take. Below it, the replay's small size and its check of
 	// determinism are worth more than the saving.
 	minLogic = 40 * time.Microsecond
+	// engineCost is added to minLogic for a game in an engine. It covers what a tick takes there with empty handlers,
+	// also on a slow machine: two processes wake, with cold caches.
+	engineCost = 500 * time.Microsecond
 	// advantage is how many times the time of a difference its logic must take.
 	advantage = 3
 	// maxRate bounds the differences, in bytes a second. A node does not know what its network costs.
@@ -62,7 +65,8 @@ const (
 // Rule is the decision for one match. A busy machine only ever makes things take longer, so it goes by the shortest
 // times: the cheapest window of logic, and the cheapest difference. Pure; not safe for concurrent use.
 type Rule struct {
-	hz, window int // ticks
+	hz, window int           // ticks
+	expensive  time.Duration // the logic of a tick from which on it is
 	step       Step
 	wait       int           // ticks until it may sample again
 	pause      time.Duration // after the next refusal
@@ -81,9 +85,13 @@ type Rule struct {
 	diff           time.Duration // of the cheapest
 }
 
-// NewRule returns the Rule for a match with a tick rate, whose Def.New has taken some time.
-func NewRule(hz int, created time.Duration) Rule {
-	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, pause: firstPause}
+// NewRule returns the Rule for a match with a tick rate, whose Def.New has taken some time. scripted is
+// loop.Core.Scripted.
+func NewRule(hz int, created time.Duration, scripted bool) Rule {
+	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, expensive: minLogic, pause: firstPause}
+	if scripted {
+		r.expensive += engineCost
+	}
 	r.wait = r.ticksIn(loadPause * max(0, created-newGrace))
 	return r
 }
@@ -111,7 +119,7 @@ func (r *Rule) endWindow(size int) {
 	logic := r.sum / time.Duration(r.window)
 	r.ticks, r.sum = 0, 0
 	r.wait = max(0, r.wait-r.window)
-	if logic < minLogic {
+	if logic < r.expensive {
 		r.step, r.windows = Watch, 0
 		return
 	}

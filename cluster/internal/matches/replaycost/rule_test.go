@@ -18,7 +18,7 @@ type match struct {
 	rate              int // bytes of differences a second
 	size, growth      int // bytes of the state, and more in each second
 	free              int // seats of ten
-	lossy             bool
+	lossy, scripted   bool
 
 	logicAt func(tick int) time.Duration // replaces logic
 }
@@ -32,7 +32,7 @@ type outcome struct {
 
 // play drives a Rule as a Meter does. slowed returns how long some work takes on the machine.
 func (m match) play(length time.Duration, slowed func(time.Duration) time.Duration) (o outcome) {
-	r := NewRule(m.hz, m.load)
+	r := NewRule(m.hz, m.load, m.scripted)
 	for tick := 1; tick <= int(length.Seconds())*m.hz; tick++ {
 		logic := m.logic
 		if m.logicAt != nil {
@@ -78,6 +78,7 @@ func TestExpensiveLogicSwitchesWithinSeconds(t *testing.T) {
 		"heavy":      heavy,
 		"physics":    {hz: 30, logic: 200 * µs, diff: 10 * µs, load: 40 * µs, rate: 16_000, size: 2000},
 		"fast core":  {hz: 30, logic: 55 * µs, diff: 13 * µs, load: 95 * µs, rate: 17_000, size: 2000},
+		"in engine":  heavy.with(func(m *match) { m.scripted = true }),
 		"one player": heavy.with(func(m *match) { m.free = 9 }),
 		"slow New":   heavy.with(func(m *match) { m.logic, m.load = 12*ms, 20*ms }),
 		"5 Hz":       heavy.with(func(m *match) { m.hz = 5 }),
@@ -104,6 +105,7 @@ func TestOtherMatchesKeepTheReplayAndPayLittle(t *testing.T) {
 		share float64 // of a core that the decision may take
 	}{
 		"light":                   {match{hz: 30, logic: 30 * µs, diff: 2 * µs, load: 10 * µs, rate: 26_000}, 0},
+		"light in an engine":      {match{hz: 30, logic: 300 * µs, diff: 2 * µs, rate: 500, scripted: true}, 0},
 		"shooter":                 {match{hz: 60, logic: 500 * µs, diff: 100 * µs, rate: 660_000, size: 6e4}, 0.0001},
 		"shooter with one player": {match{hz: 60, logic: 150 * µs, diff: 14 * µs, rate: 40_000, free: 9}, 0.0001},
 		"just over":               {heavy.with(func(m *match) { m.rate = 70_000 }), 0.0001},

@@ -150,6 +150,15 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 			"may change or end them: %.500v", game, err)
 		list[len(list)-1].Key = "check of " + game
 	}
+	for game, err := range n.host.Divergences() {
+		add("game", "game %s is not deterministic: the same ticks have led to different states, so what it keeps "+
+			"outside its state is lost in a failover or restart (the game's tests help to find it): %.500v", game, err)
+		list[len(list)-1].Key = "divergence of " + game
+	}
+	for game, err := range n.host.Altered() {
+		add("game", "another version of game %s has changed the last seconds of matches after a crash, so commands "+
+			"and saves may differ from what players saw (the log names all matches): %v", game, err)
+	}
 	for _, text := range n.players.Problems() {
 		add("players", "%s", text)
 	}

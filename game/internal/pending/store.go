@@ -59,6 +59,11 @@ func (s *State) SaveOf(lease uint64) (save Save, ok bool) {
 	return save, false
 }
 
+// QueuedSaveIn reports whether a save of a tick waits.
+func (s *State) QueuedSaveIn(tick uint32) bool {
+	return slices.ContainsFunc(s.saves, func(x Save) bool { return x.Tick == tick })
+}
+
 // HasReceipts reports whether any save has the receipt of a grant.
 func (s *State) HasReceipts() bool {
 	return slices.ContainsFunc(s.saves, func(x Save) bool { return x.Receipts != "" })

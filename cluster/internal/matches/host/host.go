@@ -70,7 +70,9 @@ type Host struct {
 	departed     seatIndex      // of the players whose matches have just moved away; locks itself
 	stopped      stoppedMatches // locks itself
 	failedStarts failedStarts   // locks itself
-	failedChecks failedChecks   // locks itself
+	failedChecks findings       // locks itself
+	divergences  findings       // locks itself
+	altered      findings       // locks itself
 	stops        stops          // locks itself
 
 	stopping atomic.Bool               // Shutdown was called

@@ -2,8 +2,6 @@ package host
 
 import (
 	"fmt"
-	"maps"
-	"sync"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 )
@@ -66,35 +64,4 @@ func (m *Match) Protection() (p Protection, ok bool) {
 		return *x, true
 	}
 	return p, false
-}
-
-// failedChecks has the first failure of each game. It locks itself.
-type failedChecks struct {
-	mu     sync.Mutex // guards the following
-	byGame map[string]error
-}
-
-// FailCheck reports that a match which is protected by differences has failed the check of its Save and Load.
-// Any goroutine.
-func (h *Host) FailCheck(game, match string, err error) {
-	h.cfg.Log.Warn("match is unprotected: the game's Save and Load do not restore it, or it is not deterministic; "+
-		"gametest.Check helps to find the cause", "game", game, "match", match, "err", err)
-	f := &h.failedChecks
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.byGame == nil {
-		f.byGame = map[string]error{}
-	}
-	if f.byGame[game] == nil {
-		f.byGame[game] = fmt.Errorf("match %s: %w", match, err)
-	}
-}
-
-// FailedChecks returns the first error that FailCheck was given for each game. No further match of such a game may
-// switch to differences on this node. Any goroutine.
-func (h *Host) FailedChecks() map[string]error {
-	f := &h.failedChecks
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return maps.Clone(f.byGame)
 }

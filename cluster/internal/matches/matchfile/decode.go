@@ -25,6 +25,9 @@ type File struct {
 	Alive   time.Time        // when the match last ran
 	Events  []results.Event  // that may not have been spooled
 
+	// Confirmed says that somebody relies on the outcome of one of the Records; see loop.Core.Confirms.
+	Confirmed bool
+
 	// Unreadable says why this program cannot read the state of a file that is not damaged, such as one of a later
 	// release. Of the rest, only the Description may be known. Nothing may rewrite such a file.
 	Unreadable error
@@ -64,6 +67,8 @@ func Decode(file []byte) (*File, error) {
 
 func (f *File) read(k blockfile.Kind, b []byte) error {
 	switch {
+	case k == kindConfirmed:
+		f.Confirmed = true
 	case k > kindEarlier:
 	case k == kindDescription:
 		return f.readDescription(b)
@@ -135,5 +140,6 @@ func (f *File) readDiff(tick uint32, diff []byte) error {
 		return cmp.Or(err, blockfile.ErrBlock)
 	}
 	f.State, f.spare, f.Tick, f.Records = state, f.State, tick, nil
+	f.Confirmed = false
 	return nil
 }

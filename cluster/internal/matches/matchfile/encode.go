@@ -26,6 +26,8 @@ const (
 
 	// kindEarlier has the whole file of a sleeping match as it was before a new version of the game rewrote it.
 	kindEarlier = blockfile.FirstOptional
+	// kindConfirmed is empty; see File.Confirmed. It lasts until the next diff.
+	kindConfirmed = blockfile.FirstOptional + 2
 )
 
 // AppendMarker appends the start of a file.
@@ -60,6 +62,9 @@ func AppendEvents(b []byte, events []results.Event) []byte {
 
 // AppendSpooled notes that the webhook's spool has taken an event.
 func AppendSpooled(b []byte, id string) []byte { return blockfile.Append(b, kindSpooled, []byte(id)) }
+
+// AppendConfirmed comes before the first record of a tick whose state should have been stored; see File.Confirmed.
+func AppendConfirmed(b []byte) []byte { return blockfile.Append(b, kindConfirmed, nil) }
 
 func appendRecord(b []byte, rec *journal.Record) []byte {
 	return blockfile.AppendFunc(b, kindRecord, func(b []byte) []byte { return journal.AppendRecord(b, rec) })
@@ -131,6 +136,9 @@ func (f *File) Standalone() []byte {
 		d.Status = Suspended
 	}
 	file := AppendState(nil, &d, &f.Header, f.Tick, f.State)
+	if f.Confirmed {
+		file = AppendConfirmed(file)
+	}
 	for i := range f.Records {
 		file = appendRecord(file, &f.Records[i])
 	}

@@ -136,6 +136,15 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 	}
 }
 
+// Alters reports whether the core that Rebuild has returned lacks the state to which the Records once led. Another
+// version counts only if they are Confirmed: it is free to continue other ticks in its own way.
+func (f *File) Alters(core *loop.Core) bool {
+	if len(f.Records) == 0 || core.Header().Version != f.Header.Version && !f.Confirmed {
+		return false
+	}
+	return core.Tick() != f.LastTick() || !core.HasHash(f.Records[len(f.Records)-1].Hash) // which Rebuild has computed
+}
+
 func (f *File) load(def game.Def, now time.Time) (*loop.Core, error) {
 	if f.Status == Sleeping {
 		return loop.Wake(def, f.Header, f.State, time.Since(f.Time), now)

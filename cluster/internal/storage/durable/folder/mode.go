@@ -94,7 +94,10 @@ func (w *writer) verify(s *standby, mode replica.Mode) {
 			w.release()
 		}
 	})
-	if err == nil {
+	w.mu.Lock()
+	ended := w.ended
+	w.mu.Unlock()
+	if err == nil || ended { // nothing waits for a replay that outlasts its match, so its engines may have been stopped
 		return
 	}
 	s.stats.Diverged.Add(1)
@@ -102,6 +105,7 @@ func (w *writer) verify(s *standby, mode replica.Mode) {
 	if mode == replica.Returned { // the replay has begun with a loaded state
 		w.failCheck(err)
 	} else if !known {
+		w.store.cfg.Host.NoteDivergence(w.game, w.id, err)
 		w.store.cfg.Log.Warn("the game sets Def.Exact but is not deterministic: storing state differences instead",
 			"game", w.game, "match", w.id, "err", err)
 	}

@@ -78,6 +78,7 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 		s.lose(id, f, fmt.Sprintf("the server was down for %v", down.Round(time.Second)))
 		return nil, 0, nil
 	}
+	s.reportAltered(id, f, core)
 	if def.Version != f.Header.Version {
 		s.cfg.RememberVersion(s.life, s, f) // a full disk must not stop the match
 	}
@@ -94,6 +95,18 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 		err = matchfile.Unloadable{Cause: err}
 	}
 	return m, tick, err
+}
+
+// reportAltered says if a match does not continue from the state that its players saw.
+func (s *Store) reportAltered(id string, f *matchfile.File, core *loop.Core) {
+	switch was, is := f.Header.Version, core.Header().Version; {
+	case !f.Alters(core):
+	case was == is: // Rebuild has logged it
+		s.cfg.Host.NoteDivergence(f.Header.Game, id,
+			errors.New("its last ticks had another result after a crash; has the game changed without a new Version?"))
+	default:
+		s.cfg.Host.ReportAltered(f.Header.Game, id, was, is)
+	}
 }
 
 // start continues a match. In a cluster other nodes may continue it from then on, so the state must be gone from the

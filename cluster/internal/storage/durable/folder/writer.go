@@ -36,6 +36,8 @@ type writer struct {
 	encoder matchfile.Encoder
 	standby *standby          // nil while no tick is stored as a record
 	meter   *replaycost.Meter // nil once the mode is final, or the match has failed a check
+	budget  replaycost.Budget
+	owes    bool // a tick that loop.Core.Confirms is stored only as a record
 	hz      uint32
 	buf     []byte // blocks that the stream has not been given
 	defers  bool   // the tick at hand is deferred
@@ -114,7 +116,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	w.events = append(w.events, emitted...)
 	if rec == nil || !w.defers && w.stream.NeedsStart() {
 		header := c.Header()
-		w.hz = uint32(header.Hz)
+		w.hz, w.owes = uint32(header.Hz), false
 		w.described.Time = now
 		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, c.Save())
 		w.buf = matchfile.AppendEvents(w.buf, w.events)
@@ -122,7 +124,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	} else {
 		w.buf = matchfile.AppendEvents(w.buf, emitted) // first, so that no file has the tick without them
 		// A replay under changed game logic could leave out calls and events, or give the calls each other's keys.
-		w.buf = w.encoder.AppendTick(w.buf, rec, c.Save, c.RoundEnded() || effects && c.Header().Outbox)
+		w.appendTick(c, rec, c.RoundEnded() || effects && c.Header().Outbox)
 		if tick%w.hz == 0 {
 			w.buf = matchfile.AppendClock(w.buf, now)
 		}
@@ -147,6 +149,24 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		admit := func() bool { return w.store.addSleeper(w.keeper, m) }
 		w.idle.Tick(w.store.cfg.Sleep, m, c, rec, settled && !behind, admit)
 	}
+}
+
+// appendTick adds a tick to buf, as a difference if diff says so. Another version of the game may be the one to read
+// the file, so a tick that confirms something is a difference too, or else the first tick that the budget allows.
+func (w *writer) appendTick(c *loop.Core, rec *journal.Record, diff bool) {
+	w.budget.Tick(int(w.hz))
+	due := w.encoder.Records && !diff && (w.owes || c.Confirms(rec))
+	allowed := due && w.budget.Allows(c.Usage().State)
+	if due && !allowed && !w.owes {
+		w.buf = matchfile.AppendConfirmed(w.buf)
+	}
+	start := len(w.buf)
+	w.buf = w.encoder.AppendTick(w.buf, rec, c.Save, diff || allowed)
+	if allowed {
+		w.budget.Spend(len(w.buf) - start)
+		w.defers = false
+	}
+	w.owes = due && w.encoder.StateTick() != rec.Tick
 }
 
 // awaitLocked notes that the stream has been given buf, which leads to a tick.

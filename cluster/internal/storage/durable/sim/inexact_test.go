@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -19,21 +20,27 @@ import (
 const inexactWarning = "is not deterministic"
 
 type dice struct {
-	Roll int32 `show:"all"`
+	Roll int32  `show:"all"`
+	Due  uint32 // tick
 }
 
 // diceGame claims to be deterministic, but never rolls the same twice. The first replay of a roll takes some time.
 func diceGame(replay time.Duration) game.Def {
 	var rolls atomic.Int32
 	return structs.Rules[dice]{
-		Def:  game.Def{Name: "dice", Version: 1, Hz: 10, Seats: 1, Exact: true},
-		Step: func(*dice, *structs.Tick) {},
+		Def: game.Def{Name: "dice", Version: 1, Hz: 10, Seats: 1, Exact: true},
+		Step: func(m *dice, t *structs.Tick) {
+			if t.N != m.Due {
+				return
+			}
+			m.Roll = rolls.Add(1)
+			if m.Roll == 2 {
+				time.Sleep(replay)
+			}
+		},
 		Commands: []structs.Handler[dice]{
-			structs.Command("roll", func(m *dice, _ *structs.Tick, _ uint32, _ struct{}) error {
-				m.Roll = rolls.Add(1)
-				if m.Roll == 2 {
-					time.Sleep(replay)
-				}
+			structs.Command("roll", func(m *dice, t *structs.Tick, _ uint32, _ struct{}) error {
+				m.Due = t.N + 1 // the tick of a command is stored with its state
 				return nil
 			}),
 		},
@@ -79,11 +86,64 @@ func TestSimFalseExactKeepsWhatPlayersSaw(t *testing.T) {
 			if count := strings.Count(w.Log.String(), inexactWarning); replay < time.Second && count != 1 {
 				w.Fail("replay of %v: %d warnings", replay, count)
 			}
+			if listed := hasProblem(w, n, "game dice is not deterministic"); replay < time.Second && !listed {
+				w.Fail("replay of %v: the problems are %v", replay, w.Problems(n))
+			}
 			if got := watchDice(w, w.Boot(w.Crash(n)[0]), match).roll.Load(); got != 1 {
 				w.Fail("replay of %v: the roll of 1 is %d after the crash", replay, got)
 			}
 		})
 	}
+}
+
+func hasProblem(w *simtest.DiskWorld, n *simtest.Node, text string) bool {
+	return slices.ContainsFunc(w.Problems(n), func(p simtest.Problem) bool { return strings.Contains(p.Text, text) })
+}
+
+func TestSimAStandbyThatDivergesIsAProblem(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		games := []game.Def{diceGame(0)}
+		w := &simtest.DiskWorld{World: sim, Adjust: func(c *cluster.Config) { c.Games = games }}
+		nodes := w.BootCluster("", "", "")
+		match := w.Create(nodes[0], 0).ID
+		owner := w.Hosts(&simtest.Match{ID: match})[0]
+		watchDice(w, owner, match).Command.Store(new([]byte("roll")))
+		time.Sleep(2 * time.Second)
+		_, got := w.Call(owner, "GET", "/v1/problems", "", "")
+		if strings.Count(fmt.Sprint(got), "game dice is not deterministic") != 1 {
+			w.Fail("the problems are %v", got)
+		}
+	})
+}
+
+// The engines of a game in TypeScript end after its node has stopped, and so fail a replay that is still running.
+func TestSimAStopDoesNotBlameTheGame(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		var last atomic.Uint32
+		var stopping atomic.Bool
+		replays, stopped := make(chan struct{}), make(chan struct{})
+		games := []game.Def{structs.Rules[dice]{
+			Def: game.Def{Name: "dice", Version: 1, Hz: 10, Seats: 1, Exact: true},
+			Step: func(m *dice, t *structs.Tick) {
+				if last.Swap(t.N) == t.N && stopping.CompareAndSwap(true, false) {
+					close(replays)
+					<-stopped
+					panic("the engines have been stopped")
+				}
+				m.Roll++
+			},
+		}.Game()}
+		w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) { c.Games = games }}
+		n := w.Boot("")
+		watchDice(w, n, w.Create(n, 0).ID)
+		stopping.Store(true)
+		<-replays
+		w.ShutDown(0, n)
+		close(stopped)
+		if time.Sleep(time.Second); w.Log.Has(inexactWarning) {
+			w.Fail("the log blames the game")
+		}
+	})
 }
 
 // A deterministic game is stored as records, also after a pause and a restart.
@@ -98,8 +158,11 @@ func TestSimTrueExactKeepsItsRecords(t *testing.T) {
 				w.Call(n, "POST", "/v1/matches/"+match+"/pause", "", fmt.Sprintf(`{"paused":%t}`, paused))
 			}
 			time.Sleep(1500 * time.Millisecond)
-			m := n.Host.Get(match)
-			w.Eventually(time.Second, func() bool { return int(m.Tick()-m.First)%m.Config().Hz > 2 }) // past a diff
+			w.Eventually(time.Second, func() bool { // past a diff, such as that of a command
+				content, _ := os.ReadFile(simtest.MatchFile(n.Config.Data, match))
+				f, _ := matchfile.Decode(content)
+				return len(f.Records) > 0
+			})
 			data := w.Crash(n)[0]
 			content, err := os.ReadFile(simtest.MatchFile(data, match))
 			if f, _ := matchfile.Decode(content); len(f.Records) == 0 || w.Log.Has(inexactWarning) {

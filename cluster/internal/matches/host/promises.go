@@ -14,7 +14,8 @@ import (
 
 const (
 	// confirmTime is how long a player's answer waits until the match cannot lose their reservation. A match that
-	// takes longer, as while its standby is being replaced, must not keep everybody out.
+	// takes longer, as while its standby is being replaced, must not keep everybody out. At 1 Hz, it is a
+	// tick and a half instead.
 	confirmTime = time.Second
 	perEvent    = 64 // reservations; so many always fit
 )
@@ -49,7 +50,7 @@ func (m *Match) confirm(ctx context.Context, seat Reservation) error {
 		m.replicate([]Reservation{seat})
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, confirmTime)
+	ctx, cancel := context.WithTimeout(ctx, max(confirmTime, time.Second*3/2/time.Duration(m.Config().Hz)))
 	defer cancel()
 	switch r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.NoteReservations(list...) }); {
 	case errors.Is(r.Err, loop.ErrUnreleased):
@@ -61,7 +62,7 @@ func (m *Match) confirm(ctx context.Context, seat Reservation) error {
 }
 
 // ConfirmPromises waits until the match would keep its reservations and its lineup in a failover, which normally takes
-// a tick, and at most for a second. The errors are admin.ErrMoved and ErrOver. Any goroutine.
+// a tick, and at most confirmTime. The errors are admin.ErrMoved and ErrOver. Any goroutine.
 func (m *Match) ConfirmPromises(ctx context.Context) error {
 	pending, _ := m.Reservations(m.Info())
 	k := slices.IndexFunc(pending, func(r Reservation) bool { return !loop.IsStandIn(r.Player) })

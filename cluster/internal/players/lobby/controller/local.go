@@ -86,7 +86,11 @@ func (c *Controller) handleHold(ctx context.Context, _ string, in holdRequest) (
 	if in.Visitor != nil && m.Admits(in.Player) == nil {
 		err = m.AskDoor(ctx, in.Player, in.Visitor)
 	}
-	if err == nil {
+	switch {
+	case err != nil:
+	case in.Confirm:
+		err = m.AdmitOne(ctx, seat, host.Standing{})
+	default:
 		err = m.Admit([]host.Reservation{seat}, nil)
 	}
 	if errors.Is(err, admin.ErrLocked) || errors.Is(err, admin.ErrRemoved) {
@@ -136,8 +140,6 @@ func (c *Controller) handleExpect(ctx context.Context, _ string, in expectReques
 	if err == nil {
 		c.turnout.follow(m)
 		c.announce(m, in.Seats)
-	}
-	if err == nil && in.AdmittedClient != nil { // replacements; the first players are in the match's first state
 		err = m.ConfirmPromises(ctx)
 	}
 	switch { // as leaders expect them

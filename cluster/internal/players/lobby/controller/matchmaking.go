@@ -17,6 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
 
@@ -300,7 +301,7 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	}
 	// The seats are free. This records that the players are on their way.
 	_, err = c.expect(ctx, made.ID, p)
-	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrNotFound) {
+	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrMoved) {
 		c.peers.Go(func() { c.drop(made.ID) })
 		return "", "", err
 	}
@@ -334,31 +335,27 @@ func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
 	return spec
 }
 
-// callOwner calls the node that runs a match, and returns that node.
-func callOwner[In any](ctx context.Context, c *Controller, match string, method peers.Method[In, peers.Nothing],
-	in In) (node string, err error) {
-	r, err := c.router.Running(ctx, match)
-	if err == nil {
-		_, err = peers.Call(ctx, c.peers, r.Owner, method, in)
-	}
-	return r.Owner, err
-}
-
 // expect reserves the seats of a proposal in a match, or fails with admin.ErrFull.
 func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal) (url string, err error) {
 	in := expectRequest{Match: match, Seats: seatsOf(p)}
 	if p.Match != "" {
 		in.AdmittedClient = new(admittedClient(p.Held))
 	}
-	owner, err := callOwner(ctx, c, match, expectMethod, in)
-	return c.peers.URL(owner), err
+	err = routing.Follow(ctx, c.router, match, func(_ context.Context, owner string) error {
+		url = c.peers.URL(owner)
+		_, err := peers.Call(ctx, c.peers, owner, expectMethod, in) // a door can outlast the time of Follow
+		return err
+	})
+	return url, err
 }
 
 // drop ends a match that no ticket was assigned to. If that fails the match ends by itself, since nobody comes.
 func (c *Controller) drop(match string) {
 	ctx, cancel := c.peers.Within(peers.CallTime)
 	defer cancel()
-	_, _ = callOwner(ctx, c, match, dropMethod, dropRequest{match})
+	if r, err := c.router.Running(ctx, match); err == nil {
+		_, _ = peers.Call(ctx, c.peers, r.Owner, dropMethod, dropRequest{match})
+	}
 }
 
 // dropUnused ends the matches that an earlier leader created for tickets that have since ended otherwise.

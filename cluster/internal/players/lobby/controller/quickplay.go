@@ -81,6 +81,7 @@ func SeatNeed(game string, regions []string) lobby.Need {
 type holdRequest struct {
 	lobby.Reservation
 	Visitor *host.Visitor `json:"visitor,omitempty"`
+	Confirm bool          `json:"confirm,omitempty"` // answer once the match would keep the seat in a failover
 }
 
 // Seat reserves a seat for a player in the fullest open match that takes them, and creates a match with so many seats
@@ -187,7 +188,7 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 		if created {
 			rec, _ := t.c.router.Record(r.Match)
 			if err = full[rec.Owner]; err == nil || made != nil {
-				err = t.c.hold(ctx, holdRequest{r, in.Visitor})
+				err = t.c.hold(ctx, holdRequest{Reservation: r, Visitor: in.Visitor})
 			}
 			if errors.Is(err, admin.ErrFull) {
 				full[rec.Owner] = err
@@ -276,9 +277,14 @@ func (c *Controller) hold(ctx context.Context, r holdRequest) error {
 		if c.peers.Status(owner) != peers.Alive {
 			return admin.ErrUnreachable
 		}
-		ctx, cancel := c.peers.WithLimit(ctx, limit, owner)
+		prompt, cancel := c.peers.WithLimit(ctx, limit, owner)
 		defer cancel()
-		if _, last = peers.Call(ctx, c.peers, owner, holdMethod, r); errors.Is(last, admin.ErrUnreachable) {
+		_, last = peers.Call(prompt, c.peers, owner, holdMethod, r)
+		if last == nil { // a call of its own, because a tick may take longer than a silent node is waited for
+			confirm := holdRequest{Reservation: r.Reservation, Confirm: true}
+			_, last = peers.Call(ctx, c.peers, owner, holdMethod, confirm)
+		}
+		if errors.Is(last, admin.ErrUnreachable) {
 			c.peers.Suspect(owner) // a busy node is asked again, a silent one is not
 			return admin.ErrMoved
 		}

@@ -19,7 +19,6 @@ func TestSimAPromisedSeatOutlastsItsNode(t *testing.T) {
 			return wantStatus(w, http.StatusOK, "loading", "/v1/enter", map[string]string{"match_name": "table"})
 		},
 		"quickplay": func(w *simtest.World) string {
-			defer time.Sleep(300 * time.Millisecond) // for its first tick, only the lobby has it
 			return wantStatus(w, http.StatusOK, "loading", "/v1/quickplay", nil)
 		},
 		"join": func(w *simtest.World) string {

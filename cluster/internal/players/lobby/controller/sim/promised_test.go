@@ -41,7 +41,7 @@ func TestSimTheSeatOfATicketOutlastsACrash(t *testing.T) {
 					m := c.owner(match).Host.Get(match)
 					pending, _ := m.Reservations(m.Info())
 					theirs := func(r host.Reservation) bool { return r.Player == f.ID && r.Ticket != "" }
-					if !m.Promised(f.ID) || when != atOnce && !slices.ContainsFunc(pending, theirs) {
+					if !m.Promised(f.ID) || !slices.ContainsFunc(pending, theirs) {
 						w.Fail("%s has lost the seat: %+v, and the lineup %+v", f.ID, pending, m.Info().Lineup)
 					}
 					if got := c.once("stranger", byID(match), ""); got.Status/100 != 4 {

@@ -72,7 +72,6 @@ func sources(n *Node) []files.Source {
 			queues, err := files.ReadQueues(n.cfg.Queues, n.cfg.Games, n.cfg.Log)
 			return func() error {
 				n.useQueues(queues)
-				n.warnOfRatings()
 				return nil
 			}, err
 		}},

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
@@ -25,15 +23,10 @@ func (n *Node) openSelfService() error {
 		return err
 	}
 	n.playerSettings.Store(settings)
-	n.warnOfRatings()
 	if n.progress, err = n.openProgress(); err != nil {
 		return err
 	}
 	return n.openIdentities()
-}
-
-func (n *Node) warnOfRatings() {
-	n.queues.Load().WarnOfRatings(slices.Collect(maps.Keys(n.playerSettings.Load().Queues)), n.cfg.Games, n.cfg.Log)
 }
 
 // withSelfService completes the configuration of the player API.

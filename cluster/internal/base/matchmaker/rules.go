@@ -42,7 +42,7 @@ type QueueRules struct {
 	EvenParties bool                // every team has a party or none has, and their largest differ by at most one player
 
 	// The queue's owner acts on these.
-	Rating     string          // RatingRound, RatingMatch or RatingNone; "" means RatingRound
+	Rating     string          // RatingRound, RatingMatch or RatingNone; "" rates a series once, else each round
 	ReadyCheck time.Duration   // how long players have to accept a match; 0: they are not asked
 	LeaverWait []time.Duration // the wait after a player's first, second... recent offence; the last one repeats
 

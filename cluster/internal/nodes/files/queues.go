@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"math"
-	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
@@ -144,25 +143,4 @@ func warnOfGame(games []game.Def, log *slog.Logger, queue, name string) {
 	}
 	log.Warn("queue is configured for a game that this node does not have: its tickets are refused",
 		"queue", queue, "game", name)
-}
-
-// WarnOfRatings names the queues that rate each round of a series only because they do not set rating. open are the
-// queues that players may enter, which need not be in the file.
-func (q *Queues) WarnOfRatings(open []string, games []game.Def, log *slog.Logger) {
-	names := slices.AppendSeq(slices.Clone(open), maps.Keys(q.Queues))
-	if q.Other != nil {
-		names = append(slices.Collect(maps.Keys(q.Queues)), "*")
-	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		rules := q.For(name)
-		series := func(g game.Def) bool {
-			rounds := cmp.Or(rules.Rounds, g.Rounds)
-			return cmp.Or(rules.Game, g.Name) == g.Name && rounds > 1 && rounds != math.MaxUint8 // which is endless
-		}
-		if rules.Rating == "" && slices.ContainsFunc(games, series) {
-			log.Warn(`queue changes ratings after each round, so the winner of a match can end below its loser: `+
-				`set "rating" to "match", or to "round" to keep this`, "queue", name)
-		}
-	}
 }

@@ -212,6 +212,7 @@ func (f *fakeMatches) methods(node string) []peers.Handler {
 // emptyHost is the Host of a node without real matches.
 type emptyHost struct{}
 
+func (emptyHost) Games() host.Games                { return nil }
 func (emptyHost) All() []*host.Match               { return nil }
 func (emptyHost) Involving([]string) []*host.Match { return nil }
 func (emptyHost) Get(string) *host.Match           { return nil }

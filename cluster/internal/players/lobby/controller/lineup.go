@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"maps"
@@ -58,7 +59,7 @@ func (s expectedSeat) entry(layout []int) game.Entry {
 }
 
 // lineupOf returns with whom and on which terms the match of a proposal starts.
-func lineupOf(p *lobby.Proposal) (lineup game.Lineup, terms loop.Terms) {
+func lineupOf(p *lobby.Proposal, def game.Def) (lineup game.Lineup, terms loop.Terms) {
 	for _, s := range seatsOf(p) {
 		lineup = append(lineup, s.entry(p.Layout))
 	}
@@ -68,7 +69,14 @@ func lineupOf(p *lobby.Proposal) (lineup game.Lineup, terms loop.Terms) {
 		lineup = append(lineup, bot.entry(p.Layout))
 	}
 	return lineup, loop.Terms{Teams: p.Layout, Roles: p.Rules.Roles, Choices: p.Choices,
-		Unrated: p.Rules.Rating == matchmaker.RatingNone, RateOnce: p.Rules.Rating == matchmaker.RatingMatch}
+		Unrated: p.Rules.Rating == matchmaker.RatingNone, RateOnce: ratesMatch(p.Rules, def)}
+}
+
+// ratesMatch reports whether a queue rates a match of a game once, instead of each round. Round by round, the winner of
+// a series could end below its loser.
+func ratesMatch(q matchmaker.QueueRules, def game.Def) bool {
+	rounds := loop.Rounds(cmp.Or(q.Rounds, def.Rounds))
+	return q.Rating == matchmaker.RatingMatch || q.Rating == "" && rounds > 1 && rounds != loop.RoundsEndless
 }
 
 // admittedClient returns loop.Config.AdmittedClient for the tickets of a proposal.

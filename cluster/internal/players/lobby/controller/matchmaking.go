@@ -293,7 +293,8 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	if region := c.peers.RegionOf(order.Node); region != "" && p.Region != "" {
 		order.Regions = []string{region}
 	}
-	order.Lineup, order.Terms = lineupOf(p)
+	def, _ := c.host.Games().Find(p.Game) // if only other nodes have it, the queue's own rounds still count
+	order.Lineup, order.Terms = lineupOf(p, def)
 	order.AdmittedClient = admittedClient(p.Held)
 	made, err := c.failover.Create(ctx, order)
 	if err != nil {

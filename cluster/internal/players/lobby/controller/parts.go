@@ -25,6 +25,7 @@ type Router interface {
 
 // Host has the matches of this node; see host.Host.
 type Host interface {
+	Games() host.Games
 	All() []*host.Match
 	Involving(players []string) []*host.Match
 	Get(match string) *host.Match

@@ -178,7 +178,7 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 	f.IntVar(&o.ConfirmFormat, "confirm-format", o.ConfirmFormat,
 		"after an upgrade, use match format `N` and its SQL schema, "+
 			"which rules out going back to releases without them")
-	f.BoolVar(&o.Durable, "durable", o.Durable,
+	f.BoolVar(&o.Durable, "durable", true,
 		"save running matches in --data, so that they continue after a restart and can sleep")
 	o.History = max(0, cmp.Or(o.History, history.DefaultSpan))
 	f.Var((*daysValue)(&o.History), "history",
@@ -262,7 +262,7 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 		g.Seats = o.seats
 	}
 	if cfg.Data == "" && !c.given("durable") {
-		cfg.Durable = false // a program's default applies where there is a data folder
+		cfg.Durable = false // the default applies where there is a data folder
 	}
 	cfg.History = cmp.Or(cfg.History, -1)
 	c.followMachine(&cfg)

@@ -95,6 +95,18 @@ func TestConfigSuppliesDefaults(t *testing.T) {
 	}
 }
 
+func TestDurableIsOnWithADataFolder(t *testing.T) {
+	for args, want := range map[string]bool{"": false, "--data d": true, "--data d --durable=false": false} {
+		if got := configure(t, Program{}, nil, strings.Fields(args)...).Durable; got != want {
+			t.Errorf("%q: %t", args, got)
+		}
+	}
+	p := Program{Config: cluster.Config{Data: "d"}}
+	if !configure(t, p, nil).Durable || configure(t, p, []string{"OVERTIME_DURABLE=false"}).Durable {
+		t.Error("the program's own data folder does not count, or the variable does not")
+	}
+}
+
 func TestLimitOfAnAddressDoesNotFollowTheMachine(t *testing.T) {
 	byDefault, given := configure(t, Program{}, nil), configure(t, Program{}, []string{"OVERTIME_MAX_MATCHES=9000"})
 	if byDefault.AddressMatches != 334 || given.AddressMatches != 0 { // the latter stands for a third

@@ -16,7 +16,7 @@ COPY --from=build /overtime /overtime
 COPY --from=build /rules /rules
 COPY --from=build --chown=65532:65532 /data /data
 USER 65532:65532
-ENV OVERTIME_LISTEN=0.0.0.0:8080 OVERTIME_ADMIN=127.0.0.1:8081 OVERTIME_DATA=/data OVERTIME_DURABLE=true
+ENV OVERTIME_LISTEN=0.0.0.0:8080 OVERTIME_ADMIN=127.0.0.1:8081 OVERTIME_DATA=/data
 EXPOSE 8080 7946/tcp 7946/udp 7947
 HEALTHCHECK --interval=10s --timeout=5s CMD ["/overtime", "health"]
 ENTRYPOINT ["/overtime"]

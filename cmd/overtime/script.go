@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/devserver"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
@@ -77,11 +76,11 @@ func serveScript(c *server.Call, dir string) error {
 		return err
 	}
 	defer g.Close()
-	return runWith(c, g.Config)
+	return runWith(c, g)
 }
 
-// runWith runs the call's command as the program of a game in Go with that configuration would.
-func runWith(c *server.Call, cfg cluster.Config) error {
+// runWith runs the call's command as the program of the same game in Go would.
+func runWith(c *server.Call, g *scripted.Game) error {
 	ended, end := context.WithCancel(context.Background())
 	defer end()
 	signals := make(chan os.Signal)
@@ -100,8 +99,8 @@ func runWith(c *server.Call, cfg cluster.Config) error {
 		}
 	}()
 	process := c.Process
-	process.Signals, cfg.Version = signals, built
-	program := server.Program{Name: "overtime", Config: cfg}
+	process.Signals, g.Config.Version = signals, built
+	program := server.Program{Name: "overtime", Config: g.Config, Flags: g.SetDefaults}
 	if code := program.Run(process, append([]string{c.Flags.Name()}, c.Args...)); code != 0 {
 		return &server.ExitError{Code: code} // it has said why
 	}
@@ -151,7 +150,8 @@ func developedProgram(dir, source, node, debugPort string) (*server.Program, err
 		process.AllowDebugger(g.Resume)
 	}
 	g.Config.Version = built
-	return &server.Program{Name: "overtime", Config: g.Config}, develop.AnnounceEnums(dir, g.Enums())
+	p := &server.Program{Name: "overtime", Config: g.Config, Flags: g.SetDefaults}
+	return p, develop.AnnounceEnums(dir, g.Enums())
 }
 
 // warnings returns the logger of a game that starts before the flags are parsed.

@@ -88,9 +88,7 @@ spec:
             - --admin-tls-cert=/secret/admin.crt
             - --admin-tls-key=/secret/admin.key
             - --data=/data
-            {{- if and .Values.durable .Values.persistence.enabled }}
-            - --durable
-            {{- end }}
+            - --durable={{ if and .Values.durable .Values.persistence.enabled }}true{{ else }}false{{ end }}
             - --grace={{ int .Values.graceSeconds }}s
             {{- with include "overtime.publicURL" . }}
             - {{ printf "--public-url=%s" . | quote }}

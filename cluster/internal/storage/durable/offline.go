@@ -55,5 +55,6 @@ func CheckLock(data, name string) error {
 		return nil
 	}
 	unlock()
-	return fmt.Errorf("--durable requires a lock on %s, but its file system is full or has no file locks", data)
+	return fmt.Errorf("--durable requires a lock on %s, but its file system is full or has no file locks; "+
+		"--durable=false starts without saving matches", data)
 }

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
@@ -35,6 +37,15 @@ func (g *Game) startServer(dir string, o Options) (err error) {
 		}
 	}
 	return nil
+}
+
+// SetDefaults is the game's server.Program.Flags. It sets the default that Config cannot: false for --durable.
+func (g *Game) SetDefaults(flags *flag.FlagSet) {
+	if g.server != nil && g.server.Config["durable"] != nil {
+		f := flags.Lookup("durable")
+		f.DefValue = strconv.FormatBool(g.Config.Durable)
+		_ = f.Value.Set(f.DefValue) // it is a boolean
+	}
 }
 
 func missingService(name string) error {

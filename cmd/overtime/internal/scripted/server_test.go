@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -268,6 +269,20 @@ func TestServerTSConfiguresANode(t *testing.T) {
 		defer shop.mu.Unlock()
 		return strings.Contains(shop.forgotten, strconv.Quote(place.Player))
 	})
+}
+
+func TestServerTSCanTurnDurableOff(t *testing.T) {
+	for fields, want := range map[string]bool{"": true, "durable: false": false} {
+		g, err := Start(compileTavern(t, tavernWith(fields)), Options{Log: slog.New(slog.DiscardHandler)})
+		succeed(t, err)
+		var flags flag.FlagSet
+		durable := flags.Bool("durable", true, "")
+		g.SetDefaults(&flags)
+		g.Close()
+		if *durable != want {
+			t.Errorf("%q: --durable is %t", fields, *durable)
+		}
+	}
 }
 
 func TestServerTSHooksFailSafely(t *testing.T) {

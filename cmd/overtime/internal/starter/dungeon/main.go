@@ -26,8 +26,7 @@ func main() {
 	server.Main(cluster.Config{
 		Games:    []game.Def{town.Game(), crypt.Game()},
 		Page:     page,
-		Data:     "data", // the default of --data: a single node keeps the town and the saves there
-		Durable:  true,   // and its running crypts, across a restart
+		Data:     "data", // the default of --data: a single node keeps the town, the crypts and the saves there
 		OnAuth:   admit,
 		OnDelete: forget,
 	})

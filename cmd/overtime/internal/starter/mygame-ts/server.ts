@@ -1,3 +1,3 @@
 import { server } from 'overtime/server';
 
-export default server({ bots: 3, durable: true }); // the defaults of --bots and --durable
+export default server({ bots: 3 }); // the default of --bots

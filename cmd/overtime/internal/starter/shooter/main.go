@@ -28,8 +28,7 @@ func main() {
 		Games:   []game.Def{Game()},
 		Page:    page,
 		Bots:    9,      // in quick play, where people replace them; --bots 0 turns them off
-		Data:    "data", // a single node keeps the ratings there
-		Durable: true,   // and its running matches, across a restart
+		Data:    "data", // a single node keeps the ratings and its running matches there
 		Queues:  "env:DEFAULT_QUEUES",
 		Players: "env:DEFAULT_PLAYERS",
 	})

@@ -19,7 +19,5 @@ func main() {
 		Games: []game.Def{Game()},
 		Page:  page,
 		Bots:  2, // the default of --bots
-
-		Durable: true, // with --data, matches survive a restart
 	})
 }

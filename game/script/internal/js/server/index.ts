@@ -197,7 +197,7 @@ export interface Config {
   boards?: Record<string, Board>;
   /** The default of `--bots`: the number of bots in each quickplay match. */
   bots?: number;
-  /** The default of `--durable`: with `--data`, matches survive a restart, and can sleep. */
+  /** The default of `--durable`, normally true: with `--data`, matches survive a restart, and can sleep. */
   durable?: boolean;
   /** The default of `--queues`, as the content of that file: the size, teams and other rules of each queue. */
   queues?: { queues: Record<string, object> };

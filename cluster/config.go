@@ -245,8 +245,8 @@ type Config struct {
 	NoForcedRecovery bool
 
 	// ConfirmFormat confirms an upgrade of Overtime if it is a later match format than the cluster's. Once all nodes
-	// know that format, the whole cluster uses it and its SQL schema, for good. Until then, the cluster keeps its
-	// format, and a match gets a later one only if its game uses a feature that needs it.
+	// know that format, the whole cluster uses it and its SQL schema, for good. Until then, the cluster writes
+	// the formats of the previous release, for which any lower number stands too.
 	//
 	// A new cluster needs no confirmation. It starts with this format if one is given, and else with the newest.
 	ConfirmFormat int

@@ -41,11 +41,7 @@ func writeQueues(t *testing.T, path, queues string) {
 func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	t.Parallel()
 	def := tag.Game()
-	def.Pinned, def.MinClient = true, 1
 	def.Replays = true
-	def.OpenRounds, def.SightView = true, true
-	def.Renames = true
-	def.Overview, def.Watchable = true, true
 	def.Saves, def.Grants = true, []game.GrantKind{{Name: "gold"}}
 	data, queues := t.TempDir(), filepath.Join(t.TempDir(), "queues.json")
 	writeQueues(t, queues, `"duel": {"rating": "round"}, "casual": {"rating": "none"}, "*": {"replay": true}`)
@@ -53,24 +49,18 @@ func TestFeaturesThatAreOffAreNamed(t *testing.T) {
 	needStore := []string{"Def.Saves", "Def.Grants", "Config.OnResult", "Config.OnDelete", "Config.Boards",
 		"--guest-expiry", `"rating" of queue duel`}
 	needData := []string{"Def.Replays", `"replay" of queue *`}
-	needUpgrade := append([]string{"Def.Pinned", "Def.MinClient", "Def.Overview", "Def.Watchable", "--guest-expiry"},
-		needData...)
-	needUpgrade = append(needUpgrade, "Def.Replays of game tag gives links", `"replay" of queue * gives links`,
-		"Def.OpenRounds", "Def.SightView", "Def.Renames")
-	old, newest := journal.Default(), journal.Latest()
 	for _, step := range []struct {
 		has  inside.Means
 		want []string
 	}{
-		{inside.Means{Format: newest}, slices.Concat(needStore, needData)},
-		{inside.Means{Store: true, Data: true, Format: old, Schema: old}, needUpgrade},
-		{inside.Means{Store: true, Data: true, Format: newest, Schema: newest}, nil}, // confirms the one before
+		{inside.Means{}, slices.Concat(needStore, needData)},
+		{inside.Means{Store: true, Data: true}, nil},
 	} {
 		log := logtest.New(t)
 		var predicted []string
 		n := nodetest.Start(t, func(c *cluster.Config) {
 			c.Games, c.Queues = []game.Def{def}, queues
-			c.Log, c.ConfirmFormat = log.Logger(), int(step.has.Format)
+			c.Log, c.ConfirmFormat = log.Logger(), int(journal.Previous) // nothing waits for a confirmation
 			c.GuestExpiry, c.Boards = 48*time.Hour, map[string]cluster.Board{"laps": {}}
 			c.OnResult = func(cluster.Result, *cluster.Writes) {}
 			c.OnDelete = func(context.Context, *cluster.Node, []string) error { return nil }

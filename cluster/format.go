@@ -1,9 +1,6 @@
 package cluster
 
 import (
-	"cmp"
-
-	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/upgrade"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -11,7 +8,7 @@ import (
 func (n *Node) openUpgrade() {
 	n.upgrade = upgrade.Open(upgrade.Config{
 		Peers: n.peers, Log: n.cfg.Log, Data: n.cfg.Data, Requested: journal.Format(n.cfg.ConfirmFormat),
-		Previous: cmp.Or(n.cfg.env.PreviousFormat, previousFormat), Development: n.cfg.devURL != "",
+		Development: n.cfg.devURL != "", Refused: func(err error) { n.failed <- err },
 	})
 }
 
@@ -23,6 +20,3 @@ func (n *Node) startUpgrade() {
 	}
 	n.upgrade.Start(db)
 }
-
-// admitNode is member.Config.Admit.
-func (n *Node) admitNode(m member.Meta) error { return cmp.Or(admitRelease(m), n.upgrade.Admit(m)) }

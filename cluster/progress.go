@@ -20,7 +20,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -228,7 +227,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
 		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName, GuestExpiry: c.GuestExpiry,
 		Format:       n.upgrade.StoreFormat(),
-		Confirmed:    func() bool { return n.upgrade.Format() >= journal.Format8 },
+		Alone:        c.Gossip == "",
 		ReleaseWorld: func(ctx context.Context, world string) error { return n.worlds.ReleaseSaves(ctx, world) },
 		Boards:       func() progress.Boards { return n.playerSettings.Load().Boards },
 		Forget: func(ctx context.Context, ids []string) error {

@@ -41,25 +41,22 @@ func TestDistantWireVersions(t *testing.T) {
 	}
 }
 
-// A node before v0.8.0 is refused whichever of the two joins the other, and the log names the next release for it.
+// A node before the previous release is refused whichever of the two joins the other, and the log says what to do.
 func TestEarlyReleasesAreRefused(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
 		wire, format uint8
-		next         string
 		oldJoins     bool
 	}{
-		{1, 0, "v0.3.0", false}, {2, 4, "v0.4.0", false}, {3, 5, "v0.5.0", false}, {3, 5, "v0.5.0", true},
-		{3, 6, "v0.6.0", false}, {3, 6, "v0.6.0", true}, {4, 7, "v0.7.0", false}, {4, 7, "v0.7.0", true},
-		{5, 8, "v0.8.0", false}, {5, 8, "v0.8.0", true}, {6, 8, "v0.8.0", false}, {6, 8, "v0.8.0", true},
+		{1, 0, false}, {4, 7, true}, {6, 9, false}, {6, 9, true}, {7, 9, false}, {7, 9, true},
 	} {
 		var log logtest.Buffer
 		configure := func(c *cluster.Config, old bool) {
 			if old {
 				nodetest.Env(c).Gossip = func(m *member.Config) {
 					m.Meta.Wire, m.Meta.Format, m.Admit = x.wire, x.format, nil
-					if x.format == 8 { // once confirmed, v0.7.0 announces 6, and accepts the same versions as before
-						m.WireMin, m.WireMax = 4, 6
+					if x.format == 9 { // once confirmed, v0.8.0 announces 7, and accepts the same versions as before
+						m.WireMin, m.WireMax = 5, 7
 					}
 				}
 			} else {
@@ -80,7 +77,7 @@ func TestEarlyReleasesAreRefused(t *testing.T) {
 		if x.oldJoins {
 			n, old, ready = seed, n, 200
 		}
-		nodetest.Eventually(t, "the log says what to do", func() bool { return log.Has("such nodes to " + x.next) })
+		nodetest.Eventually(t, "the log says what to do", func() bool { return log.Has("first upgrade it to") })
 		status, others := nodetest.Do(t, "GET", n.URL()+"/readyz", "").Status, nodetest.Inside(n).Peers.Others()
 		if status != ready || len(others) > 0 {
 			t.Errorf("%+v: the node answers /readyz with %d, and knows %v", x, status, others)

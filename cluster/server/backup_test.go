@@ -2,12 +2,14 @@ package server
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store/storetest"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // pipeIn makes a file the standard input until the test ends.
@@ -37,11 +39,9 @@ func TestStoreCommands(t *testing.T) {
 		{"backup a.zip --data data", exitUsage, "is empty"},
 		{"migrate --data data", exitOK, "from version 0 to"},
 		{"migrate --data data", exitOK, "up to date"},
-		{"migrate --store old.db --confirm-format 7", exitOK, "from version 0 to 5"},
-		{"migrate --store old.db --confirm-format 8", exitOK, "from version 5 to 6"},
-		{"migrate --store old.db", exitOK, "that of match format 8: --confirm-format 11"},
-		{"migrate --store old.db --confirm-format 9", exitOK, "from version 6 to 7"},
-		{"migrate --store old.db --confirm-format 10", exitOK, "from version 7 to 8"},
+		{"migrate --store old.db --confirm-format 7", exitOK, fmt.Sprint("from version 0 to ", store.PreviousSchema)},
+		{"migrate --store old.db", exitOK, fmt.Sprint(": --confirm-format ", journal.Latest())},
+		{fmt.Sprint("migrate --store old.db --confirm-format ", journal.Latest()), exitOK, "migrated the schema"},
 		{"migrate --data data --grant game", exitFailure, "no roles"},
 		{"migrate", exitUsage, "--store"},
 		{"migrate " + url, exitUsage, "too many arguments"},

@@ -11,13 +11,11 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
-	"github.com/overtime-server/overtime/cluster/internal/nodes/upgrade"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable"
 	"github.com/overtime-server/overtime/cluster/internal/storage/rehearsal"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // parseNode parses a command that takes the flags of serve and a number of arguments.
@@ -58,13 +56,9 @@ func checkMatches(c *Call) error {
 	if errors.Is(err, os.ErrNotExist) && cfg.Store != "" && cfg.Data == c.program.Config.Data {
 		cfg.Data = "" // it is only the game's default, and this is not a node's machine
 	}
-	report, schema, err := rehearse(c.Context, cfg)
+	report, err := rehearse(c.Context, cfg)
 	if err != nil {
 		return err
-	}
-	has.Format = upgrade.Predict(cfg.Data, journal.Format(cfg.ConfirmFormat), schema.format, schema.confirmed)
-	if has.Store {
-		has.Schema = max(schema.format, has.Format)
 	}
 	for _, line := range report.Lines() {
 		fmt.Fprintln(c.Stdout, escapeControls(line))
@@ -107,29 +101,23 @@ func (c *Call) checkConstants(files []string) error {
 	return nil
 }
 
-// storeSchema is what a store says of upgrades. It is zero without one.
-type storeSchema struct {
-	format    journal.Format // that came with the schema
-	confirmed bool
-}
-
 // rehearse changes nothing, so a server may be using the folder and the store.
-func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, storeSchema, error) {
+func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, error) {
 	report, address := rehearsal.NewReport(cfg.Games), store.Choose(cfg.Store, cfg.Data, false)
 	if address == "" && cfg.Data == "" {
-		return nil, storeSchema{}, errors.New("--data DIR is required, or --store DATABASE")
+		return nil, errors.New("--data DIR is required, or --store DATABASE")
 	}
 	if cfg.Data != "" {
 		if err := durable.Each(cfg.Data, cfg.Games, report.Match); err != nil {
-			return nil, storeSchema{}, fmt.Errorf("--data: %w", err)
+			return nil, fmt.Errorf("--data: %w", err)
 		}
 	}
 	if address == "" || cfg.Store == "" && !isFile(address) {
-		return report, storeSchema{}, nil
+		return report, nil
 	}
 	db, err := store.OpenAsIs(address)
 	if err != nil {
-		return nil, storeSchema{}, fmt.Errorf("--store: %w", err)
+		return nil, fmt.Errorf("--store: %w", err)
 	}
 	defer db.Close()
 	err = durable.EachRow(ctx, db, cfg.Games, report.Match)
@@ -139,9 +127,9 @@ func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, store
 		})
 	}
 	if err != nil {
-		return nil, storeSchema{}, fmt.Errorf("--store: %w", err)
+		return nil, fmt.Errorf("--store: %w", err)
 	}
-	return report, storeSchema{store.MatchFormat(db.Schema()), db.Confirmed()}, nil
+	return report, nil
 }
 
 func isFile(path string) bool {

@@ -14,18 +14,17 @@ import (
 
 func TestCheckMatchesNamesFeaturesThatAreOff(t *testing.T) {
 	def, data := tag.Game(), t.TempDir()
-	def.Pinned, def.Saves = true, true
+	def.Saves = true
 	if err := os.WriteFile(filepath.Join(data, "results.jsonl"), nil, 0o600); err != nil { // as v0.6.0 leaves it
 		t.Fatal(err)
 	}
 	p := Program{Config: cluster.Config{Games: []game.Def{def}}}
-	for flag, pinned := range map[string]int{"--confirm-format=0": 1, "--confirm-format=8": 0, "--queues=missing": 1} {
+	for _, flag := range []string{"--confirm-format=0", "--confirm-format=8", "--queues=missing"} {
 		var out bytes.Buffer
 		args := []string{"check-matches", "--strict", "--store=off", "--data", data, flag}
 		code := p.Run(Process{Stdout: &out, Stderr: &out}, args)
 		text := out.String()
-		if code != exitOK || strings.Count(text, "note: Def.Pinned") != pinned ||
-			!strings.Contains(text, "note: Def.Saves") || !strings.HasSuffix(text, "can be loaded\n") {
+		if code != exitOK || !strings.Contains(text, "note: Def.Saves") || !strings.HasSuffix(text, "can be loaded\n") {
 			t.Errorf("%s: exit code %d:\n%s", flag, code, text)
 		}
 	}

@@ -3,8 +3,6 @@ package failover
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"net"
 	"sync"
@@ -161,14 +159,9 @@ func (f *Failover) start(def game.Def, o Order) error {
 	if f.scheduler.Draining() {
 		return admin.ErrDraining
 	}
-	cfg := loop.Config{ID: o.Match, Game: def, Format: f.formatFor(def)}
+	cfg := loop.Config{ID: o.Match, Game: def, Format: f.scheduler.Format()}
 	cfg.Lineup, cfg.Terms, cfg.AdmittedClient = o.Lineup, o.Terms, o.AdmittedClient
 	origin := host.Origin{Spec: o.Spec, Key: o.Key}.WithToken()
-	settings, _ := json.Marshal(o.Spec.Settings) // the game refuses what is not JSON
-	if most := f.MaxSettings(def, origin); len(settings) > most && !f.peers.Alone() {
-		return fmt.Errorf("%w: the settings are too large: with these labels, the limit is %d bytes until match "+
-			"format %d is confirmed", admin.ErrInvalid, most, FormatForLargeSettings)
-	}
 	_, err := f.launch(o.Match, 1, origin, func(hooks host.Hooks) (*host.Match, error) {
 		return f.host.Start(cfg, origin, hooks)
 	})
@@ -176,9 +169,7 @@ func (f *Failover) start(def game.Def, o Order) error {
 }
 
 // formatFor returns the format of a game's new matches.
-func (f *Failover) formatFor(def game.Def) journal.Format {
-	return max(f.scheduler.Format(), loop.MinFormat(def))
-}
+func (f *Failover) formatFor(game.Def) journal.Format { return f.scheduler.Format() }
 
 // Resume continues a stored match that no other node has, in cfg.Epoch or later. core is nil if it has never run.
 // Errors: admin.ErrDraining if the node has stopped, admin.ErrUnreachable if a later attempt may succeed, and those of

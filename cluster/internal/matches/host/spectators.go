@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// KeepsWatch reports whether the match stores a token.Watch. All nodes then accept tokens that have one.
+// KeepsWatch reports whether the match stores a token.Watch. One that could not be raised may not.
 func (m *Match) KeepsWatch() bool { return m.Header().Format >= journal.Format8 }
 
 // checkViewpoint returns an admin.ErrInvalid if the match cannot give a player the viewpoint that they are to have.
@@ -26,7 +26,7 @@ func (m *Match) checkViewpoint(p admin.Player) error {
 	case v.Overview && !m.Config().Game.Overview:
 		problem = "this game has no overview (see Def.Overview)"
 	case !m.KeepsWatch():
-		problem = "a viewpoint needs a match that has started after --confirm-format 8 or later"
+		problem = "the match is too large to leave a match format that has no viewpoints"
 	default:
 		return nil
 	}

@@ -13,16 +13,11 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/segment"
-	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // Path is where the links of a player listener begin.
 const Path = "/v1/replays/"
-
-// SealFormat is the match format from which links hide their match. Nodes that lack it cannot read such a link.
-const SealFormat = journal.Format9
 
 const (
 	linkLife   = 24 * time.Hour
@@ -181,14 +176,7 @@ func (s *Service) ReviewLink(ctx context.Context, host, match, suspect string) (
 
 func (s *Service) sign(playURL string, link token.Replay, life time.Duration) (ReplayLink, error) {
 	link.Expiry = time.Now().Add(life + time.Second - 1).Truncate(time.Second).UTC()
-	sign := s.cfg.Keys.SealReplay
-	switch format := s.cfg.Format(); {
-	case format == 0:
-		return ReplayLink{}, peers.Unavailable("the node has yet to learn the match format of its cluster")
-	case format < SealFormat:
-		sign, link.Rounds = s.cfg.Keys.SignReplay, false
-	}
-	signed, err := sign(link)
+	signed, err := s.cfg.Keys.SealReplay(link)
 	if err != nil {
 		return ReplayLink{}, httpapi.Invalid("too many viewpoints for one link: use teams, players or screens")
 	}

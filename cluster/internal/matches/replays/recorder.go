@@ -20,16 +20,10 @@ const (
 	resendAfter = 250 * time.Millisecond
 )
 
-// Format is the first match format that is recorded.
-const Format = loop.FormatForViewpoints
-
-// CanRecord returns why this node cannot record a match of a format, or nil.
-func (s *Service) CanRecord(format journal.Format) error {
-	switch {
-	case s.cfg.Dir == "":
+// CanRecord returns why this node cannot record matches, or nil.
+func (s *Service) CanRecord() error {
+	if s.cfg.Dir == "" {
 		return errors.New("replays need a data folder: start the node with --data")
-	case format < Format:
-		return errors.New("replays need match format 8: confirm the upgrade of all nodes")
 	}
 	return nil
 }
@@ -38,7 +32,10 @@ func (s *Service) CanRecord(format journal.Format) error {
 func (s *Service) Tap(m *loop.Match, hosted func() *host.Match) loop.Tap {
 	cfg := m.Config()
 	encoder, err := netcode.NewSceneEncoder(m)
-	if err = errors.Join(err, s.CanRecord(cfg.Format)); err != nil {
+	if cfg.Format < journal.Format8 {
+		err = errors.New("its state is too large to leave a match format that has no viewpoints")
+	}
+	if err = errors.Join(err, s.CanRecord()); err != nil {
 		s.report("match gets no replay", err, "match", cfg.ID)
 		return nil
 	}

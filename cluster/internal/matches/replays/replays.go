@@ -26,7 +26,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -43,9 +42,6 @@ type Config struct {
 	Dir      string // "": this node stores nothing, but serves the replays of others
 	MaxBytes int64
 	MaxAge   time.Duration
-
-	// Format returns the cluster's match format, or 0 while the node has yet to learn it.
-	Format func() journal.Format
 
 	// PlayURL returns where players connect, for a caller who has reached the admin API under a host name.
 	PlayURL func(host string) string

@@ -47,14 +47,14 @@ func RulesOf(m *host.Match) Rules {
 // Format returns the format that matches get when they start or continue.
 func (s *Scheduler) Format() journal.Format {
 	if s.cfg.Format == nil {
-		return journal.Default()
+		return journal.Previous
 	}
 	return s.cfg.Format()
 }
 
 // knows says whether a node can continue a match of a format.
 func (s *Scheduler) knows(node string, f journal.Format) bool {
-	if f <= journal.Default() || node == s.peers.ID() {
+	if f <= journal.Previous || node == s.peers.ID() {
 		return true
 	}
 	x, ok := s.peers.Node(node)

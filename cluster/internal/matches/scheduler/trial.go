@@ -39,7 +39,7 @@ func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchS
 	s.making.Unlock()
 	if first {
 		cfg := loop.Config{ID: "trial", Game: def, Seats: spec.Seats, Hz: spec.TickHz, Settings: spec.Settings}
-		cfg.Name, cfg.Format = spec.Name, max(s.Format(), loop.MinFormat(def))
+		cfg.Name, cfg.Format = spec.Name, s.Format()
 		estimate, ok := try(cfg)
 		s.making.Lock()
 		defer s.making.Unlock()

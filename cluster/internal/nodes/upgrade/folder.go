@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 const (
@@ -35,7 +34,7 @@ func readFolder(dir string) (s state, stored bool, err error) {
 	if err != nil {
 		return untracked, false, fmt.Errorf("%s: %w", path, err)
 	}
-	return s.within(journal.Latest()), true, nil
+	return s, true, nil
 }
 
 func writeFolder(dir string, s state) error {

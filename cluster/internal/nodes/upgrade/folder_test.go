@@ -11,21 +11,23 @@ import (
 )
 
 func TestFolderDecidesOnASingleNode(t *testing.T) {
+	converted := begunWith(journal.Previous)
 	for _, c := range []struct {
 		file, content string
 		want          state
 	}{
 		{"secret", "", begunWith(journal.Latest())}, // which an operator may have put there
-		{usedFile, "", untracked},
+		{usedFile, "", converted},
 		{stageFile, `{"format":8,"stage":0}`, begunWith(journal.Latest())}, // after a start that has failed
-		{stageFile, `{"format":8,"stage":1}`, state{8, fresh}},
-		{stageFile, `{"format":8,"stage":2}`, untracked},
-		{stageFile, `{"format":8,"stage":3}`, state{8, confirmed}},
-		{stageFile, `{"format":9,"stage":1}`, state{9, fresh}},
-		{stageFile, `{"format":9,"stage":3}`, state{9, confirmed}},
+		{stageFile, `{"format":8,"stage":1}`, converted},
+		{stageFile, `{"format":8,"stage":2}`, converted},
+		{stageFile, `{"format":8,"stage":3}`, converted},
+		{stageFile, `{"format":9,"stage":1}`, converted},
+		{stageFile, `{"format":9,"stage":3}`, converted},
+		{stageFile, `{"format":10,"stage":1}`, state{10, fresh}},
 		{stageFile, `{"format":10,"stage":3}`, state{10, confirmed}},
-		{stageFile, `{"format":7,"stage":3}`, untracked},
-		{stageFile, `{"form`, untracked},
+		{stageFile, `{"format":7,"stage":3}`, converted},
+		{stageFile, `{"form`, converted},
 	} {
 		dir := t.TempDir()
 		for _, file := range []string{c.file, usedFile} { // the second start finds a folder that is in use

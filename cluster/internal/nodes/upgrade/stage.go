@@ -1,5 +1,6 @@
 // Package upgrade decides which match format a node writes, and when its database gets the SQL schema of a later one.
-// A new cluster writes the newest format. Any other keeps the one that it has, until an operator confirms a later one.
+// A new cluster writes the newest format. Any other writes that of the previous release, until an operator confirms
+// the newest. Older data is converted to the previous release's formats.
 //
 // Each node has a state, which only rises. It takes the highest that it finds in its data folder, its database and its
 // peers, so a cluster keeps its state for as long as any of these remains, and needs no vote.
@@ -18,40 +19,38 @@ type stage uint8
 const (
 	unknown     stage = iota // the node has no earlier data, and has yet to hear from its peers or its database
 	fresh                    // the cluster has begun with the format: nothing of an earlier one has been found
-	unconfirmed              // the cluster is older than firstTracked, and still writes journal.Default
+	unconfirmed              // of earlier releases: the cluster is older than v0.7.0, and writes format 7
 	confirmed                // an operator has asked for the format
 )
-
-// firstTracked is the format of v0.7.0, the first release that stores a state.
-const firstTracked = journal.Format8
 
 // state is what a node knows about the history of its cluster, also in the data folder and between nodes.
 //
 // Format is the one that Stage is about, and does not rise with the release: a release takes a format that it lacks for
-// proof that its own is confirmed. It is firstTracked in the stages unknown and unconfirmed.
+// proof that its own is confirmed. In the stage unknown it is 8, which every release with a state has.
 type state struct {
 	Format journal.Format `json:"format"`
 	Stage  stage          `json:"stage"`
 }
 
 var (
-	undecided = state{firstTracked, unknown}
-	untracked = state{firstTracked, unconfirmed}
+	undecided = state{journal.Format8, unknown}
+	untracked = state{journal.Format8, unconfirmed}
 )
 
 // begunWith returns the state of a cluster in which something has a format, if nothing has been confirmed.
-func begunWith(f journal.Format) state {
-	if f < firstTracked {
-		return untracked
-	}
-	return state{f, fresh}
+func begunWith(f journal.Format) state { return state{max(f, journal.Previous), fresh} }
+
+// isOld reports whether a state from a file or a peer stands for a format that this release does not write.
+func (s state) isOld() bool {
+	return s.Stage == unconfirmed || s.Stage != unknown && s.Format < journal.Previous
 }
 
-// within returns what a state from a file or a peer means to a release with a newest format.
+// within returns what a state from a file or a peer means to a release with a newest format. An old one becomes the
+// lowest that this release has, which does not change the state of a peer that writes an old format.
 func (s state) within(newest journal.Format) state {
 	switch {
-	case s.Format < firstTracked:
-		return untracked
+	case s.isOld():
+		return begunWith(journal.Previous)
 	case s.Format > newest:
 		return state{newest, confirmed}
 	}
@@ -80,7 +79,7 @@ func (s state) writes() journal.Format {
 	if s.Stage == fresh || s.Stage == confirmed {
 		return s.Format
 	}
-	return journal.Default()
+	return journal.Previous
 }
 
 // excludes reports whether a release with a newest format must stay out of the cluster.
@@ -99,7 +98,7 @@ func (s state) meet(common journal.Format) state {
 type facts struct {
 	common    journal.Format // the newest that this node and all its peers know
 	requested journal.Format // by --confirm-format, or 0
-	surveyed  bool           // the node has had the chance to meet the others
+	surveyed  bool           // the node has had the chance to meet the others, and none writes an old format
 
 	database bool           // the node has one
 	schema   journal.Format // the format that came with its schema; 0 while that is not known
@@ -108,12 +107,13 @@ type facts struct {
 
 // mayConfirm reports whether a request for a format can take effect.
 func (f facts) mayConfirm(format journal.Format) bool {
-	return format >= firstTracked && f.surveyed && format <= f.common
+	return format >= journal.Previous && f.surveyed && format <= f.common
 }
 
-// next returns the state that follows from some facts, and whether the database is to get the schema of the requested
-// format. Both a confirmation and the migration take a request: a database may have a schema just because it is new.
-func (s state) next(f facts) (next state, migrate bool) {
+// next returns the state that follows from some facts, and the format whose schema the database is to get, or 0. Both
+// a confirmation and the migration beyond the previous release take a request: a database may have a schema just
+// because it is new.
+func (s state) next(f facts) (next state, migrate journal.Format) {
 	if f.schema != 0 || !f.database && f.surveyed {
 		s = s.raise(begunWith(min(cmp.Or(f.schema, f.common), cmp.Or(f.requested, f.common))))
 	}
@@ -121,11 +121,15 @@ func (s state) next(f facts) (next state, migrate bool) {
 	if f.recorded && f.mayConfirm(f.schema) {
 		s = s.raise(state{f.schema, confirmed})
 	}
-	if !f.mayConfirm(f.requested) {
-		return s, false
+	wanted := journal.Previous
+	if f.mayConfirm(f.requested) {
+		wanted = f.requested
 	}
-	if f.database && f.schema < f.requested {
-		return s, f.schema != 0
+	switch {
+	case f.surveyed && f.schema != 0 && f.schema < wanted:
+		return s, wanted
+	case f.mayConfirm(f.requested) && (!f.database || f.schema != 0):
+		return s.raise(state{f.requested, confirmed}), 0
 	}
-	return s.raise(state{f.requested, confirmed}), false
+	return s, 0
 }

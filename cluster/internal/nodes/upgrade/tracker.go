@@ -3,6 +3,7 @@ package upgrade
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -19,13 +20,16 @@ var stageMethod = peers.Declare[state, state]("upgrade_stage")
 
 const (
 	lookEvery    = time.Second
-	retryEvery   = 100 * time.Millisecond // while the stage is unknown
+	retryEvery   = 100 * time.Millisecond // while the stage is unknown, or the node has yet to meet the others
 	migrateEvery = 10 * time.Second       // after a failure; other queries may wait behind each attempt
 	followTime   = 10 * time.Second       // for a node to learn of a confirmation from both peers and database
 
 	// surveyTime is how long a node that has not met most of its seeds waits to be found. The first seed of a cluster
 	// cannot otherwise tell a restart from the beginning.
 	surveyTime = peers.SettleAfter
+
+	// quietTime is for how long a node of an older release counts as running after it has tried to join.
+	quietTime = time.Minute
 )
 
 // Config is what a Tracker is made from.
@@ -34,12 +38,12 @@ type Config struct {
 	Log   *slog.Logger
 	Data  string // the data folder, or ""
 
-	// Previous is the newest format of the previous release.
-	Previous journal.Format
 	// Requested is --confirm-format, or 0. A new cluster begins with it.
 	Requested journal.Format
 	// Development says that all nodes are builds of one overtime dev, so that none has to be waited for.
 	Development bool
+	// Refused is called once if the node has joined a cluster that writes an old format. The node must then stop.
+	Refused func(error)
 }
 
 // Database is the store of a node.
@@ -62,6 +66,7 @@ type Tracker struct {
 	stored   *state           // in the data folder
 	told     map[string]state // what each peer has answered
 	joined   time.Time
+	surveyed bool           // see facts; it stays true
 	migrated time.Time      // the last attempt
 	agreed   time.Time      // when the format last matched the schema
 	logged   journal.Format // as in use
@@ -69,10 +74,17 @@ type Tracker struct {
 	mu      sync.Mutex // guards the following
 	state   state
 	problem string
+	heard   bool      // a peer has answered with a format that this release writes
+	member  bool      // it has both heard and surveyed
+	refusal error     // see Config.Refused
+	older   time.Time // when a node of an older release last tried to join
 }
 
 // Open reads the data folder. Call it before anything else is written there, and before the node joins.
 func Open(cfg Config) *Tracker {
+	if cfg.Requested != 0 {
+		cfg.Requested = max(cfg.Requested, journal.Previous) // the flag of an earlier upgrade may have stayed
+	}
 	t := &Tracker{cfg: cfg, wake: make(chan struct{}, 1), told: map[string]state{}, state: undecided}
 	if cfg.Data != "" {
 		s, stored, err := readFolder(cfg.Data)
@@ -82,10 +94,7 @@ func Open(cfg Config) *Tracker {
 		if stored {
 			t.stored = &s
 		}
-		t.raise(s)
-	}
-	if cfg.Requested != 0 && cfg.Requested < firstTracked {
-		t.raise(untracked)
+		t.raise(s.within(journal.Latest()))
 	}
 	t.store()
 	cfg.Peers.Serve(peers.Handle(stageMethod, t.handleStage))
@@ -101,7 +110,7 @@ func (t *Tracker) Start(db Database) {
 	t.cfg.Peers.Go(func() {
 		for {
 			pause := lookEvery
-			if t.current().Stage == unknown {
+			if t.current().Stage == unknown || !t.surveyed {
 				pause = retryEvery
 			}
 			select {
@@ -112,6 +121,10 @@ func (t *Tracker) Start(db Database) {
 			case <-time.After(pause):
 			}
 			t.exchange(ctx)
+			if err := t.refused(); err != nil {
+				t.cfg.Refused(err)
+				return
+			}
 			t.look(ctx)
 		}
 	})
@@ -146,20 +159,45 @@ func (t *Tracker) StoreFormat() journal.Format {
 }
 
 // Format returns the format that matches get when they start or continue.
-func (t *Tracker) Format() journal.Format {
-	return max(min(t.current().writes(), t.commonFormat()), journal.Default())
-}
+func (t *Tracker) Format() journal.Format { return min(t.current().writes(), t.commonFormat()) }
 
-// Admit returns an error for a node that cannot read what this one has been confirmed to write.
+// Admit returns an error for a node of a release before the previous one, and for one that cannot read what this one
+// has been confirmed to write. Either refuses this node in turn, for its wire version.
 func (t *Tracker) Admit(m member.Meta) error {
-	if s := t.current(); s.excludes(journal.Format(m.Format)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch format := journal.Format(m.Format); {
+	case format < journal.Previous:
+		t.older = time.Now()
+		return fmt.Errorf("its release of Overtime is too old for a cluster with this one: first upgrade it to the "+
+			"release with match format %d and confirm that, or stop all such nodes", journal.Previous)
+	case t.state.excludes(format):
 		return fmt.Errorf("it runs an earlier release of Overtime, which cannot read the confirmed match format %d: "+
-			"upgrade that node, or stop it", s.Format)
+			"upgrade that node, or stop it", t.state.Format)
 	}
 	return nil
 }
 
-// Problem says why a confirmation has not taken effect, or is "".
+var errAsking = errors.New("the node has yet to learn which match format the nodes of the previous release write")
+
+// Unready returns an error while the node may have joined a cluster that refuses it, or else nil.
+func (t *Tracker) Unready() error {
+	mixed := t.commonFormat() < journal.Latest() && len(t.cfg.Peers.Others()) > 0
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.refusal == nil && mixed && !t.heard {
+		return errAsking
+	}
+	return t.refusal
+}
+
+func (t *Tracker) refused() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.refusal
+}
+
+// Problem says why a conversion or a confirmation has not taken effect, or is "".
 func (t *Tracker) Problem() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -204,8 +242,20 @@ func (t *Tracker) meetPeers() state {
 }
 
 func (t *Tracker) handleStage(_ context.Context, _ string, in state) (state, error) {
-	t.raise(in.within(journal.Latest()))
+	t.hear(in)
 	return t.meetPeers(), nil
+}
+
+// hear takes the state of a peer. If a node with old data joins a running cluster of this release, only a confirmation
+// keeps the nodes of the previous release from going back to its format.
+func (t *Tracker) hear(theirs state) {
+	t.mu.Lock()
+	member := t.member
+	t.mu.Unlock()
+	if theirs.isOld() && member {
+		t.raise(state{journal.Previous, confirmed})
+	}
+	t.raise(theirs.within(journal.Latest()))
 }
 
 // exchange compares states with the peers that are not known to have this node's.
@@ -223,13 +273,31 @@ func (t *Tracker) exchange(ctx context.Context) {
 		if err != nil {
 			return nil, err
 		}
-		theirs := out.within(journal.Latest())
-		t.raise(theirs)
-		return map[string]state{node: theirs}, nil
+		t.hear(out)
+		return map[string]state{node: out}, nil
 	})
 	for _, answer := range answers { // the others are asked again
 		maps.Copy(t.told, answer)
 	}
+	asked := len(t.told)
+	maps.DeleteFunc(t.told, func(_ string, theirs state) bool { return theirs.isOld() })
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.told) < asked && t.state.Stage != confirmed {
+		t.refusal = fmt.Errorf("the cluster writes a match format below %[1]d, which this release of Overtime does not: "+
+			"first confirm that format, by starting a node of the cluster's release with --confirm-format %[1]d",
+			journal.Previous)
+	}
+	t.heard = t.heard || len(t.told) > 0
+}
+
+// survey sets t.surveyed once the node knows that no node of its cluster writes an old format.
+func (t *Tracker) survey() {
+	met := t.surveyed || t.hasSurveyed()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.surveyed = t.surveyed || met && (t.heard || time.Since(t.older) >= quietTime)
+	t.member = t.surveyed && t.heard
 }
 
 func (t *Tracker) hasSurveyed() bool {
@@ -248,7 +316,8 @@ func (t *Tracker) hasSurveyed() bool {
 }
 
 func (t *Tracker) facts() facts {
-	f := facts{requested: t.cfg.Requested, surveyed: t.hasSurveyed(), common: t.commonFormat()}
+	t.survey()
+	f := facts{requested: t.cfg.Requested, surveyed: t.surveyed, common: t.commonFormat()}
 	if t.db != nil {
 		f.database = true
 		f.schema = t.db.Format()
@@ -266,8 +335,10 @@ func (t *Tracker) look(ctx context.Context) {
 		t.agreed = time.Now()
 	}
 	switch later := max(f.schema, next.writes()); {
-	case migrate:
-		t.migrate(ctx)
+	case migrate != 0:
+		t.migrate(ctx, migrate)
+	case f.schema != 0 && f.schema < journal.Previous:
+		t.report("the store has an old schema, and is converted once no node of an older release is known to use it")
 	case f.requested > f.common:
 		t.report("--confirm-format has no effect until the last node of an earlier release has gone")
 	case halfway && f.requested < later && time.Since(t.agreed) > followTime:
@@ -276,30 +347,34 @@ func (t *Tracker) look(ctx context.Context) {
 	default:
 		t.report("")
 	}
-	if members := t.cfg.Peers.Members(); members != nil && t.current().excludes(t.cfg.Previous) {
+	if members := t.cfg.Peers.Members(); members != nil && t.current().excludes(journal.Previous) {
 		members.RaiseWire() // or else a refused node would take this one for a member that it cannot reach
 	}
 	t.store()
 	t.logFormat()
 }
 
-func (t *Tracker) migrate(ctx context.Context) {
+func (t *Tracker) migrate(ctx context.Context, format journal.Format) {
 	if time.Since(t.migrated) < migrateEvery {
 		return
 	}
-	err := t.db.Confirm(ctx, t.cfg.Requested)
+	err := t.db.Confirm(ctx, format)
 	t.migrated = time.Now()
 	if err == nil {
-		t.raise(state{t.cfg.Requested, confirmed})
+		t.raise(state{format, confirmed})
 	} else if ctx.Err() == nil {
-		t.report(fmt.Sprintf("cannot confirm the upgrade yet; retrying, unless migrate --confirm-format %d does it: %v",
-			t.cfg.Requested, err))
+		t.report(fmt.Sprintf("cannot change the store's schema yet; retrying, unless migrate --confirm-format %d "+
+			"does it: %v", format, err))
 	}
 }
 
-// store tries again at the next look after a failure, which the node's other files report.
+// store tries again at the next look after a failure, which the node's other files report. A node that may yet be
+// refused leaves its folder as it is, for the release that will use it then.
 func (t *Tracker) store() {
 	s := t.current()
+	if s != undecided && !t.surveyed {
+		return
+	}
 	if t.cfg.Data != "" && (t.stored == nil || *t.stored != s) && writeFolder(t.cfg.Data, s) == nil {
 		t.stored = &s
 	}

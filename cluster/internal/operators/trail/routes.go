@@ -13,21 +13,16 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
-	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
-var (
-	errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store",
-		"the audit trail is only in the log, because the node has no store (see --store)")
-	errUnconfirmed = httpapi.NewProblem(http.StatusConflict, "upgrade-unconfirmed",
-		"the audit trail is only in the log, until the upgrade is confirmed with --confirm-format")
-)
+var errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store",
+	"the audit trail is only in the log, because the node has no store (see --store)")
 
 // Routes are the operations of the admin API about the trail. If t is nil, they only say that they need a store.
 func (t *Trail) Routes() []admin.Route {
 	list := admin.Op("listAudit", "GET /v1/audit", http.StatusOK, "List operators' changes, newest first", t.list).
-		Fails(errUnconfirmed, admin.ErrUnreachable)
+		Fails(admin.ErrUnreachable)
 	if t == nil {
 		list = list.Disabled(errNoStore)
 	}
@@ -64,12 +59,7 @@ type auditList struct {
 
 func (t *Trail) list(c *admin.Call, in listIn) (auditList, error) {
 	out := auditList{Entries: []auditEntry{}}
-	switch {
-	case t.db.Store.Schema() == 0:
-		return out, database.ErrDown
-	case !t.db.Store.HasAudit():
-		return out, errUnconfirmed
-	case !utf8.ValidString(in.Who) || strings.ContainsFunc(in.Who, unicode.IsControl):
+	if !utf8.ValidString(in.Who) || strings.ContainsFunc(in.Who, unicode.IsControl) {
 		return out, nil // no name is like that, and PostgreSQL would refuse it
 	}
 	limit := cmp.Or(in.Limit, 20)

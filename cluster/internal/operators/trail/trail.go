@@ -57,8 +57,7 @@ func New(db *database.DB, players *identity.Registry, log *slog.Logger) *Trail {
 // Record is admin.Config.Record. Before an operation it waits briefly for the store, so that a crash leaves no change
 // without an entry.
 func (t *Trail) Record(c admin.Change) {
-	lacksTable := t.db.Store.Schema() > 0 && !t.db.Store.HasAudit()
-	if lacksTable || c.Who == "" && !slices.Contains(sanctions, c.Operation) {
+	if c.Who == "" && !slices.Contains(sanctions, c.Operation) {
 		return
 	}
 	w := write{&c, make(chan struct{})}

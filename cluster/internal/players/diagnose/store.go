@@ -42,7 +42,7 @@ func (s *Service) Close(ctx context.Context) {
 // flush writes the diagnostics that are due to the database, until that fails.
 func (s *Service) flush(ctx context.Context) {
 	db := s.cfg.DB
-	if db == nil || !db.Store.HasDiagnostics() {
+	if db == nil {
 		return
 	}
 	write := func(batch map[string][]byte) error {
@@ -68,7 +68,7 @@ func (s *Service) flush(ctx context.Context) {
 func (s *Service) Dropped() uint64 { return s.dropped.Load() }
 
 func (s *Service) prune(ctx context.Context) {
-	for more := s.cfg.DB.Store.HasDiagnostics(); more; {
+	for more := true; more; {
 		more = false
 		_ = s.cfg.DB.Read(ctx, func(ctx context.Context) (err error) { // it reports outages itself
 			more, err = s.cfg.DB.Store.PruneDiagnostics(ctx)

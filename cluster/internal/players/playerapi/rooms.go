@@ -12,7 +12,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
-	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
@@ -63,9 +62,6 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	return a.inLine(r, g, need, func(access lobby.Access, _ bool) (Place, error) {
 		return seat(func(who applicant) (id string, rec directory.Record, err error) {
 			spec, err := roomSpec(def, in)
-			if err == nil {
-				err = a.checkReplicable(def, spec, in, regionsOf(access))
-			}
 			if err != nil {
 				return "", rec, err
 			}
@@ -153,27 +149,6 @@ func roomSpec(def game.Def, in roomRequest) (spec admin.MatchSpec, err error) {
 		spec.Settings = settings
 	}
 	return spec, nil
-}
-
-// checkReplicable refuses settings that the match format cannot send to a standby. A single node does so too, because
-// it may restart as part of a cluster. But it takes what only Def.Room has made too large, or no room could be created.
-func (a *API) checkReplicable(def game.Def, spec admin.MatchSpec, in roomRequest, regions []string) error {
-	for _, region := range regions { // the one that is chosen becomes part of the spec
-		if len(region) > len(spec.Region) {
-			spec.Region = region
-		}
-	}
-	most := a.cfg.MaxSettings(def, host.Origin{Spec: spec})
-	fits := func(settings json.RawMessage) bool {
-		encoded, _ := json.Marshal(settings) // they are valid
-		return len(encoded) <= most
-	}
-	if fits(spec.Settings) || a.peers.Alone() && fits(in.Settings) {
-		return nil
-	}
-	return httpapi.NewProblem(http.StatusRequestEntityTooLarge, errRoomSettings.Kind, fmt.Sprintf(
-		"the room's settings are too large: the limit is %d bytes until match format %d is confirmed",
-		most, journal.Format10))
 }
 
 // findRoom returns the match that has a code.

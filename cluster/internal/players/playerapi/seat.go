@@ -122,7 +122,7 @@ func (a *API) applicant(v *Visit) applicant {
 	if def.StableIDs {
 		who.id = v.StableID
 	}
-	who.renames = def.Renames && !v.nameStays && !p.Spectator && a.cfg.MayRename != nil && a.cfg.MayRename()
+	who.renames = def.Renames && !v.nameStays && !p.Spectator
 	if who.renames && token.CleanName(v.typedName) != "" {
 		who.newName = p.Name // as OnAuth has left it
 	}

@@ -1,7 +1,7 @@
 // Package reports takes the reports that players make of each other, keeps them, and serves them to the admin API.
 //
-// A report is written to the database before it is acknowledged. Without a database, or while that has the previous
-// schema, it is kept in the memory of the node that took it.
+// A report is written to the database before it is acknowledged. Without a database, it is kept in the memory of the
+// node that took it.
 package reports
 
 import (
@@ -70,7 +70,7 @@ func (s *Service) Add(ctx context.Context, reporter string, in Request) error {
 	}
 	s.cfg.Replays.Hold(ctx, r.Match)
 	var added bool
-	if s.usesStore() {
+	if s.cfg.DB != nil {
 		added, err = s.addToStore(ctx, r)
 	} else {
 		added = s.addToMemory(ctx, r)
@@ -81,15 +81,6 @@ func (s *Service) Add(ctx context.Context, reporter string, in Request) error {
 		s.repeated.Add(1)
 	}
 	return err
-}
-
-// usesStore is also true while the schema is unknown.
-func (s *Service) usesStore() bool {
-	if s.cfg.DB == nil {
-		return false
-	}
-	newest, known := s.cfg.DB.Schema()
-	return newest || !known
 }
 
 // compose finds both players in the match's diagnostics.
@@ -228,7 +219,7 @@ func (s *Service) Methods() []peers.Handler {
 // find is store.Store.Reports for the store and all nodes. silent names the nodes that have not answered, and "store".
 func (s *Service) find(ctx context.Context, q store.ReportQuery) (list []store.Report, silent []string) {
 	parts, silent := peers.CallAll(ctx, s.cfg.Peers, recentMethod, q)
-	if s.usesStore() {
+	if s.cfg.DB != nil {
 		stored, err := s.stored(ctx, q)
 		if parts = append(parts, stored); err != nil {
 			silent = append(silent, "store")
@@ -237,10 +228,10 @@ func (s *Service) find(ctx context.Context, q store.ReportQuery) (list []store.R
 	return newest(slices.Concat(parts...), q.Limit), silent
 }
 
-// setClosed is store.Store.CloseReport for the store and all nodes. It has no effect on a store of an earlier schema.
+// setClosed is store.Store.CloseReport for the store and all nodes.
 func (s *Service) setClosed(ctx context.Context, id string, closed int64) error {
 	peers.CallAll(ctx, s.cfg.Peers, closeMethod, closeRequest{id, closed})
-	if !s.usesStore() || !s.cfg.DB.Store.CanCloseReports() {
+	if s.cfg.DB == nil {
 		return nil
 	}
 	return s.cfg.DB.Write(ctx, func(ctx context.Context) error { return s.cfg.DB.Store.CloseReport(ctx, id, closed) })

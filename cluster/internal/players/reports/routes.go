@@ -17,11 +17,7 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-var (
-	errNoReport    = httpapi.NewProblem(http.StatusNotFound, "no-such-report", "the report is unknown, or has expired")
-	errUnconfirmed = httpapi.NewProblem(http.StatusConflict, "upgrade-unconfirmed",
-		"reports can be closed once the upgrade is confirmed with --confirm-format")
-)
+var errNoReport = httpapi.NewProblem(http.StatusNotFound, "no-such-report", "the report is unknown, or has expired")
 
 // Routes are the operations of the admin API about reports.
 func (s *Service) Routes() []admin.Route {
@@ -34,9 +30,9 @@ func (s *Service) Routes() []admin.Route {
 			"Sign a link to the replay of a report, which shows the reported player's screen", s.review).
 			Fails(errNoReport, replays.ErrNoReplay, admin.ErrUnreachable),
 		admin.Op("closeReport", "POST /v1/reports/{id}/close", http.StatusOK,
-			"Mark a report as dealt with", s.close).Fails(errNoReport, errUnconfirmed, admin.ErrUnreachable),
+			"Mark a report as dealt with", s.close).Fails(errNoReport, admin.ErrUnreachable),
 		admin.Op("reopenReport", "DELETE /v1/reports/{id}/close", http.StatusOK,
-			"Open a closed report again", s.reopen).Fails(errNoReport, errUnconfirmed, admin.ErrUnreachable),
+			"Open a closed report again", s.reopen).Fails(errNoReport, admin.ErrUnreachable),
 	}
 }
 
@@ -95,7 +91,7 @@ type listIn struct {
 type reportList struct {
 	Reports []Report `json:"reports" doc:"without their diagnostics"`
 	Next    string   `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
-	Stored  bool     `json:"stored" doc:"false without a store or a confirmed upgrade: a report then ends with its node"`
+	Stored  bool     `json:"stored" doc:"false without a store: a report then ends with its node"`
 	Missing []string `json:"missing,omitempty" doc:"nodes that did not answer, and store"`
 }
 
@@ -111,7 +107,7 @@ func (s *Service) list(c *admin.Call, in listIn) (reportList, error) {
 		q.AfterTime, _ = strconv.ParseInt(created, 10, 64) // it has passed the pattern
 	}
 	list, silent := s.find(c, q)
-	out := reportList{Reports: []Report{}, Stored: s.usesStore(), Missing: silent}
+	out := reportList{Reports: []Report{}, Stored: s.cfg.DB != nil, Missing: silent}
 	if len(list) > limit {
 		list, out.Next = list[:limit], fmt.Sprintf("%d-%s", list[limit-1].Created, list[limit-1].ID)
 	}
@@ -149,7 +145,7 @@ func (s *Service) change(c *admin.Call, in getIn, closed int64) (Report, error) 
 	}
 	r, err := s.get(c, in)
 	if err == nil && r.Closed.IsZero() != (closed == 0) {
-		return Report{}, errUnconfirmed
+		return Report{}, admin.ErrUnreachable
 	}
 	return r, err
 }

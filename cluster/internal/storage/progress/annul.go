@@ -11,24 +11,18 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
-var (
-	errNotBanned = httpapi.NewProblem(http.StatusConflict, "not-banned",
-		"the player is not banned: ban them first, or annul single matches")
-	errUnconfirmed = httpapi.NewProblem(http.StatusConflict, "upgrade-unconfirmed",
-		"matches can be annulled once the upgrade is confirmed with --confirm-format")
-)
+var errNotBanned = httpapi.NewProblem(http.StatusConflict, "not-banned",
+	"the player is not banned: ban them first, or annul single matches")
 
 func (s *Service) annulRoutes() []admin.Route {
 	return []admin.Route{
 		admin.Op("annulMatch", "POST /v1/matches/{id}/annul", http.StatusOK,
-			"Undo what a match has done to ratings", s.annulMatch).Fails(admin.ErrNotFound, errUnconfirmed),
+			"Undo what a match has done to ratings", s.annulMatch).Fails(admin.ErrNotFound),
 		admin.Op("annulPlayer", "POST /v1/players/{id}/annul", http.StatusOK,
 			"Refund the rating that a banned player's opponents have lost", s.annulPlayer).
-			Fails(errNotBanned, errUnconfirmed),
+			Fails(errNotBanned),
 	}
 }
-
-func (s *Service) canAnnul() bool { return s.DB.Store.Schema() > store.PreviousSchema }
 
 type refund struct {
 	Match  string `json:"match_id"`
@@ -47,9 +41,6 @@ type annulMatchIn struct {
 }
 
 func (s *Service) annulMatch(c *admin.Call, in annulMatchIn) (refundList, error) {
-	if !s.canAnnul() {
-		return refundList{}, errUnconfirmed
-	}
 	rated := false
 	err := s.DB.Read(c, func(ctx context.Context) (err error) {
 		rated, err = s.DB.Store.IsRated(ctx, in.ID)
@@ -79,9 +70,6 @@ type annulPlayerIn struct {
 }
 
 func (s *Service) annulPlayer(c *admin.Call, in annulPlayerIn) (refundList, error) {
-	if !s.canAnnul() {
-		return refundList{}, errUnconfirmed
-	}
 	if err := s.players.Load(c, in.ID); err != nil {
 		return refundList{}, err
 	}
@@ -102,9 +90,6 @@ func (s *Service) annulPlayer(c *admin.Call, in annulPlayerIn) (refundList, erro
 
 // annulRunning is annulInterrupted for the running matches in which a player has been rated, even if they have left.
 func (s *Service) annulRunning(ctx context.Context, player string) error {
-	if !s.canAnnul() {
-		return nil
-	}
 	matches, err := s.ratedMatches(ctx, player, store.AnnulWithin)
 	var running []string
 	for _, id := range matches {

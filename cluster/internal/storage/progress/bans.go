@@ -86,7 +86,7 @@ func (s *Service) refreshBans(ctx context.Context) error {
 		}
 	}
 	for id, matches := range interrupted {
-		if err == nil && s.canAnnul() { // or else they are protected for as long as the ban lasts
+		if err == nil { // or else they are protected for as long as the ban lasts
 			err = s.annulInterrupted(ctx, matches, id)
 		}
 	}

@@ -49,8 +49,8 @@ type Config struct {
 
 	GuestExpiry time.Duration // after which unused guests are deleted; 0: never
 
-	Format    journal.Format // see store.Store.BeginWith
-	Confirmed func() bool    // see saves.Config
+	Format journal.Format // see store.Store.BeginWith
+	Alone  bool           // see database.Config
 
 	Route   database.Route // may be nil
 	Barrier *disk.Barrier  // at which the writes of matches wait during a backup; may be nil
@@ -86,12 +86,12 @@ func Open(cfg Config) (s *Service, err error) {
 	s.bans.Store(&banList{})
 	s.deleting.Store(&deletingList{})
 	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route,
-		Format: cfg.Format}
+		Format: cfg.Format, Alone: cfg.Alone}
 	if s.DB, err = database.Open(access, s.loadBans); err != nil {
 		return nil, fmt.Errorf("store: %w", err)
 	}
 	s.Saves, err = saves.Open(s.DB, saves.Config{Data: cfg.Data, Peers: cfg.Peers, Log: cfg.Log, Barrier: cfg.Barrier,
-		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld, Confirmed: cfg.Confirmed,
+		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld,
 		Sending: s.sending, GuestsExpire: cfg.GuestExpiry > 0,
 		AddGrant: func(ctx context.Context, timeout time.Duration, x store.Sending) error {
 			return s.Grants.AddSpooled(ctx, timeout, x)

@@ -12,7 +12,7 @@ import (
 // A rated row of overtime_rating_changes has what is needed to undo it. Its reason then becomes Annulled, in the same
 // transaction, so each is undone once. For the rounds that are still to come, an annulment leaves a row in
 // overtime_annulled: with the hash of a cheater, whose ban may end before the match does, or with none for the whole
-// match. A result also looks its players up in the bans. The exported methods need a schema above PreviousSchema.
+// match. A result also looks its players up in the bans.
 
 // AnnulWithin is how long a rated round can be annulled.
 const AnnulWithin = 14 * 24 * time.Hour
@@ -44,7 +44,7 @@ func (c *conn) queueCheating(r *Result, owners map[string]string) (annulled *boo
 			AND player IN (`+parameters(2, len(batch))+`)`, append([]any{now()}, values(batch)...), []any{&id},
 			func() { banned[rated[id]] = true })
 	}
-	if c.schema > PreviousSchema && len(ids) > 0 {
+	if len(ids) > 0 {
 		var cheater string
 		c.queueEach(`SELECT player_hash FROM overtime_annulled WHERE match_id = $1`, []any{r.Match}, []any{&cheater},
 			func() {
@@ -191,11 +191,9 @@ func (s *Store) finishAnnulments(ctx context.Context) error {
 	var matches []string
 	err := s.view(ctx, func(c *conn) {
 		var match string
-		if matches = nil; c.schema > PreviousSchema {
-			c.each(`SELECT match_id FROM overtime_annulled a WHERE player_hash = ''
-				AND EXISTS (SELECT 1 FROM overtime_rating_changes WHERE match_id = a.match_id AND reason = $1
-				AND player <> '')`, []any{int(Rated)}, []any{&match}, func() { matches = append(matches, match) })
-		}
+		c.each(`SELECT match_id FROM overtime_annulled a WHERE player_hash = ''
+			AND EXISTS (SELECT 1 FROM overtime_rating_changes WHERE match_id = a.match_id AND reason = $1
+			AND player <> '')`, []any{int(Rated)}, []any{&match}, func() { matches = append(matches, match) })
 	})
 	for k := 0; err == nil && k < len(matches); k++ {
 		_, err = s.Annul(ctx, matches[k], nil)

@@ -11,12 +11,6 @@ import (
 // AuditLife is how long an entry is kept.
 const AuditLife = 400 * 24 * time.Hour
 
-// auditSchema is the first that has the audit trail.
-const auditSchema = 8
-
-// HasAudit reports whether the store is known to have the audit trail.
-func (s *Store) HasAudit() bool { return s.Schema() >= auditSchema }
-
 // AuditEntry is what an operator has done, to at most one player.
 type AuditEntry struct {
 	ID              string
@@ -31,12 +25,9 @@ type AuditEntry struct {
 const auditColumns = "id, created, who, role, address, operation, path, match_id, player, reason, body, status"
 
 // WriteAudit adds entries, without what they say of players who have been deleted since. An entry that exists gets its
-// status, and its match and player if it had none. It does nothing if the schema has no audit trail.
+// status, and its match and player if it had none.
 func (s *Store) WriteAudit(ctx context.Context, entries []AuditEntry) error {
 	return s.update(ctx, func(c *conn) {
-		if c.schema < auditSchema {
-			return
-		}
 		var players []string
 		for _, e := range entries {
 			players = append(players, e.Player)
@@ -75,7 +66,7 @@ type AuditQuery struct {
 	Limit int
 }
 
-// Audit returns entries in descending order of Created, and then of ID. It needs HasAudit.
+// Audit returns entries in descending order of Created, and then of ID.
 func (s *Store) Audit(ctx context.Context, q AuditQuery) (list []AuditEntry, err error) {
 	where, args := `created >= $2`, []any{q.Limit, now() - AuditLife.Milliseconds()}
 	and := func(condition string, values ...any) {
@@ -107,14 +98,10 @@ func (s *Store) Audit(ctx context.Context, q AuditQuery) (list []AuditEntry, err
 
 // deleteFromAudit blanks a player's entries up to a time.
 func (c *conn) deleteFromAudit(player string, until int64) {
-	if c.schema >= auditSchema {
-		c.queue(`UPDATE overtime_audit SET path = '', player = '', reason = '', body = ''
-			WHERE player_hash = $1 AND created <= $2`, hash([]byte(player)), until)
-	}
+	c.queue(`UPDATE overtime_audit SET path = '', player = '', reason = '', body = ''
+		WHERE player_hash = $1 AND created <= $2`, hash([]byte(player)), until)
 }
 
 func (c *conn) pruneAudit() {
-	if c.schema >= auditSchema {
-		c.exec(`DELETE FROM overtime_audit WHERE created < $1`, now()-AuditLife.Milliseconds())
-	}
+	c.exec(`DELETE FROM overtime_audit WHERE created < $1`, now()-AuditLife.Milliseconds())
 }

@@ -29,11 +29,6 @@ func TestAudit(t *testing.T) {
 			return list
 		}
 		write("a", "one", "eve", at-2, 0)
-		if !s.HasAudit() { // nothing may touch the missing table
-			check(t, s.Delete(ctx, "eve"))
-			check(t, s.Prune(ctx))
-			return
-		}
 		first := write("a", "one", "eve", at-2, 204)
 		write("b", "two", "", at-1, 0)
 		second := write("b", "two", "ada", at-1, 200) // the operation has found its player

@@ -11,13 +11,18 @@ import (
 // A match recognizes only its latest maxReceipts grants, so only so many may be on offer for one save. Further ones are
 // its backlog. Each has a position there, which is about the time at which it was queued.
 
-// queueEnd selects the last position in the backlog of the save whose player and game are $1 and $2.
-func (c *conn) queueEnd() string { return c.lastPosition(`player = $1 AND game = $2`) }
+// Conditions on a grant that waits.
+const (
+	isOffered = `settled = 0 AND backlog = 0`
+	isQueued  = `settled = 0 AND backlog > 0`
+)
 
-func (c *conn) lastPosition(condition string) string {
-	x := c.sql()
-	return `SELECT ` + x.position + ` FROM overtime_grants WHERE ` + condition + ` AND ` + x.queued +
-		` ORDER BY ` + x.last + ` LIMIT 1`
+// queueEnd selects the last position in the backlog of the save whose player and game are $1 and $2.
+var queueEnd = lastPosition(`player = $1 AND game = $2`)
+
+func lastPosition(condition string) string {
+	return `SELECT backlog FROM overtime_grants WHERE ` + condition + ` AND ` + isQueued +
+		` ORDER BY backlog DESC LIMIT 1`
 }
 
 // isBacklogFull counts the backlogs of all of a player's saves, for which the index is enough. An orphan has more
@@ -25,7 +30,7 @@ func (c *conn) lastPosition(condition string) string {
 func (b *grantBatch) isBacklogFull(c *conn, owner string, x *Sending) bool {
 	count, counted := b.backlogs[owner]
 	if !counted {
-		c.row(`SELECT COUNT(*) FROM overtime_grants WHERE player = $1 AND `+c.sql().queued, []any{owner}, &count)
+		c.row(`SELECT COUNT(*) FROM overtime_grants WHERE player = $1 AND `+isQueued, []any{owner}, &count)
 		b.backlogs[owner] = count
 	}
 	if x.Orphan {
@@ -41,9 +46,8 @@ func (s *Store) Backlogged(ctx context.Context, players []string) (found map[str
 		for batch := range slices.Chunk(players, insertBatch) {
 			var id string
 			ids := padded(batch)
-			c.holdSchema()
 			c.each(`SELECT p.id FROM overtime_players p WHERE p.id IN (`+parameters(1, len(ids))+`) AND (`+
-				c.lastPosition(`player = COALESCE(NULLIF(p.moved_to, ''), p.id)`)+`) > 0`,
+				lastPosition(`player = COALESCE(NULLIF(p.moved_to, ''), p.id)`)+`) > 0`,
 				ids, []any{&id}, func() { found[id] = true })
 		}
 	})
@@ -59,17 +63,17 @@ func (s *Store) Advance(ctx context.Context, player, save string, passed []int64
 		var id int64
 		var offered int
 		var front []int64
-		c.row(`SELECT COUNT(*)`+where+c.sql().offered, []any{owner, save}, &offered)
-		c.each(`SELECT id`+where+c.sql().queued+` ORDER BY `+c.sql().first+` LIMIT $3`,
+		c.row(`SELECT COUNT(*)`+where+isOffered, []any{owner, save}, &offered)
+		c.each(`SELECT id`+where+isQueued+` ORDER BY backlog LIMIT $3`,
 			[]any{owner, save, game.MaxWaitingGifts}, []any{&id}, func() { front = append(front, id) })
 		room := game.MaxWaitingGifts - offered
 		if back := min(len(passed), len(front)-room); back > 0 && len(front) > 0 {
 			var end int64
-			c.row(c.queueEnd(), []any{owner, save}, &end)
-			room += c.setPosition(passed[:back], c.sql().offered, max(now(), end+1))
+			c.row(queueEnd, []any{owner, save}, &end)
+			room += c.setPosition(passed[:back], isOffered, max(now(), end+1))
 		}
 		if count = max(0, min(room, len(front))); count > 0 {
-			c.setPosition(front[:count], c.sql().queued, 0)
+			c.setPosition(front[:count], isQueued, 0)
 		}
 	})
 	return count, err
@@ -78,7 +82,7 @@ func (s *Store) Advance(ctx context.Context, player, save string, passed []int64
 // setPosition moves those of some grants that meet a condition, and returns their number.
 func (c *conn) setPosition(ids []int64, condition string, to int64) int {
 	args := padded(ids)
-	return int(c.exec(`UPDATE overtime_grants SET `+c.sql().setPosition+` WHERE `+unindexed(condition)+`
+	return int(c.exec(`UPDATE overtime_grants SET backlog = $1 WHERE `+unindexed(condition)+`
 		AND id IN (`+parameters(2, len(args))+`)`, append([]any{to}, args...)...))
 }
 

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -13,8 +12,7 @@ func (x *saver) queue(first, count int64) {
 		c.exec(`WITH RECURSIVE n (id) AS (SELECT CAST($1 AS BIGINT) UNION ALL SELECT id + 1 FROM n WHERE id + 1 < $2)
 			INSERT INTO overtime_grants (id, player, game, kind, sent, settled)
 			SELECT id, 'p', 'g', 'gold', id, 0 FROM n`, first, first+count)
-		c.exec(`UPDATE overtime_grants SET `+strings.Replace(c.sql().setPosition, `$1`, `id`, 1)+`
-			WHERE id >= $1 AND id < $2`, first, first+count)
+		c.exec(`UPDATE overtime_grants SET backlog = id WHERE id >= $1 AND id < $2`, first, first+count)
 	}))
 }
 
@@ -91,7 +89,7 @@ func TestReceiptLogFollowsAMatchThatGoesBack(t *testing.T) {
 
 func TestAReopenedGrantIsOnOffer(t *testing.T) {
 	withGrants(t, func(x *saver, lease int64) {
-		check(x, x.s.update(x.Context(), func(c *conn) { c.setPosition([]int64{3}, c.sql().offered, now()) }))
+		check(x, x.s.update(x.Context(), func(c *conn) { c.setPosition([]int64{3}, isOffered, now()) }))
 		rival := x.offer("b")
 		x.accept(lease, "with a late receipt", SaveWritten, 3)
 		x.accept(rival, "without it", SaveWritten)

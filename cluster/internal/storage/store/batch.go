@@ -95,7 +95,7 @@ func (s *Store) runOperations(ctx context.Context, ops []*operation) error {
 	cause := s.run(ctx, s.write, func(c *conn) {
 		c.schema = s.Schema()
 		switch {
-		case !c.pipes || c.schema == 0:
+		case !c.pipes || c.schema < PreviousSchema:
 			c.fail(ErrAlone)
 		case ops[0].sharing == transactions:
 			c.shareTransaction(slices.Clone(ops))
@@ -122,7 +122,6 @@ func (c *conn) shareTransaction(ops []*operation) {
 	for len(ops) > 0 {
 		c.transact(beginWrite[postgres], func(c *conn) {
 			c.queue(limitBatch(transactions))
-			c.holdSchema()
 			c.lockFree(ops)
 			ops = slices.DeleteFunc(ops, failed)
 			c.interleave(ops)

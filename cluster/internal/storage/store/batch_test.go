@@ -163,12 +163,12 @@ func TestBatchAfterAnotherNodeHasConfirmed(t *testing.T) {
 	address := storetest.Postgres(t)
 	s := openUnconfirmed(t, address)
 	check(t, confirm(t, open(t, address)))
-	if alone := applyTogether(t, s, duel("0", "a", "b"), duel("1", "c", "d")); len(alone) != 2 {
-		t.Errorf("left out: %v", alone)
+	if alone := applyTogether(t, s, duel("0", "a", "b"), duel("1", "c", "d")); alone != nil {
+		t.Errorf("left out before the node has noticed: %v", alone)
 	}
-	check(t, s.Apply(t.Context(), duel("0", "a", "b")))
-	if alone := applyTogether(t, s, duel("1", "c", "d")); alone != nil {
-		t.Error("batches do not follow the schema")
+	check(t, s.Ping(t.Context()))
+	if alone := applyTogether(t, s, duel("2", "a", "b"), duel("3", "c", "d")); alone != nil {
+		t.Errorf("left out afterwards: %v", alone)
 	}
 }
 

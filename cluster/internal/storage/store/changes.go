@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"strings"
 )
 
 // A running match with a large state writes it once, as a base, and then only its changes: blocks that continue the
@@ -50,17 +49,18 @@ func (c *conn) withChanges(id string, base []byte) []byte {
 	return file
 }
 
-// setState returns the assignments that write the state of a match, and appends their arguments to args.
-func (c *conn) setState(args []any, state []byte, part Part) (string, []any) {
-	names, values := c.layout().stateColumns(state, part)
-	return bind(args, strings.Join(names, ` = %s, `)+` = %s`, values...)
+// isBase returns the column is_base of a state.
+func isBase(part Part) int {
+	if part == Base {
+		return 1
+	}
+	return 0
 }
 
 // foldChanges replaces a base by a whole file. The transaction must have locked the row.
 func (c *conn) foldChanges(id string) {
 	if x, base := c.readMatch(id); base {
-		set, args := c.setState([]any{id}, c.withChanges(id, x.State), Whole)
-		c.exec(`UPDATE overtime_matches SET `+set+` WHERE id = $1`, args...)
+		c.exec(`UPDATE overtime_matches SET state = $2, is_base = 0 WHERE id = $1`, id, c.withChanges(id, x.State))
 	}
 }
 

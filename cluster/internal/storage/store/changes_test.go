@@ -26,7 +26,7 @@ func TestChangesContinueABase(t *testing.T) {
 		write(Change, 9, 10, "c", true, "abc")
 		write(Change, 9, 10, "repeated", false, "abc")
 		write(Change, 11, 12, "after a lost one", false, "abc")
-		if want := map[int]string{5: "OVTMTCH\xffa", 6: "a"}[min(s.Schema(), 6)]; string(column()) != want {
+		if want := "a"; string(column()) != want {
 			t.Errorf("the base is stored as %q, want %q", column(), want)
 		}
 		copied := open(t, storetest.SQLite(t))
@@ -49,23 +49,26 @@ func TestChangesContinueABase(t *testing.T) {
 	})
 }
 
-func TestABaseSurvivesTheConfirmation(t *testing.T) {
+func TestABaseSurvivesTheConversion(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
-		s := openUnconfirmed(t, address)
-		x, stale := running(t, s, "a"), assuming(s, 5)
-		write := func(part Part, state, want string) {
-			t.Helper()
-			x.Part, x.After, x.Tick, x.State = part, x.Tick, x.Tick+1, []byte(state)
-			_, err := stale().WriteMatch(t.Context(), x)
-			if got := readMatch(t, stale(), x.ID).State; err != nil || string(got) != want {
-				t.Fatalf("state %q, want %q; %v", got, want, err)
-			}
+		s, x := openSchema(t, address, 5), running(t, open(t, storetest.SQLite(t)), "a")
+		runAsIs(t, s, func(c *conn) {
+			c.exec(`INSERT INTO overtime_matches (due, `+matchColumns+`, state)
+				VALUES (0, $1, 'g', '', '', '', 1, $2, $3, 2, 'running', '', $4)`,
+				x.ID, x.FencingToken, x.Term, []byte("OVTMTCH\xff\x00a"))
+			c.exec(`INSERT INTO overtime_changes (match_id, tick, data) VALUES ($1, 2, $2)`, x.ID, []byte("b"))
+		})
+		reader, err := OpenAsIs(address)
+		check(t, err)
+		defer reader.Close()
+		if got := readMatch(t, reader, x.ID).State; string(got) != "\x00ab" {
+			t.Errorf("state %q before the conversion", got)
 		}
-		write(Base, "\x00a", "\x00a")
-		write(Change, "b", "\x00ab")
-		check(t, confirm(t, open(t, address)))
-		write(Change, "c", "\x00abc")
-		write(Whole, "d", "d")
-		write(Base, "e", "e")
+		x.Part, x.State = Change, []byte("c")
+		x.After, x.Tick = 2, 3
+		_, err = convert(t, s).WriteMatch(t.Context(), x)
+		if got := readMatch(t, s, x.ID).State; err != nil || string(got) != "\x00abc" {
+			t.Errorf("state %q, %v", got, err)
+		}
 	})
 }

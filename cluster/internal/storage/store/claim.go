@@ -65,8 +65,7 @@ func (c *conn) openClaim(x *Claim) (lease int64, entering bool) {
 func (s *Store) Saved(ctx context.Context, player, game string) (Stored, error) {
 	var row saveColumns
 	err := s.view(ctx, func(c *conn) {
-		c.holdSchema()
-		c.row(`SELECT `+c.sql().save+` FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst,
+		c.row(`SELECT `+selectSave+` FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst,
 			[]any{player, game}, row.after()...)
 	})
 	return row.stored(), err
@@ -84,7 +83,7 @@ func (s *Store) Replace(ctx context.Context, x *Claim, old []byte, next Stored) 
 		}
 		lease = s.leases.next(row.latest(), 0)
 		c.assign(row, Lease{Lease: lease})
-		set, args := c.layout().setSave([]any{x.owner, x.game}, next)
+		set, args := setSave([]any{x.owner, x.game}, next)
 		c.mustChange(`UPDATE overtime_saves SET `+set+` WHERE player = $1 AND game = $2`, args...)
 	})
 	return replaced && err == nil, err

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -10,7 +11,7 @@ import (
 	"time"
 )
 
-// Schema 5 has no columns for some data:
+// This file reads and converts the data of schemas up to 5, which have no columns for some of it:
 //
 //   - A save whose fields have defaults has a space at the end of its versions.
 //   - Notes are within the data of saves and grants; see journal.AddNote.
@@ -26,6 +27,40 @@ const (
 
 	baseMark = "OVTMTCH\xff"
 )
+
+// selectSave5 is selectSave.
+func (c *conn) selectSave5() string {
+	if c.schema < 4 {
+		return `data, '', '', 0`
+	}
+	return `data, '', versions, CASE WHEN versions LIKE '% ' THEN 1 ELSE 0 END`
+}
+
+// grants5 is conn.grants.
+func (c *conn) grants5(condition string, args ...any) []Grant {
+	list := c.readGrants(`'', ''`, condition, args...)
+	for i := range list {
+		g := &list[i]
+		var packed int64
+		c.each(`SELECT round FROM overtime_applied WHERE match_id = $1`, []any{fmt.Sprint(releasePrefix, g.ID)},
+			[]any{&packed}, func() {
+				if g.Release == nil {
+					g.Release = map[uint32]uint32{}
+				}
+				g.Release[uint32(packed>>32)] = uint32(packed)
+			})
+	}
+	return list
+}
+
+// readMatch5 is conn.readMatch.
+func (c *conn) readMatch5(id string) (found *Match, base bool) {
+	for _, x := range c.readMatches(`state`, `id = $1 AND status <> 'ended'`, []any{id}) {
+		x.State, base = bytes.CutPrefix(x.State, []byte(baseMark))
+		found = &x
+	}
+	return found, base
+}
 
 // renameSchema5 returns the names that schema 6 has for some columns of an earlier one.
 func renameSchema5(table string, columns []string) (renamed []string) {

@@ -3,9 +3,11 @@ package store
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -30,7 +32,7 @@ func refusedGrant() *Sending {
 	return g
 }
 
-// writeEveryKind stores all that schema 5 has no columns for.
+// writeEveryKind stores all that schema 5 has no columns for. v0.9.0 ran it on that schema for openEveryKind.
 func writeEveryKind(t *testing.T, s *Store) {
 	x, ctx := &saver{T: t, s: s}, t.Context()
 	lease := x.seat(x.offer("a"))
@@ -48,43 +50,89 @@ func writeEveryKind(t *testing.T, s *Store) {
 	_, _, err := s.Score(ctx, boardWrite(1))
 	check(t, errors.Join(err, s.Apply(ctx, duel("m", "p", "q"))))
 	check(t, s.update(ctx, func(c *conn) {
-		w := c.layout().insertRatingChanges([]playerChange{
+		w := insertRatingChanges([]playerChange{
 			{RatingChange: RatingChange{9, SameParty, -5, -32768}, match: "m", player: "p"},
 		})
 		c.insert(w.head, w.rows, w.tail)
-		if c.schema == PreviousSchema {
-			c.exec(`UPDATE overtime_grants SET data = $1 WHERE id >= 100`, noted(`[1]`))
-			c.exec(`INSERT INTO overtime_saves (player, game, data, match_id, lease, version, versions)
-				VALUES ('p', 'binary', $1, '', 1, 1, '{"g":1}')`, []byte("{\t\r\r    \xff"))
-		}
 	}))
 }
 
-// readEveryKind calls next before each query.
-func readEveryKind(t *testing.T, next func() *Store) (found []any) {
+func readEveryKind(t *testing.T, s *Store) (found []any) {
 	ctx, p := t.Context(), []string{"p"}
 	add := func(x any, err error) {
 		t.Helper()
 		check(t, err)
 		found = append(found, x)
 	}
-	add(next().Saved(ctx, "p", "g"))
-	add(next().Saved(ctx, "p", "binary"))
-	add(next().Profile(ctx, "p"))
-	add(next().GrantsOf(ctx, "p"))
-	add(next().Grants(ctx, 0, []int64{1, 100}))
-	add(next().WaitingFor(ctx, p))
-	add(next().Backlogged(ctx, p))
-	add(next().RatingChanges(ctx, "m", p))
-	add(next().SampleSaves(ctx, "g", 20))
+	add(s.Saved(ctx, "p", "g"))
+	add(s.Saved(ctx, "p", "binary"))
+	add(s.Profile(ctx, "p"))
+	add(s.GrantsOf(ctx, "p"))
+	add(s.Grants(ctx, 0, []int64{1, 100}))
+	add(s.WaitingFor(ctx, p))
+	add(s.Backlogged(ctx, p))
+	add(s.RatingChanges(ctx, "m", p))
+	add(s.SampleSaves(ctx, "g", 20))
 	return found
 }
 
-// assuming returns a function that makes a Store believe in a schema, as if another node had just changed it.
-func assuming(s *Store, schema int64) func() *Store {
-	return func() *Store {
-		s.version.Store(schema)
-		return s
+// runAsIs runs statements whatever the schema.
+func runAsIs(t testing.TB, s *Store, f func(*conn)) {
+	t.Helper()
+	check(t, s.run(t.Context(), s.write, func(c *conn) { c.transact(beginWrite[s.driver], f) }))
+}
+
+// openSchema gives an empty database the tables of an old schema.
+func openSchema(t testing.TB, address string, schema int) *Store {
+	s := open(t, address)
+	runAsIs(t, s, func(c *conn) {
+		c.exec(`CREATE TABLE overtime_migrations (number BIGINT PRIMARY KEY)`)
+		c.migrateTo(schema)
+	})
+	return s
+}
+
+// openEveryKind returns a database of schema 5, 6 or 7 with what writeEveryKind has left in schema 5. In addition, its
+// backlog has notes, and it has a binary save that only resembles one with a note.
+func openEveryKind(t *testing.T, address string, schema int) *Store {
+	file, err := os.ReadFile("testdata/dfba0691/schema5.jsonl")
+	check(t, err)
+	in, _, err := openExport(bytes.NewReader(file))
+	check(t, err)
+	s := openSchema(t, address, 5)
+	runAsIs(t, s, func(c *conn) {
+		_, err := readExport(in, func(table string, columns []string, batch [][]any) error {
+			c.insert(`INSERT INTO `+table+` (`+strings.Join(columns, ", ")+`)`, batch, "")
+			return c.err
+		})
+		c.fail(err)
+		c.exec(`UPDATE overtime_applied SET applied = $1`, now()-backdating.Milliseconds()) // not yet to be pruned
+		c.schema = 5
+		c.migrateTo(schema)
+	})
+	return s
+}
+
+func convert(t testing.TB, s *Store) *Store {
+	t.Helper()
+	_, _, err := s.Migrate(t.Context(), "", 0)
+	check(t, err)
+	return s
+}
+
+// wantEveryKind compares results of readEveryKind with the last of those that v0.9.0 got from schema 5.
+func wantEveryKind(t *testing.T, found ...any) {
+	t.Helper()
+	var want []json.RawMessage
+	file, err := os.ReadFile("testdata/dfba0691/schema5-read.json")
+	check(t, errors.Join(err, json.Unmarshal(file, &want)))
+	for i, text := range want[len(want)-len(found):] {
+		value := reflect.New(reflect.TypeOf(found[i])).Interface()
+		check(t, json.Unmarshal(text, value))
+		before, _ := json.Marshal(value)
+		if after, _ := json.Marshal(found[i]); !bytes.Equal(after, before) {
+			t.Errorf("before: %s\nafter: %s", before, after)
+		}
 	}
 }
 
@@ -106,26 +154,26 @@ func wantOwnColumns(t *testing.T, s *Store) {
 }
 
 // continueEveryKind checks what only writes can show of writeEveryKind.
-func continueEveryKind(t *testing.T, next func() *Store) {
+func continueEveryKind(t *testing.T, s *Store) {
 	ctx, repeat := t.Context(), refusedGrant()
 	repeat.Refusal = ""
-	(&saver{T: t, s: next()}).send(repeat, false, StaleSave)
+	(&saver{T: t, s: s}).send(repeat, false, StaleSave)
 	for points, want := range map[int64]Refusal{1: "", 2: KeyReused} {
-		if written, why, err := next().Score(ctx, boardWrite(points)); written || why != want || err != nil {
+		if written, why, err := s.Score(ctx, boardWrite(points)); written || why != want || err != nil {
 			t.Errorf("%d points under a known key: %t, %q, %v", points, written, why, err)
 		}
 	}
-	check(t, errors.Join(next().Prune(ctx), next().WriteDeferred(ctx, "p", "g")))
+	check(t, errors.Join(s.Prune(ctx), s.WriteDeferred(ctx, "p", "g")))
 	want := Stored{Data: noted(`{"Coins":2}`), Versions: Versions{"g": 3}, Defaults: true}
-	if got, err := next().Saved(ctx, "p", "g"); !reflect.DeepEqual(got, want) {
+	if got, err := s.Saved(ctx, "p", "g"); !reflect.DeepEqual(got, want) {
 		t.Errorf("the deferred save is %+v, %v", got, err)
 	}
-	if changes, err := next().RatingChanges(ctx, "m", []string{"p"}); len(changes) != 2 {
+	if changes, err := s.RatingChanges(ctx, "m", []string{"p"}); len(changes) != 2 {
 		t.Errorf("rating changes: %v, %v", changes, err)
 	}
-	_, err := next().Advance(ctx, "p", "g", nil)
+	_, err := s.Advance(ctx, "p", "g", nil)
 	check(t, err)
-	if list, err := next().WaitingFor(ctx, []string{"p"}); len(list) != game.MaxWaitingGifts || list[0].ID != 100 {
+	if list, err := s.WaitingFor(ctx, []string{"p"}); len(list) != game.MaxWaitingGifts || list[0].ID != 100 {
 		t.Errorf("on offer: %v, %v", list, err)
 	}
 }
@@ -135,28 +183,71 @@ func TestANewDatabaseHasColumnsForEverything(t *testing.T) {
 		s := open(t, address)
 		writeEveryKind(t, s)
 		wantOwnColumns(t, s)
-		continueEveryKind(t, func() *Store { return s })
+		continueEveryKind(t, s)
 	})
 }
 
-func TestConfirmationKeepsEverything(t *testing.T) {
-	storetest.Both(t, func(t *testing.T, address string) {
-		s := openUnconfirmed(t, address)
-		writeEveryKind(t, s)
-		before := readEveryKind(t, assuming(s, 5))
-		check(t, confirm(t, open(t, address)))
-		wantOwnColumns(t, s)
-		if after := readEveryKind(t, assuming(s, 5)); !reflect.DeepEqual(after, before) {
-			t.Errorf("before: %+v\nafter: %+v", before, after)
-		}
-		continueEveryKind(t, assuming(s, 5))
-		if !s.Confirmed() {
-			t.Error("a running node has not learnt of the confirmation")
-		}
+func TestConversionKeepsEverything(t *testing.T) {
+	for schema := 5; schema < PreviousSchema; schema++ {
+		storetest.Both(t, func(t *testing.T, address string) {
+			s := openEveryKind(t, address, schema)
+			reader, err := OpenAsIs(address)
+			check(t, err)
+			defer reader.Close()
+			sample, err := reader.SampleSaves(t.Context(), "g", 20)
+			check(t, err)
+			wantEveryKind(t, sample)
+			if err := s.TryWrite(t.Context()); !errors.Is(err, ErrOldSchema) || s.Schema() != schema {
+				t.Fatalf("a write to schema %d, which is now %d: %v", schema, s.Schema(), err)
+			}
 
-		err := s.view(t.Context(), func(c *conn) { c.row(versionQuery(5), nil, new(int)) })
-		if err == nil || Transient(err) || !strings.Contains(err.Error(), "needs a later release") {
-			t.Errorf("the first query of v0.6.0: %v", err)
+			convert(t, open(t, address))
+			wantOwnColumns(t, s)
+			wantEveryKind(t, readEveryKind(t, s)...)
+			continueEveryKind(t, s)
+			if s.Schema() != PreviousSchema || !s.Confirmed() {
+				t.Errorf("a running node finds schema %d, confirmed %t", s.Schema(), s.Confirmed())
+			}
+			err = s.view(t.Context(), func(c *conn) { c.row(versionQuery(5), nil, new(int)) })
+			if err == nil || Transient(err) || !strings.Contains(err.Error(), "needs a later release") {
+				t.Errorf("the first query of v0.6.0: %v", err)
+			}
+		})
+	}
+}
+
+func TestInterruptedConversionChangesNothing(t *testing.T) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		s := openEveryKind(t, address, 5)
+		var before, after bytes.Buffer
+		_, err := s.Export(t.Context(), &before)
+		check(t, err)
+		runAsIs(t, s, func(c *conn) { c.exec(`CREATE TABLE overtime_audit (in_the_way BIGINT)`) }) // of schema 8
+		if _, _, err := s.Migrate(t.Context(), "", 0); err == nil {
+			t.Fatal("the conversion has succeeded")
+		}
+		if _, err := s.Export(t.Context(), &after); err != nil || after.String() != before.String() {
+			t.Errorf("the data has changed: %v", err)
+		}
+		runAsIs(t, s, func(c *conn) { c.exec(`DROP TABLE overtime_audit`) })
+		wantEveryKind(t, readEveryKind(t, convert(t, s))...)
+	})
+}
+
+// v0.4.0 signed guests in and deleted players without a thought for their grants.
+func TestConversionRepairsGrants(t *testing.T) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		s := openSchema(t, address, 5)
+		runAsIs(t, s, func(c *conn) {
+			c.exec(`INSERT INTO overtime_players (id, name, seen, moved_to)
+				VALUES ('p', '', 1, 'account'), ('account', '', 1, '')`)
+			c.exec(`INSERT INTO overtime_grants (id, player, game, kind, sent, settled)
+				VALUES (2, 'p', 'g', 'gold', 1, 0), (3, 'deleted', 'g', 'gold', 1, 0)`)
+		})
+		check(t, convert(t, s).SetName(t.Context(), "deleted", "Back"))
+		list, err := s.WaitingFor(t.Context(), []string{"account", "deleted"})
+		if err != nil || len(list) != 1 || list[0].ID != 2 || list[0].Player != "account" {
+			t.Errorf("waiting: %+v, %v", list, err)
 		}
 	})
 }
@@ -172,10 +263,10 @@ func addSaves(t testing.TB, s *Store, count, every int) {
 		players = append(players, []any{id, "", 1})
 		saves = append(saves, []any{id, "g", data, "", 1, 1, `{"g":1} `})
 	}
-	check(t, s.update(t.Context(), func(c *conn) {
+	runAsIs(t, s, func(c *conn) {
 		c.insert(`INSERT INTO overtime_players (id, name, seen)`, players, "")
 		c.insert(`INSERT INTO overtime_saves (player, game, data, match_id, lease, version, versions)`, saves, "")
-	}))
+	})
 }
 
 func wantNotes(t testing.TB, s *Store, want int) {
@@ -190,11 +281,11 @@ func wantNotes(t testing.TB, s *Store, want int) {
 	}
 }
 
-func TestConfirmationFindsNotesOnEveryPage(t *testing.T) {
+func TestConversionFindsNotesOnEveryPage(t *testing.T) {
 	const saves = 5 * insertBatch
 	for _, every := range []int{1, insertBatch + 1, saves} {
 		storetest.Both(t, func(t *testing.T, address string) {
-			s := openUnconfirmed(t, address)
+			s := openSchema(t, address, 5)
 			addSaves(t, s, saves, every)
 			check(t, confirm(t, s))
 			wantNotes(t, s, saves/every)
@@ -202,9 +293,9 @@ func TestConfirmationFindsNotesOnEveryPage(t *testing.T) {
 	}
 }
 
-// BenchmarkConfirmation migrates from schema 5, with a note in every save. Ten times the saves should take at most
+// BenchmarkConversion migrates from schema 5, with a note in every save. Ten times the saves should take at most
 // twelve times as long.
-func BenchmarkConfirmation(b *testing.B) {
+func BenchmarkConversion(b *testing.B) {
 	for _, db := range []struct {
 		name    string
 		address func(testing.TB) string
@@ -213,10 +304,10 @@ func BenchmarkConfirmation(b *testing.B) {
 			b.Run(fmt.Sprintf("%s/%d", db.name, saves), func(b *testing.B) {
 				for b.Loop() {
 					b.StopTimer()
-					s := openUnconfirmed(b, db.address(b))
+					s := openSchema(b, db.address(b), 5)
 					addSaves(b, s, saves, 1)
 					if s.driver == postgres { // as autovacuum does within a minute
-						check(b, s.view(b.Context(), func(c *conn) { c.exec(`ANALYZE overtime_saves`) }))
+						runAsIs(b, s, func(c *conn) { c.exec(`ANALYZE overtime_saves`) })
 					}
 					b.StartTimer()
 					check(b, confirm(b, s))
@@ -230,29 +321,26 @@ func BenchmarkConfirmation(b *testing.B) {
 }
 
 func TestCopyBetweenSchemas(t *testing.T) {
-	from := openUnconfirmed(t, storetest.SQLite(t))
-	writeEveryKind(t, from)
-	before := readEveryKind(t, assuming(from, 5))
-	migrate := func(t *testing.T, s *Store, schema int) {
-		_, _, err := s.Migrate(t.Context(), "", MatchFormat(schema))
-		check(t, err)
-	}
+	const previous = PreviousSchema
+	newest := len(migrations)
 	for _, c := range []struct{ source, target, want int }{
-		{5, 0, 5}, {5, 6, 6}, {5, 7, 7}, {6, 0, 6}, {6, 5, 6}, {6, 7, 7}, {7, 0, 7}, {7, 6, 7},
+		{5, 0, previous}, {5, 5, previous}, {5, newest, newest}, {6, 0, previous}, {7, 6, previous},
+		{previous, 0, previous}, {previous, newest, newest}, {newest, 0, newest}, {newest, 5, newest},
 	} {
-		migrate(t, from, c.source)
+		from := openEveryKind(t, storetest.SQLite(t), c.source)
 		storetest.Both(t, func(t *testing.T, address string) {
 			if c.target != 0 {
-				migrate(t, open(t, address), c.target)
+				openSchema(t, address, c.target)
 			}
 			_, err := Copy(t.Context(), from, open(t, address))
 			check(t, err)
 			s := open(t, address)
-			after := readEveryKind(t, assuming(s, 0))
-			if s.Schema() != c.want || !reflect.DeepEqual(after, before) {
-				t.Errorf("%+v: schema %d\nbefore: %+v\nafter: %+v", c, s.Schema(), before, after)
+			wantEveryKind(t, readEveryKind(t, s)...)
+			_ = from.Ping(t.Context()) // which fails for an old schema
+			if s.Schema() != c.want || from.Schema() != c.source {
+				t.Errorf("%+v: the target has schema %d, and the source %d", c, s.Schema(), from.Schema())
 			}
-			continueEveryKind(t, assuming(s, 0))
+			continueEveryKind(t, s)
 		})
 	}
 }

@@ -60,7 +60,7 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 func (c *conn) copyRoundsToAccount(ids []string) {
 	guests := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !IsGuest(id) })
 	for _, id := range ids {
-		if c.schema > PreviousSchema && len(guests) > 0 && !IsGuest(id) {
+		if len(guests) > 0 && !IsGuest(id) {
 			c.exec(`INSERT INTO overtime_rating_changes
 				(hash, round, reason, old_rating, new_rating, applied, match_id, player_hash, side)
 				SELECT CAST($1 AS TEXT) || hash, round, reason, 0, 0, applied, match_id, $1, side
@@ -96,9 +96,8 @@ func (c *conn) deleteRows(player string) {
 	for _, table := range progressTables {
 		c.exec(`DELETE FROM `+table+` WHERE player = $1`, player)
 	}
-	if c.schema > PreviousSchema { // the hash stays, so that a cheater cannot delete their victims' refunds
-		c.exec(`UPDATE overtime_rating_changes SET player = '' WHERE player_hash = $1`, hash([]byte(player)))
-	}
+	// The hash stays, so that a cheater cannot delete their victims' refunds.
+	c.exec(`UPDATE overtime_rating_changes SET player = '' WHERE player_hash = $1`, hash([]byte(player)))
 }
 
 // Visit is a player's entry into a match.

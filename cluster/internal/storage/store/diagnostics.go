@@ -11,19 +11,12 @@ import (
 // The diagnostics of an ended match are a row of overtime_diagnostics, and a row of overtime_diagnosed for each player.
 // The column data is a loop.Diagnostics: without players, or with nothing but one. A deletion removes the player's
 // rows, and notes their numbers in those of the matches.
-// PreviousSchema has no such tables, and the methods here then do nothing.
-
-// HasDiagnostics reports whether the schema has their tables, as of the last query.
-func (s *Store) HasDiagnostics() bool { return s.Schema() > PreviousSchema }
 
 // AddDiagnostics writes the logs of some matches in one transaction, and first removes from them what deleted players
 // have left. It only reads if the store has them all, and replaces a log only by one that ends later.
 func (s *Store) AddDiagnostics(ctx context.Context, logs map[string]*loop.Diagnostics) error {
 	missing, replaced := maps.Clone(logs), []string{}
 	err := s.view(ctx, func(c *conn) {
-		if c.schema <= PreviousSchema {
-			clear(missing)
-		}
 		for batch := range slices.Chunk(slices.Sorted(maps.Keys(missing)), insertBatch) {
 			var match string
 			var ended int64
@@ -95,10 +88,8 @@ func (c *conn) deletionTimes(ids []string) map[string]int64 {
 
 // deleteDiagnosed removes a player from the diagnostics of the matches that they joined up to a time.
 func (c *conn) deleteDiagnosed(player string, until int64) {
-	if c.schema > PreviousSchema {
-		c.keepNumbers(player, until)
-		c.queue(`DELETE FROM overtime_diagnosed WHERE player = $1 AND joined <= $2`, player, until)
-	}
+	c.keepNumbers(player, until)
+	c.queue(`DELETE FROM overtime_diagnosed WHERE player = $1 AND joined <= $2`, player, until)
 }
 
 // keepNumbers copies a player's numbers, and nothing else, into the rows of the matches that they joined up to a time.
@@ -127,7 +118,7 @@ func (c *conn) keepNumbers(player string, until int64) {
 func (s *Store) Diagnostics(ctx context.Context, match string) (log *loop.Diagnostics, err error) {
 	err = s.view(ctx, func(c *conn) {
 		var data []byte
-		if c.schema <= PreviousSchema || !c.row(`SELECT data FROM overtime_diagnostics
+		if !c.row(`SELECT data FROM overtime_diagnostics
 			WHERE match_id = $1 AND ended >= $2`, []any{match, now() - loop.DiagnosticsRetention}, &data) {
 			return
 		}
@@ -144,9 +135,6 @@ func (s *Store) Diagnosed(ctx context.Context, ids []string, from, to int64,
 	limit int) (logs map[string]*loop.Diagnostics, err error) {
 	logs = map[string]*loop.Diagnostics{}
 	err = s.view(ctx, func(c *conn) {
-		if c.schema <= PreviousSchema {
-			return
-		}
 		var match string
 		var head, own []byte
 		args := append([]any{max(from, now()-loop.DiagnosticsRetention), to, limit}, padded(ids)...)
@@ -176,11 +164,10 @@ func decodeLog(data []byte) *loop.Diagnostics {
 func (s *Store) PruneDiagnostics(ctx context.Context) (more bool, err error) {
 	var matches []string
 	err = s.view(ctx, func(c *conn) {
-		if match := ""; c.schema > PreviousSchema {
-			c.each(`SELECT match_id FROM overtime_diagnostics WHERE ended < $1 ORDER BY ended LIMIT $2`,
-				[]any{now() - loop.DiagnosticsRetention, insertBatch}, []any{&match},
-				func() { matches = append(matches, match) })
-		}
+		var match string
+		c.each(`SELECT match_id FROM overtime_diagnostics WHERE ended < $1 ORDER BY ended LIMIT $2`,
+			[]any{now() - loop.DiagnosticsRetention, insertBatch}, []any{&match},
+			func() { matches = append(matches, match) })
 	})
 	if err != nil || len(matches) == 0 {
 		return false, err

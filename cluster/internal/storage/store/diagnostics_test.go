@@ -37,11 +37,10 @@ func TestDiagnostics(t *testing.T) {
 		}
 		got, err := s.Diagnostics(ctx, "late")
 		check(t, err)
-		if s.HasDiagnostics() != (got != nil) || got != nil && !reflect.DeepEqual(got, logs["late"]) {
+		if !reflect.DeepEqual(got, logs["late"]) {
 			t.Fatalf("schema %d: %+v", s.Schema(), got)
 		}
-		if got != nil && (found(0, at, "a", "a2", "x") != 2 || found(at-1000, at, "b") != 1 ||
-			found(0, at-120_000, "b") != 1) {
+		if found(0, at, "a", "a2", "x") != 2 || found(at-1000, at, "b") != 1 || found(0, at-120_000, "b") != 1 {
 			t.Error("the matches are not found by player and time")
 		}
 
@@ -55,9 +54,6 @@ func TestDiagnostics(t *testing.T) {
 		check(t, s.FinishDeletion(ctx, x.ID))
 		_, err = s.PruneDiagnostics(ctx)
 		check(t, err)
-		if got == nil {
-			return
-		}
 		var matches, players int
 		check(t, s.view(ctx, func(c *conn) {
 			c.row(`SELECT COUNT(*) FROM overtime_diagnostics`, nil, &matches)

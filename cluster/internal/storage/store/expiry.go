@@ -19,17 +19,13 @@ func IsGuest(id string) bool { return IsPublicID(id) && id[0] == 'g' }
 
 // unusedGuest returns a condition on the players p, with its arguments $1 and $2. The clocks of the node and the
 // database must both say that the time is over. A guest has a name from a public match: any other player may have got
-// such an id from a backend. Nobody meets the condition while earlier releases, which do not record every visit, may
-// use the database.
+// such an id from a backend. The time counts from the conversion of schema 5 at the earliest, because that did not
+// record every visit.
 func (c *conn) unusedGuest(unused time.Duration) (condition string, args []any) {
 	unused += seenPrecision
 	limit, offset := c.clock(-unused)
-	recorded := `1 = 0`
-	if c.schema > PreviousSchema {
-		recorded = `NOT EXISTS (SELECT 1 FROM overtime_expiry WHERE counts_from >= $2)`
-	}
 	return `p.seen < ` + limit + ` AND p.seen < $2 AND p.moved_to = '' AND p.private_name = 0 AND p.name <> ''
-		AND ` + recorded + `
+		AND NOT EXISTS (SELECT 1 FROM overtime_expiry WHERE counts_from >= $2)
 		AND (SELECT COUNT(*) FROM overtime_bans WHERE player = p.id) = 0
 		AND (SELECT COUNT(*) FROM overtime_grants WHERE player = p.id AND settled <= 0) = 0`,
 		[]any{offset, now() - unused.Milliseconds()}

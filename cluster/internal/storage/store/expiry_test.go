@@ -96,20 +96,18 @@ func TestExpiryWaitsForFollowUps(t *testing.T) {
 	step(1)
 }
 
-func TestExpiryCountsFromTheConfirmation(t *testing.T) {
+func TestExpiryCountsFromTheConversion(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
-		ctx, s, id := t.Context(), openUnconfirmed(t, address), guestID("daily")
+		ctx, s, id := t.Context(), openSchema(t, address, 5), guestID("daily")
 		want := func(s *Store, expired bool, when string) {
 			t.Helper()
 			if x, err := s.ExpireGuest(ctx, id, month, false); (x != nil) != expired || err != nil {
 				t.Fatalf("%s: %+v, %v", when, x, err)
 			}
 		}
-		check(t, s.SetName(ctx, id, "Name"))
-		ageAll(t, s)
-		want(s, false, "unconfirmed")
-		check(t, confirm(t, s))
-		want(s, false, "just confirmed")
+		runAsIs(t, s, func(c *conn) { c.exec(`INSERT INTO overtime_players (id, name, seen) VALUES ($1, 'N', 1)`, id) })
+		convert(t, s)
+		want(s, false, "just converted")
 		copied := open(t, storetest.SQLite(t))
 		_, err := Copy(ctx, s, copied)
 		check(t, err)

@@ -108,29 +108,29 @@ func (c *conn) columnsOf(table string) (columns []string) {
 // ErrNotEmpty is returned by Import for a store that has data.
 var ErrNotEmpty = errors.New("the target is not empty: use a new database, before any node does")
 
-// Import reads an export into an empty store, all or nothing, and returns the number of rows. A database without tables
-// gets the export's schema, or at least PreviousSchema, so that a restore or a copy confirms no upgrade. No other call
-// may run meanwhile.
+// Import reads an export into an empty store, all or nothing, and returns the number of rows. The database gets the
+// export's schema, or at least PreviousSchema, so that a restore or a copy confirms no upgrade. No other call may run
+// meanwhile.
 func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
 	in, schema, err := openExport(r)
 	if err != nil {
 		return 0, err
 	}
-	s.BeginWith(MatchFormat(PreviousSchema))
-	err = s.update(ctx, func(c *conn) {
+	write := func(c *conn) {
 		c.liftTimeouts(workTimeouts, idleTimeout) // the source may be slow
+		s.readSchema(c)
 		for _, t := range tablesOf(c.schema) {
 			if c.row(`SELECT 1 FROM `+t.name+` LIMIT 1`, nil, new(int)) {
 				c.fail(ErrNotEmpty)
 			}
 		}
-		if c.err == nil && schema > c.schema {
+		if c.err == nil && max(schema, PreviousSchema) > c.schema {
 			s.migrate(c, MatchFormat(schema))
 		}
 		if c.err != nil {
 			return
 		}
-		convert := schema < 6 && c.schema >= 6
+		convert := schema < 6
 		rows, err = readExport(in, func(table string, columns []string, batch [][]any) error {
 			if convert {
 				columns = renameSchema5(table, columns)
@@ -143,6 +143,10 @@ func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
 		if convert {
 			c.convertSchema5()
 		}
+	}
+	err = s.run(ctx, s.write, func(c *conn) {
+		c.transact(beginWrite[s.driver], write)
+		s.adoptSchema(c)
 	})
 	return rows, err
 }

@@ -38,8 +38,6 @@ type modelMatch struct {
 }
 
 type saveModel struct {
-	schema5 bool // which has one column for written and discarded versions
-
 	current, version int8
 	data             int8 // 10 * writer + version
 	leases           [modelRoute]modelLease
@@ -193,11 +191,7 @@ func (s *saveModel) assign(m int8) {
 func (s *saveModel) discard(except int8) {
 	for k := range s.leases {
 		if l := &s.leases[k]; int8(k) != except && l.deferred > 0 {
-			if s.schema5 {
-				l.version, l.deferred = l.deferred, 0
-			} else {
-				l.discarded, l.deferred = l.deferred, 0
-			}
+			l.discarded, l.deferred = l.deferred, 0
 		}
 	}
 }
@@ -219,9 +213,6 @@ func exploreSaves(start saveModel, decide decider) (search modelcheck.Search[sav
 
 // The model holds in all its states, and both databases do what it does on the paths to a sample of them.
 func TestWhoMayWriteASave(t *testing.T) {
-	if _, violation := exploreSaves(saveModel{schema5: true}, fencing.Decide); violation != "" {
-		t.Fatal("schema 5: ", violation)
-	}
 	search, violation := exploreSaves(saveModel{}, fencing.Decide)
 	if violation != "" {
 		t.Fatal(violation)
@@ -240,7 +231,7 @@ func TestWhoMayWriteASave(t *testing.T) {
 
 func followModel(t *testing.T, s *Store, player string, path []modelStep) {
 	check(t, s.Ping(t.Context()))
-	model := saveModel{schema5: s.Schema() <= PreviousSchema}
+	model := saveModel{}
 	var leases [modelRoute]int64
 	ctx, data := t.Context(), func(x int8) []byte { return bytes.Repeat([]byte("x"), int(x)) }
 	for k, x := range path {

@@ -70,8 +70,8 @@ func (b *grantBatch) read(c *conn, x *Sending, to *recipient) *grantQueue {
 		var known int
 		var q grantQueue
 		c.row(`SELECT (SELECT COUNT(*) FROM overtime_players WHERE id = $1), COUNT(*), COALESCE(MAX(sent), 0),
-				COALESCE((`+c.queueEnd()+`), 0)
-			FROM overtime_grants WHERE player = $1 AND game = $2 AND `+c.sql().offered, []any{to.owner, x.Game},
+				COALESCE((`+queueEnd+`), 0)
+			FROM overtime_grants WHERE player = $1 AND game = $2 AND `+isOffered, []any{to.owner, x.Game},
 			&known, &q.offered, &q.lastSent, &q.end)
 		to.checked, to.exists = true, known > 0 && (!c.isGone(x.Player) || !c.isGone(to.owner))
 		b.queues[key] = cmp.Or(b.queues[key], &q) // a guest shares that of their account
@@ -121,15 +121,23 @@ func (b *grantBatch) add(c *conn, x *Sending) (first bool, refusal Refusal) {
 // insert ends the batch.
 func (b *grantBatch) insert(c *conn) {
 	for rows := range slices.Chunk(b.rows, grantsPerInsert) {
-		if !c.layout().insertGrants(c, rows) {
+		if !c.insertGrants(rows) {
 			c.fail(errRaced)
 			return
 		}
 	}
 }
 
-// insertNew reports whether all rows have had keys that were free.
-func (c *conn) insertNew(head string, rows [][]any) bool {
+// insertGrants reports false if an id is taken.
+func (c *conn) insertGrants(list []grantRow) bool {
+	var rows [][]any
+	for _, g := range list {
+		data, note := SplitNote(g.Data)
+		rows = append(rows, []any{g.ID, g.Player, g.Game, g.Kind, data, note, versionsText(g.Release), g.digest,
+			g.sent, g.settled, g.position, string(g.refusal), g.refusedEpoch})
+	}
+	const head = `INSERT INTO overtime_grants (id, player, game, kind, data, note, game_versions, digest,
+		sent, settled, backlog, refusal_code, refused_epoch)`
 	query, args := insertion{head, rows, `ON CONFLICT DO NOTHING`}.statement()
 	return c.exec(query, args...) == int64(len(rows))
 }

@@ -37,7 +37,7 @@ func TestAGrantRemembersItsRelease(t *testing.T) {
 // v0.5.0 has stored no versions with its grants.
 func TestAKeyOfTheFifthReleaseTakesNoOtherData(t *testing.T) {
 	s := open(t, copySQLite(t, fifthRelease+"worlds/players.db"))
-	x := &saver{T: t, s: s}
+	x := &saver{T: t, s: convert(t, s)}
 	for range 2 {
 		var waiting []Grant
 		check(t, s.view(t.Context(), func(c *conn) { waiting = c.grants(`settled = 0`) }))

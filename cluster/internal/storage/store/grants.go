@@ -100,7 +100,7 @@ func (s *Store) AddGrant(ctx context.Context, x *Sending) (added bool, refusal R
 // findGrant reports whether the id of a grant is taken, and returns the answer to a repeat.
 func (c *conn) findGrant(x *Sending, owner string) (found bool, refusal Refusal) {
 	var player, digest, refused string
-	if !c.row(`SELECT player, digest, `+c.sql().refusal+` FROM overtime_grants WHERE id = $1`, []any{x.ID},
+	if !c.row(`SELECT player, digest, refusal_code FROM overtime_grants WHERE id = $1`, []any{x.ID},
 		&player, &digest, &refused) {
 		return false, ""
 	}
@@ -108,7 +108,7 @@ func (c *conn) findGrant(x *Sending, owner string) (found bool, refusal Refusal)
 	if differs || player != "" && player != owner && player != x.Player {
 		return true, KeyReused
 	}
-	return true, parseRefusal(refused)
+	return true, Refusal(refused)
 }
 
 // isRepeat reports whether a grant repeats the stored one with its id, although their digests differ. Another version
@@ -158,11 +158,10 @@ func (s *Store) WaitingFor(ctx context.Context, players []string) (list []Waitin
 		for batch := range slices.Chunk(players, insertBatch) {
 			var x Waiting
 			ids := padded(batch)
-			c.holdSchema()
 			c.each(`SELECT g.id, p.id, g.game, g.kind,
 					COALESCE((SELECT lease FROM overtime_saves WHERE player = g.player AND game = g.game), 0)
 				FROM overtime_players p JOIN overtime_grants g ON g.player = COALESCE(NULLIF(p.moved_to, ''), p.id)
-				WHERE p.id IN (`+parameters(1, len(ids))+`) AND `+c.sql().offered+` ORDER BY g.sent, g.id`, ids,
+				WHERE p.id IN (`+parameters(1, len(ids))+`) AND `+isOffered+` ORDER BY g.sent, g.id`, ids,
 				[]any{&x.ID, &x.Player, &x.Game, &x.Kind, &x.Lease}, func() { list = append(list, x) })
 		}
 	})
@@ -177,7 +176,7 @@ func (s *Store) Grants(ctx context.Context, lease int64, ids []int64) (list []Gr
 	}
 	args := padded(ids)
 	err = s.view(ctx, func(c *conn) {
-		list = c.grants(unindexed(c.sql().offered)+` AND id IN (`+parameters(1, len(args))+`) ORDER BY sent, id`,
+		list = c.grants(unindexed(isOffered)+` AND id IN (`+parameters(1, len(args))+`) ORDER BY sent, id`,
 			args...)
 	})
 	return list, err
@@ -199,12 +198,16 @@ func (s *Store) grants(ctx context.Context, condition string, args []any) (list 
 	return list, err
 }
 
-func (c *conn) grants(condition string, args ...any) (list []Grant) {
+func (c *conn) grants(condition string, args ...any) []Grant {
+	return c.readGrants(`note, game_versions`, condition, args...)
+}
+
+// readGrants takes the expressions for a grant's note and its Release.
+func (c *conn) readGrants(columns, condition string, args ...any) (list []Grant) {
 	var row Grant
 	var note, release string
 	var sent, settled int64
-	c.holdSchema()
-	c.each(`SELECT id, player, game, kind, data, `+c.sql().note+`, `+c.sql().release+`, sent, settled
+	c.each(`SELECT id, player, game, kind, data, `+columns+`, sent, settled
 		FROM overtime_grants WHERE `+condition, args,
 		[]any{&row.ID, &row.Player, &row.Game, &row.Kind, &row.Data, &note, &release, &sent, &settled}, func() {
 			x := row
@@ -215,7 +218,6 @@ func (c *conn) grants(condition string, args ...any) (list []Grant) {
 			_ = json.Unmarshal([]byte(release), &x.Release) // else it is not known
 			list = append(list, x)
 		})
-	c.layout().completeGrants(c, list)
 	return list
 }
 

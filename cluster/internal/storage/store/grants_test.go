@@ -243,17 +243,6 @@ func TestPruneGrants(t *testing.T) {
 		x.send(sending(3, "p"), false, "")
 		age(appliedLife)
 		x.send(sending(3, "p"), true, "")
-
-		if x.s.Schema() > PreviousSchema { // which v0.4.0 cannot use
-			return
-		}
-		check(x, x.s.SetName(ctx, "account", "A")) // a sign-in and a deletion, as v0.4.0 makes them
-		run(`UPDATE overtime_players SET moved_to = 'account' WHERE id = 'p'`)
-		age(0)
-		x.wantWaiting("account", 2, 3)
-		run(`DELETE FROM overtime_players`)
-		check(x, confirm(x, x.s))
-		x.wantWaiting("account")
 	})
 }
 
@@ -325,12 +314,7 @@ func TestADeletionWaitsUntilItIsFinished(t *testing.T) {
 // Development builds have made databases of schema 4.
 func TestMigratesTheFourthSchema(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
-		all := migrations
-		migrations = all[:4]
-		_, _, err := open(t, address).Migrate(t.Context(), "", 0)
-		migrations = all
-		check(t, err)
-		x, a := seatWithGrants(t, open(t, address))
+		x, a := seatWithGrants(t, convert(t, openSchema(t, address, 4)))
 		x.accept(a, "5", SaveWritten, 3)
 		x.wantWaiting("p", 2)
 	})

@@ -42,6 +42,8 @@ var poolerRefusal = regexp.MustCompile(
 // Transient reports whether an error of PostgreSQL may go away without a change of configuration.
 func Transient(err error) bool {
 	switch state := sqlState(err); {
+	case errors.Is(err, ErrOldSchema):
+		return true
 	case errors.Is(err, errReadOnly) || state == readOnlyTransaction ||
 		strings.Contains(err.Error(), "read only connection"): // pgx, for target_session_attrs
 		return true
@@ -59,9 +61,9 @@ func TimedOut(err error) bool {
 	return errors.Is(err, context.DeadlineExceeded) || sqlState(err) == queryCanceled
 }
 
-// Ping reports whether the database answers, is not read-only, and still has the tables and privileges. It applies the
-// migrations that the database lacks, but only once: tables that vanish later are not replaced by empty ones. With
-// PostgreSQL it has a connection of its own, so it does not wait behind slow writes.
+// Ping reports whether the database answers, is not read-only, and still has the tables and privileges. It creates the
+// tables of an empty database, but only once: tables that vanish later are not replaced by empty ones. With PostgreSQL
+// it has a connection of its own, so it does not wait behind slow writes. It notices a change of the schema.
 func (s *Store) Ping(ctx context.Context) error {
 	if err := s.checkFile(); err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 	"math/bits"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -91,8 +90,7 @@ func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
 	args = append([]any{offset, x.ID, status, token, x.Term, x.Tick, version, summary, x.Region}, args...)
 	state := `state = state`
 	if x.State != nil {
-		c.holdSchema()
-		state, args = c.setState(args, x.State, x.Part)
+		state, args = bind(args, `state = %s, is_base = %s`, x.State, isBase(x.Part))
 	}
 	return c.exec(`UPDATE overtime_matches SET due = `+due+`, status = $3, generation = $4, term = $5, tick = $6,
 		version = COALESCE($7, version), summary = COALESCE($8, summary), `+state+`,
@@ -101,11 +99,9 @@ func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
 
 func (c *conn) insertMatch(x *Checkpoint) bool {
 	status, token, due, offset := x.status(c)
-	c.holdSchema()
-	names, state := c.layout().stateColumns(x.State, x.Part)
-	args := append([]any{offset, x.ID, x.Game, x.Region, x.Prefix, x.World, x.Version, token, x.Term, x.Tick, status,
-		x.Summary}, state...)
-	return c.exec(`INSERT INTO overtime_matches (due, `+matchColumns+`, `+strings.Join(names, ", ")+`)
+	args := []any{offset, x.ID, x.Game, x.Region, x.Prefix, x.World, x.Version, token, x.Term, x.Tick, status,
+		x.Summary, x.State, isBase(x.Part)}
+	return c.exec(`INSERT INTO overtime_matches (due, `+matchColumns+`, state, is_base)
 		VALUES (`+due+`, `+parameters(2, len(args)-1)+`) ON CONFLICT DO NOTHING`, args...) == 1
 }
 

@@ -26,10 +26,10 @@ func (c *conn) readMatches(state, condition string, args []any, more ...any) (li
 
 // readMatch returns a match without its changes, or nil, and whether its state is a Base.
 func (c *conn) readMatch(id string) (found *Match, base bool) {
-	var flag int
-	c.holdSchema()
-	for _, x := range c.readMatches(`state, `+c.sql().base, `id = $1 AND status <> 'ended'`, []any{id}, &flag) {
-		x.State, base = c.layout().readState(x.State, flag != 0)
+	if c.schema < 6 {
+		return c.readMatch5(id)
+	}
+	for _, x := range c.readMatches(`state, is_base = 1`, `id = $1 AND status <> 'ended'`, []any{id}, &base) {
 		found = &x
 	}
 	return found, base

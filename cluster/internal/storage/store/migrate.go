@@ -15,28 +15,35 @@ const migrateAdvice = "run the migrate command as the database's owner, with --g
 // Schema returns the version of the database's schema as of the last query, or 0 if none has succeeded.
 func (s *Store) Schema() int { return int(s.version.Load()) }
 
-// Confirmed reports whether an operator has asked for that schema. A new or restored database has it without.
+// Confirmed reports whether the database was migrated to that schema. A new or restored one has it without.
 func (s *Store) Confirmed() bool { return s.confirmed.Load() }
 
 // BeginWith gives an empty database the schema of a match format, or with 0 the newest. Call it before the first query.
 func (s *Store) BeginWith(format journal.Format) { s.initial = format }
 
-// prepare sets the schema of a connection. At a Store's first use, it applies the migrations that need no confirmation.
-// If there are none, it only reads.
+// ErrOldSchema is the error of all queries until Migrate has converted the database to PreviousSchema.
+var ErrOldSchema = errors.New("the database has the schema of an older release, and has yet to be converted")
+
+// prepare sets the schema of a connection. At a Store's first use, it creates the tables of an empty database. If there
+// are tables, it only reads.
 func (s *Store) prepare(c *conn) {
-	if c.schema = s.Schema(); c.schema > 0 {
+	known := s.Schema()
+	if c.schema = known; known >= PreviousSchema {
 		return
 	}
 	s.readSchema(c)
-	if c.schema < PreviousSchema && !s.asIs {
+	if c.schema == 0 && known == 0 && !s.asIs {
 		c.transact(beginWrite[s.driver], func(c *conn) { s.migrate(c, 0) })
 	}
 	s.adoptSchema(c)
+	if c.schema < PreviousSchema && !s.asIs {
+		c.fail(ErrOldSchema)
+	}
 }
 
 // adoptSchema makes the schema of a connection the Store's, or adds advice to its error.
 func (s *Store) adoptSchema(c *conn) {
-	confirmed := c.schema > PreviousSchema &&
+	confirmed := c.schema >= PreviousSchema &&
 		c.row(`SELECT 1 FROM overtime_schema WHERE number = $1 AND confirmed = 1`, []any{c.schema}, new(int))
 	switch state := sqlState(c.err); {
 	case c.err == nil:
@@ -47,8 +54,8 @@ func (s *Store) adoptSchema(c *conn) {
 	}
 }
 
-// migrate applies the missing migrations within a transaction: those up to the schema of a match format, or with 0
-// those that need no confirmation.
+// migrate applies the missing migrations within a transaction: those up to the schema of a match format, and at least
+// to PreviousSchema. With 0, an empty database gets the schema of BeginWith.
 func (s *Store) migrate(c *conn, format journal.Format) {
 	c.liftTimeouts(workTimeouts)
 	if c.postgres {
@@ -62,7 +69,14 @@ func (s *Store) migrate(c *conn, format journal.Format) {
 		format = cmp.Or(format, s.initial, journal.Latest())
 		c.exec(`CREATE TABLE IF NOT EXISTS overtime_migrations (number BIGINT PRIMARY KEY)`)
 	}
-	for c.schema < schemaOf(format) {
+	c.migrateTo(schemaOf(format))
+	if c.postgres && from > 0 {
+		c.extendPrivileges(from)
+	}
+}
+
+func (c *conn) migrateTo(schema int) {
+	for c.schema < schema {
 		c.schema++
 		c.exec(fmt.Sprintf("%s;\nINSERT INTO %s (number) VALUES (%d)",
 			migrations[c.schema-1], versionTable(c.schema), c.schema))
@@ -70,9 +84,6 @@ func (s *Store) migrate(c *conn, format journal.Format) {
 			c.convertSchema5()
 			c.refuseEarlierReleases()
 		}
-	}
-	if c.postgres && from > 0 {
-		c.extendPrivileges(from)
 	}
 }
 
@@ -165,15 +176,6 @@ func (c *conn) checkSchema() {
 	})
 }
 
-// holdSchema must precede statements that differ between schemas, since another node may confirm the upgrade at any
-// time. It holds for the transaction, or else for the next statement: the migration begins by locking the table that
-// checkSchema reads. The statements of schema 6 also work in later ones.
-func (c *conn) holdSchema() {
-	if c.schema == PreviousSchema {
-		c.checkSchema()
-	}
-}
-
 // followSchema reports whether a connection has failed because the schema has changed, and then clears its error.
 func (s *Store) followSchema(c *conn) bool {
 	if c.err == nil || !c.unchecked {
@@ -182,18 +184,19 @@ func (s *Store) followSchema(c *conn) bool {
 	before, failure := c.schema, c.err
 	c.err = nil
 	s.readSchema(c)
-	if c.err != nil || c.schema == before || c.schema < PreviousSchema {
+	if c.err != nil || c.schema == before || c.schema == 0 {
 		c.err = cmp.Or(checkVersion(c.schema), failure)
 		return false
 	}
 	s.adoptSchema(c)
-	return true
+	s.prepare(c) // which fails for an old schema
+	return c.err == nil
 }
 
-// Migrate applies the missing migrations, and returns the schema's versions before and after. Unless confirm is 0, the
-// database gets the schema of that match format, and releases without the format then refuse it. A schema is never
-// lowered. If role is not empty, that role of PostgreSQL is given the privileges that a node needs. Nodes of this
-// release may be using the database.
+// Migrate converts an old schema to PreviousSchema in one transaction, and returns the schema's versions before and
+// after. Unless confirm is 0, the database gets the schema of that match format, and releases without the format then
+// refuse it. A schema is never lowered. If role is not empty, that role of PostgreSQL is given the privileges that a
+// node needs. Nodes of this release may be using the database.
 func (s *Store) Migrate(ctx context.Context, role string, confirm journal.Format) (from, to int, err error) {
 	if role != "" && s.driver != postgres {
 		return 0, 0, errors.New("SQLite has no roles")
@@ -206,7 +209,7 @@ func (s *Store) Migrate(ctx context.Context, role string, confirm journal.Format
 		from = c.schema
 		c.transact(beginWrite[s.driver], func(c *conn) {
 			s.migrate(c, confirm)
-			if c.schema > max(from, PreviousSchema) && c.schema == schemaOf(confirm) {
+			if c.schema > from && c.schema == schemaOf(confirm) && (from > 0 || confirm > 0) {
 				c.exec(`UPDATE overtime_schema SET confirmed = 1 WHERE number = $1`, c.schema)
 			}
 			if role != "" {

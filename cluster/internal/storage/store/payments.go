@@ -35,7 +35,9 @@ func (c *conn) notePayment(before saveRow, x *Save) {
 	if x.Payment.Tick == 0 {
 		return
 	}
-	c.layout().noteLastWrite(c, Lease{x.Match, x.Lease}, x.Version)
+	c.queue(`INSERT INTO overtime_last_writes (lease, match_id, version, applied) VALUES ($1, $2, $3, $4)
+		ON CONFLICT (lease, match_id) DO UPDATE SET version = excluded.version, applied = excluded.applied`,
+		x.Lease, x.Match, x.Version, now())
 	if !x.Payment.isIn(before.version) {
 		c.queue(`UPDATE overtime_leases SET base = $4 WHERE player = $1 AND game = $2 AND lease <> $3 AND base = ''
 			AND match_id <> ''`, before.owner, before.game, x.Lease, forfeitedBase)
@@ -68,5 +70,7 @@ func (s *Store) Forfeit(ctx context.Context, x *Save, p Payment) (forfeited bool
 func (c *conn) writtenWith(row saveRow, x *Save) (version int64) {
 	c.row(`SELECT version FROM overtime_leases WHERE player = $1 AND game = $2 AND lease = $3`,
 		[]any{row.owner, row.game, x.Lease}, &version)
-	return max(version, c.layout().lastWrite(c, Lease{x.Match, x.Lease}))
+	var last int64
+	c.row(`SELECT version FROM overtime_last_writes WHERE lease = $1 AND match_id = $2`, []any{x.Lease, x.Match}, &last)
+	return max(version, last)
 }

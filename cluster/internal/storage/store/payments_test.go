@@ -24,9 +24,6 @@ func withPayer(t *testing.T, name string, test func(x *saver, lease int64)) {
 		both(t, func(t *testing.T, s *Store) {
 			x := &saver{T: t, s: s}
 			lease := x.seat(x.offer("a"))
-			if s.Schema() <= PreviousSchema {
-				t.Skip("this schema does not record what a lease has written")
-			}
 			x.save(lease, "unpaid", false, true)
 			test(x, lease)
 		})
@@ -62,8 +59,8 @@ func TestPaymentIsKnownAfterItsLeaseHasEnded(t *testing.T) {
 				check(x, x.s.update(x.Context(), func(c *conn) {
 					c.exec(`UPDATE overtime_last_writes SET applied = applied - $1`,
 						(appliedLife - time.Hour).Milliseconds())
-					schema6{}.prune(c)
 				}))
+				check(x, x.s.Prune(x.Context()))
 				if x.forfeits(lease) == paid {
 					x.Errorf("paid and forfeited are both %v", paid)
 				}

@@ -39,8 +39,7 @@ func (s *Store) Profile(ctx context.Context, player string) (Profile, error) {
 			func() { p.Scores[key] = number })
 		c.each(`SELECT queue, mu FROM overtime_ratings WHERE player = $1`, id, []any{&key, &mu},
 			func() { p.Ratings[key] = mu })
-		c.holdSchema()
-		c.each(`SELECT game, `+c.sql().save+` FROM overtime_saves WHERE player = $1 AND length(data) > 0`, id,
+		c.each(`SELECT game, `+selectSave+` FROM overtime_saves WHERE player = $1 AND length(data) > 0`, id,
 			save.after(&key), func() { p.Saves[key] = save.stored().Data })
 	})
 	return p, err

@@ -1,6 +1,9 @@
 package store
 
-import "context"
+import (
+	"cmp"
+	"context"
+)
 
 // Reason says why a round has not changed a player's rating. The numbers are stored.
 type Reason uint8
@@ -68,9 +71,29 @@ func (s *Store) RatingChanges(ctx context.Context, match string, ids []string) (
 	for _, id := range ids {
 		keys = append(keys, changeKey(match, id))
 	}
-	err = s.view(ctx, func(c *conn) {
-		c.holdSchema()
-		list = c.layout().ratingChanges(c, keys)
-	})
+	err = s.view(ctx, func(c *conn) { list = c.ratingChanges(keys) })
 	return list, err
+}
+
+func (c *conn) ratingChanges(keys []string) (list []RatingChange) {
+	var x RatingChange
+	var reason int
+	args := padded(keys)
+	c.each(`SELECT round, reason, old_rating, new_rating FROM overtime_rating_changes
+		WHERE hash IN (`+parameters(1, len(args))+`) ORDER BY round, reason`, args,
+		[]any{&x.Round, &reason, &x.Before, &x.After}, func() {
+			x.Reason = Reason(reason)
+			list = append(list, x)
+		})
+	return list
+}
+
+func insertRatingChanges(list []playerChange) insertion {
+	var rows [][]any
+	for _, x := range list {
+		rows = append(rows, []any{x.key(), x.Round, int(x.Reason), x.Before, x.After, now(), x.match,
+			hash([]byte(cmp.Or(x.deleted, x.player))), x.rated(), x.queue, x.side, x.change})
+	}
+	return insertion{`INSERT INTO overtime_rating_changes (hash, round, reason, old_rating, new_rating, applied,
+		match_id, player_hash, player, queue, side, change)`, rows, `ON CONFLICT DO NOTHING`}
 }

@@ -51,7 +51,7 @@ func (c *conn) queueReceipts(owner, game string, r *Receipts) {
 func (c *conn) settle(row saveRow, x *Save) {
 	const where = ` WHERE player = $1 AND game = $2`
 	if x.Lease <= row.rival {
-		c.exec(`UPDATE overtime_grants SET `+c.sql().reopen+`, rival = 0`+where+` AND settled > 0 AND kind <> ''
+		c.exec(`UPDATE overtime_grants SET settled = 0, backlog = 0, rival = 0`+where+` AND settled > 0 AND kind <> ''
 			AND rival >= $3 AND lease <> $3`, row.owner, row.game, x.Lease)
 	}
 	all, fresh := c.logged.extend(x.Lease, x.Receipts), c.unsettled(x.Receipts)

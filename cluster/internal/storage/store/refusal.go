@@ -14,7 +14,7 @@ const (
 	StaleSave Refusal = "stale_save"
 )
 
-// refusalTexts must not change: schema 5 and matches up to format 7 store them in place of the codes.
+// refusalTexts must not change: schema 5 and matches up to format 7 have them in place of the codes.
 var refusalTexts = map[Refusal]string{
 	NoPlayer:  "the player is unknown, or has been deleted",
 	NoKind:    "no game accepts grants of this kind",
@@ -25,13 +25,3 @@ var refusalTexts = map[Refusal]string{
 
 // Text returns a refusal in words.
 func (r Refusal) Text() string { return cmp.Or(refusalTexts[r], string(r)) }
-
-// parseRefusal reads the column of any schema.
-func parseRefusal(column string) Refusal {
-	for code, text := range refusalTexts {
-		if column == text {
-			return code
-		}
-	}
-	return Refusal(column)
-}

@@ -43,7 +43,7 @@ func copySQLite(t *testing.T, sample string) (address string) {
 func TestOpensReleasedSQLite(t *testing.T) {
 	for _, release := range []string{thirdRelease, fourthRelease, fifthRelease} {
 		t.Run(path.Base(release), func(t *testing.T) {
-			for confirm, want := range map[journal.Format]int{0: 5, 8: 6, 9: 7, 10: 8} {
+			for confirm, want := range map[journal.Format]int{0: PreviousSchema, journal.Latest(): len(migrations)} {
 				s := open(t, copySQLite(t, release+"data/players.db"))
 				_, to, err := s.Migrate(t.Context(), "", confirm)
 				if err != nil || to != want {
@@ -61,7 +61,7 @@ func TestOpensSchema2(t *testing.T) {
 	check(t, err)
 	address := storetest.SQLite(t)
 	check(t, os.WriteFile(address, file, 0o600))
-	checkRelease(t, open(t, address), thirdRelease)
+	checkRelease(t, convert(t, open(t, address)), thirdRelease)
 }
 
 func TestOpensPostgresOfThirdRelease(t *testing.T) {
@@ -83,7 +83,7 @@ func TestOpensPostgresOfThirdRelease(t *testing.T) {
 		t.Errorf("a migration during a dump should give way, and be retried: %v", err)
 	}
 	check(t, dumping.Rollback())
-	checkRelease(t, s, thirdRelease)
+	checkRelease(t, convert(t, s), thirdRelease)
 }
 
 func checkRelease(t *testing.T, s *Store, release string) {

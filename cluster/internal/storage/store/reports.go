@@ -7,7 +7,7 @@ import (
 )
 
 // A report is one row of overtime_reports. Deleting the reported player leaves their hash in it, so that a cheater
-// cannot erase the evidence. The exported methods need a schema above PreviousSchema.
+// cannot erase the evidence.
 
 // ReportLife is how long a report is kept.
 const ReportLife = 30 * 24 * time.Hour
@@ -84,12 +84,6 @@ func (q ReportQuery) Selects(r Report) bool {
 		(q.AfterID == "" || r.Created < q.AfterTime || r.Created == q.AfterTime && r.ID < q.AfterID)
 }
 
-// closingSchema is the first in which a report can be closed.
-const closingSchema = 7
-
-// CanCloseReports reports whether CloseReport may be called.
-func (s *Store) CanCloseReports() bool { return s.Schema() >= closingSchema }
-
 // CloseReport sets the Closed of an open report, or with 0 opens one again. An unknown id is no error.
 func (s *Store) CloseReport(ctx context.Context, id string, closed int64) error {
 	return s.update(ctx, func(c *conn) {
@@ -126,39 +120,29 @@ func (s *Store) Reports(ctx context.Context, q ReportQuery) (list []Report, err 
 	if q.AfterID != "" {
 		and(`(created, id) < (%s)`, q.AfterTime, q.AfterID)
 	}
-	dest = append(dest, &r.Closed)
+	if q.Open {
+		where += ` AND closed = 0`
+	}
+	if q.Closed {
+		where += ` AND closed <> 0`
+	}
 	err = s.view(ctx, func(c *conn) {
-		closed, status := "closed", ""
-		if c.schema < closingSchema {
-			closed = "0"
-		}
-		if q.Open {
-			status += ` AND ` + closed + ` = 0`
-		}
-		if q.Closed {
-			status += ` AND ` + closed + ` <> 0`
-		}
-		list = nil
-		c.each(`SELECT `+columns+`, `+closed+` FROM overtime_reports WHERE `+where+status+
-			` ORDER BY created DESC, id DESC LIMIT $1`, args, dest, func() { list = append(list, r) })
+		c.each(`SELECT `+columns+`, closed FROM overtime_reports WHERE `+where+
+			` ORDER BY created DESC, id DESC LIMIT $1`, args, append(dest, &r.Closed), func() { list = append(list, r) })
 	})
 	return list, err
 }
 
 // deleteFromReports is Report.Forget for a player's stored reports, in the matches that they joined up to a time.
 func (c *conn) deleteFromReports(player string, until int64) {
-	if c.schema > PreviousSchema {
-		c.queue(`UPDATE overtime_reports SET player = '', player_name = ''
-			WHERE player_hash = $1 AND player_joined <= $2`, hash([]byte(player)), until)
-		c.queue(`UPDATE overtime_reports SET reporter = '', reporter_name = '', message = ''
-			WHERE reporter = $1 AND reporter_joined <= $2`, player, until)
-	}
+	c.queue(`UPDATE overtime_reports SET player = '', player_name = ''
+		WHERE player_hash = $1 AND player_joined <= $2`, hash([]byte(player)), until)
+	c.queue(`UPDATE overtime_reports SET reporter = '', reporter_name = '', message = ''
+		WHERE reporter = $1 AND reporter_joined <= $2`, player, until)
 }
 
 func (c *conn) pruneReports(keep int) {
-	if c.schema > PreviousSchema {
-		var surplus int64
-		c.row(`SELECT created FROM overtime_reports ORDER BY created DESC LIMIT 1 OFFSET $1`, []any{keep}, &surplus)
-		c.exec(`DELETE FROM overtime_reports WHERE created <= $1`, max(surplus, now()-ReportLife.Milliseconds()))
-	}
+	var surplus int64
+	c.row(`SELECT created FROM overtime_reports ORDER BY created DESC LIMIT 1 OFFSET $1`, []any{keep}, &surplus)
+	c.exec(`DELETE FROM overtime_reports WHERE created <= $1`, max(surplus, now()-ReportLife.Milliseconds()))
 }

@@ -9,11 +9,6 @@ import (
 func TestReports(t *testing.T) {
 	both(t, func(t *testing.T, s *Store) {
 		ctx, at := t.Context(), now()
-		if check(t, s.Ping(ctx)); s.Schema() == PreviousSchema { // which has no such table
-			check(t, s.Delete(ctx, "eve"))
-			check(t, s.Prune(ctx))
-			return
-		}
 		add := func(id, match, player, reporter string, created int64) (Report, bool) {
 			r := Report{id, match, "g", created, "cheating", "'; -- %s $1\n",
 				ReportParty{player, "P", created}, ReportParty{reporter, "R", created}, []byte{0, 1}, 0}
@@ -54,18 +49,16 @@ func TestReports(t *testing.T) {
 		want("", ReportQuery{Game: "other"})
 		want("", ReportQuery{Reason: "insult"})
 		want("", ReportQuery{Closed: true})
-		if s.CanCloseReports() {
-			for _, closed := range []int64{at, at + 1} {
-				check(t, s.CloseReport(ctx, "b", closed))
-			}
-			want("ca", ReportQuery{Open: true})
-			want("b", ReportQuery{Closed: true})
-			if get("b").Closed != at {
-				t.Errorf("after closing twice: %+v", get("b"))
-			}
-			check(t, s.CloseReport(ctx, "b", 0))
-			want("cba", ReportQuery{Open: true})
+		for _, closed := range []int64{at, at + 1} {
+			check(t, s.CloseReport(ctx, "b", closed))
 		}
+		want("ca", ReportQuery{Open: true})
+		want("b", ReportQuery{Closed: true})
+		if get("b").Closed != at {
+			t.Errorf("after closing twice: %+v", get("b"))
+		}
+		check(t, s.CloseReport(ctx, "b", 0))
+		want("cba", ReportQuery{Open: true})
 
 		x, err := s.DeleteAndNote(ctx, []string{"eve"}, false)
 		check(t, err)

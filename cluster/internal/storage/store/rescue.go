@@ -37,7 +37,7 @@ func (b *grantBatch) rescue(c *conn, x *Sending, why Refusal, first bool) {
 		return
 	}
 	const fence = `UPDATE overtime_grants SET refused_epoch = $2 WHERE id = $1 AND refused_epoch <= $2`
-	if !first && c.schema > PreviousSchema && c.exec(fence, x.ID, x.Epoch) == 0 {
+	if !first && c.exec(fence, x.ID, x.Epoch) == 0 {
 		return
 	}
 	for _, player := range x.rescuers(why, first) {

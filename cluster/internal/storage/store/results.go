@@ -100,8 +100,8 @@ func (r *Result) written() map[string]string {
 // players, apply returns them and fails with ErrDeleted.
 func (c *conn) apply(r *Result) (deleted []string) {
 	claimed := 0
-	c.queueRow(insertApplied+` VALUES ($1, $2, $3) ON CONFLICT DO NOTHING RETURNING 1`,
-		[]any{r.Match, r.Round, now()}, &claimed)
+	c.queueRow(`INSERT INTO overtime_applied (match_id, round, applied) VALUES ($1, $2, $3)
+		ON CONFLICT DO NOTHING RETURNING 1`, []any{r.Match, r.Round, now()}, &claimed)
 	owners := c.queueLock(r.written(), r.Private)
 	if !c.optimistic { // or else the flush fails if one of them has another owner
 		c.flush()
@@ -136,7 +136,9 @@ func (s *Store) Score(ctx context.Context, r *Result) (written bool, refusal Ref
 	write := func(c *conn) {
 		owners := c.lockFor(map[string]string{x.Player: r.Names[x.Player]}, r.Private)
 		written, refusal = false, ""
-		switch known := c.layout().boardWrite(c, r.Match); {
+		var known int64
+		c.row(`SELECT digest FROM overtime_board_writes WHERE hash = $1`, []any{r.Match}, &known)
+		switch {
 		case known != 0:
 			owner, guests := c.guests(x.Player) // the player may have signed in since
 			if !slices.ContainsFunc(append(guests, owner), func(id string) bool { return digest(id) == known }) {
@@ -145,7 +147,8 @@ func (s *Store) Score(ctx context.Context, r *Result) (written bool, refusal Ref
 		case c.isGone(x.Player) && c.isGone(owners[x.Player]):
 			refusal = NoPlayer
 		default:
-			written = c.layout().claimBoardWrite(c, r.Match, digest(x.Player))
+			written = c.exec(`INSERT INTO overtime_board_writes (hash, digest, applied) VALUES ($1, $2, $3)
+				ON CONFLICT DO NOTHING`, r.Match, digest(x.Player), now()) == 1
 			if !written {
 				c.fail(errRaced)
 			}
@@ -303,7 +306,10 @@ func (s *Store) Prune(ctx context.Context) error {
 		return err
 	}
 	return s.update(ctx, func(c *conn) {
-		c.layout().prune(c)
+		c.exec(`DELETE FROM overtime_last_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
+		c.exec(`DELETE FROM overtime_rating_changes WHERE applied < $1`, now()-AnnulWithin.Milliseconds())
+		c.exec(`DELETE FROM overtime_annulled WHERE annulled < $1`, now()-appliedLife.Milliseconds())
+		c.exec(`DELETE FROM overtime_board_writes WHERE applied < $1`, now()-appliedLife.Milliseconds())
 		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())
 		c.exec(`DELETE FROM overtime_deleted WHERE deleted < $1`, now()-deletedLife.Milliseconds())
 		c.pruneMatches()

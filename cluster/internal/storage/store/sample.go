@@ -17,14 +17,13 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 		if c.schema == 0 {
 			return
 		}
-		columns := c.sql().save
-		if c.schema < 4 {
-			columns = `data, '', '', 0`
+		columns, grants := selectSave, c.grants
+		if c.schema < 6 {
+			columns, grants = c.selectSave5(), c.grants5
 		}
 		var player string
 		var save saveColumns
 		read := func(rest string, arg any) {
-			c.holdSchema()
 			c.each(`SELECT player, `+columns+` FROM overtime_saves WHERE game = $1 AND length(data) > 0 `+rest,
 				[]any{name, arg}, save.after(&player), func() { sample[player] = Sample{Stored: save.stored()} })
 		}
@@ -32,7 +31,7 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 		if c.schema < 5 {
 			return
 		}
-		for _, g := range c.sampleGrants(name, max(1, limit/10)) {
+		for _, g := range grants(sampleOfGrants, name, max(1, limit/10)) {
 			if _, known := sample[g.Player]; !known {
 				read(`AND player = $2`, g.Player)
 			}
@@ -42,9 +41,8 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 	return sample, err
 }
 
-func (c *conn) sampleGrants(name string, ofEachKind int) []Grant {
-	return c.grants(`id IN (SELECT id FROM (
-			SELECT MIN(id) AS id, ROW_NUMBER() OVER (PARTITION BY kind ORDER BY digest) AS n
-			FROM overtime_grants WHERE settled <= 0 AND game = $1 GROUP BY kind, digest) AS different WHERE n <= $2)
-		ORDER BY sent, id`, name, ofEachKind)
-}
+// sampleOfGrants is the condition for up to $2 different grants of each kind that wait for the saves with the name $1.
+const sampleOfGrants = `id IN (SELECT id FROM (
+		SELECT MIN(id) AS id, ROW_NUMBER() OVER (PARTITION BY kind ORDER BY digest) AS n
+		FROM overtime_grants WHERE settled <= 0 AND game = $1 GROUP BY kind, digest) AS different WHERE n <= $2)
+	ORDER BY sent, id`

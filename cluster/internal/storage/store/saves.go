@@ -130,7 +130,7 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) Receipt {
 	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
 	var l fencing.Lease
 	var discarded int64
-	l.Listed = c.row(`SELECT base, version, deferred, `+c.sql().discarded+` FROM overtime_leases`+where,
+	l.Listed = c.row(`SELECT base, version, deferred, discarded FROM overtime_leases`+where,
 		[]any{row.owner, row.game, x.Lease}, &l.Base, &l.Version, &l.Deferred, &discarded)
 	written, r := l.Version, Receipt{Outcome: SaveTaken, Forfeited: l.Base == forfeitedBase}
 	l.Version = max(written, discarded)
@@ -143,9 +143,9 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) Receipt {
 		if !x.Payment.isIn(written) { // it must pass notePayment, and the sender of its grant tries again
 			break
 		}
-		set, args := c.layout().setDeferred([]any{row.owner, row.game, x.Lease, x.Version, x.Receipts.text()},
-			x.stored())
-		c.exec(`UPDATE overtime_leases SET deferred = $4, receipts = $5, `+set+where, args...)
+		data, note := SplitNote(x.Data)
+		c.exec(`UPDATE overtime_leases SET deferred = $4, receipts = $5, data = $6, note = $7, versions = $8`+where,
+			row.owner, row.game, x.Lease, x.Version, x.Receipts.text(), data, note, x.Versions.text())
 		c.discardDeferred(row, x.Lease)
 	case fencing.Wait:
 		r.Outcome = SaveDeferred
@@ -161,7 +161,7 @@ func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) Receipt {
 
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.
 func (c *conn) discardDeferred(row saveRow, except int64) {
-	c.exec(`UPDATE overtime_leases SET `+c.sql().discarded+` = deferred, deferred = 0, data = NULL
+	c.exec(`UPDATE overtime_leases SET discarded = deferred, deferred = 0, data = NULL
 		WHERE player = $1 AND game = $2 AND deferred > 0 AND lease <> $3`, row.owner, row.game, except)
 }
 
@@ -174,7 +174,6 @@ func (s *Store) HasEnded(ctx context.Context, player, game string, x Lease) (end
 		c.queueDeletedAt(player, &deleted)
 		held := x.Lease != 0 && names.IsWorld(x.Match)
 		if held {
-			c.holdSchema()
 			c.queueSave(ownerOfFirst, player, game, &row)
 		} else {
 			c.queueRow(selectForfeited, []any{player, game, x.Lease}, &forfeited)
@@ -231,7 +230,7 @@ func (c *conn) readSave(owner, game string) saveRow {
 // queueSave reads the columns of a row other than its key. owner is an expression of the player $1.
 func (c *conn) queueSave(owner, player, game string, row *saveRow) {
 	query := `SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), COALESCE(newest, 0),
-		COALESCE(prior, 0), COALESCE(rival, 0), ` + newestOffer + `, ` + c.sql().save + fromSave
+		COALESCE(prior, 0), COALESCE(rival, 0), ` + newestOffer + `, ` + selectSave + fromSave
 	c.queueRow(strings.ReplaceAll(query, `$1`, owner), []any{player, game},
 		row.after(&row.Match, &row.Lease.Lease, &row.version, &row.newest, &row.prior, &row.rival, &row.offer)...)
 }
@@ -376,7 +375,7 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 	var match, receipts string
 	var version, offered, deferred int64
 	var waiting saveColumns
-	if !c.row(`SELECT match_id, version, offered, deferred, data, `+c.sql().note+`, versions, receipts
+	if !c.row(`SELECT match_id, version, offered, deferred, data, note, versions, receipts
 		FROM overtime_leases WHERE player = $1 AND game = $2 AND lease = $3 AND base = $4`,
 		[]any{row.owner, row.game, lease, base},
 		&match, &version, &offered, &deferred, &waiting.data, &waiting.note, &waiting.versions, &receipts) {
@@ -419,7 +418,7 @@ func (c *conn) writeSave(row saveRow, x *Save) Outcome {
 	if fencing.Decide(l, fencing.Request{Version: x.Version}) != fencing.Write {
 		return SaveRepeated
 	}
-	set, args := c.layout().setSave([]any{row.owner, row.game, x.Lease, x.Version}, x.stored())
+	set, args := setSave([]any{row.owner, row.game, x.Lease, x.Version}, x.stored())
 	c.mustChange(`UPDATE overtime_saves SET version = $4, `+set+` WHERE player = $1 AND game = $2 AND lease = $3`,
 		args...)
 	c.notePayment(row, x)
@@ -475,8 +474,7 @@ func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) 
 		args = append(args, len(x.Receipts), x.Receipts.text())
 	}
 	write := func(c *conn) {
-		set, args := c.layout().setSave(args, x.stored())
-		c.holdSchema()
+		set, args := setSave(args, x.stored())
 		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $5 WHERE id = (
 				SELECT id FROM overtime_players WHERE id = $1 AND moved_to = '' FOR UPDATE SKIP LOCKED) AND EXISTS (
 				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND rival < $3)`+settled+`

@@ -6,39 +6,28 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// PreviousSchema is that of v0.6.0, and the last that a database gets without a confirmation.
-const PreviousSchema = 5
+// PreviousSchema is that of the previous release, and the oldest that a node serves. Older ones are converted to it.
+const PreviousSchema = int(journal.Previous) - formatsAhead
+
+// formatsAhead is by how much the number of a match format exceeds that of its schema, from schema 5 on.
+const formatsAhead = 2
 
 // MatchFormat returns the match format that came with a schema, or 0 for schema 0. Each new format needs a schema, even
 // an empty one: that is how nodes without data folders remember which format their cluster writes.
 func MatchFormat(schema int) journal.Format {
-	switch {
-	case schema == 0:
+	if schema == 0 {
 		return 0
-	case schema <= PreviousSchema:
-		return journal.Format7
-	case schema == 6:
-		return journal.Format8
-	case schema == 7:
-		return journal.Format9
-	case schema == 8:
-		return journal.Format10
 	}
-	return journal.Format11
+	return journal.Format(max(schema, 5) + formatsAhead)
 }
 
-// schemaOf returns the schema that goes with a match format.
+// schemaOf returns the schema in which a node stores matches of a format.
 func schemaOf(format journal.Format) int {
-	schema := len(migrations)
-	for schema > PreviousSchema && MatchFormat(schema) > format {
-		schema--
-	}
-	return schema
+	return max(len(migrations)-int(journal.Latest())+int(format), PreviousSchema)
 }
 
-// migrations are numbered from 1. A released one never changes. Those up to PreviousSchema are applied at the first
-// use. Add new tables to a new one and to the list below, and use them only if Store.Schema has reached it.
-// Times are Unix milliseconds.
+// migrations are numbered from 1. A released one never changes. Add new tables to a new one and to the list below, and
+// use them only if Store.Schema has reached it. Times are Unix milliseconds.
 var migrations = []string{`
 	CREATE TABLE overtime_players (
 		id TEXT PRIMARY KEY, name TEXT NOT NULL, seen BIGINT NOT NULL, moved_to TEXT NOT NULL DEFAULT '');
@@ -197,7 +186,7 @@ var tables = []table{
 	{"overtime_diagnostics", 6, "match_id, ended, data"},
 	{"overtime_diagnosed", 6, "match_id, player, joined, seen, data"},
 	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics, closed"},
-	{"overtime_audit", auditSchema, auditColumns + ", player_hash"},
+	{"overtime_audit", 8, auditColumns + ", player_hash"},
 }
 
 // tablesOf returns the tables that a schema has.

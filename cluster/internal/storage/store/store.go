@@ -68,7 +68,8 @@ func Open(address string) (*Store, error) { return openStore(address, true) }
 // OpenExisting is Open, but fails for an SQLite file that does not exist.
 func OpenExisting(address string) (*Store, error) { return openStore(address, false) }
 
-// OpenAsIs is OpenExisting for reading: it does not migrate the tables.
+// OpenAsIs is OpenExisting for reading: it creates no tables, and accepts an old schema. Of its methods, only
+// SampleSaves and those that read matches then work.
 func OpenAsIs(address string) (*Store, error) {
 	s, err := OpenExisting(address)
 	if err == nil {
@@ -333,6 +334,15 @@ func parameters(first, count int) string {
 	return strings.Join(list, ",")
 }
 
+// bind appends values to the arguments of a statement, and puts their parameters in place of the verbs of a format.
+func bind(args []any, format string, values ...any) (string, []any) {
+	names := make([]any, len(values))
+	for i := range names {
+		names[i] = parameters(len(args)+1+i, 1)
+	}
+	return fmt.Sprintf(format, names...), append(args, values...)
+}
+
 // view runs queries that only read, outside a transaction.
 func (s *Store) view(ctx context.Context, f func(*conn)) error {
 	return share(ctx, operation{sharing: reads, f: f}, func(ctx context.Context, f func(*conn)) error {
@@ -343,18 +353,13 @@ func (s *Store) view(ctx context.Context, f func(*conn)) error {
 // autocommit runs statements that write outside a transaction.
 func (s *Store) autocommit(ctx context.Context, f func(*conn)) error { return s.use(ctx, s.write, f) }
 
-// update runs f in a transaction. If f locks a guest who has moved, or the schema has changed, that is rolled back and
-// f runs again.
+// update runs f in a transaction. If f locks a guest who has moved, that is rolled back and f runs again.
 func (s *Store) update(ctx context.Context, f func(*conn)) error {
-	held := func(c *conn) {
-		c.holdSchema()
-		f(c)
-	}
 	return s.use(ctx, s.write, func(c *conn) {
 		c.optimistic = true
-		if c.transact(beginWrite[s.driver], held); errors.Is(c.err, errMoved) {
+		if c.transact(beginWrite[s.driver], f); errors.Is(c.err, errMoved) {
 			c.err, c.optimistic = nil, false
-			c.transact(beginWrite[s.driver], held)
+			c.transact(beginWrite[s.driver], f)
 		}
 	})
 }

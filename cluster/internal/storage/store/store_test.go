@@ -49,7 +49,7 @@ func both(t *testing.T, test func(*testing.T, *Store)) {
 
 func TestEachFormatHasItsOwnSchema(t *testing.T) {
 	schema := PreviousSchema
-	for format := journal.Default(); format <= journal.Latest(); format++ {
+	for format := journal.Previous; format <= journal.Latest(); format++ {
 		if MatchFormat(schema) != format || schemaOf(format) != schema {
 			t.Errorf("schema %d has format %d, and format %d has schema %d",
 				schema, MatchFormat(schema), format, schemaOf(format))
@@ -62,15 +62,16 @@ func TestEachFormatHasItsOwnSchema(t *testing.T) {
 }
 
 func TestDatabaseGetsOnlyTheSchemaThatIsAskedFor(t *testing.T) {
+	previous, latest := journal.Previous, journal.Latest()
+	newest := len(migrations)
 	for _, c := range []struct {
 		begun, confirm journal.Format // begun is 0 for a database without tables
 		schema         int
 		confirmed      bool
 	}{
-		{0, 0, len(migrations), false}, {0, 7, 5, false}, {0, 8, 6, true}, {0, 9, 7, true},
-		{7, 0, 5, false}, {7, 7, 5, false}, {7, 8, 6, true}, {7, 9, 7, true},
-		{8, 0, 6, false}, {8, 7, 6, false}, {8, 8, 6, false}, {8, 9, 7, true},
-		{9, 8, 7, false},
+		{0, 0, newest, false}, {0, 7, PreviousSchema, true}, {0, previous, PreviousSchema, true},
+		{0, latest, newest, true}, {previous, 0, PreviousSchema, false}, {previous, 7, PreviousSchema, false},
+		{previous, previous, PreviousSchema, false}, {previous, latest, newest, true}, {latest, previous, newest, false},
 	} {
 		storetest.Both(t, func(t *testing.T, address string) {
 			node := open(t, address)
@@ -90,7 +91,7 @@ func TestDatabaseGetsOnlyTheSchemaThatIsAskedFor(t *testing.T) {
 func openUnconfirmed(t testing.TB, address string) *Store {
 	t.Helper()
 	s := open(t, address)
-	s.BeginWith(journal.Default())
+	s.BeginWith(journal.Previous)
 	check(t, s.Ping(t.Context()))
 	return s
 }

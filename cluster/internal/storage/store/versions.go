@@ -54,7 +54,18 @@ type Stored struct {
 	Defaults bool
 }
 
-// saveColumns receives expressions.save.
+// selectSave has the columns of overtime_saves for saveColumns.
+const selectSave = `data, COALESCE(note, ''), COALESCE(game_versions, ''), COALESCE(has_defaults, 0)`
+
+// setSave returns the assignments that write a save to overtime_saves, and appends their arguments to args.
+func setSave(args []any, x Stored) (string, []any) {
+	const same = `CASE WHEN %[3]s = '' OR data = %[1]s AND note = %[2]s`
+	data, note := SplitNote(x.Data)
+	return bind(args, `data = %[1]s, note = %[2]s, game_versions = `+same+` THEN game_versions ELSE %[3]s END,
+		has_defaults = `+same+` THEN has_defaults ELSE 1 END`, data, note, x.Versions.text())
+}
+
+// saveColumns receives selectSave.
 type saveColumns struct {
 	data           []byte
 	note, versions string

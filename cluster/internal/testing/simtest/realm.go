@@ -42,7 +42,7 @@ func (sim *World) OpenRealm(single, busy bool) *RealmWorld {
 		Store: filepath.Join(sim.T.TempDir(), "players.db"), CutOff: map[string]bool{}}
 	w.Single = single
 	if sim.Seed%2 == 0 {
-		w.Format = journal.Default()
+		w.Format = journal.Previous
 	}
 	if busy {
 		w.Games[0] = Varied(sim, RealmRules(true)).Game()

@@ -11,7 +11,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -43,8 +42,6 @@ type Environment struct {
 	SleepAfter time.Duration         // for which a match without players stays awake
 	// Ahead says how far overtime dev has put the games' clock ahead: at once, and after each jump.
 	Ahead <-chan time.Duration
-
-	PreviousFormat journal.Format // pretends that the previous release knows no later match format
 
 	Frozen func() // blocks while a simulation has the process stopped
 	Moved  func() // is called when a stop has migrated the matches

@@ -19,7 +19,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -37,9 +36,7 @@ var (
 
 // Means are what a node has of the things that features need.
 type Means struct {
-	Store, Data bool           // a store, and a data folder
-	Format      journal.Format // of its matches; 0 if that is not known
-	Schema      journal.Format // the format that came with the store's schema; likewise
+	Store, Data bool // a store, and a data folder
 }
 
 // Parts are the parts of a started node. They are safe for concurrent use.

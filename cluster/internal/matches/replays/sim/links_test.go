@@ -58,35 +58,32 @@ func TestSimLinkEnforcesViewpointsAndDelay(t *testing.T) {
 	})
 }
 
-// Nodes of the last release cannot read a sealed link, so it waits for the confirmed format.
-func TestSimLinkHidesItsMatchOnceTheFormatIsConfirmed(t *testing.T) {
-	for format, hidden := range map[journal.Format]bool{journal.Format8: false, journal.Format9: true} {
-		simtest.Run(t, 1, func(sim *simtest.World) {
-			w, m := begin(sim, 3, func(c *cluster.Config) { c.ConfirmFormat = int(format) })
-			w.end(m)
-			link := w.link(m, 0, "players", "screens", "public")
-			payload, err := base64.RawURLEncoding.DecodeString(strings.Split(link, ".")[1])
-			w.must(err)
-			known := map[string]string{"token": string(payload), "index": string(w.get(http.StatusOK, link))}
-			x := w.index(link)
-			for _, v := range x.Viewpoints {
-				s := w.watch(link, v.ID)
-				known[v.ID] = string(s.bytes)
-				if s.welcome.Match != x.Match {
-					w.Fail("%s is of match %q, and the index of %q", v.ID, s.welcome.Match, x.Match)
-				}
+func TestSimLinkHidesItsMatch(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := begin(sim, 3, func(c *cluster.Config) { c.ConfirmFormat = int(journal.Previous) })
+		w.end(m)
+		link := w.link(m, 0, "players", "screens", "public")
+		payload, err := base64.RawURLEncoding.DecodeString(strings.Split(link, ".")[1])
+		w.must(err)
+		known := map[string]string{"token": string(payload), "index": string(w.get(http.StatusOK, link))}
+		x := w.index(link)
+		for _, v := range x.Viewpoints {
+			s := w.watch(link, v.ID)
+			known[v.ID] = string(s.bytes)
+			if s.welcome.Match != x.Match {
+				w.Fail("%s is of match %q, and the index of %q", v.ID, s.welcome.Match, x.Match)
 			}
-			for part, text := range known {
-				if strings.Contains(text, m.ID) == hidden || len(known) != 7 {
-					w.Fail("format %d, %s of %d parts: the id should be hidden: %t", format, part, len(known), hidden)
-				}
+		}
+		for part, text := range known {
+			if strings.Contains(text, m.ID) || len(known) != 7 {
+				w.Fail("%s of %d parts has the id", part, len(known))
 			}
-			status, _ := w.Ask(w.AnyNode(w.Rand), "u1", "POST", "/v1/replays", map[string]string{"match_id": x.Match})
-			if (status == http.StatusNotFound) != hidden {
-				w.Fail("format %d: the index's match_id gets status %d", format, status)
-			}
-		})
-	}
+		}
+		status, _ := w.Ask(w.AnyNode(w.Rand), "u1", "POST", "/v1/replays", map[string]string{"match_id": x.Match})
+		if status != http.StatusNotFound {
+			w.Fail("the index's match_id gets status %d", status)
+		}
+	})
 }
 
 func TestSimPlayersGetOtherViewpointsOnlyIfOpen(t *testing.T) {

@@ -16,7 +16,7 @@ func TestSimFormatRisesOnlyWhenConfirmed(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		simtest.Run(t, 1, func(sim *simtest.World) {
 			w := &simtest.DiskWorld{World: sim, Single: size == 1}
-			w.Adjust = func(c *cluster.Config) { c.ConfirmFormat = int(journal.Default()) } // as if upgraded
+			w.Adjust = func(c *cluster.Config) { c.ConfirmFormat = int(journal.Previous) } // as if upgraded
 			for range size {
 				w.Boot("")
 			}
@@ -27,7 +27,7 @@ func TestSimFormatRisesOnlyWhenConfirmed(t *testing.T) {
 			for _, step := range []struct {
 				confirmed int
 				want      journal.Format
-			}{{0, journal.Default()}, {int(journal.Latest()), journal.Latest()}, {0, journal.Latest()}} {
+			}{{0, journal.Previous}, {int(journal.Latest()), journal.Latest()}, {0, journal.Latest()}} {
 				w.Adjust = func(c *cluster.Config) { c.ConfirmFormat = step.confirmed }
 				for range min(size, 2) { // in a cluster, a match may have moved only to nodes without the flag
 					for _, n := range w.Alive() {

@@ -42,13 +42,12 @@ func eachCluster(t *testing.T, test func(w *rig)) {
 
 func (w *rig) configure(c *cluster.Config) {
 	c.ConfirmFormat = int(w.Format)
-	nodetest.Env(c).PreviousFormat = journal.Default()
 	if w.old {
 		gossip := nodetest.Env(c).Gossip
 		nodetest.Env(c).Gossip = func(m *member.Config) {
 			gossip(m)
 			m.Meta.Wire--
-			m.Meta.Format, m.Admit = uint8(journal.Default()), nil
+			m.Meta.Format, m.Admit = uint8(journal.Previous), nil
 		}
 	}
 }
@@ -92,18 +91,18 @@ func TestSimNewClusterHasTheNewestFormats(t *testing.T) {
 
 func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
 	eachCluster(t, func(w *rig) {
-		w.old, w.Format = true, journal.Default()
+		w.old, w.Format = true, journal.Previous
 		w.Grow(3)
 		w.old = false
-		w.keeps(journal.Default())
-		w.keeps(journal.Default()) // now no node has met an old one
+		w.keeps(journal.Previous)
+		w.keeps(journal.Previous) // now no node has met an old one
 
 		w.old = true
 		old := w.Boot("")
-		w.want(2*time.Second, journal.Default(), "after going back")
+		w.want(2*time.Second, journal.Previous, "after going back")
 		w.old, w.Format = false, journal.Latest()
 		w.Boot(w.ShutDown(0, w.Alive()[0])[0])
-		w.want(20*time.Second, journal.Default(), "with the flag, beside an old node")
+		w.want(20*time.Second, journal.Previous, "with the flag, beside an old node")
 		w.ShutDown(0, old)
 		w.want(3*time.Second, journal.Latest(), "with the flag on one node")
 		w.keeps(journal.Latest())
@@ -118,22 +117,20 @@ func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
 	})
 }
 
-// Formats 8 and 9 are neither the default nor the newest, whether a cluster has begun with one or has confirmed it.
+// The flag of an earlier upgrade stands for the previous release's format.
 func TestSimClusterStopsAtTheFormatThatIsAskedFor(t *testing.T) {
-	for _, formats := range [][]journal.Format{{7, 8, 9, 10}, {8, 10}, {9, 10}} {
-		eachCluster(t, func(w *rig) {
-			for i, format := range formats {
-				w.Format = format
-				if i == 0 {
-					w.Grow(3)
-				} else {
-					w.Boot(w.ShutDown(0, w.Alive()[0])[0])
-				}
-				w.want(20*time.Second, format, "with the flag")
-				w.keeps(format)
+	eachCluster(t, func(w *rig) {
+		for i, format := range []journal.Format{journal.Format8, journal.Previous, journal.Latest()} {
+			w.Format = format
+			if i == 0 {
+				w.Grow(3)
+			} else {
+				w.Boot(w.ShutDown(0, w.Alive()[0])[0])
 			}
-		})
-	}
+			w.want(20*time.Second, max(format, journal.Previous), "with the flag")
+			w.keeps(max(format, journal.Previous))
+		}
+	})
 }
 
 // A confirmation keeps out only a release that lacks the format.
@@ -145,18 +142,17 @@ func TestSimConfirmedClusterAdmitsAReleaseWithItsFormat(t *testing.T) {
 			c.ConfirmFormat = int(w.Format)
 			env := nodetest.Env(c)
 			gossip := env.Gossip
-			env.PreviousFormat = journal.Latest()
 			env.Gossip = func(m *member.Config) {
 				gossip(m)
 				m.Meta.Wire -= behind
 			}
 		}
-		w.Format = journal.Latest()
+		w.Format = journal.Previous
 		w.Grow(2)
-		w.want(20*time.Second, journal.Latest(), "with the flag")
+		w.want(20*time.Second, journal.Previous, "with the flag")
 		behind, w.Format = 1, 0
 		previous := w.Boot("")
-		w.want(5*time.Second, journal.Latest(), "beside the previous release")
+		w.want(5*time.Second, journal.Previous, "beside the previous release")
 		if err := previous.Unready(); err != nil || len(previous.Peers.Others()) != 2 {
 			w.Fail("the node of the previous release knows %v: %v", previous.Peers.Others(), err)
 		}
@@ -170,10 +166,10 @@ func TestSimSeedWaitsToBeFound(t *testing.T) {
 			w := &rig{RealmWorld: sim.OpenRealm(false, false)}
 			w.Adjust, w.Format = w.configure, flag
 			w.Boot("")
-			w.want(5*time.Second, journal.Default(), "alone")
+			w.want(5*time.Second, journal.Previous, "alone")
 			w.old, w.Format = true, 0
 			w.Grow(1)
-			w.want(20*time.Second, journal.Default(), "beside an old node")
+			w.want(20*time.Second, journal.Previous, "beside an old node")
 		})
 	}
 }
@@ -188,16 +184,16 @@ func TestSimANewDatabaseConfirmsNothing(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		folder := w.ShutDown(0, trial)[0]
 
-		w.Store, w.Format = shared, journal.Default()
+		w.Store, w.Format = shared, journal.Previous
 		w.Grow(2)
 		w.Format = 0
 		w.Boot(folder)
-		w.want(20*time.Second, journal.Default(), "with the folder of the trial")
+		w.want(20*time.Second, journal.Previous, "with the folder of the trial")
 
 		w.Store = other
 		stray := w.Boot("")
 		time.Sleep(20 * time.Second)
 		w.ShutDown(0, stray)
-		w.want(0, journal.Default(), "after a node with the wrong database")
+		w.want(0, journal.Previous, "after a node with the wrong database")
 	})
 }

@@ -80,15 +80,3 @@ func TestSimANewNameOutlastsItsNode(t *testing.T) {
 		})
 	}
 }
-
-func TestSimRenamesWaitForTheConfirmation(t *testing.T) {
-	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-		growWithRenames(w, false, journal.Format9)
-		match, renames := seatTwo(w)
-		if renames {
-			w.Fail("the token is one that the previous release refuses")
-		}
-		renameBoth(w, match, "Ada")
-		wantNames(w, match, "guest", "")
-	})
-}

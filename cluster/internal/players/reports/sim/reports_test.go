@@ -27,6 +27,9 @@ type world struct {
 	posted []reports.Report
 }
 
+// inMemory stands for nodes without a store.
+const inMemory journal.Format = 0
+
 // open starts four nodes with a store, and a match in which u1 to u4 have the numbers 1 to 4.
 func open(sim *simtest.World, format journal.Format) (*world, *simtest.Match) {
 	w := &world{RealmWorld: sim.OpenRealm(false, false)}
@@ -35,6 +38,9 @@ func open(sim *simtest.World, format journal.Format) (*world, *simtest.Match) {
 		ledger := c.Games[0]
 		adjust(c)
 		c.Games, c.ConfirmFormat, c.Webhook.Reports = append([]game.Def{ledger}, c.Games...), int(format), true
+		if format == inMemory {
+			c.Games, c.Store = c.Games[:1], "off"
+		}
 		nodetest.Env(c).Webhook = nodetest.Transport(w.receive)
 	}
 	w.Grow(4)
@@ -105,7 +111,7 @@ func (w *world) want(query string, entries ...string) {
 }
 
 func TestSimReportsAreMadeOnce(t *testing.T) {
-	for _, format := range []journal.Format{journal.Default(), journal.Latest()} {
+	for _, format := range []journal.Format{inMemory, journal.Latest()} {
 		simtest.Run(t, 1, func(sim *simtest.World) {
 			w, m := open(sim, format)
 			for _, id := range []string{"u1", "u2", "u4"} {
@@ -127,8 +133,10 @@ func TestSimReportsAreMadeOnce(t *testing.T) {
 				w.Fail("format %d: stored is %t", format, stored)
 			}
 
-			w.Operate(http.StatusNoContent, "DELETE", "/v1/players/u3", nil)
-			w.want("", ">u1:", "u4>:by u4", "u2>:by u2", "u1>:by u1")
+			if format != inMemory { // a deletion takes a store
+				w.Operate(http.StatusNoContent, "DELETE", "/v1/players/u3", nil)
+				w.want("", ">u1:", "u4>:by u4", "u2>:by u2", "u1>:by u1")
+			}
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			if len(w.posted) != 4 || w.posted[0].Text != "by u1" || w.posted[0].Diagnostics.Players[0].ID != "u3" {
@@ -139,11 +147,7 @@ func TestSimReportsAreMadeOnce(t *testing.T) {
 }
 
 func TestSimReportsAreClosedAndFiltered(t *testing.T) {
-	for format, status := range map[journal.Format]int{
-		journal.Format7: http.StatusOK, // in memory
-		journal.Format8: http.StatusConflict,
-		journal.Format9: http.StatusOK,
-	} {
+	for _, format := range []journal.Format{inMemory, journal.Previous} {
 		simtest.Run(t, 1, func(sim *simtest.World) {
 			w, m := open(sim, format)
 			w.report(http.StatusNoContent, "u1", m.ID, 3)
@@ -155,14 +159,12 @@ func TestSimReportsAreClosedAndFiltered(t *testing.T) {
 			w.want("&game=other")
 			w.Operate(http.StatusNotFound, "POST", "/v1/reports/typo/close", nil)
 			for range 2 {
-				w.Operate(status, "POST", path, nil)
+				w.Operate(http.StatusOK, "POST", path, nil)
 			}
-			if status == http.StatusOK {
-				w.report(http.StatusNoContent, "u2", m.ID, 3) // a repeat does not open it
-				w.want("&status=open", "u1>u3:by u1")
-				w.want("&status=closed", "u2>u3:by u2")
-				w.want("", "u2>u3:by u2", "u1>u3:by u1")
-			}
+			w.report(http.StatusNoContent, "u2", m.ID, 3) // a repeat does not open it
+			w.want("&status=open", "u1>u3:by u1")
+			w.want("&status=closed", "u2>u3:by u2")
+			w.want("", "u2>u3:by u2", "u1>u3:by u1")
 			w.Operate(http.StatusOK, "DELETE", path, nil)
 			w.want("&status=open", "u2>u3:by u2", "u1>u3:by u1")
 			w.want("&status=closed")

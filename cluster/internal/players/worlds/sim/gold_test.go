@@ -28,7 +28,7 @@ func TestSimGoldInPeace(t *testing.T) {
 func TestSimGoldThroughAConfirmation(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, true)
-		w.Format = journal.Default()
+		w.Format = journal.Previous
 		w.Grow(3)
 		w.CheckGold(w.MoveGold(func() {
 			w.Format = journal.Latest()

@@ -160,9 +160,6 @@ func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (
 	claim := scheduler.WakeClaim(row.ID, m, scheduler.Owed(ctx) || !row.Asleep)
 	claim.Spec.Game, claim.Regions = row.Game, s.cfg.Peers.Near(row.Region)
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
-	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
-		rules.Format = loop.MinFormat(def)
-	}
 	node, err := s.cfg.Scheduler.ReserveWith(ctx, claim, rules)
 	if errors.Is(err, admin.ErrFull) && !memory.IsShort(err) { // the row may also have an earlier version's state
 		rules.Version = 0

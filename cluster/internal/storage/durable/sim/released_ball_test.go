@@ -32,7 +32,7 @@ type ballTest func(w *simtest.DiskWorld, n *simtest.Node, names map[string]strin
 // load returns that folder, and the address of its store.
 func openBalls(t *testing.T, load func(t *testing.T) (data, address string), test ballTest) {
 	for _, confirm := range []journal.Format{0, journal.Latest()} {
-		format := max(confirm, journal.Format9)
+		format := max(confirm, journal.Previous)
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
 			data, address := load(t)
 			simtest.Run(t, 2, func(sim *simtest.World) {

@@ -36,14 +36,6 @@ func (r release) path(names ...string) string {
 	return filepath.Join(string(r), filepath.Join(names...))
 }
 
-// format returns the match format that a node keeps on the release's data. Those of v0.7.0 are of new clusters.
-func (r release) format() journal.Format {
-	if r == seventhRelease {
-		return journal.Format8
-	}
-	return journal.Default()
-}
-
 // lastTick returns the tick with which the finished match of the samples has ended.
 func (r release) lastTick() int {
 	if r == seventhRelease {
@@ -185,7 +177,7 @@ func (r release) checkMatches(w *simtest.DiskWorld, n *simtest.Node, names map[s
 	} {
 		playTally(w, n, client.Config{Resume: names[match+" resume token"]}, "add 100")
 		wantFields(w, n, "/v1/matches/"+names[match], append(want, `"epoch":2`, `"name":"Ada"`, `"team":2`)...)
-		if head := n.Host.Get(names[match]).Header(); head.Format != r.format() || !head.HasStore() {
+		if head := n.Host.Get(names[match]).Header(); head.Format != journal.Previous || !head.HasStore() {
 			w.T.Errorf("the %s match continues in format %d, with a store: %t", match, head.Format, head.HasStore())
 		}
 	}

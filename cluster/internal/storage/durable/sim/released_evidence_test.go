@@ -87,7 +87,7 @@ func TestSimReleasedPinnedMatch(t *testing.T) {
 		playTally(w, n, admit(w, n, match, "ada"), "add 100")
 		time.Sleep(5 * time.Second)
 		wantFields(w, n, "/v1/matches/"+match, `"points":104`)
-		if head := n.Host.Get(match).Header(); head.Format != journal.Format8 || head.Version != 2 {
+		if head := n.Host.Get(match).Header(); head.Format != journal.Previous || head.Version != 2 {
 			w.T.Errorf("the match continues with %+v", head)
 		}
 		s, err := client.PlayConfig(w.T.Context(),

@@ -103,7 +103,7 @@ func (w *releasedWorlds) checkHistory() {
 }
 
 func TestSimReleasedBackupOfOrchards(t *testing.T) {
-	for _, format := range []journal.Format{journal.Default(), journal.Latest()} {
+	for _, format := range []journal.Format{journal.Previous, journal.Latest()} {
 		storetest.Both(t, func(t *testing.T, address string) {
 			data := fifthRelease.restore(t, address)
 			simtest.Run(t, 2, func(sim *simtest.World) { checkOrchards(sim, data, address, format) })

@@ -39,6 +39,7 @@ type Config struct {
 	Route   Route // may be nil
 
 	Format journal.Format // see store.Store.BeginWith
+	Alone  bool           // no other node uses the database, so Open converts an old schema
 }
 
 // A Route runs each query on its way to the database. Simulations delay and lose queries there.
@@ -74,10 +75,18 @@ func Open(cfg Config, first func(context.Context, *store.Store) error) (*DB, err
 		return nil, err
 	}
 	opened.BeginWith(cfg.Format)
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
-	if err = opened.Ping(ctx); err == nil {
-		err = first(ctx, opened)
+	begin := func() error {
+		ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+		defer cancel()
+		if err := opened.Ping(ctx); err != nil {
+			return err
+		}
+		return first(ctx, opened)
+	}
+	if err = begin(); errors.Is(err, store.ErrOldSchema) && cfg.Alone {
+		if err = migrate(context.Background(), opened, 0, cfg.Log); err == nil {
+			err = begin()
+		}
 	}
 	if err != nil && !store.IsPostgres(cfg.Address) {
 		return nil, errors.Join(fmt.Errorf("%s: %w", cfg.Address, err), opened.Close())
@@ -108,12 +117,6 @@ func (db *DB) Start() {
 	})
 }
 
-// Schema reports whether the database has a later schema than store.PreviousSchema, and whether that is known yet.
-func (db *DB) Schema() (later, known bool) {
-	version := db.Store.Schema()
-	return version > store.PreviousSchema, version > 0
-}
-
 // Format returns the match format that came with the database's schema, or 0 if that is not known yet.
 func (db *DB) Format() journal.Format { return store.MatchFormat(db.Store.Schema()) }
 
@@ -122,13 +125,18 @@ func (db *DB) Confirmed() bool { return db.Store.Confirmed() }
 
 // Confirm gives the database the schema of a match format. It has no timeout, since its time grows with the data.
 func (db *DB) Confirm(ctx context.Context, format journal.Format) error {
-	if db.Down() {
+	if err := db.cause(pinging); err != nil && !errors.Is(err, store.ErrOldSchema) {
 		return ErrDown
 	}
-	return db.cfg.Route.run(ctx, func(ctx context.Context) error {
-		_, _, err := db.Store.Migrate(ctx, "", format)
-		return err
-	})
+	return db.cfg.Route.run(ctx, func(ctx context.Context) error { return migrate(ctx, db.Store, format, db.cfg.Log) })
+}
+
+func migrate(ctx context.Context, s *store.Store, format journal.Format, log *slog.Logger) error {
+	if from := s.Schema(); from < store.PreviousSchema {
+		log.Info("converting the store of an older release", "schema", from)
+	}
+	_, _, err := s.Migrate(ctx, "", format)
+	return err
 }
 
 // Every calls f with pauses on a new goroutine, until the node ends.

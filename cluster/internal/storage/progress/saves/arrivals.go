@@ -69,7 +69,7 @@ func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
 		return
 	}
 	s.arrivals.add(arrival{visit: &v})
-	if s.cfg.GuestsExpire && store.IsGuest(v.Player) && s.spool.isConfirmed() {
+	if s.cfg.GuestsExpire && store.IsGuest(v.Player) {
 		_, _ = s.spool.put(write{Guest: v.Player, Time: v.Time.UnixNano()}) // or else only the queue has it
 	}
 }

@@ -164,9 +164,7 @@ func (s *Service) spoolLedger(ctx context.Context, m *host.Match, i *loop.Info) 
 	return err
 }
 
-func (s *Service) spoolsLedger(i *loop.Info) bool {
-	return len(i.Pending.Calls) > 0 && s.spool.isConfirmed()
-}
+func (s *Service) spoolsLedger(i *loop.Info) bool { return len(i.Pending.Calls) > 0 }
 
 // firstGrants cuts a ledger to at most n grants. If that separates a payment from its grant, all payments stay with the
 // match's stored state.

@@ -32,7 +32,7 @@ func (s *Service) copyInParts(ctx context.Context, node string, w write) error {
 		return err
 	}
 	defer s.copying.Release()
-	file, err := w.encode(true) // there are no ledgers before the upgrade is confirmed
+	file, err := w.encode()
 	if len(file) > maxCopyBytes {
 		return fmt.Errorf("the write has %d bytes, the maximum is %d", len(file), maxCopyBytes)
 	}

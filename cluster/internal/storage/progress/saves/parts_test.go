@@ -9,7 +9,7 @@ import (
 
 func TestPartsThatDoNotBelongTogetherAreRefused(t *testing.T) {
 	l := &spooledLedger{store.Ledger{Grants: make([]store.LedgerGrant, 1)}, "one"}
-	file, err := write{Ledger: l}.encode(true)
+	file, err := write{Ledger: l}.encode()
 	if err != nil {
 		t.Fatal(err)
 	}

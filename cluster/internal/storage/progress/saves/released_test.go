@@ -14,7 +14,7 @@ func TestReleasedSpoolFilesLoseNoField(t *testing.T) {
 			t.Fatal(err)
 		}
 		w, ok := decodeWrite(released)
-		if again, err := w.encode(true); !ok || err != nil || !bytes.Equal(again, released) {
+		if again, err := w.encode(); !ok || err != nil || !bytes.Equal(again, released) {
 			t.Errorf("%s is valid: %t; error %v\n got %s\nwant %s", name, ok, err, again, released)
 		}
 	}

@@ -39,8 +39,6 @@ type Config struct {
 	Sending  func(*host.Match, loop.Call) (store.Sending, bool)
 	AddGrant func(ctx context.Context, timeout time.Duration, x store.Sending) error
 
-	// Confirmed reports whether files may have formats that v0.6.0 cannot read. It may be nil.
-	Confirmed func() bool
 	// ReleaseWorld calls Release for a world that cannot be loaded.
 	ReleaseWorld func(ctx context.Context, world string) error
 }
@@ -83,7 +81,6 @@ func Open(db *database.DB, cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	spool.confirmed = cfg.Confirmed
 	return &Service{cfg: cfg, db: db, spool: spool, freeing: database.NewTurns(1), copying: database.NewTurns(1),
 		arrivals: arrivals{settling: database.NewTurns(1)}}, nil
 }

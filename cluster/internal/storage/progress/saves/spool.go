@@ -40,13 +40,13 @@ type write struct {
 // spoolFile is the content of a file, as JSON.
 type spoolFile struct {
 	write
-	Note string `json:"note,omitempty"` // of the save; v0.6.0 knows it only within the data
+	Note string `json:"note,omitempty"` // of the save; files of v0.6.0 have it within the data
 
 	Notes []string `json:"notes,omitempty"` // of the saves of the ledger, and then of its grants
 }
 
 // encode gives the note and the payment of a save their own fields if the upgrade is confirmed.
-func (w write) encode(confirmed bool) ([]byte, error) {
+func (w write) encode() ([]byte, error) {
 	f := spoolFile{write: w}
 	switch {
 	case w.Ledger != nil:
@@ -58,12 +58,9 @@ func (w write) encode(confirmed bool) ([]byte, error) {
 			plain, note := store.SplitNote(*data)
 			*data, f.Notes = plain, append(f.Notes, note)
 		}
-	case w.Save != nil && confirmed:
-		f.Save = new(*w.Save)
-		f.Save.Data, f.Note = store.SplitNote(w.Save.Data)
 	case w.Save != nil:
 		f.Save = new(*w.Save)
-		f.Save.Payment = store.Payment{}
+		f.Save.Data, f.Note = store.SplitNote(w.Save.Data)
 	}
 	return json.Marshal(f)
 }
@@ -168,8 +165,7 @@ type spooled struct {
 
 // spool holds writes in memory and, one file each, on disk.
 type spool struct {
-	files     *disk.Spool // static; nil without a data folder
-	confirmed func() bool // static; see Config.Confirmed
+	files *disk.Spool // static; nil without a data folder
 
 	mu      sync.Mutex // guards the following, and orders the changes of files
 	writes  map[string]*spooled
@@ -209,8 +205,6 @@ func openSpool(dir string, log *slog.Logger) (*spool, error) {
 	return s, nil
 }
 
-func (s *spool) isConfirmed() bool { return s.confirmed != nil && s.confirmed() }
-
 // setLocked replaces a write, or with nil removes it.
 func (s *spool) setLocked(key string, w *spooled) {
 	if old := s.writes[key]; old != nil {
@@ -238,7 +232,7 @@ func (s *spool) setLocked(key string, w *spooled) {
 func (s *spool) put(w write) (*spooled, error) {
 	w.ledger = nil // it would keep its match in memory
 	key := w.key()
-	body, err := w.encode(s.isConfirmed())
+	body, err := w.encode()
 	if err != nil {
 		return nil, err
 	}

@@ -146,17 +146,18 @@ func TestSpoolFindsSavesByPlayer(t *testing.T) {
 	}
 }
 
-func TestANoteHasItsOwnFieldOnceConfirmed(t *testing.T) {
+func TestANoteHasItsOwnField(t *testing.T) {
 	const plain = `{"Coins":5}`
 	w := write{Save: &store.Save{Lease: 1, Data: journal.AddNote([]byte(plain), "Coins,Gold")}}
-	for confirmed, want := range map[bool]string{false: string(w.Save.Data), true: plain} {
-		var asIs write // as v0.6.0 reads it
-		content, err := w.encode(confirmed)
-		if err != nil || json.Unmarshal(content, &asIs) != nil || string(asIs.Save.Data) != want {
-			t.Errorf("confirmed %t: %s, %v", confirmed, content, err)
-		}
-		if got, ok := decodeWrite(content); !ok || !reflect.DeepEqual(got, w) {
-			t.Errorf("confirmed %t: read as %+v", confirmed, got.Save)
+	var asIs write
+	content, err := w.encode()
+	if err != nil || json.Unmarshal(content, &asIs) != nil || string(asIs.Save.Data) != plain {
+		t.Errorf("%s, %v", content, err)
+	}
+	ofSixthRelease, _ := json.Marshal(w) // which has it within the data
+	for _, file := range [][]byte{content, ofSixthRelease} {
+		if got, ok := decodeWrite(file); !ok || !reflect.DeepEqual(got, w) {
+			t.Errorf("%s is read as %+v", file, got.Save)
 		}
 	}
 }
@@ -169,7 +170,7 @@ func TestSpoolFileOfALedger(t *testing.T) {
 		Sending: store.Sending{Grant: grant, Seated: true, Yields: true, Gift: true, Final: true}}
 	w := write{Time: 5, Ledger: &spooledLedger{ID: "m", Ledger: store.Ledger{Grants: []store.LedgerGrant{g},
 		Saves: []*store.Save{{Player: "a", Lease: 7, Data: data, Payment: payment}}}}}
-	file, err := w.encode(true)
+	file, err := w.encode()
 	if got, ok := decodeWrite(file); err != nil || !ok || !reflect.DeepEqual(got, w) {
 		t.Errorf("%s is read as %+v, %v", file, got.Ledger, err)
 	}

@@ -63,6 +63,7 @@ var rules = map[string]rule{
 	"game":         {not: impure},
 	"game/arena":   {own: []string{"game"}, not: impure},
 	"game/cards":   {own: []string{"game"}, not: impure},
+	"game/private": {not: []string{"net", "log"}},
 	"game/tag":     {own: []string{"game"}, not: impure},
 	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
@@ -104,7 +105,7 @@ var rules = map[string]rule{
 		script + "/logic", script + "/child"}},
 	script + "/backend":     {own: []string{script + "/child"}, not: []string{"net"}},
 	script + "/child":       {modules: []string{syscalls}, not: []string{"net"}},
-	script + "/bundle":      {own: []string{script + "/js"}, not: []string{"net"}},
+	script + "/bundle":      {own: []string{"game/private", script + "/js"}, not: []string{"net"}},
 	script + "/copying":     {own: []string{"game/internal/dynamic"}, not: impure},
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", script + "/copying"}, not: impure},
 	script + "/engine":      {own: []string{script + "/child"}, not: []string{"net/http"}},
@@ -148,7 +149,7 @@ var rules = map[string]rule{
 		"schema", "schema/wire"}, modules: []string{flatbuffers}, not: remote},
 	"netcode/internal/cohort": {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: []string{"os", "log", "math/rand"}},
 	"netcode/client":          {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
-	"netcode/web":             {own: []string{"game", "netcode/internal/static"}},
+	"netcode/web":             {own: []string{"game", "game/private", "netcode/internal/static"}},
 
 	"netcode/internal/fanout": {own: []string{"game", "game/loop", "netcode/internal/cohort", "netcode/delta",
 		"netcode/internal/blockdiff", "netcode/internal/interest", "netcode/internal/pace", "schema"}, not: remote},
@@ -510,8 +511,9 @@ var rules = map[string]rule{
 		"bots/relay", "cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines",
 		"cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project",
 		"netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
-	"cmd/overtime/internal/enums":   {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
-	"cmd/overtime/internal/portal":  {modules: []string{"golang.org/x/net"}, not: []string{"os", "net/http", "log"}},
+	"cmd/overtime/internal/enums": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/portal": {own: []string{"game/private"}, modules: []string{"golang.org/x/net"},
+		not: []string{"os", "net/http", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, modules: []string{brotli},
 		not: []string{"net", "log"}},
@@ -550,7 +552,7 @@ var rules = map[string]rule{
 		"cluster/devserver"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
-		"cmd/overtime/internal/modules", "game/script", "game/structs", "netcode"}},
+		"cmd/overtime/internal/modules", "game/private", "game/script", "game/structs", "netcode"}},
 }
 
 // testModules are the modules that tests alone may import.

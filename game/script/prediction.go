@@ -7,8 +7,8 @@ import (
 )
 
 // BuildPrediction compiles the module entry into the script that a browser loads beside the prediction module of
-// internal/predictor. It has all of the game but server.ts and *.server.ts. The error says that a tool is missing, or
-// that prediction would need one of those files.
+// internal/predictor. It has all of the game but the files of package private. The error says that a tool is missing,
+// or that prediction would need one of those files.
 func BuildPrediction(ctx context.Context, entry string) ([]byte, error) {
 	node, err := FindNode()
 	if err != nil {

@@ -2,6 +2,7 @@ package script
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -59,6 +60,34 @@ import { packaged } from 'kit/server.js';
 	check(t, err)
 	if !bytes.Equal(again, code) {
 		t.Error("a build in another folder differs")
+	}
+}
+
+func TestPrivateFilesByAnyPath(t *testing.T) {
+	t.Parallel()
+	var imports, uses string
+	for i, path := range []string{
+		"./server", "./server/deep/list", "./words.server", "./LOUD.Server.ts", "./raw.server.txt?raw", "./.keys.json",
+		"./link.server", "@hidden", "./innocent", "./folder.server/index.ts", "../shared/far.server",
+	} {
+		imports += fmt.Sprintf("import v%d from '%s';", i, path)
+		uses += fmt.Sprintf("v%d, ", i)
+	}
+	entry := writeGame(t, imports+predicted(`step(_, t) { if (!t.predicting) t.log([`+uses+`] + ''); }`),
+		"server/index.ts", secret, "server/deep/list.ts", secret, "words.server/index.ts", secret,
+		"LOUD.Server.ts", secret, "raw.server.txt", secret, ".keys.json", `"swordfish"`,
+		"a.ts", secret, "b.ts", secret, "c.server.ts", secret, "d/index.ts", secret, "../shared/e.ts", secret,
+		"tsconfig.json", `{"compilerOptions":{"paths":{"@hidden":["./aliased.server.ts"]}}}`)
+	for link, target := range map[string]string{
+		"link.server.ts": "a.ts", "aliased.server.ts": "b.ts", "innocent.ts": "c.server.ts", "folder.server": "d",
+		"../shared/far.server.ts": "e.ts",
+	} {
+		check(t, os.Symlink(target, filepath.Join(filepath.Dir(entry), link)))
+	}
+	code, err := BuildPrediction(t.Context(), entry)
+	check(t, err)
+	if n := bytes.Count(code, []byte("swordfish")); n > 0 {
+		t.Errorf("the script has %d secrets", n)
 	}
 }
 

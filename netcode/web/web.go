@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/overtime-server/overtime/game/private"
 	"github.com/overtime-server/overtime/netcode/internal/static"
 )
 
@@ -50,8 +51,11 @@ var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/ove
 
 // Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
 // index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other
-// than GET and HEAD, go to next. The handler is safe for concurrent use.
-func Files(files fs.FS, next http.Handler) http.Handler { return static.Handler(files, next) }
+// than GET and HEAD, go to next, and so do those for a private file such as .env. The handler is safe for concurrent
+// use.
+func Files(files fs.FS, next http.Handler) http.Handler {
+	return static.Handler(private.Without(files), next)
+}
 
 // Precompressed serves one file as Files does, from forms that were compressed in advance; gzipped and brotli may be
 // nil. hash identifies the content and is the basis of the ETag.

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 func get(method, path string, headers ...string) *httptest.ResponseRecorder {
@@ -21,6 +22,18 @@ func get(method, path string, headers ...string) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
 	Handler().ServeHTTP(w, r)
 	return w
+}
+
+func TestPrivateFilesAreNotServed(t *testing.T) {
+	h := Files(fstest.MapFS{".env": {}, "words.server/index.html": {}, ".well-known/a": {}}, http.NotFoundHandler())
+	for path, want := range map[string]int{
+		"/.env": 404, "/%2eenv": 404, "/a/../.env": 404, "/words.server/": 404, "/.well-known/a": 200,
+	} {
+		w := httptest.NewRecorder()
+		if h.ServeHTTP(w, httptest.NewRequest("GET", path, nil)); w.Code != want {
+			t.Errorf("%s: status %d, want %d", path, w.Code, want)
+		}
+	}
 }
 
 func TestServesPageAndClient(t *testing.T) {

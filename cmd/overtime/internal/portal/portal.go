@@ -16,6 +16,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/overtime-server/overtime/game/private"
 )
 
 // The limits of itch.io, for the extracted files.
@@ -53,12 +55,12 @@ func ParseServer(address string) (*url.URL, error) {
 	return u, nil
 }
 
-// Read loads a web client, without hidden files such as .git or .env. served are the scripts of Overtime's client by
+// Read loads a web client, without private files such as .git or .env. served are the scripts of Overtime's client by
 // name, which a server provides beside the page. They are added if the page needs them.
 func Read(page fs.FS, served map[string][]byte) (*Site, error) {
 	s := &Site{files: map[string][]byte{}}
 	var total int64
-	if err := s.add(page, ".", &total); err != nil {
+	if err := s.add(private.Without(page), ".", &total); err != nil {
 		return nil, err
 	}
 	if s.files["index.html"] == nil {
@@ -90,7 +92,7 @@ func (s *Site) add(page fs.FS, name string, total *int64) error {
 	case info.IsDir():
 		entries, err := fs.ReadDir(page, name)
 		for _, e := range entries {
-			if err == nil && !strings.HasPrefix(e.Name(), ".") {
+			if err == nil {
 				err = s.add(page, path.Join(name, e.Name()), total)
 			}
 		}

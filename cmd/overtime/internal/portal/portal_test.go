@@ -81,7 +81,8 @@ func TestPathsBecomeRelative(t *testing.T) {
 		"a b.png":        {`"/game.js"`, `"/game.js"`},
 		"empty":          {},
 	}
-	page := map[string]string{".env": "secret", ".git/config": "", "lib/.DS_Store": ""}
+	page := map[string]string{".env": "secret", ".git/config": "", "lib/.DS_Store": "",
+		"app.js.map": "", "words.server.ts": ""}
 	for name, f := range files {
 		page[name] = f[0]
 	}

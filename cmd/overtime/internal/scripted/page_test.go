@@ -1,14 +1,13 @@
 package scripted
 
 import (
-	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
 	"testing/fstest"
 )
 
-func TestHiddenFilesAreNeitherServedNorCopied(t *testing.T) {
+func TestHiddenFilesAreNotCopied(t *testing.T) {
 	public := map[string]bool{
 		"index.html": true, "_app/a.b.js": true, ".well-known/assetlinks.json": true,
 		".env": false, "js/.env.local": false, ".git/config": false, ".well-known/.env": false,
@@ -21,10 +20,9 @@ func TestHiddenFilesAreNeitherServedNorCopied(t *testing.T) {
 	succeed(t, os.CopyFS(source, files))
 	succeed(t, copyPage(source, built))
 	for name, want := range public {
-		_, served := fs.Stat(publicFiles{os.DirFS(source)}, name)
 		_, copied := os.Stat(filepath.Join(built, name))
-		if (served == nil) != want || (copied == nil) != want {
-			t.Errorf("%s: served with error %v, copied with error %v", name, served, copied)
+		if (copied == nil) != want {
+			t.Errorf("%s: copied with error %v", name, copied)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func Start(dir string, o Options) (*Game, error) {
 	g.Config.Runtimes = map[string]func() cluster.RuntimeStatus{"engines": asRuntime(program.Status)}
 	g.Config.Rules = os.DirFS(filepath.Join(dir, rulesDir))
 	if isDir(o.Page) {
-		g.Config.Page = publicFiles{os.DirFS(o.Page)}
+		g.Config.Page = os.DirFS(o.Page)
 	}
 	if o.LogicOnly {
 		return g, nil

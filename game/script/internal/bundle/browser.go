@@ -3,7 +3,6 @@ package bundle
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,16 +12,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/overtime-server/overtime/game/private"
 	"github.com/overtime-server/overtime/game/script/internal/js"
 )
 
-// isPrivate reports whether a path from the game's folder is one that players must not get.
-func isPrivate(file string) bool {
-	name := "." + strings.ToLower(strings.TrimSuffix(path.Base(file), path.Ext(file)))
-	return strings.HasSuffix(name, ".server") && !strings.Contains("/"+file, "/node_modules/")
-}
-
-// ForBrowsers returns the module entry as a script for the prediction module, without server.ts and *.server.ts. node
+// ForBrowsers returns the module entry as a script for the prediction module, without the private files. node
 // is the path of Node.js. An error has the compiler's messages, or says what the game needs of those files.
 func ForBrowsers(ctx context.Context, node, entry string) ([]byte, error) {
 	entry, err := filepath.Abs(entry)
@@ -96,23 +90,27 @@ func (b browserBuild) publicCode(entry, library, meta string) ([]byte, error) {
 		`--define:process.env.NODE_ENV="production"`,
 		"--alias:overtime/game=" + filepath.Join(library, "game", "index.ts"),
 	}
+	names, err := private.Names(b.dir)
+	if err != nil {
+		return nil, err
+	}
 	for first := true; ; first = false {
 		if _, err := b.compile(nil, append(args, "--outfile="+meta+".js", "--metafile="+meta)...); err != nil {
 			return nil, err
 		}
-		private, err := privateInputs(meta)
+		hidden, err := privateInputs(meta, names)
 		switch {
 		case err != nil:
 			return nil, err
-		case len(private) == 0 && first:
+		case len(hidden) == 0 && first:
 			return os.ReadFile(meta + ".js")
-		case len(private) == 0: // a file would name the private ones by their paths from its own folder
+		case len(hidden) == 0: // a file would name the private ones by their paths from its own folder
 			return b.compile(nil, args...)
 		case !first:
-			return nil, fmt.Errorf("%s cannot be kept from players; import it by a relative path", private[0])
+			return nil, fmt.Errorf("%s cannot be kept from players; import it by a relative path", hidden[0])
 		}
-		for _, file := range private {
-			args = append(args, "--external:./"+file)
+		for _, file := range hidden {
+			args = append(args, "--external:"+file)
 		}
 	}
 }
@@ -120,22 +118,33 @@ func (b browserBuild) publicCode(entry, library, meta string) ([]byte, error) {
 // importDetails matches the query and the attributes of an import, with which an input's name ends.
 var importDetails = regexp.MustCompile(`([?#][^/]*| with \{.*)$`)
 
-// privateInputs returns the private files that a metafile of esbuild lists.
-func privateInputs(meta string) ([]string, error) {
-	text, err := os.ReadFile(meta)
-	if err != nil {
-		return nil, err
-	}
-	var used struct{ Inputs map[string]struct{} }
-	if err := json.Unmarshal(text, &used); err != nil {
-		return nil, err
-	}
-	var private []string
-	for input := range used.Inputs {
-		if file := importDetails.ReplaceAllString(input, ""); isPrivate(file) {
-			private = append(private, file)
+// privateInputs returns the paths and imports by which a metafile of esbuild has come to private files.
+func privateInputs(meta string, names func(file string) []string) (hidden []string, err error) {
+	var used struct {
+		Inputs map[string]struct {
+			Imports []struct{ Path, Original string }
 		}
 	}
-	slices.Sort(private)
-	return private, nil
+	if err := readJSON(meta, &used); err != nil {
+		return nil, err
+	}
+	bare := func(input string) string { return importDetails.ReplaceAllString(input, "") }
+	for file, input := range used.Inputs {
+		for _, name := range names(bare(file)) {
+			hidden = append(hidden, "./"+name)
+		}
+		for _, to := range input.Imports { // of a link outside the game's folder, only the import has the name
+			written := bare(to.Original)
+			if strings.HasPrefix(written, ".") {
+				written = path.Join(path.Dir(file), written)
+			} else if strings.Contains(to.Path, "node_modules/") {
+				continue
+			}
+			if private.InSource(written) && names(bare(to.Path)) == nil {
+				hidden = append(hidden, to.Original)
+			}
+		}
+	}
+	slices.Sort(hidden)
+	return hidden, nil
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
-	"github.com/overtime-server/overtime/game/loop"
 )
 
 // openSelfService opens what players need to do without a backend: the settings for queues and sign-in, and the store.
@@ -37,13 +36,11 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 	n.lobby.UseAliases(func(player string) []string { return n.identities.Related(player)[1:] })
 	c.Queue = func(name string) matchmaker.QueueRules { return n.queues.Load().For(name) }
 	c.UnpolledTickets = n.cfg.UnpolledTickets
-	c.MayRename = func() bool { return n.upgrade.Format() >= loop.FormatForRenames }
 	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.MaxMatches)))
 	c.Limits = playerapi.Limits{
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,
 		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.MaxMatches,
 	}
-	c.MaxSettings = n.failover.MaxSettings
 	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error {
 		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: regions, Players: 1})
 		return err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -89,6 +90,7 @@ func (c *chronicle) Step(t *game.Tick) {
 // The commits of releases.
 const thirdRelease, fourthRelease, fifthRelease = "474c762", "ba55478c", "b0b1f30e"
 const seventhRelease, eighthRelease = "4e77b4b4", "40fc204c"
+const ninthRelease = "dfba0691"
 
 // chronicleRecords returns the ticks of a match, with every kind of event that a release wrote in a format.
 func chronicleRecords(release string, format journal.Format) []journal.Record {
@@ -173,6 +175,18 @@ func chronicleRecords(release string, format journal.Format) []journal.Record {
 	if format >= journal.Format6 {
 		records[1].Events = append(records[1].Events, loop.ClockEvent(1700000000000))
 	}
+	if format >= journal.Format10 {
+		records[0].Events[0].Join.Renames = true
+		promised := contest.AppendReservations(nil, []contest.Reservation{{Player: "promised", Until: 500}})
+		for i, e := range []journal.Event{
+			{Kind: game.EventRename, Player: 1, Data: []byte("Annie")},
+			{Kind: journal.EventReserve, Data: promised},
+			{Kind: journal.EventTurnedAway, Data: []byte("absent")},
+			{Kind: game.EventRename, Player: 1, Data: []byte("Ann")},
+		} {
+			records[6+i].Events = append(records[6+i].Events, e)
+		}
+	}
 	for i := range records {
 		records[i].Tick = uint32(i + 1)
 	}
@@ -234,6 +248,7 @@ func TestReleasedFormats(t *testing.T) {
 		{seventhRelease, 7, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{seventhRelease, 8, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{eighthRelease, 9, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
+		{ninthRelease, 10, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 	} {
 		release, format, notes := sample.release, sample.format, sample.notes
 		t.Run(fmt.Sprint(release, "/", format), func(t *testing.T) {

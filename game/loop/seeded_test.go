@@ -27,7 +27,9 @@ func TestSeededMatchesRepeatTheRelease(t *testing.T) {
 	if testing.Short() {
 		seeds = 6
 	}
-	for format, release := range map[journal.Format]string{6: "4e77b4b4", 7: "4e77b4b4", 8: "4e77b4b4", 9: "40fc204c"} {
+	for format, release := range map[journal.Format]string{
+		6: "4e77b4b4", 7: "4e77b4b4", 8: "4e77b4b4", 9: "40fc204c", 10: "dfba0691",
+	} {
 		name := fmt.Sprintf("testdata/%s/seeded%d.txt", release, format)
 		var got []string
 		bubble(t, func(t *testing.T) {

@@ -23,24 +23,10 @@ type introduction struct {
 
 func (g *group) encodeOrigin() []byte {
 	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode})     // it was decoded, so it encodes
-	if len(b) > replica.MaxConfig && g.format < FormatForLargeSettings { // the match may have begun without those
+	if len(b) > replica.MaxConfig && g.format < journal.Format10 { // it could not be raised
 		b, _ = json.Marshal(g.config)
 	}
 	return b
-}
-
-// FormatForLargeSettings is the first match format in which the settings of every match fit into its introduction.
-const FormatForLargeSettings = journal.Format10
-
-// MaxSettings returns how many bytes of settings, as package json encodes them, a standby can be sent of a new match
-// that has the rest of this origin. It is math.MaxInt from FormatForLargeSettings on. Any goroutine.
-func (f *Failover) MaxSettings(def game.Def, o host.Origin) int {
-	if f.formatFor(def) >= FormatForLargeSettings {
-		return math.MaxInt
-	}
-	o.Spec.Settings = json.RawMessage("0")
-	b, _ := json.Marshal(o.WithToken()) // the rest always encodes
-	return max(0, replica.MaxConfig-len(b)+len(o.Spec.Settings))
 }
 
 // loading is replica.StandbyConfig.Game, which is called while the Begin that has set g.config is received.

@@ -8,7 +8,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/game/tag"
 )
 
 func TestTheIntroductionIsCutOnlyIfTheFormatNeedsIt(t *testing.T) {
@@ -16,7 +15,9 @@ func TestTheIntroductionIsCutOnlyIfTheFormatNeedsIt(t *testing.T) {
 	g := f.newGroup("m")
 	g.config = g.config.WithToken()
 	g.rollback, g.mode = 3, replica.Forced
-	g.config.Spec.Settings = []byte(`"` + strings.Repeat("x", f.MaxSettings(tag.Game(), g.config)-2) + `"`)
+	g.config.Spec.Settings = []byte(`""`)
+	rest, _ := json.Marshal(g.config)
+	g.config.Spec.Settings = []byte(`"` + strings.Repeat("x", replica.MaxConfig-len(rest)) + `"`)
 	for format, isWhole := range map[journal.Format]bool{journal.Format9: false, journal.Format10: true} {
 		header := journal.Header{Game: "g", Hz: 30, Every: 1, Seats: 2, Format: format}
 		if err := g.newSource(header, guard.List{Epoch: 1, Since: 1}, true, nil); err != nil {

@@ -121,6 +121,8 @@ func (p *planner) reserve(s *seatOf, data []byte) bool {
 	switch {
 	case p.ending != nil, taken == 0 && p.outboxFull(s) && (!q.barred || s.message < q.barrier):
 		return false
+	case p.waste.holds(s.id, taken):
+		return false
 	case held && (room.held <= 0 || room.bytes < len(data)), taken >= freeCommands && room.replies < reply:
 		return false
 	case taken >= freeCommands:

@@ -35,6 +35,7 @@ type Governor struct {
 
 	mu     sync.Mutex // guards the following
 	meter  CPUMeter
+	debts  *debts       // see waste.go
 	quota  float64      // see SetQuota
 	cores  int          // for tests; 0: GOMAXPROCS
 	queues *[]tickQueue // one for each core; a pointer, so that a Governor stays comparable
@@ -75,6 +76,16 @@ func (g *Governor) join() *tickQueue {
 	}
 	g.joined++
 	return &(*g.queues)[g.joined%len(*g.queues)]
+}
+
+// sharedDebts returns the debts of the players of all matches.
+func (g *Governor) sharedDebts() *debts {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.debts == nil {
+		g.debts = new(debts)
+	}
+	return g.debts
 }
 
 // update replaces what a match has reported before.

@@ -26,9 +26,9 @@ type search struct {
 	why    map[cause.ID]error // for each event that a run has skipped
 	runs   int                // that are left before the search settles for less precision
 	broken error              // the state cannot be restored
-	futile error              // a runaway that names no event; no further run is tried
 
 	spent    int               // runs
+	runaways int               // those of them that were stopped, and have named no event
 	untested map[cause.ID]bool // events that are skipped only because the runs were used up
 	applied  []cause.ID        // that the last run has skipped, if it has succeeded
 
@@ -52,6 +52,9 @@ const (
 	minRuns, maxRuns = 32, 1024
 	searchBytes      = 256 << 20
 	windowRuns       = 256
+
+	// maxRunaways is how many runs a search lets run away, for a second each, before it settles for less precision.
+	maxRunaways = 6
 )
 
 func (m *Match) newSearch(rec *journal.Record) *search {
@@ -69,13 +72,13 @@ func (m *Match) newSearch(rec *journal.Record) *search {
 // skipped. If it returns an error, no event is to blame, and the core's state is undefined.
 func (s *search) isolate(first error) (skips []cause.ID, err error) {
 	if id := s.m.core.causes.Current; id.Kind != 0 {
-		skips, s.why[id] = []cause.ID{id}, first
+		skips = s.culprits(id, first)
+		for _, id := range skips {
+			s.why[id] = first
+		}
 	} else if errors.Is(first, errUnsaved) {
 		skips, _ = s.remedy(false)
-	} else if isRunaway(first) {
-		return nil, first
 	}
-	defer func() { s.futile = nil }()
 	skips, err = s.attempt(skips)
 	switch {
 	case s.broken != nil:
@@ -87,8 +90,11 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 	// Which refusals a tick has depends on its other events, so each attempt finds them again.
 	known := slices.DeleteFunc(skips, func(id cause.ID) bool { return id.Kind == cause.Refusal })
 	var tried []cause.ID
+	busiest := mostCommands(suspects)
 	for i, takes := range []func(cause.ID) bool{
 		func(id cause.ID) bool { return s.m.faults.recent[sourceOf(id)] },
+		// There are too few runs to tell the commands of others from a flood of runaways.
+		func(id cause.ID) bool { return id.Kind == cause.Command && id.Player == busiest && s.runaways > 0 },
 		func(id cause.ID) bool { return id.Kind == cause.Command },
 		// A game may panic because it is spared a leave or a join, so those are skipped last.
 		func(id cause.ID) bool { return id.Kind >= cause.Arrival },
@@ -106,9 +112,47 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		if i == 0 && group[0].Kind == cause.Input && s.m.faults.runs >= windowRuns {
 			s.runs = 0 // input comes in every tick, and costs the least to drop
 		}
-		return s.bisect(known, group, err)
+		skips, err = s.bisect(known, group, err)
+		s.chargeRunaways(group, skips)
+		return skips, err
 	}
 	return nil, err
+}
+
+// mostCommands returns the player who has the most commands among some events, or 0 if nobody has several.
+func mostCommands(ids []cause.ID) (player uint32) {
+	counts := map[uint32]int{}
+	for _, id := range ids {
+		if id.Kind != cause.Command {
+			continue
+		}
+		if counts[id.Player]++; counts[id.Player] > max(1, counts[player]) {
+			player = id.Player
+		}
+	}
+	return player
+}
+
+// culprits returns what to skip for an event whose handler has failed. That is all commands of a player who has wasted
+// too much time.
+func (s *search) culprits(id cause.ID, err error) []cause.ID {
+	if isRunaway(err) {
+		s.m.charge(id, runawayTime)
+		if id.Kind == cause.Command && s.m.overdrawn(id.Player) {
+			return s.m.commandsOf(id.Player)
+		}
+	}
+	return []cause.ID{id}
+}
+
+// chargeRunaways follows the bisection of a group. An untested event counts only if all of them are its player's.
+func (s *search) chargeRunaways(group, skips []cause.ID) {
+	several := slices.ContainsFunc(group, func(id cause.ID) bool { return id.Player != group[0].Player })
+	for _, id := range group {
+		if isRunaway(s.why[id]) && slices.Contains(skips, id) && (!several || !s.untested[id]) {
+			s.m.charge(id, runawayTime)
+		}
+	}
 }
 
 // isolateSilently is isolate without the replies to dropped commands, for which the state may have no room.
@@ -187,9 +231,6 @@ func (s *search) attempt(skips []cause.ID) ([]cause.ID, error) {
 // like it.
 func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err error) {
 	m, tracker := s.m, &s.m.core.causes
-	if s.futile != nil {
-		return nil, s.futile
-	}
 	if s.broken == nil {
 		s.broken = m.restore()
 	}
@@ -203,6 +244,9 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	var site [16]uintptr
 	if tracker.Trace = true; many {
 		tracker.Recover = func(id cause.ID, what any) {
+			if isRunaway(&panicError{what: what}) {
+				panic(what) // the next handler may take as long
+			}
 			var at [len(site)]uintptr
 			if runtime.Callers(0, at[:]); first == nil {
 				first, site = &panicError{what: what, stack: debug.Stack()}, at
@@ -218,10 +262,12 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 		return culprits, first
 	}
 	if _, panicked := errors.AsType[*panicError](err); panicked && tracker.Current.Kind != 0 {
-		return []cause.ID{tracker.Current}, err
+		return s.culprits(tracker.Current, err), err
 	}
 	if isRunaway(err) {
-		s.futile = err
+		if s.runaways++; s.runaways >= maxRunaways {
+			s.runs = min(s.runs, 0)
+		}
 	}
 	return nil, err
 }

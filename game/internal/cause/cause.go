@@ -138,6 +138,11 @@ type Tracker struct {
 	// called on the stack of the panic. The state after such a tick is of no use.
 	Recover func(id ID, what any)
 
+	// Spend, which may be nil, is told the CPU time of a player's event in a new record. It may panic to fail the tick.
+	Spend func(id ID, nanoseconds int64)
+	// Tenant is what a game in another language keeps for as long as the match is in this process. It is no state.
+	Tenant any
+
 	// The host sets these.
 	Format    journal.Format
 	New       bool // the record is being made, not replayed

@@ -1,0 +1,166 @@
+package loop
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
+)
+
+// The CPU time of a player's commands and input, which only a game in TypeScript reports, is a debt of that player in
+// all matches of the process. Only the owner of a match keeps it. What follows from it is in the records: a command
+// comes later or is dropped, or a player is removed.
+
+const (
+	// A handler may take so long without adding to a debt. Input runs in every tick, whatever its player does.
+	freeCommandTime = 2 * time.Millisecond
+	freeInputTime   = 50 * time.Millisecond
+
+	runawayTime = time.Second // what a handler counts for that was stopped
+
+	pacedDebt = 100 * time.Millisecond // from here on, a tick takes one command of the player,
+	heldDebt  = time.Second            // then none,
+	maxDebt   = 2 * time.Second        // and a match in which the debt still grows removes them
+	cappedAt  = 5 * time.Second
+
+	repayFactor = 10 // a debt takes so many times its length to be repaid
+)
+
+// debts has the players who have wasted time of late. Safe for concurrent use.
+type debts struct {
+	some atomic.Bool // repaid is not empty
+
+	mu     sync.Mutex           // guards the following
+	repaid map[string]time.Time // by player id, when
+	sweep  time.Time            // when those that have passed are deleted next
+}
+
+// of returns the debt of a player.
+func (d *debts) of(id string, now time.Time) time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.ofLocked(id, now)
+}
+
+func (d *debts) ofLocked(id string, now time.Time) time.Duration {
+	if now.After(d.sweep) {
+		maps.DeleteFunc(d.repaid, func(_ string, at time.Time) bool { return now.After(at) })
+		d.sweep = now.Add(faultWindow)
+		d.some.Store(len(d.repaid) > 0)
+	}
+	return max(0, d.repaid[id].Sub(now)/repayFactor)
+}
+
+func (d *debts) add(id string, wasted time.Duration, now time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	debt := min(d.ofLocked(id, now)+wasted, cappedAt)
+	if d.repaid == nil {
+		d.repaid = map[string]time.Time{}
+	}
+	d.repaid[id] = now.Add(repayFactor * debt)
+	d.some.Store(true)
+}
+
+// waste is a match's side of the debts. Owned by the match's goroutine.
+type waste struct {
+	debts *debts
+	now   func() time.Time
+	tick  map[cause.ID]time.Duration // the most that an event has wasted in any run of this tick
+}
+
+// trackWaste is called before the first tick. A match without a Governor may be stepped at any speed.
+func (m *Match) trackWaste() {
+	if g := m.cfg.Governor; g != nil {
+		m.waste = waste{debts: g.sharedDebts(), now: time.Now}
+	} else {
+		now := func() time.Time { return m.began.Add(time.Duration(m.core.tick) * m.interval()) }
+		m.waste = waste{debts: new(debts), now: now}
+	}
+	m.plan.waste, m.core.causes.Spend = &m.waste, m.spend
+}
+
+// holds reports whether a player's next command has to wait, when the record has taken so many.
+func (w *waste) holds(id string, taken int) bool {
+	if w == nil || !w.debts.some.Load() {
+		return false
+	}
+	debt := w.debts.of(id, w.now())
+	return debt >= heldDebt || debt >= pacedDebt && taken > 0
+}
+
+// spend is cause.Tracker.Spend. It fails the tick instead of running further commands of a player who is overdrawn.
+func (m *Match) spend(id cause.ID, nanoseconds int64) {
+	free := freeCommandTime
+	if id.Kind == cause.Input {
+		free = freeInputTime
+	}
+	if time.Duration(nanoseconds) <= free {
+		return
+	}
+	m.charge(id, time.Duration(nanoseconds)-free)
+	later := func(other cause.ID) bool { return other.Number > id.Number }
+	if id.Kind == cause.Command && m.overdrawn(id.Player) && slices.ContainsFunc(m.commandsOf(id.Player), later) {
+		panic(&dynamic.Failure{Text: "the player's commands have taken too much time", Runaway: true})
+	}
+}
+
+// charge adds to the debt of an event's player, once for all runs of the tick.
+func (m *Match) charge(id cause.ID, wasted time.Duration) {
+	w, p := &m.waste, m.core.presentOrLeaving(id.Player)
+	if p == nil || id.Kind < cause.Command || wasted <= w.tick[id] {
+		return
+	}
+	if w.tick == nil {
+		w.tick = map[cause.ID]time.Duration{}
+	}
+	w.debts.add(p.who.ID, wasted-w.tick[id], w.now())
+	w.tick[id] = wasted
+}
+
+// overdrawn reports whether a player has reached maxDebt. Nothing of this tick is repaid, however long it takes.
+func (m *Match) overdrawn(number uint32) bool {
+	var here time.Duration
+	for id, wasted := range m.waste.tick {
+		if id.Player == number {
+			here += wasted
+		}
+	}
+	p := m.core.presentOrLeaving(number)
+	return p != nil && max(here, m.waste.debts.of(p.who.ID, m.waste.now())) >= maxDebt
+}
+
+// commandsOf returns the commands of a player that the present run of the tick gives to their handlers.
+func (m *Match) commandsOf(number uint32) (ids []cause.ID) {
+	t := &m.core.causes
+	for i := 0; t.At(cause.Events, i).Kind != 0; i++ {
+		if id := t.At(cause.Events, i); id.Kind == cause.Command && id.Player == number && t.Declined(id) == 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// settleWaste follows a tick. It has the players removed whom that has left overdrawn.
+func (m *Match) settleWaste() {
+	if m.waste.tick == nil {
+		return
+	}
+	for _, p := range m.core.players {
+		wasted := false
+		for id := range m.waste.tick {
+			wasted = wasted || id.Player == p.number
+		}
+		if !wasted || !m.overdrawn(p.number) || m.faults.players[p.number] >= maxFault { // blame has removed them
+			continue
+		}
+		m.cfg.Log.Warn("player removed: their input or commands have taken too much time in the game logic",
+			"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "player", p.number, "player_id", p.who.ID)
+		_ = m.Kick(p.who.ID, "your input took too much of the server's time") // if the inbox is full, the next time
+	}
+	m.waste.tick = nil
+}

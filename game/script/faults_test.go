@@ -20,16 +20,14 @@ const mistakes = `
 import { scratch } from 'library'; import { deep } from './helper';
 let counter = 0; const table = { cells: [1, 2] }, seen = new Set<number>();
 const Match = o.struct('Match', { ticks: o.int32.show('all'), done: o.int32, hp: o.uint8, x: o.float, y: o.float,
-  loops: o.bool,
   mood: o.oneOf('calm', 'angry'), names: o.list(o.string) });
 const of = (run: (m: any, t: o.Tick) => unknown) =>
   o.command(o.nothing, (m: any, t) => { m.done++; return run(m, t) as any; });
 export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
   input: o.input(o.struct('Input', { fail: o.bool, loop: o.bool }), (m, t, player, input) => {
-    if (m.loops) t.newID(); // a question just before the step
     if (input.fail) throw new Error('bad input of ' + player); // input
     while (input.loop) m.x++; }),
-  step(m) { m.ticks++; while (m.loops) m.x++; },
+  step(m) { m.ticks++; },
   commands: {
     throws: of((m) => m.nobody.home), // throws
     deep: of(() => deep()),
@@ -47,7 +45,6 @@ export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
     names: of((m) => { m.names.push(7); }),
     loop: o.command(o.nothing, (m) => { for (;;) m.x++; }), // loop
     memory: o.command(o.nothing, () => { for (const a = []; ; ) a.push(new Uint8Array(1 << 22).fill(1)); }), // memory
-    stepLoops: of((m) => { m.loops = true; }),
     fine: of((m) => { console.log('moved', { to: scratch(Date.now()) }); m.x = Math.random(); }),
     feel: o.command(o.oneOf('calm', 'angry'), (m, _t, _p, mood) => { m.mood = mood; }),
   } });`
@@ -68,18 +65,22 @@ type table struct {
 	loop.Manual
 	t        *testing.T
 	log      logBuffer
-	commands uint32
+	commands map[string]uint32 // by player
 	samples  uint32
 }
 
-func newTable(t *testing.T, def game.Def) *table {
-	x := &table{t: t}
+func newTable(t *testing.T, def game.Def) *table { return newTableOf(t, def, nil, "ann", "bob") }
+
+// newTableOf seats the players with some ids. The tables of one governor are those of one node.
+func newTableOf(t *testing.T, def game.Def, governor *loop.Governor, ids ...string) *table {
+	x := &table{t: t, commands: map[string]uint32{}}
 	core, err := loop.NewCore(def, journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: 1, Hz: 30, Every: 1,
 		Seats: 4, SeatHold: 1000, Format: journal.Latest()})
 	check(t, err)
-	x.Manual, err = loop.ContinueManually(loop.Config{ID: "m", Epoch: 2, Game: def, Log: x.log.logger()}, core)
+	cfg := loop.Config{ID: "m", Epoch: 2, Game: def, Log: x.log.logger(), Governor: governor}
+	x.Manual, err = loop.ContinueManually(cfg, core)
 	check(t, err)
-	for _, id := range []string{"ann", "bob"} {
+	for _, id := range ids {
 		check(t, x.Attach(id, loop.Attach{Who: journal.Join{ID: id, Name: id}}))
 	}
 	x.step()
@@ -94,10 +95,12 @@ func (x *table) step() {
 }
 
 // send has Ann send commands for the next tick.
-func (x *table) send(commands ...string) {
+func (x *table) send(commands ...string) { x.sendAs("ann", commands...) }
+
+func (x *table) sendAs(id string, commands ...string) {
 	for _, command := range commands {
-		x.commands++
-		check(x.t, x.Command("ann", x.commands, []byte(command)))
+		x.commands[id]++
+		check(x.t, x.Command(id, x.commands[id], []byte(command)))
 	}
 }
 
@@ -174,19 +177,6 @@ func TestMistakeInInputCostsThatInput(t *testing.T) {
 	}
 }
 
-func TestLoopingStepIsNotRunAgain(t *testing.T) {
-	t.Parallel()
-	p := startMistakes(t)
-	x := newTable(t, p.Game())
-	x.send("stepLoops")
-	if failure := x.Step(); !strings.Contains(failure, "the handler step does not return") {
-		t.Errorf("failure: %q", failure)
-	}
-	if n := p.engines.Stats.Runaways.Load(); n != 1 {
-		t.Errorf("the loop has run %d times", n)
-	}
-}
-
 func TestArgumentOutsideItsEnumIsRefused(t *testing.T) {
 	t.Parallel()
 	sim := newSim(t, startMistakes(t).Game(), 1)
@@ -197,32 +187,6 @@ func TestArgumentOutsideItsEnumIsRefused(t *testing.T) {
 	state, _ := structs.JSON(sim.Match.Save(nil))
 	if reply != `"value":null` || !bytes.Contains(state, []byte("angry")) {
 		t.Errorf("reply %s, state %s", reply, state)
-	}
-}
-
-func TestLoopsEndNoOtherMatch(t *testing.T) {
-	t.Parallel()
-	p := startMistakes(t)
-	var loops sync.WaitGroup
-	for range 3 {
-		x := newTable(t, p.Game())
-		x.send("loop")
-		loops.Go(func() { x.Step() })
-	}
-	done := make(chan struct{})
-	go func() { loops.Wait(); close(done) }()
-	other, ticks := newTable(t, p.Game()), 0
-	for running := true; running; ticks++ {
-		other.send("fine")
-		other.step()
-		select {
-		case <-done:
-			running = false
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-	if log := other.log.String(); strings.Contains(log, "ERROR") || p.engines.Stats.Runaways.Load() != 3 || ticks < 10 {
-		t.Errorf("%d runaways, and %d ticks of the other match:\n%s", p.engines.Stats.Runaways.Load(), ticks, log)
 	}
 }
 

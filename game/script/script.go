@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
@@ -27,6 +28,16 @@ import (
 
 // oldestNode is the first major version of Node.js that can be an engine.
 const oldestNode = 20
+
+// The bounds of an engine's heap.
+const (
+	minHeapMiB = 384
+	maxHeapMiB = 1024
+)
+
+// engineMemory returns the bytes that engines may have. A node gives Go's collector what its child processes leave of
+// its memory, so they get at most half of that.
+func engineMemory() int64 { return debug.SetMemoryLimit(-1) }
 
 // Build compiles the module entry, whose default export is the game's rules, into the folder out, and so a server.ts
 // beside it. The error has the compiler's messages, or says that esbuild or Node.js is missing.
@@ -75,8 +86,9 @@ func Start(dir string, o Options) (*Program, error) {
 		return nil, err
 	}
 	command := func() *exec.Cmd {
-		// The watchdog stops a handler long before the heap is at this limit.
-		flags := []string{"--max-old-space-size=1024", "--single-threaded-gc"}
+		// The watchdog stops a handler long before the heap is at this limit, but not the copy of a huge state.
+		heap := min(max(engineMemory()/2>>20, minHeapMiB), maxHeapMiB)
+		flags := []string{fmt.Sprint("--max-old-space-size=", heap), "--single-threaded-gc"}
 		cmd := child.Command(node, flags, program, filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
@@ -86,7 +98,7 @@ func Start(dir string, o Options) (*Program, error) {
 		cmd.Stdout, cmd.Stderr = o.Stderr, o.Stderr
 		return cmd
 	}
-	config := engine.Config{Command: command, Log: o.Log}
+	config := engine.Config{Command: command, Log: o.Log, Memory: engineMemory}
 	for _, name := range []string{bundle.Logic, bundle.Logic + ".map"} { // a deploy may replace them
 		file, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
@@ -105,7 +117,10 @@ func Start(dir string, o Options) (*Program, error) {
 	declared, err := declaration.Parse(text)
 	if err == nil {
 		p.declared = declared
-		p.def = logic.Game(declared, func() logic.Session { return engines.Open() })
+		p.def = logic.Game(declared, func() logic.Tenant {
+			tenant := engines.NewTenant()
+			return func(party logic.Party) logic.Session { return tenant.Open(party) }
+		})
 		err = p.def.WithDefaults().Validate()
 	}
 	if err != nil {

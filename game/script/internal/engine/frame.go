@@ -20,28 +20,32 @@ type kind uint32
 // Frames to an engine. A request and an answer get one reply.
 const (
 	kindRequest kind = iota + 1 // value: the limit of CPU time in ms, and the flags below
-	kindAnswer                  // to a question
+	kindAnswer                  // to a question; value: µs that the node has spent on it
 	kindDrop                    // the session has ended, also in the middle of a question
 	kindInspect                 // wakes it for its debugger; value: a port at which to accept one, or 0
 )
 
 // The flags of a request.
 const (
-	flagLast     = 1 << 30 // the session ends with it
-	flagAnnounce = 1 << 29 // the engine sends kindRunning first
+	flagLast      = 1 << 30 // the session ends with it
+	flagAnnounce  = 1 << 29 // the engine sends kindRunning first
+	flagTimeInput = 1 << 28 // it measures each player's input too
 )
 
 // Frames from an engine.
 const (
-	kindReady    kind = iota + 5 // the game is loaded; body: its declaration
+	kindReady    kind = iota + 5 // the game is loaded; body: its declaration; value: as for kindMemory
 	kindUnfit                    // it cannot be loaded; body: why
 	kindResponse                 // value: µs that the engine has worked since the session's last frame
 	kindQuestion                 // likewise
 	kindRunning                  // a request with flagAnnounce begins
-	kindStuck                    // the session's request has been running for so long that others should leave
+	kindStuck                    // the session's request has used stallAfter of CPU time, or as much again
 	kindLooping                  // it has used up its CPU time, and the engine exits; value: the call
 	kindBloated                  // likewise its memory
+	kindMemory                   // value: the engine's resident KiB
 )
+
+func (k kind) isRunaway() bool { return k == kindLooping || k == kindBloated }
 
 func (h header) append(b []byte) []byte {
 	for _, v := range [...]uint32{h.length, h.session, uint32(h.kind), h.value} {

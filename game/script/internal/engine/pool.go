@@ -4,15 +4,16 @@
 // sent. If its engine dies, or is stuck in another session's handler, it sends that again to another one. Game logic is
 // deterministic, so its caller notices nothing.
 //
-// Sessions share engines, so that the matches which tick together need one write and one read. A watchdog thread in
-// each engine ends it if a handler takes too much time or memory, and names that handler. An engine exits when its
-// input ends, and so with its node.
+// The sessions of cheap matches share engines, so that those which tick together need one write and one read. Other
+// sessions take turns on engines of their own; see lanes.go. A watchdog thread in each engine ends it if a handler takes
+// too much time or memory, and names that handler. An engine exits when its input ends, and so with its node.
 package engine
 
 import (
 	"cmp"
 	"errors"
 	"log/slog"
+	"math"
 	"net/netip"
 	"os/exec"
 	"runtime"
@@ -20,22 +21,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-)
-
-const (
-	// fill is the work that is given to one engine before another is used. The fewer are in use, the more matches share
-	// a system call, and the fewer have to compile the game's code.
-	fill = 500 * time.Microsecond
-
-	// maxStuck is how many engines may be started in place of those that are stuck.
-	maxStuck = 4
-
-	// loadTimeout ends an engine that is stopped or blocked while it loads. On a busy machine it must still come after
-	// the 10 s of CPU time at which the engine itself reports a loop.
-	loadTimeout = 3 * time.Minute
-
-	checkEvery   = 250 * time.Millisecond
-	restartPause = time.Second // after an engine has failed to start
 )
 
 // ErrClosed is the error of a session whose pool has been closed.
@@ -46,7 +31,10 @@ type Config struct {
 	Command func() *exec.Cmd // returns a result of child.Command
 	Files   [][]byte         // are sent to each engine first, so that all have the same code
 	Log     *slog.Logger
-	Cores   int // the most engines that work at once; the default is GOMAXPROCS
+	Cores   int // the most shared engines that work at once; the default is GOMAXPROCS
+
+	// Memory returns the bytes that all engines should stay within. The default is no limit.
+	Memory func() int64
 
 	// Inspector is where the oldest engine accepts a debugger, if it is valid. That engine then does all the work, and
 	// no engine is given up for standing still.
@@ -55,10 +43,14 @@ type Config struct {
 
 // Stats counts what has happened to the engines of a pool.
 type Stats struct {
-	Started  atomic.Uint64
-	Died     atomic.Uint64 // without a runaway
-	Runaways atomic.Uint64
-	Moved    atomic.Uint64 // sessions that went to another engine
+	Started      atomic.Uint64
+	FailedStarts atomic.Uint64
+	Died         atomic.Uint64 // without a runaway, and not by the pool's decision
+	Retired      atomic.Uint64 // for their memory, or because they were not needed
+	Runaways     atomic.Uint64
+	Stalls       atomic.Uint64 // sessions that have taken stallAfter
+	Moved        atomic.Uint64 // sessions that went to another engine
+	Waiting      atomic.Int64  // sessions that wait for an engine of their own
 }
 
 // A Pool has the engines of one game. It starts them as they are needed, and keeps one more than that. Any goroutine
@@ -68,27 +60,37 @@ type Pool struct {
 
 	// static
 	cfg     Config
+	began   time.Time
 	done    chan struct{} // closed by Close
 	running sync.WaitGroup
 
-	cost atomic.Int64 // of a request in ns, smoothed
+	cost          atomic.Int64 // of a request in ns, smoothed
+	suspectsUntil atomic.Int64 // the latest value of suspects
 
-	mu       sync.Mutex // guards the following
-	change   sync.Cond  // an engine has become usable, or the pool is closed
-	engines  []*process // oldest first
-	starting bool
-	closed   bool
+	mu          sync.Mutex               // guards the following; it is locked before that of an engine
+	change      sync.Cond                // an engine has become usable, or the pool is closed
+	engines     []*process               // oldest first
+	queue       []waiter                 // by rank; at most one for each tenant
+	suspects    map[string]time.Duration // by player id, until when
+	starting    int
+	startChecks int   // for which engines have been starting in vain
+	startErr    error // of the last start
+	lacksMemory bool  // for another engine
+	closed      bool
 }
 
 // Start returns a pool when its first engine has loaded the game, and the game's declaration. The error says why the
 // game cannot be loaded.
 func Start(cfg Config) (*Pool, []byte, error) {
 	cfg.Cores = cmp.Or(cfg.Cores, runtime.GOMAXPROCS(0))
+	if cfg.Memory == nil {
+		cfg.Memory = func() int64 { return math.MaxInt64 }
+	}
 	supervise := (*Pool).watch
 	if cfg.Inspector.IsValid() {
 		cfg.Cores, supervise = 1, (*Pool).inspect
 	}
-	pool := &Pool{cfg: cfg, done: make(chan struct{})}
+	pool := &Pool{cfg: cfg, began: time.Now(), done: make(chan struct{}), suspects: map[string]time.Duration{}}
 	pool.change.L = &pool.mu
 	first, declaration, err := startProcess(pool)
 	if err != nil {
@@ -128,64 +130,15 @@ func (pool *Pool) list() []*process {
 	return slices.Clone(pool.engines)
 }
 
-// pick returns the oldest engine that has little to do, or else the one that has least. It waits while none is usable:
-// what a game computes must never depend on its node's luck. It returns nil once the pool is closed.
-func (pool *Pool) pick() *process {
-	pool.mu.Lock()
-	defer pool.mu.Unlock()
-	for ; !pool.closed; pool.change.Wait() {
-		var best *process
-		usable, spare := 0, false
-		for _, p := range pool.engines {
-			if !p.usable() {
-				continue
-			}
-			usable++
-			if spare = best != nil && (usable > pool.cfg.Cores || pool.hasRoom(best)); spare {
-				break
-			}
-			if best == nil || p.open.Load() < best.open.Load() {
-				best = p
-			}
-		}
-		if !spare && !pool.starting && len(pool.engines) <= pool.cfg.Cores+maxStuck {
-			pool.starting = true
-			pool.running.Go(pool.startAnother)
-		}
-		if best != nil {
-			return best
-		}
+// Memory returns the resident bytes of all engines, as they have last reported them.
+func (pool *Pool) Memory() (bytes int64) {
+	for _, p := range pool.list() {
+		bytes += p.memory.Load()
 	}
-	return nil
+	return bytes
 }
 
-func (pool *Pool) hasRoom(p *process) bool {
-	return int64(p.open.Load())*pool.cost.Load() < int64(fill)
-}
-
-// noteCost takes the time that an engine has worked on a request.
-func (pool *Pool) noteCost(took time.Duration) {
-	was := pool.cost.Load()
-	pool.cost.Store(was + (int64(min(took, 4*fill))-was)/16) // a lost update does no harm
-}
-
-func (pool *Pool) startAnother() {
-	p, _, err := startProcess(pool)
-	if err != nil && !pool.isClosed() {
-		pool.cfg.Log.Error("cannot start an engine for the game logic: trying again", "err", err)
-		select {
-		case <-time.After(restartPause):
-		case <-pool.done:
-		}
-	}
-	pool.mu.Lock()
-	defer pool.mu.Unlock()
-	pool.starting = false
-	if err == nil {
-		pool.addLocked(p)
-	}
-	pool.change.Broadcast()
-}
+func (pool *Pool) now() time.Duration { return time.Since(pool.began) }
 
 func (pool *Pool) addLocked(p *process) {
 	pool.Stats.Started.Add(1)
@@ -197,59 +150,34 @@ func (pool *Pool) addLocked(p *process) {
 	}
 }
 
-// killUnlessLoaded kills an engine that takes too long to load the game, unless the result is called before.
-func (pool *Pool) killUnlessLoaded(p *process) (loaded func()) {
-	stop := make(chan struct{})
-	go func() {
-		select {
-		case <-stop:
-			return
-		case <-pool.done:
-		case <-time.After(loadTimeout):
-		}
-		p.kill()
-	}()
-	return func() { close(stop) }
-}
-
 func (pool *Pool) isClosed() bool {
 	pool.mu.Lock()
 	defer pool.mu.Unlock()
 	return pool.closed
 }
 
+// changed follows whatever may have made an engine usable or idle.
 func (pool *Pool) changed() {
 	pool.mu.Lock()
 	defer pool.mu.Unlock()
-	pool.change.Broadcast()
+	pool.changedLocked()
 }
 
-// exited removes an engine. The match that has a runaway reports that.
-func (pool *Pool) exited(p *process, exit error, runaway bool) {
+func (pool *Pool) changedLocked() {
+	pool.change.Broadcast()
+	pool.dispatchLocked()
+}
+
+// exited removes an engine. expected says that the pool has ended it, or a runaway, which its match reports.
+func (pool *Pool) exited(p *process, exit error, expected bool) {
 	pool.mu.Lock()
 	pool.engines = slices.DeleteFunc(pool.engines, func(x *process) bool { return x == p })
 	closed := pool.closed
-	pool.change.Broadcast()
+	pool.changedLocked()
 	pool.mu.Unlock()
-	if !closed && !runaway {
+	if !closed && !expected {
 		pool.Stats.Died.Add(1)
 		pool.cfg.Log.Warn("an engine for the game logic has exited: its ticks run again on another one",
 			"pid", p.cmd.Process.Pid, "err", exit)
-	}
-}
-
-// watch is a goroutine.
-func (pool *Pool) watch() {
-	ticker := time.NewTicker(checkEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			for _, p := range pool.list() {
-				p.check()
-			}
-		case <-pool.done:
-			return
-		}
 	}
 }

@@ -32,16 +32,34 @@ type process struct {
 	wake chan struct{} // of size 1: frames wait
 	done chan struct{} // closed when it has exited
 
-	open atomic.Int32 // sessions
+	loaded int64 // resident bytes when it had loaded the game
+
+	open   atomic.Int32 // sessions
+	memory atomic.Int64 // resident bytes
 
 	mu      sync.Mutex          // guards the following
 	frames  []byte              // to be written; at most one for each session, and a drop
-	waiting map[uint32]*Session // for a reply, by id
+	waiting map[uint32]*Session // for a reply, by id; nil for one that has been sent away
+	left    int                 // of those that are nil
 	lastID  uint32
-	stuck   bool
+	owner   *Tenant // nil in the shared lane
+	lane    lane
 	running uint32 // the session whose request is known to be running, or 0
-	dead    bool
-	silent  int // checks since its last frame, while it owed one
+	retired bool   // it ends when it has no session
+	dead    bool   // it has exited, or is about to
+	ended   bool   // by the pool
+	silent  int    // checks since its last frame, while it owed one
+	idle    int    // checks since it last had something to do
+}
+
+// status is what the pool knows of an engine.
+type status struct {
+	usable   bool // a further session may come
+	responds bool
+	retired  bool
+	owner    *Tenant
+	lane     lane
+	idle     int
 }
 
 // startProcess returns when the engine has loaded the game, with the game's declaration.
@@ -64,6 +82,8 @@ func startProcess(pool *Pool) (*process, []byte, error) {
 		body, err = p.readBody(nil, h)
 	}
 	if err == nil && h.kind == kindReady {
+		p.loaded = int64(h.value) << 10
+		p.memory.Store(p.loaded)
 		return p, body, nil
 	}
 	exit := p.end()
@@ -94,7 +114,7 @@ func (p *process) readHeader() (header, error) {
 	}
 	h := parseHeader(b)
 	_, _ = p.out.Discard(headerSize) // they are buffered
-	if h.length > maxBody || h.kind < kindReady || h.kind > kindBloated {
+	if h.length > maxBody || h.kind < kindReady || h.kind > kindMemory {
 		return h, errors.New("malformed frame")
 	}
 	return h, nil
@@ -106,16 +126,45 @@ func (p *process) readBody(memory []byte, h header) ([]byte, error) {
 	return body, err
 }
 
-// usable reports whether a further session may come.
-func (p *process) usable() bool {
+func (p *process) status() status {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return !p.stuck && !p.dead
+	responds := !p.dead && p.silent < stuckAfter
+	usable := responds && !p.retired && p.owner == nil && p.left == 0
+	return status{usable, responds, p.retired || p.dead, p.owner, p.lane, p.idle}
 }
 
-// attach begins a session, and returns its id.
-func (p *process) attach() uint32 {
-	p.open.Add(1)
+// assign gives the engine to a tenant, or with nil takes it back.
+func (p *process) assign(t *Tenant, l lane) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.owner, p.lane, p.idle = t, l, 0
+}
+
+// retire has the engine end after its present sessions.
+func (p *process) retire() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.retired && !p.dead {
+		p.retired = true
+		p.pool.Stats.Retired.Add(1)
+	}
+}
+
+// dismiss ends the engine at once, without blame for any session.
+func (p *process) dismiss() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.dismissLocked()
+}
+
+func (p *process) dismissLocked() {
+	p.dead, p.ended = true, true
+	p.kill()
+}
+
+// newID returns the id for a session, which open must count.
+func (p *process) newID() uint32 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lastID = p.lastID%(1<<31-1) + 1
@@ -124,24 +173,27 @@ func (p *process) attach() uint32 {
 
 // detach ends a session. drop says that the engine still has it.
 func (p *process) detach(id uint32, drop bool) {
-	p.open.Add(-1)
 	if drop {
 		p.mu.Lock()
-		defer p.mu.Unlock()
 		p.queueLocked(header{session: id, kind: kindDrop}, nil)
+		p.mu.Unlock()
+	}
+	if p.open.Add(-1) == 0 && p.pool.Stats.Waiting.Load() > 0 {
+		p.pool.changed()
 	}
 }
 
-// send queues a session's frame, and reports false if the session has to go elsewhere. Otherwise it gets one reply.
-func (p *process) send(s *Session, h header, body []byte) bool {
+// send queues a session's frame. The session then gets one reply, which may say at once that it has to go elsewhere.
+func (p *process) send(s *Session, h header, body []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.dead || p.stuck && p.running != h.session {
-		return false
+	taken := p.owner != nil && p.owner != s.tenant
+	if p.dead || taken || p.silent >= stuckAfter && p.running != h.session {
+		s.replies <- reply{lost: true, displaced: taken} // it has room
+		return
 	}
-	p.waiting[h.session] = s
+	p.waiting[h.session], p.idle = s, 0
 	p.queueLocked(h, body)
-	return true
 }
 
 func (p *process) queueLocked(h header, body []byte) {
@@ -182,13 +234,16 @@ func (p *process) read() {
 	exit := p.end()
 	p.mu.Lock()
 	p.dead, p.frames = true, nil
+	ended := p.ended
 	for id, s := range p.waiting {
-		s.replies <- reply{lost: true, crashed: id == p.running} // it has room
+		if s != nil {
+			s.replies <- reply{lost: true, crashed: id == p.running && !ended} // it has room
+		}
 	}
 	clear(p.waiting)
 	p.mu.Unlock()
 	close(p.done)
-	p.pool.exited(p, exit, runaway)
+	p.pool.exited(p, exit, runaway || ended)
 }
 
 // deliver passes replies on until the engine fails, and reports whether it has said that it exits for a runaway.
@@ -198,10 +253,12 @@ func (p *process) deliver() (runaway bool) {
 		switch {
 		case err != nil:
 			return false
+		case h.kind == kindMemory:
+			p.noteMemory(int64(h.value) << 10)
 		case h.kind == kindRunning || h.kind == kindStuck:
-			p.noteRunning(h.session, h.kind == kindStuck)
-		case !p.pass(h) || h.kind >= kindLooping:
-			return h.kind >= kindLooping
+			p.noteRunning(h)
+		case !p.pass(h) || h.kind.isRunaway():
+			return h.kind.isRunaway()
 		}
 	}
 }
@@ -209,10 +266,20 @@ func (p *process) deliver() (runaway bool) {
 // pass reads the body of a reply for the session that waits for it, if one still does. It reports false if that fails.
 func (p *process) pass(h header) bool {
 	p.mu.Lock()
-	s, freed := p.waiting[h.session], p.stuck && h.kind < kindLooping
-	delete(p.waiting, h.session)
-	p.silent = 0
-	p.stuck, p.running = h.kind >= kindLooping, 0
+	s, owed := p.waiting[h.session]
+	freed := p.silent >= stuckAfter
+	if s != nil {
+		delete(p.waiting, h.session)
+	} else if owed && h.kind != kindQuestion { // a response follows that, since the session is dropped
+		delete(p.waiting, h.session)
+		p.left--
+		freed = p.left == 0
+	}
+	p.silent, p.running = 0, 0
+	if h.kind == kindQuestion {
+		p.running = h.session
+	}
+	p.dead = p.dead || h.kind.isRunaway()
 	p.mu.Unlock()
 	if freed {
 		p.pool.changed()
@@ -227,37 +294,60 @@ func (p *process) pass(h header) bool {
 	return err == nil
 }
 
-func (p *process) noteRunning(session uint32, stuck bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.running = session
-	if stuck {
-		p.markStuckLocked()
+func (p *process) noteMemory(bytes int64) {
+	p.memory.Store(bytes)
+	if bytes-p.loaded > maxGrowth && !p.pool.cfg.Inspector.IsValid() {
+		p.retire()
 	}
 }
 
-// markStuckLocked sends away all sessions that wait, but the one that is running.
-func (p *process) markStuckLocked() {
-	p.stuck = true
+// noteRunning tells a session that it is stuck. If that session has been sent away, the engine works for nobody.
+func (p *process) noteRunning(h header) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.running, p.silent = h.session, 0
+	switch s, owed := p.waiting[h.session]; {
+	case h.kind != kindStuck || !owed:
+	case s == nil:
+		p.dismissLocked()
+	case len(s.replies) == 0: // so that the reply still has room
+		s.replies <- reply{header: h}
+	}
+}
+
+// displace sends away all sessions that wait, but one that has stalled the engine.
+func (p *process) displace(by uint32) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.sendAwayLocked(by, true)
+}
+
+func (p *process) sendAwayLocked(except uint32, displaced bool) {
 	for id, s := range p.waiting {
-		if id != p.running {
-			s.replies <- reply{lost: true} // it has room
-			delete(p.waiting, id)
+		if s != nil && id != except {
+			s.replies <- reply{lost: true, displaced: displaced} // it has room
+			p.waiting[id] = nil
+			p.left++
 		}
 	}
 }
 
-// check notices an engine that is stopped, or blocked without using the CPU. Its own watchdog sees neither.
+// check ends an engine that is retired. It also notices one that is stopped, or blocked without using the CPU, neither
+// of which its own watchdog sees.
 func (p *process) check() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.waiting) > 0 || p.stuck {
+	if len(p.waiting) > 0 {
 		p.silent++
+	} else {
+		p.idle++
 	}
 	switch {
+	case p.retired && p.open.Load() == 0:
+		p.dismissLocked()
 	case p.silent >= killedAfter:
 		p.kill()
 	case p.silent >= stuckAfter:
-		p.markStuckLocked()
+		p.sendAwayLocked(p.running, false)
 	}
 }

@@ -9,6 +9,18 @@ import (
 // maxCrashes is how often an engine may die in a session's own request, before that request is blamed.
 const maxCrashes = 3
 
+// A request's questions keep its engine waiting. Each counts as work of questionCost, and of the time that its answer
+// has taken, up to maxAnswerCost: anything longer may be the doing of a busy machine. There, manyQuestions can also
+// take stallAfter long before they count for that much.
+const (
+	questionCost  = 20 * time.Microsecond
+	maxAnswerCost = 200 * time.Microsecond
+	manyQuestions = 200
+)
+
+// unknownCall is the culprit of a crash; see Host.progress in js/runtime/runtime.ts.
+const unknownCall = -2
+
 // A Runaway is the error of a request that had to be stopped.
 type Runaway struct {
 	call int
@@ -17,8 +29,8 @@ type Runaway struct {
 
 func (e *Runaway) Error() string { return "the game logic " + e.what }
 
-// Culprit returns the call that was running, as the game's runtime counts them, or a negative number. what is like
-// "has used too much memory".
+// Culprit returns the call that was running, as the game's runtime counts them. It is -1 while a state was being
+// copied, and -2 if it is unknown. what is like "has used too much memory".
 func (e *Runaway) Culprit() (call int, what string) { return e.call, e.what }
 
 var errUnrepeatable = errors.New("the game logic has taken another course on another engine: it is not deterministic")
@@ -26,7 +38,9 @@ var errUnrepeatable = errors.New("the game logic has taken another course on ano
 // A Session is a series of requests for which an engine keeps its objects. It belongs to one goroutine.
 type Session struct {
 	pool    *Pool
-	replies chan reply // of size 1
+	tenant  *Tenant
+	party   Party
+	replies chan reply // of size 2, for a kindStuck and the reply
 
 	log  []byte // all frames that it has made
 	body []byte // of the last reply
@@ -38,29 +52,35 @@ type Session struct {
 	last    bool     // the engine forgets the session after its latest request
 	moved   bool     // from another engine
 	crashes int
-	waited  time.Duration
+
+	displaced int  // times, by the stalls of others
+	stalled   bool // on this engine
+	stalls    bool // on any
+	ranAway   bool
+
+	// Times are by Pool.now.
+	worked    time.Duration // on this engine
+	waited    time.Duration
+	replied   time.Duration // when the last call has returned
+	requested time.Duration // when the last request was made
+	questions int           // of that request
 }
 
 // reply is what a session is told about its frame.
 type reply struct {
 	header
-	lost    bool // the session has to go elsewhere
-	crashed bool // because the engine has died in its request
+	lost      bool // the session has to go elsewhere
+	crashed   bool // because the engine has died in its request
+	displaced bool // because another session has stalled it
 }
 
-var sessions = sync.Pool{New: func() any { return &Session{replies: make(chan reply, 1)} }}
-
-// Open begins a session, which must be closed.
-func (pool *Pool) Open() *Session {
-	s := sessions.Get().(*Session)
-	s.pool = pool
-	return s
-}
+var sessions = sync.Pool{New: func() any { return &Session{replies: make(chan reply, 2)} }}
 
 // Close ends the session, and returns for how long it has waited while no engine worked for it. The session and the
 // bytes that it has returned must not be used afterwards.
 func (s *Session) Close() (waited time.Duration) {
 	s.leave()
+	s.tenant.closed(s)
 	waited = max(0, s.waited)
 	*s = Session{replies: s.replies, log: s.log[:0], body: s.body}
 	sessions.Put(s)
@@ -83,88 +103,158 @@ func (s *Session) Request(request []byte, limit time.Duration, last bool) (reply
 	if last {
 		h.value |= flagLast
 	}
-	return s.exchange(h, request)
+	s.requested, s.questions = s.pool.now(), 0
+	return s.exchange(h, request, s.requested)
 }
 
 // Answer answers the question that the last call has returned. The results are those of Request.
 func (s *Session) Answer(answer []byte) (reply []byte, question bool, err error) {
-	return s.exchange(header{kind: kindAnswer}, answer)
+	now := s.pool.now()
+	cost := questionCost + min(now-s.replied, maxAnswerCost)
+	s.questions++
+	return s.exchange(header{kind: kindAnswer, value: uint32(cost.Microseconds())}, answer, now)
 }
 
 // exchange adds a frame to the log, and has some engine reply to all of the log. Only the last reply is new.
-func (s *Session) exchange(h header, body []byte) (_ []byte, question bool, err error) {
-	began := time.Now()
-	defer func() { s.waited += time.Since(began) }()
+func (s *Session) exchange(h header, body []byte, now time.Duration) (_ []byte, question bool, err error) {
+	defer func() {
+		s.replied = s.pool.now()
+		s.waited += s.replied - now
+	}()
 	h.length = uint32(len(body))
 	s.log = append(h.append(s.log), body...)
 	for s.sent < len(s.log) {
-		if s.engine == nil && !s.attach() {
+		if s.engine == nil && !s.attach(now) {
 			return nil, false, ErrClosed
 		}
-		if err := s.advance(); err != nil {
+		if s.worked >= stallAfter || s.questions >= manyQuestions && now-s.requested >= stallAfter {
+			s.stall()
+		}
+		if err := s.advance(now); err != nil {
 			return nil, false, err
 		}
 	}
 	return s.body, s.asked, nil
 }
 
-func (s *Session) attach() bool {
-	if s.engine = s.pool.pick(); s.engine == nil {
+// attach waits for an engine, and reports false if the pool is closed.
+func (s *Session) attach(now time.Duration) bool {
+	t := s.tenant
+	if t.engine != nil {
+		s.engine = t.engine
+		s.engine.open.Add(1)
+	} else if w := s.place(now); w.lane == shared {
+		s.engine = s.pool.pickShared()
+	} else {
+		s.engine = s.pool.pickPrivate(w)
+		t.engine = s.engine
+	}
+	if s.engine == nil {
 		return false
 	}
-	s.id = s.engine.attach()
+	s.id = s.engine.newID()
 	return true
 }
 
+// place returns the session's lane and rank. Of those that are displaced once, most are innocent. If it happens again,
+// more may be about to stall, so each has to pass by itself, and plain ticks go first.
+func (s *Session) place(now time.Duration) waiter {
+	t := s.tenant
+	w := waiter{tenant: t, lane: trial, rank: now + t.excess}
+	switch {
+	case s.pool.cfg.Inspector.IsValid():
+		w.lane = shared
+	case s.stalls || t.stalling > 0:
+		w.lane = stalling
+	case s.pool.isSuspect(s.party, now):
+		w.rank += 2 * giveWay
+	case s.displaced >= 2 && parseHeader(s.log).value&flagLast == 0:
+		w.rank += giveWay
+	case s.displaced < 2 && now >= t.heavyUntil:
+		w.lane = shared
+	}
+	return w
+}
+
+// stall keeps other sessions from waiting for this one any longer.
+func (s *Session) stall() {
+	if s.stalled {
+		return
+	}
+	t := s.tenant
+	s.stalled, s.stalls = true, true
+	if s.pool.stall(s.engine, t, s.id, s.party.PlayerIDs()) && t.engine != s.engine {
+		t.release()
+		t.engine = s.engine
+	}
+}
+
 // advance sends the next frame of the log and waits for its reply. If the engine fails, it goes back to the first.
-func (s *Session) advance() error {
+func (s *Session) advance(now time.Duration) error {
 	h := parseHeader(s.log[s.sent:])
 	body := s.log[s.sent+headerSize:][:h.length]
 	if (h.kind == kindAnswer) != s.asked {
 		return errUnrepeatable
 	}
 	h.session = s.id
-	if h.kind == kindRequest {
+	if h.kind == kindAnswer {
+		s.worked += time.Duration(h.value) * time.Microsecond
+	} else {
 		s.last = h.value&flagLast != 0
 		if s.moved {
 			h.value |= flagAnnounce
 		}
+		if now < s.tenant.heavyUntil {
+			h.value |= flagTimeInput
+		}
 	}
-	r := reply{lost: true}
-	if s.engine.send(s, h, body) {
-		r = <-s.replies
+	s.engine.send(s, h, body)
+	r := <-s.replies
+	for ; !r.lost && r.kind == kindStuck; r = <-s.replies {
+		s.stall()
 	}
 	switch {
 	case r.lost:
-		return s.move(r.crashed)
+		return s.move(r)
 	case r.kind == kindLooping:
 		return s.runaway(int(int32(r.value)), "does not return")
 	case r.kind == kindBloated:
 		return s.runaway(int(int32(r.value)), "has used too much memory")
 	}
 	worked := time.Duration(r.value) * time.Microsecond
-	s.pool.noteCost(worked)
+	if s.engine != s.tenant.engine {
+		s.pool.noteCost(worked)
+	}
+	s.worked += worked
 	s.waited -= worked
 	s.sent, s.asked = s.sent+headerSize+len(body), r.kind == kindQuestion
 	return nil
 }
 
-func (s *Session) move(crashed bool) error {
+func (s *Session) move(why reply) error {
 	s.pool.Stats.Moved.Add(1)
 	s.last = false // an engine that is only stuck may still get to its request
+	own := s.engine == s.tenant.engine
 	s.leave()
-	s.sent, s.asked = 0, false
-	s.moved = true
-	if crashed {
+	if own {
+		s.tenant.release()
+	}
+	s.sent, s.asked, s.worked = 0, false, 0
+	s.moved, s.stalled = true, false
+	if why.displaced {
+		s.displaced++
+	}
+	if why.crashed {
 		s.crashes++
 	}
 	if s.crashes == maxCrashes {
-		return s.runaway(-1, "makes Node.js hang or crash")
+		return s.runaway(unknownCall, "makes Node.js hang or crash")
 	}
 	return nil
 }
 
 func (s *Session) runaway(call int, what string) error {
 	s.pool.Stats.Runaways.Add(1)
+	s.ranAway = true
 	return &Runaway{call, what}
 }

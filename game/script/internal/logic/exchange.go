@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 	"github.com/overtime-server/overtime/game/structs"
@@ -22,6 +23,7 @@ const (
 // An exchange collects a request, sends it, and carries out the response. It belongs to one goroutine.
 type exchange struct {
 	*program
+	tenant Tenant
 
 	// What the handlers work on; each may be nil.
 	script *script
@@ -50,6 +52,19 @@ var allBuffers = sync.Pool{New: func() any { return new(buffers) }}
 type call struct {
 	handler int
 	player  uint32 // whose input it is; otherwise 0
+}
+
+// PlayerIDs implements Party.
+func (x *exchange) PlayerIDs() (ids []string) {
+	if x.tick == nil {
+		return nil
+	}
+	for _, p := range x.tick.Players {
+		if !p.Bot {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
 }
 
 // begin begins a part of the request.
@@ -98,7 +113,7 @@ func (x *exchange) close() {
 // handler has failed.
 func (x *exchange) flush(last bool) (refusal error) {
 	if x.session == nil {
-		x.session = x.open()
+		x.session = x.tenant(x)
 	}
 	limit, own := timeLimit, x.buffers
 	if x.replays {
@@ -129,6 +144,10 @@ func (x *exchange) failure(err error) *dynamic.Failure {
 		return &dynamic.Failure{Text: err.Error()}
 	}
 	i, what := runaway.Culprit()
+	if i == copyingState {
+		x.blame(-1)
+		return &dynamic.Failure{Text: "copying the state " + what, Runaway: true}
+	}
 	if i < 0 && len(x.calls) == 1 {
 		i = 0
 	}
@@ -154,6 +173,22 @@ func (x *exchange) blame(call int) {
 		x.script.host.During(0)
 	case x.calls[call].player != 0:
 		x.script.host.During(x.calls[call].player)
+	}
+}
+
+// spend tells the match's owner how long the call for a command or an input has taken. That may panic.
+func (x *exchange) spend(call uint32, took time.Duration) {
+	if x.tick == nil {
+		return
+	}
+	tracker := cause.Of(x.tick.Tick)
+	if tracker == nil || tracker.Spend == nil || !tracker.New {
+		return
+	}
+	if player := x.calls[call].player; player != 0 {
+		tracker.Spend(cause.ID{Kind: cause.Input, Player: player}, int64(took))
+	} else if tracker.Current.Kind == cause.Command {
+		tracker.Spend(tracker.Current, int64(took))
 	}
 }
 
@@ -198,6 +233,8 @@ func (r *response) item(item uint8) {
 		r.readResult(in)
 	case itemRefusal:
 		r.refusal = errors.New(in.String())
+	case itemSpent:
+		r.spend(in.Uint32(), time.Duration(in.Uint32())*time.Microsecond)
 	case itemThrown:
 		r.leaveInput()
 		r.blame(int(int32(in.Uint32())))

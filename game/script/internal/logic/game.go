@@ -26,23 +26,30 @@ type Session interface {
 	Close() (waited time.Duration)
 }
 
+// A Tenant opens the sessions of one match, on one goroutine; see engine.Tenant.
+type Tenant func(Party) Session
+
+// A Party names the people for whom a session runs.
+type Party interface{ PlayerIDs() []string }
+
 // A Runaway is the error of a Session whose request had to be stopped.
 type Runaway interface {
 	error
 	// Culprit returns the index of the call within the request, or a negative number, and what it has done.
+	// The number is copyingState if no handler was running.
 	Culprit() (call int, what string)
 }
 
 // program is what the matches of a game share. It does not change.
 type program struct {
 	*declaration.Game
-	open func() Session
+	newTenant func() Tenant
 }
 
-// Game returns the definition of a declared game, whose handlers run in the sessions that open returns. Any goroutine
-// may call open. As with structs.Rules.Game, the definition's Err names a mistake in the declaration.
-func Game(declared *declaration.Game, open func() Session) game.Def {
-	p := &program{declared, open}
+// Game returns the definition of a declared game, whose handlers run in the sessions of tenants. Any goroutine may call
+// newTenant. As with structs.Rules.Game, the definition's Err names a mistake in the declaration.
+func Game(declared *declaration.Game, newTenant func() Tenant) game.Def {
+	p := &program{declared, newTenant}
 	rules := dynamic.Rules[*structs.Tick, *structs.Bot]{
 		Def: p.Def, State: p.State.Go, InputDelay: p.InputDelay, Messages: zeros(p.Messages), Reveal: zeros(p.Reveal),
 		NewScript: p.newScript,
@@ -86,6 +93,9 @@ func zeros(types []*copying.Type) (values []any) {
 // alone runs a handler that has no match. write appends its arguments.
 func (p *program) alone(handler int, x *exchange, write func(*copying.Writer), read func(*copying.Reader)) error {
 	x.program, x.readResult = p, read
+	if x.tenant == nil {
+		x.tenant = p.newTenant()
+	}
 	defer x.close()
 	x.writeRand()
 	x.call(handler, 0)
@@ -94,16 +104,27 @@ func (p *program) alone(handler int, x *exchange, write func(*copying.Writer), r
 	return x.flush(true)
 }
 
-// think is structs.Rules.Bot. The bot's memory is JSON, since no engine keeps anything.
+// botMemory is structs.Bot.Memory.
+type botMemory struct {
+	json   string // since no engine keeps anything
+	tenant Tenant
+}
+
+// think is structs.Rules.Bot.
 func (p *program) think(handler int, view unsafe.Pointer, b *structs.Bot) {
-	_ = p.alone(handler, &exchange{bot: b, rand: b.Rand}, func(w *copying.Writer) { // it cannot refuse
-		memory, _ := b.Memory.(string)
+	memory, known := b.Memory.(*botMemory)
+	if !known {
+		memory = &botMemory{tenant: p.newTenant()}
+		b.Memory = memory
+	}
+	x := &exchange{bot: b, rand: b.Rand, tenant: memory.tenant}
+	_ = p.alone(handler, x, func(w *copying.Writer) { // it cannot refuse
 		for _, n := range [...]uint32{b.Player, b.Tick, uint32(b.Hz), uint32(b.Skill)} {
 			w.Uint32(n)
 		}
-		w.String(memory)
+		w.String(memory.json)
 		p.State.Write(w, view)
-	}, func(r *copying.Reader) { b.Memory = r.String() })
+	}, func(r *copying.Reader) { memory.json = r.String() })
 }
 
 // room is game.Def.Room.

@@ -45,7 +45,12 @@ const (
 	askShuffle
 	askLineup
 	askLag
+
+	itemSpent
 )
+
+// copyingState is the culprit of a runaway while the engine copies a state.
+const copyingState = -1
 
 // The ways in which effectEnd ends a round.
 const (

@@ -34,7 +34,7 @@ type facts struct {
 
 func (p *program) newScript(state unsafe.Pointer, tick *structs.Tick, host dynamic.Host) dynamic.Script {
 	s := &script{state: state, matchTick: tick, host: host}
-	s.exchange = exchange{program: p, script: s}
+	s.exchange = exchange{program: p, script: s, tenant: p.newTenant()}
 	p.State.Normalize(state)
 	return s
 }
@@ -147,8 +147,22 @@ func (s *script) openCopy(role dynamic.Role, c dynamic.Call) {
 		s.tick, s.rand = s.matchTick, s.matchTick.Rand
 		tracker := cause.Of(s.tick.Tick)
 		s.replays = tracker != nil && !tracker.New
+		s.adoptTenant(tracker)
 		writeTick(s.begin(opTick), s.tick, s.Def.Clock)
 	}
+}
+
+// adoptTenant makes the match one tenant, although each round and each restore has a new script.
+func (s *script) adoptTenant(tracker *cause.Tracker) {
+	if tracker == nil {
+		return
+	}
+	tenant, known := tracker.Tenant.(Tenant)
+	if !known {
+		tenant = s.newTenant() // which is not charged with the start
+		tracker.Tenant = tenant
+	}
+	s.tenant = tenant
 }
 
 func (s *script) writeArguments(handler int, c dynamic.Call) {
@@ -170,7 +184,7 @@ func (s *script) writeArguments(handler int, c dynamic.Call) {
 // look runs a handler that must not change the state, on a copy of its own. write and read may be nil.
 func (s *script) look(handler int, write func(*copying.Writer), read func(*copying.Reader)) error {
 	s.Sync()
-	x := &exchange{program: s.program, readResult: read}
+	x := &exchange{program: s.program, tenant: s.tenant, readResult: read}
 	defer func() {
 		x.close()
 		s.waited += x.waited
@@ -230,7 +244,8 @@ func (s *script) Sees(handler int, players []uint32, player uint32, at unsafe.Po
 
 func (s *script) askSights(players []uint32) *sights {
 	v := &sights{players: players, index: map[element]int{}}
-	x := &exchange{program: s.program, readResult: func(r *copying.Reader) { v.seen = slices.Clone(r.Sized()) }}
+	x := &exchange{program: s.program, tenant: s.tenant}
+	x.readResult = func(r *copying.Reader) { v.seen = slices.Clone(r.Sized()) }
 	defer func() {
 		x.close()
 		s.waited += x.waited

@@ -47,10 +47,12 @@ func init() {
 	if err != nil {
 		panic(err)
 	}
-	page.Play(logic.Game(declared, func() logic.Session {
-		sessions++
-		return sessions
-	}))
+	page.Play(logic.Game(declared, func() logic.Tenant { return open }))
+}
+
+func open(logic.Party) logic.Session {
+	sessions++
+	return sessions
 }
 
 func main() {}

@@ -19,6 +19,7 @@ const dropped = new Error('the tick has been given up');
 class Engine implements Host {
   readonly out = new Writer();
   readonly progress = new Int32Array(1);
+  readonly timesInput = false;
   readonly runtime: Runtime;
   /** What the module has given last. */
   given = new Uint8Array();
@@ -38,6 +39,10 @@ class Engine implements Host {
     } catch {
       return ['an exception without a text', ''];
     }
+  }
+
+  worked(): number {
+    return 0; // a page blames nobody
   }
 
   ask(): Reader {

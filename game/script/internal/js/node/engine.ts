@@ -1,7 +1,8 @@
 // The program of an engine, with the arguments LOGIC.js [inspect]. Package engine starts it. It never returns to the
 // event loop. Its first two frames are the bundle with that name, and its source map.
 
-import { performance } from 'node:perf_hooks';
+import { memoryUsage } from 'node:process';
+import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, workerData } from 'node:worker_threads';
 import type { Game } from '../game/rules.ts';
@@ -9,7 +10,8 @@ import { Reader } from '../runtime/buffer.ts';
 import { Program } from '../runtime/declare.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { type Channel, openChannel, startThread } from './channel.ts';
-import { Flag, type Frame, Input, Kind, Output } from './frames.ts';
+import { WorkClock } from './clock.ts';
+import { exit, Flag, type Frame, Input, Kind, Output } from './frames.ts';
 import { guardGlobals, loadGuarded } from './guards.ts';
 import { acceptDebugger, inlineSourceMap } from './inspect.ts';
 import { Source } from './source.ts';
@@ -21,18 +23,29 @@ const maxBatch = 1;
 /** The CPU time in ms that the top level of the game's modules may take. */
 const loadLimit = 10_000;
 
+/** The engine reports its memory after so many ms of work. */
+const reportEvery = 20;
+
 /** The exception in a handler whose session the node has ended. */
 const dropped = new Error('the tick has been given up');
 
+const residentKiB = (): number => Math.round(memoryUsage.rss() / 1024);
+
 class Engine implements Host {
   runtime: Runtime | undefined;
+  timesInput = false;
 
   private readonly sessions = new Map<number, Session>();
   private readonly postponed: Frame[] = []; // that came during a question
   private running = 0; // the session
   private abandoned = false; // it was dropped during a question
   private serial = 0;
-  private began = 0; // when the engine began to work on its last frame
+
+  private readonly clock = new WorkClock();
+  private replied = 0; // the clock at the last reply
+  private reported = 0; // and at the last report of memory
+  private answered = 0; // ms that the node has spent on questions
+  private deadline = 0; // of the request, by `worked`
 
   constructor(
     readonly progress: Int32Array,
@@ -45,11 +58,15 @@ class Engine implements Host {
     return this.source.explain(thrown);
   }
 
+  worked(): number {
+    return this.clock.read() + this.answered;
+  }
+
   /** Ends a frame, with the microseconds of work. */
   private reply(kind: Kind): void {
-    const now = performance.now();
-    this.out.end(this.running, kind, Math.round(1000 * (now - this.began)));
-    this.began = now;
+    const now = this.clock.read();
+    this.out.end(this.running, kind, Math.round(1000 * (now - this.replied)));
+    this.replied = now;
   }
 
   ask(): Reader {
@@ -58,12 +75,18 @@ class Engine implements Host {
     this.progress[Slot.Serial] = 0;
     this.reply(Kind.Question);
     this.out.flush();
-    this.out.begin();
     let frame = this.input.next(false);
     for (; frame.session !== this.running; frame = this.input.next(false)) this.postponed.push(frame);
-    this.progress[Slot.Serial] = this.serial;
-    this.began = performance.now();
+    this.clock.resume();
     this.abandoned = frame.kind !== Kind.Answer;
+    this.answered += frame.value / 1000;
+    // The watchdog sees neither the node's time, nor much of a request that does little but ask.
+    if (!this.abandoned && this.replied + this.answered >= this.deadline) {
+      this.out.send(this.running, Kind.Looping, this.progress[Slot.Call]!);
+      exit();
+    }
+    this.out.begin();
+    this.progress[Slot.Serial] = this.serial;
     if (this.abandoned) throw dropped;
     return new Reader(frame.from.bytes.subarray(frame.start, frame.end));
   }
@@ -71,12 +94,15 @@ class Engine implements Host {
   serve(): never {
     for (let flushed = 0; ; ) {
       const idle = this.postponed.length === 0 && !this.input.hasFrame();
-      if (idle || this.began - flushed > maxBatch) {
+      if (idle || this.clock.at - flushed > maxBatch) {
         this.out.flush();
-        flushed = this.began;
+        flushed = this.clock.at;
       }
       const frame = this.postponed.shift() ?? this.input.next(true);
-      if (idle) flushed = this.began = performance.now();
+      if (idle) {
+        this.clock.resume();
+        flushed = this.clock.at;
+      }
       if (frame.kind === Kind.Request) this.request(frame);
       else if (frame.kind === Kind.Inspect) acceptDebugger(frame.value);
       else this.sessions.delete(frame.session);
@@ -89,18 +115,24 @@ class Engine implements Host {
     const session = sessions.get(id) ?? {};
     if (value & Flag.Announce) this.out.send(id, Kind.Running, 0);
     this.running = id;
-    this.abandoned = false;
+    this.abandoned = this.postponed.some((frame) => frame.session === id); // only a drop can follow a request
+    this.timesInput = (value & Flag.TimeInput) !== 0;
+    this.deadline = this.replied + this.answered + (value & Flag.Limit);
     this.serial = (this.serial % 0x3fffffff) + 1;
     progress[Slot.Session] = id;
     progress[Slot.Limit] = value & Flag.Limit;
     progress[Slot.Serial] = this.serial;
     this.out.begin();
     from.at = start;
-    this.runtime!.serve(session, from, end, last);
+    if (!this.abandoned) this.runtime!.serve(session, from, end, last);
     progress[Slot.Serial] = 0;
     this.reply(Kind.Response);
     if (last || this.abandoned) sessions.delete(id);
     else sessions.set(id, session);
+    if (this.replied - this.reported < reportEvery) return;
+    this.reported = this.replied;
+    this.out.begin();
+    this.out.end(0, Kind.Memory, residentKiB());
   }
 }
 
@@ -117,6 +149,8 @@ function load(path: string, bundle: string, comment: string): Game<unknown> {
 }
 
 function main(channel: Channel): void {
+  // Later versions of V8 take Math.pow and ** from the C library, whose results depend on the machine.
+  if (parseInt(process.versions.node) >= 24) setFlagsFromString('--no-use-std-math-pow');
   const path = process.argv[2]!;
   const inspected = process.argv[3] === 'inspect';
   // A terminal signals the whole process group, and the node needs its engines until it has stopped.
@@ -143,7 +177,7 @@ function main(channel: Channel): void {
     outcome = [Kind.Unfit, at ? `${at.split(' < ')[0]}: ${text}` : text];
   }
   progress[Slot.Serial] = 0;
-  engine.out.send(0, outcome[0], 0, outcome[1]);
+  engine.out.send(0, outcome[0], residentKiB(), outcome[1]);
   if (outcome[0] === Kind.Ready) engine.serve();
 }
 

@@ -19,12 +19,14 @@ export const enum Kind {
   Stuck,
   Looping,
   Bloated,
+  Memory,
 }
 
 export const enum Flag {
   Last = 1 << 30,
   Announce = 1 << 29,
-  Limit = (1 << 29) - 1,
+  TimeInput = 1 << 28,
+  Limit = (1 << 28) - 1,
 }
 
 /** A frame from the node. Its body is in `from`, between `start` and `end`. */

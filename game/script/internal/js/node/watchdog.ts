@@ -1,6 +1,8 @@
 // A thread that stops a handler which takes too much time or memory. The main thread tells it what is running through
 // shared memory, which costs no system call.
 
+import { Progress } from '../runtime/protocol.ts';
+import { cpuTime } from './clock.ts';
 import { exit, Kind, type Outlet, Output } from './frames.ts';
 
 /** The elements of the shared memory. */
@@ -19,37 +21,61 @@ export interface Watched {
 }
 
 const lookEvery = 50; // ms
-const stuckAfter = 100; // ms of CPU time
-const maxGrowth = 256 << 20; // bytes by which one request may enlarge the process
+const stuckAfter = 100; // ms of CPU time; see stallAfter in package engine
 
-function cpuTime(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
+/** The bytes by which a request's handlers may enlarge the process; twice as many if they may take longer than 1 s. */
+const maxGrowth = 256 << 20;
+
+/** Copying a state has limits of its own, so many times a handler's. The largest states need that. */
+const copyFactor = 4;
+
+/** In bytes. A copy also leaves half of a container's memory to the node. */
+const maxCopyGrowth = (): number => Math.min(copyFactor * maxGrowth, process.constrainedMemory() / 2 || Infinity);
+
+/** CPU time in ms, and bytes. */
+interface Use {
+  cpu: number;
+  memory: number;
+}
+
+function verdict({ cpu, memory }: Use, most: Use): Kind | undefined {
+  if (cpu >= most.cpu) return Kind.Looping;
+  return memory > most.memory ? Kind.Bloated : undefined;
 }
 
 /** Never returns. It counts CPU time, so neither a busy machine nor a breakpoint stops a handler. */
 export function watch({ shared, outlet }: Watched): never {
   const out = new Output(outlet);
   const pause = new Int32Array(new SharedArrayBuffer(4));
-  let seen = { serial: 0, cpu: 0, memory: 0, stuck: false };
+  let last = { serial: 0, call: 0, cpu: 0, memory: 0 };
+  let handlers: Use = { cpu: 0, memory: 0 };
+  let copies: Use = { cpu: 0, memory: 0 };
+  let told = 0; // the CPU time of the last notice
   for (;;) {
     Atomics.wait(pause, 0, 0, lookEvery);
     const serial = Atomics.load(shared, Slot.Serial);
     if (serial === 0) continue;
-    const now = { serial, cpu: cpuTime(), memory: process.memoryUsage.rss(), stuck: false };
+    const before = last;
+    last = { serial, cpu: cpuTime(), memory: process.memoryUsage.rss(), call: Atomics.load(shared, Slot.Call) };
     const session = Atomics.load(shared, Slot.Session);
-    const call = Atomics.load(shared, Slot.Call);
-    if (serial !== seen.serial || serial !== Atomics.load(shared, Slot.Serial)) {
-      seen = now;
+    const limit = Atomics.load(shared, Slot.Limit);
+    const running = (): boolean => Atomics.load(shared, Slot.Serial) === serial; // no notice may follow the reply
+    if (serial !== before.serial) {
+      handlers = { cpu: 0, memory: 0 };
+      copies = { cpu: 0, memory: 0 };
+      told = last.cpu;
       continue;
     }
-    const running = (): boolean => Atomics.load(shared, Slot.Serial) === serial; // no notice may follow the reply
-    const looping = now.cpu - seen.cpu >= Atomics.load(shared, Slot.Limit);
-    if (looping || now.memory - seen.memory > maxGrowth) {
-      if (out.notify(session, looping ? Kind.Looping : Kind.Bloated, call, running)) exit();
-    }
-    if (session !== 0 && !seen.stuck && now.cpu - seen.cpu >= stuckAfter) {
-      seen.stuck = out.notify(session, Kind.Stuck, 0, running);
-    }
+    const copying = last.call === Progress.Copying || before.call === Progress.Copying;
+    const use = copying ? copies : handlers;
+    use.cpu += last.cpu - before.cpu;
+    use.memory += last.memory - before.memory;
+    const most = copying
+      ? { cpu: copyFactor * limit, memory: maxCopyGrowth() }
+      : { cpu: limit, memory: limit > 1000 ? 2 * maxGrowth : maxGrowth };
+    const kind = verdict(use, most);
+    if (kind && out.notify(session, kind, copying ? Progress.Copying : last.call, running)) exit();
+    // The notices go on, since the node gives up an engine that is silent.
+    if (session !== 0 && last.cpu - told >= stuckAfter && out.notify(session, Kind.Stuck, 0, running)) told = last.cpu;
   }
 }

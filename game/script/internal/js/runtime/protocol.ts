@@ -46,6 +46,14 @@ export const enum Item {
   AskShuffle,
   AskLineup,
   AskLag,
+
+  Spent, // the index of a call that has taken long, and its µs
+}
+
+/** What an engine does while it is in no call of the request; see Host.progress. */
+export const enum Progress {
+  Copying = -1,
+  Unknown = -2,
 }
 
 /** The ways in which Item.End ends a round. */

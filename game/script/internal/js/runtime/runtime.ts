@@ -5,7 +5,7 @@ import type { Score } from '../game/rules.ts';
 import { readOutcome, readPlayer, whole, writeScores } from './arguments.ts';
 import type { Reader, Writer } from './buffer.ts';
 import type { Declared, Program } from './declare.ts';
-import { Item, Op } from './protocol.ts';
+import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
 import { type Link, readBot, RunningTick, stringify } from './tick.ts';
 
@@ -22,8 +22,12 @@ export interface Session {
 export interface Host {
   /** Gets the responses. */
   readonly out: Writer;
-  /** Its first element is set to the index of the call in progress, or to -1, for a watchdog. */
+  /** Its first element is set to the index of the call in progress, or to a Progress, for a watchdog. */
   readonly progress: Int32Array;
+  /** Whether the time of each input is measured, like that of other calls. Ordinary ticks are spared that. */
+  readonly timesInput: boolean;
+  /** Returns the ms of work so far. */
+  worked(): number;
   /** Sends the response so far as a question, begins the next part, and returns the answer. */
   ask(): Reader;
   /** Returns the text of an exception, and its positions in the author's source. */
@@ -34,6 +38,9 @@ const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial
 
 /** The roles whose handlers may return a refusal. */
 const refusing = new Set(['command', 'answer', 'start', 'settings', 'door', 'room']);
+
+/** A call that takes so many ms is reported. */
+const notable = 1;
 
 export class Runtime implements Link {
   readonly rand = new Generator();
@@ -99,8 +106,9 @@ export class Runtime implements Link {
     try {
       for (let calls = 0; from.at < end; ) {
         const op: Op = from.uint8();
-        progress[0] = op === Op.Call || op === Op.Input ? calls++ : -1;
-        this.perform(op, session, from, last);
+        progress[0] = op === Op.Call || op === Op.Input ? calls++ : Progress.Copying;
+        if (op === Op.Call ? !last : op === Op.Input && this.host.timesInput) this.measure(op, session, from, last);
+        else this.perform(op, session, from, last);
       }
       this.returnRand();
     } catch (thrown) {
@@ -116,6 +124,23 @@ export class Runtime implements Link {
       this.tick = undefined;
       this.program.hooks.visit = undefined;
       session.foreign = this.program.hooks.foreign;
+    }
+  }
+
+  /** Performs a call for which a player may be to blame. No command ends its session. */
+  private measure(op: Op, session: Session, from: Reader, last: boolean): void {
+    const { host } = this;
+    const began = host.worked();
+    try {
+      this.perform(op, session, from, last);
+    } finally {
+      const took = host.worked() - began;
+      if (took >= notable) {
+        this.effect(Item.Spent, (to) => {
+          to.uint32(host.progress[0]!);
+          to.uint32(Math.round(1000 * took));
+        });
+      }
     }
   }
 
@@ -166,6 +191,7 @@ export class Runtime implements Link {
     const { ready } = rand;
     this.tick = undefined;
     rand.ready = false;
+    this.host.progress[0] = Progress.Unknown;
     try {
       this.effect(Item.Bots, (to) => to.uint32(count(bots.run(state))));
     } catch {

@@ -148,7 +148,9 @@ func TestARevocationEndsOpenRequests(t *testing.T) {
 			<-admitted
 			revoke()
 			answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
-			if err != nil {
+			if name == "a profile" && err == io.ErrUnexpectedEOF { // it had begun, but was still in the server's buffer
+				return
+			} else if err != nil {
 				t.Fatal(err)
 			}
 			defer answer.Body.Close()

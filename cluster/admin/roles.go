@@ -35,7 +35,7 @@ var operations = [...][]string{
 	RoleRead: strings.Fields(`openapi metrics listProblems listNodes getNode listRegions getLobby getStore
 		listMatches getMatch getMatchDiagnostics listResults listDeliveries listWorlds getWorld listWorldHistory
 		listQueues listTickets explainTicket findPlayers getPlayer getPlayerDiagnostics getBoard listGrantKinds
-		listReports getReport`),
+		listReports getReport listBans`),
 	RoleModerator: strings.Fields(`reviewReport closeReport reopenReport watchMatch createReplayLink
 		kickPlayer banPlayer unbanPlayer annulPlayer`),
 	RoleSupport: strings.Fields(`sendGrant cancelGrant correctSave annulMatch sendMessage listAudit`),

@@ -717,6 +717,33 @@ describe('named operators in the console', () => {
     await page.close();
   });
 
+  test('a ban is shown before it is replaced, and can be lifted from the list of all', async () => {
+    await reported('repeater');
+    await api('POST', 'players/repeater/ban', { reason: MARKUP }, node);
+    await api('POST', 'players/never-seen/ban', { reason: 'spam', seconds: 3600 }, node);
+    const { page, problems } = await desk('mona', '#report-list/player%3Drepeater');
+    const dialog = page.locator('dialog');
+    await page.locator('#panel').getByRole('button', { name: 'Ban' }).click();
+    await dialog.getByText(`Banned permanently: ${MARKUP}`).waitFor();
+    await picture(page, 'replace-ban');
+    await api('POST', 'players/repeater/ban', { reason: 'meanwhile' }, node);
+    await dialog.getByLabel('Duration').selectOption('One day');
+    await dialog.getByRole('button', { name: 'Replace the ban' }).click();
+    await dialog.getByText('Banned permanently: meanwhile').waitFor();
+    assert.deepEqual((await api<Player>('GET', 'players/repeater', undefined, node)).ban, { reason: 'meanwhile' });
+    await confirm(page, 'Replace the ban', /is banned/);
+
+    await page.getByRole('link', { name: /^Bans/ }).click();
+    await page.locator('#bans li', { hasText: 'repeater' }).getByText('Banned until').waitFor();
+    await picture(page, 'bans');
+    await page.getByRole('button', { name: 'Lift the ban of never-seen' }).click();
+    await dialog.locator('input').fill('a mistake');
+    await confirm(page, 'Lift the ban', /may play again/);
+    await page.locator('#bans').getByText('never-seen').waitFor({ state: 'detached' });
+    assert.deepEqual(problems, []);
+    await page.close();
+  });
+
   test('each role is shown what it may do', async () => {
     const match = await reported('suspect');
     const { paths } = await api<{ paths: Record<string, Record<string, { operationId: string }>> }>(

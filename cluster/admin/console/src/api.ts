@@ -206,7 +206,7 @@ export interface Player {
   /** In base64. */
   saves: Record<string, string>;
   matches: string[];
-  ban?: { reason?: string; expires?: string };
+  ban?: Ban;
   save_records?: Record<string, { revision: string }>;
   places?: Place[];
   grants?: Grant[];
@@ -227,6 +227,17 @@ export interface Report {
   reporter_id: string;
   reporter_name: string;
   closed?: string;
+}
+
+export interface Ban {
+  reason?: string;
+  /** Left out for a permanent ban. */
+  expires?: string;
+}
+
+export interface ListedBan extends Ban {
+  player_id: string;
+  name: string;
 }
 
 export interface ReportList {
@@ -252,11 +263,6 @@ export interface AuditEntry {
   body: string;
   /** Of the response; 0 if it is not known. */
   status: number;
-}
-
-export interface AuditList {
-  entries: AuditEntry[];
-  next?: string;
 }
 
 /** An answer that is no success, in the words of the server. */

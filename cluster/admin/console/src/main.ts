@@ -5,6 +5,7 @@ import { removeDeadNodes } from './actions.js';
 import { forgetKey, hasKey, onUnauthorized, type Refusal, setKey } from './api.js';
 import { afterChange, sentence } from './ask.js';
 import * as audit from './audit.js';
+import * as bans from './bans.js';
 import { ago, byId, count, duration, el, kind, Rows, short, text } from './dom.js';
 import * as feed from './feed.js';
 import * as lag from './lag.js';
@@ -26,7 +27,7 @@ const OTHER_MS = 10_000;
 const OFFERS_MS = 60_000;
 const SESSION_MS = 5000;
 
-const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results', 'reports', 'audit'] as const;
+const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results', 'reports', 'bans', 'audit'] as const;
 type View = (typeof VIEWS)[number];
 
 let view: View = 'nodes';
@@ -114,7 +115,7 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
     : filed.next ? 'and more' : latest ? `open, last ${ago(latest.created)}` : 'none open', '');
 }
 
-/** The list of each view. The audit trail looks after its own. */
+/** The list of each view. The bans and the audit trail look after their own. */
 const FEEDS: Partial<Record<View, feed.Feed<unknown>>> = {
   nodes: feed.nodes, matches: feed.matches, worlds: feed.worlds, queues: feed.queues, results: feed.ended,
   reports: reports.filtered,
@@ -144,6 +145,7 @@ function draw(): void {
   byId<HTMLInputElement>('player-search').placeholder = feed.offers('/v1/players') ? 'Player name or id' : 'Player id';
   byId('tile-worlds').hidden = !feed.offers('/v1/worlds');
   byId('tile-reports').hidden = !feed.offers(reports.REPORTS_PATH);
+  byId('tile-bans').hidden = !feed.offers('/v1/bans');
   if (!feed.nodes.value) return;
   tiles(list, all);
   if (view === 'nodes') nodes.show(list);
@@ -217,6 +219,7 @@ function look(): void {
   void follow(feed.deliveries, pace('results'));
   if (feed.offers(reports.REPORTS_PATH)) void follow(feed.reports, pace('reports'));
   if (feed.offers(reports.REPORTS_PATH) && view === 'reports') void follow(reports.filtered, OPEN_MS);
+  if (view === 'bans') void bans.all.refresh(OPEN_MS);
   if (view === 'audit' && may('listAudit')) void audit.filtered.refresh(OPEN_MS);
 }
 

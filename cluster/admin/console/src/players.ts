@@ -1,7 +1,7 @@
 // Looks players up, and shows one in the panel: where they are, their saves, and the grants that wait for them.
 
 import { call, type Grant, type GrantKind, type Place, type Player } from './api.js';
-import { Trail } from './audit.js';
+import { auditTrail } from './audit.js';
 import { ago, button, byId, count, el, link, type Row, Rows, text } from './dom.js';
 import { offers, reportPage } from './feed.js';
 import { fields, type Opened } from './fields.js';
@@ -9,8 +9,8 @@ import { LAG_PATH, lagHash } from './lag.js';
 import { REPORTS_PATH, reportsHash } from './reports.js';
 import { may, needs } from './rights.js';
 import {
-  annulPlayer, banPlayer, cancelGrant, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
-  unbanPlayer,
+  annulPlayer, banPlayer, cancelGrant, correctSave, decodeSave, describeBan, getGrantKinds, getPlayer, nameOf,
+  sendGrant, unbanPlayer,
 } from './support.js';
 
 byId('player-find').addEventListener('submit', (e) => {
@@ -131,7 +131,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const about = el('p', 'dim');
   const banned = el('p', 'bad');
   const give = needs('sendGrant', button('Send a grant', '', () => sendGrant(p, kinds!)));
-  const ban = button('Ban', '', () => (p.ban ? unbanPlayer(p) : banPlayer(p.player_id, nameOf(p))));
+  const ban = button('Ban', '', () => (p.ban ? unbanPlayer : banPlayer)(p.player_id, nameOf(p)));
   const annul = needs('annulPlayer', button('Annul their matches', 'danger', () => annulPlayer(p)));
   const reported = link('', reportsHash({ player: id }));
   const places = part<Place>('Where', 'In no match or world.', (x) => x.match_id, makePlace);
@@ -140,7 +140,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const saves = part<string>('Saves', 'None.', (x) => x, (x) => makeSave(x, () => p));
   const scores = part('Scores and ratings', '', ([board]) => board, makeScore);
   const lag = link('Recent matches and lag', lagHash('player', id));
-  const trail = new Trail(() => ({ player: id }));
+  const trail = auditTrail(() => ({ player: id }));
   const audit = needs('listAudit', el('section', '', el('h3', '', 'Audit trail'), trail.el));
   audit.setAttribute('aria-label', 'Audit trail');
   const all = el('div', 'player', about, banned, el('p', 'actions', give, ban, annul, lag), el('p', '', reported),
@@ -154,8 +154,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     text(name, nameOf(p));
     const stable = p.stable_id && p.stable_id !== p.player_id ? ` · stable id ${p.stable_id}` : '';
     text(about, `${p.player_id}${stable} · ${seen(p)}`);
-    const until = p.ban?.expires ? ` until ${new Date(p.ban.expires).toLocaleString()}` : '';
-    text(banned, p.ban ? `Banned${until}${p.ban.reason ? `: ${p.ban.reason}` : ''}` : '');
+    text(banned, p.ban ? describeBan(p.ban) : '');
     text(needs(p.ban ? 'unbanPlayer' : 'banPlayer', ban), p.ban ? 'Lift the ban' : 'Ban');
     annul.hidden = !p.ban || !offers('/v1/players/{id}/annul');
     places.show(p.places ?? p.matches.map((match_id) => ({ match_id })));

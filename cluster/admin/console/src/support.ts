@@ -1,8 +1,8 @@
 // What an operator can do for a player. Each asks first, and for a reason.
 
 import { type Refunds, refunded } from './actions.js';
-import { type Grant, type GrantKind, type Player, playerPath, Refusal, request } from './api.js';
-import { ask } from './ask.js';
+import { type Ban, call, type Grant, type GrantKind, type Player, playerPath, Refusal, request } from './api.js';
+import { ask, say, sentence } from './ask.js';
 import { el, labelled, text } from './dom.js';
 import { Editor } from './fields.js';
 import { at, differences, type Json, merge, parse, stringify } from './json.js';
@@ -40,18 +40,41 @@ export function decodeSave(base64: string): Json | undefined {
 /** The lengths of a ban, in days. */
 const BANS = { 'Until it is lifted': 0, 'One day': 1, 'One week': 7, '30 days': 30 };
 
-/** Bans a player. The reason is a suggestion, which the operator can change. */
+export function describeBan(b: Ban): string {
+  const length = b.expires ? `until ${new Date(b.expires).toLocaleString()}` : 'permanently';
+  return `Banned ${length}${b.reason ? `: ${b.reason}` : ''}`;
+}
+
+/** The ban that a player has now, in words, or "". */
+async function currentBan(id: string): Promise<string> {
+  const { ban } = await call<Player>('GET', playerPath(id));
+  return ban ? describeBan(ban) : '';
+}
+
+/** Bans a player, and first shows the ban that this replaces. The reason is a suggestion, which can be changed. */
 export function banPlayer(id: string, who: string, reason = ''): void {
+  currentBan(id).then((ban) => askForBan(id, who, reason, ban), (err: Error) => say(sentence(err.message)));
+}
+
+function askForBan(id: string, who: string, reason: string, shown: string): void {
   const length = el('select', '', ...Object.entries(BANS).map(([label, days]) => new Option(label, String(days))));
+  const existing = Object.assign(el('p', 'bad', shown), { hidden: !shown });
   ask({
-    title: `Ban ${who}?`,
-    text: 'Their sessions end on all nodes, and they stay out while the ban lasts.',
-    controls: [labelled('Duration', length)],
-    verb: 'Ban',
+    title: shown ? `Replace the ban of ${who}?` : `Ban ${who}?`,
+    text: shown ? 'They have a ban already. The new one takes its place, even if it is shorter.'
+      : 'Their sessions end on all nodes, and they stay out while the ban lasts.',
+    controls: [existing, labelled('Duration', length)],
+    verb: shown ? 'Replace the ban' : 'Ban',
     needsReason: true,
     showsReason: true,
     reason,
     run: async (a) => {
+      const now = await currentBan(id);
+      if (now && now !== existing.textContent) {
+        text(existing, now);
+        existing.hidden = false;
+        throw new Refusal('conflict', 'somebody has just given them the ban above; confirm again to replace it');
+      }
       const seconds = Number(length.value) * 86_400;
       await a.order('POST', `${playerPath(id)}/ban`, { reason: a.reason, ...(seconds > 0 && { seconds }) });
       return `${who} is banned.`;
@@ -59,13 +82,13 @@ export function banPlayer(id: string, who: string, reason = ''): void {
   });
 }
 
-export function unbanPlayer(p: Player): void {
+export function unbanPlayer(id: string, who: string): void {
   ask({
-    title: `Lift the ban of ${nameOf(p)}?`,
+    title: `Lift the ban of ${who}?`,
     text: 'They can play again at once.',
     verb: 'Lift the ban',
     needsReason: true,
-    run: ({ order }) => order('DELETE', `${playerPath(p.player_id)}/ban`).then(() => `${nameOf(p)} may play again.`),
+    run: ({ order }) => order('DELETE', `${playerPath(id)}/ban`).then(() => `${who} may play again.`),
   });
 }
 

@@ -128,6 +128,35 @@ func TestSimTheTrailOutlastsItsNodes(t *testing.T) {
 	})
 }
 
+func TestSimAllBansAreListedPageByPage(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := open(sim, journal.Latest())
+		for _, id := range []string{"unknown", "lifted", "u1", "b", "a"} {
+			w.as("moderator", w.other(m), 204, "POST /v1/players/"+id+"/ban", `{"reason":"of `+id+`"}`)
+		}
+		w.as("moderator", w.other(m), 204, "POST /v1/players/over/ban", `{"seconds":1}`)
+		w.as("moderator", w.other(m), 204, "DELETE /v1/players/lifted/ban", "")
+		time.Sleep(time.Second)
+		for after, want := range map[string]string{
+			"":        `{[{a of a} {b of b}] b}`,
+			"b":       `{[{u1 of u1} {unknown of unknown}] }`,
+			"unknown": `{[] }`,
+		} {
+			var page struct {
+				Bans []struct {
+					ID     string `json:"player_id"`
+					Reason string
+				}
+				Next string
+			}
+			answer := w.as("read", w.AnyNode(w.Rand), 200, "GET /v1/bans?limit=2&after="+after, "")
+			if err := json.Unmarshal(answer, &page); err != nil || fmt.Sprint(page) != want {
+				w.Fail("after %q: %s, want %s", after, answer, want)
+			}
+		}
+	})
+}
+
 func TestSimTheTrailDelaysLittleAndWaitsForTheStore(t *testing.T) {
 	for _, fault := range []string{"outage", "silence", "latency"} {
 		t.Run(fault, func(t *testing.T) {

@@ -31,6 +31,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("deletePlayer", "DELETE /v1/players/{id}", empty, "Delete a player's progress", s.deletePlayer),
 		admin.Op("banPlayer", "POST /v1/players/{id}/ban", empty, "Ban a player and end their sessions", s.banPlayer),
 		admin.Op("unbanPlayer", "DELETE /v1/players/{id}/ban", empty, "Lift a player's ban", s.unbanPlayer),
+		admin.Op("listBans", "GET /v1/bans", ok, "List the bans that hold, sorted by player id", s.listBans),
 		admin.Op("getBoard", "GET /v1/boards/{board}", ok, "Read a leaderboard, with all ids and names", s.getBoard),
 	}
 	routes = slices.Concat(routes, s.supportRoutes(), s.annulRoutes())

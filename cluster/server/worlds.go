@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 const worldActions = "list, history WORLD, export WORLD [ENTRY], restore WORLD ENTRY or import FILE"
@@ -225,9 +226,11 @@ func (w *worldsCall) importFile(path string) error {
 	}
 	if bytes.HasPrefix(content, []byte("OVTMTCH")) {
 		export.File = content
-	} else if err := json.Unmarshal(text.Plain(content), &export); err != nil {
+	} else if content, err = textfile.Decode(content); err != nil {
+		return fmt.Errorf("%s is neither the export of a world nor a match file: %w", path, err)
+	} else if err := json.Unmarshal(content, &export); err != nil {
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			err = fmt.Errorf("line %d: %w", 1+bytes.Count(text.Plain(content)[:syntax.Offset], []byte("\n")), err)
+			err = fmt.Errorf("line %d: %w", 1+bytes.Count(content[:syntax.Offset], []byte("\n")), err)
 		}
 		return fmt.Errorf("%s is neither the export of a world nor a match file: %w", path, err)
 	} else if len(export.File) == 0 {

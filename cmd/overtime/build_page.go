@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // warnOfPages warns of each web client in the given folders that a bundler has not built, or not since its last change.
@@ -114,7 +115,8 @@ var (
 func buildsInto(dir, page string) bool {
 	var manifest struct{ Scripts map[string]string }
 	text, _ := os.ReadFile(filepath.Join(dir, "package.json"))
-	_ = json.Unmarshal([]byte(strings.TrimPrefix(string(text), "\ufeff")), &manifest) // npm reports mistakes
+	text, _ = textfile.Decode(text) // npm reports mistakes
+	_ = json.Unmarshal(text, &manifest)
 	if manifest.Scripts["build"] == "" {
 		return false
 	}

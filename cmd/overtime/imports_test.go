@@ -82,7 +82,8 @@ var rules = map[string]rule{
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/shortinput", "game/journal", "game/loop", "game/predict", "game/structs",
 		"game/internal/finding", "game/internal/inspect", "game/internal/sourcecheck", "game/internal/binding",
-		"game/internal/running", "game/internal/dynamic"},
+		"game/internal/running", "game/internal/dynamic",
+		"game/textfile"},
 		not: []string{"net"}},
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
@@ -172,7 +173,7 @@ var rules = map[string]rule{
 	"netcode/internal/statetest":   {},
 	"netcode/conformance/godriver": {own: []string{"game", "netcode/client", "schema"}},
 
-	"bots/internal/capacity": {not: remote},
+	"bots/internal/capacity": {own: []string{"game/textfile"}, not: remote},
 
 	"bots/relay": {},
 	"bots":       {own: []string{"bots/internal/capacity", "bots/relay", "game", "game/arena", "game/predict", "netcode/client", "schema", "schema/wire"}},
@@ -197,7 +198,7 @@ var rules = map[string]rule{
 
 	"cluster/internal/players/lobby": {own: []string{"cluster/internal/base/matchmaker"}, not: remote},
 
-	"cluster/internal/base/httpapi": {own: []string{"cluster/internal/base/text"}, not: []string{"os", "log"}},
+	"cluster/internal/base/httpapi": {own: []string{"game/textfile"}, not: []string{"os", "log"}},
 
 	"cluster/admin": {own: []string{"cluster/internal/base/address", "cluster/internal/base/httpapi", "cluster/internal/base/text",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}, modules: []string{prometheus}},
@@ -208,7 +209,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/memory", "game/loop"}},
 	"cluster/internal/nodes/locator":             {own: []string{"cluster/admin", "cluster/internal/nodes/peers"}},
 	"cluster/internal/base/pages":                {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
-	"cluster/internal/base/text":                 {modules: []string{hujson}, not: []string{"net", "log"}},
+	"cluster/internal/base/text":                 {own: []string{"game/textfile"}, modules: []string{hujson}, not: []string{"net", "log"}},
 	"cluster/internal/base/listener/proxies":     {},
 	"cluster/internal/nodes/files":               {own: []string{"cluster/admin", "cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/base/text", "cluster/internal/base/matchmaker", "game", "netcode/token"}},
 	"cluster/internal/base/listener/certificate": {own: []string{"cluster/internal/base/text"}},
@@ -218,7 +219,8 @@ var rules = map[string]rule{
 	"cluster/internal/matches/recordings": {own: []string{"cluster/internal/base/disk", "game/journal"}, not: []string{"net"}},
 	"cluster/internal/nodes/results": {own: []string{"cluster/admin", "cluster/internal/base/address",
 		"cluster/internal/nodes/locator",
-		"cluster/internal/base/disk", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "cluster/internal/base/text", "cluster/internal/nodes/place", "game/loop", "netcode", "netcode/token"}},
+		"cluster/internal/base/disk", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "cluster/internal/base/text", "cluster/internal/nodes/place", "game/loop", "netcode", "netcode/token",
+		"game/textfile"}},
 
 	"cluster/internal/matches/host": {own: []string{"cluster/internal/base/directory", "cluster/internal/base/epoch", "cluster/internal/nodes/identity",
 		"cluster/internal/nodes/locator", "cluster/internal/matches/replica",
@@ -358,7 +360,7 @@ var rules = map[string]rule{
 	}},
 	"cluster/internal/operators/trail": {own: []string{
 		"cluster/admin", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
-		"cluster/internal/operators/roster", "cluster/internal/storage/progress/database",
+		"cluster/internal/storage/progress/database",
 		"cluster/internal/storage/store",
 	}},
 	"cluster/internal/players/reports": {own: []string{
@@ -466,7 +468,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/sandbox", "cluster/internal/storage/store", "game", "game/journal", "game/loop", "game/structs"},
 		not: []string{"net", "os"}},
 
-	"cluster/internal/tools/contract": {own: []string{"game"}, not: remote},
+	"cluster/internal/tools/contract": {own: []string{"game", "game/textfile"}, not: remote},
 	"cluster/internal/tools/rowtypes": {own: []string{"game", "game/loop", "game/structs"}, not: remote},
 
 	"cluster/server": {own: []string{
@@ -477,11 +479,13 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/internal/storage/durable/history", "cluster/internal/base/names",
 		"cluster/internal/tools/rowtypes", "cluster/internal/base/text", "game", "game/journal",
 		"cluster/internal/storage/backup", "cluster/internal/base/disk", "cluster/internal/storage/store", "netcode",
+		"game/textfile",
 	}, not: []string{"os/exec"}},
 
 	"cmd/overtime/internal/conformance": {
 		own: []string{"bots/relay", "cluster", "cluster/admin", "cmd/overtime/internal/conformance/tavern",
-			"cmd/overtime/internal/launch", "game", "game/loop", "netcode/delta", "schema", "schema/wire"},
+			"cmd/overtime/internal/launch", "game", "game/loop", "netcode/delta", "schema", "schema/wire",
+			"game/textfile"},
 		modules: []string{gws, flatbuffers},
 	},
 	"cmd/overtime/internal/conformance/tavern": {own: []string{"game", "game/structs"}},
@@ -506,7 +510,7 @@ var rules = map[string]rule{
 		"cmd/overtime/internal/modules", "cmd/overtime/internal/project", translate + "/cil", translate + "/ir"},
 		not: []string{"net", "log"}},
 
-	"cmd/overtime/internal/engines": {not: []string{"net", "log"}},
+	"cmd/overtime/internal/engines": {own: []string{"game/textfile"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/scripted", "game/script", "netcode/web",
 		"bots/relay", "cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines",
 		"cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project",
@@ -536,7 +540,8 @@ var rules = map[string]rule{
 
 	shooter: {own: []string{"cluster", "cluster/server", "game", "game/level", "game/structs"},
 		modules: []string{sqlite, pgx}},
-	"game/level": {own: []string{"game"}, modules: []string{"golang.org/x/text"}, not: remote},
+	"game/textfile": {modules: []string{"golang.org/x/text"}, not: remote},
+	"game/level":    {own: []string{"game"}, modules: []string{"golang.org/x/text"}, not: remote},
 
 	"cmd/overtime/internal/guess":          {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
@@ -549,7 +554,8 @@ var rules = map[string]rule{
 		"cmd/overtime/internal/enginerules", "cmd/overtime/internal/gdextension",
 		"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag", "cmd/overtime/internal/portal", "netcode/web", "cmd/overtime/internal/scripted",
-		"cluster/devserver"}},
+		"cluster/devserver",
+		"game/textfile"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
 		"cmd/overtime/internal/modules", "game/private", "game/script", "game/structs", "netcode"}},

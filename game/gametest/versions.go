@@ -16,6 +16,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // CheckVersions is [Check] with a saved state of each earlier version of the game. It keeps those in a folder of their
@@ -124,7 +125,10 @@ func readVersion(path string) (f versionFile, err error) {
 	if err != nil {
 		return f, err
 	}
-	if err := json.Unmarshal(bytes.TrimPrefix(data, []byte("\ufeff")), &f); err != nil {
+	if data, err = textfile.Decode(data); err == nil {
+		err = json.Unmarshal(data, &f)
+	}
+	if err != nil {
 		return f, fmt.Errorf("%s: %w", path, err)
 	}
 	f.path = path

@@ -34,6 +34,9 @@ func parse(text string, triangles int) (*Level, error) {
 			return l, nil
 		}
 	}
+	if err != nil && strings.Contains(text, "\x00") { // clients parse it too, so it is never converted
+		err = errors.New("has an unsupported encoding: save it as UTF-8")
+	}
 	return l, err
 }
 

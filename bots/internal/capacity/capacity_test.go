@@ -160,7 +160,7 @@ func TestParseReadsFilesAsPeopleSaveThem(t *testing.T) {
 		"HTML":            report.HTML(),
 		"Notepad":         []byte("\ufeff" + strings.ReplaceAll(string(report.HTML()), "\n", "\r\n")),
 		"PowerShell":      wide(binary.LittleEndian, "\ufeff"+line),
-		"big-endian":      wide(binary.BigEndian, line),
+		"big-endian":      wide(binary.BigEndian, "\ufeff"+line),
 		"jq -S":           pretty,
 		"with the stderr": []byte("limit: {99%}\n  16 players: fine\n" + line + "wrote ramp.html\n"),
 	} {
@@ -173,12 +173,13 @@ func TestParseReadsFilesAsPeopleSaveThem(t *testing.T) {
 		t.Errorf("two reports in one file: %d runs, %v", len(got), err)
 	}
 	for file, want := range map[string]string{
-		"":                                     "no ramp report",
-		"\x89PNG\x00\x01":                      "no ramp report",
-		`{"frames_per_player_s":30}`:           "without --ramp",
-		line[:len(line)/2]:                     "incomplete",
-		`{"overtime_ramp":1}`:                  "no runs",
-		`{"overtime_ramp":2,"runs":"changed"}`: "newer release",
+		"":                                      "no ramp report",
+		"\x89PNG\x00\x01":                       "no ramp report",
+		`{"frames_per_player_s":30}`:            "without --ramp",
+		line[:len(line)/2]:                      "incomplete",
+		string(wide(binary.LittleEndian, line)): "encoding",
+		`{"overtime_ramp":1}`:                   "no runs",
+		`{"overtime_ramp":2,"runs":"changed"}`:  "newer release",
 		strings.Replace(line, `"window_s":5`, `"window_s":0`, 1):  "step length",
 		strings.ReplaceAll(line, `"bot_cpu":0.3`, `"bot_cpu":-1`): "impossible value",
 		strings.ReplaceAll(line, "12:00:10", "11:00:10"):          "out of order",

@@ -2,7 +2,6 @@ package capacity
 
 import (
 	"bytes"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,7 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"time"
-	"unicode/utf16"
+
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // format is the version of a report's JSON. It changes only if older releases would misread a report.
@@ -70,7 +70,10 @@ var formatKey = regexp.MustCompile(`"overtime_ramp"\s*:`)
 // Parse returns the runs of every report in a file: an HTML report, or the output of --json. The file may be in UTF-16,
 // may have been reformatted or saved by a browser, and may have other output around the reports.
 func Parse(file []byte) (runs []Run, err error) {
-	text := toUTF8(file)
+	text, err := textfile.Decode(file)
+	if err != nil {
+		return nil, fmt.Errorf("this is no ramp report, or %w", err)
+	}
 	if bytes.Contains(text, []byte(`"frames_per_player_s"`)) && !formatKey.Match(text) {
 		return nil, errors.New("this is the report of a run without --ramp, which has no histograms to merge")
 	}
@@ -126,24 +129,4 @@ func (r *Run) check() error {
 		}
 	}
 	return nil
-}
-
-// toUTF8 converts UTF-16, in which Windows PowerShell saves redirected output. Other text is returned as it is.
-func toUTF8(b []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	case len(b) < 2:
-		return b
-	case b[0] == 0xff && b[1] == 0xfe, b[0] != 0 && b[1] == 0:
-		order = binary.LittleEndian
-	case b[0] == 0xfe && b[1] == 0xff, b[0] == 0 && b[1] != 0:
-		order = binary.BigEndian
-	default:
-		return b
-	}
-	units := make([]uint16, len(b)/2)
-	for i := range units {
-		units[i] = order.Uint16(b[2*i:])
-	}
-	return []byte(string(utf16.Decode(units)))
 }

@@ -11,9 +11,8 @@ import (
 	"net/http"
 	"reflect"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // ErrMediaType asks for a content type that no HTML form can send.
@@ -43,8 +42,8 @@ func ReadBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 // UTF8 converts a body to UTF-8 without a byte order mark. It refuses other encodings, which encoding/json would
 // silently garble. Errors are a *Problem.
 func UTF8(r *http.Request, body []byte) ([]byte, error) {
-	if body = text.Plain(body); utf8.Valid(body) {
-		return body, nil
+	if text, err := textfile.Decode(body); err == nil {
+		return text, nil
 	}
 	if how := r.Header.Get("Content-Encoding"); how != "" && !strings.EqualFold(how, "identity") {
 		return nil, Invalid("Content-Encoding %.20q is not supported: send the body uncompressed", how)

@@ -5,7 +5,6 @@ package text
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -13,10 +12,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/tailscale/hujson"
+
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // MaxFile is how many bytes a file may have: more than any certificate chain, and than all rules.
@@ -28,10 +28,11 @@ func Read(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if b, err = Decode(b); err != nil {
+	if b, err = textfile.Decode(b); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return b, nil
+	b = bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(b, []byte("\r"), []byte("\n")), nil
 }
 
 const variablePrefix = "env:"
@@ -73,85 +74,30 @@ func load(path string) ([]byte, error) {
 	return b, err
 }
 
-var (
-	mark8  = []byte("\xef\xbb\xbf")
-	mark16 = map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian}
-)
-
-// Decode returns text in UTF-8, with line feeds only and no mark. UTF-16 is known by its mark, or by its zeros.
-func Decode(b []byte) ([]byte, error) {
-	if order, rest := wide(b); order != nil {
-		if len(rest)%2 != 0 {
-			return nil, fmt.Errorf("the file is UTF-16 and ends in the middle of a character")
-		}
-		units := make([]uint16, len(rest)/2)
-		for i := range units {
-			units[i] = order.Uint16(rest[2*i:])
-		}
-		b = []byte(string(utf16.Decode(units)))
-	}
-	b = bytes.TrimPrefix(b, mark8)
-	for i := 0; i < len(b); {
-		r, size := utf8.DecodeRune(b[i:])
-		if r == utf8.RuneError && size == 1 || r == 0 {
-			return nil, fmt.Errorf("line %d is not valid UTF-8: save the file as UTF-8",
-				1+bytes.Count(b[:i], []byte{'\n'}))
-		}
-		i += size
-	}
-	b = bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
-	return bytes.ReplaceAll(b, []byte("\r"), []byte("\n")), nil
-}
-
-// wide returns the order of the bytes of UTF-16, nil for other text, and what follows the mark.
-func wide(b []byte) (order binary.ByteOrder, rest []byte) {
-	if len(b) < 2 {
-		return nil, b
-	}
-	if order := mark16[string(b[:2])]; order != nil {
-		return order, b[2:]
-	}
-	switch { // what operators write begins with a letter of ASCII
-	case b[0] != 0 && b[1] == 0:
-		return binary.LittleEndian, b
-	case b[0] == 0 && b[1] != 0:
-		return binary.BigEndian, b
-	}
-	return nil, b
-}
-
-// Plain returns text without a mark, and in UTF-8 where it is UTF-16. All other bytes stay as they are.
-func Plain(b []byte) []byte {
-	order, _ := wide(b)
-	if order == nil && !bytes.HasPrefix(b, mark8) {
-		return b
-	}
-	if s, err := Decode(b); err == nil && (order == nil || hasASCII(s)) {
-		return s
-	}
-	return b
-}
-
-// Secret returns what is in a file with one secret, without blanks around it. It may be no text at all.
+// Secret returns what is in a file with one secret, without blanks around it.
 func Secret(path string) ([]byte, error) {
-	b, err := load(path)
-	return bytes.TrimSpace(Plain(b)), err
+	b, err := Read(path)
+	return bytes.TrimSpace(b), err
 }
 
-// hasASCII tells text from random bytes that look like UTF-16: those have hardly any.
-func hasASCII(b []byte) bool {
-	ascii := 0
-	for _, c := range b {
-		if c < utf8.RuneSelf {
-			ascii++
-		}
+// SigningKey is Secret for a key whose every byte counts. Its line ends stay, and it may be random bytes.
+func SigningKey(path string) ([]byte, error) {
+	b, err := load(path)
+	if err != nil {
+		return nil, err
 	}
-	return 8*ascii >= utf8.RuneCount(b)
+	switch text, err := textfile.Decode(b); {
+	case err == nil:
+		b = text
+	case utf8.Valid(b): // which random bytes are not
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return bytes.TrimSpace(b), nil
 }
 
 // Value returns what was meant by a value of a flag or a variable: without a mark, blanks or quotes around it.
 func Value(s string) string {
-	s = strings.TrimSpace(strings.TrimPrefix(s, string(mark8)))
+	s = strings.TrimSpace(strings.TrimPrefix(s, "\ufeff"))
 	if n := len(s); n >= 2 && s[0] == s[n-1] && (s[0] == '"' || s[0] == '\'') {
 		s = strings.TrimSpace(s[1 : n-1])
 	}

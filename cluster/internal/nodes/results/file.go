@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
-	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // fileName is the file in Config.Dir with the results of the last matches, a JSON object a line.
@@ -101,7 +101,8 @@ func (x *file) load(r *recent) (unread int, err error) {
 	defer f.Close()
 	for lines := bufio.NewReader(f); ; {
 		line, err := lines.ReadBytes('\n')
-		line = bytes.TrimSpace(text.Plain(line)) // editors put a mark before the first one
+		line, _ = textfile.Decode(line) // editors put a mark before the first one; a result may have any bytes
+		line = bytes.TrimSpace(line)
 		var m Result
 		if json.Unmarshal(line, &m) != nil || m.ID == "" {
 			if len(line) > 0 && err == nil {

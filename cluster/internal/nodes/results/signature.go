@@ -29,7 +29,7 @@ type signer struct {
 // readSigner reads the webhook's secret file. Each line that starts with whsec_ is a secret of its own. All other text
 // together is one plain secret, because tools such as base64 wrap long secrets.
 func readSigner(path string) (*signer, error) {
-	content, err := text.Secret(path)
+	content, err := text.SigningKey(path)
 	if err != nil {
 		return nil, err
 	}

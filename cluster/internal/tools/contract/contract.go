@@ -2,16 +2,14 @@
 package contract
 
 import (
-	"bytes"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf16"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // format numbers the meaning of a contract's paths and types. Authors keep contracts, so every format stays readable.
@@ -101,23 +99,14 @@ func JSON(def game.Def) []byte {
 
 // Parse reads what JSON has written, also after Windows PowerShell has redirected it as UTF-16.
 func Parse(file []byte) (c Contract, err error) {
-	switch err := json.Unmarshal(asUTF8(file), &c); {
+	if file, err = textfile.Decode(file); err != nil {
+		return c, err
+	}
+	switch err := json.Unmarshal(file, &c); {
 	case err != nil || c.Format == 0 || c.Game == "" || len(c.Types) == 0:
 		return c, errors.New(`not the output of "types --lang json"`)
 	case c.Format > format:
 		return c, fmt.Errorf("format %d needs a newer version of Overtime", c.Format)
 	}
 	return c, nil
-}
-
-func asUTF8(file []byte) []byte {
-	rest, isUTF16 := bytes.CutPrefix(file, []byte{0xff, 0xfe})
-	if !isUTF16 {
-		return bytes.TrimPrefix(file, []byte("\ufeff"))
-	}
-	units := make([]uint16, len(rest)/2)
-	for i := range units {
-		units[i] = binary.LittleEndian.Uint16(rest[2*i:])
-	}
-	return []byte(string(utf16.Decode(units)))
 }

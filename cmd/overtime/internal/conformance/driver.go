@@ -14,6 +14,7 @@ import (
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/launch"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // taskVariable is the environment variable that carries a driver's task.
@@ -171,7 +172,8 @@ func (d *driver) read(r io.Reader, events bool) {
 		return bufio.ScanLines(data, atEOF)
 	})
 	for lines.Scan() {
-		line := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
+		text, _ := textfile.Decode(lines.Bytes()) // a banner may be anything, and the scenarios compare texts
+		line := strings.TrimSpace(string(text))
 		e := event{at: time.Now()}
 		var err error
 		if events && strings.HasPrefix(line, "{") { // engines print banners too

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/textfile"
 )
 
 // ListFile is the file in a game's module that names the folders of its engine projects outside the module.
@@ -20,6 +22,7 @@ const listHeader = "# Client projects in which \"overtime dev\" rewrites the gen
 // Listed returns the folders in the list of the module at root, as absolute paths. They need not exist.
 func Listed(root string) (dirs []string) {
 	list, _ := os.ReadFile(filepath.Join(root, ListFile)) // most games have none
+	list, _ = textfile.Decode(list)                       // a path may have any bytes
 	for line := range strings.Lines(string(list)) {
 		dir := filepath.FromSlash(strings.TrimSpace(line))
 		if dir == "" || dir[0] == '#' {
@@ -73,8 +76,8 @@ var header = regexp.MustCompile(`^\W*(?:auto-generated>\W*)?(?://|#) (?:` +
 
 // gameOf returns the game whose generated types begin like a text, or "".
 func gameOf(text []byte) string {
-	// Windows PowerShell redirects output as UTF-16.
-	m := header.FindSubmatch(bytes.ReplaceAll(text[:min(len(text), headerSize)], []byte{0}, nil))
+	text, _ = textfile.Decode(text[:min(len(text), headerSize)]) // the cut may be within a character
+	m := header.FindSubmatch(text)
 	if m == nil {
 		return ""
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/game/loop"
@@ -70,6 +71,9 @@ func (n *Node) turnedAway(m *netcode.Match, player string) {
 // admit is netcode.Config.Admit.
 func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
 	cfg, who := m.Config(), &a.Who
+	if n.revoked(admin.IssuerOf(who.ID)) {
+		return errors.New(revokedText)
+	}
 	if err := n.reserveForBot(m.ID(), who.ID); err != nil {
 		return tryAgain{err}
 	}

@@ -69,8 +69,10 @@ func (o operator) callNode(ctx context.Context, node string, method peers.Method
 }
 
 func (o operator) listProblems(c *admin.Call, _ struct{}) (problemList, error) {
+	differences := make(chan []reportedProblem, 1) // a silent node is waited for only once
+	go func() { differences <- operatorProblems(o.operatorLists(c)) }()
 	parts, silent := peers.CallAll(c, o.peers, problemsMethod, peers.Nothing{})
-	all := slices.Concat(parts...)
+	all := append(slices.Concat(parts...), <-differences...)
 	slices.SortFunc(all, func(a, b reportedProblem) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Text, b.Text))
 	})

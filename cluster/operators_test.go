@@ -104,6 +104,79 @@ func TestAModeratorWatchesThroughAnyNodeAndSeatsNobody(t *testing.T) {
 	}
 }
 
+func TestARevocationOnOneNodeEndsSpectatorsAndLinksOnAll(t *testing.T) {
+	t.Parallel()
+	files := []string{operatorsFile(t), operatorsFile(t), ""}
+	nodes := nodetest.StartCluster(t, len(files), func(i int, c *cluster.Config) {
+		c.Operators, c.AdminKey, c.Data = files[i], "shared", t.TempDir()
+	})
+	post := func(key, path, body string) nodetest.Answer {
+		return nodetest.Insist(t, "POST", nodes[0].AdminURL()+path, body, "Authorization", "Bearer "+key)
+	}
+	path := "/v1/matches/" + post("shared", "/v1/matches", `{"replay":true}`).Field(t, "match_id")
+	var signed struct {
+		URL    string
+		Tokens map[string]string
+	}
+	both := `{"players":[{"id":"p1"},{"id":"caster","spectator":true}]}`
+	if err := json.Unmarshal(post("admin", path+"/tokens", both).Body, &signed); err != nil {
+		t.Fatal(err)
+	}
+	join := func(token string) *nodetest.Player { return nodetest.Join(t, signed.URL, token) }
+	watch := func(key string) string { return post(key, path+"/watch", "").Field(t, "token") }
+	revoked := []string{watch("moderator"), signed.Tokens["caster"]}
+	leaving := []*nodetest.Player{join(revoked[0]), join(revoked[1])}
+	staying := []*nodetest.Player{join(signed.Tokens["p1"]), join(watch("support")), join(watch("shared"))}
+	for _, p := range slices.Concat(leaving, staying) {
+		p.Welcomed()
+	}
+	links := map[string]string{}
+	for _, key := range []string{"moderator", "support"} {
+		nodetest.Eventually(t, "the match has a replay", func() bool {
+			return withKey(t, nodes[0], key, "POST", path+"/replay", `{"viewpoints":["players"]}`).Status == 200
+		})
+		links[key] = post(key, path+"/replay", `{"viewpoints":["players"]}`).Field(t, "url")
+		nodetest.Eventually(t, "the link works", func() bool { return nodetest.Do(t, "GET", links[key], "").Status == 200 })
+	}
+	problems := func() string { return string(withKey(t, nodes[2], "shared", "GET", "/v1/problems", "").Body) }
+	if got := problems(); strings.Contains(got, "operators") {
+		t.Errorf("with equal files: %s", got)
+	}
+
+	shorter := filepath.Join(t.TempDir(), "operators.json")
+	if err := roster.Add(shorter, "support-1", admin.RoleSupport, "support"); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Rename(shorter, files[1]); err != nil {
+		t.Fatal(err)
+	}
+	want := "moderator-1 (moderator) holds on " + nodetest.Inside(nodes[0]).ID + ", but not on " +
+		nodetest.Inside(nodes[1]).ID
+	nodetest.Eventually(t, "the difference is a problem", func() bool { return strings.Contains(problems(), want) })
+	wantRevoked := func(p *nodetest.Player) {
+		t.Helper()
+		nodetest.Eventually(t, "the spectator is out", func() bool { return len(p.End) > 0 })
+		if err := <-p.End; err == nil || !strings.Contains(err.Error(), "revoked") || len(p.Welcomes) > 0 {
+			t.Errorf("a revoked person's spectator: %v, after %d more welcomes", err, len(p.Welcomes))
+		}
+	}
+	for i, p := range leaving {
+		wantRevoked(p)
+		wantRevoked(join(revoked[i]))
+	}
+	nodetest.Eventually(t, "the link is void", func() bool {
+		return nodetest.Do(t, "GET", links["moderator"], "").Status == 401
+	})
+	if got := nodetest.Do(t, "GET", links["support"], "").Status; got != 200 {
+		t.Errorf("another person's link: %d", got)
+	}
+	for i, p := range staying {
+		if len(p.End) > 0 {
+			t.Errorf("connection %d has ended: %v", i, <-p.End)
+		}
+	}
+}
+
 func TestAModeratorSignsNoLongLinkAndBansNoBot(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, func(c *cluster.Config) { c.Data, c.Operators = t.TempDir(), operatorsFile(t) })

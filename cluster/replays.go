@@ -35,6 +35,7 @@ func (n *Node) newReplays() *replays.Service {
 	return replays.New(replays.Config{
 		Peers: n.peers, Router: n.router, Locator: n.locator, Keys: n.keys, Players: n.identities, Games: n.cfg.Games,
 		Log: n.cfg.Log, Dir: dir, PlayURL: operator{Node: n}.PlayerURL,
+		Revoked:  n.revoked,
 		MaxBytes: cmp.Or(n.cfg.ReplayMaxBytes, defaultReplayBytes),
 		MaxAge:   cmp.Or(n.cfg.ReplayMaxAge, defaultReplayAge),
 	})

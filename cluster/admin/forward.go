@@ -11,9 +11,10 @@ type Request struct {
 	Method string `json:"method"`
 	URI    string `json:"uri"` // path and query
 	Kind   string `json:"kind,omitempty"`
-	Body   []byte `json:"body,omitempty"` // at most 256 KiB
-	Hops   int    `json:"hops,omitempty"` // nodes that have passed it on before
-	Slow   bool   `json:"-"`              // see Route.Slow
+	Body   []byte `json:"body,omitempty"`   // at most 256 KiB
+	Hops   int    `json:"hops,omitempty"`   // nodes that have passed it on before
+	Issuer string `json:"issuer,omitempty"` // see Issuer
+	Slow   bool   `json:"-"`                // see Route.Slow
 }
 
 // Response is the answer to a Request.
@@ -32,6 +33,7 @@ const maxHops = 4
 
 // Answer answers a request that another node has passed on. Any goroutine may call it.
 func (s *Server) Answer(ctx context.Context, q Request) Response {
+	ctx = context.WithValue(ctx, issuerKey{}, q.Issuer)
 	r, err := http.NewRequestWithContext(context.WithValue(ctx, passedOn{}, q.Hops+1), q.Method, q.URI, bytes.NewReader(q.Body))
 	if err != nil {
 		return Response{Status: http.StatusBadRequest}

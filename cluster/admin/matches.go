@@ -129,12 +129,22 @@ func (s *Server) deleteMatch(_ *Call, in matchPath) (Nothing, error) {
 
 func (s *Server) signTokens(c *Call, in signTokensIn) (signedTokens, error) {
 	seen := make(map[string]bool, len(in.Body.Players))
+	asked := make(map[string]string, len(in.Body.Players)) // the caller's ids, by those in the tokens
 	for i, p := range in.Body.Players {
+		id, err := markedID(c, p)
+		if err != nil {
+			return signedTokens{}, err
+		}
 		if seen[p.ID] {
 			return signedTokens{}, invalid(fmt.Sprintf("players[%d].id %.64q is a duplicate", i, p.ID))
 		}
-		seen[p.ID] = true
+		seen[p.ID], asked[id] = true, p.ID
+		in.Body.Players[i].ID = id
 	}
-	tokens, err := s.cfg.Node.Tokens(in.ID, in.Body.Players)
+	signed, err := s.cfg.Node.Tokens(in.ID, in.Body.Players)
+	tokens := make(map[string]string, len(signed))
+	for id, token := range signed {
+		tokens[asked[id]] = token
+	}
 	return signedTokens{s.cfg.Node.PlayerURL(c.Host), tokens}, err
 }

@@ -161,7 +161,7 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, route *Route) (bod
 func (s *Server) forward(w http.ResponseWriter, r *http.Request, route *Route, node string, hops int, body []byte,
 	role Role) error {
 	q := Request{Method: r.Method, URI: r.URL.RequestURI(), Kind: r.Header.Get("Content-Type"), Body: body, Hops: hops}
-	q.Slow = route.slow
+	q.Slow, q.Issuer = route.slow, Issuer(r.Context())
 	a, err := s.cfg.Node.Forward(r.Context(), node, q)
 	if err != nil {
 		return err

@@ -11,6 +11,10 @@ type Person struct {
 	Name string // for the audit trail and the console
 	Role Role
 
+	// Mark stands for the person with this role and key on every node, without naming them; see Issuer. It is a valid
+	// id of at most 16 characters.
+	Mark string
+
 	// HasKey says that the bearer token has identified them, so it must not be recorded.
 	HasKey bool
 

@@ -131,6 +131,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		var release func()
 		w, r, release = untilRevoked(who.person.Valid, w, r)
 		defer release()
+		r = r.WithContext(context.WithValue(r.Context(), issuerKey{}, who.person.Mark))
 	}
 	answer := &noted{ResponseWriter: w, status: http.StatusOK}
 	s.serve(answer, r.WithContext(context.WithValue(r.Context(), callerKey{}, who)), who)

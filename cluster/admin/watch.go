@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
@@ -26,6 +27,9 @@ type watchLink struct {
 	Token string `json:"token" doc:"of a spectator named Operator"`
 	Page  string `json:"page_url" doc:"the game's web page, with the token in its fragment"`
 }
+
+// ownSpectator matches how a problem names the spectator, whose id the caller has not chosen.
+var ownSpectator = regexp.MustCompile(`player "operator-[^"]*": `)
 
 // watch is signTokens for one spectator, whose id the caller cannot choose. It calls that operation, because the
 // match's owner may be of a release that lacks this one.
@@ -50,7 +54,7 @@ func (s *Server) watch(c *Call, in watchIn) (watchLink, error) {
 	}
 	if answer.Status != http.StatusOK {
 		c.Header["Retry-After"] = answer.Header["Retry-After"]
-		detail := strings.Replace(got.Detail, `player "`+id+`": `, "", 1)
+		detail := ownSpectator.ReplaceAllString(got.Detail, "")
 		return watchLink{}, httpapi.NewProblem(answer.Status, strings.TrimPrefix(got.Type, httpapi.TypePrefix), detail)
 	}
 	signed := got.Tokens[id]

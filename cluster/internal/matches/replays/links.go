@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
@@ -139,7 +140,7 @@ func (s *Service) Link(ctx context.Context, playURL, match string, in ReplayRequ
 	}
 	link := token.Replay{Match: match, Grants: strings.Join(grants, " "), Delay: uint32(in.Delay), Live: true}
 	life := cmp.Or(time.Duration(in.TTL)*time.Second, linkLife+time.Duration(in.Delay)*time.Second)
-	return s.sign(playURL, link, life)
+	return s.sign(ctx, playURL, link, life)
 }
 
 // PlayerLink is Link for somebody who has played in the match.
@@ -153,7 +154,7 @@ func (s *Service) PlayerLink(ctx context.Context, playURL, match, player string)
 		case len(newIndex(&link, v).Viewpoints) > 0:
 			def, _ := s.cfg.Games.Find(v.spans[0].Game) // a game that is gone opens nothing
 			link.Open, link.Rounds = def.OpenReplays || def.OpenRounds, def.OpenRounds
-			return s.sign(playURL, link, linkLife)
+			return s.sign(ctx, playURL, link, linkLife)
 		case !v.more || time.Since(began) >= storedSoon:
 			return ReplayLink{}, cmp.Or(v.incomplete(), error(errNoSeat))
 		}
@@ -171,10 +172,23 @@ func (s *Service) ReviewLink(ctx context.Context, host, match, suspect string) (
 		return ReplayLink{}, err
 	}
 	grants := slices.Concat(s.grantsOf(ctx, "screen", match, suspect), openGrants, []string{"screens"})
-	return s.sign(s.cfg.PlayURL(host), token.Replay{Match: match, Grants: strings.Join(grants, " ")}, linkLife)
+	link := token.Replay{Match: match, Grants: strings.Join(grants, " ")}
+	return s.sign(ctx, s.cfg.PlayURL(host), link, linkLife)
 }
 
-func (s *Service) sign(playURL string, link token.Replay, life time.Duration) (ReplayLink, error) {
+// issuedBy begins a last grant, which gives no viewpoint: it has the admin.Issuer of the link.
+const issuedBy = " issuer:"
+
+// revoked reports whether a link is from an operator who has been revoked since.
+func (s *Service) revoked(link *token.Replay) bool {
+	_, mark, issued := strings.Cut(link.Grants, issuedBy)
+	return issued && s.cfg.Revoked(mark)
+}
+
+func (s *Service) sign(ctx context.Context, playURL string, link token.Replay, life time.Duration) (ReplayLink, error) {
+	if mark := admin.Issuer(ctx); mark != "" {
+		link.Grants += issuedBy + mark
+	}
 	link.Expiry = time.Now().Add(life + time.Second - 1).Truncate(time.Second).UTC()
 	signed, err := s.cfg.Keys.SealReplay(link)
 	if err != nil {

@@ -45,6 +45,9 @@ type Config struct {
 
 	// PlayURL returns where players connect, for a caller who has reached the admin API under a host name.
 	PlayURL func(host string) string
+
+	// Revoked reports whether the links of the operator with an admin.Person.Mark are void.
+	Revoked func(mark string) bool
 }
 
 // Service is a node's part in replays. Its methods may be called from any goroutine.

@@ -24,7 +24,7 @@ type linkIn struct {
 }
 
 func (s *Service) createLink(c *admin.Call, in linkIn) (ReplayLink, error) {
-	// A link outlasts the revocation of whoever has signed it, and may follow a world for as long.
+	// A link can be passed on, and may follow a world for as long as it lasts.
 	if c.Role() != admin.RoleAdmin && time.Duration(in.Body.TTL-in.Body.Delay)*time.Second > linkLife {
 		return ReplayLink{}, errLongLink
 	}

@@ -35,6 +35,7 @@ const (
 var (
 	errLink      = httpapi.NewProblem(http.StatusUnauthorized, "unauthorized", "the replay link is invalid")
 	errExpired   = httpapi.NewProblem(http.StatusUnauthorized, "unauthorized", "the replay link has expired")
+	errRevoked   = httpapi.NewProblem(http.StatusUnauthorized, "unauthorized", "the replay link has been revoked")
 	errViewpoint = httpapi.NewProblem(http.StatusForbidden, "forbidden", "the link does not allow this viewpoint")
 	errNoSegment = httpapi.NewProblem(http.StatusNotFound, "no-replay", "this link has no such segment, or not yet")
 	errDamaged   = httpapi.NewProblem(http.StatusInternalServerError, "replay-damaged",
@@ -54,6 +55,8 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = errExpired
 	case err != nil:
 		err = errLink
+	case s.revoked(&link):
+		err = errRevoked
 	case rest == "":
 		err = s.serveIndex(w, signed, &link)
 	default:

@@ -124,17 +124,44 @@ func (r *Roster) Watch(ctx context.Context) {
 			return
 		case <-t.C:
 		}
-		use, err := r.Reload()
-		if err == nil {
-			err = use()
-		}
-		if err != nil && err.Error() != r.Problem() {
-			r.mu.Lock()
-			r.problem = err.Error()
-			r.mu.Unlock()
-			r.log.Warn("cannot reload the operators: the previous list still holds", "err", err)
-		}
+		r.Refresh()
 	}
+}
+
+// Refresh reads the file now. If that fails, the old list holds, and Problem says why.
+func (r *Roster) Refresh() {
+	use, err := r.Reload()
+	if err == nil {
+		err = use()
+	}
+	if err != nil && err.Error() != r.Problem() {
+		r.mu.Lock()
+		r.problem = err.Error()
+		r.mu.Unlock()
+		r.log.Warn("cannot reload the operators: the previous list still holds", "err", err)
+	}
+}
+
+// People returns the name and role of everybody in the list, by their admin.Person.Mark. It is never nil.
+func (r *Roster) People() map[string]string {
+	r.mu.Lock()
+	l := r.list
+	r.mu.Unlock()
+	people := map[string]string{}
+	for _, e := range l.byName {
+		people[l.mark(e)] = fmt.Sprintf("%s (%s)", e.name, e.role)
+	}
+	return people
+}
+
+// mark is admin.Person.Mark. The proxy's settings take the place of a missing key.
+func (l *list) mark(e entry) string {
+	proxy := ""
+	if e.key == (digest{}) {
+		proxy = l.proxy
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %s %x %s", e.name, e.role, e.key, proxy))
+	return fmt.Sprintf("%x", sum[:8])
 }
 
 // Problem says why the file could not be used at the last look, or is "". r may be nil.
@@ -189,6 +216,7 @@ func (r *Roster) admit(s session) *admin.Person {
 	p := r.sessions[s]
 	if p == nil {
 		p = &person{Person: admin.Person{Name: s.name, Role: s.role, HasKey: s.proxy == ""}}
+		p.Mark = r.list.mark(s.entry)
 		p.Valid, p.revoke = context.WithCancel(context.Background())
 		r.sessions[s] = p
 	}

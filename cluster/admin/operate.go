@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"reflect"
 	"strings"
 	"time"
 
@@ -38,6 +39,10 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 		s.addBody(who, route, body, bind)
 		s.audit.starts(who.change)
 		s.record(who.change)
+		// A body that is invalid anyway is answered as without the key: a long one could try many keys at once.
+		if s.hasKey(who.key, route, body) && bind(reflect.New(route.in).Interface()) == nil {
+			return errPastedKey
+		}
 	}
 	if who.isRevoked() {
 		return errRevoked

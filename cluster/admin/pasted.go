@@ -1,0 +1,47 @@
+package admin
+
+import (
+	"bytes"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var errPastedKey = invalid("the request has an admin key or an operator's key in a text that players could get")
+
+var (
+	// personalKey matches the key of any named operator.
+	personalKey = regexp.MustCompile(`o1k\.\w{20,}`)
+
+	// plainWord matches a key so weak that a game's data may have the same word or number by chance.
+	plainWord = regexp.MustCompile(`^(\pL{1,15}|\d{1,15})$`)
+
+	// prose are the operations that tell players a text. Even a weak key is looked for there.
+	prose = []string{"kickPlayer", "banPlayer", "sendMessage"}
+)
+
+// hasKey reports whether a string in a body has a personal key, a shared one, or own. Players can get what is in almost
+// any body: reasons, messages, results, events, grants, names and settings. Tokens may be meant for them.
+func (s *Server) hasKey(own string, route *Route, body []byte) bool {
+	if route.large { // an export, which no person has written
+		return false
+	}
+	shared := s.keys.Load()
+	keys := slices.DeleteFunc([]string{shared.operate, shared.read, own}, func(key string) bool {
+		return len(key) < minKey || plainWord.MatchString(key) && !slices.Contains(prose, route.name)
+	})
+	d := json.NewDecoder(bytes.NewReader(body))
+	d.UseNumber() // so that no large number ends the search
+	for {
+		next, err := d.Token()
+		if err != nil {
+			return false
+		}
+		text, _ := next.(string)
+		has := func(key string) bool { return strings.Contains(text, key) }
+		if personalKey.MatchString(text) || slices.ContainsFunc(keys, has) {
+			return true
+		}
+	}
+}

@@ -180,6 +180,7 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 	}
 	n.lockoutProblems(add)
 	n.clockProblems(add)
+	n.runtimeProblems(add)
 	n.regionProblems(add)
 	return list, nil
 }

@@ -48,7 +48,10 @@ func main() {
 	if _, ok := m.(overtimeGame.Seer); !ok {
 		overtimeOS.Exit(3)
 	}
-	overtimeFmt.Printf("\n%%s-%%d.wasm", d.Name, d.Version)
+	name := overtimeFmt.Appendf(nil, "%%s-%%d.wasm", d.Name, d.Version)
+	if err := overtimeOS.WriteFile(overtimeOS.Getenv("PREDICTION_NAME_FILE"), name, 0o600); err != nil {
+		panic(err)
+	}
 }
 `
 	noSeeCode = 3
@@ -81,15 +84,20 @@ func (b Builder) Name(ctx context.Context, pkg *project.Package) (string, error)
 		return "", err
 	}
 	cmd := exec.CommandContext(ctx, exe)
-	cmd.Dir = b.Dir
-	out, err := cmd.Output()
+	file := filepath.Join(tmp, "name.txt") // the output is whatever the game prints
+	cmd.Dir, cmd.Env = b.Dir, append(os.Environ(), "PREDICTION_NAME_FILE="+file)
+	_, err = cmd.Output()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
 		if exit.ExitCode() == noSeeCode {
 			return "", ErrNoSee
 		}
 		return "", fmt.Errorf("%s (%w)", strings.TrimSpace(string(exit.Stderr)), err)
 	}
-	return string(out[strings.LastIndexByte(string(out), '\n')+1:]), err // the game may have printed something
+	if err != nil {
+		return "", err
+	}
+	name, err := os.ReadFile(file)
+	return string(name), err
 }
 
 // Compile writes a game's module to the file out.

@@ -52,7 +52,10 @@ func ForBrowsers(ctx context.Context, node, entry string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if code, err = b.run(nil, node, program, file); err != nil {
+	if _, err := b.run(nil, node, program, file); err != nil { // its output is whatever the game prints
+		return nil, err
+	}
+	if code, err = os.ReadFile(file); err != nil {
 		return nil, err
 	}
 	return b.compile(code, "--format=esm", "--target=es2022", "--minify-syntax",

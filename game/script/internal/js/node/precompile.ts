@@ -1,7 +1,7 @@
-// Writes the entry of a game's script for browsers: node precompile.cjs GAME.js. A page may not compile code, so this
-// program loads the game as a browser will, and compiles its codecs in advance.
+// Writes the entry of a game's script for browsers: node precompile.cjs GAME.js, which it replaces. A page may not
+// compile code, so this program loads the game as a browser will, and compiles its codecs in advance.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { load, scope, type Wrapped } from '../browser/load.ts';
 import { PrivateError } from '../browser/private.ts';
@@ -18,7 +18,7 @@ try {
   let codecs = '';
   const game = load(runInThisContext(`'use strict'; ${wrapped}`) as Wrapped, () => undefined);
   new Program(game, (body) => evaluate((codecs = body))).describe(() => undefined);
-  process.stdout.write(`import { connect } from 'overtime/browser';
+  writeFileSync(process.argv[2]!, `import { connect } from 'overtime/browser';
     const wrapped = ${wrapped};
     const codecs = (misfit, hooks) => {\n${codecs}\n};
     export default (exports) => connect(wrapped, codecs, exports);`);

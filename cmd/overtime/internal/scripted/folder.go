@@ -23,10 +23,14 @@ const manifestFile = "overtime-build.json"
 // ServerFile is the overtime command in a built folder, which its Dockerfile installs.
 const ServerFile = "overtime"
 
+// protocol changes with the messages between this command and the programs in a built folder.
+const protocol = 1
+
 // A manifest describes a built folder.
 type manifest struct {
-	Node  int      `json:"node"`  // major version of Node.js
-	Files []string `json:"files"` // the files and folders beside it that the next build replaces
+	Protocol int      `json:"protocol"`
+	Node     int      `json:"node"`  // major version of Node.js
+	Files    []string `json:"files"` // the files and folders beside it that the next build replaces
 }
 
 //go:embed Dockerfile.tmpl
@@ -109,13 +113,13 @@ func install(fresh, out string, node int, old manifest) error {
 	if err != nil {
 		return err
 	}
-	m := manifest{Node: node}
+	m := manifest{Protocol: protocol, Node: node}
 	for _, e := range entries {
 		m.Files = append(m.Files, e.Name())
 	}
 	// An image gets nothing else from the folder, such as the data of a server that has run there.
 	ignore := "*\n!" + strings.Join(append(slices.Clone(m.Files), manifestFile), "\n!") + "\n"
-	text, _ := json.MarshalIndent(m, "", "  ") // a number and strings
+	text, _ := json.MarshalIndent(m, "", "  ") // numbers and strings
 	errs := []error{
 		os.MkdirAll(out, 0o755),
 		os.WriteFile(filepath.Join(out, manifestFile), append(text, '\n'), 0o644),
@@ -165,6 +169,9 @@ func Open(dir string, o Options) (*Game, error) {
 		return nil, fmt.Errorf("%s was built for Node.js %d, but node has version %d, which may compute other "+
 			"results: install Node.js %[2]d, or build the game again with the version that all servers have",
 			dir, m.Node, node)
+	}
+	if m.Protocol != protocol {
+		return nil, fmt.Errorf("%s was built by another release of overtime: run overtime build again", dir)
 	}
 	o.Page = filepath.Join(dir, PageDir)
 	return Start(dir, o)

@@ -1,0 +1,20 @@
+package scripted
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestAFolderOfAnotherReleaseIsRefused(t *testing.T) {
+	dir := t.TempDir()
+	node, _ := nodeVersion() // without Node.js, any will do
+	if err := os.WriteFile(filepath.Join(dir, manifestFile), fmt.Appendf(nil, `{"node":%d}`, node), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open(dir, Options{}); err == nil || !strings.Contains(err.Error(), "run overtime build again") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/backend"
@@ -26,7 +27,7 @@ import (
 // A Refusal is the error of a function of server.ts that has returned refuse(text).
 type Refusal = backend.Refusal
 
-// A Server is a game's server.ts, in a supervised process of Node.js. Any goroutine may use it.
+// A Server is a game's server.ts, in supervised processes of Node.js. Any goroutine may use it.
 type Server struct {
 	// Config has the fields of the argument of server(...) as JSON. A function is a string. The field services has the
 	// concurrency of each by its name, and signIn the names of the providers.
@@ -49,6 +50,14 @@ func StartServer(dir string, o Options) (*Server, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	if dir, err = filepath.EvalSymlinks(dir); err != nil { // a deploy may point a link elsewhere
+		return nil, err
+	}
+	code, codeErr := os.ReadFile(filepath.Join(dir, bundle.Server))
+	sourceMap, mapErr := os.ReadFile(filepath.Join(dir, bundle.Server+".map"))
+	if err := errors.Join(codeErr, mapErr); err != nil {
+		return nil, err
+	}
 	node, err := o.node()
 	if err != nil {
 		return nil, err
@@ -56,7 +65,7 @@ func StartServer(dir string, o Options) (*Server, error) {
 	s := &Server{}
 	var types []byte
 	s.process, err = backend.Start(backend.Config{
-		Log: o.Log, Output: cmp.Or(o.Stderr, io.Discard),
+		Log: o.Log, Output: cmp.Or(o.Stderr, io.Discard), Code: code, Map: sourceMap, Concurrency: s.concurrency,
 		Command: func() *exec.Cmd {
 			return child.Command(node, nil, program, filepath.Join(dir, bundle.Server))
 		},
@@ -93,10 +102,24 @@ func (s *Server) readServices(types []byte) error {
 	return nil
 }
 
+// concurrency returns how many calls of a function a node runs at once. Hooks count like a service without the option.
+func (s *Server) concurrency(function string) int {
+	const standard = 64 // see cluster.Service
+	var services map[string]int
+	_ = json.Unmarshal(s.Config["services"], &services) // js/node/functions.ts has checked it
+	if name, ok := strings.CutPrefix(function, "service "); ok {
+		return cmp.Or(services[name], standard)
+	}
+	return standard
+}
+
+// Status is like [Program.Status].
+func (s *Server) Status() Status { return s.process.Status() }
+
 // PIDs is like [Program.PIDs].
 func (s *Server) PIDs() []int { return s.process.PIDs() }
 
-// Close ends the process, and waits for that. Calls then fail.
+// Close ends the processes, and waits for that. Calls then fail.
 func (s *Server) Close() { s.process.Close() }
 
 // Call runs onAuth, onResult, onDelete or "signIn NAME", and decodes its value into result; see js/node/functions.ts.

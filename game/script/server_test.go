@@ -204,7 +204,7 @@ func TestACallThatEndsItsProcessCostsNoOther(t *testing.T) {
 	awaitLog(t, log, "waiting")
 	guilty := outcomeOf(t.Context(), s, `"crash"`)
 	wg.Wait()
-	if innocent != `"innocent"` || !strings.HasPrefix(guilty, "unknown: ") || !strings.Contains(guilty, "5 times") {
+	if innocent != `"innocent"` || !strings.HasPrefix(guilty, "unknown: ") || !strings.Contains(guilty, "in a timer") {
 		t.Errorf("outcomes: %s; %s", innocent, guilty)
 	}
 	awaitLog(t, log, "server.ts:6: Error: in a timer")

@@ -25,6 +25,7 @@ func (g *Game) startServer(dir string, o Options) (err error) {
 	}
 	if g.server != nil {
 		netcode.CountChildren(func() []int { return append(g.program.PIDs(), g.server.PIDs()...) })
+		g.Config.Runtimes["server"] = asRuntime(g.server.Status)
 		for _, name := range slices.Sorted(maps.Keys(g.server.Config)) {
 			if err := configure(&g.Config, g.server, name); err != nil {
 				return fmt.Errorf("server.ts: %w", err)

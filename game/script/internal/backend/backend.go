@@ -1,8 +1,9 @@
-// Package backend supervises the process of Node.js that runs a game's server.ts, and calls its functions. Requests and
-// outcomes are lines of JSON on the standard input and output. The other half is js/node/backend.ts.
+// Package backend supervises the processes of Node.js that run a game's server.ts, and calls its functions. Requests and
+// outcomes are lines of JSON on a channel of package child. The other half is js/node/backend.ts.
 //
-// The process ends by itself when its node has. If it ends first, it is started again, and its calls are repeated, as
-// they would be after a failover.
+// All calls share the main process. If that ends or stands still, it is replaced, and its calls are repeated, as they
+// would be after a failover. Calls that keep meeting such an end are separated from each other (apart.go), so that only
+// the one that causes it fails. A process ends by itself when its node has.
 package backend
 
 import (
@@ -12,9 +13,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"maps"
 	"os/exec"
-	"slices"
 	"sync"
 	"time"
 )
@@ -23,12 +22,8 @@ const (
 	// maxCalls limits the calls of one function that wait or run. Further ones fail, and are counted.
 	maxCalls = 8192
 
-	// A call that has seen so many processes end may be the cause. Such calls take turns, so that one does not use up
-	// the attempts of the others.
-	suspectAfter = 2
-	maxAttempts  = 5
-
-	// The pause before a restart doubles, until a process has run for the longest one.
+	// The pause before a restart doubles while processes fail without having been called, until one has run for the
+	// longest pause. A call must not be able to make the others wait.
 	firstPause   = 50 * time.Millisecond
 	longestPause = 5 * time.Second
 )
@@ -48,113 +43,153 @@ func (Exception) Scripted() {}
 
 var errClosed = errors.New("the process of server.ts has been stopped")
 
-// Config configures a Supervisor.
+// Config configures a Supervisor. Its functions are called from several goroutines once Start has returned.
 type Config struct {
-	Command func() *exec.Cmd // returns a command that has not started, without input or output
-	Log     *slog.Logger
-	Output  io.Writer // gets what the process prints, from several goroutines
+	Command   func() *exec.Cmd // returns a result of child.Command, without output
+	Code, Map []byte           // the author's bundle and its source map, so that all processes have the same
+	Log       *slog.Logger
+	Output    io.Writer // gets what the processes print, from several goroutines
 
-	// Accept is given the declaration of each process, by one goroutine at a time. An error refuses that process.
+	// Accept is given the declaration of each process. An error refuses that process.
 	Accept func(declaration []byte) error
+	// Concurrency returns how many calls of a function the node runs at once.
+	Concurrency func(function string) int
 }
 
-// A Supervisor keeps one process running. Any goroutine may use it.
+// A Supervisor keeps server.ts running. Any goroutine may use it.
 type Supervisor struct {
+	// static
 	cfg     Config
 	life    context.Context
 	cancel  context.CancelFunc
-	done    chan struct{} // closed when no process runs, or will
-	suspect chan struct{} // of size 1; see suspectAfter
+	running sync.WaitGroup
+	alone   chan struct{} // has an element for each call with a process to itself
+	turn    chan struct{} // of size 1: held by the call that would have one, if none can start
 
-	mu       sync.Mutex // guards the following
-	current  *process
-	replaced chan struct{}  // closed when current changes
-	calls    map[string]int // by function; none is 0
-	overflow uint64         // calls beyond maxCalls
+	mu        sync.Mutex // guards the following
+	main      *process
+	replaced  chan struct{} // closed when main changes
+	processes map[*process]bool
+	calls     map[string]int       // by function; none is 0
+	struck    map[string]time.Time // by function: when a process last ended during one of its calls
+	apart     map[string]*launch   // by function; nil until it is called
+	noSecond  time.Time            // until then, no further process is tried
+	health    health
 }
 
 // Start returns when the first process has loaded server.ts. The error names a mistake in that file.
 func Start(cfg Config) (*Supervisor, error) {
 	s := &Supervisor{
-		cfg: cfg, done: make(chan struct{}), suspect: make(chan struct{}, 1), replaced: make(chan struct{}),
-		calls: map[string]int{},
+		cfg: cfg, alone: make(chan struct{}, maxAlone), turn: make(chan struct{}, 1), replaced: make(chan struct{}),
+		processes: map[*process]bool{}, calls: map[string]int{}, struck: map[string]time.Time{},
+		apart: map[string]*launch{},
 	}
 	s.life, s.cancel = context.WithCancel(context.Background())
-	p, err := s.start()
+	p, err := s.startMain()
 	if err != nil {
-		s.cancel()
+		s.Close()
 		return nil, err
 	}
-	go s.supervise(p)
+	s.running.Go(func() { s.supervise(p) })
+	s.running.Go(s.watch)
 	return s, nil
 }
 
-// Close ends the process, and waits for that. Calls then fail.
+// Close ends the processes, and waits for that. Calls then fail.
 func (s *Supervisor) Close() {
-	s.cancel()
-	<-s.done
+	s.mu.Lock()
+	s.cancel() // under the lock, so that no launch begins afterwards
+	s.mu.Unlock()
+	s.running.Wait()
 }
 
-// PIDs returns the id of the process, if one runs.
-func (s *Supervisor) PIDs() []int {
+// PIDs returns the ids of the processes.
+func (s *Supervisor) PIDs() (ids []int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.current.exited() {
-		return nil
+	for p := range s.processes {
+		ids = append(ids, p.cmd.Process.Pid)
 	}
-	return []int{s.current.cmd.Process.Pid}
+	return ids
 }
 
-func (s *Supervisor) start() (*process, error) {
-	p, declaration, err := startProcess(s.life, &s.cfg)
+// start returns a process that has loaded server.ts. It runs until ctx ends, if not before.
+func (s *Supervisor) start(ctx context.Context) (*process, error) {
+	p, err := startProcess(&s.cfg)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Accept(declaration); err != nil {
+	s.mu.Lock()
+	s.processes[p] = true
+	s.health.started++
+	s.mu.Unlock()
+	s.running.Go(func() {
+		defer context.AfterFunc(ctx, p.stop)()
+		p.run()
+		s.noteEnd(p)
+		close(p.done)
+	})
+	declaration, err := p.load()
+	if err == nil {
+		err = s.cfg.Accept(declaration)
+	}
+	if err != nil {
 		p.stop()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (s *Supervisor) startMain() (*process, error) {
+	p, err := s.start(s.life)
+	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.replaced)
-	s.current, s.replaced = p, make(chan struct{})
+	s.main, s.replaced = p, make(chan struct{})
 	return p, nil
 }
 
+// supervise is a goroutine, which replaces the main process.
 func (s *Supervisor) supervise(p *process) {
-	defer close(s.done)
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+	var err error
+	for failures := 0; ; {
 		if p != nil {
-			began := time.Now()
-			select {
-			case <-p.done:
-			case <-s.life.Done():
-				p.stop()
-				return
+			if failures > 0 {
+				select {
+				case <-p.done:
+				case <-time.After(longestPause):
+					failures = 0
+					s.setFailure(nil)
+				}
 			}
-			s.cfg.Log.Error("the process of server.ts has ended, and is restarted",
-				"cause", p.cmd.ProcessState.String(), "running", s.running())
-			if time.Since(began) > longestPause {
-				pause = firstPause
+			began := time.Now()
+			<-p.done
+			err = fmt.Errorf("it ends by itself (%s)", p.end.cause)
+			if p.end.calls > 0 || time.Since(began) > longestPause {
+				failures, err = 0, nil
 			}
 		}
+		if err != nil {
+			failures++
+		}
+		if p == nil || failures == 0 || failures >= unreadyAfterEnds {
+			s.setFailure(err)
+		}
 		select {
-		case <-time.After(pause):
+		case <-time.After(min(firstPause<<min(failures, 8), longestPause)):
 		case <-s.life.Done():
 			return
 		}
-		var err error
-		if p, err = s.start(); err != nil && s.life.Err() == nil {
+		loaded := p != nil
+		if p, err = s.startMain(); err != nil && s.life.Err() == nil {
 			s.cfg.Log.Error("the process of server.ts cannot be restarted; its calls wait", "err", err)
+		} else if !loaded {
+			s.setFailure(nil)
 		}
 	}
-}
-
-// running returns the functions that have calls.
-func (s *Supervisor) running() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.Sorted(maps.Keys(s.calls))
 }
 
 // Call runs a function at least once, unless ctx ends first, and returns its value. When ctx ends, the function's
@@ -168,32 +203,20 @@ func (s *Supervisor) Call(ctx context.Context, function string, argument any) (j
 		return nil, err
 	}
 	defer s.leave(function)
-	for attempt := range maxAttempts {
-		if attempt == suspectAfter {
-			select {
-			case s.suspect <- struct{}{}:
-				defer func() { <-s.suspect }()
-			case <-ctx.Done():
-				return nil, ctx.Err()
-			}
-		}
-		p, err := s.await(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if value, err := p.call(ctx, function, text); !errors.Is(err, errExited) {
+	c := &call{function: function, argument: text}
+	for {
+		if value, err := s.attempt(ctx, c); !errors.Is(err, errExited) {
 			return value, err
 		}
 	}
-	return nil, fmt.Errorf("%w %d times during this call", errExited, maxAttempts)
 }
 
 func (s *Supervisor) enter(function string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.calls[function] >= maxCalls {
-		s.overflow++
-		return fmt.Errorf("%d calls have not returned, so %d further ones have failed", maxCalls, s.overflow)
+		s.health.overflow++
+		return fmt.Errorf("%d calls have not returned, so %d further ones have failed", maxCalls, s.health.overflow)
 	}
 	s.calls[function]++
 	return nil
@@ -208,11 +231,11 @@ func (s *Supervisor) leave(function string) {
 	}
 }
 
-// await returns a process that runs.
-func (s *Supervisor) await(ctx context.Context) (*process, error) {
+// awaitMain returns a main process that runs.
+func (s *Supervisor) awaitMain(ctx context.Context) (*process, error) {
 	for ctx.Err() == nil {
 		s.mu.Lock()
-		p, replaced := s.current, s.replaced
+		p, replaced := s.main, s.replaced
 		s.mu.Unlock()
 		if !p.exited() {
 			return p, nil

@@ -2,12 +2,15 @@ package backend
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os/exec"
+	"slices"
 	"sync"
 	"time"
 
@@ -21,7 +24,8 @@ const (
 	exitWithin = 2 * time.Second // after the end of its input
 )
 
-// request is a line to the process. Without a function, it aborts the call with its id.
+// request is a line to the process. Without a function, it aborts the call with its id. The first has id 0, and
+// the code as its argument.
 type request struct {
 	ID       uint64          `json:"id"`
 	Function string          `json:"function,omitempty"`
@@ -35,6 +39,10 @@ type message struct {
 	Refused *string
 	Thrown  string
 	Stray   string // an exception that belongs to no call; the other fields are then empty
+	Fatal   bool   // the process exits because of Stray
+
+	Beat     bool // the event loop runs; likewise
+	Debugged bool // with Beat: a debugger may stop it for any time
 }
 
 func (m message) outcome() (json.RawMessage, error) {
@@ -50,55 +58,97 @@ func (m message) outcome() (json.RawMessage, error) {
 // errExited is the outcome of a call whose process has ended first.
 var errExited = errors.New("the process of server.ts has ended")
 
+// errTooLate is an errExited from before the call, which says nothing about it.
+var errTooLate = fmt.Errorf("%w before the call", errExited)
+
+// ending says how a process has ended.
+type ending struct {
+	cause     string
+	expected  bool     // it was stopped, or had not loaded server.ts
+	stalled   bool     // it was killed, because it or its calls stood still
+	signaled  bool     // by a signal that may have come from outside
+	functions []string // that may have caused it, that of the oldest call first
+	calls     uint64   // that it has ever had
+	running   int      // those of them that had not returned
+}
+
+// waiter is a call that has not returned.
+type waiter struct {
+	function  string
+	outcome   chan message // of size 1
+	began     int          // process.checks at that time
+	aborted   bool
+	abortedAt int // likewise
+}
+
 // process is one run of Node.js.
 type process struct {
+	// static
 	cfg      *Config
 	cmd      *exec.Cmd
 	link     child.Channel
 	requests chan request  // has no buffer: a caller waits for the writer
-	done     chan struct{} // closed when it has exited, and all its output is read
+	loading  chan message  // of size 1: the outcome of id 0
+	beats    chan struct{} // of size 1
+	done     chan struct{} // closed when it has exited, and all its messages are read
 
-	mu      sync.Mutex // guards the following
-	waiting map[uint64]chan message
-	lastID  uint64
+	mu       sync.Mutex // guards the following
+	waiting  map[uint64]*waiter
+	lastID   uint64
+	loaded   bool
+	debugged bool
+	checks   int    // since it has loaded, unless it is debugged
+	silent   int    // those since its last message
+	end      ending // does not change once run has returned
+	gone     bool   // it has
 }
 
-// startProcess returns when server.ts has been loaded, with its declaration.
-func startProcess(ctx context.Context, cfg *Config) (p *process, declaration json.RawMessage, err error) {
-	loaded := make(chan message, 1)
+// startProcess returns a process for which the caller must call run, and then close done.
+func startProcess(cfg *Config) (p *process, err error) {
 	p = &process{
-		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), done: make(chan struct{}),
-		waiting: map[uint64]chan message{0: loaded},
+		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), loading: make(chan message, 1),
+		beats: make(chan struct{}, 1), done: make(chan struct{}), waiting: map[uint64]*waiter{},
 	}
 	// With a file of the node as its standard output, Node.js would make that file non-blocking for both.
 	p.cmd.Stdout, p.cmd.Stderr = struct{ io.Writer }{cfg.Output}, cfg.Output
 	p.cmd.WaitDelay = time.Second // a child of the process may keep the pipes open
-	if p.link, err = child.Start(p.cmd); err != nil {
-		return nil, nil, err
-	}
-	go p.readMessages()
+	p.link, err = child.Start(p.cmd)
+	return p, err
+}
+
+// load returns when server.ts has been loaded, with its declaration.
+func (p *process) load() (declaration json.RawMessage, err error) {
 	go p.writeRequests()
 	select {
-	case m := <-loaded:
-		declaration, err = m.outcome()
+	case m := <-p.loading:
+		return m.outcome()
 	case <-p.done:
-		err = fmt.Errorf("server.ts has ended its process while it was loaded: %v", p.cmd.ProcessState)
+		return nil, fmt.Errorf("server.ts has ended its process while it was loaded: %s", p.end.cause)
 	case <-time.After(loadWithin):
-		err = fmt.Errorf("server.ts has not been loaded after %v: look for an await outside its functions", loadWithin)
-	case <-ctx.Done():
-		err = ctx.Err()
+		return nil, fmt.Errorf("server.ts has not been loaded after %v: look for an await outside its functions",
+			loadWithin)
 	}
-	if err != nil {
-		p.stop()
-		return nil, nil, err
+}
+
+// awaitBeat returns when the event loop has run for a moment.
+func (p *process) awaitBeat() error {
+	select {
+	case <-p.beats:
+		return nil
+	case <-p.done:
+		return fmt.Errorf("%w: %s", errExited, p.end.cause)
 	}
-	return p, declaration, nil
 }
 
 func (p *process) kill() { _ = p.cmd.Process.Kill() } // it may have exited
 
 // stop ends the process, and waits for that.
 func (p *process) stop() {
+	p.mu.Lock()
+	if !p.gone {
+		p.end.expected = true
+	}
+	p.mu.Unlock()
 	_ = p.link.To.Close() // it may be closed
 	defer time.AfterFunc(exitWithin, p.kill).Stop()
 	<-p.done
@@ -115,20 +165,20 @@ func (p *process) exited() bool {
 
 func (p *process) writeRequests() {
 	encoder := json.NewEncoder(p.link.To)
+	code := map[string]string{"code": string(p.cfg.Code), "map": string(p.cfg.Map)}
+	_ = encoder.Encode(map[string]any{"id": 0, "argument": code}) // if it has exited, load says why
 	for {
 		select {
 		case r := <-p.requests:
-			if encoder.Encode(r) != nil {
-				p.kill()
-			}
+			_ = encoder.Encode(r) // it is exiting, and a kill would hide why
 		case <-p.done:
 			return
 		}
 	}
 }
 
-// readMessages is a goroutine, which ends after the process.
-func (p *process) readMessages() {
+// run reads messages until the process has exited, and then sets end.
+func (p *process) run() {
 	lines := bufio.NewScanner(p.link.From)
 	lines.Buffer(nil, maxMessage)
 	for lines.Scan() {
@@ -137,7 +187,72 @@ func (p *process) readMessages() {
 	defer time.AfterFunc(exitWithin, p.kill).Stop() // it is of no use without its channel
 	_ = p.cmd.Wait()                                // ProcessState has the cause
 	p.link.Close()
-	close(p.done)
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	e, state := &p.end, p.cmd.ProcessState
+	e.signaled, e.expected = e.cause == "" && !state.Exited(), e.expected || !p.loaded
+	e.cause, e.calls, e.running = cmp.Or(e.cause, state.String()), p.lastID, len(p.waiting)
+	if e.functions == nil {
+		for _, id := range slices.Sorted(maps.Keys(p.waiting)) {
+			if function := p.waiting[id].function; !slices.Contains(e.functions, function) {
+				e.functions = append(e.functions, function)
+			}
+		}
+	}
+	p.gone = true
+}
+
+// check kills a process that is frozen or loops, and one in which calls that never return have taken half of a
+// function's turns. Nothing else would free what those hold. It reports whether the process has been heard lately.
+func (p *process) check() (heard bool) {
+	overdue := map[string]int{}
+	p.mu.Lock()
+	if p.loaded && !p.debugged {
+		p.checks, p.silent = p.checks+1, p.silent+1
+	}
+	for _, w := range p.waiting {
+		if p.overdueLocked(w) {
+			overdue[w.function]++
+		}
+	}
+	silent := p.silent
+	p.mu.Unlock()
+	if silent >= silentAfter {
+		p.giveUp(fmt.Sprintf("it has been frozen, or has blocked its event loop, for %v", silentAfter*checkEvery), nil)
+	}
+	for function, count := range overdue {
+		if 2*count >= p.cfg.Concurrency(function) {
+			p.giveUp(fmt.Sprintf("calls that still run %v after their signal was aborted: %d",
+				overdueAfter*checkEvery, count), []string{function})
+		}
+	}
+	return silent <= 2
+}
+
+func (p *process) overdueLocked(w *waiter) bool {
+	return w.aborted && p.checks-w.abortedAt >= overdueAfter
+}
+
+// giveUp kills a process that has stalled. Without functions, all that have calls may be the cause.
+func (p *process) giveUp(cause string, functions []string) {
+	p.mu.Lock()
+	if !p.gone && !p.end.stalled {
+		p.end.cause, p.end.stalled, p.end.functions = cause, true, functions
+	}
+	p.mu.Unlock()
+	p.kill()
+}
+
+// countLate adds the calls that should have returned long ago, by function.
+func (p *process) countLate(late map[string]int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, w := range p.waiting {
+		if p.overdueLocked(w) || p.checks-w.began >= slowAfter {
+			late[w.function]++
+		}
+	}
 }
 
 func (p *process) receive(text []byte) {
@@ -149,34 +264,63 @@ func (p *process) receive(text []byte) {
 	}
 	if m.Stray != "" {
 		p.cfg.Log.Error("uncaught exception in server.ts", "err", m.Stray)
-		return
 	}
-	if to := p.take(m.ID); to != nil {
-		to <- m
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.silent = 0
+	switch w := p.waiting[m.ID]; {
+	case m.Fatal:
+		p.end.cause = cmp.Or(p.end.cause, m.Stray)
+	case m.Stray != "":
+	case m.Beat:
+		p.debugged = m.Debugged
+		select {
+		case p.beats <- struct{}{}:
+		default:
+		}
+	case !p.loaded:
+		p.loaded, p.end.expected = true, p.end.expected || m.Thrown != ""
+		p.loading <- m
+	case w != nil:
+		delete(p.waiting, m.ID)
+		w.outcome <- m
 	}
 }
 
-// expect returns the id of a new call, and where its outcome arrives.
-func (p *process) expect() (uint64, <-chan message) {
+// expect returns the id of a new call, and where its outcome arrives: nil if the process has exited.
+func (p *process) expect(function string) (uint64, <-chan message) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.gone {
+		return 0, nil
+	}
 	p.lastID++
-	p.waiting[p.lastID] = make(chan message, 1)
-	return p.lastID, p.waiting[p.lastID]
+	p.waiting[p.lastID] = &waiter{function: function, outcome: make(chan message, 1), began: p.checks}
+	return p.lastID, p.waiting[p.lastID].outcome
 }
 
-func (p *process) take(id uint64) chan<- message {
+func (p *process) forget(id uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	to := p.waiting[id]
 	delete(p.waiting, id)
-	return to
+}
+
+func (p *process) noteAbort(id uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if w := p.waiting[id]; w != nil {
+		w.aborted, w.abortedAt = true, p.checks
+	}
 }
 
 // call runs a function once. When ctx ends, it aborts the function's signal, and still waits for it.
 func (p *process) call(ctx context.Context, function string, argument json.RawMessage) (json.RawMessage, error) {
-	id, outcome := p.expect()
-	defer p.take(id)
+	id, outcome := p.expect(function)
+	if outcome == nil {
+		<-p.done
+		return nil, errTooLate
+	}
+	defer p.forget(id)
 	select {
 	case p.requests <- request{id, function, argument}:
 	case <-p.done:
@@ -191,6 +335,7 @@ func (p *process) call(ctx context.Context, function string, argument json.RawMe
 			return m.outcome()
 		case <-canceled:
 			canceled, abort = nil, p.requests
+			p.noteAbort(id)
 		case abort <- request{ID: id}:
 			abort = nil
 		case <-p.done:

@@ -1,37 +1,34 @@
 // The program that runs server.ts, with the argument SERVER.mjs. Package backend starts it, and describes the messages.
 
-import { readFileSync, realpathSync, writeSync } from 'node:fs';
 import { url as debuggerURL } from 'node:inspector';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { pathToFileURL } from 'node:url';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { DeclarationError } from '../runtime/declare.ts';
 import { type Channel, openChannel, startThread, writeAll } from './channel.ts';
 import { type Callable, declare, refusalOf } from './functions.ts';
 import { Source } from './source.ts';
+import { urlOf } from './substitute.ts';
 
 /** See maxMessage in package backend. */
 const maxMessage = 4 << 20;
 
-/** The watchdog checks every so many ms. It ends a process whose event loop has not run for so many checks. */
-const checkEvery = 250;
-const blockedAfter = 40;
+/** The ms between two signs of life. The node ends a process that stops sending them. */
+const beatEvery = 250;
 
 interface Request {
-  id: number;
+  id: number; // 0: the argument is a Bundle to load
   function?: string; // none: abort the call
   argument?: unknown;
 }
 
-interface Watched {
-  parent: number;
-  /** Has the number of checks since the event loop last ran, or a negative number if that does not count. */
-  silence: Int32Array;
+interface Bundle {
+  code: string;
+  map: string;
 }
 
-/** Runs in a thread, since a loop in the author's code keeps the main one from noticing anything. */
-function watch({ parent, silence }: Watched): void {
+/** Ends the process after its node. It runs in a thread, since a loop in the author's code may block the main one. */
+function watch(parent: number): void {
   const end = () => process.kill(process.pid, 'SIGKILL');
   setInterval(() => {
     try {
@@ -40,26 +37,7 @@ function watch({ parent, silence }: Watched): void {
       if ((error as NodeJS.ErrnoException).code === 'ESRCH') end();
     }
     if (process.ppid !== parent) end();
-    if (Atomics.add(silence, 0, 1) < blockedAfter) return;
-    try {
-      writeSync(2, `server.ts has blocked its event loop for ${(blockedAfter * checkEvery) / 1000} s\n`);
-    } finally {
-      end();
-    }
-  }, checkEvery);
-}
-
-/** Starts the watchdog, and returns the function with which it begins to watch the event loop too. */
-function startWatchdog(): () => void {
-  const uncounted = -(2 ** 31);
-  const silence = new Int32Array(new SharedArrayBuffer(4)).fill(uncounted);
-  const watched: Watched = { parent: process.ppid, silence };
-  startThread({ workerData: watched });
-  const beat = () => Atomics.store(silence, 0, debuggerURL() ? uncounted : 0);
-  return () => {
-    beat();
-    setInterval(beat, checkEvery);
-  };
+  }, beatEvery);
 }
 
 function sendTo(output: number, message: object): void {
@@ -86,15 +64,28 @@ function explain(source: Source, thrown: unknown, site?: Error): string {
   return `${at || 'server.ts'}: ${text.slice(0, 2000)}`;
 }
 
-async function main({ input, output }: Channel): Promise<void> {
-  const bundle = process.argv[2]!;
+function main({ input, output }: Channel): void {
+  const path = process.argv[2]!;
   const send = (message: object): void => sendTo(output, message);
-  const url = pathToFileURL(realpathSync(bundle)).href;
-  const source = new Source(url, () => readFileSync(`${bundle}.map`, 'utf8'));
   const running = new Map<number, AbortController>();
+  let source = new Source(path, () => '');
   let functions = new Map<string, Callable>();
 
+  const load = async ({ code, map }: Bundle): Promise<void> => {
+    try {
+      const url = urlOf(path, code);
+      source = new Source(url, () => map);
+      const [found, value] = declare((await import(url)).default);
+      functions = found;
+      send({ value });
+      setInterval(() => send({ beat: true, debugged: debuggerURL() !== undefined }), beatEvery);
+    } catch (thrown) {
+      send({ thrown: explain(source, thrown) });
+    }
+  };
+
   const handle = async ({ id, function: name, argument }: Request): Promise<void> => {
+    if (id === 0) return load(argument as Bundle);
     if (name === undefined) return running.get(id)?.abort();
     const controller = new AbortController();
     const callable = functions.get(name);
@@ -115,22 +106,14 @@ async function main({ input, output }: Channel): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
   process.on('unhandledRejection', (thrown) => send({ stray: explain(source, thrown) }));
   process.on('uncaughtException', (thrown) => {
-    send({ stray: explain(source, thrown) });
+    send({ stray: explain(source, thrown), fatal: true });
     process.exit(1);
   });
-  const watchLoop = startWatchdog();
+  startThread({ workerData: process.ppid });
   createInterface({ input: new Socket({ fd: input, readable: true, writable: false }) })
     .on('line', (line) => void handle(JSON.parse(line)))
     .on('close', () => process.exit(0));
-  try {
-    const [found, value] = declare((await import(url)).default);
-    functions = found;
-    send({ value });
-    watchLoop();
-  } catch (thrown) {
-    send({ thrown: explain(source, thrown) });
-  }
 }
 
-if (isMainThread) void main(openChannel());
-else watch(workerData);
+if (isMainThread) main(openChannel());
+else watch(workerData as number);

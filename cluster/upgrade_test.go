@@ -27,8 +27,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.8.0.
-const previousRelease = "40fc204c"
+// previousRelease is v0.9.0.
+const previousRelease = "dfba0691"
 
 // buildOld builds the program of a commit from the history of this checkout.
 func buildOld(t *testing.T, commit string) string {

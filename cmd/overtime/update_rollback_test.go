@@ -24,6 +24,7 @@ type deployment struct {
 	name, exe string
 	flags     []string
 	format    journal.Format // that all nodes then write
+	stopsAll  bool           // before it starts the first
 }
 
 // rollout is the deployments of a cluster. The first few only prepare it: players come after those.
@@ -31,28 +32,44 @@ type rollout struct{ before, after []deployment }
 
 // rollouts returns the ways from the previous release to this one and back, by how the cluster has got its format.
 func rollouts(old, this string) map[string]rollout {
+	const previous = journal.Previous
 	asking := func(name, exe string, format journal.Format) deployment {
-		return deployment{name, exe, []string{"--confirm-format", fmt.Sprint(format)}, format}
+		return deployment{name, exe, []string{"--confirm-format", fmt.Sprint(format)}, format, false}
 	}
-	upgraded := asking("as if upgraded from v0.6.0", old, journal.Format7)
-	keep := func(format journal.Format) []deployment {
+	older := asking("with the oldest format that it writes", old, oldFormat)
+	keep := func(stopsAll bool) []deployment {
 		return []deployment{
-			{"forward", this, nil, format}, {"back", old, nil, format},
+			{"forward", this, nil, previous, stopsAll}, {"back", old, nil, previous, false},
 			asking("forward, and confirmed for good", this, journal.Latest()),
 		}
 	}
 	return map[string]rollout{
-		"new":       {[]deployment{{"the previous release", old, nil, journal.Format9}}, keep(journal.Format9)},
-		"confirmed": {[]deployment{upgraded, asking("confirmed", old, journal.Format9)}, keep(journal.Format9)},
-		"begun with v0.7.0": {
-			[]deployment{asking("as if upgraded from v0.7.0", old, journal.Format8)}, keep(journal.Format8),
-		},
-		"unconfirmed": {[]deployment{upgraded}, keep(journal.Format7)},
-		"confirmed in part": {[]deployment{upgraded}, []deployment{
-			asking("forward, and confirmed", this, journal.Format9),
-			{"back after the confirmation", old, nil, journal.Format9},
-		}},
+		"new":       {[]deployment{{"the previous release", old, nil, previous, false}}, keep(false)},
+		"confirmed": {[]deployment{older, asking("confirmed", old, previous)}, keep(false)},
+		"converted": {[]deployment{older}, keep(true)},
 	}
+}
+
+// oldFormat is one that the previous release writes, and this one does not.
+const oldFormat = journal.Format7
+
+// refusedByAnOldFormat tries a rolling upgrade of a cluster that has not confirmed the previous release's format.
+func refusedByAnOldFormat(t *testing.T, old, this string) {
+	r := &rollback{upgrade: newUpgrade(t, 3), store: newSchema(t)}
+	r.data = []string{t.TempDir(), t.TempDir(), t.TempDir()}
+	r.deploy(deployment{"unconfirmed", old, []string{"--confirm-format", fmt.Sprint(oldFormat)}, oldFormat, false})
+	r.stop(2)
+	n := startProgram(t, this, r.secret, r.nodes[2], []string{r.nodes[0].gossip}, func(cmd *exec.Cmd) {
+		r.asQuarry(2, cmd)
+	})
+	within(t, "the new node exits", n.Gone)
+	advice := fmt.Sprint("--confirm-format ", journal.Previous)
+	if n.State().Success() || !strings.Contains(n.log.String(), advice) {
+		t.Errorf("the new node has ended with %v, and does not say %q", n.State(), advice)
+	}
+	r.nodes[2] = n
+	r.start(2, old)
+	r.deploy(deployment{"its folder and the store are unchanged", old, nil, oldFormat, false})
 }
 
 // rollback is a single node or a cluster that runs quarryProgram, with everything that it must not lose.
@@ -106,7 +123,16 @@ func (r *rollback) deploy(d deployment) {
 		}
 		cmd.Args = append(cmd.Args, d.flags...)
 	}
+	if d.stopsAll {
+		for i := range r.nodes {
+			r.stop(i)
+		}
+	}
 	for i, n := range r.nodes {
+		if d.stopsAll {
+			r.start(i, d.exe)
+			continue
+		}
 		if n == nil {
 			r.start(i, d.exe)
 			r.admins = append(r.admins, r.nodes[i].admin)
@@ -117,7 +143,7 @@ func (r *rollback) deploy(d deployment) {
 	}
 	r.awaitProtection()
 	r.awaitMetric("overtime_match_format", int(d.format))
-	r.awaitMetric("overtime_store_schema", schemas[d.format])
+	r.awaitMetric("overtime_store_schema", int(d.format)-2)
 }
 
 // awaitMetric waits until a metric without labels has a value on each node.
@@ -125,9 +151,6 @@ func (u *upgrade) awaitMetric(name string, value int) {
 	want := fmt.Sprint(name, " ", value)
 	u.awaitMetrics(want, func(metrics []byte) bool { return bytes.Contains(metrics, []byte("\n"+want+"\n")) })
 }
-
-// schemas has the SQL schema that goes with each match format.
-var schemas = map[journal.Format]int{journal.Format7: 5, journal.Format8: 6, journal.Format9: 7, journal.Format10: 8}
 
 var someUnprotected = regexp.MustCompile(`(?m)^overtime_matches_unprotected\S* [1-9]`)
 

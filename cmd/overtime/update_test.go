@@ -19,8 +19,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.8.0.
-const previousRelease = "40fc204c"
+// previousRelease is v0.9.0.
+const previousRelease = "dfba0691"
 
 // startReleased does for a released program what TestMain does for this one. Its file is initialized last.
 const startReleased = `package main
@@ -247,6 +247,7 @@ func TestUpdateNodeByNode(t *testing.T) {
 	var tests sync.WaitGroup // they mostly wait, so -parallel need not limit them
 	run := func(name string, test func(t *testing.T)) { tests.Go(func() { t.Run(name, test) }) }
 	run("under load", func(t *testing.T) { upgradeUnderLoad(t, old, this) })
+	run("refused", func(t *testing.T) { refusedByAnOldFormat(t, old, this) })
 	for name, h := range rollouts(old, this) {
 		run(name+" on one node", func(t *testing.T) { forwardAndBack(t, h, 1) })
 		run(name+" on three", func(t *testing.T) { forwardAndBack(t, h, 3) })

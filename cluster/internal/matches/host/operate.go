@@ -229,7 +229,6 @@ func (h *Host) Tally(k *admin.Counters) {
 	}
 	for _, g := range h.cfg.Games {
 		k.Matches[g.Name] = 0
-		k.MatchFormat = max(k.MatchFormat, int(loop.MinFormat(g))) // its matches may all sleep
 	}
 	k.Stopped = map[string]int{StopFailed: 0, StopUnloadable: 0}
 	for _, x := range h.Stopped() {

@@ -62,7 +62,7 @@ func (s *Source) force() bool {
 }
 
 // ResumeMode says in which mode the last owner said that the match was, for an owner that takes it over. Differences
-// for which it has given no reason end, so that they are decided on again: it has died too early, or is of v0.8.0.
+// for which it has given no reason end, so that they are decided on again: it has died too early.
 func (h *Handover) ResumeMode(last Mode) {
 	h.mode = Replayed
 	if last == Returned || last.Differs() && h.Inexact {

@@ -66,18 +66,20 @@ type Tracker struct {
 	stored   *state           // in the data folder
 	told     map[string]state // what each peer has answered
 	joined   time.Time
-	surveyed bool           // see facts; it stays true
+	oldFiles bool           // the data folder is still that of an old format
+	met      bool           // hasSurveyed has been true
 	migrated time.Time      // the last attempt
 	agreed   time.Time      // when the format last matched the schema
 	logged   journal.Format // as in use
 
-	mu      sync.Mutex // guards the following
-	state   state
-	problem string
-	heard   bool      // a peer has answered with a format that this release writes
-	member  bool      // it has both heard and surveyed
-	refusal error     // see Config.Refused
-	older   time.Time // when a node of an older release last tried to join
+	mu        sync.Mutex // guards the following
+	state     state
+	problem   string
+	oldSchema bool      // the database has yet to be converted
+	heard     bool      // a peer has answered with a format that this release writes
+	member    bool      // both heard and met
+	refusal   error     // see Config.Refused
+	older     time.Time // when a node of an older release last tried to join
 }
 
 // Open reads the data folder. Call it before anything else is written there, and before the node joins.
@@ -94,9 +96,12 @@ func Open(cfg Config) *Tracker {
 		if stored {
 			t.stored = &s
 		}
+		t.oldFiles = s.isOld()
 		t.raise(s.within(journal.Latest()))
 	}
-	t.store()
+	if t.state == undecided { // before other files make the folder look like an old one
+		t.store()
+	}
 	cfg.Peers.Serve(peers.Handle(stageMethod, t.handleStage))
 	return t
 }
@@ -110,12 +115,14 @@ func (t *Tracker) Start(db Database) {
 	t.cfg.Peers.Go(func() {
 		for {
 			pause := lookEvery
-			if t.current().Stage == unknown || !t.surveyed {
+			if t.current().Stage == unknown || !t.met {
 				pause = retryEvery
 			}
 			select {
 			case <-ctx.Done():
-				t.store()
+				if t.facts().surveyed {
+					t.store()
+				}
 				return
 			case <-t.wake:
 			case <-time.After(pause):
@@ -178,17 +185,26 @@ func (t *Tracker) Admit(m member.Meta) error {
 	return nil
 }
 
-var errAsking = errors.New("the node has yet to learn which match format the nodes of the previous release write")
+var (
+	errAsking    = errors.New("the node has yet to learn which match format the nodes of the previous release write")
+	errOldSchema = errors.New("the store has an old schema, and is converted once no older node may be using it")
+)
 
-// Unready returns an error while the node may have joined a cluster that refuses it, or else nil.
+// Unready returns an error while the node may have joined a cluster that refuses it, or while its store has yet to be
+// converted.
 func (t *Tracker) Unready() error {
 	mixed := t.commonFormat() < journal.Latest() && len(t.cfg.Peers.Others()) > 0
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.refusal == nil && mixed && !t.heard {
+	switch {
+	case t.refusal != nil:
+		return t.refusal
+	case t.oldSchema:
+		return errors.New(cmp.Or(t.problem, errOldSchema.Error()))
+	case mixed && !t.heard:
 		return errAsking
 	}
-	return t.refusal
+	return nil
 }
 
 func (t *Tracker) refused() error {
@@ -291,13 +307,14 @@ func (t *Tracker) exchange(ctx context.Context) {
 	t.heard = t.heard || len(t.told) > 0
 }
 
-// survey sets t.surveyed once the node knows that no node of its cluster writes an old format.
-func (t *Tracker) survey() {
-	met := t.surveyed || t.hasSurveyed()
+// survey returns facts.surveyed. Old data also stays as it is while a node that may use it is still running.
+func (t *Tracker) survey(schema journal.Format) bool {
+	t.met = t.met || t.hasSurveyed()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.surveyed = t.surveyed || met && (t.heard || time.Since(t.older) >= quietTime)
-	t.member = t.surveyed && t.heard
+	t.member = t.met && t.heard
+	t.oldSchema = schema != 0 && schema < journal.Previous
+	return t.met && (!t.oldFiles && !t.oldSchema || time.Since(t.older) >= quietTime)
 }
 
 func (t *Tracker) hasSurveyed() bool {
@@ -316,13 +333,13 @@ func (t *Tracker) hasSurveyed() bool {
 }
 
 func (t *Tracker) facts() facts {
-	t.survey()
-	f := facts{requested: t.cfg.Requested, surveyed: t.surveyed, common: t.commonFormat()}
+	f := facts{requested: t.cfg.Requested, common: t.commonFormat()}
 	if t.db != nil {
 		f.database = true
 		f.schema = t.db.Format()
 		f.recorded = t.db.Confirmed()
 	}
+	f.surveyed = t.survey(f.schema)
 	return f
 }
 
@@ -338,7 +355,7 @@ func (t *Tracker) look(ctx context.Context) {
 	case migrate != 0:
 		t.migrate(ctx, migrate)
 	case f.schema != 0 && f.schema < journal.Previous:
-		t.report("the store has an old schema, and is converted once no node of an older release is known to use it")
+		t.report(errOldSchema.Error())
 	case f.requested > f.common:
 		t.report("--confirm-format has no effect until the last node of an earlier release has gone")
 	case halfway && f.requested < later && time.Since(t.agreed) > followTime:
@@ -350,7 +367,9 @@ func (t *Tracker) look(ctx context.Context) {
 	if members := t.cfg.Peers.Members(); members != nil && t.current().excludes(journal.Previous) {
 		members.RaiseWire() // or else a refused node would take this one for a member that it cannot reach
 	}
-	t.store()
+	if f.surveyed { // a node that may yet be refused leaves its folder to the release that will use it then
+		t.store()
+	}
 	t.logFormat()
 }
 
@@ -368,15 +387,11 @@ func (t *Tracker) migrate(ctx context.Context, format journal.Format) {
 	}
 }
 
-// store tries again at the next look after a failure, which the node's other files report. A node that may yet be
-// refused leaves its folder as it is, for the release that will use it then.
+// store tries again at the next look after a failure, which the node's other files report.
 func (t *Tracker) store() {
 	s := t.current()
-	if s != undecided && !t.surveyed {
-		return
-	}
 	if t.cfg.Data != "" && (t.stored == nil || *t.stored != s) && writeFolder(t.cfg.Data, s) == nil {
-		t.stored = &s
+		t.stored, t.oldFiles = &s, false
 	}
 }
 

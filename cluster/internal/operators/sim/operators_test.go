@@ -209,10 +209,10 @@ func TestSimReadingTheTrailInAnOutageDisplacesNoChange(t *testing.T) {
 
 func TestSimRolesNeedNoConfirmedUpgrade(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
-		w, m := open(sim, journal.Format9)
+		w, m := open(sim, journal.Previous)
 		w.as("read", w.other(m), 403, "POST /v1/players/u1/ban", "")
 		w.as("moderator", w.other(m), 204, "POST /v1/players/u1/ban", "")
 		w.as("admin", w.other(m), 204, "DELETE /v1/players/u1", "")
-		w.as("support", w.other(m), 409, "GET /v1/audit", "")
+		w.as("support", w.other(m), 200, "GET /v1/audit", "")
 	})
 }

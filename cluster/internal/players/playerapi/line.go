@@ -52,7 +52,7 @@ func (a *API) provedPosition(proof, player string) (holder string, since int64, 
 // ticketPosition gives a waiting ticket the position that a poll proves. It returns the player's next line token, or ""
 // if they are to keep theirs. That never has the time of another member, or a party could copy an early position.
 func (a *API) ticketPosition(r *http.Request, t controller.Ticket, player, member string) string {
-	if t.Arrived == 0 { // it has ended, or the leader is of an earlier release
+	if t.Arrived == 0 { // it has ended
 		return ""
 	}
 	holder, since, ok := a.provedPosition(r.URL.Query().Get("line"), player)

@@ -72,9 +72,7 @@ type Config struct {
 
 	UnpolledTickets bool // see cluster.Config
 
-	MayRename func() bool // whether all nodes accept a token with token.Player.Renames; nil: no
 
-	MaxSettings func(game.Def, host.Origin) int // see failover.Failover.MaxSettings
 }
 
 // API answers what players may ask over HTTP. All methods may be called from any goroutine.

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"errors"
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -195,5 +197,40 @@ func TestSimANewDatabaseConfirmsNothing(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		w.ShutDown(0, stray)
 		w.want(0, journal.Previous, "after a node with the wrong database")
+	})
+}
+
+// The first seed of a cluster is replaced by this release, while a node of a much older one keeps looking for it.
+func TestSimOldStoreWaitsForOlderNodes(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := sim.OpenRealm(false, false)
+		shared, realm := w.Store, w.Adjust
+		file, err := os.ReadFile("../../../../testdata/40fc204c/data/players.db")
+		if err := errors.Join(err, os.WriteFile(shared, file, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		seed := w.Boot("")
+		w.Store = filepath.Join(t.TempDir(), "other.db") // which stands for the same one
+		w.Adjust = func(c *cluster.Config) {
+			realm(c)
+			gossip := nodetest.Env(c).Gossip
+			nodetest.Env(c).Gossip = func(m *member.Config) {
+				gossip(m)
+				m.Meta.Wire -= 2
+				m.Meta.Format, m.Admit = uint8(journal.Previous-1), nil
+			}
+		}
+		for range 4 { // a simulation tolerates nodes without a common lobby only for so long
+			older := w.Boot("")
+			time.Sleep(simtest.LobbyBack - 5*time.Second)
+			w.Kill(older)
+		}
+		if schema := seed.Progress.DB.Store.Schema(); schema != 7 || seed.Unready() == nil {
+			w.Fail("beside an older node, the schema is %d, and the node is not ready: %v", schema, seed.Unready())
+		}
+		time.Sleep(2 * time.Minute)
+		if schema := seed.Progress.DB.Store.Schema(); schema != store.PreviousSchema || seed.Unready() != nil {
+			w.Fail("alone, the schema is %d, and the node is not ready: %v", schema, seed.Unready())
+		}
 	})
 }

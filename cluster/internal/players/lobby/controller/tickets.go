@@ -265,8 +265,7 @@ func (t *term) get(_ context.Context, from, id string) (out Ticket, err error) {
 	return out, nil
 }
 
-// WaitingIn returns the ticket in which a player waits under one of their ids, or admin.ErrTicket. A leader of an
-// earlier release does not support it.
+// WaitingIn returns the ticket in which a player waits under one of their ids, or admin.ErrTicket.
 func (c *Controller) WaitingIn(ctx context.Context, ids []string) (Ticket, error) {
 	return ask(ctx, c, waitingMethod, ids)
 }

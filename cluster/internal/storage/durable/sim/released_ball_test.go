@@ -4,8 +4,10 @@ import (
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -14,6 +16,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/operators/roster"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/lobbylog"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store/storetest"
@@ -23,25 +26,34 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// These tests open what v0.8.0 stored; see README.md in its folder.
-const eighthRelease release = "../../../../testdata/40fc204c"
+// These tests open what v0.8.0 and v0.9.0 stored; see README.md in their folders.
+const (
+	eighthRelease release = "../../../../testdata/40fc204c"
+	ninthRelease  release = "../../../../testdata/dfba0691"
+)
 
 type ballTest func(w *simtest.DiskWorld, n *simtest.Node, names map[string]string)
 
 // openBalls runs a test with version 2 of the game on a copy of a data folder, with and without a confirmed upgrade.
 // load returns that folder, and the address of its store.
-func openBalls(t *testing.T, load func(t *testing.T) (data, address string), test ballTest) {
+func openBalls(t *testing.T, load func(release, *testing.T) (data, address string), test ballTest) {
+	for _, r := range []release{eighthRelease, ninthRelease} {
+		t.Run(filepath.Base(string(r)), func(t *testing.T) { r.openBalls(t, load, test) })
+	}
+}
+
+func (r release) openBalls(t *testing.T, load func(release, *testing.T) (data, address string), test ballTest) {
 	for _, confirm := range []journal.Format{0, journal.Latest()} {
 		format := max(confirm, journal.Previous)
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
-			data, address := load(t)
+			data, address := load(r, t)
 			simtest.Run(t, 2, func(sim *simtest.World) {
 				w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) {
 					c.Games, c.SecretFile = ballGames[ballSilver](2), ""
 					c.Store, c.ConfirmFormat = address, int(confirm)
 					nodetest.Env(c).SharedFile = address != ""
 				}}
-				names := eighthRelease.names(w.T, "written")
+				names := r.names(w.T, "written")
 				n := w.Boot(data)
 				time.Sleep(time.Second)
 				got := n.Operator.Counters()
@@ -54,9 +66,9 @@ func openBalls(t *testing.T, load func(t *testing.T) (data, address string), tes
 	}
 }
 
-func copyBalls(t *testing.T) (data, address string) {
+func copyBalls(r release, t *testing.T) (data, address string) {
 	data = t.TempDir()
-	if err := os.CopyFS(data, os.DirFS(eighthRelease.path("data"))); err != nil {
+	if err := os.CopyFS(data, os.DirFS(r.path("data"))); err != nil {
 		t.Fatal(err)
 	}
 	return data, ""
@@ -128,6 +140,9 @@ func TestSimReleasedSealedLink(t *testing.T) {
 
 // checkBalls checks the reports, that the deleted player of each match can be reported, and the running match.
 func checkBalls(w *simtest.DiskWorld, n *simtest.Node, names map[string]string) {
+	if names["key"] != "" { // the release had operators, and their audit trail
+		wantFields(w, n, "/v1/audit?player=mallory", `"operation":"banPlayer"`, `cheating`, `"status":204`)
+	}
 	for _, status := range []string{"open", "closed"} {
 		list := w.Operate(http.StatusOK, "GET", "/v1/reports?status="+status, nil)["reports"].([]any)
 		if len(list) != 1 || list[0].(map[string]any)["text"] != status {
@@ -152,9 +167,9 @@ func TestSimReleasedBackupOfBalls(t *testing.T) {
 	databases := map[string]func(testing.TB) string{"sqlite": storetest.SQLite, "postgres": storetest.Postgres}
 	for name, empty := range databases {
 		t.Run(name, func(t *testing.T) {
-			openBalls(t, func(t *testing.T) (data, address string) {
+			openBalls(t, func(r release, t *testing.T) (data, address string) {
 				address = empty(t)
-				return eighthRelease.restore(t, address), address
+				return r.restore(t, address), address
 			}, checkBalls)
 		})
 	}
@@ -162,14 +177,14 @@ func TestSimReleasedBackupOfBalls(t *testing.T) {
 
 // Without its results, the node has the diagnostics of the ended match only from the store.
 func TestSimReleasedPostgresOfBalls(t *testing.T) {
-	openBalls(t, func(t *testing.T) (data, address string) {
+	openBalls(t, func(r release, t *testing.T) (data, address string) {
 		address = storetest.Postgres(t)
-		dump, err := os.ReadFile(eighthRelease.path("postgres.sql"))
+		dump, err := os.ReadFile(r.path("postgres.sql"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		storetest.Exec(t, address, string(dump))
-		data, _ = copyBalls(t)
+		data, _ = copyBalls(r, t)
 		for _, name := range []string{"players.db", "results.jsonl"} {
 			if err := os.Remove(filepath.Join(data, name)); err != nil {
 				t.Fatal(err)
@@ -177,6 +192,22 @@ func TestSimReleasedPostgresOfBalls(t *testing.T) {
 		}
 		return data, address
 	}, checkBalls)
+}
+
+func TestReleasedOperators(t *testing.T) {
+	var names map[string]string
+	file, err := os.ReadFile(ninthRelease.path("names.json"))
+	if err := errors.Join(err, json.Unmarshal(file, &names)); err != nil {
+		t.Fatal(err)
+	}
+	list, err := roster.Open(ninthRelease.path("operators.json"), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	who, err := list.Identify(&http.Request{}, names["key"])
+	if err != nil || who == nil || who.Name != "olga" || fmt.Sprint(who.Role) != "support" {
+		t.Errorf("the key is of %+v, %v", who, err)
+	}
 }
 
 func TestReleasedLineMark(t *testing.T) {

@@ -68,7 +68,7 @@ type DB struct {
 }
 
 // Open opens the store, and runs a first query. It fails if the database rejects the node, but not if it is merely
-// unreachable.
+// unreachable, or has yet to be converted.
 func Open(cfg Config, first func(context.Context, *store.Store) error) (*DB, error) {
 	opened, err := store.Open(cfg.Address)
 	if err != nil {
@@ -88,7 +88,7 @@ func Open(cfg Config, first func(context.Context, *store.Store) error) (*DB, err
 			err = begin()
 		}
 	}
-	if err != nil && !store.IsPostgres(cfg.Address) {
+	if err != nil && !store.IsPostgres(cfg.Address) && !errors.Is(err, store.ErrOldSchema) {
 		return nil, errors.Join(fmt.Errorf("%s: %w", cfg.Address, err), opened.Close())
 	}
 	if err != nil && !store.Transient(err) {
@@ -125,10 +125,15 @@ func (db *DB) Confirmed() bool { return db.Store.Confirmed() }
 
 // Confirm gives the database the schema of a match format. It has no timeout, since its time grows with the data.
 func (db *DB) Confirm(ctx context.Context, format journal.Format) error {
-	if err := db.cause(pinging); err != nil && !errors.Is(err, store.ErrOldSchema) {
+	old := errors.Is(db.cause(pinging), store.ErrOldSchema)
+	if db.Down() && !old {
 		return ErrDown
 	}
-	return db.cfg.Route.run(ctx, func(ctx context.Context) error { return migrate(ctx, db.Store, format, db.cfg.Log) })
+	err := db.cfg.Route.run(ctx, func(ctx context.Context) error { return migrate(ctx, db.Store, format, db.cfg.Log) })
+	if err == nil && old {
+		db.set(pinging, nil)
+	}
+	return err
 }
 
 func migrate(ctx context.Context, s *store.Store, format journal.Format, log *slog.Logger) error {

@@ -43,7 +43,7 @@ func (m *Tavern) buy(t *structs.Tick, player uint32, item string) (Order, error)
 	return Order{Buyer: t.Player(player).ID, Item: item}, nil
 }
 
-// bought runs in a later tick, unless the match has ended.
+// bought runs in a later tick, up to 10 s after the end of the match.
 func (m *Tavern) bought(_ *structs.Tick, o Order, _ Receipt, err error) error {
 	if err == nil {
 		m.Sold[o.Item]++

@@ -63,6 +63,9 @@ type Caller interface{ Call(c Call) error }
 // least once, even if the match migrates to another node or ends with this tick. The answer is delivered in
 // Tick.Answers of exactly one later Step, which may belong to a later round. Answers arrive in any order.
 //
+// A match that ends waits up to 10 s for its answers, if it is an [Awaiter] or its game has Def.Intermission. Step then
+// runs only for answers and for players who come or go, with Tick.Intermission set.
+//
 // If Call returns an error, the error wraps [ErrCallRefused] and no answer follows. In client-side prediction, Call
 // does nothing.
 func (t *Tick) Call(c Call) error {

@@ -139,11 +139,11 @@ func (c *Cluster) evict(p game.Player, to *Sim) error {
 	for _, s := range c.Matches {
 		number := s.numberOf(p.ID)
 		shares := s.Def.Saves && to.Def.Saves && saveKey(s, p.ID) == saveKey(to, p.ID)
-		if number != 0 && shares && !p.Spectator && !s.over() && (isWorld(s) || isWorld(to)) {
+		if number != 0 && shares && !p.Spectator && !s.gone() && (isWorld(s) || isWorld(to)) {
 			s.Leave(number)
 			s.Step()
 			end := s.Tick + uint32(calls.MaxAwaitSeconds*s.Setup.Hz)
-			for ; s.Player(number) != nil && !s.over(); s.Step() {
+			for ; s.Player(number) != nil && !s.gone(); s.Step() {
 				if s.Tick > end {
 					return errors.New("the player's previous match keeps making calls that they wait for")
 				}
@@ -179,7 +179,7 @@ func (c *Cluster) load(s *Sim, number uint32) {
 }
 
 // Step calls [Sim.Think] and [Sim.Step] for every running match, and then delivers their transfers. A match that has
-// ended is stepped only to receive its pending outcomes and arrivals. There is no pause between rounds.
+// ended is stepped only to receive its pending answers, outcomes and arrivals. There is no pause between rounds.
 func (c *Cluster) Step() {
 	c.steps++
 	for _, s := range c.Matches {
@@ -188,7 +188,7 @@ func (c *Cluster) Step() {
 				panic(err) // the same settings made the first round
 			}
 		}
-		if !s.over() || len(s.transferred)+len(s.arrivals) > 0 {
+		if !s.gone() || len(s.transferred)+len(s.arrivals) > 0 {
 			s.Clock = game.Clock{Tick: s.Tick + 1, Time: c.Now(), Hz: s.Setup.Hz}
 			s.Think()
 			c.stepWithGrants(s)
@@ -228,7 +228,7 @@ func (c *Cluster) store(s *Sim) {
 		} else {
 			delete(c.Saves, saveKey(s, id))
 		}
-		if s.Player(number) == nil && (!s.leaves(number) || s.over()) { // the game may save at the leave
+		if s.Player(number) == nil && (!s.leaves(number) || s.gone()) { // the game may save at the leave
 			delete(c.seats[s], number)
 		}
 	}

@@ -26,6 +26,9 @@ func (s *Sim) Lineup() game.Lineup {
 // CallOff implements game.Referee.
 func (s *Sim) CallOff(result []byte, match bool) {
 	hosting.NeedLineup(&s.Def)
+	if s.finale.on {
+		return
+	}
 	if s.CalledOff = s.CalledOff || !s.Ended || match; match {
 		s.Finish(result)
 	} else {

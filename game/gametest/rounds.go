@@ -34,6 +34,7 @@ func (s *Sim) NextRound() error {
 	}
 	s.Setup, s.Match, s.rand = setup, m, *game.NewRand(setup.Seed)
 	s.Ended, s.Finished, s.CalledOff, s.FinalScores, s.began = false, false, false, nil, s.Tick+1
+	s.finale = finale{}
 	s.lineup.NextRound()
 	s.events = slices.DeleteFunc(s.events, func(e game.Event) bool {
 		return e.Kind != game.EventAdmin && (e.Kind != game.EventCommand || s.index(e.Player) < 0)

@@ -15,7 +15,7 @@ import (
 //
 // The game sees what it would on a server, but the test stands in for the network and the server's schedule. So a Sim
 // repeats no missing input, lets no held seat expire, delivers the events before a round's first tick as they were
-// queued, and runs Step even if nobody has joined or the round has ended.
+// queued, and runs Step even if nobody has joined or the round has ended; but see [Sim.Closing].
 //
 // The exported fields are read-only, except where noted.
 type Sim struct {
@@ -87,7 +87,8 @@ type Sim struct {
 	stepping  bool                   // the game is running
 	sameTick  bool                   // the next Step starts a round, in the tick that has ended the intermission
 	closing   bool                   // the match was over before the running tick
-	seed      uint64                 // of the match
+	finale    finale
+	seed      uint64 // of the match
 	lineup    hosting.Lineup
 	began     uint32 // the first tick of a round after the first
 
@@ -339,7 +340,7 @@ func (s *Sim) stepGame(declined []cause.SaveFault) {
 	s.handed = game.Tick{
 		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s, Clock: s.gameClock(),
 		Answers: s.takeAnswers(), Invocations: s.invocations, Arrivals: s.arrivals, Transferred: s.transferred,
-		Intermission: s.Ended && (s.Def.Intermission || len(s.transferred)+len(s.arrivals) > 0),
+		Intermission: s.Ended && (s.Def.Intermission || s.finale.on || len(s.transferred)+len(s.arrivals) > 0),
 	}
 	s.invocations, s.arrivals, s.transferred = nil, nil, nil
 	s.stepping, s.closing = true, s.over()
@@ -353,7 +354,12 @@ func (s *Sim) stepGame(declined []cause.SaveFault) {
 
 // step runs the game once.
 func (s *Sim) step() {
-	s.stepSaved()
+	if s.finale.on {
+		s.drain()
+	} else {
+		s.stepSaved()
+		s.deferEnd()
+	}
 	s.stepping, s.events = false, s.events[:0]
 	for _, number := range s.Kicked {
 		s.noteDisconnect(s.Leaver(number), game.StatusKicked, s.Tick)
@@ -376,9 +382,10 @@ func (s *Sim) Collect() {
 	s.Rows.Sort()
 }
 
-// Run calls [Sim.Think] and [Sim.Step] n times, or until the round ends.
+// Run calls [Sim.Think] and [Sim.Step] n times, or until the round ends. A match that is closing first gets the
+// answers of its fakes.
 func (s *Sim) Run(n int) {
-	for ; n > 0 && !s.Ended; n-- {
+	for ; n > 0 && (!s.Ended || s.expectsAnswer()); n-- {
 		s.Think()
 		s.Step()
 	}

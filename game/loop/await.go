@@ -6,14 +6,14 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
 // A player whose command waits for a service keeps their seat for a moment, so that the answer's handler can still
-// change their save. That delays their leave, their transfer, their removal for another match, and an operator's end
-// of the match.
+// change their save. That delays their leave, their transfer, and their removal for another match.
 
 // awaits reports whether a player waits for a recent call whose number is below a limit.
 func (c *Core) awaits(player, below uint32) bool {
@@ -84,10 +84,12 @@ func (p *planner) finishLeaves() {
 	})
 }
 
-// end stops the match with an event. An operator's end waits while a player waits for a call, and no command is taken
-// meanwhile. So that lasts at most calls.MaxAwaitSeconds.
+// end stops the match with an event. A match without behavior.FinalAnswers cannot wait for its services after that. So
+// an operator's end is held back while a player waits for a call, and no command is taken meanwhile.
 func (p *planner) end(why Outcome, e journal.Event) {
 	switch {
+	case p.core.has(behavior.FinalAnswers):
+		p.order(why, e)
 	case p.stop != 0:
 	case why == OverFinished && !p.core.holds() && slices.ContainsFunc(p.seats, p.mayAwait):
 		p.ending = cmp.Or(p.ending, &e)

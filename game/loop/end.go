@@ -12,6 +12,9 @@ import (
 func (m *Match) finish(why Outcome, text string) {
 	m.noScores = m.noScores || why == OverFailed // the state is undefined
 	m.noBots = m.noBots || why == OverFailed
+	if m.core.finale.on && m.stopBy.Load() != 0 { // the wait for services has used up its patience
+		m.stopBy.Store(int64(time.Since(m.began) + patience))
+	}
 	if m.gate != nil {
 		if why == OverFailed {
 			m.gate.frame, m.gate.overtaken = nil, nil // their messages are in the state that failed
@@ -22,7 +25,7 @@ func (m *Match) finish(why Outcome, text string) {
 		}
 	}
 	if !m.cfg.World || why == OverFinished { // else its state is kept
-		m.reportNotices(m.core.unfinished(true))
+		m.reportNotices(append(m.core.unfinished(true), m.core.unanswered()...))
 	}
 	m.outcome = why
 	last := m.describe()

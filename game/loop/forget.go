@@ -50,5 +50,6 @@ func (c *Core) noteForget(id string) {
 		p.Forget(id)
 	}
 	c.cur.contest.Forget(id)
+	c.finale.forget(id)
 	c.later.banned = slices.DeleteFunc(c.later.banned, func(other string) bool { return other == id })
 }

@@ -73,7 +73,7 @@ func (h host) End(result []byte) {
 	if c.cur.step.Intermission && c.until != 0 {
 		c.until = min(c.until, c.afterNextFrame())
 	}
-	if c.phase != Running {
+	if c.phase != Running || c.closing {
 		return
 	}
 	c.end(result)
@@ -95,7 +95,7 @@ func (c *Core) afterNextFrame() uint32 {
 
 // Finish ends the match with a result.
 func (h host) Finish(result []byte) {
-	if h.c.phase == Running {
+	if h.c.phase == Running && !h.c.closing {
 		h.c.end(result)
 		h.c.stopped = true
 	}
@@ -204,15 +204,11 @@ func (c *Core) event(e *journal.Event) error {
 		p.generation = e.Number
 		c.contest.Admit(p.seat())
 		return nil
-	case journal.EventStop:
-		c.stopped = true
+	case journal.EventStop, journal.EventFinish:
+		c.noteOrder(e)
 		return nil
 	case journal.EventPause:
 		c.notePause(e)
-		return nil
-	case journal.EventFinish:
-		c.end(e.Data)
-		c.stopped, c.kept = true, nil
 		return nil
 	case journal.EventAdvance:
 		return c.advanceNumbers(p, e)

@@ -31,7 +31,7 @@ type Info struct {
 	Scores   []PlayerScore
 	Result   []byte        // of the last finished round
 	Results  []RoundResult // of all finished rounds, oldest first, bounded; not to be changed
-	Locked   bool          // by the rules: nobody new comes in
+	Locked   bool          // by the rules, or the match is closing: nobody new comes in
 	Removed  []string      // ids of players who were kicked, and are not let in again
 	Outcome  Outcome       // why the match is over; 0 while it runs
 	Failure  string        // how its game logic has failed, or ""; a world then halts for a moment
@@ -112,7 +112,7 @@ func (m *Match) describe() *Info {
 	c := m.core
 	i := &Info{
 		ID: m.cfg.ID, Game: m.cfg.Game.Name, Epoch: m.cfg.Epoch, Phase: c.phase, Paused: c.paused, Round: c.round, Tick: c.tick,
-		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
+		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.locked(),
 		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum,
 		TickTime: m.load.took, TickMost: m.load.slowest(), Waiting: c.Waiting(),
 	}
@@ -149,14 +149,23 @@ func (m *Match) describe() *Info {
 	for _, p := range c.parting {
 		i.Parting = append(i.Parting, p.who.Lease)
 	}
-	table := m.scores()
-	i.Scores = make([]PlayerScore, 0, len(table))
+	if c.finale.on {
+		i.Scores = slices.Clone(c.finale.scores)
+	} else {
+		i.Scores = c.named(m.scores())
+	}
+	return i
+}
+
+// named adds the players' ids and names to a score table.
+func (c *Core) named(table []game.Score) []PlayerScore {
+	lines := make([]PlayerScore, 0, len(table))
 	for _, s := range table {
 		line := PlayerScore{Player: s.Player, Team: s.Team, Points: s.Points}
 		if p := c.find(s.Player); p != nil {
 			line.ID, line.Name = p.who.ID, p.who.Name
 		}
-		i.Scores = append(i.Scores, line)
+		lines = append(lines, line)
 	}
-	return i
+	return lines
 }

@@ -93,7 +93,7 @@ func (c *Core) replyTo(index int) Reply {
 		why = "the match is paused"
 	case !c.cur.stepped && c.phase == Waiting:
 		why = "the match waits for its first player"
-	case !c.cur.stepped:
+	case !c.cur.stepped, c.cur.drained:
 		why = "the round is over"
 	case in.Err != nil:
 		return Reply{Err: in.Err}

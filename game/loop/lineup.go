@@ -60,6 +60,9 @@ func (h host) Lineup() game.Lineup {
 func (h host) CallOff(result []byte, match bool) {
 	c := h.c
 	hosting.NeedLineup(&c.def)
+	if c.finale.on {
+		return
+	}
 	running := c.phase == Running
 	if match {
 		h.Finish(result)

@@ -54,5 +54,8 @@ func (c *Core) contestTick() *contest.Tick {
 		N: c.tick, Phase: contest.Phase(c.phase), Since: c.since, Round: c.round, PreviousEnd: c.previousEnd(),
 		Paused: c.paused, Stopped: c.stopped, RoundEnded: c.cur.roundEnded, Intermission: c.cur.step.Intermission,
 	}
+	if c.finale.on && !c.cur.closed { // even without a result, nobody is missed any more
+		c.cur.contest.Phase = contest.Ended
+	}
 	return &c.cur.contest
 }

@@ -25,7 +25,7 @@ func (m *Match) Pause(on bool) error {
 // round with it: players are told, Info.Result is that. It is journaled; the bytes are copied. Errors: ErrSize for more
 // than journal.MaxData, ErrOver, ErrBusy. Any goroutine.
 //
-// It waits for up to 10 s while a player awaits the answer of a service, as does Stop with OverFinished.
+// The match then waits for up to 10 s for the answers of services, as it does after Stop with OverFinished.
 func (m *Match) Finish(result []byte) error {
 	return m.put(item{kind: itemFinish, data: slices.Clone(result)})
 }
@@ -39,6 +39,9 @@ const (
 // notePause applies a journal.EventPause. Deadlines move tick by tick, so the state need not say when the pause began,
 // and the countdowns of clients stand still.
 func (c *Core) notePause(e *journal.Event) {
+	if c.finale.on {
+		return
+	}
 	c.paused = e.Number != 0
 	if !e.Postpones() {
 		return

@@ -49,6 +49,9 @@ var sections = []section{
 	contestSection(13, contest.SlotReservations),
 	contestSection(14, contest.SlotRefusals),
 	{tag: 15, append: (*Core).appendRenamers, load: (*Core).loadRenamers},
+
+	// From Format11 on.
+	{tag: 16, append: (*Core).appendFinale, load: (*Core).loadFinale},
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

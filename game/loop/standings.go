@@ -40,11 +40,15 @@ func (c *Core) closeRound() {
 
 // abandoned reports whether this tick stops the match in a round that all players have left.
 func (c *Core) abandoned() bool {
-	return c.stopped && c.phase == Running && c.has(behavior.AbandonedRounds) && c.contest.HasLeavers() && c.deserted()
+	ends := c.cur.closed || c.stopped && !c.finale.on
+	return ends && c.phase == Running && c.has(behavior.AbandonedRounds) && c.contest.HasLeavers() && c.deserted()
 }
 
-// deserted reports whether no person has a seat.
+// deserted reports whether no person has a seat, or had one when the match ended.
 func (c *Core) deserted() bool {
+	if c.finale.on {
+		return c.finale.deserted
+	}
 	return !slices.ContainsFunc(c.players, func(p *player) bool { return !p.who.Spectator && !p.who.Bot })
 }
 

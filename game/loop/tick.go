@@ -19,6 +19,7 @@ type tickState struct {
 	retry        retry    // by a journal.EventRetry
 	excluded     []uint32 // by a journal.EventExclude
 	numbered     uint32   // Core.lastNum before this tick
+	order        order
 
 	// For the game.
 	step        game.Tick // while it runs
@@ -31,6 +32,8 @@ type tickState struct {
 	stepped    bool // the game has run
 	ended      bool // a round or the match has got a result
 	roundEnded bool // a round that was running has
+	closed     bool // the match has begun to close; see finale.go
+	drained    bool // it has been closing in place of the game's own tick
 	moved      bool // somebody's team or name was changed
 	removed    []Removal
 	departed   []*player // as they were when they were removed
@@ -77,6 +80,7 @@ func (c *Core) Apply(rec *journal.Record) error {
 	if c.causes.Halted() {
 		c.halt()
 	} else {
+		c.deferEnd()
 		c.hold()
 		c.inputs(rec)
 		c.holdMessages()
@@ -87,6 +91,9 @@ func (c *Core) Apply(rec *journal.Record) error {
 	// What it leaves for the node and the players.
 	c.returnLeases()
 	c.closeRound()
+	if c.cur.closed {
+		c.fixScores()
+	}
 	c.expireBacklogs()
 	c.recordDecisions(rec)
 	c.savedFor = 0

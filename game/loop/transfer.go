@@ -2,7 +2,6 @@ package loop
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/pending"
@@ -70,20 +69,3 @@ const TransferredText = "you have moved to another match: enter again to continu
 
 // Onward is the match to which a player has been transferred.
 type Onward struct{ Match, Game string }
-
-// deferEnd keeps a match that the game has just ended alive until its transfers have their outcomes.
-func (c *Core) deferEnd() {
-	if c.stopped && c.pending.AwaitsTransfers() {
-		c.stopped, c.closing, c.until = false, true, 0
-	}
-}
-
-// drainTransfers takes the place of advance in a match whose end is deferred.
-func (c *Core) drainTransfers() {
-	stopped := c.stopped // by an operator
-	if c.pending.HasAnswers() {
-		c.cur.events = slices.DeleteFunc(c.cur.events, fromOutside)
-		c.step()
-	}
-	c.stopped = stopped || !c.pending.AwaitsTransfers()
-}

@@ -128,6 +128,7 @@ func (*Tick) writeSave(uint32, any, any) error { return nil }
 func (*match) saveBytes(uint32, []byte)        {}
 func (*match) findLiveSaves()                  {}
 func (*match) endHandler()                     {}
+func (*match) unjoined(*game.Tick) []uint32    { return nil }
 func (*match) endStep()                        {}
 func (*match) followHost(*game.Tick)           {}
 

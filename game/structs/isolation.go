@@ -138,6 +138,20 @@ func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (re
 	return rest
 }
 
+// unjoined returns those who came after the last round of a match that ends before the next. The state has no save of
+// theirs, so none may be written.
+func (m *match) unjoined(t *game.Tick) (players []uint32) {
+	if !t.Intermission || !m.has(behavior.FinalAnswers) {
+		return nil
+	}
+	for i := range t.Players {
+		if p := &t.Players[i]; !p.Spectator && !m.seated(p.Number) {
+			players = append(players, p.Number)
+		}
+	}
+	return players
+}
+
 // endStep follows the last handler of a Step.
 func (m *match) endStep() {
 	m.closeLedger()

@@ -3,6 +3,7 @@ package structs
 import (
 	"errors"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -204,12 +205,13 @@ func (m *match) Step(t *game.Tick) {
 	if !runs {
 		return // a player whose leave waits for a fix stays seated until then
 	}
+	unjoined := m.unjoined(t)
 	if m.seats == nil {
 		m.seats = []seat{}
 	}
 	m.seats = m.seats[:0]
 	for i := range t.Players {
-		if p := &t.Players[i]; !p.Spectator {
+		if p := &t.Players[i]; !p.Spectator && !slices.Contains(unjoined, p.Number) {
 			m.seats = append(m.seats, seat{p.Number, p.Team})
 		}
 	}

@@ -81,6 +81,14 @@ func TestWithoutExact(t *testing.T) {
 	}
 }
 
+func TestOnlyARefundWithoutASenderAlwaysFails(t *testing.T) {
+	t.Parallel()
+	failing := slices.DeleteFunc(run(t, games(t), "Tagged", true), func(f finding.Finding) bool { return !f.Fails })
+	if len(failing) != 1 || !strings.Contains(failing[0].Problem, "loan.Send") {
+		t.Errorf("got %v", failing)
+	}
+}
+
 func TestProblemNamesTheRoute(t *testing.T) {
 	t.Parallel()
 	findings := run(t, games(t), "Reach", true)

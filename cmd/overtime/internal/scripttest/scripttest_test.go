@@ -119,6 +119,40 @@ func TestLibrary(t *testing.T) {
 	f.expect(nil, "ok   vault.test.ts\n", "pass 5")
 }
 
+func TestPurchaseAtTheEnd(t *testing.T) {
+	f := newFolder(t)
+	f.write("game.ts", `import * as o from 'overtime/game';
+		const shop = o.service('shop', o.uint32, o.nothing);
+		const Bag = o.struct('Bag', { swords: o.int32.show('all') });
+		const Player = o.struct('Player', { number: o.uint32.show('player'), bag: Bag.show('all') });
+		export default o.rules(o.struct('Match', { players: o.list(Player).show('all'), steps: o.int32 }), {
+			def: { name: 'g', version: 1, saves: true },
+			join(m, t, p) { m.players.push(Player({ number: p.number })); },
+			leave(m, t, n) { m.players = m.players.filter((p) => p.number !== n); },
+			step(m) { m.steps++; },
+			scores: (m) => m.players.map((p) => ({ player: p.number, points: p.bag.swords })),
+			commands: { buy: o.awaiting(o.nothing, shop, (m, t, n) => n), win: o.command(o.nothing, (m, t) => t.finish()) },
+			handlers: [o.playerSave(Bag), o.answer(shop, (m, t, n, outcome) => {
+				const buyer = m.players.find((p) => p.number === n);
+				if (outcome.ok && buyer) buyer.bag.swords++;
+			})],
+		});`)
+	f.write("game.test.ts", `import assert from 'node:assert/strict';
+		import { test } from 'node:test';
+		import { simulate } from 'overtime/test';
+		import game from './game.ts';
+		test('the sword arrives', () => {
+			const sim = simulate(game), ann = sim.join();
+			sim.fake('shop', () => ({}));
+			const reply = sim.send(ann, 'buy', {});
+			sim.send(ann, 'win', {});
+			sim.run(100);
+			assert.deepEqual([sim.tick, sim.state.steps, reply.done, sim.saved(ann)], [2, 1, true, { swords: 1 }]);
+			assert.equal(sim.scores[0].points, 0);
+		});`)
+	f.expect(nil, "ok   game.test.ts\n", "pass 1")
+}
+
 func TestFailingTestFiles(t *testing.T) {
 	f := newFolder(t)
 	f.game(number+", far: o.float", "version: 1", `step(m, t) { m.far = -Infinity; console.log('at', t.n);

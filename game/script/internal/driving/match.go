@@ -53,7 +53,7 @@ func (m *match) do(q *request) (any, error) {
 		return m.players(), nil
 	case "scores":
 		list := []object{}
-		for _, s := range sim.Match.(game.Scorer).Scores(nil) {
+		for _, s := range sim.Scores() {
 			list = append(list, object{"player": s.Player, "team": s.Team, "points": s.Points})
 		}
 		return list, nil
@@ -192,7 +192,8 @@ func (m *match) news() object {
 	sim.Emitted, sim.Logged = nil, nil
 	return object{
 		"tick": sim.Tick, "round": sim.Setup.Round, "ended": sim.Ended, "finished": sim.Finished,
-		"result": string(sim.Result), "sent": sent, "emitted": emitted, "calls": calls, "logged": logged,
+		"closing": sim.Closing(), "result": string(sim.Result), "sent": sent, "emitted": emitted, "calls": calls,
+		"logged": logged,
 	}
 }
 

@@ -74,7 +74,7 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 		return nil, 0, err
 	}
 	down := time.Since(f.Alive)
-	if down > f.MaxDowntime() && !core.CanSleep() && !core.Over() && !def.Unattended {
+	if down > f.MaxDowntime() && !core.CanSleep() && !core.Over() && !core.Closing() && !def.Unattended {
 		s.lose(id, f, fmt.Sprintf("the server was down for %v", down.Round(time.Second)))
 		return nil, 0, nil
 	}

@@ -33,6 +33,8 @@ type Tagged struct {
 
 func (m *Tagged) Score(scores []game.Score) []game.Score { return scores } // want scores
 
+var loan = structs.Grant[int]{Name: "loan", Refund: true}
+
 func (m *Tagged) step(t *structs.Tick) {
 	r := &m.Runners[0]
 	m.Serial = int64(t.Rand.Uint64())  // want bigint
@@ -40,6 +42,7 @@ func (m *Tagged) step(t *structs.Tick) {
 	r.X = float64(t.Rand.IntN(9)) * 10 // want jump
 	structs.Saw(t, 1, *r)              // want past
 	gift.Send(t, "ada", 1)             // want sender
+	loan.Send(t, "ada", 1)             // want sender
 
 	m.Serial = int64(uint32(t.Rand.Uint64()))
 	m.Exact, m.Secret = t.Rand.Uint64(), t.Rand.Uint64()

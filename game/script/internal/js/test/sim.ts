@@ -46,6 +46,7 @@ interface News {
   round: number;
   ended: boolean;
   finished: boolean;
+  closing: boolean;
   result: string;
   sent: { to: number[]; data: string }[] | null;
   emitted: { name: string; data: string }[] | null;
@@ -87,7 +88,8 @@ export class Sim<S> {
   private readonly received: (Message & { to: number[] })[] = [];
   private commands = 0;
   private news: News = {
-    tick: 0, round: 1, ended: false, finished: false, result: '', sent: null, emitted: null, calls: null, logged: null,
+    tick: 0, round: 1, ended: false, finished: false, closing: false, result: '',
+    sent: null, emitted: null, calls: null, logged: null,
   };
 
   /** Use {@link simulate}. */
@@ -205,7 +207,10 @@ export class Sim<S> {
     return reply.value;
   }
 
-  /** Runs some ticks, even after the round has ended. In each, the fakes answer and the bots play. */
+  /**
+   * Runs some ticks, even after the round has ended. In each, the fakes answer and the bots play. A match that has ended
+   * with open calls gets only leaves and, for 10 s, answers.
+   */
   step(ticks = 1): void {
     for (let i = 0; i < ticks; i++) {
       this.answerCalls();
@@ -213,9 +218,10 @@ export class Sim<S> {
     }
   }
 
-  /** Is like `step`, but stops when the round has ended. */
+  /** Is like `step`, but stops when the round has ended. A match that is over first gets the answers of the fakes. */
   run(ticks: number): void {
-    for (let i = 0; i < ticks && !this.ended; i++) this.step();
+    const expectsAnswer = () => this.news.closing && this.calls.some(({ service }) => this.fakes.has(service));
+    for (let i = 0; i < ticks && (!this.ended || expectsAnswer()); i++) this.step();
   }
 
   /** Starts the next round. Everybody joins again in its first step. */

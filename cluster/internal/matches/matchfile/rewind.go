@@ -38,7 +38,7 @@ func NewRewind(f *File, games Games) (*Rewind, error) {
 	if err != nil {
 		return nil, err
 	}
-	if core.Over() {
+	if core.Over() || core.Closing() {
 		return nil, Unloadable{errors.New("the world is over in that state, or ends when its players leave")}
 	}
 	def, _ := f.Game(games) // it has loaded the state

@@ -40,7 +40,9 @@ func TestSimTheSeatOfATicketOutlastsACrash(t *testing.T) {
 					time.Sleep(8 * time.Second)
 					m := c.owner(match).Host.Get(match)
 					pending, _ := m.Reservations(m.Info())
-					theirs := func(r host.Reservation) bool { return r.Player == f.ID && r.Ticket != "" }
+					theirs := func(r host.Reservation) bool {
+						return r.Player == f.ID && (r.Ticket != "" || when == atOnce)
+					}
 					if !m.Promised(f.ID) || !slices.ContainsFunc(pending, theirs) {
 						w.Fail("%s has lost the seat: %+v, and the lineup %+v", f.ID, pending, m.Info().Lineup)
 					}

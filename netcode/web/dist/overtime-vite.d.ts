@@ -7,6 +7,7 @@ export interface PluginOptions {
 /**
  * Runs overtime dev for as long as Vite serves, and passes it every request that is not Vite's. If the variable
  * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
+ * Private files, such as words.server.ts, are neither served nor built into the page.
  */
 export default function overtime(options?: PluginOptions): {
     name: string;

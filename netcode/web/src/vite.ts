@@ -5,11 +5,12 @@
 // It runs in Node.js. The interfaces below are the parts of Vite that it uses, so that it does not depend on Vite.
 import { spawn, spawnSync } from 'node:child_process';
 import { type EventEmitter, once } from 'node:events';
-import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import { createRequire } from 'node:module';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
 import path from 'node:path';
+import { unescape } from 'node:querystring';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
@@ -19,6 +20,13 @@ export interface PluginOptions {
   readonly program?: string;
   /** Arguments for overtime dev, such as ['--', '--bots', '0']. */
   readonly args?: readonly string[];
+}
+
+type InlineLimit = number | ((file: string, content: Buffer) => boolean | undefined);
+
+interface UserConfig {
+  readonly clearScreen?: boolean;
+  readonly build?: { readonly assetsInlineLimit?: InlineLimit };
 }
 
 interface ViteConfig {
@@ -70,10 +78,12 @@ let ended: Promise<unknown> = Promise.resolve();
 /**
  * Runs overtime dev for as long as Vite serves, and passes it every request that is not Vite's. If the variable
  * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
+ * Private files, such as words.server.ts, are neither served nor built into the page.
  */
 export default function overtime(options: PluginOptions = {}): { name: string } {
   const game = findGame(options.program ?? '.');
   const external = process.env['GAME_SERVER'];
+  const guard = privacyGuard(game);
   let config: ViteConfig;
   let target: string;
   let vite: ViteServer;
@@ -148,6 +158,7 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   const serverHook = (start: (server: ViteServer) => void) => ({
     order: 'post',
     handler(server: ViteServer): () => void {
+      server.middlewares.use(guard.middleware);
       start(server);
       return () => void server.middlewares.use(keepNotFound);
     },
@@ -157,13 +168,15 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
 
   const plugin = {
     name: 'overtime',
-    async config({ clearScreen = false }: { clearScreen?: boolean }, { command }: { command: string }) {
-      if (command === 'build') return undefined;
+    ...guard.hooks,
+    async config({ clearScreen = false, build }: UserConfig, { command }: { command: string }) {
+      if (command === 'build') return guard.buildOptions(build?.assetsInlineLimit);
       target = external || `http://127.0.0.1:${await freePort()}`;
       return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
     },
     configResolved(resolved: ViteConfig): void {
       config = resolved;
+      guard.configure(config);
       if (config.command === 'build') update(game, config);
     },
     closeBundle(): void {
@@ -211,6 +224,138 @@ function findGame(relative: string): Game {
       '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client". A game in ' +
       'TypeScript needs the package overtime instead.',
   );
+}
+
+// The patterns of the Go package game/private, which describes the rule.
+const NEUTRAL = /(^|\/)(?:(?:\.well-known|\.\.[\d_.]*)(?:\/|$))+|\.(?:gz|br)$/gi;
+const EVERYWHERE = /(^|\/)\.[^/]|\.server(\/|(\.\w+)?$)|\.([cm]?[jt]sx?|css)\.map$/i;
+const SERVER = /(^|\/)server(\/|(\.\w+)?$)/i;
+const TYPESCRIPT = /\.[cm]?tsx?$/i;
+/** The dot of a hidden folder with code, such as .svelte-kit, which frameworks generate in Vite's root. */
+const GENERATED = /(?<=^|\/)\.(?=[^/]*\/.*\.(?:m?[jt]sx?|svelte|vue|css)$)/g;
+
+const realPath = (file: string): string => (existsSync(file) ? realpathSync.native(file) : file);
+const isWithin = (folder: string, file: string): boolean => (file + path.sep).startsWith(path.join(folder, path.sep));
+const withoutQuery = (id: string): string => (existsSync(id) ? id : id.replace(/[?#].*/s, ''));
+
+/** Lists the files and symbolic links in a folder, apart from those in packages and hidden folders. */
+function listFiles(folder: string): { file: string; isLink: boolean }[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const file = path.join(folder, entry.name);
+      if (!entry.isDirectory()) return { file, isLink: entry.isSymbolicLink() };
+      return /^(?:\.|node_modules$)/.test(entry.name) ? [] : listFiles(file);
+    });
+  } catch {
+    return []; // Vite cannot read it either
+  }
+}
+
+/** Returns a function that tells whether players must not get a file, by any of the names that links give it. */
+function privateFiles({ program, launcher }: Game, config: ViteConfig): (file: string) => boolean {
+  const root = path.resolve(config.root);
+  const pages = [config.publicDir, config.build.outDir].filter((name) => name !== '');
+  // A file belongs to the innermost of these. The template party has a web/src/server.ts that connects to the server.
+  const places = [
+    { folder: program, kind: launcher ? 'source' : root === program ? 'client' : 'page' },
+    { folder: root, kind: 'client' },
+    ...pages.map((name) => ({ folder: path.resolve(root, name), kind: 'page' })),
+  ].flatMap((place) => [place, { ...place, folder: realPath(place.folder) }]);
+  const game = places[1]!;
+  places.sort((a, b) => b.folder.length - a.folder.length);
+
+  function hasPrivateName(file: string): boolean {
+    const { folder, kind } = places.find((place) => isWithin(place.folder, file)) ?? game;
+    const name = path.relative(folder, file).replaceAll(path.sep, '/').replace(NEUTRAL, '$1');
+    if (name.includes('node_modules/')) return false;
+    if (kind === 'client') return EVERYWHERE.test(name.replace(GENERATED, ''));
+    return EVERYWHERE.test(name) || (SERVER.test(name) && (kind === 'source' || TYPESCRIPT.test(name)));
+  }
+
+  const links = (isWithin(program, root) ? [program] : [program, root]).flatMap(listFiles)
+    .filter(({ isLink }) => isLink).map(({ file }) => [file, realPath(file)] as const);
+  return (file) => {
+    const real = realPath(file);
+    const others = links.filter(([, to]) => isWithin(to, real)).map(([link, to]) => link + real.slice(to.length));
+    return [file, real, ...others].some(hasPrivateName);
+  };
+}
+
+/** Whether a file is in a folder that overtime build has written, whose bundles have the text of the private files. */
+function isBuilt(file: string): boolean {
+  const folder = path.dirname(file);
+  return folder !== file && (existsSync(path.join(folder, 'overtime-build.json')) || isBuilt(folder));
+}
+
+/** Returns the parts of the plugin that keep private files from players. Tests and code for a server may use them. */
+function privacyGuard(game: Game) {
+  let config: ViteConfig;
+  let isPrivate: (file: string) => boolean;
+
+  function refuse(file: string, importer?: string): void {
+    if (process.env['VITEST'] || !isPrivate(path.resolve(file))) return;
+    const by = importer ? `, but ${path.relative('.', importer)} imports it` : '';
+    throw new Error(`${path.relative('.', file)} is private, so players must not get it${by}. Move what the page ` +
+      'needs to another file, or use "import type".');
+  }
+
+  const hooks = {
+    buildStart(): void {
+      if (config.command !== 'build' || !config.publicDir) return;
+      for (const { file } of listFiles(config.publicDir)) {
+        // Files such as .gitkeep are no mistake, and the server leaves them out.
+        if (!/^\.(?!env)|\.map$/i.test(path.basename(file))) refuse(file);
+      }
+    },
+    resolveId: {
+      order: 'pre', // while the name of a link is still known
+      handler(source: string, importer: string | undefined, options?: { ssr?: boolean }): void {
+        if (options?.ssr || !importer || !path.isAbsolute(importer) || !source.startsWith('.')) return;
+        const file = path.resolve(path.dirname(importer), withoutQuery(source));
+        refuse(path.extname(file) || existsSync(file) ? file : `${file}.js`, importer);
+      },
+    },
+    load: {
+      order: 'pre',
+      handler(id: string, options?: { ssr?: boolean }): void {
+        if (!options?.ssr && path.isAbsolute(id) && existsSync(withoutQuery(id))) refuse(withoutQuery(id));
+      },
+    },
+    generateBundle(_: unknown, bundle: Record<string, { originalFileNames?: readonly string[] }>): void {
+      const assets = Object.values(bundle).flatMap((output) => output.originalFileNames ?? []);
+      for (const name of assets) refuse(path.resolve(config.root, name));
+    },
+  };
+
+  return {
+    hooks,
+    configure(resolved: ViteConfig): void {
+      [config, isPrivate] = [resolved, privateFiles(game, resolved)];
+    },
+    /** Workers have plugins of their own, and no hook sees a small asset that becomes a data URL. */
+    buildOptions: (limit?: InlineLimit) => ({
+      worker: { plugins: () => [{ name: 'overtime', ...hooks }] },
+      build: {
+        assetsInlineLimit(file: string, content: Buffer): boolean | undefined {
+          if (isPrivate(file)) return false; // generateBundle then finds it; Vite would ignore an exception here
+          return typeof limit === 'number' ? content.length < limit : limit?.(file, content);
+        },
+      },
+    }),
+    /** Vite's servers also send files that nothing imports. */
+    middleware({ url = '/' }: IncomingMessage, response: ServerResponse, next: () => void): void {
+      const pathname = unescape(url.replace(/[?#].*/s, ''));
+      const name = pathname.startsWith(config.base) ? pathname.slice(config.base.length - 1) : pathname;
+      const files = name.startsWith('/@fs/')
+        ? [path.resolve('/', name.slice('/@fs/'.length))]
+        : [config.root, config.publicDir || '.', config.build.outDir].map((folder) =>
+            path.join(path.resolve(config.root, folder), name));
+      // A route of the game may have the name of a folder.
+      const isFile = (file: string): boolean => existsSync(file) && !statSync(file).isDirectory();
+      if (process.env['VITEST'] || !files.some((file) => isFile(file) && (isPrivate(file) || isBuilt(file)))) next();
+      else response.writeHead(403, { 'Content-Type': 'text/plain' }).end('this file is private\n');
+    },
+  };
 }
 
 /** Returns the program and the arguments that run the overtime command. */

@@ -46,10 +46,10 @@ func TestDevKeepsPlayers(t *testing.T) {
 	g.edit(`panic("at once")`, `if m.Weather++; m.Weather > 150 {
 			panic("after five seconds")
 		}`)
-	g.says("Watch the recording that led to it: "+g.url+"/_dev/replay", 1)
-	list := fetched(t, g.url+"/_dev/replay")
+	g.says("Watch the recording that led to it: "+g.keyed("/_dev/replay"), 1)
+	list := fetched(t, g.keyed("/_dev/replay"))
 	at := regexp.MustCompile(`\?match=[^"]+`).FindString(list)
-	replay := fetched(t, g.url+"/_dev/replay"+at)
+	replay := fetched(t, g.keyed("/_dev/replay")+"&"+strings.TrimPrefix(at, "?"))
 	if !strings.Contains(replay, "/_replay/go") || !strings.Contains(replay, "<title>mygame</title>") {
 		t.Errorf("the list is %s\nand the replay %.300s", list, replay)
 	}
@@ -84,7 +84,7 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	compiles(t)
 	g := &developed{t: t, log: &buffer{}}
 	g.start("internal/guess")
-	g.says("/_dev/playground plays a match", 1)
+	g.says(g.keyed("/_dev/playground")+" plays a match", 1)
 	g.says("check: the game is not checked: move its rules into a func Game", 1) // which follows the types
 	if log := g.log.String(); strings.Contains(log, " types") {
 		t.Errorf("Overtime's templates and test data are taken for the game's clients:\n%s", log)
@@ -96,7 +96,7 @@ func TestDevPlaysTheReadme(t *testing.T) {
 	if page := fetched(t, g.url); !strings.Contains(page, "It has no web page") {
 		t.Errorf("a client that is no browser gets %.200q", page)
 	}
-	if page := fetched(t, g.url+"/_dev/playground"); !strings.Contains(page, "playground.js") {
+	if page := fetched(t, g.keyed("/_dev/playground")); !strings.Contains(page, "playground.js") {
 		t.Errorf("the playground is %.200q", page)
 	}
 }
@@ -213,6 +213,11 @@ func (g *developed) start(dir string) {
 	})
 	g.says("playing, ", 1)
 	g.url = regexp.MustCompile(`http://\S+`).FindString(g.log.String())
+}
+
+// keyed returns the address of a path with the key that the command has printed.
+func (g *developed) keyed(path string) string {
+	return g.url + path + regexp.MustCompile(`\?key=\w+`).FindString(g.log.String())
 }
 
 // says waits until the command has said something so many times.

@@ -48,7 +48,7 @@ func TestScriptDevKeepsPlayers(t *testing.T) {
 		types, _ := os.ReadFile(filepath.Join(dir, "web/game.gen.ts"))
 		return strings.Contains(string(types), "phase: 'cold' | 'warm'")
 	})
-	if games := fetched(t, d.url+"/_dev/playground/games"); !strings.Contains(games, "warm") {
+	if games := fetched(t, d.keyed("/_dev/playground/games")); !strings.Contains(games, "warm") {
 		t.Errorf("the playground gets %s", games)
 	}
 
@@ -79,7 +79,7 @@ func TestScriptDevKeepsPlayers(t *testing.T) {
 	if status, _ := get(t, d.url+"/server.ts"); status != http.StatusNotFound {
 		t.Errorf("server.ts: %d", status)
 	}
-	if replay := fetched(t, d.url+"/_dev/replay"); !strings.Contains(replay, "?match=") {
+	if replay := fetched(t, d.keyed("/_dev/replay")); !strings.Contains(replay, "?match=") {
 		t.Errorf("the recordings are %.200q", replay)
 	}
 	t.Log(regexp.MustCompile(`reloaded, .*`).FindAllString(d.log.String(), -1))

@@ -47,6 +47,7 @@ test('two browsers play while rules change', async () => {
   const url = /http:\S+/.exec(project.said)![0];
   for (let i = 0; i < 2; i++) {
     const p = { page: await browser.newPage(), loads: 0, player: 0 };
+    await p.page.request.get(/http:\S+\/_dev\/playground\S+/.exec(project.said)![0]); // its key shows errors
     p.page.on('load', () => p.loads++);
     await p.page.goto(url);
     p.player = await until('a seat', async () => (await look(p.page)).player);

@@ -11,7 +11,7 @@ try {
   project.develop();
   await project.says('playing, ');
   const page = await browser.newPage({ viewport: { width: 1100, height: 470 }, colorScheme: 'dark' });
-  await page.goto(/http:\S+\/_dev\/playground/.exec(project.said)![0]);
+  await page.goto(/http:\S+\/_dev\/playground\S+/.exec(project.said)![0]);
   const [first, second] = [1, 2].map((n) => page.getByRole('region', { name: `Player ${n}` }));
   await page.getByText('2 of 6 seats').waitFor();
   await second!.getByRole('button', { name: 'start' }).click();

@@ -64,7 +64,7 @@ async function newMatch(fields: Record<string, number>): Promise<void> {
 
 test('the address that dev prints seats two players', async () => {
   await project.says('playing, ');
-  await page.goto(/http:\S+\/_dev\/playground/.exec(project.said)![0]);
+  await page.goto(/http:\S+\/_dev\/playground\S+/.exec(project.said)![0]);
   await shows(server, /2 of 12 seats/);
   await shows(second, /cards 3/);
 });

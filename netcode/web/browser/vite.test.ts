@@ -62,6 +62,9 @@ test('Vite runs the server, with the overlay and the players page, and ends it',
   await page.getByText('Connected').waitFor();
   assert.deepEqual(errors, []);
   assert.ok(said.includes(`${url} serves the game`), said);
+  assert.equal((await fetch(`${url}/_dev/playground`)).status, 403);
+  await page.goto(/http:\S+\/_dev\/playground\S+/.exec(said)![0]); // its key opens the other pages, and shows errors
+  await page.goto(url);
 
   const [file, types] = [path.join(game, 'game.go'), path.join(web, 'src/game.gen.ts')];
   const source = read(file);
@@ -121,6 +124,28 @@ async function withoutGo(t: TestContext, command: string[], env: Record<string, 
   await until('Vite', () => answers(`${url}@vite/client`));
   return url;
 }
+
+test('in the copy, Vite neither builds nor serves a private file', async (t) => {
+  const main = path.join(copy, 'src/main.tsx');
+  const source = read(main);
+  t.after(() => writeFileSync(main, source));
+  writeFileSync(path.join(copy, 'src/words.server.json'), '["swordfish"]');
+  writeFileSync(path.join(copy, 'src/worker.ts'), "import words from './words.server.json';\nconsole.log(words);\n");
+  const args = [viteJS, 'build', '--outDir', 'refused'];
+  for (const line of [
+    "import words from './words.server.json?raw'; console.log(words);",
+    "console.log(new URL('./words.server.json', import.meta.url));",
+    "new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });",
+  ]) {
+    writeFileSync(main, `${source}\n${line}\n`);
+    const build = () => execFileSync(process.execPath, args, { cwd: copy, env: { PATH: '' }, stdio: 'pipe' });
+    assert.throws(build, /words\.server\.json is private/, line);
+  }
+  const url = await withoutGo(t, ['dev']);
+  for (const at of ['src/words.server.json', `@fs${copy}/src/words.server.json?raw`]) {
+    assert.equal((await fetch(`${url}${at}`)).status, 403, at);
+  }
+});
 
 test('in the copy, Vite outlives a WebSocket that is reset while no server runs', async (t) => {
   // Vite guards such sockets itself only if its hot updates use the same port.

@@ -107,13 +107,19 @@ func allowOrigin(w http.ResponseWriter, r *http.Request, origin string) (answere
 	return false
 }
 
-// developerOnly refuses requests from other machines, and those that pages of other origins have caused.
-func developerOnly(next http.HandlerFunc) http.HandlerFunc {
+// developerOnly refuses requests from other machines or without the key, and those that pages of other origins have
+// caused.
+func (d *developer) developerOnly(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if !isDeveloper(r) || !isSameOrigin(r) {
+		if !isLocal(r) || !isSameOrigin(r) {
 			http.Error(w, "open this address directly, on the machine that runs overtime dev; if that is a container "+
 				"or a remote machine, forward the port with ssh -L or your editor, and use localhost",
 				http.StatusForbidden)
+			return
+		}
+		if !d.key.admit(w, r) {
+			http.Error(w, "This page needs a key. Open the playground's whole address, which overtime dev has printed "+
+				"in its terminal. This browser then remembers the key.", http.StatusForbidden)
 			return
 		}
 		next(w, r)
@@ -131,8 +137,8 @@ func ownOriginOnly(next http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// isDeveloper reports whether a request comes from this machine, and not through a tunnel or from a phone.
-func isDeveloper(r *http.Request) bool {
+// isLocal reports whether a request seems to come from this machine. One through a plain TCP tunnel may do so too.
+func isLocal(r *http.Request) bool {
 	if r.Context().Value(foreignHost{}) != nil {
 		return false
 	}

@@ -52,6 +52,7 @@ type developer struct {
 	tmp       string // folder for programs, states and the secret
 	url       string // of the listener
 	reportKey string // secret part of the URL that programs send reports to
+	key       accessKey
 	began     time.Time
 	cgo       bool     // the last build needed it; only for the goroutine of watch
 	findings  []string // of the last check; only for the goroutine of check
@@ -83,6 +84,11 @@ func Run(ctx context.Context, c Config) error {
 	defer os.RemoveAll(tmp)
 	d := &developer{Config: c, tmp: tmp, reportKey: rand.Text(), began: time.Now(), moved: make(chan struct{}, 1)}
 	d.tried = make(chan struct{})
+	cache, err := os.UserCacheDir()
+	if err != nil { // the user has no home folder
+		cache = tmp
+	}
+	d.key = loadAccessKey(filepath.Join(cache, "overtime"))
 	d.Project = c.Project.WithProgress(func(format string, args ...any) { d.noteProgress(fmt.Sprintf(format, args...)) })
 	if err := os.WriteFile(d.secret(), []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		return err
@@ -122,8 +128,8 @@ func Run(ctx context.Context, c Config) error {
 	}()
 	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.pageURL())
 	d.say("", "in a game with a clock, type +1h, +1d or a time to jump there")
-	d.say("", "%s%s plays a match without a client, and shows what each player knows", d.pageURL(), playgroundPath)
-	d.say("", "%s/_dev/players shows your web client for several players, with latency and stalls", d.pageURL())
+	d.say("", "%s plays a match without a client, and shows what each player knows", d.keyedURL(playgroundPath))
+	d.say("", "%s shows your web client for several players, with latency and stalls", d.keyedURL("/_dev/players"))
 	if everywhere && len(others) == 0 {
 		d.say("", "phones cannot connect: this machine has no network address")
 	}
@@ -151,6 +157,9 @@ func (d *developer) pageURL() string {
 	}
 	return d.url
 }
+
+// keyedURL is the address of a page that is only for the author.
+func (d *developer) keyedURL(path string) string { return d.pageURL() + path + "?key=" + string(d.key) }
 
 func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 

@@ -44,7 +44,7 @@ func (d *developer) serveProgress(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
 	step := d.step
 	d.mu.Unlock()
-	if !isDeveloper(r) { // it names the game's packages
+	if !isLocal(r) { // it names the game's packages
 		step = ""
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -58,7 +58,7 @@ func (d *developer) serveProgress(w http.ResponseWriter, r *http.Request) {
 func leadsToPlayground(a *http.Response, r *http.Request) bool {
 	unrouted := a.StatusCode == http.StatusNotFound && strings.HasPrefix(a.Header.Get("Content-Type"), "text/plain")
 	return (unrouted || a.Header.Get("Overtime-Page") == "none") && r.URL.Path == "/" && wantsPage(r) &&
-		isDeveloper(r) && isSameOrigin(r) && r.Header.Get("Sec-Fetch-Dest") != "iframe"
+		isLocal(r) && isSameOrigin(r) && r.Header.Get("Sec-Fetch-Dest") != "iframe"
 }
 
 // redirect replaces a program's response.

@@ -31,7 +31,7 @@ let page = PAGE;
       page = news.page;
       return location.reload();
     }
-    bar.replaceChildren(...news.text.split(/(http:\S+\/_dev\/replay)/).map((s, i) => i % 2 ? link(s) : s));
+    bar.replaceChildren(...news.text.split(/(http:\S+\/_dev\/replay\S*)/).map((s, i) => i % 2 ? link(s) : s));
     if (news.text) document.body.append(bar);
     else bar.remove();
   };
@@ -88,7 +88,7 @@ func (n *news) overlay() string {
 
 // serve answers GET /_dev/news with a WebSocket of updates. Only the developer gets the text of errors, which may
 // quote source code.
-func (n *news) serve(w http.ResponseWriter, r *http.Request) {
+func (n *news) serve(w http.ResponseWriter, r *http.Request, developer bool) {
 	if !isSameOrigin(r) {
 		http.Error(w, "cross-origin request refused", http.StatusForbidden)
 		return
@@ -97,7 +97,6 @@ func (n *news) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this is a WebSocket endpoint", http.StatusUpgradeRequired)
 		return
 	}
-	developer := isDeveloper(r)
 	socket, err := gws.NewUpgrader(gws.BuiltinEventHandler{}, nil).Upgrade(w, r)
 	if err != nil {
 		return // Upgrade has answered
@@ -111,7 +110,8 @@ func (n *news) serve(w http.ResponseWriter, r *http.Request) {
 	for {
 		u, changed := n.read()
 		if u.Text != "" && !developer {
-			u.Text = "The game has an error. The terminal of overtime dev has the details."
+			u.Text = "The game has an error. The terminal of overtime dev has the details. " +
+				"To see them here, open the playground's address from there once, and reload this page."
 		}
 		message, _ := json.Marshal(u) // a string and a number
 		_ = socket.SetWriteDeadline(time.Now().Add(10 * time.Second))

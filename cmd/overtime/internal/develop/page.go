@@ -40,12 +40,14 @@ func (d *developer) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", d.pass)
 	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
-	mux.HandleFunc("GET /_dev/news", d.news.serve)
+	mux.HandleFunc("GET /_dev/news", func(w http.ResponseWriter, r *http.Request) {
+		d.news.serve(w, r, isLocal(r) && d.key.admit(w, r))
+	})
 	mux.HandleFunc("GET /_dev/overlay", d.serveOverlay)
 	mux.HandleFunc("GET /_dev/prediction.js", servePredictionOverlay)
-	mux.HandleFunc("GET /_dev/replay", developerOnly(d.replay))
-	mux.HandleFunc("GET /_dev/players", developerOnly(d.showPlayers))
-	mux.HandleFunc("POST /_dev/players/{number}", developerOnly(d.players.setNetwork))
+	mux.HandleFunc("GET /_dev/replay", d.developerOnly(d.replay))
+	mux.HandleFunc("GET /_dev/players", d.developerOnly(d.showPlayers))
+	mux.HandleFunc("POST /_dev/players/{number}", d.developerOnly(d.players.setNetwork))
 	d.routePlayground(mux)
 	mux.HandleFunc("/_dev/", http.NotFound)
 	mux.HandleFunc("GET /v1/rules/{hash}", func(w http.ResponseWriter, r *http.Request) {

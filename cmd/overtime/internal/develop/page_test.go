@@ -13,6 +13,11 @@ import (
 	"github.com/lxzan/gws"
 )
 
+const testKey accessKey = "THEDEVELOPERSKEY"
+
+// cookie is what the developer's browser sends.
+var cookie = testKey.cookieName() + "=" + string(testKey)
+
 // rig is the page of overtime dev in front of a stand-in for the game.
 type rig struct {
 	*developer
@@ -22,7 +27,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	config := Config{Log: io.Discard, Hosts: []string{"https://tunnel.example", ".tunnels.example"}}
-	d := &developer{Config: config, reportKey: "key", tried: make(chan struct{})}
+	d := &developer{Config: config, reportKey: "key", key: testKey, tried: make(chan struct{})}
 	front := httptest.NewServer(d.routes())
 	t.Cleanup(front.Close)
 	return &rig{d, t, front.URL}
@@ -43,10 +48,11 @@ func (g *rig) startGame() {
 	g.current = &program{listen: strings.TrimPrefix(game.URL, "http://")}
 }
 
-// do sends a request; headers are pairs of name and value.
+// do sends a request with the developer's cookie; headers are pairs of name and value.
 func (g *rig) do(method, path, body string, headers ...string) (int, http.Header, string) {
 	g.t.Helper()
 	r, _ := http.NewRequestWithContext(g.t.Context(), method, g.url+path, strings.NewReader(body))
+	r.Header.Set("Cookie", cookie)
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
@@ -115,7 +121,7 @@ func TestPage(t *testing.T) {
 		t.Error(text)
 	}
 
-	next := g.listen(http.Header{"Origin": {g.url}})
+	next := g.listen(http.Header{"Origin": {g.url}, "Cookie": {cookie}})
 	first := next()
 	if first.Text != "build: no such thing" {
 		t.Error(first)
@@ -128,9 +134,10 @@ func TestPage(t *testing.T) {
 	if u := next(); u.Page == first.Page {
 		t.Error("no reload")
 	}
-	if u := g.listen(http.Header{"X-Forwarded-For": {"192.0.2.1"}})(); u.Text == "" ||
-		strings.Contains(u.Text, "panic") {
-		t.Errorf("a visitor sees %q", u.Text)
+	for _, visitor := range []http.Header{{"X-Forwarded-For": {"192.0.2.1"}, "Cookie": {cookie}}, {}} {
+		if u := g.listen(visitor)(); u.Text == "" || strings.Contains(u.Text, "panic") {
+			t.Errorf("a visitor with %v sees %q", visitor, u.Text)
+		}
 	}
 }
 
@@ -155,6 +162,8 @@ func TestAccess(t *testing.T) {
 		{"GET /_dev/replay", nil, 200},
 		{"GET /_dev/replay", []string{"Sec-Fetch-Site", "cross-site"}, 403},
 		{"GET /_dev/replay", []string{"X-Forwarded-For", "192.0.2.1"}, 403},
+		{"GET /_dev/replay", []string{"Cookie", ""}, 403},
+		{"GET /_dev/players", []string{"Cookie", ""}, 403},
 		{"POST /_dev/report?kind=rules", nil, 404},
 		{"POST /_dev/report/guess?kind=rules", nil, 404},
 		{"POST /_dev/report/key?kind=rules", []string{"Origin", "https://other.example"}, 403},

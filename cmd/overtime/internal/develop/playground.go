@@ -33,7 +33,7 @@ var playgroundCalls = []string{
 // routePlayground adds the playground, which only the developer may use: it shows every secret of a match.
 func (d *developer) routePlayground(mux *http.ServeMux) {
 	handle := func(pattern string, h http.HandlerFunc) {
-		mux.HandleFunc(strings.Replace(pattern, " ", " "+playgroundPath, 1), developerOnly(ownOriginOnly(h)))
+		mux.HandleFunc(strings.Replace(pattern, " ", " "+playgroundPath, 1), d.developerOnly(ownOriginOnly(h)))
 	}
 	for _, suffix := range []string{"", ".css", ".js"} {
 		handle("GET "+suffix, servePlayground)

@@ -53,7 +53,8 @@ func TestPlaygroundIsForTheDeveloperAlone(t *testing.T) {
 		}
 		for name, value := range map[string]string{
 			"Sec-Fetch-Site": "cross-site", "Origin": "http://localhost:3000", "X-Forwarded-For": "192.0.2.1",
-			"Host": "203.0.113.7:8080", // as behind ssh -R
+			"Host":   "203.0.113.7:8080", // as behind ssh -R
+			"Cookie": "",                 // and there under the name localhost
 		} {
 			if status, _, _ := g.do(tt.method, path, "", name, value); status != http.StatusForbidden {
 				t.Errorf("%s %s with %s: status %d", tt.method, path, name, status)
@@ -78,6 +79,23 @@ func TestTunnelsAreNotTheDeveloper(t *testing.T) {
 	}
 }
 
+func TestThePrintedAddressOpensThePlayground(t *testing.T) {
+	g := newRig(t)
+	wrong := testKey.cookieName() + "=guess"
+	status, h, text := g.do("GET", playgroundPath+"?key=guess", "", "Cookie", wrong)
+	if status != http.StatusForbidden || h.Get("Set-Cookie") != "" || !strings.Contains(text, "terminal") {
+		t.Errorf("with a wrong key: %d %v %s", status, h, text)
+	}
+	status, h, _ = g.do("GET", g.keyedURL(playgroundPath), "", "Cookie", wrong)
+	if status != http.StatusOK || !strings.HasPrefix(h.Get("Set-Cookie"), cookie+";") {
+		t.Errorf("with the key: %d %v", status, h)
+	}
+	dir := filepath.Join(t.TempDir(), "overtime")
+	if key := loadAccessKey(dir); key != loadAccessKey(dir) || key == loadAccessKey(t.TempDir()) {
+		t.Error("a user must have the same key in each run, and another user another")
+	}
+}
+
 func TestSeatPlaysThroughThePagesPort(t *testing.T) {
 	g := newRig(t)
 	g.developer.url = g.url
@@ -93,7 +111,7 @@ func TestSeatPlaysThroughThePagesPort(t *testing.T) {
 	l := &listener{updates: make(chan update, 1)}
 	socket, _, err := gws.NewClient(l, &gws.ClientOption{
 		Addr:          "ws" + g.url[len("http"):] + playgroundPath + "/seats/1/play?match=m",
-		RequestHeader: http.Header{"Origin": {g.url}},
+		RequestHeader: http.Header{"Origin": {g.url}, "Cookie": {cookie}},
 	})
 	if err != nil {
 		t.Fatal(err)

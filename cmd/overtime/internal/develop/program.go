@@ -49,7 +49,7 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 	order := map[string]any{
 		"Build": build, "Listen": ports[0], "Admin": ports[1], "Gossip": ports[2], "Link": ports[3],
 		"Secret": d.secret(), "Reports": d.url + "/_dev/report/" + d.reportKey,
-		"States": d.tmp, "Look": d.pageURL() + "/_dev/replay",
+		"States": d.tmp, "Look": d.keyedURL("/_dev/replay"),
 		"PlayURL": "ws" + strings.TrimPrefix(d.url, "http") + "/v1/play",
 		"Console": d.Admin, "LogLevel": d.LogLevel, "Mute": muteMark, "Unmute": unmuteMark,
 		"ScriptModule": d.scriptModule(),

@@ -276,6 +276,11 @@ func (r *rollback) begin() {
 	r.worlds = [2]string{r.create(`{"name":"world0"}`), r.create(`{"name":"world1"}`)}
 	r.running = r.create(`{}`)
 	r.traveller, r.runner = r.connect(r.worlds[0], "traveller"), r.connect(r.running, "runner")
+	r.enqueue()
+}
+
+// enqueue creates the ticket that waits.
+func (r *rollback) enqueue() {
 	within(r.T, "a ticket is created", func() bool {
 		var x struct {
 			ID string `json:"ticket_id"`
@@ -384,6 +389,9 @@ func forwardAndBack(t *testing.T, h rollout, nodes int) {
 		r.checkProgress()
 		r.checkMatches(d)
 		r.deploy(d)
+		if d.stopsAll && nodes > 1 { // tickets end with the last node of a cluster
+			r.enqueue()
+		}
 		r.checkProgress()
 		r.wakeSleepers()
 		r.play()

@@ -150,7 +150,9 @@ func (o *Options) node() (string, error) {
 // environment. The error says that it is missing or too old.
 func FindNode() (string, error) {
 	need := fmt.Sprintf("a game in TypeScript needs Node.js %d or later (https://nodejs.org)", oldestNode)
-	out, err := exec.Command("node", "-p", "process.versions.node + ' ' + process.execPath").Output()
+	cmd := exec.Command("node", "-p", "process.versions.node + ' ' + process.execPath")
+	cmd.Env = append(os.Environ(), "NODE_OPTIONS=") // a preloaded module may print
+	out, err := cmd.Output()
 	if errors.Is(err, exec.ErrNotFound) {
 		return "", errors.New(need + ", but node is not on the PATH")
 	}

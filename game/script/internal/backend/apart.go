@@ -200,7 +200,8 @@ func (s *Supervisor) reuniteLocked() {
 		if time.Since(s.struck[function]) < remember || s.calls[function] > 0 {
 			continue
 		}
-		if delete(s.apart, function); l != nil {
+		delete(s.apart, function)
+		if l != nil {
 			l.stop()
 		}
 	}

@@ -1,5 +1,5 @@
-// Package backend supervises the processes of Node.js that run a game's server.ts, and calls its functions. Requests and
-// outcomes are lines of JSON on a channel of package child. The other half is js/node/backend.ts.
+// Package backend supervises the processes of Node.js that run a game's server.ts, and calls its functions. Requests
+// and outcomes are lines of JSON on a channel of package child. The other half is js/node/backend.ts.
 //
 // All calls share the main process. If that ends or stands still, it is replaced, and its calls are repeated, as they
 // would be after a failover. Calls that keep meeting such an end are separated from each other (apart.go), so that only

@@ -94,16 +94,18 @@ func (s *Supervisor) noteEnd(p *process) {
 // Status returns the state of the processes and their calls. It does not block.
 func (s *Supervisor) Status() child.Status {
 	s.mu.Lock()
-	h, all, apart := s.health, slices.Collect(maps.Keys(s.processes)), len(s.apart)
+	h, apart := s.health, len(s.apart)
+	all := slices.Collect(maps.Keys(s.processes))
 	s.mu.Unlock()
 	var status child.Status
 	switch {
 	case h.failure != nil:
 		status.Unready = "server.ts does not run: " + h.failure.Error()
 	case h.unheard >= unreadyAfter:
-		status.Unready = fmt.Sprintf("server.ts has not responded for %d s", time.Duration(h.unheard)*checkEvery/time.Second)
+		status.Unready = fmt.Sprintf("server.ts has not responded for %v", time.Duration(h.unheard)*checkEvery)
 	}
-	if e := h.lastEnd; time.Since(h.lastEndTime) < remember {
+	if time.Since(h.lastEndTime) < remember {
+		e := h.lastEnd
 		text := fmt.Sprintf("a process of server.ts has ended in the last %.0f minutes", remember.Minutes())
 		if len(e.functions) > 0 {
 			text += ", during calls of " + strings.Join(e.functions, " and ")

@@ -192,7 +192,8 @@ func (p *process) run() {
 	defer p.mu.Unlock()
 	e, state := &p.end, p.cmd.ProcessState
 	e.signaled, e.expected = e.cause == "" && !state.Exited(), e.expected || !p.loaded
-	e.cause, e.calls, e.running = cmp.Or(e.cause, state.String()), p.lastID, len(p.waiting)
+	e.cause = cmp.Or(e.cause, state.String())
+	e.calls, e.running = p.lastID, len(p.waiting)
 	if e.functions == nil {
 		for _, id := range slices.Sorted(maps.Keys(p.waiting)) {
 			if function := p.waiting[id].function; !slices.Contains(e.functions, function) {
@@ -238,7 +239,8 @@ func (p *process) overdueLocked(w *waiter) bool {
 func (p *process) giveUp(cause string, functions []string) {
 	p.mu.Lock()
 	if !p.gone && !p.end.stalled {
-		p.end.cause, p.end.stalled, p.end.functions = cause, true, functions
+		p.end.stalled = true
+		p.end.cause, p.end.functions = cause, functions
 	}
 	p.mu.Unlock()
 	p.kill()

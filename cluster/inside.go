@@ -28,7 +28,7 @@ func (c *Config) settings() inside.Settings {
 		Games: &c.Games, Log: &c.Log, Env: &c.env,
 		Listen: &c.Listen, Admin: &c.Admin, Gossip: &c.Gossip, Link: &c.Link, Join: &c.Join, Proxy: &c.Proxy,
 		AdminKey: &c.AdminKey, AdminKeyFile: &c.AdminKeyFile, SecretFile: &c.SecretFile, Operators: &c.Operators,
-		Data: &c.Data, Store: &c.Store, Record: &c.Record, ConfirmFormat: &c.ConfirmFormat,
+		Data: &c.Data, Durable: &c.Durable, Store: &c.Store, Record: &c.Record, ConfirmFormat: &c.ConfirmFormat,
 		ReplayMaxBytes: &c.ReplayMaxBytes, EmptyAfter: &c.EmptyAfter, RecordLast: &c.recordLast,
 		DevURL: &c.devURL, DevReplays: &c.devReplays, DevRoutes: &c.devRoutes, Ahead: &c.ahead,
 		Unpublish: func() {

@@ -38,7 +38,7 @@ type Settings struct {
 
 	Listen, Admin, Gossip, Link                   *string
 	Join                                          *[]string
-	Proxy                                         *bool
+	Proxy, Durable                                *bool
 	AdminKey, AdminKeyFile, SecretFile, Operators *string
 	Data, Store, Record                           *string
 	ConfirmFormat                                 *int

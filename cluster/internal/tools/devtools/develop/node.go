@@ -56,6 +56,7 @@ func (o *Order) adapt(ctx context.Context, cfg inside.Settings) (context.Context
 	*cfg.Gossip, *cfg.Link = o.Gossip, o.Link
 	*cfg.Join, *cfg.SecretFile = o.Join, o.Secret
 	*cfg.Proxy, *cfg.EmptyAfter = true, time.Minute
+	*cfg.Durable = false // or a parked match would return with the same build number of a later run
 	cfg.Unpublish()
 	for _, dir := range []*string{cfg.Data, cfg.Record} { // the build before still has its own
 		if *dir != "" {

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -35,7 +36,8 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
     levels.cave.walls[0] = levels.cave.size(); levels.cave.pool.take(); bullets.take();
     new Chat().add('hello'); new Registry().set(1, 2); new Bound(); console.log('all is well'); }),
 } });`, "node_modules/kit/index.js",
-		"export class Pool { static made = 0; used = []; take() { this.used[0] = Pool.made++; } }").Game()
+		`/* @__NO_SIDE_EFFECTS__ */ function next(n) { return n + 1; }
+export class Pool { static made = 0; used = []; take() { this.used[0] = Pool.made = next(Pool.made); } }`).Game()
 	for _, command := range strings.Fields(
 		"instance splice static staticList subclass set map function local localStatic") {
 		x := newTable(t, def)
@@ -47,6 +49,20 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
 	}
 	if log := newTable(t, def).state(); strings.Contains(log, "dropped") || !strings.Contains(log, "all is well") {
 		t.Errorf("typed arrays, a package's objects and new instances must be writable:\n%s", log)
+	}
+}
+
+func TestTheFirstModuleOfABundleIsReadOnly(t *testing.T) {
+	t.Parallel()
+	p, err := tryFile(t, filepath.Join(filepath.Dir(writeGame(t, `
+export const game = (count) => o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { name: 'g', version: 1 },
+  commands: { fine: o.command(o.nothing, () => { count.n++; }) } });`,
+		"first.ts", "export const count = new (class { n = 0; })();",
+		"main.ts", "import { count } from './first'; import { game } from './game'; export default game(count);")),
+		"main.ts"))
+	check(t, err)
+	if log := newTable(t, p.Game()).state(); !strings.Contains(log, "keep it in the state") {
+		t.Errorf("the log lacks the remedy:\n%s", log)
 	}
 }
 

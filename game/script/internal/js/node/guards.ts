@@ -23,15 +23,18 @@ export function guardGlobals(running: () => Runtime | undefined): void {
   for (const [name, value] of Object.entries(globals)) replace(world, name, value);
 }
 
-/** Returns the author's code in a bundle, and the variables of its packages. esbuild starts each file with its path. */
+/**
+ * Returns the author's code in a bundle, and the variables of its packages. esbuild starts each file with an empty line
+ * and its path. The annotations that it keeps follow no empty line.
+ */
 function divide(bundle: string): [own: string, theirs: Set<string>] {
   const own: string[] = [];
   const theirs = new Set<string>();
-  for (const [i, file] of bundle.split('\n// ').entries()) {
+  for (const [i, file] of bundle.split('\n\n// ').entries()) {
     if (i > 0 && !file.slice(0, file.indexOf('\n')).includes('node_modules/')) own.push(file);
     else for (const [, name] of file.matchAll(/^(?:var|function\*?) ([\w$]+)/gm)) theirs.add(name!);
   }
-  return [own.join('\n// '), theirs];
+  return [own.join('\n\n// '), theirs];
 }
 
 const noChange = forbidden("a change to a module's Map or Set", 'keep it in the state');

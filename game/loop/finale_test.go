@@ -81,7 +81,8 @@ func inDuel(t *testing.T, rounds int, run func(*duelRig)) {
 	bubble(t, func(t *testing.T) {
 		d := &duelRig{t: t}
 		d.Match = startRecorded(t, func(c *Config) {
-			c.Game, c.Progress, c.Format = duelDef(rounds), true, journal.Format11
+			c.Game, c.Progress = duelDef(rounds), true
+			c.Format = journal.Format11
 			c.Rounds, c.Log = Rounds(rounds), slog.New(slog.NewTextHandler(&d.log, nil))
 		})
 		d.a, d.b = d.enter("a"), d.enter("b")

@@ -235,7 +235,10 @@ func TestEverythingIsTakenBeforeTheFirstWrite(t *testing.T) {
 			t.Error("the node waits for the destination")
 		}
 		check(t, disk.ReplaceBytes(last, []byte("after")))
-		check(t, openStore(t, from.Store).SetName(t.Context(), "latecomer", "Late"))
+		db := openStore(t, from.Store)
+		_, _, err := db.Migrate(t.Context(), "", 0)
+		check(t, err)
+		check(t, db.SetName(t.Context(), "latecomer", "Late"))
 	}}
 	_, err := Write(t.Context(), w, from, "test")
 	check(t, err)

@@ -184,7 +184,7 @@ func (r *recordReader) decode(b []byte, tick uint32) (*Record, error) {
 
 func decodeEvent(d *decoder) Event {
 	e := Event{Kind: EventKind(d.byte()), Player: d.uint32(), Number: d.uint32(), Data: d.bytes(MaxData)}
-	if e.Kind != game.EventJoin && e.Kind != EventExpect {
+	if !e.hasJoin() {
 		return e
 	}
 	e.Join = Join{ID: d.string(), Name: d.string(), Team: d.uint32()}

@@ -136,7 +136,7 @@ func appendEvent(b []byte, e *Event) []byte {
 	b = binary.AppendUvarint(b, uint64(e.Player))
 	b = binary.AppendUvarint(b, uint64(e.Number))
 	b = appendBytes(b, e.Data)
-	if e.Kind != game.EventJoin && e.Kind != EventExpect {
+	if !e.hasJoin() {
 		return b
 	}
 	b = appendString(b, e.Join.ID)

@@ -163,6 +163,10 @@ const (
 
 	EventReserve    // Data lists seats that the node has promised, or no longer does
 	EventTurnedAway // the player of the lineup whose id is in Data has come too late: others have their seat
+
+	// The following occur from Format11 on.
+
+	EventYield // Player's seat gives its save up to another match, until a game.EventSave brings the current one
 )
 
 // Event is one event of a tick as it is journaled.
@@ -170,12 +174,17 @@ type Event struct {
 	Kind   EventKind
 	Player uint32 // number in the match; 0 for EventAdmin, EventStop, EventPause, EventFinish and EventSay
 	Number uint32 // EventCommand: the command's number; EventSpend: the generation; EventPause: 0 to 2
-	Join   Join   // EventJoin and EventExpect only
+	Join   Join   // see hasJoin
 	Data   []byte
 
 	// From Format8 on.
 	Marks   Marks   // of the value in Join.Save or in Data, which then has none itself
 	Refusal Refusal // EventAnswer only
+}
+
+// hasJoin reports whether the event has a Join. Of that, a game.EventSave has only Save, Lease and Receipts.
+func (e *Event) hasJoin() bool {
+	return e.Kind == game.EventJoin || e.Kind == EventExpect || e.Kind == game.EventSave
 }
 
 // Join is who takes a seat.

@@ -1,11 +1,13 @@
 package loop
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // This file has what a node asks about the conduct of a match's players. Package contest has the rules.
@@ -83,6 +85,35 @@ func (i *Info) NoShows() (ids []string, spoiled bool) { return contest.NoShows(i
 // Leaver reports whether a player of the lineup is to blame for leaving, or for not coming; see Contest.Judge.
 func (i *Info) Leaver(id string) bool {
 	return slices.ContainsFunc(i.Conduct().Players, func(p PlayerConduct) bool { return p.ID == id && p.Blamed })
+}
+
+// Binds reports whether a seated player would become a Leaver by giving up their seat now. Only those who have left
+// excuse them, because others who are missing may still come.
+func (i *Info) Binds(id string) bool {
+	c := i.Contest(Standings{Round: i.Round, Tick: math.MaxUint32, CalledOff: i.CalledOff})
+	k := slices.IndexFunc(c.Attendance, func(a Attendance) bool { return a.ID == id })
+	if k < 0 || i.Outcome != 0 || i.closing || i.Phase == Ended && i.Round >= i.Rounds {
+		return false
+	}
+	c.Attendance, c.Over = slices.Clone(c.Attendance), false
+	own := c.Attendance[k]
+	if own.Left || own.Finished || own.Away == 0 && i.mayDecline() {
+		return false
+	}
+	for n := range c.Attendance {
+		if a := &c.Attendance[n]; !a.Left {
+			a.Away = 0
+		}
+	}
+	c.Attendance[k].Left, c.Attendance[k].Away = true, cmp.Or(own.Away, i.Tick+1)
+	return c.Judge().Players[k].Blamed
+}
+
+// mayDecline reports whether an optional round has just begun, and nobody leads.
+func (i *Info) mayDecline() bool {
+	differs := func(s PlayerScore) bool { return s.Points != i.Scores[0].Points }
+	return i.Round > 1 && i.Rounds == 0 && i.Tick+1-i.since < uint32(hosting.OpeningSeconds*i.Hz) &&
+		!slices.ContainsFunc(i.Scores, differs)
 }
 
 // Stranded reports whether a player came to a match that others have spoiled or the game has called off, through no

@@ -103,7 +103,7 @@ func (p *planner) adopt(until uint32) {
 		p.add(&seatOf{
 			number: c.number, id: c.who.ID, who: c.who, away: !c.online, issued: c.generation + 1, spent: c.generation,
 			command: c.command, message: message, samples: inputBuffer{recv: c.ack, ack: c.ack, given: c.last.Seq},
-			saidAck: c.ack, saidMessage: message,
+			saidAck: c.ack, saidMessage: message, yielded: c.hold == yielded,
 			expected: c.online || p.core.tick-c.gone < ticks(recentlyOnline, p.core.head.Hz),
 		})
 	}

@@ -34,7 +34,7 @@ func (m *Match) Grant(lease, id uint64, g game.Grant) (<-chan Reply, error) {
 
 func (p *planner) grant(it *item) {
 	lease := it.attach.Who.Lease
-	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease })
+	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease && !s.yielded })
 	if i < 0 || lease == 0 {
 		it.reply <- Reply{Err: ErrNoSeat}
 		return
@@ -67,7 +67,7 @@ func (c *Core) answerGrant(in *game.Invocation, handed []game.Invocation) bool {
 		return ok && receiptOf(&other) == receiptOf(in)
 	}
 	switch p := c.find(number); {
-	case p == nil:
+	case p == nil || p.hold == yielded:
 		in.Err = ErrNoSeat
 	case p.hasReceipt(receiptOf(in)): // the store may have lost that
 		in.Reply = []byte{}

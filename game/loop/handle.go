@@ -11,9 +11,7 @@ import (
 // Attach asks to let a link in; the sink's Joined or Refused answers at the next tick. Later calls with the link must
 // come after Joined. An id or name of more than journal.MaxString bytes is ErrSize.
 func (m *Match) Attach(l Link, a Attach) error {
-	save, _ := journal.SplitSave(a.Who.Save)
-	if len(a.Who.ID) > journal.MaxString || len(a.Who.Name) > journal.MaxString || len(a.Who.Save) > game.MaxLargeSave ||
-		len(save) > m.core.head.SaveLimit() || len(a.Who.Receipts) > journal.MaxReceipts*journal.ReceiptSize {
+	if !m.fits(&a.Who) {
 		return ErrSize
 	}
 	if m.gate != nil && m.gate.held.Load() >= maxHeld {
@@ -21,6 +19,14 @@ func (m *Match) Attach(l Link, a Attach) error {
 		return ErrBusy
 	}
 	return m.put(item{kind: itemAttach, link: l, attach: &a})
+}
+
+// fits reports whether the journal and the state can take a player.
+func (m *Match) fits(who *journal.Join) bool {
+	save, _ := journal.SplitSave(who.Save)
+	return len(who.ID) <= journal.MaxString && len(who.Name) <= journal.MaxString &&
+		len(who.Save) <= game.MaxLargeSave && len(save) <= m.core.head.SaveLimit() &&
+		len(who.Receipts) <= journal.MaxReceipts*journal.ReceiptSize
 }
 
 // Answer says that the link's player has received the welcome: the resume token that opened the link is spent.

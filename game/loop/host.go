@@ -162,6 +162,8 @@ func (c *Core) event(e *journal.Event) error {
 	case journal.EventForget:
 		c.noteForget(string(e.Data))
 		return nil
+	case journal.EventYield, game.EventSave:
+		return c.changeHold(e)
 	}
 	p := c.find(e.Player)
 	if e.Kind == journal.EventExclude {

@@ -60,6 +60,9 @@ const (
 	itemSettle     // number is the serial, and data the key
 	itemArrive     // number is that of the call
 	itemRevoke     // attach has the lease; number 1 evicts
+	itemBar        // attach has the lease
+	itemYield      // likewise
+	itemRenew      // attach has the save, and in Replace the lease that was yielded
 	itemSync
 	itemRevived
 	itemGrant  // attach has the lease; data is the id and the grant
@@ -113,7 +116,8 @@ func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
-		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway,
+		itemArrive, itemRevoke, itemYield, itemRenew,
+		itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway,
 		itemRename:
 		return true
 	}

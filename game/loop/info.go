@@ -25,6 +25,8 @@ type Info struct {
 	Present  []string // ids of players and spectators, those away included
 	Leases   []uint64 // of Present, in that order; see journal.Join
 	Parting  []uint64 // leases of players who have left, and whose saves the game may still write
+	Yielded  []uint64 // those of Leases and Parting whose seats have given their saves up; see Match.Revoke
+	Moving   []uint64 // those of Leases whose players are in a transfer to another match
 	Playing  []string // ids of players, not spectators, who are connected
 	Leavers  []string // ids of players who have given up a seat, or have a final score, in this round
 	Entered  uint32   // players and spectators who have ever come in, each time that they got a new seat
@@ -69,6 +71,8 @@ type Info struct {
 
 	attendance []Attendance      // nil without behavior.Attendance; see Contest
 	refusals   []contest.Refusal // likewise
+	since      uint32            // tick in which Phase began
+	closing    bool              // see Core.Closing
 }
 
 // Participant is a player or spectator as the API shows them.
@@ -149,6 +153,8 @@ func (m *Match) describe() *Info {
 	for _, p := range c.parting {
 		i.Parting = append(i.Parting, p.who.Lease)
 	}
+	c.showHolds(i)
+	i.since, i.closing = c.since, c.Closing()
 	if c.finale.on {
 		i.Scores = slices.Clone(c.finale.scores)
 	} else {

@@ -131,7 +131,10 @@ func (m *Match) apply(rec *journal.Record) bool {
 	if unexplained != nil && s.replied && s.broken == nil {
 		skips, unexplained = s.isolateSilently()
 	}
-	if errors.Is(unexplained, errUnpaid) || errors.Is(unexplained, errUnsaved) {
+	if errors.Is(err, errYielded) {
+		err = errUnsaved
+	}
+	if errors.Is(unexplained, errUnpaid) || errors.Is(unexplained, errUnsaved) || errors.Is(unexplained, errYielded) {
 		m.faults.unpreventable, err = rec.Tick, errUnsaved
 		skips, unexplained = s.attempt(nil)
 	}

@@ -11,15 +11,16 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A world has the only lease on a seated player's save, and gets a new one for each seat. When the player leaves, their
-// last save is pending even if it has not changed. The node returns the lease when it stores that save.
+// Each seat gets a new lease on its player's save, and the node revokes the others before. When a player leaves a
+// world, their last save is pending even if it has not changed. The node returns the lease when it stores that save.
 
 // maxRevoked bounds planner.revoked. An entry matters only while one player is being admitted.
 const maxRevoked = 1024
 
 // Revoke makes sure that no player takes a seat with a lease from now on. With evict, a player who has such a seat
-// leaves it, unless they are in a transfer; one who waits for a call leaves after it. The channel gets one Reply, as
-// for Invoke, and the node is asked to sync that tick. Errors are ErrOver and ErrBusy. Any goroutine.
+// leaves it, unless they are in a transfer; one who waits for a call leaves after it. If Match.Yields, the seat stays
+// and gives its save up instead, except while its player waits. The channel gets one Reply, as for Invoke, and the node
+// is asked to sync that tick. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
 	it := item{kind: itemRevoke, attach: &Attach{Who: journal.Join{Lease: lease}}, reply: reply}
@@ -29,10 +30,25 @@ func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
 	return reply, m.put(it)
 }
 
-func (p *planner) revoke(lease uint64, evict bool) {
+// Bar is Revoke without an eviction, a reply or a sync. Any goroutine.
+func (m *Match) Bar(lease uint64) error {
+	return m.put(item{kind: itemBar, attach: &Attach{Who: journal.Join{Lease: lease}}})
+}
+
+func (p *planner) bar(lease uint64) {
 	p.revoked = append(p.revoked[max(0, len(p.revoked)+1-maxRevoked):], lease)
+}
+
+func (p *planner) revoke(lease uint64, evict bool) {
+	p.bar(lease)
 	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease })
-	if i >= 0 && evict && !slices.Contains(p.core.pending.Moving(), p.seats[i].number) {
+	switch c := p.core; {
+	case !evict || i >= 0 && slices.Contains(c.pending.Moving(), p.seats[i].number):
+	case mayYield(&c.head) && (c.paused || c.CanSleep()):
+		if i < 0 || !p.mayAwait(p.seats[i]) {
+			p.yield(lease)
+		}
+	case i >= 0:
 		p.evict(p.seats[i], "you have entered another match")
 	}
 	p.event(journal.Event{Kind: journal.EventSync})
@@ -41,10 +57,13 @@ func (p *planner) revoke(lease uint64, evict bool) {
 // mayHold reports whether a player who takes a new seat has the lease that it needs.
 func (p *planner) mayHold(who journal.Join) bool {
 	c := p.core
-	if !c.head.World || !c.storesSaves() || who.Bot || who.Spectator {
+	switch {
+	case !c.storesSaves() || who.Bot || who.Spectator:
 		return true
+	case who.Lease == 0:
+		return !c.head.World
 	}
-	return who.Lease != 0 && !slices.Contains(p.revoked, who.Lease)
+	return !slices.Contains(p.revoked, who.Lease)
 }
 
 // returnLeases follows the game's step. The game may write a save when it learns that the player has left, which is a

@@ -14,7 +14,7 @@ import (
 // splitEvent moves the marks of an event's value into its field.
 func splitEvent(e *journal.Event) {
 	switch e.Kind {
-	case game.EventJoin:
+	case game.EventJoin, game.EventSave:
 		e.Join.Save, e.Marks = journal.SplitMarks(e.Join.Save)
 	case journal.EventOffer:
 		e.Data, e.Marks = pending.SplitMarks(TransferService, e.Data)
@@ -26,7 +26,7 @@ func splitEvent(e *journal.Event) {
 // attachEvent undoes splitEvent.
 func attachEvent(e journal.Event) *journal.Event {
 	switch e.Kind {
-	case game.EventJoin:
+	case game.EventJoin, game.EventSave:
 		e.Join.Save = string(e.Marks.Attach([]byte(e.Join.Save)))
 	case journal.EventOffer:
 		e.Data = pending.AttachMarks(TransferService, e.Data, e.Marks)

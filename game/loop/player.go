@@ -17,6 +17,7 @@ type player struct {
 	gone       uint32 // tick in which they dropped, while offline
 	generation uint32 // of resume tokens that are valid now
 	command    uint32 // last command applied
+	hold       hold   // on their save
 
 	// samples
 	ack      uint32     // last sample answered

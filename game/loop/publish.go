@@ -164,7 +164,7 @@ func (m *Match) changed(rec *journal.Record) bool {
 		switch rec.Events[i].Kind {
 		case game.EventJoin, game.EventDrop, game.EventReturn, journal.EventStored,
 			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget, journal.EventExpect,
-			journal.EventTurnedAway:
+			journal.EventYield, game.EventSave, journal.EventTurnedAway:
 			return true
 		}
 	}

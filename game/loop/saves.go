@@ -78,6 +78,10 @@ func (h host) Save(number uint32, data []byte) {
 		return
 	case p == nil || old == string(data):
 		return
+	case p.hold == yielded:
+		c.notify(yieldFault(number).Notice())
+		c.cur.oversized, c.cur.dropped = append(c.cur.oversized, p.who.ID), number
+		return
 	case len(data)*100 > c.head.SaveLimit()*nearLimitPercent:
 		c.notify(Notice{Kind: NoticeNearLimit, Player: number, Why: c.saveSize(data)})
 	}

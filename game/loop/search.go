@@ -78,6 +78,8 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		}
 	} else if errors.Is(first, errUnsaved) {
 		skips, _ = s.remedy(false)
+	} else if errors.Is(first, errYielded) {
+		return s.skipYielded()
 	}
 	skips, err = s.attempt(skips)
 	switch {

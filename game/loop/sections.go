@@ -52,6 +52,7 @@ var sections = []section{
 
 	// From Format11 on.
 	{tag: 16, append: (*Core).appendFinale, load: (*Core).loadFinale},
+	{tag: 17, append: (*Core).appendHolds, load: (*Core).loadHolds},
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

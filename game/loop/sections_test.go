@@ -43,6 +43,9 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 			c.attend()
 			c.contest.TurnAway(c.contestTick(), "late")
 		}
+		if c.has(behavior.YieldedSaves) {
+			c.parting[0].hold, c.players[0].hold = yielded, renewed
+		}
 		if c.has(behavior.FinalAnswers) {
 			c.closing, c.finale = true, finale{on: true, ordered: true, left: 9, scores: []PlayerScore{{2, "b", "Bo", 1, -3}}}
 		}

@@ -37,7 +37,8 @@ type tickState struct {
 	moved      bool // somebody's team or name was changed
 	removed    []Removal
 	departed   []*player // as they were when they were removed
-	oversized  []string  // ids of the players whose last save was too large; see checkSaves
+	oversized  []string  // ids of the players whose last save was too large or yielded; see checkSaves
+	dropped    uint32    // a player whose yielded save the game has tried to change, or 0
 	effects    pending.Effects
 	contest    contest.Tick // see Core.contestTick
 

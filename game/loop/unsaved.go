@@ -31,6 +31,8 @@ func (m *Match) checkSaves() error {
 		return errUnsaved
 	case len(c.cur.oversized) > 0 && c.pending.SentGrantFrom(c.tick, c.cur.oversized):
 		return errUnpaid
+	case c.cur.dropped != 0 && slices.ContainsFunc(c.cur.events, isCommand):
+		return errYielded
 	}
 	return nil
 }
@@ -99,7 +101,9 @@ func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID)
 			panicked = append(panicked, id)
 			continue
 		}
-		m.core.notify(f.Notice())
+		if f.Reason != cause.SaveYielded || id.Player != f.Player { // a command from a second tab is no fault
+			m.core.notify(f.Notice())
+		}
 		if (f.Grant || s.canWait[id]) && told[f.Player] == 0 {
 			told[f.Player] = s.rec.Tick + ticks(remindEvery, m.cfg.Hz)
 		}

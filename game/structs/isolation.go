@@ -40,6 +40,11 @@ func (m *match) amended(a behavior.Amendment) bool { return m.recorder().Amended
 // game has failed.
 func (m *match) handleEvents(t *game.Tick) bool {
 	m.isolation = isolation{causes: cause.Of(t), census: m.census, hostFormat: m.hostFormat}
+	if m.causes == nil && m.rules.Def.Saves {
+		if r := cause.Hidden(t); r != nil && len(r.Yielded) > 0 { // under overtime dev too, a command is then refused
+			m.causes = r
+		}
+	}
 	if m.causes != nil {
 		m.causes.Replies = true
 	}

@@ -96,6 +96,7 @@ func (m *match) loadLiveSave(player uint32, defaults any) error {
 
 // replaceLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
 func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) error {
+	m.revertYielded(player)
 	m.script.settle()
 	live, data := m.liveSave(player), []byte(nil)
 	if live != nil {
@@ -103,6 +104,7 @@ func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) erro
 		delete(m.saves.absent, player)
 		data = m.tick.Tick.Saved(player)
 	}
+	defer m.pin(player)
 	if len(data) == 0 {
 		return nil
 	}
@@ -126,6 +128,9 @@ func (m *match) writeLiveSave(player uint32) error {
 	s := &m.saves
 	if s.absent[player] {
 		_ = m.loadLiveSave(player, live) // the write fails too
+	}
+	if m.isYielded(player) { // see revertYielded
+		return nil
 	}
 	last := s.written[player]
 	if s.scratch = Save(s.scratch[:0], live); bytes.Equal(s.scratch, last.image) {
@@ -157,18 +162,24 @@ func (m *match) join(p game.Player) {
 		m.rules.Join(m.state, &m.tick, p)
 		m.saves.joining = 0
 	}
-	if m.playerSave != nil && !m.tick.Predicting {
-		_ = m.loadLiveSave(p.Number, m.liveSave(p.Number)) // the game may not have made the struct yet
-		if err := m.tick.checkSave(p.Number); err != nil {
-			m.notify(cause.Notice{Kind: cause.Unfit, What: "join", Why: err.Error(), Player: p.Number})
-			m.tick.Kick(p.Number, calls.UnfitSave) // or they could give away what is never saved
-			return
-		}
-		m.excuseOutgrown(p.Number)
-	}
-	if m.rules.Joined != nil {
+	if m.adoptSave(p.Number) && m.rules.Joined != nil {
 		m.runJoined(p)
 	}
+}
+
+// adoptSave makes the save that a seat has just got its live save. It reports false if that does not fit.
+func (m *match) adoptSave(player uint32) bool {
+	if m.playerSave == nil || m.tick.Predicting {
+		return true
+	}
+	_ = m.loadLiveSave(player, m.liveSave(player)) // the game may not have made the struct yet
+	if err := m.tick.checkSave(player); err != nil {
+		m.notify(cause.Notice{Kind: cause.Unfit, What: "join", Why: err.Error(), Player: player})
+		m.tick.Kick(player, calls.UnfitSave) // or they could give away what is never saved
+		return false
+	}
+	m.excuseOutgrown(player)
+	return true
 }
 
 // checkSave returns why a player's stored save cannot become their live save.
@@ -185,6 +196,7 @@ func (m *match) leave(player uint32) {
 		m.rules.Leave(m.state, &m.tick, player)
 		m.closePayments() // while they have their seat
 	}
+	m.revertYielded(player)
 	m.commitLiveSave(player)
 	delete(m.saves.written, player)
 	delete(m.saves.absent, player)

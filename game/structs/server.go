@@ -215,6 +215,10 @@ func (m *match) event(e *game.Event) {
 			m.seats = slices.Insert(m.seats, i, seat{p.Number, p.Team})
 		}
 		m.join(p)
+	case game.EventSave:
+		if m.seated(e.Player) {
+			m.adoptSave(e.Player)
+		}
 	case game.EventRename:
 		if p := m.tick.Player(e.Player); m.rules.Renamed != nil && p.Number != 0 && m.seated(p.Number) {
 			m.rules.Renamed(m.state, &m.tick, p)
@@ -315,6 +319,9 @@ func (m *match) commandOf(player uint32, name []byte) (*callback, error) {
 		}
 		if !h.spectators && !m.seated(player) {
 			return nil, errors.New("spectators cannot send " + h.name)
+		}
+		if h.awaits != nil && !h.awaits.ReadOnly && m.isYielded(player) { // they might pay, and get nothing
+			return nil, cause.SaveYielded
 		}
 		if m.tick.Intermission && !h.duringPause {
 			return nil, errors.New("the round is over")

@@ -22,8 +22,9 @@ type saveChecks struct {
 	// blameless has images of live saves as they were before the running handler. One that cannot be written, as after
 	// a release that adds fields, is no fault while it stays as it is. It is nil before the first Step.
 	blameless map[uint32][]byte
-	refused   []refusedWrite // in the running handler
-	sent      []game.Grant   // by it; the zero Grant is a transfer with data
+	yielded   map[uint32][]byte // images of the live saves that must not change, as of this Step
+	refused   []refusedWrite    // in the running handler
+	sent      []game.Grant      // by it; the zero Grant is a transfer with data
 }
 
 // refusedWrite is a call of SetSaved or Tick.Save that has failed.
@@ -56,6 +57,10 @@ func (m *match) checkSize(save []byte) error {
 
 // putSave hands a save to the host.
 func (m *match) putSave(player uint32, data []byte) error {
+	if m.isYielded(player) && !bytes.Equal(m.tick.Tick.Saved(player), data) {
+		m.refuseYielded(player, data)
+		return cause.SaveYielded
+	}
 	if err := m.checkSize(data); err != nil {
 		return err
 	}
@@ -87,6 +92,7 @@ func (m *match) fault(f cause.SaveFault) {
 // beginSaves starts a Step.
 func (m *match) beginSaves() {
 	m.saves.payments = payments{}
+	m.pinYielded()
 	if m.saves.blameless != nil {
 		return
 	}
@@ -168,7 +174,9 @@ func (m *match) runJoined(p game.Player) {
 // noteWrite follows SetSaved and Tick.Save. A later write for the same player makes up for one that has failed.
 func (m *match) noteWrite(player uint32, err error, silent bool) {
 	s := &m.saves
-	s.refused = slices.DeleteFunc(s.refused, func(w refusedWrite) bool { return w.Player == player })
+	s.refused = slices.DeleteFunc(s.refused, func(w refusedWrite) bool {
+		return w.Player == player && w.Reason != cause.SaveYielded
+	})
 	if f, ok := faultOf(player, err); ok {
 		large, _ := errors.AsType[tooLarge](err)
 		s.refused = append(s.refused, refusedWrite{f, large.save, silent})
@@ -199,10 +207,14 @@ func isHandler(id cause.ID) bool { return id.Kind >= cause.Arrival && id.Kind !=
 // checkSaves follows the handler of an event, or with the zero ID Rules.Step.
 func (m *match) checkSaves(id cause.ID) {
 	s := &m.saves
+	for _, player := range m.yieldedPlayers() {
+		m.revertYielded(player)
+	}
 	for _, w := range s.refused {
 		w.Event = id
 		preventable := id.Kind != 0 || m.seated(w.Player) // by removing them before Step
-		if w.silent && isHandler(id) || preventable && m.duplicates(w) {
+		request := id.Kind == cause.Command || id.Kind == cause.Method
+		if w.silent && isHandler(id) || w.Reason == cause.SaveYielded && request || preventable && m.duplicates(w) {
 			m.fault(w.SaveFault)
 		} else {
 			m.notify(w.Notice())

@@ -103,7 +103,7 @@ func (m *match) allUnhandled() (list []*unhandled) {
 }
 
 func isUnsaved(why error) bool {
-	return errors.Is(why, cause.SaveTooLarge) || errors.Is(why, cause.SaveInvalid)
+	return errors.Is(why, cause.SaveTooLarge) || errors.Is(why, cause.SaveInvalid) || errors.Is(why, cause.SaveYielded)
 }
 
 // retryWaiting starts those waiting timers again that this version can read, if it is time for that.

@@ -85,6 +85,7 @@ const (
 	StoredReservations  = Behavior(journal.Format10) // promised seats are part of the state
 	SubstantialPayments = Behavior(journal.Format10) // a partial payment is at least a third of the largest amount
 
+	YieldedSaves = Behavior(journal.Format11) // a seat can give its save up to another match, and get it back
 	NamedSenders = Behavior(journal.Format11) // only a command and SendFrom give a grant a sender
 	FinalAnswers = Behavior(journal.Format11) // a match that ends first gets the answers of its services
 )

@@ -149,6 +149,7 @@ type Tracker struct {
 	SaveLimit int  // in bytes; 0 if saves are not stored
 	Calls     Calls
 	Watched   []uint32 // players whose saves are checked after each handler
+	Yielded   []uint32 // players whose saves must not change, because another match may have them
 
 	// The tick leaves these for the host.
 	Decided []ID // to be added to a new record

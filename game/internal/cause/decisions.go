@@ -21,6 +21,7 @@ const (
 	Panicked Reason = iota + 3
 	SaveTooLarge
 	SaveInvalid
+	SaveYielded
 )
 
 // Error returns the reason in words for a player.
@@ -30,6 +31,8 @@ func (r Reason) Error() string {
 		return "the saved progress would be too large"
 	case SaveInvalid:
 		return "the saved progress would have an invalid number"
+	case SaveYielded:
+		return "the saved progress is in use in another match"
 	}
 	return "the game logic panicked"
 }

@@ -49,6 +49,7 @@ type SaveKey struct {
 
 // accepted is a transfer whose sender is about to learn that.
 type accepted struct {
+	from    *Sim
 	to      *Sim
 	arrival game.Arrival
 	players []game.Player
@@ -108,7 +109,9 @@ func (s *Sim) over() bool {
 // game's door refuses the player, or another match does not let them go. Like [Sim.Join], it ignores the number of
 // seats.
 //
-// As on a server, a world shares no save with another match: the player first leaves that, in a tick of its own.
+// As on a server, only one seat at a time can change a save. The player first leaves another match that has it, in a
+// tick of its own. If they are in the lineup of that match's running round, Enter fails instead. A seat in a turn-based
+// match stays without the save, until they enter that match again or no other seat has it.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
 	if p.ID == "" {
 		return nil, 0, errors.New("a player of a Cluster needs an ID")
@@ -127,31 +130,18 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 		}
 		number, c.known[p.ID] = s.Join(p), true
 		c.load(s, number)
-	} else if slices.Contains(s.leaving, number) && !s.Player(number).Online {
+		return s, number, nil
+	}
+	if slices.Contains(s.yielded, number) {
+		if err := c.evict(*s.Player(number), s); err != nil {
+			return nil, 0, err
+		}
+		c.renew(s, number)
+	}
+	if slices.Contains(s.leaving, number) && !s.Player(number).Online {
 		s.Reload(number)
 	}
 	return s, number, nil
-}
-
-// evict takes a player who enters a match out of those that cannot share its save.
-func (c *Cluster) evict(p game.Player, to *Sim) error {
-	isWorld := func(s *Sim) bool { return s.Def.Worlds && s.Setup.Name != "" }
-	for _, s := range c.Matches {
-		number := s.numberOf(p.ID)
-		shares := s.Def.Saves && to.Def.Saves && saveKey(s, p.ID) == saveKey(to, p.ID)
-		if number != 0 && shares && !p.Spectator && !s.gone() && (isWorld(s) || isWorld(to)) {
-			s.Leave(number)
-			s.Step()
-			end := s.Tick + uint32(calls.MaxAwaitSeconds*s.Setup.Hz)
-			for ; s.Player(number) != nil && !s.gone(); s.Step() {
-				if s.Tick > end {
-					return errors.New("the player's previous match keeps making calls that they wait for")
-				}
-			}
-			c.store(s)
-		}
-	}
-	return nil
 }
 
 // Where returns the newest match in which the player with the given ID has a seat, and their number in that match. It
@@ -190,13 +180,15 @@ func (c *Cluster) Step() {
 		}
 		if !s.gone() || len(s.transferred)+len(s.arrivals) > 0 {
 			s.Clock = game.Clock{Tick: s.Tick + 1, Time: c.Now(), Hz: s.Setup.Hz}
+			c.renewFree(s)
 			s.Think()
 			c.stepWithGrants(s)
 			c.store(s)
 		}
 	}
 	for _, a := range c.accepted {
-		for _, number := range a.to.Arrive(a.arrival, a.players...) {
+		kept := func(p game.Player) bool { return a.to.numberOf(p.ID) == 0 && c.evictExcept(p, a.to, a.from) != nil }
+		for _, number := range a.to.Arrive(a.arrival, slices.DeleteFunc(a.players, kept)...) {
 			c.load(a.to, number)
 		}
 	}
@@ -223,9 +215,11 @@ func (c *Cluster) Run(n int) {
 func (c *Cluster) store(s *Sim) {
 	for _, number := range slices.Sorted(maps.Keys(c.seats[s])) {
 		id := c.seats[s][number]
-		if save := s.Saves[number]; len(save) > 0 {
+		switch save := s.Saves[number]; {
+		case slices.Contains(s.yielded, number):
+		case len(save) > 0:
 			c.Saves[saveKey(s, id)] = save
-		} else {
+		default:
 			delete(c.Saves, saveKey(s, id))
 		}
 		if s.Player(number) == nil && (!s.leaves(number) || s.gone()) { // the game may save at the leave
@@ -247,7 +241,8 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 	if err != nil {
 		return err
 	}
-	a, free := accepted{to: to, arrival: game.Arrival{Kind: x.Kind, From: from, Data: x.Data}}, c.freeSeats(to)
+	a, free := accepted{from: s, to: to}, c.freeSeats(to)
+	a.arrival = game.Arrival{Kind: x.Kind, From: from, Data: x.Data}
 	newcomers, door := 0, error(nil)
 	for _, number := range x.Players {
 		if p := s.Player(number); p != nil {

@@ -40,7 +40,7 @@ func accepts(def game.Def, kind string) bool {
 func (c *Cluster) stepWithGrants(s *Sim) {
 	first, delivered := len(s.invocations), []int(nil) // indexes into Grants
 	for i, g := range c.Grants {
-		if where, number := c.Where(g.To); where == s && accepts(s.Def, g.Kind) && !s.Player(number).Spectator {
+		if number := c.seatForGrant(s, g); number != 0 {
 			in := game.Invocation{Method: game.GrantService, Argument: s.delivery(number, g)}
 			s.invocations, delivered = append(s.invocations, in), append(delivered, i)
 		}
@@ -60,6 +60,21 @@ func (c *Cluster) stepWithGrants(s *Sim) {
 			s.Answer(i, nil, nil)
 		}
 	}
+}
+
+// seatForGrant returns the number of the player to whom a match delivers a grant, or 0.
+func (c *Cluster) seatForGrant(s *Sim, g game.Grant) uint32 {
+	for _, other := range slices.Backward(c.Matches) {
+		number := other.numberOf(g.To)
+		if number == 0 || other.over() || slices.Contains(other.yielded, number) {
+			continue
+		}
+		if other == s && accepts(s.Def, g.Kind) && !s.Player(number).Spectator {
+			return number
+		}
+		break
+	}
+	return 0
 }
 
 // keep adds a grant to Grants, or returns why it is refused.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -107,6 +108,14 @@ func (s *Sim) Save(player uint32, data []byte) {
 			len(data), limit))
 	}
 	if !s.reaches(player) {
+		return
+	}
+	if s.stepping && slices.Contains(s.yielded, player) {
+		if string(data) != string(s.Saves[player]) {
+			fault := cause.SaveFault{Player: player, Reason: cause.SaveYielded, Text: cause.SaveYielded.Error()}
+			s.logNotice(fault.Notice())
+			s.dropped = true
+		}
 		return
 	}
 	if s.Saves == nil {

@@ -101,6 +101,7 @@ func (in *inspection) endRun(def game.Def, setup game.Setup, o Options) {
 	first := in.played == nil
 	in.played = in.observer.sim.Match
 	in.add(in.observer.findings())
+	in.add(absentSaveFindings(def, setup, o))
 	if m, ok := running.Of(in.played); ok && in.largeMap == "" {
 		in.largeMap, in.entries = m.LargeMap()
 	}

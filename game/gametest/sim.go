@@ -98,6 +98,11 @@ type Sim struct {
 
 	senderless []string // all cause.Tracker.Senderless so far
 
+	yielded      []uint32      // the players whose seats have given their saves up; see yield.go
+	absentYield  bool          // that is everybody who is not connected
+	yieldedFault *cause.Notice // the first attempt to change such a save
+	dropped      bool          // a game on rows has made one in the running tick
+
 	rand    game.Rand
 	lastID  uint32
 	events  []game.Event
@@ -318,6 +323,7 @@ func (s *Sim) beginTick() {
 	}
 	s.sameTick = false
 	s.seatTravelers()
+	s.yieldAbsent()
 }
 
 // forgetLeavers keeps only those whose leave the game has yet to get.

@@ -16,7 +16,7 @@ import (
 func (s *Sim) stepSaved() {
 	s.causes.Watched, s.unsaved = nil, nil
 	if _, typed := structs.Inspect(s.Match); !typed || !s.Def.Saves {
-		s.stepGame(nil)
+		s.stepRows()
 		return
 	}
 	s.before = s.Match.Save(s.before[:0])
@@ -64,6 +64,7 @@ func (s *Sim) trackEvents(declined []cause.SaveFault) {
 	c.BeginTick(s.Tick, true)
 	c.BeginStep()
 	c.SaveLimit, c.Calls = s.saveLimit(), simCalls{s}
+	c.Yielded = s.yielded
 	for _, f := range declined {
 		c.Decline(f.Event, f.Reason.For(f.Player))
 	}
@@ -91,6 +92,9 @@ func (s *Sim) saveLimit() int {
 func (s *Sim) logNotice(n cause.Notice) {
 	if n.Kind == cause.Late { // as is any timer when a test skips ticks
 		return
+	}
+	if n.Reason == cause.SaveYielded && s.yieldedFault == nil {
+		s.yieldedFault = &n
 	}
 	if s.Log(n.Kind.String(), "event", n.What, "err", n.Why); n.Reason == cause.SaveTooLarge {
 		s.unsaved = fmt.Errorf("%s of player %d: %s", n.What, n.Player, n.Why)

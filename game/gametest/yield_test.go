@@ -1,0 +1,119 @@
+package gametest
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+type (
+	parlor struct {
+		Stacks map[uint32]*stack
+		Moves  int32 `show:"all"`
+	}
+	stack   struct{ Chips int32 }
+	timeout struct{ Player uint32 }
+)
+
+// parlorGame returns a game in which a bet costs a chip. victim says who else loses one: "others", or the "late" player
+// a day later.
+func parlorGame(name string, turnBased bool, victim string) game.Def {
+	type tick = structs.Tick
+	rules := structs.Rules[parlor]{
+		Def: game.Def{Name: name, Version: 1, Seats: 2, Exact: true, Saves: true, SaveName: "chips",
+			Named: func(string) ([]byte, error) { return nil, nil }},
+		Start: func(m *parlor, _ game.Setup) error { m.Stacks = map[uint32]*stack{}; return nil },
+		Join:  func(m *parlor, _ *tick, p game.Player) { m.Stacks[p.Number] = &stack{100} },
+		Leave: func(m *parlor, _ *tick, player uint32) { delete(m.Stacks, player) },
+		Commands: []structs.Handler[parlor]{structs.Command("bet", func(m *parlor, t *tick, player uint32,
+			_ struct{}) error {
+			m.Moves++
+			for _, p := range t.Players {
+				if x := m.Stacks[p.Number]; x != nil && (p.Number == player || victim == "others") {
+					x.Chips--
+				}
+			}
+			t.After(24*3600, timeout{player})
+			return nil
+		})},
+		Handlers: []structs.Handler[parlor]{
+			structs.PlayerSave(func(m *parlor, player uint32) *stack { return m.Stacks[player] }),
+			structs.Timer(func(m *parlor, _ *tick, x timeout) {
+				if s := m.Stacks[x.Player]; s != nil && victim == "late" {
+					s.Chips--
+				}
+			}),
+		},
+	}
+	if !turnBased {
+		rules.Step = func(*parlor, *tick) {}
+	}
+	return rules.Game()
+}
+
+func TestOneSeatHasASave(t *testing.T) {
+	c := NewCluster(parlorGame("live", false, ""), parlorGame("mail", true, ""))
+	enter := func(kind, name string) (*Sim, uint32) {
+		t.Helper()
+		s, number, err := c.Enter(game.Destination{Game: kind, Name: name}, game.Player{ID: "ada"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Step()
+		return s, number
+	}
+	bet := func(s *Sim, number uint32, want string) {
+		t.Helper()
+		s.Command(number, []byte("bet#1 {}"))
+		if c.Step(); string(c.Saves[SaveKey{"chips", "ada"}]) != `{"Chips":`+want+`}` {
+			t.Fatalf("the save is %s, want %s chips", c.Saves[SaveKey{"chips", "ada"}], want)
+		}
+	}
+	mail, inMail := enter("mail", "a")
+	bet(mail, inMail, "99")
+	live, inLive := enter("live", "b")
+	bet(live, inLive, "98")
+	bet(mail, inMail, "98")
+	if len(mail.Sent) != 1 || !strings.Contains(string(mail.Sent[0].Data), "in use in another match") {
+		t.Errorf("the reply is %q", mail.Sent)
+	}
+	enter("mail", "a")
+	if bet(mail, inMail, "97"); live.Player(inLive) != nil {
+		t.Error("the player has two seats with the save")
+	}
+	live, inLive = enter("live", "b")
+	bet(live, inLive, "96")
+	live.Leave(inLive)
+	c.Step()
+	bet(mail, inMail, "95")
+
+	ranked, _ := c.Match(game.Destination{Game: "live", Name: "ranked"})
+	ranked.Expect(game.Entry{ID: "ada"})
+	enter("live", "ranked")
+	if _, _, err := c.Enter(game.Destination{Game: "live", Name: "b"}, game.Player{ID: "ada"}); err == nil {
+		t.Error("an entry makes the player a leaver")
+	}
+}
+
+func TestCheckFindsChangesOfAnAbsentPlayersSave(t *testing.T) {
+	for _, c := range []struct {
+		turnBased    bool
+		victim, want string
+	}{{true, "", ""}, {true, "others", "in a command"}, {true, "late", "in a timer"}, {false, "others", ""}} {
+		in := &inspection{succeeded: map[string]bool{}}
+		if err := verify(parlorGame("parlor", c.turnBased, c.victim), Options{Runs: 1, Ticks: 200}, in); err != nil {
+			t.Fatal(err)
+		}
+		found := ""
+		for _, f := range in.found {
+			if f.Rule == "absent-save" && f.Fails && strings.Contains(f.Fix, "grant") {
+				found = f.Problem
+			}
+		}
+		if (found == "") != (c.want == "") || !strings.Contains(found, c.want) {
+			t.Errorf("%+v: found %q", c, found)
+		}
+	}
+}

@@ -51,6 +51,8 @@ type Config struct {
 	Dispatch func(m *Match)
 	// Flush delivers what a match has pending when it leaves, unless another node continues it.
 	Flush func(m *Match)
+	// Restored is called before the first tick of a match that continues from a disk, which waits for it. It may be nil.
+	Restored func(m *Match)
 	// Room returns an admin.ErrFull if the node has no room for so many more players in a match. It may be nil.
 	Room func(m *Match, players int, s Standing) error
 	// Tap is loop.Config.Tap for the matches that want a replay. hosted returns nil while the match starts.
@@ -199,6 +201,17 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 	}
 	if spec.Replay || cfg.Game.Replays {
 		cfg.Tap = func(m *loop.Match) loop.Tap { return h.cfg.Tap(m, running.Load) }
+	}
+	if cfg.Restored && h.cfg.Restored != nil {
+		var begun sync.WaitGroup
+		begun.Add(1)
+		defer begun.Done()
+		cfg.Prepare = func() {
+			begun.Wait()
+			if m := running.Load(); m != nil {
+				h.cfg.Restored(m)
+			}
+		}
 	}
 	kept := h.disk.Keep(&cfg, o)
 	file := h.record(&cfg)

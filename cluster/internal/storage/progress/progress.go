@@ -156,6 +156,13 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 	return s.Saves.Admit(ctx, m, a)
 }
 
+// Restored is host.Config.Restored.
+func (s *Service) Restored(m *host.Match) {
+	if s != nil {
+		s.Saves.Restored(m)
+	}
+}
+
 // Spooling reports whether any write waits for the database.
 func (s *Service) Spooling() bool { return s != nil && s.Saves.Spooling() }
 

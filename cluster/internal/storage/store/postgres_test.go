@@ -296,7 +296,7 @@ func TestAnIgnoredWriteCommitsNothing(t *testing.T) {
 	if _, _, err = s.Hold(ctx, Entrant{Player: "a", Game: "g", Match: world}); !errors.Is(err, errIgnored) {
 		t.Errorf("Hold returns %v", err)
 	}
-	if list, _, err := s.Holders(ctx, "a", "g"); err != nil || len(list) != 1 || list[0].Lease != lease {
+	if h, err := s.Holders(ctx, "a", "g"); err != nil || len(h.Leases) != 1 || h.Leases[0].Lease != lease {
 		t.Errorf("holders %v, %v; want the offer", list, err)
 	}
 }

@@ -106,7 +106,8 @@ func checkRelease(t *testing.T, s *Store, release string) {
 	if !reflect.DeepEqual(ada.Saves, saves) || math.Round(ada.Ratings["ranked"]) != 895 || ada.Seen.Year() != 2000 {
 		t.Errorf("profile %+v", ada)
 	}
-	held, _, err := s.Holders(ctx, "ada", "tally")
+	h, err := s.Holders(ctx, "ada", "tally")
+	held := h.Leases
 	if len(held) != 1 || held[0].Lease != lease || held[0].Match == "" {
 		t.Errorf("leases %+v, error %v", held, err)
 	}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -75,24 +76,43 @@ type Lease struct {
 	Lease int64  `json:"lease"`
 }
 
-// Holders returns the leases with which a save may be written now: the current one, if any, and recent offers. It also
-// returns the match whose save is deferred, or "".
-func (s *Store) Holders(ctx context.Context, player, game string) (list []Lease, deferred string, err error) {
+// Holding says who may write a save now.
+type Holding struct {
+	Leases   []Lease // the current one, if any, and recent offers
+	Deferred string  // the match whose save is deferred, or ""
+
+	offered int64 // the latest time of an offer
+}
+
+// Since reports whether a lease has been issued or offered within some time.
+func (h *Holding) Since(d time.Duration) bool {
+	from := now() - d.Milliseconds()
+	recent := func(x Lease) bool { return x.Lease < unordered && issued(x.Lease) > from }
+	return h.offered > from || slices.ContainsFunc(h.Leases, recent)
+}
+
+// ErrOvertaken means that a match has got a lease that Entrant.Seen lacks.
+var ErrOvertaken = errors.New("another match has just taken the save")
+
+// Holders returns who may write a save now.
+func (s *Store) Holders(ctx context.Context, player, game string) (h Holding, err error) {
 	err = s.view(ctx, func(c *conn) {
 		var x Lease
 		const where = ` WHERE game = $2 AND player = ` + ownerOfFirst
+		h = Holding{}
+		c.queueRow(`SELECT COALESCE(MAX(offered), 0) FROM overtime_leases`+where, []any{player, game}, &h.offered)
 		c.each(`SELECT match_id, lease FROM overtime_saves`+where+` UNION SELECT match_id, lease FROM overtime_leases`+
 			where+` AND base = '' AND offered > $3 UNION SELECT match_id, 0 FROM overtime_leases`+
 			where+` AND deferred > 0`,
 			[]any{player, game, now() - offerLife.Milliseconds()}, []any{&x.Match, &x.Lease}, func() {
 				if x.Lease == 0 {
-					deferred = x.Match
+					h.Deferred = x.Match
 				} else {
-					list = append(list, x)
+					h.Leases = append(h.Leases, x)
 				}
 			})
 	})
-	return list, deferred, err
+	return h, err
 }
 
 // Deferred is a save that waits for the player to leave the match that has the current lease.
@@ -243,6 +263,10 @@ type Entrant struct {
 	Transferred bool // they have not asked to enter, so a deleted player stays so
 	Grants      bool // a game with this save accepts grants, so the save comes with its receipts
 
+	// Seen, unless nil, has the leases that the caller has revoked. The entry fails with ErrOvertaken if there is
+	// another by now, and always gets a new lease.
+	Seen *Holding
+
 	// The entry includes a Return, with these fields of its Visit.
 	Round uint32
 	Time  time.Time
@@ -283,6 +307,9 @@ func (c *conn) admit(x Entrant) (e entry) {
 	if names.IsWorld(e.Match) {
 		c.fail(HeldError(e.Lease))
 	}
+	if h := x.Seen; h != nil && (e.last > h.offered || e.Match != "" && !slices.Contains(h.Leases, e.Lease)) {
+		c.fail(ErrOvertaken)
+	}
 	if e.deleted != 0 && e.deleted <= x.Time.UnixMilli() {
 		c.noteReturn(Visit{Player: x.Player, Match: x.Match, Round: x.Round}, e.deleted)
 	}
@@ -298,6 +325,8 @@ func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64,
 			return
 		}
 		switch {
+		case x.Seen != nil:
+			lease = s.leases.next(e.latest(), e.deleted)
 		case e.Match == x.Match && e.Lease.Lease > e.rival:
 			lease = e.Lease.Lease
 		case e.offered > e.rival:
@@ -316,6 +345,46 @@ func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64,
 		}
 	})
 	return save, lease, err
+}
+
+// A Tenure is what has become of the lease of a seat while its match did not run.
+type Tenure int
+
+// The tenures.
+const (
+	TenureKept  Tenure = iota // no other match has had the save, or the database has lost the lease
+	TenureLost                // another match has had it, or may be about to
+	TenureEnded               // a world or a route has taken it from this very lease
+)
+
+// Resume returns the Tenure of a lease whose match is about to run again. If that is TenureKept, an entry that has
+// found the match asleep fails with ErrOvertaken.
+func (s *Store) Resume(ctx context.Context, player, game string, x Lease) (t Tenure, err error) {
+	err = s.update(ctx, func(c *conn) {
+		row := c.touchSave(player, game)
+		holds, contested, ended := row.Lease.Lease == x.Lease, false, false
+		var l Lease
+		var base string
+		var offered, last int64
+		c.each(`SELECT match_id, lease, base, offered FROM overtime_leases WHERE player = $1 AND game = $2`,
+			[]any{row.owner, game}, []any{&l.Match, &l.Lease, &base, &offered}, func() {
+				if last = max(last, offered); l.Lease == x.Lease {
+					holds, ended = holds || base == "", base == endedBase
+				} else if base == "" && l.Match != "" && l.Match != x.Match {
+					contested = true
+				}
+			})
+		switch t = TenureKept; {
+		case ended:
+			t = TenureEnded
+		case holds && !contested:
+			c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
+				row.owner, game, x.Lease, x.Match, max(now(), last+1))
+		case !row.misses(x.Lease):
+			t = TenureLost
+		}
+	})
+	return t, err
 }
 
 const (

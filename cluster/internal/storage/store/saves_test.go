@@ -1,6 +1,9 @@
 package store
 
-import "testing"
+import (
+	"errors"
+	"testing"
+)
 
 // saver writes the save of one player and game.
 type saver struct {
@@ -41,13 +44,52 @@ func TestOnlyASeatTakesTheLease(t *testing.T) {
 		refused := x.offer("full")
 		x.save(a, "1", false, true)
 		b := x.offer("b")
-		if held, _, err := s.Holders(t.Context(), "p", "g"); len(held) != 3 {
+		if held, err := s.Holders(t.Context(), "p", "g"); len(held.Leases) != 3 {
 			t.Errorf("holders %+v, %v", held, err)
 		}
 		x.save(b, "2", false, true) // its node died before Seat
 		x.save(a, "stale", true, false)
 		x.seat(refused) // too late
 		x.save(b, "3", false, true)
+	})
+}
+
+func TestEntryIsOvertaken(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		x := &saver{T: t, s: s}
+		a := x.seat(x.offer("a"))
+		enter := func(meanwhile func()) (int64, error) {
+			seen, err := s.Holders(t.Context(), "p", "g")
+			check(t, err)
+			meanwhile()
+			who := entrant("p", "P", "g", "b")
+			who.Seen = &seen
+			_, lease, err := s.Enter(t.Context(), who)
+			return lease, err
+		}
+		resume := func(want Tenure) {
+			t.Helper()
+			if got, err := s.Resume(t.Context(), "p", "g", Lease{"a", a}); got != want || err != nil {
+				t.Errorf("tenure %d, want %d: %v", got, want, err)
+			}
+		}
+		for k, meanwhile := range []func(){
+			func() { resume(TenureKept) }, func() { x.offer("c") }, func() { x.seat(x.offer("d")) },
+		} {
+			if _, err := enter(meanwhile); !errors.Is(err, ErrOvertaken) {
+				t.Errorf("case %d: %v", k, err)
+			}
+		}
+		resume(TenureLost)
+		first, err := enter(func() {})
+		check(t, err)
+		a = x.seat(first)
+		if second, err := enter(func() {}); second == first || err != nil {
+			t.Errorf("a second seat has the lease of the first: %v", err)
+		}
+		_, _, err = s.Hold(t.Context(), entrant("p", "P", "g", "town"))
+		check(t, err)
+		resume(TenureEnded)
 	})
 }
 
@@ -94,9 +136,9 @@ func TestDeferredSave(t *testing.T) {
 				}
 				c.meanwhile(x, a, b)
 				check(t, s.WriteDeferred(ctx, "p", "g"))
-				_, deferred, err := s.Holders(ctx, "p", "g")
-				if got := string(profile(t, s, "p").Saves["g"]); got != c.want || deferred != "" || err != nil {
-					t.Errorf("stored %q, want %q; still deferred: %v, %v", got, c.want, deferred, err)
+				h, err := s.Holders(ctx, "p", "g")
+				if got := string(profile(t, s, "p").Saves["g"]); got != c.want || h.Deferred != "" || err != nil {
+					t.Errorf("stored %q, want %q; still deferred: %v, %v", got, c.want, h.Deferred, err)
 				}
 			})
 		})

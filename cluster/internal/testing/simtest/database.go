@@ -66,7 +66,7 @@ func (w *RealmWorld) GoBack(saveName string, players []string, lag func()) (loss
 // has, or has lost. It returns the pending save of the newest such lease, if there is one.
 func (w *RealmWorld) saveOnNodes(db *store.Store, player, saveName string) (pending []byte, found bool) {
 	ctx := context.Background()
-	holders, _, _ := db.Holders(ctx, player, saveName)
+	holders, _ := db.Holders(ctx, player, saveName)
 	var newest uint64
 	for _, n := range w.Alive() {
 		for _, m := range n.Host.All() {
@@ -81,7 +81,7 @@ func (w *RealmWorld) saveOnNodes(db *store.Store, player, saveName string) (pend
 				}
 				lease := store.Lease{Match: i.ID, Lease: int64(x.Lease)}
 				ended, _ := db.HasEnded(ctx, player, saveName, lease)
-				if slices.Contains(holders, lease) || m.Config().World && !ended {
+				if slices.Contains(holders.Leases, lease) || m.Config().World && !ended {
 					data, _ := journal.SplitSave(x.Data)
 					pending, newest = []byte(data), x.Lease
 				}

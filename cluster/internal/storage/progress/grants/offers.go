@@ -154,7 +154,7 @@ func (o *offerer) follow(m *host.Match) map[uint64]*grantSeat {
 	}
 	seats := make(map[uint64]*grantSeat, len(i.Leases))
 	for k, lease := range i.Leases {
-		if lease == 0 {
+		if lease == 0 || slices.Contains(i.Yielded, lease) {
 			continue
 		}
 		x, online := before.seats[lease], i.Roster[k].Online

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
@@ -39,12 +40,19 @@ func (saveHeld) Error() string { return "your saved progress is in a world that 
 
 // Admit loads the save of a player who connects to a match. The error is for the player to read.
 func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
-	if a.Resume || a.Who.Spectator {
+	if a.Who.Spectator {
+		return nil
+	}
+	if a.Resume { // a client does that by itself, also in a tab that nobody looks at
+		s.renewIfFree(ctx, m, a.Who.ID, true)
 		return nil
 	}
 	if cfg := m.Config(); !cfg.Game.Saves || !cfg.Progress || a.Who.Bot {
 		s.noteVisit(ctx, s.visit(m.Info(), a.Who.ID))
 		return nil
+	}
+	if err := s.awaitRestored(ctx, m, a.Who.ID); err != nil {
+		return err
 	}
 	ask := sync.OnceValue(func() survey { return s.survey(ctx, a.Who.ID) })
 	if !m.Info().Seated(a.Who.ID) { // a seated player may need none
@@ -52,23 +60,42 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 	}
 	err := s.enter(ctx, func(ctx context.Context) error {
 		i, id := m.Info(), a.Who.ID
-		visit, seated := s.visit(i, id), i.Seated(id)
-		if seated {
+		how := entry{visit: s.visit(i, id)}
+		if i.Seated(id) {
 			if err := s.replaceStaleSeat(ctx, i, a); err != nil {
 				return err
 			}
-			seated = a.Replace == 0
+			if a.Seated = a.Replace == 0; a.Seated {
+				return s.returnToSeat(ctx, m, i, id, how, ask)
+			}
 		}
-		arrived := slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id })
-		if a.Seated = seated && arrived; a.Seated { // a transfer has loaded the save, and noted the visit
+		err := s.loadSave(ctx, m, &a.Who, how, ask())
+		if a.Seated = err == errSeated; a.Seated {
+			s.noteVisit(ctx, how.visit)
 			return nil
 		}
-		return s.loadSave(ctx, m, &a.Who, entry{visit: visit, seated: seated}, ask)
+		return err
 	})
 	if err != nil {
 		return err
 	}
 	return s.checkSize(m, &a.Who)
+}
+
+// returnToSeat admits a player who has a seat. That keeps its save and its lease, unless it has yielded them.
+func (s *Service) returnToSeat(ctx context.Context, m *netcode.Match, i *loop.Info, id string, how entry,
+	ask func() survey) error {
+	if how.yielded = yieldedLease(i, id); how.yielded != 0 {
+		return s.renew(ctx, m, id, how, ask())
+	}
+	if slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id }) { // its transfer was the visit
+		return nil
+	}
+	s.noteVisit(ctx, how.visit)
+	if m.Config().World || m.Yields() {
+		return nil
+	}
+	return s.flushSave(ctx, id, s.saveName(i), absent, ask()) // the seat may have a save that is deferred
 }
 
 func (s *Service) visit(i *loop.Info, id string) store.Visit {
@@ -84,8 +111,8 @@ func (s *Service) visit(i *loop.Info, id string) store.Visit {
 func (s *Service) enter(ctx context.Context, load func(context.Context) error) error {
 	began := time.Now()
 	err := s.db.AsEntry(ctx, load)
-	if err == nil {
-		return nil
+	if err == nil || err == errSaveInUse || err == errSaveSize || errors.Is(err, errBound) {
+		return err
 	}
 	if reason := lockout.Of(err); reason == lockout.Unloadable || reason == lockout.WorldFailed {
 		return errSaveHeld
@@ -112,9 +139,11 @@ func (s *Service) replaceStaleSeat(ctx context.Context, i *loop.Info, a *loop.At
 }
 
 // LoadSaves fills in the saves and leases of the players that a transfer brings to a match, and returns those whom the
-// match can seat. A deleted player is not among them. The error is an admin.ErrUnreachable.
+// match can seat. Not among them are a deleted player, and one who would become the leaver of another match. The error
+// is an admin.ErrUnreachable.
 func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) ([]journal.Join, error) {
 	errs, deleted := make([]error, len(players)), make([]string, len(players))
+	bound := make([]string, len(players))
 	var loads sync.WaitGroup
 	for k := range players {
 		who, i := &players[k], m.Info()
@@ -123,12 +152,15 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 				found := s.survey(ctx, who.ID)
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {
 					how := entry{visit: s.visit(i, who.ID), transferred: true}
-					err := s.loadSave(ctx, m, who, how, func() survey { return found })
-					if errors.Is(err, store.ErrDeleted) {
+					switch err := s.loadSave(ctx, m, who, how, found); {
+					case errors.Is(err, store.ErrDeleted):
 						deleted[k] = who.ID
-						return nil
+					case errors.Is(err, errBound):
+						bound[k] = who.ID
+					case err != errSeated:
+						return err
 					}
-					return err
+					return nil
 				})
 			})
 		}
@@ -141,7 +173,7 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 			_ = m.Forget(who.ID, DeletedText) // or else when the match next comes to a node
 			return true
 		}
-		return s.checkSize(m, &who) != nil
+		return slices.Contains(bound, who.ID) || s.checkSize(m, &who) != nil
 	}), nil
 }
 
@@ -157,62 +189,58 @@ func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 
 // entry says how a player comes to a match.
 type entry struct {
-	visit               store.Visit
-	seated, transferred bool
+	visit       store.Visit
+	transferred bool
+
+	yielded uint64 // the lease that their seat in the match has given up, or 0 if they need a new seat
+	unasked bool   // the player has not entered, so no match that they may be playing loses the save
+	online  bool   // with unasked: they are connected to this match
 }
 
-// loadSave notes a player's visit, and fills in their save and lease. A seat keeps those that it has, so for a seated
-// player they matter only if the seat expires in this instant. A world then makes the player enter again.
+// maxAttempts bounds how often an entry starts over, because another one has overtaken it or a seat has not let go.
+const maxAttempts = 4
+
+// loadSave takes a player's save from all other seats, notes their visit, and fills in the save and a new lease.
+// Besides those of the store, its errors are errSeated, errSaveInUse and errBound.
 func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, how entry,
-	ask func() survey) error {
-	i, world, seated := m.Info(), m.Config().World, how.seated
-	var err error
-	switch {
-	case world && seated:
-		s.noteVisit(ctx, how.visit)
-		return nil
-	case world:
-		var here bool
-		if here, err = s.evictHolders(ctx, who.ID, i, ask()); here {
-			s.noteVisit(ctx, how.visit)
-			return nil
+	found survey) (err error) {
+	i, attempts := m.Info(), 0
+	for range backoff.Attempts(ctx, 20*time.Millisecond, 200*time.Millisecond) {
+		var seen store.Holding
+		if seen, err = s.evictHolders(ctx, m, who.ID, how, found); err == nil {
+			err = s.takeLease(ctx, i, who, how, &seen)
 		}
-	case seated:
-		err = s.flushSave(ctx, who.ID, s.saveName(i), absent, ask())
-	default: // a new seat takes the lease from one that is only held
-		err = s.flushSave(ctx, who.ID, s.saveName(i), offline, ask())
-	}
-	if err == nil {
-		err = s.takeLease(ctx, i, who, how)
-	}
-	if held, ok := errors.AsType[store.HeldError](err); ok && held.Match != i.ID {
-		in := flushRequest{Lease: store.Lease(held), Player: who.ID, Game: s.saveName(i), Evict: true}
-		if _, err = s.reclaim(ctx, in); err == nil {
-			err = s.takeLease(ctx, i, who, how)
+		if errors.Is(err, store.ErrOvertaken) {
+			err = errSaveInUse
+		}
+		_, held := errors.AsType[store.HeldError](err)
+		if attempts++; err != errSaveInUse && !held || how.unasked || attempts == maxAttempts {
+			break
 		}
 	}
-	if err == nil && !seated && !world {
+	if err == nil && !m.Config().World {
 		s.arrivals.add(arrival{m: m, player: who.ID, lease: int64(who.Lease), until: time.Now().Add(seatTimeout)})
 	}
 	return err
 }
 
-// takeLease fails with a store.HeldError while a world holds the save, and with store.ErrDeleted.
-func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, how entry) error {
+// takeLease fails with a store.HeldError while a world holds the save, and with store.ErrOvertaken and
+// store.ErrDeleted.
+func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, how entry,
+	seen *store.Holding) error {
 	m, take := s.host.Get(i.ID), s.db.Store.Enter
 	x := store.Entrant{Player: who.ID, Name: who.Name, Game: s.saveName(i), Match: i.ID, Transferred: how.transferred}
 	x.Private, x.Grants = m == nil || s.cfg.Private(i.ID, m.Labels), s.getsGrants(x.Game)
-	x.Round, x.Time = how.visit.Round, how.visit.Time
-	if how.seated { // the token, and so the name, may be of another id than the seat
-		x.Name = ""
-	}
+	x.Round, x.Time, x.Seen = how.visit.Round, how.visit.Time, seen
+	x.Transferred = x.Transferred || how.unasked
 	if names.IsWorld(i.ID) {
 		take = s.db.Store.Hold
 	}
 	var refused error
 	err := s.db.Write(ctx, func(ctx context.Context) error {
 		save, lease, err := take(ctx, x)
-		if _, held := errors.AsType[store.HeldError](err); held || errors.Is(err, store.ErrDeleted) {
+		_, held := errors.AsType[store.HeldError](err)
+		if held || errors.Is(err, store.ErrDeleted) || errors.Is(err, store.ErrOvertaken) {
 			refused, err = err, nil
 		}
 		who.Save, who.Lease = s.marked(i, save), uint64(lease)

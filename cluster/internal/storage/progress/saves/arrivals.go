@@ -103,7 +103,7 @@ func (s *Service) Settle(ctx context.Context) {
 	for _, a := range list {
 		switch {
 		case a.isObsolete():
-		case a.visit != nil || a.m.Info().Seated(a.player):
+		case a.visit != nil || a.isSeated():
 			due = append(due, a)
 		default:
 			later = append(later, a)
@@ -117,6 +117,8 @@ func (a arrival) isObsolete() bool {
 	return a.visit == nil && (time.Now().After(a.until) || a.m.Info().Outcome == loop.OverFinished)
 }
 
+func (a arrival) isSeated() bool { return slices.Contains(a.m.Info().Leases, uint64(a.lease)) }
+
 func (a arrival) players() []string {
 	if a.visit != nil {
 		return []string{a.visit.Player}
@@ -128,7 +130,7 @@ func (s *Service) settle(ctx context.Context, a arrival) error {
 	if a.visit != nil {
 		return s.db.Read(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, *a.visit) })
 	}
-	if a.isObsolete() || !a.m.Info().Seated(a.player) { // by now
+	if a.isObsolete() || !a.isSeated() { // by now
 		return nil
 	}
 	return s.db.Write(ctx, func(ctx context.Context) error {

@@ -55,7 +55,7 @@ func (v *visitor) Frame(c *client.Client, _ uint32) {
 }
 
 // visit returns the time from the request for a place to the first state.
-func visit(t *testing.T, guest *client.Server, game, name string) time.Duration {
+func visit(t testing.TB, guest *client.Server, game, name string) time.Duration {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), nodetest.Patience)
 	defer cancel()
@@ -72,6 +72,23 @@ func visit(t *testing.T, guest *client.Server, game, name string) time.Duration 
 		t.Fatal(err)
 	}
 	return v.seated.Sub(began)
+}
+
+// BenchmarkEntry measures an entry with a save that no other seat has. Most of it is the wait for a tick.
+func BenchmarkEntry(b *testing.B) {
+	n := nodetest.Start(b, func(c *cluster.Config) {
+		c.Games, c.Data = []game.Def{innGame("ordinary", false)}, b.TempDir()
+	})
+	guests := make([]client.Server, 16) // so that none exceeds the rate of entries
+	for i := range guests {
+		guests[i].URL = n.URL()
+		visit(b, &guests[i], "ordinary", "porch")
+	}
+	var took time.Duration
+	for i := 0; b.Loop(); i++ {
+		took += visit(b, &guests[i%len(guests)], "ordinary", []string{"hall", "porch"}[i/len(guests)%2])
+	}
+	b.ReportMetric(float64(took)/float64(b.N), "ns/entry")
 }
 
 // The game has everything that makes an entry ask the database: worlds, sign-in and OnDelete. Each guest has played

@@ -24,7 +24,7 @@ import (
 // does that after a checkpoint in which the player has no seat.
 
 // reclaim has a match write a save, and returns the player's presence there. A world is woken or revived for that, and
-// releases its lease unless the player has a seat. With in.Evict they lose the seat, unless they are in a transfer.
+// releases its lease unless the player has a seat. With in.Evict the seat gives the save up; see loop.Match.Revoke.
 func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error) {
 	found, err := routing.CallOwner(ctx, s.router, in.Match, reclaimMethod, in)
 	if names.IsWorld(in.Match) && lockout.Of(err) == lockout.Unloadable && s.free(ctx, in) {
@@ -111,7 +111,7 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	found := absent
 	if k := slices.Index(i.Leases, lease); k >= 0 {
 		found = s.presenceIn(i, i.Present[k])
-	} else if slices.Contains(i.Parting, lease) {
+	} else if holds(i, lease) { // they are parting
 		found = offline
 	}
 	lasting := database.Urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
@@ -178,42 +178,6 @@ func (s *Service) heldBy(ctx context.Context, world, save string) (held []flushR
 		held = append(held, in)
 	}
 	return held, nil
-}
-
-// evictHolders brings the stored save of a player who enters a world up to date, and takes them out of other matches
-// that have it. here says that they have a seat in this world after all.
-func (s *Service) evictHolders(ctx context.Context, player string, world *loop.Info,
-	asked survey) (here bool, err error) {
-	in := flushRequest{Player: player, Game: s.saveName(world), nodes: asked.nodes}
-	if err := s.restore(ctx, player, in.Game, asked); err != nil {
-		return false, err
-	}
-	var holders []store.Lease
-	var deferred string
-	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
-		holders, deferred, err = s.db.Store.Holders(ctx, player, in.Game)
-		return err
-	})
-	for _, in.Lease = range holders {
-		if err != nil || in.Match == "" {
-			continue
-		}
-		var found presence
-		in.Evict = in.Match != world.ID
-		if found, err = s.flush(ctx, in); err != nil || found == absent {
-			continue
-		}
-		if !in.Evict {
-			return true, nil
-		}
-		if !names.IsWorld(in.Match) {
-			_, err = s.reclaim(ctx, in)
-		}
-	}
-	if err == nil && deferred != "" {
-		err = s.flushSave(ctx, player, in.Game, offline, asked)
-	}
-	return false, err
 }
 
 // ErrLeaseLost means that another match has taken a player's save.

@@ -26,9 +26,13 @@ const (
 	online
 )
 
+// presenceIn leaves out a seat that has yielded its save.
 func (s *Service) presenceIn(i *loop.Info, player string) presence {
+	seated := func(id string) bool {
+		return i.Seated(id) && !slices.Contains(i.Yielded, i.Leases[slices.Index(i.Present, id)])
+	}
 	switch ids := s.host.SeatIDs(i.Game, player); {
-	case i.Outcome != 0 || !slices.ContainsFunc(ids, i.Seated):
+	case i.Outcome != 0 || !slices.ContainsFunc(ids, seated):
 		return absent
 	case identity.Index(i.Playing, ids) < 0:
 		return offline
@@ -41,16 +45,19 @@ type flushRequest struct {
 	store.Lease
 	Player string `json:"player,omitempty"`
 	Game   string `json:"game,omitempty"`
-	Evict  bool   `json:"evict,omitempty"` // see reclaim
+	Evict  bool   `json:"evict,omitempty"`  // see reclaim
+	Revoke bool   `json:"revoke,omitempty"` // no further seat gets the lease, and the response has a Grip
 
-	nodes []string // that are asked, besides the match's owner; see survey.nodes
-	awake bool     // the presence in a match that sleeps is not needed, which saves a query
+	nodes  []string // that are asked, besides the match's owner; see survey.nodes
+	awake  bool     // the presence in a match that sleeps is not needed, which saves a query
+	recent bool     // a lease of the save has just been offered
 }
 
 type flushResponse struct {
 	Node     string   `json:"node"`
 	Failed   bool     `json:"failed,omitempty"`
 	Presence presence `json:"presence,omitempty"` // of the player in the match
+	Grip     grip     `json:"grip,omitempty"`
 }
 
 // flushHolders has all matches that may write a save do so now, except with the caller's own lease. It returns the
@@ -59,32 +66,31 @@ type flushResponse struct {
 // lease.
 func (s *Service) flushHolders(ctx context.Context, save flushRequest,
 	own store.Lease) (there presence, deferred bool, err error) {
-	var holders []store.Lease
-	var waiting string
+	var h store.Holding
 	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
-		holders, waiting, err = s.db.Store.Holders(ctx, save.Player, save.Game)
+		h, err = s.db.Store.Holders(ctx, save.Player, save.Game)
 		return err
 	})
 	if err != nil {
 		return online, false, err
 	}
-	own.Match = cmp.Or(own.Match, waiting)
+	own.Match = cmp.Or(own.Match, h.Deferred)
 	save.awake = own.Match == ""
 	// A lease without a match is that of UpdateSave.
-	holders = slices.DeleteFunc(holders, func(x store.Lease) bool { return x.Lease == own.Lease || x.Match == "" })
+	holders := slices.DeleteFunc(h.Leases, func(x store.Lease) bool { return x.Lease == own.Lease || x.Match == "" })
 	found, err := s.flushAll(ctx, save, holders)
 	there = absent
 	for k, held := range holders {
 		if held.Match != own.Match { // a player who returns to a seat leaves an unused offer for its match
-			there = max(there, found[k])
+			there = max(there, found[k].Presence)
 		}
 	}
-	return there, waiting != "", err
+	return there, h.Deferred != "", err
 }
 
-// flushAll is flush for several leases at once. It returns the player's presence in the match of each.
-func (s *Service) flushAll(ctx context.Context, save flushRequest, leases []store.Lease) ([]presence, error) {
-	found, errs := make([]presence, len(leases)), make([]error, len(leases))
+// flushAll is flush for several leases at once.
+func (s *Service) flushAll(ctx context.Context, save flushRequest, leases []store.Lease) ([]flushResponse, error) {
+	found, errs := make([]flushResponse, len(leases)), make([]error, len(leases))
 	var flushes sync.WaitGroup
 	for k, held := range leases {
 		in := save
@@ -149,19 +155,22 @@ func (s *Service) presenceAsleep(ctx context.Context, scope host.Scope, match, p
 }
 
 // flush has the nodes write what they have of a save. It fails if the match that holds the save is out of reach.
-func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) {
+func (s *Service) flush(ctx context.Context, in flushRequest) (found flushResponse, err error) {
 	if names.IsWorld(in.Match) {
-		return s.reclaim(ctx, in)
-	}
-	found, err := s.flushNodes(ctx, in)
-	if err != nil || found > absent || in.awake {
+		found.Presence, err = s.reclaim(ctx, in)
 		return found, err
 	}
-	return s.presenceAsleep(ctx, host.Anywhere, in.Match, in.Player) // its record may still be live
+	if found, err = s.flushNodes(ctx, in); err == nil && found.Presence == absent && !in.awake {
+		found.Presence, err = s.presenceAsleep(ctx, host.Anywhere, in.Match, in.Player) // its record may still be live
+	}
+	return found, err
 }
 
-func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, error) {
+func (s *Service) flushNodes(ctx context.Context, in flushRequest) (flushResponse, error) {
 	before, _ := s.router.Record(in.Match)
+	if in.recent && (before.Match == "" || !before.Live()) { // the match may have begun or woken since the survey
+		in.nodes = nil
+	}
 	p := s.cfg.Peers
 	nodes := slices.DeleteFunc(append(p.Others(), p.ID()), func(node string) bool {
 		return in.nodes != nil && node != before.Owner && !slices.Contains(in.nodes, node)
@@ -170,16 +179,17 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 		return peers.Call(ctx, p, node, flushMethod, in)
 	})
 	rec, known := s.router.Record(in.Match)
-	reached, found := !known || !rec.Live(), absent
+	reached, found := !known || !rec.Live(), flushResponse{Presence: absent}
 	stayed := rec.Owner == before.Owner || rec.Since == 1 // the record of a new match may have come meanwhile
 	for _, a := range answers {
 		if a.Failed {
-			return online, database.ErrDown
+			return flushResponse{Presence: online}, database.ErrDown
 		}
-		reached, found = reached || a.Node == rec.Owner && stayed, max(found, a.Presence)
+		reached = reached || a.Node == rec.Owner && stayed
+		found.Presence, found.Grip = max(found.Presence, a.Presence), max(found.Grip, a.Grip)
 	}
 	if !reached {
-		return online, peers.NoAnswer(rec.Owner)
+		return flushResponse{Presence: online}, peers.NoAnswer(rec.Owner)
 	}
 	return found, nil
 }
@@ -191,6 +201,10 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 	if m := s.host.Get(in.Match); m != nil && m.Config().World { // reclaim has found it over, and Ended is at work
 		out.Failed = true
 	} else if m != nil {
+		var revoking error
+		if in.Revoke {
+			revoking = m.Bar(uint64(in.Lease.Lease)) // one of the next ticks takes it
+		}
 		// The player may have left an instant ago, after the next tick emptied the inbox.
 		tick := m.Tick() + 2
 		m.Refresh(tick)
@@ -198,6 +212,9 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 		i := m.Info()
 		s.syncReceipts(ctx, m, i)
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)
+		if in.Revoke {
+			out.Failed, out.Grip = out.Failed || errors.Is(revoking, loop.ErrBusy), gripOf(m, i, uint64(in.Lease.Lease))
+		}
 		for _, x := range i.Pending.Saves {
 			if int64(x.Lease) == in.Lease.Lease &&
 				(s.cfg.Barrier.Wait(ctx) != nil || s.apply(lasting, s.saveWrite(m, i, x)) != nil) {
@@ -220,11 +237,16 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if w.Save == nil || w.Save.Held {
 		return s.apply(ctx, w)
 	}
-	if r, err := s.save(ctx, database.Timeout, w, false); r.Leased || err != nil {
+	r, err := s.save(ctx, database.Timeout, w, false)
+	if r.Leased || err != nil {
 		return err
 	}
+	if r.Outcome == store.SaveRepeated && !holds(i, uint64(w.Save.Lease)) { // it must not take the lease of a later seat
+		s.count(w.Save, r.Outcome)
+		return nil
+	}
 	reclaim, _ := s.mayReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player)) // or else the save is deferred
-	_, err := s.saveOrReject(ctx, database.Timeout, w, reclaim)
+	_, err = s.saveOrReject(ctx, database.Timeout, w, reclaim)
 	return err
 }
 

@@ -37,7 +37,8 @@ func flushM1(t *testing.T, disk sleepingRows, known bool, owner func(*routing.Ro
 		return flushResponse{Node: "n", Presence: owner(s.router)}, nil
 	}
 	p.Serve(peers.Handle(flushMethod, answer))
-	return s.flush(t.Context(), flushRequest{Lease: store.Lease{Match: "m1", Lease: 1}, Player: "ann"})
+	found, err := s.flush(t.Context(), flushRequest{Lease: store.Lease{Match: "m1", Lease: 1}, Player: "ann"})
+	return found.Presence, err
 }
 
 // The record of a match that has fallen asleep stays live until the owner's next batch.

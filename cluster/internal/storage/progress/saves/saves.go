@@ -106,6 +106,7 @@ func (s *Service) Start() {
 	s.db.Every(database.RetryEvery, s.drain)
 	s.db.Every(database.RetryEvery, s.protect)
 	s.db.Every(database.RetryEvery, s.writeDeferred)
+	s.db.Every(renewEvery, s.renewSeats)
 	s.db.Every(compareEvery, s.compareSaves)
 }
 

@@ -23,6 +23,8 @@ type survey struct {
 	saves []*store.Save
 	// nodes are this one, and those that may have a seat of the player or a save that waits for the store. nil means all.
 	nodes []string
+	// seats are those that hold a save in a match that runs.
+	seats []surveyedSeat
 	// skipped says that the database was down. It may be back by now, and have lost what the nodes know.
 	skipped bool
 }
@@ -32,6 +34,15 @@ type surveyAnswer struct {
 	Node      string        `json:"node"`
 	Leases    []*store.Save `json:"leases,omitempty"` // of seats and of saves that wait, without Version and Data
 	Confirmed []*store.Save `json:"confirmed,omitempty"`
+
+	Seats []surveyedSeat `json:"seats,omitempty"`
+}
+
+// surveyedSeat is a seat that holds a save.
+type surveyedSeat struct {
+	store.Lease
+	Game string `json:"game"`
+	Idle bool   `json:"idle,omitempty"` // its player is not connected, and it would stay without the save
 }
 
 // survey asks no node while the database is down.
@@ -51,6 +62,7 @@ func (s *Service) survey(ctx context.Context, player string) (found survey) {
 	answers, silent := locator.Ask(ctx, s.host.Locator(), s.players.IDs(player), ask)
 	found.nodes = append(silent, p.ID())
 	for _, a := range answers {
+		found.seats = append(found.seats, a.Seats...)
 		if found.saves = slices.Concat(found.saves, a.Leases, a.Confirmed); len(a.Leases) > 0 {
 			found.nodes = append(found.nodes, a.Node)
 		}
@@ -93,6 +105,11 @@ func (s *Service) handleSurvey(_ context.Context, _ string, player string) (surv
 		}
 		for k, id := range i.Present {
 			add(id, i.Leases[k])
+			if slices.Contains(ids, id) && holds(i, i.Leases[k]) {
+				idle := m.Yields() && keepsSeats(m, i) && !i.Roster[k].Online
+				held := store.Lease{Match: i.ID, Lease: int64(i.Leases[k])}
+				out.Seats = append(out.Seats, surveyedSeat{held, s.saveName(i), idle})
+			}
 		}
 		for _, x := range i.Pending.Saves {
 			add(x.ID, x.Lease)

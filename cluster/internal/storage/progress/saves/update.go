@@ -149,7 +149,7 @@ func (s *Service) seatedIn(ctx context.Context, save flushRequest, leases []stor
 	if err != nil {
 		return "", err
 	}
-	if k := slices.IndexFunc(found, func(p presence) bool { return p > absent }); k >= 0 {
+	if k := slices.IndexFunc(found, func(x flushResponse) bool { return x.Presence > absent }); k >= 0 {
 		return leases[k].Match, nil
 	}
 	return "", nil

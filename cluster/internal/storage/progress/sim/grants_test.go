@@ -190,9 +190,11 @@ func TestSimBacklogIsDeliveredOnce(t *testing.T) {
 	})
 }
 
-// A player has a second tab, so their first match can no longer store their save.
+// A player has a second tab, so their first match, whose seats cannot yield, can no longer store their save.
 func TestSimOutdatedSaveStopsOnlyItsOwnGrants(t *testing.T) {
-	onFairs(t, nil, func(w *fairWorld) {
+	onFairs(t, func(c *cluster.Config) { c.ConfirmFormat = int(journal.Format10) }, func(w *fairWorld) {
+		w.turnBased = true
+		release(w.RealmWorld, w.version(1))
 		_, outdated := w.Stay("ga", "tent", "north")
 		_, current := w.Stay("gb", "tent", "north")
 		_, secondTab := w.Stay("ga", "tent", "south")

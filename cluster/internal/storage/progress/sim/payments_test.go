@@ -25,12 +25,16 @@ var payStall = structs.Method[struct{}, bool]{Name: "pay"}
 // recipient, for a grant with Refund.
 func stall(style string) game.Def {
 	type tick = structs.Tick
+	style, shared := strings.CutPrefix(style, "shared ")
 	style, crowded := strings.CutPrefix(style, "crowded ")
 	style, to, refund := strings.Cut(style, " to ")
 	steps, rules := structs.Grant[int32]{Name: "steps", Refund: refund}, new(fairWorld).rules()
 	rules.Def = game.Def{Name: "stall", Version: 1, Hz: 5, Seats: 8, SeatHold: 5, Exact: true, Saves: true,
 		Named: func(string) ([]byte, error) { return nil, nil }}
 	rules.Commands = nil
+	if shared {
+		rules.NextDeadline = neverIdle
+	}
 	if style == "hungry" || style == "closed" { // the save changes in every tick
 		steps.Refund = true
 		rules.Step = func(m *fair, t *tick) {
@@ -96,6 +100,9 @@ func stall(style string) game.Def {
 	return rules.Game()
 }
 
+// neverIdle makes a game turn-based. In format 10, its seats then keep a save that another match has taken.
+func neverIdle(*fair) uint32 { return 1 }
+
 // A player with two tabs pays in the first.
 func TestSimPaymentStandsOrFallsWithItsGrant(t *testing.T) {
 	for _, style := range []string{"named", "unnamed", "refund"} {
@@ -134,7 +141,7 @@ func payWithTwoTabs(sim *simtest.World, style string, steps []string) [2]int32 {
 	if slices.Contains(steps, "kill") {
 		nodes = 3
 	}
-	w := openStall(sim, nodes, style)
+	w := openStall(sim, nodes, "shared "+style)
 	tab1, first := w.Stay("ga", "stall", "north")
 	w.Stay("gb", "stall", "north")
 	askFair(w, first, fillBags, true)
@@ -174,10 +181,11 @@ func openStall(sim *simtest.World, nodes int, style string) *fairWorld {
 	return openFair(sim, nodes, false, func(c *cluster.Config) { addStall(c, style) })
 }
 
-// addStall gives a node the game. A style that leaves its payers to the server's guess needs a format that has that.
+// addStall gives a node the game. A style that leaves its payers to the server's guess, or whose seats share a
+// save, needs a format that has that.
 func addStall(c *cluster.Config, style string) {
 	c.Games = append(slices.Clip(c.Games), stall(style))
-	if strings.Contains(style, "unnamed") || strings.Contains(style, "joint") {
+	if strings.Contains(style, "unnamed") || strings.Contains(style, "joint") || strings.Contains(style, "shared") {
 		c.ConfirmFormat = cmp.Or(c.ConfirmFormat, int(journal.Format10))
 	}
 }
@@ -233,7 +241,7 @@ func TestSimGrantOutlivesItsMatchAndItsNode(t *testing.T) {
 	for tabs, want := range map[int][2]int32{1: {80, 120}, 2: {100, 100}} {
 		t.Run(fmt.Sprint(tabs, " tabs"), func(t *testing.T) {
 			simtest.Seeds(t, 1, func(sim *simtest.World) {
-				w := openStall(sim, 3, "named")
+				w := openStall(sim, 3, "shared named")
 				_, first := w.Stay("ga", "stall", "north")
 				w.Stay("gb", "stall", "north")
 				if tabs == 2 {
@@ -331,7 +339,7 @@ func TestSimRepeatedGrantIsNotPaidAgain(t *testing.T) {
 // The payer has left the match that has their lease, and its node does not answer.
 func TestSimNoPaymentIsForfeitedInDoubt(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
-		w := openStall(sim, 3, "named")
+		w := openStall(sim, 3, "shared named")
 		_, first := w.Stay("ga", "stall", "north")
 		w.Stay("gb", "stall", "north")
 		second, name := first, ""

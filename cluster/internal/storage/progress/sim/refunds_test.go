@@ -35,6 +35,10 @@ func TestSimRefusedGrantIsRefundedOnce(t *testing.T) {
 		for _, style := range []string{"named to nobody", "handled to nobody", "handled to no valid id"} {
 			t.Run(name+" "+style, func(t *testing.T) {
 				simtest.Run(t, 1, func(sim *simtest.World) {
+					style := style
+					if strings.HasPrefix(name, "second tab") {
+						style = "shared " + style
+					}
 					w := openStall(sim, 3, style)
 					_, v := w.Stay("ga", "stall", "north")
 					play(w, v)

@@ -15,6 +15,9 @@ const (
 	trialSeconds  = 20
 	trialBudget   = 50 * time.Millisecond
 	minTrialTicks = 4
+
+	// scriptedTrialBudget is that of a game in TypeScript, whose ticks are many times slower until V8 has compiled them.
+	scriptedTrialBudget = time.Second
 )
 
 // Cost is what a match has needed towards the end of a trial.
@@ -39,6 +42,10 @@ func Try(cfg Config, players int) (Cost, error) {
 		join := journal.Event{Kind: game.EventJoin, Player: uint32(n + 1), Join: journal.Join{ID: id, Name: id}}
 		rec.Events = append(rec.Events, join)
 	}
+	budget := trialBudget
+	if m.core.Scripted() {
+		budget = scriptedTrialBudget
+	}
 	var times []time.Duration
 	var sizes []int
 	for began := time.Now(); len(times) < trialSeconds*m.cfg.Hz; rec = (journal.Record{}) {
@@ -47,7 +54,7 @@ func Try(cfg Config, players int) (Cost, error) {
 			rec.Inputs = trialInputs(players, rec.Tick)
 		}
 		start := time.Now()
-		if len(times) >= minTrialTicks && start.Sub(began) > trialBudget || m.try(&rec) != nil || m.core.RoundEnded() {
+		if len(times) >= minTrialTicks && start.Sub(began) > budget || m.try(&rec) != nil || m.core.RoundEnded() {
 			break
 		}
 		times, sizes = append(times, max(0, time.Since(start)-m.takeWaiting())), append(sizes, m.core.state().Len())

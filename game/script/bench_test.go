@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // BenchmarkTick steps one match of 16 players. Its time includes the engine's, and the rows.
@@ -28,4 +29,18 @@ func BenchmarkTick(b *testing.B) {
 			}
 		})
 	}
+}
+
+// BenchmarkTrial reports by what factor a node's first estimate of a match exceeds that with a warm engine.
+func BenchmarkTrial(b *testing.B) {
+	p, err := tryFile(b, "testdata/twins/world.ts")
+	check(b, err)
+	var cores []float64
+	for range 5 {
+		cost, err := loop.Try(loop.Config{ID: "m", Game: p.Game(), Settings: []byte(`{"monsters":100,"props":2000}`)}, 4)
+		check(b, err)
+		cores = append(cores, cost.Cores)
+	}
+	b.ReportMetric(cores[0], "cores")
+	b.ReportMetric(cores[0]/cores[len(cores)-1], "cold/warm")
 }

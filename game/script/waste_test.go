@@ -3,6 +3,7 @@ package script
 import (
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -216,6 +217,21 @@ func TestEngineThatLeaksIsRetired(t *testing.T) {
 	}
 }
 
+// It is not parallel, because the limit is that of the process.
+func TestEnginesStayWithinTheirShareOfMemory(t *testing.T) {
+	p := startWasteful(t)
+	x := newTable(t, p.Game())
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(200 << 20))
+	x.send("leak 180") // less than any engine may grow
+	for end := time.Now().Add(time.Minute); p.engines.Stats.Retired.Load() == 0; time.Sleep(time.Millisecond) {
+		if x.step(); time.Now().After(end) {
+			t.Fatalf("no engine was retired: %+v", p.Status())
+		}
+	}
+	x.step()
+	x.expect("!ERROR")
+}
+
 func TestProgramWithoutEnginesSaysSoAndRecovers(t *testing.T) {
 	t.Parallel()
 	out, entry := t.TempDir(), writeGame(t, "export default o.rules(o.struct('M', { n: o.int32.show('all') }), "+
@@ -297,14 +313,18 @@ func shareOfTicks(b *testing.B, command string, guests int) float64 {
 		rooms = append(rooms, open(fmt.Sprint("guest", i%guests)))
 	}
 	other := open("ann")
-	time.Sleep(time.Second)
+	const warmUp = 5
+	for n := range uint32(warmUp) {
+		time.Sleep(200 * time.Millisecond)
+		check(b, other.Command("ann", n+1, []byte("say 1")))
+	}
 	before, _ := other.Work()
 	began := time.Now()
 	for n := uint32(1); time.Since(began) < lasts; n++ {
 		for i, m := range rooms {
 			_ = m.Command(fmt.Sprint("guest", i%guests), n, []byte(command)) // the guest may have been removed
 		}
-		check(b, other.Command("ann", n, []byte("say 1")))
+		check(b, other.Command("ann", warmUp+n, []byte("say 1")))
 		time.Sleep(200 * time.Millisecond)
 	}
 	after, _ := other.Work()

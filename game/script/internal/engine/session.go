@@ -157,7 +157,8 @@ func (s *Session) attach(now time.Duration) bool {
 }
 
 // place returns the session's lane and rank. Of those that are displaced once, most are innocent. If it happens again,
-// more may be about to stall, so each has to pass by itself, and plain ticks go first.
+// more may be about to stall, so each has to pass by itself, and plain ticks go first. Then come the tenants whose
+// events have most often been cheap.
 func (s *Session) place(now time.Duration) waiter {
 	t := s.tenant
 	w := waiter{tenant: t, lane: trial, rank: now + t.excess}
@@ -168,13 +169,16 @@ func (s *Session) place(now time.Duration) waiter {
 		w.lane = stalling
 	case s.pool.isSuspect(s.party, now):
 		w.rank += 2 * giveWay
-	case s.displaced >= 2 && parseHeader(s.log).value&flagLast == 0:
-		w.rank += giveWay
+	case s.displaced >= 2 && s.hasEvents():
+		w.rank += giveWay / time.Duration(1+t.eventful)
 	case s.displaced < 2 && now >= t.heavyUntil:
 		w.lane = shared
 	}
 	return w
 }
+
+// hasEvents reports whether the session has more than the one request of a plain tick.
+func (s *Session) hasEvents() bool { return len(s.log) > 0 && parseHeader(s.log).value&flagLast == 0 }
 
 // stall keeps other sessions from waiting for this one any longer.
 func (s *Session) stall() {

@@ -24,6 +24,7 @@ type Tenant struct {
 
 	excess     time.Duration // of recent sessions over their allowance
 	heavyUntil time.Duration // by Pool.now
+	eventful   int           // cheap sessions that have had events
 	stalling   int           // sessions for which it stays in that lane
 }
 
@@ -54,6 +55,8 @@ func (t *Tenant) closed(s *Session) {
 		t.stalling = stallingFor
 	case t.stalling > 0:
 		t.stalling--
+	case s.worked < allowance && s.hasEvents():
+		t.eventful++
 	}
 	if t.open--; t.open == 0 {
 		t.release()

@@ -16,7 +16,7 @@ const (
 	trialBudget   = 50 * time.Millisecond
 	minTrialTicks = 4
 
-	// scriptedTrialBudget is that of a game in TypeScript, whose ticks are many times slower until V8 has compiled them.
+	// scriptedTrialBudget is that of a game in TypeScript, whose ticks are slow until V8 has compiled them.
 	scriptedTrialBudget = time.Second
 )
 

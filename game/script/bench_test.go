@@ -36,8 +36,9 @@ func BenchmarkTrial(b *testing.B) {
 	p, err := tryFile(b, "testdata/twins/world.ts")
 	check(b, err)
 	var cores []float64
+	cfg := loop.Config{ID: "m", Game: p.Game(), Settings: []byte(`{"monsters":100,"props":2000}`)}
 	for range 5 {
-		cost, err := loop.Try(loop.Config{ID: "m", Game: p.Game(), Settings: []byte(`{"monsters":100,"props":2000}`)}, 4)
+		cost, err := loop.Try(cfg, 4)
 		check(b, err)
 		cores = append(cores, cost.Cores)
 	}

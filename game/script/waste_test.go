@@ -116,7 +116,8 @@ func TestBurstOfLoopsRunsTwo(t *testing.T) {
 	x.sendAs("bob", slices.Repeat([]string{"loop"}, 40)...)
 	x.send("say 1")
 	x.step()
-	x.expect("command loop does not return", "command ids does not return", "said 1", "player removed", "!player_id=ann")
+	x.expect("command loop does not return", "command ids does not return")
+	x.expect("said 1", "player removed", "!player_id=ann")
 	if n := p.engines.Stats.Runaways.Load(); n != 2 {
 		t.Errorf("%d loops have run", n)
 	}

@@ -5,8 +5,8 @@
 // deterministic, so its caller notices nothing.
 //
 // The sessions of cheap matches share engines, so that those which tick together need one write and one read. Other
-// sessions take turns on engines of their own; see lanes.go. A watchdog thread in each engine ends it if a handler takes
-// too much time or memory, and names that handler. An engine exits when its input ends, and so with its node.
+// sessions take turns on engines of their own; see lanes.go. A watchdog thread in each engine ends it if a handler
+// takes too much time or memory, and names that handler. An engine exits when its input ends, and so with its node.
 package engine
 
 import (

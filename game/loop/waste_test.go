@@ -40,10 +40,12 @@ func TestWastedTimeDelaysCommandsInAllMatches(t *testing.T) {
 		wait(1)
 		tell(t, second, again, "say late")
 		tell(t, second, b, "say prompt")
-		if wait(30); heard(second) != "2:say prompt;" {
+		wait(30)
+		if heard(second) != "2:say prompt;" {
 			t.Errorf("with a debt of 1.2 s: %q", heard(second))
 		}
-		if wait(40); heard(second) != "2:say prompt;1:say late;" || !a.holds() || !again.holds() {
+		wait(40)
+		if heard(second) != "2:say prompt;1:say late;" || !a.holds() || !again.holds() {
 			t.Errorf("after 2 s: %q, %+v, %+v", heard(second), a, again)
 		}
 
@@ -52,10 +54,12 @@ func TestWastedTimeDelaysCommandsInAllMatches(t *testing.T) {
 		for range 10 {
 			tell(t, first, a, "say 402ms")
 		}
-		if wait(30 * 10); ran != 3 {
+		wait(30 * 10)
+		if ran != 3 {
 			t.Errorf("%d commands have run in 10 s", ran)
 		}
-		if wait(30 * 30); ran != 10 || !a.holds() {
+		wait(30 * 30)
+		if ran != 10 || !a.holds() {
 			t.Errorf("%d commands have run in 40 s, %+v", ran, a)
 		}
 	})
@@ -69,7 +73,8 @@ func TestCheapCommandsAreNoDebt(t *testing.T) {
 		for range 150 {
 			tell(t, m, a, "say 2ms")
 		}
-		if wait(1); ran != 150 || m.waste.debts.some.Load() {
+		wait(1)
+		if ran != 150 || m.waste.debts.some.Load() {
 			t.Errorf("%d commands have run", ran)
 		}
 	})
@@ -85,7 +90,8 @@ func TestBurstOfSlowCommandsIsDroppedAndJournaled(t *testing.T) {
 			ok(t, m.Command(a, n+1, []byte("say 402ms")))
 		}
 		ok(t, m.Command(b, 1, []byte("say kept")))
-		if wait(3); ran != 5 || heard(m) != "2:say kept;" || a.holds() || !b.holds() {
+		wait(3)
+		if ran != 5 || heard(m) != "2:say kept;" || a.holds() || !b.holds() {
 			t.Errorf("%d slow commands have run; heard %q, %+v, %+v", ran, heard(m), a, b)
 		}
 		stop(m)

@@ -159,7 +159,8 @@ func TestLargeStateIsNotTheHandlersCost(t *testing.T) {
 	x.step()
 	x.send("say 1")
 	x.step()
-	if x.expect("said 1", "!ERROR", "!removed"); x.StateSize() < 32<<20 {
+	x.expect("said 1", "!ERROR", "!removed")
+	if x.StateSize() < 32<<20 {
 		t.Errorf("the state has %d bytes", x.StateSize())
 	}
 }
@@ -189,7 +190,8 @@ func TestLoopsInNineRoomsStopNoOtherMatch(t *testing.T) {
 		time.Sleep(5 * time.Millisecond)
 	}
 	loops.Wait()
-	if other.expect("!ERROR"); ticks < 10 {
+	other.expect("!ERROR")
+	if ticks < 10 {
 		t.Errorf("ticks of the other match: %v", ticks)
 	}
 	if !slices.ContainsFunc(rooms, func(x *table) bool { return strings.Contains(x.log.String(), "player removed") }) {
@@ -213,7 +215,8 @@ func TestEngineThatLeaksIsRetired(t *testing.T) {
 		x.step()
 		time.Sleep(10 * time.Millisecond)
 	}
-	if x.expect("!ERROR"); p.Status().Events["died"] != 0 {
+	x.expect("!ERROR")
+	if p.Status().Events["died"] != 0 {
 		t.Errorf("status: %+v", p.Status())
 	}
 }
@@ -225,7 +228,8 @@ func TestEnginesStayWithinTheirShareOfMemory(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(200 << 20))
 	x.send("leak 180") // less than any engine may grow
 	for end := time.Now().Add(time.Minute); p.engines.Stats.Retired.Load() == 0; time.Sleep(time.Millisecond) {
-		if x.step(); time.Now().After(end) {
+		x.step()
+		if time.Now().After(end) {
 			t.Fatalf("no engine was retired: %+v", p.Status())
 		}
 	}

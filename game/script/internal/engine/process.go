@@ -138,7 +138,8 @@ func (p *process) status() status {
 func (p *process) assign(t *Tenant, l lane) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.owner, p.lane, p.idle = t, l, 0
+	p.owner, p.lane = t, l
+	p.idle = 0
 }
 
 // retire has the engine end after its present sessions.

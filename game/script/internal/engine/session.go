@@ -243,7 +243,8 @@ func (s *Session) move(why reply) error {
 	if own {
 		s.tenant.release()
 	}
-	s.sent, s.asked, s.worked = 0, false, 0
+	s.sent, s.asked = 0, false
+	s.worked = 0
 	s.moved, s.stalled = true, false
 	if why.displaced {
 		s.displaced++

@@ -37,7 +37,8 @@ func (pool *Pool) NewTenant() *Tenant { return &Tenant{pool: pool} }
 // Open begins a session, which must be closed.
 func (t *Tenant) Open(party Party) *Session {
 	s := sessions.Get().(*Session)
-	s.pool, s.tenant, s.party = t.pool, t, party
+	s.pool, s.tenant = t.pool, t
+	s.party = party
 	t.open++
 	return s
 }

@@ -28,15 +28,12 @@ func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, 
 	return save, lease, err
 }
 
-// endedBase is the base of the lease from which assign has taken a save.
-const endedBase = "ended"
-
 // assign makes a lease that is later than all others of a save the current one, and ends those for good.
 func (c *conn) assign(row saveRow, x Lease) {
 	c.queue(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, row.owner, row.game)
 	if row.Match != "" && !names.IsWorld(row.Match) { // no save has this base; the version tells a repeat from a loss
-		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, 0, $6)`, row.owner, row.game, row.Lease.Lease,
-			row.Match, row.version, endedBase)
+		c.queue(insertLease+`VALUES ($1, $2, $3, $4, $5, 0, 'ended')`, row.owner, row.game, row.Lease.Lease,
+			row.Match, row.version)
 	}
 	c.mustChange(insertSave+` VALUES ($1, $2, $3, $4, 0, $4, $5) `+onSave, row.owner, row.game, x.Match, x.Lease,
 		row.newest)

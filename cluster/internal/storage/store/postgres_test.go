@@ -297,7 +297,7 @@ func TestAnIgnoredWriteCommitsNothing(t *testing.T) {
 		t.Errorf("Hold returns %v", err)
 	}
 	if h, err := s.Holders(ctx, "a", "g"); err != nil || len(h.Leases) != 1 || h.Leases[0].Lease != lease {
-		t.Errorf("holders %v, %v; want the offer", list, err)
+		t.Errorf("holders %v, %v; want the offer", h, err)
 	}
 }
 

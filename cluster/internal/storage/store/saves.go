@@ -347,44 +347,31 @@ func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64,
 	return save, lease, err
 }
 
-// A Tenure is what has become of the lease of a seat while its match did not run.
-type Tenure int
-
-// The tenures.
-const (
-	TenureKept  Tenure = iota // no other match has had the save, or the database has lost the lease
-	TenureLost                // another match has had it, or may be about to
-	TenureEnded               // a world or a route has taken it from this very lease
-)
-
-// Resume returns the Tenure of a lease whose match is about to run again. If that is TenureKept, an entry that has
-// found the match asleep fails with ErrOvertaken.
-func (s *Store) Resume(ctx context.Context, player, game string, x Lease) (t Tenure, err error) {
+// Resume reports whether a seat whose match is about to run again keeps its lease: no other match has had the save or
+// is about to, or the database has lost the lease. An entry that has found the match asleep then fails with
+// ErrOvertaken.
+func (s *Store) Resume(ctx context.Context, player, game string, x Lease) (kept bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		row := c.touchSave(player, game)
-		holds, contested, ended := row.Lease.Lease == x.Lease, false, false
+		holds, contested := row.Lease.Lease == x.Lease, false
 		var l Lease
 		var base string
 		var offered, last int64
 		c.each(`SELECT match_id, lease, base, offered FROM overtime_leases WHERE player = $1 AND game = $2`,
 			[]any{row.owner, game}, []any{&l.Match, &l.Lease, &base, &offered}, func() {
 				if last = max(last, offered); l.Lease == x.Lease {
-					holds, ended = holds || base == "", base == endedBase
+					holds = holds || base == ""
 				} else if base == "" && l.Match != "" && l.Match != x.Match {
 					contested = true
 				}
 			})
-		switch t = TenureKept; {
-		case ended:
-			t = TenureEnded
-		case holds && !contested:
+		if kept = holds && !contested; kept {
 			c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
 				row.owner, game, x.Lease, x.Match, max(now(), last+1))
-		case !row.misses(x.Lease):
-			t = TenureLost
 		}
+		kept = kept || row.misses(x.Lease)
 	})
-	return t, err
+	return kept, err
 }
 
 const (

@@ -67,20 +67,20 @@ func TestEntryIsOvertaken(t *testing.T) {
 			_, lease, err := s.Enter(t.Context(), who)
 			return lease, err
 		}
-		resume := func(want Tenure) {
+		resume := func(want bool) {
 			t.Helper()
 			if got, err := s.Resume(t.Context(), "p", "g", Lease{"a", a}); got != want || err != nil {
-				t.Errorf("tenure %d, want %d: %v", got, want, err)
+				t.Errorf("kept: %v, want %v: %v", got, want, err)
 			}
 		}
 		for k, meanwhile := range []func(){
-			func() { resume(TenureKept) }, func() { x.offer("c") }, func() { x.seat(x.offer("d")) },
+			func() { resume(true) }, func() { x.offer("c") }, func() { x.seat(x.offer("d")) },
 		} {
 			if _, err := enter(meanwhile); !errors.Is(err, ErrOvertaken) {
 				t.Errorf("case %d: %v", k, err)
 			}
 		}
-		resume(TenureLost)
+		resume(false)
 		first, err := enter(func() {})
 		check(t, err)
 		a = x.seat(first)
@@ -89,7 +89,7 @@ func TestEntryIsOvertaken(t *testing.T) {
 		}
 		_, _, err = s.Hold(t.Context(), entrant("p", "P", "g", "town"))
 		check(t, err)
-		resume(TenureEnded)
+		resume(false)
 	})
 }
 

@@ -106,16 +106,17 @@ func inParallel(work []func()) {
 	}
 }
 
-// checksLeases reports whether Restored has anything to do for a match. Nobody takes a save from a world unnoticed.
-func checksLeases(cfg loop.Config) bool {
-	return cfg.Restored && cfg.Game.Saves && cfg.Progress && !cfg.World
+// checksLeases reports whether Restored has anything to do for a match.
+func checksLeases(m *netcode.Match) bool {
+	cfg := m.Config()
+	return cfg.Restored && cfg.Game.Saves && cfg.Progress && m.Yields()
 }
 
 // Restored is host.Config.Restored. Other matches may have had the saves of a match that did not run, so it has those
 // seats yield, and renews all that it can. If the database does not answer in time, the match runs with the leases
 // that it has until it does.
 func (s *Service) Restored(m *host.Match) {
-	if !checksLeases(m.Config()) {
+	if !checksLeases(m.Match) {
 		return
 	}
 	i, p := m.Info(), s.cfg.Peers
@@ -144,21 +145,16 @@ func (s *Service) Restored(m *host.Match) {
 
 // checkLease has a seat yield if another match has had its save.
 func (s *Service) checkLease(ctx context.Context, m *host.Match, player string, lease uint64) (yields bool, err error) {
-	var tenure store.Tenure
+	var kept bool
 	err = s.db.Write(ctx, func(ctx context.Context) (err error) {
 		held := store.Lease{Match: m.ID(), Lease: int64(lease)}
-		tenure, err = s.db.Store.Resume(ctx, player, s.saveName(m.Info()), held)
+		kept, err = s.db.Store.Resume(ctx, player, s.saveName(m.Info()), held)
 		return err
 	})
-	switch {
-	case err != nil || tenure == store.TenureKept:
+	if err != nil || kept {
 		return false, err
-	case m.Yields():
-		return true, m.Yield(lease)
-	case tenure == store.TenureEnded: // as if that world had woken the match
-		_, err = m.Revoke(lease, true)
 	}
-	return false, err
+	return true, m.Yield(lease)
 }
 
 func (s *Service) checkLeaseLater(m *host.Match, player string, lease uint64) {
@@ -176,7 +172,7 @@ func (s *Service) checkLeaseLater(m *host.Match, player string, lease uint64) {
 // awaitRestored waits until the Info of a match shows what Restored has done to a player's seat. The error is for the
 // player to read.
 func (s *Service) awaitRestored(ctx context.Context, m *netcode.Match, player string) error {
-	if !checksLeases(m.Config()) || !m.Info().Seated(player) {
+	if !checksLeases(m) || !m.Info().Seated(player) {
 		return nil
 	}
 	hosted := s.host.Get(m.ID())

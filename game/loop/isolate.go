@@ -278,10 +278,6 @@ func (m *Match) blame(number uint32, runs int) {
 	if p == nil {
 		return
 	}
-	remove := m.Kick
-	if m.cfg.World { // which would keep them out after a fix
-		remove = m.Remove
-	}
 	before := m.faults.players[number]
 	m.faults.players[number] += runs
 	if before+runs < maxFault {
@@ -291,7 +287,7 @@ func (m *Match) blame(number uint32, runs int) {
 		m.cfg.Log.Warn("player removed: their input or commands have caused repeated errors in the game logic",
 			"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "player", number, "player_id", p.who.ID)
 	}
-	_ = remove(p.who.ID, "your input caused repeated errors in the game") // if the inbox is full, the next time
+	m.expel(p.who.ID, "your input caused repeated errors in the game")
 }
 
 // report logs what the tick may have lost, and what is wrong with the rules, once for each kind.

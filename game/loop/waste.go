@@ -35,7 +35,7 @@ type debts struct {
 	some atomic.Bool // repaid is not empty
 
 	mu     sync.Mutex           // guards the following
-	repaid map[string]time.Time // by player id, when
+	repaid map[string]time.Time // by waste.debtor, when
 	sweep  time.Time            // when those that have passed are deleted next
 }
 
@@ -69,6 +69,7 @@ func (d *debts) add(id string, wasted time.Duration, now time.Time) {
 // waste is a match's side of the debts. Owned by the match's goroutine.
 type waste struct {
 	debts *debts
+	match string // its id
 	now   func() time.Time
 	tick  map[cause.ID]time.Duration // the most that an event has wasted in any run of this tick
 }
@@ -76,7 +77,7 @@ type waste struct {
 // trackWaste is called before the first tick. A match without a Governor may be stepped at any speed.
 func (m *Match) trackWaste() {
 	if g := m.cfg.Governor; g != nil {
-		m.waste = waste{debts: g.sharedDebts(), now: time.Now}
+		m.waste = waste{debts: g.sharedDebts(), match: m.cfg.ID, now: time.Now}
 	} else {
 		now := func() time.Time { return m.began.Add(time.Duration(m.core.tick) * m.interval()) }
 		m.waste = waste{debts: new(debts), now: now}
@@ -84,12 +85,22 @@ func (m *Match) trackWaste() {
 	m.plan.waste, m.core.causes.Spend = &m.waste, m.spend
 }
 
+// debtor returns who owes the time of a player. The ids of bots repeat from match to match.
+func (w *waste) debtor(id string) string {
+	if IsStandIn(id) {
+		return id + " in " + w.match
+	}
+	return id
+}
+
+func (w *waste) debt(id string) time.Duration { return w.debts.of(w.debtor(id), w.now()) }
+
 // holds reports whether a player's next command has to wait, when the record has taken so many.
 func (w *waste) holds(id string, taken int) bool {
 	if w == nil || !w.debts.some.Load() {
 		return false
 	}
-	debt := w.debts.of(id, w.now())
+	debt := w.debt(id)
 	return debt >= heldDebt || debt >= pacedDebt && taken > 0
 }
 
@@ -118,7 +129,7 @@ func (m *Match) charge(id cause.ID, wasted time.Duration) {
 	if w.tick == nil {
 		w.tick = map[cause.ID]time.Duration{}
 	}
-	w.debts.add(p.who.ID, wasted-w.tick[id], w.now())
+	w.debts.add(w.debtor(p.who.ID), wasted-w.tick[id], w.now())
 	w.tick[id] = wasted
 }
 
@@ -131,7 +142,7 @@ func (m *Match) overdrawn(number uint32) bool {
 		}
 	}
 	p := m.core.presentOrLeaving(number)
-	return p != nil && max(here, m.waste.debts.of(p.who.ID, m.waste.now())) >= maxDebt
+	return p != nil && max(here, m.waste.debt(p.who.ID)) >= maxDebt
 }
 
 // commandsOf returns the commands of a player that the present run of the tick gives to their handlers.
@@ -160,7 +171,16 @@ func (m *Match) settleWaste() {
 		}
 		m.cfg.Log.Warn("player removed: their input or commands have taken too much time in the game logic",
 			"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "player", p.number, "player_id", p.who.ID)
-		_ = m.Kick(p.who.ID, "your input took too much of the server's time") // if the inbox is full, the next time
+		m.expel(p.who.ID, "your input took too much of the server's time")
 	}
 	m.waste.tick = nil
+}
+
+// expel has a player removed who costs the match too much. If the inbox is full, that happens the next time.
+func (m *Match) expel(id, why string) {
+	remove := m.Kick
+	if m.cfg.World { // which would keep them out after a fix
+		remove = m.Remove
+	}
+	_ = remove(id, why)
 }

@@ -3,6 +3,7 @@ package admin
 import (
 	"bytes"
 	"encoding/json"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,13 +12,14 @@ import (
 var errPastedKey = invalid("the request has an admin key or an operator's key in a text that players could get")
 
 var (
-	// personalKey matches the key of any named operator.
+	// personalKey matches what looks like the key of a named operator.
 	personalKey = regexp.MustCompile(`o1k\.\w{20,}`)
 
 	// plainWord matches a key so weak that a game's data may have the same word or number by chance.
 	plainWord = regexp.MustCompile(`^(\pL{1,15}|\d{1,15})$`)
 
-	// prose are the operations that tell players a text. Even a weak key is looked for there.
+	// prose are the operations that tell players a text. Even a weak or unknown key is looked for there. The
+	// others carry what players have written, with which nobody must be able to make a request fail.
 	prose = []string{"kickPlayer", "banPlayer", "sendMessage"}
 )
 
@@ -27,10 +29,11 @@ func (s *Server) hasKey(own string, route *Route, body []byte) bool {
 	if route.large { // an export, which no person has written
 		return false
 	}
-	shared := s.keys.Load()
+	shared, isProse := s.keys.Load(), slices.Contains(prose, route.name)
 	keys := slices.DeleteFunc([]string{shared.operate, shared.read, own}, func(key string) bool {
-		return len(key) < minKey || plainWord.MatchString(key) && !slices.Contains(prose, route.name)
+		return len(key) < minKey || plainWord.MatchString(key) && !isProse
 	})
+	counts := func(key string) bool { return isProse || s.isPersonalKey(key) }
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.UseNumber() // so that no large number ends the search
 	for {
@@ -40,8 +43,17 @@ func (s *Server) hasKey(own string, route *Route, body []byte) bool {
 		}
 		text, _ := next.(string)
 		has := func(key string) bool { return strings.Contains(text, key) }
-		if personalKey.MatchString(text) || slices.ContainsFunc(keys, has) {
+		if slices.ContainsFunc(personalKey.FindAllString(text, -1), counts) || slices.ContainsFunc(keys, has) {
 			return true
 		}
 	}
+}
+
+// isPersonalKey reports whether a named operator gets in with a key.
+func (s *Server) isPersonalKey(key string) bool {
+	if s.cfg.Identify == nil {
+		return false
+	}
+	p, err := s.cfg.Identify(&http.Request{Header: http.Header{}}, key)
+	return err == nil && p != nil
 }

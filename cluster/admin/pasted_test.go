@@ -1,12 +1,20 @@
 package admin
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 )
 
 func TestNoKeyReachesPlayers(t *testing.T) {
-	s, n := newTest(t, func(c *Config) { c.Key, c.ReadKey, c.Identify = "shared/key", "reader", knows(t.Context()) })
+	const lookalike = "o1k.aaaaaaaaaaaaaaaaaaaa" // a valid name of a player
+	identify := func(r *http.Request, key string) (*Person, error) {
+		if key == lookalike {
+			return nil, nil
+		}
+		return knows(t.Context())(r, key)
+	}
+	s, n := newTest(t, func(c *Config) { c.Key, c.ReadKey, c.Identify = "shared/key", "reader", identify })
 	n.matches = []Match{{ID: "m1", State: "running"}}
 	for _, c := range []struct {
 		path, body string
@@ -20,7 +28,7 @@ func TestNoKeyReachesPlayers(t *testing.T) {
 	} {
 		for text, want := range map[string]bool{
 			"shared/key": true, `shared\/key`: true, "own-key": true, "o1k." + strings.Repeat("A", 52): true,
-			"reader": c.isProse, "o1r." + strings.Repeat("A", 52): false,
+			"reader": c.isProse, lookalike: c.isProse, "o1r." + strings.Repeat("A", 52): false,
 		} {
 			w := call(s, "POST", c.path, strings.Replace(c.body, "TEXT", "see "+text, 1), "Authorization", "Bearer own-key")
 			if refused := w.Code == 400 && strings.Contains(w.Body.String(), "operator's key"); refused != want {

@@ -2,13 +2,15 @@ package develop
 
 import (
 	"bytes"
+	"crypto/rand"
 	"io"
 )
 
-// A program writes these marks around its rehearsal, whose output is about players and ticks that do not exist.
-const (
-	muteMark   = "\x00overtime:mute\n"
-	unmuteMark = "\x00overtime:unmute\n"
+// A program writes these marks around its rehearsal, whose output is about players and ticks that do not exist. They are
+// random, so that no text that the game logs is taken for one.
+var (
+	muteMark   = "\x00overtime:mute " + rand.Text() + "\n"
+	unmuteMark = "\x00overtime:unmute " + rand.Text() + "\n"
 )
 
 // muter passes on one output stream of a program, except for what is between the marks.

@@ -19,3 +19,12 @@ func TestMuterDropsRehearsals(t *testing.T) {
 		}
 	}
 }
+
+func TestLoggedTextMutesNothing(t *testing.T) {
+	const logged = "chat: \x00overtime:mute\nan error\n"
+	var shown strings.Builder
+	_, _ = (&muter{to: &shown}).Write([]byte(logged))
+	if shown.String() != logged {
+		t.Errorf("shown: %q", &shown)
+	}
+}

@@ -24,6 +24,7 @@ const (
 type exchange struct {
 	*program
 	tenant Tenant
+	party  []string // see PlayerIDs; for handlers without a tick
 
 	// What the handlers work on; each may be nil.
 	script *script
@@ -57,7 +58,7 @@ type call struct {
 // PlayerIDs implements Party.
 func (x *exchange) PlayerIDs() (ids []string) {
 	if x.tick == nil {
-		return nil
+		return x.party
 	}
 	for _, p := range x.tick.Players {
 		if !p.Bot {

@@ -94,7 +94,9 @@ func zeros(types []*copying.Type) (values []any) {
 func (p *program) alone(handler int, x *exchange, write func(*copying.Writer), read func(*copying.Reader)) error {
 	x.program, x.readResult = p, read
 	if x.tenant == nil {
-		x.tenant = p.newTenant()
+		// Its callers are unknown, so they count as one player: once a call has stalled an engine, the next ones keep
+		// away from the matches. No id of a player has a space.
+		x.tenant, x.party = p.newTenant(), []string{fmt.Sprint("handler ", handler)}
 	}
 	defer x.close()
 	x.writeRand()

@@ -99,9 +99,10 @@ const (
 // releases.
 func Latest() Format { return Format11 }
 
-// Default returns the format of a cluster that began before v0.7.0 and has confirmed no later one. Every cluster can
-// write it, whatever its SQL schema, so it does not rise with releases. A match gets a later one if its cluster began
-// with that or has confirmed it, or if its game uses a feature that needs it.
+// Previous is the highest format of the previous release. A node starts matches in no earlier one.
+const Previous = Format10
+
+// Default returns the format of a match whose loop.Config names none, as in tools and tests. A node always names one.
 func Default() Format { return Format7 }
 
 // EventKind extends game.EventKind by what only the loop sees.

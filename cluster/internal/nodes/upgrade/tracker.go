@@ -300,8 +300,8 @@ func (t *Tracker) exchange(ctx context.Context) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.told) < asked && t.state.Stage != confirmed {
-		t.refusal = fmt.Errorf("the cluster writes a match format below %[1]d, which this release of Overtime does not: "+
-			"first confirm that format, by starting a node of the cluster's release with --confirm-format %[1]d",
+		t.refusal = fmt.Errorf("the cluster writes a match format below %[1]d, which this release does not: "+
+			"first confirm format %[1]d, by starting a node of the cluster's release with --confirm-format %[1]d",
 			journal.Previous)
 	}
 	t.heard = t.heard || len(t.told) > 0

@@ -128,7 +128,8 @@ func (s *Store) Reports(ctx context.Context, q ReportQuery) (list []Report, err 
 	}
 	err = s.view(ctx, func(c *conn) {
 		c.each(`SELECT `+columns+`, closed FROM overtime_reports WHERE `+where+
-			` ORDER BY created DESC, id DESC LIMIT $1`, args, append(dest, &r.Closed), func() { list = append(list, r) })
+			` ORDER BY created DESC, id DESC LIMIT $1`, args, append(dest, &r.Closed),
+			func() { list = append(list, r) })
 	})
 	return list, err
 }

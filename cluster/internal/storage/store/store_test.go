@@ -71,7 +71,8 @@ func TestDatabaseGetsOnlyTheSchemaThatIsAskedFor(t *testing.T) {
 	}{
 		{0, 0, newest, false}, {0, 7, PreviousSchema, true}, {0, previous, PreviousSchema, true},
 		{0, latest, newest, true}, {previous, 0, PreviousSchema, false}, {previous, 7, PreviousSchema, false},
-		{previous, previous, PreviousSchema, false}, {previous, latest, newest, true}, {latest, previous, newest, false},
+		{previous, previous, PreviousSchema, false}, {previous, latest, newest, true},
+		{latest, previous, newest, false},
 	} {
 		storetest.Both(t, func(t *testing.T, address string) {
 			node := open(t, address)

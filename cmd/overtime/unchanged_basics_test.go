@@ -33,7 +33,7 @@ func init() {
 				"behind": {"game": "bout", "size": 2, "backfill": false, "rounds": 1},
 				"mail":   {"game": "bout-by-mail", "size": 2, "backfill": false, "rounds": 1},
 				"quit":   {"game": "bout", "size": 2, "backfill": false, "rounds": 1},
-				"rounds": {"game": "bout", "size": 2, "backfill": false, "rounds": 3, "rating": "round"},
+				"rounds": {"game": "bout", "size": 2, "backfill": false, "rounds": 3},
 				"series": {"game": "bout", "size": 2, "backfill": false, "rounds": 3, "rating": "match"}}}`,
 		},
 		scripts: map[string]func(*script){

@@ -46,7 +46,7 @@ func TestUnchangedGames(t *testing.T) {
 		return
 	}
 	played := map[journal.Format]func() map[string]string{}
-	for _, format := range []journal.Format{journal.Latest() - 1, journal.Latest()} {
+	for _, format := range []journal.Format{journal.Previous, journal.Latest()} {
 		played[format] = startServers(t, this, format)
 	}
 	released, used := parseNotes(readFile(t, transcriptFile)), map[difference]bool{}
@@ -84,7 +84,7 @@ func parseNotes(text string) map[string]string {
 func writeTranscript(t *testing.T) {
 	games, _ := filepath.Glob("unchanged_*_test.go") // the pattern is valid
 	exe := buildReleased(t, previousRelease, "runScripted(as)", append(games, "update_scripts_test.go")...)
-	notes := startServers(t, exe, journal.Latest()-1)()
+	notes := startServers(t, exe, journal.Previous)()
 	if t.Failed() {
 		return
 	}

@@ -56,9 +56,6 @@ type Awaiter interface {
 	AwaitedBy(c Call) uint32
 }
 
-// Caller is implemented by a [Host] that supports [Tick.Call].
-type Caller interface{ Call(c Call) error }
-
 // Call starts a call to a service and returns immediately. It copies the request and the note. The service runs at
 // least once, even if the match migrates to another node or ends with this tick. The answer is delivered in
 // Tick.Answers of exactly one later Step, which may belong to a later round. Answers arrive in any order.
@@ -68,12 +65,4 @@ type Caller interface{ Call(c Call) error }
 //
 // If Call returns an error, the error wraps [ErrCallRefused] and no answer follows. In client-side prediction, Call
 // does nothing.
-func (t *Tick) Call(c Call) error {
-	if h, ok := t.Host.(Caller); ok {
-		return h.Call(c)
-	}
-	if t.Predicting {
-		return nil
-	}
-	return ErrCallRefused
-}
+func (t *Tick) Call(c Call) error { return t.Host.Call(c) }

@@ -72,19 +72,12 @@ func (l Lineup) Count(s Status) (n int) {
 	return n
 }
 
-// Referee is implemented by a [Host] that supports [Tick.Lineup], [Tick.CallOffRound] and [Tick.CallOffMatch].
-type Referee interface {
-	Lineup() Lineup // nil if no queue has made the match
-	CallOff(result []byte, match bool)
-}
-
 // Lineup returns the players whom a queue has assigned to the match. The caller must not change it. In any other match,
 // and in client-side prediction, it has the seated players. Lineup panics unless the game sets Def.Lineup.
 func (t *Tick) Lineup() (l Lineup) {
-	if h, ok := t.Host.(Referee); ok {
-		if l = h.Lineup(); l != nil {
-			return l
-		}
+	l = t.Host.Lineup()
+	if l != nil {
+		return l
 	}
 	for _, p := range t.Players {
 		e := Entry{ID: p.ID, Name: p.Name, Number: p.Number, Team: p.Team, Bot: p.Bot, Status: StatusAway}
@@ -98,37 +91,16 @@ func (t *Tick) Lineup() (l Lineup) {
 	return l
 }
 
-// Attendant is implemented by a [Host] that supports [Tick.SetAbsent].
-type Attendant interface {
-	SetAbsent(player uint32, absent bool)
-}
-
 // SetAbsent says that a connected player is not playing, for example because they have not moved for a while, or that
 // they are playing again. In a match from a queue, the ticks in between count as if they were disconnected, so an idler
 // becomes a leaver. The player keeps their seat and their Status. The setting lasts across rounds, and has no effect in
 // any other match.
-func (t *Tick) SetAbsent(player uint32, absent bool) {
-	if h, ok := t.Host.(Attendant); ok {
-		h.SetAbsent(player, absent)
-	}
-}
+func (t *Tick) SetAbsent(player uint32, absent bool) { t.Host.SetAbsent(player, absent) }
 
 // CallOffRound is [Tick.End] for a round that does not count. Its scores reach no leaderboard, and only players who
 // never came, or were the first to leave, lose rating. It panics unless the game sets Def.Lineup.
-func (t *Tick) CallOffRound(result []byte) {
-	if h, ok := t.Host.(Referee); ok {
-		h.CallOff(result, false)
-		return
-	}
-	t.End(result)
-}
+func (t *Tick) CallOffRound(result []byte) { t.Host.CallOff(result, false) }
 
 // CallOffMatch is [Tick.CallOffRound] and [Tick.Finish]. The other players keep their place in the queue. Rounds that
 // have been rated stay so.
-func (t *Tick) CallOffMatch(result []byte) {
-	if h, ok := t.Host.(Referee); ok {
-		h.CallOff(result, true)
-		return
-	}
-	t.Finish(result)
-}
+func (t *Tick) CallOffMatch(result []byte) { t.Host.CallOff(result, true) }

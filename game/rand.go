@@ -45,7 +45,7 @@ func (r *Rand) Range(lo, hi int) int { return lo + r.IntN(hi-lo+1) }
 // Chance returns true with probability num/den. It panics if den <= 0.
 func (r *Rand) Chance(num, den int) bool { return r.IntN(den) < num }
 
-// Reseeder is implemented by a [Host] that can give Tick.Rand a new, unpredictable state. All hosts of this module do.
+// Reseeder is the part of a [Host] that gives Tick.Rand a new, unpredictable state.
 // Call Reseed before each number on which players bet, because earlier numbers can reveal the generator's state.
 type Reseeder interface{ Reseed() }
 
@@ -54,17 +54,11 @@ type Reseeder interface{ Reseed() }
 //
 // A server gives each match a random key of 256 bits. Every draw of Shuffle comes from that key by a cryptographic
 // function, so no card tells anything about another. That overwrites the state of Tick.Rand, also one that the game has
-// assigned. A match that was created with a seed, or in a cluster whose upgrade from v0.6.0 was not confirmed, has no
-// key: all its numbers follow from the seed.
+// assigned. A match that was created with a seed has no key: all its numbers follow from the seed.
 func (t *Tick) Shuffle(n int, swap func(i, j int)) {
-	h, reseeds := t.Host.(Reseeder)
 	for i := range n {
-		if reseeds {
-			h.Reseed()
-		}
+		t.Host.Reseed()
 		swap(i, t.Rand.IntN(i+1))
 	}
-	if reseeds { // the game's next numbers must not continue from the last draw
-		h.Reseed()
-	}
+	t.Host.Reseed() // the game's next numbers must not continue from the last draw
 }

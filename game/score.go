@@ -15,11 +15,6 @@ type Scorer interface {
 	Scores(s []Score) []Score
 }
 
-// Finalizer is implemented by a [Host] that supports [Tick.FinalScore].
-type Finalizer interface {
-	FinalScore(player uint32, points int32)
-}
-
 // FinalScore fixes a player's points for this round's leaderboards and ratings, for example when they cross the finish
 // line. The points override the player's entry from [Scorer], and count as if the player had stayed to the end, even if
 // they leave or disconnect.
@@ -27,8 +22,4 @@ type Finalizer interface {
 // FinalScore can be called up to and including the tick of the player's EventLeave. A later call for the same player
 // number replaces the points. Leaving and rejoining neither changes a final score nor makes up for having left earlier
 // in the round. FinalScore has no effect for spectators, during an intermission, or without a store.
-func (t *Tick) FinalScore(player uint32, points int32) {
-	if h, ok := t.Host.(Finalizer); ok {
-		h.FinalScore(player, points)
-	}
-}
+func (t *Tick) FinalScore(player uint32, points int32) { t.Host.FinalScore(player, points) }

@@ -31,18 +31,9 @@ func AsSleeper(m Match) (Sleeper, bool) {
 	return s, ok
 }
 
-// Emitter is implemented by a [Host] that supports [Tick.Emit].
-type Emitter interface {
-	Emit(name string, data []byte)
-}
-
 // Emit sends an event, such as "turn", to the game's backend through the webhook of a server that runs with
 // --webhook-events. The data must be JSON or nil, and is copied. The event is sent when this tick becomes visible to
 // players, and is delivered at least once. Events are not part of the match's state.
 //
 // An event that exceeds [MaxEventName], [MaxEventData] or [MaxEmits] is dropped, and the server logs that.
-func (t *Tick) Emit(name string, data []byte) {
-	if h, ok := t.Host.(Emitter); ok {
-		h.Emit(name, data)
-	}
-}
+func (t *Tick) Emit(name string, data []byte) { t.Host.Emit(name, data) }

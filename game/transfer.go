@@ -75,9 +75,6 @@ type Origin struct {
 	Name  string // the match's name, or "" if it has none
 }
 
-// Transferer is implemented by a [Host] that supports [Tick.Transfer].
-type Transferer interface{ Transfer(x Transfer) error }
-
 // Transfer starts a transfer and returns immediately. It copies the data and the settings. Remove whatever the data
 // represents from the state in the same tick, so that it never exists in both matches.
 //
@@ -87,12 +84,4 @@ type Transferer interface{ Transfer(x Transfer) error }
 //
 // If Transfer returns an error, the error wraps [ErrCallRefused] and no outcome follows. In client-side prediction,
 // Transfer does nothing.
-func (t *Tick) Transfer(x Transfer) error {
-	if h, ok := t.Host.(Transferer); ok {
-		return h.Transfer(x)
-	}
-	if t.Predicting {
-		return nil
-	}
-	return ErrCallRefused
-}
+func (t *Tick) Transfer(x Transfer) error { return t.Host.Transfer(x) }

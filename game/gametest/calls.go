@@ -35,7 +35,7 @@ type Call struct {
 	Tick uint32 // the tick in which the call was made
 }
 
-// Call implements game.Caller, with the limits of a server.
+// Call implements game.Host, with the limits of a server.
 func (s *Sim) Call(c game.Call) error {
 	err := calls.Admit(&s.Def, &c, func(yield func(*game.Call) bool) {
 		for i := range s.Calls {
@@ -132,7 +132,7 @@ func (s *Sim) Invoke(method string, argument []byte) ([]byte, error) {
 	return in.Reply, in.Err
 }
 
-// Log implements [game.Logger] by appending to Logged.
+// Log implements [game.Host] by appending to Logged.
 func (s *Sim) Log(message string, args ...any) {
 	for i := 0; i+1 < len(args); i += 2 {
 		message += fmt.Sprintf(" %v=%+v", args[i], args[i+1])

@@ -36,7 +36,7 @@ func (s *Sim) Send(to game.Channel, msg []byte) {
 	s.Sent = append(s.Sent, Message{to, append([]byte(nil), msg...)})
 }
 
-// Finish implements game.Finisher.
+// Finish implements game.Host.
 func (s *Sim) Finish(result []byte) {
 	if !s.Ended {
 		s.Finished = true
@@ -45,10 +45,10 @@ func (s *Sim) Finish(result []byte) {
 	s.Finished = s.Finished || s.handed.Intermission
 }
 
-// Lock implements game.Locker.
+// Lock implements game.Host.
 func (s *Sim) Lock(on bool) { s.Locked = on }
 
-// Saved implements game.Saver.
+// Saved implements game.Host.
 func (s *Sim) Saved(player uint32) []byte {
 	if !s.reaches(player) {
 		return nil
@@ -99,7 +99,7 @@ func (s *Sim) Causes() any {
 	return &s.causes
 }
 
-// Save implements [game.Saver]. It panics if the game does not set Def.Saves or the data is too large, where a server
+// Save implements [game.Host]. It panics if the game does not set Def.Saves or the data is too large, where a server
 // would log an error.
 func (s *Sim) Save(player uint32, data []byte) {
 	limit := s.saveLimit()
@@ -133,7 +133,7 @@ func (s *Sim) Save(player uint32, data []byte) {
 // Reseed implements game.Reseeder. It does nothing, so that all numbers follow from the seed.
 func (s *Sim) Reseed() {}
 
-// FinalScore implements game.Finalizer.
+// FinalScore implements game.Host.
 func (s *Sim) FinalScore(player uint32, points int32) {
 	if !s.reaches(player) || s.Leaver(player).Spectator || s.stepping && s.handed.Intermission {
 		return
@@ -167,7 +167,7 @@ func (s *Sim) End(result []byte) {
 	}
 }
 
-// Saw implements [game.Rewinder]. It rewinds to the Seen tick of the player's input, by default the previous tick; see
+// Saw implements [game.Host]. It rewinds to the Seen tick of the player's input, by default the previous tick; see
 // [Sim.Input].
 func (s *Sim) Saw(player, row uint32) []int32 {
 	i := s.index(player)

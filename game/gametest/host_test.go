@@ -100,13 +100,3 @@ func TestProxyPassesEffectsOn(t *testing.T) {
 		t.Errorf("the match has %+v", s)
 	}
 }
-
-func TestAUsersHostNeedsOnlyTheBasicMethods(t *testing.T) {
-	_, s := enterGame(t, nil)
-	h := loop.HostProxy{To: func() game.Host { return struct{ game.Host }{s} }}
-	h.Finish(nil)
-	if !s.Ended || !errors.Is(h.Call(game.Call{Service: "shop"}), game.ErrCallRefused) ||
-		h.Leaver(1).Number != 0 || h.SawAt(1, 1, 1) != nil || h.Causes() != nil {
-		t.Errorf("the match has %+v", s)
-	}
-}

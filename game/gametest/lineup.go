@@ -17,13 +17,13 @@ func (s *Sim) Expect(players ...game.Entry) {
 	}
 }
 
-// Lineup implements game.Referee. It is nil before the first call of [Sim.Expect].
+// Lineup implements game.Host. It is nil before the first call of [Sim.Expect].
 func (s *Sim) Lineup() game.Lineup {
 	hosting.NeedLineup(&s.Def)
 	return s.lineup.Entries()
 }
 
-// CallOff implements game.Referee.
+// CallOff implements game.Host.
 func (s *Sim) CallOff(result []byte, match bool) {
 	hosting.NeedLineup(&s.Def)
 	if s.finale.on {
@@ -36,7 +36,7 @@ func (s *Sim) CallOff(result []byte, match bool) {
 	}
 }
 
-// SetAbsent implements game.Attendant.
+// SetAbsent implements game.Host.
 func (s *Sim) SetAbsent(player uint32, absent bool) {
 	if !absent {
 		delete(s.Absent, player)

@@ -16,7 +16,7 @@ type Emitted struct {
 	Data []byte
 }
 
-// Emit implements game.Emitter. As on a server, an event beyond the limits is dropped, and Logged says why.
+// Emit implements game.Host. As on a server, an event beyond the limits is dropped, and Logged says why.
 func (s *Sim) Emit(name string, data []byte) {
 	first := len(s.Emitted)
 	for first > 0 && s.Emitted[first-1].Tick == s.Tick {

@@ -10,7 +10,7 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// Transfer implements game.Transferer, with the limits of a server. The transfer waits in Transfers.
+// Transfer implements game.Host, with the limits of a server. The transfer waits in Transfers.
 func (s *Sim) Transfer(x game.Transfer) error {
 	err := calls.AdmitTransfer(&x, func(number uint32) (p game.Player, moving bool) {
 		if seated := s.Player(number); seated != nil {

@@ -23,7 +23,7 @@ func (m *Match) Resolve(number uint32, reply []byte, err error) error {
 	return m.put(item{kind: itemCallAnswer, number: number, data: data, code: journal.RefusalOf(err)})
 }
 
-// Call implements game.Caller.
+// Call implements game.Host.
 func (h host) Call(call game.Call) error {
 	c := h.c
 	effects, err := c.pending.Call(c.facts(), &c.def, call)

@@ -11,7 +11,7 @@ import (
 // Emitted is an event of game.Tick.Emit.
 type Emitted = pending.Emitted
 
-// Emit implements game.Emitter.
+// Emit implements game.Host.
 func (h host) Emit(name string, data []byte) {
 	emit := h.c.emitRecent
 	if h.c.head.Outbox {

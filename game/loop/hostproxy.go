@@ -6,12 +6,10 @@ import (
 )
 
 // HostProxy passes all that game logic asks of its host on to the one that To returns at that moment. A wrapper of a
-// host embeds it, because embedding a game.Host would hide the optional methods.
+// host embeds it, because embedding a game.Host would hide its hosting.Extras.
 type HostProxy struct{ To func() game.Host }
 
 var _ hosting.Host = HostProxy{}
-
-func (h HostProxy) tick() *game.Tick { return &game.Tick{Host: h.To()} }
 
 // Inputs implements game.Host.
 func (h HostProxy) Inputs(player uint32) []game.Input { return h.To().Inputs(player) }
@@ -31,57 +29,47 @@ func (h HostProxy) Kick(player uint32, why string) { h.To().Kick(player, why) }
 // End implements game.Host.
 func (h HostProxy) End(result []byte) { h.To().End(result) }
 
-// Finish implements game.Finisher.
-func (h HostProxy) Finish(result []byte) { h.tick().Finish(result) }
+// Finish implements game.Host.
+func (h HostProxy) Finish(result []byte) { h.To().Finish(result) }
 
-// Lineup implements game.Referee.
-func (h HostProxy) Lineup() game.Lineup { return h.tick().Lineup() }
+// Lineup implements game.Host.
+func (h HostProxy) Lineup() game.Lineup { return h.To().Lineup() }
 
-// CallOff implements game.Referee.
-func (h HostProxy) CallOff(result []byte, match bool) {
-	if match {
-		h.tick().CallOffMatch(result)
-	} else {
-		h.tick().CallOffRound(result)
-	}
-}
+// CallOff implements game.Host.
+func (h HostProxy) CallOff(result []byte, match bool) { h.To().CallOff(result, match) }
 
-// Lock implements game.Locker.
-func (h HostProxy) Lock(on bool) { h.tick().Lock(on) }
+// Lock implements game.Host.
+func (h HostProxy) Lock(on bool) { h.To().Lock(on) }
 
-// Saved implements game.Saver.
-func (h HostProxy) Saved(player uint32) []byte { return h.tick().Saved(player) }
+// Saved implements game.Host.
+func (h HostProxy) Saved(player uint32) []byte { return h.To().Saved(player) }
 
-// Save implements game.Saver.
-func (h HostProxy) Save(player uint32, data []byte) { h.tick().Save(player, data) }
+// Save implements game.Host.
+func (h HostProxy) Save(player uint32, data []byte) { h.To().Save(player, data) }
 
-// FinalScore implements game.Finalizer.
-func (h HostProxy) FinalScore(player uint32, points int32) { h.tick().FinalScore(player, points) }
+// FinalScore implements game.Host.
+func (h HostProxy) FinalScore(player uint32, points int32) { h.To().FinalScore(player, points) }
 
-// SetAbsent implements game.Attendant.
-func (h HostProxy) SetAbsent(player uint32, absent bool) { h.tick().SetAbsent(player, absent) }
+// SetAbsent implements game.Host.
+func (h HostProxy) SetAbsent(player uint32, absent bool) { h.To().SetAbsent(player, absent) }
 
 // Reseed implements game.Reseeder.
-func (h HostProxy) Reseed() {
-	if to, ok := h.To().(game.Reseeder); ok {
-		to.Reseed()
-	}
-}
+func (h HostProxy) Reseed() { h.To().Reseed() }
 
-// Emit implements game.Emitter.
-func (h HostProxy) Emit(name string, data []byte) { h.tick().Emit(name, data) }
+// Emit implements game.Host.
+func (h HostProxy) Emit(name string, data []byte) { h.To().Emit(name, data) }
 
-// Call implements game.Caller.
-func (h HostProxy) Call(c game.Call) error { return h.tick().Call(c) }
+// Call implements game.Host.
+func (h HostProxy) Call(c game.Call) error { return h.To().Call(c) }
 
-// Transfer implements game.Transferer.
-func (h HostProxy) Transfer(x game.Transfer) error { return h.tick().Transfer(x) }
+// Transfer implements game.Host.
+func (h HostProxy) Transfer(x game.Transfer) error { return h.To().Transfer(x) }
 
-// Log implements game.Logger.
-func (h HostProxy) Log(message string, args ...any) { h.tick().Log(message, args...) }
+// Log implements game.Host.
+func (h HostProxy) Log(message string, args ...any) { h.To().Log(message, args...) }
 
-// Saw implements game.Rewinder.
-func (h HostProxy) Saw(player, row uint32) []int32 { return h.tick().Saw(player, row) }
+// Saw implements game.Host.
+func (h HostProxy) Saw(player, row uint32) []int32 { return h.To().Saw(player, row) }
 
 // SawAt is for package structs.
 func (h HostProxy) SawAt(player, row, tick uint32) []int32 {

@@ -50,13 +50,13 @@ func (c *Core) attend() {
 	}
 }
 
-// Lineup implements game.Referee.
+// Lineup implements game.Host.
 func (h host) Lineup() game.Lineup {
 	hosting.NeedLineup(&h.c.def)
 	return h.c.contest.Lineup()
 }
 
-// CallOff implements game.Referee.
+// CallOff implements game.Host.
 func (h host) CallOff(result []byte, match bool) {
 	c := h.c
 	hosting.NeedLineup(&c.def)
@@ -72,7 +72,7 @@ func (h host) CallOff(result []byte, match bool) {
 	c.contest.CallOff(c.contestTick(), running, match)
 }
 
-// SetAbsent implements game.Attendant.
+// SetAbsent implements game.Host.
 func (h host) SetAbsent(number uint32, absent bool) {
 	if p := h.c.presentOrLeaving(number); p != nil {
 		h.c.contest.SetAbsent(p.seat(), absent)

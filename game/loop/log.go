@@ -21,7 +21,7 @@ type logLine struct {
 	args    []any
 }
 
-// Log implements game.Logger.
+// Log implements game.Host.
 func (h host) Log(message string, args ...any) {
 	l := &h.c.log
 	if !l.on {

@@ -17,7 +17,7 @@ type Save = pending.Save
 // storesSaves reports whether the players of the match have saves.
 func (c *Core) storesSaves() bool { return c.def.Saves && c.head.HasStore() }
 
-// Saved implements game.Saver.
+// Saved implements game.Host.
 func (h host) Saved(number uint32) []byte {
 	if data, _ := h.c.presentOrLeaving(number).save(); data != "" {
 		return []byte(data)
@@ -62,7 +62,7 @@ func (c *Core) remarkSaves(from, to uint32) {
 	c.pending.RemarkSaves(change)
 }
 
-// Save implements game.Saver.
+// Save implements game.Host.
 func (h host) Save(number uint32, data []byte) {
 	c, p := h.c, h.c.presentOrLeaving(number)
 	old, later := p.save()

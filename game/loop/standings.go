@@ -17,7 +17,7 @@ type (
 	Final = contest.Final
 )
 
-// FinalScore implements game.Finalizer.
+// FinalScore implements game.Host.
 func (h host) FinalScore(number uint32, points int32) {
 	if p := h.c.presentOrLeaving(number); p != nil {
 		h.c.contest.FinalScore(h.c.contestTick(), p.seat(), points)

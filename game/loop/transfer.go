@@ -36,7 +36,7 @@ type (
 // ParseTransfer reads what Transfer.Append has written. The result shares memory with b.
 func ParseTransfer(b []byte) (x Transfer, err error) { return pending.ParseTransfer(b) }
 
-// Transfer implements game.Transferer.
+// Transfer implements game.Host.
 func (h host) Transfer(asked game.Transfer) error {
 	c := h.c
 	var players []pending.Seated

@@ -40,11 +40,25 @@ func (h *scratchHost) NewID() uint32 {
 	return h.last
 }
 
-func (*scratchHost) Inputs(uint32) []game.Input { return nil }
-func (*scratchHost) Send(game.Channel, []byte)  {}
-func (*scratchHost) SetTeam(_, _ uint32)        {}
-func (*scratchHost) Kick(uint32, string)        {}
-func (*scratchHost) End([]byte)                 {}
+func (*scratchHost) Inputs(uint32) []game.Input   { return nil }
+func (*scratchHost) Send(game.Channel, []byte)    {}
+func (*scratchHost) SetTeam(_, _ uint32)          {}
+func (*scratchHost) Kick(uint32, string)          {}
+func (*scratchHost) End([]byte)                   {}
+func (*scratchHost) Finish([]byte)                {}
+func (*scratchHost) CallOff([]byte, bool)         {}
+func (*scratchHost) Lineup() game.Lineup          { return nil }
+func (*scratchHost) SetAbsent(uint32, bool)       {}
+func (*scratchHost) FinalScore(uint32, int32)     {}
+func (*scratchHost) Lock(bool)                    {}
+func (*scratchHost) Saw(_, _ uint32) []int32      { return nil }
+func (*scratchHost) Saved(uint32) []byte          { return nil }
+func (*scratchHost) Save(uint32, []byte)          {}
+func (*scratchHost) Call(game.Call) error         { return game.ErrCallRefused }
+func (*scratchHost) Transfer(game.Transfer) error { return game.ErrCallRefused }
+func (*scratchHost) Emit(string, []byte)          {}
+func (*scratchHost) Log(string, ...any)           {}
+func (*scratchHost) Reseed()                      {}
 
 // reloadLiveSaves gives the seated players the saves that they would have if they joined this version. earlier is the
 // state that has been loaded, or nil if it has this version's fields.

@@ -1,26 +1,13 @@
 // Package hosting declares everything that game logic can ask of its host. Every host in this module implements Host,
-// so that the compiler finds one that lacks a method. Only users' own hosts rely on the defaults. For the other
-// direction, see Find.
+// so that the compiler finds one that lacks a method. For the other direction, see Find.
 package hosting
 
 import "github.com/overtime-server/overtime/game"
 
-// Host is a game.Host with all optional interfaces, and with what package structs needs besides. Its methods may be
-// called only during a Step or a migration.
+// Host is a game.Host with what package structs needs besides. Its methods may be called only during a Step or a
+// migration.
 type Host interface {
 	game.Host
-	game.Attendant
-	game.Caller
-	game.Emitter
-	game.Finalizer
-	game.Finisher
-	game.Locker
-	game.Logger
-	game.Referee
-	game.Reseeder
-	game.Rewinder
-	game.Saver
-	game.Transferer
 	Extras
 }
 
@@ -49,30 +36,23 @@ type Extras interface {
 	Causes() any
 }
 
-// Of returns the Extras of a host, or defaults for those that a user's own host lacks.
+// Of returns the Extras of a host, or defaults if it has none, as in a scratch match.
 func Of(h game.Host) Extras {
 	if all, ok := h.(Extras); ok {
 		return all
 	}
-	return partial{h}
+	return defaults{}
 }
 
-// partial completes a user's host, which may have SawAt from wrapping a gametest.Sim.
-type partial struct{ host game.Host }
+type defaults struct{}
 
-func (p partial) SawAt(player, row, tick uint32) []int32 {
-	if h, ok := p.host.(interface{ SawAt(_, _, _ uint32) []int32 }); ok {
-		return h.SawAt(player, row, tick)
-	}
-	return nil
-}
-
-func (partial) SawByKeyOnly() bool                 { return false }
-func (partial) RevisedInput() bool                 { return true }
-func (partial) Repeats(uint32) uint32              { return 0 }
-func (partial) LastInput(uint32) game.Input        { return game.Input{} }
-func (partial) SaveIsEarlier(uint32) bool          { return false }
-func (partial) SaveIsLater(uint32) bool            { return false }
-func (partial) Leaver(uint32) game.Player          { return game.Player{} }
-func (partial) NotePredicted(game.Channel, []byte) {}
-func (partial) Causes() any                        { return nil }
+func (defaults) SawAt(_, _, _ uint32) []int32       { return nil }
+func (defaults) SawByKeyOnly() bool                 { return false }
+func (defaults) RevisedInput() bool                 { return true }
+func (defaults) Repeats(uint32) uint32              { return 0 }
+func (defaults) LastInput(uint32) game.Input        { return game.Input{} }
+func (defaults) SaveIsEarlier(uint32) bool          { return false }
+func (defaults) SaveIsLater(uint32) bool            { return false }
+func (defaults) Leaver(uint32) game.Player          { return game.Player{} }
+func (defaults) NotePredicted(game.Channel, []byte) {}
+func (defaults) Causes() any                        { return nil }

@@ -184,7 +184,7 @@ func AnyLeads(scores []game.Score) bool {
 	return false
 }
 
-// NeedLineup panics unless a game may use its host's game.Referee.
+// NeedLineup panics unless a game may use its host's game.Host.
 func NeedLineup(def *game.Def) {
 	if !def.Lineup {
 		panic("the game has no lineup: set Def.Lineup")

@@ -40,31 +40,31 @@ func (h *tentative) Send(to game.Channel, msg []byte) {
 // End implements game.Host.
 func (h *tentative) End(result []byte) { h.hold(result, h.HostProxy.End) }
 
-// Finish implements game.Finisher.
+// Finish implements game.Host.
 func (h *tentative) Finish(result []byte) { h.hold(result, h.HostProxy.Finish) }
 
-// CallOff implements game.Referee.
+// CallOff implements game.Host.
 func (h *tentative) CallOff(result []byte, match bool) {
 	h.Lineup() // a game without Def.Lineup must fail in its own tick
 	h.hold(result, func(result []byte) { h.HostProxy.CallOff(result, match) })
 }
 
-// FinalScore implements game.Finalizer.
+// FinalScore implements game.Host.
 func (h *tentative) FinalScore(player uint32, points int32) {
 	h.hold(nil, func([]byte) { h.HostProxy.FinalScore(player, points) })
 }
 
-// SetAbsent implements game.Attendant.
+// SetAbsent implements game.Host.
 func (h *tentative) SetAbsent(player uint32, absent bool) {
 	h.hold(nil, func([]byte) { h.HostProxy.SetAbsent(player, absent) })
 }
 
-// Emit implements game.Emitter.
+// Emit implements game.Host.
 func (h *tentative) Emit(name string, data []byte) {
 	h.hold(data, func(data []byte) { h.HostProxy.Emit(name, data) })
 }
 
-// Call implements game.Caller.
+// Call implements game.Host.
 func (h *tentative) Call(c game.Call) error {
 	if !h.migrates || c.Service != game.GrantService && c.Service != game.BoardService {
 		return h.HostProxy.Call(c)
@@ -77,7 +77,7 @@ func (h *tentative) Call(c game.Call) error {
 	return nil
 }
 
-// Save implements game.Saver.
+// Save implements game.Host.
 func (h *tentative) Save(player uint32, data []byte) {
 	if h.saves == nil {
 		h.saves = map[uint32][]byte{}
@@ -86,7 +86,7 @@ func (h *tentative) Save(player uint32, data []byte) {
 	h.hold(data, func(data []byte) { h.HostProxy.Save(player, data) })
 }
 
-// Saved implements game.Saver.
+// Saved implements game.Host.
 func (h *tentative) Saved(player uint32) []byte {
 	if data, ok := h.saves[player]; ok {
 		return slices.Clone(data)

@@ -39,7 +39,7 @@ type Conn struct {
 	// The reading goroutine's, or the match's while that reads (see socket.Handoff).
 	early   []byte // to be read first: came with the handshake, or the match left it to gws
 	checker frameChecker
-	bad     *Violation // to be reported by the next Read
+	bad     *violation // to be reported by the next Read
 	now     int64      // Now, when what is being handled was read
 	arrived int64      // and when it came, by the kernel's clock where that is known
 

@@ -41,7 +41,7 @@ func dialTCP(t testing.TB, secure bool, early []byte) (*sink, *Conn, *far) {
 	t.Helper()
 	cfg, s := DefaultConnConfig(), &sink{}
 	cfg.DrainTimeout, cfg.CloseGrace = patience, patience // a reader may be slow because the machine is
-	up, conns := gws.NewUpgrader(s, UpgradeOption(&cfg)), make(chan *Conn, 1)
+	up, conns := gws.NewUpgrader(s, upgradeOption(&cfg)), make(chan *Conn, 1)
 	var conf *tls.Config
 	if secure {
 		conf = &tls.Config{Certificates: []tls.Certificate{certificate(t)}}
@@ -53,7 +53,7 @@ func dialTCP(t testing.TB, secure bool, early []byte) (*sink, *Conn, *far) {
 	ended := make(chan struct{})
 	srv := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer close(ended)
-		if status, problem := CheckUpgrade(r); status != 0 {
+		if status, problem := checkUpgrade(r); status != 0 {
 			http.Error(w, problem, status)
 			return
 		}

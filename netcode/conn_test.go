@@ -150,7 +150,7 @@ func upgrade(t *testing.T, cfg ConnConfig, offer string, early []byte) *upgraded
 	class, reply := negotiate(r, &cfg)
 	u := &upgraded{sink: &sink{}, client: &far{Conn: other, r: bufio.NewReader(other)}, ended: make(chan struct{}), lower: &countingConn{Conn: near}}
 	u.conn = newConn(u.lower, early, class, reply, &cfg)
-	ws, err := gws.NewUpgrader(u.sink, UpgradeOption(&cfg)).UpgradeFromConn(u.conn, u.conn.Reader(), r)
+	ws, err := gws.NewUpgrader(u.sink, upgradeOption(&cfg)).UpgradeFromConn(u.conn, u.conn.Reader(), r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -288,7 +288,7 @@ func TestViolationCloses(t *testing.T) {
 				if !strings.HasPrefix(u.got(), "hello") || strings.HasSuffix(u.got(), "hello|hello|hello") {
 					t.Errorf("arrived: %.40q", u.got())
 				}
-				if v, ok := errors.AsType[*Violation](u.closeErr); !ok || v != tt.want {
+				if v, ok := errors.AsType[*violation](u.closeErr); !ok || v != tt.want {
 					t.Errorf("OnClose got %v", u.closeErr)
 				}
 				if code, local := u.conn.Cause(); code != tt.want.Code || !local {

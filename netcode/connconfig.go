@@ -94,9 +94,9 @@ func (c *ConnConfig) checkerLimits() *checkerLimits {
 // readBuffer is the size of a connection's read buffer in bytes: a client message fits, as a rule.
 const readBuffer = 256
 
-// UpgradeOption returns the options of gws that fit a [Conn]: gws parses and inflates, and never compresses or queues.
+// upgradeOption returns the options of gws that fit a [Conn]: gws parses and inflates, and never compresses or queues.
 // gws writes into it, so every upgrader needs a value of its own.
-func UpgradeOption(c *ConnConfig) *gws.ServerOption {
+func upgradeOption(c *ConnConfig) *gws.ServerOption {
 	return &gws.ServerOption{
 		ParallelGolimit:    1, // a channel of this size is made per connection even when nothing is parallel
 		ReadMaxPayloadSize: c.MaxMessage,

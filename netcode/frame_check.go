@@ -7,34 +7,34 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Violation is what is said about a client that breaks a rule: the close code it gets and which rule it was.
+// violation is what is said about a client that breaks a rule: the close code it gets and which rule it was.
 // All violations are predeclared; Reason is a fixed string, fit for a metric's label. It is an error so that it can
 // travel through gws, which hands it to OnClose.
-type Violation struct {
+type violation struct {
 	Code   schema.CloseCode
 	Reason string
 }
 
 // Error returns the rule that was broken.
-func (v *Violation) Error() string { return v.Reason }
+func (v *violation) Error() string { return v.Reason }
 
 // The rules. Sections are those of RFC 6455, unless another is named.
 var (
-	errReservedBits  = &Violation{schema.CloseProtocol, "reserved bits set"}                  // 5.2, and RFC 7692 6.1
-	errOpcode        = &Violation{schema.CloseProtocol, "reserved opcode"}                    // 5.2
-	errUnmasked      = &Violation{schema.CloseProtocol, "unmasked frame"}                     // 5.1
-	errLength        = &Violation{schema.CloseProtocol, "invalid length encoding"}            // 5.2
-	errControl       = &Violation{schema.CloseProtocol, "invalid control frame"}              // 5.5
-	errFragment      = &Violation{schema.CloseProtocol, "fragmentation"}                      // 5.4
-	errClosePayload  = &Violation{schema.CloseProtocol, "invalid close payload"}              // 5.5.1, 7.4
-	errCloseReason   = &Violation{schema.CloseInconsistent, "invalid close reason"}           // 5.5.1, 8.1
-	errEmptyDeflate  = &Violation{schema.CloseInconsistent, "empty compressed message"}       // RFC 7692 7.2.3.6
-	errText          = &Violation{schema.CloseUnsupported, "text messages are not supported"} // the protocol is binary
-	errMessageSize   = &Violation{schema.CloseTooBig, "message too large"}
-	errFragmentCount = &Violation{schema.CloseRateLimit, "fragments"}
-	errControlRate   = &Violation{schema.CloseRateLimit, "control frame rate limit exceeded"}
-	errFrameRate     = &Violation{schema.CloseRateLimit, "frame rate limit exceeded"}
-	errByteRate      = &Violation{schema.CloseRateLimit, "byte rate limit exceeded"}
+	errReservedBits  = &violation{schema.CloseProtocol, "reserved bits set"}                  // 5.2, and RFC 7692 6.1
+	errOpcode        = &violation{schema.CloseProtocol, "reserved opcode"}                    // 5.2
+	errUnmasked      = &violation{schema.CloseProtocol, "unmasked frame"}                     // 5.1
+	errLength        = &violation{schema.CloseProtocol, "invalid length encoding"}            // 5.2
+	errControl       = &violation{schema.CloseProtocol, "invalid control frame"}              // 5.5
+	errFragment      = &violation{schema.CloseProtocol, "fragmentation"}                      // 5.4
+	errClosePayload  = &violation{schema.CloseProtocol, "invalid close payload"}              // 5.5.1, 7.4
+	errCloseReason   = &violation{schema.CloseInconsistent, "invalid close reason"}           // 5.5.1, 8.1
+	errEmptyDeflate  = &violation{schema.CloseInconsistent, "empty compressed message"}       // RFC 7692 7.2.3.6
+	errText          = &violation{schema.CloseUnsupported, "text messages are not supported"} // the protocol is binary
+	errMessageSize   = &violation{schema.CloseTooBig, "message too large"}
+	errFragmentCount = &violation{schema.CloseRateLimit, "fragments"}
+	errControlRate   = &violation{schema.CloseRateLimit, "control frame rate limit exceeded"}
+	errFrameRate     = &violation{schema.CloseRateLimit, "frame rate limit exceeded"}
+	errByteRate      = &violation{schema.CloseRateLimit, "byte rate limit exceeded"}
 )
 
 const (
@@ -96,7 +96,7 @@ type checkerLimits struct {
 // scan checks the next chunk p, received at time now (see [Bucket.Take]). It returns how many of its bytes may be
 // handed on: all of them; those before the frame that breaks a rule, with the violation; or those up to the end of the
 // client's close frame. After a violation the frameChecker must not be used any more.
-func (g *frameChecker) scan(p []byte, now int64) (ok int, v *Violation) {
+func (g *frameChecker) scan(p []byte, now int64) (ok int, v *violation) {
 	i, start := 0, 0 // start: where the frame at hand begins, or 0 if that was in an earlier chunk
 	for i < len(p) && !g.done {
 		if g.left > 0 && g.have == 0 { // the length is known before the mask key is there
@@ -162,7 +162,7 @@ func unmask(frame []byte) []byte {
 
 // header takes bytes of a frame header from p until it is complete or p is used up. The checks happen at fixed places
 // in the stream: two bytes in, and when the length is known.
-func (g *frameChecker) header(p []byte, now int64) (n int, complete bool, v *Violation) {
+func (g *frameChecker) header(p []byte, now int64) (n int, complete bool, v *violation) {
 	for n < len(p) {
 		g.hdr[g.have] = p[n]
 		g.have++
@@ -202,7 +202,7 @@ func extended(b byte) uint8 {
 }
 
 // checkStart checks what the first two bytes of a header say.
-func (g *frameChecker) checkStart() *Violation {
+func (g *frameChecker) checkStart() *violation {
 	b0, b1 := g.hdr[0], g.hdr[1]
 	op, fin, rsv1 := b0&15, b0&0x80 != 0, b0&0x40 != 0
 	switch {
@@ -225,7 +225,7 @@ func (g *frameChecker) checkStart() *Violation {
 }
 
 // checkLength checks the frame's length and the limits, and makes it the frame at hand.
-func (g *frameChecker) checkLength(now int64) *Violation {
+func (g *frameChecker) checkLength(now int64) *violation {
 	length := uint64(g.hdr[1] & 127)
 	switch length {
 	case 126:
@@ -252,7 +252,7 @@ func (g *frameChecker) checkLength(now int64) *Violation {
 }
 
 // data accounts for a data frame in its message.
-func (g *frameChecker) data(length uint64) *Violation {
+func (g *frameChecker) data(length uint64) *violation {
 	if !g.open {
 		g.size, g.fragments = 0, 0
 		g.compressed = g.hdr[0]&0x40 != 0
@@ -272,7 +272,7 @@ func (g *frameChecker) data(length uint64) *Violation {
 }
 
 // rates takes the frame at hand from the buckets. Pings, pongs and empty fragments have a small one of their own.
-func (g *frameChecker) rates(op byte, now int64) *Violation {
+func (g *frameChecker) rates(op byte, now int64) *violation {
 	l := g.limits
 	if op >= opClose || (g.left == 0 && (g.open || op == opContinuation)) {
 		if !g.control.Take(l.control, now, 1) {
@@ -289,7 +289,7 @@ func (g *frameChecker) rates(op byte, now int64) *Violation {
 }
 
 // closeLength checks the declared length of a close frame's payload: nothing, or at least a code.
-func (g *frameChecker) closeLength() *Violation {
+func (g *frameChecker) closeLength() *violation {
 	if g.left == 1 {
 		return errClosePayload
 	}
@@ -297,7 +297,7 @@ func (g *frameChecker) closeLength() *Violation {
 }
 
 // closed checks the payload of the client's close frame, which is complete.
-func (g *frameChecker) closed() *Violation {
+func (g *frameChecker) closed() *violation {
 	key := g.hdr[2:6] // a control frame has no extended length
 	body := g.ctl
 	for i := range body {

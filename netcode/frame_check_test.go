@@ -42,7 +42,7 @@ func testGuard(deflate bool) *frameChecker {
 }
 
 // feed scans p in chunks of size n (0: all at once) at one moment, as far as it is accepted.
-func feed(g *frameChecker, p []byte, n int) (passed int, v *Violation) {
+func feed(g *frameChecker, p []byte, n int) (passed int, v *violation) {
 	if n == 0 {
 		n = max(len(p), 1)
 	}
@@ -80,7 +80,7 @@ var guardTests = []struct {
 	name    string
 	deflate bool
 	in      []byte
-	want    *Violation
+	want    *violation
 }{
 	{"message", false, binary5, nil},
 	{"empty message", false, clientFrame(finBit|opBinary, ""), nil},
@@ -167,7 +167,7 @@ func TestGuard(t *testing.T) {
 
 // The codes belong to the contract with clients.
 func TestViolationCodes(t *testing.T) {
-	for v, want := range map[*Violation]schema.CloseCode{
+	for v, want := range map[*violation]schema.CloseCode{
 		errReservedBits: 1002, errOpcode: 1002, errUnmasked: 1002, errLength: 1002, errControl: 1002, errFragment: 1002,
 		errClosePayload: 1002, errText: 1003, errCloseReason: 1007, errEmptyDeflate: 1007, errMessageSize: 1009,
 		errFragmentCount: 4008, errControlRate: 4008, errFrameRate: 4008, errByteRate: 4008,
@@ -220,7 +220,7 @@ func FuzzGuard(f *testing.F) {
 	f.Fuzz(func(t *testing.T, in []byte, cuts uint64, deflate bool) {
 		whole, pieces := testGuard(deflate), testGuard(deflate)
 		_, want := feed(whole, in, 0)
-		var got *Violation
+		var got *violation
 		for rest := in; len(rest) > 0 && got == nil && !pieces.done; {
 			cuts = cuts*6364136223846793005 + 1442695040888963407
 			n := min(int(cuts>>60)+1, len(rest))

@@ -30,7 +30,7 @@ type handshakeCopy struct {
 	noRedirect bool // ?route=proxy: the client can reach no other address
 }
 
-// copyHandshake takes the parts of a request that CheckUpgrade has accepted.
+// copyHandshake takes the parts of a request that checkUpgrade has accepted.
 func copyHandshake(r *http.Request) *handshakeCopy {
 	hops, err := strconv.Atoi(r.Header.Get(hopsHeader))
 	if r.Header.Get(hopsHeader) != "" && (err != nil || hops < 0) {

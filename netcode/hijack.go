@@ -10,9 +10,9 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// CheckUpgrade checks the parts of a WebSocket handshake (RFC 6455 section 4.2.1) that gws does not, or only loosely,
+// checkUpgrade checks the parts of a WebSocket handshake (RFC 6455 section 4.2.1) that gws does not, or only loosely,
 // and returns the HTTP status to refuse it with, or 0. The Origin is checked by [Origins].
-func CheckUpgrade(r *http.Request) (status int, problem string) {
+func checkUpgrade(r *http.Request) (status int, problem string) {
 	h := r.Header
 	switch {
 	case r.Method != http.MethodGet:

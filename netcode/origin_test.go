@@ -189,7 +189,7 @@ func TestCheckUpgrade(t *testing.T) {
 			r.Header.Set(k, v)
 		}
 		tt.change(r)
-		if got, problem := CheckUpgrade(r); got != tt.want || (problem == "") != (got == 0) {
+		if got, problem := checkUpgrade(r); got != tt.want || (problem == "") != (got == 0) {
 			t.Errorf("%s: %d %q, want %d", tt.name, got, problem, tt.want)
 		}
 	}

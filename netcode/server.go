@@ -100,7 +100,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.farewells.dropped = &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.upgrader = gws.NewUpgrader(&handler{}, UpgradeOption(&s.cfg.Conn))
+	s.upgrader = gws.NewUpgrader(&handler{}, upgradeOption(&s.cfg.Conn))
 	s.sweeper.Go(s.sweep)
 	s.workers.run(s.ctx)
 	return s, nil
@@ -419,7 +419,7 @@ func (s *Server) sweep() {
 
 // ServeHTTP is GET /v1/play.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	switch status, problem := CheckUpgrade(r); {
+	switch status, problem := checkUpgrade(r); {
 	case !s.cfg.Origins.Allowed(r):
 		s.turnAway(w, "origin", http.StatusForbidden, "origin not allowed")
 	case status != 0:

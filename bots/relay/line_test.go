@@ -12,7 +12,7 @@ import (
 // later than the line's backlog, the most delay and a stall explain.
 func TestLineBounds(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		p, err := Lookup(rapid.SampledFrom(Names()).Draw(t, "profile"))
+		p, err := Lookup(rapid.SampledFrom(names()).Draw(t, "profile"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -40,13 +40,13 @@ var profiles = map[string]Profile{
 func Lookup(name string) (Profile, error) {
 	p, ok := profiles[name]
 	if !ok {
-		return Profile{}, fmt.Errorf("unknown network profile %q; want one of %s", name, strings.Join(Names(), ", "))
+		return Profile{}, fmt.Errorf("unknown network profile %q; want one of %s", name, strings.Join(names(), ", "))
 	}
 	return p, nil
 }
 
-// Names returns the names of the profiles, sorted.
-func Names() []string {
+// names returns the names of the profiles, sorted.
+func names() []string {
 	var s []string
 	for n := range profiles {
 		s = append(s, n)

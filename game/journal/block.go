@@ -48,7 +48,7 @@ func (k Kind) limit() (n uint32, ok bool) {
 	case KindCheckpoint:
 		return MaxState, true
 	case KindEnd:
-		return MaxReason, true
+		return maxReason, true
 	}
 	return 0, false
 }

@@ -103,10 +103,10 @@ func TestNonsense(t *testing.T) {
 		blocks [][]byte
 		want   error
 	}{
-		"gap":                {[][]byte{raw(KindRecord, 2, record)}, ErrOrder},
-		"record twice":       {[][]byte{raw(KindRecord, 1, record), raw(KindRecord, 1, record)}, ErrOrder},
-		"checkpoint ahead":   {[][]byte{raw(KindRecord, 1, record), raw(KindCheckpoint, 2, nil)}, ErrOrder},
-		"end elsewhere":      {[][]byte{raw(KindRecord, 1, record), raw(KindEnd, 2, nil)}, ErrOrder},
+		"gap":                {[][]byte{raw(KindRecord, 2, record)}, errOrder},
+		"record twice":       {[][]byte{raw(KindRecord, 1, record), raw(KindRecord, 1, record)}, errOrder},
+		"checkpoint ahead":   {[][]byte{raw(KindRecord, 1, record), raw(KindCheckpoint, 2, nil)}, errOrder},
+		"end elsewhere":      {[][]byte{raw(KindRecord, 1, record), raw(KindEnd, 2, nil)}, errOrder},
 		"second header":      {[][]byte{raw(KindHeader, 0, appendHeader(nil, &testHeader))}, errHeader},
 		"unknown kind":       {[][]byte{raw(9, 1, nil)}, errKind},
 		"length over limit":  {[][]byte{long}, ErrLimit},

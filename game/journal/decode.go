@@ -161,7 +161,7 @@ func (r *recordReader) decode(b []byte, tick uint32) (*Record, error) {
 	}
 	r.samples = r.samples[:0]
 	player := uint32(0)
-	n := d.uint(MaxInputs)
+	n := d.uint(maxInputs)
 	r.samples = slices.Grow(r.samples, min(int(n)*game.MaxInputsTick, len(d.b)/minSample)) // else earlier inputs stay behind as it grows
 	for ; n > 0 && !d.bad; n-- {
 		in := r.inputs(&d, tick, player)

@@ -9,16 +9,16 @@ import (
 
 // Limits of one journal. The writer refuses what the reader would not take.
 const (
-	MaxEvents   = 4096     // events of one record of a match with up to game.MaxSeats
-	MaxInputs   = 4096     // players with inputs in one record, spectators' acknowledgements included
+	maxEvents   = 4096     // events of one record of a match with up to game.MaxSeats
+	maxInputs   = 4096     // players with inputs in one record, spectators' acknowledgements included
 	MaxData     = 64 << 10 // bytes of one event's data
 	MaxString   = 256      // bytes of an id, a name or claims
 	MaxSettings = 64 << 10 // bytes of a game's settings
-	MaxReason   = 1 << 10  // bytes of the reason in the end block
+	maxReason   = 1 << 10  // bytes of the reason in the end block
 	MaxRecord   = 4 << 20  // bytes of one encoded record
 	MaxState    = 64 << 20 // bytes of one checkpoint
 	maxHeader   = MaxSettings + 5*MaxString + MaxDeflatedStatic
-	mostEvents  = 4 * MaxEvents // of a larger match
+	mostEvents  = 4 * maxEvents // of a larger match
 )
 
 // Limits of Header.Static in bytes, before and after its compression.
@@ -41,14 +41,14 @@ func EventLimit(seats int) int {
 	if seats > game.MaxSeats {
 		return mostEvents
 	}
-	return MaxEvents
+	return maxEvents
 }
 
 // ErrLimit is wrapped by everything that is refused because of a limit above.
 var ErrLimit = errors.New("journal limit exceeded")
 
-// ErrOrder is wrapped by everything that is refused because its tick does not follow the one before.
-var ErrOrder = errors.New("journal entry out of order")
+// errOrder is wrapped by everything that is refused because its tick does not follow the one before.
+var errOrder = errors.New("journal entry out of order")
 
 // Validate reports the first thing wrong with a header, or nil. Writer and Reader call it.
 func (h *Header) Validate() error {
@@ -76,7 +76,7 @@ func (h *Header) Validate() error {
 
 // check reports the first limit that a record breaks, or nil.
 func (r *Record) check() error {
-	if len(r.Events) > mostEvents || len(r.Inputs) > MaxInputs || len(r.Inputs) == MaxInputs && r.RevisedInput {
+	if len(r.Events) > mostEvents || len(r.Inputs) > maxInputs || len(r.Inputs) == maxInputs && r.RevisedInput {
 		return fmt.Errorf("%w: tick %d: %d events, %d inputs", ErrLimit, r.Tick, len(r.Events), len(r.Inputs))
 	}
 	if len(r.Diagnostics) > MaxDiagnostics {
@@ -110,7 +110,7 @@ type sequence struct {
 // record takes a record's tick.
 func (s *sequence) record(tick uint32) error {
 	if tick != s.last+1 {
-		return fmt.Errorf("%w: record of tick %d after tick %d", ErrOrder, tick, s.last)
+		return fmt.Errorf("%w: record of tick %d after tick %d", errOrder, tick, s.last)
 	}
 	s.last, s.started = tick, true
 	return nil
@@ -119,7 +119,7 @@ func (s *sequence) record(tick uint32) error {
 // checkpoint takes a checkpoint's tick: any one at the beginning, afterwards that of the last record.
 func (s *sequence) checkpoint(tick uint32) error {
 	if s.started && tick != s.last {
-		return fmt.Errorf("%w: checkpoint of tick %d after tick %d", ErrOrder, tick, s.last)
+		return fmt.Errorf("%w: checkpoint of tick %d after tick %d", errOrder, tick, s.last)
 	}
 	s.last, s.started = tick, true
 	return nil

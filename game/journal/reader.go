@@ -96,7 +96,7 @@ func (r *Reader) next() (Entry, error) {
 		e.State, err = payload, r.seq.checkpoint(h.tick)
 	case KindEnd:
 		if h.tick != r.seq.last {
-			err = fmt.Errorf("%w: end at tick %d after tick %d", ErrOrder, h.tick, r.seq.last)
+			err = fmt.Errorf("%w: end at tick %d after tick %d", errOrder, h.tick, r.seq.last)
 		}
 		e.Reason, r.ended = string(payload), true
 	default:

@@ -110,9 +110,9 @@ func TestWriterRefuses(t *testing.T) {
 		write func(w *Writer) error
 		want  error
 	}{
-		"gap":              {func(w *Writer) error { return w.WriteRecord(&Record{Tick: 3}) }, ErrOrder},
-		"twice":            {func(w *Writer) error { return w.WriteRecord(&Record{Tick: 1}) }, ErrOrder},
-		"early checkpoint": {func(w *Writer) error { return w.WriteCheckpoint(2, nil) }, ErrOrder},
+		"gap":              {func(w *Writer) error { return w.WriteRecord(&Record{Tick: 3}) }, errOrder},
+		"twice":            {func(w *Writer) error { return w.WriteRecord(&Record{Tick: 1}) }, errOrder},
+		"early checkpoint": {func(w *Writer) error { return w.WriteCheckpoint(2, nil) }, errOrder},
 		"state":            {func(w *Writer) error { return w.WriteCheckpoint(1, make([]byte, MaxState+1)) }, ErrLimit},
 		"data":             {func(w *Writer) error { return w.WriteRecord(&Record{Tick: 2, Events: []Event{{Kind: 1, Data: big}}}) }, ErrLimit},
 		"event of no kind": {func(w *Writer) error { return w.WriteRecord(&Record{Tick: 2, Events: []Event{{}}}) }, ErrLimit},
@@ -171,16 +171,16 @@ func TestEndIsTheEnd(t *testing.T) {
 	var file bytes.Buffer
 	w, err := NewWriter(&file, testHeader)
 	if err == nil {
-		err = w.End(strings.Repeat("y", MaxReason+9))
+		err = w.End(strings.Repeat("y", maxReason+9))
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.WriteRecord(&Record{Tick: 1}); !errors.Is(err, ErrOrder) {
+	if err := w.WriteRecord(&Record{Tick: 1}); !errors.Is(err, errOrder) {
 		t.Fatalf("record after the end: %v", err)
 	}
 	got, err := readAll(file.Bytes())
-	if err != io.EOF || len(got) != 1 || len(got[0].Reason) != MaxReason {
+	if err != io.EOF || len(got) != 1 || len(got[0].Reason) != maxReason {
 		t.Fatalf("%d entries, %v", len(got), err)
 	}
 }

@@ -65,12 +65,12 @@ func (w *Writer) WriteCheckpoint(tick uint32, state []byte) error {
 	return w.write(b)
 }
 
-// End appends the last block: why the match ended. A longer reason than MaxReason is cut. Nothing can be written afterwards.
+// End appends the last block: why the match ended. A longer reason than maxReason is cut. Nothing can be written afterwards.
 func (w *Writer) End(reason string) error {
 	if err := w.open(nil); err != nil {
 		return err
 	}
-	b := append(w.block(), reason[:min(len(reason), MaxReason)]...)
+	b := append(w.block(), reason[:min(len(reason), maxReason)]...)
 	seal(b, KindEnd, w.seq.last)
 	w.ended = true
 	return w.write(b)
@@ -88,7 +88,7 @@ func (w *Writer) open(orderErr error) error {
 	case w.err != nil:
 		return w.err
 	case w.ended:
-		return fmt.Errorf("%w: the journal has ended", ErrOrder)
+		return fmt.Errorf("%w: the journal has ended", errOrder)
 	case orderErr != nil:
 		return w.fail(orderErr)
 	}

@@ -61,7 +61,7 @@ func TestAnnounceIsCut(t *testing.T) {
 			t.Errorf("%d bytes", len(data))
 		}
 	})
-	if len(kinds) != 1 || kinds[0] != MessageAdmin {
+	if len(kinds) != 1 || kinds[0] != messageAdmin {
 		t.Errorf("messages of kinds %v", kinds)
 	}
 }

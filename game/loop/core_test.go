@@ -185,7 +185,7 @@ func TestKickByTheRules(t *testing.T) {
 	ok(t, err)
 	apply(t, c, join(1, 1, journal.Join{ID: "a"}, journal.Join{ID: "b"}),
 		journal.Record{Tick: 2, Inputs: []journal.Inputs{{Player: 2, Ack: 1, Samples: []game.Input{{Seq: 1}}}}})
-	want := []Removal{{Player: 2, Kicked: true, Why: "out"}}
+	want := []removal{{Player: 2, Kicked: true, Why: "out"}}
 	if !slices.Equal(c.cur.removed, want) || inputs != 1 || c.find(2) != nil {
 		t.Errorf("removed %+v, %d inputs in their last tick", c.cur.removed, inputs)
 	}

@@ -49,7 +49,7 @@ func (p *player) lastSeat(tick uint32) Seat {
 }
 
 // removed tells the sink of a player whom the last tick kicked. rows returns the state of that tick.
-func (p *planner) removed(r Removal, rows func() *game.Rows) {
+func (p *planner) removed(r removal, rows func() *game.Rows) {
 	_, ok := p.out.sink.(Ender)
 	i := slices.IndexFunc(p.core.cur.departed, func(x *player) bool { return x.number == r.Player })
 	if !ok || !r.Kicked && r.To.Match == "" || i < 0 {

@@ -16,8 +16,8 @@ import (
 // A grant reaches the game as an invocation. When the game accepts it, its id joins the receipts of the player's seat.
 // Those go wherever the save goes, so a save has the effect of a grant if and only if it has its receipt.
 
-// ErrNoSeat is the error of the Reply to a grant for a lease that no player has.
-var ErrNoSeat = errors.New("no player has a seat with that lease")
+// errNoSeat is the error of the Reply to a grant for a lease that no player has.
+var errNoSeat = errors.New("no player has a seat with that lease")
 
 // Grant offers the game a grant with an id for the player who has a lease. The channel gets one Reply, as for Invoke.
 // Its error is nil if the player's save has the effect of the grant, now or already; that save is then pending. The
@@ -36,7 +36,7 @@ func (p *planner) grant(it *item) {
 	lease := it.attach.Who.Lease
 	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease && !s.yielded })
 	if i < 0 || lease == 0 {
-		it.reply <- Reply{Err: ErrNoSeat}
+		it.reply <- Reply{Err: errNoSeat}
 		return
 	}
 	data := binary.LittleEndian.AppendUint32([]byte(game.GrantService), p.seats[i].number)
@@ -68,7 +68,7 @@ func (c *Core) answerGrant(in *game.Invocation, handed []game.Invocation) bool {
 	}
 	switch p := c.find(number); {
 	case p == nil || p.hold == yielded:
-		in.Err = ErrNoSeat
+		in.Err = errNoSeat
 	case p.hasReceipt(receiptOf(in)): // the store may have lost that
 		in.Reply = []byte{}
 		c.queueSave(p)

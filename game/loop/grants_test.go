@@ -26,7 +26,7 @@ func TestGrantTakesEffectOnce(t *testing.T) {
 		if (<-twin).Err == nil || (<-declined).Err == nil || (<-cursed).Err == nil {
 			t.Error("a grant counts as accepted")
 		}
-		if r := <-giveGold(t, m, 8, 4, "1"); !errors.Is(r.Err, ErrNoSeat) {
+		if r := <-giveGold(t, m, 8, 4, "1"); !errors.Is(r.Err, errNoSeat) {
 			t.Errorf("for another lease: %v", r.Err)
 		}
 		save := wantSave(t, m, "15")

@@ -71,7 +71,7 @@ func (m *Match) Admin(data []byte) error {
 	return m.put(item{kind: itemAdmin, data: slices.Clone(data)})
 }
 
-// Announce tells everybody in the match a text of an operator, as a reliable message of kind MessageAdmin from the next tick; also while it is
+// Announce tells everybody in the match a text of an operator, as a reliable message of kind messageAdmin from the next tick; also while it is
 // paused. It is journaled. Errors: ErrSize for more than game.MaxMessage bytes, ErrOver, ErrBusy. Any goroutine.
 func (m *Match) Announce(text string) error {
 	if len(text) > game.MaxMessage {

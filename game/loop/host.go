@@ -41,7 +41,7 @@ func (h host) Send(to game.Channel, msg []byte) {
 		h.c.remark("game message not sent", "channel %s can only carry rows", to)
 		return
 	}
-	h.c.send(to, MessageGame, msg)
+	h.c.send(to, messageGame, msg)
 }
 
 // SetTeam changes a player's team, which is match state, and their entry in the tick's list.
@@ -61,9 +61,9 @@ func (h host) SetTeam(number, team uint32) {
 
 // Kick marks a player to be removed at the end of this tick. The first reason counts.
 func (h host) Kick(number uint32, why string) {
-	marked := func(r Removal) bool { return r.Player == number }
+	marked := func(r removal) bool { return r.Player == number }
 	if h.c.find(number) != nil && !slices.ContainsFunc(h.c.cur.removed, marked) {
-		h.c.cur.removed = append(h.c.cur.removed, Removal{Player: number, Kicked: true, Why: why})
+		h.c.cur.removed = append(h.c.cur.removed, removal{Player: number, Kicked: true, Why: why})
 	}
 }
 
@@ -122,7 +122,7 @@ func (c *Core) end(result []byte) {
 
 // say tells all players what an operator has to say. Bytes beyond game.MaxMessage are cut: the journal may hold more.
 func (c *Core) say(text []byte) {
-	c.send(game.All, MessageAdmin, text[:min(len(text), game.MaxMessage)])
+	c.send(game.All, messageAdmin, text[:min(len(text), game.MaxMessage)])
 }
 
 // anonymous reports whether events of a kind are about no player who is there.
@@ -196,11 +196,11 @@ func (c *Core) event(e *journal.Event) error {
 		c.rename(p, string(e.Data))
 		return nil
 	case game.EventLeave:
-		c.leave(e.Player, Removal{Player: e.Player, Why: string(e.Data)})
+		c.leave(e.Player, removal{Player: e.Player, Why: string(e.Data)})
 		return nil
 	case journal.EventKick:
 		c.ban(e.Player)
-		c.leave(e.Player, Removal{Player: e.Player, Kicked: true, Why: string(e.Data)})
+		c.leave(e.Player, removal{Player: e.Player, Kicked: true, Why: string(e.Data)})
 		return nil
 	case journal.EventSpend:
 		p.generation = e.Number

@@ -106,7 +106,7 @@ func (c *Core) withhold(p *player, e *journal.Event) error {
 		c.remove(e.Player)
 		c.later.locked = c.later.locked || !c.head.World // which would stay locked for ever
 		c.cur.removed = append(c.cur.removed,
-			Removal{Player: e.Player, Kicked: true, Why: "the game cannot take another player"})
+			removal{Player: e.Player, Kicked: true, Why: "the game cannot take another player"})
 	case p == nil: // came with this tick
 	case e.Kind == game.EventCommand:
 		p.command = e.Number

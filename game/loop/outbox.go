@@ -7,9 +7,9 @@ const maxResult = 16 << 10
 
 // Kinds of reliable messages.
 const (
-	MessageGame   = 0 // from the rules
+	messageGame   = 0 // from the rules
 	MessageResult = 1 // result of a round
-	MessageAdmin  = 2 // text from an operator, UTF-8
+	messageAdmin  = 2 // text from an operator, UTF-8
 )
 
 // outbox is a player's queue of reliable messages that they have not acknowledged, oldest first, as blocks of

@@ -66,7 +66,7 @@ func TestOutboxKeepsTheNewest(t *testing.T) {
 	var o outbox
 	lost := 0
 	for range 100 {
-		o.push(MessageGame, []byte("m"))
+		o.push(messageGame, []byte("m"))
 		lost += o.trim(maxKept, maxKeptBytes)
 	}
 	if l := o.list(0); lost != 36 || len(l) != 64 || l[0].number != 37 || l[63].number != 100 {
@@ -74,7 +74,7 @@ func TestOutboxKeepsTheNewest(t *testing.T) {
 	}
 	o = outbox{}
 	for range 64 {
-		o.push(MessageGame, make([]byte, 1024))
+		o.push(messageGame, make([]byte, 1024))
 		o.trim(maxKept, maxKeptBytes)
 	}
 	if l := o.list(0); len(l) != 31 || l[30].number != 64 { // 31 * 1027 bytes

@@ -10,7 +10,7 @@ import (
 
 // Names of the kinds of row that the loop adds behind the game's own.
 const (
-	KindMatch = "overtime.match" // one row in All
+	kindMatch = "overtime.match" // one row in All
 	KindAck   = "overtime.ack"   // one row in each player's Own
 )
 
@@ -37,7 +37,7 @@ func Kinds(def game.Def) []game.Kind {
 		match = append(match, held("clockTick"), held("clockHigh"), held("clockLow"))
 	}
 	return append(slices.Clone(def.Kinds),
-		game.Kind{Name: KindMatch, Fields: match},
+		game.Kind{Name: kindMatch, Fields: match},
 		game.Kind{Name: KindAck, Fields: []game.Field{
 			linear("sample"),  // last sample answered
 			linear("applied"), // samples applied

@@ -64,7 +64,7 @@ func (c *Core) handEvents() {
 	for _, number := range unjoined {
 		if c.find(number) != nil {
 			c.remove(number)
-			c.cur.removed = append(c.cur.removed, Removal{Player: number, Kicked: true, Why: notAdmittedText})
+			c.cur.removed = append(c.cur.removed, removal{Player: number, Kicked: true, Why: notAdmittedText})
 		}
 	}
 	handed := c.cur.events[:0]
@@ -142,7 +142,7 @@ func (c *Core) halt() {
 	c.cur.effects |= c.pending.Halt(c.storesSaves())
 	for len(c.players) > 0 {
 		number := c.players[len(c.players)-1].number
-		c.leave(number, Removal{Player: number, Why: FailedText, failed: true})
+		c.leave(number, removal{Player: number, Why: FailedText, failed: true})
 		c.cur.effects |= pending.Sync
 	}
 	all, unseen := slices.Concat(c.kept, c.cur.events), map[uint32]bool{}

@@ -35,7 +35,7 @@ type tickState struct {
 	closed     bool // the match has begun to close; see finale.go
 	drained    bool // it has been closing in place of the game's own tick
 	moved      bool // somebody's team or name was changed
-	removed    []Removal
+	removed    []removal
 	departed   []*player // as they were when they were removed
 	oversized  []string  // ids of the players whose last save was too large or yielded; see checkSaves
 	dropped    uint32    // a player whose yielded save the game has tried to change, or 0

@@ -59,7 +59,7 @@ func (c *Core) depart(x *Transfer) {
 	to := Onward{Match: x.Target.Match, Game: x.Target.Game}
 	for _, p := range x.Players {
 		if c.find(p.Number) != nil {
-			c.leave(p.Number, Removal{Player: p.Number, Why: TransferredText, To: to})
+			c.leave(p.Number, removal{Player: p.Number, Why: TransferredText, To: to})
 		}
 	}
 }

@@ -25,7 +25,7 @@ type Encoder struct {
 }
 
 // Encode returns the message that takes a receiver from base to now: the usual delta if base is the state frame before, a
-// catch-up delta if it is up to MaxGap frames before. If base is nil or cannot serve (another channel, too old, not older)
+// catch-up delta if it is up to maxGap frames before. If base is nil or cannot serve (another channel, too old, not older)
 // the message is a keyframe. It is valid until the next call.
 func (e *Encoder) Encode(base, now *Snapshot, o Options) []byte {
 	e.rows, e.small, e.wide, e.lastID = e.rows[:0], e.small[:0], e.wide[:0], 0
@@ -75,7 +75,7 @@ func (r *row) rested(frame uint32) bool { return r.rest <= frame }
 
 // gapOf returns how many state frames base is before now, 0 if it cannot be a base.
 func gapOf(base, now *Snapshot) uint32 {
-	if base == nil || base.channel != now.channel || base.tables != now.tables || base.frame >= now.frame || now.frame-base.frame > MaxGap {
+	if base == nil || base.channel != now.channel || base.tables != now.tables || base.frame >= now.frame || now.frame-base.frame > maxGap {
 		return 0
 	}
 	return now.frame - base.frame

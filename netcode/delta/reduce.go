@@ -135,7 +135,7 @@ func (r *Reduced) Keep(ids []uint32) { r.kept = ids }
 
 // Next returns the state that the receiver is to have next: what it predicts from Has for the state frame of now, and of the rows where
 // that is wrong so many true ones as budget allows, in bytes before compression, the most urgent first; one, if there is one,
-// in any case, unless the budget is Nothing. Encode(Has(), Next(...), ...) is its frame. now must be two state frames or more after Has, at most MaxGap: over one the
+// in any case, unless the budget is Nothing. Encode(Has(), Next(...), ...) is its frame. now must be two state frames or more after Has, at most maxGap: over one the
 // receiver would take what a row has to make up for its speed. Otherwise Next returns nil. It changes nothing before Sent.
 func (r *Reduced) Next(now *Snapshot, budget int) *Snapshot {
 	if frames := gapOf(r.has, now); frames < 2 {

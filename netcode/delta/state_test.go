@@ -190,11 +190,11 @@ func TestOneChannelAloneIsClosed(t *testing.T) {
 
 func TestCatchUpAsFarAsMaxGap(t *testing.T) {
 	p := newPair(t)
-	p.ok(p.send(game.All, 0, 10), p.send(game.All, 10, 10+MaxGap))
-	if x := p.x(game.All, 5); x != 10*(10+MaxGap) {
+	p.ok(p.send(game.All, 0, 10), p.send(game.All, 10, 10+maxGap))
+	if x := p.x(game.All, 5); x != 10*(10+maxGap) {
 		t.Fatalf("x is %d", x)
 	}
-	now := p.rings[game.All].At(10 + MaxGap + 1)
+	now := p.rings[game.All].At(10 + maxGap + 1)
 	for _, base := range []*Snapshot{nil, now, p.rings[game.All].At(10), p.rings[own].At(264), p.rings[game.All].At(280)} {
 		if res := apply(t, p.state, p.enc.Encode(base, now, Options{})); !res.Keyframe {
 			t.Fatal("a base that cannot serve does not give a keyframe")

@@ -13,7 +13,7 @@ const (
 	MaxChannels = 16                        // channels that one receiver has
 	MaxKinds    = game.MaxKinds + 8         // a game's kinds and the built-in ones, in every client
 	maxKinds    = game.MaxExtendedKinds + 8 // the same in clients that support extended kinds
-	MaxGap      = 255                       // state frames between a base and the frame that is coded against it
+	maxGap      = 255                       // state frames between a base and the frame that is coded against it
 	maxStride   = 2 * game.MaxFields        // values and displacements of one row
 	maxMask     = (maxStride + 8) / 8       // bytes of the mask of one row
 )

@@ -89,19 +89,19 @@ func (d *derived) sign(kd kind, w writer) (string, error) {
 // the time only how many keys there are.
 func (k *Keyring) verify(kd kind, s string, now time.Time) (*reader, error) {
 	if len(s) > maxSize || !strings.HasPrefix(s, kd.prefix) {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	dot := strings.LastIndexByte(s, '.')
 	if dot < len(kd.prefix) {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	payload, err := encoding.DecodeString(s[len(kd.prefix):dot])
 	if err != nil {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	sum, err := encoding.DecodeString(s[dot+1:])
 	if err != nil || len(sum) != sha256.Size || strings.ContainsAny(s, "\r\n") { // the decoder skips line ends
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	r := &reader{p: payload, key: k.signer(kd, s[:dot], sum)}
 	if r.key == nil {
@@ -109,7 +109,7 @@ func (k *Keyring) verify(kd kind, s string, now time.Time) (*reader, error) {
 	}
 	r.expires = r.expiry()
 	if r.bad {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	if !now.Before(r.expires) {
 		return nil, ErrExpired

@@ -21,8 +21,8 @@ type Key [KeySize]byte
 // maxKeys bounds a secret file: every key costs one HMAC for a forged token.
 const maxKeys = 16
 
-// ErrKeys says that a secret file does not hold what it should. Its text never contains key material.
-var ErrKeys = errors.New("token: invalid secret file")
+// errKeys says that a secret file does not hold what it should. Its text never contains key material.
+var errKeys = errors.New("token: invalid secret file")
 
 // GenerateKey returns a new random key.
 func GenerateKey() Key {
@@ -52,7 +52,7 @@ func ParseKeys(file []byte) ([]Key, error) {
 		var k Key
 		p, err := base64.StdEncoding.Strict().AppendDecode(nil, line)
 		if err != nil || len(p) != KeySize {
-			return nil, fmt.Errorf("%w: line %d is not a base64-encoded key of %d bytes", ErrKeys, i+1, KeySize)
+			return nil, fmt.Errorf("%w: line %d is not a base64-encoded key of %d bytes", errKeys, i+1, KeySize)
 		}
 		copy(k[:], p)
 		keys = append(keys, k)
@@ -65,12 +65,12 @@ func ParseKeys(file []byte) ([]Key, error) {
 
 func checkKeys(keys []Key) error {
 	if len(keys) == 0 || len(keys) > maxKeys {
-		return fmt.Errorf("%w: %d keys, want 1 to %d", ErrKeys, len(keys), maxKeys)
+		return fmt.Errorf("%w: %d keys, want 1 to %d", errKeys, len(keys), maxKeys)
 	}
 	seen := map[Key]bool{{}: true} // the zero key is a mistake
 	for i, k := range keys {
 		if seen[k] {
-			return fmt.Errorf("%w: key %d is zero or repeated", ErrKeys, i+1)
+			return fmt.Errorf("%w: key %d is zero or repeated", errKeys, i+1)
 		}
 		seen[k] = true
 	}

@@ -42,7 +42,7 @@ func TestParseKeys(t *testing.T) {
 	} {
 		got, err := ParseKeys([]byte(tt.file))
 		if tt.want == nil {
-			if !errors.Is(err, ErrKeys) {
+			if !errors.Is(err, errKeys) {
 				t.Errorf("%s: error %v, want ErrKeys", tt.name, err)
 			} else if strings.Contains(err.Error(), la[:8]) {
 				t.Errorf("%s: the error shows key material", tt.name)
@@ -55,7 +55,7 @@ func TestParseKeys(t *testing.T) {
 	for range maxKeys + 1 {
 		many += GenerateKey().Line()
 	}
-	if _, err := ParseKeys([]byte(many)); !errors.Is(err, ErrKeys) {
+	if _, err := ParseKeys([]byte(many)); !errors.Is(err, errKeys) {
 		t.Errorf("%d keys are accepted", maxKeys+1)
 	}
 }
@@ -100,7 +100,7 @@ func TestLoadOrCreate(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "secret"), []byte("broken"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := LoadOrCreate(filepath.Join(dir, "secret")); !errors.Is(err, ErrKeys) {
+	if _, err := LoadOrCreate(filepath.Join(dir, "secret")); !errors.Is(err, errKeys) {
 		t.Errorf("a broken file: error %v, it must not be replaced", err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // Bounds.
 const (
-	MaxName = 24 // characters of a name
+	maxName = 24 // characters of a name
 	MaxID   = 64 // bytes of an id
 
 	maxNameBytes = 256
@@ -31,11 +31,11 @@ func ValidID(s string) bool {
 	return true
 }
 
-// ValidName says whether s may be a player's name: at most 24 characters as people count them and 256 bytes of UTF-8, nothing invisible that
+// validName says whether s may be a player's name: at most 24 characters as people count them and 256 bytes of UTF-8, nothing invisible that
 // changes how text around it looks (controls, direction marks, line separators) or makes two names that look alike, at most four marks on a letter, no
 // white space but single spaces between words.
 // It may be empty.
-func ValidName(s string) bool { return len(s) <= maxNameBytes && CleanName(s) == s }
+func validName(s string) bool { return len(s) <= maxNameBytes && CleanName(s) == s }
 
 // CleanName makes a valid name of anything: what a name must not hold is dropped, runs of white space become one space, and it is cut
 // after 24 characters. A character is what people take for one (a grapheme cluster, Unicode UAX 29): a Hindi syllable, a family of emoji.
@@ -44,7 +44,7 @@ func CleanName(s string) string { return cut(printed(s, hidden)) }
 // cut ends a name after 24 characters.
 func cut(s string) string {
 	end, state := 0, -1
-	for n := 0; n < MaxName && end < len(s); n++ {
+	for n := 0; n < maxName && end < len(s); n++ {
 		var c string
 		if c, _, _, state = uniseg.FirstGraphemeClusterInString(s[end:], state); end+len(c) > maxNameBytes {
 			break
@@ -63,7 +63,7 @@ func afterUnicode15(r rune) bool { return !unicode.Is(unicode15, r) }
 // valid for another Go, so it is cleaned instead of refused.
 func signedName(s string) (string, bool) {
 	if !strings.ContainsFunc(s, afterUnicode15) {
-		return s, ValidName(s)
+		return s, validName(s)
 	}
 	return CleanName(s), true
 }

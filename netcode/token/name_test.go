@@ -36,11 +36,11 @@ func TestNames(t *testing.T) {
 		if got := CleanName(tt.in); got != tt.clean {
 			t.Errorf("CleanName(%q) = %q, want %q", tt.in, got, tt.clean)
 		}
-		if got := ValidName(tt.in); got != (tt.in == tt.clean) {
+		if got := validName(tt.in); got != (tt.in == tt.clean) {
 			t.Errorf("ValidName(%q) = %v", tt.in, got)
 		}
 	}
-	if ValidName("a\u00a0b") || ValidName(" a") || ValidName("a  b") {
+	if validName("a\u00a0b") || validName(" a") || validName("a  b") {
 		t.Error("spaces that look like others are valid")
 	}
 }
@@ -50,10 +50,10 @@ func TestCleanName(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := rapid.OneOf(rapid.String(), rapid.StringMatching(`[a-c \x{202e}é\t]{0,30}`), rapid.Map(rapid.SliceOf(rapid.Byte()), func(b []byte) string { return string(b) })).Draw(t, "s")
 		c := CleanName(s)
-		if !ValidName(c) || CleanName(c) != c {
+		if !validName(c) || CleanName(c) != c {
 			t.Fatalf("CleanName(%q) = %q, which is not clean", s, c)
 		}
-		if ValidName(s) && c != s {
+		if validName(s) && c != s {
 			t.Fatalf("CleanName changed the valid name %q to %q", s, c)
 		}
 	})
@@ -75,7 +75,7 @@ func TestNoNameInvalidatesASignedToken(t *testing.T) {
 	k := newRing(t, GenerateKey())
 	for name, want := range map[string]string{
 		"Ada " + laterEmoji: CleanName("Ada " + laterEmoji), "A " + unassigned + " da": "A da", unassigned: "",
-		"\x1bAda\xff": "Ada", strings.Repeat("a", 300): strings.Repeat("a", MaxName),
+		"\x1bAda\xff": "Ada", strings.Repeat("a", 300): strings.Repeat("a", maxName),
 	} {
 		guest, player := writer{}, writer{}
 		guest.expiry(later)

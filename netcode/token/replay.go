@@ -75,13 +75,13 @@ func (k *Keyring) VerifyReplay(s string, now time.Time) (Replay, error) {
 	}
 	if kd == kindSealed {
 		if r.p, err = r.key.sealer().Open(nil, nil, r.p, nil); err != nil {
-			return Replay{}, ErrMalformed
+			return Replay{}, errMalformed
 		}
 	}
 	x := Replay{Expiry: r.expires, Match: r.id(), Grants: r.text(), Delay: r.number()}
 	flags := r.number()
 	if !r.end() || flags&^known != 0 {
-		return Replay{}, ErrMalformed
+		return Replay{}, errMalformed
 	}
 	x.Open, x.Live = flags&flagOpen != 0, flags&flagLive != 0
 	x.Rounds = flags&flagRounds != 0

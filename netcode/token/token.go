@@ -8,7 +8,7 @@ import (
 
 // Errors of verifying. They are for counters and logs; clients get one answer for all of them.
 var (
-	ErrMalformed = errors.New("token: malformed")
+	errMalformed = errors.New("token: malformed")
 	ErrSignature = errors.New("token: invalid signature")
 	ErrExpired   = errors.New("token: expired")
 	// ErrInvalid is returned when a token with these fields must not be signed.
@@ -25,7 +25,7 @@ const maxSize = 1024
 type Player struct {
 	Match     string // match id, see ValidID
 	ID        string // the player's id, see ValidID
-	Name      string // shown to others, see ValidName
+	Name      string // shown to others, see validName
 	Team      uint32 // 0: the game decides
 	Bot       bool
 	Spectator bool      // takes no seat
@@ -70,7 +70,7 @@ type Resume struct {
 // Guest lets its bearer ask for matches without an account.
 type Guest struct {
 	ID     string    // see ValidID
-	Name   string    // see ValidName
+	Name   string    // see validName
 	Expiry time.Time // seconds count
 }
 
@@ -147,7 +147,7 @@ func (k *Keyring) VerifyPlayer(s string, now time.Time) (Player, error) {
 	}
 	p.Watch.Overview, p.Watch.Anonymous = flags&flagOverview != 0, flags&flagAnonymous != 0
 	if !r.end() || flags > allFlags || !p.validWatch() {
-		return Player{}, ErrMalformed
+		return Player{}, errMalformed
 	}
 	return p, nil
 }
@@ -175,7 +175,7 @@ func (k *Keyring) VerifyResume(s string, now time.Time) (Resume, error) {
 	}
 	t := Resume{Expiry: r.expires, Match: r.id(), ID: r.id(), Player: r.number(), Epoch: r.number(), Generation: r.number()}
 	if !r.end() {
-		return Resume{}, ErrMalformed
+		return Resume{}, errMalformed
 	}
 	return t, nil
 }
@@ -201,7 +201,7 @@ func (k *Keyring) VerifyGuest(s string, now time.Time) (Guest, error) {
 	}
 	g := Guest{Expiry: r.expires, ID: r.id(), Name: r.name()}
 	if !r.end() {
-		return Guest{}, ErrMalformed
+		return Guest{}, errMalformed
 	}
 	return g, nil
 }
@@ -227,7 +227,7 @@ func (k *Keyring) VerifyLine(s string, now time.Time) (player string, since int6
 	}
 	player, since = r.id(), int64(r.number())<<32|int64(r.number())
 	if !r.end() {
-		return "", 0, ErrMalformed
+		return "", 0, errMalformed
 	}
 	return player, since, nil
 }

@@ -102,7 +102,7 @@ func TestKindsAreApart(t *testing.T) {
 			if is == want {
 				continue
 			}
-			if err := check(k, s, now); !errors.Is(err, ErrMalformed) {
+			if err := check(k, s, now); !errors.Is(err, errMalformed) {
 				t.Errorf("%s as %s: %v", is, want, err)
 			}
 			if err := check(k, tokens[want][:4]+s[4:], now); !errors.Is(err, ErrSignature) {
@@ -120,7 +120,7 @@ func TestTamperedIsRefused(t *testing.T) {
 			for bit := range 8 {
 				b := []byte(s)
 				b[i] ^= 1 << bit
-				if err := checkers[kind](k, string(b), now); !errors.Is(err, ErrSignature) && !errors.Is(err, ErrMalformed) {
+				if err := checkers[kind](k, string(b), now); !errors.Is(err, ErrSignature) && !errors.Is(err, errMalformed) {
 					t.Fatalf("%s with bit %d of byte %d flipped: %v", kind, bit, i, err)
 				}
 			}
@@ -129,7 +129,7 @@ func TestTamperedIsRefused(t *testing.T) {
 			}
 		}
 		for _, x := range []string{s + "A", s + "=", s + "\n", s + ".", " " + s, s[:20] + "\n" + s[20:], s + strings.Repeat("A", 100<<10)} {
-			if err := checkers[kind](k, x, now); !errors.Is(err, ErrMalformed) && !errors.Is(err, ErrSignature) {
+			if err := checkers[kind](k, x, now); !errors.Is(err, errMalformed) && !errors.Is(err, ErrSignature) {
 				t.Errorf("%s with something added: %v", kind, err)
 			}
 		}
@@ -163,7 +163,7 @@ func TestFields(t *testing.T) {
 	long := strings.Repeat("x", MaxID+1)
 	for _, p := range []Player{
 		{Match: "", ID: "a", Expiry: later}, {Match: long, ID: "a", Expiry: later}, {Match: "m", ID: "a b", Expiry: later},
-		{Match: "m", ID: "ü", Expiry: later}, {Match: "m", ID: "a", Name: strings.Repeat("n", MaxName+1), Expiry: later},
+		{Match: "m", ID: "ü", Expiry: later}, {Match: "m", ID: "a", Name: strings.Repeat("n", maxName+1), Expiry: later},
 		{Match: "m", ID: "a", Name: "\x1b[31m", Expiry: later},
 	} {
 		if _, err := k.SignPlayer(p); !errors.Is(err, ErrInvalid) {
@@ -186,7 +186,7 @@ func TestFields(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := k.VerifyGuest(s, now); !errors.Is(err, ErrMalformed) {
+		if _, err := k.VerifyGuest(s, now); !errors.Is(err, errMalformed) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -226,7 +226,7 @@ func withCleanName(k *Keyring, kd kind, s string, ids int) string {
 	}
 	w := writer{p: slices.Clone(payload[:len(payload)-len(r.p)])}
 	name := r.text()
-	if ValidName(name) {
+	if validName(name) {
 		return s
 	}
 	w.text(CleanName(name))

@@ -70,8 +70,8 @@ func Compare(a, b ID) int {
 	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Number, b.Number), cmp.Compare(a.Player, b.Player))
 }
 
-// MaxSize is the most bytes that Append appends.
-const MaxSize = 1 + 2*binary.MaxVarintLen32
+// maxSize is the most bytes that Append appends.
+const maxSize = 1 + 2*binary.MaxVarintLen32
 
 // Append appends the ID as a journal.EventSkip has it.
 func (id ID) Append(b []byte) []byte {

@@ -15,7 +15,7 @@ func (id ID) isReason() bool { return id.Kind == Lock && id.Number >= uint32(Pan
 // each event that it declines. Formats before journal.Format8 store that list as it is, in journal.EventSkip.
 func Encode(f journal.Format, list []ID) (events []journal.Event) {
 	add := func(e journal.Event, ids []ID) {
-		for chunk := range slices.Chunk(ids, journal.MaxData/MaxSize) {
+		for chunk := range slices.Chunk(ids, journal.MaxData/maxSize) {
 			e.Data = nil
 			for _, id := range chunk {
 				e.Data = id.Append(e.Data)

@@ -12,8 +12,8 @@ const (
 	versionWithErased = 2 // of a log that KeepsNumbers; v0.7.0 cannot read it
 )
 
-// ErrMalformed is the error of Decode.
-var ErrMalformed = errors.New("the diagnostics of the match are malformed, or need a later release")
+// errMalformed is the error of Decode.
+var errMalformed = errors.New("the diagnostics of the match are malformed, or need a later release")
 
 // Encode returns the log's bytes. They contain each player's id as it is.
 func (l *Log) Encode() []byte {
@@ -28,11 +28,11 @@ func (l *Log) Encode() []byte {
 // Decode is the inverse of Encode, for bytes that nobody vouches for.
 func Decode(b []byte) (*Log, error) {
 	if len(b) == 0 || b[0] != version && b[0] != versionWithErased {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	c, l := coder{b: b[1:], reads: true}, &Log{KeepsNumbers: b[0] == versionWithErased}
 	if c.log(l); c.bad || len(c.b) > 0 {
-		return nil, ErrMalformed
+		return nil, errMalformed
 	}
 	return l, nil
 }

@@ -51,8 +51,8 @@ func schemePort(scheme string) string {
 	return "80"
 }
 
-// CheckTold checks HOST:PORT, or a host alone, that is told to others: they must be able to go there.
-func CheckTold(host, port string) error {
+// checkTold checks HOST:PORT, or a host alone, that is told to others: they must be able to go there.
+func checkTold(host, port string) error {
 	if ip := net.ParseIP(host); ip != nil {
 		if ip.IsUnspecified() || ip.IsMulticast() {
 			return fmt.Errorf("%s is not an address that other machines can reach", host)
@@ -90,7 +90,7 @@ func PlayURL(s string, tls bool) (string, error) {
 	if err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" || strings.HasPrefix(u.Path, "//") || strings.HasSuffix(u.Host, ":") {
 		return "", fmt.Errorf("%q is not HOST:PORT or a URL like https://play.example.com", s)
 	}
-	if err := CheckTold(u.Hostname(), u.Port()); err != nil {
+	if err := checkTold(u.Hostname(), u.Port()); err != nil {
 		return "", fmt.Errorf("%q: %w", s, err)
 	}
 	page := strings.TrimSuffix(u.Path, "/")
@@ -152,7 +152,7 @@ func Reachable(addr net.Addr, host string) string {
 	return net.JoinHostPort(host, strconv.Itoa(t.Port))
 }
 
-// CheckHostPort checks HOST:PORT that other nodes are told, see CheckTold. Port 0 is replaced by the one that is taken.
+// CheckHostPort checks HOST:PORT that other nodes are told, see checkTold. Port 0 is replaced by the one that is taken.
 func CheckHostPort(addr string) error {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
@@ -161,7 +161,7 @@ func CheckHostPort(addr string) error {
 	if port == "0" {
 		port = ""
 	}
-	return CheckTold(host, port)
+	return checkTold(host, port)
 }
 
 // NextPort is the address with the port after; port 0 stays.

@@ -108,7 +108,7 @@ func TestOwnerBackInTimeLosesNothing(t *testing.T) {
 	mustBe(t, b, "m", "a 1 running")
 }
 
-// A standby that is alive has StandbyFor to take over; what it writes beats a declaration of the same epoch.
+// A standby that is alive has standbyFor to take over; what it writes beats a declaration of the same epoch.
 func TestStandbyGoesFirst(t *testing.T) {
 	all := trio(t, "c")
 	b, c := all[1], all[2]

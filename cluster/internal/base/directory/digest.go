@@ -29,14 +29,14 @@ func (d *Directory) Digest() []byte {
 func (d *Directory) Diff(digest []byte) ([]string, error) {
 	c := binread.New(digest)
 	if v := c.Byte(); !c.Failed() && v != version {
-		return nil, ErrVersion
+		return nil, errVersion
 	}
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	var owners []string
 	for n := 0; c.Len() > 0; n++ {
 		id, count, sum := readID(&c), c.Uvarint(Capacity), c.Take(8)
-		if c.Require(validID(id) && count > 0 && n < MaxDigest); c.Failed() {
+		if c.Require(validID(id) && count > 0 && n < maxDigest); c.Failed() {
 			break
 		}
 		o := d.owners[id]

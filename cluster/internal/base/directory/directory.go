@@ -9,13 +9,13 @@ import (
 
 // When things happen to the records of an owner that is not there, and how long tombstones are kept.
 const (
-	SettleAfter = 3 * time.Second  // no node died or came back, and the majority lasted, for so long: then it may declare records lost
-	StandbyFor  = 5 * time.Second  // since the owner's death: so long a record is left to a standby that is alive
+	settleAfter = 3 * time.Second  // no node died or came back, and the majority lasted, for so long: then it may declare records lost
+	standbyFor  = 5 * time.Second  // since the owner's death: so long a record is left to a standby that is alive
 	DropAfter   = 20 * time.Second // since the owner's death, or since the first record of an owner never seen alive: live records go
 	EndedFor    = 60 * time.Second // age at which Ended is forgotten
-	LostFor     = 10 * time.Minute // age at which Lost is forgotten: longer, for an owner that was only paused
+	lostFor     = 10 * time.Minute // age at which Lost is forgotten: longer, for an owner that was only paused
 	DoubtFor    = 3 * time.Minute  // age up to which Lost, or a dropped record, may only mean that nodes are silent
-	ForgetAfter = time.Hour        // a dead or unknown owner without records is forgotten
+	forgetAfter = time.Hour        // a dead or unknown owner without records is forgotten
 )
 
 // Capacity bounds the records of one directory. Beyond it, those of other nodes are refused and counted.
@@ -181,7 +181,7 @@ func (d *Directory) read(e *entry) Record {
 	r := e.rec
 	if !r.Live() {
 		seconds := (max(d.now.Sub(e.born), 0) + time.Second - 1) / time.Second // up, so that copies never live longer
-		r.Age = uint16(min(seconds, MaxAge))
+		r.Age = uint16(min(seconds, maxAge))
 	}
 	return r
 }

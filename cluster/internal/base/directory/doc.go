@@ -12,7 +12,7 @@
 // # Ends
 //
 // A match ends with a tombstone: Ended, written by its owner, or Lost, written by every node that sees its owner dead. A
-// tombstone carries its age, so it is gone everywhere EndedFor or LostFor after it was made, however often it was copied.
+// tombstone carries its age, so it is gone everywhere EndedFor or lostFor after it was made, however often it was copied.
 // A live record that was hidden somewhere meanwhile does not revive: an owner that is shown a record of itself
 // which it no longer knows answers with a new tombstone, and live records of an owner that has been dead or unknown for
 // DropAfter are dropped and no longer taken.
@@ -21,7 +21,7 @@
 //
 // The caller tells which owners are alive, suspect and dead; the directory decides what becomes of their records. A
 // partition looks like many deaths, and the first of them are seen while a majority still seems to be there. So nothing
-// is declared lost before no further death came for SettleAfter, and a death without majority takes back every declaration
+// is declared lost before no further death came for settleAfter, and a death without majority takes back every declaration
 // that is still waiting. When the partition heals, nodes come back one by one, and the first of them may make a majority: so
 // that, and every return, restarts the wait. A declaration may still be wrong, because a frozen node looks dead.
 // Its owner then finds it in lost of Apply, and outbids it with the next epoch (see cluster/internal/matches/guard): a live record beats

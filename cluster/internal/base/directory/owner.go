@@ -91,7 +91,7 @@ func (d *Directory) Expire(now time.Time) (lost []Record) {
 	maps.DeleteFunc(d.missing, func(_ string, e entry) bool { return d.now.Sub(e.born) >= DoubtFor })
 	for _, o := range d.owners {
 		lost = d.settle(o, lost)
-		if o.state != alive && len(o.records) == 0 && d.now.Sub(o.since) >= ForgetAfter {
+		if o.state != alive && len(o.records) == 0 && d.now.Sub(o.since) >= forgetAfter {
 			delete(d.owners, o.id)
 		}
 	}
@@ -103,11 +103,11 @@ func (d *Directory) settle(o *owner, lost []Record) []Record {
 	if o.state == alive || o.live == 0 {
 		return lost
 	}
-	declare := o.state == dead && d.majority && d.now.Sub(d.lastChange) >= SettleAfter
+	declare := o.state == dead && d.majority && d.now.Sub(d.lastChange) >= settleAfter
 	for _, e := range slices.Clone(o.records) {
 		switch {
 		case !e.rec.Live():
-		case declare && (!d.isAlive(e.rec.Standby) || d.now.Sub(o.since) >= StandbyFor):
+		case declare && (!d.isAlive(e.rec.Standby) || d.now.Sub(o.since) >= standbyFor):
 			r := e.rec
 			r.State, r.Epoch = Lost, min(r.Epoch+1, MaxCount)
 			d.store(r, d.now)
@@ -136,7 +136,7 @@ func (d *Directory) isAlive(id string) bool {
 
 func lifetime(s State) time.Duration {
 	if s == Lost {
-		return LostFor
+		return lostFor
 	}
 	return EndedFor
 }

@@ -30,9 +30,9 @@ func (s State) String() string {
 
 // Limits of a record.
 const (
-	MaxID    = 64        // bytes in an id: printable ASCII without space
+	maxID    = 64        // bytes in an id: printable ASCII without space
 	MaxCount = 1<<31 - 1 // greatest epoch and sequence, so that the next never wraps
-	MaxAge   = 1<<16 - 1 // greatest age, seconds
+	maxAge   = 1<<16 - 1 // greatest age, seconds
 )
 
 // Record is what the cluster knows of one match.
@@ -89,7 +89,7 @@ func (r *Record) valid() bool {
 }
 
 func validID(s string) bool {
-	if len(s) == 0 || len(s) > MaxID {
+	if len(s) == 0 || len(s) > maxID {
 		return false
 	}
 	for i := range len(s) {

@@ -12,14 +12,14 @@ import (
 // MaxMessage is how many bytes of records fit one best-effort message with room for gossip's own headers.
 const MaxMessage = 1200
 
-// MaxDigest bounds the owners that Diff reads from one digest.
-const MaxDigest = 1 << 16
+// maxDigest bounds the owners that Diff reads from one digest.
+const maxDigest = 1 << 16
 
 // Errors of Parse and Diff.
 var (
-	ErrShort   = errors.New("directory: truncated message")
-	ErrVersion = errors.New("directory: unknown version")
-	ErrField   = errors.New("directory: field out of bounds")
+	errShort   = errors.New("directory: truncated message")
+	errVersion = errors.New("directory: unknown version")
+	errField   = errors.New("directory: field out of bounds")
 )
 
 // version is in the upper half of a record's first byte and is the first byte of a digest.
@@ -79,26 +79,26 @@ func parse(b []byte) (r Record, n int, err error) {
 	c := binread.New(b)
 	head := c.Byte()
 	if !c.Failed() && head>>4 != version {
-		return r, 0, ErrVersion
+		return r, 0, errVersion
 	}
 	r.State = State(head & 15)
 	r.Epoch, r.Seq = uint32(c.Uvarint(MaxCount)), uint32(c.Uvarint(MaxCount))
 	r.Since = r.Epoch - uint32(c.Uvarint(uint64(r.Epoch)))
-	r.Age = uint16(c.Uvarint(MaxAge))
+	r.Age = uint16(c.Uvarint(maxAge))
 	r.Match, r.Owner, r.Standby, r.Witness = readID(&c), readID(&c), readID(&c), readID(&c)
 	c.Require(r.valid())
 	return r, len(b) - c.Len(), failure(&c)
 }
 
-func readID(c *binread.Reader) string { return string(c.Short(MaxID)) }
+func readID(c *binread.Reader) string { return string(c.Short(maxID)) }
 
 // failure returns the error of a reader, or nil.
 func failure(c *binread.Reader) error {
 	switch {
 	case c.Truncated():
-		return ErrShort
+		return errShort
 	case c.Failed():
-		return ErrField
+		return errField
 	}
 	return nil
 }

@@ -64,18 +64,18 @@ func TestParseRefuses(t *testing.T) {
 		b    []byte
 		want error
 	}{
-		{"version", []byte{0x20, 1, 1, 0, 0, 1, 'm', 1, 'a', 0, 0}, ErrVersion},
-		{"state", change(func(r *Record) { r.State = 3 }), ErrField},
-		{"epoch 0", change(func(r *Record) { r.Epoch, r.Since = 0, 0 }), ErrField},
-		{"epoch too great", change(func(r *Record) { r.Epoch = MaxCount + 1 }), ErrField},
-		{"sequence 0", change(func(r *Record) { r.Seq = 0 }), ErrField},
-		{"since 0", change(func(r *Record) { r.Since = 0 }), ErrField},
-		{"age of a live one", change(func(r *Record) { r.Age = 1 }), ErrField},
-		{"no match", change(func(r *Record) { r.Match = "" }), ErrField},
-		{"no owner", change(func(r *Record) { r.Owner = "" }), ErrField},
-		{"space", change(func(r *Record) { r.Owner = "a b" }), ErrField},
-		{"not ASCII", change(func(r *Record) { r.Witness = "ä" }), ErrField},
-		{"long id", change(func(r *Record) { r.Standby = strings.Repeat("x", 65) }), ErrField},
+		{"version", []byte{0x20, 1, 1, 0, 0, 1, 'm', 1, 'a', 0, 0}, errVersion},
+		{"state", change(func(r *Record) { r.State = 3 }), errField},
+		{"epoch 0", change(func(r *Record) { r.Epoch, r.Since = 0, 0 }), errField},
+		{"epoch too great", change(func(r *Record) { r.Epoch = MaxCount + 1 }), errField},
+		{"sequence 0", change(func(r *Record) { r.Seq = 0 }), errField},
+		{"since 0", change(func(r *Record) { r.Since = 0 }), errField},
+		{"age of a live one", change(func(r *Record) { r.Age = 1 }), errField},
+		{"no match", change(func(r *Record) { r.Match = "" }), errField},
+		{"no owner", change(func(r *Record) { r.Owner = "" }), errField},
+		{"space", change(func(r *Record) { r.Owner = "a b" }), errField},
+		{"not ASCII", change(func(r *Record) { r.Witness = "ä" }), errField},
+		{"long id", change(func(r *Record) { r.Standby = strings.Repeat("x", 65) }), errField},
 	} {
 		if _, err := Parse(append(Append(nil, good), c.b...)); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", c.name, err, c.want)
@@ -83,7 +83,7 @@ func TestParseRefuses(t *testing.T) {
 	}
 	whole := Append(nil, good)
 	for n := 1; n < len(whole); n++ {
-		if _, err := Parse(whole[:n]); !errors.Is(err, ErrShort) {
+		if _, err := Parse(whole[:n]); !errors.Is(err, errShort) {
 			t.Errorf("%d of %d bytes: %v", n, len(whole), err)
 		}
 	}
@@ -118,7 +118,7 @@ func many(n, owners int) []Record {
 func FuzzParse(f *testing.F) {
 	f.Add([]byte{})
 	f.Add(Append(nil, many(3, 2)...))
-	f.Add(Append(nil, Record{Match: "m", Epoch: MaxCount, Seq: MaxCount, Since: 1, Owner: "a", State: Lost, Age: MaxAge}))
+	f.Add(Append(nil, Record{Match: "m", Epoch: MaxCount, Seq: MaxCount, Since: 1, Owner: "a", State: Lost, Age: maxAge}))
 	f.Add([]byte{0x11, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		recs, err := Parse(b)

@@ -76,8 +76,8 @@ func (q *Queue) SetBackfill(_ time.Time, b Backfill) error {
 	if err := b.check(); err != nil {
 		return fmt.Errorf("%w: %w", ErrBackfill, err)
 	}
-	if len(q.backfills) >= MaxBackfills && q.backfills[b.Match] == nil {
-		return fmt.Errorf("%w: %d matches are already waiting for backfill", ErrBackfill, MaxBackfills)
+	if len(q.backfills) >= maxBackfills && q.backfills[b.Match] == nil {
+		return fmt.Errorf("%w: %d matches are already waiting for backfill", ErrBackfill, maxBackfills)
 	}
 	in := &backfill{Backfill: b, skill: thousandths(b.Skill), slot: -1}
 	in.Layout, in.Open, in.Attributes = slices.Clone(b.Layout), slices.Clone(b.Open), maps.Clone(b.Attributes)
@@ -144,7 +144,7 @@ func (b Backfill) check() error {
 			return wrong("open", "%d free seats in a team of %d", n, b.Layout[i])
 		}
 	}
-	if !(math.Abs(b.Skill) <= MaxSkill) {
+	if !(math.Abs(b.Skill) <= maxSkill) {
 		return wrong("skill", "is out of bounds")
 	}
 	return Player{ID: "x", Attributes: b.Attributes}.check()
@@ -295,7 +295,7 @@ func (m moment) nearest(offers []*backfill, f *facts) (*backfill, int) {
 		if abs(f.skill-b.skill) > f.window {
 			break // the others are further away
 		}
-		if team, why := m.room(b, f); why == RuleNone {
+		if team, why := m.room(b, f); why == ruleNone {
 			return b, team
 		}
 	}

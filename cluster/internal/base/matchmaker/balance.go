@@ -238,8 +238,8 @@ func (b *balancer) swaps() {
 		for _, s := range b.sums {
 			b.middle += s.mean() / float64(len(b.sums))
 		}
-		// Among the parties of more than MaxSize players there are always two to exchange, and trying all threes would take seconds.
-		if !b.swapOne() && (b.teams.size() > MaxSize || b.even || !b.swapTwo()) {
+		// Among the parties of more than maxSize players there are always two to exchange, and trying all threes would take seconds.
+		if !b.swapOne() && (b.teams.size() > maxSize || b.even || !b.swapTwo()) {
 			return
 		}
 	}

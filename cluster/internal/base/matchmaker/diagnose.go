@@ -26,7 +26,7 @@ func (x *explainer) diagnose(e *Explanation) {
 		e.Reason = reasonReady
 		return
 	case x.self.known == 0:
-		e.Reason, e.Hopeless = BlockedByRegion, true
+		e.Reason, e.Hopeless = blockedByRegion, true
 		return
 	case x.self.mask == 0:
 		e.Reason, e.Hopeless = reasonPing, float64(x.ping()) > x.highestPing()
@@ -106,7 +106,7 @@ func (x *explainer) blocker() string {
 		return matches(m, tickets)
 	}
 	if lift(func(f *facts) { f.skill = 0 }) {
-		return BlockedBySkill
+		return blockedBySkill
 	}
 	rules.EvenParties = false
 	if x.m.rules.EvenParties && matches(m, tickets) {
@@ -116,13 +116,13 @@ func (x *explainer) blocker() string {
 		return string(ruleChoices)
 	}
 	if shared := x.self.mask & m.allowed; shared != 0 && lift(func(f *facts) { f.mask = shared }) {
-		return BlockedByRegion
+		return blockedByRegion
 	}
 	m.roles = &roleTable{}
 	if x.m.roles.team != 0 && matches(m, tickets) {
 		return string(ruleRoles)
 	}
-	return BlockedBySizes
+	return blockedBySizes
 }
 
 // shortage names the rule that excludes the most players, if the excluded ones would make up for those who are missing.
@@ -130,11 +130,11 @@ func (x *explainer) shortage(missing int) string {
 	players := map[string]int{}
 	for rule, n := range x.excluded {
 		switch {
-		case rule == RuleSkill || rule == ruleChoices:
+		case rule == ruleSkill || rule == ruleChoices:
 			players[string(rule)] += n
-		case rule == RuleRegion || rule == RuleLatency:
-			players[BlockedByRegion] += n
-		case strings.HasPrefix(string(rule), string(RuleAttribute)):
+		case rule == ruleRegion || rule == ruleLatency:
+			players[blockedByRegion] += n
+		case strings.HasPrefix(string(rule), string(ruleAttribute)):
 			players[reasonAttributes] += n
 		default: // they wait for another kind of match
 			continue

@@ -48,15 +48,15 @@ type Rule string
 
 // Rules in the order in which they are tried. An attribute is named as attribute:KEY.
 const (
-	RuleNone      Rule = ""
-	RuleHeld      Rule = "held" // it is in a proposal or another pool, or a player of it in another match
-	RuleGame      Rule = "game"
-	RuleSize      Rule = "size" // another size or layout of the match
-	RuleAttribute Rule = "attribute:"
-	RuleRegion    Rule = "region"  // no region in common at any latency
-	RuleLatency   Rule = "latency" // none in common at the latencies that both accept by now
-	RuleSkill     Rule = "skill"   // further apart than the window of the one that waits longer
-	RuleSeats     Rule = "seats"   // a running match has no team with so many free seats
+	ruleNone      Rule = ""
+	ruleHeld      Rule = "held" // it is in a proposal or another pool, or a player of it in another match
+	ruleGame      Rule = "game"
+	ruleSize      Rule = "size" // another size or layout of the match
+	ruleAttribute Rule = "attribute:"
+	ruleRegion    Rule = "region"  // no region in common at any latency
+	ruleLatency   Rule = "latency" // none in common at the latencies that both accept by now
+	ruleSkill     Rule = "skill"   // further apart than the window of the one that waits longer
+	ruleSeats     Rule = "seats"   // a running match has no team with so many free seats
 
 	ruleChoices     Rule = "choices"      // no value of some choice in common; tried before the regions
 	ruleRoles       Rule = "roles"        // a running match has no seats for its roles
@@ -66,9 +66,9 @@ const (
 
 // Values of Explanation.BlockedBy.
 const (
-	BlockedBySizes  = "party_sizes" // the parties cannot fill the teams
-	BlockedBySkill  = "skill"       // each is near enough to the ticket, but not to each other
-	BlockedByRegion = "region"      // each shares a region with the ticket, but not all of them the same
+	blockedBySizes  = "party_sizes" // the parties cannot fill the teams
+	blockedBySkill  = "skill"       // each is near enough to the ticket, but not to each other
+	blockedByRegion = "region"      // each shares a region with the ticket, but not all of them the same
 )
 
 // Explain says why a ticket waits, by the predicates and the search of Cycle; false if there is no such ticket. It looks at every
@@ -92,7 +92,7 @@ func (q *Queue) Explain(now time.Time, id string) (Explanation, bool) {
 		return e, true
 	}
 	if t.rests > now.UnixNano() {
-		e.Reason, e.Text = string(RuleHeld), "One of the players is still in another match."
+		e.Reason, e.Text = string(ruleHeld), "One of the players is still in another match."
 		return e, true
 	}
 	x := q.explainer(now, t)
@@ -132,7 +132,7 @@ func (q *Queue) explainer(now time.Time, t *ticket) *explainer {
 func (x *explainer) count(e *Explanation) {
 	for _, t := range x.q.order {
 		if t.state == Proposed || t.state == Waiting && (t.rests > x.m.now || t.parked && !x.self.t.parked) {
-			e.Excluded[string(RuleHeld)]++
+			e.Excluded[string(ruleHeld)]++
 		}
 	}
 	for i := range x.all {
@@ -140,7 +140,7 @@ func (x *explainer) count(e *Explanation) {
 		if f == x.self {
 			continue
 		}
-		if why := pair(x.self, f); why != RuleNone {
+		if why := pair(x.self, f); why != ruleNone {
 			e.Excluded[string(why)]++
 			x.excluded[why] += int(f.size)
 			continue
@@ -150,7 +150,7 @@ func (x *explainer) count(e *Explanation) {
 		e.Players += len(f.t.players)
 	}
 	for _, b := range x.offers {
-		if _, why := x.m.room(b, x.self); why != RuleNone {
+		if _, why := x.m.room(b, x.self); why != ruleNone {
 			e.FullMatches[string(why)]++
 		} else {
 			e.OpenMatches++
@@ -176,7 +176,7 @@ func (x *explainer) next(e *Explanation) {
 		note(&e.NextS, r.ShortAfter-wait, wait < r.ShortAfter)
 	}
 	note(&e.NextS, r.BotsAfter-wait, wait < r.BotsAfter)
-	if e.Excluded[string(RuleSkill)]+e.Excluded[string(RuleLatency)] == 0 || left <= 0 {
+	if e.Excluded[string(ruleSkill)]+e.Excluded[string(ruleLatency)] == 0 || left <= 0 {
 		return
 	}
 	// Windows only widen: once let in, always let in.
@@ -191,10 +191,10 @@ func (x *explainer) letsIn(after time.Duration) bool {
 	self := m.facts(x.self.t)
 	for i := range x.all {
 		f := &x.all[i]
-		if f == x.self || f.t.group != self.t.group || pair(x.self, f) == RuleNone {
+		if f == x.self || f.t.group != self.t.group || pair(x.self, f) == ruleNone {
 			continue
 		}
-		if later := m.facts(f.t); pair(&self, &later) == RuleNone {
+		if later := m.facts(f.t); pair(&self, &later) == ruleNone {
 			return true
 		}
 	}
@@ -203,9 +203,9 @@ func (x *explainer) letsIn(after time.Duration) bool {
 
 // blocks has the text for each value of Explanation.BlockedBy.
 var blocks = map[string]string{
-	BlockedBySizes:          "their party sizes do not fill the teams",
-	BlockedBySkill:          "too few are close to each other in skill",
-	BlockedByRegion:         "too few share a region",
+	blockedBySizes:          "their party sizes do not fill the teams",
+	blockedBySkill:          "too few are close to each other in skill",
+	blockedByRegion:         "too few share a region",
 	string(ruleChoices):     "too few share the same choices",
 	string(ruleRoles):       "their roles do not fill the teams",
 	string(ruleEvenParties): "there is no party of similar size for each team",

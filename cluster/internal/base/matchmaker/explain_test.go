@@ -134,9 +134,9 @@ func TestExplainBlocked(t *testing.T) {
 		return r
 	}
 	for want, rs := range map[string][]Request{
-		BlockedBySizes:  {team("me", 0, 0), team("a", 0, 0), team("b", 0, 0)},
-		BlockedBySkill:  {team("me", 0, 0, 0), team("a", -150, -150), solo("b", 150)},
-		BlockedByRegion: {at(team("me", 0, 0, 0), ""), at(team("a", 0, 0), "eu"), at(solo("b", 0), "us")},
+		blockedBySizes:  {team("me", 0, 0), team("a", 0, 0), team("b", 0, 0)},
+		blockedBySkill:  {team("me", 0, 0, 0), team("a", -150, -150), solo("b", 150)},
+		blockedByRegion: {at(team("me", 0, 0, 0), ""), at(team("a", 0, 0), "eu"), at(solo("b", 0), "us")},
 	} {
 		q := New("q", rules, "n1")
 		add(t, q, start, rs...)

@@ -189,7 +189,7 @@ func (s *search) tightest(seed *facts) (from, to int, ok bool) {
 		for hi < at {
 			grow()
 		}
-		limit := s.pool[lo].skill + min(seed.window, 8*MaxSkill*1000)
+		limit := s.pool[lo].skill + min(seed.window, 8*maxSkill*1000)
 		for !s.pack.can() && hi+1 < len(s.pool) && s.pool[hi+1].skill <= limit {
 			grow()
 		}

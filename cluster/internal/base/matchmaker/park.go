@@ -55,7 +55,7 @@ func (q *Queue) ProposeAround(now time.Time, id string) (Proposal, bool) {
 			}
 			f := m.facts(t)
 			f.age = int32(len(among))
-			if pair(&among[0], &f) == RuleNone {
+			if pair(&among[0], &f) == ruleNone {
 				among, players = append(among, f), players+len(t.players)
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// MaxRulesFile bounds what ParseRules reads, in bytes.
-const MaxRulesFile = 1 << 20
+// maxRulesFile bounds what ParseRules reads, in bytes.
+const maxRulesFile = 1 << 20
 
 // ParseRules reads a file of rules: JSON, one object for each queue, what is left out being DefaultRules.
 //
@@ -31,8 +31,8 @@ const MaxRulesFile = 1 << 20
 //
 // The error joins a *LineError for everything that is wrong, in the order of the lines.
 func ParseRules(file []byte) (Rules, error) {
-	if len(file) > MaxRulesFile {
-		return Rules{}, fmt.Errorf("the queue configuration is %d bytes, the maximum is %d", len(file), MaxRulesFile)
+	if len(file) > maxRulesFile {
+		return Rules{}, fmt.Errorf("the queue configuration is %d bytes, the maximum is %d", len(file), maxRulesFile)
 	}
 	root, err := readJSON(file)
 	if err != nil {

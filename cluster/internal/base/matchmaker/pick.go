@@ -67,7 +67,7 @@ func (p *picker) setTeams(teams shape) {
 }
 
 // window is the seed's, but small enough to be added to a skill.
-func (p *picker) window() int64 { return min(p.seed.window, 8*MaxSkill*1000) }
+func (p *picker) window() int64 { return min(p.seed.window, 8*maxSkill*1000) }
 
 // complete looks for parties that fill some teams exactly.
 func (p *picker) complete(s *search, seed *facts, region int, teams shape) (found, bool) {

@@ -61,13 +61,13 @@ func (m moment) facts(t *ticket) facts {
 // windowAt is a skill window in thousandths.
 func windowAt(w Window, wait time.Duration) int64 {
 	v := w.At(wait)
-	if v >= 4*MaxSkill {
+	if v >= 4*maxSkill {
 		return math.MaxInt64
 	}
 	return thousandths(v)
 }
 
-// pair says which rule keeps two waiting tickets apart, RuleNone if they may play together.
+// pair says which rule keeps two waiting tickets apart, ruleNone if they may play together.
 func pair(a, b *facts) Rule {
 	switch {
 	case a.t.group != b.t.group:
@@ -77,35 +77,35 @@ func pair(a, b *facts) Rule {
 	case a.mask&b.mask == 0:
 		return apart(a.known & b.known)
 	case abs(a.skill-b.skill) > max(a.window, b.window):
-		return RuleSkill
+		return ruleSkill
 	}
-	return RuleNone
+	return ruleNone
 }
 
 // apart names the reason why no region suits now, from the regions that would at any latency.
 func apart(known uint64) Rule {
 	if known == 0 {
-		return RuleRegion
+		return ruleRegion
 	}
-	return RuleLatency
+	return ruleLatency
 }
 
 // differs says in which rule two groups of the same rules do.
 func (g *group) differs(h *group) Rule {
 	switch {
 	case g.game != h.game:
-		return RuleGame
+		return ruleGame
 	case g.shape.key() != h.shape.key():
-		return RuleSize
+		return ruleSize
 	case g.pool != h.pool:
-		return RuleHeld
+		return ruleHeld
 	}
 	for i := range g.values {
 		if g.values[i] != h.values[i] {
-			return RuleAttribute + Rule(g.equal[i])
+			return ruleAttribute + Rule(g.equal[i])
 		}
 	}
-	return RuleNone
+	return ruleNone
 }
 
 // room says which rule keeps a ticket out of a running match, and the team it would get: of those with seats for
@@ -119,11 +119,11 @@ func (m moment) room(b *backfill, f *facts) (team int, why Rule) {
 	case b.bit != 0 && f.mask&b.bit == 0:
 		return 0, apart(f.known & b.bit)
 	case abs(f.skill-b.skill) > f.window:
-		return 0, RuleSkill
+		return 0, ruleSkill
 	case m.rules.EvenParties && f.size > 1:
 		return 0, ruleEvenParties
 	}
-	team, why = -1, RuleSeats
+	team, why = -1, ruleSeats
 	for i, free := range b.left {
 		switch {
 		case free < int(f.size):
@@ -139,7 +139,7 @@ func (m moment) room(b *backfill, f *facts) (team int, why Rule) {
 	case b.bars(f.t):
 		return 0, ruleBarred
 	}
-	return team, RuleNone
+	return team, ruleNone
 }
 
 func abs(v int64) int64 {

@@ -10,8 +10,8 @@ import (
 // MaxTickets bounds a queue, tickets that are final but still kept included. Above it Add says ErrFull.
 const MaxTickets = 100_000
 
-// MaxBackfills bounds the running matches that ask a queue for players.
-const MaxBackfills = 10_000
+// maxBackfills bounds the running matches that ask a queue for players.
+const maxBackfills = 10_000
 
 // Queue holds the tickets of one queue. It is not safe for concurrent use: its owner serialises the calls. Times must not go
 // back from call to call.

@@ -144,7 +144,7 @@ func (r QueueRules) Validate() error {
 	}
 	errs = append(errs, checkChoices(r.Choices), checkLeaverWait(r.LeaverWait))
 	errs = append(errs, r.Skill.check("skill"), r.Latency.check("latency_ms"),
-		checkNames("regions", r.Regions, MaxRegions, idFault), checkNames("equal", r.Equal, MaxAttributes, idFault))
+		checkNames("regions", r.Regions, MaxRegions, idFault), checkNames("equal", r.Equal, maxAttributes, idFault))
 	return errors.Join(errs...)
 }
 

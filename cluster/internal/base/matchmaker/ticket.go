@@ -12,14 +12,14 @@ import (
 
 // Bounds of what a ticket may hold.
 const (
-	MaxSize       = 255  // players of one match, as in a game's seats
+	maxSize       = 255  // players of one match, as in a game's seats
 	MostSize      = 2000 // of a game that takes more (game.Def.MostSeats)
 	MaxTeams      = 32
 	MaxParty      = 64 // players of one ticket
 	MaxRegions    = 64 // distinct regions that the tickets of a queue name at any moment
-	MaxAttributes = 16 // of one player
+	maxAttributes = 16 // of one player
 	MaxLatency    = 60_000
-	MaxSkill      = 1e9
+	maxSkill      = 1e9
 	maxText       = 64 // bytes of an id, a name of a region, queue or game, an attribute's key or value
 )
 
@@ -236,12 +236,12 @@ func (p Player) check() error {
 	switch {
 	case !validID(p.ID):
 		return fmt.Errorf("id %s", idFault(p.ID))
-	case !(math.Abs(p.Skill) <= MaxSkill): // not a number, too
-		return fmt.Errorf("skill must be -%.0e to %.0e", MaxSkill, MaxSkill)
+	case !(math.Abs(p.Skill) <= maxSkill): // not a number, too
+		return fmt.Errorf("skill must be -%.0e to %.0e", maxSkill, maxSkill)
 	case len(p.Latency) > MaxRegions:
 		return fmt.Errorf("%d regions, the maximum is %d", len(p.Latency), MaxRegions)
-	case len(p.Attributes) > MaxAttributes:
-		return fmt.Errorf("%d attributes, the maximum is %d", len(p.Attributes), MaxAttributes)
+	case len(p.Attributes) > maxAttributes:
+		return fmt.Errorf("%d attributes, the maximum is %d", len(p.Attributes), maxAttributes)
 	}
 	for region, ms := range p.Latency {
 		if !validID(region) {

@@ -19,8 +19,8 @@ import (
 	"github.com/overtime-server/overtime/game/textfile"
 )
 
-// MaxFile is how many bytes a file may have: more than any certificate chain, and than all rules.
-const MaxFile = 4 << 20
+// maxFile is how many bytes a file may have: more than any certificate chain, and than all rules.
+const maxFile = 4 << 20
 
 // Read returns the text of a file in UTF-8, with line feeds only and no mark.
 func Read(path string) ([]byte, error) {
@@ -67,9 +67,9 @@ func load(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, MaxFile+1))
-	if err == nil && len(b) > MaxFile {
-		err = fmt.Errorf("%s has more than %d bytes", path, MaxFile)
+	b, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	if err == nil && len(b) > maxFile {
+		err = fmt.Errorf("%s has more than %d bytes", path, maxFile)
 	}
 	return b, err
 }

@@ -53,7 +53,7 @@ func TestRead(t *testing.T) {
 			t.Errorf("%s: %q, %v", how, got, err)
 		}
 	}
-	if _, err := Read(write(t, make([]byte, MaxFile+1))); err == nil {
+	if _, err := Read(write(t, make([]byte, maxFile+1))); err == nil {
 		t.Error("a file of any size is read")
 	}
 }

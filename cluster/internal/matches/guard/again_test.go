@@ -74,7 +74,7 @@ func TestForsakenMemberRefuses(t *testing.T) {
 
 // The next standby does not wait for a witness that never answers.
 func TestSilentNextWitness(t *testing.T) {
-	g, err := Birth(Config{Self: "o", Match: "m"}, 0)
+	g, err := birth(Config{Self: "o", Match: "m"}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,8 +13,8 @@ type tomb struct {
 	until int64 // ms
 }
 
-// MaxTombs bounds a Book; beyond it nothing more is remembered until Expire made room, which costs a sender a round trip.
-const MaxTombs = 1 << 17
+// maxTombs bounds a Book; beyond it nothing more is remembered until Expire made room, which costs a sender a round trip.
+const maxTombs = 1 << 17
 
 // Put remembers until the time given (ms) that the node had a part in match, up to list. Well past the match's end is
 // right; ten minutes do. It says whether there was room.
@@ -23,7 +23,7 @@ func (b *Book) Put(match string, list List, until int64) bool {
 		b.tombs = make(map[string]tomb)
 	}
 	old, known := b.tombs[match]
-	if !known && len(b.tombs) >= MaxTombs {
+	if !known && len(b.tombs) >= maxTombs {
 		return false
 	}
 	if !known || list.Epoch >= old.list.Epoch {

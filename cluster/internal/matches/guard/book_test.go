@@ -49,7 +49,7 @@ func TestATombstoneDoesNotVote(t *testing.T) {
 func TestConfig(t *testing.T) {
 	for _, c := range []Config{{}, {Self: "n"}, {Self: "n", Match: "a b"}, {Self: "n", Match: "m", Pair: 2}, {Self: "n", Match: "m", Retry: -1},
 		{Self: "n", Match: "m", BackoffMin: 200}} {
-		if _, err := Birth(c, 0); err == nil {
+		if _, err := birth(c, 0); err == nil {
 			t.Errorf("%+v is taken", c)
 		}
 		if _, err := Join(c, List{}); err == nil {

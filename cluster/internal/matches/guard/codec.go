@@ -8,11 +8,11 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/binread"
 )
 
-// ErrMessage is returned for bytes that are no message.
-var ErrMessage = errors.New("guard: malformed message")
+// errMessage is returned for bytes that are no message.
+var errMessage = errors.New("guard: malformed message")
 
-// MaxMessage bounds an encoded message in bytes.
-const MaxMessage = 600
+// maxMessage bounds an encoded message in bytes.
+const maxMessage = 600
 
 // fields says what a kind carries besides the epoch, in the order of the bits.
 type fields uint8
@@ -98,8 +98,8 @@ func appendValue(dst []byte, v Value) []byte {
 
 // Split separates the match of an encoded message from its rest, for Parse. Both alias b.
 func Split(b []byte) (match, rest []byte, err error) {
-	if len(b) > MaxMessage || len(b) < 2 || b[0] == 0 || b[0] > MaxID || len(b) < 1+int(b[0]) {
-		return nil, nil, ErrMessage
+	if len(b) > maxMessage || len(b) < 2 || b[0] == 0 || b[0] > maxID || len(b) < 1+int(b[0]) {
+		return nil, nil, errMessage
 	}
 	return b[1 : 1+b[0]], b[1+b[0]:], nil
 }
@@ -112,7 +112,7 @@ func Parse(rest []byte, m *Message) error {
 	*m = Message{Kind: Kind(k &^ (bitLearn | bitSuspect)), Learn: k&bitLearn != 0, Suspect: k&bitSuspect != 0}
 	if m.Kind == 0 || m.Kind >= kindEnd || m.Learn && m.Kind != KindEnlist ||
 		m.Suspect && m.Kind != KindPrepare && m.Kind != KindPropose {
-		return ErrMessage
+		return errMessage
 	}
 	m.Epoch = readNumber(&d)
 	f := layout[m.Kind]
@@ -138,13 +138,13 @@ func Parse(rest []byte, m *Message) error {
 		m.Hash = d.Uint64()
 	}
 	if d.End(); d.Failed() || m.Epoch == 0 {
-		return ErrMessage
+		return errMessage
 	}
 	return nil
 }
 
 func readNumber(d *binread.Reader) uint32 { return uint32(d.Uvarint(math.MaxUint32)) }
-func readID(d *binread.Reader) string     { return string(d.Short(MaxID)) }
+func readID(d *binread.Reader) string     { return string(d.Short(maxID)) }
 
 func readValue(d *binread.Reader) Value {
 	return Value{Base: readNumber(d), Owner: readID(d), Standby: readID(d), Witness: readID(d)}

@@ -53,7 +53,7 @@ func TestMessagesSurviveTheWire(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m, match := anyMessage(t), anyID(t, "match")
 		b := Append(nil, match, &m)
-		if len(b) > MaxMessage {
+		if len(b) > maxMessage {
 			t.Fatalf("%d bytes", len(b))
 		}
 		id, rest, err := Split(b)

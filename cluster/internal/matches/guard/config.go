@@ -63,7 +63,7 @@ func (c Config) WithDefaults() Config {
 // Validate says what is wrong with a config that has its defaults.
 func (c Config) Validate() error {
 	if !validID(c.Self) || !validID(c.Match) {
-		return fmt.Errorf("guard: node %q and match %q must be 1 to %d printable ASCII bytes", c.Self, c.Match, MaxID)
+		return fmt.Errorf("guard: node %q and match %q must be 1 to %d printable ASCII bytes", c.Self, c.Match, maxID)
 	}
 	if c.Pair > Available || c.Last > Available {
 		return fmt.Errorf("guard: unknown policy %d or %d", c.Pair, c.Last)

@@ -22,7 +22,7 @@ func newModel(o modelOptions) *model {
 		cfg.Self = m.ids[i]
 		g, err := Join(cfg, List{})
 		if i == 0 {
-			g, err = Birth(cfg, 0)
+			g, err = birth(cfg, 0)
 		}
 		if err != nil {
 			panic(err)

@@ -38,9 +38,9 @@ type Guard struct {
 	out  []Action
 }
 
-// Birth makes the guard of the first owner, on the node where a match is created: epoch 1 is [Self], nothing logged. The actions say
+// birth makes the guard of the first owner, on the node where a match is created: epoch 1 is [Self], nothing logged. The actions say
 // ActPublish and ActNeed, but not ActOwn: the match is being created already.
-func Birth(cfg Config, now int64) (*Guard, error) { return BirthAt(cfg, 1, now) }
+func birth(cfg Config, now int64) (*Guard, error) { return BirthAt(cfg, 1, now) }
 
 // BirthAt is Birth for a match that continues from its only copy. epoch must be later than all that the match has had.
 func BirthAt(cfg Config, epoch uint32, now int64) (*Guard, error) {

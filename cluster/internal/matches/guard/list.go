@@ -68,11 +68,11 @@ func (l *List) sound() bool {
 	return l.Epoch >= 1 && l.Since >= 1 && l.Since <= l.Epoch && l.Prev < l.Epoch && v.sound()
 }
 
-// MaxID bounds match and node ids in bytes.
-const MaxID = 64
+// maxID bounds match and node ids in bytes.
+const maxID = 64
 
 func validID(s string) bool {
-	if len(s) == 0 || len(s) > MaxID {
+	if len(s) == 0 || len(s) > maxID {
 		return false
 	}
 	for i := range len(s) {

@@ -85,7 +85,7 @@ func newSim(t *testing.T, seed uint64, n int, cfg Config) *sim {
 		}
 	}
 	o := s.nodes[0]
-	g, err := Birth(o.cfg, 0)
+	g, err := birth(o.cfg, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -230,7 +230,7 @@ func (h *Host) Tally(k *admin.Counters) {
 	for _, g := range h.cfg.Games {
 		k.Matches[g.Name] = 0
 	}
-	k.Stopped = map[string]int{StopFailed: 0, StopUnloadable: 0}
+	k.Stopped = map[string]int{stopFailed: 0, stopUnloadable: 0}
 	for _, x := range h.Stopped() {
 		k.Stopped[x.Reason]++
 	}

@@ -19,8 +19,8 @@ type stateIn struct {
 	ID string `path:"id" min:"1" max:"64" doc:"match id"`
 }
 
-// MatchState is the state of a running match, as the admin API shows it.
-type MatchState struct {
+// matchState is the state of a running match, as the admin API shows it.
+type matchState struct {
 	Tick  uint32          `json:"tick" doc:"tick of this state"`
 	State json.RawMessage `json:"state,omitempty" doc:"all saved fields by their Go names, hidden ones included"`
 	Saved string          `json:"saved,omitempty" doc:"base64; replaces state if the game has its own save format"`
@@ -54,19 +54,19 @@ func (h *Host) Look(ctx context.Context, id string, f func(tick uint32, world ga
 	}
 }
 
-func (h *Host) state(c *admin.Call, in stateIn) (MatchState, error) {
+func (h *Host) state(c *admin.Call, in stateIn) (matchState, error) {
 	var tick uint32
 	var saved []byte
 	err := h.Look(c, in.ID, func(n uint32, world game.Match) { tick, saved = n, world.Save(nil) })
 	if err != nil {
-		return MatchState{}, err
+		return matchState{}, err
 	}
-	answer := MatchState{Tick: tick}
+	answer := matchState{Tick: tick}
 	if answer.State, err = structs.JSON(saved); err != nil {
 		answer.Saved = base64.StdEncoding.EncodeToString(saved)
 	}
 	if n := len(answer.State) + len(answer.Saved); n > maxShownState {
-		return MatchState{}, fmt.Errorf("%w: the state is %d bytes, the maximum that can be shown is %d",
+		return matchState{}, fmt.Errorf("%w: the state is %d bytes, the maximum that can be shown is %d",
 			admin.ErrInvalid, n, maxShownState)
 	}
 	c.Header.Set("Cache-Control", "no-store")

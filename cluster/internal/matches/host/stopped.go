@@ -24,8 +24,8 @@ var ErrFailed = peers.Unavailable("%v", peers.ErrWorldFailed)
 
 // The values of Stop.Reason.
 const (
-	StopFailed     = "failed"
-	StopUnloadable = "unloadable"
+	stopFailed     = "failed"
+	stopUnloadable = "unloadable"
 )
 
 const (
@@ -52,7 +52,7 @@ type Stop struct {
 
 // Text completes a sentence about the match.
 func (x Stop) Text() string {
-	if x.Reason == StopUnloadable {
+	if x.Reason == stopUnloadable {
 		return "cannot be loaded: " + x.Detail
 	}
 	return "has failed in its game logic: " + x.Detail
@@ -71,7 +71,7 @@ func hasFailed(m *Match) bool { return m.Config().World && m.Info().Failure != "
 
 func failedStop(m *Match) Stop {
 	i := m.Info()
-	x := Stop{Match: i.ID, Reason: StopFailed, Detail: i.Failure, Game: i.Game, Name: m.Config().Name}
+	x := Stop{Match: i.ID, Reason: stopFailed, Detail: i.Failure, Game: i.Game, Name: m.Config().Name}
 	if m.Config().Game.Saves {
 		x.Saves = i.Taken
 	}
@@ -96,7 +96,7 @@ func (s *stoppedMatches) note(x Stop) {
 }
 
 func (s *stoppedMatches) postponeLocked(x Stop) {
-	if x.due = time.Now().Add(recheckUnloadable); x.Reason == StopFailed {
+	if x.due = time.Now().Add(recheckUnloadable); x.Reason == stopFailed {
 		x.due = time.Now().Add(retryFailed)
 	}
 	s.all[x.Match] = x
@@ -137,7 +137,7 @@ func (s *stoppedMatches) done() {
 
 // NoteUnloadable notes why a stored match cannot be loaded. m is what was last known of it.
 func (h *Host) NoteUnloadable(id string, m admin.Match, why string) {
-	x := Stop{Match: id, Reason: StopUnloadable, Detail: game.CutText(why, maxDetail), Game: m.Game, Name: m.Name}
+	x := Stop{Match: id, Reason: stopUnloadable, Detail: game.CutText(why, maxDetail), Game: m.Game, Name: m.Name}
 	if def, err := h.cfg.Games.Find(m.Game); m.World && (err != nil || def.Saves) {
 		x.Saves = m.Players
 	}
@@ -185,7 +185,7 @@ func (h *Host) RecheckStopped() {
 func (h *Host) recovered(x Stop) bool {
 	ctx, cancel := h.cfg.Peers.Within(peers.CallTime)
 	defer cancel()
-	if x.Reason == StopFailed {
+	if x.Reason == stopFailed {
 		_, _ = h.cfg.Router.Running(ctx, x.Match) // it wakes the world
 	} else if rec, ok := h.cfg.Router.Record(x.Match); ok && rec.State == directory.Ended && rec.Epoch > x.epoch {
 		return true // it has run since, and sleeps again

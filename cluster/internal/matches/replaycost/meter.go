@@ -41,7 +41,7 @@ type Meter struct {
 // switched it to differences.
 func NewMeter(def game.Def, c *loop.Core, switched bool) *Meter {
 	head := c.Header()
-	m := &Meter{def: def, rule: NewRule(head.Hz, c.Usage().New, c.Scripted())}
+	m := &Meter{def: def, rule: newRule(head.Hz, c.Usage().New, c.Scripted())}
 	if head.LargeSaves { // a standby with differences hashes each of them in every tick
 		m.coming = head.Seats * game.MaxLargeSave
 	}
@@ -94,10 +94,10 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record) Change {
 	used := c.Usage()
 	step := m.rule.Tick(used.Tick, used.State+m.coming)
 	switch {
-	case step == Sample && m.sampler == nil:
+	case step == sample && m.sampler == nil:
 		m.sampler = &sampler{base: bytes.Clone(c.Save())}
 		return None
-	case step == Sample:
+	case step == sample:
 		size, took := m.sampler.take(c)
 		if step = m.rule.Sampled(size, took, seatsTaken(c), c.Header().Seats); step == Load {
 			m.check = newCheck(m.def, c, m.rule.LoadLimit())
@@ -107,7 +107,7 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record) Change {
 			step, m.check = m.rule.Loaded(v.load, v.err == nil), nil
 		}
 	}
-	if step != Sample {
+	if step != sample {
 		m.sampler = nil
 	}
 	if step != Switch {

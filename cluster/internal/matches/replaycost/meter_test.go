@@ -25,7 +25,7 @@ func (c *counter) Save(b []byte) []byte { return append(b, c.value...) }
 func (c *counter) Load(b []byte) error  { return c.load(c, b) }
 
 func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
-	for large, want := range map[bool]Step{false: Sample, true: Watch} {
+	for large, want := range map[bool]Step{false: sample, true: watch} {
 		def := game.Def{Name: "counter", Version: 1, Saves: true, LargeSaves: large,
 			New: func(game.Setup) (game.Match, error) { return &counter{}, nil }}
 		core, err := loop.NewCore(def, journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: 1, Hz: 30,
@@ -34,7 +34,7 @@ func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
 			t.Fatal(err)
 		}
 		m := NewMeter(def, core, false)
-		step := Watch
+		step := watch
 		for range 90 {
 			step = m.rule.Tick(ms, core.Usage().State+m.coming)
 		}

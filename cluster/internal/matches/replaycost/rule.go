@@ -56,8 +56,8 @@ type Step uint8
 
 // The steps, in their order. Each but the last can lead back to Watch.
 const (
-	Watch  Step = iota // only Rule.Tick
-	Sample             // Rule.Sampled, with the difference of this tick
+	watch  Step = iota // only Rule.Tick
+	sample             // Rule.Sampled, with the difference of this tick
 	Load               // Rule.Loaded, once; ticks may pass meanwhile
 	Switch             // nothing: the match is to be protected by differences from now on
 )
@@ -85,9 +85,9 @@ type Rule struct {
 	diff           time.Duration // of the cheapest
 }
 
-// NewRule returns the Rule for a match with a tick rate, whose Def.New has taken some time. scripted is
+// newRule returns the Rule for a match with a tick rate, whose Def.New has taken some time. scripted is
 // loop.Core.Scripted.
-func NewRule(hz int, created time.Duration, scripted bool) Rule {
+func newRule(hz int, created time.Duration, scripted bool) Rule {
 	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, expensive: minLogic, pause: firstPause}
 	if scripted {
 		r.expensive += engineCost
@@ -110,7 +110,7 @@ func (r *Rule) Tick(logic time.Duration, size int) Step {
 		r.endWindow(size)
 	}
 	if size > maxState {
-		r.step = Watch
+		r.step = watch
 	}
 	return r.step
 }
@@ -120,7 +120,7 @@ func (r *Rule) endWindow(size int) {
 	r.ticks, r.sum = 0, 0
 	r.wait = max(0, r.wait-r.window)
 	if logic < r.expensive {
-		r.step, r.windows = Watch, 0
+		r.step, r.windows = watch, 0
 		return
 	}
 	if r.windows++; r.windows == 1 {
@@ -130,9 +130,9 @@ func (r *Rule) endWindow(size int) {
 	growth := float64(max(0, size-r.firstSize)) / float64(r.windows*r.window) * float64(r.ticksIn(growthHorizon))
 	switch {
 	case float64(size)+growth > maxState:
-		r.step = Watch
-	case r.step == Watch && r.windows >= watchWindows && r.wait == 0:
-		r.step, r.diff = Sample, math.MaxInt64
+		r.step = watch
+	case r.step == watch && r.windows >= watchWindows && r.wait == 0:
+		r.step, r.diff = sample, math.MaxInt64
 		r.samples, r.bytes = 0, 0
 	}
 }
@@ -175,7 +175,7 @@ func (r *Rule) Loaded(took time.Duration, exact bool) Step {
 
 // refuse ends an attempt. The next one judges by new windows, since the logic may have become more expensive.
 func (r *Rule) refuse(atLeast time.Duration) {
-	r.step, r.windows = Watch, 0
+	r.step, r.windows = watch, 0
 	r.wait = r.ticksIn(max(r.pause, atLeast))
 	r.pause = min(2*r.pause, maxPause)
 }

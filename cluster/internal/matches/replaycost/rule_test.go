@@ -32,14 +32,14 @@ type outcome struct {
 
 // play drives a Rule as a Meter does. slowed returns how long some work takes on the machine.
 func (m match) play(length time.Duration, slowed func(time.Duration) time.Duration) (o outcome) {
-	r := NewRule(m.hz, m.load, m.scripted)
+	r := newRule(m.hz, m.load, m.scripted)
 	for tick := 1; tick <= int(length.Seconds())*m.hz; tick++ {
 		logic := m.logic
 		if m.logicAt != nil {
 			logic = m.logicAt(tick)
 		}
 		switch r.Tick(slowed(logic), m.size+m.growth*tick/m.hz) {
-		case Sample:
+		case sample:
 			o.spent += m.diff
 			r.Sampled(m.rate/m.hz, slowed(m.diff), 10-m.free, 10)
 		case Load:

@@ -14,7 +14,7 @@ var ErrConfig = errors.New("invalid replica config")
 
 // SourceConfig is what a [Source] is made from. The zero value of a field means its default.
 type SourceConfig struct {
-	Match  string         // id, 1 to MaxMatch bytes; required
+	Match  string         // id, 1 to maxMatch bytes; required
 	Header journal.Header // how the match began; required
 	Epoch  uint32         // of the list of members that is decided now; from 1
 	Since  uint32         // term: the first epoch of this owner, at most Epoch
@@ -64,8 +64,8 @@ func (c *SourceConfig) maxConfig() int {
 // Validate reports the first thing wrong with a configuration whose defaults are filled in, or nil.
 func (c *SourceConfig) Validate() error {
 	switch {
-	case c.Match == "" || len(c.Match) > MaxMatch:
-		return fmt.Errorf("%w: match id must have 1 to %d bytes", ErrConfig, MaxMatch)
+	case c.Match == "" || len(c.Match) > maxMatch:
+		return fmt.Errorf("%w: match id must have 1 to %d bytes", ErrConfig, maxMatch)
 	case c.Since < 1 || c.Since > c.Epoch:
 		return fmt.Errorf("%w: term %d, epoch %d", ErrConfig, c.Since, c.Epoch)
 	case len(c.Config) > c.maxConfig():
@@ -87,7 +87,7 @@ func (c *SourceConfig) Validate() error {
 
 // StandbyConfig is what a [Standby] is made from. The zero value of a field means its default.
 type StandbyConfig struct {
-	Match string // id, 1 to MaxMatch bytes; required
+	Match string // id, 1 to maxMatch bytes; required
 	// Game finds the rules for a match of the version that a header names: of that version, or of another one that loads its
 	// states (game.Def.Loads); ok is false if this node has neither. Required.
 	Game     func(name string, version uint32) (def game.Def, ok bool)
@@ -120,8 +120,8 @@ func (c StandbyConfig) withDefaults() (StandbyConfig, error) {
 // Validate reports the first thing wrong with a configuration whose defaults are filled in, or nil.
 func (c *StandbyConfig) Validate() error {
 	switch {
-	case c.Match == "" || len(c.Match) > MaxMatch:
-		return fmt.Errorf("%w: match id must have 1 to %d bytes", ErrConfig, MaxMatch)
+	case c.Match == "" || len(c.Match) > maxMatch:
+		return fmt.Errorf("%w: match id must have 1 to %d bytes", ErrConfig, maxMatch)
 	case c.Game == nil:
 		return fmt.Errorf("%w: Game is required", ErrConfig)
 	case c.MaxState < 1 || c.MaxState > journal.MaxState:

@@ -45,9 +45,9 @@ const (
 
 // Limits of messages in bytes.
 const (
-	MaxMatch  = 64      // match id
+	maxMatch  = 64      // match id
 	MaxConfig = 4 << 10 // Begin.Config, before match format 10
-	MaxReason = 256     // reason of WantNothing
+	maxReason = 256     // reason of WantNothing
 	maxHeader = journal.MaxSettings + 4*journal.MaxString
 	maxBody   = journal.MaxState + 1<<20 // of a record or difference; links refuse more than they like long before
 
@@ -59,7 +59,7 @@ const (
 // zero and not on the wire.
 type Message struct {
 	Kind  Kind
-	Match []byte // id, 1 to MaxMatch bytes
+	Match []byte // id, 1 to maxMatch bytes
 	Epoch uint32 // of the sender
 
 	Since  uint32 // Begin: term of the owner. Ack: term of the log that the receiver holds
@@ -110,7 +110,7 @@ func (m *Message) Append(b []byte) []byte {
 func Parse(b []byte) (Message, error) {
 	d := binread.New(b)
 	m := Message{Kind: Kind(d.Byte())}
-	m.Match = d.Short(MaxMatch)
+	m.Match = d.Short(maxMatch)
 	m.Epoch = d.Uint32()
 	d.Require(len(m.Match) > 0)
 	switch m.Kind {
@@ -129,7 +129,7 @@ func Parse(b []byte) (Message, error) {
 		d.End()
 	case KindNeed:
 		m.Want, m.Tick, m.Hash = Want(d.Byte()), d.Uint32(), d.Uint64()
-		m.Body = d.Rest(MaxReason)
+		m.Body = d.Rest(maxReason)
 		d.Require(m.Want >= 1 && m.Want <= lastWant && (m.Want == WantNothing || len(m.Body) == 0))
 	default:
 		d.Require(false)

@@ -75,7 +75,7 @@ func ParseSnapshot(b []byte) (*Snapshot, error) {
 	}
 	d := binread.New(body[4:])
 	d.Require(int64(d.Uint32()) == int64(len(body)-8))
-	s := &Snapshot{Match: string(d.Short(MaxMatch))}
+	s := &Snapshot{Match: string(d.Short(maxMatch))}
 	s.Epoch, s.Since, s.Tick = d.Uint32(), d.Uint32(), d.Uint32()
 	s.Hash = d.Uint64()
 	flags := d.Byte()
@@ -102,7 +102,7 @@ func ReadSnapshot(r io.Reader, limit int) ([]byte, error) {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
 	n := int64(binary.LittleEndian.Uint32(head[4:]))
-	if string(head[:4]) != snapshotMagic || n < snapshotFixed || n > int64(limit)+snapshotFixed+MaxMatch {
+	if string(head[:4]) != snapshotMagic || n < snapshotFixed || n > int64(limit)+snapshotFixed+maxMatch {
 		return nil, fmt.Errorf("%w: declared size of %d bytes is out of range", ErrSnapshot, n)
 	}
 	var buf bytes.Buffer

@@ -174,7 +174,7 @@ func (s *Source) add(e entry) {
 
 // fits reports whether a body can be sent as a message.
 func (s *Source) fits(body []byte) bool {
-	if len(body)+MaxMatch+64 <= s.cfg.MaxMessage {
+	if len(body)+maxMatch+64 <= s.cfg.MaxMessage {
 		return true
 	}
 	s.cfg.Stats.Oversize.Add(1)

@@ -203,6 +203,6 @@ func (s *Standby) need(dst []byte, want Want, tick uint32, hash uint64) []byte {
 // refuse appends the answer that this node cannot carry the match.
 func (s *Standby) refuse(dst []byte, why error) []byte {
 	text := why.Error()
-	m := Message{Kind: KindNeed, Match: []byte(s.cfg.Match), Epoch: s.epoch, Want: WantNothing, Body: []byte(text[:min(len(text), MaxReason)])}
+	m := Message{Kind: KindNeed, Match: []byte(s.cfg.Match), Epoch: s.epoch, Want: WantNothing, Body: []byte(text[:min(len(text), maxReason)])}
 	return m.Append(dst)
 }

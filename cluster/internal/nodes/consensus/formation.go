@@ -26,7 +26,7 @@ func (n *Node) forceTicks() int64 {
 	if n.cfg.ForceAfter == 0 {
 		return math.MaxInt64
 	}
-	return int64(n.cfg.ForceAfter / TickInterval)
+	return int64(n.cfg.ForceAfter / tickInterval)
 }
 
 // Leave announces that this node is about to stop. Status.Left says when it may.

@@ -50,7 +50,7 @@ type published struct {
 // NewGroup returns a Group that does nothing until Run is called.
 func NewGroup(cfg Config, net Network) *Group {
 	g := &Group{
-		net: net, node: NewNode(cfg), watched: map[string]func(){},
+		net: net, node: newNode(cfg), watched: map[string]func(){},
 		inbox: make(chan func(*Node), inboxSize), changed: make(chan struct{}, 1), stopped: make(chan struct{}),
 	}
 	g.publish(g.node.Status(), nil)
@@ -59,7 +59,7 @@ func NewGroup(cfg Config, net Network) *Group {
 
 // Run takes part in the group until ctx ends. It makes all calls of the Machine.
 func (g *Group) Run(ctx context.Context) {
-	ticker := time.NewTicker(TickInterval)
+	ticker := time.NewTicker(tickInterval)
 	defer ticker.Stop()
 	defer g.stop()
 	g.node.SetView(g.net.View())

@@ -17,13 +17,13 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// TickInterval is the time between two calls of Node.Tick. All timeouts count ticks, so a process that was suspended
+// tickInterval is the time between two calls of Node.Tick. All timeouts count ticks, so a process that was suspended
 // does not mistake its own absence for that of its peers.
-const TickInterval = 50 * time.Millisecond
+const tickInterval = 50 * time.Millisecond
 
 // Durations in ticks.
 const (
-	second        = int64(time.Second / TickInterval)
+	second        = int64(time.Second / tickInterval)
 	heartbeatTick = 2
 	electionTick  = 10
 	reportEvery   = second / 2
@@ -89,8 +89,8 @@ type Node struct {
 	retired  bool            // see Retire
 }
 
-// NewNode returns a node that is in no group yet.
-func NewNode(cfg Config) *Node {
+// newNode returns a node that is in no group yet.
+func newNode(cfg Config) *Node {
 	return &Node{
 		cfg: cfg, now: 1, self: report{Started: cfg.Started.UnixMilli()}, peers: map[string]*peer{},
 		proposals: map[uint64]func(any, error){}, reads: map[uint64][]func(error){},
@@ -98,7 +98,7 @@ func NewNode(cfg Config) *Node {
 	}
 }
 
-// Tick advances time by TickInterval.
+// Tick advances time by tickInterval.
 func (n *Node) Tick() {
 	n.now++
 	n.summary = nil

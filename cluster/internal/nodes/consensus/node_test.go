@@ -76,7 +76,7 @@ func newSim(t *testing.T, nodes int) *sim {
 
 func (s *sim) add() *simNode {
 	n := &simNode{id: fmt.Sprintf("n%02d", len(s.nodes)), state: table{}, proven: map[string]bool{}}
-	n.Node = NewNode(Config{
+	n.Node = newNode(Config{
 		ID: n.id, Started: time.Unix(int64(len(s.nodes)), 0), Machine: n.state,
 		Log:        logtest.New(s.t).Logger().With("on", n.id),
 		ForceAfter: s.force,
@@ -152,7 +152,7 @@ func (s *sim) deliver(running []*simNode) {
 }
 
 func (s *sim) run(d time.Duration) {
-	for range d / TickInterval {
+	for range d / tickInterval {
 		s.tick()
 	}
 }
@@ -182,7 +182,7 @@ func (s *sim) write(key string) {
 // settle fails unless all nodes follow one serving leader within a limit, which has every acknowledged key.
 func (s *sim) settle(limit time.Duration) *simNode {
 	s.t.Helper()
-	for range limit / TickInterval {
+	for range limit / tickInterval {
 		s.tick()
 		l := s.leaders()
 		if len(l) != 1 || slices.ContainsFunc(s.live(), func(n *simNode) bool {
@@ -390,7 +390,7 @@ func TestLeaveBesideSilentVoters(t *testing.T) {
 					s.settle(3 * time.Second)
 					s.run(time.Minute)
 					s.write("alone")
-					s.settle(TickInterval)
+					s.settle(tickInterval)
 					s.heal()
 					s.run(3 * time.Second)
 					if st := s.settle(time.Second).Status(); st.Generation != 1 || len(st.Voters) != c.nodes-1 ||
@@ -573,7 +573,7 @@ func TestRandomSchedules(t *testing.T) {
 					s.run(11 * time.Minute)
 				}
 				s.write(fmt.Sprint(step / 2))
-				s.run(TickInterval * time.Duration(rng.IntN(3)))
+				s.run(tickInterval * time.Duration(rng.IntN(3)))
 			}
 			s.heal()
 			for len(s.live()) < max(size, len(s.nodes)-len(s.live())+1) { // replacements outnumber the lost hosts

@@ -14,7 +14,7 @@ import (
 // Bounds of what can be sent.
 const (
 	MaxBody = 4 << 20 // bytes of a message, of a call and of an answer
-	MaxName = 64      // bytes of a node id, a method, a code, a stream's kind
+	maxName = 64      // bytes of a node id, a method, a code, a stream's kind
 )
 
 // Peer is how a node is reached.
@@ -40,7 +40,7 @@ type Config struct {
 
 	// Call serves a call of a peer, in a goroutine of its own. ctx ends when the caller's does, when the connection breaks
 	// and when Links is closed. body is the handler's to keep. An *Error reaches the caller as it is, any other as
-	// CodeInternal with its text. Default: every call is answered CodeMethod.
+	// codeInternal with its text. Default: every call is answered codeMethod.
 	Call func(ctx context.Context, from, method string, body []byte) ([]byte, error)
 	// Message takes a one-way message. body is valid during the call.
 	Message func(from string, kind uint8, body []byte)
@@ -79,7 +79,7 @@ func (c Config) withDefaults() Config {
 		c.Log = slog.Default()
 	}
 	if c.Call == nil {
-		c.Call = func(context.Context, string, string, []byte) ([]byte, error) { return nil, &Error{Code: CodeMethod} }
+		c.Call = func(context.Context, string, string, []byte) ([]byte, error) { return nil, &Error{Code: codeMethod} }
 	}
 	if c.Message == nil {
 		c.Message = func(string, uint8, []byte) {}
@@ -143,7 +143,7 @@ func hash(der []byte) [32]byte { return sha256.Sum256(der) }
 
 // validName says whether s is 1 to 64 bytes of printable ASCII without spaces.
 func validName(s string) bool {
-	if len(s) == 0 || len(s) > MaxName {
+	if len(s) == 0 || len(s) > maxName {
 		return false
 	}
 	for i := range len(s) {

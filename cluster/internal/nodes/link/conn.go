@@ -147,7 +147,7 @@ func (c *conn) finish(err error) {
 // endReason sorts the reasons of Down.
 func endReason(err error) int {
 	for i, sort := range []error{endSilence: ErrSilence, endIdle: ErrIdle, endSlow: ErrSlow, endReplaced: ErrReplaced,
-		endProtocol: ErrProtocol, endUnknown: ErrUnknown, endClosed: ErrClosed} {
+		endProtocol: errProtocol, endUnknown: ErrUnknown, endClosed: ErrClosed} {
 		if sort != nil && errors.Is(err, sort) {
 			return i
 		}

@@ -28,16 +28,16 @@ var (
 	// ErrSlow is the reason of Down when the peer did not take what was written within Config.WriteTimeout, or answers
 	// and heartbeats to it no longer fitted into its queue.
 	ErrSlow = errors.New("link: write timeout, the peer is not reading")
-	// ErrProtocol is the reason of Down when the peer sent something malformed.
-	ErrProtocol = errors.New("link: malformed frame")
+	// errProtocol is the reason of Down when the peer sent something malformed.
+	errProtocol = errors.New("link: malformed frame")
 )
 
 // Codes of Error that this package makes itself. Handlers may use them and any other.
 const (
 	CodeBusy     = "busy"     // the peer serves too many calls of this node: nothing was done, try again later
-	CodeInternal = "internal" // the handler failed with an error that is not an *Error, or panicked
+	codeInternal = "internal" // the handler failed with an error that is not an *Error, or panicked
 	CodeTimeout  = "timeout"  // the handler's context ended; arrives as context.DeadlineExceeded
-	CodeMethod   = "method"   // the peer serves no calls
+	codeMethod   = "method"   // the peer serves no calls
 )
 
 // Error is a failure that the peer's handler answered, as opposed to one of the link.

@@ -27,7 +27,7 @@ const (
 
 const (
 	headSize  = 4   // length of what follows
-	overhead  = 128 // no frame is longer than its body and this, MaxName included
+	overhead  = 128 // no frame is longer than its body and this, maxName included
 	maxFrame  = MaxBody + overhead
 	maxText   = 1024      // of a failure
 	readAhead = 32 << 10  // bytes asked from the system at once
@@ -48,23 +48,23 @@ type frame struct {
 // parseFrame checks a frame without its length. It is the one place that looks at a peer's bytes.
 func parseFrame(b []byte) (frame, error) {
 	if len(b) == 0 || len(b) > maxFrame {
-		return frame{}, ErrProtocol
+		return frame{}, errProtocol
 	}
 	f := frame{typ: b[0]}
 	b = b[1:]
 	switch f.typ {
 	case frameMessage, frameBye:
 		if len(b) == 0 {
-			return frame{}, ErrProtocol
+			return frame{}, errProtocol
 		}
 		f.kind, f.body = b[0], b[1:]
 	case frameCall, frameAnswer, frameFailure, frameCancel, framePing, framePong:
 		if len(b) < 8 {
-			return frame{}, ErrProtocol
+			return frame{}, errProtocol
 		}
 		f.num, f.body = binary.LittleEndian.Uint64(b), b[8:]
 	default:
-		return frame{}, ErrProtocol
+		return frame{}, errProtocol
 	}
 	return f, f.fields()
 }
@@ -74,33 +74,33 @@ func (f *frame) fields() error {
 	switch f.typ {
 	case frameCall:
 		if len(f.body) < 4 {
-			return ErrProtocol
+			return errProtocol
 		}
 		f.left, f.body = binary.LittleEndian.Uint32(f.body), f.body[4:]
 		if f.left == 0 {
-			return ErrProtocol
+			return errProtocol
 		}
 		fallthrough
 	case frameFailure:
 		if len(f.body) == 0 || len(f.body) < 1+int(f.body[0]) {
-			return ErrProtocol
+			return errProtocol
 		}
 		n := 1 + int(f.body[0])
 		f.name, f.body = f.body[1:n], f.body[n:]
 		if !validName(string(f.name)) || f.typ == frameFailure && len(f.body) > maxText {
-			return ErrProtocol
+			return errProtocol
 		}
 	case frameCancel, framePing, framePong:
 		if len(f.body) != 0 {
-			return ErrProtocol
+			return errProtocol
 		}
 	case frameBye:
 		if len(f.body) != 0 || f.kind < byeIdle || f.kind > byeUnknown {
-			return ErrProtocol
+			return errProtocol
 		}
 	}
 	if len(f.body) > MaxBody {
-		return ErrProtocol
+		return errProtocol
 	}
 	return nil
 }
@@ -141,7 +141,7 @@ func (r *frameReader) next() (frame, error) {
 	}
 	n := binary.LittleEndian.Uint32(r.head[:])
 	if n == 0 || n > maxFrame {
-		return frame{}, ErrProtocol
+		return frame{}, errProtocol
 	}
 	if cap(r.buf) > keepFrame && n <= keepFrame {
 		r.buf = nil

@@ -30,7 +30,7 @@ func TestFramesSurviveTheWire(t *testing.T) {
 	for i := range sampleFrames {
 		wire = appendFrame(wire, &sampleFrames[i])
 	}
-	big := frame{typ: frameCall, num: 1, left: 1, name: []byte(strings.Repeat("m", MaxName)), body: make([]byte, MaxBody)}
+	big := frame{typ: frameCall, num: 1, left: 1, name: []byte(strings.Repeat("m", maxName)), body: make([]byte, MaxBody)}
 	wire = appendFrame(wire, &big)
 	r := frameReader{r: bufio.NewReader(bytes.NewReader(wire))}
 	for _, want := range append(sampleFrames, big) {
@@ -67,13 +67,13 @@ func TestMalformedFramesAreRefused(t *testing.T) {
 		"failure of long text": append([]byte{frameFailure, 1, 0, 0, 0, 0, 0, 0, 0, 1, 'c'}, make([]byte, maxText+1)...),
 		"body too large":       append([]byte{frameMessage, 1}, make([]byte, MaxBody+1)...),
 	} {
-		if _, err := parseFrame(b); !errors.Is(err, ErrProtocol) {
+		if _, err := parseFrame(b); !errors.Is(err, errProtocol) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	for _, head := range []string{"\x00\x00\x00\x00", "\xff\xff\xff\xff"} {
 		r := frameReader{r: bufio.NewReader(strings.NewReader(head))}
-		if _, err := r.next(); !errors.Is(err, ErrProtocol) || cap(r.buf) != 0 {
+		if _, err := r.next(); !errors.Is(err, errProtocol) || cap(r.buf) != 0 {
 			t.Errorf("length %x: %v", head, err)
 		}
 	}
@@ -96,7 +96,7 @@ func FuzzFrames(f *testing.F) {
 			if err != nil {
 				break
 			}
-			if len(fr.body) > MaxBody || len(fr.name) > MaxName {
+			if len(fr.body) > MaxBody || len(fr.name) > maxName {
 				t.Fatal("out of bounds")
 			}
 			again = appendFrame(again, &fr)

@@ -52,7 +52,7 @@ func TestMalformedFramesEndTheConnection(t *testing.T) {
 				_, _ = io.Copy(io.Discard, r)
 				synctest.Wait()
 				b.note(func() {
-					if len(b.downs) != 1 || !errors.Is(b.downs[0], ErrProtocol) {
+					if len(b.downs) != 1 || !errors.Is(b.downs[0], errProtocol) {
 						t.Errorf("events: %v", b.events)
 					}
 				})

@@ -156,11 +156,11 @@ func TestCallsAtOnceAreBounded(t *testing.T) {
 				codes[failure.Code]++
 			}
 		}
-		if codes[CodeBusy] != 2 || codes[CodeInternal] != 3 {
+		if codes[CodeBusy] != 2 || codes[codeInternal] != 3 {
 			t.Errorf("answers: %v", codes)
 		}
 		var failure *Error
-		if _, err := a.Call(t.Context(), "b", "panic", nil); !errors.As(err, &failure) || failure.Code != CodeInternal {
+		if _, err := a.Call(t.Context(), "b", "panic", nil); !errors.As(err, &failure) || failure.Code != codeInternal {
 			t.Errorf("a panic is answered %v", err)
 		}
 		if s := b.Stats(); s.Refused["busy"] != 2 || s.Refused["panic"] != 1 {

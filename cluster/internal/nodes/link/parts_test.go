@@ -153,7 +153,7 @@ func TestConfigIsChecked(t *testing.T) {
 func TestEnded(t *testing.T) {
 	for err, want := range map[error]bool{
 		io.EOF: true, syscall.ECONNRESET: true, ErrClosed: true, fmt.Errorf("read: %w", io.ErrUnexpectedEOF): true,
-		ErrSilence: false, ErrSlow: false, ErrIdle: false, ErrReplaced: false, ErrUnknown: false, ErrProtocol: false,
+		ErrSilence: false, ErrSlow: false, ErrIdle: false, ErrReplaced: false, ErrUnknown: false, errProtocol: false,
 		os.ErrDeadlineExceeded: false, syscall.ETIMEDOUT: false,
 	} {
 		if Ended(err) != want {

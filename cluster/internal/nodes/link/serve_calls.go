@@ -47,7 +47,7 @@ type incoming struct {
 
 var (
 	errStopped   = errors.New("the node no longer accepts calls")
-	errDuplicate = fmt.Errorf("%w: duplicate call id", ErrProtocol)
+	errDuplicate = fmt.Errorf("%w: duplicate call id", errProtocol)
 )
 
 func (in *incoming) begin(num uint64, cancel context.CancelFunc) error {
@@ -119,7 +119,7 @@ func (c *conn) handle(ctx context.Context, num uint64, method string, body []byt
 	var failure *Error
 	switch {
 	case err == nil && len(answer) > MaxBody:
-		c.fail(num, &Error{Code: CodeInternal, Text: "response too large"})
+		c.fail(num, &Error{Code: codeInternal, Text: "response too large"})
 	case err == nil:
 		if c.put(&frame{typ: frameAnswer, num: num, body: answer}, 0) == full {
 			c.l.count.drops.add(dropFull)
@@ -131,7 +131,7 @@ func (c *conn) handle(ctx context.Context, num uint64, method string, body []byt
 	case timeout:
 		c.fail(num, &Error{Code: CodeTimeout})
 	default:
-		c.fail(num, &Error{Code: CodeInternal, Text: err.Error()})
+		c.fail(num, &Error{Code: codeInternal, Text: err.Error()})
 	}
 }
 
@@ -142,7 +142,7 @@ func (c *conn) handler(ctx context.Context, method string, body []byte) (answer 
 			c.l.count.refusals.add(refusedPanic)
 			c.l.cfg.Log.Error("call handler panicked", "method", method, "peer", c.p.id, "panic", v,
 				"stack", string(debug.Stack()))
-			err = &Error{Code: CodeInternal, Text: "panic"}
+			err = &Error{Code: codeInternal, Text: "panic"}
 		}
 	}()
 	return c.l.cfg.Call(ctx, c.p.id, method, body)
@@ -152,7 +152,7 @@ func (c *conn) handler(ctx context.Context, method string, body []byte) (answer 
 func (c *conn) fail(num uint64, e *Error) {
 	code, text := e.Code, e.Text
 	if !validName(code) {
-		code = CodeInternal
+		code = codeInternal
 	}
 	c.must(&frame{typ: frameFailure, num: num, name: []byte(code), body: []byte(text[:min(len(text), maxText)])})
 }

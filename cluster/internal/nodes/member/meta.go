@@ -19,8 +19,8 @@ type Meta struct {
 	Zone   string   // failure domain within the region; "": not named
 }
 
-// MaxMeta is the longest encoded Meta in bytes, a limit of memberlist.
-const MaxMeta = 512
+// maxMeta is the longest encoded Meta in bytes, a limit of memberlist.
+const maxMeta = 512
 
 const metaFormat = 1 // first byte of an encoded Meta
 
@@ -46,8 +46,8 @@ func (m *Meta) encode() ([]byte, error) {
 	if m.Zone != "" {
 		b = append(append(b, byte(len(m.Zone))), m.Zone...)
 	}
-	if len(b) > MaxMeta {
-		return nil, fmt.Errorf("node meta takes %d bytes, at most %d fit", len(b), MaxMeta)
+	if len(b) > maxMeta {
+		return nil, fmt.Errorf("node meta takes %d bytes, at most %d fit", len(b), maxMeta)
 	}
 	return b, nil
 }
@@ -55,7 +55,7 @@ func (m *Meta) encode() ([]byte, error) {
 // decodeMeta reads what encode wrote, or any bytes of a peer.
 func decodeMeta(b []byte) (Meta, error) {
 	var m Meta
-	if len(b) > MaxMeta || len(b) < 2+len(m.Cert) || b[0] != metaFormat {
+	if len(b) > maxMeta || len(b) < 2+len(m.Cert) || b[0] != metaFormat {
 		return Meta{}, errMeta
 	}
 	m.Wire = b[1]

@@ -59,7 +59,7 @@ func (p *Peers) call(ctx context.Context, limit time.Duration, node, name string
 		answer, err = p.links.CallWithin(ctx, p.Limit(max(limit, CallTime), node), node, name, body)
 	}
 	if err != nil {
-		return FromCallError(node, err)
+		return fromCallError(node, err)
 	}
 	if err = json.Unmarshal(answer, out); err != nil {
 		return fmt.Errorf("response of node %s to %s: %w", node, name, err)
@@ -143,8 +143,8 @@ func asCallError(err error) error {
 	return err
 }
 
-// ErrorCode is the code under which another node knows an error; "unreachable" for one that it does not know.
-func ErrorCode(err error) string {
+// errorCode is the code under which another node knows an error; "unreachable" for one that it does not know.
+func errorCode(err error) string {
 	for _, c := range callErrors {
 		if errors.Is(err, c.err) {
 			return c.code
@@ -153,8 +153,8 @@ func ErrorCode(err error) string {
 	return "unreachable"
 }
 
-// CodeError is the reverse.
-func CodeError(code, text string) error {
+// codeError is the reverse.
+func codeError(code, text string) error {
 	for _, c := range callErrors {
 		if c.code == code {
 			return &remoteError{text, c.err}
@@ -202,8 +202,8 @@ func callFailed(node string, err error) error {
 	return &remoteError{"node " + node + " " + how, errors.Join(admin.ErrUnreachable, err)}
 }
 
-// FromCallError makes of what a call to a node failed with an error of package admin.
-func FromCallError(node string, err error) error {
+// fromCallError makes of what a call to a node failed with an error of package admin.
+func fromCallError(node string, err error) error {
 	var remote *link.Error
 	if !errors.As(err, &remote) {
 		return callFailed(node, err)

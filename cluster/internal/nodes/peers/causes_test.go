@@ -23,7 +23,7 @@ func TestCausesCrossCalls(t *testing.T) {
 		{Refusal("your robot has not enough memory"), ErrRefused, "refused", false},
 	} {
 		sent := asCallError(c.err)
-		got := FromCallError("other", sent)
+		got := fromCallError("other", sent)
 		if sent.(*link.Error).Code != c.code || !errors.Is(got, c.kind) || memory.IsShort(got) != c.short ||
 			got.Error() != c.err.Error() {
 			t.Errorf("%+v: sent as %v, read as %#v", c, sent, got)

@@ -41,9 +41,9 @@ type Reservation struct {
 	Load   float64 // true load: what is served plus every place held. Nodes of one cluster count in one unit
 }
 
-// Choose returns the index of the reservation to take: one whose match Exists, else the lowest load, the first of equals.
+// choose returns the index of the reservation to take: one whose match Exists, else the lowest load, the first of equals.
 // Refused ones are never taken; -1 if there is no other.
-func Choose(all []Reservation) int {
+func choose(all []Reservation) int {
 	best := -1
 	for i := range all {
 		switch r := &all[i]; {
@@ -90,7 +90,7 @@ func (s *Search) Next() []Ask {
 	if s.winner != "" || len(s.asked) > 0 {
 		return nil
 	}
-	if best := Choose(s.known); best >= 0 {
+	if best := choose(s.known); best >= 0 {
 		s.asked = append(s.asked, s.known[best].Node)
 		return []Ask{{Node: s.known[best].Node, Hold: true, Limit: s.limit(best)}}
 	}

@@ -22,7 +22,7 @@ func TestChoose(t *testing.T) {
 		{"refused is passed over", []Reservation{{Status: Refused}, told(5)}, 1},
 		{"what exists wins", []Reservation{told(0), {Status: Exists, Load: 9}}, 1},
 	} {
-		if got := Choose(c.all); got != c.want {
+		if got := choose(c.all); got != c.want {
 			t.Errorf("%s: %d, want %d", c.name, got, c.want)
 		}
 	}

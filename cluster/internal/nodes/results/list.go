@@ -44,7 +44,7 @@ func merge(parts []Page, limit int) (list []admin.Match, more bool) {
 	for i, p := range parts {
 		all[i] = pages.Page{Matches: p.Results, More: p.More}
 	}
-	return pages.MergeBest(all, limit, byEnd, func(a, b admin.Match) bool { return RankOf(a).Beats(RankOf(b)) })
+	return pages.MergeBest(all, limit, byEnd, func(a, b admin.Match) bool { return rankOf(a).Beats(rankOf(b)) })
 }
 
 // byEnd is the order of results: by the millisecond of the end, as the clock of the node says on which it was, and then by id, since several

@@ -31,7 +31,7 @@ func wantResult(t *testing.T, s *Store, want Rank) {
 		t.Errorf("by id %v, by key %v, want %v", got.Rank(), keyed.Rank(), want)
 	}
 	list, _, _ := s.Results(t.Context(), admin.ResultQuery{Limit: 10})
-	if len(list) != 1 || RankOf(list[0]) != want {
+	if len(list) != 1 || rankOf(list[0]) != want {
 		t.Errorf("listed %+v, want %v", list, want)
 	}
 	own := s.Own("p", func(string) bool { return true }, false)

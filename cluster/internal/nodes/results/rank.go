@@ -8,8 +8,8 @@ type Rank struct {
 	Tick    uint32 `json:"tick,omitempty"`
 }
 
-// RankOf returns the rank of a result.
-func RankOf(m admin.Match) Rank { return Rank{m.Outcome, m.Tick} }
+// rankOf returns the rank of a result.
+func rankOf(m admin.Match) Rank { return Rank{m.Outcome, m.Tick} }
 
 // Lost reports whether the result only says that no node could find the match.
 func (r Rank) Lost() bool { return r.Outcome == admin.OutcomeLost }
@@ -24,4 +24,4 @@ func (r Rank) Beats(other Rank) bool {
 }
 
 // Rank returns the rank of the result.
-func (m Result) Rank() Rank { return RankOf(m.Match) }
+func (m Result) Rank() Rank { return rankOf(m.Match) }

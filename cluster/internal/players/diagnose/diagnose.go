@@ -117,11 +117,11 @@ func (s *Service) handleMatch(_ context.Context, _ string, in matchRequest) ([]b
 type Query struct {
 	From  int64 `json:"from"` // Unix milliseconds
 	To    int64 `json:"to"`
-	Limit int   `json:"limit"` // the latest so many, up to MaxMatches
+	Limit int   `json:"limit"` // the latest so many, up to maxMatches
 }
 
-// MaxMatches bounds Query.Limit.
-const MaxMatches = 100
+// maxMatches bounds Query.Limit.
+const maxMatches = 100
 
 // Played is a match of a player. Its log has no other players.
 type Played struct {
@@ -199,7 +199,7 @@ func (in playerRequest) selectFrom(logs map[string]*loop.Diagnostics) (list []Pl
 	slices.SortFunc(list, func(a, b Played) int {
 		return cmp.Or(cmp.Compare(b.until(), a.until()), cmp.Compare(a.Match, b.Match))
 	})
-	return list[:max(0, min(len(list), in.Limit, MaxMatches))]
+	return list[:max(0, min(len(list), in.Limit, maxMatches))]
 }
 
 // hideDeleted removes the players whose deletion a copy has missed, as on a node that was down. While the database is

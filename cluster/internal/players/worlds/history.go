@@ -89,10 +89,10 @@ type entryPath struct {
 	Entry int    `path:"entry" min:"1" doc:"number of the entry"`
 }
 
-func (s *Service) exportEntry(c *admin.Call, in entryPath) (WorldExport, error) {
+func (s *Service) exportEntry(c *admin.Call, in entryPath) (worldExport, error) {
 	file, err := s.cfg.Durable.HistoryFile(c, in.ID, in.Entry)
 	if err != nil {
-		return WorldExport{}, problemOf(err)
+		return worldExport{}, problemOf(err)
 	}
 	return exportOf(c, s.cfg.Durable.ReadFile(file)), nil
 }
@@ -130,7 +130,7 @@ func (s *Service) putBack(c *admin.Call, id string, to durable.Earlier) (restore
 	return restoredWorld{id, undo, savesNote}, problemOf(err)
 }
 
-// worldImport takes a WorldExport as it is.
+// worldImport takes a worldExport as it is.
 type worldImport struct {
 	File  string          `json:"file" need:"true" min:"1" doc:"base64 of a match file, as in an export"`
 	World json.RawMessage `json:"world" doc:"ignored"`
@@ -182,7 +182,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 		}
 		return err
 	}
-	rec, err := s.enter(c, def, spec, Unlimited, s.cfg.MaxWorlds, add)
+	rec, err := s.enter(c, def, spec, unlimited, s.cfg.MaxWorlds, add)
 	switch {
 	case out.ID != "": // even if it cannot be woken right now
 		c.Concerns(out.ID, "")

@@ -111,8 +111,8 @@ type World struct {
 	Problem string      `json:"problem,omitempty" doc:"why this version of the game cannot load the state"`
 }
 
-// WorldExport is the state of a world.
-type WorldExport struct {
+// worldExport is the state of a world.
+type worldExport struct {
 	World World           `json:"world"`
 	State json.RawMessage `json:"state,omitempty" doc:"all saved fields by their Go names, hidden ones included"`
 	Saved string          `json:"saved,omitempty" doc:"base64; replaces state if the game has its own save format"`
@@ -124,17 +124,17 @@ func (s *Service) get(c *admin.Call, in worldPath) (World, error) {
 	return x.World, err
 }
 
-func (s *Service) export(c *admin.Call, in worldPath) (WorldExport, error) {
+func (s *Service) export(c *admin.Call, in worldPath) (worldExport, error) {
 	x, err := s.cfg.Durable.ReadWorld(c, in.ID)
 	x.Match = s.shown(c, x.Match)
 	return exportOf(c, x), err
 }
 
-func exportOf(c *admin.Call, x durable.Snapshot) WorldExport {
+func exportOf(c *admin.Call, x durable.Snapshot) worldExport {
 	if x.Match.Scores == nil {
 		x.Match.Scores = []loop.PlayerScore{}
 	}
-	out := WorldExport{World: World{Match: x.Match, Stored: x.Time.UTC().Round(time.Millisecond), Bytes: len(x.File)}}
+	out := worldExport{World: World{Match: x.Match, Stored: x.Time.UTC().Round(time.Millisecond), Bytes: len(x.File)}}
 	if out.File = base64.StdEncoding.EncodeToString(x.File); x.Problem != nil {
 		out.World.Problem = x.Problem.Error()
 	}
@@ -186,7 +186,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	defer cancel()
 	err = retry(ctx, transient, func() error {
 		// It takes the place of the old one, so the limit does not apply.
-		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt, s.cfg.Durable.AddWorld, region)
+		rec, err := s.enter(ctx, def, spec, unlimited, math.MaxInt, s.cfg.Durable.AddWorld, region)
 		if out.ID = rec.Match; err == nil && out.ID == in.ID {
 			return admin.ErrBusy
 		}

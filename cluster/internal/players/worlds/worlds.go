@@ -132,8 +132,8 @@ func (invalid) Unwrap() error { return admin.ErrInvalid }
 // failed.
 type Permit func(creates bool) (done func(match string), err error)
 
-// Unlimited is the Permit of operators.
-func Unlimited(bool) (func(string), error) { return func(string) {}, nil }
+// unlimited is the Permit of operators.
+func unlimited(bool) (func(string), error) { return func(string) {}, nil }
 
 // MayWake returns an error for players if a named match sleeps and Free has no place for it. Those who have a token of
 // the match are not asked this. s may be nil.
@@ -307,7 +307,7 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 	}
 	var rec directory.Record
 	enter := func(regions []string) (err error) {
-		rec, err = s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
+		rec, err = s.enter(ctx, def, spec, unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
 		return err
 	}
 	wanted := spec

@@ -8,8 +8,8 @@ import (
 
 // An entry of the audit trail is one row of overtime_audit. Deleting its player leaves only their hash in it.
 
-// AuditLife is how long an entry is kept.
-const AuditLife = 400 * 24 * time.Hour
+// auditLife is how long an entry is kept.
+const auditLife = 400 * 24 * time.Hour
 
 // AuditEntry is what an operator has done, to at most one player.
 type AuditEntry struct {
@@ -68,7 +68,7 @@ type AuditQuery struct {
 
 // Audit returns entries in descending order of Created, and then of ID.
 func (s *Store) Audit(ctx context.Context, q AuditQuery) (list []AuditEntry, err error) {
-	where, args := `created >= $2`, []any{q.Limit, now() - AuditLife.Milliseconds()}
+	where, args := `created >= $2`, []any{q.Limit, now() - auditLife.Milliseconds()}
 	and := func(condition string, values ...any) {
 		where += ` AND ` + fmt.Sprintf(condition, parameters(len(args)+1, len(values)))
 		args = append(args, values...)
@@ -103,5 +103,5 @@ func (c *conn) deleteFromAudit(player string, until int64) {
 }
 
 func (c *conn) pruneAudit() {
-	c.exec(`DELETE FROM overtime_audit WHERE created < $1`, now()-AuditLife.Milliseconds())
+	c.exec(`DELETE FROM overtime_audit WHERE created < $1`, now()-auditLife.Milliseconds())
 }

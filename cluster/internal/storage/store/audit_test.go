@@ -33,7 +33,7 @@ func TestAudit(t *testing.T) {
 		write("b", "two", "", at-1, 0)
 		second := write("b", "two", "ada", at-1, 200) // the operation has found its player
 		write("c", "one", "eve2", at-1, 0)
-		write("x", "one", "eve", at-AuditLife.Milliseconds()-1, 204)
+		write("x", "one", "eve", at-auditLife.Milliseconds()-1, 204)
 		if list := want("cba", AuditQuery{}); list[1] != second || list[2] != first {
 			t.Errorf("got %+v", list)
 		}

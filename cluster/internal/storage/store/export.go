@@ -105,8 +105,8 @@ func (c *conn) columnsOf(table string) (columns []string) {
 	return columns
 }
 
-// ErrNotEmpty is returned by Import for a store that has data.
-var ErrNotEmpty = errors.New("the target is not empty: use a new database, before any node does")
+// errNotEmpty is returned by Import for a store that has data.
+var errNotEmpty = errors.New("the target is not empty: use a new database, before any node does")
 
 // Import reads an export into an empty store, all or nothing, and returns the number of rows. The database gets the
 // export's schema, or at least PreviousSchema, so that a restore or a copy confirms no upgrade. No other call may run
@@ -121,7 +121,7 @@ func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
 		s.readSchema(c)
 		for _, t := range tablesOf(c.schema) {
 			if c.row(`SELECT 1 FROM `+t.name+` LIMIT 1`, nil, new(int)) {
-				c.fail(ErrNotEmpty)
+				c.fail(errNotEmpty)
 			}
 		}
 		if c.err == nil && max(schema, PreviousSchema) > c.schema {

@@ -12,7 +12,7 @@ func Seeds(t *testing.T, few uint64, f func(w *World)) {
 	if n == 0 {
 		n = few
 	}
-	RunSeeds(t, n, f)
+	runSeeds(t, n, f)
 }
 
 // Share runs a simulation that takes long with one of so many seeds that were asked for, at least one; or with a few.
@@ -21,11 +21,11 @@ func Share(t *testing.T, few, of uint64, f func(w *World)) {
 	if *SeedCount == 0 {
 		n = few
 	}
-	RunSeeds(t, n, f)
+	runSeeds(t, n, f)
 }
 
-// RunSeeds runs a simulation with so many seeds, each under its own Conditions.
-func RunSeeds(t *testing.T, n uint64, f func(w *World)) {
+// runSeeds runs a simulation with so many seeds, each under its own Conditions.
+func runSeeds(t *testing.T, n uint64, f func(w *World)) {
 	eachSeed(t, n, func(t *testing.T, seed uint64) {
 		Run(t, seed, func(w *World) {
 			w.Conditions = conditionsOf(seed)

@@ -45,13 +45,13 @@ var (
 		sampleFrom: "Samples~/Starter", sampleTo: "Assets/Sample", starterTypes: "Mygame.cs", typesDir: "Assets",
 		newProject: newUnityProject,
 	}
-	// DotNet is any other C# project. It gets its client from NuGet, and has no sample.
-	DotNet = &Engine{Name: "dotnet", Lang: "csharp", marker: "*.csproj", starterTypes: "Mygame.cs", typesDir: "."}
+	// dotNet is any other C# project. It gets its client from NuGet, and has no sample.
+	dotNet = &Engine{Name: "dotnet", Lang: "csharp", marker: "*.csproj", starterTypes: "Mygame.cs", typesDir: "."}
 )
 
 // Find returns the engine of a name.
 func Find(name string) (*Engine, error) {
-	for _, e := range []*Engine{Godot, Unity, DotNet} {
+	for _, e := range []*Engine{Godot, Unity, dotNet} {
 		if strings.EqualFold(name, e.Name) {
 			return e, nil
 		}

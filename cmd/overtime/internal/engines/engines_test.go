@@ -115,7 +115,7 @@ func TestList(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	text := read(t, root, ListFile)
+	text := read(t, root, listFile)
 	if !slices.Equal(Listed(root), []string{a, b}) || text != listHeader+"../a\n../with space\n" {
 		t.Errorf("listed %q in\n%s", Listed(root), text)
 	}

@@ -14,14 +14,14 @@ import (
 	"github.com/overtime-server/overtime/game/textfile"
 )
 
-// ListFile is the file in a game's module that names the folders of its engine projects outside the module.
-const ListFile = "overtime-clients.txt"
+// listFile is the file in a game's module that names the folders of its engine projects outside the module.
+const listFile = "overtime-clients.txt"
 
 const listHeader = "# Client projects in which \"overtime dev\" rewrites the generated types, one folder per line.\n"
 
 // Listed returns the folders in the list of the module at root, as absolute paths. They need not exist.
 func Listed(root string) (dirs []string) {
-	list, _ := os.ReadFile(filepath.Join(root, ListFile)) // most games have none
+	list, _ := os.ReadFile(filepath.Join(root, listFile)) // most games have none
 	list, _ = textfile.Decode(list)                       // a path may have any bytes
 	for line := range strings.Lines(string(list)) {
 		dir := filepath.FromSlash(strings.TrimSpace(line))
@@ -41,7 +41,7 @@ func AddToList(root, dir string) error {
 	if slices.Contains(Listed(root), dir) {
 		return nil
 	}
-	file := filepath.Join(root, ListFile)
+	file := filepath.Join(root, listFile)
 	list, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		list = []byte(listHeader)

@@ -22,7 +22,7 @@ type Go struct {
 
 	// Background runs commands at the lowest priority. A cancelled one also ends the processes that it has started.
 	Background bool
-	// Progress, if not nil, is told every ProgressEvery what a Build is doing. Each Build calls it on a new goroutine.
+	// Progress, if not nil, is told every progressEvery what a Build is doing. Each Build calls it on a new goroutine.
 	Progress func(format string, args ...any)
 }
 

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// ProgressEvery is the time between two messages about a long build.
-const ProgressEvery = 10 * time.Second
+// progressEvery is the time between two messages about a long build.
+const progressEvery = 10 * time.Second
 
-// ReportProgress calls report every ProgressEvery, on another goroutine, until stop returns.
+// ReportProgress calls report every progressEvery, on another goroutine, until stop returns.
 func ReportProgress(report func()) (stop func()) {
 	stopped := make(chan struct{})
 	var reporter sync.WaitGroup
@@ -19,7 +19,7 @@ func ReportProgress(report func()) (stop func()) {
 			select {
 			case <-stopped:
 				return
-			case <-time.After(ProgressEvery):
+			case <-time.After(progressEvery):
 				report()
 			}
 		}

@@ -17,7 +17,7 @@ func TestProgressNamesTheLatestPackage(t *testing.T) {
 		stop := ReportProgress(func() { said = append(said, log.status()) })
 		for _, text := range []string{"go: downloading a.org/b v1.0.0\n", "net/http\na.org/b\nmyga"} {
 			fmt.Fprint(&log, text)
-			time.Sleep(ProgressEvery + time.Second)
+			time.Sleep(progressEvery + time.Second)
 		}
 		stop()
 		if !slices.Equal(said, []string{

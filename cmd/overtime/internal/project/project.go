@@ -20,7 +20,7 @@ const (
 
 // Errors of Open.
 var (
-	ErrNoGame       = errors.New("no game found")
+	errNoGame       = errors.New("no game found")
 	ErrSeveralGames = errors.New("the module has several game programs")
 )
 
@@ -100,7 +100,7 @@ func Open(ctx context.Context, dir string, env []string) (*Project, error) {
 func open(ctx context.Context, dir string, env []string) (*Project, error) {
 	p := &Project{Root: Root(dir)}
 	if p.Root == "" {
-		return nil, fmt.Errorf("%w: %s is not in a Go module (overtime new creates a game)", ErrNoGame, dir)
+		return nil, fmt.Errorf("%w: %s is not in a Go module (overtime new creates a game)", errNoGame, dir)
 	}
 	p.Go = Go{Dir: p.Root, Env: env}.With("PWD=" + p.Root)
 	packages, err := p.List(ctx, "./...")
@@ -145,12 +145,12 @@ func noProgram(root string, packages []Package) error {
 		case pkg.Error == nil:
 		case strings.Contains(pkg.Error.Err, "listed in go.work"):
 			return fmt.Errorf(`%w in %s: a go.work does not list that module; run "go work use ." there`,
-				ErrNoGame, root)
+				errNoGame, root)
 		default:
-			return fmt.Errorf("%w in %s: %s", ErrNoGame, root, pkg.Error.Err)
+			return fmt.Errorf("%w in %s: %s", errNoGame, root, pkg.Error.Err)
 		}
 	}
-	return fmt.Errorf("%w: no main package in %s calls server.Main or cluster.Run", ErrNoGame, root)
+	return fmt.Errorf("%w: no main package in %s calls server.Main or cluster.Run", errNoGame, root)
 }
 
 // Within reports whether path is dir or lies below it. Both are absolute.

@@ -18,8 +18,8 @@ import (
 // versionsDir is the folder of a game that has its recorded versions.
 const versionsDir = "testdata"
 
-// DevVariable is set by overtime dev. Test then only prints what its checks find, and records no version.
-const DevVariable = "OVERTIME_GAMETEST_REPORT"
+// devVariable is set by overtime dev. Test then only prints what its checks find, and records no version.
+const devVariable = "OVERTIME_GAMETEST_REPORT"
 
 // ErrFailed is the error for a game that has not passed. The output says why.
 var ErrFailed = errors.New("the game has not passed its tests")
@@ -43,7 +43,7 @@ func (r *Run) Test(ctx context.Context, o gametest.Options) error {
 	if err != nil {
 		return err
 	}
-	if os.Getenv(DevVariable) != "" {
+	if os.Getenv(devVariable) != "" {
 		return nil
 	}
 	r.verdict(checked, project.ScriptEntry)

@@ -22,8 +22,8 @@ const (
 	Engine = "engine.cjs" // the program that runs it
 )
 
-// ErrNoEsbuild is the error for a game that has not installed esbuild.
-var ErrNoEsbuild = errors.New("a game in TypeScript needs esbuild: run npm install --save-dev esbuild in its folder")
+// errNoEsbuild is the error for a game that has not installed esbuild.
+var errNoEsbuild = errors.New("a game in TypeScript needs esbuild: run npm install --save-dev esbuild in its folder")
 
 // Write compiles the module entry, whose default export is the game's rules, into the folder out. An error has the
 // compiler's messages.
@@ -94,7 +94,7 @@ func findEsbuild(dir string) (string, error) {
 			return path, err
 		}
 		if filepath.Dir(dir) == dir {
-			return "", ErrNoEsbuild
+			return "", errNoEsbuild
 		}
 		dir = filepath.Dir(dir)
 	}

@@ -68,7 +68,7 @@ func (r *Reader) Sized() []byte { return r.take(int(r.Uint32())) }
 // length reads the number of elements that take at least so many bytes each.
 func (r *Reader) length(least int) int {
 	n := int(r.Uint32())
-	if n > MaxLength || n*least > len(r.Bytes) {
+	if n > maxLength || n*least > len(r.Bytes) {
 		panic(ErrMalformed)
 	}
 	return n

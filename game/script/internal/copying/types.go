@@ -19,8 +19,8 @@ import (
 // Pointer points to a value of some Type.
 type Pointer = unsafe.Pointer
 
-// MaxLength is the largest number of elements in a list, an array or a map.
-const MaxLength = 1 << 24
+// maxLength is the largest number of elements in a list, an array or a map.
+const maxLength = 1 << 24
 
 // Kind says how a value is copied.
 type Kind uint8

@@ -207,7 +207,7 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 			}
 		}
 		if word := forGoOnly(f.Tags["show"]); word != "" {
-			return nil, fmt.Errorf("%s.%s has the word %s in show: %w", t.Name, f.Name, word, ErrNeedsGo)
+			return nil, fmt.Errorf("%s.%s has the word %s in show: %w", t.Name, f.Name, word, errNeedsGo)
 		}
 		fields = append(fields, copying.Field{Name: name, Tag: reflect.StructTag(tag), Type: g.Types[f.Type]})
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// ErrNeedsGo is wrapped by the error for a feature that is left to Go.
-var ErrNeedsGo = errors.New("that is not available in TypeScript; a game that needs it must be written in Go")
+// errNeedsGo is wrapped by the error for a feature that is left to Go.
+var errNeedsGo = errors.New("that is not available in TypeScript; a game that needs it must be written in Go")
 
 // The exported fields of game.Def, in three lists.
 var (
@@ -36,7 +36,7 @@ func parseDef(fields map[string]json.RawMessage) (game.Def, error) {
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		switch field := goName(name); {
 		case slices.Contains(LeftToGo, field):
-			return def, fmt.Errorf("def.%s: %w", name, ErrNeedsGo)
+			return def, fmt.Errorf("def.%s: %w", name, errNeedsGo)
 		case slices.Contains(Derived, field):
 			return def, fmt.Errorf("def.%s follows from the rules; remove it from def", name)
 		case !slices.Contains(Mirrored, field) || field == name:

@@ -31,8 +31,8 @@ type Entry[K cmp.Ordered, V any] struct {
 	Value V
 }
 
-// Inner returns a page that takes ownership of some children, or nil if there are none.
-func Inner(children []*Page) *Page {
+// inner returns a page that takes ownership of some children, or nil if there are none.
+func inner(children []*Page) *Page {
 	if len(children) == 0 {
 		return nil
 	}
@@ -161,7 +161,7 @@ func (t Tree[K, V]) Set(root *Page, e *Entry[K, V]) *Page {
 	if right == nil {
 		return left
 	}
-	return Inner([]*Page{left, right})
+	return inner([]*Page{left, right})
 }
 
 // set returns the page that replaces p, and a second one if it has split. last says that p ends the tree. Appending
@@ -176,13 +176,13 @@ func (t Tree[K, V]) set(p *Page, e *Entry[K, V], last bool) (left, right *Page) 
 	case right == nil:
 		return p.With(i, left), nil
 	case left == p.Children[i] && len(p.Children) == fanout:
-		return p, Inner([]*Page{right})
+		return p, inner([]*Page{right})
 	}
 	all := splice(p.Children, i, i+1, left, right)
 	if len(all) <= fanout {
-		return Inner(all), nil
+		return inner(all), nil
 	}
-	return Inner(clone(all[:len(all)/2])), Inner(clone(all[len(all)/2:]))
+	return inner(clone(all[:len(all)/2])), inner(clone(all[len(all)/2:]))
 }
 
 func (t Tree[K, V]) setInLeaf(p *Page, e *Entry[K, V], last bool) (left, right *Page) {
@@ -220,11 +220,11 @@ func (t Tree[K, V]) delete(p *Page, key K) *Page {
 	child := t.delete(p.Children[i], key)
 	switch {
 	case child == nil:
-		return Inner(splice(p.Children, i, i+1))
+		return inner(splice(p.Children, i, i+1))
 	case i > 0 && t.fit(p.Children[i-1], child):
-		return Inner(splice(p.Children, i-1, i+1, t.merge(p.Children[i-1], child)))
+		return inner(splice(p.Children, i-1, i+1, t.merge(p.Children[i-1], child)))
 	case i+1 < len(p.Children) && t.fit(child, p.Children[i+1]):
-		return Inner(splice(p.Children, i, i+2, t.merge(child, p.Children[i+1])))
+		return inner(splice(p.Children, i, i+2, t.merge(child, p.Children[i+1])))
 	}
 	return p.With(i, child)
 }
@@ -241,5 +241,5 @@ func (t Tree[K, V]) merge(a, b *Page) *Page {
 	if a.Children == nil {
 		return t.leaf(splice(t.entries(b), 0, 0, t.entries(a)...))
 	}
-	return Inner(splice(b.Children, 0, 0, a.Children...))
+	return inner(splice(b.Children, 0, 0, a.Children...))
 }

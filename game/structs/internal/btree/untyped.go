@@ -35,7 +35,7 @@ func (t Tree[K, V]) Build(count int, fill func(int, unsafe.Pointer) bool) (root 
 	}
 	level := split(all, t.LeafSize, t.leaf)
 	for len(level) > 1 {
-		level = split(level, fanout, Inner)
+		level = split(level, fanout, inner)
 	}
 	if len(level) == 0 {
 		return nil, nil

@@ -16,8 +16,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
 
-// KeyID is the hash under which an idempotency key is remembered.
-func KeyID(key string) []byte {
+// keyID is the hash under which an idempotency key is remembered.
+func keyID(key string) []byte {
 	h := sha256.Sum256([]byte("overtime key " + key))
 	return h[:]
 }
@@ -100,7 +100,7 @@ func (t *term) fly(key string, f *flight, work func(context.Context) (admin.Crea
 
 // createOnce commits a key as pending, creates its match, and commits the key. Nobody hears of the match before that.
 func (t *term) createOnce(ctx context.Context, in createRequest) (made admin.Created, err error) {
-	c, id := t.c, KeyID(in.Key)
+	c, id := t.c, keyID(in.Key)
 	c.mu.Lock()
 	k, known := c.state.Key(id)
 	c.mu.Unlock()

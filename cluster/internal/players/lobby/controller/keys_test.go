@@ -32,7 +32,7 @@ func TestKeyCreatesOneMatch(t *testing.T) {
 		all.Wait()
 		m := c.only()
 		for _, id := range append(ids, c.create(c.other, "key")) {
-			if id != m.Match || !bytes.Equal(m.Key, KeyID("key")) {
+			if id != m.Match || !bytes.Equal(m.Key, keyID("key")) {
 				c.Errorf("got %q, but the match is %+v", id, m)
 			}
 		}

@@ -298,7 +298,7 @@ func (c *Controller) backfillOf(m *host.Match) matchmaker.Backfill {
 	}
 	free := vacanciesOf(b.Layout, i, pending)
 	b.Open, b.Roles, b.Barred = free.open, free.roles, barred(i)
-	b.Skill, _ = strconv.ParseFloat(m.Labels[SkillLabel], 64)       // 0 if it says none
-	_ = json.Unmarshal([]byte(m.Labels[EqualLabel]), &b.Attributes) // likewise
+	b.Skill, _ = strconv.ParseFloat(m.Labels[skillLabel], 64)       // 0 if it says none
+	_ = json.Unmarshal([]byte(m.Labels[equalLabel]), &b.Attributes) // likewise
 	return b
 }

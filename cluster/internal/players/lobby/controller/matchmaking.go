@@ -25,8 +25,8 @@ import (
 const (
 	QueueLabel  = "queue"
 	LayoutLabel = "layout"     // sizes of the teams: 8,8
-	SkillLabel  = "skill"      // mean of those for whom it was created
-	EqualLabel  = "attributes" // those in which all agree, JSON
+	skillLabel  = "skill"      // mean of those for whom it was created
+	equalLabel  = "attributes" // those in which all agree, JSON
 )
 
 const (
@@ -322,10 +322,10 @@ func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
 		spec.Seats += n
 	}
 	spec.Labels[QueueLabel], spec.Labels[LayoutLabel] = p.Queue, strings.Join(sizes, ",")
-	spec.Labels[SkillLabel] = strconv.FormatFloat(p.Skill, 'f', 1, 64)
+	spec.Labels[skillLabel] = strconv.FormatFloat(p.Skill, 'f', 1, 64)
 	if len(p.Attributes) > 0 {
 		b, _ := json.Marshal(p.Attributes) // strings encode
-		spec.Labels[EqualLabel] = string(b)
+		spec.Labels[equalLabel] = string(b)
 	}
 	if p.Region != "" {
 		spec.Labels[host.RegionLabel] = p.Region

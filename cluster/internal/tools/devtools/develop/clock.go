@@ -26,8 +26,8 @@ type Clock struct {
 	leads chan time.Duration
 }
 
-// OpenClock returns the Clock of a folder.
-func OpenClock(dir string) *Clock {
+// openClock returns the Clock of a folder.
+func openClock(dir string) *Clock {
 	c := &Clock{file: filepath.Join(dir, "clock"), leads: make(chan time.Duration, 1)}
 	text, _ := os.ReadFile(c.file) // it is missing before the first jump
 	c.lead, _ = time.ParseDuration(strings.TrimSpace(string(text)))

@@ -10,7 +10,7 @@ import (
 func TestJumpsAddUpAndOutlastTheProgram(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) { // it begins on 2000-01-01 at midnight UTC
-		c := OpenClock(dir)
+		c := openClock(dir)
 		for _, x := range [][2]string{
 			{"+1h", "is at Saturday, 2000-01-01 01:00:00"}, {" +2d", "is at Monday, 2000-01-03 01:00:00"},
 			{"0:30", "is at Tuesday, 2000-01-04 00:30:00"},
@@ -23,7 +23,7 @@ func TestJumpsAddUpAndOutlastTheProgram(t *testing.T) {
 			}
 		}
 		const want = (4*24 + 18) * time.Hour
-		if now, next := <-c.Leads(), <-OpenClock(dir).Leads(); now != want || next != want {
+		if now, next := <-c.Leads(), <-openClock(dir).Leads(); now != want || next != want {
 			t.Errorf("the lead is %v, and %v in the next program", now, next)
 		}
 	})

@@ -7,7 +7,7 @@
 // saved; and a state that the new rules do not load becomes a new round with the same players. Before a program takes any match, it plays
 // on for two seconds of the game from the newest states of those that run, unseen (Rehearse).
 //
-// The command's playground learns the games' types from PlaygroundRoutes.
+// The command's playground learns the games' types from playgroundRoutes.
 //
 // What the author must know goes to the command, which shows it in the terminal and over the game. A program that is built without the tag contains
 // none of this. For a game in TypeScript, the program is a process of the overtime command, in which package

@@ -47,7 +47,7 @@ func command(games []game.Def, signals chan<- os.Signal) []string {
 		return nil
 	}
 	if o.Game != "" && !slices.ContainsFunc(games, func(g game.Def) bool { return g.Name == o.Game }) {
-		os.Exit(NoSuchGame)
+		os.Exit(noSuchGame)
 	}
 	go func() { // ends with the process
 		_, _ = io.Copy(io.Discard, os.Stdin)

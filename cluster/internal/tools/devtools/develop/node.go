@@ -38,11 +38,11 @@ func (o *Order) adapt(ctx context.Context, cfg inside.Settings) (context.Context
 	}
 	var clock *Clock
 	if slices.ContainsFunc(*cfg.Games, func(g game.Def) bool { return g.Clock }) {
-		clock = OpenClock(o.lastingDir(cfg))
+		clock = openClock(o.lastingDir(cfg))
 		cfg.Env.Ahead = clock.Leads()
 	}
 	own := *cfg.Games
-	*cfg.DevRoutes = func(look inside.Look) []admin.Route { return PlaygroundRoutes(own, look, clock) }
+	*cfg.DevRoutes = func(look inside.Look) []admin.Route { return playgroundRoutes(own, look, clock) }
 	*cfg.Games = slices.Clone(*cfg.Games)
 	for i := range *cfg.Games {
 		if g := &(*cfg.Games)[i]; g.Worlds && (*cfg.Store == "" || strings.EqualFold(*cfg.Store, "off")) {

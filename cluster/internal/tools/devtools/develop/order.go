@@ -14,24 +14,24 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
-// Variable is the environment variable with which overtime dev gives a program its Order, as JSON.
-const Variable = "OVERTIME_DEV"
+// variable is the environment variable with which overtime dev gives a program its Order, as JSON.
+const variable = "OVERTIME_DEV"
 
 // Refused is the exit code of a program whose rules failed the rehearsal. It has said why.
 const Refused = 3
 
-// NoSuchGame is the exit code of a program that lacks Order.Game.
-const NoSuchGame = 4
+// noSuchGame is the exit code of a program that lacks Order.Game.
+const noSuchGame = 4
 
 // RunCommand runs Order.Command with a cluster.Config and exits. Package cluster/server sets it; the overtime command
 // links that package into programs that only call cluster.Run.
 var RunCommand func(config any)
 
-// LineEnd on standard input tells a program that what follows is not the end of the command, but its own. Any other line begins the round anew.
-const LineEnd = "end"
+// lineEnd on standard input tells a program that what follows is not the end of the command, but its own. Any other line begins the round anew.
+const lineEnd = "end"
 
-// LineJump begins a line that has what the author has typed for Clock.Jump.
-const LineJump = "jump "
+// lineJump begins a line that has what the author has typed for Clock.Jump.
+const lineJump = "jump "
 
 // Moved is the kind of the report that the matches of a program are with the next one.
 const Moved = "moved"
@@ -61,7 +61,7 @@ type Order struct {
 	ScriptModule string // for a game in TypeScript, the hash under which the command serves the module of all such games
 
 	Command []string // command of package cluster/server to run in place of a node, with its arguments
-	Game    string   // if set and not among the program's games, the program exits with NoSuchGame instead
+	Game    string   // if set and not among the program's games, the program exits with noSuchGame instead
 }
 
 // Matches is the folder for the recordings of a build.
@@ -71,12 +71,12 @@ func (o *Order) Matches() string {
 
 // Read returns the order that this process was given; ok is false if there is none.
 func Read() (o Order, ok bool, err error) {
-	text := os.Getenv(Variable)
+	text := os.Getenv(variable)
 	if text == "" {
 		return o, false, nil
 	}
 	if err := json.Unmarshal([]byte(text), &o); err != nil {
-		return o, false, fmt.Errorf("%s: %w", Variable, err)
+		return o, false, fmt.Errorf("%s: %w", variable, err)
 	}
 	return o, true, nil
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// PlaygroundRoutes returns what the command's playground needs of a program besides the admin API. The games are the
+// playgroundRoutes returns what the command's playground needs of a program besides the admin API. The games are the
 // author's own definitions, not those of Guard. clock is nil if no game has one.
-func PlaygroundRoutes(games []game.Def, look inside.Look, clock *Clock) []admin.Route {
+func playgroundRoutes(games []game.Def, look inside.Look, clock *Clock) []admin.Route {
 	p := playground(games)
 	return append(timers{look, clock}.routes(),
 		admin.Op("listDevGames", "GET /_dev/games", http.StatusOK, "Describe the games", p.list),

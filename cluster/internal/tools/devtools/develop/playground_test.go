@@ -14,7 +14,7 @@ func TestThePlaygroundTakesTheRoomSettingsThatPlayersMaySend(t *testing.T) {
 	def := game.Def{Name: "words", Room: func([]byte) ([]byte, error) { return []byte("{}"), nil }}
 	api, err := admin.New(admin.Config{
 		Node: struct{ admin.Node }{}, Addr: "127.0.0.1:1", Log: slog.New(slog.DiscardHandler),
-		Routes: PlaygroundRoutes([]game.Def{def}, nil, nil),
+		Routes: playgroundRoutes([]game.Def{def}, nil, nil),
 	})
 	if err != nil {
 		t.Fatal(err)

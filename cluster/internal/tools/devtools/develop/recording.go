@@ -17,8 +17,8 @@ import (
 func (o *Order) Follow(end func(), clock *Clock) {
 	replaced := false
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		switch wish, jumps := strings.CutPrefix(lines.Text(), LineJump); {
-		case lines.Text() == LineEnd:
+		switch wish, jumps := strings.CutPrefix(lines.Text(), lineJump); {
+		case lines.Text() == lineEnd:
 			replaced = true
 		case jumps:
 			fmt.Fprintln(os.Stderr, clock.Jump(wish))

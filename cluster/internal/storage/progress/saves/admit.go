@@ -129,35 +129,43 @@ func (s *Service) enter(ctx context.Context, load func(context.Context) error) e
 // game store what it has read from a save that was deleted or has changed.
 func (s *Service) replaceStaleSeat(ctx context.Context, i *loop.Info, a *loop.Attach) error {
 	lease := i.Leases[slices.Index(i.Present, a.Who.ID)]
-	return s.db.Read(ctx, func(ctx context.Context) error {
-		ended, err := s.db.Store.HasEnded(ctx, a.Who.ID, s.saveName(i), store.Lease{Match: i.ID, Lease: int64(lease)})
-		if ended && err == nil {
-			a.Replace = lease
-		}
+	ended, err := s.hasEnded(ctx, i, a.Who.ID, lease)
+	if ended && err == nil {
+		a.Replace = lease
+	}
+	return err
+}
+
+// hasEnded is store.Store.HasEnded for a seat of a match.
+func (s *Service) hasEnded(ctx context.Context, i *loop.Info, player string, lease uint64) (ended bool, err error) {
+	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
+		ended, err = s.db.Store.HasEnded(ctx, player, s.saveName(i), store.Lease{Match: i.ID, Lease: int64(lease)})
 		return err
 	})
+	return ended, err
 }
 
 // LoadSaves fills in the saves and leases of the players that a transfer brings to a match, and returns those whom the
-// match can seat. Not among them are a deleted player, and one who would become the leaver of another match. The error
-// is an admin.ErrUnreachable.
+// match can seat. Not among them are a deleted player, and one who would become the leaver of another match. A seat that
+// has yielded gets its save back, which the arrival may change. The error is an admin.ErrUnreachable.
 func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) ([]journal.Join, error) {
 	errs, deleted := make([]error, len(players)), make([]string, len(players))
 	bound := make([]string, len(players))
 	var loads sync.WaitGroup
 	for k := range players {
 		who, i := &players[k], m.Info()
-		if !who.Bot && !i.Seated(who.ID) {
+		yielded := yieldedLease(i, who.ID)
+		if !who.Bot && !i.Seated(who.ID) || yielded != 0 {
 			loads.Go(func() {
 				found := s.survey(ctx, who.ID)
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {
-					how := entry{visit: s.visit(i, who.ID), transferred: true}
-					switch err := s.loadSave(ctx, m, who, how, found); {
+					how := entry{visit: s.visit(i, who.ID), transferred: true, yielded: yielded}
+					switch err := s.loadArrival(ctx, m, who, how, found); {
 					case errors.Is(err, store.ErrDeleted):
 						deleted[k] = who.ID
 					case errors.Is(err, errBound):
 						bound[k] = who.ID
-					case err != errSeated:
+					case err != errSeated && err != errSaveSize:
 						return err
 					}
 					return nil
@@ -175,6 +183,17 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 		}
 		return slices.Contains(bound, who.ID) || s.checkSize(m, &who) != nil
 	}), nil
+}
+
+// loadArrival is loadSave for a player who needs a seat, and renew for one whose seat has yielded.
+func (s *Service) loadArrival(ctx context.Context, m *netcode.Match, who *journal.Join, how entry, found survey) error {
+	if how.yielded == 0 {
+		return s.loadSave(ctx, m, who, how, found)
+	}
+	if ended, err := s.hasEnded(ctx, m.Info(), who.ID, how.yielded); ended || err != nil { // Admit replaces that seat
+		return err
+	}
+	return s.renew(ctx, m, who.ID, how, found)
 }
 
 func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {

@@ -102,7 +102,7 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 	if err != nil {
 		return seen, err
 	}
-	var evicted []store.Lease
+	var evicted []int // indexes of holders
 	for k, x := range holders {
 		switch f := found[k]; {
 		case x.Match == to.ID():
@@ -111,7 +111,7 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 			}
 		case names.IsWorld(x.Match):
 			if !in.Evict {
-				evicted = append(evicted, x)
+				evicted = append(evicted, k)
 			}
 		case how.unasked && f.Grip != noGrip && !(how.online && f.Grip == gripYields && f.Presence != online):
 			return seen, errSaveInUse
@@ -119,12 +119,14 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 			return seen, fmt.Errorf("you are still playing in match %s: %w", x.Match, errBound)
 		case f.Grip == gripKeeps && !world, f.Grip == gripMoves && how.transferred:
 		case f.Grip != noGrip, wakes && f.Presence != absent:
-			evicted = append(evicted, x)
+			evicted = append(evicted, k)
 		}
 	}
 	in.Evict = true
-	for _, in.Lease = range evicted {
-		if err := s.evict(ctx, in, how); err != nil {
+	for _, k := range evicted {
+		in.Lease = holders[k]
+		maySend := how.transferred && found[k].Grip == noGrip // a sender that reports a grip has gripMoves
+		if err := s.evict(ctx, in, maySend); err != nil {
 			return seen, err
 		}
 	}
@@ -134,13 +136,14 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 	return seen, err
 }
 
-// evict returns when a seat has given a save up, and its last changes are stored.
-func (s *Service) evict(ctx context.Context, in flushRequest, how entry) error {
+// evict returns when a seat has given a save up, and its last changes are stored. maySend says that its match may be
+// the sender of the player's transfer, and so may still have them.
+func (s *Service) evict(ctx context.Context, in flushRequest, maySend bool) error {
 	left, err := s.reclaim(ctx, in)
 	switch {
 	case lockout.Of(err) == lockout.Unloadable && !names.IsWorld(in.Match):
 		return nil
-	case err == nil && left != absent && !how.transferred: // the sender of a transfer may still have its players
+	case err == nil && left != absent && !maySend:
 		return errSaveInUse
 	}
 	return err

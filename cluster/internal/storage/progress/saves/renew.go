@@ -71,11 +71,7 @@ func (s *Service) renewUnasked(ctx context.Context, m *netcode.Match, player str
 	if found.skipped || slices.ContainsFunc(found.seatsOutside(m.ID(), name), keeps) {
 		return
 	}
-	var ended bool // the seat of a deleted player is known by its lease
-	err := s.db.Read(ctx, func(ctx context.Context) (err error) {
-		ended, err = s.db.Store.HasEnded(ctx, player, name, store.Lease{Match: m.ID(), Lease: int64(how.yielded)})
-		return err
-	})
+	ended, err := s.hasEnded(ctx, m.Info(), player, how.yielded) // the seat of a deleted player is known by its lease
 	if err == nil && !ended {
 		how.unasked = true
 		_ = s.renew(ctx, m, player, how, found) // renewSeats tries again

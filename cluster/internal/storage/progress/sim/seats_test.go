@@ -26,6 +26,11 @@ type (
 	interest struct{}
 )
 
+var (
+	tableTrip = structs.Transfer[int32]{Name: "trip"} // with 30 coins
+	tableMint = structs.Service[uint32, int32]{Name: "mint"}
+)
+
 // tableGame returns a game that can sleep if it is turn-based. All have one save.
 func tableGame(name string, turnBased bool) game.Def {
 	type tick = structs.Tick
@@ -51,9 +56,25 @@ func tableGame(name string, turnBased bool) game.Def {
 				t.After(seconds, interest{})
 				return nil
 			}),
+			structs.Command("travel", func(m *table, t *tick, player uint32, to string) error {
+				m.Purses[player].Coins -= 30
+				tableTrip.Send(t, game.Destination{Game: to, Name: "north"}, 30, player)
+				return nil
+			}),
+			structs.Await("buy", tableMint, func(_ *table, _ *tick, player uint32, _ int32) (uint32, error) {
+				return player, nil
+			}),
 		},
 		Handlers: []structs.Handler[table]{
 			structs.PlayerSave(func(m *table, player uint32) *coins { return m.Purses[player] }),
+			structs.Outcome(tableTrip, func(*table, *tick, int32, game.TransferResult) {}),
+			structs.Arrival(tableTrip, func(m *table, _ *tick, amount int32, a game.Arrival) {
+				m.Purses[a.Players[0]].Coins += amount
+			}),
+			structs.Answer(tableMint, func(m *table, _ *tick, player uint32, amount int32, err error) error {
+				m.Purses[player].Coins += amount
+				return err
+			}),
 			structs.Timer(func(m *table, t *tick, _ interest) {
 				for _, p := range t.Players {
 					m.Purses[p.Number].Coins += 1000
@@ -67,6 +88,11 @@ func tableGame(name string, turnBased bool) game.Def {
 	return rules.Game()
 }
 
+func mint(context.Context, cluster.Call, uint32) (int32, error) {
+	time.Sleep(5 * time.Second)
+	return 7, nil
+}
+
 type tables struct{ *simtest.RealmWorld }
 
 // atTables runs a test on some numbers of nodes. Format 0 is the latest.
@@ -75,11 +101,14 @@ func atTables(t *testing.T, format journal.Format, sizes []int, test func(w tabl
 		t.Run(fmt.Sprint(size, " nodes, format ", format), func(t *testing.T) {
 			simtest.Seeds(t, 1, func(sim *simtest.World) {
 				w := tables{sim.OpenRealm(size == 1, false)}
-				w.Games = []game.Def{tableGame("live", false), tableGame("mail", true), tableGame("town", false)}
+				w.Games = []game.Def{tableGame("live", false), tableGame("mail", true), tableGame("town", false),
+					tableGame("hall", false)}
+				w.Games[3].SaveName = "hall"
 				adjust := w.Adjust
 				w.Adjust = func(c *cluster.Config) {
 					adjust(c)
 					c.Durable = size == 1 // so that matches sleep
+					c.Services = append(c.Services, cluster.Serve(tableMint, mint))
 				}
 				if w.Format = format; size == 1 {
 					w.Boot("")
@@ -247,6 +276,32 @@ func TestSimTurnBasedSeatYieldsItsSave(t *testing.T) {
 			} else {
 				w.want(64, 105)
 			}
+		})
+	}
+}
+
+func TestSimTransferReturnsTheSaveToAYieldedSeat(t *testing.T) {
+	for _, from := range []string{"live", "town"} {
+		atTables(t, 0, oneAndThree, func(w tables) {
+			w.open("ga", "mail", "north")
+			w.open("ga", from, "south").send(`travel "mail"`)
+			time.Sleep(5 * time.Second)
+			w.want(99)
+		})
+	}
+}
+
+func TestSimTransferWaitsForAPurchaseInAnotherMatch(t *testing.T) {
+	for _, c := range []struct {
+		buyer string
+		want  int32
+	}{{"mail", 137}, {"live", 136}} {
+		atTables(t, 0, oneAndThree, func(w tables) {
+			hall := w.open("ga", "hall", "west")
+			w.open("ga", c.buyer, "south").send("buy 1")
+			hall.send(`travel "town"`)
+			time.Sleep(15 * time.Second)
+			w.want(c.want)
 		})
 	}
 }

@@ -187,7 +187,7 @@ func (c *Cluster) Step() {
 		}
 	}
 	for _, a := range c.accepted {
-		kept := func(p game.Player) bool { return a.to.numberOf(p.ID) == 0 && c.evictExcept(p, a.to, a.from) != nil }
+		kept := func(p game.Player) bool { return !c.receive(a, p) }
 		for _, number := range a.to.Arrive(a.arrival, slices.DeleteFunc(a.players, kept)...) {
 			c.load(a.to, number)
 		}

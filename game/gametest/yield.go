@@ -50,7 +50,7 @@ func (s *Sim) stepRows() {
 func (c *Cluster) holders(id string, to *Sim) []*Sim {
 	return slices.DeleteFunc(slices.Clone(c.Matches), func(s *Sim) bool {
 		number := s.numberOf(id)
-		return s == to || number == 0 || s.over() || s.Player(number).Spectator || slices.Contains(s.yielded, number) ||
+		return s == to || number == 0 || s.gone() || s.Player(number).Spectator || slices.Contains(s.yielded, number) ||
 			!s.Def.Saves || !to.Def.Saves || saveKey(s, id) != saveKey(to, id)
 	})
 }
@@ -78,7 +78,7 @@ func (c *Cluster) evictExcept(p game.Player, to, from *Sim) error {
 			s.Step()
 		}
 		end := s.Tick + uint32(calls.MaxAwaitSeconds*s.Setup.Hz)
-		for ; s.Player(number) != nil && !s.over() && (!s.turnBased() || s.mayAwait(number)); s.Step() {
+		for ; s.Player(number) != nil && !s.gone() && (!s.turnBased() || s.mayAwait(number)); s.Step() {
 			if s.Tick > end {
 				return errors.New("the player's previous match keeps making calls that they wait for")
 			}
@@ -88,6 +88,22 @@ func (c *Cluster) evictExcept(p game.Player, to, from *Sim) error {
 		}
 	}
 	return nil
+}
+
+// receive prepares the receiver of a transfer for one of its players, and reports whether it can seat them.
+func (c *Cluster) receive(a accepted, p game.Player) bool {
+	number := a.to.numberOf(p.ID)
+	yielded := slices.Contains(a.to.yielded, number)
+	if number != 0 && !yielded {
+		return true
+	}
+	if c.evictExcept(p, a.to, a.from) != nil {
+		return false
+	}
+	if yielded {
+		c.renew(a.to, number)
+	}
+	return true
 }
 
 // renew gives a seat that has yielded the current save.
@@ -106,7 +122,7 @@ func (c *Cluster) renewFree(s *Sim) {
 		seated := func(other *Sim) bool { // also until the game has seen them leave
 			for n, id := range c.seats[other] {
 				if id == p.ID && !slices.Contains(other.yielded, n) {
-					return !other.over() && saveKey(other, id) == saveKey(s, id)
+					return !other.gone() && saveKey(other, id) == saveKey(s, id)
 				}
 			}
 			return false
@@ -160,7 +176,7 @@ func absentSaveFindings(def game.Def, setup game.Setup, o Options) []finding.Fin
 	}
 	s.absentYield = true
 	d := newDriver(setup.Seed, o)
-	for n := 0; n < o.Ticks && s.yieldedFault == nil && !s.over(); n++ {
+	for n := 0; n < o.Ticks && s.yieldedFault == nil && !s.gone(); n++ {
 		d.drive(s)
 		for i := range s.Players {
 			p := &s.Players[i]

@@ -20,6 +20,10 @@ type (
 // parlorGame returns a game in which a bet costs a chip. victim says who else loses one: "others", or the "late" player
 // a day later.
 func parlorGame(name string, turnBased bool, victim string) game.Def {
+	return parlorRules(name, turnBased, victim).Game()
+}
+
+func parlorRules(name string, turnBased bool, victim string) structs.Rules[parlor] {
 	type tick = structs.Tick
 	rules := structs.Rules[parlor]{
 		Def: game.Def{Name: name, Version: 1, Seats: 2, Exact: true, Saves: true, SaveName: "chips",
@@ -50,7 +54,64 @@ func parlorGame(name string, turnBased bool, victim string) game.Def {
 	if !turnBased {
 		rules.Step = func(*parlor, *tick) {}
 	}
+	return rules
+}
+
+var (
+	chipSale = structs.Service[uint32, int32]{Name: "sale"}
+	chipTrip = structs.Transfer[int32]{Name: "trip"}
+)
+
+// casinoGame is a parlor in which a player can take 30 chips to the match "a" of "mail", or end the match with a
+// purchase.
+func casinoGame(name string, turnBased bool) game.Def {
+	type tick = structs.Tick
+	rules := parlorRules(name, turnBased, "")
+	rules.Commands = append(rules.Commands,
+		structs.Command("travel", func(m *parlor, t *tick, player uint32, _ struct{}) error {
+			m.Stacks[player].Chips -= 30
+			chipTrip.Send(t, game.Destination{Game: "mail", Name: "a"}, 30, player)
+			return nil
+		}),
+		structs.Await("buy", chipSale, func(_ *parlor, t *tick, player uint32, _ struct{}) (uint32, error) {
+			t.Finish(nil)
+			return player, nil
+		}))
+	rules.Handlers = append(rules.Handlers,
+		structs.Outcome(chipTrip, func(*parlor, *tick, int32, game.TransferResult) {}),
+		structs.Arrival(chipTrip, func(m *parlor, _ *tick, chips int32, a game.Arrival) {
+			m.Stacks[a.Players[0]].Chips += chips + 1
+		}),
+		structs.Answer(chipSale, func(m *parlor, _ *tick, player uint32, chips int32, err error) error {
+			m.Stacks[player].Chips += chips
+			return err
+		}))
 	return rules.Game()
+}
+
+func TestSaveFollowsAPlayerWhole(t *testing.T) {
+	for command, want := range map[string]int32{"travel": 101, "buy": 107} {
+		c := NewCluster(casinoGame("live", false), casinoGame("mail", true))
+		c.Services = map[string]Service{"sale": Fake(func(uint32) (int32, error) { return 7, nil })}
+		enter := func(kind, name string) (*Sim, uint32) {
+			s, number, err := c.Enter(game.Destination{Game: kind, Name: name}, game.Player{ID: "ada"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.Step()
+			return s, number
+		}
+		mail, inMail := enter("mail", "a")
+		live, inLive := enter("live", "b")
+		live.Command(inLive, []byte(command+"#1 {}"))
+		if c.Step(); command == "buy" {
+			enter("mail", "a")
+		}
+		c.Run(5)
+		if got := structs.State[parlor](mail.Match).Stacks[inMail].Chips; got != want {
+			t.Errorf("%s: %d chips, want %d", command, got, want)
+		}
+	}
 }
 
 func TestOneSeatHasASave(t *testing.T) {

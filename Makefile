@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
+.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api record-release generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -258,12 +258,16 @@ cross:
 determinism:
 	.ci/determinism
 
-# Check compatibility with all releases: APIs, flags, routes, fields and metrics (needs Node.js)
+# Check compatibility with the last release: APIs, flags, routes, fields and metrics (needs Node.js)
 api: build .ci/node_modules/.package-lock.json
 	go build -C .ci -o ../bin/apidiff golang.org/x/exp/cmd/apidiff
 	.ci/web build
 	go test -C .ci $(WATCHED) -count=1 ./api
 	go run -C .ci ./api
+
+# Record the checkout as the release VERSION, whose promises make api then checks
+record-release: api
+	go run -C .ci ./api -write "$(VERSION)" -commit "$$(git rev-parse --short=8 HEAD)"
 
 # Generate the Go and TypeScript code for schema/protocol.fbs (needs Node.js)
 generate: .ci/node_modules/.package-lock.json

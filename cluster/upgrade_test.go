@@ -27,8 +27,16 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.9.0.
-const previousRelease = "dfba0691"
+// previousRelease returns the commit of the last release.
+func previousRelease(t testing.TB) string {
+	t.Helper()
+	text, err := os.ReadFile("../.ci/api/released/release.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, commit, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
+	return commit
+}
 
 // buildOld builds the program of a commit from the history of this checkout.
 func buildOld(t *testing.T, commit string) string {
@@ -222,7 +230,7 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds another version")
 	}
-	exe := buildOld(t, previousRelease)
+	exe := buildOld(t, previousRelease(t))
 	for name, plan := range map[string]string{ // o and n start an old and a new node; a digit stops so many
 		"stop first": "ooo|1n1n1n", "start first": "ooo|n1n1n1", "blue-green": "ooo|nnn3", "one node": "o|n1",
 		"after a restart": "ooo1o1o|n1n1n1",
@@ -286,7 +294,7 @@ func TestUpgradeOfManyNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds another version")
 	}
-	exe := buildOld(t, previousRelease)
+	exe := buildOld(t, previousRelease(t))
 	for name, first := range map[string]int{"old leader": 0, "new leader": 1} {
 		t.Run(name, func(t *testing.T) {
 			c := &mixedCluster{

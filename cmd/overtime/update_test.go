@@ -19,8 +19,16 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.9.0.
-const previousRelease = "dfba0691"
+// previousRelease returns the commit of the last release.
+func previousRelease(t testing.TB) string {
+	t.Helper()
+	text, err := os.ReadFile("../../.ci/api/released/release.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, commit, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
+	return commit
+}
 
 // startReleased does for a released program what TestMain does for this one. Its file is initialized last.
 const startReleased = `package main
@@ -239,7 +247,7 @@ func TestUpdateNodeByNode(t *testing.T) {
 	}
 	t.Parallel()
 	const startQuarry = "if as == quarryName { quarryProgram().Main() }"
-	old := buildReleased(t, previousRelease, startQuarry, "update_game_test.go")
+	old := buildReleased(t, previousRelease(t), startQuarry, "update_game_test.go")
 	this, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

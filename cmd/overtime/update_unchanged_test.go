@@ -88,7 +88,7 @@ func parseNotes(text string) map[string]string {
 // writeTranscript builds the last release with the games, and stores what its own client sees.
 func writeTranscript(t *testing.T) {
 	games, _ := filepath.Glob("unchanged_*_test.go") // the pattern is valid
-	exe := buildReleased(t, previousRelease, "runScripted(as)", append(games, "update_scripts_test.go")...)
+	exe := buildReleased(t, previousRelease(t), "runScripted(as)", append(games, "update_scripts_test.go")...)
 	notes := startServers(t, exe, journal.Previous)()
 	if t.Failed() {
 		return

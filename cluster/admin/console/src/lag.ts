@@ -67,7 +67,7 @@ function section(d: Diagnostics, subject: Subject, at: number | undefined, pick:
   const near = at !== undefined && at > from - AROUND_MS && at < to + AROUND_MS;
   if (near) [from, to] = [Math.max(from, at - AROUND_MS), Math.min(to, at + AROUND_MS)];
   const about = [d.game, d.ended ? 'ended' : 'not ended',
-    !d.replicated && 'only since the match came to its last node, because the upgrade is not confirmed'];
+    !d.replicated && 'only since the match came to its last node'];
   const name = subject === 'player' ? link(d.match_id, lagHash('match', d.match_id)) : '';
   return el('section', '', el('h3', '', name, ' ', el('small', '', about.filter(Boolean).join(' · '))),
     timeline(d, { from, to, asked: near ? at : undefined, pick, playerHash: (id) => lagHash('player', id) }));

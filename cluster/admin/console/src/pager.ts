@@ -6,7 +6,7 @@ import { button, el, type Row, Rows, text } from './dom.js';
 import { Feed } from './feed.js';
 
 /** The refusals that are no fault, and that are shown in place of the entries. */
-const EXPECTED = ['no-store', 'upgrade-unconfirmed', 'invalid', 'forbidden'];
+const EXPECTED = ['no-store', 'invalid', 'forbidden'];
 
 export interface Listing<T> {
   path: string;

@@ -84,7 +84,7 @@ function list(query: () => Record<string, string>): Row<ReportList> {
       text(note, [
         reports.length === 0 && 'No reports.',
         missing && `Some may be missing. No answer from: ${missing.join(', ')}.`,
-        !stored && 'Without a store and a confirmed upgrade, a report is lost when its node stops.',
+        !stored && 'Without a store, a report is lost when its node stops.',
       ].filter(Boolean).join(' '));
       older.hidden = !next;
       older.href = reportsHash({ ...query(), after: next ?? '' });

@@ -15,7 +15,7 @@ type MatchDiagnostics struct {
 	Ended   bool       `json:"ended"`
 	Verdict LagVerdict `json:"verdict"`
 
-	Replicated bool `json:"replicated" doc:"false until an upgrade is confirmed: they then restart on each node"`
+	Replicated bool `json:"replicated" doc:"false if the match has an old format: they then restart on each node"`
 
 	SlowTicks int64      `json:"slow_ticks" doc:"in which the game's logic took longer than a tick"`
 	LateTicks int64      `json:"late_ticks" doc:"that the node did not run in time"`

@@ -180,7 +180,7 @@ func (s *Service) addToMemory(ctx context.Context, r store.Report) (added bool) 
 	}
 	added, evicted := s.recent.add(r)
 	if evicted && s.evicted.Add(1)%maxRecent == 1 {
-		s.cfg.Log.Warn("the oldest reports are dropped: keeping more needs a store with a confirmed upgrade",
+		s.cfg.Log.Warn("the oldest reports are dropped: keeping more needs a store",
 			"limit", maxRecent)
 	}
 	if added {

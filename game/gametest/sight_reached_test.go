@@ -2,7 +2,6 @@ package gametest_test
 
 import (
 	"errors"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -135,63 +134,13 @@ func TestAdviceKeepsASecret(t *testing.T) {
 	}
 }
 
-type (
-	mineField struct {
-		Players []sapper `show:"predict"`
-		Mines   []buriedMine
-	}
-	sapper struct {
-		Number uint32  `show:"player"`
-		X      float64 `show:"linear,scale=10"`
-		Score  int32   `show:"all"`
-	}
-	buriedMine struct {
-		By uint32
-		X  float64
-	}
-)
-
-func (m *mineField) move(_ *structs.Tick, number uint32, in struct{ X float64 }) {
-	for i := range m.Players {
-		if p := &m.Players[i]; p.Number == number {
-			p.X = min(max(p.X+8*in.X, -500), 500)
-		}
-	}
-}
-
-func (m *mineField) lay(_ *structs.Tick, number uint32, _ struct{}) error {
-	for _, p := range m.Players {
-		if p.Number == number && len(m.Mines) < 50 {
-			m.Mines = append(m.Mines, buriedMine{number, p.X})
-		}
-	}
-	return nil
-}
-
-func (m *mineField) explode() {
-	for i := range m.Players {
-		p, before := &m.Players[i], len(m.Mines)
-		m.Mines = slices.DeleteFunc(m.Mines, func(x buriedMine) bool { return x.By != p.Number && math.Abs(x.X-p.X) < 10 })
-		p.Score -= int32(before - len(m.Mines))
-	}
-}
-
-// minefield is a game of hidden mines, whose Step may be skipped in prediction.
+// minefield is the game of mines, whose Step may be skipped in prediction.
 func minefield(skips bool) game.Def {
-	return structs.Rules[mineField]{
-		Def: game.Def{Name: "field", Version: 1, Seats: 8, Exact: true},
-		Join: func(m *mineField, _ *structs.Tick, p game.Player) {
-			m.Players = append(m.Players, sapper{Number: p.Number})
-		},
-		Leave: func(m *mineField, _ *structs.Tick, number uint32) {
-			m.Players = slices.DeleteFunc(m.Players, func(p sapper) bool { return p.Number == number })
-		},
-		Input: structs.Input((*mineField).move),
-		Step: func(m *mineField, t *structs.Tick) {
-			if !skips || !t.Predicting {
-				m.explode()
-			}
-		},
-		Commands: []structs.Handler[mineField]{structs.Command("lay", (*mineField).lay)},
-	}.Game()
+	rules := minesRules()
+	rules.Step = func(m *mineField, t *structs.Tick) {
+		if !skips || !t.Predicting {
+			m.explode(t)
+		}
+	}
+	return rules.Game()
 }

@@ -13,13 +13,13 @@ import (
 // These games trip checks that only warn, so their tests pass without Strict.
 
 type mineField struct {
-	Players []miner `show:"predict"`
+	Players []sapper `show:"predict"`
 	Started bool    `show:"all"`
 	Mines   []laidMine
 	Bonus   int32
 }
 
-type miner struct {
+type sapper struct {
 	Number uint32  `show:"player"`
 	X      float64 `show:"linear,scale=10"`
 	Score  int32   `show:"all"`
@@ -79,10 +79,10 @@ func fieldRules(step func(*mineField, *structs.Tick), command structs.Handler[mi
 	return structs.Rules[mineField]{
 		Def: game.Def{Name: "field", Version: 1, Seats: 8, Exact: true},
 		Join: func(m *mineField, _ *structs.Tick, p game.Player) {
-			m.Players = append(m.Players, miner{Number: p.Number})
+			m.Players = append(m.Players, sapper{Number: p.Number})
 		},
 		Leave: func(m *mineField, _ *structs.Tick, number uint32) {
-			m.Players = slices.DeleteFunc(m.Players, func(p miner) bool { return p.Number == number })
+			m.Players = slices.DeleteFunc(m.Players, func(p sapper) bool { return p.Number == number })
 		},
 		Input:    structs.Input((*mineField).move),
 		Step:     step,

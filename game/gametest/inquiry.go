@@ -269,7 +269,7 @@ func (q *inquiry) try(e trial) (o *outcome) {
 		setup = q.sim.Setup
 	}
 	def.New = func(s game.Setup) (_ game.Match, err error) {
-		subject.Match, err = q.def.New(s)
+		subject.Match, err = q.def.New(s) //overtime:ignore global
 		if typed, ok := subject.Match.(binding.Predictor); ok {
 			return typedSubject{subject, typed}, err
 		}

@@ -85,10 +85,11 @@ func Start(dir string, o Options) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The watchdog stops a handler long before the heap is at this limit, but not the copy of a huge state. All engines
+	// get the same, although engineMemory changes, so that what passes on one passes on the next.
+	heap := min(max(engineMemory()/2>>20, minHeapMiB), maxHeapMiB)
+	flags := []string{fmt.Sprint("--max-old-space-size=", heap), "--single-threaded-gc"}
 	command := func() *exec.Cmd {
-		// The watchdog stops a handler long before the heap is at this limit, but not the copy of a huge state.
-		heap := min(max(engineMemory()/2>>20, minHeapMiB), maxHeapMiB)
-		flags := []string{fmt.Sprint("--max-old-space-size=", heap), "--single-threaded-gc"}
 		cmd := child.Command(node, flags, program, filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}

@@ -47,6 +47,8 @@ var phrases = []string{
 	"without a show tag", "without .show()",
 	"a struct with a show tag sends only its tagged fields", "a struct with .show() on a field sends only such fields",
 	"in a field tagged predict", "in a field with .show('predict')",
+	"send the change as a grant (see game/GRANTS.md), or keep it in the state until the player's ",
+	"keep the change in the state, outside the save, and apply it in that player's ",
 	"Tick.Saved, ", "a save, ",
 	": a structs.Collection costs only ", ": a list is faster",
 	"what changes (see game/COLLECTIONS.md)", "",

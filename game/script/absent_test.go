@@ -1,0 +1,46 @@
+package script
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game/gametest"
+)
+
+// In parlor, which is turn-based, a bet costs everybody a chip. PAY takes it from a player p.
+const parlor = `
+const Save = o.struct('Save', { chips: o.int32 });
+const Seat = o.struct('Seat', { number: o.uint32.show('player'), owes: o.int32, save: Save });
+export default o.rules(o.struct('Match', { seats: o.list(Seat).show('all') }), {
+  def: { name: 'parlor', version: 1, seats: 2, saves: true },
+  join(m, _, { number }) { m.seats.push(Seat({ number })); },
+  leave(m, _, player) { m.seats = m.seats.filter((p) => p.number !== player); },
+  commands: { bet: o.command(o.nothing, (m, _, player) => { for (const p of m.seats) { PAY } }) },
+  nextDeadline: () => 0,
+  handlers: [o.playerSave(Save)],
+});`
+
+func TestCheckAdvisesOnAnAbsentPlayersSave(t *testing.T) {
+	t.Parallel()
+	run := func(pay string) (passed bool, report string) {
+		entry, built := writeGame(t, strings.Replace(parlor, "PAY", pay, 1)), t.TempDir()
+		check(t, Build(t.Context(), entry, built))
+		var log, out logBuffer
+		p, err := Start(built, Options{Log: log.logger(), Stderr: &log})
+		check(t, err)
+		defer p.Close()
+		passed, err = p.Check(filepath.Dir(entry), built, t.TempDir(), gametest.Options{Runs: 1, Ticks: 100}, &out)
+		check(t, err)
+		return passed, out.String()
+	}
+	const advice = "fix: keep the change in the state, outside the save, and apply it in that player's next command"
+	passed, report := run("p.save.chips--;")
+	if passed || !strings.Contains(report, "(absent-save)") || !strings.Contains(report, advice) ||
+		strings.Contains(strings.ToLower(report), "grant") {
+		t.Errorf("passed: %v\n%s", passed, report)
+	}
+	if passed, report = run("p.owes++; if (p.number === player) { p.save.chips -= p.owes; p.owes = 0; }"); !passed {
+		t.Errorf("a game that follows the advice fails:\n%s", report)
+	}
+}

@@ -4,6 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/script/internal/logic"
 )
 
@@ -28,4 +32,64 @@ func TestRequestsForRoomsAreOneParty(t *testing.T) {
 	if len(parties) != 2 || len(parties[0]) == 0 || !slices.Equal(parties[0], parties[1]) {
 		t.Errorf("parties: %q", parties)
 	}
+}
+
+// entrance has the handlers that a guest reaches without a command.
+const entrance = `
+export default o.rules(o.struct('M', { n: o.int32.show('all') }), {
+  def: { name: 'entrance', version: 1, renames: true },
+  settings: o.settings(o.struct('Settings', { size: o.int32 }), {}, () => {}),
+  start() {}, door() {}, join() {}, scores: () => [],
+  renamed(m, t, player) { while (player.name === 'loop') m.n = 0; },
+  commands: { say: o.command(o.int32, (m, t, player, n) => { console.log('said ' + n); }) } });`
+
+func TestSessionsWithoutATickHaveAParty(t *testing.T) {
+	t.Parallel()
+	p := start(t, entrance)
+	var settings, players []string
+	def := logic.Game(p.declared, func() logic.Tenant {
+		return func(party logic.Party) logic.Session {
+			settings, players = append(settings, string(party.Settings())), slices.Clone(party.PlayerIDs())
+			return p.engines.NewTenant().Open(party)
+		}
+	})
+	setUp := func(text string) []string {
+		settings = nil
+		_, err := def.New(game.Setup{Seats: 2, Settings: []byte(text)})
+		check(t, err)
+		return settings
+	}
+	a, again, b := setUp(`{"size":1}`), setUp(`{"size":1}`), setUp(`{"size":2}`)
+	if len(a) != 2 || !slices.Equal(a, again) || a[0] == a[1] || a[0] == b[0] || a[1] == b[1] {
+		t.Errorf("settings: %q, %q and %q", a, again, b)
+	}
+	sim := newSim(t, def, 0)
+	settings = nil
+	sim.Join(game.Player{ID: "ann"})
+	sim.Step()
+	scorer, _ := hosting.Find[game.Scorer](sim.Match)
+	if scorer.Scores(nil); !slices.Equal(players, []string{"ann"}) {
+		t.Errorf("scores runs for %q", players)
+	}
+	check(t, sim.Knock(game.Visitor{Player: game.Player{ID: "guest"}}))
+	if !slices.Equal(players, []string{"guest"}) {
+		t.Errorf("door runs for %q", players)
+	}
+	if slices.Max(settings) != "" {
+		t.Errorf("a running match has the settings %q", settings)
+	}
+}
+
+func TestNameOnWhichAHandlerLoopsIsADebt(t *testing.T) {
+	t.Parallel()
+	x := newTableOf(t, start(t, entrance).Game(), nil, "ann")
+	check(t, x.Attach("bob", loop.Attach{Who: journal.Join{ID: "bob", Name: "bob", Renames: true}}))
+	x.step()
+	_, err := x.Rename("bob", "loop")
+	check(t, err)
+	x.step()
+	x.send("say 1", "say 2")
+	x.sendAs("bob", "say 3", "say 4")
+	x.step()
+	x.expect("renamed does not return", "said 1", "said 2", "!said 4")
 }

@@ -66,6 +66,7 @@ type Pool struct {
 
 	cost          atomic.Int64 // of a request in ns, smoothed
 	suspectsUntil atomic.Int64 // the latest value of suspects
+	settings      settingsRecord
 
 	mu          sync.Mutex               // guards the following; it is locked before that of an engine
 	change      sync.Cond                // an engine has become usable, or the pool is closed

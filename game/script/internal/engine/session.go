@@ -37,10 +37,11 @@ var errUnrepeatable = errors.New("the game logic has taken another course on ano
 
 // A Session is a series of requests for which an engine keeps its objects. It belongs to one goroutine.
 type Session struct {
-	pool    *Pool
-	tenant  *Tenant
-	party   Party
-	replies chan reply // of size 2, for a kindStuck and the reply
+	pool     *Pool
+	tenant   *Tenant
+	party    Party
+	settings settingsKey
+	replies  chan reply // of size 2, for a kindStuck and the reply
 
 	log  []byte // all frames that it has made
 	body []byte // of the last reply
@@ -146,6 +147,7 @@ func (s *Session) attach(now time.Duration) bool {
 	} else if w := s.place(now); w.lane == shared {
 		s.engine = s.pool.pickShared()
 	} else {
+		t.vacate()
 		s.engine = s.pool.pickPrivate(w)
 		t.engine = s.engine
 	}
@@ -171,6 +173,7 @@ func (s *Session) place(now time.Duration) waiter {
 		w.rank += 2 * giveWay
 	case s.displaced >= 2 && s.hasEvents():
 		w.rank += giveWay / time.Duration(1+t.eventful)
+	case s.pool.settings.doubts(s.settings, now): // it keeps its rank, since it may restore an innocent match
 	case s.displaced < 2 && now >= t.heavyUntil:
 		w.lane = shared
 	}
@@ -187,6 +190,7 @@ func (s *Session) stall() {
 	}
 	t := s.tenant
 	s.stalled, s.stalls = true, true
+	s.pool.settings.note(s.settings, false, s.pool.now())
 	if s.pool.stall(s.engine, t, s.id, s.party.PlayerIDs()) && t.engine != s.engine {
 		t.release()
 		t.engine = s.engine
@@ -235,17 +239,22 @@ func (s *Session) advance(now time.Duration) error {
 	return nil
 }
 
-func (s *Session) move(why reply) error {
+// rewind leaves the engine, so that the next one gets all of the log.
+func (s *Session) rewind() {
 	s.pool.Stats.Moved.Add(1)
 	s.last = false // an engine that is only stuck may still get to its request
-	own := s.engine == s.tenant.engine
 	s.leave()
-	if own {
-		s.tenant.release()
-	}
 	s.sent, s.asked = 0, false
 	s.worked = 0
 	s.moved, s.stalled = true, false
+}
+
+func (s *Session) move(why reply) error {
+	own := s.engine == s.tenant.engine
+	s.rewind()
+	if own {
+		s.tenant.release()
+	}
 	if why.displaced {
 		s.displaced++
 	}

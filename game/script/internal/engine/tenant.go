@@ -1,6 +1,9 @@
 package engine
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 const (
 	// A tenant is heavy for heavyFor, once its sessions have together taken heavyAbove more than allowance each.
@@ -19,8 +22,8 @@ const (
 // next one. It belongs to one goroutine, and needs no closing.
 type Tenant struct {
 	pool   *Pool
-	open   int      // sessions; a handler that only reads the state has its own, within that of the tick
-	engine *process // that it has to itself until those are closed, or nil
+	open   []*Session // a handler that only reads the state has its own, within that of the tick
+	engine *process   // that it has to itself until those are closed, or nil
 
 	excess     time.Duration // of recent sessions over their allowance
 	heavyUntil time.Duration // by Pool.now
@@ -28,8 +31,13 @@ type Tenant struct {
 	stalling   int           // sessions for which it stays in that lane
 }
 
-// A Party names the people for whom a session runs. It is asked on the session's goroutine, and only around a stall.
-type Party interface{ PlayerIDs() []string }
+// A Party says for whom a session runs. It is asked on the session's goroutine.
+type Party interface {
+	// PlayerIDs is asked only around a stall.
+	PlayerIDs() []string
+	// Settings is not empty for a session that sets up a match. Sessions with equal bytes are expected to cost the same.
+	Settings() []byte
+}
 
 // NewTenant returns a tenant that counts as cheap.
 func (pool *Pool) NewTenant() *Tenant { return &Tenant{pool: pool} }
@@ -38,8 +46,8 @@ func (pool *Pool) NewTenant() *Tenant { return &Tenant{pool: pool} }
 func (t *Tenant) Open(party Party) *Session {
 	s := sessions.Get().(*Session)
 	s.pool, s.tenant = t.pool, t
-	s.party = party
-	t.open++
+	s.party, s.settings = party, keyOf(party.Settings())
+	t.open = append(t.open, s)
 	return s
 }
 
@@ -59,8 +67,20 @@ func (t *Tenant) closed(s *Session) {
 	case s.worked < allowance && s.hasEvents():
 		t.eventful++
 	}
-	if t.open--; t.open == 0 {
+	t.pool.settings.note(s.settings, s.worked <= heavyAbove && !s.stalls && !s.ranAway, s.replied)
+	t.open = slices.DeleteFunc(t.open, func(other *Session) bool { return other == s })
+	if len(t.open) == 0 {
 		t.release()
+	}
+}
+
+// vacate takes all sessions off their engines, before one of them waits for an idle engine. The others cannot end
+// until that one has, so theirs would never be idle. They begin again with their next request.
+func (t *Tenant) vacate() {
+	for _, s := range t.open {
+		if s.engine != nil {
+			s.rewind()
+		}
 	}
 }
 

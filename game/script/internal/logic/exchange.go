@@ -23,8 +23,9 @@ const (
 // An exchange collects a request, sends it, and carries out the response. It belongs to one goroutine.
 type exchange struct {
 	*program
-	tenant Tenant
-	party  []string // see PlayerIDs; for handlers without a tick
+	tenant   Tenant
+	party    []string // see PlayerIDs
+	settings []byte   // see Settings
 
 	// What the handlers work on; each may be nil.
 	script *script
@@ -56,17 +57,10 @@ type call struct {
 }
 
 // PlayerIDs implements Party.
-func (x *exchange) PlayerIDs() (ids []string) {
-	if x.tick == nil {
-		return x.party
-	}
-	for _, p := range x.tick.Players {
-		if !p.Bot {
-			ids = append(ids, p.ID)
-		}
-	}
-	return ids
-}
+func (x *exchange) PlayerIDs() []string { return x.party }
+
+// Settings implements Party.
+func (x *exchange) Settings() []byte { return x.settings }
 
 // begin begins a part of the request.
 func (x *exchange) begin(op uint8) *copying.Writer {
@@ -157,6 +151,7 @@ func (x *exchange) failure(err error) *dynamic.Failure {
 		return &dynamic.Failure{Text: err.Error(), Runaway: true}
 	}
 	x.blame(i)
+	x.spendOnSeat(i, timeLimit)
 	h := &x.Handlers[x.calls[i].handler]
 	f := &dynamic.Failure{Text: "the handler " + h.Title() + " " + what, Runaway: true}
 	if h.File != "" {
@@ -177,19 +172,42 @@ func (x *exchange) blame(call int) {
 	}
 }
 
-// spend tells the match's owner how long the call for a command or an input has taken. That may panic.
-func (x *exchange) spend(call uint32, took time.Duration) {
+// spender returns the tracker of a tick whose time the match's owner wants to know, or nil.
+func (x *exchange) spender() *cause.Tracker {
 	if x.tick == nil {
-		return
+		return nil
 	}
 	tracker := cause.Of(x.tick.Tick)
 	if tracker == nil || tracker.Spend == nil || !tracker.New {
+		return nil
+	}
+	return tracker
+}
+
+// spendOnSeat is spend if the call is for a player's join or new name, which has the allowance of their input. The
+// owner charges only commands and input by itself when they are stopped.
+func (x *exchange) spendOnSeat(call int, took time.Duration) {
+	tracker := x.spender()
+	if tracker == nil || x.calls[call].player != 0 {
+		return
+	}
+	if id := tracker.Current; id.Kind == cause.Join || id.Kind == cause.Presence {
+		tracker.Spend(cause.ID{Kind: cause.Input, Player: id.Player}, int64(took))
+	}
+}
+
+// spend tells the match's owner how long the call for a player's event has taken. That may panic.
+func (x *exchange) spend(call uint32, took time.Duration) {
+	tracker := x.spender()
+	if tracker == nil {
 		return
 	}
 	if player := x.calls[call].player; player != 0 {
 		tracker.Spend(cause.ID{Kind: cause.Input, Player: player}, int64(took))
 	} else if tracker.Current.Kind == cause.Command {
 		tracker.Spend(tracker.Current, int64(took))
+	} else {
+		x.spendOnSeat(int(call), took)
 	}
 }
 

@@ -29,8 +29,11 @@ type Session interface {
 // A Tenant opens the sessions of one match, on one goroutine; see engine.Tenant.
 type Tenant func(Party) Session
 
-// A Party names the people for whom a session runs.
-type Party interface{ PlayerIDs() []string }
+// A Party says for whom a session runs; see engine.Party.
+type Party interface {
+	PlayerIDs() []string
+	Settings() []byte
+}
 
 // A Runaway is the error of a Session whose request had to be stopped.
 type Runaway interface {

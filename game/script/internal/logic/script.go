@@ -56,6 +56,7 @@ func (s *script) Changed() { s.forget() }
 func (s *script) discard() {
 	s.close()
 	s.opened, s.stale = false, false
+	s.settings = nil
 }
 
 // Waited implements dynamic.Script.
@@ -97,11 +98,13 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 			return nil, dynamic.Malformed{Cause: err}
 		}
 	case dynamic.Door:
-		return nil, s.look(handler, func(w *copying.Writer) { writeSubject(w, c.Subject) }, nil)
+		visitor := []string{c.Subject.(game.Visitor).ID}
+		return nil, s.look(handler, visitor, func(w *copying.Writer) { writeSubject(w, c.Subject) }, nil)
 	}
 	if !s.stepping {
 		defer s.discard()
 	}
+	s.noteSettings(handler, c)
 	s.prepare(h.Role, c)
 	if h.Role == dynamic.Input {
 		s.call(handler, c.Number)
@@ -120,6 +123,28 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 		s.discard()
 	}
 	return result, refusal
+}
+
+// noteSettings names the session of a handler that sets up the match, by that handler and the match's settings.
+func (s *script) noteSettings(handler int, c dynamic.Call) {
+	switch h := &s.Handlers[handler]; h.Role {
+	case dynamic.Settings:
+		w := copying.Writer{Bytes: []byte(h.Role)}
+		h.Argument.Write(&w, c.Argument)
+		s.settings = w.Bytes
+	case dynamic.Start:
+		s.settings = append([]byte(h.Role), c.Subject.(game.Setup).Settings...)
+	}
+}
+
+// noteParty keeps the people of the tick, also for the handlers that read the state after it.
+func (s *script) noteParty() {
+	s.party = s.party[:0]
+	for i := range s.tick.Players {
+		if p := &s.tick.Players[i]; !p.Bot {
+			s.party = append(s.party, p.ID)
+		}
+	}
 }
 
 // prepare adds what a handler needs before its call: the state, the tick, and the random numbers.
@@ -148,6 +173,7 @@ func (s *script) openCopy(role dynamic.Role, c dynamic.Call) {
 		tracker := cause.Of(s.tick.Tick)
 		s.replays = tracker != nil && !tracker.New
 		s.adoptTenant(tracker)
+		s.noteParty()
 		writeTick(s.begin(opTick), s.tick, s.Def.Clock)
 	}
 }
@@ -182,9 +208,9 @@ func (s *script) writeArguments(handler int, c dynamic.Call) {
 }
 
 // look runs a handler that must not change the state, on a copy of its own. write and read may be nil.
-func (s *script) look(handler int, write func(*copying.Writer), read func(*copying.Reader)) error {
+func (s *script) look(handler int, party []string, write func(*copying.Writer), read func(*copying.Reader)) error {
 	s.Sync()
-	x := &exchange{program: s.program, tenant: s.tenant, readResult: read}
+	x := &exchange{program: s.program, tenant: s.tenant, party: party, readResult: read}
 	defer func() {
 		x.close()
 		s.waited += x.waited
@@ -202,7 +228,7 @@ func (s *script) look(handler int, write func(*copying.Writer), read func(*copyi
 func (s *script) query(handler int) any {
 	number := func(known **uint32) *uint32 {
 		if *known == nil {
-			_ = s.look(handler, nil, func(r *copying.Reader) { *known = new(r.Uint32()) }) // it cannot refuse
+			_ = s.look(handler, s.party, nil, func(r *copying.Reader) { *known = new(r.Uint32()) }) // it cannot refuse
 		}
 		return *known
 	}
@@ -213,7 +239,7 @@ func (s *script) query(handler int) any {
 		return number(&s.known.deadline)
 	}
 	if s.known.scores == nil {
-		_ = s.look(handler, nil, func(r *copying.Reader) { s.known.scores = readScores(r) }) // likewise
+		_ = s.look(handler, s.party, nil, func(r *copying.Reader) { s.known.scores = readScores(r) }) // likewise
 	}
 	return s.known.scores
 }
@@ -244,7 +270,7 @@ func (s *script) Sees(handler int, players []uint32, player uint32, at unsafe.Po
 
 func (s *script) askSights(players []uint32) *sights {
 	v := &sights{players: players, index: map[element]int{}}
-	x := &exchange{program: s.program, tenant: s.tenant}
+	x := &exchange{program: s.program, tenant: s.tenant, party: s.party}
 	x.readResult = func(r *copying.Reader) { v.seen = slices.Clone(r.Sized()) }
 	defer func() {
 		x.close()

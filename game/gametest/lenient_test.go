@@ -14,7 +14,7 @@ import (
 
 type mineField struct {
 	Players []sapper `show:"predict"`
-	Started bool    `show:"all"`
+	Started bool     `show:"all"`
 	Mines   []laidMine
 	Bonus   int32
 }

@@ -168,7 +168,6 @@ func (f *Failover) start(def game.Def, o Order) error {
 	return err
 }
 
-
 // Resume continues a stored match that no other node has, in cfg.Epoch or later. core is nil if it has never run.
 // Errors: admin.ErrDraining if the node has stopped, admin.ErrUnreachable if a later attempt may succeed, and those of
 // host.Start and host.Continue.

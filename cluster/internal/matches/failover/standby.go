@@ -22,8 +22,8 @@ type introduction struct {
 }
 
 func (g *group) encodeOrigin() []byte {
-	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode})     // it was decoded, so it encodes
-	if len(b) > replica.MaxConfig && g.format < journal.Format10 { // it could not be raised
+	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode}) // it was decoded, so it encodes
+	if len(b) > replica.MaxConfig && g.format < journal.Format10 {   // it could not be raised
 		b, _ = json.Marshal(g.config)
 	}
 	return b

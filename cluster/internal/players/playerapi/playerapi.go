@@ -72,7 +72,6 @@ type Config struct {
 
 	UnpolledTickets bool // see cluster.Config
 
-
 }
 
 // API answers what players may ask over HTTP. All methods may be called from any goroutine.

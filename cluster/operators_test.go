@@ -108,7 +108,9 @@ func TestARevocationOnOneNodeEndsSpectatorsAndLinksOnAll(t *testing.T) {
 	t.Parallel()
 	files := []string{operatorsFile(t), operatorsFile(t), ""}
 	nodes := nodetest.StartCluster(t, len(files), func(i int, c *cluster.Config) {
-		c.Operators, c.AdminKey, c.Data = files[i], "shared", t.TempDir()
+		c.Operators = files[i]
+		c.AdminKey = "shared"
+		c.Data = t.TempDir()
 	})
 	post := func(key, path, body string) nodetest.Answer {
 		return nodetest.Insist(t, "POST", nodes[0].AdminURL()+path, body, "Authorization", "Bearer "+key)

@@ -14,7 +14,10 @@ func TestNoKeyReachesPlayers(t *testing.T) {
 		}
 		return knows(t.Context())(r, key)
 	}
-	s, n := newTest(t, func(c *Config) { c.Key, c.ReadKey, c.Identify = "shared/key", "reader", identify })
+	s, n := newTest(t, func(c *Config) {
+		c.Key, c.ReadKey = "shared/key", "reader"
+		c.Identify = identify
+	})
 	n.matches = []Match{{ID: "m1", State: "running"}}
 	for _, c := range []struct {
 		path, body string

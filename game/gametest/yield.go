@@ -28,19 +28,22 @@ func (s *Sim) renew(number uint32) {
 // none changes without them.
 func (s *Sim) stepRows() {
 	isCommand := func(e game.Event) bool { return e.Kind == game.EventCommand }
-	if s.dropped = false; len(s.yielded) == 0 || !slices.ContainsFunc(s.events, isCommand) {
+	s.dropped = false
+	if len(s.yielded) == 0 || !slices.ContainsFunc(s.events, isCommand) {
 		s.stepGame(nil)
 		return
 	}
 	s.before = s.Match.Save(s.before[:0])
 	start := s.fork()
-	if s.stepGame(nil); !s.dropped {
+	s.stepGame(nil)
+	if !s.dropped {
 		return
 	}
 	start.Logged, start.yieldedFault = s.Logged, s.yieldedFault
 	s.rewind(&start)
 	s.events = slices.DeleteFunc(s.events, isCommand)
-	if s.stepGame(nil); s.dropped {
+	s.stepGame(nil)
+	if s.dropped {
 		s.rewind(&start)
 		s.stepGame(nil)
 	}
@@ -83,7 +86,8 @@ func (c *Cluster) evictExcept(p game.Player, to, from *Sim) error {
 				return errors.New("the player's previous match keeps making calls that they wait for")
 			}
 		}
-		if c.store(s); s.turnBased() {
+		c.store(s)
+		if s.turnBased() {
 			s.yielded = append(s.yielded, number)
 		}
 	}

@@ -104,7 +104,8 @@ func TestSaveFollowsAPlayerWhole(t *testing.T) {
 		mail, inMail := enter("mail", "a")
 		live, inLive := enter("live", "b")
 		live.Command(inLive, []byte(command+"#1 {}"))
-		if c.Step(); command == "buy" {
+		c.Step()
+		if command == "buy" {
 			enter("mail", "a")
 		}
 		c.Run(5)
@@ -128,7 +129,8 @@ func TestOneSeatHasASave(t *testing.T) {
 	bet := func(s *Sim, number uint32, want string) {
 		t.Helper()
 		s.Command(number, []byte("bet#1 {}"))
-		if c.Step(); string(c.Saves[SaveKey{"chips", "ada"}]) != `{"Chips":`+want+`}` {
+		c.Step()
+		if string(c.Saves[SaveKey{"chips", "ada"}]) != `{"Chips":`+want+`}` {
 			t.Fatalf("the save is %s, want %s chips", c.Saves[SaveKey{"chips", "ada"}], want)
 		}
 	}
@@ -141,7 +143,8 @@ func TestOneSeatHasASave(t *testing.T) {
 		t.Errorf("the reply is %q", mail.Sent)
 	}
 	enter("mail", "a")
-	if bet(mail, inMail, "97"); live.Player(inLive) != nil {
+	bet(mail, inMail, "97")
+	if live.Player(inLive) != nil {
 		t.Error("the player has two seats with the save")
 	}
 	live, inLive = enter("live", "b")

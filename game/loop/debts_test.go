@@ -12,7 +12,10 @@ func TestBotsOfDifferentMatchesShareNoDebt(t *testing.T) {
 		var governor Governor
 		var ran int
 		start := func(id string) (*Match, *link) {
-			m, _ := startTest(t, func(c *Config) { c.ID, c.Game, c.Governor = id, wastefulDef(&ran), &governor })
+			m, _ := startTest(t, func(c *Config) {
+				c.ID, c.Game = id, wastefulDef(&ran)
+				c.Governor = &governor
+			})
 			return m, enter(t, m, "bot", who(FillerID(1)))
 		}
 		first, slow := start("first")
@@ -32,7 +35,10 @@ func TestWastedTimeLocksNobodyOutOfAWorld(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		var ran int
 		m, _ := startTest(t, func(c *Config) {
-			c.Game, c.Name, c.World, c.Format = wastefulDef(&ran), "town", true, journal.Latest()
+			c.Game = wastefulDef(&ran)
+			c.Name = "town"
+			c.World = true
+			c.Format = journal.Latest()
 		})
 		a := enter(t, m, "a", who("a"))
 		tell(t, m, a, "say 3s")

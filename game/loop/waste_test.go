@@ -16,7 +16,8 @@ func wastefulDef(ran *int) game.Def {
 		tracker := cause.Of(t)
 		for i, e := range t.Events {
 			took, err := time.ParseDuration(strings.TrimPrefix(string(e.Data), "say "))
-			if id := tracker.At(cause.Events, i); err == nil {
+			id := tracker.At(cause.Events, i)
+			if err == nil {
 				tracker.Run(id, cause.Detail{}, func() {
 					*ran++
 					tracker.Spend(id, int64(took))
@@ -33,7 +34,9 @@ func TestWastedTimeDelaysCommandsInAllMatches(t *testing.T) {
 		config := func(c *Config) { c.Game, c.Governor = wastefulDef(&ran), &governor }
 		first, _ := startTest(t, config)
 		second, _ := startTest(t, config)
-		a, again, b := enter(t, first, "a", who("a")), enter(t, second, "a", who("a")), enter(t, second, "b", who("b"))
+		a := enter(t, first, "a", who("a"))
+		again := enter(t, second, "a", who("a"))
+		b := enter(t, second, "b", who("b"))
 		for range 3 {
 			tell(t, first, a, "say 402ms")
 		}

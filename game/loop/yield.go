@@ -86,7 +86,10 @@ func (c *Core) changeHold(e *journal.Event) error {
 	case e.Kind == journal.EventYield:
 		p.hold = yielded
 	default:
-		p.hold, p.who.Save, p.who.Lease, p.who.Receipts = renewed, e.Join.Save, e.Join.Lease, e.Join.Receipts
+		p.hold = renewed
+		p.who.Save = e.Join.Save
+		p.who.Lease = e.Join.Lease
+		p.who.Receipts = e.Join.Receipts
 	}
 	return nil
 }

@@ -17,7 +17,8 @@ import (
 func inYieldedVault(t *testing.T, name string, run func(*testing.T, *vaultRig)) {
 	inVaultAt(t, name, journal.Latest(), vaultRules(), func(t *testing.T, v *vaultRig) {
 		ok(t, v.Yield(1))
-		if wait(3); !slices.Equal(v.Info().Yielded, []uint64{1}) {
+		wait(3)
+		if !slices.Equal(v.Info().Yielded, []uint64{1}) {
 			t.Fatalf("yielded: %v", v.Info().Yielded)
 		}
 		run(t, v)
@@ -70,12 +71,14 @@ func TestYieldedSaveDropsOtherChanges(t *testing.T) {
 func TestYieldedSavePaysForNoGrant(t *testing.T) {
 	inYieldedVault(t, "timer", func(t *testing.T, v *vaultRig) {
 		v.order(1, "timer", "take send")
-		if v.wantLive(0, 100); len(v.Info().Pending.Calls) > 0 {
+		v.wantLive(0, 100)
+		if len(v.Info().Pending.Calls) > 0 {
 			t.Error("the grant is sent")
 		}
 		ok(t, v.Renew(1, journal.Join{Lease: 9, Save: `{"Gold":40}`}))
 		wait(400)
-		if v.wantLive(1, 35); len(v.Info().Pending.Calls) != 1 {
+		v.wantLive(1, 35)
+		if len(v.Info().Pending.Calls) != 1 {
 			t.Error("the grant is not sent")
 		}
 	})
@@ -92,7 +95,8 @@ func TestRenewedSaveComesBeforeHeldCommands(t *testing.T) {
 		_, err = v.Revoke(8, false)
 		ok(t, err)
 		ok(t, v.Renew(1, journal.Join{Lease: 8, Save: `{"Gold":80}`}))
-		if wait(3); !slices.Equal(v.Info().Yielded, []uint64{1}) {
+		wait(3)
+		if !slices.Equal(v.Info().Yielded, []uint64{1}) {
 			t.Fatalf("a revoked lease has renewed the seat: %+v", v.Info())
 		}
 		ok(t, v.Renew(1, journal.Join{Lease: 9, Save: `{"Gold":40}`}))
@@ -132,7 +136,10 @@ func TestYieldedSaveOnRows(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, a := startMarket(t, func(c *Config) {
 			inner := c.Game.New
-			c.Game.Door, c.World, c.Name, c.Format = nil, false, "", journal.Latest()
+			c.Game.Door = nil
+			c.World = false
+			c.Name = ""
+			c.Format = journal.Latest()
 			c.Game.New = func(s game.Setup) (game.Match, error) {
 				w, err := inner(s)
 				return diarist{w}, err

@@ -59,7 +59,9 @@ func TestSessionsWithoutATickHaveAParty(t *testing.T) {
 		check(t, err)
 		return settings
 	}
-	a, again, b := setUp(`{"size":1}`), setUp(`{"size":1}`), setUp(`{"size":2}`)
+	a := setUp(`{"size":1}`)
+	again := setUp(`{"size":1}`)
+	b := setUp(`{"size":2}`)
 	if len(a) != 2 || !slices.Equal(a, again) || a[0] == a[1] || a[0] == b[0] || a[1] == b[1] {
 		t.Errorf("settings: %q, %q and %q", a, again, b)
 	}
@@ -68,7 +70,8 @@ func TestSessionsWithoutATickHaveAParty(t *testing.T) {
 	sim.Join(game.Player{ID: "ann"})
 	sim.Step()
 	scorer, _ := hosting.Find[game.Scorer](sim.Match)
-	if scorer.Scores(nil); !slices.Equal(players, []string{"ann"}) {
+	scorer.Scores(nil)
+	if !slices.Equal(players, []string{"ann"}) {
 		t.Errorf("scores runs for %q", players)
 	}
 	check(t, sim.Knock(game.Visitor{Player: game.Player{ID: "guest"}}))

@@ -30,7 +30,8 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 		"/.env": 404, "/%2eenv": 404, "/a/../.env": 404, "/words.server/": 404, "/.well-known/a": 200,
 	} {
 		w := httptest.NewRecorder()
-		if h.ServeHTTP(w, httptest.NewRequest("GET", path, nil)); w.Code != want {
+		h.ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		if w.Code != want {
 			t.Errorf("%s: status %d, want %d", path, w.Code, want)
 		}
 	}

@@ -36,7 +36,8 @@ func (d *Directory) Diff(digest []byte) ([]string, error) {
 	var owners []string
 	for n := 0; c.Len() > 0; n++ {
 		id, count, sum := readID(&c), c.Uvarint(Capacity), c.Take(8)
-		if c.Require(validID(id) && count > 0 && n < maxDigest); c.Failed() {
+		c.Require(validID(id) && count > 0 && n < maxDigest)
+		if c.Failed() {
 			break
 		}
 		o := d.owners[id]

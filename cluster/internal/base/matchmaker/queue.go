@@ -190,7 +190,8 @@ func (q *Queue) drop(t *ticket) {
 // finish makes a live ticket final.
 func (q *Queue) finish(now time.Time, t *ticket, s State, reason string) {
 	q.release(t)
-	t.state, t.reason, t.proposal, t.ended = s, reason, "", now.UnixNano()
+	t.state, t.reason = s, reason
+	t.proposal, t.ended = "", now.UnixNano()
 }
 
 // Remove takes a ticket out; one that is proposed dissolves its proposal, so that Confirm will fail. Errors: ErrNotFound,

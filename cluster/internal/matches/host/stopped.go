@@ -96,7 +96,8 @@ func (s *stoppedMatches) note(x Stop) {
 }
 
 func (s *stoppedMatches) postponeLocked(x Stop) {
-	if x.due = time.Now().Add(recheckUnloadable); x.Reason == stopFailed {
+	x.due = time.Now().Add(recheckUnloadable)
+	if x.Reason == stopFailed {
 		x.due = time.Now().Add(retryFailed)
 	}
 	s.all[x.Match] = x

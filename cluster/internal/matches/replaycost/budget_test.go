@@ -8,7 +8,8 @@ func TestBudgetKeepsItsRate(t *testing.T) {
 		var b Budget
 		spent := 0
 		for range seconds * hz {
-			if b.Tick(hz); b.Allows(maxState) {
+			b.Tick(hz)
+			if b.Allows(maxState) {
 				b.Spend(size)
 				spent += size
 			}

@@ -98,7 +98,9 @@ func TestExpiryWaitsForFollowUps(t *testing.T) {
 
 func TestExpiryCountsFromTheConversion(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
-		ctx, s, id := t.Context(), openSchema(t, address, 5), guestID("daily")
+		ctx := t.Context()
+		s := openSchema(t, address, 5)
+		id := guestID("daily")
 		want := func(s *Store, expired bool, when string) {
 			t.Helper()
 			if x, err := s.ExpireGuest(ctx, id, month, false); (x != nil) != expired || err != nil {

@@ -28,7 +28,8 @@ var ErrOldSchema = errors.New("the database has the schema of an older release, 
 // are tables, it only reads.
 func (s *Store) prepare(c *conn) {
 	known := s.Schema()
-	if c.schema = known; known >= PreviousSchema {
+	c.schema = known
+	if known >= PreviousSchema {
 		return
 	}
 	s.readSchema(c)

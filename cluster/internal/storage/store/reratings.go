@@ -116,7 +116,8 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 				r.Match, id, r.Queue, x.side, x.After.Mu - x.Before.Mu, r.deleted[id]})
 		}
 	}
-	if writes = []insertion{insertRatingChanges(changes)}; *annulled {
+	writes = []insertion{insertRatingChanges(changes)}
+	if *annulled {
 		return writes, skills
 	}
 	var rows, scores [][]any

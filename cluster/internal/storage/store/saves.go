@@ -359,7 +359,8 @@ func (s *Store) Resume(ctx context.Context, player, game string, x Lease) (kept 
 		var offered, last int64
 		c.each(`SELECT match_id, lease, base, offered FROM overtime_leases WHERE player = $1 AND game = $2`,
 			[]any{row.owner, game}, []any{&l.Match, &l.Lease, &base, &offered}, func() {
-				if last = max(last, offered); l.Lease == x.Lease {
+				last = max(last, offered)
+				if l.Lease == x.Lease {
 					holds = holds || base == ""
 				} else if base == "" && l.Match != "" && l.Match != x.Match {
 					contested = true

@@ -357,7 +357,8 @@ func (s *Store) autocommit(ctx context.Context, f func(*conn)) error { return s.
 func (s *Store) update(ctx context.Context, f func(*conn)) error {
 	return s.use(ctx, s.write, func(c *conn) {
 		c.optimistic = true
-		if c.transact(beginWrite[s.driver], f); errors.Is(c.err, errMoved) {
+		c.transact(beginWrite[s.driver], f)
+		if errors.Is(c.err, errMoved) {
 			c.err, c.optimistic = nil, false
 			c.transact(beginWrite[s.driver], f)
 		}

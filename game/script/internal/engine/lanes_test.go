@@ -41,7 +41,8 @@ func TestNestedSessionDoesNotWaitForItsOuterOne(t *testing.T) {
 			inner.attach(0)
 			own := inner.engine
 			inner.Close()
-			if outer.attach(0); outer.engine != own || outer.sent != 0 {
+			outer.attach(0)
+			if outer.engine != own || outer.sent != 0 {
 				t.Error("the outer session does not begin again on the tenant's engine")
 			}
 			outer.Close()

@@ -140,7 +140,8 @@ func TestSimAStopDoesNotBlameTheGame(t *testing.T) {
 		<-replays
 		w.ShutDown(0, n)
 		close(stopped)
-		if time.Sleep(time.Second); w.Log.Has(inexactWarning) {
+		time.Sleep(time.Second)
+		if w.Log.Has(inexactWarning) {
 			w.Fail("the log blames the game")
 		}
 	})

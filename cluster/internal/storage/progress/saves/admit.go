@@ -250,7 +250,9 @@ func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join
 	m, take := s.host.Get(i.ID), s.db.Store.Enter
 	x := store.Entrant{Player: who.ID, Name: who.Name, Game: s.saveName(i), Match: i.ID, Transferred: how.transferred}
 	x.Private, x.Grants = m == nil || s.cfg.Private(i.ID, m.Labels), s.getsGrants(x.Game)
-	x.Round, x.Time, x.Seen = how.visit.Round, how.visit.Time, seen
+	x.Round = how.visit.Round
+	x.Time = how.visit.Time
+	x.Seen = seen
 	x.Transferred = x.Transferred || how.unasked
 	if names.IsWorld(i.ID) {
 		take = s.db.Store.Hold

@@ -110,7 +110,8 @@ func atTables(t *testing.T, format journal.Format, sizes []int, test func(w tabl
 					c.Durable = size == 1 // so that matches sleep
 					c.Services = append(c.Services, cluster.Serve(tableMint, mint))
 				}
-				if w.Format = format; size == 1 {
+				w.Format = format
+				if size == 1 {
 					w.Boot("")
 				} else {
 					w.Grow(size)
@@ -218,7 +219,8 @@ func TestSimEntryRemovesAPlayerFromTheirOtherMatch(t *testing.T) {
 			w.open("gb", "live", "north")
 			first.send("give 30")
 			second := w.open("ga", "live", "south")
-			if time.Sleep(time.Second); w.seated(first) || !strings.Contains(first.end(), "entered another match") {
+			time.Sleep(time.Second)
+			if w.seated(first) || !strings.Contains(first.end(), "entered another match") {
 				w.Fail("the first tab plays on: %s", first.end())
 			}
 			second.send("spend 9")
@@ -233,7 +235,9 @@ func TestSimOneOfSimultaneousEntriesGetsTheSave(t *testing.T) {
 	atTables(t, 0, oneAndThree, func(w tables) {
 		w.SetDatabase(func() { w.Latency = 20 * time.Millisecond })
 		for round := range 5 {
-			id, places, tabs := fmt.Sprint("g", round), []cluster.Place{}, []*tab{}
+			id := fmt.Sprint("g", round)
+			places := []cluster.Place{}
+			tabs := []*tab{}
 			for _, name := range []string{"north", "south", "east"} {
 				places = append(places, w.place(id, "live", fmt.Sprint(name, round)))
 			}
@@ -267,7 +271,8 @@ func TestSimTurnBasedSeatYieldsItsSave(t *testing.T) {
 			first.send("give 90")
 			bob.send("give 1")
 			second.send("spend 20")
-			if w.want(70, 100); !w.seated(first) || first.end() != "" {
+			w.want(70, 100)
+			if !w.seated(first) || first.end() != "" {
 				w.Fail("the seat is gone: %s", first.end())
 			}
 			w.open("ga", "mail", "north").send("give 5")
@@ -329,7 +334,8 @@ func TestSimPausedMatchKeepsItsPlayer(t *testing.T) {
 		pause(true)
 		first.send("give 100")
 		w.open("ga", "live", "south").send("spend 20")
-		if pause(false); !w.seated(first) {
+		pause(false)
+		if !w.seated(first) {
 			w.Fail("the seat is gone")
 		}
 		w.want(80, 100)
@@ -351,11 +357,13 @@ func TestSimSleepingMatchYieldsWithoutWaking(t *testing.T) {
 			if w.owner(first.match) != nil {
 				w.Fail("the entry has woken the match")
 			}
-			if second.send("spend 20"); !c.stays {
+			second.send("spend 20")
+			if !c.stays {
 				w.finish(second)
 			}
 			w.Endure(2 * time.Minute)
-			if w.want(c.want, 1100); w.Log.Has("in use in another match") != c.stays {
+			w.want(c.want, 1100)
+			if w.Log.Has("in use in another match") != c.stays {
 				w.Fail("a dropped change must be reported, and no other")
 			}
 			w.awaitSleepExcept(second.match)
@@ -388,7 +396,8 @@ func TestSimEntryDoesNotMakeALeaver(t *testing.T) {
 		}
 		time.Sleep(3 * time.Second)
 		second := w.connect("ga", w.place("ga", "live", "south"))
-		if time.Sleep(3 * time.Second); !strings.Contains(second.end(), tabs[0].match) || !w.seated(tabs[0]) {
+		time.Sleep(3 * time.Second)
+		if !strings.Contains(second.end(), tabs[0].match) || !w.seated(tabs[0]) {
 			w.Fail("the entry has ended with %q", second.end())
 		}
 		tabs[0].send("give 10")
@@ -411,13 +420,15 @@ func TestSimHolderFailsOverDuringAnEntry(t *testing.T) {
 				second := w.connect("ga", w.place("ga", "live", "south"))
 				time.Sleep(after)
 				w.Kill(holder)
-				if w.Endure(20 * time.Second); second.end() != "" || second.Visitor.Frames.Load() == 0 {
+				w.Endure(20 * time.Second)
+				if second.end() != "" || second.Visitor.Frames.Load() == 0 {
 					second = w.open("ga", "live", "east") // it was on that node too
 				}
 				first.send("give 70")
 				second.send("spend 20")
 				got, _ := cluster.ReadSave[coins](context.Background(), w.AnyNode(w.Rand).Node, "ga", "table")
-				if w.want(got.Coins, 130); got.Coins < 48 || got.Coins > 50 { // by the seats that they have left
+				w.want(got.Coins, 130)
+				if got.Coins < 48 || got.Coins > 50 { // by the seats that they have left
 					w.Fail("ga has %d coins", got.Coins)
 				}
 			})
@@ -430,10 +441,12 @@ func TestSimTurnBasedMatchOfFormat10KeepsItsPlayer(t *testing.T) {
 	atTables(t, journal.Format10, oneAndThree, func(w tables) {
 		first := w.open("ga", "mail", "north")
 		w.open("ga", "live", "south").send("spend 20")
-		if w.want(80); !w.seated(first) {
+		w.want(80)
+		if !w.seated(first) {
 			w.Fail("the seat is gone")
 		}
-		if w.open("ga", "town", "square"); w.seated(first) {
+		w.open("ga", "town", "square")
+		if w.seated(first) {
 			w.Fail("a world shares the save")
 		}
 	})

@@ -30,18 +30,7 @@ const (
 	flagRounds = 4
 )
 
-// SignReplay returns a token for x that its bearer can read, or ErrInvalid.
-func (k *Keyring) SignReplay(x Replay) (string, error) {
-	if !x.valid() || x.Rounds {
-		return "", ErrInvalid
-	}
-	w := writer{}
-	w.expiry(x.Expiry)
-	x.write(&w)
-	return k.sign(kindReplay, w)
-}
-
-// SealReplay is SignReplay for a token whose bearer can read only the expiry. The rest is encrypted with AES-256-GCM.
+// SealReplay returns a token for x, or ErrInvalid. Its bearer can read only the expiry; AES-256-GCM hides the rest.
 func (k *Keyring) SealReplay(x Replay) (string, error) {
 	if !x.valid() {
 		return "", ErrInvalid

@@ -42,9 +42,6 @@ func TestSealedReplayShowsOnlyItsExpiry(t *testing.T) {
 	if _, err := k.VerifyReplay(kindReplay.prefix+s[len(kindSealed.prefix):], now); !errors.Is(err, ErrSignature) {
 		t.Errorf("as a plain token: %v", err)
 	}
-	if _, err := k.SignReplay(want); !errors.Is(err, ErrInvalid) {
-		t.Errorf("a plain token with Rounds: %v", err)
-	}
 }
 
 func TestAliasDependsOnTheMatchAndTheSealingKey(t *testing.T) {

@@ -84,8 +84,8 @@ func benchRequests(b *testing.B, requests []Request, rules QueueRules) {
 	for b.Loop() {
 		made = len(cycle(q, sec(1)))
 		b.StopTimer()
-		for _, p := range q.Pending() {
-			if err := q.Reject(p.ID); err != nil {
+		for _, p := range q.sortedProposals() {
+			if err := q.Reject(p.id); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -321,7 +321,7 @@ func TestSplitProposalsEndSeparately(t *testing.T) {
 	if again := cycle(q, sec(59)); len(again) != 1 || !slices.Equal(again[0].Seats, parts[1].Seats) {
 		t.Fatalf("%+v after %+v", again, parts)
 	}
-	if ids, err := q.Confirm(sec(59), parts[0].ID, Assignment{Match: "m"}); !slices.Equal(ids, []string{"a"}) {
+	if ids, err := q.Confirm(sec(59), parts[0].ID, "m"); !slices.Equal(ids, []string{"a"}) {
 		t.Fatal(ids, err)
 	}
 }
@@ -344,7 +344,7 @@ func TestBackfillByRoleAndChoice(t *testing.T) {
 				got += fmt.Sprint(s.Team, " ", s.Role, " ", p.Choices["map"])
 			}
 			if i == 1 { // the others stay pending
-				_, err := q.Confirm(start, p.ID, Assignment{Match: "m"})
+				_, err := q.Confirm(start, p.ID, "m")
 				must(t, err)
 			}
 		}
@@ -392,7 +392,7 @@ func TestReasonAndEstimate(t *testing.T) {
 func TestEstimateFollowsTheWaitsOfTheRole(t *testing.T) {
 	q := queueWith(t, withRoles, playing("a", "damage"), playing("b", "damage"))
 	add(t, q, sec(55), playing("c", "tank"), playing("d", "tank"))
-	_, err := q.Confirm(sec(60), cycle(q, sec(60))[0].ID, Assignment{Match: "m"})
+	_, err := q.Confirm(sec(60), cycle(q, sec(60))[0].ID, "m")
 	must(t, err)
 	add(t, q, sec(100), playing("damage", "damage"), playing("tank", "tank"))
 	for id, want := range map[string]float64{"damage": 58, "tank": 3} {

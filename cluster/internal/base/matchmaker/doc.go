@@ -6,7 +6,7 @@
 //
 //	Add -> Waiting -> (Cycle) Proposed -> (Confirm) Assigned
 //	          |  <---- (Reject, hold ran out) ----'
-//	          '-> Expired (its queue's timeout), or Remove
+//	          '-> Expired (its queue's timeout), or Forget
 //
 // Cycle proposes; a proposal holds its tickets while the match is created. Confirm assigns them. Reject puts them back with the
 // age they had. A ticket is in one proposal at most, a player in one live ticket at most.

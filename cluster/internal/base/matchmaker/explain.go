@@ -80,7 +80,7 @@ func (q *Queue) Explain(now time.Time, id string) (Explanation, bool) {
 	}
 	e := Explanation{State: t.state.String(), Excluded: make(map[string]int), FullMatches: make(map[string]int)}
 	if !t.live() {
-		e.Text = "Assigned to match " + t.assigned.Match + "."
+		e.Text = "Assigned to match " + t.match + "."
 		if t.state == Expired {
 			e.Text = "Expired: " + t.reason + "."
 		}

@@ -30,7 +30,7 @@ func (w *world) step(t *rapid.T) {
 		w.settle(t, cycle(w.q, w.now))
 	case 4:
 		if w.n > 0 {
-			_ = w.q.Remove(w.now, fmt.Sprintf("t%d", rapid.IntRange(1, w.n).Draw(t, "ticket")))
+			w.q.Forget(fmt.Sprintf("t%d", rapid.IntRange(1, w.n).Draw(t, "ticket")))
 		}
 	case 5:
 		b := Backfill{Match: rapid.SampledFrom([]string{"m1", "m2"}).Draw(t, "match"), Layout: w.o.rules.Layout,

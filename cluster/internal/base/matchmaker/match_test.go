@@ -139,11 +139,7 @@ func (w *world) settle(t *rapid.T, made []Proposal) {
 			}
 			w.free(p)
 		case 1:
-			a := Assignment{Match: "m" + p.ID, URL: "ws://x/v1/play", Tokens: map[string]string{}}
-			for _, s := range p.Seats {
-				a.Tokens[s.Player] = "token of " + s.Player
-			}
-			if _, err := w.q.Confirm(w.now, p.ID, a); err != nil {
+			if _, err := w.q.Confirm(w.now, p.ID, "m"+p.ID); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -172,7 +168,7 @@ func TestNoStarvation(t *testing.T) {
 				if slices.Contains(p.Tickets, "odd") {
 					return
 				}
-				if _, err := q.Confirm(sec(float64(s)), p.ID, Assignment{Match: "m"}); err != nil {
+				if _, err := q.Confirm(sec(float64(s)), p.ID, "m"); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -9,12 +9,6 @@ import (
 	"time"
 )
 
-// Bounds of what an assignment may hold, in bytes.
-const (
-	maxURL   = 1024
-	maxToken = 1024 // of one player; longer ones are not kept
-)
-
 // Proposal is a match that Cycle wants to be made, or players for one that runs. Its tickets are held until Confirm, Reject, or
 // until HoldFor has passed.
 type Proposal struct {
@@ -169,16 +163,6 @@ func (q *Queue) emptySeats(layout []int, taken []Seat) (empty []Seat) {
 	return empty
 }
 
-// Pending returns the proposals that are neither confirmed nor rejected yet, oldest first. A node that took a queue over goes
-// through them: it confirms those whose match is there and rejects the others.
-func (q *Queue) Pending() []Proposal {
-	var out []Proposal
-	for _, p := range q.sortedProposals() {
-		out = append(out, q.show(p))
-	}
-	return out
-}
-
 func (q *Queue) sortedProposals() []*proposal {
 	out := make([]*proposal, 0, len(q.proposals))
 	for _, p := range q.proposals {
@@ -188,15 +172,12 @@ func (q *Queue) sortedProposals() []*proposal {
 	return out
 }
 
-// Confirm assigns the tickets of a proposal, each with the tokens of its own players, and returns their ids. Error: ErrProposal;
+// Confirm assigns the tickets of a proposal to a match, and returns their ids. Error: ErrProposal;
 // the proposal was dissolved then, and its match must not be played.
-func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error) {
+func (q *Queue) Confirm(now time.Time, id, match string) ([]string, error) {
 	p := q.proposals[id]
 	if p == nil {
 		return nil, fmt.Errorf("%w: %s", ErrProposal, id)
-	}
-	if !validID(a.Match) || len(a.URL) > maxURL {
-		return nil, fmt.Errorf("%w: %s: its assignment cannot be stored", ErrProposal, id)
 	}
 	if b := q.backfills[p.match]; b != nil {
 		for _, h := range p.seats {
@@ -206,13 +187,10 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 	var out []string
 	for _, h := range p.seats {
 		t := q.tickets[h.ticket]
-		t.assigned = Assignment{Match: a.Match, URL: a.URL, Tokens: make(map[string]string, len(t.players))}
-		for i, m := range t.players {
+		t.match = match
+		for i := range t.players {
 			if t.players[i].team = 0; len(t.group.shape) > 1 {
 				t.players[i].team = int(h.team) + 1
-			}
-			if token, ok := a.Tokens[m.id]; ok && len(token) <= maxToken {
-				t.assigned.Tokens[m.id] = token
 			}
 		}
 		if !t.parked { // else its wait says nothing about opponents

@@ -43,9 +43,9 @@ type Stats struct {
 	Players                      int       // in tickets that wait
 	Oldest                       time.Time // since when one waits; zero: none does
 
-	Added, Removed, Assigned, Expired uint64 // tickets
-	Made, Confirmed, Rejected         uint64 // proposals; Rejected counts all that were dissolved
-	Refused                           map[string]uint64
+	Added, Assigned, Expired  uint64 // tickets
+	Made, Confirmed, Rejected uint64 // proposals; Rejected counts all that were dissolved
+	Refused                   map[string]uint64
 }
 
 // New returns an empty queue. rules must be valid. origin is the id of this node, the first part of its proposals' names; a node
@@ -75,9 +75,6 @@ func (q *Queue) clear() {
 	q.groups = make(map[string]*group)
 	q.regions = regionTable{}
 }
-
-// Name returns the queue's name.
-func (q *Queue) Name() string { return q.name }
 
 // Rules returns the rules in force.
 func (q *Queue) Rules() QueueRules { return q.rules }
@@ -194,24 +191,6 @@ func (q *Queue) finish(now time.Time, t *ticket, s State, reason string) {
 	t.proposal, t.ended = "", now.UnixNano()
 }
 
-// Remove takes a ticket out; one that is proposed dissolves its proposal, so that Confirm will fail. Errors: ErrNotFound,
-// ErrAssigned.
-func (q *Queue) Remove(now time.Time, id string) error {
-	t := q.tickets[id]
-	if t == nil {
-		return fmt.Errorf("%w: %s", ErrNotFound, id)
-	}
-	if t.state == Assigned {
-		return fmt.Errorf("%w: %s", ErrAssigned, id)
-	}
-	if t.state == Proposed {
-		q.dissolve(q.proposals[t.proposal])
-	}
-	q.drop(t)
-	q.stats.Removed++
-	return nil
-}
-
 // Get returns a ticket; false once it was removed, or KeepFor after it became final.
 func (q *Queue) Get(id string) (Ticket, bool) {
 	t := q.tickets[id]
@@ -219,7 +198,7 @@ func (q *Queue) Get(id string) (Ticket, bool) {
 		return Ticket{}, false
 	}
 	out := Ticket{ID: t.id, State: t.state, Game: t.game, Layout: slices.Clone(t.own), Since: time.Unix(0, t.since),
-		Proposal: t.proposal, Assignment: t.assigned, Reason: t.reason}
+		Proposal: t.proposal, Match: t.match, Reason: t.reason}
 	if t.group != nil {
 		out.Game, out.Layout = t.group.game, slices.Clone(t.group.shape)
 	}

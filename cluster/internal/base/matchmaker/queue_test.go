@@ -30,19 +30,16 @@ func TestLife(t *testing.T) {
 	if len(p2) != 1 || p2[0].ID == p[0].ID || p2[0].Waited != 5*time.Second {
 		t.Fatalf("after reject: %+v", p2)
 	}
-	if _, err := q.Confirm(sec(5), p[0].ID, Assignment{Match: "m"}); !errors.Is(err, ErrProposal) {
+	if _, err := q.Confirm(sec(5), p[0].ID, "m"); !errors.Is(err, ErrProposal) {
 		t.Fatalf("confirmed what was rejected: %v", err)
 	}
-	ids, err := q.Confirm(sec(6), p2[0].ID, Assignment{Match: "m1", URL: "ws://x", Tokens: map[string]string{"pa": "A", "pb": "B"}})
+	ids, err := q.Confirm(sec(6), p2[0].ID, "m1")
 	if err != nil || len(ids) != 2 {
 		t.Fatal(ids, err)
 	}
 	a, _ := q.Get("a")
-	if a.State != Assigned || a.Assignment.Match != "m1" || a.Assignment.Tokens["pa"] != "A" || len(a.Assignment.Tokens) != 1 {
+	if a.State != Assigned || a.Match != "m1" {
 		t.Fatalf("%+v", a)
-	}
-	if err := q.Remove(sec(7), "a"); !errors.Is(err, ErrAssigned) {
-		t.Fatal(err)
 	}
 	cycle(q, sec(6).Add(KeepFor))
 	if q.Len() != 0 {
@@ -57,7 +54,7 @@ func TestProposalLosesItsHold(t *testing.T) {
 	if next := cycle(q, start.Add(HoldFor)); len(next) != 1 || next[0].ID == p[0].ID {
 		t.Fatalf("%v", next)
 	}
-	if _, err := q.Confirm(sec(31), p[0].ID, Assignment{Match: "m"}); !errors.Is(err, ErrProposal) {
+	if _, err := q.Confirm(sec(31), p[0].ID, "m"); !errors.Is(err, ErrProposal) {
 		t.Fatal(err)
 	}
 }
@@ -66,15 +63,12 @@ func TestRemoveDissolves(t *testing.T) {
 	q := New("duel", duel(), "n1")
 	add(t, q, start, solo("a", 0), solo("b", 0))
 	p := cycle(q, start)
-	must(t, q.Remove(start, "a"))
-	if _, err := q.Confirm(start, p[0].ID, Assignment{Match: "m"}); !errors.Is(err, ErrProposal) {
+	q.Forget("a")
+	if _, err := q.Confirm(start, p[0].ID, "m"); !errors.Is(err, ErrProposal) {
 		t.Fatal(err)
 	}
 	if b, _ := q.Get("b"); b.State != Waiting {
 		t.Fatalf("%+v", b)
-	}
-	if err := q.Remove(start, "a"); !errors.Is(err, ErrNotFound) {
-		t.Fatal(err)
 	}
 	add(t, q, start, solo("a", 0)) // its player is free again
 }
@@ -190,7 +184,7 @@ func TestBackfill(t *testing.T) {
 	}
 	must(t, q.Reject(p[0].ID))
 	p = cycle(q, start)
-	if _, err := q.Confirm(start, p[0].ID, Assignment{Match: "m1"}); err != nil {
+	if _, err := q.Confirm(start, p[0].ID, "m1"); err != nil {
 		t.Fatal(err)
 	}
 	if again := cycle(q, start); len(again) != 0 {

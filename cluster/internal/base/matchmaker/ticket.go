@@ -92,26 +92,19 @@ func (s State) String() string {
 	return "unknown"
 }
 
-// Assignment says where the players of a ticket play. The queue does not look into it.
-type Assignment struct {
-	Match  string            `json:"match_id"`
-	URL    string            `json:"url"`
-	Tokens map[string]string `json:"tokens"` // by player; secrets, never to be logged
-}
-
 // Ticket is what Get returns, a copy.
 type Ticket struct {
-	ID         string
-	State      State
-	Game       string
-	Layout     []int // of the match that it waits for
-	Players    []string
-	Teams      []int     // of the players, from 1, once it is Assigned; 0: the match has none
-	Since      time.Time // waits since, by this node's clock
-	Ended      time.Time // when it became Assigned or Expired; zero before
-	Proposal   string    // while Proposed
-	Assignment Assignment
-	Reason     string // why it is Expired
+	ID       string
+	State    State
+	Game     string
+	Layout   []int // of the match that it waits for
+	Players  []string
+	Teams    []int     // of the players, from 1, once it is Assigned; 0: the match has none
+	Since    time.Time // waits since, by this node's clock
+	Ended    time.Time // when it became Assigned or Expired; zero before
+	Proposal string    // while Proposed
+	Match    string    // to which it is assigned
+	Reason   string    // why it is Expired
 }
 
 // ticket is one entry of a queue.
@@ -140,7 +133,7 @@ type ticket struct {
 	choices uint64  // the combinations that all its players accept
 
 	proposal string
-	assigned Assignment
+	match    string
 	reason   string
 }
 

@@ -143,26 +143,6 @@ func asCallError(err error) error {
 	return err
 }
 
-// errorCode is the code under which another node knows an error; "unreachable" for one that it does not know.
-func errorCode(err error) string {
-	for _, c := range callErrors {
-		if errors.Is(err, c.err) {
-			return c.code
-		}
-	}
-	return "unreachable"
-}
-
-// codeError is the reverse.
-func codeError(code, text string) error {
-	for _, c := range callErrors {
-		if c.code == code {
-			return &remoteError{text, c.err}
-		}
-	}
-	return &remoteError{text, admin.ErrUnreachable}
-}
-
 // remoteError is an error of another node with its words, and with what it wraps here.
 type remoteError struct {
 	text string

@@ -77,8 +77,12 @@ func rankedPairs(nodes []Node) (pairs []pair) {
 	return pairs
 }
 
-// PartnerWitnesses is Witnesses, but keeps the number of an owner's links small. Among nodes that are equally far
-// away, its partners come first, and the others in the same order for all its matches.
+// PartnerWitnesses returns the nodes that may be the witness of a match, best first: in a zone of its own, then in
+// another zone than one of the two, then the rest of the region, then other regions, each with other hosts first. A
+// witness only votes, so no node is asked for its load. Owner, standby and draining nodes are never among them.
+//
+// It keeps the number of an owner's links small. Among nodes that are equally far away, its partners come first,
+// and the others in the same order for all its matches.
 func PartnerWitnesses(nodes []Node, owner, standby, match string, partners []string) (out []string) {
 	isPartner := func(id string) bool { return slices.Contains(partners, id) }
 	for _, ids := range witnessTiers(nodes, owner, standby) {

@@ -87,18 +87,6 @@ func Standbys(nodes []Node, owner, match string) (far, near []string) {
 	return Rendezvous(match, far), append(Rendezvous(match, otherHosts), Rendezvous(match, near)...)
 }
 
-// Witnesses returns the nodes that may be the witness of a match, best first: in a zone of its own, then in another zone than
-// one of the two, then the rest of the region, then other regions, each with other hosts first and in rendezvous order
-// of the match. A witness only votes, so no node is asked for its load. Owner, standby and draining nodes are never
-// among them.
-func Witnesses(nodes []Node, owner, standby, match string) []string {
-	var out []string
-	for _, ids := range witnessTiers(nodes, owner, standby) {
-		out = append(out, Rendezvous(match, ids)...)
-	}
-	return out
-}
-
 func witnessTiers(nodes []Node, owner, standby string) (tiers [8][]string) {
 	o, s := find(nodes, owner), find(nodes, standby)
 	for i := range nodes {

@@ -109,7 +109,7 @@ func TestStandbysAndWitnesses(t *testing.T) {
 			t.Fatalf("%v and %v are not all who may stand by", far, near)
 		}
 		standby := rapid.SampledFrom(nodes).Draw(t, "standby")
-		witnesses := Witnesses(nodes, owner.ID, standby.ID, "m")
+		witnesses := PartnerWitnesses(nodes, owner.ID, standby.ID, "m", nil)
 		last := 0
 		for _, id := range witnesses {
 			n := find(nodes, id)

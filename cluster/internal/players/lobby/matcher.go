@@ -116,7 +116,7 @@ func (m *Matcher) Observe(t *Ticket) {
 	}
 	q := m.queues[t.Queue]
 	if held, _ := q.Get(t.ID); held.State == matchmaker.Proposed && held.Proposal == t.Proposal {
-		_, _ = q.Confirm(time.Unix(0, t.Ended), t.Proposal, matchmaker.Assignment{Match: t.Match}) // it is held
+		_, _ = q.Confirm(time.Unix(0, t.Ended), t.Proposal, t.Match) // it is held
 		q.backoff, q.problem, q.matched = 0, "", time.Unix(0, t.Ended)
 		m.unpark(t.ID, true)
 	}

@@ -21,6 +21,8 @@ var noticeProblems = map[int]struct{ what, advice string }{
 	int(loop.NoticeWaits):   {"timers, answers, transfers and grants that had to wait", "the log says why"},
 	int(loop.NoticeLost):    {"events that were lost instead of waiting longer", "the log has their data"},
 	int(loop.NoticeUnsaved): {"saves that could not be written", "too large, or with a NaN; the log says whose"},
+	int(loop.NoticeDropped): {"changes to saves that were dropped",
+		"another match had the save; the log says whose, and which event"},
 	int(loop.NoticeNearLimit): {"writes of saves that are near their size limit",
 		"the log says whose; bound what grows, or set Def.LargeSaves"},
 }

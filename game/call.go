@@ -50,7 +50,8 @@ type Invocation struct {
 }
 
 // Awaiter is implemented by a [Match] whose players can wait for the answers of calls. A player who leaves or is
-// transferred meanwhile keeps their seat until the answer, for up to 10 s after the call.
+// transferred meanwhile keeps their seat until the answer, for up to 10 s after the call. In a game with saves
+// that limit is 5 minutes, unless the call is ReadOnly.
 type Awaiter interface {
 	// AwaitedBy returns the number of the player who waits for a pending call, or 0. It must not change the state.
 	AwaitedBy(c Call) uint32

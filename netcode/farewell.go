@@ -121,6 +121,11 @@ func (m *Match) Removed(seat loop.Seat, why string, messages []loop.Message) {
 		s.Rows = nil
 		w.size += len(s.state.bytes)
 	}
+	if seat.Evicted {
+		w.expires = time.Now().Add(resumeLife)
+		m.srv.evictions.put(w)
+		return
+	}
 	m.srv.farewells.put(w)
 }
 
@@ -260,6 +265,14 @@ func (s *finalState) keyframes(to []recipient, out *schema.ServerWriter, send fu
 func (x *session) tellFarewell(match string) bool {
 	w := x.srv.farewells.get(match, x.player)
 	return w != nil && x.tellFrom(w)
+}
+
+// tellEviction is tellFarewell for a session that has or resumes a seat from which its player was evicted. If its
+// resume token were merely refused, the client would enter anew, and take the save back from the newer tab. So this is
+// kept for as long as that token lasts. A new entry has no seat yet, and is not told.
+func (x *session) tellEviction(match string) bool {
+	w := x.srv.evictions.get(match, x.player)
+	return w != nil && w.seats[x.player].Player.Number == x.member.seat.Player.Number && x.tellFrom(w)
 }
 
 // tellFrom is tellFarewell with a farewell that has a seat for the session's player.

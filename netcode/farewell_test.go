@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
@@ -37,6 +38,8 @@ func (m *finale) Step(t *game.Tick) {
 			t.Send(game.Own(victim), []byte("place 7"))
 			t.Kick(victim, "you are out")
 			m.Kicked = true
+		} else if string(e.Data) == "ask" {
+			t.Send(game.Own(e.Player), []byte("reply"))
 		} else if string(e.Data) == "end" {
 			t.End([]byte(`"first round"`))
 		} else if string(e.Data) == "finish at length" {
@@ -263,6 +266,42 @@ func TestMessagesBeforeAKick(t *testing.T) {
 			}
 			if !slices.Equal(v.messages, []string{"place 7"}) {
 				t.Errorf("%s: messages %q", how, v.messages)
+			}
+		})
+	}
+}
+
+func TestEvictedClientGetsItsRepliesAndStaysOut(t *testing.T) {
+	for _, offline := range []time.Duration{0, time.Second, 3 * time.Minute} {
+		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+			m := e.match("m", func(c *loop.Config) {
+				finaleIn(3)(c)
+				c.Dispatch, c.Format = func() {}, journal.Latest()
+			})
+			v := e.view(ctx, "a", nil)
+			var link *session
+			_ = m.Look(func(uint32, game.Match) { link = m.members[0] })
+			_ = m.Command(link, 1, []byte("ask"))
+			if _, err := m.Revoke(0, true); err != nil {
+				t.Fatal(err)
+			}
+			if offline > 0 {
+				v.goOffline()
+			}
+			e.view(ctx, "c", nil)
+			after(offline)
+			v.offline.Store(false)
+			after(20 * time.Second)
+			if m.Info().Seated("a") {
+				t.Fatalf("offline for %v: the client has entered again", offline)
+			}
+			v.closedWith(t, schema.CloseRemoved)
+			if !slices.Equal(v.messages, []string{"reply"}) {
+				t.Errorf("offline for %v: messages %q", offline, v.messages)
+			}
+			e.view(ctx, "a", nil)
+			if !m.Info().Seated("a") {
+				t.Error("a new entry is refused")
 			}
 		})
 	}

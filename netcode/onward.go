@@ -26,13 +26,14 @@ func (x *session) lead(to loop.Onward, who journal.Join) {
 }
 
 // tellOnward sends a player who resumes a seat that a transfer has ended to their new match, and reports whether it
-// did. m is nil if the match is not here. It is called by the read goroutine.
+// did, or has told them of an eviction. m is nil if the match is not here.
+// It is called by the read goroutine.
 func (x *session) tellOnward(m *Match, e *entry) bool {
 	s := x.srv
 	if s.cfg.Onward == nil || !e.attach.Resume || m != nil && slices.Contains(m.Info().Present, x.player) {
 		return false
 	}
-	if x.tellTransferred(e.match) {
+	if x.tellEviction(e.match) || x.tellTransferred(e.match) {
 		return true
 	}
 	if m == nil && !s.lateResumes.take(x.player, int64(time.Since(s.began)), 1) { // other nodes are asked

@@ -48,6 +48,7 @@ type Server struct {
 	compressing chan struct{} // a semaphore for deferred frames
 
 	farewells   farewells // locks itself
+	evictions   farewells // likewise; see tellEviction
 	lateEntries buckets   // by player: how often Config.Ended is asked; locks itself
 	lateResumes buckets   // the same for Config.Onward
 
@@ -98,7 +99,7 @@ func New(cfg Config) (*Server, error) {
 	} else {
 		s.governor.SetQuota(machine.Own().Quota)
 	}
-	s.farewells.dropped = &s.stats.FarewellsDropped
+	s.farewells.dropped, s.evictions.dropped = &s.stats.FarewellsDropped, &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.upgrader = gws.NewUpgrader(&handler{}, upgradeOption(&s.cfg.Conn))
 	s.sweeper.Go(s.sweep)
@@ -395,6 +396,7 @@ func (s *Server) sweep() {
 		}
 		now := time.Now()
 		s.farewells.expire(now)
+		s.evictions.expire(now)
 		matches := s.Matches()
 		for _, m := range matches {
 			m.traffic.addTo(s.stats)

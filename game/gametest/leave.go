@@ -9,7 +9,7 @@ import (
 )
 
 // Leave removes a player from the match. As on a server, a player whose command waits for a service, or may be about
-// to, is only disconnected at first. They leave in the tick after the answer, or after 10 s.
+// to, is only disconnected at first. They leave in the tick after the answer, or at the limit of [game.Awaiter].
 func (s *Sim) Leave(player uint32) {
 	i := s.index(player)
 	if i < 0 || s.Players[i].Spectator || !s.mayAwait(player) {
@@ -57,8 +57,10 @@ func (s *Sim) delaysTransfer() bool {
 // get.
 func (s *Sim) awaited(players []uint32, last int) bool {
 	w, ok := hosting.Find[game.Awaiter](s.Match)
+	purchase := calls.PurchaseTicks(s.Def.Saves, s.Setup.Hz)
 	keeps := func(call game.Call, tick uint32) bool {
-		return ok && calls.KeepsSeat(s.Tick-tick, s.Setup.Hz) && slices.Contains(players, w.AwaitedBy(call))
+		return ok && calls.KeepsSeat(&call, s.Tick-tick, purchase, s.Setup.Hz) &&
+			slices.Contains(players, w.AwaitedBy(call))
 	}
 	for i, c := range s.Calls {
 		if (len(s.callNumbers) != len(s.Calls) || s.callNumbers[i] <= last) && keeps(c.Call, c.Tick) {

@@ -42,6 +42,7 @@ func TestClusterKeepsAWaitingBuyer(t *testing.T) {
 	for script, want := range map[string]string{
 		"buy leave": "home", "buy leave wait": "", "buy leave step home wait": "home", "buy away": "away",
 		"buy go": "home", "buy go wait": "away", "go buy": "away", "retry away": "home",
+		"buy leave linger": "home",
 	} {
 		c, ada := gametest.NewCluster(def), game.Player{ID: "ada"}
 		home, number, err := c.Enter(game.Destination{Name: "home"}, ada)
@@ -56,6 +57,8 @@ func TestClusterKeepsAWaitingBuyer(t *testing.T) {
 			case "step":
 				c.Step()
 			case "wait":
+				c.Run(301 * home.Setup.Hz)
+			case "linger":
 				c.Run(11 * home.Setup.Hz)
 			case "home", "away":
 				_, _, err = c.Enter(game.Destination{Name: step}, ada)

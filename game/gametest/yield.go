@@ -80,7 +80,7 @@ func (c *Cluster) evictExcept(p game.Player, to, from *Sim) error {
 			s.Leave(number)
 			s.Step()
 		}
-		end := s.Tick + uint32(calls.MaxAwaitSeconds*s.Setup.Hz)
+		end := s.Tick + calls.PurchaseTicks(s.Def.Saves, s.Setup.Hz)
 		for ; s.Player(number) != nil && !s.gone() && (!s.turnBased() || s.mayAwait(number)); s.Step() {
 			if s.Tick > end {
 				return errors.New("the player's previous match keeps making calls that they wait for")

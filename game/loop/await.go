@@ -7,22 +7,39 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A player whose command waits for a service keeps their seat for a moment, so that the answer's handler can still
-// change their save. That delays their leave, their transfer, and their removal for another match.
+// A player whose command waits for a service keeps their seat and its save, so that the answer's handler can still
+// change that. It delays their leave, their transfer, the end of their seat hold, and their entry into another match.
+
+// EvictedText is what a player reads who has lost their seat because another match needs their save.
+const EvictedText = "you have entered another match"
+
+// purchaseTicks returns for how long a call with side effects keeps a seat. A pause holds its answer back.
+func (c *Core) purchaseTicks() uint32 {
+	if c.paused && c.storesSaves() {
+		return math.MaxUint32
+	}
+	return calls.PurchaseTicks(c.storesSaves(), c.head.Hz)
+}
 
 // awaits reports whether a player waits for a recent call whose number is below a limit.
 func (c *Core) awaits(player, below uint32) bool {
+	return c.awaitsWithin(player, below, c.purchaseTicks())
+}
+
+// awaitsWithin is awaits with another limit than purchaseTicks.
+func (c *Core) awaitsWithin(player, below, purchase uint32) bool {
 	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
 	w, ok := hosting.Find[game.Awaiter](c.world)
 	if !ok {
 		return false
 	}
-	for call := range c.pending.Recent(c.facts(), below) {
+	for call := range c.pending.Recent(c.facts(), below, purchase) {
 		if w.AwaitedBy(call) == player {
 			return true
 		}
@@ -38,12 +55,24 @@ func (c *Core) delays(call Call) bool {
 }
 
 // mayAwait reports whether a player waits for a call, or the record has a command of theirs that may make one.
-func (p *planner) mayAwait(s *seatOf) bool {
+func (p *planner) mayAwait(s *seatOf) bool { return p.mayAwaitWithin(s, p.core.purchaseTicks()) }
+
+// delaysOldEnd is mayAwait for the end of a match, which waits no longer for a purchase than for other calls.
+func (p *planner) delaysOldEnd(s *seatOf) bool {
+	return p.mayAwaitWithin(s, ticks(finalGrace, p.core.head.Hz))
+}
+
+func (p *planner) mayAwaitWithin(s *seatOf, purchase uint32) bool {
 	if _, ok := hosting.Find[game.Awaiter](p.core.world); !ok || len(p.core.def.Services) == 0 {
 		return false
 	}
+	return p.hasCommand(s) || p.core.awaitsWithin(s.number, math.MaxUint32, purchase)
+}
+
+// hasCommand reports whether the record has a command of a player.
+func (p *planner) hasCommand(s *seatOf) bool {
 	known := p.core.find(s.number)
-	return known != nil && known.command != s.command || p.core.awaits(s.number, math.MaxUint32)
+	return known != nil && known.command != s.command
 }
 
 // giveUpSeat takes the link of a player who leaves, and their seat unless they wait for a call.
@@ -57,29 +86,35 @@ func (p *planner) giveUpSeat(s *seatOf) {
 	p.leavers = append(p.leavers, s)
 }
 
-// evict removes a player, at once unless they wait for a call.
-func (p *planner) evict(s *seatOf, why string) {
+// evict removes a player for another match, once their commands have replies. No further one is taken meanwhile.
+func (p *planner) evict(s *seatOf) {
 	switch {
-	case !p.mayAwait(s):
-		p.kick(s.id, []byte(why), false)
-	case s.link != nil:
-		p.owed = append(p.owed, output{link: s.link, text: why})
-		p.giveUpSeat(s)
-	case !slices.Contains(p.leavers, s):
+	case s.evicted != 0:
+	case p.hasCommand(s) || p.mayAwait(s):
+		s.evicted, s.waiting = p.rec.Tick, commandQueue{}
 		p.leavers = append(p.leavers, s)
+	default:
+		p.evictNow(s)
 	}
 }
 
-// finishLeaves lets those go who have given up their seats, and wait no more.
+func (p *planner) evictNow(s *seatOf) {
+	p.evicted = append(p.evicted, s.number)
+	p.kick(s.id, []byte(EvictedText), false)
+}
+
+// finishLeaves lets those go who have given up their seats or are evicted, and wait no more.
 func (p *planner) finishLeaves() {
 	p.leavers = slices.DeleteFunc(p.leavers, func(s *seatOf) bool {
-		if p.ids[s.id] != s || !s.away { // they are gone, or have come back
-			return true
-		}
-		if p.mayAwait(s) {
+		switch {
+		case p.ids[s.id] != s || !s.away && s.evicted == 0: // they are gone, or have come back
+		case s.evicted == p.rec.Tick || p.mayAwait(s) && s.evicted == 0 || p.core.awaits(s.number, math.MaxUint32):
 			return false
+		case s.evicted != 0:
+			p.evictNow(s)
+		default:
+			p.leave(s, "left")
 		}
-		p.leave(s, "left")
 		return true
 	})
 }
@@ -91,12 +126,17 @@ func (p *planner) end(why Outcome, e journal.Event) {
 	case p.core.has(behavior.FinalAnswers):
 		p.order(why, e)
 	case p.stop != 0:
-	case why == OverFinished && !p.core.holds() && slices.ContainsFunc(p.seats, p.mayAwait):
+	case why == OverFinished && !p.core.holds() && slices.ContainsFunc(p.seats, p.delaysOldEnd):
 		p.ending = cmp.Or(p.ending, &e)
 	default:
 		p.stop, p.ending = why, nil
 		p.event(e)
 	}
+}
+
+// keepsBuyer reports whether a seat outlasts its hold, because its player waits for a call.
+func (c *Core) keepsBuyer(p *player) bool {
+	return c.has(behavior.YieldedSaves) && c.storesSaves() && c.awaits(p.number, math.MaxUint32)
 }
 
 // Awaits reports whether a player with one of some ids would keep their seat for a call now. It waits for the tick that

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game/internal/pending"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 func pendingStages(m *Match) (stages []Stage) {
@@ -16,10 +17,10 @@ func pendingStages(m *Match) (stages []Stage) {
 
 func TestLeaveWaitsForTheAnswer(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, l := startMarket(t, nil)
+		m, l := startMarket(t, func(c *Config) { c.Format = journal.Latest() })
 		ok(t, m.Command(l, 1, []byte("buy")))
 		ok(t, m.Leave(l))
-		wait(60)
+		wait(90 * 30) // beyond the seat hold
 		reply, err := m.Revoke(7, true)
 		ok(t, err)
 		if <-reply; l.gone != GoneLeft || len(m.Info().Present) != 1 {
@@ -38,7 +39,8 @@ func TestTransferWaitsForTheAnswerButNotForEver(t *testing.T) {
 			m, l := startMarket(t, nil)
 			tell(t, m, l, "buy")
 			tell(t, m, l, "go")
-			if wait(270); !slices.Equal(pendingStages(m), []Stage{0}) {
+			wait(299 * 30)
+			if !slices.Equal(pendingStages(m), []Stage{0}) {
 				t.Fatalf("pending: %v", pendingStages(m))
 			}
 			if answers {
@@ -52,4 +54,43 @@ func TestTransferWaitsForTheAnswerButNotForEver(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestEvictedBuyerStaysConnectedForTheAnswer(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startMarket(t, nil)
+		tell(t, m, l, "buy")
+		_, err := m.Revoke(7, true)
+		ok(t, err)
+		tell(t, m, l, "close")
+		wait(20 * 30)
+		if !l.holds() || marketOf(t, m).Closed {
+			t.Fatalf("the link is %+v, and the state %+v", l, marketOf(t, m))
+		}
+		ok(t, m.Resolve(1, []byte("3"), nil))
+		wantSave(t, m, "13")
+		if l.gone != GoneRemoved || l.why != EvictedText {
+			t.Errorf("the link is %+v", l)
+		}
+	})
+}
+
+func TestPauseKeepsTheSaveOfABuyer(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startMarket(t, func(c *Config) {
+			c.Game.Door = nil
+			c.World = false
+			c.Name = ""
+			c.Format = journal.Latest()
+		})
+		tell(t, m, l, "buy")
+		ok(t, m.Pause(true))
+		ok(t, m.Resolve(1, []byte("3"), nil))
+		wait(310 * 30)
+		_, err := m.Revoke(7, true)
+		ok(t, err)
+		wait(2)
+		ok(t, m.Pause(false))
+		wantSave(t, m, "13")
+	})
 }

@@ -54,6 +54,9 @@ type commandRoom struct {
 
 // command takes a command from a player's link.
 func (p *planner) command(s *seatOf, number uint32, data []byte) {
+	if s.evicted != 0 {
+		return
+	}
 	if s.behind.command && number > s.command {
 		s.behind.command, s.command = false, number-1
 	}

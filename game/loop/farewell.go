@@ -9,8 +9,8 @@ import (
 // Ender is a Sink that tells players how the match ended for them, including those who are offline at that moment.
 // Its methods are called by the match's goroutine and must not block.
 type Ender interface {
-	// Removed reports a kicked or transferred player and their unacknowledged messages, which the sink may keep. It is
-	// called before Gone, and also if the player has no link.
+	// Removed reports a kicked, evicted or transferred player and their unacknowledged messages, which the sink may
+	// keep. It is called before Gone, and also if the player has no link.
 	Removed(s Seat, why string, messages []Message)
 	// Ending passes the final state, before Over, unless the match failed, moved or stops with its node. f.Tick may lie
 	// between two state frames. The sink may keep f.Rows; f.State is false if the game logic failed to provide them.
@@ -48,11 +48,12 @@ func (p *player) lastSeat(tick uint32) Seat {
 	}
 }
 
-// removed tells the sink of a player whom the last tick kicked. rows returns the state of that tick.
+// removed tells the sink of a player whom the last tick removed. rows returns the state of that tick.
 func (p *planner) removed(r removal, rows func() *game.Rows) {
 	_, ok := p.out.sink.(Ender)
 	i := slices.IndexFunc(p.core.cur.departed, func(x *player) bool { return x.number == r.Player })
-	if !ok || !r.Kicked && r.To.Match == "" || i < 0 {
+	evicted := slices.Contains(p.evicted, r.Player)
+	if !ok || !r.Kicked && !evicted && r.To.Match == "" || i < 0 {
 		return
 	}
 	gone := p.core.cur.departed[i]
@@ -61,7 +62,8 @@ func (p *planner) removed(r removal, rows func() *game.Rows) {
 		messages = append(messages, Message{number, kind, slices.Clone(data)})
 	})
 	seat := gone.lastSeat(p.core.tick)
-	if seat.To = r.To; len(messages) > 0 {
+	seat.To, seat.Evicted = r.To, evicted
+	if len(messages) > 0 {
 		seat.Rows = rows()
 	}
 	p.out.add(output{kind: outRemoved, seat: seat, text: r.Why, messages: messages})

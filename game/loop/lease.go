@@ -49,7 +49,7 @@ func (p *planner) revoke(lease uint64, evict bool) {
 			p.yield(lease)
 		}
 	case i >= 0:
-		p.evict(p.seats[i], "you have entered another match")
+		p.evict(p.seats[i])
 	}
 	p.event(journal.Event{Kind: journal.EventSync})
 }

@@ -23,6 +23,7 @@ const (
 	NoticeUnsaved   = cause.Unsaved   // a save cannot be written
 	NoticeUnfit     = cause.Unfit     // a player is kicked, because their save does not fit the game's type
 	NoticeNearLimit = cause.NearLimit // a save that is written has over 80% of the size limit
+	NoticeDropped   = cause.Dropped   // a change is left out, because another match has the save
 )
 
 const nearLimitPercent = 80
@@ -60,6 +61,7 @@ type noticeCounts = [cause.NoticeKinds]atomic.Uint64
 // noticeLines is how many notices of each kind a match logs in a minute.
 var noticeLines = [cause.NoticeKinds]int{
 	NoticeWaits: 20, NoticeLost: 1000, NoticeUnsaved: 10, NoticeUnfit: 10, NoticeNearLimit: 1, cause.Late: 1000,
+	NoticeDropped: 100,
 }
 
 // noticeLog counts the lines of the present minute.

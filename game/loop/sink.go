@@ -45,6 +45,8 @@ type Seat struct {
 	Rows *game.Rows
 	// To is set only for Ender.Removed, if the player has been transferred.
 	To Onward
+	// Evicted is set only for Ender.Removed, if the player has entered another match with their save.
+	Evicted bool
 }
 
 // Refusal says why a link was not let in.

@@ -101,7 +101,8 @@ func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID)
 			panicked = append(panicked, id)
 			continue
 		}
-		if f.Reason != cause.SaveYielded || id.Player != f.Player { // a command from a second tab is no fault
+		harmless := id.Kind == cause.Command || id.Kind == cause.Method || f.Grant || s.canWait[id] // refused, or waits
+		if f.Reason != cause.SaveYielded || !harmless {
 			m.core.notify(f.Notice())
 		}
 		if (f.Grant || s.canWait[id]) && told[f.Player] == 0 {

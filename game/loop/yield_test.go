@@ -3,6 +3,7 @@ package loop
 import (
 	"bytes"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -45,7 +46,7 @@ func TestYieldedSaveRefusesCommands(t *testing.T) {
 			v.wantLive(2, 100)
 			told, stats := fmt.Sprint(v.links[0].texts()), v.cfg.Stats
 			if !strings.Contains(told, cause.SaveYielded.Error()) || len(v.Info().Pending.Calls) > 0 ||
-				stats.Notices[NoticeUnsaved].Load()+stats.Panics.Load() > 0 {
+				stats.Notices[NoticeDropped].Load()+stats.Panics.Load() > 0 {
 				t.Errorf("the player is told %s\n%s", told, &v.log)
 			}
 		})
@@ -61,11 +62,32 @@ func TestYieldedSaveDropsOtherChanges(t *testing.T) {
 			}
 			wait(31)
 			if save := v.Info().Pending.Saves[0]; save.Lease != 1 || !strings.HasPrefix(save.Data, `{"Gold":100,`) ||
-				!strings.Contains(v.log.String(), cause.SaveYielded.Error()) {
+				!strings.Contains(v.log.String(), cause.SaveYielded.Error()) ||
+				v.cfg.Stats.Notices[NoticeDropped].Load() == 0 || v.cfg.Stats.Notices[NoticeUnsaved].Load() > 0 {
 				t.Errorf("pending: %+v\n%s", save, &v.log)
 			}
 		})
 	}
+}
+
+func TestDroppedAnswerIsLoggedWithItsRequest(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var log bytes.Buffer
+		m, l := startMarket(t, func(c *Config) {
+			c.Game.Door = nil
+			c.World = false
+			c.Name = ""
+			c.Format = journal.Latest()
+			c.Log = slog.New(slog.NewTextHandler(&log, nil))
+		})
+		tell(t, m, l, "buy")
+		ok(t, m.Yield(7))
+		ok(t, m.Resolve(1, []byte("3"), nil))
+		wait(3)
+		if !strings.Contains(log.String(), "event=answer player_id=a data=1") {
+			t.Errorf("the log has %s", &log)
+		}
+	})
 }
 
 func TestYieldedSavePaysForNoGrant(t *testing.T) {

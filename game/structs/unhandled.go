@@ -184,6 +184,7 @@ func (m *match) setAside(u *unhandled, why error) {
 
 // handle runs the handler of an event.
 func (m *match) handle(u *unhandled) {
+	m.saves.event = u
 	switch h := m.handler(u.Trigger, u.Name); {
 	case h == nil:
 		m.handleByDefault(u)

@@ -24,6 +24,7 @@ type saveChecks struct {
 	blameless map[uint32][]byte
 	yielded   map[uint32][]byte // images of the live saves that must not change, as of this Step
 	refused   []refusedWrite    // in the running handler
+	event     *unhandled        // that it handles, if that is an answer, an outcome or an arrival
 	sent      []game.Grant      // by it; the zero Grant is a transfer with data
 }
 
@@ -91,7 +92,7 @@ func (m *match) fault(f cause.SaveFault) {
 
 // beginSaves starts a Step.
 func (m *match) beginSaves() {
-	m.saves.payments = payments{}
+	m.saves.payments, m.saves.event = payments{}, nil
 	m.pinYielded()
 	if m.saves.blameless != nil {
 		return
@@ -216,10 +217,15 @@ func (m *match) checkSaves(id cause.ID) {
 		request := id.Kind == cause.Command || id.Kind == cause.Method
 		if w.silent && isHandler(id) || w.Reason == cause.SaveYielded && request || preventable && m.duplicates(w) {
 			m.fault(w.SaveFault)
-		} else {
-			m.notify(w.Notice())
+			continue
 		}
+		n := w.Notice()
+		if n.Kind == cause.Dropped && s.event != nil {
+			n.Data = s.event.notice().Data
+		}
+		m.notify(n)
 	}
+	s.event = nil
 	if s.refused = nil; m.causes == nil {
 		return
 	}

@@ -135,5 +135,23 @@ const UnfitSave = "your saved progress cannot be loaded"
 // MaxAwaitSeconds is how long a call may keep the seat of the player who waits for it.
 const MaxAwaitSeconds = 10
 
-// KeepsSeat reports whether a call that is some ticks old still does so.
-func KeepsSeat(age uint32, hz int) bool { return age < uint32(MaxAwaitSeconds*hz) }
+// MaxPurchaseSeconds takes its place for a call with side effects in a game with saves, whose player may have paid for
+// what the answer adds to their save. It is a limit at all so that a service which never answers locks nobody out.
+const MaxPurchaseSeconds = 300
+
+// PurchaseTicks returns for how many ticks a call with side effects keeps a seat.
+func PurchaseTicks(saves bool, hz int) uint32 {
+	if saves {
+		return uint32(MaxPurchaseSeconds * hz)
+	}
+	return uint32(MaxAwaitSeconds * hz)
+}
+
+// KeepsSeat reports whether a call that is some ticks old still does so. purchase is the limit in ticks for a call with
+// side effects.
+func KeepsSeat(c *game.Call, age, purchase uint32, hz int) bool {
+	if c.ReadOnly {
+		return age < uint32(MaxAwaitSeconds*hz)
+	}
+	return age < purchase
+}

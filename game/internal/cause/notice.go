@@ -7,7 +7,7 @@ type Notice struct {
 	Why    string
 	Data   string // of the event, so that an operator can make up for it
 	Player uint32 // whose save it is about, or 0
-	Reason Reason // with Unsaved
+	Reason Reason // with Unsaved and Dropped
 }
 
 // NoticeKind is what a Notice says.
@@ -21,6 +21,7 @@ const (
 	Unfit                       // a player is kicked, because their save does not fit the game's type
 	NearLimit                   // a save is close to its size limit
 	Late                        // an event has run after waiting
+	Dropped                     // a change is left out, because another match has the save
 
 	NoticeKinds = iota // how many there are
 )
@@ -28,5 +29,5 @@ const (
 // String returns the message of the log.
 func (k NoticeKind) String() string {
 	return [...]string{"event waits", "event lost", "player save cannot be written", "player save cannot be read",
-		"player save is near its size limit", "event ran late"}[k]
+		"player save is near its size limit", "event ran late", "change to a player save dropped"}[k]
 }

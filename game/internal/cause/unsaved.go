@@ -19,11 +19,14 @@ func (f SaveFault) Error() string { return f.Text }
 
 // Notice reports the fault.
 func (f SaveFault) Notice() Notice {
-	what := "step"
+	kind, what := Unsaved, "step"
+	if f.Reason == SaveYielded {
+		kind = Dropped
+	}
 	if f.Event.Kind != 0 {
 		what = f.Event.Kind.String()
 	}
-	return Notice{Kind: Unsaved, What: what, Why: f.Text, Player: f.Player, Reason: f.Reason}
+	return Notice{Kind: kind, What: what, Why: f.Text, Player: f.Player, Reason: f.Reason}
 }
 
 // A Remedy is what the next run of a tick does about the Faults of the last one.

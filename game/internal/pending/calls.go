@@ -183,11 +183,12 @@ func (s *State) Waits(number uint32) bool {
 }
 
 // Recent yields the calls to services that can still keep a player's seat, if their numbers are below a limit.
-func (s *State) Recent(f Facts, below uint32) iter.Seq[game.Call] {
+// purchase is as for calls.KeepsSeat.
+func (s *State) Recent(f Facts, below, purchase uint32) iter.Seq[game.Call] {
 	return func(yield func(game.Call) bool) {
 		for i := range s.calls {
 			c := &s.calls[i]
-			recent := c.Number < below && calls.KeepsSeat(f.Tick-c.Tick, f.Head.Hz)
+			recent := c.Number < below && calls.KeepsSeat(&c.Call, f.Tick-c.Tick, purchase, f.Head.Hz)
 			if recent && StageOf(&c.Call) == 0 && !yield(c.Call) {
 				return
 			}

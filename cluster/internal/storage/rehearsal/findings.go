@@ -45,7 +45,7 @@ func (s *stage) notice(n loop.Notice) {
 	switch {
 	case n.Kind == loop.NoticeUnfit, n.Kind == loop.NoticeUnsaved && n.What == "join" && len(s.core.Players()) == 0:
 		s.fail(fmt.Errorf("the player cannot enter: %s", n.Why))
-	case n.Kind == loop.NoticeLost, n.Kind == loop.NoticeUnsaved:
+	case n.Kind == loop.NoticeLost, n.Kind == loop.NoticeUnsaved, n.Kind == loop.NoticeDropped:
 		s.warn(strings.TrimSuffix(fmt.Sprintf("%v: %s", n.Kind, n.What), ": "))
 	}
 }

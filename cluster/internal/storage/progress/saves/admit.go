@@ -31,6 +31,7 @@ func (saveUnavailable) Unwrap() error { return netcode.ErrBusy }
 var (
 	errSaveHeld = lockout.Mark(lockout.SaveHeld, saveHeld{})
 	errSaveSize = lockout.Mark(lockout.SaveTooLarge, errors.New("your saved progress is too large for this match"))
+	errMovedOn  = errors.New(loop.EvictedText)
 )
 
 // saveHeld makes a client try again.
@@ -45,7 +46,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 	}
 	if a.Resume { // a client does that by itself, also in a tab that nobody looks at
 		s.renewIfFree(ctx, m, a.Who.ID, true)
-		return nil
+		return s.checkMovedOn(ctx, m, a.Who.ID)
 	}
 	if cfg := m.Config(); !cfg.Game.Saves || !cfg.Progress || a.Who.Bot {
 		s.noteVisit(ctx, s.visit(m.Info(), a.Who.ID))
@@ -80,6 +81,20 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		return err
 	}
 	return s.checkSize(m, &a.Who)
+}
+
+// checkMovedOn refuses the resume of a seat that is gone, if its player plays another match with the save. The client
+// would otherwise enter anew, and evict them there. Only the node that has evicted a seat remembers that.
+func (s *Service) checkMovedOn(ctx context.Context, m *netcode.Match, player string) error {
+	i := m.Info()
+	if !m.Config().Game.Saves || i.Seated(player) || !slices.Contains(i.Leavers, player) { // a spectator is no leaver
+		return nil
+	}
+	playing := func(x surveyedSeat) bool { return !x.Idle }
+	if slices.ContainsFunc(s.survey(ctx, player).seatsOutside(i.ID, s.saveName(i)), playing) {
+		return errMovedOn
+	}
+	return nil
 }
 
 // returnToSeat admits a player who has a seat. That keeps its save and its lease, unless it has yielded them.

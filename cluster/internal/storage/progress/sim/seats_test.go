@@ -89,7 +89,7 @@ func tableGame(name string, turnBased bool) game.Def {
 }
 
 func mint(context.Context, cluster.Call, uint32) (int32, error) {
-	time.Sleep(5 * time.Second)
+	time.Sleep(14 * time.Second)
 	return 7, nil
 }
 
@@ -270,6 +270,9 @@ func TestSimTurnBasedSeatYieldsItsSave(t *testing.T) {
 			second := w.open("ga", other, "south")
 			first.send("give 90")
 			bob.send("give 1")
+			if w.Log.Has("in use in another match") {
+				w.Fail("a refused command is reported")
+			}
 			second.send("spend 20")
 			w.want(70, 100)
 			if !w.seated(first) || first.end() != "" {
@@ -305,8 +308,45 @@ func TestSimTransferWaitsForAPurchaseInAnotherMatch(t *testing.T) {
 			hall := w.open("ga", "hall", "west")
 			w.open("ga", c.buyer, "south").send("buy 1")
 			hall.send(`travel "town"`)
-			time.Sleep(15 * time.Second)
+			time.Sleep(25 * time.Second)
 			w.want(c.want)
+		})
+	}
+}
+
+func TestSimEntryWaitsForASlowPurchase(t *testing.T) {
+	for buyer, want := range map[string]int32{"mail": 102, "live": 101} {
+		atTables(t, 0, oneAndThree, func(w tables) {
+			w.open("ga", buyer, "north").send("buy 1")
+			w.open("ga", "live", "south").send("spend 5")
+			w.want(want)
+		})
+	}
+}
+
+func TestSimOldTabThatMissesItsRemovalStaysOut(t *testing.T) {
+	for _, format := range []journal.Format{journal.Format10, 0} {
+		atTables(t, format, oneAndThree, func(w tables) {
+			first := w.open("ga", "live", "north")
+			w.open("gb", "live", "north")
+			w.Endure(3 * time.Second)
+			cut := func(on bool) {
+				for _, n := range w.Alive() {
+					w.Net.Cut(n.Machine, first.Machine, on)
+				}
+			}
+			cut(true)
+			second := w.open("ga", "live", "south")
+			w.Endure(3 * time.Second)
+			if len(w.Alive()) > 1 { // its successor has no farewell
+				w.Kill(w.owner(first.match))
+			}
+			w.Endure(10 * time.Second)
+			cut(false)
+			w.Endure(30 * time.Second)
+			if !strings.Contains(first.end(), "entered another match") || !w.seated(second) {
+				w.Fail("the old tab has ended with %q, and the new one with %q", first.end(), second.end())
+			}
 		})
 	}
 }

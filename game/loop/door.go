@@ -21,6 +21,9 @@ import (
 // maxDoorText bounds the reason of a refusal, in bytes.
 const maxDoorText = 512
 
+// indebtedText is the refusal of a visitor who has wasted too much time for the door to be asked.
+const indebtedText = "your requests have taken too much of the server's time; try again later"
+
 // A DoorError is the refusal of game.Def.Door. Its text is for the player.
 type DoorError string
 
@@ -136,13 +139,19 @@ func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 		v.Now = max(p.due, c.now())
 	}
 	defer func() {
+		var failure error
 		if what := recover(); what != nil {
-			refusal, p.doorPanic = DoorError(notAdmittedText), &panicError{what: what, stack: debug.Stack()}
+			failure = &panicError{what: what, stack: debug.Stack()}
+			refusal, p.doorPanic = DoorError(notAdmittedText), failure
 		}
+		p.chargeDoor(v.ID, failure)
 		if refusal != nil && p.passes[v.ID].held < p.rec.Tick {
 			delete(p.passes, v.ID)
 		}
 	}()
+	if p.waste.holds(v.ID, 0) {
+		return DoorError(indebtedText)
+	}
 	if err := c.def.Door(c.world, *v); err != nil {
 		text := game.CutText(strings.ToValidUTF8(err.Error(), "\uFFFD"), maxDoorText)
 		said := DoorError(cmp.Or(text, "you cannot enter this match"))
@@ -169,7 +178,7 @@ func (p *planner) unpromised(id string) int {
 // RefusedByDoor reports whether the refusal of an offer is one that the game's door has meant. Any goroutine.
 func (m *Match) RefusedByDoor(x *Transfer, refusal error) bool {
 	others := []string{calls.RefusedOver, calls.RefusedKind(m.cfg.Game.Name, x.Kind), calls.RefusedLargeParty,
-		calls.RefusedLocked, calls.RefusedFull, calls.RefusedFailed, notAdmittedText}
+		calls.RefusedLocked, calls.RefusedFull, calls.RefusedFailed, notAdmittedText, indebtedText}
 	for _, t := range x.Players {
 		others = append(others, calls.RefusedRemoved(t.Number))
 	}

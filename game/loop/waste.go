@@ -9,11 +9,12 @@ import (
 
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
+	"github.com/overtime-server/overtime/game/internal/running"
 )
 
-// The CPU time of a player's commands and input, which only a game in TypeScript reports, is a debt of that player in
-// all matches of the process. Only the owner of a match keeps it. What follows from it is in the records: a command
-// comes later or is dropped, or a player is removed.
+// The CPU time of a player's commands, input and knocks, which only a game in TypeScript reports, is a debt of that
+// player in all matches of the process. Only the owner of a match keeps it. What follows from it is in the records: a
+// command comes later or is dropped, or a player is removed or does not join.
 
 const (
 	// A handler may take so long without adding to a debt. Input runs in every tick, whatever its player does.
@@ -23,7 +24,7 @@ const (
 	runawayTime = time.Second // what a handler counts for that was stopped
 
 	pacedDebt = 100 * time.Millisecond // from here on, a tick takes one command of the player,
-	heldDebt  = time.Second            // then none,
+	heldDebt  = time.Second            // then none, and doors refuse them unasked,
 	maxDebt   = 2 * time.Second        // and a match in which the debt still grows removes them
 	cappedAt  = 5 * time.Second
 
@@ -102,6 +103,20 @@ func (w *waste) holds(id string, taken int) bool {
 	}
 	debt := w.debt(id)
 	return debt >= heldDebt || debt >= pacedDebt && taken > 0
+}
+
+// chargeDoor adds a run of the door to its visitor's debt, with the allowance of a join. failure may be nil.
+func (p *planner) chargeDoor(id string, failure error) {
+	var wasted time.Duration
+	if world, ok := running.Of(p.core.world); ok {
+		wasted = time.Duration(world.DoorTime()) - freeInputTime
+	}
+	if isRunaway(failure) {
+		wasted = runawayTime
+	}
+	if w := p.waste; w != nil && wasted > 0 {
+		w.debts.add(w.debtor(id), wasted, w.now())
+	}
 }
 
 // spend is cause.Tracker.Spend. It fails the tick instead of running further commands of a player who is overdrawn.

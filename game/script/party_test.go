@@ -1,7 +1,9 @@
 package script
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -80,6 +82,33 @@ func TestSessionsWithoutATickHaveAParty(t *testing.T) {
 	}
 	if slices.Max(settings) != "" {
 		t.Errorf("a running match has the settings %q", settings)
+	}
+}
+
+func TestSlowDoorIsADebtOfItsVisitor(t *testing.T) {
+	t.Parallel()
+	def := start(t, `export default o.rules(o.struct('M', { n: o.int32.show('all') }), {
+		def: { name: 'gate', version: 1 }, step() {},
+		door(m, v) {
+			while (v.name === 'loop') m.n = 0;
+			for (let i = 0; v.name === 'slow' && i < 5e7; i++) m.n = (m.n * 31 + i) | 0;
+		} });`).Game()
+	for _, name := range []string{"loop", "slow"} {
+		x := newTableOf(t, def, nil, "ann")
+		knock := func(id, name string) string {
+			reply, err := x.Knock(journal.Join{ID: id, Name: name}, 0)
+			check(t, err)
+			x.step()
+			return fmt.Sprint((<-reply).Err)
+		}
+		for n := 0; !strings.Contains(knock("bob", name), "too much of the server's time"); n++ {
+			if n == 40 || n == 2 && name == "loop" {
+				t.Fatalf("%s: the door has run %d times", name, n+1)
+			}
+		}
+		if got := knock("cy", "cy"); got != "<nil>" {
+			t.Errorf("%s: another visitor gets %q", name, got)
+		}
 	}
 }
 

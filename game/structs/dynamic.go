@@ -76,6 +76,14 @@ func (m *match) Waited() (nanoseconds int64) {
 	return m.script.Waited()
 }
 
+// DoorTime implements running.Match.
+func (m *match) DoorTime() (nanoseconds int64) {
+	if m.script == nil {
+		return 0
+	}
+	return m.script.DoorTime()
+}
+
 // Scripted implements running.Match.
 func (m *match) Scripted() bool { return m.script != nil }
 

@@ -116,6 +116,8 @@ type Script interface {
 
 	// Waited returns for how long the match has waited for its turn since the last call. That is no cost of the game.
 	Waited() (nanoseconds int64)
+	// DoorTime returns the CPU time of the Door handler since the last call. It leaves out runs that were stopped.
+	DoorTime() (nanoseconds int64)
 }
 
 // A Failure is the value with which a Script panics for a mistake in the game.

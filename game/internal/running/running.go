@@ -34,6 +34,8 @@ type Match interface {
 	LargeMap() (field string, entries int)
 	// Waited returns for how long handlers have waited for another process since the last call, without using the CPU.
 	Waited() (nanoseconds int64)
+	// DoorTime returns the CPU time that an engine has reported for game.Def.Door since the last call.
+	DoorTime() (nanoseconds int64)
 	// Scripted reports whether the handlers run in an engine.
 	Scripted() bool
 }

@@ -39,6 +39,7 @@ type exchange struct {
 	session Session // nil until the first request
 	*buffers
 	waited time.Duration
+	spent  time.Duration // by the calls that have taken long
 }
 
 // buffers is memory that an exchange needs only while it is in use.
@@ -198,6 +199,7 @@ func (x *exchange) spendOnSeat(call int, took time.Duration) {
 
 // spend tells the match's owner how long the call for a player's event has taken. That may panic.
 func (x *exchange) spend(call uint32, took time.Duration) {
+	x.spent += took
 	tracker := x.spender()
 	if tracker == nil {
 		return

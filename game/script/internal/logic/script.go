@@ -2,6 +2,7 @@ package logic
 
 import (
 	"slices"
+	"time"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -22,7 +23,8 @@ type script struct {
 	opened   bool // the request or the engine has a copy of the state
 	stale    bool // and handlers have run on it, or are queued
 
-	known facts
+	known    facts
+	doorTime time.Duration // see DoorTime
 }
 
 // facts are the results of the handlers that only read the state, for as long as that stays as it is. Each may be nil.
@@ -64,6 +66,13 @@ func (s *script) Waited() int64 {
 	waited := s.waited
 	s.waited = 0
 	return int64(waited)
+}
+
+// DoorTime implements dynamic.Script.
+func (s *script) DoorTime() int64 {
+	took := s.doorTime
+	s.doorTime = 0
+	return int64(took)
 }
 
 // Sync implements dynamic.Script.
@@ -211,9 +220,13 @@ func (s *script) writeArguments(handler int, c dynamic.Call) {
 func (s *script) look(handler int, party []string, write func(*copying.Writer), read func(*copying.Reader)) error {
 	s.Sync()
 	x := &exchange{program: s.program, tenant: s.tenant, party: party, readResult: read}
+	door := s.Handlers[handler].Role == dynamic.Door
 	defer func() {
 		x.close()
 		s.waited += x.waited
+		if door {
+			s.doorTime += x.spent
+		}
 	}()
 	s.State.Write(x.begin(opOpen), s.state)
 	x.call(handler, 0)
@@ -221,7 +234,7 @@ func (s *script) look(handler int, party []string, write func(*copying.Writer), 
 	if write != nil {
 		write(&x.request)
 	}
-	return x.flush(true)
+	return x.flush(!door) // an engine does not time the last call of a session
 }
 
 // query returns the result of a handler that has no argument but the state.

@@ -161,6 +161,29 @@ func TestOneSeatHasASave(t *testing.T) {
 	}
 }
 
+func TestEmptySaveReplacesTheCopyOfAYieldedSeat(t *testing.T) {
+	c, key := NewCluster(parlorGame("live", false, ""), parlorGame("mail", true, "")), SaveKey{"chips", "ada"}
+	enter := func(kind string) (*Sim, uint32) {
+		t.Helper()
+		s, number, err := c.Enter(game.Destination{Game: kind, Name: kind}, game.Player{ID: "ada"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Step()
+		return s, number
+	}
+	mail, inMail := enter("mail")
+	mail.Command(inMail, []byte("bet#1 {}"))
+	c.Step()
+	enter("live")
+	delete(c.Saves, key)
+	c.renew(mail, inMail)
+	mail.Step()
+	if got := structs.State[parlor](mail.Match).Stacks[inMail].Chips; got != 100 {
+		t.Errorf("the seat has %d chips, want those of a new player", got)
+	}
+}
+
 func TestCheckFindsChangesOfAnAbsentPlayersSave(t *testing.T) {
 	for _, c := range []struct {
 		turnBased    bool

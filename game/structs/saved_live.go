@@ -182,6 +182,20 @@ func (m *match) adoptSave(player uint32) bool {
 	return true
 }
 
+// renewSave is adoptSave for a seat that has an old copy. If the save is empty by now, it gets that of a new player.
+func (m *match) renewSave(player uint32) {
+	if m.playerSave != nil && !m.tick.Predicting && len(m.tick.Tick.Saved(player)) == 0 {
+		m.script.settle()
+		first := reflect.New(m.playerSave.argument)
+		makeMaps(first)
+		_ = unmarshal(m.FirstSave(), first.Interface()) // it stays zero if Join makes none
+		if live := m.liveSave(player); live != nil {
+			reflect.ValueOf(live).Elem().Set(first.Elem())
+		}
+	}
+	m.adoptSave(player)
+}
+
 // checkSave returns why a player's stored save cannot become their live save.
 func (t *Tick) checkSave(player uint32) error {
 	if err := t.loadSave(player, newOf(t.server.playerSave.argument)); err != nil {

@@ -217,7 +217,7 @@ func (m *match) event(e *game.Event) {
 		m.join(p)
 	case game.EventSave:
 		if m.seated(e.Player) {
-			m.adoptSave(e.Player)
+			m.renewSave(e.Player)
 		}
 	case game.EventRename:
 		if p := m.tick.Player(e.Player); m.rules.Renamed != nil && p.Number != 0 && m.seated(p.Number) {

@@ -264,7 +264,7 @@ type Entrant struct {
 	Grants      bool // a game with this save accepts grants, so the save comes with its receipts
 
 	// Seen, unless nil, has the leases that the caller has revoked. The entry fails with ErrOvertaken if there is
-	// another by now, and always gets a new lease.
+	// another by now.
 	Seen *Holding
 
 	// The entry includes a Return, with these fields of its Visit.
@@ -279,7 +279,6 @@ type entry struct {
 	deleted  int64 // see deletedAt
 
 	// Of the save's rows in overtime_leases:
-	offered     int64 // the newest offer to the entrant's match, or 0
 	last, count int64 // the latest time of an offer, and their number
 }
 
@@ -293,9 +292,8 @@ func (c *conn) admit(x Entrant) (e entry) {
 	e.owner, e.game = owners[x.Player], x.Game
 	c.queueSave(`$1`, e.owner, e.game, &e.saveRow)
 	c.queueDeletedAt(x.Player, &e.deleted)
-	c.queueRow(`SELECT COALESCE(MAX(CASE WHEN match_id = $3 AND base = '' THEN lease END), 0),
-		COALESCE(MAX(offered), 0), COUNT(*) FROM overtime_leases WHERE player = $1 AND game = $2`,
-		[]any{e.owner, e.game, x.Match}, &e.offered, &e.last, &e.count)
+	c.queueRow(`SELECT COALESCE(MAX(offered), 0), COUNT(*) FROM overtime_leases WHERE player = $1 AND game = $2`,
+		[]any{e.owner, e.game}, &e.last, &e.count)
 	if x.Grants {
 		c.queueReceipts(e.owner, e.game, &e.receipts)
 	}
@@ -316,7 +314,7 @@ func (c *conn) admit(x Entrant) (e entry) {
 	return e
 }
 
-// Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save. The
+// Enter returns a player's save, and offers a match a new lease. The current holder keeps it until Seat or Save. The
 // error is a HeldError while a world holds the save, and ErrDeleted.
 func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
 	err = s.updatePlayers(ctx, []string{x.Player}, func(c *conn) {
@@ -324,16 +322,7 @@ func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64,
 		if c.err != nil {
 			return
 		}
-		switch {
-		case x.Seen != nil:
-			lease = s.leases.next(e.latest(), e.deleted)
-		case e.Match == x.Match && e.Lease.Lease > e.rival:
-			lease = e.Lease.Lease
-		case e.offered > e.rival:
-			lease = e.offered
-		default: // there is none, or it stands for a save without the latest grants
-			lease = s.leases.next(e.latest(), e.deleted)
-		}
+		lease = s.leases.next(e.latest(), e.deleted)
 		save = e.stored()
 		save.Receipts = s.receipts.begin(lease, e.receipts)
 		c.queue(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,

@@ -233,9 +233,6 @@ func TestSavesNeverRollBack(t *testing.T) {
 		first := enter("m1", "")
 		save(first, 1<<40, "\x00\xfftwo", SaveWritten)
 		save(first, 1, "late", SaveRepeated)
-		if enter("m1", "\x00\xfftwo") != first {
-			t.Error("entering again revoked the match's own lease")
-		}
 		second := enter("m2", "\x00\xfftwo")
 		save(first, 1<<41, "stale", SaveDeferred)
 		save(first, 1<<40, "again", SaveRepeated)

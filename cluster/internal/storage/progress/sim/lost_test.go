@@ -62,6 +62,7 @@ func payTwice(end bool) func(*fairWorld, *simtest.Visitor) {
 		w.SetDatabase(func() { w.Outage = true })
 		askFair(w, v, payStall, struct{}{})
 		askFair(w, v, payStall, struct{}{})
+		w.Endure(time.Second) // or a write that has read only the first payment may still get through
 		if end {
 			_ = w.End(w.hostOf(v), *v.Match.Load(), "{}") // it gives up before the result is published
 			w.Endure(40 * time.Second)

@@ -126,7 +126,7 @@ func (s *Service) visit(i *loop.Info, id string) store.Visit {
 func (s *Service) enter(ctx context.Context, load func(context.Context) error) error {
 	began := time.Now()
 	err := s.db.AsEntry(ctx, load)
-	if err == nil || err == errSaveInUse || err == errSaveSize || errors.Is(err, errBound) {
+	if err == nil || err == errSaveInUse || err == errLeftPaused || err == errSaveSize || errors.Is(err, errBound) {
 		return err
 	}
 	if reason := lockout.Of(err); reason == lockout.Unloadable || reason == lockout.WorldFailed {
@@ -235,7 +235,7 @@ type entry struct {
 const maxAttempts = 4
 
 // loadSave takes a player's save from all other seats, notes their visit, and fills in the save and a new lease.
-// Besides those of the store, its errors are errSeated, errSaveInUse and errBound.
+// Besides those of the store, its errors are errSeated, errSaveInUse, errLeftPaused and errBound.
 func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, how entry,
 	found survey) (err error) {
 	i, attempts := m.Info(), 0

@@ -38,11 +38,19 @@ var (
 
 	// errSaveInUse makes a client try again.
 	errSaveInUse error = saveInUse{}
+	// errLeftPaused does too.
+	errLeftPaused error = leftPaused{}
 )
 
 type saveInUse struct{ saveUnavailable }
 
 func (saveInUse) Error() string { return "your saved progress is still in use in another match" }
+
+type leftPaused struct{ saveUnavailable }
+
+func (leftPaused) Error() string {
+	return "you have left this world, and can return once it is no longer paused"
+}
 
 // holds reports whether a match has a seat, or a player who is parting, that may change a save with a lease.
 func holds(i *loop.Info, lease uint64) bool {
@@ -103,9 +111,14 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 		return seen, err
 	}
 	var evicted []int // indexes of holders
+	here := to.Info()
 	for k, x := range holders {
+		// The game sees a player leave only after a pause. Until then their old seat is like that of another match.
+		left := here.Paused && x.Match == to.ID() && slices.Contains(here.Parting, uint64(x.Lease))
 		switch f := found[k]; {
-		case x.Match == to.ID():
+		case left && world && !how.transferred:
+			return seen, errLeftPaused
+		case x.Match == to.ID() && (world || !left):
 			if f.Grip != noGrip || world && f.Presence != absent {
 				return seen, errSeated
 			}

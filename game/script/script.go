@@ -65,6 +65,9 @@ type Options struct {
 	Stderr io.Writer    // gets what Node.js itself prints
 	Node   string       // an earlier result of FindNode, which is slow; may be empty
 
+	// Single is for checks. One engine runs all handlers, so that what a game keeps there shows alike in every run.
+	Single bool
+
 	// DebugPort is for development. Unless it is 0, one engine at a time runs the handlers, and accepts a debugger at
 	// that port of 127.0.0.1 once it is free. It may stand still for any time; the limit of a handler's CPU time stays.
 	// The debugger finds the author's files from the working directory.
@@ -99,7 +102,7 @@ func Start(dir string, o Options) (*Program, error) {
 		cmd.Stdout, cmd.Stderr = o.Stderr, o.Stderr
 		return cmd
 	}
-	config := engine.Config{Command: command, Log: o.Log, Memory: engineMemory}
+	config := engine.Config{Command: command, Log: o.Log, Memory: engineMemory, Single: o.Single || o.DebugPort != 0}
 	for _, name := range []string{bundle.Logic, bundle.Logic + ".map"} { // a deploy may replace them
 		file, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {

@@ -25,7 +25,7 @@ func (p *Program) Check(source, built, versions string, o gametest.Options, out 
 		return false, err
 	}
 	start := func() (game.Def, func(), error) {
-		fresh, err := Start(built, Options{Log: slog.New(slog.DiscardHandler), Node: node})
+		fresh, err := Start(built, Options{Log: slog.New(slog.DiscardHandler), Node: node, Single: true})
 		if err != nil {
 			return game.Def{}, nil, err
 		}

@@ -69,7 +69,7 @@ func (r *Run) with(ctx context.Context, f func(p *script.Program, built string) 
 	if err := script.Build(ctx, filepath.Join(r.Dir, project.ScriptEntry), built); err != nil {
 		return err
 	}
-	p, err := script.Start(built, script.Options{Log: r.Log, Stderr: r.Stderr})
+	p, err := script.Start(built, script.Options{Log: r.Log, Stderr: r.Stderr, Single: true})
 	if err != nil {
 		return err
 	}

@@ -82,7 +82,10 @@ func (pool *Pool) pickShared() *process {
 				best = p
 			}
 		}
-		if !spare {
+		switch {
+		case pool.cfg.Single:
+			pool.growLocked(1)
+		case !spare:
 			pool.growLocked(max(2, usable+1))
 		}
 		if best != nil {

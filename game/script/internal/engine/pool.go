@@ -36,8 +36,10 @@ type Config struct {
 	// Memory returns the bytes that all engines should stay within. The default is no limit.
 	Memory func() int64
 
-	// Inspector is where the oldest engine accepts a debugger, if it is valid. That engine then does all the work, and
-	// no engine is given up for standing still.
+	// Single has one engine do all the work, however slow that is. It is not given up for standing still.
+	Single bool
+
+	// Inspector is where the oldest engine accepts a debugger, if it is valid. It requires Single.
 	Inspector netip.AddrPort
 }
 
@@ -87,9 +89,8 @@ func Start(cfg Config) (*Pool, []byte, error) {
 	if cfg.Memory == nil {
 		cfg.Memory = func() int64 { return math.MaxInt64 }
 	}
-	supervise := (*Pool).watch
-	if cfg.Inspector.IsValid() {
-		cfg.Cores, supervise = 1, (*Pool).inspect
+	if cfg.Single {
+		cfg.Cores = 1
 	}
 	pool := &Pool{cfg: cfg, began: time.Now(), done: make(chan struct{}), suspects: map[string]time.Duration{}}
 	pool.change.L = &pool.mu
@@ -98,7 +99,12 @@ func Start(cfg Config) (*Pool, []byte, error) {
 		return nil, nil, err
 	}
 	pool.addLocked(first)
-	pool.running.Go(func() { supervise(pool) })
+	switch {
+	case cfg.Inspector.IsValid():
+		pool.running.Go(pool.inspect)
+	case !cfg.Single:
+		pool.running.Go(pool.watch)
+	}
 	return pool, declaration, nil
 }
 

@@ -297,7 +297,7 @@ func (p *process) pass(h header) bool {
 
 func (p *process) noteMemory(bytes int64) {
 	p.memory.Store(bytes)
-	if bytes-p.loaded > maxGrowth && !p.pool.cfg.Inspector.IsValid() {
+	if bytes-p.loaded > maxGrowth && !p.pool.cfg.Single {
 		p.retire()
 	}
 }

@@ -165,7 +165,7 @@ func (s *Session) place(now time.Duration) waiter {
 	t := s.tenant
 	w := waiter{tenant: t, lane: trial, rank: now + t.excess}
 	switch {
-	case s.pool.cfg.Inspector.IsValid():
+	case s.pool.cfg.Single:
 		w.lane = shared
 	case s.stalls || t.stalling > 0:
 		w.lane = stalling
@@ -185,7 +185,7 @@ func (s *Session) hasEvents() bool { return len(s.log) > 0 && parseHeader(s.log)
 
 // stall keeps other sessions from waiting for this one any longer.
 func (s *Session) stall() {
-	if s.stalled {
+	if s.stalled || s.pool.cfg.Single {
 		return
 	}
 	t := s.tenant

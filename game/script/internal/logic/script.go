@@ -192,12 +192,18 @@ func (s *script) adoptTenant(tracker *cause.Tracker) {
 	if tracker == nil {
 		return
 	}
-	tenant, known := tracker.Tenant.(Tenant)
-	if !known {
-		tenant = s.newTenant() // which is not charged with the start
-		tracker.Tenant = tenant
+	kept, _ := tracker.Tenant.(keptTenant)
+	if kept.program != s.program {
+		kept = keptTenant{s.program, s.newTenant()} // which is not charged with the start
+		tracker.Tenant = kept
 	}
-	s.tenant = tenant
+	s.tenant = kept.tenant
+}
+
+// keptTenant is a tenant of one program's engines. A match that continues in another program needs a new one.
+type keptTenant struct {
+	program *program
+	tenant  Tenant
 }
 
 func (s *script) writeArguments(handler int, c dynamic.Call) {

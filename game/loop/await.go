@@ -90,11 +90,26 @@ func (p *planner) giveUpSeat(s *seatOf) {
 func (p *planner) evict(s *seatOf) {
 	switch {
 	case s.evicted != 0:
+	case !p.core.has(behavior.RepliesBeforeEviction):
+		p.evictUnanswered(s)
 	case p.hasCommand(s) || p.mayAwait(s):
 		s.evicted, s.waiting = p.rec.Tick, commandQueue{}
 		p.leavers = append(p.leavers, s)
 	default:
 		p.evictNow(s)
+	}
+}
+
+// evictUnanswered is evict without behavior.RepliesBeforeEviction: the link closes at once.
+func (p *planner) evictUnanswered(s *seatOf) {
+	switch {
+	case !p.mayAwait(s):
+		p.evictNow(s)
+	case s.link != nil:
+		p.owed = append(p.owed, output{link: s.link, text: EvictedText})
+		p.giveUpSeat(s)
+	case !slices.Contains(p.leavers, s):
+		p.leavers = append(p.leavers, s)
 	}
 }
 

@@ -58,7 +58,7 @@ func TestTransferWaitsForTheAnswerButNotForEver(t *testing.T) {
 
 func TestEvictedBuyerStaysConnectedForTheAnswer(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, l := startMarket(t, nil)
+		m, l := startMarket(t, func(c *Config) { c.Format = journal.Latest() })
 		tell(t, m, l, "buy")
 		_, err := m.Revoke(7, true)
 		ok(t, err)

@@ -137,8 +137,8 @@ func (c *Core) fixScores() {
 // Closing reports whether the match has ended, and only waits for the outcomes of its calls.
 func (c *Core) Closing() bool { return c.closing && !c.stopped }
 
-// locked reports whether newcomers are refused.
-func (c *Core) locked() bool { return c.later.locked || c.Closing() }
+// locked reports whether the game or its finale refuses newcomers.
+func (c *Core) locked() bool { return c.later.locked || c.finale.on && c.Closing() }
 
 // unanswered returns the calls with side effects that a player or the end of the match has waited for in vain.
 func (c *Core) unanswered() (list []Notice) {

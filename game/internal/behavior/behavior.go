@@ -85,9 +85,10 @@ const (
 	StoredReservations  = Behavior(journal.Format10) // promised seats are part of the state
 	SubstantialPayments = Behavior(journal.Format10) // a partial payment is at least a third of the largest amount
 
-	YieldedSaves = Behavior(journal.Format11) // a seat can give its save up to another match, and get it back
-	NamedSenders = Behavior(journal.Format11) // only a command and SendFrom give a grant a sender
-	FinalAnswers = Behavior(journal.Format11) // a match that ends first gets the answers of its services
+	RepliesBeforeEviction = Behavior(journal.Format11) // an evicted player stays connected for their replies
+	YieldedSaves          = Behavior(journal.Format11) // a seat can give its save up to another match, and get it back
+	NamedSenders          = Behavior(journal.Format11) // only a command and SendFrom give a grant a sender
+	FinalAnswers          = Behavior(journal.Format11) // a match that ends first gets the answers of its services
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -68,6 +69,21 @@ func (n *Node) turnedAway(m *netcode.Match, player string) {
 	}
 }
 
+// closedTo returns why a match is going to refuse a newcomer, who then must not lose their save in another one. Players
+// whom it expects are left to the match, which keeps seats for them.
+func closedTo(i *loop.Info, id string) error {
+	switch {
+	case slices.ContainsFunc(i.Lineup, func(e game.Entry) bool { return e.ID == id }),
+		slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id }):
+		return nil
+	case i.Locked:
+		return errors.New("the match takes nobody new")
+	case i.Claimed() >= i.Seats:
+		return errors.New("match is full")
+	}
+	return nil
+}
+
 // admit is netcode.Config.Admit.
 func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
 	cfg, who := m.Config(), &a.Who
@@ -78,7 +94,14 @@ func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) erro
 		return tryAgain{err}
 	}
 	takesSave := cfg.Game.Saves && cfg.Progress && !a.Resume && !who.Spectator && !who.Bot
-	if takesSave && !m.Info().Seated(who.ID) {
+	if i := m.Info(); takesSave && !i.Seated(who.ID) {
+		if slices.Contains(i.Removed, who.ID) {
+			a.Seated = true // so the match tells them why, and seats nobody without a save
+			return nil
+		}
+		if err := closedTo(i, who.ID); err != nil {
+			return tryAgain{err}
+		}
 		limited, cancel := context.WithTimeout(ctx, answerWait)
 		defer cancel()
 		if !n.host.AwaitAnswers(limited, cfg.Game, who.ID) {

@@ -1,8 +1,6 @@
 package playerapi_test
 
 import (
-	"encoding/json"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -37,6 +35,10 @@ func TestRefusedJoinLeavesTheSaveWithItsMatch(t *testing.T) {
 		invited, err := ada.JoinCode(ctx, room.Code)
 		check(t, err)
 		n.event(t, room.Match, "lock")
+		eventually(t, "the room is locked", func() bool {
+			_, err := n.player("Cy").JoinCode(ctx, room.Code)
+			return err != nil && strings.Contains(err.Error(), "not accepting")
+		})
 		dial(t, invited).wantEnd(t, "")
 		n.event(t, own.Match, "save 9")
 		own.disconnect()
@@ -55,19 +57,16 @@ func TestSaveReturnsFromAMatchThatDidNotChangeIt(t *testing.T) {
 		n.operate(t, "POST", "/v1/matches/"+room.Match+"/pause", `{"paused":true}`)
 		play(ada.JoinCode(ctx, room.Code))
 		own.disconnect()
-		tries := 0 // the room takes the lease a moment after Ada has joined, and until then saves succeed
-		eventually(t, "a save is rejected while Ada is in the room", func() bool {
-			tries++
-			n.event(t, own.Match, "save 8."+strconv.Itoa(tries))
-			var status struct {
-				RefusedSaves int `json:"refused_saves"`
-			}
-			check(t, json.Unmarshal([]byte(n.operate(t, "GET", "/v1/store", "")), &status))
-			return status.RefusedSaves > 0
+		n.event(t, own.Match, "save 8")
+		eventually(t, "the change is dropped while Ada is in the room", func() bool {
+			return strings.Contains(n.operate(t, "GET", "/metrics", ""), `kind="save_change_dropped"} 1`)
 		})
+		awaitSave(t, ada, "1")
 		n.operate(t, "POST", "/v1/matches/"+room.Match+"/kick", `{"player":"`+own.Player+`"}`)
-		n.event(t, own.Match, "save 9")
-		awaitSave(t, ada, "save 9")
+		awaitProfile(t, ada, "the first match has the save again", func(p client.Profile) bool {
+			n.event(t, own.Match, "save 9")
+			return string(p.Saves["visits"]) == "save 9"
+		})
 	})
 }
 

@@ -1,6 +1,6 @@
 // Regenerates schema/wire (Go) and schema/ts (TypeScript) from schema/protocol.fbs, after checking that the schema
-// still reads what released clients send and the other way round. With --check it writes nothing and fails if what is
-// committed differs.
+// still reads what released clients send and the other way round. It also writes the op codes of game/script in Go.
+// With --check it writes nothing and fails if what is committed differs.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -41,6 +41,21 @@ if (files.size < 10) {
   console.error(`flatc generated only ${files.size} files`);
   process.exit(1);
 }
+
+// Each member of an enum becomes a constant, such as opOpen for Op.Open.
+const script = path.join('..', 'game', 'script', 'internal');
+const enums = read(path.join(script, 'js', 'runtime', 'protocol.ts')).matchAll(/const enum (\w)(\w*) \{([^}]*)\}/g);
+let codes = '// Code generated from js/runtime/protocol.ts by make generate. DO NOT EDIT.\n\npackage logic\n';
+for (const [, initial, rest, members] of enums) {
+  let next = 0;
+  codes += `\n// The members of ${initial}${rest}.\nconst (\n`;
+  for (const [, member, given] of members.matchAll(/^ {2}(\w+)(?: = (-?\d+))?,/gm)) {
+    next = Number(given ?? next);
+    codes += `${initial.toLowerCase()}${rest}${member} = ${next++}\n`;
+  }
+  codes += ')\n';
+}
+files.set(path.join(script, 'logic', 'protocol.go'), execFileSync('gofmt', { input: codes, encoding: 'utf8' }));
 
 const stale = [];
 for (const dir of ['wire', 'ts']) {

@@ -13,42 +13,43 @@ import (
 func (r *response) effect(item uint8) {
 	in, t := &r.reader, r.tick
 	switch item {
-	case effectSend:
+	case itemSend:
 		t.Send(game.Channel(in.Uint32()), r.value())
-	case effectSendPredicted:
+	case itemSendPredicted:
 		t.SendPredicted(game.Channel(in.Uint32()), in.Uint32(), r.value())
-	case effectEnd:
+	case itemEnd:
 		end := [...]func(any){
-			endRound: t.End, endMatch: t.Finish, callOffRound: t.CallOffRound, callOffMatch: t.CallOffMatch,
+			endingRound: t.End, endingMatch: t.Finish,
+			endingCallOffRound: t.CallOffRound, endingCallOffMatch: t.CallOffMatch,
 		}
 		how := in.Uint8()
 		end[how](r.value())
-	case effectSetTeam:
+	case itemSetTeam:
 		t.SetTeam(in.Uint32(), in.Uint32())
-	case effectKick:
+	case itemKick:
 		t.Kick(in.Uint32(), in.String())
-	case effectLock:
+	case itemLock:
 		t.Lock(in.Bool())
-	case effectSetAbsent:
+	case itemSetAbsent:
 		t.SetAbsent(in.Uint32(), in.Bool())
-	case effectFinalScore:
+	case itemFinalScore:
 		t.FinalScore(in.Uint32(), int32(in.Uint32()))
-	case effectPoints:
+	case itemPoints:
 		write := t.AddPoints
 		if in.Bool() {
 			write = t.BestPoints
 		}
 		write(in.String(), in.String(), int64(in.Float64()))
-	case effectEmit:
+	case itemEmit:
 		t.Tick.Emit(in.String(), in.Sized())
-	case effectLog:
+	case itemLog:
 		t.Log(in.String())
-	case effectCall:
+	case itemCall:
 		s := r.Services[in.Uint32()]
 		structs.Service[any, any]{Name: s.Name, Timeout: s.Timeout, ReadOnly: s.ReadOnly}.Call(t, r.value())
-	case effectBotInput:
+	case itemBotInput:
 		r.bot.Input(r.value())
-	case effectBotSend:
+	case itemBotSend:
 		r.bot.Send(in.String(), r.value())
 	default:
 		r.answer(item)
@@ -68,22 +69,22 @@ func (r *response) answer(item uint8) {
 	}()
 	out.Bool(true)
 	switch item {
-	case askID:
+	case itemAskID:
 		out.Uint32(t.NewID())
-	case askAfter:
+	case itemAskAfter:
 		out.Uint32(t.After(in.Float64(), r.value()))
-	case askAt:
+	case itemAskAt:
 		out.Uint32(t.At(game.Time(in.Float64()), r.value()))
-	case askCancel:
+	case itemAskCancel:
 		out.Bool(t.Cancel(in.Uint32()))
-	case askShuffle:
+	case itemAskShuffle:
 		t.Shuffle(int(in.Uint32()), func(_, j int) { out.Uint32(uint32(j)) })
 		writeRand(out, t.Rand)
-	case askLineup:
+	case itemAskLineup:
 		r.script.known.scores = readScores(in) // the engine is busy, and has the only present state
 		defer r.script.forget()
 		writeLineup(out, t.Lineup())
-	case askLag:
+	case itemAskLag:
 		out.Float64(t.Lag(in.Uint32()))
 	default:
 		panic(copying.ErrMalformed)

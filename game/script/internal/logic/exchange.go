@@ -140,7 +140,7 @@ func (x *exchange) failure(err error) *dynamic.Failure {
 		return &dynamic.Failure{Text: err.Error()}
 	}
 	i, what := runaway.Culprit()
-	if i == copyingState {
+	if i == progressCopying {
 		x.blame(-1)
 		return &dynamic.Failure{Text: "copying the state " + what, Runaway: true}
 	}

@@ -39,7 +39,7 @@ type Party interface {
 type Runaway interface {
 	error
 	// Culprit returns the index of the call within the request, or a negative number, and what it has done.
-	// The number is copyingState if no handler was running.
+	// The number is progressCopying if no handler was running.
 	Culprit() (call int, what string)
 }
 

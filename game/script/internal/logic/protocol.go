@@ -1,61 +1,61 @@
+// Code generated from js/runtime/protocol.ts by make generate. DO NOT EDIT.
+
 package logic
 
-// The numbers of this file are also in js/runtime/protocol.ts, which says what follows each.
-
-// The parts of a request.
+// The members of Op.
 const (
-	opOpen uint8 = iota + 1
-	opTick
-	opRand
-	opCall
-	opInput
-	opSees
-	opCopy
+	opOpen  = 1
+	opTick  = 2
+	opRand  = 3
+	opCall  = 4
+	opInput = 5
+	opSees  = 6
+	opCopy  = 7
 )
 
-// The parts of a response, or of a question, which is the last.
+// The members of Item.
 const (
-	itemInput uint8 = iota + 1
-	itemRand
-	itemState
-	itemBots
-	itemResult
-	itemRefusal
-	itemThrown
-
-	effectSend
-	effectSendPredicted
-	effectEnd
-	effectSetTeam
-	effectKick
-	effectLock
-	effectSetAbsent
-	effectFinalScore
-	effectPoints
-	effectEmit
-	effectLog
-	effectCall
-	effectBotInput
-	effectBotSend
-
-	askID
-	askAfter
-	askAt
-	askCancel
-	askShuffle
-	askLineup
-	askLag
-
-	itemSpent
+	itemInput         = 1
+	itemRand          = 2
+	itemState         = 3
+	itemBots          = 4
+	itemResult        = 5
+	itemRefusal       = 6
+	itemThrown        = 7
+	itemSend          = 8
+	itemSendPredicted = 9
+	itemEnd           = 10
+	itemSetTeam       = 11
+	itemKick          = 12
+	itemLock          = 13
+	itemSetAbsent     = 14
+	itemFinalScore    = 15
+	itemPoints        = 16
+	itemEmit          = 17
+	itemLog           = 18
+	itemCall          = 19
+	itemBotInput      = 20
+	itemBotSend       = 21
+	itemAskID         = 22
+	itemAskAfter      = 23
+	itemAskAt         = 24
+	itemAskCancel     = 25
+	itemAskShuffle    = 26
+	itemAskLineup     = 27
+	itemAskLag        = 28
+	itemSpent         = 29
 )
 
-// copyingState is the culprit of a runaway while the engine copies a state.
-const copyingState = -1
-
-// The ways in which effectEnd ends a round.
+// The members of Progress.
 const (
-	endRound uint8 = iota
-	endMatch
-	callOffRound
-	callOffMatch
+	progressCopying = -1
+	progressUnknown = -2
+)
+
+// The members of Ending.
+const (
+	endingRound        = 0
+	endingMatch        = 1
+	endingCallOffRound = 2
+	endingCallOffMatch = 3
 )

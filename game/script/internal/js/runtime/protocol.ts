@@ -1,4 +1,5 @@
-// The numbers of logic/protocol.go. A value is the index of its type, and then its copy.
+// The op codes of both languages: `make generate` writes logic/protocol.go from these enums, with opOpen for Op.Open.
+// A value is the index of its type, and then its copy.
 
 /** The version of all that a bundle and the server say to each other; see declaration.Protocol. */
 export const protocol = 1;

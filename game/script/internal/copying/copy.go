@@ -214,7 +214,7 @@ const maxSafeInteger = 1<<53 - 1
 func (t *Type) Check(p Pointer) error {
 	switch t.Kind {
 	case Scalar:
-		if v := t.Value(p); v.CanInt() && max(v.Int(), -(v.Int()+1)) >= maxSafeInteger {
+		if v := t.Value(p); v.CanInt() && (v.Int() > maxSafeInteger || v.Int() < -maxSafeInteger) {
 			return fmt.Errorf("%d is too large", v.Int())
 		}
 	case Enum:

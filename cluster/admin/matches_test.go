@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 )
 
 func TestCreateMatch(t *testing.T) {
@@ -217,6 +218,19 @@ func FuzzCreateMatch(f *testing.F) {
 		w := call(s, "POST", "/v1/matches", body, "Idempotency-Key", key)
 		if made := len(n.specs); (w.Code == 201) != (made == 1) || w.Code != 201 && w.Code/100 != 4 {
 			t.Errorf("status %d, %d matches made", w.Code, made)
+		}
+	})
+}
+
+// A route without At cannot follow a match that has migrated.
+func TestAMigrationIsBusyForARouteOfThisNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newTest(t, func(c *Config) {
+			moved := func(*Call, struct{}) (Nothing, error) { return Nothing{}, ErrMoved }
+			c.Routes = []Route{Op("look", "GET /look", 204, "Look", moved)}
+		})
+		if w := call(s, "GET", "/look", ""); w.Code != 503 {
+			t.Errorf("status %d: %s", w.Code, w.Body)
 		}
 	})
 }

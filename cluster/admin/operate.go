@@ -48,9 +48,9 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 		return errRevoked
 	}
 	hops, _ := r.Context().Value(passedOn{}).(int)
-	look := route.at != nil && hops == 0
+	look := hops == 0
 	for end := time.Now().Add(followTime); ; look = true {
-		if look {
+		if look && route.at != nil {
 			node, err := route.at(r.Context(), vars["id"])
 			if err != nil {
 				return err

@@ -73,6 +73,8 @@ type developer struct {
 	step    string     // what a long build has last said of itself
 
 	debugPort int // of a game in TypeScript; start chooses it once, so that a debugger can reconnect after a reload
+
+	retryLimit time.Duration // of the next start, if the last one has taken too long; only for the goroutine of watch
 }
 
 // Run develops a game until ctx is done. It ends what it has started.
@@ -176,7 +178,7 @@ func (d *developer) watch(ctx context.Context) {
 	defer checks.wait()
 	tried := sync.OnceFunc(func() { close(d.tried) })
 	reload := false // embedded files have changed since the last build that started
-	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
+	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = d.next(ctx, w) {
 		rules.cancel()
 		checks.cancel()
 		var listing sync.WaitGroup
@@ -208,6 +210,14 @@ func (d *developer) watch(ctx context.Context) {
 	}
 }
 
+// next waits for a reason to build again. A start that has taken too long is one.
+func (d *developer) next(ctx context.Context, w *watcher) (c change, ok bool) {
+	if d.retryLimit == 0 {
+		return w.wait(ctx)
+	}
+	return change{seen: time.Now()}, ctx.Err() == nil
+}
+
 // followLines passes on what the author types, until ctx is done. A line with a digit is for the clock, and any other
 // restarts the round.
 func (d *developer) followLines(ctx context.Context) {
@@ -231,7 +241,8 @@ func (d *developer) followLines(ctx context.Context) {
 
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
 func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, needsCgo func() bool) bool {
-	began := time.Now()
+	began, limit := time.Now(), max(startLimit, d.retryLimit)
+	d.retryLimit = 0
 	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
 	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
 	if d.playing() == nil {
@@ -249,7 +260,7 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 	d.starting.Lock()
 	started := sync.OnceFunc(d.starting.Unlock)
 	defer started()
-	next, err := d.start(ctx, build, exe, old)
+	next, err := d.start(ctx, build, exe, old, limit)
 	if err != nil {
 		if ctx.Err() == nil && !errors.Is(err, errRefused) {
 			d.say("start", "%v", err)

@@ -56,6 +56,15 @@ type news struct {
 
 func (n *news) setText(text string) { n.set(func(u *update) { u.Text = text }) }
 
+// withdraw removes a text, unless another has replaced it.
+func (n *news) withdraw(text string) {
+	n.set(func(u *update) {
+		if u.Text == text {
+			u.Text = ""
+		}
+	})
+}
+
 func (n *news) reloadPages() {
 	n.set(func(u *update) { u.Page = max(u.Page+1, time.Now().UnixMilli()) }) // differs between runs too
 }

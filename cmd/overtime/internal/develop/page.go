@@ -113,6 +113,10 @@ func (d *developer) report(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	b, _ := io.ReadAll(io.LimitReader(r.Body, 64<<10))
+	if kind == outdated {
+		d.news.withdraw("rules: " + printable(strings.TrimSpace(string(b))))
+		return
+	}
 	d.say(kind, "%s", b)
 }
 

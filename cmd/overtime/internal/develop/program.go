@@ -32,16 +32,23 @@ type program struct {
 // errRefused says that the rules failed the rehearsal; the program has said why.
 var errRefused = errors.New("refused")
 
+// errSlow says that a program has not become ready in time, and was ended.
+var errSlow = errors.New("the program is not ready")
+
 const (
-	refusedCode = 3       // exit code for that, see cluster/internal/tools/devtools/develop
-	moved       = "moved" // kind of the report that a program's matches are with the next one
-	startLimit  = 30 * time.Second
-	meetLimit   = 3 * time.Second  // for a program to learn of its successor
-	endLimit    = 12 * time.Second // for moving matches and stopping
+	refusedCode   = 3          // exit code for that, see cluster/internal/tools/devtools/develop
+	moved         = "moved"    // kind of the report that a program's matches are with the next one
+	outdated      = "outdated" // kind of the report that withdraws one of the kind "rules"
+	startLimit    = 30 * time.Second
+	maxStartLimit = 2 * time.Minute  // each start that takes too long doubles the limit of the next, up to this
+	meetLimit     = 3 * time.Second  // for a program to learn of its successor
+	endLimit      = 12 * time.Second // for moving matches and stopping
 )
 
 // start starts a program and waits until it can take matches.
-func (d *developer) start(ctx context.Context, build uint32, exe string, old *program) (*program, error) {
+func (d *developer) start(
+	ctx context.Context, build uint32, exe string, old *program, limit time.Duration,
+) (*program, error) {
 	ports, err := freePorts(4)
 	if err != nil {
 		return nil, err
@@ -70,7 +77,15 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 		return nil, err
 	}
 	p.build, p.admin, p.gossip = build, ports[1], ports[2]
-	return p, p.await(ctx, "/readyz")
+	if err = p.await(ctx, "/readyz", limit); errors.Is(err, errSlow) {
+		d.retryLimit = min(2*limit, maxStartLimit)
+		question := "does its main call server.Main or cluster.Run?"
+		if d.Project.Script {
+			question = "is the machine busy, or does server.ts wait for something as it loads?"
+		}
+		err = fmt.Errorf("%w, and is started again: %s", err, question)
+	}
+	return p, err
 }
 
 // launchConfig says how to start a program.
@@ -122,8 +137,8 @@ func launch(c launchConfig) (*program, error) {
 var probeClient = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
 
 // await waits until a program answers at a path, and ends it if it does not.
-func (p *program) await(ctx context.Context, path string) error {
-	for limit := time.Now().Add(startLimit); ; {
+func (p *program) await(ctx context.Context, path string, limit time.Duration) error {
+	for end := time.Now().Add(limit); ; {
 		if r, err := probeClient.Get("http://" + p.listen + path); err == nil {
 			if r.Body.Close(); r.StatusCode == http.StatusOK {
 				return nil
@@ -140,10 +155,9 @@ func (p *program) await(ctx context.Context, path string) error {
 			return ctx.Err()
 		case <-time.After(5 * time.Millisecond):
 		}
-		if time.Now().After(limit) {
+		if time.Now().After(end) {
 			p.end(ctx)
-			return fmt.Errorf("the program is not ready after %v: does its main call server.Main or cluster.Run?",
-				startLimit)
+			return fmt.Errorf("%w after %v", errSlow, limit)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func Replay(ctx context.Context, game *project.Project, file, listen string, log
 		if err != nil {
 			return err
 		}
-		if err := p.await(ctx, "/_replay/look"); errors.Is(err, errRefused) {
+		if err := p.await(ctx, "/_replay/look", startLimit); errors.Is(err, errRefused) {
 			return fmt.Errorf("the game cannot replay %s", file) // and has said why
 		} else if err != nil {
 			return err
@@ -171,7 +171,7 @@ func (d *developer) show(ctx context.Context, r recording) (url string, err erro
 	if err != nil {
 		return "", err
 	}
-	if err := next.await(ctx, "/_replay/look"); err != nil {
+	if err := next.await(ctx, "/_replay/look", startLimit); err != nil {
 		return "", fmt.Errorf("%w: %s", err, next.tail.text())
 	}
 	d.past.program = next

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -26,12 +25,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	def = def.WithBuild(o.Build)
 	def.Loads, def.Exact = o.Loads, false
 	o.note(name, version)
-	var told sync.Map // rehearsals load the same state again and again
-	once := func(kind, text string) {
-		if _, old := told.LoadOrStore(kind+text, true); !old {
-			go say(kind, text)
-		}
-	}
+	reports := newReports(say)
 	if door := def.Door; door != nil {
 		def.Door = func(m game.Match, v game.Visitor) error {
 			if g, ok := m.(*guarded); ok {
@@ -83,8 +77,8 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 		}
 		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
 			world: def.Worlds && s.Name != "", standby: o.isSuccessor(name, s.Saved), hz: s.Hz,
-			kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s),
-			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
+			kinds: kinds, reports: reports, fresh: true, look: o.Look, keep: o.keeper(name, version, s),
+			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: reports.once}}, nil
 	}
 	return def
 }
@@ -106,16 +100,17 @@ type guarded struct {
 	still   bool   // the rules have failed: nothing moves until other ones come
 	round   uint32 // of those that the author began
 	anew    bool   // a new round under players who are there already
+	fresh   bool   // the match or round was not loaded, and has had no good tick yet
 	world   bool   // it has no round to restart
 	kinds   []game.Kind
 	rows    *game.Rows       // nil: none yet, or a goroutine that was given up may still write to them
 	write   func(*game.Rows) // puts the rows of Match into those; nil: not made yet
-	say     func(kind, text string)
+	reports *reports
 	look    string // where the author sees what led to a failure; "" if nowhere
 	keep    func(t *game.Tick, state []byte)
 	held    held
 
-	viewsHang bool // Viewpoint or ViewRows has not returned
+	viewsHang bool // Viewpoint, ViewRows or Postpone has not returned
 
 	hz   int
 	skip atomic.Bool // the author wants the next timer to fire; any goroutine
@@ -126,11 +121,12 @@ func (g *guarded) Step(t *game.Tick) {
 	if n := rounds.Load(); n != g.round && !g.world {
 		if m, err := g.begin(); err == nil {
 			g.Match, g.write, g.round, g.anew, g.still, g.last = m, nil, n, true, false, nil
-			g.viewsHang = false
+			g.viewsHang, g.fresh = false, true
 		}
 	}
 	if g.still {
 		g.held.add(t)
+		g.postpone()
 		return
 	}
 	fresh := *t
@@ -151,11 +147,23 @@ func (g *guarded) Step(t *game.Tick) {
 	if err != nil {
 		g.held.add(&fresh)
 		g.pause(err)
+		g.postpone()
 		return
+	}
+	if g.fresh {
+		g.fresh = false
+		g.reports.began()
 	}
 	g.last = state
 	g.held.clear()
 	g.keep(t, state)
+}
+
+// postpone keeps the game's deadlines from coming nearer in a tick without effect, as an operator's pause does.
+func (g *guarded) postpone() {
+	if _, ok := g.Match.Match.(game.Postponer); ok {
+		g.callView("Postpone", func(m game.Match) { m.(game.Postponer).Postpone(1) })
+	}
 }
 
 // ask calls the game's door. One that fails refuses, and one that hangs also pauses the match.
@@ -177,7 +185,7 @@ func (g *guarded) call(name string, f func(game.Match)) error {
 	if errors.Is(err, sandbox.ErrStuck) {
 		g.pause(fmt.Errorf("in %s: %w", name, err))
 	} else if err != nil {
-		g.say("rules", name+": "+err.Error())
+		g.reports.once("rules", name+": "+err.Error())
 	}
 	return err
 }
@@ -220,7 +228,7 @@ func (g *guarded) pause(why error) {
 	if g.look != "" {
 		failed += "\nWatch the recording that led to it: " + g.look
 	}
-	g.say("rules", failed)
+	g.reports.paused(failed)
 }
 
 // Stalled tells package loop that the last Step had no effect, so that the answers of services wait for a later one.
@@ -278,12 +286,13 @@ func rowsWriter(m game.Match) func(*game.Rows) {
 
 // Load implements game.Match. What another build has saved is loaded as far as it goes.
 func (g *guarded) Load(b []byte) error {
+	g.fresh = false
 	err := g.load(b)
 	if !g.older {
 		return err
 	}
 	g.older = false
-	say := g.say
+	say := g.reports.once
 	if g.standby { // it would tell the author's change in reverse
 		say = func(string, string) {}
 	}

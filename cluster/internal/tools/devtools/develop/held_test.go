@@ -104,3 +104,41 @@ func TestRestartDropsHeldCommands(t *testing.T) {
 		t.Errorf("the new round has seen %q", seen)
 	}
 }
+
+func TestTimersStandStillUntilTheFix(t *testing.T) {
+	type state struct {
+		Rung uint32 `show:"all"`
+	}
+	type bell struct{}
+	build := func(o Order, failsAt uint32) *gametest.Sim {
+		def := structs.Rules[state]{
+			Def: game.Def{Name: "turn", Version: 1, Hz: 10},
+			Step: func(_ *state, t *structs.Tick) {
+				if t.N == 1 {
+					t.After(1, bell{})
+				} else if t.N == failsAt {
+					panic("oh")
+				}
+			},
+			Handlers: []structs.Handler[state]{structs.Timer(func(s *state, t *structs.Tick, _ bell) { s.Rung = t.N })},
+		}.Game()
+		s, err := gametest.New(Guard(def, o, func(string, string) {}), game.Setup{Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	o := order(t, 1)
+	s := build(o, 5)
+	s.Run(104) // of which 100 have no effect
+	o.Build++
+	fixed := build(o, 0).Match
+	if err := fixed.Load(s.Match.Save(nil)); err != nil {
+		t.Fatal(err)
+	}
+	s.Match = fixed
+	s.Run(20)
+	if rung := structs.State[state](fixed.(*guarded).Match.Match).Rung; rung != 111 {
+		t.Errorf("the timer for tick 11 has run in tick %d", rung)
+	}
+}

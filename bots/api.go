@@ -140,7 +140,8 @@ type newMatch struct {
 	Seed   uint64 `json:"seed,omitempty"`
 	Rounds int    `json:"rounds,omitempty"`
 
-	Labels map[string]string `json:"labels,omitempty"`
+	Settings json.RawMessage   `json:"settings,omitempty"`
+	Labels   map[string]string `json:"labels,omitempty"`
 }
 
 // createMatch makes a match; again with the same idempotency key it answers with the one that was made.

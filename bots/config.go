@@ -2,6 +2,7 @@ package bots
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -104,6 +105,10 @@ type Config struct {
 
 	// Queue is the queue that they enter. If it is empty, they use quickplay.
 	Queue string
+
+	// Settings are those of the matches, as JSON. If it is empty, they have the game's defaults. It cannot be combined
+	// with Matchmake or Arrivals.
+	Settings string
 }
 
 // Bounds of a run.
@@ -145,6 +150,10 @@ func (c *Config) Validate() error {
 		return fmt.Errorf("--churn is %g; want 0 to 1", c.Churn)
 	case c.Skill < 0 || c.Skill > 100:
 		return fmt.Errorf("skill is %d; want 0 to 100", c.Skill)
+	case c.Settings != "" && !json.Valid([]byte(c.Settings)):
+		return fmt.Errorf(`--settings must be JSON, such as '{"goal":5}', not %.100s`, c.Settings)
+	case c.Settings != "" && (c.Matchmake || c.Arrivals != 0):
+		return errors.New("--settings does not work with --matchmake or --arrivals, whose matches the server creates")
 	case c.Arrivals != 0:
 		return c.validateArrivals()
 	}

@@ -212,7 +212,7 @@ func (r *run) makeMatch(ctx context.Context, admin string, i int) made {
 	var id string
 	err := patiently(ctx, func() (err error) {
 		wish := newMatch{Game: r.cfg.Game, Seats: r.cfg.Players + r.cfg.Open, TickHz: r.cfg.TickHz, Seed: r.cfg.Seed + uint64(i)}
-		wish.Rounds = r.rounds
+		wish.Rounds, wish.Settings = r.rounds, []byte(r.cfg.Settings)
 		if r.cfg.Open > 0 {
 			wish.Labels = map[string]string{"open": "true"}
 		}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -208,5 +209,24 @@ func TestPlay(t *testing.T) {
 	}
 	if err := bots.Play(t.Context(), bots.Seat{URL: place.URL, Token: "rubbish", Def: arena.Game(), Seed: 1}); err == nil {
 		t.Error("a bad token was taken")
+	}
+}
+
+func TestMatchesGetTheSettings(t *testing.T) {
+	asked := make(chan string, 1)
+	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var match struct{ Settings json.RawMessage }
+		if r.Method == http.MethodPost && json.NewDecoder(r.Body).Decode(&match) == nil {
+			asked <- string(match.Settings)
+		}
+		w.WriteHeader(http.StatusBadRequest)
+	}))
+	defer admin.Close()
+	_, err := bots.Run(t.Context(), bots.Config{
+		Target: admin.URL, Admin: admin.URL, Matches: 1, Players: 2, Duration: time.Second, Settings: `{"goal":5}`,
+		Game: "arena", Games: map[string]game.Def{"arena": arena.Game()},
+	})
+	if len(asked) == 0 || <-asked != `{"goal":5}` {
+		t.Errorf("no match with the settings was asked for: %v", err)
 	}
 }

@@ -143,6 +143,8 @@ func TestConfig(t *testing.T) {
 		"players": func(c *Config) { c.Players = 300 }, "all": func(c *Config) { c.Matches, c.Players = 1000, 100 }, "duration": func(c *Config) { c.Duration = 0 },
 		"game": func(c *Config) { c.Game = "h" }, "churn": func(c *Config) { c.Churn = 1.5 }, "network": func(c *Config) { c.Network = "modem" },
 		"skill": func(c *Config) { c.Skill = 101 }, "hz": func(c *Config) { c.TickHz = 1000 },
+		"settings":            func(c *Config) { c.Settings = "{goal:5}" },
+		"settings of tickets": func(c *Config) { c.Settings, c.Matchmake = "{}", true },
 	} {
 		c := good
 		if spoil(&c); c.Validate() == nil {

@@ -12,7 +12,8 @@ import (
 // rounding finds floats that a game changes by less than half a step of their scale in each tick.
 //
 // From outside, x += 0.01 looks like x = 0.01, which loses nothing. So a suspect counts only if it drifts in a second
-// run, in which nothing is rounded.
+// run, in which nothing is rounded. And a player who barely tilts a stick for a while looks the same as such a rule,
+// so a suspect is cleared if its gradual changes arrive in any of some further runs.
 type rounding struct {
 	off        bool
 	last, next map[roundedKey]roundedValue
@@ -47,6 +48,9 @@ type trend struct {
 const (
 	minSmallChanges = 30
 	roundingNoise   = 1e-5 // steps
+
+	furtherRuns  = 3
+	furtherTicks = 600 // however short the test's own runs are
 )
 
 func (r *rounding) measure(m inspect.Match) {
@@ -93,17 +97,24 @@ func (f *roundedField) add(change, drift float64) float64 {
 
 // findings returns the fields of a run whose changes are lost.
 func (r *rounding) findings(def game.Def, setup game.Setup, o Options) (list []finding.Finding) {
-	var unrounded *rounding
+	var unrounded, further *rounding
 	for _, f := range r.fields {
 		for direction, t := range f.trends {
 			if t.small < minSmallChanges || t.advances {
 				continue
 			}
 			if unrounded == nil {
-				unrounded = runUnrounded(def, setup, o)
+				unrounded = &rounding{off: true}
+				unrounded.play(def, setup, o, o.Ticks)
 			}
 			free := unrounded.byPath[f.Path]
 			if free == nil || free.trends[direction].drift < 2 && free.trends[direction].sum < t.sum/2 {
+				continue
+			}
+			if further == nil {
+				further = runFurther(def, setup, o)
+			}
+			if again := further.byPath[f.Path]; again != nil && again.trends[direction].advances {
 				continue
 			}
 			list = append(list, finding.Finding{
@@ -118,14 +129,25 @@ func (r *rounding) findings(def game.Def, setup game.Setup, o Options) (list []f
 	return list
 }
 
-func runUnrounded(def game.Def, setup game.Setup, o Options) *rounding {
-	w := &observer{rounding: rounding{off: true}, refusals: &refusals{}}
+func runFurther(def game.Def, setup game.Setup, o Options) *rounding {
+	r := &rounding{}
+	for range furtherRuns {
+		setup.Seed++
+		r.play(def, setup, o, furtherTicks)
+	}
+	return r
+}
+
+// play measures one more match.
+func (r *rounding) play(def game.Def, setup game.Setup, o Options, ticks int) {
+	clear(r.last)
+	w := &observer{rounding: *r, refusals: &refusals{}}
 	playUnusual(def, setup, o, func(s *Sim, d *driver) {
 		w.sim = s
-		for range o.Ticks {
+		for range ticks {
 			d.drive(s)
 			w.step()
 		}
 	})
-	return &w.rounding
+	*r = w.rounding
 }

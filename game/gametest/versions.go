@@ -73,6 +73,8 @@ type versionFile struct {
 	Saved
 	Storage storage // zero in the files of v0.6.0 and before
 
+	Aim int `json:",omitempty"` // the Options.Players with which a game in TypeScript has played, if known
+
 	// Before is the record from before a change of this version that loses data. A test that is not strict passes
 	// then, and any record of this chain may be what is deployed.
 	Before *versionFile `json:",omitempty"`
@@ -139,15 +141,22 @@ func readVersion(path string) (f versionFile, err error) {
 // run, so it counts as up to date while it loads without loss.
 func (b *build) record(r *reporter, o Options, path string) error {
 	r.t.Helper()
-	k, err := Snapshot(b.def, o)
+	old, unread := readVersion(path)
+	var now versionFile
+	var err error
+	if _, isScript := r.t.(finding.Script); !isScript {
+		now.Saved, err = Snapshot(b.def, o)
+	} else if now, err = playVersion(b.def, old.options(o)); err != nil { // the game may refuse the old settings
+		now, err = playVersion(b.def, o)
+	}
 	if err != nil {
 		return err
 	}
-	now := versionFile{Saved: k, Storage: b.storage}
-	old, err := readVersion(path)
-	if err != nil {
+	now.Storage = b.storage
+	if unread != nil {
 		return now.write(path)
 	}
+	k := now.Saved
 	if r.source == nil {
 		now.Storage.Enums = old.Storage.Enums
 	}
@@ -163,7 +172,7 @@ func (b *build) record(r *reporter, o Options, path string) error {
 	usable := sameState || !b.def.Exact && Rehearse(b.def, old.Saved, 0) == nil
 	switch {
 	case sameState || usable && losses == nil:
-		now.Saved = old.Saved
+		now.Saved, now.Aim = old.Saved, old.Aim
 	case sameTypes && b.def.Exact && diverged:
 		r.warn(fmt.Sprintf("%s is updated, because the test's match has played differently. If you have changed "+
 			"the logic since version %d was deployed, raise Def.Version, or standbys and replays will diverge.",
@@ -178,6 +187,21 @@ func (b *build) record(r *reporter, o Options, path string) error {
 		return nil
 	}
 	return err
+}
+
+// options returns o with what the file's match was played with, if there is one. The options of a game in TypeScript
+// are flags of a single run, and other flags are no change of the game.
+func (v *versionFile) options(o Options) Options {
+	if v.Tick != 0 {
+		o.Seed, o.Settings = v.Setup.Seed, v.Setup.Settings
+		o.Ticks, o.Players = int(v.Tick), cmp.Or(v.Aim, o.Players)
+	}
+	return o
+}
+
+func playVersion(def game.Def, o Options) (versionFile, error) {
+	k, err := Snapshot(def, o)
+	return versionFile{Saved: k, Aim: o.withDefaults(def).Players}, err
 }
 
 // keepUnreachedSaves adds the types of saves that an earlier run has reached and this one has not, unless a new one may

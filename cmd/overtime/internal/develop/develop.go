@@ -178,7 +178,8 @@ func (d *developer) watch(ctx context.Context) {
 	defer checks.wait()
 	tried := sync.OnceFunc(func() { close(d.tried) })
 	reload := false // embedded files have changed since the last build that started
-	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = d.next(ctx, w) {
+	build := uint32(1)
+	for c, ok := (change{seen: time.Now()}), true; ok; c, ok = d.next(ctx, w) {
 		rules.cancel()
 		checks.cancel()
 		var listing sync.WaitGroup

@@ -1,4 +1,4 @@
-import { type AnyGame, Client, type GameTypes, type Member, type Options, type Place, type Status, type TypedMatch } from './overtime.js';
+import { type AnyGame, Client, type GameTypes, type Member, type Options, type OwnMatch, type Place, type Server, type Status, type TypedMatch } from './overtime.js';
 /** What useMatch returns. */
 export interface MatchHandle<G extends GameTypes> {
     /** For send and call; undefined until a place in a match is found. */
@@ -17,6 +17,8 @@ export interface MatchHandle<G extends GameTypes> {
     readonly result: G['result'] | undefined;
     /** Gives up the seat, and finds a place again. */
     readonly rejoin: () => void;
+    /** Returns to the seat if status.canReconnect is set, and otherwise does nothing. See Client.reconnect. */
+    readonly reconnect: () => void;
 }
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
@@ -34,5 +36,11 @@ export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
 }) => Options | Client | Promise<Options | Client>, deps?: readonly unknown[]): MatchHandle<G>;
 /** Returns everybody in the match, and renders the component again when one comes, goes, drops or is renamed. */
 export declare function useRoster<G extends GameTypes>(match: TypedMatch<G> | undefined): readonly Member[];
+/**
+ * Returns the matches in which the player still has a seat, as after they have closed their tab, so that a start page
+ * can offer server.join({ match }). It is empty until the server has answered. It asks again when the tab becomes
+ * visible, and every 5 s while there is a seat or no answer.
+ */
+export declare function useHeldSeats(server: Server): readonly OwnMatch[];
 /** Calls the latest handler for each message of a type, once each. */
 export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;

@@ -636,6 +636,11 @@ interface Status extends Trouble {
      * been rolled back to a lower one.
      */
     readonly updateAvailable?: true;
+    /**
+     * The client has ended, but the player may still have their seat: it has given up reconnecting, or another tab has
+     * taken over. Offer Client.reconnect.
+     */
+    readonly canReconnect?: true;
 }
 interface ConnectionOptions {
     /** WebSocket address. */
@@ -916,6 +921,12 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
      * keepSeat returns true. If the new match refuses the player, this client plays on.
      */
     switchTo<H extends Kinds = AnyKinds>(o: Options, keepSeat?: (welcome: Welcome) => boolean): Client<H>;
+    /**
+     * Returns a new client for the same seat, for a status with canReconnect. If the seat has expired meanwhile, the
+     * player gets a new one in that match, or the new client ends with the reason. Commands that were unanswered are not
+     * sent again. It throws at any other status.
+     */
+    reconnect(): Client<G>;
     /** What shows the player's rows ahead of the server; undefined until it is loaded. */
     get foresight(): Foresight | undefined;
     /** Closes the connection as a broken network would; the client comes back by itself. For tests. */
@@ -1085,7 +1096,7 @@ declare class Server {
      * game loads. The nearest is first, and the list is empty if the server has nothing to choose from.
      */
     regions(): Promise<RegionLatency[]>;
-    /** The matches in which the player has a seat. */
+    /** The matches in which the player has a seat, also from a closed tab. A new visitor has none, and stays unknown. */
     matches(): Promise<OwnMatch[]>;
     /** The player's matches that have ended, the newest first. Each is listed for its seat hold. */
     results<R = unknown>(): Promise<OwnResult<R>[]>;

@@ -2,8 +2,8 @@
 
 import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import {
-  type AnyGame, bind, Client, connect, type GameTypes, type Member, type Options, type Place, ServerError, type Status,
-  type TypedMatch,
+  type AnyGame, bind, Client, connect, type GameTypes, type Member, type Options, type OwnMatch, type Place,
+  type Server, ServerError, type Status, type TypedMatch,
 } from './index.js';
 
 /** What useMatch returns. */
@@ -24,6 +24,8 @@ export interface MatchHandle<G extends GameTypes> {
   readonly result: G['result'] | undefined;
   /** Gives up the seat, and finds a place again. */
   readonly rejoin: () => void;
+  /** Returns to the seat if status.canReconnect is set, and otherwise does nothing. See Client.reconnect. */
+  readonly reconnect: () => void;
 }
 
 type Snapshot<G extends GameTypes> = Omit<MatchHandle<G>, 'rejoin'>;
@@ -40,7 +42,10 @@ const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: tr
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
 const NOBODY: readonly Member[] = [];
-const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
+const NOWHERE: readonly OwnMatch[] = [];
+const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined, reconnect() {} };
+/** How often useHeldSeats asks again, ms. */
+const SEATS_MS = 5000;
 
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
@@ -92,7 +97,10 @@ function join<G extends GameTypes>(
   const update = () => {
     if (!active || !match) return;
     const { state, player, client } = match;
-    report({ match, place: found, game, state, player, status: client.status, result });
+    report({ match, place: found, game, state, player, status: client.status, result, reconnect });
+  };
+  const reconnect = () => {
+    if (active && stay?.client.status.canReconnect) play({ ...stay, client: stay.client.reconnect() });
   };
   const watch = (typed: TypedMatch<G>) => {
     typed.subscribe(update);
@@ -108,7 +116,11 @@ function join<G extends GameTypes>(
     if (!active && place instanceof Client) place.close();
     if (!active || !place) return;
     if ('matchId' in place) found = place as Place;
-    const { client } = (stay = last.current = connectAfter(last, place));
+    play(connectAfter(last, place));
+  };
+  const play = (next: Stay) => {
+    const { client } = (stay = last.current = next);
+    game = result = undefined;
     const byGame = new Map<string, TypedMatch<G>>();
     match = watch(bind<G>(client));
     client.on('welcome', (w) => byGame.set((game = w.game), match!));
@@ -157,6 +169,36 @@ export function useRoster<G extends GameTypes>(match: TypedMatch<G> | undefined)
   const client = match?.client;
   const subscribe = useCallback((changed: () => void) => client?.on('roster', changed) ?? (() => {}), [client]);
   return useSyncExternalStore(subscribe, () => client?.roster ?? NOBODY, () => NOBODY);
+}
+
+/**
+ * Returns the matches in which the player still has a seat, as after they have closed their tab, so that a start page
+ * can offer server.join({ match }). It is empty until the server has answered. It asks again when the tab becomes
+ * visible, and every 5 s while there is a seat or no answer.
+ */
+export function useHeldSeats(server: Server): readonly OwnMatch[] {
+  const [seats, setSeats] = useState(NOWHERE);
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let latest = 0; // only the answer to this request counts
+    const ask = async () => {
+      const request = ++latest;
+      clearTimeout(timer);
+      if (document.hidden) return;
+      const found = await server.matches().catch(() => undefined);
+      if (request !== latest) return;
+      if (found) setSeats(found);
+      if (found?.length !== 0) timer = setTimeout(ask, SEATS_MS);
+    };
+    void ask();
+    document.addEventListener('visibilitychange', ask);
+    return () => {
+      latest++;
+      clearTimeout(timer);
+      document.removeEventListener('visibilitychange', ask);
+    };
+  }, [server]);
+  return seats;
 }
 
 /** Calls the latest handler for each message of a type, once each. */

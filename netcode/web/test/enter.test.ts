@@ -85,6 +85,30 @@ test('what the page asks for beats what the tab remembers', async (t) => {
   await assert.rejects(tab.sit(), { type: 'match-full' });
 });
 
+test('a new visitor has no matches, and asking makes no guest', async () => {
+  const tab = new Tab();
+  assert.deepEqual([await tab.page().matches(), tab.guests], [[], 0]);
+  tab.seated = [await tab.sit()];
+  assert.deepEqual(await tab.page().matches(), [{ match: 'm1' }]);
+});
+
+test('a client that gives up leaves the way back to its seat', async (t) => {
+  const tab = new Tab();
+  const r = new Rig(t, { ...(await tab.page().enter()), giveUpMs: -1 }).join({ resume: 'again' });
+  assert.throws(() => r.client.reconnect(), /canReconnect/);
+  r.socket.lose();
+  assert.deepEqual([r.client.phase, r.client.status.canReconnect], ['ended', true]);
+  t.mock.timers.reset();
+  assert.equal((await tab.page().resume())?.resume, 'again');
+
+  const next = r.client.reconnect();
+  t.after(() => next.close());
+  await new Promise((done) => setImmediate(done));
+  r.join({ resume: 'newer' });
+  assert.deepEqual([r.sockets.length, r.socket.hello()!.resume(), next.phase], [2, 'again', 'playing']);
+  assert.equal((await tab.page().resume())?.resume, 'newer');
+});
+
 for (const type of ['match-over', 'match-locked', 'player-removed']) {
   test(`enter skips a remembered or linked match that answers ${type}`, async (t) => {
     const tab = new Tab();

@@ -5,7 +5,7 @@ import { act, createElement, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { rowHash } from '../src/client/channel.js';
 import { type AnyGame, type Client, type Options, Server } from '../src/index.js';
-import { type MatchHandle, useMatch, useMessage, useRoster } from '../src/react.js';
+import { type MatchHandle, useHeldSeats, useMatch, useMessage, useRoster } from '../src/react.js';
 import { bye, frame, messages, roster, rosterChanges, tables, welcome } from './frames.js';
 import { FakeSocket } from './rig.js';
 
@@ -96,6 +96,54 @@ test('says why no place was found', async () => {
   const { view, unmount } = await mount(() => Promise.reject(new Error('the server is full')));
   assert.deepEqual([view.handle.status.text, view.handle.status.next], ['the server is full', 'join']);
   await unmount();
+});
+
+test('returns to the seat after it has given up, without entering again', async () => {
+  const sockets: FakeSocket[] = [];
+  let entered = 0;
+  const socket = (url: string) => sockets[sockets.push(new FakeSocket(url)) - 1]!;
+  const place = { url: 'ws://one/', token: 't', matchId: 'room', log: false, giveUpMs: -1, socket };
+  const { view, unmount } = await mount(async () => (entered++, place));
+  const admit = () => act(async () => {
+    const kinds = [{ name: 'state', fields: [{ name: '$input', bits: 1 }] }];
+    sockets.at(-1)!.open();
+    sockets.at(-1)!.say(welcome({ player: 7, kinds, resume: 'again' }), frame({ tick: 1, keyframe: true, epoch: 1 }));
+  });
+  await admit();
+  await act(async () => view.handle.reconnect());
+  assert.equal(sockets.length, 1);
+  await act(async () => sockets[0]!.lose());
+  const { status, reconnect } = view.handle;
+  assert.deepEqual([status.phase, status.canReconnect], ['ended', true]);
+  await act(async () => [reconnect(), reconnect()]);
+  await admit();
+  assert.deepEqual([entered, sockets.length, sockets[1]!.hello()!.resume()], [1, 2, 'again']);
+  assert.deepEqual([view.handle.status.phase, view.handle.player, view.handle.place], ['playing', 7, place]);
+  await unmount();
+  assert.ok(sockets[1]!.closedWith !== undefined && !sockets[1]!.sent.some((m) => m.leave()));
+});
+
+test('lists the held seats once the server answers, and until they are gone', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  Object.assign(globalThis, { document: page });
+  t.after(() => Reflect.deleteProperty(globalThis, 'document'));
+  let held: object[] | undefined;
+  const matches = t.mock.fn(async () => held ?? Promise.reject(new Error('down')));
+  const server = { matches } as unknown as Server;
+  let seats: readonly object[] = [];
+  function Start() {
+    seats = useHeldSeats(server);
+    return null;
+  }
+  const root = createRoot({ ...quiet, nodeType: 1, tagName: 'DIV', ownerDocument: page } as unknown as Element);
+  await act(async () => root.render(createElement(StrictMode, null, createElement(Start))));
+  matches.mock.resetCalls();
+  for (held of [[{ match: 'room' }], [], []]) {
+    await act(async () => t.mock.timers.tick(5000));
+    assert.deepEqual(seats, held);
+  }
+  assert.equal(matches.mock.callCount(), 2);
+  await act(async () => root.unmount());
 });
 
 test('takes the client of a replay, and closes it on unmount', async () => {

@@ -48,6 +48,9 @@ const PAUSED = 3;
 /** The options of a client that takes the place of others. */
 type Switching = Options & { handover?: Handover };
 
+/** Whether the server may keep the seat of a client that has ended with a code. With 1006, it has given up. */
+const mayHoldSeat = (code: number) => code === 1006 || code === REPLACED;
+
 /** The options of a client that plays a replay. It has no tokens, and never dials. */
 export type Replaying = Options & { replay?: ReplaySetup };
 
@@ -370,6 +373,16 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     return new Client<H>({ ...o, handover } as Switching);
   }
 
+  /**
+   * Returns a new client for the same seat, for a status with canReconnect. If the seat has expired meanwhile, the
+   * player gets a new one in that match, or the new client ends with the reason. Commands that were unanswered are not
+   * sent again. It throws at any other status.
+   */
+  reconnect(): Client<G> {
+    if (!this.status.canReconnect) throw new Error('reconnect needs a status with canReconnect');
+    return new Client<G>({ ...this.entry.handOn(), url: this.connection.address, handover: undefined } as Switching);
+  }
+
   /** Whether it is connecting in order to leave, or is sending the commands before that. */
   private get givesUpSeat(): boolean {
     const { trying, works } = this.connection;
@@ -484,8 +497,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.pinger.stop();
     this.ticker.stop();
     this.entry.close();
-    // A newer client of this tab may have the seat, or take it after a reload.
-    if (!this.closing && code !== REPLACED && code !== OUTDATED) this.entry.end();
+    // A newer client of this tab may have the seat, or take it later.
+    if (!this.closing && !mayHoldSeat(code) && code !== OUTDATED) this.entry.end();
     this.all.freeze();
     if (code !== 1000 && this.tick > 0) { // pages that draw here show the final state
       this.emit('frame', this.state);
@@ -521,8 +534,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const outdated = t.code === OUTDATED;
     const isStale = this.welcome && differsFromServer(this.o.clientVersion, this.welcome);
     const updateAvailable = outdated || (isStale && !portalServer()); // on a portal, a reload brings the same files
+    const canReconnect = this.phase === 'ended' && mayHoldSeat(t.code);
     const s: Status = {
       phase: this.phase, ...t, ...(outdated && { outdated }), ...(updateAvailable && { updateAvailable }),
+      ...(canReconnect && { canReconnect }),
     };
     if (sameStatus(s, this.status)) return;
     this.status = s;

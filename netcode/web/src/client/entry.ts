@@ -75,6 +75,12 @@ export class Entry {
     return this.place.locate;
   }
 
+  /** The options with which another client gets into the present match. */
+  handOn(): Options {
+    const { locate, renew, keep, follow } = this.place;
+    return { ...this.o, locate, renew, keep, follow, token: this.token, resume: this.resume } as Options;
+  }
+
   /** The player has a seat in another match now. */
   follow(to: Onward): void {
     const { follow, keep } = this.place;

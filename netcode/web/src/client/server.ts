@@ -397,8 +397,9 @@ export class Server {
     return [...(await this.meter.measure())].sort((a, b) => a.latencyMs - b.latencyMs);
   }
 
-  /** The matches in which the player has a seat. */
+  /** The matches in which the player has a seat, also from a closed tab. A new visitor has none, and stays unknown. */
   async matches(): Promise<OwnMatch[]> {
+    if (!(this.signedIn.get() ?? this.guest.get())) return [];
     return readListed((await this.asPlayer<{ matches: Listed<OwnMatch>[] }>('v1/me/matches', {})).matches);
   }
 

@@ -35,6 +35,11 @@ export interface Status extends Trouble {
    * been rolled back to a lower one.
    */
   readonly updateAvailable?: true;
+  /**
+   * The client has ended, but the player may still have their seat: it has given up reconnecting, or another tab has
+   * taken over. Offer Client.reconnect.
+   */
+  readonly canReconnect?: true;
 }
 
 /** By default the client connects again by itself. */

@@ -132,15 +132,19 @@ test('in the copy, Vite neither builds nor serves a private file', async (t) => 
   writeFileSync(path.join(copy, 'src/words.server.json'), '["swordfish"]');
   writeFileSync(path.join(copy, 'src/worker.ts'), "import words from './words.server.json';\nconsole.log(words);\n");
   const args = [viteJS, 'build', '--outDir', 'refused'];
+  const build = () => execFileSync(process.execPath, args, { cwd: copy, env: { PATH: '' }, stdio: 'pipe' });
   for (const line of [
     "import words from './words.server.json?raw'; console.log(words);",
     "console.log(new URL('./words.server.json', import.meta.url));",
     "new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });",
   ]) {
     writeFileSync(main, `${source}\n${line}\n`);
-    const build = () => execFileSync(process.execPath, args, { cwd: copy, env: { PATH: '' }, stdio: 'pipe' });
     assert.throws(build, /words\.server\.json is private/, line);
   }
+  writeFileSync(path.join(copy, 'src/answers.server.css'), '.right { color: green }');
+  writeFileSync(path.join(copy, 'src/theme.css'), "@import './answers.server.css';");
+  writeFileSync(main, `${source}\nimport './theme.css';\n`);
+  assert.throws(build, /answers\.server\.css is private/);
   const url = await withoutGo(t, ['dev']);
   for (const at of ['src/words.server.json', `@fs${copy}/src/words.server.json?raw`]) {
     assert.equal((await fetch(`${url}${at}`)).status, 403, at);

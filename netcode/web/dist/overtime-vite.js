@@ -5,7 +5,7 @@
 // It runs in Node.js. The interfaces below are the parts of Vite that it uses, so that it does not depend on Vite.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { createServer, Socket } from 'node:net';
 import path from 'node:path';
@@ -40,6 +40,7 @@ export default function overtime(options = {}) {
     const game = findGame(options.program ?? '.');
     const external = process.env['GAME_SERVER'];
     const guard = privacyGuard(game);
+    const args = options.args ?? [];
     let config;
     let target;
     let vite;
@@ -59,7 +60,7 @@ export default function overtime(options = {}) {
         if (external)
             return update(game, config);
         httpServer.once('listening', () => {
-            const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
+            const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...args];
             const closed = new Promise((resolve) => httpServer.once('close', resolve));
             const exit = ended.then(() => develop(game, flags, closed));
             failure = Promise.race([exit, listening(target, exit).then(() => '')]);
@@ -131,7 +132,7 @@ export default function overtime(options = {}) {
         async config({ clearScreen = false, build }, { command }) {
             if (command === 'build')
                 return guard.buildOptions(build?.assetsInlineLimit);
-            target = external || `http://127.0.0.1:${await freePort()}`;
+            target = external || `http://${listenAddress(args) ?? `127.0.0.1:${await freePort()}`}`;
             return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
         },
         configResolved(resolved) {
@@ -188,7 +189,11 @@ const SERVER = /(^|\/)server(\/|(\.\w+)?$)/i;
 const TYPESCRIPT = /\.[cm]?tsx?$/i;
 /** The dot of a hidden folder with code, such as .svelte-kit, which frameworks generate in Vite's root. */
 const GENERATED = /(?<=^|\/)\.(?=[^/]*\/.*\.(?:m?[jt]sx?|svelte|vue|css)$)/g;
+const STYLE_SHEET = /\.(?:p?css|postcss|s[ac]ss|less|styl|stylus)(?:$|\?)/;
+/** A comment, or a rule that includes another style sheet, with that one's name. */
+const INCLUSION = /\/\*.*?\*\/|@(?:import|use|forward)\s*(?:\([^)]*\)\s*)?(?:url\(\s*)?(?:(["'])(.*?)\1|([^\s;)]+))/gs;
 const realPath = (file) => (existsSync(file) ? realpathSync.native(file) : file);
+const isFile = (file) => existsSync(file) && !statSync(file).isDirectory();
 const isWithin = (folder, file) => (file + path.sep).startsWith(path.join(folder, path.sep));
 const withoutQuery = (id) => (existsSync(id) ? id : id.replace(/[?#].*/s, ''));
 /** Lists the files and symbolic links in a folder, apart from those in packages and hidden folders. */
@@ -250,6 +255,20 @@ function privacyGuard(game) {
         throw new Error(`${path.relative('.', file)} is private, so players must not get it${by}. Move what the page ` +
             'needs to another file, or use "import type".');
     }
+    /** Vite inlines what a style sheet includes without asking any plugin. */
+    function refuseInclusions(css, importer, seen = new Set()) {
+        for (const [, , quoted, bare] of css.matchAll(INCLUSION)) {
+            const name = quoted ?? bare;
+            if (!name || /^(?:[a-z]+:|\/\/)/i.test(name))
+                continue;
+            const given = path.join(name.startsWith('/') ? config.root : path.dirname(importer), withoutQuery(name));
+            const file = [given, given + path.extname(importer)].find(isFile);
+            refuse(file ?? given, importer); // behind an alias, only its name is known
+            if (!file || seen.has(realPath(file)))
+                continue;
+            refuseInclusions(readFileSync(file, 'utf8'), file, seen.add(realPath(file)));
+        }
+    }
     const hooks = {
         buildStart() {
             if (config.command !== 'build' || !config.publicDir)
@@ -274,6 +293,13 @@ function privacyGuard(game) {
             handler(id, options) {
                 if (!options?.ssr && path.isAbsolute(id) && existsSync(withoutQuery(id)))
                     refuse(withoutQuery(id));
+            },
+        },
+        transform: {
+            order: 'pre',
+            handler(code, id) {
+                if (STYLE_SHEET.test(id))
+                    refuseInclusions(code, withoutQuery(id));
             },
         },
         generateBundle(_, bundle) {
@@ -306,7 +332,6 @@ function privacyGuard(game) {
                 ? [path.resolve('/', name.slice('/@fs/'.length))]
                 : [config.root, config.publicDir || '.', config.build.outDir].map((folder) => path.join(path.resolve(config.root, folder), name));
             // A route of the game may have the name of a folder.
-            const isFile = (file) => existsSync(file) && !statSync(file).isDirectory();
             if (process.env['VITEST'] || !files.some((file) => isFile(file) && (isPrivate(file) || isBuilt(file))))
                 next();
             else
@@ -343,6 +368,15 @@ function explain(error, program) {
     if (!existsSync(program))
         return `the folder ${program} does not exist`;
     return error.code === 'ENOENT' ? NO_GO : error.message;
+}
+/** Returns where this machine reaches overtime dev, if its arguments have --listen. The last one counts. */
+function listenAddress(args) {
+    const own = args.slice(0, [...args, '--'].indexOf('--')).join(' ');
+    const address = [...own.matchAll(/(?:^| )--?listen[ =](\S*)/g)].at(-1)?.[1];
+    if (address !== undefined && !/:[1-9]\d*$/.test(address)) {
+        throw new Error(`--listen ${address} in the args of the plugin overtime must be HOST:PORT, with a port above 0`);
+    }
+    return address?.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:');
 }
 /** Returns the flags that tell overtime dev where browsers reach Vite. */
 function describe(server, { https, allowedHosts = [] }) {

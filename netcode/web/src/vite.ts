@@ -5,7 +5,7 @@
 // It runs in Node.js. The interfaces below are the parts of Vite that it uses, so that it does not depend on Vite.
 import { spawn, spawnSync } from 'node:child_process';
 import { type EventEmitter, once } from 'node:events';
-import { existsSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import { createRequire } from 'node:module';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
@@ -84,6 +84,7 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   const game = findGame(options.program ?? '.');
   const external = process.env['GAME_SERVER'];
   const guard = privacyGuard(game);
+  const args = options.args ?? [];
   let config: ViteConfig;
   let target: string;
   let vite: ViteServer;
@@ -102,7 +103,7 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
     httpServer.on('upgrade', (_: IncomingMessage, socket: Socket) => socket.on('error', () => {}));
     if (external) return update(game, config);
     httpServer.once('listening', () => {
-      const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
+      const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...args];
       const closed = new Promise((resolve) => httpServer.once('close', resolve));
       const exit = ended.then(() => develop(game, flags, closed));
       failure = Promise.race([exit, listening(target, exit).then(() => '')]);
@@ -171,7 +172,7 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
     ...guard.hooks,
     async config({ clearScreen = false, build }: UserConfig, { command }: { command: string }) {
       if (command === 'build') return guard.buildOptions(build?.assetsInlineLimit);
-      target = external || `http://127.0.0.1:${await freePort()}`;
+      target = external || `http://${listenAddress(args) ?? `127.0.0.1:${await freePort()}`}`;
       return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
     },
     configResolved(resolved: ViteConfig): void {
@@ -234,7 +235,12 @@ const TYPESCRIPT = /\.[cm]?tsx?$/i;
 /** The dot of a hidden folder with code, such as .svelte-kit, which frameworks generate in Vite's root. */
 const GENERATED = /(?<=^|\/)\.(?=[^/]*\/.*\.(?:m?[jt]sx?|svelte|vue|css)$)/g;
 
+const STYLE_SHEET = /\.(?:p?css|postcss|s[ac]ss|less|styl|stylus)(?:$|\?)/;
+/** A comment, or a rule that includes another style sheet, with that one's name. */
+const INCLUSION = /\/\*.*?\*\/|@(?:import|use|forward)\s*(?:\([^)]*\)\s*)?(?:url\(\s*)?(?:(["'])(.*?)\1|([^\s;)]+))/gs;
+
 const realPath = (file: string): string => (existsSync(file) ? realpathSync.native(file) : file);
+const isFile = (file: string): boolean => existsSync(file) && !statSync(file).isDirectory();
 const isWithin = (folder: string, file: string): boolean => (file + path.sep).startsWith(path.join(folder, path.sep));
 const withoutQuery = (id: string): string => (existsSync(id) ? id : id.replace(/[?#].*/s, ''));
 
@@ -299,6 +305,19 @@ function privacyGuard(game: Game) {
       'needs to another file, or use "import type".');
   }
 
+  /** Vite inlines what a style sheet includes without asking any plugin. */
+  function refuseInclusions(css: string, importer: string, seen = new Set<string>()): void {
+    for (const [, , quoted, bare] of css.matchAll(INCLUSION)) {
+      const name = quoted ?? bare;
+      if (!name || /^(?:[a-z]+:|\/\/)/i.test(name)) continue;
+      const given = path.join(name.startsWith('/') ? config.root : path.dirname(importer), withoutQuery(name));
+      const file = [given, given + path.extname(importer)].find(isFile);
+      refuse(file ?? given, importer); // behind an alias, only its name is known
+      if (!file || seen.has(realPath(file))) continue;
+      refuseInclusions(readFileSync(file, 'utf8'), file, seen.add(realPath(file)));
+    }
+  }
+
   const hooks = {
     buildStart(): void {
       if (config.command !== 'build' || !config.publicDir) return;
@@ -319,6 +338,12 @@ function privacyGuard(game: Game) {
       order: 'pre',
       handler(id: string, options?: { ssr?: boolean }): void {
         if (!options?.ssr && path.isAbsolute(id) && existsSync(withoutQuery(id))) refuse(withoutQuery(id));
+      },
+    },
+    transform: {
+      order: 'pre',
+      handler(code: string, id: string): void {
+        if (STYLE_SHEET.test(id)) refuseInclusions(code, withoutQuery(id));
       },
     },
     generateBundle(_: unknown, bundle: Record<string, { originalFileNames?: readonly string[] }>): void {
@@ -351,7 +376,6 @@ function privacyGuard(game: Game) {
         : [config.root, config.publicDir || '.', config.build.outDir].map((folder) =>
             path.join(path.resolve(config.root, folder), name));
       // A route of the game may have the name of a folder.
-      const isFile = (file: string): boolean => existsSync(file) && !statSync(file).isDirectory();
       if (process.env['VITEST'] || !files.some((file) => isFile(file) && (isPrivate(file) || isBuilt(file)))) next();
       else response.writeHead(403, { 'Content-Type': 'text/plain' }).end('this file is private\n');
     },
@@ -388,6 +412,16 @@ function keepEmbeddable(folder: string): void {
 function explain(error: NodeJS.ErrnoException, program: string): string {
   if (!existsSync(program)) return `the folder ${program} does not exist`;
   return error.code === 'ENOENT' ? NO_GO : error.message;
+}
+
+/** Returns where this machine reaches overtime dev, if its arguments have --listen. The last one counts. */
+function listenAddress(args: readonly string[]): string | undefined {
+  const own = args.slice(0, [...args, '--'].indexOf('--')).join(' ');
+  const address = [...own.matchAll(/(?:^| )--?listen[ =](\S*)/g)].at(-1)?.[1];
+  if (address !== undefined && !/:[1-9]\d*$/.test(address)) {
+    throw new Error(`--listen ${address} in the args of the plugin overtime must be HOST:PORT, with a port above 0`);
+  }
+  return address?.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:');
 }
 
 /** Returns the flags that tell overtime dev where browsers reach Vite. */

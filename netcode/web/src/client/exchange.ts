@@ -91,7 +91,7 @@ export class ModuleAnswer {
   }
 
   text(): string {
-    return new TextDecoder().decode(this.bytes());
+    return new TextDecoder('utf-8', { ignoreBOM: true }).decode(this.bytes());
   }
 
   list<T>(item: () => T): T[] {

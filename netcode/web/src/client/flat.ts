@@ -4,7 +4,8 @@
 /** Longest list of tables; a longer one is a broken message. */
 const MAX_LIST = 4096;
 
-const text = new TextDecoder();
+/** In a game's texts, a leading U+FEFF is a character like any other. */
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** A table that is read. Fields have the numbers of schema/protocol.fbs; one that is absent is 0, '' or undefined. What lies outside of the message throws a RangeError. */
 export class Table {
@@ -60,7 +61,7 @@ export class Table {
   }
 
   string(field: number): string {
-    return text.decode(this.data(field));
+    return decoder.decode(this.data(field));
   }
 
   table(field: number): Table | undefined {

@@ -13,11 +13,13 @@ function replaceNumbers(json: string, replace: (literal: string) => string): str
 }
 
 /**
- * Like JSON.stringify, but it writes a bigint as digits. NaN and the infinities become null, unless onNotFinite throws.
+ * Like JSON.stringify, but it writes a bigint as digits, and a Map as an object. NaN and the infinities become null,
+ * unless onNotFinite throws.
  */
 export function stringify(value: unknown, onNotFinite?: (name: string, number: number) => void): string {
   const literals: string[] = [];
   const json = JSON.stringify(value, (name, v: unknown) => {
+    if (v instanceof Map) return Object.fromEntries(v);
     if (typeof v !== 'number' && typeof v !== 'bigint' && !(v instanceof Number)) return v;
     if (!Number.isFinite(Number(v))) {
       onNotFinite?.(name, Number(v));

@@ -1,6 +1,8 @@
 extends RefCounted
 ## Reads an answer of the prediction module.
 
+const _Reader := preload("reader.gd")
+
 var _words: PackedInt32Array
 var _at: int
 
@@ -24,7 +26,7 @@ func bytes() -> PackedByteArray:
 
 
 func text() -> String:
-	return bytes().get_string_from_utf8()
+	return _Reader.decode_text(bytes())
 
 
 func _take(size: int) -> PackedByteArray:

@@ -89,7 +89,12 @@ func data(table: int, id: int, limit: int) -> PackedByteArray:
 
 
 func text(table: int, id: int) -> String:
-	return data(table, id, MAX_TEXT).get_string_from_utf8()
+	return decode_text(data(table, id, MAX_TEXT))
+
+
+## Keeps a leading U+FEFF, which the engine would drop as a byte order mark.
+static func decode_text(utf8: PackedByteArray) -> String:
+	return (PackedByteArray([0x20]) + utf8).get_string_from_utf8().substr(1)
 
 
 ## Checks that a table and its vtable lie in the message.

@@ -24,10 +24,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24 # trusted publishing needs npm 11.5.1
-          registry-url: https://registry.npmjs.org
       - run: make npm PLATFORMS=all VERSION="$GITHUB_REF_NAME"
         env:
           GOFLAGS: -trimpath
-      - run: .ci/publish-npm --provenance
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }} # only for the first release of a package
+      - run: .ci/publish-npm --provenance # as the packages' trusted publisher, without a token

@@ -11,7 +11,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripttest"
-	"github.com/overtime-server/overtime/game/gametest"
 )
 
 var testCommand = server.Command{
@@ -21,8 +20,10 @@ var testCommand = server.Command{
 
 // testScript runs overtime test.
 func testScript(c *server.Call) error {
-	var o gametest.Options
+	var o scripttest.Options
 	f := c.Flags
+	f.StringVar(&o.Game, "game", "", "`NAME` of the only game to check; by default all")
+	f.StringVar(&o.Name, "name", "", "`NAME` of the matches, for a game with named; by default one from its source")
 	f.IntVar(&o.Runs, "runs", 3, "`NUMBER` of random matches")
 	f.IntVar(&o.Ticks, "ticks", 600, "`NUMBER` of ticks in each match")
 	f.IntVar(&o.Players, "players", 8, "`NUMBER` of players to aim for, at most the game's seats")

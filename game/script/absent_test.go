@@ -30,7 +30,8 @@ func TestCheckAdvisesOnAnAbsentPlayersSave(t *testing.T) {
 		p, err := Start(built, Options{Log: log.logger(), Stderr: &log})
 		check(t, err)
 		defer p.Close()
-		passed, err = p.Check(filepath.Dir(entry), built, t.TempDir(), gametest.Options{Runs: 1, Ticks: 100}, &out)
+		o := CheckOptions{Options: gametest.Options{Runs: 1, Ticks: 100}}
+		passed, err = p.Check(filepath.Dir(entry), built, t.TempDir(), o, &out)
 		check(t, err)
 		return passed, out.String()
 	}

@@ -32,7 +32,7 @@ func membersInLibrary(t *testing.T, file, name string) (names []string) {
 	for _, m := range regexp.MustCompile(`(?m)^  (?:readonly )?(\w)(\w*)`).FindAllSubmatch(body, -1) {
 		names = append(names, strings.ToUpper(string(m[1]))+string(m[2]))
 	}
-	return names
+	return slices.Compact(names) // of overloads
 }
 
 // Whatever a game in Go gains needs a twin in TypeScript, or a decision that it is left to Go. The test of the same
@@ -55,17 +55,17 @@ func TestMirror(t *testing.T) {
 	}, {
 		name: "Rules", file: "rules.ts", inGo: membersOf(reflect.TypeFor[structs.Rules[struct{}]]()),
 		mirrored: strings.Fields(`Def Settings Start Loaded Door Join Joined Renamed Leave Commands Handlers Input
-			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay`),
-		leftToGo: strings.Fields(`Look Viewpoint`),
-		added:    strings.Fields(`Room Services Scores`), // in Go, fields of Def and a method of the state
+			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay Viewpoint`),
+		leftToGo: strings.Fields(`Look`),
+		added:    strings.Fields(`Room Named Services Scores Transfers Grants`), // most are in Go's Def
 	}, {
 		name: "Tick", file: "tick.ts", inGo: tick,
 		mirrored: strings.Fields(`N Hz Dt Now Intermission Predicting Revived Rand Players Events Player RoomHost Lineup
 			Lag NewID Shuffle Send SendPredicted After At Cancel Call SetTeam Kick Lock SetAbsent End Finish
-			CallOffRound CallOffMatch FinalScore AddPoints BestPoints Emit Log`),
-		// The handlers input, answer and playerSave, and t.now.
-		otherwise: strings.Fields(`Input Answers Save Saved Clock`),
-		leftToGo:  strings.Fields(`Host Inputs Invocations Arrivals Transfer Transferred Grant Saw`),
+			CallOffRound CallOffMatch FinalScore AddPoints BestPoints Emit Log Saw`),
+		// The handlers, the methods of transfers and grants, and t.now.
+		otherwise: strings.Fields(`Input Answers Save Saved Clock Arrivals Transfer Transferred Grant`),
+		leftToGo:  strings.Fields(`Host Inputs Invocations`),
 	}} {
 		listed := slices.Concat(x.mirrored, x.otherwise, x.leftToGo)
 		sameNames(t, x.name+" in Go", x.inGo, listed)

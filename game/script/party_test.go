@@ -20,7 +20,7 @@ func TestRequestsForRoomsAreOneParty(t *testing.T) {
 		export default o.rules(o.struct('M', { n: o.int32.show('all') }), { def: { name: 'rooms', version: 1 },
 			step(m) { m.n++; }, room: o.room(Wish, () => ({})) });`)
 	var parties [][]string
-	def := logic.Game(p.declared, func() logic.Tenant {
+	def := logic.Game(p.declared[0], func() logic.Tenant {
 		return func(party logic.Party) logic.Session {
 			parties = append(parties, party.PlayerIDs())
 			return p.engines.NewTenant().Open(party)
@@ -49,7 +49,7 @@ func TestSessionsWithoutATickHaveAParty(t *testing.T) {
 	t.Parallel()
 	p := start(t, entrance)
 	var settings, players []string
-	def := logic.Game(p.declared, func() logic.Tenant {
+	def := logic.Game(p.declared[0], func() logic.Tenant {
 		return func(party logic.Party) logic.Session {
 			settings, players = append(settings, string(party.Settings())), slices.Clone(party.PlayerIDs())
 			return p.engines.NewTenant().Open(party)

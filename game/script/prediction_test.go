@@ -18,6 +18,10 @@ export default o.rules(o.struct('Match', { balls: o.list(Ball).show('predict') }
   def: { name: 'g', version: 1 }, ` + fields + ` });`
 }
 
+func buildPrediction(t *testing.T, entry string) ([]byte, error) {
+	return BuildPrediction(t.Context(), entry, "g")
+}
+
 const secret = `export const word = 'swordfish'; export default 'swordfish';`
 
 func TestPlayersGetNoPrivateFile(t *testing.T) {
@@ -43,7 +47,7 @@ import { packaged } from 'kit/server.js';
 		"node_modules/kit/server.js", `export const packaged = 'from a package';`,
 	}
 	entry := writeGame(t, source, files...)
-	code, err := BuildPrediction(t.Context(), entry)
+	code, err := buildPrediction(t, entry)
 	check(t, err)
 	for _, text := range []string{"swordfish", "sourceMappingURL", t.Name(), "overtime-"} { // the last are folders
 		if bytes.Contains(code, []byte(text)) {
@@ -56,7 +60,7 @@ import { packaged } from 'kit/server.js';
 		}
 	}
 	// A node may be asked for the script that another has announced, so separate builds must agree.
-	again, err := BuildPrediction(t.Context(), writeGame(t, source, files...))
+	again, err := buildPrediction(t, writeGame(t, source, files...))
 	check(t, err)
 	if !bytes.Equal(again, code) {
 		t.Error("a build in another folder differs")
@@ -84,7 +88,7 @@ func TestPrivateFilesByAnyPath(t *testing.T) {
 	} {
 		check(t, os.Symlink(target, filepath.Join(filepath.Dir(entry), link)))
 	}
-	code, err := BuildPrediction(t.Context(), entry)
+	code, err := buildPrediction(t, entry)
 	check(t, err)
 	if n := bytes.Count(code, []byte("swordfish")); n > 0 {
 		t.Errorf("the script has %d secrets", n)
@@ -94,7 +98,7 @@ func TestPrivateFilesByAnyPath(t *testing.T) {
 func TestAStrictGameIsPredicted(t *testing.T) {
 	t.Parallel()
 	entry := writeGame(t, predicted(`step() {}`), "tsconfig.json", `{"compilerOptions":{"strict":true}}`)
-	_, err := BuildPrediction(t.Context(), entry)
+	_, err := buildPrediction(t, entry)
 	check(t, err)
 }
 
@@ -110,7 +114,7 @@ export default step;`
 		"steer":   `import { steer } from './x.server';` + predicted(`input: steer`),
 		"default": `import step from './x.server';` + predicted(`step`),
 	} {
-		_, err := BuildPrediction(t.Context(), writeGame(t, source, "x.server.ts", private))
+		_, err := buildPrediction(t, writeGame(t, source, "x.server.ts", private))
 		if err == nil || !strings.HasPrefix(err.Error(), name+" is imported from ./x.server.ts, which players do not") {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -120,7 +124,7 @@ export default step;`
 // The game draws the same numbers while it loads as on a server, where they may end up in a table.
 func TestTheScriptHasItsOwnGlobals(t *testing.T) {
 	t.Parallel()
-	code, err := BuildPrediction(t.Context(), writeGame(t, `
+	code, err := buildPrediction(t, writeGame(t, `
 const refused = (f: () => unknown) => { try { f(); } catch (e) { return /not for game logic/.test(String(e)); } };
 const seen = [Math.random() * 0x7fffffff, globalThis.Math.random() * 0x7fffffff, Math.floor(2.5), Date.now(),
   globalThis.Date.now(), new Date(5).getTime(), typeof window, typeof globalThis.Map, refused(() => new Date()),

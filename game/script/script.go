@@ -16,6 +16,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
@@ -39,8 +40,8 @@ const (
 // its memory, so they get at most half of that.
 func engineMemory() int64 { return debug.SetMemoryLimit(-1) }
 
-// Build compiles the module entry, whose default export is the game's rules, into the folder out, and so a server.ts
-// beside it. The error has the compiler's messages, or says that esbuild or Node.js is missing.
+// Build compiles the module entry, whose default export is a game or a list of games, into the folder out, and so a
+// server.ts beside it. The error has the compiler's messages, or says that esbuild or Node.js is missing.
 func Build(ctx context.Context, entry, out string) error {
 	err := bundle.Write(ctx, entry, out)
 	if _, failed := errors.AsType[*exec.ExitError](err); failed { // esbuild's command may be a script for Node.js
@@ -51,12 +52,11 @@ func Build(ctx context.Context, entry, out string) error {
 	return err
 }
 
-// A Program is a built game with its engines. Any goroutine may use it.
+// A Program is the built games with the engines that they share. Any goroutine may use it.
 type Program struct {
-	def     game.Def
-	engines *engine.Pool
-
-	declared *declaration.Game
+	defs     []game.Def
+	declared []*declaration.Game // parallel to defs
+	engines  *engine.Pool
 }
 
 // Options say how a Program runs.
@@ -118,24 +118,35 @@ func Start(dir string, o Options) (*Program, error) {
 		return nil, err
 	}
 	p := &Program{engines: engines}
-	declared, err := declaration.Parse(text)
-	if err == nil {
-		p.declared = declared
-		p.def = logic.Game(declared, func() logic.Tenant {
-			tenant := engines.NewTenant()
-			return func(party logic.Party) logic.Session { return tenant.Open(party) }
-		})
-		err = p.def.WithDefaults().Validate()
-	}
-	if err != nil {
+	if err := p.declare(text); err != nil {
 		p.Close()
 		return nil, err
 	}
 	return p, nil
 }
 
-// Game returns the definition of the game. Its handlers panic after Close.
-func (p *Program) Game() game.Def { return p.def }
+func (p *Program) declare(text []byte) (err error) {
+	if p.declared, err = declaration.ParseAll(text); err != nil {
+		return err
+	}
+	for _, declared := range p.declared {
+		def := logic.Game(declared, func() logic.Tenant {
+			tenant := p.engines.NewTenant()
+			return func(party logic.Party) logic.Session { return tenant.Open(party) }
+		})
+		if err := def.WithDefaults().Validate(); err != nil {
+			return err
+		}
+		p.defs = append(p.defs, def)
+	}
+	return nil
+}
+
+// Games returns the definitions of the games, in the order of their list. Their handlers panic after Close.
+func (p *Program) Games() []game.Def { return slices.Clone(p.defs) }
+
+// Game returns the first of them.
+func (p *Program) Game() game.Def { return p.defs[0] }
 
 // PIDs returns the ids of the program's processes, whose CPU time and memory belong to its node.
 func (p *Program) PIDs() []int { return p.engines.PIDs() }

@@ -12,10 +12,16 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/driving"
 )
 
-// Check is gametest.CheckVersions with the folder versions, for the program that Build has compiled from the folder
-// source to the folder built. It writes what it finds to out, in the terms of TypeScript, and generates commands and
-// the replies of services itself. The error says that built cannot be read, or that Node.js is missing.
-func (p *Program) Check(source, built, versions string, o gametest.Options, out io.Writer) (passed bool, err error) {
+// CheckOptions say what Check plays.
+type CheckOptions struct {
+	gametest.Options        // its Name is for the games that accept it; others get one from their source
+	Game             string // the only game to check; "" is all
+}
+
+// Check is gametest.CheckVersions for each game of the program that Build has compiled from the folder source to the
+// folder built. The folder versions has their records. It writes what it finds to out, in the terms of TypeScript. The
+// error says that built cannot be read, that Node.js is missing, or that the options do not fit the games.
+func (p *Program) Check(source, built, versions string, o CheckOptions, out io.Writer) (passed bool, err error) {
 	files, err := bundle.Sources(built)
 	if err != nil {
 		return false, err
@@ -24,20 +30,23 @@ func (p *Program) Check(source, built, versions string, o gametest.Options, out 
 	if err != nil {
 		return false, err
 	}
-	start := func() (game.Def, func(), error) {
-		fresh, err := Start(built, Options{Log: slog.New(slog.DiscardHandler), Node: node, Single: true})
-		if err != nil {
-			return game.Def{}, nil, err
+	var games []checking.Game
+	for i, def := range p.defs {
+		start := func() (game.Def, func(), error) {
+			fresh, err := Start(built, Options{Log: slog.New(slog.DiscardHandler), Node: node, Single: true})
+			if err != nil {
+				return game.Def{}, nil, err
+			}
+			return fresh.defs[i], fresh.Close, nil
 		}
-		return fresh.def, fresh.Close, nil
+		games = append(games, checking.Game{Def: def, Declared: p.declared[i], Dir: source, Files: files, Start: start})
 	}
-	g := checking.Game{Def: p.def, Declared: p.declared, Dir: source, Files: files, Start: start}
-	return checking.Run(g, versions, o, out), nil
+	return checking.RunAll(games, o.Game, versions, o.Options, out)
 }
 
 // Drive answers the requests of the library overtime/test until in ends. The error is one of in or out.
 func (p *Program) Drive(in io.Reader, out io.Writer) error {
-	return driving.Serve(p.def, p.declared, in, out)
+	return driving.Serve(p.defs[0], p.declared[0], in, out)
 }
 
 // BuildTest compiles a test of the game in the folder dir to the module out, which must have a new folder within dir to

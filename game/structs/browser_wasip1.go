@@ -135,6 +135,7 @@ func (*match) followHost(*game.Tick)           {}
 // No test observes a prediction module.
 type observation struct{}
 
+func (*match) isObserved() bool              { return false }
 func (*match) beforeRounding() bool          { return true }
 func (*match) noteMessage(game.Channel, any) {}
 func (*match) noteSaw(*table, uint32)        {}

@@ -283,7 +283,7 @@ func (m *match) runHandlers(t *game.Tick) {
 // RandomReply returns a well-formed reply of a service with random values, or nil. Package gametest answers with these.
 func (m *match) RandomReply(service string, r *game.Rand) []byte {
 	if h := m.handler(onService, service); h != nil {
-		return m.randomJSON(h.reply, r)
+		return h.randomJSON(h.reply, r)
 	}
 	return nil
 }
@@ -294,16 +294,24 @@ func (m *match) RandomInvocation(r *game.Rand) (method string, argument []byte) 
 		return "", nil
 	}
 	if h := &m.rules.Handlers[r.IntN(len(m.rules.Handlers))]; h.trigger == onMethod {
-		return h.name, m.randomJSON(h.argument, r)
+		return h.name, h.randomJSON(h.argument, r)
 	}
 	return "", nil
 }
 
-func (m *match) randomJSON(t reflect.Type, r *game.Rand) []byte {
+func (h *callback) randomJSON(t reflect.Type, r *game.Rand) []byte {
 	v, types := reflect.New(t).Elem(), wireTypes{}
 	if types.declare(t, "", nil) == nil { // else the zero value has to do
 		types.randomize(v, r)
 	}
 	data, _ := json.Marshal(v.Interface()) // nil is a malformed value, which is worth trying too
-	return data
+	return h.chosen(data, r)
+}
+
+// chosen corrects random JSON for a dynamic game.
+func (h *callback) chosen(data []byte, r *game.Rand) []byte {
+	if h.choose == nil {
+		return data
+	}
+	return h.choose(data, r)
 }

@@ -87,6 +87,16 @@ func (m *match) DoorTime() (nanoseconds int64) {
 // Scripted implements running.Match.
 func (m *match) Scripted() bool { return m.script != nil }
 
+// Rewind implements dynamic.Host.
+func (m *match) Rewind(t reflect.Type, player uint32, element unsafe.Pointer) {
+	m.tick.rewind(t, player, element)
+}
+
+// RewindReadsState implements dynamic.Host; see viewerOf and noteSaw.
+func (m *match) RewindReadsState(player uint32) bool {
+	return m.isObserved() || m.layout.predictsNearby && m.layout.reportsPrediction() && m.tick.viewer.player != player
+}
+
 // scripted is one handler of a dynamic game.
 type scripted struct {
 	rules *rules
@@ -147,6 +157,11 @@ func (h scripted) declare() {
 		r.NextDeadline = h.number
 	case dynamic.Bots:
 		r.Def.Bots = func(m game.Match) int { return int(h.number(matchOf(m).state)) }
+	case dynamic.Viewpoint:
+		r.Def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
+			result, _ := h.run(matchOf(m).state, dynamic.Call{Subject: dynamic.Viewer{Player: p, Granted: granted}})
+			return *result.(*game.Viewpoint)
+		}
 	case dynamic.Scores:
 		r.Scores = func(s unsafe.Pointer, scores []game.Score) []game.Score {
 			result, _ := h.run(s, dynamic.Call{})
@@ -155,7 +170,9 @@ func (h scripted) declare() {
 	case dynamic.Command:
 		r.Commands = append(r.Commands, h.command())
 	default:
-		r.Handlers = append(r.Handlers, h.other())
+		c := h.other()
+		c.choose = h.Choose
+		r.Handlers = append(r.Handlers, c)
 	}
 }
 
@@ -213,6 +230,7 @@ func (h scripted) input() inputCallback {
 func (h scripted) command() callback {
 	c := callback{trigger: onCommand, name: h.Name, argument: h.Argument, reply: h.Reply, declared: h.Handler}
 	c.spectators, c.duringPause = h.Spectators, h.DuringPause
+	c.choose = h.Choose
 	c.run = func(s unsafe.Pointer, _ *Tick, player uint32, data []byte) (any, error) {
 		argument := reflect.New(h.Argument)
 		if err := decodeJSON(data, argument.Interface()); err != nil {
@@ -223,6 +241,7 @@ func (h scripted) command() callback {
 	if x := h.Service; x != nil {
 		c.awaits = &service{x.Name, x.Timeout, x.ReadOnly}
 		c.passOn = new(answerCallback(x.Name, x.Request, h.Reply, nil))
+		c.passOn.choose = x.Choose
 	}
 	return c
 }
@@ -249,14 +268,15 @@ func answerCallback(
 func (h scripted) other() callback {
 	switch h.Role {
 	case dynamic.Timer:
-		run := func(s unsafe.Pointer, t *Tick, _ uint32, data []byte) (any, error) {
-			event := reflect.New(h.Argument)
-			if err := t.decode(data, event.Interface()); err != nil {
-				return nil, err
-			}
-			return h.run(s, dynamic.Call{Argument: event.UnsafePointer()})
-		}
-		return callback{trigger: onTimer, name: nameOf(h.Argument), argument: h.Argument, run: run}
+		return callback{trigger: onTimer, name: nameOf(h.Argument), argument: h.Argument, run: h.runStored}
+	case dynamic.Outcome:
+		return callback{trigger: onOutcome, name: h.Name, argument: h.Argument, transfer: h.transfer}
+	case dynamic.Arrival:
+		return callback{trigger: onArrival, name: h.Name, argument: h.Argument, transfer: h.transfer}
+	case dynamic.Receive:
+		return callback{trigger: onGrant, name: h.Name, argument: h.Argument, run: h.runStored, declared: h.Handler}
+	case dynamic.GrantOutcome:
+		return callback{trigger: onGrantOutcome, name: h.Name, argument: h.Argument, answer: h.grantOutcome}
 	case dynamic.Answer:
 		return answerCallback(h.Name, h.Argument, h.Reply, h.try)
 	case dynamic.Migration:
@@ -272,6 +292,28 @@ func (h scripted) other() callback {
 		return callback{trigger: onSave, argument: h.Argument, locate: h.locate}
 	}
 	panic("structs: unknown role " + h.Role)
+}
+
+// runStored runs the handler of a timer or a grant.
+func (h scripted) runStored(s unsafe.Pointer, t *Tick, player uint32, data []byte) (any, error) {
+	value := reflect.New(h.Argument)
+	if err := t.decode(data, value.Interface()); err != nil {
+		return nil, err
+	}
+	return h.run(s, dynamic.Call{Number: player, Argument: value.UnsafePointer()})
+}
+
+func (h scripted) transfer(s unsafe.Pointer, t *Tick, encoded []byte, event any) {
+	data := reflect.New(h.Argument)
+	t.decodeTransfer(h.Name, encoded, data.Interface())
+	h.do(s, dynamic.Call{Argument: data.UnsafePointer(), Subject: event})
+}
+
+func (h scripted) grantOutcome(s unsafe.Pointer, t *Tick, a *game.Answer) (any, error) {
+	value := reflect.New(h.Argument)
+	to := t.decodeSentGrant(a, value.Interface())
+	h.do(s, dynamic.Call{Argument: value.UnsafePointer(), Subject: to, Err: a.Err})
+	return nil, nil
 }
 
 func (h scripted) sees(s unsafe.Pointer, player uint32, element unsafe.Pointer) bool {

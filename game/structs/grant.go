@@ -74,14 +74,20 @@ func GrantOutcome[S, T any](g Grant[T], handler func(s *S, t *Tick, playerID str
 	}
 	answer := func(s unsafe.Pointer, t *Tick, a *game.Answer) (any, error) {
 		var value T
-		sent, _ := a.Grant()
-		if t.decode(sent.Data, &value) != nil {
-			t.Log("a part of the data of a grant does not fit its type, and is left out", "grant", g.Name)
-		}
-		handler((*S)(s), t, sent.To, value, a.Err)
+		to := t.decodeSentGrant(a, &value)
+		handler((*S)(s), t, to, value, a.Err)
 		return nil, nil
 	}
 	return Handler[S]{callback: callback{
 		trigger: onGrantOutcome, name: g.Name, argument: reflect.TypeFor[T](), answer: answer,
 	}}
+}
+
+// decodeSentGrant fills in as much of the value of an answer's grant as it can, and returns its recipient.
+func (t *Tick) decodeSentGrant(a *game.Answer, value any) (to string) {
+	sent, _ := a.Grant()
+	if t.decode(sent.Data, value) != nil {
+		t.Log("a part of the data of a grant does not fit its type, and is left out", "grant", sent.Kind)
+	}
+	return sent.To
 }

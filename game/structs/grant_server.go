@@ -38,7 +38,7 @@ func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 	case refund:
 		cmp.Or(m.recorder(), cause.Of(t.Tick)).NoteSenderless(g.Kind) // a migration has no recorder
 	}
-	if m.guessesSenders() {
+	if m.guessesSenders() && m.script == nil { // no release has guessed for a script, whose state is elsewhere now
 		m.sendGuessing(g, refund, named)
 		return
 	}
@@ -105,7 +105,7 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 // these.
 func (m *match) RandomGrant(kind string, r *game.Rand) []byte {
 	if h := m.handler(onGrant, kind); h != nil {
-		return m.randomJSON(h.argument, r)
+		return h.randomJSON(h.argument, r)
 	}
 	return nil
 }

@@ -20,8 +20,9 @@ type callback struct {
 	trigger     trigger
 	name        string
 	argument    reflect.Type
-	reply       reflect.Type // nil: there is none
-	declared    any          // the game's function, if it can refuse its event
+	reply       reflect.Type                    // nil: there is none
+	declared    any                             // the game's function, if it can refuse its event
+	choose      func([]byte, *game.Rand) []byte // see dynamic.Chooser
 	spectators  bool
 	duringPause bool
 	awaits      *service  // that a command leaves its reply to; run then returns the request

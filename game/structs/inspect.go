@@ -52,6 +52,8 @@ func (m *match) afterRequest(h *callback, err error) {
 // title is like "timer Explode".
 func (h *callback) title() string { return string(h.trigger) + " " + h.name }
 
+func (m *match) isObserved() bool { return m.observer != nil }
+
 func (m *match) beforeRounding() bool { return m.observer == nil || m.observer.BeforeRounding() }
 
 func (m *match) noteSaw(t *table, player uint32) {

@@ -57,7 +57,7 @@ func (t *Tick) rewind(typ reflect.Type, player uint32, elem unsafe.Pointer) {
 		}
 	}
 	if !known {
-		panic("structs: Saw needs the element of a list or struct that is tagged past, not a " + typ.String())
+		panic("structs: Saw needs the element of a list or struct that is tagged past, not a " + titleOf(typ))
 	}
 }
 

@@ -420,5 +420,5 @@ func (m *match) RandomCommand(r *game.Rand) []byte {
 	h := &m.rules.Commands[r.IntN(len(m.rules.Commands))]
 	argument := reflect.New(h.argument).Elem()
 	m.wire.randomize(argument, r)
-	return m.wire.append([]byte(h.name+"#1 "), argument)
+	return append([]byte(h.name+"#1 "), h.chosen(m.wire.append(nil, argument), r)...)
 }

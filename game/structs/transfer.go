@@ -50,10 +50,15 @@ func Arrival[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, a game
 func transferHandler[S, T, E any](r trigger, x Transfer[T], handler func(*S, *Tick, T, E)) Handler[S] {
 	run := func(s unsafe.Pointer, t *Tick, encoded []byte, event any) {
 		var data T
-		if len(encoded) > 0 && t.decode(encoded, &data) != nil {
-			t.Log("a part of the data of a transfer does not fit its type, and is left out", "transfer", x.Name)
-		}
+		t.decodeTransfer(x.Name, encoded, &data)
 		handler((*S)(s), t, data, event.(E))
 	}
 	return Handler[S]{callback: callback{trigger: r, name: x.Name, argument: reflect.TypeFor[T](), transfer: run}}
+}
+
+// decodeTransfer fills in as much of a transfer's data as it can.
+func (t *Tick) decodeTransfer(kind string, encoded []byte, data any) {
+	if len(encoded) > 0 && t.decode(encoded, data) != nil {
+		t.Log("a part of the data of a transfer does not fit its type, and is left out", "transfer", kind)
+	}
 }

@@ -40,7 +40,7 @@ func (m *match) tellTravelers(u *unhandled) {
 // sends these.
 func (m *match) RandomArrival(kind string, r *game.Rand) []byte {
 	if h := m.handler(onArrival, kind); h != nil {
-		return m.randomJSON(h.argument, r)
+		return h.randomJSON(h.argument, r)
 	}
 	return nil
 }

@@ -42,6 +42,10 @@ const (
 	Command      Role = "command"      // Number, Argument; may refuse; a Reply, or the request for its Service
 	Timer        Role = "timer"        // Argument
 	Answer       Role = "answer"       // Argument, and Reply or Err; may refuse
+	Outcome      Role = "outcome"      // Argument; Subject is a game.TransferResult
+	Arrival      Role = "arrival"      // Argument; Subject is a game.Arrival
+	Receive      Role = "receive"      // Number, Argument; may refuse
+	GrantOutcome Role = "grantOutcome" // Argument and Err; Subject is the recipient's id
 	Migration    Role = "migration"    // Subject is a game.Migration
 	Input        Role = "input"        // Number, Argument
 	Step         Role = "step"         //
@@ -49,6 +53,7 @@ const (
 	NextDeadline Role = "nextDeadline" // a uint32
 	Scores       Role = "scores"       // a []game.Score
 	Bots         Role = "bots"         // a uint32
+	Viewpoint    Role = "viewpoint"    // Subject is a Viewer; a game.Viewpoint
 	Sees         Role = "sees"         // see Script.Sees
 	PlayerSave   Role = "playerSave"   // is never run; see Handler.Locate
 )
@@ -56,7 +61,7 @@ const (
 // A Handler describes one function of a game.
 type Handler struct {
 	Role     Role
-	Name     string       // of a command, or of the service of an Answer
+	Name     string       // of a command, a transfer or a grant, or of the service of an Answer
 	Argument reflect.Type // nil if the role has none; for Sees and PlayerSave, the struct
 	Reply    reflect.Type // of a Command or an Answer; may be nil
 	File     string       // that declares it; may be empty
@@ -65,6 +70,8 @@ type Handler struct {
 	Spectators, DuringPause bool     // of a Command
 	Service                 *Service // that a Command leaves its reply to, or nil
 	Version                 uint32   // of a Migration
+
+	Choose Chooser // for the Argument, or for the Reply of an Answer
 
 	Defaults unsafe.Pointer // of Settings; an Argument that is never changed
 
@@ -79,7 +86,12 @@ type Service struct {
 	Timeout  float64
 	ReadOnly bool
 	Request  reflect.Type
+	Choose   Chooser // for its reply
 }
+
+// A Chooser corrects the JSON of a random value, which has its Go type, so that it has the type that the game has
+// declared. It may be nil.
+type Chooser func(json []byte, r *game.Rand) []byte
 
 // A Call has the arguments of a handler. They are not used after Script.Run.
 type Call struct {
@@ -87,6 +99,12 @@ type Call struct {
 	Argument, Reply unsafe.Pointer
 	Subject         any
 	Err             error
+}
+
+// A Viewer has the arguments of game.Def.Viewpoint.
+type Viewer struct {
+	game.Player
+	Granted game.Viewpoint
 }
 
 // Malformed is the refusal of an argument that has its Go type, but not the type that the game has declared.
@@ -144,6 +162,11 @@ type Host interface {
 	// During makes the queued input of a player the event in progress. With player 0, no event is. If restore is not
 	// called, a panic is blamed accordingly.
 	During(player uint32) (restore func())
+
+	// Rewind is structs.Saw for the element at an address, which it changes.
+	Rewind(t reflect.Type, player uint32, element unsafe.Pointer)
+	// RewindReadsState reports whether the state in Go must be up to date for the next Rewind.
+	RewindReadsState(player uint32) bool
 }
 
 // NameField is the first field of a struct that is made at run time. It gives that type a name.

@@ -15,6 +15,7 @@ import (
 	"net/http"
 	"path"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -228,7 +229,8 @@ func read(files fs.FS, name string) (*module, error) {
 func (s *Store) add(m *module) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.all = append(s.all, m)
+	same := func(other *module) bool { return other.hash == m.hash } // games in TypeScript share their module
+	s.all = append(slices.DeleteFunc(s.all, same), m)
 	if len(s.all) > len(s.games)+kept {
 		s.all = s.all[1:]
 	}

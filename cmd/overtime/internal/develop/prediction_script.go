@@ -1,6 +1,7 @@
 package develop
 
 import (
+	"context"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -18,7 +19,10 @@ func (d *developer) scriptModule() string {
 
 // serveScript is serveModule for a game in TypeScript. It builds only what a browser asks for, so reloads do not wait.
 func (d *developer) serveScript(w http.ResponseWriter, r *http.Request, hash string) bool {
-	build, contentType := scripted.Script, "text/javascript; charset=utf-8"
+	build := func(ctx context.Context, source string) ([]byte, error) {
+		return scripted.Script(ctx, source, trimSuffixes(hash, 2)) // GAME-BUILD-RANDOM
+	}
+	contentType := "text/javascript; charset=utf-8"
 	if hash == d.scriptModule() {
 		build, contentType = d.Predictor.Module, "application/wasm"
 	} else if _, err := os.Stat(filepath.Join(d.tmp, "rules-"+hash)); err != nil {

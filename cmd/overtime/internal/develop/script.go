@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
@@ -58,8 +59,8 @@ func chooseDebugPort() (int, error) {
 	return l.Addr().(*net.TCPAddr).Port, l.Close()
 }
 
-// AnnounceEnums gives the process that has compiled a folder the values of its game's enums, by path.
-func AnnounceEnums(dir string, values map[string][]string) error {
+// AnnounceEnums gives the process that has compiled a folder the values of its enums, by game and path.
+func AnnounceEnums(dir string, values map[string]map[string][]string) error {
 	text, _ := json.Marshal(values) // strings always encode
 	file := filepath.Join(dir, enumsFile)
 	if _, err := os.Stat(file); err == nil { // from an earlier process; it may be being read
@@ -74,11 +75,15 @@ func declareEnums(dir string, file []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var values map[string][]string
+	var values map[string]map[string][]string
 	if err := json.Unmarshal(text, &values); err != nil {
 		return nil, err
 	}
-	return enums.Declare(file, values), nil
+	var contract struct{ Game string }
+	if json.Unmarshal(file, &contract) != nil {
+		contract.Game = engines.GameOf(file)
+	}
+	return enums.Declare(file, values[contract.Game]), nil
 }
 
 var findingStart = regexp.MustCompile(`(?m)^(?:warning: |error: |(note: ))`)

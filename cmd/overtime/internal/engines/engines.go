@@ -108,7 +108,7 @@ func (p *Project) Install() (done Installed, err error) {
 	if err != nil {
 		return done, err
 	}
-	if p.game, p.class = gameOf(p.Types), classOf(p.Types); p.game == "" || p.class == "" {
+	if p.game, p.class = GameOf(p.Types), classOf(p.Types); p.game == "" || p.class == "" {
 		return done, errors.New("the game's program printed something else than its types")
 	}
 	if p.Sample && p.sampleTo == "" {

@@ -77,12 +77,12 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 		return 0, err
 	}
 	g.Close()
-	def := g.Config.Games[0]
-	if _, err := os.Stat(filepath.Join(source, "server.ts")); err != nil && len(def.Services) > 0 {
-		return 0, missingService(def.Services[0]) // what the file serves is known only once it runs
+	services := g.calledServices()
+	if _, err := os.Stat(filepath.Join(source, "server.ts")); err != nil && len(services) > 0 {
+		return 0, missingService(services[0]) // what the file serves is known only once it runs
 	}
-	if o.Predictor != nil && predicts(def) {
-		if err := o.Predictor.write(ctx, source, dir, def.Name); err != nil {
+	if o.Predictor != nil {
+		if err := o.Predictor.write(ctx, source, dir, g.Config.Games); err != nil {
 			return 0, fmt.Errorf("%w\nTo do without client-side prediction, build with --prediction=false", err)
 		}
 	}
@@ -103,7 +103,8 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 			return 0, err
 		}
 	}
-	text := strings.NewReplacer("{{node}}", strconv.Itoa(node), "{{name}}", def.Name).Replace(dockerfile)
+	name := g.Config.Games[0].Name
+	text := strings.NewReplacer("{{node}}", strconv.Itoa(node), "{{name}}", name).Replace(dockerfile)
 	return node, os.WriteFile(filepath.Join(dir, "Dockerfile"), []byte(text), 0o644)
 }
 

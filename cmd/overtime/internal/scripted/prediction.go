@@ -38,31 +38,44 @@ func predicts(def game.Def) bool {
 	return json.Unmarshal([]byte(def.TypeInfo), &info) == nil && info.Prediction != nil
 }
 
-// Script returns what browsers get of the game in the folder source. The error names a mistake in the game.
-func Script(ctx context.Context, source string) ([]byte, error) {
-	return script.BuildPrediction(ctx, filepath.Join(source, project.ScriptEntry))
+// Script returns what browsers get of the game of a name in the folder source. The error names a mistake in the game.
+func Script(ctx context.Context, source, name string) ([]byte, error) {
+	return script.BuildPrediction(ctx, filepath.Join(source, project.ScriptEntry), name)
 }
 
-// write adds the module and the script of the game of a name to the folder of its compiled code.
-func (p Predictor) write(ctx context.Context, source, dir, name string) error {
-	code, err := Script(ctx, source)
-	if err != nil {
-		return err
+// write adds the module and the script of each game that predicts to the folder of their compiled code.
+func (p Predictor) write(ctx context.Context, source, dir string, games []game.Def) error {
+	var moduleGzip, moduleBrotli []byte
+	for _, def := range games {
+		if !predicts(def) {
+			continue
+		}
+		code, err := Script(ctx, source, def.Name)
+		if err != nil {
+			return err
+		}
+		if moduleGzip == nil {
+			module, err := p.Module(ctx, source)
+			if err != nil {
+				return err
+			}
+			if p.Go.Progress != nil {
+				p.Go.Progress("compressing the prediction module")
+			}
+			moduleGzip, moduleBrotli = modules.Compress(module)
+		}
+		gz, br := modules.Compress(code)
+		errs := []error{os.MkdirAll(filepath.Join(dir, rulesDir), 0o755)}
+		for ending, content := range map[string][]byte{
+			".predict.wasm.gz": moduleGzip, ".predict.wasm.br": moduleBrotli, ".predict.js.gz": gz, ".predict.js.br": br,
+		} {
+			errs = append(errs, os.WriteFile(filepath.Join(dir, rulesDir, def.Name+ending), content, 0o644))
+		}
+		if err := errors.Join(errs...); err != nil {
+			return err
+		}
 	}
-	module, err := p.Module(ctx, source)
-	if err != nil {
-		return err
-	}
-	if p.Go.Progress != nil {
-		p.Go.Progress("compressing the prediction module")
-	}
-	errs := []error{os.MkdirAll(filepath.Join(dir, rulesDir), 0o755)}
-	for ending, content := range map[string][]byte{".predict.wasm": module, ".predict.js": code} {
-		gz, br := modules.Compress(content)
-		file := filepath.Join(dir, rulesDir, name+ending)
-		errs = append(errs, os.WriteFile(file+".gz", gz, 0o644), os.WriteFile(file+".br", br, 0o644))
-	}
-	return errors.Join(errs...)
+	return nil
 }
 
 // Module returns the module for the game in the absolute folder source, or ErrNoModule. It looks beside this program,

@@ -11,7 +11,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -41,7 +40,7 @@ type Options struct {
 
 // A Game is compiled code that runs. Any goroutine may use it.
 type Game struct {
-	// Config has the game, its web client and the defaults of the flags of serve.
+	// Config has the games, their web client and the defaults of the flags of serve.
 	Config cluster.Config
 
 	program *script.Program
@@ -57,8 +56,8 @@ func Start(dir string, o Options) (*Game, error) {
 	if err != nil {
 		return nil, err
 	}
-	netcode.CountChildren(program.PIDs) // a process has one game
-	g := &Game{Config: cluster.Config{Games: []game.Def{program.Game()}}, program: program}
+	netcode.CountChildren(program.PIDs) // a process has one program
+	g := &Game{Config: cluster.Config{Games: program.Games()}, program: program}
 	g.Config.Runtimes = map[string]func() cluster.RuntimeStatus{"engines": asRuntime(program.Status)}
 	g.Config.Rules = os.DirFS(filepath.Join(dir, rulesDir))
 	if isDir(o.Page) {
@@ -79,7 +78,7 @@ func asRuntime(status func() script.Status) func() cluster.RuntimeStatus {
 }
 
 // Enums is script.Program.Enums.
-func (g *Game) Enums() map[string][]string { return g.program.Enums() }
+func (g *Game) Enums() map[string]map[string][]string { return g.program.Enums() }
 
 // Resume makes a handler leave its breakpoint. It kills the engines, so that the handler runs again on a new one.
 func (g *Game) Resume() {

@@ -32,12 +32,20 @@ func (g *Game) startServer(dir string, o Options) (err error) {
 			}
 		}
 	}
-	for _, name := range g.program.Game().Services {
+	for _, name := range g.calledServices() {
 		if !slices.ContainsFunc(g.Config.Services, func(s cluster.Service) bool { return s.Name == name }) {
 			return missingService(name)
 		}
 	}
 	return nil
+}
+
+// calledServices returns the names of the services that the games call.
+func (g *Game) calledServices() (names []string) {
+	for _, def := range g.Config.Games {
+		names = append(names, def.Services...)
+	}
+	return names
 }
 
 // SetDefaults is the game's server.Program.Flags. It sets the default that Config cannot: false for --durable.

@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
-	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/script"
 )
 
@@ -24,7 +23,10 @@ const devVariable = "OVERTIME_GAMETEST_REPORT"
 // ErrFailed is the error for a game that has not passed. The output says why.
 var ErrFailed = errors.New("the game has not passed its tests")
 
-// A Run tests one game.
+// Options say what the automatic checks play.
+type Options = script.CheckOptions
+
+// A Run tests the games of one folder.
 type Run struct {
 	Dir            string // the game's absolute folder
 	Log            *slog.Logger
@@ -34,7 +36,7 @@ type Run struct {
 }
 
 // Test checks the game, and then runs the author's tests. The error is ErrFailed, or says why it could not be tested.
-func (r *Run) Test(ctx context.Context, o gametest.Options) error {
+func (r *Run) Test(ctx context.Context, o Options) error {
 	var checked bool
 	err := r.with(ctx, func(p *script.Program, built string) (err error) {
 		checked, err = p.Check(r.Dir, built, nearby(filepath.Join(r.Dir, versionsDir)), o, r.Stdout)

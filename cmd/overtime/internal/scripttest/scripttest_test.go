@@ -82,7 +82,7 @@ func (f *folder) expect(result error, texts ...string) string {
 	self, err := os.Executable()
 	check(f.t, err)
 	r := Run{Dir: f.dir, Log: slog.Default(), Stdout: &out, Env: os.Environ(), Executable: self}
-	err = r.Test(f.t.Context(), f.o)
+	err = r.Test(f.t.Context(), Options{Options: f.o})
 	f.t.Log(out.String())
 	if !errors.Is(err, result) {
 		f.t.Fatalf("got %v, want %v", err, result)

@@ -16,9 +16,9 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/js"
 )
 
-// ForBrowsers returns the module entry as a script for the prediction module, without the private files. node
-// is the path of Node.js. An error has the compiler's messages, or says what the game needs of those files.
-func ForBrowsers(ctx context.Context, node, entry string) ([]byte, error) {
+// ForBrowsers returns a game of the module entry as a script for the prediction module, without the private files.
+// node is the path of Node.js. An error has the compiler's messages, or says what the game needs of those files.
+func ForBrowsers(ctx context.Context, node, entry, game string) ([]byte, error) {
 	entry, err := filepath.Abs(entry)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func ForBrowsers(ctx context.Context, node, entry string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := b.run(nil, node, program, file); err != nil { // its output is whatever the game prints
+	if _, err := b.run(nil, node, program, file, game); err != nil { // its output is whatever the game prints
 		return nil, err
 	}
 	if code, err = os.ReadFile(file); err != nil {

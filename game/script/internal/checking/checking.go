@@ -26,9 +26,9 @@ type Game struct {
 	Start func() (def game.Def, stop func(), err error)
 }
 
-// Run writes what the check finds to out, and reports whether the game has passed. versions is the folder of the
+// run writes what the check finds to out, and reports whether the game has passed. versions is the folder of the
 // recorded versions.
-func Run(g Game, versions string, o gametest.Options, out io.Writer) (passed bool) {
+func run(g Game, versions string, o gametest.Options, out io.Writer) (passed bool) {
 	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out, start: g.Start}
 	defer func() {
 		switch p := recover().(type) {
@@ -41,7 +41,7 @@ func Run(g Game, versions string, o gametest.Options, out io.Writer) (passed boo
 			t.Error(p)
 		}
 	}()
-	gametest.CheckVersions(t, g.Def, versions, withChoices(g, o))
+	gametest.CheckVersions(t, g.Def, versions, t.withName(g.Def, o))
 	return !t.failed
 }
 

@@ -34,6 +34,9 @@ func readSource(g Game) *source {
 // Locate implements finding.Script. A struct is declared where its name is the first argument of a call. A finding
 // about a struct whose name is computed gets no position.
 func (s *source) Locate(f finding.Finding) finding.Finding {
+	if f.Rule == "shot-order" {
+		return s.locateText(f, ".saw(")
+	}
 	if f.File != "" || f.Symbol.Type == "" {
 		return f
 	}
@@ -51,6 +54,17 @@ func (s *source) Locate(f finding.Finding) finding.Finding {
 		}
 		f.File, f.Line = name, 1+strings.Count(text[:offset], "\n")
 		break
+	}
+	return f
+}
+
+// locateText gives a finding the first position of a text.
+func (s *source) locateText(f finding.Finding, text string) finding.Finding {
+	for _, name := range s.files {
+		if before, _, found := strings.Cut(s.texts[name], text); found {
+			f.File, f.Line = name, 1+strings.Count(before, "\n")
+			break
+		}
 	}
 	return f
 }

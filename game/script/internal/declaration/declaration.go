@@ -19,12 +19,13 @@ import (
 )
 
 // Protocol is the version of the declaration, and of all that a bundle and this program say to each other.
-const Protocol = 1
+const Protocol = 2
 
 // The roles of handlers that package structs does not run itself.
 const (
-	Bot  dynamic.Role = "bot"
-	Room dynamic.Role = "room"
+	Bot   dynamic.Role = "bot"
+	Room  dynamic.Role = "room"
+	Named dynamic.Role = "named"
 )
 
 // A Game is a declaration. Handlers, types and services are known to the engine by their indexes.
@@ -38,6 +39,10 @@ type Game struct {
 	Handlers   []Handler
 	Services   []Service
 	InputDelay int
+
+	Index int // in the list of its program
+
+	choosesIDs bool // its def has stableIDs
 }
 
 // A Handler is a function of the game.
@@ -119,11 +124,10 @@ func Parse(text []byte) (g *Game, err error) {
 	if err := json.Unmarshal(text, &d); err != nil {
 		return nil, fmt.Errorf("the declaration of the game is malformed: %w", err)
 	}
-	if d.Protocol != Protocol {
-		return nil, fmt.Errorf("another release of Overtime has built the game (protocol %d, not %d): build it again",
-			d.Protocol, Protocol)
+	if err := checkProtocol(d.Protocol); err != nil {
+		return nil, err
 	}
-	g = &Game{Types: []*copying.Type{nil}, InputDelay: d.InputDelay}
+	g = &Game{Types: []*copying.Type{nil}, InputDelay: d.InputDelay, choosesIDs: d.Def["stableIDs"] != nil}
 	if g.Def, err = parseDef(d.Def); err != nil {
 		return nil, err
 	}
@@ -206,9 +210,6 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 				tag += " " + key + ":" + strconv.Quote(value)
 			}
 		}
-		if word := forGoOnly(f.Tags["show"]); word != "" {
-			return nil, fmt.Errorf("%s.%s has the word %s in show: %w", t.Name, f.Name, word, errNeedsGo)
-		}
 		fields = append(fields, copying.Field{Name: name, Tag: reflect.StructTag(tag), Type: g.Types[f.Type]})
 	}
 	return copying.StructOf(t.Name, fields, t.Marked), nil
@@ -220,16 +221,6 @@ func goName(name string) string {
 		return ""
 	}
 	return strings.ToUpper(name[:1]) + name[1:]
-}
-
-// forGoOnly returns the first word of a show tag that only a game in Go can use, or "".
-func forGoOnly(show string) string {
-	for word := range strings.SplitSeq(show, ",") {
-		if word = strings.TrimSpace(word); word == "past" || word == "bigint" {
-			return word
-		}
-	}
-	return ""
 }
 
 func (g *Game) makeHandler(d handlerDocument) (h Handler, err error) {
@@ -247,12 +238,17 @@ func (g *Game) makeHandler(d handlerDocument) (h Handler, err error) {
 	case d.Service != nil:
 		s := g.Services[*d.Service]
 		h.Service = &dynamic.Service{Name: s.Name, Timeout: s.Timeout, ReadOnly: s.ReadOnly, Request: s.Request.Go}
+		h.Service.Choose = chooser(s.Reply)
 		h.Result, h.Reply = s.Request, s.Reply
 	case d.Role == dynamic.Settings:
 		h.Defaults = h.Argument.New()
 		h.Argument.Read(&copying.Reader{Bytes: d.Defaults}, h.Defaults)
 	case d.Role == dynamic.PlayerSave:
 		h.Locate, err = locator(g.State, h.Argument)
+	}
+	h.Choose = chooser(h.Argument)
+	if d.Role == dynamic.Answer {
+		h.Choose = chooser(h.Reply)
 	}
 	if h.Argument != nil {
 		h.Handler.Argument = h.Argument.Go

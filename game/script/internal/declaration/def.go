@@ -20,14 +20,14 @@ var (
 	// Mirrored are those that def has under the same name, in lower camel case.
 	Mirrored = strings.Fields(`Name Version Loads MinRollback MinClient Hz Every Seats MostSeats Rounds Pause
 		Intermission SeatHold Unattended Watchable TeamViews SecretTeams Overview SightView Replays OpenReplays
-		OpenRounds Exact Near Renames Clock Lineup StableIDs Saves SaveName LargeSaves`)
+		OpenRounds Exact Near Renames Clock Lineup StableIDs Saves SaveName LargeSaves Rewind Worlds WorldLine`)
 
 	// Derived follow from the rules.
 	Derived = strings.Fields(`Reversible Atomic Kinds New Brain Bots PublicSettings Room Door ViewRows Collections
-		ExtraAxes Services TypeScript ClientTypes Unstarted TypeInfo Err`)
+		ExtraAxes Services TypeScript ClientTypes Unstarted TypeInfo Err Named Viewpoint Grants Arrivals`)
 
 	// LeftToGo are refused by name.
-	LeftToGo = strings.Fields(`Pinned Static Viewpoint Rewind Named Worlds WorldLine Grants Arrivals`)
+	LeftToGo = strings.Fields(`Pinned Static`)
 )
 
 // parseDef reads the mirrored fields. A game is exact unless it says otherwise.

@@ -56,10 +56,24 @@ func writeSubject(w *copying.Writer, subject any) {
 		writePlayer(w, &s.Player)
 		w.Uint32(uint32(s.Free))
 		w.Float64(float64(s.Now))
+		w.String(s.Transfer)
+		writeOrigin(w, s.From)
 	case game.Setup:
 		for _, n := range [...]uint32{uint32(s.Hz), uint32(s.Seats), s.Round, s.Saved} {
 			w.Uint32(n)
 		}
+		w.String(s.Name)
+	case string:
+		w.String(s)
+	case game.Arrival:
+		writeOrigin(w, s.From)
+		writeNumbers(w, s.Players)
+	case game.TransferResult:
+		w.String(s.To.Game)
+		w.String(s.To.Name)
+		w.Bool(s.To.Existing)
+		writeNumbers(w, s.Players)
+		writeOutcome(w, s.Err, s.Reason())
 	case game.Migration:
 		for _, n := range [...]uint32{s.From, s.To, uint32(s.Hz)} {
 			w.Uint32(n)
@@ -67,7 +81,20 @@ func writeSubject(w *copying.Writer, subject any) {
 	}
 }
 
-// The outcomes of a call to a service.
+func writeOrigin(w *copying.Writer, o game.Origin) {
+	for _, s := range [...]string{o.Match, o.Game, o.Name} {
+		w.String(s)
+	}
+}
+
+func writeNumbers(w *copying.Writer, numbers []uint32) {
+	w.Uint32(uint32(len(numbers)))
+	for _, n := range numbers {
+		w.Uint32(n)
+	}
+}
+
+// The outcomes of a call to a service, a transfer or a grant.
 const (
 	callAnswered uint8 = iota
 	callFailed
@@ -75,8 +102,12 @@ const (
 	callUnknown
 )
 
-func writeCallError(w *copying.Writer, err error) {
+// writeOutcome writes the text only for an error.
+func writeOutcome(w *copying.Writer, err error, text string) {
 	switch {
+	case err == nil:
+		w.Uint8(callAnswered)
+		return
 	case errors.Is(err, game.ErrCallRefused):
 		w.Uint8(callRefused)
 	case errors.Is(err, game.ErrCallUnknown):
@@ -84,7 +115,7 @@ func writeCallError(w *copying.Writer, err error) {
 	default:
 		w.Uint8(callFailed)
 	}
-	w.String(err.Error())
+	w.String(text)
 }
 
 func writeLineup(w *copying.Writer, lineup game.Lineup) {

@@ -47,12 +47,63 @@ func (r *response) effect(item uint8) {
 	case itemCall:
 		s := r.Services[in.Uint32()]
 		structs.Service[any, any]{Name: s.Name, Timeout: s.Timeout, ReadOnly: s.ReadOnly}.Call(t, r.value())
+	case itemTransfer:
+		r.transfer()
+	case itemGrant:
+		r.grant()
 	case itemBotInput:
 		r.bot.Input(r.value())
 	case itemBotSend:
 		r.bot.Send(in.String(), r.value())
 	default:
 		r.answer(item)
+	}
+}
+
+func (r *response) transfer() {
+	in := &r.reader
+	kind := structs.Transfer[any]{Name: in.String()}
+	to := game.Destination{Game: in.String(), Name: in.String(), Settings: jsonOrNil(in.String()), Existing: in.Bool()}
+	var players []uint32
+	for range in.Uint32() {
+		players = append(players, in.Uint32())
+	}
+	kind.Send(r.tick, to, r.value(), players...)
+}
+
+// jsonOrNil returns what JavaScript has encoded, which is no text for undefined.
+func jsonOrNil(text string) []byte {
+	if text == "" {
+		return nil
+	}
+	return []byte(text)
+}
+
+func (r *response) grant() {
+	in := &r.reader
+	kind := structs.Grant[any]{Name: in.String(), Refund: in.Bool()}
+	named, from := in.Bool(), in.String()
+	if named {
+		kind.SendFrom(r.tick, from, in.String(), r.value())
+	} else {
+		kind.Send(r.tick, in.String(), r.value())
+	}
+}
+
+// saw answers false if the engine has to send the state first.
+func (r *response) saw() {
+	in, out := &r.reader, &r.request
+	player, hasState := in.Uint32(), in.Bool()
+	t, host := r.Types[in.Uint32()], r.script.host
+	ready := hasState || !host.RewindReadsState(player)
+	out.Bool(ready)
+	element := t.New()
+	for range in.Uint32() {
+		t.Read(in, element)
+		if ready {
+			host.Rewind(t.Go, player, element)
+			t.Write(out, element)
+		}
 	}
 }
 
@@ -86,6 +137,10 @@ func (r *response) answer(item uint8) {
 		writeLineup(out, t.Lineup())
 	case itemAskLag:
 		out.Float64(t.Lag(in.Uint32()))
+	case itemAskPlayer:
+		writePlayer(out, new(t.Player(in.Uint32())))
+	case itemAskSaw:
+		r.saw()
 	default:
 		panic(copying.ErrMalformed)
 	}

@@ -67,6 +67,10 @@ func (x *exchange) Settings() []byte { return x.settings }
 func (x *exchange) begin(op uint8) *copying.Writer {
 	if x.buffers == nil {
 		x.buffers = allBuffers.Get().(*buffers)
+		if x.Index > 0 {
+			x.request.Uint8(opGame)
+			x.request.Uint32(uint32(x.Index))
+		}
 	}
 	x.request.Uint8(op)
 	return &x.request
@@ -254,6 +258,8 @@ func (r *response) item(item uint8) {
 		r.readResult(in)
 	case itemRefusal:
 		r.refusal = errors.New(in.String())
+	case itemWorldFull:
+		r.refusal = game.ErrWorldFull
 	case itemSpent:
 		r.spend(in.Uint32(), time.Duration(in.Uint32())*time.Microsecond)
 	case itemThrown:

@@ -6,9 +6,12 @@
 package logic
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 	"unsafe"
 
@@ -69,6 +72,9 @@ func Game(declared *declaration.Game, newTenant func() Tenant) game.Def {
 		case h.Role == declaration.Room:
 			rules.Def.Room = func(request []byte) ([]byte, error) { return p.room(i, request) }
 			continue
+		case h.Role == declaration.Named:
+			rules.Def.Named = func(name string) ([]byte, error) { return p.named(i, name) }
+			continue
 		case h.Role == dynamic.Answer:
 			answered[h.Name] = true
 		case h.Service != nil:
@@ -83,7 +89,21 @@ func Game(declared *declaration.Game, newTenant func() Tenant) game.Def {
 			rules.Def.Services = append(rules.Def.Services, s.Name)
 		}
 	}
-	return structs.Dynamic(rules)
+	def := structs.Dynamic(rules)
+	for i := range def.Grants {
+		p.refineCheck(&def.Grants[i])
+	}
+	return def
+}
+
+// refineCheck makes a kind of grant refuse data that has its Go type, but not the type that the game has declared.
+func (p *program) refineCheck(kind *game.GrantKind) {
+	receives := func(h declaration.Handler) bool { return h.Role == dynamic.Receive && h.Name == kind.Name }
+	t, check := p.Handlers[slices.IndexFunc(p.Handlers, receives)].Argument, kind.Check
+	kind.Check = func(data []byte) error {
+		value := t.New()
+		return cmp.Or(check(data), json.Unmarshal(data, t.Value(value).Addr().Interface()), t.Check(value))
+	}
 }
 
 func zeros(types []*copying.Type) (values []any) {
@@ -99,7 +119,7 @@ func (p *program) alone(handler int, x *exchange, write func(*copying.Writer), r
 	if x.tenant == nil {
 		// Its callers are unknown, so they count as one player: once a call has stalled an engine, the next ones keep
 		// away from the matches. No id of a player has a space.
-		x.tenant, x.party = p.newTenant(), []string{fmt.Sprint("handler ", handler)}
+		x.tenant, x.party = p.newTenant(), []string{fmt.Sprint("handler ", p.Index, handler)}
 	}
 	defer x.close()
 	x.writeRand()
@@ -147,6 +167,13 @@ func (p *program) room(handler int, request []byte) (settings []byte, err error)
 	}
 	err = p.alone(handler, &exchange{}, func(w *copying.Writer) { t.Write(w, argument) },
 		func(r *copying.Reader) { settings = []byte(r.String()) })
+	return settings, err
+}
+
+// named is game.Def.Named.
+func (p *program) named(handler int, name string) (settings []byte, err error) {
+	err = p.alone(handler, &exchange{}, func(w *copying.Writer) { w.String(name) },
+		func(r *copying.Reader) { settings = jsonOrNil(r.String()) })
 	return settings, err
 }
 

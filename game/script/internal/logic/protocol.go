@@ -11,6 +11,7 @@ const (
 	opInput = 5
 	opSees  = 6
 	opCopy  = 7
+	opGame  = 8
 )
 
 // The members of Item.
@@ -21,29 +22,34 @@ const (
 	itemBots          = 4
 	itemResult        = 5
 	itemRefusal       = 6
-	itemThrown        = 7
-	itemSend          = 8
-	itemSendPredicted = 9
-	itemEnd           = 10
-	itemSetTeam       = 11
-	itemKick          = 12
-	itemLock          = 13
-	itemSetAbsent     = 14
-	itemFinalScore    = 15
-	itemPoints        = 16
-	itemEmit          = 17
-	itemLog           = 18
-	itemCall          = 19
-	itemBotInput      = 20
-	itemBotSend       = 21
-	itemAskID         = 22
-	itemAskAfter      = 23
-	itemAskAt         = 24
-	itemAskCancel     = 25
-	itemAskShuffle    = 26
-	itemAskLineup     = 27
-	itemAskLag        = 28
-	itemSpent         = 29
+	itemWorldFull     = 7
+	itemThrown        = 8
+	itemSend          = 9
+	itemSendPredicted = 10
+	itemEnd           = 11
+	itemSetTeam       = 12
+	itemKick          = 13
+	itemLock          = 14
+	itemSetAbsent     = 15
+	itemFinalScore    = 16
+	itemPoints        = 17
+	itemEmit          = 18
+	itemLog           = 19
+	itemCall          = 20
+	itemBotInput      = 21
+	itemBotSend       = 22
+	itemTransfer      = 23
+	itemGrant         = 24
+	itemAskID         = 25
+	itemAskAfter      = 26
+	itemAskAt         = 27
+	itemAskCancel     = 28
+	itemAskShuffle    = 29
+	itemAskLineup     = 30
+	itemAskLag        = 31
+	itemAskPlayer     = 32
+	itemAskSaw        = 33
+	itemSpent         = 34
 )
 
 // The members of Progress.

@@ -1,6 +1,7 @@
 package logic
 
 import (
+	"fmt"
 	"slices"
 	"time"
 	"unsafe"
@@ -24,7 +25,8 @@ type script struct {
 	stale    bool // and handlers have run on it, or are queued
 
 	known    facts
-	doorTime time.Duration // see DoorTime
+	granted  map[uint32]game.Viewpoint // by player, as of their last question; only those that are not zero
+	doorTime time.Duration             // see DoorTime
 }
 
 // facts are the results of the handlers that only read the state, for as long as that stays as it is. Each may be nil.
@@ -32,6 +34,7 @@ type facts struct {
 	scores         *[]game.Score
 	bots, deadline *uint32
 	sights         *sights
+	viewpoints     map[uint32]viewpoint // by player
 }
 
 func (p *program) newScript(state unsafe.Pointer, tick *structs.Tick, host dynamic.Host) dynamic.Script {
@@ -102,7 +105,9 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 	switch h.Role {
 	case dynamic.Scores, dynamic.Bots, dynamic.NextDeadline:
 		return s.query(handler), nil
-	case dynamic.Command, dynamic.Settings:
+	case dynamic.Viewpoint:
+		return s.viewpoint(handler, c.Subject.(dynamic.Viewer)), nil
+	case dynamic.Command, dynamic.Settings, dynamic.Receive:
 		if err := h.Argument.Check(c.Argument); err != nil {
 			return nil, dynamic.Malformed{Cause: err}
 		}
@@ -134,15 +139,16 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 	return result, refusal
 }
 
-// noteSettings names the session of a handler that sets up the match, by that handler and the match's settings.
+// noteSettings names the session of a handler that sets up the match, by that handler and what it gets.
 func (s *script) noteSettings(handler int, c dynamic.Call) {
 	switch h := &s.Handlers[handler]; h.Role {
 	case dynamic.Settings:
-		w := copying.Writer{Bytes: []byte(h.Role)}
+		w := copying.Writer{Bytes: fmt.Append(nil, s.Index, h.Role)}
 		h.Argument.Write(&w, c.Argument)
 		s.settings = w.Bytes
 	case dynamic.Start:
-		s.settings = append([]byte(h.Role), c.Subject.(game.Setup).Settings...)
+		setup := c.Subject.(game.Setup)
+		s.settings = fmt.Appendf(nil, "%d%s%q%s", s.Index, h.Role, setup.Name, setup.Settings)
 	}
 }
 
@@ -215,7 +221,9 @@ func (s *script) writeArguments(handler int, c dynamic.Call) {
 	}
 	switch {
 	case c.Err != nil:
-		writeCallError(w, c.Err)
+		writeOutcome(w, c.Err, c.Err.Error())
+	case h.Role == dynamic.GrantOutcome:
+		w.Uint8(callAnswered)
 	case c.Reply != nil:
 		w.Uint8(callAnswered)
 		h.Reply.Write(w, c.Reply)
@@ -296,10 +304,7 @@ func (s *script) askSights(players []uint32) *sights {
 		s.waited += x.waited
 	}()
 	w := x.begin(opSees)
-	w.Uint32(uint32(len(players)))
-	for _, p := range players {
-		w.Uint32(p)
-	}
+	writeNumbers(w, players)
 	count := 0
 	w.Visit = func(t *copying.Type, at unsafe.Pointer) {
 		v.index[element{t, at}] = count

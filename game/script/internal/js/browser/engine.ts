@@ -26,10 +26,11 @@ class Engine implements Host {
 
   constructor(
     wrapped: Wrapped,
+    game: string,
     codecs: Linker,
     private readonly exports: () => Exports,
   ) {
-    this.runtime = new Runtime(new Program(load(wrapped, () => this.runtime), () => codecs), this);
+    this.runtime = new Runtime([new Program(load(wrapped, game, () => this.runtime), () => codecs)], this);
   }
 
   explain(thrown: unknown): [text: string, at: string] {
@@ -54,8 +55,13 @@ class Engine implements Host {
 }
 
 /** Returns the imports for one instance of the module, which is what the client expects of a game's script. */
-export function connect(wrapped: Wrapped, codecs: Linker, exports: () => Exports): Record<string, unknown> {
-  const engine = new Engine(wrapped, codecs, exports);
+export function connect(
+  wrapped: Wrapped,
+  game: string,
+  codecs: Linker,
+  exports: () => Exports,
+): Record<string, unknown> {
+  const engine = new Engine(wrapped, game, codecs, exports);
   const { out, runtime } = engine;
   const sessions = new Map<number, Session>();
   const memory = (at: number, length: number) => new Uint8Array(exports().memory.buffer, at >>> 0, length);

@@ -37,17 +37,26 @@ function publicPart<A extends unknown[]>(run: (...all: A) => unknown): (...all: 
   };
 }
 
-/** Runs the game's code, and returns it with only the rules that prediction needs. */
-export function load(wrapped: Wrapped, running: () => Runtime | undefined): Game<unknown> {
+/** Returns the game with a name. Others in its list may be private. */
+function choose(exported: Game<unknown> | Game<unknown>[], name: string): Game<unknown> {
+  if (!Array.isArray(exported)) return exported;
+  const hidden = (game: Game<unknown>): boolean => isPrivate(game) || isPrivate(game.rules.def);
+  const game = exported.find((g) => !hidden(g) && g.rules.def.name === name) ?? exported.find(hidden);
+  if (!game) throw new TypeError(`game.ts has no game ${name}`);
+  return game;
+}
+
+/** Runs the code of the games, and returns one of them with only the rules that prediction needs. */
+export function load(wrapped: Wrapped, name: string, running: () => Runtime | undefined): Game<unknown> {
   let loaded = false;
   const names = scope(running, () => loaded);
   wrapped(names);
   loaded = true;
-  const game = (names.module as { exports: { default: Game<unknown> } }).exports.default;
+  const game = choose((names.module as { exports: { default: Game<unknown> } }).exports.default, name);
   const { def, settings, start, input, step, messages, result, inputDelay } = game.rules;
   for (const needed of [def, step, input?.run]) if (isPrivate(needed)) (needed as () => void)(); // it throws
   const rules: Rules<unknown> = {
-    def,
+    def: { ...def, worlds: undefined, worldLine: undefined }, // they need `named`
     settings: settings && { ...settings, run: publicPart(settings.run!) },
     start: start && publicPart(start),
     input,

@@ -1,14 +1,22 @@
+import type { Grant } from './grants.ts';
+import { handler } from './internal.ts';
 import type { Tick } from './tick.ts';
+import type { Transfer } from './transfers.ts';
 import { type AnyType, optional, type Shape, shapeOf, struct, type Type } from './types.ts';
 
 /** What a handler returns to say no; see {@link refuse}. */
 export interface Refusal {
   /** What the player is told. */
   readonly $refused: string;
+  /** For the server: see {@link worldFull}. */
+  readonly $full?: true;
 }
 
 /** Returns a refusal, whose text the player is shown. Changes to the state are not undone, so check first. */
 export const refuse = (why: string): Refusal => ({ $refused: String(why) });
+
+/** What `door` returns to refuse a visitor only until a seat is free. With `def.worldLine`, a player then waits. */
+export const worldFull: Refusal = { $refused: 'this world is full', $full: true };
 
 /** A function of the game with the types that it takes. Games make it with the functions of this module. */
 export interface Handler<S, Role extends string> {
@@ -27,22 +35,12 @@ export interface HandlerDetails extends CommandOptions {
   readonly argument?: AnyType;
   readonly reply?: AnyType;
   readonly service?: Service<unknown, unknown>;
+  readonly transfer?: Transfer<unknown>;
+  readonly grant?: Grant<unknown>;
   readonly version?: number;
   readonly defaults?: unknown;
   /** A function that does not take the state. */
   readonly alone?: (argument: never) => unknown;
-}
-
-function handler<S, Role extends string>(
-  role: Role,
-  run: Handler<S, Role>['run'],
-  details: HandlerDetails,
-): Handler<S, Role> {
-  if ('argument' in details) shapeOf(details.argument, `the type for ${role}`);
-  if (typeof (run ?? details.alone) !== 'function' && role !== 'playerSave') {
-    throw new TypeError(`${role} needs a function as its handler`);
-  }
-  return { role, run, details, site: new Error() };
 }
 
 /** Who may send a command, and when. */

@@ -5,8 +5,10 @@
  * kept, sent to players, and continued on another node.
  * @module
  */
+export * from './grants.ts';
 export * from './handlers.ts';
 export * from './math.ts';
 export * from './rules.ts';
 export * from './tick.ts';
+export * from './transfers.ts';
 export * from './types.ts';

@@ -1,5 +1,7 @@
+import type { Grant } from './grants.ts';
 import type { Handler, Refusal, Service } from './handlers.ts';
 import type { Bot, Player, Rand, Tick } from './tick.ts';
+import type { Origin, Transfer } from './transfers.ts';
 import { type AnyType, shapeOf, type Type } from './types.ts';
 
 /** The properties of a game. */
@@ -52,13 +54,22 @@ export interface Def {
   exact?: boolean;
   /** Sizes the cells of a list that is shown as `'near'`, and says how far players see. */
   near?: { cell: number; reach: number; most?: number };
+  /** Milliseconds, up to 1,000, for which `t.saw` can look back. The default is 400. */
+  rewind?: number;
+  /** Makes named matches worlds, which sleep when they are empty, and wake with their state. It needs `named`. */
+  worlds?: boolean;
+  /** Lets players wait in line for a seat in a full world; see `worldFull`. */
+  worldLine?: boolean;
   /** Lets a seated player change their name by entering again with another one; see `renamed`. */
   renames?: boolean;
   /** Enables `t.now` and `t.at`. */
   clock?: boolean;
   /** Enables `t.lineup`, `t.callOffRound` and `t.callOffMatch`. */
   lineup?: boolean;
-  /** Gives a player the same id before and after they sign in. */
+  /**
+   * Gives a player the same id before and after they sign in. A world always does, and so by default do the other games
+   * of its server.
+   */
   stableIDs?: boolean;
   /** Enables `playerSave`. Players can then join only while the store is available. */
   saves?: boolean;
@@ -78,6 +89,8 @@ export interface Setup {
   readonly seats: number;
   /** From 1. */
   readonly round: number;
+  /** The name of a named match. It is `''` in any other, and in prediction. */
+  readonly name: string;
   /** The other version whose state is about to be loaded, or 0. */
   readonly saved: number;
 }
@@ -88,7 +101,24 @@ export interface Visitor extends Omit<Player, 'number'> {
   readonly free: number;
   /** The date, with `def.clock`. */
   readonly now: number;
+  /** The name of the transfer with which they come, or `''`. */
+  readonly transfer: string;
+  /** The match that has sent it, or `null`. */
+  readonly from: Origin | null;
 }
+
+/** Whose view of a match somebody gets. At most one field is set. Without any, it is their own. */
+export interface Viewpoint {
+  /** The number of a player: all that this player is sent, with what is near them. */
+  player?: number;
+  /** What the players of a team know together, with `def.teamViews`; or {@link anyTeam}. */
+  team?: number;
+  /** The whole map, with `def.overview`. */
+  overview?: boolean;
+}
+
+/** As the team of a {@link Viewpoint}, it shows what any player sees around them. It needs `def.sightView`. */
+export const anyTeam = 2 ** 32 - 1;
 
 /** One line of the scoreboard. */
 export interface Score {
@@ -100,9 +130,15 @@ export interface Score {
   points: number;
 }
 
+/** The functions that make the elements of `handlers`. */
+export type ListedRole =
+  | 'timer' | 'answer' | 'sees' | 'playerSave' | 'migration'
+  | 'outcome' | 'arrival' | 'receive' | 'grantOutcome';
+
 /**
- * The rules of a game with the state `S`. In each tick, `join`, `leave` and commands run first, then answers and
- * timers, then `input` for each player, and then `step`. All of them must be deterministic, and none may be `async`.
+ * The rules of a game with the state `S`. In each tick, `join`, `leave` and commands run first, then answers,
+ * transfers, grants and timers, then `input` for each player, and then `step`. All of them must be deterministic, and
+ * none may be `async`.
  */
 export interface Rules<S> {
   /** The game's name, version and other properties. */
@@ -111,6 +147,11 @@ export interface Rules<S> {
   settings?: Handler<S, 'settings'>;
   /** Turns a player's request for a room into settings; see `room`. */
   room?: Handler<S, 'room'>;
+  /**
+   * Lets players and transfers enter matches by name. It checks a name, which any player may have typed, and returns a
+   * refusal, nothing, or the settings of that match that differ from the defaults. It depends on the name alone.
+   */
+  named?(name: string): Refusal | object | void;
   /** Initializes the state for a round. It also runs before a saved state is loaded. */
   start?(state: S, setup: Setup): Refusal | void;
   /** Brings a saved state up to date. It must not change one that is. */
@@ -127,8 +168,8 @@ export interface Rules<S> {
   leave?(state: S, t: Tick, player: number): void;
   /** What players can send, by name; see `command`, `request` and `awaiting`. */
   commands?: Record<string, Handler<S, 'command'>>;
-  /** All other handlers; see `timer`, `answer`, `sees`, `playerSave` and `migration`. */
-  handlers?: Handler<S, 'timer' | 'answer' | 'sees' | 'playerSave' | 'migration'>[];
+  /** All other handlers; see {@link ListedRole}. */
+  handlers?: Handler<S, ListedRole>[];
   /** Applies each player's input; see `input`. */
   input?: Handler<S, 'input'>;
   /** Advances the state by one tick. */
@@ -139,6 +180,11 @@ export interface Rules<S> {
   postpone?(state: S, ticks: number): void;
   /** Returns the scoreboard, best first, for the admin API, leaderboards and ratings. */
   scores?(state: S): Score[];
+  /**
+   * Decides whose view a player or spectator is sent, such as a teammate's while they are dead. Return `granted`, which
+   * is what their token gives them, to leave it as it is. Its changes to the state are discarded.
+   */
+  viewpoint?(state: S, player: Player, granted: Viewpoint): Viewpoint;
   /** Returns how many bots the server should keep in the match. */
   bots?(state: S): number;
   /** Controls a bot. It runs once for each state frame, with the part of the state that the bot's player receives. */
@@ -151,11 +197,15 @@ export interface Rules<S> {
   reveal?: AnyType[];
   /** The services that the game calls without a handler for their answers. */
   services?: Service<unknown, unknown>[];
+  /** The transfers that the game sends without a handler for them. */
+  transfers?: Transfer<unknown>[];
+  /** The grants that the game sends without a handler for them. */
+  grants?: Grant<unknown>[];
   /** Milliseconds, up to 200, after which a predicting client shows the effect of its player's input. */
   inputDelay?: number;
 }
 
-/** A game, which is the default export of its module. */
+/** A game. The default export of `game.ts` is one, or a list of them, of which the first is the server's default. */
 export interface Game<S> {
   /** The type of its state. */
   readonly state: Type<S>;

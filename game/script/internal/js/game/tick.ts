@@ -118,6 +118,14 @@ export interface Tick {
   lineup(): Entry[];
   /** Returns by how many seconds the other figures on a player's screen were behind this tick. */
   lag(player: number): number;
+  /**
+   * Provides lag compensation. It returns a copy of an element with the numbers and bools that were on a player's
+   * screen when they produced this tick's input. The element is of a list or struct that is shown as `'past'`. The copy
+   * is unchanged if they did not see the element, if it has teleported since, and in prediction.
+   */
+  saw<T>(player: number, type: Type<T>, element: NoInfer<T>): T;
+  /** Does the same for a list of elements, and is faster than a call for each. */
+  saw<T>(player: number, type: Type<T>, elements: readonly NoInfer<T>[]): T[];
   /** Returns an id that it has not returned before in this match. */
   newID(): number;
   /** Puts an array into a random order, of which no part tells anything about another, and returns it. */

@@ -5,9 +5,8 @@ import { memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, workerData } from 'node:worker_threads';
-import type { Game } from '../game/rules.ts';
 import { Reader } from '../runtime/buffer.ts';
-import { Program } from '../runtime/declare.ts';
+import { describeAll, gamesOf, Program } from '../runtime/declare.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { type Channel, openChannel, startThread } from './channel.ts';
 import { WorkClock } from './clock.ts';
@@ -141,11 +140,9 @@ function readText(input: Input): string {
   return new TextDecoder().decode(from.bytes.subarray(start, end));
 }
 
-function load(path: string, bundle: string, comment: string): Game<unknown> {
+function load(path: string, bundle: string, comment: string): Program[] {
   loadGuarded(bundle, () => runInThisContext(bundle + comment, { filename: path, displayErrors: false }));
-  const game = (globalThis as { overtimeRules?: Partial<Game<unknown>> }).overtimeRules;
-  if (!game?.state || !game.rules) throw new TypeError("the default export of the game's module must be rules(...)");
-  return game as Game<unknown>;
+  return gamesOf((globalThis as { overtimeRules?: unknown }).overtimeRules).map((game) => new Program(game));
 }
 
 function main(channel: Channel): void {
@@ -169,9 +166,9 @@ function main(channel: Channel): void {
   progress[Slot.Serial] = -1;
   try {
     guardGlobals(() => engine.runtime);
-    const program = new Program(load(path, bundle, inspected ? inlineSourceMap(map) : ''));
-    outcome = [Kind.Ready, program.describe((site) => source.positions(site)[0])];
-    engine.runtime = new Runtime(program, engine);
+    const programs = load(path, bundle, inspected ? inlineSourceMap(map) : '');
+    outcome = [Kind.Ready, describeAll(programs, (site) => source.positions(site)[0])];
+    engine.runtime = new Runtime(programs, engine);
   } catch (thrown) {
     const [text, at] = source.explain(thrown);
     outcome = [Kind.Unfit, at ? `${at.split(' < ')[0]}: ${text}` : text];

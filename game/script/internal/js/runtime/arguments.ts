@@ -1,8 +1,9 @@
 // Reads what logic/arguments.go writes. The members of an object are evaluated in their order.
 
 import type { Outcome } from '../game/handlers.ts';
-import type { Score } from '../game/rules.ts';
+import type { Score, Viewpoint, Visitor } from '../game/rules.ts';
 import type { Entry, Event, Player } from '../game/tick.ts';
+import type { Arrival, Origin, TransferResult } from '../game/transfers.ts';
 import type { Reader, Writer } from './buffer.ts';
 
 export function readPlayer(from: Reader): Player {
@@ -51,6 +52,39 @@ export function readEntry(from: Reader): Entry {
 export function readOutcome(from: Reader, readReply: (from: Reader) => unknown): Outcome<unknown> {
   const kind = ([undefined, 'failed', 'refused', 'unknown'] as const)[from.uint8()];
   return kind ? { ok: false, kind, error: from.string() } : { ok: true, reply: readReply(from) };
+}
+
+const readNumbers = (from: Reader): number[] => Array.from({ length: from.uint32() }, () => from.uint32());
+
+const readOrigin = (from: Reader): Origin => ({ match: from.string(), game: from.string(), name: from.string() });
+
+export function readVisitor(from: Reader): Visitor {
+  const visitor = { ...readPlayer(from), free: from.uint32(), now: from.float64(), transfer: from.string() };
+  const origin = readOrigin(from);
+  return { ...visitor, from: visitor.transfer ? origin : null };
+}
+
+export function readArrival(from: Reader): Arrival {
+  return { from: readOrigin(from), players: readNumbers(from) };
+}
+
+export function readTransferResult(from: Reader): TransferResult {
+  const to = { game: from.string(), name: from.string(), existing: from.bool() };
+  const sent = { to, players: readNumbers(from) };
+  const ended = readOutcome(from, () => undefined);
+  if (ended.ok) return { ...sent, ok: true };
+  return { ...sent, ok: false, error: ended.error, kind: ended.kind === 'refused' ? 'refused' : 'unknown' };
+}
+
+export function readViewpoint(from: Reader): Viewpoint {
+  return { player: from.uint32(), team: from.uint32(), overview: from.bool() };
+}
+
+/** Returns the result of `viewpoint` with all its fields. */
+export function checkViewpoint(v: Viewpoint): Required<Viewpoint> {
+  if (typeof v !== 'object' || v === null) throw new TypeError('viewpoint must return granted, or another viewpoint');
+  const player = whole(v.player ?? 0, 'the player of a viewpoint');
+  return { player, team: whole(v.team ?? 0, 'the team of a viewpoint'), overview: Boolean(v.overview) };
 }
 
 /** Returns a number that must be a uint32. */

@@ -1,7 +1,9 @@
 // Checks a game's rules, and describes them for package declaration.
 
+import type { Grant } from '../game/grants.ts';
 import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
 import type { Game } from '../game/rules.ts';
+import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { Writer } from './buffer.ts';
 import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
@@ -25,15 +27,19 @@ export interface Position {
 
 const plainHandlers = [
   'start', 'loaded', 'door', 'join', 'joined', 'renamed', 'leave', 'step', 'nextDeadline', 'postpone', 'scores', 'bots',
-  'bot',
+  'bot', 'named', 'viewpoint',
 ];
 const typedHandlers = ['settings', 'input', 'room'];
-const listedRoles = ['timer', 'answer', 'sees', 'playerSave', 'migration'];
-const otherFields = ['def', 'commands', 'handlers', 'messages', 'result', 'reveal', 'services', 'inputDelay'];
-const leftToGo = ['look', 'viewpoint'];
+const listedRoles = [
+  'timer', 'answer', 'sees', 'playerSave', 'migration', 'outcome', 'arrival', 'receive', 'grantOutcome',
+];
+const otherFields = [
+  'def', 'commands', 'handlers', 'messages', 'result', 'reveal', 'services', 'transfers', 'grants', 'inputDelay',
+];
+const leftToGo = ['look'];
 
 /** Package structs does not run these, so they come after those that it knows by their indexes. */
-const lastRoles = ['bot', 'room'];
+const lastRoles = ['bot', 'room', 'named'];
 
 /** A mistake in the declaration, which is reported where `site` was made. */
 export class DeclarationError extends TypeError {
@@ -52,6 +58,7 @@ function handlersOf({ rules, site }: Game<unknown>): Declared[] {
     if (!h?.role || !h.site || !roles.includes(h.role)) {
       throw new DeclarationError(`${where} must be made with ${roles.join(' or ')}(...)`, h?.site ?? site);
     }
+    name ??= (h.details?.transfer ?? h.details?.grant)?.name;
     all.push({ ...h.details, role: h.role, name, site: h.site, run: (h.run ?? h.details?.alone) as Run });
   };
   for (const [key, value] of Object.entries(rules)) {
@@ -73,10 +80,36 @@ function handlersOf({ rules, site }: Game<unknown>): Declared[] {
   return [...all.filter((h) => !lastRoles.includes(h.role)), ...all.filter((h) => lastRoles.includes(h.role))];
 }
 
+/** Returns each of the services, transfers or grants of a game once. */
+function distinct<K extends { readonly name: string }>(what: string, kinds: (K | undefined)[], site: Error): K[] {
+  const all = [...new Set(kinds)].filter((kind) => kind !== undefined);
+  const twice = all.find((kind, i) => all.findIndex((other) => other.name === kind.name) < i);
+  if (twice) throw new DeclarationError(`two ${what} are called ${twice.name}`, site);
+  return all;
+}
+
+/** Returns the games of the default export of game.ts. */
+export function gamesOf(exported: unknown): Game<unknown>[] {
+  const games = (Array.isArray(exported) ? exported : [exported]) as (Partial<Game<unknown>> | undefined)[];
+  if (games.length === 0 || games.some((game) => !game?.state || !game.rules)) {
+    throw new TypeError("the default export of the game's module must be rules(...), or a list of those");
+  }
+  return games as Game<unknown>[];
+}
+
+/** Returns the JSON that declaration.ParseAll reads. */
+export function describeAll(programs: Program[], locate: (site: Error) => Position | undefined): string {
+  return `{"protocol":${protocol},"games":[${programs.map((program) => program.describe(locate)).join()}]}`;
+}
+
 /** A game whose handlers, types and services have indexes. */
 export class Program {
   readonly handlers: Declared[];
   readonly services: Service<unknown, unknown>[];
+  readonly transfers: Transfer<unknown>[];
+  readonly grants: Grant<unknown>[];
+  readonly input: Declared | undefined;
+  readonly bots: Declared | undefined;
   readonly codecs: Codec[];
   readonly hooks: Hooks = {};
 
@@ -90,9 +123,11 @@ export class Program {
   ) {
     const { state, rules, site } = game;
     this.handlers = handlersOf(game);
-    this.services = [...new Set([...this.handlers.flatMap((h) => h.service ?? []), ...(rules.services ?? [])])];
-    const twice = this.services.find((s, i) => this.services.findIndex((other) => other.name === s.name) < i);
-    if (twice) throw new DeclarationError(`two services are called ${twice.name}`, site);
+    this.services = distinct('services', [...this.handlers.map((h) => h.service), ...(rules.services ?? [])], site);
+    this.transfers = distinct('transfers', [...this.handlers.map((h) => h.transfer), ...(rules.transfers ?? [])], site);
+    this.grants = distinct('grants', [...this.handlers.map((h) => h.grant), ...(rules.grants ?? [])], site);
+    this.input = this.handlers.find((h) => h.role === 'input');
+    this.bots = this.handlers.find((h) => h.role === 'bots');
     const used = [
       state,
       ...(rules.result ? [rules.result] : []),
@@ -100,6 +135,7 @@ export class Program {
       ...(rules.reveal ?? []),
       ...this.handlers.flatMap((h) => [h.argument ?? [], h.reply ?? []].flat()),
       ...this.services.flatMap((s) => [s.request, s.reply]),
+      ...[...this.transfers, ...this.grants].map((kind) => kind.type),
     ];
     for (const type of used) this.add(shapeOf(type, 'a message or another type of the rules'));
     for (const h of this.handlers) {

@@ -2,7 +2,7 @@
 // A value is the index of its type, and then its copy.
 
 /** The version of all that a bundle and the server say to each other; see declaration.Protocol. */
-export const protocol = 1;
+export const protocol = 2;
 
 /** The parts of a request. */
 export const enum Op {
@@ -13,6 +13,7 @@ export const enum Op {
   Input, // the player, and their input
   Sees, // the players, and the state
   Copy, // asks for the state
+  Game, // its index; it begins the sessions of all games but the first
 }
 
 /** The parts of a response. A question is the last, and its answer begins with whether it has succeeded. */
@@ -23,6 +24,7 @@ export const enum Item {
   Bots, // their number
   Result, // of the last call
   Refusal, // its text
+  WorldFull, // a refusal
   Thrown, // the index of the call or -1, the text, and the positions
 
   Send,
@@ -39,6 +41,8 @@ export const enum Item {
   Call,
   BotInput,
   BotSend,
+  Transfer, // the kind, the destination, the players, and the value
+  Grant, // the kind, its refund, whether a sender is named, their id, the recipient's, and the value
 
   AskID,
   AskAfter,
@@ -47,6 +51,8 @@ export const enum Item {
   AskShuffle,
   AskLineup,
   AskLag,
+  AskPlayer,
+  AskSaw, // the player, whether the state has just been sent, the index of a type, and a list of it
 
   Spent, // the index of a call that has taken long, and its µs
 }

@@ -1,8 +1,11 @@
 // Carries out the requests of package logic. It needs neither Node.js nor a browser.
 
 import type { Refusal } from '../game/handlers.ts';
-import type { Score } from '../game/rules.ts';
-import { readOutcome, readPlayer, whole, writeScores } from './arguments.ts';
+import type { Score, Viewpoint } from '../game/rules.ts';
+import {
+  checkViewpoint, readArrival, readOutcome, readPlayer, readTransferResult, readViewpoint, readVisitor, whole,
+  writeScores,
+} from './arguments.ts';
 import type { Reader, Writer } from './buffer.ts';
 import type { Declared, Program } from './declare.ts';
 import { Item, Op, Progress } from './protocol.ts';
@@ -11,6 +14,8 @@ import { type Link, readBot, RunningTick, stringify } from './tick.ts';
 
 /** What an engine keeps between the requests of one tick. */
 export interface Session {
+  /** Its game, unless that is the first. */
+  program?: Program;
   /** The handlers that have run since the state was last copied, in either direction. */
   ran?: Declared[];
   state?: unknown;
@@ -37,7 +42,9 @@ export interface Host {
 const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial<Refusal>)?.$refused === 'string';
 
 /** The roles whose handlers may return a refusal. */
-const refusing = new Set(['command', 'answer', 'start', 'settings', 'door', 'room']);
+const refusing = new Set(['command', 'answer', 'start', 'settings', 'door', 'room', 'named', 'receive']);
+
+const noSession: Session = {};
 
 /** A call that takes so many ms is reported. */
 const notable = 1;
@@ -46,20 +53,20 @@ export class Runtime implements Link {
   readonly rand = new Generator();
   /** Of the request in progress, if it has one. */
   tick: RunningTick | undefined;
+  /** The game of that request. */
+  program: Program;
 
   private readonly out: Writer;
-  private readonly input: Declared | undefined;
-  private readonly bots: Declared | undefined;
+  private session = noSession; // of that request
   private player = 0; // whose input is running
   private told = 0; // and whose the response's last effects are
 
   constructor(
-    readonly program: Program,
+    private readonly programs: readonly Program[],
     private readonly host: Host,
   ) {
     this.out = host.out;
-    this.input = program.handlers.find((h) => h.role === 'input');
-    this.bots = program.handlers.find((h) => h.role === 'bots');
+    this.program = programs[0]!;
   }
 
   effect(item: Item, write?: (to: Writer) => void): void {
@@ -99,6 +106,8 @@ export class Runtime implements Link {
   /** Appends the response to the request that `from` has up to `end`. `last` says that the session ends with it. */
   serve(session: Session, from: Reader, end: number, last: boolean): void {
     const { progress } = this.host;
+    this.session = session;
+    this.program = session.program ?? this.programs[0]!;
     this.tick = session.tick;
     this.program.hooks.foreign = session.foreign;
     this.player = this.told = 0;
@@ -122,6 +131,7 @@ export class Runtime implements Link {
     } finally {
       if (!last) session.tick?.outlast();
       this.tick = undefined;
+      this.session = noSession;
       this.program.hooks.visit = undefined;
       session.foreign = this.program.hooks.foreign;
     }
@@ -148,6 +158,10 @@ export class Runtime implements Link {
     const { program } = this;
     this.player = 0;
     switch (op) {
+      case Op.Game:
+        this.program = session.program = this.programs[from.uint32()]!;
+        this.program.hooks.foreign = undefined;
+        return;
       case Op.Open:
         session.state = program.codecOf(program.game.state).read(from);
         session.ran = [];
@@ -158,9 +172,9 @@ export class Runtime implements Link {
       case Op.Rand:
         return this.rand.read(from);
       case Op.Input: {
-        const { run, argument } = this.input!;
+        const { run, argument } = program.input!;
         this.player = from.uint32();
-        note(session, this.input!);
+        note(session, program.input!);
         run(session.state, this.tick, this.player, program.codecOf(argument).read(from));
         return;
       }
@@ -173,18 +187,24 @@ export class Runtime implements Link {
     }
   }
 
-  /**
-   * The number of bots goes with a session's last state, because the server asks for it in every tick. In an earlier
-   * one, later handlers would see what `bots` has changed.
-   */
-  private copy({ state, ran = [] }: Session, last: boolean): void {
-    const { program, bots } = this;
+  sendState(): void {
+    const { program } = this;
+    const { state, ran = [] } = this.session;
     try {
       this.effect(Item.State, (to) => program.codecOf(program.game.state).write(to, state, 'the state'));
     } catch (thrown) {
       if (thrown instanceof TypeError) thrown.message += `, after the handler ${ran.map(titleOf).join(' or ')}`;
       throw thrown;
     }
+  }
+
+  /**
+   * The number of bots goes with a session's last state, because the server asks for it in every tick. In an earlier
+   * one, later handlers would see what `bots` has changed.
+   */
+  private copy({ state, ran = [] }: Session, last: boolean): void {
+    const { bots } = this.program;
+    this.sendState();
     ran.length = 0;
     if (!bots || !this.tick || !last) return;
     const { tick, rand } = this;
@@ -205,6 +225,7 @@ export class Runtime implements Link {
     const { program } = this;
     const number = from.uint32();
     if (h.role === 'bot') return this.think(h, from);
+    if (h.role === 'viewpoint') return this.viewpoints(h, state, from);
     if (h.role === 'playerSave') {
       const codec = program.codecOf(h.argument);
       const save = codec.read(from);
@@ -215,12 +236,16 @@ export class Runtime implements Link {
     const result = run(...this.argumentsOf(h, state, number, from));
     if (isRefusal(result)) {
       if (!refusing.has(h.role)) throw new TypeError(`${h.role} cannot refuse`);
+      if (result.$full) return this.effect(Item.WorldFull);
       return this.effect(Item.Refusal, (to) => to.string(result.$refused));
     }
     const type = h.role === 'command' ? (h.service?.request ?? h.reply) : undefined;
     if (type) {
       this.effect(Item.Result, (to) => program.codecOf(type).write(to, result, `the result of ${h.name}`));
-    } else if (h.role === 'room') {
+    } else if (h.role === 'room' || h.role === 'named') {
+      if (h.role === 'named' && result !== undefined && (typeof result !== 'object' || result === null)) {
+        throw new TypeError('named must return refuse(...), settings or nothing'); // false must not accept a name
+      }
       this.effect(Item.Result, (to) => to.string(stringify(result)));
     } else if (h.role === 'scores') {
       this.effect(Item.Result, (to) => writeScores(to, result as Score[]));
@@ -238,11 +263,19 @@ export class Runtime implements Link {
       case 'step':
         return [state, tick];
       case 'command':
+      case 'receive':
         return [state, tick, number, argument()];
       case 'timer':
         return [state, tick, argument()];
       case 'answer':
         return [state, tick, argument(), readOutcome(from, program.codecOf(h.service!.reply).read)];
+      case 'outcome':
+      case 'arrival': {
+        const event = h.role === 'arrival' ? readArrival(from) : readTransferResult(from);
+        return [state, tick, argument(), event];
+      }
+      case 'grantOutcome':
+        return [state, tick, from.string(), argument(), readOutcome(from, () => undefined)];
       case 'join':
       case 'joined':
       case 'renamed':
@@ -253,14 +286,18 @@ export class Runtime implements Link {
         return [state, tick, { from: from.uint32(), to: from.uint32(), hz: from.uint32() }];
       case 'settings':
         return [state, argument()];
-      case 'start':
-        return [state, { rand, hz: from.uint32(), seats: from.uint32(), round: from.uint32(), saved: from.uint32() }];
+      case 'start': {
+        const setup = { rand, hz: from.uint32(), seats: from.uint32(), round: from.uint32(), saved: from.uint32() };
+        return [state, { ...setup, name: from.string() }];
+      }
       case 'door':
-        return [state, { ...readPlayer(from), free: from.uint32(), now: from.float64() }];
+        return [state, readVisitor(from)];
       case 'postpone':
         return [state, number];
       case 'room':
         return [argument()];
+      case 'named':
+        return [from.string()];
       default:
         return [state];
     }
@@ -271,6 +308,28 @@ export class Runtime implements Link {
     run(this.program.codecOf(this.program.game.state).read(from), bot);
     const memory = stringify(bot.memory);
     this.effect(Item.Result, (to) => to.string(memory));
+  }
+
+  /** Answers for a list of viewers. The server needs only the first so far, so an exception for another is left out. */
+  private viewpoints({ run }: Declared, state: unknown, from: Reader): void {
+    const answers = Array.from({ length: from.uint32() }, (_, i) => {
+      const [player, granted] = [readPlayer(from), readViewpoint(from)];
+      try {
+        return checkViewpoint(run(state, player, granted) as Viewpoint);
+      } catch (thrown) {
+        if (i === 0) throw thrown;
+        return undefined;
+      }
+    });
+    this.effect(Item.Result, (to) => {
+      for (const v of answers) {
+        to.bool(v !== undefined);
+        if (!v) continue;
+        to.uint32(v.player);
+        to.uint32(v.team);
+        to.bool(v.overview);
+      }
+    });
   }
 
   /** Answers for each marked element of the state, in the order of the copy, which players see it. */

@@ -1,9 +1,12 @@
 // What handlers call. Most methods only note an effect, which logic/effects.go carries out after the handler.
 
+import type { Grant } from '../game/grants.ts';
 import type { Service } from '../game/handlers.ts';
+import type { Sender } from '../game/internal.ts';
 import type { Bot, Channel, Entry, Event, Player, Tick } from '../game/tick.ts';
+import type { Destination, Transfer } from '../game/transfers.ts';
 import type { AnyType, Type } from '../game/types.ts';
-import { points, readEntry, readRoster, whole, writeScores } from './arguments.ts';
+import { points, readEntry, readPlayer, readRoster, whole, writeScores } from './arguments.ts';
 import { Reader, Writer } from './buffer.ts';
 import type { Program } from './declare.ts';
 import { Ending, Item } from './protocol.ts';
@@ -17,6 +20,8 @@ export interface Link {
   effect(item: Item, write: (to: Writer) => void): void;
   /** Does the same for a question, and waits for the answer. It throws if that is an error. */
   ask(item: Item, write?: (to: Writer) => void): Reader;
+  /** Adds the state as it is now. */
+  sendState(): void;
 }
 
 function writeValue({ program }: Link, to: Writer, type: AnyType | undefined, value: unknown, name: string): void {
@@ -45,7 +50,7 @@ export function stringify(value: unknown): string {
   return JSON.stringify(value, (_, v: unknown) => (v instanceof Map ? Object.fromEntries(v) : v)) ?? '';
 }
 
-export class RunningTick implements Tick {
+export class RunningTick implements Tick, Sender {
   readonly n: number;
   readonly hz: number;
   readonly dt: number;
@@ -107,7 +112,13 @@ export class RunningTick implements Tick {
   }
 
   player(number: number): Player | undefined {
-    return this.#present().players.find((p) => p.number === number);
+    const { players, events } = this.#present();
+    const found = players.find((p) => p.number === number);
+    if (found || !this.#link.program.handlers.some((h) => h.role === 'receive')) return found;
+    if (!events.some((e) => e.kind === 'leave' && e.player === number)) return undefined;
+    // The command of a player who leaves later in this tick can still send them a grant.
+    const leaver = readPlayer(this.#link.ask(Item.AskPlayer, (to) => to.uint32(number)));
+    return leaver.number === 0 ? undefined : leaver;
   }
 
   roomHost(): number {
@@ -124,6 +135,31 @@ export class RunningTick implements Tick {
 
   lag(player: number): number {
     return this.#link.ask(Item.AskLag, (to) => to.uint32(whole(player, 'the player'))).float64();
+  }
+
+  saw<T>(player: number, type: Type<T>, element: T): T;
+  saw<T>(player: number, type: Type<T>, elements: readonly T[]): T[];
+  saw(player: number, type: AnyType, seen: unknown): unknown {
+    const link = this.#link;
+    const index = link.program.indexOf(type);
+    if (index === 0) throw new TypeError('t.saw takes a player, a struct of the state, and a value or a list of it');
+    const codec = link.program.codecOf(type);
+    const elements = Array.isArray(seen) ? seen : [seen];
+    const ask = (hasState: boolean): Reader =>
+      link.ask(Item.AskSaw, (to) => {
+        to.uint32(whole(player, 'the player'));
+        to.bool(hasState);
+        to.uint32(index);
+        to.uint32(elements.length);
+        for (const element of elements) codec.write(to, element, 'the element');
+      });
+    let from = ask(false);
+    if (!from.bool()) { // the answer depends on where the player is now
+      link.sendState();
+      (from = ask(true)).bool();
+    }
+    const past = elements.map(() => codec.read(from));
+    return Array.isArray(seen) ? past : past[0];
   }
 
   newID(): number {
@@ -195,6 +231,42 @@ export class RunningTick implements Tick {
     this.#link.effect(Item.Call, (to) => {
       to.uint32(index);
       writeValue(this.#link, to, service.request, request, 'the request');
+    });
+  }
+
+  transfer(kind: Transfer<unknown>, where: Destination, data: unknown, players: number[]): void {
+    if (this.predicting) return; // nor transfers
+    if (!this.#link.program.transfers.includes(kind)) {
+      throw new TypeError(`transfer ${kind.name} has no handler; add its outcome to handlers, or it to transfers`);
+    }
+    if (typeof where !== 'object') throw new TypeError("a destination is an object, such as { name: 'north' }");
+    const { game = '', name = '', settings, existing = false, ...unknown } = where;
+    for (const key in unknown) throw new TypeError(`a destination has no field ${key}`);
+    const json = stringify(settings);
+    this.#link.effect(Item.Transfer, (to) => {
+      to.string(kind.name);
+      to.string(text(game, 'the game of a destination'));
+      to.string(text(name, 'the name of a destination'));
+      to.string(json);
+      to.bool(existing);
+      to.uint32(players.length);
+      for (const player of players) to.uint32(whole(player, 'a player of a transfer'));
+      writeValue(this.#link, to, kind.type, data, 'the data of a transfer');
+    });
+  }
+
+  grant(kind: Grant<unknown>, sender: string | null, recipient: string, value: unknown): void {
+    if (this.predicting) return; // nor grants
+    if (!this.#link.program.grants.includes(kind)) {
+      throw new TypeError(`grant ${kind.name} has no handler; add its receive to handlers, or it to grants`);
+    }
+    this.#link.effect(Item.Grant, (to) => {
+      to.string(kind.name);
+      to.bool(kind.refund === true);
+      to.bool(sender !== null);
+      to.string(sender ?? '');
+      to.string(text(recipient, "the recipient's id"));
+      writeValue(this.#link, to, kind.type, value, 'the value of a grant');
     });
   }
 

@@ -1,0 +1,90 @@
+package checking
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+)
+
+// RunAll checks the games of a program, or only one of them, writes what it finds to out, and reports whether they
+// have passed. versions is the folder of the recorded versions, in which each of several games has its own. The error
+// says that the options do not fit the games.
+func RunAll(games []Game, only, versions string, o gametest.Options, out io.Writer) (passed bool, err error) {
+	several := len(games) > 1
+	if several && hasRecords(versions) {
+		return false, fmt.Errorf("%s has the versions of one game, but there are several now: move its files to %s",
+			versions, filepath.Join(versions, "NAME"))
+	}
+	if only != "" {
+		games = slices.DeleteFunc(slices.Clone(games), func(g Game) bool { return g.Def.Name != only })
+	}
+	switch {
+	case len(games) == 0:
+		return false, fmt.Errorf("--game: there is no game %q", only)
+	case len(games) > 1 && o.Settings != nil:
+		return false, errors.New("--settings is for one game: name it with --game")
+	case o.Name != "" && !slices.ContainsFunc(games, func(g Game) bool { return accepts(g.Def, o.Name) }):
+		return false, fmt.Errorf("--name: no game has named in its rules and accepts %q", o.Name)
+	}
+	passed = true
+	for _, g := range games {
+		dir := filepath.Join(versions, g.Def.Name)
+		if !several && !hasRecords(dir) { // else the others have been removed
+			dir = versions
+		}
+		passed = run(g, dir, o, out) && passed
+	}
+	return passed, nil
+}
+
+var recordName = regexp.MustCompile(`^v\d+\.json$`)
+
+func hasRecords(dir string) bool {
+	entries, _ := os.ReadDir(dir) // the check reports a folder that it cannot read
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return recordName.MatchString(e.Name()) })
+}
+
+// accepts reports whether a game has a match of a name. If the handler fails, the check will report that.
+func accepts(def game.Def, name string) (ok bool) {
+	defer func() { ok = recover() != nil || ok }()
+	if def.Named == nil {
+		return false
+	}
+	_, err := def.Named(name)
+	return err == nil
+}
+
+// word matches what may be the name of a match in a game's source: a short string, or an identifier.
+var word = regexp.MustCompile(`'([^'\s\\]{1,128})'|"([^"\s\\]{1,128})"|(\pL[\pL\d_]{0,30})`)
+
+// withName returns options with a name that a game accepts, since its matches may depend on having one. Unless the
+// given one will do, it offers the game the words of its own source.
+func (t *test) withName(def game.Def, o gametest.Options) gametest.Options {
+	given := o.Name
+	o.Name = ""
+	if def.Named == nil {
+		return o
+	}
+	words := map[string]bool{}
+	for _, text := range t.texts {
+		for _, m := range word.FindAllStringSubmatch(text, -1) {
+			words[m[1]+m[2]+m[3]] = true
+		}
+	}
+	for _, name := range append([]string{given, "test"}, slices.Sorted(maps.Keys(words))...) {
+		if name != "" && len(name) <= game.MaxMatchName && accepts(def, name) {
+			o.Name = name
+			return o
+		}
+	}
+	t.print("note: game " + def.Name + " is checked in matches without a name: give it one with --name")
+	return o
+}

@@ -164,8 +164,8 @@ func (l *light) play(ctx context.Context) error {
 		return ctx.Err()
 	}
 	hello := schema.Hello{
-		ClientVersion: schema.AnyClientVersion,
-		Version:       schema.Version, Token: l.token, Epoch: l.epoch, RosterChanges: true, ExtendedKinds: true,
+		ClientVersion: schema.AnyClientVersion, LargePayloads: true,
+		Version: schema.Version, Token: l.token, Epoch: l.epoch, RosterChanges: true, ExtendedKinds: true,
 	}
 	if l.resume != "" {
 		hello.Token, hello.Resume, hello.Message = "", l.resume, l.message

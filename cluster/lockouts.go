@@ -55,6 +55,9 @@ func (n *Node) troubles() map[string]uint64 {
 		for kind, p := range noticeProblems {
 			all[p.what+game] = s.Notices[kind].Load()
 		}
+		for field, count := range s.Truncated() {
+			all[truncatedCounter(game, field)] = count
+		}
 	}
 	for _, service := range n.outbox.Counters() {
 		all["service panics"] += service.Calls["panic"]
@@ -94,6 +97,7 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 	}
 	n.waitingProblems(add)
 	n.refundProblems(add)
+	n.payloadProblems(add)
 	stopped := n.host.Stopped()
 	for _, x := range stopped[:min(len(stopped), maxStoppedLines)] {
 		add("matches", "%s", describeStopped(x))

@@ -19,7 +19,7 @@ func TestRowsCheck(t *testing.T) {
 		"row 7 of channel Own(3): card.face is 16, which does not fit 4 bits": func(r *Rows) { r.Add(Own(3), 7, 0, 16, 0) },
 		"channel Team(2) has two rows with id 5: a card and a line":           func(r *Rows) { r.Add(Team(2), 5, 0, 1, 1); r.Add(Team(2), 5, 1, 0) },
 		"row 1 of channel All has 3 values: card has 2 fields":                func(r *Rows) { r.Add(All, 1, 0, 1, 2, 3) },
-		"a text of 2000 bytes was truncated": func(r *Rows) {
+		"a text of 2000 bytes was truncated in line.": func(r *Rows) {
 			r.Add(All, 1, 1,
 				r.Text(strings.Repeat("é", 1000)))
 		},

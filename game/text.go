@@ -1,8 +1,12 @@
 package game
 
-import "unicode/utf8"
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
 
-// MaxText is the maximum length of a text field's string, in bytes.
+// MaxText is the maximum length of a text field's string, in bytes, unless the game has Def.LargePayloads.
 const MaxText = 1024
 
 // CutText returns the longest prefix of s that has at most n bytes and does not end inside a UTF-8 character. Use it
@@ -43,13 +47,14 @@ type texts struct {
 	now     uint32 // counts Reset
 	cut     int    // bytes of the longest one since Reset that was cut
 	cuts    int    // their number
+	large   bool   // see AllowLargeTexts
 
 	blocks uint64   // serials given; blocks belong here because they refer to the numbers
 	spare  []*Block // that nobody refers to
 }
 
 type text struct {
-	text string
+	text string // of one that is cut, a byte more than the limit: so it has a number of its own, and can be found
 	used uint32 // at this Reset
 }
 
@@ -60,13 +65,25 @@ const textLife = 1024
 // with the first row that uses it.
 //
 // Keep the string in the match's state, not the value: values are local to r, and differ between nodes. A string longer
-// than [MaxText] bytes is truncated at a character boundary, and [Rows.Check] reports an error.
+// than [MaxText] bytes, or [MaxLargePayload] with Def.LargePayloads, is truncated at a character boundary, and
+// [Rows.Check] reports an error.
 func (r *Rows) Text(s string) int32 { return r.texts.number(s, false) }
 
 // PrivateText is like [Rows.Text], but for rows that not everybody receives. Text assigns consecutive values, from
 // which a player could deduce whether two hidden strings, such as two players' roles, are equal. PrivateText derives
 // the value from a hash of s instead. That costs about three more bytes whenever the field changes.
 func (r *Rows) PrivateText(s string) int32 { return r.texts.number(s, true) }
+
+// AllowLargeTexts raises the limit of texts in r and its copies from [MaxText] to [MaxLargePayload]. The server calls
+// it for a game with Def.LargePayloads.
+func (r *Rows) AllowLargeTexts() { r.texts.large = true }
+
+func (t *texts) limit() int {
+	if t.large {
+		return MaxLargePayload
+	}
+	return MaxText
+}
 
 // firstPrivate is the lowest number of a private text; the numbers go up to twice that.
 const firstPrivate = 1 << 30
@@ -75,9 +92,9 @@ func (t *texts) number(s string, private bool) int32 {
 	if s == "" {
 		return 0
 	}
-	if len(s) > MaxText {
+	if limit := t.limit(); len(s) > limit {
 		t.cut, t.cuts = max(t.cut, len(s)), t.cuts+1
-		s = CutText(s, MaxText)
+		s = s[:limit+1]
 	}
 	if t.known == nil {
 		t.numbers, t.private, t.known = map[string]int32{}, map[string]int32{}, map[int32]*text{}
@@ -118,7 +135,7 @@ func (t *texts) hashed(s string) int32 {
 // unknown or has expired because no row has used it recently.
 func (r *Rows) TextOf(value int32) string {
 	if x := r.texts.known[value]; x != nil {
-		return x.text
+		return CutText(x.text, r.texts.limit())
 	}
 	return ""
 }
@@ -141,10 +158,50 @@ func (t *texts) reset() {
 	}
 }
 
-// check reports a text that was cut.
-func (t *texts) check() error {
-	if t.cut > 0 {
-		return errorf("a text of %d bytes was truncated: the maximum is %d", t.cut, MaxText)
+// TruncatedFields returns the sorted names of the fields in which a string was truncated since Reset, such as
+// "line.text" or, in a game on package structs, "state.players[].name". Call Sort first.
+func (r *Rows) TruncatedFields() (names []string) {
+	t := r.texts
+	if t.cuts == 0 {
+		return nil
 	}
-	return nil
+	seen := map[*Field]bool{}
+	for _, row := range r.All() {
+		kind := &r.kinds[row.Kind]
+		for i, v := range r.Values(row) {
+			if f := &kind.Fields[i]; f.Text && t.known[v] != nil && len(t.known[v].text) > t.limit() && !seen[f] {
+				seen[f], names = true, append(names, fieldPath(kind.Name, f.Name))
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// fieldPath names a field as clients read it. Package structs also puts its layout into the names: the part of a table,
+// an encoding, and a place in a row of several elements.
+func fieldPath(kind, field string) string {
+	kind, _, _ = strings.Cut(kind, "~")
+	kind = strings.NewReplacer("/", ".", "?", "", "!", "").Replace(kind)
+	field, _, _ = strings.Cut(field, ":")
+	if strings.Trim(field, "0123456789") == "" && strings.ContainsAny(kind, "[{") {
+		return kind
+	}
+	return strings.TrimSuffix(kind+"."+field, ".")
+}
+
+// checkTexts reports the texts that were cut.
+func (r *Rows) checkTexts() error {
+	t := r.texts
+	if t.cuts == 0 {
+		return nil
+	}
+	where, advice := "", "shorten it"
+	if fields := r.TruncatedFields(); len(fields) > 0 {
+		where = " in " + strings.Join(fields, ", ")
+	}
+	if !t.large && t.cut <= MaxLargePayload {
+		advice += ", or set Def.LargePayloads"
+	}
+	return errorf("a text of %d bytes was truncated%s: the maximum is %d; %s", t.cut, where, t.limit(), advice)
 }

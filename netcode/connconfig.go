@@ -17,7 +17,7 @@ import (
 // for it. One value is shared by all connections and must not change once the first is made.
 type ConnConfig struct {
 	// What the client may send. Beyond the sizes the connection is closed with 1009, beyond the rest with 4008.
-	MaxMessage       int // bytes of one message, on the wire and inflated
+	MaxMessage       int // bytes of one message, on the wire and inflated; a large command comes on top
 	MaxFragments     int // frames of one message
 	FramesPerSecond  int // frames a second; at 128 Hz a client sends about 140
 	FrameBurst       int // frames at once: what piles up in a stalled network arrives together

@@ -292,7 +292,7 @@ func (x *session) tellFrom(w *farewell) bool {
 		x.lead(seat.To, journal.Join{ID: seat.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims})
 	}
 	switch {
-	case !x.supports(w.welcome.Kinds, w.minClient):
+	case !x.supports(w.welcome.Kinds, w.welcome.PayloadLimit, w.minClient):
 	case x.match.Load() == nil && !w.entries.take(x.player, int64(time.Since(x.srv.began)), 1):
 		x.refuse(schema.CloseRateLimit, "entries")
 	case w.state == nil && len(seat.messages) == 0 && !x.live.Load():

@@ -58,6 +58,7 @@ const (
 type frameChecker struct {
 	limits  *checkerLimits
 	deflate bool // RSV1 was negotiated
+	large   bool // the client's hello has LargePayloads
 
 	// The header being gathered.
 	hdr  [maxHeader]byte
@@ -251,13 +252,22 @@ func (g *frameChecker) checkLength(now int64) *violation {
 	return g.rates(op, now)
 }
 
+// maxMessage returns the most bytes of a message. A client that supports large payloads may send one in any match: it
+// repeats its unanswered commands, also to a version of the game that has lowered the limit.
+func (g *frameChecker) maxMessage() int {
+	if g.large {
+		return g.limits.message + schema.MaxLargePayload
+	}
+	return g.limits.message
+}
+
 // data accounts for a data frame in its message.
 func (g *frameChecker) data(length uint64) *violation {
 	if !g.open {
 		g.size, g.fragments = 0, 0
 		g.compressed = g.hdr[0]&0x40 != 0
 	}
-	if length > uint64(g.limits.message-g.size) {
+	if length > uint64(g.maxMessage()-g.size) {
 		return errMessageSize
 	}
 	g.size += int(length)

@@ -25,6 +25,7 @@ func (x *session) join(h *schema.Hello) {
 	}
 	x.changes, x.knowsQuiet = h.RosterChanges, h.Quiet
 	x.extendedKinds, x.clientVersion = h.ExtendedKinds, h.ClientVersion
+	x.largePayloads, x.checker.large = h.LargePayloads, h.LargePayloads
 	if h.Resume != "" {
 		x.resume(h)
 		return
@@ -195,7 +196,7 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.attachRedundant(m, e)
 		return true
 	}
-	if !x.supports(m.kinds, m.Config().Game.MinClient) {
+	if !x.supports(m.kinds, payloadLimit(m.Match), m.Config().Game.MinClient) {
 		return true
 	}
 	if m.Config().World && m.Info().Failure != "" { // before Config.Admit gives it the player's save
@@ -246,9 +247,10 @@ func (s *Server) hasSeat(m *Match, a *loop.Attach) bool {
 // builtinKinds is the number of kinds that follow a game's own in a welcome.
 var builtinKinds = len(loop.Kinds(game.Def{}))
 
-// supports reports whether the client is new enough for a game and can read its kinds, and refuses it otherwise.
-func (x *session) supports(kinds []schema.Kind, minClient uint32) bool {
-	if x.clientVersion < minClient {
+// supports reports whether the client is new enough for a game and can read its kinds and texts, and refuses it
+// otherwise. payloadLimit is that of the welcome.
+func (x *session) supports(kinds []schema.Kind, payloadLimit, minClient uint32) bool {
+	if x.clientVersion < minClient || payloadLimit != 0 && !x.largePayloads {
 		x.refuse(schema.CloseVersion, outdated)
 		return false
 	}

@@ -40,7 +40,7 @@ func NewSceneEncoder(m *loop.Match) (*SceneEncoder, error) {
 	}
 	e := &SceneEncoder{texts: newTexts(kinds), viewers: map[game.Viewpoint]*sceneViewer{}}
 	e.welcome = matchWelcome(&cfg, delta.KindsToWire(kinds))
-	e.welcome.MapHash = hashMap(m.Static())
+	e.welcome.MapHash, e.welcome.PayloadLimit = hashMap(m.Static()), payloadLimit(m)
 	e.fan = fanout.New(fanout.Config{
 		Tables: tables, Compressor: cohort.NewCompressor(), Epoch: cfg.Epoch, Near: cfg.Game.Near,
 		Hz: uint32(cfg.Hz), Every: uint32(cfg.Every), Seats: cfg.Seats, Lockstep: true,

@@ -101,7 +101,9 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.farewells.dropped, s.evictions.dropped = &s.stats.FarewellsDropped, &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.upgrader = gws.NewUpgrader(&handler{}, upgradeOption(&s.cfg.Conn))
+	option := upgradeOption(&s.cfg.Conn)
+	option.ReadMaxPayloadSize += schema.MaxLargePayload // each session checks its own limit
+	s.upgrader = gws.NewUpgrader(&handler{}, option)
 	s.sweeper.Go(s.sweep)
 	s.workers.run(s.ctx)
 	return s, nil

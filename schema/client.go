@@ -30,6 +30,7 @@ func (w *ClientWriter) Hello(h *Hello) []byte {
 	wire.HelloAddQuiet(b, h.Quiet)
 	wire.HelloAddExtendedKinds(b, h.ExtendedKinds)
 	wire.HelloAddClientVersion(b, h.ClientVersion)
+	wire.HelloAddLargePayloads(b, h.LargePayloads)
 	hello := wire.HelloEnd(b)
 	wire.ClientMessageStart(b)
 	wire.ClientMessageAddHello(b, hello)
@@ -150,7 +151,7 @@ func ReadHello(m *wire.ClientMessage) (h Hello, ok bool) {
 		Version: w.Version(), Token: string(w.Token()), Resume: string(w.Resume()),
 		Epoch: w.Epoch(), Tick: w.Tick(), ViewHash: w.ViewHash(), Message: w.Message(),
 		RosterChanges: w.RosterChanges(), Redundant: string(w.Redundant()), Quiet: w.Quiet(),
-		ExtendedKinds: w.ExtendedKinds(), ClientVersion: w.ClientVersion(),
+		ExtendedKinds: w.ExtendedKinds(), ClientVersion: w.ClientVersion(), LargePayloads: w.LargePayloads(),
 	}, true
 }
 

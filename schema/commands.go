@@ -13,7 +13,7 @@ const (
 )
 
 // Commands builds a message with one or more commands, numbered from first. Send more than one only if the welcome has
-// a CommandRate, and keep to MaxMoreCommands and MaxMoreCommandBytes.
+// a CommandRate, and keep to MaxMoreCommands and MaxMoreCommandBytes. Only the first may exceed MaxCommand.
 func (w *ClientWriter) Commands(first uint32, commands [][]byte) []byte {
 	b := start(&w.b)
 	var buf [MaxMoreCommandBytes]byte

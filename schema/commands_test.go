@@ -32,6 +32,19 @@ func TestCommandBatches(t *testing.T) {
 	}
 }
 
+func TestLargeCommands(t *testing.T) {
+	var w ClientWriter
+	for size, want := range map[int]error{MaxCommand + 1: nil, MaxLargePayload: nil, MaxLargePayload + 1: ErrMalformed} {
+		b := w.Commands(1, [][]byte{make([]byte, size), make([]byte, MaxCommand)})
+		if _, err := VerifyLargeClient(b); err != want {
+			t.Errorf("%d bytes: %v", size, err)
+		}
+		if _, err := VerifyClient(b); err != ErrMalformed {
+			t.Errorf("%d bytes without large payloads: %v", size, err)
+		}
+	}
+}
+
 // FuzzMoreCommands checks that a list which is accepted is the one that the writer makes of its commands.
 func FuzzMoreCommands(f *testing.F) {
 	for _, seed := range [][]byte{{1}, {1, 0}, {1, 0, 9}, {0, 0, 2, 0, 8, 9}, {255, 255, 1}} {

@@ -34,11 +34,13 @@ var someSamples = []Sample{
 	{Seq: 8, Tick: 101, Shown: 97},
 }
 
-var someHello = Hello{Version: 1, Token: "abc", Resume: "r", Epoch: 2, Tick: 3, ViewHash: 4, Message: 5}
+var someHello = Hello{Version: 1, Token: "abc", Resume: "r", Epoch: 2, Tick: 3, ViewHash: 4, Message: 5,
+	LargePayloads: true}
 
 var someWelcome = Welcome{
 	Match: "m1", Player: 3, PlayerID: "u9", Name: "Ann", Team: 2, Spectator: true, Epoch: 4, Tick: 99, Hz: 30, Every: 2,
 	Game: "arena", Resume: "tok", MapHash: "00ff", Seats: 16, Sample: 5, Command: 6, Message: 7, Node: "ws://a", Standby: "ws://b", Window: 4096,
+	PayloadLimit: MaxLargePayload,
 	Kinds: []Kind{
 		{Name: "ship", Fields: []Field{{Name: "x", Bits: 16, Linear: true, Jump: 500}, {Name: "a", Bits: 16, Signed: true, Wraps: true}}},
 		{Name: "overtime.ack", Fields: []Field{{Name: "sample", Bits: 32}}},

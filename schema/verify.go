@@ -18,8 +18,17 @@ var ErrMalformed = errors.New("malformed message")
 // of commands by AppendCommands. It does not allocate; an
 // error is ErrMalformed.
 func VerifyClient(b []byte) (wire.ClientMessage, error) {
+	return verifyClient(b, MaxClient, MaxCommand)
+}
+
+// VerifyLargeClient is VerifyClient for the messages that follow a hello with LargePayloads.
+func VerifyLargeClient(b []byte) (wire.ClientMessage, error) {
+	return verifyClient(b, MaxClient+MaxLargePayload, MaxLargePayload)
+}
+
+func verifyClient(b []byte, maxMessage int, maxCommand uint32) (wire.ClientMessage, error) {
 	var m wire.ClientMessage
-	if len(b) > MaxClient {
+	if len(b) > maxMessage {
 		return m, ErrMalformed
 	}
 	b = b[:len(b):len(b)]
@@ -29,7 +38,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 	v.inline(t, 1, 4)             // ack_tick
 	v.inline(t, 2, 4)             // ack_message
 	v.inline(t, 3, 4)             // command_number
-	v.vector(t, 4, 1, MaxCommand) // command
+	v.vector(t, 4, 1, maxCommand) // command
 	v.inline(t, 5, 4)             // ping
 	v.inline(t, 6, 1)             // keyframe
 	v.inline(t, 7, 1)             // leave
@@ -48,6 +57,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 		v.inline(h, 9, 1)           // quiet
 		v.inline(h, 10, 1)          // extended_kinds
 		v.inline(h, 11, 4)          // client_version
+		v.inline(h, 12, 1)          // large_payloads
 	}
 	if v.bad {
 		return m, ErrMalformed

@@ -63,6 +63,13 @@ func (c *Call) reportBreaks(old, current contract.Contract, released []contract.
 	if change := contract.LogicChange(old, current); change != "" {
 		warn("%s; installed %s predict with the old logic, and are corrected wherever it differs", change, clients)
 	}
+	switch {
+	case refused:
+	case current.LargePayloads && !old.LargePayloads:
+		warn("Def.LargePayloads is new; %s are told to update if their library is too old for it", clients)
+	case old.LargePayloads && !current.LargePayloads:
+		warn("Def.LargePayloads is gone; %s can no longer send long commands, and get long strings truncated", clients)
+	}
 	switch differs := !refused && contract.StaticDiffers(old, current); {
 	case differs && current.Pinned != nil:
 		breaks = append(breaks, "static: new matches have another level (Def.Static)")

@@ -135,10 +135,10 @@ func (d *driver) talk(s *Sim, number uint32) {
 		if len(data) > 0 && d.rand.Chance(1, 8) {
 			data[d.rand.IntN(len(data))] ^= 1 << d.rand.IntN(8)
 		}
-		d.do(s, act{kind: actCommand, player: number, data: data[:min(len(data), game.MaxCommand)]})
+		d.do(s, act{kind: actCommand, player: number, data: data[:min(len(data), s.Def.CommandLimit())]})
 	}
 	if d.rand.Chance(1, 60) {
-		d.do(s, act{kind: actCommand, player: number, data: d.garbage(game.MaxCommand)})
+		d.do(s, act{kind: actCommand, player: number, data: d.garbage(s.Def.CommandLimit())})
 	}
 }
 

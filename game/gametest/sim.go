@@ -97,6 +97,7 @@ type Sim struct {
 	unsaved error  // of a save that was too large in the last tick
 
 	senderless []string // all cause.Tracker.Senderless so far
+	warned     []string // see payloads.go
 
 	yielded      []uint32      // the players whose seats have given their saves up; see yield.go
 	absentYield  bool          // that is everybody who is not connected
@@ -152,6 +153,9 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 		return nil, fmt.Errorf("new match: %w", err)
 	}
 	s := &Sim{Def: def, Setup: setup, Match: m, Rows: game.NewRows(def.Kinds), rand: *game.NewRand(setup.Seed)}
+	if def.LargePayloads {
+		s.Rows.AllowLargeTexts()
+	}
 	s.SetTime(DefaultTime)
 	s.past = past.New(def, setup.Hz, min(def.Every, setup.Hz))
 	s.seed = setup.Seed
@@ -241,8 +245,12 @@ func (s *Sim) setOnline(player uint32, on bool, kind game.EventKind) {
 }
 
 // Command queues a player's command for the next tick. It does not copy data. For a game built with package structs,
-// data is the command's name, a space, and the argument as JSON.
-func (s *Sim) Command(player uint32, data []byte) { s.event(game.EventCommand, player, data) }
+// data is the command's name, a space, and the argument as JSON. A command that is too long for clients to send causes
+// a warning.
+func (s *Sim) Command(player uint32, data []byte) {
+	s.checkCommand(data)
+	s.event(game.EventCommand, player, data)
+}
 
 // Admin queues a [game.EventAdmin] for the next tick.
 func (s *Sim) Admin(data []byte) { s.event(game.EventAdmin, 0, data) }
@@ -376,6 +384,7 @@ func (s *Sim) step() {
 	}
 	s.Kicked = s.Kicked[:0]
 	s.Collect()
+	s.checkTexts()
 	if s.past != nil {
 		s.past.Keep(s.Tick, s.Rows)
 	}

@@ -74,6 +74,9 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.Pinned {
 		features |= featurePinned
 	}
+	if h.LargePayloads {
+		features |= featurePayloads
+	}
 	if b = binary.AppendUvarint(b, features); h.Name != "" {
 		b = appendString(b, h.Name)
 	}
@@ -95,7 +98,8 @@ const (
 	featureWorld      = 1 << 4
 	featureKey        = 1 << 5 // from Format8 on; it follows the name
 	featurePinned     = 1 << 6 // from Format8 on; MinClient and Static follow the key
-	knownFeatures     = featurePinned<<1 - 1
+	featurePayloads   = 1 << 7 // from Format11 on
+	knownFeatures     = featurePayloads<<1 - 1
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs, sections. The tick is in the block's head.

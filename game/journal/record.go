@@ -38,6 +38,9 @@ type Header struct {
 	Pinned    bool
 	MinClient uint32
 	Static    string // the result of game.Def.Static, compressed with DEFLATE (RFC 1951)
+
+	// LargePayloads says that a pinned match has begun with game.Def.LargePayloads. From Format11 on.
+	LargePayloads bool
 }
 
 // Key is the secret from which a match's random numbers follow. If it is zero, they follow from Header.Seed.
@@ -91,7 +94,8 @@ const (
 	// Format10 also stores reservations, who was turned away and changes of names, and differs in how a match is played.
 	Format10 Format = 10
 
-	// Format11 lets only one seat change a save, guesses no sender of a grant, and completes calls after a match's result.
+	// Format11 lets only one seat change a save, guesses no sender of a grant, completes calls after a match's result,
+	// and allows game.Def.LargePayloads.
 	Format11 Format = 11
 )
 
@@ -168,6 +172,10 @@ const (
 	// The following occur from Format11 on.
 
 	EventYield // Player's seat gives its save up to another match, until a game.EventSave brings the current one
+
+	// EventOversized answers Player's command in Number, which is too long for this version of the game. Another
+	// version may have allowed it when the client accepted it.
+	EventOversized
 )
 
 // Event is one event of a tick as it is journaled.

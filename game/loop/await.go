@@ -75,14 +75,20 @@ func (p *planner) hasCommand(s *seatOf) bool {
 	return known != nil && known.command != s.command
 }
 
-// giveUpSeat takes the link of a player who leaves, and their seat unless they wait for a call.
+// giveUpSeat takes the link of a player who leaves, and their seat unless they wait for a call, or their last
+// commands for a record with room.
 func (p *planner) giveUpSeat(s *seatOf) {
-	if !p.mayAwait(s) {
+	var last commandQueue
+	if slices.ContainsFunc(s.waiting.data, isLarge) && p.ending == nil {
+		last = s.waiting
+	}
+	if len(last.data) == 0 && !p.mayAwait(s) {
 		p.connect(s, nil)
 		p.leave(s, "left")
 		return
 	}
 	p.drop(s)
+	s.waiting = last
 	p.leavers = append(p.leavers, s)
 }
 
@@ -123,6 +129,8 @@ func (p *planner) finishLeaves() {
 	p.leavers = slices.DeleteFunc(p.leavers, func(s *seatOf) bool {
 		switch {
 		case p.ids[s.id] != s || !s.away && s.evicted == 0: // they are gone, or have come back
+		case len(s.waiting.data) > 0:
+			return false
 		case s.evicted == p.rec.Tick || p.mayAwait(s) && s.evicted == 0 || p.core.awaits(s.number, math.MaxUint32):
 			return false
 		case s.evicted != 0:

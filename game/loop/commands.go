@@ -10,7 +10,7 @@ import (
 
 // A command is put into a record only if the match has room for what may come of it: a reply in the player's outbox,
 // or a place among the events that wait for the end of a pause. Otherwise it waits here, unanswered, and so the client
-// keeps it too.
+// keeps it too. A large command always passes through that queue, because the inbox does not count its bytes.
 
 // Bounds of the commands that wait for one player. Clients keep at most half as much unanswered. If a tick leaves
 // more, the next command closes the link, and Stats.Sequence counts that.
@@ -22,9 +22,14 @@ const (
 const (
 	// freeCommands is how many commands of a player a tick takes without asking the room that all players share.
 	freeCommands = 2
-	// maxDelayedCommands bounds the commands of earlier ticks in one record, so that it stays within its limits.
+	// maxDelayedCommands and maxDelayedBytes bound the commands from queues in one record, so that it stays within its
+	// limits.
 	maxDelayedCommands = 512
+	maxDelayedBytes    = maxDelayedCommands * game.MaxCommand
 )
+
+// isLarge reports whether a command needs game.Def.LargePayloads.
+func isLarge(command []byte) bool { return len(command) > game.MaxCommand }
 
 // commandQueue holds the commands that follow seatOf.command.
 type commandQueue struct {
@@ -47,9 +52,14 @@ type commandRoom struct {
 	counted bool
 
 	replies int // bytes that the backlogs may grow by
-	delayed int // commands of earlier ticks
 	held    int // events that can wait for the end of a pause
 	bytes   int // of their data
+
+	delayed      int  // commands from queues
+	delayedBytes int  // of their data
+	short        bool // see planner.passOver
+
+	freeBytes int // for large commands that do not ask replies: as many as the free small ones of all players have
 }
 
 // command takes a command from a player's link.
@@ -66,10 +76,52 @@ func (p *planner) command(s *seatOf, number uint32, data []byte) {
 		p.tally.duplicate++
 	case number != received+1, q.full:
 		p.outOfBounds(s)
-	case len(q.data) == 0 && p.reserve(s, data):
+	case len(q.data) == 0 && !isLarge(data) && p.reserve(s, data):
 		p.take(s, data)
 	default:
 		q.data, q.bytes = append(q.data, data), q.bytes+len(data)
+	}
+}
+
+// takeAllWaiting takes the waiting commands that there is room for. It begins with the player for whom the bytes of a
+// record have last run out, so that large commands take turns.
+func (p *planner) takeAllWaiting() {
+	first := 0
+	if p.firstWaiting != 0 {
+		first = max(0, slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.number >= p.firstWaiting }))
+		p.firstWaiting = 0
+	}
+	for _, seats := range [...][]*seatOf{p.seats[first:], p.seats[:first]} {
+		for _, s := range seats {
+			if s.link == nil {
+				p.takeLast(s)
+			} else {
+				p.takeWaiting(s)
+			}
+		}
+	}
+}
+
+// fitsOldest reports whether a player has a waiting command, and the record is not too large for it.
+func (p *planner) fitsOldest(s *seatOf) bool {
+	if len(s.waiting.data) == 0 {
+		return false
+	}
+	room := p.commandRoom()
+	if room.delayed <= 0 {
+		return false
+	}
+	if len(s.waiting.data[0]) <= room.delayedBytes {
+		return true
+	}
+	p.passOver(s)
+	return false
+}
+
+// passOver notes that the record has no room for the bytes of a player's command.
+func (p *planner) passOver(s *seatOf) {
+	if !p.room.short {
+		p.room.short, p.firstWaiting = true, s.number
 	}
 }
 
@@ -81,7 +133,7 @@ func (p *planner) takeWaiting(s *seatOf) {
 			q.barrier, q.barred = c.out.next, true
 		}
 	}
-	for len(q.data) > 0 && p.commandRoom().delayed > 0 && p.reserve(s, q.data[0]) {
+	for p.fitsOldest(s) && p.reserve(s, q.data[0]) {
 		p.takeOldest(s)
 	}
 	if q.tick == p.rec.Tick {
@@ -92,7 +144,7 @@ func (p *planner) takeWaiting(s *seatOf) {
 
 // takeLast takes the waiting commands of a player who leaves, and so needs no replies.
 func (p *planner) takeLast(s *seatOf) {
-	for len(s.waiting.data) > 0 && p.commandRoom().delayed > 0 && p.ending == nil {
+	for p.ending == nil && p.fitsOldest(s) {
 		p.takeOldest(s)
 	}
 }
@@ -103,12 +155,16 @@ func (p *planner) takeOldest(s *seatOf) {
 	if q.data, q.bytes = q.data[1:], q.bytes-len(data); len(q.data) == 0 {
 		q.data = nil
 	}
-	p.room.delayed--
+	p.room.delayed, p.room.delayedBytes = p.room.delayed-1, p.room.delayedBytes-len(data)
 	p.take(s, data)
 }
 
 func (p *planner) take(s *seatOf, data []byte) {
 	s.command++
+	if len(data) > p.core.commandLimit() {
+		p.event(journal.Event{Kind: journal.EventOversized, Player: s.number, Number: s.command})
+		return
+	}
 	p.tally.commands++
 	p.event(journal.Event{Kind: game.EventCommand, Player: s.number, Number: s.command, Data: data})
 }
@@ -121,15 +177,25 @@ func (p *planner) reserve(s *seatOf, data []byte) bool {
 		taken = q.taken
 	}
 	reply := messageHeader + game.MaxSend + len(data)*len(p.seats) // and the command passed on to everybody
+	free := taken < freeCommands && (!isLarge(data) || room.freeBytes > 0)
 	switch {
 	case p.ending != nil, taken == 0 && p.outboxFull(s) && (!q.barred || s.message < q.barrier):
 		return false
 	case p.waste.holds(s.id, taken):
 		return false
-	case held && (room.held <= 0 || room.bytes < len(data)), taken >= freeCommands && room.replies < reply:
+	case held && len(data) > p.core.commandLimit(): // its answer would also acknowledge those that are held
 		return false
-	case taken >= freeCommands:
+	case held && (room.held <= 0 || room.bytes < len(data)):
+		return false
+	case !free && room.replies < reply:
+		if taken == 0 {
+			p.passOver(s)
+		}
+		return false
+	case !free:
 		room.replies -= reply
+	case isLarge(data):
+		room.freeBytes -= len(data)
 	}
 	q.tick, q.taken = p.rec.Tick, taken+1
 	room.held, room.bytes = room.held-1, room.bytes-len(data)
@@ -158,7 +224,8 @@ func (p *planner) commandRoom() *commandRoom {
 	r.counted = true
 	r.replies = (maxBacklogBytes - c.totalBacklog()) / 2 // the rest is for free commands and the game's own messages
 	r.held, r.bytes = c.roomToKeep()
-	r.delayed = eventRoom(c.head.Seats)
+	r.delayed, r.delayedBytes = eventRoom(c.head.Seats), maxDelayedBytes
+	r.freeBytes = freeCommands * game.MaxCommand * len(c.players)
 	for i := range r.items {
 		if r.items[i].journaled() {
 			r.delayed -= 1 + len(r.items[i].joins)

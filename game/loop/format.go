@@ -33,6 +33,9 @@ func MinFormat(def game.Def) journal.Format { return neededFormat(&def) }
 // chooseFormat returns the format of a new match. Before Format5, that was also a choice of features.
 func (c *Config) chooseFormat() journal.Format {
 	f := max(cmp.Or(c.Format, journal.Default()), neededFormat(&c.Game), contest.NeededFormat(c.Terms))
+	if c.Format == 0 && c.Game.LargePayloads { // a node names its format, and the limit waits for that
+		f = max(f, behavior.LargePayloads.Format())
+	}
 	if f == journal.Format4 && !c.Progress {
 		f = journal.Format3
 	}

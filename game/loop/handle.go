@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -48,9 +49,10 @@ func (m *Match) Ack(l Link, message uint32) error {
 	return m.put(item{kind: itemAck, link: l, number: message})
 }
 
-// Command hands in a command; the bytes are copied. More than game.MaxCommand are ErrSize.
+// Command hands in a command; the bytes are copied. More than any version of the game could allow in the match's format
+// are ErrSize. A command that is too long only for this version is answered, and has no effect.
 func (m *Match) Command(l Link, number uint32, data []byte) error {
-	if len(data) > game.MaxCommand {
+	if len(data) > game.MaxLargePayload || isLarge(data) && !m.core.has(behavior.LargePayloads) {
 		return ErrSize
 	}
 	return m.put(item{kind: itemCommand, link: l, number: number, data: slices.Clone(data)})

@@ -226,6 +226,10 @@ func (c *Core) event(e *journal.Event) error {
 	case journal.EventSay:
 		c.say(e.Data)
 		return nil
+	case journal.EventOversized:
+		p.command = e.Number
+		c.remark("command dropped", "player %d has sent more than %d bytes", e.Player, c.commandLimit())
+		return nil
 	case game.EventCommand:
 		p.command = e.Number
 		if c.cur.void {

@@ -96,7 +96,7 @@ type inbox struct {
 	mu     sync.Mutex
 	items  []item // at most limit, but for detach and stop, which are always taken
 	events int    // of those, at most room that the journal will hold
-	bytes  int    // of their data, at most maxEventBytes
+	bytes  int    // of their data without large commands, at most maxEventBytes
 	limit  int
 	room   int
 	closed bool
@@ -135,6 +135,9 @@ func (b *inbox) put(it item) error {
 		return ErrBusy
 	case it.journaled():
 		size := len(it.data)
+		if it.kind == itemCommand && isLarge(it.data) { // it waits for a record that has room
+			size = 0
+		}
 		if it.attach != nil {
 			size += len(it.attach.Who.Save) + len(it.attach.Who.Receipts)
 		}

@@ -30,6 +30,7 @@ type faults struct {
 	limited    time.Time       // when the log last said that the state is at a limit
 	doorLogged time.Time       // and that the door has panicked
 	notices    noticeLog
+	truncated  uint32            // the tick in which truncated strings were last counted
 	toldUntil  map[uint32]uint32 // by player, the tick before which they are not told again that an event waits
 
 	unpreventable uint32 // a tick that fails checkSaves whatever it is spared, which is not worth the match

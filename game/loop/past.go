@@ -31,6 +31,7 @@ func (c *Core) remember() {
 	if c.past == nil || c.tick%uint32(c.head.Every) != 0 {
 		return
 	}
+	c.limitTexts(c.shown)
 	c.shown.Collect(c.world)
 	c.shown.Sort()
 	c.shownAt = c.tick

@@ -26,6 +26,7 @@ func (c *Core) pin() error {
 			c.def.Name, journal.ErrLimit, len(c.static), journal.MaxStatic)
 	}
 	c.head.Pinned, c.head.MinClient, c.head.Static = true, c.def.MinClient, statics.deflate(c.static)
+	c.head.LargePayloads = c.wantsLargePayloads()
 	return nil
 }
 
@@ -68,7 +69,8 @@ func (c *Core) superseded() (differs bool) {
 			differs = true
 		}
 	}()
-	return c.head.Pinned && (c.def.MinClient > c.head.MinClient || !bytes.Equal(c.currentStatic(), c.static))
+	otherClients := c.def.MinClient > c.head.MinClient || c.wantsLargePayloads() != c.largePayloads()
+	return c.head.Pinned && (otherClients || !bytes.Equal(c.currentStatic(), c.static))
 }
 
 // Superseded reports whether the match keeps static data or clients that a release has replaced; see game.Def.Pinned.

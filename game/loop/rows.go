@@ -54,6 +54,7 @@ func (c *Core) Rows(r *game.Rows) {
 		c.shown.Copy(r) // its texts too, so that each has one number
 	}
 	if c.shown == nil || c.shownAt != c.tick || c.tick == 0 {
+		c.limitTexts(r)
 		r.Collect(c.world)
 	}
 	id := makeRoom(r.Loose())

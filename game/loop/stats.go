@@ -43,6 +43,8 @@ type Stats struct {
 	Lateness Histogram // start of a tick after its intended time
 	Gate     Histogram // from the end of a tick's step until its output left; with a Replica only
 
+	truncated fieldCounts
+
 	sawLarge atomic.Bool  // a large state was checked for being JSON
 	sawMap   atomic.Bool  // a large map was reported
 	running  atomic.Int32 // matches

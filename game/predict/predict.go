@@ -98,6 +98,8 @@ func New(def game.Def, s game.Setup) (*Player, error) {
 		return nil, err
 	}
 	p.is, p.next = game.NewRows(def.Kinds), game.NewRows(def.Kinds)
+	p.is.AllowLargeTexts() // the server decides, whose version may be another
+	p.next.AllowLargeTexts()
 	if p.hz == 0 {
 		p.hz = uint32(def.WithDefaults().Hz)
 	}

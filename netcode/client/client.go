@@ -40,7 +40,8 @@ var (
 	// ErrBusy means that 1,024 commands, or 64 KiB of commands, are waiting to be acknowledged.
 	ErrBusy = errors.New("client: too many pending commands")
 
-	// ErrCommand means that a command is longer than game.MaxCommand bytes.
+	// ErrCommand means that a command is longer than game.MaxCommand bytes, or than the PayloadLimit of the last
+	// welcome if it has one.
 	ErrCommand = errors.New("client: command too long")
 )
 
@@ -55,6 +56,8 @@ type Client struct {
 	replays bool // it gets its messages from a replay, and its links have no socket
 
 	visits *visits // of the Server that has issued its place, or nil; locks itself
+
+	payloadLimit atomic.Uint32 // of the last welcome
 
 	replaced atomic.Int32 // refusals with 4005 in races since the last welcome
 

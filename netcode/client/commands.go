@@ -71,12 +71,12 @@ func (q *commandQueue) next(now time.Duration, rate uint32) (first uint32, batch
 		return 0, nil
 	case rate == 0:
 	case q.messagesFull-now > (commandMessageBurst-1)*time.Second/commandMessages,
-		q.bytesFull-now > commandByteBurst*time.Second/commandByteRate:
+		q.bytesFull-now > time.Duration(commandByteBurst-len(waiting[0]))*time.Second/commandByteRate:
 		return 0, nil
 	default:
 		size, more := len(waiting[0]), 0
 		for ; n < min(len(waiting), maxBatch, int(rate/commandMessages)); n++ {
-			if more += 2 + len(waiting[n]); more > schema.MaxMoreCommandBytes {
+			if more += 2 + len(waiting[n]); more > schema.MaxMoreCommandBytes || len(waiting[n]) > schema.MaxCommand {
 				break
 			}
 			size += len(waiting[n])

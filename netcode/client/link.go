@@ -59,7 +59,7 @@ var _ gws.Event = (*link)(nil)
 // hello returns what a connection begins with: the right to play, and what the client still has.
 func (c *Client) hello() schema.Hello {
 	h := schema.Hello{Version: schema.Version, Token: c.token, Epoch: c.epoch, RosterChanges: true, ExtendedKinds: true}
-	h.ClientVersion = c.cfg.ClientVersion
+	h.ClientVersion, h.LargePayloads = c.cfg.ClientVersion, true
 	h.Quiet = !c.cfg.NoQuiet && c.cfg.Silence >= leastSilence
 	if c.resume != "" {
 		h.Token, h.Resume, h.Message = "", c.resume, c.message

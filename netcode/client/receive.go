@@ -271,6 +271,7 @@ func (c *Client) adopt(w *schema.Welcome) bool {
 		c.changeCommands(func(q *commandQueue) { *q = commandQueue{} })
 	}
 	c.welcome = *w
+	c.payloadLimit.Store(w.PayloadLimit)
 	c.matchKind = slices.IndexFunc(w.Kinds, func(k schema.Kind) bool { return k.Name == "overtime.match" })
 	c.clockField = findClock(w.Kinds, c.matchKind)
 	return true

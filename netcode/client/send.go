@@ -53,7 +53,7 @@ func (c *Client) Send(in game.Input) {
 // only from the Handler.
 func (c *Client) Command(data []byte) error {
 	switch {
-	case len(data) > game.MaxCommand:
+	case len(data) > c.commandLimit():
 		return ErrCommand
 	case !c.commands.add(data):
 		return ErrBusy
@@ -64,6 +64,11 @@ func (c *Client) Command(data []byte) error {
 		c.sendCommands(c.link)
 	}
 	return nil
+}
+
+// commandLimit returns the most bytes of a command. Any goroutine.
+func (c *Client) commandLimit() int {
+	return int(min(max(c.payloadLimit.Load(), schema.MaxCommand), schema.MaxLargePayload))
 }
 
 // sendCommands sends the commands that may leave now. The rest follow with a later message of the server, or beat.

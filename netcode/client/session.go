@@ -232,7 +232,7 @@ func (s *Session) Command(data []byte) error {
 	if s.replay != nil {
 		return ErrReplayCommand
 	}
-	if len(data) > game.MaxCommand {
+	if len(data) > s.client.commandLimit() {
 		return ErrCommand
 	}
 	s.mu.Lock()

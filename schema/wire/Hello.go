@@ -173,8 +173,20 @@ func (rcv *Hello) MutateClientVersion(n uint32) bool {
 	return rcv._tab.MutateUint32Slot(26, n)
 }
 
+func (rcv *Hello) LargePayloads() bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(28))
+	if o != 0 {
+		return rcv._tab.GetBool(o + rcv._tab.Pos)
+	}
+	return false
+}
+
+func (rcv *Hello) MutateLargePayloads(n bool) bool {
+	return rcv._tab.MutateBoolSlot(28, n)
+}
+
 func HelloStart(builder *flatbuffers.Builder) {
-	builder.StartObject(12)
+	builder.StartObject(13)
 }
 func HelloAddVersion(builder *flatbuffers.Builder, version uint16) {
 	builder.PrependUint16Slot(0, version, 0)
@@ -211,6 +223,9 @@ func HelloAddExtendedKinds(builder *flatbuffers.Builder, extendedKinds bool) {
 }
 func HelloAddClientVersion(builder *flatbuffers.Builder, clientVersion uint32) {
 	builder.PrependUint32Slot(11, clientVersion, 0)
+}
+func HelloAddLargePayloads(builder *flatbuffers.Builder, largePayloads bool) {
+	builder.PrependBoolSlot(12, largePayloads, false)
 }
 func HelloEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

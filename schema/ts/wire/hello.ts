@@ -88,8 +88,13 @@ clientVersion():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+largePayloads():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 28);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(12);
+  builder.startObject(13);
 }
 
 static addVersion(builder:flatbuffers.Builder, version:number) {
@@ -140,12 +145,16 @@ static addClientVersion(builder:flatbuffers.Builder, clientVersion:number) {
   builder.addFieldInt32(11, clientVersion, 0);
 }
 
+static addLargePayloads(builder:flatbuffers.Builder, largePayloads:boolean) {
+  builder.addFieldInt8(12, +largePayloads, +false);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset, quiet:boolean, extendedKinds:boolean, clientVersion:number):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset, quiet:boolean, extendedKinds:boolean, clientVersion:number, largePayloads:boolean):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addVersion(builder, version);
   Hello.addToken(builder, tokenOffset);
@@ -159,6 +168,7 @@ static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flat
   Hello.addQuiet(builder, quiet);
   Hello.addExtendedKinds(builder, extendedKinds);
   Hello.addClientVersion(builder, clientVersion);
+  Hello.addLargePayloads(builder, largePayloads);
   return Hello.endHello(builder);
 }
 }

@@ -178,8 +178,13 @@ gameVersion():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+payloadLimit():number {
+  const offset = this.bb!.__offset(this.bb_pos, 56);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(26);
+  builder.startObject(27);
 }
 
 static addMatch(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset) {
@@ -298,12 +303,16 @@ static addGameVersion(builder:flatbuffers.Builder, gameVersion:number) {
   builder.addFieldInt32(25, gameVersion, 0);
 }
 
+static addPayloadLimit(builder:flatbuffers.Builder, payloadLimit:number) {
+  builder.addFieldInt32(26, payloadLimit, 0);
+}
+
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number, redundancy:boolean, descriptionOffset:flatbuffers.Offset, gameVersion:number):flatbuffers.Offset {
+static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number, redundancy:boolean, descriptionOffset:flatbuffers.Offset, gameVersion:number, payloadLimit:number):flatbuffers.Offset {
   Welcome.startWelcome(builder);
   Welcome.addMatch(builder, matchOffset);
   Welcome.addPlayer(builder, player);
@@ -331,6 +340,7 @@ static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset
   Welcome.addRedundancy(builder, redundancy);
   Welcome.addDescription(builder, descriptionOffset);
   Welcome.addGameVersion(builder, gameVersion);
+  Welcome.addPayloadLimit(builder, payloadLimit);
   return Welcome.endWelcome(builder);
 }
 }

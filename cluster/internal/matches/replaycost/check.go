@@ -113,6 +113,7 @@ func rowsAfterStep(def game.Def, c *loop.Core) (rows *game.Rows) {
 
 func rowsOf(def game.Def, c *loop.Core) *game.Rows {
 	rows := game.NewRows(def.Kinds)
+	rows.AllowLargeTexts()
 	c.Look(func(_ uint32, world game.Match) { rows.Collect(world) })
 	return rows
 }

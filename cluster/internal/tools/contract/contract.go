@@ -26,6 +26,8 @@ type Contract struct {
 	// empty without game.Def.Pinned.
 	Pinned []uint32 `json:"pinned,omitempty"`
 
+	LargePayloads bool `json:"large_payloads,omitempty"`
+
 	// Of a match with the default settings.
 	Static   string `json:"static,omitempty"`   // a checksum of the result of game.Def.Static
 	Predicts bool   `json:"predicts,omitempty"` // clients can run the game's logic
@@ -64,6 +66,7 @@ type Named struct {
 // Of returns the contract of a valid game.
 func Of(def game.Def) Contract {
 	c := Contract{Format: format, Game: def.Name, Version: def.ClientVersion(), MinClient: def.MinClient}
+	c.LargePayloads = def.LargePayloads
 	if def.Pinned {
 		c.Pinned = append(slices.Clone(def.Loads), c.Version)
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// textBatch is how many texts go into one message.
-const textBatch = 256
+// textBatch is how many texts go into one message. Even the largest fill only half of it.
+const textBatch = schema.MaxServer / schema.MaxLargePayload / 2
 
 // encoder turns the pictures of one segment into server messages.
 type encoder struct {

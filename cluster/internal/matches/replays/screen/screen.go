@@ -35,6 +35,7 @@ func Compose(def game.Def, static []byte, before, now *segment.Track) (*segment.
 		return nil, fmt.Errorf("%w: %w", segment.ErrDamaged, err)
 	}
 	h := &history{kinds: kinds, texts: game.NewRows(nil), team: w.Team, reach: reach(def, now)}
+	h.texts.AllowLargeTexts() // the match has applied its own limit
 	seats := max(int(w.Seats), int(w.SeatsWide))
 	setup := game.Setup{Hz: int(w.Hz), Seats: seats, Settings: now.Settings, Static: static}
 	h.marker, err = predict.NewMarker(def, setup, kinds, w.Description)

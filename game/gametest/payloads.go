@@ -1,0 +1,43 @@
+package gametest
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// checkCommand warns of a command that no client would send.
+func (s *Sim) checkCommand(data []byte) {
+	if len(data) > s.Def.CommandLimit() {
+		s.warnOfSize("a command is too long for clients to send")
+	}
+}
+
+// checkTexts follows a Step. It warns of each field whose string players get only in part.
+func (s *Sim) checkTexts() {
+	for _, field := range s.Rows.TruncatedFields() {
+		s.warnOfSize("a string in " + field + " is truncated for players")
+	}
+}
+
+// printed has the warnings that this process has printed.
+var printed sync.Map
+
+// warnOfSize logs a problem once. It also prints it, since a Sim has no test to report to.
+func (s *Sim) warnOfSize(problem string) {
+	if slices.Contains(s.warned, problem) {
+		return
+	}
+	s.warned = append(s.warned, problem)
+	text := fmt.Sprintf("%s: the maximum is %d bytes", problem, s.Def.CommandLimit())
+	if !s.Def.LargePayloads {
+		text += fmt.Sprintf(", or %d with Def.LargePayloads", game.MaxLargePayload)
+	}
+	s.Log(text)
+	if _, again := printed.LoadOrStore(s.Def.Name+text, true); !again {
+		fmt.Fprintf(os.Stderr, "warning: game %s: %s\n", s.Def.Name, text)
+	}
+}

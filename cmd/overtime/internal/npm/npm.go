@@ -108,6 +108,10 @@ var (
 // relativeImport matches the name of a module with its extension, which tsc accepts only with an option.
 var relativeImport = regexp.MustCompile(`(from '\.\.?/[^']+)\.ts'`)
 
+// unchecked begins each file of TypeScript in a package. Otherwise tsc would check it with the options of the author's
+// project, and skipLibCheck spares no sources. The author's own code is still checked against its types.
+const unchecked = "// @ts-nocheck\n"
+
 func (p Packer) main(ctx context.Context) (files, error) {
 	f, err := p.read(path.Join(SourceDir, Main), "package.json", "bin/*")
 	if err != nil {
@@ -118,7 +122,7 @@ func (p Packer) main(ctx context.Context) (files, error) {
 		return nil, err
 	}
 	for name, text := range library { // for tsc and editors: a build takes the library from the program
-		f[name] = relativeImport.ReplaceAll(text, []byte("$1.js'"))
+		f[name] = append([]byte(unchecked), relativeImport.ReplaceAll(text, []byte("$1.js'"))...)
 	}
 	f["overtime-predict.wasm"], err = p.compile(ctx, "the prediction module", Platform{"wasip1", "wasm"},
 		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
@@ -133,7 +137,13 @@ func (p Packer) main(ctx context.Context) (files, error) {
 }
 
 func (p Packer) client(context.Context) (files, error) {
-	return engines.PackageFiles(os.DirFS(filepath.Join(p.Go.Dir, "netcode", "web")))
+	f, err := engines.PackageFiles(os.DirFS(filepath.Join(p.Go.Dir, "netcode", "web")))
+	for name, text := range f {
+		if strings.HasSuffix(name, ".d.ts") { // they name types of the DOM, which a project for Node.js lacks
+			f[name] = append([]byte(unchecked), text...)
+		}
+	}
+	return f, err
 }
 
 func (p Packer) create(context.Context) (files, error) {

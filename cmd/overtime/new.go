@@ -120,8 +120,15 @@ func newScript(c *server.Call, goTool project.Go, from string, g *starter.Game, 
 		removeCreated(g.Dir, existed)
 		return err
 	}
+	for _, line := range g.WorkspaceAdvice() {
+		fmt.Fprintln(c.Stderr, line)
+	}
+	manager, _, _ := strings.Cut(c.Getenv("npm_config_user_agent"), "/") // of the one that runs create-overtime
+	if !slices.Contains([]string{"pnpm", "yarn", "bun"}, manager) {
+		manager = "npm"
+	}
 	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it while you edit it, run:\n\n"+
-		"  cd %s\n  npm install\n  npm run dev\n", g.Name, shellWord(typed))
+		"  cd %s\n  %s install\n  %[3]s run dev\n", g.Name, shellWord(typed), manager)
 	return err
 }
 

@@ -21,11 +21,56 @@ func CopiedPlatforms() []npm.Platform {
 	return slices.Compact([]npm.Platform{npm.Host, {OS: "linux", Arch: npm.Host.Arch}, {OS: "linux", Arch: "amd64"}})
 }
 
+// A rootSetting is a file of the templates that a package manager wants only at the root of a workspace.
+type rootSetting struct {
+	file    string
+	markers []string // files of which such a root has one
+	text    string   // what the game needs of it, on one line
+}
+
+var rootSettings = []rootSetting{
+	{"pnpm-workspace.yaml", []string{"pnpm-workspace.yaml"}, "allowBuilds: { esbuild: false }"},
+	{".yarnrc.yml", []string{".yarnrc.yml", "yarn.lock"}, "nodeLinker: node-modules"},
+}
+
+// root returns the folder of the workspace around a game's folder, or "".
+func (s rootSetting) root(game string) string {
+	for dir, last := filepath.Dir(game), game; dir != last; dir, last = filepath.Dir(dir), dir {
+		has := func(name string) bool {
+			_, err := os.Stat(filepath.Join(dir, name))
+			return err == nil
+		}
+		if slices.ContainsFunc(s.markers, has) && (has("package.json") || has("pnpm-workspace.yaml")) {
+			return dir
+		}
+	}
+	return ""
+}
+
+// WorkspaceAdvice says what a game in TypeScript needs of the workspace that it is in.
+func (g *Game) WorkspaceAdvice() (lines []string) {
+	for _, s := range rootSettings {
+		if root := s.root(g.Dir); root != "" {
+			lines = append(lines, fmt.Sprintf("the game is in a workspace: make sure that %s has %q",
+				filepath.Join(root, s.file), s.text))
+		}
+	}
+	return lines
+}
+
 // writeScript writes a game in TypeScript, but for the tarballs.
 func (g *Game) writeScript() error {
 	t := g.template()
 	if err := g.lay("common-ts", ""); err != nil {
 		return err
+	}
+	for _, s := range rootSettings {
+		if s.root(g.Dir) == "" {
+			continue
+		}
+		if err := os.Remove(filepath.Join(g.Dir, s.file)); err != nil {
+			return err
+		}
 	}
 	if t.Dir != "" {
 		if err := g.lay(path.Join(t.Dir, "page"), "page"); err != nil {

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api record-release generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
+.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script node-versions new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api record-release generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -164,6 +164,10 @@ test-script: $(SCRIPT_TOOLS)
 		PACKAGES='./game/script/... ./cmd/overtime/internal/scripted ./cmd/overtime/internal/scripttest'
 	go test $(WATCHED) $(SHORT) ./cmd/overtime -run '^TestScript'
 
+# Run some of those tests with Node.js 22, 24 and 26 (from conda-forge; needs micromamba)
+node-versions: $(SCRIPT_TOOLS)
+	.ci/node-versions
+
 $(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
 	cd game/script && npm ci --ignore-scripts && touch node_modules/.package-lock.json
 
@@ -172,9 +176,12 @@ new:
 	OVERTIME_TEST_NEW=1 go test $(WATCHED) $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
 		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls|DevPlaysTheReadme)$$'
 
-# Install the npm packages with npm and pnpm where there is no Go, and play in Chromium
-test-npm: build npm .ci/node_modules/.package-lock.json
+# Install the npm packages with npm, pnpm, Yarn and Bun where there is no Go, and play in Chromium
+test-npm: build npm .ci/managers/node_modules/.package-lock.json
 	.ci/web test:npm
+
+.ci/managers/node_modules/.package-lock.json: .ci/managers/package.json .ci/managers/package-lock.json
+	cd .ci/managers && npm ci --ignore-scripts && touch node_modules/.package-lock.json
 
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
 engines:
@@ -355,7 +362,7 @@ newest:
 # Remove the output of builds and tests
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
-	rm -rf game/script/node_modules
+	rm -rf game/script/node_modules .ci/managers/node_modules
 
 # The change is what differs from the branch main. If nothing is uncommitted, it includes at least the last commit.
 SINCE ?= $(shell tip=HEAD; git diff --quiet HEAD && tip=HEAD^; \
@@ -371,7 +378,7 @@ VISIBLE = $(strip $(foreach f,$(shell $(changes)),\
 
 # The steps of the three targets. Those in the background use the CPU time that the others leave.
 FIRST_STEPS      := $(addprefix cached-,lint api check-generated check-bundle test-tools test-go)
-CLIENT_STEPS     := $(addprefix cached-,browser engines new test-npm acme helm)
+CLIENT_STEPS     := $(addprefix cached-,browser engines new test-npm node-versions acme helm)
 LONG_STEPS       := $(addprefix cached-,test-rest journey race-rest fuzz)
 BACKGROUND_STEPS := $(addprefix cached-,test-sim determinism site)
 ci: CI_STEPS = test $(FIRST_STEPS) $(LONG_STEPS) cached-failover $(if $(VISIBLE),$(CLIENT_STEPS))
@@ -414,6 +421,7 @@ PROGRAMS := files .github '*.md' '*_test.go' !.ci !cmd/overtime/internal/starter
 $(addprefix cached-,api check-generated check-bundle test-web test-npm browser engines acme cross): INPUTS = $(PROGRAMS)
 cached-journey: INPUTS = $(PROGRAMS) !game/TUTORIAL.md !netcode/web/DISCORD.md
 cached-helm: INPUTS = $(PROGRAMS) !cluster/helm !cluster/CONTAINERS.md
+cached-node-versions: INPUTS = $(PROGRAMS) !game/script !cmd/overtime/internal/scripttest
 cached-new cached-failover: INPUTS = $(PROGRAMS) '!cmd/overtime/*.go'
 cached-test-go: INPUTS = packages $(filter-out $(REST_PACKAGES),$(if $(CI_FULL),$(TEST_PACKAGES),$(STORE_PACKAGES)))
 cached-test-rest: INPUTS = packages $(REST_PACKAGES)

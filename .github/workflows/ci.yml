@@ -40,7 +40,7 @@ jobs:
             .ci/go.sum
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.go == '1.26' && 20 || 24 }} # the oldest that users may have, and a supported one
+          node-version: ${{ matrix.go == '1.26' && 20 || 26 }} # the oldest that users may have, and the newest
       - uses: mamba-org/setup-micromamba@v3 # .ci/run installs tools from conda-forge
         with:
           init-shell: none
@@ -51,3 +51,45 @@ jobs:
         env:
           BEFORE: ${{ github.event_name == 'push' && github.event.before || '' }}
           TARGET: ${{ inputs.target || (github.event_name == 'pull_request' && 'ci' || 'ci-full') }}
+
+  node:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 24, 26]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # tests build the last release
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - run: make test-web test-script test-npm
+        env:
+          CHROMIUM: /usr/bin/google-chrome
+
+  desktop:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: .ci/script-game
+        shell: bash

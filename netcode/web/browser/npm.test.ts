@@ -1,8 +1,10 @@
-// Installs the packages of make npm outside the checkout, without Go and without install scripts, and plays.
+// Installs the packages of make npm outside the checkout, without Go and with each package manager, and plays.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, test, type TestContext } from 'node:test';
@@ -17,15 +19,22 @@ const tool = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const PROGRAM = `@overtime-server/${process.platform}-${process.arch}`;
 
 const home = mkdtempSync(path.join(tmpdir(), 'overtime-npm-'));
+const games = path.join(home, 'Zoë Иванова', 'my games');
+mkdirSync(games, { recursive: true });
 const registry = await serveTarballs(repo('bin/npm'));
 const env = {
   ...withoutGo(path.join(home, 'bin'), registry),
   // The same version may have had other contents in an earlier run.
   npm_config_cache: path.join(home, 'cache'),
-  XDG_CACHE_HOME: path.join(home, 'pnpm'),
-  XDG_DATA_HOME: path.join(home, 'pnpm'),
+  XDG_CACHE_HOME: path.join(home, 'caches'),
+  XDG_DATA_HOME: path.join(home, 'data'),
+  YARN_GLOBAL_FOLDER: path.join(home, 'yarn'),
+  BUN_INSTALL_CACHE_DIR: path.join(home, 'bun'),
 };
-symlinkSync(repo('.ci/node_modules/.bin/pnpm'), path.join(home, 'bin/pnpm'));
+const tools = repo('.ci/managers/node_modules');
+symlinkSync(path.join(tools, 'pnpm/bin/pnpm.mjs'), path.join(home, 'bin/pnpm'));
+symlinkSync(path.join(tools, '.bin/yarn'), path.join(home, 'bin/yarn'));
+symlinkSync(path.join(tools, '@oven', readdirSync(`${tools}/@oven`)[0]!, 'bin/bun'), path.join(home, 'bin/bun'));
 after(() => {
   registry.close();
   rmSync(home, { recursive: true, force: true, maxRetries: 5 });
@@ -47,8 +56,21 @@ interface Game {
   result: unknown;
 }
 
-/** Runs a server, and moves a predicted player there. Returns the exit code after SIGTERM to that one process. */
-async function play(t: TestContext, cwd: string, line: string): Promise<unknown> {
+function write(dir: string, files: Record<string, string | object>): void {
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(dir, name)), { recursive: true });
+    writeFileSync(path.join(dir, name), typeof content === 'string' ? content : JSON.stringify(content));
+  }
+}
+
+function edit(file: string, from: string, to: string): void {
+  const text = readFileSync(file, 'utf8');
+  assert.ok(text.includes(from), `${file} has no ${from}`);
+  writeFileSync(file, text.replace(from, to));
+}
+
+/** Runs a server for a visit. Returns the exit code after SIGTERM to that one process. */
+async function serve(t: TestContext, cwd: string, line: string, visit: (url: string) => Promise<void>) {
   const url = `http://127.0.0.1:${await freePort()}`;
   const addresses = { OVERTIME_LISTEN: new URL(url).host, OVERTIME_ADMIN: `127.0.0.1:${await freePort()}` };
   const server = spawn('sh', ['-c', `exec ${line}`], { cwd, env: { ...env, ...addresses }, detached: true });
@@ -58,9 +80,24 @@ async function play(t: TestContext, cwd: string, line: string): Promise<unknown>
   let ended = false;
   void closed.then(() => (ended = true));
   t.after(() => void (ended || process.kill(-server.pid!, 'SIGKILL')));
-  const tab = await openTab();
   try {
     await until('the server', async () => (await fetch(`${url}/readyz`)).ok, 120_000);
+    await visit(url);
+  } catch (error) {
+    assert.fail(`${String(error)}\n${log}`);
+  }
+  server.kill('SIGTERM');
+  return (await closed)[0] as unknown;
+}
+
+async function download(url: string): Promise<void> {
+  assert.match(await (await fetch(url)).text(), /<script/);
+}
+
+/** Moves a predicted player. */
+async function play(url: string): Promise<void> {
+  const tab = await openTab();
+  try {
     await tab.goto(url); // the template's own page
     await until('a predicted player who moves', () => tab.evaluate(async () => {
       const module = '/overtime.js';
@@ -79,18 +116,26 @@ async function play(t: TestContext, cwd: string, line: string): Promise<unknown>
       return positions.size > 5 && !!match.client.foresight;
     }), 120_000);
     assert.deepEqual(tab.problems, []);
-  } catch (error) {
-    assert.fail(`${String(error)}\n${log}`);
   } finally {
     await tab.close();
   }
-  server.kill('SIGTERM');
-  return (await closed)[0];
 }
 
+const strictest = {
+  erasableSyntaxOnly: true, noUnusedLocals: true, noUnusedParameters: true, noImplicitReturns: true,
+  noImplicitOverride: true, noPropertyAccessFromIndexSignature: true, exactOptionalPropertyTypes: true,
+};
+/** The options of usual projects, besides those of tsc --init. */
+const configurations = {
+  vite: { module: 'esnext', moduleResolution: 'bundler', lib: ['es2023', 'dom'], verbatimModuleSyntax: true },
+  node: { module: 'nodenext', lib: ['es2023'], types: ['node'], declaration: true, ...strictest },
+  bare: { module: 'preserve', lib: ['es2023'] },
+  loose: { module: 'node16', lib: ['es2023', 'webworker'], strict: false },
+};
+
 test('npm creates a game that passes its test and runs', async (t) => {
-  const game = path.join(home, 'with-npm');
-  assert.match(await run(home, 'npm create overtime with-npm'), /cd with-npm\n {2}npm install\n {2}npm run dev\n/);
+  const game = path.join(games, 'with-npm');
+  assert.match(await run(games, 'npm create overtime with-npm'), /cd with-npm\n {2}npm install\n {2}npm run dev\n/);
   assert.ok(!existsSync(path.join(game, 'third_party')));
 
   await run(game, 'npm install --omit=optional');
@@ -99,23 +144,93 @@ test('npm creates a game that passes its test and runs', async (t) => {
   await run(game, /^ +(npm install .*)$/m.exec(refusal)![1]!);
 
   await run(game, 'npm test');
-  assert.equal(await play(t, game, 'node_modules/.bin/overtime dev'), 0);
+  assert.equal(await serve(t, game, 'node_modules/.bin/overtime dev', play), 0);
 
-  // The types need no option of tsc but strict, and the client keeps its imports.
-  await run(game, 'npm install overtime-client');
-  writeFileSync(path.join(game, 'main.ts'), "export { Server } from 'overtime-client';\n");
-  for (const module of ['nodenext', 'preserve']) {
-    await run(game, `npx tsc --ignoreConfig --strict --noEmit --module ${module} game.ts main.ts`);
-  }
-  await run(game, `node --input-type=module -e "import 'overtime-client'; import 'overtime-client/vite'"`);
+  await t.test('the packages pass under any usual tsconfig.json, and their types hold', async () => {
+    await run(game, 'npm install overtime-client');
+    await run(game, `node --input-type=module -e "import 'overtime-client'; import 'overtime-client/vite'"`);
+    write(game, {
+      'main.ts': `import { simulate } from 'overtime/test';
+        import { Server } from 'overtime-client';
+        import plugin from 'overtime-client/vite';
+        import game from './game.js';
+        export const all = [new Server('').quickplay(), plugin(), simulate(game).state.coins[0]?.x];
+        // @ts-expect-error
+        simulate(game).state.cions;
+        // @ts-expect-error
+        new Server('').quickpaly();`,
+    });
+    const check = 'node_modules/.bin/tsc --noEmit --skipLibCheck false';
+    const original = readFileSync(path.join(game, 'tsconfig.json'), 'utf8');
+    rmSync(path.join(game, 'tsconfig.json'));
+    await run(game, `node_modules/.bin/tsc --init && ${check}`);
+    for (const [name, compilerOptions] of Object.entries(configurations)) {
+      write(game, { [`${name}.json`]: { compilerOptions } });
+      await run(game, `${check} -p ${name}.json`);
+    }
+    write(game, { 'tsconfig.json': original });
+  });
+
+  await t.test('a type error stops the build', async () => {
+    edit(path.join(game, 'game.ts'), 'p.points >= goal', 'p.point >= goal');
+    await assert.rejects(run(game, 'npm run build'), /game\.ts.*'point'/);
+    assert.ok(!existsSync(path.join(game, 'dist')));
+  });
 });
 
-test('pnpm creates a game that builds and runs', async (t) => {
-  const game = path.join(home, 'with-pnpm');
-  await run(home, 'pnpm create overtime with-pnpm');
-  await run(game, 'pnpm install && pnpm run build');
-  assert.equal(await play(t, game, 'node_modules/.bin/overtime serve dist'), 0);
-});
+// party has the most packages. Before a release, all managers install it.
+for (const manager of ['pnpm', 'yarn', 'bun']) {
+  const template = manager === 'pnpm' || process.env['CI_RELEASE'] ? 'party' : 'coins';
+  test(`${manager} creates ${template}, which builds and runs`, async (t) => {
+    const game = path.join(games, `with-${manager}`);
+    const advice = await run(games, `${manager} create overtime with-${manager} --template ${template}`);
+    assert.ok(advice.includes(`${manager} install`), advice);
+    if (template === 'party') {
+      const rule = "import { minPlayers } from '../../logic/lobby.ts';\ndocument.title += minPlayers;\n";
+      appendFileSync(path.join(game, 'web/src/main.tsx'), rule);
+    }
+    await run(game, `${manager} install && ${manager} run build`);
+    assert.equal(await serve(t, game, 'node_modules/.bin/overtime serve dist', download), 0);
+  });
+}
+
+const workspaces = {
+  npm: { version: '*', files: {} },
+  pnpm: {
+    version: 'workspace:*',
+    files: { 'pnpm-workspace.yaml': 'packages: [packages/*]\nallowBuilds: { esbuild: false }\n' },
+  },
+  yarn: { version: 'workspace:*', files: { '.yarnrc.yml': 'nodeLinker: node-modules\n' } },
+  bun: { version: 'workspace:*', files: {} },
+};
+for (const [manager, { version, files }] of Object.entries(workspaces)) {
+  test(`in a workspace of ${manager}, a game that imports another package tests, builds and runs`, async (t) => {
+    const root = path.join(games, `workspace of ${manager}`);
+    const game = path.join(root, 'packages/game');
+    write(root, {
+      ...files,
+      'package.json': { name: 'root', private: true, ...(manager !== 'pnpm' && { workspaces: ['packages/*'] }) },
+      'packages/shared/package.json': { name: 'shared', version: '1.0.0', type: 'module', exports: './index.ts' },
+      'packages/shared/index.ts': 'export const goal: number = 20;',
+    });
+    await run(games, `npm create overtime "${game}"`);
+    edit(path.join(game, 'package.json'), '"esbuild"', `"shared": "${version}", "esbuild"`);
+    edit(path.join(game, 'game.ts'), 'const goal = 20;', "import { goal } from 'shared';");
+    write(game, {
+      'game.test.ts': `import assert from 'node:assert/strict';
+        import { simulate } from 'overtime/test';
+        import { goal } from 'shared';
+        import game from './game.ts';
+        assert.ok(simulate(game).state.players.length < goal);`,
+    });
+    await run(root, `${manager} install`);
+    const flags = `${manager === 'npm' ? '-- ' : ''}--runs 1 --ticks 100`;
+    assert.match(await run(game, `${manager} run test ${flags}`), /ok +game\.test\.ts/);
+    await run(game, `${manager} run build`);
+    rmSync(path.join(root, 'node_modules'), { recursive: true });
+    assert.equal(await serve(t, game, 'dist/overtime serve dist', download), 0);
+  });
+}
 
 test('a game from a clone has its own packages, with which the steps of its Dockerfile work', async (t) => {
   const game = path.join(home, 'from a clone', 'copied');
@@ -130,5 +245,5 @@ test('a game from a clone has its own packages, with which the steps of its Dock
   await promisify(execFile)('make', ['npm', `GAME=${game}`, 'VERSION=v9.9.9'], { cwd: repo('.') });
   assert.match(await run(game, 'npm install ./third_party/overtime*.tgz && npx overtime version'), / v9\.9\.9 /);
   rmSync(path.join(game, 'node_modules'), { recursive: true });
-  assert.equal(await play(t, path.join(game, 'dist'), './overtime serve .'), 0);
+  assert.equal(await serve(t, path.join(game, 'dist'), './overtime serve .', play), 0);
 });

@@ -33,7 +33,8 @@ export async function serveTarballs(folder: string, port = 0): Promise<Registry>
     const { name, version } = manifest;
     const dist = { tarball: url + file, integrity: `sha512-${createHash('sha512').update(content).digest('base64')}` };
     const versions = { [version]: { ...manifest, dist } };
-    answers.set(file, content).set(name, JSON.stringify({ name, 'dist-tags': { latest: version }, versions }));
+    const time = { [version]: new Date(0).toISOString() }; // package managers avoid a release of the last day
+    answers.set(file, content).set(name, JSON.stringify({ name, 'dist-tags': { latest: version }, versions, time }));
   }
   return { url, close: () => server.close().closeAllConnections() };
 }
@@ -47,12 +48,17 @@ export function withoutGo(bin: string, registry: Registry): NodeJS.ProcessEnv {
     if (!program) throw new Error(`${name} is not in PATH`);
     symlinkSync(program, path.join(bin, name));
   }
-  // An npm script passes on its project, and the test runner how to report to it.
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_TEST_|OVERTIME_)/.test(name));
+  // An npm script passes on its project, and the test runner how to report to it. In CI, Yarn writes no lock file.
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_TEST_|OVERTIME_|CI$)/.test(name));
   return {
     ...Object.fromEntries(inherited),
     PATH: bin,
     npm_config_registry: registry.url,
+    pnpm_config_registry: registry.url,
+    YARN_NPM_REGISTRY_SERVER: registry.url,
+    YARN_UNSAFE_HTTP_WHITELIST: '127.0.0.1',
+    YARN_ENABLE_TELEMETRY: '0',
+    DO_NOT_TRACK: '1', // for Bun
     npm_config_ignore_scripts: 'true',
     npm_config_audit: 'false',
     npm_config_update_notifier: 'false',

@@ -102,6 +102,10 @@ type Config struct {
 	// once, before Start returns.
 	Handler func(*Node) http.Handler
 
+	// OnStart, if not nil, is called once the node serves, before Start returns. It is for hooks and background work
+	// that need the node.
+	OnStart func(*Node)
+
 	// Rules holds the WebAssembly modules for client-side prediction, as written by "overtime page". Modules that
 	// appear after Start are loaded too. If it is nil, browsers do not predict.
 	Rules fs.FS

@@ -96,26 +96,41 @@ func checkSharedSaves(games []game.Def) error {
 // ReadSave is like [Node.ReadSave], but loads a JSON save as a match does; see [structs.SaveConverter]. It returns the
 // zero value for a new player, and an error if the save does not decode into T.
 func ReadSave[T any](ctx context.Context, n *Node, player, name string) (T, error) {
-	var save, zero T
-	data, writer, err := n.readSave(ctx, player, name)
-	if err == nil {
-		_, err = n.openSave(player, name, data, writer, &save)
-	}
+	save, err := DynamicReadSave(ctx, n, player, name, reflect.TypeFor[T]())
 	if err != nil {
-		return zero, err
+		return *new(T), err
 	}
-	return save, nil
+	return *save.(*T), nil
+}
+
+// DynamicReadSave is [ReadSave] for a game in another language, and returns a pointer. Games have no use for it.
+func DynamicReadSave(ctx context.Context, n *Node, player, name string, t reflect.Type) (save any, err error) {
+	data, writer, err := n.readSave(ctx, player, name)
+	if err != nil {
+		return nil, err
+	}
+	save = reflect.New(t).Interface()
+	_, err = n.openSave(player, name, data, writer, save)
+	return save, err
 }
 
 // UpdateSave is like [Node.UpdateSave], but for a JSON save, which it loads like [ReadSave]. If the save does not
 // decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
 // save, the members that T lacks are kept.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
+	untyped := func(save any) error { return change(save.(*T)) }
+	return DynamicUpdateSave(ctx, n, player, name, reflect.TypeFor[T](), untyped)
+}
+
+// DynamicUpdateSave is [UpdateSave] for a game in another language. Games have no use for it.
+func DynamicUpdateSave(
+	ctx context.Context, n *Node, player, name string, t reflect.Type, change func(save any) error,
+) error {
 	return n.updateSave(ctx, player, name, func(data []byte, writer int) ([]byte, error) {
-		var save T
-		encode, err := n.openSave(player, name, data, writer, &save)
+		save := reflect.New(t).Interface()
+		encode, err := n.openSave(player, name, data, writer, save)
 		if err == nil {
-			err = change(&save)
+			err = change(save)
 		}
 		if err != nil {
 			return nil, err
@@ -128,8 +143,15 @@ func (n *Node) openSave(player, name string, data []byte, writer int, save any) 
 	other := func(def game.Def) bool { return !def.Saves || host.SaveName(def) != name }
 	encode, err := structs.OpenSave(slices.DeleteFunc(slices.Clone(n.host.Games()), other), data, writer, save)
 	if err != nil {
-		err = fmt.Errorf("save %s of player %s does not fit the type %s: %w",
-			name, player, reflect.TypeOf(save).Elem(), err)
+		err = fmt.Errorf("save %s of player %s does not fit %s: %w", name, player, titleOf(save), err)
 	}
 	return encode, err
+}
+
+// titleOf names the type at a pointer. One of a game in another language has no name in Go.
+func titleOf(save any) string {
+	if t := reflect.TypeOf(save).Elem(); t.Name() != "" || t.Kind() != reflect.Struct {
+		return "the type " + t.String()
+	}
+	return "its type"
 }

@@ -558,7 +558,7 @@ var rules = map[string]rule{
 		"game/textfile"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
-		"cmd/overtime/internal/modules", "game/private", "game/script", "game/structs", "netcode"}},
+		"cmd/overtime/internal/modules", "game/private", "game/script", "game/structs", "netcode", "cluster/admin"}},
 }
 
 // testModules are the modules that tests alone may import.

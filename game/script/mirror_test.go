@@ -64,8 +64,8 @@ func TestMirror(t *testing.T) {
 			Lag NewID Shuffle Send SendPredicted After At Cancel Call SetTeam Kick Lock SetAbsent End Finish
 			CallOffRound CallOffMatch FinalScore AddPoints BestPoints Emit Log Saw`),
 		// The handlers, the methods of transfers and grants, and t.now.
-		otherwise: strings.Fields(`Input Answers Save Saved Clock Arrivals Transfer Transferred Grant`),
-		leftToGo:  strings.Fields(`Host Inputs Invocations`),
+		otherwise: strings.Fields(`Input Answers Save Saved Clock Arrivals Transfer Transferred Grant Invocations`),
+		leftToGo:  strings.Fields(`Host Inputs`),
 	}} {
 		listed := slices.Concat(x.mirrored, x.otherwise, x.leftToGo)
 		sameNames(t, x.name+" in Go", x.inGo, listed)

@@ -27,6 +27,13 @@ import (
 // A Refusal is the error of a function of server.ts that has returned refuse(text).
 type Refusal = backend.Refusal
 
+// An Exception is the error of one that has thrown. It begins with the author's lines.
+type Exception = backend.Exception
+
+// An Answerer runs a method of the node of overtime/server, on any goroutine; see js/server/link.ts. ctx has the values
+// of the call that asks, and ends with the Server.
+type Answerer = func(ctx context.Context, method string, fields json.RawMessage) (answer any)
+
 // A Server is a game's server.ts, in supervised processes of Node.js. Any goroutine may use it.
 type Server struct {
 	// Config has the fields of the argument of server(...) as JSON. A function is a string. The field services has the
@@ -39,7 +46,7 @@ type Server struct {
 
 // StartServer runs the server.ts of a folder that Build has written, with the environment and the working directory of
 // this process. It returns nil if the game has none. The error says that Node.js is missing, or names a mistake.
-func StartServer(dir string, o Options) (*Server, error) {
+func StartServer(dir string, o Options, answer Answerer) (*Server, error) {
 	dir, err := filepath.Abs(filepath.Join(dir, bundle.ServerFolder))
 	if err != nil {
 		return nil, err
@@ -66,6 +73,7 @@ func StartServer(dir string, o Options) (*Server, error) {
 	var types []byte
 	s.process, err = backend.Start(backend.Config{
 		Log: o.Log, Output: cmp.Or(o.Stderr, io.Discard), Code: code, Map: sourceMap, Concurrency: s.concurrency,
+		Answer: answer,
 		Command: func() *exec.Cmd {
 			return child.Command(node, nil, program, filepath.Join(dir, bundle.Server))
 		},
@@ -105,6 +113,9 @@ func (s *Server) readServices(types []byte) error {
 // concurrency returns how many calls of a function a node runs at once. Hooks count like a service without the option.
 func (s *Server) concurrency(function string) int {
 	const standard = 64 // see cluster.Service
+	if function == handler {
+		return backend.MaxCalls
+	}
 	var services map[string]int
 	_ = json.Unmarshal(s.Config["services"], &services) // js/node/functions.ts has checked it
 	if name, ok := strings.CutPrefix(function, "service "); ok {
@@ -144,6 +155,19 @@ func (s *Server) Call(ctx context.Context, function string, argument, result any
 		return fmt.Errorf("%s in server.ts has a result that does not fit: %w", function, err)
 	}
 	return nil
+}
+
+// handler is the function that has the routes.
+const handler = "handler"
+
+// Request runs the routes at most once, and decodes their response; see js/node/routes.ts. When ctx ends, it aborts the
+// request's signal, and still waits.
+func (s *Server) Request(ctx context.Context, request, response any) error {
+	value, err := s.process.Request(ctx, handler, request)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(value, response)
 }
 
 // A ServiceCall is one call of a service.

@@ -38,7 +38,7 @@ func tryServer(t *testing.T, source string, files ...string) (*Server, *logBuffe
 	check(t, os.RemoveAll(dir))
 	check(t, os.Rename(filepath.Join(out, "built"), filepath.Join(out, "my gäme")))
 	var log logBuffer
-	s, err := StartServer(filepath.Join(out, "my gäme"), Options{Log: log.logger(), Stderr: &log})
+	s, err := StartServer(filepath.Join(out, "my gäme"), Options{Log: log.logger(), Stderr: &log}, nil)
 	if err == nil {
 		t.Cleanup(s.Close)
 	}
@@ -93,7 +93,7 @@ func TestOutcomesOfAService(t *testing.T) {
 		if (what === 'throw') JSON.parse('{');
 		if (what === 'text') throw 'just text';
 		if (what === 'misfit') return 7;
-		if (what === 'huge') return 'x'.repeat(5 << 20);
+		if (what === 'huge') return 'x'.repeat(13 << 20);
 		if (what === 'print') { console.log('a line'); fs.writeSync(1, 'half a line'); }
 		if (what === 'stray') void Promise.reject(new Error('forgotten'));
 		return what;
@@ -105,7 +105,7 @@ func TestOutcomesOfAService(t *testing.T) {
 		`"throw"`:    "panic: server.ts:6: SyntaxError",
 		`"text"`:     "panic: server.ts:2: just text",
 		`"misfit"`:   "panic: server.ts:2: TypeError: the reply is 7, which does not fit its type string",
-		`"huge"`:     "panic: server.ts:2: RangeError: the result exceeds 4 MiB",
+		`"huge"`:     "panic: server.ts:2: RangeError: the result exceeds 16 MiB",
 		`"print"`:    `"print"`,
 		`"stray"`:    `"stray"`,
 		`{"more":1}`: "error: " + errUnread.Error(),

@@ -106,7 +106,7 @@ type scripted struct {
 
 func (h scripted) run(s unsafe.Pointer, c dynamic.Call) (any, error) {
 	result, err := h.rules.extrasOf(s).script.Run(h.index, c)
-	if e, ok := err.(dynamic.Malformed); ok && h.Role == dynamic.Command {
+	if e, ok := err.(dynamic.Malformed); ok && (h.Role == dynamic.Command || h.Role == dynamic.Method) {
 		err = malformed{e.Cause}
 	}
 	return result, err
@@ -269,6 +269,10 @@ func (h scripted) other() callback {
 	switch h.Role {
 	case dynamic.Timer:
 		return callback{trigger: onTimer, name: nameOf(h.Argument), argument: h.Argument, run: h.runStored}
+	case dynamic.Method:
+		c := h.command()
+		c.trigger = onMethod
+		return c
 	case dynamic.Outcome:
 		return callback{trigger: onOutcome, name: h.Name, argument: h.Argument, transfer: h.transfer}
 	case dynamic.Arrival:

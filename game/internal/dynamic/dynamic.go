@@ -40,6 +40,7 @@ const (
 	Renamed      Role = "renamed"      // likewise
 	Leave        Role = "leave"        // Number
 	Command      Role = "command"      // Number, Argument; may refuse; a Reply, or the request for its Service
+	Method       Role = "handle"       // Argument; may refuse; a Reply
 	Timer        Role = "timer"        // Argument
 	Answer       Role = "answer"       // Argument, and Reply or Err; may refuse
 	Outcome      Role = "outcome"      // Argument; Subject is a game.TransferResult
@@ -61,9 +62,9 @@ const (
 // A Handler describes one function of a game.
 type Handler struct {
 	Role     Role
-	Name     string       // of a command, a transfer or a grant, or of the service of an Answer
+	Name     string       // of a command, a method, a transfer or a grant, or of the service of an Answer
 	Argument reflect.Type // nil if the role has none; for Sees and PlayerSave, the struct
-	Reply    reflect.Type // of a Command or an Answer; may be nil
+	Reply    reflect.Type // of a Command, a Method or an Answer; may be nil
 	File     string       // that declares it; may be empty
 	Line     int
 

@@ -6,16 +6,13 @@ import (
 	"strings"
 )
 
-// The exported fields of cluster.Config, in four lists.
+// The exported fields of cluster.Config, in three lists.
 var (
 	// mirrored are those that server.ts has under the same name, in lower camel case.
-	mirrored = strings.Fields(`Services SignIn OnAuth OnResult OnDelete Boards Bots Durable Queues Players`)
+	mirrored = strings.Fields(`Handler Services SignIn OnAuth OnResult OnDelete Boards Bots Durable Queues Players`)
 
 	// derived follow from the game's folder and from the command.
-	derived = strings.Fields(`Games Page Rules Runtimes Version`)
-
-	// leftToGo are refused by name.
-	leftToGo = strings.Fields(`Handler`)
+	derived = strings.Fields(`Games Page Rules Runtimes OnStart Version`)
 
 	// flags has the flag of serve that sets each of the others.
 	flags = map[string]string{
@@ -47,10 +44,7 @@ func unmirrored(name string) error {
 			return fmt.Errorf("%s is not a field of server(...): set it with the flag --%s", name, flag)
 		}
 	}
-	switch {
-	case slices.ContainsFunc(leftToGo, is):
-		return fmt.Errorf("%s is not available in TypeScript; a game that needs it must be written in Go", name)
-	case slices.ContainsFunc(derived, is):
+	if slices.ContainsFunc(derived, is) && !is("OnStart") { // the module itself runs at the start
 		return fmt.Errorf("%s follows from the game's folder; remove it from server(...)", name)
 	}
 	var all []string

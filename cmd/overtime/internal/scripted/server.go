@@ -20,14 +20,17 @@ import (
 
 // startServer runs the game's server.ts, if it has one, and adds what that declares to the configuration.
 func (g *Game) startServer(dir string, o Options) (err error) {
-	if g.server, err = script.StartServer(dir, script.Options{Log: o.Log, Stderr: o.Stderr, Node: o.Node}); err != nil {
+	link := &nodeLink{started: make(chan struct{})}
+	g.server, err = script.StartServer(dir, script.Options{Log: o.Log, Stderr: o.Stderr, Node: o.Node}, link.answer)
+	if err != nil {
 		return err
 	}
 	if g.server != nil {
 		netcode.CountChildren(func() []int { return append(g.program.PIDs(), g.server.PIDs()...) })
-		g.Config.Runtimes["server"] = asRuntime(g.server.Status)
+		routes := &routes{server: g.server, log: o.Log}
+		g.Config.Runtimes["server"], g.Config.OnStart = asRuntime(routes.status), link.connect
 		for _, name := range slices.Sorted(maps.Keys(g.server.Config)) {
-			if err := configure(&g.Config, g.server, name); err != nil {
+			if err := configure(&g.Config, g.server, routes, name); err != nil {
 				return fmt.Errorf("server.ts: %w", err)
 			}
 		}
@@ -62,7 +65,7 @@ func missingService(name string) error {
 }
 
 // configure applies one field of server(...).
-func configure(c *cluster.Config, s *script.Server, name string) error {
+func configure(c *cluster.Config, s *script.Server, routes *routes, name string) error {
 	text := s.Config[name]
 	decode := func(to any, want string) error {
 		decoder := json.NewDecoder(bytes.NewReader(text))
@@ -74,6 +77,8 @@ func configure(c *cluster.Config, s *script.Server, name string) error {
 	}
 	var err error
 	switch name {
+	case "handler":
+		c.Handler = routes.handler
 	case "services":
 		var concurrency map[string]int
 		err = decode(&concurrency, "a list of serve(...)")

@@ -197,7 +197,7 @@ func (b *buyer) expect(t *testing.T, want string) {
 }
 
 // startTavern runs a node for a compiled game.
-func startTavern(t *testing.T, built, data string) *cluster.Node {
+func startTavern(t *testing.T, built, data string, changes ...func(*cluster.Config)) *cluster.Node {
 	t.Setenv("SERVER_TS_QUEUES", "") // so that they are restored
 	t.Setenv("SERVER_TS_PLAYERS", "")
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -207,6 +207,9 @@ func startTavern(t *testing.T, built, data string) *cluster.Node {
 	cfg := g.Config
 	cfg.Listen, cfg.Admin = "127.0.0.1:0", "127.0.0.1:0"
 	cfg.Data, cfg.Log = data, log
+	for _, change := range changes {
+		change(&cfg)
+	}
 	node, err := cluster.Start(cfg)
 	succeed(t, err)
 	t.Cleanup(func() {
@@ -320,7 +323,7 @@ func TestServerTSHooksFailSafely(t *testing.T) {
 func TestServerTSIsRefusedByName(t *testing.T) {
 	for server, want := range map[string]string{
 		"none":                             "the game calls service shop: add its function to services in server.ts",
-		tavernWith("handler() {}"):         "server.ts: handler is not available in TypeScript",
+		tavernWith("handler: {}"):          "handler must be a function, such as the fetch of a Hono app",
 		tavernWith("tlsCert: 'cert.pem'"):  "set it with the flag --tls-cert",
 		tavernWith("games: []"):            "games follows from the game's folder",
 		tavernWith("onauth() {}"):          `server(...) has no field "onauth"`,

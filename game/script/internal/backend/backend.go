@@ -3,7 +3,7 @@
 //
 // All calls share the main process. If that ends or stands still, it is replaced, and its calls are repeated, as they
 // would be after a failover. Calls that keep meeting such an end are separated from each other (apart.go), so that only
-// the one that causes it fails. A process ends by itself when its node has.
+// the one that causes it fails. A process ends by itself when its node has. It can also call its node (questions.go).
 package backend
 
 import (
@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// maxCalls limits the calls of one function that wait or run. Further ones fail, and are counted.
-	maxCalls = 8192
+	// MaxCalls limits the calls of one function that wait or run. Further ones fail, and are counted.
+	MaxCalls = 8192
 
 	// The pause before a restart doubles while processes fail without having been called, until one has run for the
 	// longest pause. A call must not be able to make the others wait.
@@ -54,6 +54,9 @@ type Config struct {
 	Accept func(declaration []byte) error
 	// Concurrency returns how many calls of a function the node runs at once.
 	Concurrency func(function string) int
+	// Answer runs a method of the node for server.ts, also before Start has returned. Its result is sent as JSON. ctx
+	// has the values of the call that asks, and ends only with the Supervisor.
+	Answer func(ctx context.Context, method string, fields json.RawMessage) any
 }
 
 // A Supervisor keeps server.ts running. Any goroutine may use it.
@@ -125,7 +128,7 @@ func (s *Supervisor) start(ctx context.Context) (*process, error) {
 	s.mu.Unlock()
 	s.running.Go(func() {
 		defer context.AfterFunc(ctx, p.stop)()
-		p.run()
+		p.run(func(q *question) { s.running.Go(func() { s.answer(p, q) }) })
 		s.noteEnd(p)
 		close(p.done)
 	})
@@ -195,15 +198,22 @@ func (s *Supervisor) supervise(p *process) {
 // Call runs a function at least once, unless ctx ends first, and returns its value. When ctx ends, the function's
 // signal is aborted, and Call still waits for it. After an error other than a Refusal, the function may have run.
 func (s *Supervisor) Call(ctx context.Context, function string, argument any) (json.RawMessage, error) {
-	text, err := json.Marshal(argument)
-	if err != nil {
+	return s.run(ctx, &call{function: function}, argument)
+}
+
+// Request is like Call, but for what anybody may send. The function runs at most once, and all other calls go first.
+func (s *Supervisor) Request(ctx context.Context, function string, argument any) (json.RawMessage, error) {
+	return s.run(ctx, &call{function: function, public: true}, argument)
+}
+
+func (s *Supervisor) run(ctx context.Context, c *call, argument any) (_ json.RawMessage, err error) {
+	if err := s.enter(c.function); err != nil {
 		return nil, err
 	}
-	if err := s.enter(function); err != nil {
+	defer s.leave(c.function)
+	if c.argument, err = json.Marshal(argument); err != nil {
 		return nil, err
 	}
-	defer s.leave(function)
-	c := &call{function: function, argument: text}
 	for {
 		if value, err := s.attempt(ctx, c); !errors.Is(err, errExited) {
 			return value, err
@@ -214,9 +224,9 @@ func (s *Supervisor) Call(ctx context.Context, function string, argument any) (j
 func (s *Supervisor) enter(function string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.calls[function] >= maxCalls {
+	if s.calls[function] >= MaxCalls {
 		s.health.overflow++
-		return fmt.Errorf("%d calls have not returned, so %d further ones have failed", maxCalls, s.health.overflow)
+		return fmt.Errorf("%d calls have not returned, so %d further ones have failed", MaxCalls, s.health.overflow)
 	}
 	s.calls[function]++
 	return nil

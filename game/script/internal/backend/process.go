@@ -18,18 +18,19 @@ import (
 )
 
 const (
-	maxMessage = 4 << 20 // bytes of JSON from the process
+	maxMessage = 16 << 20 // bytes of JSON from the process
 
 	loadWithin = time.Minute
 	exitWithin = 2 * time.Second // after the end of its input
 )
 
-// request is a line to the process. Without a function, it aborts the call with its id. The first has id 0, and
-// the code as its argument.
+// request is a line to the process. It calls a function, answers the question with its id, or else aborts the call with
+// its id. The first has id 0, and the code as its argument.
 type request struct {
 	ID       uint64          `json:"id"`
 	Function string          `json:"function,omitempty"`
 	Argument json.RawMessage `json:"argument,omitempty"`
+	Answer   any             `json:"answer,omitempty"`
 }
 
 // message is the outcome of the call with its id. Id 0 is the loading of server.ts, whose value is the declaration.
@@ -40,6 +41,8 @@ type message struct {
 	Thrown  string
 	Stray   string // an exception that belongs to no call; the other fields are then empty
 	Fatal   bool   // the process exits because of Stray
+
+	Question *question // likewise
 
 	Beat     bool // the event loop runs; likewise
 	Debugged bool // with Beat: a debugger may stop it for any time
@@ -74,6 +77,7 @@ type ending struct {
 
 // waiter is a call that has not returned.
 type waiter struct {
+	ctx       context.Context
 	function  string
 	outcome   chan message // of size 1
 	began     int          // process.checks at that time
@@ -88,6 +92,7 @@ type process struct {
 	cmd      *exec.Cmd
 	link     child.Channel
 	requests chan request  // has no buffer: a caller waits for the writer
+	public   chan request  // likewise, for those that are written only while no other waits
 	loading  chan message  // of size 1: the outcome of id 0
 	beats    chan struct{} // of size 1
 	done     chan struct{} // closed when it has exited, and all its messages are read
@@ -106,8 +111,9 @@ type process struct {
 // startProcess returns a process for which the caller must call run, and then close done.
 func startProcess(cfg *Config) (p *process, err error) {
 	p = &process{
-		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), loading: make(chan message, 1),
-		beats: make(chan struct{}, 1), done: make(chan struct{}), waiting: map[uint64]*waiter{},
+		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), public: make(chan request),
+		loading: make(chan message, 1), beats: make(chan struct{}, 1), done: make(chan struct{}),
+		waiting: map[uint64]*waiter{},
 	}
 	// With a file of the node as its standard output, Node.js would make that file non-blocking for both.
 	p.cmd.Stdout, p.cmd.Stderr = struct{ io.Writer }{cfg.Output}, cfg.Output
@@ -168,21 +174,27 @@ func (p *process) writeRequests() {
 	code := map[string]string{"code": string(p.cfg.Code), "map": string(p.cfg.Map)}
 	_ = encoder.Encode(map[string]any{"id": 0, "argument": code}) // if it has exited, load says why
 	for {
+		var r request
 		select {
-		case r := <-p.requests:
-			_ = encoder.Encode(r) // it is exiting, and a kill would hide why
-		case <-p.done:
-			return
+		case r = <-p.requests:
+		default:
+			select {
+			case r = <-p.requests:
+			case r = <-p.public:
+			case <-p.done:
+				return
+			}
 		}
+		_ = encoder.Encode(r) // it is exiting, and a kill would hide why
 	}
 }
 
-// run reads messages until the process has exited, and then sets end.
-func (p *process) run() {
+// run reads messages until the process has exited, and then sets end. ask must not block.
+func (p *process) run(ask func(*question)) {
 	lines := bufio.NewScanner(p.link.From)
 	lines.Buffer(nil, maxMessage)
 	for lines.Scan() {
-		p.receive(lines.Bytes())
+		p.receive(lines.Bytes(), ask)
 	}
 	defer time.AfterFunc(exitWithin, p.kill).Stop() // it is of no use without its channel
 	_ = p.cmd.Wait()                                // ProcessState has the cause
@@ -257,11 +269,15 @@ func (p *process) countLate(late map[string]int) {
 	}
 }
 
-func (p *process) receive(text []byte) {
+func (p *process) receive(text []byte, ask func(*question)) {
 	var m message
 	if json.Unmarshal(text, &m) != nil {
 		p.cfg.Log.Error("the process of server.ts has sent a malformed message")
 		p.kill()
+		return
+	}
+	if m.Question != nil { // no sign of life, since a loop may ask too
+		ask(m.Question)
 		return
 	}
 	if m.Stray != "" {
@@ -290,14 +306,14 @@ func (p *process) receive(text []byte) {
 }
 
 // expect returns the id of a new call, and where its outcome arrives: nil if the process has exited.
-func (p *process) expect(function string) (uint64, <-chan message) {
+func (p *process) expect(ctx context.Context, function string) (uint64, <-chan message) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.gone {
 		return 0, nil
 	}
 	p.lastID++
-	p.waiting[p.lastID] = &waiter{function: function, outcome: make(chan message, 1), began: p.checks}
+	p.waiting[p.lastID] = &waiter{ctx: ctx, function: function, outcome: make(chan message, 1), began: p.checks}
 	return p.lastID, p.waiting[p.lastID].outcome
 }
 
@@ -316,17 +332,21 @@ func (p *process) noteAbort(id uint64) {
 }
 
 // call runs a function once. When ctx ends, it aborts the function's signal, and still waits for it.
-func (p *process) call(ctx context.Context, function string, argument json.RawMessage) (json.RawMessage, error) {
-	id, outcome := p.expect(function)
+func (p *process) call(ctx context.Context, c *call) (json.RawMessage, error) {
+	id, outcome := p.expect(ctx, c.function)
 	if outcome == nil {
 		<-p.done
 		return nil, errTooLate
 	}
 	defer p.forget(id)
+	queue := p.requests
+	if c.public {
+		queue = p.public
+	}
 	select {
-	case p.requests <- request{id, function, argument}:
+	case queue <- request{ID: id, Function: c.function, Argument: c.argument}:
 	case <-p.done:
-		return nil, errExited
+		return nil, errTooLate
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

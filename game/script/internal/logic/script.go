@@ -107,7 +107,7 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 		return s.query(handler), nil
 	case dynamic.Viewpoint:
 		return s.viewpoint(handler, c.Subject.(dynamic.Viewer)), nil
-	case dynamic.Command, dynamic.Settings, dynamic.Receive:
+	case dynamic.Command, dynamic.Method, dynamic.Settings, dynamic.Receive:
 		if err := h.Argument.Check(c.Argument); err != nil {
 			return nil, dynamic.Malformed{Cause: err}
 		}

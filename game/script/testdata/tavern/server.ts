@@ -1,7 +1,7 @@
 // The server of game.ts. Its backend is a shop and a forum.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { refuse, serve, server } from 'overtime/server';
-import { shop } from './game.ts';
+import { node, refuse, serve, server } from 'overtime/server';
+import { sales, shop } from './game.ts';
 
 const backend = process.env.BACKEND_URL;
 
@@ -17,6 +17,17 @@ const sell = serve(shop, async (order, { key, signal }) => {
 
 export default server({
   services: [sell],
+  async handler(request) {
+    const url = new URL(request.url);
+    if (request.method === 'POST' && url.pathname === '/rooms') {
+      const match = url.searchParams.get('room') ?? (await node.create({ game: 'tavern' }));
+      return Response.json(await node.place(request, match));
+    }
+    if (url.pathname === '/sales') {
+      const sold = await node.invoke(url.searchParams.get('room') ?? '', sales, 'sword');
+      return Response.json({ sold });
+    }
+  },
   durable: true,
   queues: { queues: { solo: { size: 1 } } },
   players: { queues: { solo: {} } },

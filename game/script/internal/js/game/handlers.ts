@@ -37,6 +37,7 @@ export interface HandlerDetails extends CommandOptions {
   readonly service?: Service<unknown, unknown>;
   readonly transfer?: Transfer<unknown>;
   readonly grant?: Grant<unknown>;
+  readonly method?: { readonly name: string };
   readonly version?: number;
   readonly defaults?: unknown;
   /** A function that does not take the state. */

@@ -8,6 +8,7 @@
 export * from './grants.ts';
 export * from './handlers.ts';
 export * from './math.ts';
+export * from './methods.ts';
 export * from './rules.ts';
 export * from './tick.ts';
 export * from './transfers.ts';

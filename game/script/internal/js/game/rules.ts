@@ -133,7 +133,7 @@ export interface Score {
 /** The functions that make the elements of `handlers`. */
 export type ListedRole =
   | 'timer' | 'answer' | 'sees' | 'playerSave' | 'migration'
-  | 'outcome' | 'arrival' | 'receive' | 'grantOutcome';
+  | 'outcome' | 'arrival' | 'receive' | 'grantOutcome' | 'handle';
 
 /**
  * The rules of a game with the state `S`. In each tick, `join`, `leave` and commands run first, then answers,

@@ -5,21 +5,25 @@ import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { DeclarationError } from '../runtime/declare.ts';
+import { type Answer, type Link, refusalOf } from '../server/link.ts';
 import { type Channel, openChannel, startThread, writeAll } from './channel.ts';
-import { type Callable, declare, refusalOf } from './functions.ts';
+import { copierOf } from './copier.ts';
+import { type Callable, declare } from './functions.ts';
+import { Questions } from './questions.ts';
 import { Source } from './source.ts';
 import { urlOf } from './substitute.ts';
 
 /** See maxMessage in package backend. */
-const maxMessage = 4 << 20;
+const maxMessage = 16 << 20;
 
 /** The ms between two signs of life. The node ends a process that stops sending them. */
 const beatEvery = 250;
 
 interface Request {
   id: number; // 0: the argument is a Bundle to load
-  function?: string; // none: abort the call
+  function?: string; // none: abort the call, unless there is an answer
   argument?: unknown;
+  answer?: Answer; // to the question with the id
 }
 
 interface Bundle {
@@ -70,12 +74,18 @@ function main({ input, output }: Channel): void {
   const running = new Map<number, AbortController>();
   let source = new Source(path, () => '');
   let functions = new Map<string, Callable>();
+  const questions = new Questions(send);
+  const link: Link = {
+    ask: (method, fields) => questions.ask(method, fields),
+    copier: copierOf,
+    report: (thrown) => send({ stray: explain(source, thrown) }),
+  };
 
   const load = async ({ code, map }: Bundle): Promise<void> => {
     try {
       const url = urlOf(path, code);
       source = new Source(url, () => map);
-      const [found, value] = declare((await import(url)).default);
+      const [found, value] = declare((await import(url)).default, link);
       functions = found;
       send({ value });
       setInterval(() => send({ beat: true, debugged: debuggerURL() !== undefined }), beatEvery);
@@ -84,14 +94,15 @@ function main({ input, output }: Channel): void {
     }
   };
 
-  const handle = async ({ id, function: name, argument }: Request): Promise<void> => {
+  const handle = async ({ id, function: name, argument, answer }: Request): Promise<void> => {
+    if (answer) return questions.answer(id, answer);
     if (id === 0) return load(argument as Bundle);
     if (name === undefined) return running.get(id)?.abort();
     const controller = new AbortController();
     const callable = functions.get(name);
     running.set(id, controller);
     try {
-      const value = await callable!.run(argument as never, controller.signal);
+      const value = await questions.during(id, name, () => callable!.run(argument as never, controller.signal));
       const refused = refusalOf(value);
       send(refused === undefined ? { id, value } : { id, refused });
     } catch (thrown) {
@@ -104,7 +115,7 @@ function main({ input, output }: Channel): void {
   Error.stackTraceLimit = 50; // the author's line may lie below those of a package
   // A terminal or systemd signals all processes, but the node needs this one until its matches have left.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
-  process.on('unhandledRejection', (thrown) => send({ stray: explain(source, thrown) }));
+  process.on('unhandledRejection', link.report);
   process.on('uncaughtException', (thrown) => {
     send({ stray: explain(source, thrown), fatal: true });
     process.exit(1);

@@ -2,9 +2,11 @@
 
 import type { Game } from '../game/rules.ts';
 import { nothing } from '../game/types.ts';
-import { Reader, Writer } from '../runtime/buffer.ts';
 import { DeclarationError, Program } from '../runtime/declare.ts';
 import type { Call, Config, Result, Served, Server, Visit, Writes } from '../server/index.ts';
+import { type Link, refusalOf } from '../server/link.ts';
+import { copierOf } from './copier.ts';
+import { route } from './routes.ts';
 
 /** A function that takes and returns JSON values, or a refusal. */
 export interface Callable {
@@ -13,23 +15,12 @@ export interface Callable {
   readonly site: Error;
 }
 
-export function refusalOf(value: unknown): string | undefined {
-  const text = (value as { $refused?: unknown } | null | undefined)?.$refused;
-  return typeof text === 'string' ? text : undefined;
-}
-
-/** Requests and replies are copied as those of an engine, so that the game's types are checked in one way. */
-function service({ service, run, site }: Served, types: Program): Callable {
-  const to = new Writer();
+function service({ service, run, site }: Served): Callable {
   return {
     site,
     async run({ request, ...call }: Omit<Call, 'signal'> & { request: string | null }, signal) {
-      const argument = types.codecOf(service.request).read(new Reader(Buffer.from(request ?? '', 'base64')));
-      const reply = await run(argument as never, { ...call, signal });
-      if (refusalOf(reply) !== undefined) return reply;
-      to.at = 0;
-      types.codecOf(service.reply).write(to, reply, 'the reply');
-      return Buffer.from(to.bytes.subarray(0, to.at)).toString('base64');
+      const reply = await run(copierOf(service.request).read(request ?? '') as never, { ...call, signal });
+      return refusalOf(reply) === undefined ? copierOf(service.reply).write(reply, 'the reply') : reply;
     },
   };
 }
@@ -65,9 +56,9 @@ async function onDelete(config: Config, ids: string[], signal: AbortSignal): Pro
 const hooks = { onAuth, onResult, onDelete };
 
 /** Returns the functions by name, and the declaration that script.StartServer reads. */
-export function declare(exported: unknown): [functions: Map<string, Callable>, declaration: object] {
-  const { config, site } = (exported ?? {}) as Partial<Server>;
-  if (!config || !site) throw new TypeError('the default export must be made with server(...)');
+export function declare(exported: unknown, link: Link): [functions: Map<string, Callable>, declaration: object] {
+  const { config, site, connect, fail } = (exported ?? {}) as Partial<Server>;
+  if (!config || !site || !connect || !fail) throw new TypeError('the default export must be made with server(...)');
   const functions = new Map<string, Callable>();
   const { services = [], signIn = {} } = config;
   if (!Array.isArray(services) || services.some((s) => !s?.service || !s.site)) {
@@ -83,12 +74,18 @@ export function declare(exported: unknown): [functions: Map<string, Callable>, d
     if (!Number.isSafeInteger(concurrency[name]) || concurrency[name] < 0) {
       throw new DeclarationError(`the concurrency of ${name} must be a positive integer`, s.site);
     }
-    functions.set(`service ${name}`, service(s, types));
+    functions.set(`service ${name}`, service(s));
   }
   if (typeof signIn !== 'object') throw new DeclarationError('signIn must have a function for each provider', site);
   for (const [name, verify] of Object.entries(signIn)) {
     if (typeof verify !== 'function') throw new DeclarationError(`signIn.${name} must be a function`, site);
     functions.set(`signIn ${name}`, { site, run: async (token: string, signal) => verify(token, signal) });
+  }
+  if (config.handler !== undefined) {
+    if (typeof config.handler !== 'function') {
+      throw new DeclarationError('handler must be a function, such as the fetch of a Hono app', site);
+    }
+    functions.set('handler', { site, run: route(config.handler, fail) });
   }
   const fields: Record<string, unknown> = { ...config, services: concurrency, signIn: Object.keys(signIn) };
   for (const [name, value] of Object.entries(fields)) {
@@ -99,5 +96,6 @@ export function declare(exported: unknown): [functions: Map<string, Callable>, d
     }
     if (typeof value === 'function') fields[name] = 'a function'; // JSON would leave it out
   }
+  connect(link);
   return [functions, { types: JSON.parse(types.describe(() => undefined)), config: fields }];
 }

@@ -31,7 +31,7 @@ const plainHandlers = [
 ];
 const typedHandlers = ['settings', 'input', 'room'];
 const listedRoles = [
-  'timer', 'answer', 'sees', 'playerSave', 'migration', 'outcome', 'arrival', 'receive', 'grantOutcome',
+  'timer', 'answer', 'sees', 'playerSave', 'migration', 'outcome', 'arrival', 'receive', 'grantOutcome', 'handle',
 ];
 const otherFields = [
   'def', 'commands', 'handlers', 'messages', 'result', 'reveal', 'services', 'transfers', 'grants', 'inputDelay',
@@ -58,7 +58,7 @@ function handlersOf({ rules, site }: Game<unknown>): Declared[] {
     if (!h?.role || !h.site || !roles.includes(h.role)) {
       throw new DeclarationError(`${where} must be made with ${roles.join(' or ')}(...)`, h?.site ?? site);
     }
-    name ??= (h.details?.transfer ?? h.details?.grant)?.name;
+    name ??= (h.details?.transfer ?? h.details?.grant ?? h.details?.method)?.name;
     all.push({ ...h.details, role: h.role, name, site: h.site, run: (h.run ?? h.details?.alone) as Run });
   };
   for (const [key, value] of Object.entries(rules)) {

@@ -42,7 +42,7 @@ export interface Host {
 const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial<Refusal>)?.$refused === 'string';
 
 /** The roles whose handlers may return a refusal. */
-const refusing = new Set(['command', 'answer', 'start', 'settings', 'door', 'room', 'named', 'receive']);
+const refusing = new Set(['command', 'handle', 'answer', 'start', 'settings', 'door', 'room', 'named', 'receive']);
 
 const noSession: Session = {};
 
@@ -239,7 +239,7 @@ export class Runtime implements Link {
       if (result.$full) return this.effect(Item.WorldFull);
       return this.effect(Item.Refusal, (to) => to.string(result.$refused));
     }
-    const type = h.role === 'command' ? (h.service?.request ?? h.reply) : undefined;
+    const type = h.role === 'command' || h.role === 'handle' ? (h.service?.request ?? h.reply) : undefined;
     if (type) {
       this.effect(Item.Result, (to) => program.codecOf(type).write(to, result, `the result of ${h.name}`));
     } else if (h.role === 'room' || h.role === 'named') {
@@ -266,6 +266,7 @@ export class Runtime implements Link {
       case 'receive':
         return [state, tick, number, argument()];
       case 'timer':
+      case 'handle':
         return [state, tick, argument()];
       case 'answer':
         return [state, tick, argument(), readOutcome(from, program.codecOf(h.service!.reply).read)];

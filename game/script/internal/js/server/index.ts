@@ -1,5 +1,5 @@
 /**
- * `overtime/server` declares what runs outside the matches: services, sign-in, and what a round writes.
+ * `overtime/server` declares what runs outside the matches: routes, services, sign-in, and what a round writes.
  *
  * It is for the file `server.ts` beside `game.ts`. Its functions run in an ordinary process of Node.js, with the node's
  * environment variables, so they may be `async`, and use `fetch` and any npm package. Each node has its own process,
@@ -8,8 +8,11 @@
  */
 import type { Refusal, Service } from '../game/handlers.ts';
 import { shapeOf } from '../game/types.ts';
+import { connect, type Link } from './link.ts';
+import { node } from './node.ts';
 
 export { type Refusal, refuse } from '../game/handlers.ts';
+export * from './node.ts';
 
 /** What a function returns, with or without `async`. */
 export type Eventually<T> = T | Promise<T>;
@@ -169,8 +172,21 @@ export interface Board {
   public?: boolean;
 }
 
+/** What a route knows besides its request. In Hono, it is `c.env`. */
+export interface Connection {
+  /** The client's IP address, also behind the proxies of `--proxies`. */
+  readonly address: string;
+}
+
 /** The functions and defaults of a server. All else is set with the flags of `overtime serve`. */
 export interface Config {
+  /**
+   * Answers the requests on the players' port that match neither a route of the server nor a file of the page. It runs
+   * at most once for each, and returns nothing for a path that it does not know. A refusal or an exception is answered
+   * as by `node.fail`. Bodies are buffered, up to 8 MiB. The request's signal is aborted when its client has gone, or
+   * after 55 s.
+   */
+  handler?: (request: Request, connection: Connection) => Eventually<Response | Refusal | void>;
   /** A function for each service that the game calls; see {@link serve}. */
   services?: Served[];
   /**
@@ -211,9 +227,13 @@ export interface Server {
   readonly config: Config;
   /** For the server: where it is declared. */
   readonly site: Error;
+  /** For the server: gives `node` its way there. */
+  readonly connect: (link: Link) => void;
+  /** For the server: `node.fail`. */
+  readonly fail: (error: unknown) => Response;
 }
 
 /** Declares a server. */
 export function server(config: Config): Server {
-  return { config, site: new Error() };
+  return { config, site: new Error(), connect, fail: node.fail };
 }

@@ -1,0 +1,33 @@
+import type { Handler, Refusal } from './handlers.ts';
+import { handler } from './internal.ts';
+import type { Tick } from './tick.ts';
+import { shapeOf, type Type } from './types.ts';
+
+/** A function of the game that `server.ts` calls in a running match, with `node.invoke`. Players cannot call it. */
+export interface Method<Q, A> {
+  /** Letters, digits and underscores. */
+  readonly name: string;
+  /** The type that it takes. */
+  readonly argument: Type<Q>;
+  /** The type that it returns. */
+  readonly reply: Type<A>;
+}
+
+/** Declares a method. A game implements it with {@link handle}. */
+export function method<Q, A>(name: string, argument: Type<Q>, reply: Type<A>): Method<Q, A> {
+  shapeOf(argument, `the argument of method ${name}`);
+  shapeOf(reply, `the reply of method ${name}`);
+  return { name, argument, reply };
+}
+
+/**
+ * Declares the handler of a method, for `handlers`. The caller gets its reply, or the text of its refusal. Changes to
+ * the state are not undone, so check first.
+ */
+export function handle<S, Q, A>(
+  of: Method<Q, A>,
+  run: (state: S, t: Tick, argument: Q) => Refusal | NoInfer<A>,
+): Handler<S, 'handle'> {
+  if (typeof of?.name !== 'string' || !of.reply) throw new TypeError('handle takes the result of method(...)');
+  return handler('handle', run, { method: of, argument: of.argument, reply: of.reply });
+}

@@ -1,0 +1,290 @@
+import type { Grant } from '../game/grants.ts';
+import type { Refusal } from '../game/handlers.ts';
+import type { Method } from '../game/methods.ts';
+import type { AnyType, Type } from '../game/types.ts';
+import { type Failure, jsonOf, type Link, linked, refusalOf } from './link.ts';
+
+/** The player who has sent a request. */
+export interface Caller {
+  /** As in `GET /v1/me`; the account's id once it has taken over a guest's progress. */
+  readonly id: string;
+  /** Chosen by the player. */
+  readonly name: string;
+  /** True if the player has signed in. */
+  readonly account: boolean;
+  /** The id that the player keeps through a sign-in; see `def.stableIDs`. */
+  readonly stableID: string;
+}
+
+/** The options of a new match. What is left out has the game's default. */
+export interface MatchOptions {
+  /** The name of a game. The default is the server's first. */
+  game?: string;
+  /** The number of players. */
+  seats?: number;
+  /** The number of rounds; 255 means until all players have left. */
+  rounds?: number;
+  /** Whole seconds between two rounds, up to an hour. */
+  pause?: number;
+  /** Seconds for which a disconnected player keeps their seat. */
+  seatHold?: number;
+  /** The game's settings. */
+  settings?: object;
+  /** Up to 16 labels of your own; `open: 'true'` admits quickplay players. */
+  labels?: Record<string, string>;
+  /** An idempotency key: calls with the same key return the same match. */
+  key?: string;
+  /** Records the match, even without `def.replays`. */
+  replay?: boolean;
+  /** Selects the game's one match or world with this name. The other options apply only if it has to be created. */
+  name?: string;
+}
+
+/** Somebody who is let into a match. */
+export interface Entrant {
+  /**
+   * 1 to 64 printable ASCII characters without spaces. The default is the player whose token the request has, or a new
+   * guest.
+   */
+  id?: string;
+  /** The name to display. */
+  name?: string;
+  /** From 1. */
+  team?: number;
+  /** Marks them as a bot. */
+  bot?: boolean;
+  /** Takes no seat, and receives no player's private state. */
+  spectator?: boolean;
+  /** What the game gets as the player's `claims`: JSON of at most 256 bytes. */
+  claims?: string;
+}
+
+/** Where and how to join a match. Clients take it as it is, so answer with `Response.json(place)`. */
+export interface Place {
+  /** The id of the match. */
+  readonly match_id: string;
+  /** The URL of the WebSocket. */
+  readonly url: string;
+  /** The player token, which is valid for 10 minutes. */
+  readonly token: string;
+  /** The id of the player. */
+  readonly player_id: string;
+  /** The renewed guest token, if the request had one. */
+  readonly guest_token?: string;
+  /** The code of a room. */
+  readonly code?: string;
+  /** The stable id of the player whose token the request had. */
+  readonly stable_id?: string;
+}
+
+/** Why a method of {@link node} has failed. A route that does not catch it is answered as by `node.fail`. */
+export class NodeError extends Error {
+  override readonly name = 'NodeError';
+  /**
+   * After `refused`, nothing has changed. After `unknown`, it may have: repeat the call only if it has a key, or if
+   * that does no harm. `failed` has the text that your own function has passed to `refuse`.
+   */
+  readonly kind: 'failed' | 'refused' | 'unknown';
+  /** The type of the problem, such as `unauthorized`, `not-found`, `save-held` or `key-reused`, or `''`. */
+  readonly code: string;
+  /** For `save-held`: the match that has the save, and the id of the player's seat there. */
+  readonly held?: { readonly match: string; readonly player: string };
+
+  readonly #problem: Failure['problem'];
+
+  /** For the server. */
+  constructor({ text, kind, held, problem }: Failure) {
+    super(text);
+    this.kind = kind;
+    this.code = problem ? JSON.parse(problem.body).type.slice(problemPrefix.length) : '';
+    if (held) this.held = held;
+    this.#problem = problem;
+  }
+
+  /** Is `node.fail` of this error. Hono calls it by itself. */
+  getResponse(): Response {
+    return responseOf(this.#problem ?? unexpected(this));
+  }
+}
+
+const problemPrefix = 'urn:overtime:problem:';
+
+type Problem = NonNullable<Failure['problem']>;
+
+function problem(status: number, title: string, code: string, detail: string): Problem {
+  const body = JSON.stringify({ type: problemPrefix + code, title, status, detail });
+  const headers = {
+    'Content-Type': 'application/problem+json', 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff',
+  };
+  return { status, headers, body };
+}
+
+const responseOf = ({ body, ...init }: Problem): Response => new Response(body, init);
+const forbidden = (text: string): Problem => problem(403, 'Forbidden', 'refused', text);
+
+function unexpected(error: unknown): Problem {
+  linked().report(error);
+  return problem(500, 'Internal Server Error', 'internal', 'something has gone wrong on the server');
+}
+
+async function ask<T>(method: string, fields: object): Promise<T> {
+  const { value, failure } = await linked().ask(method, fields);
+  if (failure) throw new NodeError(failure);
+  return value as T;
+}
+
+/** Returns what the node needs to know of a request. */
+function sender(request: Request): object {
+  if (typeof request?.headers?.get !== 'function') {
+    throw new TypeError("the first argument must be the route's Request; in Hono, that is c.req.raw");
+  }
+  return { url: request.url, authorization: request.headers.get('Authorization') ?? '' };
+}
+
+/** The last of the updates that run or wait, for each save. They take turns, or each would repeat all others. */
+const updates = new Map<string, Promise<unknown>>();
+
+/** The node stores a change only if the save is still what `change` has seen, and otherwise returns the present one. */
+async function update(link: Link, type: AnyType, player: string, name: string, change: (save: never) => unknown) {
+  const copier = link.copier(type);
+  let attempt = {};
+  for (;;) {
+    const seen = await ask<string | null>('updateSave', { player, name, type: copier.type, ...attempt });
+    if (seen === null) return copier.read((attempt as { value: string }).value);
+    const save = copier.read(seen);
+    const outcome = change(save as never);
+    if (outcome instanceof Promise) throw new TypeError('the function of updateSave must not be async');
+    const text = refusalOf(outcome);
+    if (text !== undefined) throw new NodeError({ text, kind: 'failed', problem: forbidden(text) });
+    attempt = { seen, value: copier.write(save, 'the save') };
+  }
+}
+
+/**
+ * The node on which `server.ts` runs. Routes, services, hooks and timers may use it, but not the module while it is
+ * loaded. Its methods reach matches on all nodes of a cluster. They throw a {@link NodeError}, after 30 s at the
+ * latest, and are not canceled with a route's request.
+ */
+export const node = {
+  /**
+   * Returns the guest or account whose token is in a request. It throws without a valid token, and for a banned player.
+   * It does not call `onAuth`.
+   */
+  async who(request: Request): Promise<Caller> {
+    return await ask('who', sender(request));
+  },
+
+  /**
+   * Returns the response for a refusal or an exception, as a problem document that the clients understand. The status
+   * is 401 or 403 for an error of `who`, 403 for a refusal, 409 for a save that a match holds, and 503 for an outage.
+   * An unexpected error is logged, and the player gets status 500 without its text.
+   */
+  fail(error: unknown): Response {
+    if (error instanceof NodeError) return error.getResponse();
+    const text = refusalOf(error);
+    return responseOf(text === undefined ? unexpected(error) : forbidden(text));
+  },
+
+  /**
+   * Creates a match on the most suitable node, and returns its id. If nobody joins within a minute, the match ends,
+   * unless it is unattended, can sleep or is a world.
+   */
+  async create({ settings, ...match }: MatchOptions = {}): Promise<string> {
+    return await ask('create', { ...match, settings: jsonOf(settings) });
+  },
+
+  /** Signs a token with which a player can join a running match. It reserves no seat, and does not call `onAuth`. */
+  async place(request: Request, match: string, player: Entrant = {}): Promise<Place> {
+    return await ask('place', { ...sender(request), match, player });
+  },
+
+  /** Returns the id of a game's match or world with a name, or `undefined` if there is none. */
+  async lookup(game: string, name: string): Promise<string | undefined> {
+    return (await ask<string>('lookup', { game, name })) || undefined;
+  },
+
+  /**
+   * Ends a world, and deletes its state and history for good. It succeeds once there is no such world, so it can be
+   * repeated. In `onDelete`, it spares a world that is so new that the player may have made it after their return.
+   */
+  async deleteWorld(game: string, name: string): Promise<void> {
+    await ask('deleteWorld', { game, name });
+  },
+
+  /**
+   * Runs a method in the next tick of a match, at most once, and wakes the match if it sleeps. It returns the reply
+   * once a failover can no longer undo that tick.
+   */
+  async invoke<Q, A>(match: string, method: Method<Q, A>, argument: NoInfer<Q>): Promise<A> {
+    if (!method?.argument || !method.reply) throw new TypeError('invoke takes a method that is made with method(...)');
+    const [input, output] = [linked().copier(method.argument), linked().copier(method.reply)];
+    const value = input.write(argument, `the argument of ${method.name}`);
+    const fields = { match, name: method.name, type: input.type, value, reply: output.type };
+    return output.read(await ask('invoke', fields)) as A;
+  },
+
+  /**
+   * Sends a grant to a player, wherever they are or whenever they return, and returns once the store has it. `key` is
+   * an idempotency key of 1 to 255 bytes, such as a service call's or the id of a payment. All players share these
+   * keys. For 90 days, a repeat gives nothing more, so call again after an error of the kind `unknown`.
+   */
+  async give<T>(grant: Grant<T>, player: string, value: NoInfer<T>, key: string): Promise<void> {
+    if (!grant?.type) throw new TypeError('give takes a kind of grant that is made with grant(...)');
+    const { type, write } = linked().copier(grant.type);
+    await ask('give', { name: grant.name, player, type, value: write(value, `the value of ${grant.name}`), key });
+  },
+
+  /**
+   * Adds points, an integer, to a player's entry on a leaderboard. It does so once for a key, which is as for `give`,
+   * but apart from those of grants.
+   */
+  async addPoints(board: string, player: string, points: number, key: string): Promise<void> {
+    await ask('addPoints', { board, player, points: integer(points), key });
+  },
+
+  /** Is like `addPoints`, but sets the entry to the points unless it is better already. */
+  async bestPoints(board: string, player: string, points: number, key: string): Promise<void> {
+    await ask('bestPoints', { board, player, points: integer(points), key });
+  },
+
+  /**
+   * Returns a player's save, with the changes that their match has not stored yet. `name` is the game's `def.saveName`,
+   * or its name if it has none. The save of a player who has never played is zero.
+   */
+  async readSave<T>(type: Type<T>, player: string, name: string): Promise<T> {
+    const copier = linked().copier(type);
+    return copier.read(await ask('readSave', { player, name, type: copier.type })) as T;
+  },
+
+  /**
+   * Lets a function change a player's save in place, stores that, and returns it. No match can then overwrite it with
+   * an older one. If somebody else changes the save first, the function runs again, so it must have no other effects.
+   * It may return a refusal, which leaves the save as it was. While the player has a seat in a match that uses the
+   * save, the error has the code `save-held`; a grant works at any time.
+   */
+  async updateSave<T>(type: Type<T>, player: string, name: string, change: (save: T) => Refusal | void): Promise<T> {
+    const key = `${name} ${player}`;
+    const run = () => update(linked(), type, player, name, change);
+    const updated = updates.get(key)?.then(run, run) ?? run();
+    updates.set(key, updated);
+    try {
+      return (await updated) as T;
+    } finally {
+      if (updates.get(key) === updated) updates.delete(key);
+    }
+  },
+
+  /**
+   * Returns the URL with which clients watch a recorded match for a day. It shows the given viewpoints, such as
+   * `overview` or `team-1`, and no tick that is younger than `delay` seconds.
+   */
+  async replayLink(request: Request, match: string, delay: number, ...viewpoints: string[]): Promise<string> {
+    return await ask('replayLink', { ...sender(request), match, delay, viewpoints });
+  },
+};
+
+/** JSON would turn `NaN` into nothing. */
+function integer(points: number): number {
+  if (!Number.isSafeInteger(points)) throw new TypeError(`points must be an integer, not ${points}`);
+  return points;
+}

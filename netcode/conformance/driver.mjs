@@ -11,7 +11,7 @@ const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields })
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
 const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots', 'lost', 'line'];
-others.push('pending', 'fallback', 'unicode', 'last-commands', 'refusals', 'rename');
+others.push('pending', 'fallback', 'unicode', 'last-commands', 'refusals', 'rename', 'large-payloads');
 emit('ready', { features: [...drawing, ...others] });
 
 const clientVersion = task.client_version;

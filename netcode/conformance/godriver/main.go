@@ -142,7 +142,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots",
-		"lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals", "rename"}
+		"lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals", "rename", "large-payloads"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature, texts: task.Texts}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}

@@ -16,7 +16,7 @@ func _initialize() -> void:
 	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
 	features += ["clock", "rejoin", "shots", "lost", "line", "pending", "fallback", "unicode", "last-commands", "refusals"]
-	features += ["rename"]
+	features += ["rename", "large-payloads"]
 	_emit("ready", {"features": _DRAWING + features})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)

@@ -363,6 +363,8 @@ interface Welcome {
     readonly description?: string;
     /** The Def.Version of the game that runs the match; 0 or absent if the server does not say. */
     readonly gameVersion?: number;
+    /** The most bytes of a command, if the game has raised that limit; otherwise 0 or absent, for 1,024. */
+    readonly payloadLimit?: number;
 }
 /** One participant of the match. */
 interface Member {
@@ -1289,7 +1291,7 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
      * Sends a command, which is applied exactly once and in order. A refusal goes to the console; use call to handle it.
      * Returns false if it was not sent, because the client has ended or is in another game, too many commands are
      * unacknowledged, or the argument has NaN or an infinity. Throws a RangeError if its JSON has more than about 1,000
-     * bytes.
+     * bytes, or 16,000 in a game with large payloads.
      */
     send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean;
     /** Sends a command and waits for its reply, also across a failover. Rejects with a CommandError. */

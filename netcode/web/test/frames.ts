@@ -52,6 +52,7 @@ export function frame(f: FrameSpec): ArrayBuffer {
 export interface WelcomeSpec {
   match?: string; player?: number; hz?: number; every?: number; kinds?: KindSpec[]; resume?: string; sample?: number;
   command?: number; message?: number; standby?: string; tick?: number; epoch?: number; commandRate?: number;
+  payloadLimit?: number;
   redundancy?: boolean; game?: string; gameVersion?: number;
 }
 
@@ -85,6 +86,7 @@ export function welcome(w: WelcomeSpec): ArrayBuffer {
   Welcome.addCommand(b, w.command ?? 0);
   Welcome.addMessage(b, w.message ?? 0);
   Welcome.addCommandRate(b, w.commandRate ?? 0);
+  Welcome.addPayloadLimit(b, w.payloadLimit ?? 0);
   Welcome.addRedundancy(b, w.redundancy ?? false);
   const at = Welcome.endWelcome(b);
   ServerMessage.startServerMessage(b);

@@ -78,6 +78,19 @@ test('long commands are bounded, and waiting ones leave before a leave', (t) => 
   assert.ok(r.socket.sent.at(-1)!.leave());
 });
 
+test('the welcome sets the limit of a command, and a large one begins its message', (t) => {
+  const r = new Rig(t);
+  const made = [20, 1025, 16384, 20].map((size) => 'x'.repeat(size));
+  assert.throws(() => r.client.command(made[1]!), /1025 bytes, the maximum is 1024 before the welcome/);
+  r.join({ commandRate: 1000, payloadLimit: 16384 });
+  assert.throws(() => r.client.command('x'.repeat(16385)), /the maximum is 16384$/);
+  for (let i = 0; i < 16; i++) r.client.command(''); // from here on, commands wait and are batched
+  r.socket.sent.length = 0;
+  for (const command of made) assert.ok(r.client.command(command));
+  const sent = play(r, 200).map(commandsOf).filter((c) => c.length > 0);
+  assert.deepEqual(sent.map((c) => c.map((text) => text.length)), [[20], [1025], [16384, 20]]);
+});
+
 test('a server without batches gets single commands, 64 unanswered at most', (t) => {
   const r = new Rig(t).join();
   for (let i = 0; i < 600; i++) assert.ok(r.client.command('x'));

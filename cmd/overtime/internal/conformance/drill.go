@@ -60,7 +60,23 @@ func postPosition(id uint32) (x, y int32) {
 // chatter is one of so many messages that the server compresses a player's whole stream in a window of its own.
 func chatter(n int) string { return fmt.Sprint("chatter ", n, strings.Repeat(" and so on", 50)) }
 
+// largeText returns a text of so many bytes, with characters of each length.
+func largeText(size int) string {
+	text := game.CutText(strings.Repeat("aé€😀", size/10+1), size)
+	return text + strings.Repeat(".", size-len(text))
+}
+
+// largeCommands are asked for at once. A client must not put the longer ones into more_commands.
+func largeCommands() (texts []string) {
+	const most = game.MaxSend - len("command ")
+	for _, size := range []int{most, 20, game.MaxCommand + 1, most, 3000, 30} {
+		texts = append(texts, largeText(size))
+	}
+	return texts
+}
+
 type drillMatch struct {
+	Large   bool // the board has the longest text
 	N       int32
 	Quiet   bool // no more commands are asked for
 	Runners []runner
@@ -145,6 +161,11 @@ func (m *drillMatch) obey(t *game.Tick, order string) {
 		m.Chatter = max(m.Chatter, 1)
 	case strings.Contains(order, "big"):
 		t.Send(game.All, []byte(strings.Repeat("x", bigMessage)))
+	case strings.Contains(order, "large"):
+		m.Large = true
+		for _, text := range largeCommands() {
+			t.Send(game.All, []byte("command "+text))
+		}
 	case strings.Contains(order, "quiet") && !m.Quiet:
 		m.Quiet = true
 		t.Send(game.All, []byte("quiet"))
@@ -152,7 +173,11 @@ func (m *drillMatch) obey(t *game.Tick, order string) {
 }
 
 func (m *drillMatch) Rows(r *game.Rows) {
-	r.Add(game.All, 1, kindBoard, m.N, r.Text(boardText(m.N)))
+	says := boardText(m.N)
+	if m.Large {
+		says = largeText(game.MaxLargePayload)
+	}
+	r.Add(game.All, 1, kindBoard, m.N, r.Text(says))
 	for _, p := range m.Runners {
 		copy(r.PutAt(p.X, p.Y, 100+p.Number, kindRunner), []int32{int32(p.Number), p.X, p.Y})
 		r.Add(game.Own(p.Number), secretID, kindSecret, int32(p.Number))

@@ -46,6 +46,7 @@ type nodeConfig struct {
 	MinClient uint32 // of the drill, whose version is then one more
 	Clock     bool   // of the drill
 	Renames   bool   // of the drill
+	Large     bool   // the drill has large payloads
 	Tavern    bool   // the game is the tavern
 	Change    string // of the tavern, in a later version
 
@@ -64,6 +65,7 @@ func (nc nodeConfig) game() game.Def {
 	}
 	def := drill()
 	def.Clock, def.Renames = nc.Clock, nc.Renames
+	def.LargePayloads = nc.Large
 	if nc.MinClient > 0 {
 		def.Version, def.MinClient = nc.MinClient+1, nc.MinClient
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/launch"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -16,6 +17,8 @@ var nodeScenarios = []Scenario{
 	{Name: "kill", About: "continues on the standby after kill -9 of its node", run: killNode, heavy: true},
 	{Name: "freeze", About: "notices a node that hangs and continues on the standby", run: freezeNode, heavy: true},
 	{Name: "drain", About: "follows a redirect, and a match that is migrated", run: drainNode, heavy: true},
+	{Name: "large-payloads", About: "sends commands and shows texts of 16 KiB, also after a failover (optional)",
+		run: largePayloads, heavy: true},
 	{Name: "suspend", About: "resumes after the program was suspended for 12 s", run: suspendClient},
 	{Name: "play", About: "shows rows, texts and nearby rows; delivers commands and messages once", run: play},
 	{Name: "cut", About: "resumes after the connection breaks", run: cutConnection},
@@ -287,6 +290,42 @@ func killNode(t *trial) {
 		r.owner.down = true
 	}, "the client did not continue on the standby after its node was killed")
 	r.conclude(d)
+}
+
+func largePayloads(t *trial) {
+	r := t.cluster(nodeConfig{Large: true})
+	d := r.join(task{Feature: "large-payloads"})
+	r.protected(d)
+	r.conclude(d) // no other commands follow
+	var want []string
+	exchange := func(when string) {
+		r.order("large")
+		for _, text := range largeCommands() {
+			want = append(want, "echo "+text)
+		}
+		t.await("large commands do not reach the game"+when, func() bool {
+			return len(d.messages("echo a")) >= len(want)
+		})
+		board := d.awaitFrames(2, "state frames stopped").rows("board")
+		t.locked(func() {
+			if !slices.Equal(d.messages("echo a"), want) {
+				t.fail("large commands are not delivered whole, exactly once and in order%s", when)
+			}
+			if len(board) != 1 || board[0].text(1) != largeText(game.MaxLargePayload) {
+				t.fail("a text of %d bytes is not shown whole%s", game.MaxLargePayload, when)
+			}
+		})
+	}
+	exchange("")
+	t.locked(func() {
+		if len(d.events["welcome"]) > 1 {
+			t.fail("the client lost its connection over large commands%s", d.lastStatus())
+		}
+	})
+	_ = r.owner.Kill()
+	r.owner.down = true
+	d.await("welcome", 1, "the client did not continue on the standby after its node was killed")
+	exchange(" after a failover")
 }
 
 func freezeNode(t *trial) {

@@ -77,8 +77,9 @@ func _send(command: String, argument: Variant, reply: Reply) -> Reply:
 		reply.error = OvertimeError.new("malformed command: %s; send a finite number" % non_finite, 0, "refused")
 		return reply
 	var data := ("%s#%s %s" % [command, id, _Json.escape_controls(_Json.stringify(json))]).to_utf8_buffer()
-	if data.size() > OvertimeMatch.MAX_COMMAND:
-		var text := "a command has %d bytes, but at most %d are allowed" % [data.size(), OvertimeMatch.MAX_COMMAND]
+	var limit := _game.command_limit if is_instance_valid(_game) else OvertimeMatch.MAX_COMMAND
+	if data.size() > limit:
+		var text := "a command has %d bytes, but at most %d are allowed" % [data.size(), limit]
 		reply.error = OvertimeError.new(text, 0, "refused")
 	elif not is_instance_valid(_game) or _game.status.phase == OvertimeStatus.Phase.ENDED:
 		reply.error = OvertimeError.new("the client has ended", 0, "ended")

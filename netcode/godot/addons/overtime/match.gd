@@ -35,7 +35,7 @@ enum MessageKind {
 	OPERATOR, ## An operator, with a text.
 }
 
-## The size limit of a command, in bytes.
+## The size limit of a command in bytes, unless the game has raised it; see [member command_limit].
 const MAX_COMMAND := 1024
 
 const _Channel := preload("internal/channel.gd")
@@ -103,6 +103,9 @@ var roster: Array[OvertimeMember] = []
 ## The player's number in the match; 0 before the welcome.
 var player: int:
 	get: return welcome.player if welcome else 0
+## The most bytes of a command: [constant MAX_COMMAND], or 16,384 after the welcome of a game with Def.LargePayloads.
+var command_limit: int:
+	get: return maxi(MAX_COMMAND, welcome.payload_limit) if welcome else MAX_COMMAND
 ## The tick of the newest state. It goes on while a quiet match sends nothing.
 var tick: int:
 	get: return maxi(_history.newest.tick, _quiet.tick) if _history and _history.scenes else 0
@@ -251,10 +254,10 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 
 
 ## Sends a command, which the game applies exactly once and in order, even across a failover. Returns false if it is
-## not sent: it is too long, 64 commands are unanswered, or the client has ended or plays a replay.
+## not sent: it is too long, 64 commands or 64 KiB are unanswered, or the client has ended or plays a replay.
 func command(data: PackedByteArray) -> bool:
-	if data.size() > MAX_COMMAND:
-		push_error("a command has %d bytes, but at most %d are allowed" % [data.size(), MAX_COMMAND])
+	if data.size() > command_limit:
+		push_error("a command has %d bytes, but at most %d are allowed" % [data.size(), command_limit])
 		return false
 	if status.phase == _Phase.ENDED or replay or not _outbox.add_command(data):
 		return false
@@ -405,7 +408,7 @@ func _on_received(message: _Reader) -> void:
 		_clock.pong(message.bytes, pong, _now)
 		_connection.set_round_trip(_clock.round_trip)
 	for text: int in message.list(message.root, _Reader.TEXTS):
-		_history.texts.define(message.u32(text, 0), message.text(text, 1))
+		_history.texts.define(message.u32(text, 0), message.text(text, 1, message.MAX_LARGE_PAYLOAD))
 	var rules := message.child(message.root, _Reader.RULES)
 	if rules:
 		prediction._take_rules(message, rules)

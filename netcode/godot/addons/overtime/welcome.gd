@@ -30,6 +30,8 @@ var ticks_per_frame: int
 var game: String
 ## The Def.Version of the game that runs the match; 0 if the server does not say.
 var game_version: int
+## The most bytes of a command, if the game has raised that limit, or else 0.
+var payload_limit: int
 ## The game's kinds of rows, followed by overtime.match and overtime.ack.
 var kinds: Array[OvertimeKind] = []
 ## Names the game's map at /v1/maps/HASH; empty if it has none.
@@ -63,6 +65,7 @@ func _init(message: _Reader, w: int) -> void:
 	ticks_per_frame = message.u8(w, 9)
 	game = message.text(w, 10)
 	game_version = message.u32(w, 25)
+	payload_limit = message.u32(w, 26)
 	resume_token = message.text(w, 12)
 	map_hash = message.text(w, 13)
 	seats = maxi(message.u8(w, 14), message.u32(w, 21))

@@ -18,7 +18,8 @@ void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
     "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\",\"lost\"," +
-    "\"line\",\"pending\",\"fallback\",\"unicode\",\"last-commands\",\"refusals\",\"rename\"]");
+    "\"line\",\"pending\",\"fallback\",\"unicode\",\"last-commands\",\"refusals\",\"rename\"," +
+    "\"large-payloads\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")

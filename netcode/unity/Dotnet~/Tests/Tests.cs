@@ -102,6 +102,10 @@ void CommandsArePaced()
         outbox.Acknowledge(0, sent);
     }
     Check(sent is > 140 and < 165, $"of one command of 1 KiB per frame at 240 Hz, {sent} are sent in 10 s");
+
+    var (large, accepted) = (new Outbox(), 0);
+    while (large.TryAdd(new byte[Limits.LargePayload])) accepted++;
+    Check(accepted == 4, $"{accepted} commands of 16 KiB may be unanswered");
 }
 
 void StepFunctionsAreChecked()

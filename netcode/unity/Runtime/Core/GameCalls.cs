@@ -98,7 +98,7 @@ namespace Overtime
         protected virtual void OnResult(JsonValue json) { }
 
         /// <summary>Sends a command and returns its reply.</summary>
-        /// <exception cref="ArgumentException">The command has more than 1,024 bytes.</exception>
+        /// <exception cref="ArgumentException">The command is too long; see Welcome.CommandLimit.</exception>
         protected Task<T> Send<T>(string command, JsonValue argument, Func<JsonValue, T> read)
         {
             if (argument.FindNonFinite("the value") is string found)

@@ -201,14 +201,19 @@ namespace Overtime
         /// <summary>
         /// Sends a command, which the game applies exactly once and in order, even across a failover.
         /// </summary>
-        /// <returns>False if it was not sent: 64 commands are unanswered, or this has ended or is a replay.</returns>
-        /// <exception cref="ArgumentException">The command has more than 1,024 bytes.</exception>
+        /// <returns>
+        /// False if it was not sent: 64 commands or 64 KiB are unanswered, or this has ended or is a replay.
+        /// </returns>
+        /// <exception cref="ArgumentException">
+        /// The command is longer than <see cref="Welcome.CommandLimit"/>, or than 1,024 bytes before the welcome.
+        /// </exception>
         public bool Command(ReadOnlySpan<byte> data)
         {
-            if (data.Length > Limits.Command)
+            int limit = Welcome?.CommandLimit ?? Limits.Command;
+            if (data.Length > limit)
             {
                 throw new ArgumentException(
-                    $"a command has {data.Length} bytes, but at most {Limits.Command} are allowed", nameof(data));
+                    $"a command has {data.Length} bytes, but at most {limit} are allowed", nameof(data));
             }
             if (Status.Phase == Phase.Ended || Replay != null || !Outbox.TryAdd(data)) return false;
             Flush();
@@ -346,7 +351,7 @@ namespace Overtime
             for (int i = 0, n = message.Count(Slot.Texts, Limits.Messages); i < n; i++)
             {
                 Table text = message.Element(Slot.Texts, i);
-                History!.Texts.Define(text.U32(0), text.Text(1));
+                History!.Texts.Define(text.U32(0), text.Text(1, Limits.LargePayload));
             }
             if (message.Has(Slot.Rules)) Prediction.TakeRules(message.Child(Slot.Rules));
             if (roster.Apply(message)) Callbacks.Raise(RosterChanged, Roster);

@@ -19,7 +19,7 @@ namespace Overtime
     /// </summary>
     internal sealed class Outbox
     {
-        private const int MaxSamples = 128, MaxCommands = 64;
+        private const int MaxSamples = 128, MaxCommands = 64, MaxCommandBytes = 64 << 10;
 
         // Commands are paced, so that the server's rate limits never close the connection.
         private const double CommandsPerSecond = 50, CommandBytesPerSecond = 15_000, CommandOverhead = 16;
@@ -85,7 +85,9 @@ namespace Overtime
 
         public bool TryAdd(ReadOnlySpan<byte> command)
         {
-            if (commands.Count == MaxCommands) return false;
+            int bytes = command.Length;
+            foreach (byte[] waiting in commands) bytes += waiting.Length;
+            if (commands.Count == MaxCommands || bytes > MaxCommandBytes) return false;
             commands.Add(command.ToArray());
             AddedCommands++;
             return true;

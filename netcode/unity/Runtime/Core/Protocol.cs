@@ -16,6 +16,9 @@ namespace Overtime
         public const int Samples = 32, Command = 1024, Token = 1024, ClientMessage = 4096, ServerMessage = 4 << 20;
         public const int Text = 1024, Kinds = 256, Fields = 32, Roster = 4096, Messages = 1024, MessageData = 1 << 16;
         public const int Rows = 1 << 16, Channels = 16;
+
+        /// <summary>Replaces Command, and Text for the texts of rows, in a game with Def.LargePayloads.</summary>
+        public const int LargePayload = 16 << 10;
     }
 
     /// <summary>The WebSocket close codes that the client tells apart.</summary>

@@ -59,7 +59,7 @@ namespace Overtime
 
         public Table Element(int id, int index) => new(message, Follow(message, Target(id) + 4 + (4L * index)));
 
-        public string Text(int id) => Encoding.UTF8.GetString(Bytes(id, Limits.Text));
+        public string Text(int id, int limit = Limits.Text) => Encoding.UTF8.GetString(Bytes(id, limit));
 
         public ReadOnlySpan<byte> Bytes(int id, int limit)
         {

@@ -33,6 +33,7 @@ namespace Overtime
             (Game, Resume, MapHash, Standby) = (w.Text(10), w.Text(12), w.Text(13), w.Text(19));
             (Seats, Sample, Command, Message) = (Math.Max(w.U8(14), w.U32(21)), w.U32(15), w.U32(16), w.U32(17));
             (Redundancy, GameVersion) = (w.U8(23) != 0, w.U32(25));
+            CommandLimit = (int)Math.Clamp((long)w.U32(26), Limits.Command, Limits.LargePayload);
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];
             for (int i = 0; i < Tables.Length; i++) Tables[i] = Kind.Read(w.Element(11, i));
@@ -78,6 +79,9 @@ namespace Overtime
 
         /// <summary>The Def.Version of the game that runs the match; 0 if the server does not say.</summary>
         public uint GameVersion { get; }
+
+        /// <summary>The most bytes of a command: 1,024, or 16,384 in a game with Def.LargePayloads.</summary>
+        public int CommandLimit { get; }
 
         /// <summary>Names the game's map at /v1/maps/HASH; empty if it has none.</summary>
         public string MapHash { get; }

@@ -12,7 +12,7 @@ namespace Overtime
     /// </summary>
     internal sealed class Writer
     {
-        private readonly byte[] buffer = new byte[Limits.ClientMessage];
+        private readonly byte[] buffer = new byte[Limits.ClientMessage + Limits.LargePayload];
         private int length;
         private int vtable;
         private int table;
@@ -23,7 +23,7 @@ namespace Overtime
             BeginRoot(9);
             int hello = Field(8, 0);
             EndTable();
-            BeginTable(12, hello);
+            BeginTable(13, hello);
             Field(0, 1); // version
             int text = Field(resume ? 2 : 1, 0);
             if (resume)
@@ -37,6 +37,7 @@ namespace Overtime
             Field(9, 1); // quiet
             Field(10, 1); // extended_kinds
             if (clientVersion != 0) Field(11, clientVersion);
+            Field(12, 1); // large_payloads
             EndTable();
             Bytes(text, Encoding.UTF8.GetBytes(token));
             buffer[length++] = 0;

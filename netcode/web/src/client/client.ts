@@ -298,7 +298,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
    */
   command(data: Uint8Array | string): number {
     if (this.playback || this.phase === 'ended') return 0;
-    const number = this.sender.commands.add(typeof data === 'string' ? new TextEncoder().encode(data) : data);
+    const bytes = typeof data === 'string' ? new TextEncoder().encode(data) : data;
+    const number = this.sender.commands.add(bytes, this.welcome);
     this.sender.flush();
     return number;
   }

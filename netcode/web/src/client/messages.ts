@@ -9,8 +9,15 @@ export const SUBPROTOCOL = 'overtime.v1';
 export const VERSION = 1;
 /** Samples that one message may carry. */
 export const MAX_SAMPLES = 32;
-/** Bytes of one command. */
+/** Bytes of one command, unless the welcome has a payloadLimit. */
 export const MAX_COMMAND = 1024;
+
+/** Says why a command is too long for a match; undefined if it is not. */
+export function tooLong(command: Uint8Array, welcome: Welcome | undefined): string | undefined {
+  const limit = welcome?.payloadLimit || MAX_COMMAND;
+  if (command.length <= limit) return undefined;
+  return `command too long: ${command.length} bytes, the maximum is ${limit}${welcome ? '' : ' before the welcome'}`;
+}
 
 /** The first message of a connection: a player token, or a resume token with what the client still has. */
 export interface HelloData {
@@ -114,8 +121,8 @@ function samplesOf(samples: readonly SampleData[]): Slot {
 
 function helloOf(h: HelloData): Slot {
   const fields = [VERSION, textOf(h.token), textOf(h.resume), h.epoch, h.tick, h.viewHash, h.message];
-  const knows = true; // changes of the roster, quiet matches and extended kinds
-  return (w) => w.table([...fields, knows, textOf(h.redundant), knows, knows, h.clientVersion]);
+  const knows = true; // changes of the roster, quiet matches, extended kinds and large payloads
+  return (w) => w.table([...fields, knows, textOf(h.redundant), knows, knows, h.clientVersion, knows]);
 }
 
 /** What the server says about the match and the player's place in it. */
@@ -148,6 +155,8 @@ export interface Welcome {
   readonly description?: string;
   /** The Def.Version of the game that runs the match; 0 or absent if the server does not say. */
   readonly gameVersion?: number;
+  /** The most bytes of a command, if the game has raised that limit; otherwise 0 or absent, for 1,024. */
+  readonly payloadLimit?: number;
 }
 
 function readWelcome(w: Table): Welcome {
@@ -176,6 +185,7 @@ function readWelcome(w: Table): Welcome {
     redundancy: w.u8(23) !== 0,
     description: w.string(24),
     gameVersion: w.u32(25),
+    payloadLimit: w.u32(26),
   };
 }
 

@@ -1,7 +1,7 @@
 // What the client must not lose: samples and commands stay here until the server has answered them, and go out again on the next
 // connection. And the other way round, reliable messages are handed on once each.
 
-import { type Controls, type GameMessage, MAX_COMMAND, MAX_SAMPLES, type SampleData } from './messages.js';
+import { type Controls, type GameMessage, MAX_SAMPLES, type SampleData, tooLong, type Welcome } from './messages.js';
 
 /** Unanswered samples; at this many no more are made (the server answers each within 250 ms, so it is not listening). */
 export const MAX_PENDING_SAMPLES = 128;
@@ -84,8 +84,9 @@ export class Samples extends Unanswered<SampleData> {
 
 export class Commands extends Unanswered<Uint8Array> {
   /** Adds a command and returns its number, or 0 when too many are unanswered. Throws when it is too long. */
-  add(data: Uint8Array): number {
-    if (data.length > MAX_COMMAND) throw new RangeError(`command too long: the maximum is ${MAX_COMMAND} bytes`);
+  add(data: Uint8Array, welcome?: Welcome): number {
+    const mistake = tooLong(data, welcome);
+    if (mistake) throw new RangeError(mistake);
     if (this.pending.length >= MAX_PENDING_COMMANDS) return 0;
     if (this.pending.reduce((sum, c) => sum + c.length, data.length) > MAX_PENDING_BYTES) return 0;
     this.pending.push(data.slice());

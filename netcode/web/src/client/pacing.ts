@@ -1,7 +1,7 @@
 // Paces commands to stay below the server's rate limits. Occasional ones leave at once, frequent ones in batches.
 // The same as netcode/client/commands.go.
 
-import type { Outgoing } from './messages.js';
+import { MAX_COMMAND, type Outgoing } from './messages.js';
 import type { Commands } from './outbox.js';
 
 /** Time that one message costs, ms, and messages that may leave at once. */
@@ -25,16 +25,17 @@ export class CommandPacer {
 
   /** Takes the commands for one message; undefined if none may leave now. rate is that of the welcome. */
   nextMessage(commands: Commands, rate: number, now: number): Outgoing | undefined {
+    const burst = BYTE_BURST - (commands.upcoming?.length ?? 0);
     const blocked = rate === 0
       ? commands.inFlight >= UNBATCHED_WINDOW
-      : this.messagesFull - now > (MESSAGE_BURST - 1) * MESSAGE_MS || this.bytesFull - now > BYTE_BURST / BYTE_RATE;
+      : this.messagesFull - now > (MESSAGE_BURST - 1) * MESSAGE_MS || this.bytesFull - now > burst / BYTE_RATE;
     const command = blocked ? undefined : commands.take();
     if (!command || rate === 0) return command && { command };
     const moreCommands: Uint8Array[] = [];
     const limit = Math.min(MAX_BATCH, Math.floor((rate * MESSAGE_MS) / 1000));
     let size = 0;
     for (let c = commands.upcoming; c && moreCommands.length + 1 < limit; c = commands.upcoming) {
-      if (size + 2 + c.length > MAX_MORE_BYTES) break;
+      if (size + 2 + c.length > MAX_MORE_BYTES || c.length > MAX_COMMAND) break;
       size += 2 + c.length;
       moreCommands.push(commands.take()!.data);
     }

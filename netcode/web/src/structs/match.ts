@@ -4,7 +4,7 @@ import type { Client } from '../client/client.js';
 import { guarded } from '../client/emitter.js';
 import type { CorrectionSizes, PredictedMessages } from '../client/foresight.js';
 import { type Bigints, parse, stringify } from '../client/json.js';
-import { type Controls, type GameMessage, MAX_COMMAND, type Viewpoint, type Welcome } from '../client/messages.js';
+import { type Controls, type GameMessage, tooLong, type Viewpoint, type Welcome } from '../client/messages.js';
 import type { Replay } from '../client/replay.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
@@ -235,7 +235,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
    * Sends a command, which is applied exactly once and in order. A refusal goes to the console; use call to handle it.
    * Returns false if it was not sent, because the client has ended or is in another game, too many commands are
    * unacknowledged, or the argument has NaN or an infinity. Throws a RangeError if its JSON has more than about 1,000
-   * bytes.
+   * bytes, or 16,000 in a game with large payloads.
    */
   send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean {
     let command: Uint8Array;
@@ -256,9 +256,8 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   ): Promise<ReplyOf<G['commands'][K]>> {
     const reply = this.calls.start((id) => {
       const command = encodeCommand(`${name}#${id}`, argument[0]);
-      if (command.length > MAX_COMMAND) {
-        throw new CommandError(`command too long: ${command.length} bytes, the maximum is ${MAX_COMMAND}`, 'refused');
-      }
+      const mistake = tooLong(command, this.client.welcome);
+      if (mistake) throw new CommandError(mistake, 'refused');
       const number = this.sendCommand(command);
       if (number !== 0) return number;
       if (this.client.phase === 'ended') throw new CommandError('the client has ended', 'ended');

@@ -6,6 +6,7 @@ const Writer := preload("writer.gd")
 
 const MAX_SAMPLES := 128
 const MAX_COMMANDS := 64
+const MAX_COMMAND_BYTES := 64 << 10
 const SAMPLES_PER_MESSAGE := 32
 const CONTROLS_AT := 12 # in an encoded sample
 # Commands are paced, so that the server's rate limits never close the connection.
@@ -64,7 +65,10 @@ func for_server(input: OvertimeControls) -> OvertimeControls:
 
 
 func add_command(content: PackedByteArray) -> bool:
-	if _commands.size() == MAX_COMMANDS:
+	var bytes := content.size()
+	for waiting: PackedByteArray in _commands:
+		bytes += waiting.size()
+	if _commands.size() == MAX_COMMANDS or bytes > MAX_COMMAND_BYTES:
 		return false
 	_commands.append(content.duplicate())
 	added_commands += 1

@@ -9,6 +9,7 @@ enum {
 }
 
 const MAX_TEXT := 1024
+const MAX_LARGE_PAYLOAD := 16384
 const MAX_LIST := 4096
 
 var bytes: PackedByteArray
@@ -88,8 +89,8 @@ func data(table: int, id: int, limit: int) -> PackedByteArray:
 	return bytes.slice(s.x, s.y)
 
 
-func text(table: int, id: int) -> String:
-	return decode_text(data(table, id, MAX_TEXT))
+func text(table: int, id: int, limit := MAX_TEXT) -> String:
+	return decode_text(data(table, id, limit))
 
 
 ## Keeps a leading U+FEFF, which the engine would drop as a byte order mark.

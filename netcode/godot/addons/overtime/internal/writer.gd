@@ -19,6 +19,7 @@ static func hello(token: String, resumed: PackedInt64Array, client_version := 0)
 	fields[7] = 1 # roster_changes
 	fields[9] = 1 # quiet
 	fields[10] = 1 # extended_kinds
+	fields[12] = 1 # large_payloads
 	if client_version:
 		fields[11] = client_version
 	fields[2 if resumed else 1] = 0

@@ -20,7 +20,8 @@ var (
 	// Mirrored are those that def has under the same name, in lower camel case.
 	Mirrored = strings.Fields(`Name Version Loads MinRollback MinClient Hz Every Seats MostSeats Rounds Pause
 		Intermission SeatHold Unattended Watchable TeamViews SecretTeams Overview SightView Replays OpenReplays
-		OpenRounds Exact Near Renames Clock Lineup StableIDs Saves SaveName LargeSaves Rewind Worlds WorldLine`)
+		OpenRounds Exact Near Renames Clock Lineup StableIDs Saves SaveName LargeSaves Rewind Worlds WorldLine
+		LargePayloads`)
 
 	// Derived follow from the rules.
 	Derived = strings.Fields(`Reversible Atomic Kinds New Brain Bots PublicSettings Room Door ViewRows Collections

@@ -59,7 +59,7 @@ const (
 //
 // If the handler returns an error, its text is sent to the player, truncated to 512 bytes. Changes to the state are not
 // undone, so validate the argument first. A command with an unknown name, or an argument that does not decode into A,
-// is refused without calling a handler. [game.MaxCommand] limits the size of the name and the JSON argument together.
+// is refused without calling a handler. [game.Def.CommandLimit] limits the name and the JSON argument together.
 func Command[S, A any](name string, handler func(s *S, t *Tick, player uint32, argument A) error) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

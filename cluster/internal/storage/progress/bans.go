@@ -110,7 +110,16 @@ func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) err
 	if err := s.players.Load(ctx, player); err != nil {
 		return err
 	}
+	var name string
+	if ban != nil {
+		name = s.playingAs(ctx, player) // the ban ends their seats
+	}
 	err := s.DB.Write(ctx, func(ctx context.Context) error {
+		if ban != nil {
+			if err := s.DB.Store.KeepName(ctx, s.players.Owner(player), name); err != nil {
+				return err
+			}
+		}
 		return s.DB.Store.SetBan(ctx, s.players.Related(player), ban)
 	})
 	if err != nil {

@@ -7,4 +7,6 @@ var (
 	bansMethod    = peers.Declare[peers.Nothing, peers.Nothing]("store_bans")
 	forgetMethod  = peers.Declare[forgetRequest, peers.Nothing]("store_forget")
 	currentMethod = peers.Declare[peers.Nothing, bool]("store_current")
+	searchMethod  = peers.Declare[searchRequest, []namedPlayer]("store_search")
+	nameMethod    = peers.Declare[nameRequest, string]("store_name")
 )

@@ -115,6 +115,8 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 		peers.Handle(bansMethod, s.handleBans),
 		peers.Handle(forgetMethod, s.handleForget),
 		peers.Handle(currentMethod, s.handleCurrent),
+		peers.Handle(searchMethod, s.handleSearch),
+		peers.Handle(nameMethod, s.handleName),
 	)
 }
 

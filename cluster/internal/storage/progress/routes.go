@@ -16,9 +16,6 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// maxFound bounds a search by name.
-const maxFound = 20
-
 var errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store",
 	"this request needs a store, and the node has none (see --store)")
 
@@ -54,7 +51,7 @@ type playerPath struct {
 
 type playerRecord struct {
 	ID      string             `json:"player_id"`
-	Name    string             `json:"name" doc:"empty if nothing is stored about the player"`
+	Name    string             `json:"name" doc:"the stored one, or else that in a running match; may be empty"`
 	Seen    time.Time          `json:"seen,omitzero" doc:"when their progress was last used"`
 	Scores  map[string]int64   `json:"scores" doc:"by leaderboard"`
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
@@ -97,6 +94,9 @@ func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (
 	if err != nil {
 		return out, err
 	}
+	if out.Name == "" {
+		out.Name = s.seatName(ctx, player, places)
+	}
 	for game, data := range p.Saves {
 		out.Saves[game], out.Records[game] = base64.StdEncoding.EncodeToString(data), recordOf(data)
 	}
@@ -107,35 +107,6 @@ func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (
 		out.Ban = &ban
 	}
 	return out, nil
-}
-
-type findPlayersIn struct {
-	Query string `query:"q" need:"yes" min:"1" max:"256" doc:"a part of a name, or an id"`
-}
-
-type playerList struct {
-	Players []playerRecord `json:"players" doc:"up to 20: whole names first, then the most recently seen"`
-}
-
-func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, error) {
-	out := playerList{[]playerRecord{}}
-	var ids []string
-	err := s.DB.Read(c, func(ctx context.Context) (err error) {
-		ids, err = s.DB.Store.Named(ctx, token.CleanName(in.Query), maxFound)
-		return err
-	})
-	if token.ValidID(in.Query) && !slices.Contains(ids, in.Query) {
-		ids = append([]string{in.Query}, ids...)
-	}
-	for i := 0; i < len(ids) && err == nil; i++ {
-		var p playerRecord
-		p, err = s.playerRecord(c, ids[i], false)
-		listed := slices.ContainsFunc(out.Players, func(x playerRecord) bool { return x.ID == p.ID })
-		if !listed && (!p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0) {
-			out.Players = append(out.Players, p)
-		}
-	}
-	return out, err
 }
 
 func (s *Service) deletePlayer(c *admin.Call, in playerPath) (admin.Nothing, error) {

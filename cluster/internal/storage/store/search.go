@@ -20,10 +20,10 @@ func (s *Store) Named(ctx context.Context, name string, limit int) (ids []string
 			return
 		}
 		var parts []string
-		folded, pattern := fold(name), "%"+candidates(norm.NFC.String(name))+"%"
+		folded, pattern := FoldName(name), "%"+candidates(norm.NFC.String(name))+"%"
 		c.each(`SELECT id, name FROM overtime_players WHERE lower(name) LIKE $1 AND name <> $2 AND moved_to = ''
 			ORDER BY seen DESC`, []any{pattern, name}, []any{&id, &found}, func() {
-			switch other := fold(found); {
+			switch other := FoldName(found); {
 			case other == folded && len(ids) < limit:
 				ids = append(ids, id)
 			case strings.Contains(other, folded) && len(parts) < limit:
@@ -35,7 +35,25 @@ func (s *Store) Named(ctx context.Context, name string, limit int) (ids []string
 	return ids[:min(len(ids), limit)], err
 }
 
-func fold(name string) string { return strings.ToLower(strings.ToUpper(norm.NFC.String(name))) }
+// KeepName lets Named find a player who has no stored name yet. It stores the given one, or if that is empty the one in
+// the latest report about them. It counts as a name from a private match, which no public board shows.
+func (s *Store) KeepName(ctx context.Context, player, name string) error {
+	return s.update(ctx, func(c *conn) {
+		if c.row(`SELECT 1 FROM overtime_players WHERE id = $1 AND name <> ''`, []any{player}, new(int)) {
+			return
+		}
+		if name == "" {
+			c.row(`SELECT player_name FROM overtime_reports WHERE player_hash = $1 ORDER BY created DESC LIMIT 1`,
+				[]any{hash([]byte(player))}, &name)
+		}
+		if name != "" {
+			c.lockFor(map[string]string{player: name}, true)
+		}
+	})
+}
+
+// FoldName returns the form in which a search compares names.
+func FoldName(name string) string { return strings.ToLower(strings.ToUpper(norm.NFC.String(name))) }
 
 // candidates returns a LIKE pattern that all spellings of a name match. SQLite folds the case of ASCII only.
 func candidates(name string) string {

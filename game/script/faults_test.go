@@ -31,6 +31,7 @@ export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
   commands: {
     throws: of((m) => m.nobody.home), // throws
     deep: of(() => deep()),
+    text: o.command(o.nothing, (m) => { m.done++; throw 'oops'; }), // text
     async: o.command(o.nothing, async (m) => { m.done++; await 1; }), // async
     timeout: of(() => setTimeout(() => {}, 1)), // timeout
     date: of(() => new Date()), // date
@@ -127,6 +128,7 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 	for command, want := range map[string][]string{
 		"throws":   {"TypeError: Cannot read properties of undefined", lineOf("throws")},
 		"deep":     {"RangeError: too deep", "helper.ts:2 < game.ts:"},
+		"text":     {"oops, in the handler command text", lineOf("text")},
 		"async":    {"async code is not for game logic", lineOf("async")},
 		"timeout":  {"setTimeout is not for game logic: use t.after", lineOf("timeout")},
 		"date":     {"the present date is not for game logic", lineOf("date")},

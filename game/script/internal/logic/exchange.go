@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
+	"github.com/overtime-server/overtime/game/script/internal/declaration"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -158,11 +159,15 @@ func (x *exchange) failure(err error) *dynamic.Failure {
 	x.blame(i)
 	x.spendOnSeat(i, timeLimit)
 	h := &x.Handlers[x.calls[i].handler]
-	f := &dynamic.Failure{Text: "the handler " + h.Title() + " " + what, Runaway: true}
-	if h.File != "" {
-		f.At = fmt.Sprintf("%s:%d", h.File, h.Line)
+	return &dynamic.Failure{Text: "the handler " + h.Title() + " " + what, At: positionOf(h), Runaway: true}
+}
+
+// positionOf returns where a handler is declared, or "".
+func positionOf(h *declaration.Handler) string {
+	if h.File == "" {
+		return ""
 	}
-	return f
+	return fmt.Sprintf("%s:%d", h.File, h.Line)
 }
 
 // blame leaves the event of a call as the one in progress, or none if the index is negative. Any call but a queued
@@ -264,9 +269,14 @@ func (r *response) item(item uint8) {
 		r.spend(in.Uint32(), time.Duration(in.Uint32())*time.Microsecond)
 	case itemThrown:
 		r.leaveInput()
-		r.blame(int(int32(in.Uint32())))
+		call := int(int32(in.Uint32()))
+		r.blame(call)
 		f := &dynamic.Failure{Text: in.String()}
 		f.At = in.String()
+		if f.At == "" && call >= 0 { // what is no Error has no stack
+			h := &r.Handlers[r.calls[call].handler]
+			f.Text, f.At = f.Text+", in the handler "+h.Title(), positionOf(h)
+		}
 		panic(f)
 	default:
 		r.effect(item)

@@ -110,6 +110,31 @@ describe('the console', { concurrency: true }, () => {
     }
   });
 
+  test('a key in typographic quotes and a damaged address are explained', async () => {
+    const { page, problems } = await open(390, 844);
+    await page.goto(`${server.admin}/#matches/%`);
+    await enter(page, `“${KEY}”`);
+    await page.getByText('This admin key is not valid. Leave out the quotation marks.').waitFor();
+    await enter(page, KEY);
+    await page.locator('#panel-trouble').waitFor();
+    assert.ok(await page.locator('#matches').isVisible());
+    assert.deepEqual(problems, []);
+    await page.close();
+  });
+
+  test('the trail tells a resume from a pause, and calls an end an end', async () => {
+    const { page } = await open(390, 844);
+    const entries = [['pauseMatch', '{"paused":true}'], ['pauseMatch', '{"paused":false}'], ['deleteMatch', '']]
+      .map(([operation, body], i) => ({ entry_id: `${i}`, time: 0, operation, body, path: '/', status: 202 }))
+      .map((entry) => ({ ...entry, who: '', reason: '', player_id: '', match_id: 'm' }));
+    await page.route('**/v1/audit?*', (r) => r.fulfill({ json: { entries } }));
+    await page.goto(`${server.admin}/#audit`);
+    await enter(page, KEY);
+    await page.locator('#audit li').first().waitFor();
+    assert.deepEqual(await page.locator('#audit code').allTextContents(), ['pauseMatch', 'resumeMatch', 'endMatch']);
+    await page.close();
+  });
+
   test('a room shows its code', async () => {
     const { code } = await new PlayerApi(server.url).createRoom({ game: 'tag' });
     const { page } = await open(390, 844);
@@ -668,6 +693,7 @@ describe('named operators in the console', () => {
     await picture(mona.page, 'moderator');
     await mona.page.getByRole('button', { name: 'Ban' }).click();
     assert.equal(await mona.page.getByLabel('Reason').inputValue(), 'aimbot');
+    assert.equal(await mona.page.getByLabel('Reason').getAttribute('maxlength'), '200');
     await mona.page.getByLabel('Reason').fill(MARKUP);
     await mona.page.getByLabel('Duration').selectOption('One day');
     await confirm(mona.page, 'Ban', /is banned/);

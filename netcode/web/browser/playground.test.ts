@@ -96,6 +96,8 @@ test('each seat shows its own hand as a secret, and the server shows all', async
 test('a refusal is shown, and so is a form that cannot be sent', async () => {
   await play(second, (await hand(second))[0]!);
   await shows(second, /refused: it is not your turn/);
+  assert.equal(await read(card(second).getByRole('form', { name: 'play' }).locator('.failure')),
+    'refused: it is not your turn');
   await play(second, { suit: 'Hearts', rank: 'ace' });
   await shows(second, /rank must be a number/);
 });

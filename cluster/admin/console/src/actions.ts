@@ -152,7 +152,7 @@ export function tell(m: Match): void {
     title: `Send a message to ${called(m)}`,
     text: `${count(m.players, 'player')} will see it.`,
     verb: 'Send',
-    field: { label: 'Message', hint: 'Restart in five minutes' },
+    field: { label: 'Message', hint: 'Restart in five minutes', max: 250 },
     run: async ({ order, written }) => {
       const told = await order<{ players: number }>('POST', 'v1/messages', { match: m.match_id, text: written });
       return `Sent to ${count(told.players, 'player')}.`;
@@ -166,7 +166,7 @@ export function kick(m: Match, p: Participant): void {
     text: `${p.name || 'The player'} (${p.id}) is removed from ${called(m)}.`,
     verb: 'Kick',
     final: true,
-    showsReason: true,
+    shownReason: 100,
     run: async ({ order, reason }) => {
       await order('POST', `${matchPath(m.match_id)}/kick`, { player: p.id, reason });
       return `${p.name || p.id} was kicked.`;

@@ -282,6 +282,7 @@ const ORDER_MS = 15_000;
 const KEY = 'key';
 
 export const hasKey = (): boolean => sessionStorage.getItem(KEY) !== null;
+export const isKeyQuoted = (): boolean => /^\p{QMark}.*\p{QMark}$/u.test(sessionStorage.getItem(KEY) ?? '');
 export const setKey = (key: string): void => sessionStorage.setItem(KEY, key);
 export const forgetKey = (): void => sessionStorage.removeItem(KEY);
 
@@ -291,6 +292,9 @@ let shutOut: (why: Refusal) => void = () => {};
 export function onUnauthorized(f: (why: Refusal) => void): void {
   shutOut = f;
 }
+
+/** A header takes only bytes, and fetch throws at a letter such as “. The node reads them as UTF-8. */
+const asBytes = (s: string): string => String.fromCharCode(...new TextEncoder().encode(s));
 
 type Method = 'GET' | 'POST' | 'DELETE';
 
@@ -308,7 +312,7 @@ export async function request(method: Method, path: string, body?: string, more?
   // With this header, a sign-in proxy whose session has expired answers 401 instead of a redirect.
   const headers: Record<string, string> = { ...more, 'X-Requested-With': 'XMLHttpRequest' };
   const key = sessionStorage.getItem(KEY);
-  if (key !== null) headers['Authorization'] = `Bearer ${key}`;
+  if (key !== null) headers['Authorization'] = `Bearer ${asBytes(key)}`;
   if (body !== undefined) headers['Content-Type'] = 'application/json';
   const patience = method === 'GET' ? READ_MS : ORDER_MS;
   let r: Response;

@@ -20,14 +20,14 @@ export interface Question {
   verb: string;
   /** It cannot be taken back. */
   final?: boolean;
-  /** Something to write, with its label; "long" has room for some lines. */
-  field?: { label: string; hint: string; long?: boolean };
+  /** Something to write, with its label; "long" has room for some lines, and "max" is the server's limit. */
+  field?: { label: string; hint: string; long?: boolean; max?: number };
   /** Further controls, which run reads itself. */
   controls?: HTMLElement[];
   /** The reason may not be left out. That holds for all changes to players' data and to worlds. */
   needsReason?: boolean;
-  /** The player sees the reason too. */
-  showsReason?: boolean;
+  /** The player sees the reason too, which can then have only so many characters. */
+  shownReason?: number;
   /** A reason to begin with. */
   reason?: string;
   /** Does it, and returns what to say then. An error is shown, and the question stays. */
@@ -65,14 +65,16 @@ export function ask(q: Question): void {
   if (q.field) {
     input = el(q.field.long ? 'textarea' : 'input');
     input.placeholder = q.field.hint;
+    if (q.field.max) input.maxLength = q.field.max;
     controls.append(labelled(q.field.label, input));
   }
-  why = Object.assign(el('input'), { required: !!q.needsReason, maxLength: MAX_REASON, autocomplete: 'off' });
+  const maxLength = q.shownReason ?? MAX_REASON;
+  why = Object.assign(el('input'), { required: !!q.needsReason, maxLength, autocomplete: 'off' });
   why.value = q.reason ?? '';
-  const use = q.showsReason ? 'shown to the player and logged' : 'for the log';
+  const use = q.shownReason ? 'shown to the player and logged' : 'for the log';
   controls.append(labelled(`Reason, ${use}${q.needsReason ? '' : ' (optional)'}`, why));
   dialog.showModal();
-  const writes = q.field || q.needsReason || q.showsReason;
+  const writes = q.field || q.needsReason || q.shownReason;
   (writes ? controls.querySelector<HTMLElement>('input, textarea, select')! : q.final ? no : yes).focus();
 }
 

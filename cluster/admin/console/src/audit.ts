@@ -9,6 +9,12 @@ function outcome(status: number): [text: string, kind: string] {
   return status < 400 ? ['done', 'good'] : [`${status < 500 ? 'refused' : 'failed'} (${status})`, 'bad'];
 }
 
+/** Names what was done, as the console's buttons do. The API has one operation for a pause and for its end. */
+function deed({ operation, body }: AuditEntry): string {
+  if (operation === 'deleteMatch') return 'endMatch'; // without a result; nothing is deleted
+  return operation === 'pauseMatch' && /"paused":false/.test(body) ? 'resumeMatch' : operation;
+}
+
 function makeEntry(e: AuditEntry): Row<AuditEntry> {
   const [word, color] = outcome(e.status);
   const target = (what: string, id: string, panel: string) =>
@@ -20,7 +26,7 @@ function makeEntry(e: AuditEntry): Row<AuditEntry> {
   return {
     el: el('li', '',
       el('p', '', e.who ? el('b', '', el('bdi', '', e.who)) : el('span', 'dim', 'shared key'), ' ',
-        el('code', '', e.operation), ' ', el('span', color, word),
+        el('code', '', deed(e)), ' ', el('span', color, word),
         target('player', e.player_id, 'player'), target('match', e.match_id, 'matches')),
       reason, request),
     show: () => {},

@@ -2,7 +2,7 @@
 // node that it is from, which answers for all nodes.
 
 import { removeDeadNodes } from './actions.js';
-import { forgetKey, hasKey, onUnauthorized, type Refusal, setKey } from './api.js';
+import { forgetKey, hasKey, isKeyQuoted, onUnauthorized, type Refusal, setKey } from './api.js';
 import { afterChange, sentence } from './ask.js';
 import * as audit from './audit.js';
 import * as bans from './bans.js';
@@ -184,7 +184,8 @@ function lock(why: Refusal): void {
     return location.reload();
   }
   const plain = why.message.startsWith('missing or wrong admin key'); // else it is about a sign-in proxy
-  text(byId('key-trouble'), !plain ? sentence(why.message) : hasKey() ? 'This admin key is not valid.' : '');
+  const wrong = `This admin key is not valid.${isKeyQuoted() ? ' Leave out the quotation marks.' : ''}`;
+  text(byId('key-trouble'), !plain ? sentence(why.message) : hasKey() ? wrong : '');
   forgetKey();
   byId('key').hidden = false;
   byId('all').hidden = true;
@@ -243,10 +244,19 @@ async function lookInside(): Promise<void> {
   if (f !== refresh) void lookInside(); // another one was opened meanwhile
 }
 
+/** A part of the address. One that was typed or cut off, such as 100%, stands for itself. */
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}
+
 /** Opens what the address names: #matches, or #matches/ID with a panel. Players open beside any view. */
 function open(): void {
   const [name = '', ...rest] = location.hash.slice(1).split('/');
-  const id = decodeURIComponent(rest.join('/'));
+  const id = decoded(rest.join('/'));
   view = VIEWS.find((v) => v === name) ?? (id ? view : 'nodes');
   for (const v of VIEWS) {
     byId(v).hidden = v !== view;

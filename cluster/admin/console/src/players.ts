@@ -49,7 +49,7 @@ export function search(query: string, into: HTMLElement): () => Promise<void> {
     const { players } = await call<{ players: Player[] }>('GET', `v1/players?q=${encodeURIComponent(query)}`);
     if (players.length === 1 && note.isConnected) return location.replace(playerHash(players[0]!.player_id));
     rows.show(players);
-    lag.hidden = players.length > 0 || !offers(LAG_PATH); // the store knows only players with progress
+    lag.hidden = players.length > 0 || !offers(LAG_PATH); // who has left and has no progress is known only there
     text(note, players.length === 0 ? `No player is called ${query}. Search for a part of a name, or an id.`
       : `${players.length < MOST ? players.length : `The first ${MOST}`} found for ${query}.`);
   };

@@ -66,7 +66,7 @@ function askForBan(id: string, who: string, reason: string, shown: string): void
     controls: [existing, labelled('Duration', length)],
     verb: shown ? 'Replace the ban' : 'Ban',
     needsReason: true,
-    showsReason: true,
+    shownReason: 200,
     reason,
     run: async (a) => {
       const now = await currentBan(id);

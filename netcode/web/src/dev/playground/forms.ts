@@ -16,8 +16,11 @@ export class Forms {
   private held: Input = {};
   private tapped: Input = {};
   private readonly rows = new Rows<string>(this.el, (path) => this.game!.signature(path), (path) => this.make(path));
+  /** Why the latest command has failed. It stands below that command's form, since the log may be out of view. */
+  private readonly failure = el('p', 'bad failure');
 
-  constructor(private readonly send: (command: string, argument: unknown) => void) {}
+  /** send calls failed if the command has no effect. */
+  constructor(private readonly send: (command: string, argument: unknown, failed: (why: string) => void) => void) {}
 
   /** Shows the forms of a build. Those that have not changed keep what was entered. */
   show(game: Game, plays: boolean): void {
@@ -62,7 +65,15 @@ export class Forms {
       const taps = buttons.map((field) => button(`Tap ${field}`, '', () => (this.tapped[field] = true)));
       form.append(el('span', 'dim', 'Held input'), editor.el, ...taps, trouble);
     } else {
-      form.onsubmit = reading((value) => this.send(name, value));
+      const failed = (why: string) => {
+        text(this.failure, why);
+        form.append(this.failure);
+        this.failure.scrollIntoView({ block: 'nearest' });
+      };
+      form.onsubmit = reading((value) => {
+        this.failure.remove();
+        this.send(name, value, failed);
+      });
       form.append(el('button', 'send', name), ...(this.isBare(path) ? [] : [editor.el, trouble]));
     }
     return { el: form, show: () => {} };

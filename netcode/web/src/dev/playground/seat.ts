@@ -55,7 +55,7 @@ export class Seat {
   private welcomedAt = -Infinity;
   /** The last tick before the connection was lost. */
   private lostTick = 0;
-  private readonly forms = new Forms((name, argument) => this.send(name, argument));
+  private readonly forms = new Forms((name, argument, failed) => this.send(name, argument, failed));
   private readonly tree = new Tree();
   private readonly roster = new Tree();
   private readonly facts = el('small');
@@ -154,7 +154,7 @@ export class Seat {
     }));
   }
 
-  private send(name: string, argument: unknown): void {
+  private send(name: string, argument: unknown, failed: (why: string) => void): void {
     const { game } = this.host;
     const outcome = el('span', 'dim', 'waiting');
     const lens = clientLens(game, `commands.${name}`);
@@ -164,12 +164,16 @@ export class Seat {
       outcome.className = style;
       outcome.replaceChildren(content);
     };
-    if (!this.client || this.client.phase === 'ended') return settle('bad', 'not sent: this seat is not connected');
+    const fail = (why: string) => {
+      settle('bad', why);
+      failed(why);
+    };
+    if (!this.client || this.client.phase === 'ended') return fail('not sent: this seat is not connected');
     if (!this.match) return settle('dim', this.client.command(String(argument)) ? 'sent' : 'not sent');
     const hasReply = game.type(`replies.${name}`) !== '';
     this.match.call(name, argument).then(
       (reply) => settle('good', hasReply ? inline(reply, clientLens(game, `replies.${name}`)) : 'ok'),
-      (err: Error & { code?: string }) => settle('bad', `${err.code ?? 'failed'}: ${err.message}`),
+      (err: Error & { code?: string }) => fail(`${err.code ?? 'failed'}: ${err.message}`),
     );
   }
 

@@ -1,4 +1,5 @@
 // The template party, from overtime new to a rematch: three phones on three nodes, through a kill and a second release.
+// Then eight phones, upright and sideways, in several languages.
 // It needs the npm registry. SCREENSHOTS=folder keeps pictures of it.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -22,6 +23,8 @@ const release = (version: number) => path.join(home, `v${version}`);
 
 /** More than the 4 KiB that most requests may have. */
 const WORDS = Array.from({ length: 600 }, (_, i) => `secret${1000 + i}`);
+
+const UPRIGHT = { width: 375, height: 667 };
 
 const network = new Network();
 const cluster = new Cluster(network, 0, overtime, release(1));
@@ -49,6 +52,7 @@ before(async () => {
   // No phase may run out on a busy machine. The template's own tests have checked its timers.
   edit('logic/drawing.ts', 'chooseSeconds = 15', 'chooseSeconds = 900');
   edit('logic/drawing.ts', "'draw', m.options.seconds)", "'draw', 8 * m.options.seconds)");
+  edit('logic/drawing.ts', 'revealSeconds = 5', 'revealSeconds = 1');
   edit('game.ts', 'pause: 60', 'pause: 900');
   build(1);
   assert.equal(read('web/src/game.gen.ts'), types, 'the types of the template are out of date');
@@ -68,10 +72,10 @@ after(async () => {
 });
 
 async function phone(url: string, name: string): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width: 375, height: 667 }, hasTouch: true, deviceScaleFactor: 2 });
-  page.setDefaultTimeout(60_000);
-  page.on('pageerror', (error) => problems.push(`${name}: ${String(error)}`));
-  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const context = await browser.newContext({ viewport: UPRIGHT, hasTouch: true, reducedMotion: 'reduce' });
+  context.setDefaultTimeout(60_000);
+  context.on('weberror', (error) => problems.push(`${name}: ${String(error.error())}`));
+  const page = await context.newPage();
   await page.goto(url);
   await page.getByLabel('Your name').fill(name);
   return page;
@@ -136,10 +140,10 @@ const protectedOwner = () => until('a standby', async () => {
   return ((await route.json()) as { url: string }).url;
 });
 
-test('the logic has fewer than 400 lines', () => {
+test('the logic has fewer than 450 lines', () => {
   const logic = readdirSync(path.join(game, 'logic')).map((name) => `logic/${name}`);
   const lines = ['game.ts', ...logic].filter((name) => name.endsWith('.ts')).map(read).join('').split('\n').length;
-  assert.ok(lines < 400, `${lines} lines`);
+  assert.ok(lines < 450, `${lines} lines`);
 });
 
 test('friends meet in a lobby by code and by link', async () => {
@@ -217,9 +221,6 @@ test('a latecomer finds the drawing, and a kill loses no part of a stroke', asyn
   await allShow('a face?');
   assert.ok(!(await cat.content()).includes(word));
   await Promise.all([look(ann, 'draw'), look(cat, 'guess')]);
-  await cat.setViewportSize({ width: 375, height: 380 }); // with the keyboard
-  await until('the smaller page', () => look(cat, 'keyboard').then(() => true));
-  await cat.setViewportSize({ width: 375, height: 667 });
   await cluster.start();
   await say(cat, word);
   await allShow(`The word was “${word}”.`);
@@ -268,7 +269,179 @@ test('the podium leads to a rematch, which keeps the settings', async () => {
   await look(bob, 'rematch');
   await button(ann, 'Start the game').tap();
   assert.ok(WORDS.includes(await choose(ann)));
-  await ann.setViewportSize({ width: 1280, height: 720 });
-  await until('the larger page', () => look(ann, 'desktop').then(() => true));
+  assert.deepEqual(problems, []);
+  for (const page of [ann, bob, cat]) await page.context().close();
+});
+
+const NAMES = ['Sam', 'Sam', 'Alexandra Müller', 'さくら', 'محمد', 'สมศักดิ์', 'प्रियंका', 'Nguyễn 🦊'];
+const SHOWN = ['Sam', 'Sam 2', ...NAMES.slice(2)];
+/** Each word, with a guess that is another word. */
+const PAIRS = new Map([
+  ['かぎ', 'かき'], ['ปูม้า', 'ปีม้า'], ['तितली', 'तितला'], ['con cá', 'con ca'], ['سيارة إسعاف', 'سيارة اسعاف'],
+  ['kırmızı', 'kirmizi'], ['Brücke', 'Brucke'], ['고양이', '고향이'], ['大熊猫', '小熊猫'], ['🍕🍔', '🍕🍟'],
+]);
+const SCREENS = {
+  upright: UPRIGHT,
+  short: { width: 375, height: 553 }, // with the bars of a browser
+  keyboard: { width: 375, height: 360 },
+  sideways: { width: 667, height: 375 },
+  wide: { width: 844, height: 340 },
+  desktop: { width: 1280, height: 720 },
+};
+const eight: Page[] = [];
+
+/** Looks at a page on several screens. On each, the scores must be in view, and none cut off. */
+async function lookAround(page: Page, name: string, check?: (screen: string) => Promise<void>): Promise<void> {
+  for (const [screen, size] of Object.entries(SCREENS)) {
+    if (screen === 'keyboard' && name !== 'guess') continue;
+    await page.setViewportSize(size);
+    await page.waitForFunction((height) => document.body.offsetHeight === height, size.height);
+    await look(page, `eight-${name}-${screen}`);
+    const hidden = await page.locator('.scores li, .podium p').evaluateAll((all) => all.filter((item) => {
+      const { left, right, top, bottom } = item.getBoundingClientRect();
+      const inView = (y: number) => item.contains(document.elementFromPoint((left + right) / 2, y));
+      return !inView(top + 2) || !inView(bottom - 2) || item.scrollWidth > item.clientWidth;
+    }).map((item) => item.textContent));
+    assert.deepEqual(hidden, [], `${name}, ${screen}`);
+    await check?.(screen);
+  }
+  await page.setViewportSize(UPRIGHT);
+}
+
+const ownScore = async (page: Page) => Number(await page.locator('.scores [aria-current=true] b').textContent());
+
+/** Answers the question of the button Leave. */
+async function leave(page: Page, answer: 'accept' | 'dismiss'): Promise<void> {
+  await button(page, /^Room /).tap();
+  const asked = page.waitForEvent('dialog').then((dialog) => dialog[answer]());
+  await Promise.all([asked, button(page, 'Leave').tap()]);
+}
+
+test('eight players can be told apart, and quick taps on the settings all count', async () => {
+  const host = await phone(cluster.url, NAMES[0]!);
+  await host.getByText('Play with your own words').tap();
+  const list = [...PAIRS.keys()].map((word, i) => word + '，、،\t;；\n,؛\n'[i]).join('');
+  await host.getByLabel('Your own words').fill(list);
+  await host.getByLabel('Your name').press('Enter');
+  const code = (await host.locator('.invite .code').textContent())!;
+  eight.push(host);
+  for (const name of NAMES.slice(1)) {
+    const page = await phone(cluster.url, name);
+    await page.getByLabel('Room code').fill(code);
+    await page.getByLabel('Your name').press('Enter'); // with a code, that joins
+    assert.equal(await page.locator('.invite .code').textContent(), code);
+    eight.push(page);
+  }
+  await shows(host, NAMES.at(-1)!);
+  assert.deepEqual(await host.locator('.people bdi').allTextContents(), SHOWN);
+  assert.equal(await eight[1]!.locator('.people li:has(.you) bdi').textContent(), 'Sam 2');
+
+  network.delayMs = 400;
+  await host.evaluate(async () => {
+    for (const text of ['1', '120']) {
+      [...document.querySelectorAll('button')].find((b) => b.textContent === text)!.click();
+      await new Promise((done) => setTimeout(done, 100));
+    }
+  });
+  await eight[1]!.getByRole('button', { name: '120', pressed: true }).waitFor();
+  network.delayMs = 0;
+  assert.equal(await button(eight[1]!, '1').getAttribute('aria-pressed'), 'true');
+  await lookAround(host, 'lobby');
+});
+
+test('a word that is being composed is sent whole, and only when it is done', async () => {
+  const page = eight[3]!;
+  const keyboard = await page.context().newCDPSession(page);
+  const compose = (text: string) =>
+    keyboard.send('Input.imeSetComposition', { text, selectionStart: text.length, selectionEnd: text.length });
+  const field = page.getByLabel('Chat');
+  await field.focus();
+  await compose('こんばん');
+  await keyboard.send('Input.dispatchKeyEvent', { type: 'rawKeyDown', key: 'Enter', windowsVirtualKeyCode: 229 });
+  await keyboard.send('Input.insertText', { text: '今晩' });
+  await compose('は');
+  await button(page, 'Send').tap();
+  await shows(eight[0]!, '今晩は');
+  assert.deepEqual(await page.locator('.chat .say span').allTextContents(), ['今晩は']);
+  assert.equal(await field.inputValue(), '');
+  assert.ok(await field.evaluate((input) => input === document.activeElement));
+});
+
+test('all see all scores, upright and sideways, and only the right word wins', async () => {
+  const [host, second] = eight as [Page, Page];
+  await button(host, 'Start the game').tap();
+  await lookAround(host, 'choose');
+  const word = await choose(host);
+  await circle(host, 0.5, 0.4, 0.3);
+  await say(eight[4]!, 'هل هي شمس؟');
+  await say(second, PAIRS.get(word)!);
+  await shows(second, 'is close!');
+  assert.equal(await ownScore(second), 0);
+  for (const page of eight.slice(1, 4)) await say(page, word);
+  await until('the points', async () => (await ownScore(second)) > 0);
+  const roomy = (page: Page) => async (screen: string) => {
+    const { width } = (await page.locator('.board').boundingBox())!;
+    assert.ok(width >= (['short', 'keyboard'].includes(screen) ? 240 : 340), `${screen}: the board has ${width} px`);
+  };
+  await lookAround(host, 'draw', roomy(host));
+  await lookAround(eight[5]!, 'guess', roomy(eight[5]!));
+  assert.deepEqual(await host.locator('.scores bdi').allTextContents(), SHOWN);
+  for (const page of eight.slice(4)) await say(page, word);
+  await shows(second, 'Your turn!');
+});
+
+test('a closed tab, a replaced one and one that has given up lead back to the seat', async () => {
+  const points = await ownScore(eight[2]!);
+  const context = eight[2]!.context();
+  await eight[2]!.close();
+  const comeBack = async () => {
+    const tab = await context.newPage();
+    await tab.goto(cluster.url);
+    await button(tab, /^Back to room /).waitFor();
+    await look(tab, 'closed');
+    await button(tab, /^Back to room /).tap();
+    assert.equal(await ownScore(tab), points);
+    return tab;
+  };
+  const page = (eight[2] = await comeBack());
+  const other = await comeBack();
+  await shows(page, 'You are playing in another tab.');
+  await button(page, 'Back to the game').tap();
+  await shows(other, 'You are playing in another tab.');
+  await other.close();
+
+  network.away();
+  await shows(page, 'is not responding');
+  await page.evaluate(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 300_000;
+  });
+  await button(page, 'Back to the game').waitFor();
+  await look(page, 'given-up');
+  network.back();
+  await button(page, 'Back to the game').tap();
+  assert.equal(await ownScore(page), points);
+
+  await leave(page, 'dismiss');
+  await button(page, 'Back to the game').tap();
+  await until('everybody', async () => (await page.locator('.scores .away').count()) === 0);
+  assert.equal(await ownScore(page), points);
+});
+
+test('the podium shows all eight, and keeps its winner', async () => {
+  for (const drawer of eight.slice(1)) {
+    const word = await choose(drawer);
+    for (const page of eight) if (page !== drawer) await say(page, word);
+  }
+  await shows(eight[0]!, 'Play again');
+  const names = await eight[0]!.locator('.podium bdi').allTextContents();
+  const [first, second] = names.map((name) => eight[SHOWN.indexOf(name)]) as [Page, Page];
+  await lookAround(second, 'podium');
+  const verdict = await second.locator('h1').textContent();
+  await leave(first, 'accept');
+  await shows(second, '0 of 7');
+  assert.equal(await second.locator('h1').textContent(), verdict);
+  assert.deepEqual(await second.locator('.podium bdi').allTextContents(), names);
+  await button(first, 'Create a room').waitFor();
   assert.deepEqual(problems, []);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from 'overtime/test';
 import game from './game.ts';
-import { isClose } from './logic/words.ts';
+import { isClose, isSame, letters } from './logic/spelling.ts';
 
 /** Returns a lobby with three players, of whom Ann is the host. */
 function lobby(settings?: object) {
@@ -16,8 +16,8 @@ function lobby(settings?: object) {
 }
 
 /** Returns a game in which Ann draws. */
-function drawing() {
-  const room = lobby({ words: ['giraffe', 'volcano', 'octopus'] });
+function drawing(words = ['giraffe', 'volcano', 'octopus']) {
+  const room = lobby({ words });
   room.sim.call(room.ann, 'start');
   room.sim.call(room.ann, 'choose', 0);
   return { ...room, word: room.sim.state.word };
@@ -77,6 +77,29 @@ test('a faster guess earns more, and the drawer gets the average', () => {
   assert.equal(sim.state.phase, 'reveal');
 });
 
+test('players who are away do not lower the points of the drawer', () => {
+  const { sim, bob, cat, word, wait } = drawing();
+  sim.drop(cat);
+  sim.call(bob, 'say', word);
+  wait(13);
+  assert.deepEqual(sim.state.players.map((p) => p.score), [100, 100, 0]);
+});
+
+test('no two players have the same name or face', () => {
+  const { sim, ann, bob } = lobby();
+  const people = () => [...sim.state.profiles.values()].map((p) => `${p.name}/${p.face}`).sort();
+  sim.leave(bob);
+  sim.step();
+  const other = sim.join({ name: 'ANN' });
+  sim.join({ name: 'Ann' });
+  sim.step();
+  assert.deepEqual(people(), ['ANN 2/1', 'Ann 3/3', 'Ann/0', 'Cat/2']);
+  sim.rename(ann, 'Cat');
+  sim.rename(other, 'Anna');
+  sim.step();
+  assert.deepEqual(people(), ['Ann 3/3', 'Anna/1', 'Cat 2/0', 'Cat/2']);
+});
+
 test('a latecomer finds the drawing and the chat, and gets a turn', () => {
   const { sim, ann, bob, cat, word, wait, sees } = drawing();
   sim.call(ann, 'draw', { first: true, color: 1, width: 10, points: [1, 2] });
@@ -111,11 +134,34 @@ test('the game waits for a reload, but not for players who have lost their conne
   assert.equal(sim.state.phase, 'draw');
   wait(10);
   assert.deepEqual([sim.state.phase, sim.state.drawer], ['choose', cat]);
+  sim.return(bob);
   sim.call(cat, 'choose', 0);
   sim.drop(cat);
   wait(13);
   assert.equal(sim.state.phase, 'reveal');
   assert.deepEqual(sim.state.players.map((p) => p.number), [ann, bob, cat]);
+});
+
+for (const who of ['ann', 'bob'] as const) {
+  test(`a game of two waits for ${who}, and then repeats the turn`, () => {
+    const { sim, wait, ...room } = drawing();
+    sim.leave(room.cat);
+    sim.drop(room[who]);
+    wait(200);
+    assert.equal(sim.state.phase, 'wait');
+    sim.return(room[who]);
+    wait(2);
+    assert.deepEqual([sim.state.phase, sim.state.drawer, sim.state.lap], ['choose', room.ann, 1]);
+  });
+}
+
+test('the podium keeps a winner who leaves', () => {
+  const { sim, bob, word, wait } = drawing();
+  sim.call(bob, 'say', word);
+  wait(300);
+  sim.leave(bob);
+  sim.step();
+  assert.deepEqual([...sim.state.podium.values()].map((p) => `${p.name} ${p.score}`), ['Ann 50', 'Bob 100', 'Cat 0']);
 });
 
 test('the chat takes five lines at once, and then one per second', () => {
@@ -137,8 +183,8 @@ test('a rematch keeps the options, the chat and the wins, but not the scores', (
   for (const player of [ann, bob, cat]) sim.call(player, 'rematch');
   sim.nextRound();
   sim.step();
-  const { phase, options, wins, players } = sim.state;
-  assert.deepEqual([phase, options.seconds, wins.get(bob)], ['lobby', 40, 1]);
+  const { phase, options, profiles, players } = sim.state;
+  assert.deepEqual([phase, options.seconds, profiles.get(bob)?.wins], ['lobby', 40, 1]);
   assert.deepEqual(players.map((p) => p.score), [0, 0, 0]);
   assert.ok(sees(ann, 'well played'));
 });
@@ -146,4 +192,35 @@ test('a rematch keeps the options, the chat and the wins, but not the scores', (
 test('a guess is close if one letter is wrong, missing or extra', () => {
   const guesses = ['piono', 'pino', 'pianno', 'a Piano?', 'panda', 'pi', '?'];
   assert.deepEqual(guesses.filter((guess) => isClose(guess, 'piano')), guesses.slice(0, 4));
+});
+
+test('a guess wins however the word is typed', () => {
+  const pairs = [
+    ['Fußball', 'FUSSBALL'], ['りんご', 'リンゴ'], ['カギ', 'ｶｷﾞ'], ['ice cream', 'Ｉｃｅ－ｃｒｅａｍ！'], ['hòa', 'Hoà'],
+    ['ırmak', 'Irmak'], ['inek', 'İnek'], ['island', 'Island'], ['ήλιος', 'Ήλιοσ'], ['قِطَّة', 'قطة'], ['❤️', '❤'],
+    ['사과', '사과'.normalize('NFD')], ['café', 'café'.normalize('NFD')],
+  ] as const;
+  assert.deepEqual(pairs.filter(([word, guess]) => !isSame(guess, word)), []);
+});
+
+test('a guess with other marks is another word, but close', () => {
+  const pairs = [
+    ['かぎ', 'かき'], ['ปู', 'ปี'], ['काम', 'कम'], ['má', 'ma'], ['kır', 'kir'], ['schön', 'schon'], ['año', 'ano'],
+    ['사과', '사고'], ['سأل', 'سال'],
+  ] as const;
+  assert.deepEqual(pairs.filter(([word, guess]) => isSame(guess, word) || !isClose(guess, word)), []);
+  for (const [word, guess] of [['猫', '犬'], ['🍕', '🍔'], ['ปู', 'ปลาทอง']] as const) {
+    assert.ok(!isSame(guess, word) && !isClose(guess, word), word);
+  }
+});
+
+test('a clue has a blank for each letter that a reader sees, and a hint shows a whole one', () => {
+  const words = ['น้ำ|แ|ข็|ง', 'कु|त्ता', 'm|è|o'.normalize('NFD'), '고|양|이', '👩🏽‍🚀|🇯🇵|❤️', 'قِ|طَّ|ة'];
+  assert.deepEqual(words.map((word) => letters(word.replaceAll('|', '')).join('|')), words);
+  const { sim, wait } = drawing(['तितली', 'किताबें', 'मिठाई']);
+  assert.deepEqual([sim.state.clue, sim.state.rightToLeft], ['___', false]);
+  wait(21);
+  const shown = letters(sim.state.word).filter((letter, i) => letters(sim.state.clue)[i] === letter);
+  assert.equal(shown.length, 1);
+  assert.ok(drawing(['قطة', 'شمس', 'بيت']).sim.state.rightToLeft);
 });

@@ -3,21 +3,20 @@ import { command, refuse, string, type Tick } from 'overtime/game';
 import { type Line, type Match, type Player, playerOf } from './state.ts';
 
 const history = 40; // lines
-const maxLength = 100;
+export const maxLength = 100;
 const burst = 5; // lines that a player may send at once; after those, one per second
 
-function lineOf(t: Tick, kind: Line['kind'], from: number, text: string): Line {
-  return { id: t.newID(), kind, from, name: t.player(from)?.name ?? '', text };
-}
+const lineOf = (m: Match, t: Tick, kind: Line['kind'], from: number, text: string): Line =>
+  ({ id: t.newID(), kind, from, name: m.profiles.get(from)?.name ?? '', text });
 
 /** Adds a line that everybody reads. */
 export function post(m: Match, t: Tick, kind: Line['kind'], from: number, text: string): void {
-  m.chat = [...m.chat, lineOf(t, kind, from, text)].slice(-history);
+  m.chat = [...m.chat, lineOf(m, t, kind, from, text)].slice(-history);
 }
 
 /** Adds a line that only some players are sent. */
-export function whisper(t: Tick, to: Player[], from: number, text: string): void {
-  const line = lineOf(t, 'whisper', from, text);
+export function whisper(m: Match, t: Tick, to: Player[], from: number, text: string): void {
+  const line = lineOf(m, t, 'whisper', from, text);
   for (const p of to) p.whispers = [...p.whispers, line].slice(-history);
 }
 

@@ -2,17 +2,19 @@
 import { command, nothing, type Player as Member, refuse, type Tick, timer, uint32 } from 'overtime/game';
 import { post } from './chat.ts';
 import { RollCall, rollCallSeconds } from './phase.ts';
-import { type Match, Options, Player, playerOf } from './state.ts';
+import { plain } from './spelling.ts';
+import { type Match, Options, Player, playerOf, Profile } from './state.ts';
 
 export const minPlayers = 2;
-
 export const online = (m: Match, t: Tick) => m.players.filter((p) => t.player(p.number)?.online);
+export const tooFew = (m: Match, t: Tick) => online(m, t).length < minPlayers;
 
 /** True once a player has been away for longer than a reload takes. They keep their seat and their score. */
 export const isGone = (t: Tick, p: Player) => p.missedCalls >= 3 && !t.player(p.number)?.online;
 
-/** The timer that tells the game to go on without a player who is gone. */
-export const rollCall = (goOn: (m: Match, t: Tick, number: number) => void) =>
+/** Tells the game to go on without a player who is gone, or has left. */
+type GoOn = (m: Match, t: Tick, number: number) => void;
+export const rollCall = (goOn: GoOn) =>
   timer(RollCall, (m: Match, t) => {
     m.timers.push(t.after(rollCallSeconds, RollCall, {}));
     if (online(m, t).length === 0) return; // they may share a network that is down
@@ -25,19 +27,31 @@ export function open(m: Match): void {
 }
 
 /** Runs for a newcomer, in any phase, and for everybody after a rematch. */
-export function join(m: Match, t: Tick, { number }: Member): void {
-  m.players.push(Player({ number }));
-  if (m.wins.has(number)) return;
-  m.wins.set(number, 0);
-  post(m, t, 'news', number, 'has joined');
+export function join(m: Match, t: Tick, member: Member): void {
+  m.players.push(Player({ number: member.number }));
+  if (m.profiles.has(member.number)) return;
+  let face = 0;
+  while ([...m.profiles.values()].some((other) => other.face === face)) face++;
+  m.profiles.set(member.number, Profile({ face }));
+  rename(m, t, member);
+  post(m, t, 'news', member.number, 'has joined');
 }
 
-export function leave(m: Match, t: Tick, number: number): void {
+/** A second Sam becomes Sam 2. */
+export function rename(m: Match, _: Tick, { number, name }: Member): void {
+  const profile = m.profiles.get(number)!;
+  const taken = [...m.profiles.values()].filter((other) => other !== profile).map((other) => plain(other.name));
+  profile.name = name;
+  for (let n = 2; taken.includes(plain(profile.name)); n++) profile.name = `${name} ${n}`;
+}
+
+export const leave = (goOn: GoOn) => (m: Match, t: Tick, number: number) => {
   m.players = m.players.filter((p) => p.number !== number);
-  m.wins.delete(number);
+  m.profiles.delete(number);
   if (m.phase === 'podium') countVotes(m, t);
   else if (m.phase !== 'lobby' && m.players.length < minPlayers) finish(m, t);
-}
+  else goOn(m, t, number);
+};
 
 export const setOptions = command(Options, (m: Match, t, from, options) => {
   if (from !== t.roomHost()) return refuse('Only the host can change the settings.');
@@ -61,7 +75,7 @@ export const start = (begin: (m: Match, t: Tick) => void) =>
   command(nothing, (m: Match, t, from) => {
     if (from !== t.roomHost()) return refuse('Only the host can start the game.');
     if (m.phase !== 'lobby') return refuse('The game has started.');
-    if (online(m, t).length < minPlayers) return refuse(`It takes ${minPlayers} players.`);
+    if (tooFew(m, t)) return refuse(`It takes ${minPlayers} players.`);
     begin(m, t);
   });
 
@@ -71,7 +85,8 @@ export function finish(m: Match, t: Tick): void {
   m.phase = 'podium';
   const best = Math.max(1, ...m.players.map((p) => p.score));
   const winners = m.players.filter((p) => p.score === best).map((p) => p.number);
-  for (const number of winners) m.wins.set(number, (m.wins.get(number) ?? 0) + 1);
+  for (const number of winners) m.profiles.get(number)!.wins++;
+  m.podium = new Map(m.players.map(({ number, score }) => [number, { ...m.profiles.get(number)!, score }]));
   t.end({ winners });
 }
 

@@ -5,11 +5,16 @@ export const Line = struct('Line', {
   id: uint32.show('id'), // counts up, so that a page can merge the chat with its whispers
   kind: oneOf('say', 'news', 'success', 'whisper').show('all'),
   from: uint32.show('all'), // a player's number, or 0 for the game
-  name: string.show('all'), // the roster forgets those who have left
+  name: string.show('all'), // it outlasts their profile
   text: string.show('all'),
 });
 
-// Names, and who is online, are in the roster, which every client has.
+// What a player keeps from game to game. No two have the same name, or the same face.
+const looks = { name: string.show('all'), face: uint8.show('all') };
+export const Profile = struct('Profile', { ...looks, wins: uint32.show('all') });
+const Standing = struct('Standing', { ...looks, score: uint32.show('all') });
+
+// Who is online is in the roster, which every client has.
 export const Player = struct('Player', {
   number: uint32.show('player'),
   score: uint32.show('all'),
@@ -38,19 +43,21 @@ export const Stroke = struct('Stroke', {
 
 // One game, from the lobby to the podium, is a round of Overtime. A rematch resets all but the fields with keep().
 export const Match = struct('Match', {
-  phase: oneOf('lobby', 'choose', 'draw', 'reveal', 'podium').show('all'),
+  phase: oneOf('lobby', 'wait', 'choose', 'draw', 'reveal', 'podium').show('all'),
   deadline: uint32.show('all'), // the tick in which the phase ends
   timers: list(uint32), // those of this phase
   players: list(Player).show('all'),
   options: Options.show('all').keep(),
   chat: list(Line).show('all').keep(),
-  wins: map(uint32, uint32).show('all').keep(), // by player
+  profiles: map(uint32, Profile).show('all').keep(), // by player
+  podium: map(uint32, Standing).show('all'), // likewise; it keeps those who leave after the game
 
   lap: uint8.show('all'),
   drawer: uint32.show('all'),
   strokes: list(Stroke).show('all'),
   word: string,
   clue: string.show('all'), // the word, with _ for each hidden letter
+  rightToLeft: bool.show('all'), // which a clue without letters cannot tell
   ownWords: list(string), // from the room's settings
   usedWords: list(string).keep(),
 });

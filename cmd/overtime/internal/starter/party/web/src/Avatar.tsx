@@ -1,4 +1,6 @@
-const colors = ['#ff8a7a', '#ffd43b', '#5fdca0', '#6cc3ff', '#f9a3d6', '#ffb066', '#b9a4ff', '#b5e05a', '#5ee0dc'];
+const colors = [
+  '#ff7a6b', '#ffd43b', '#4fd493', '#6cb8ff', '#f9a3d6', '#ff9f40', '#a98fff', '#c9ee6a', '#6ff0ec', '#c9a58a',
+];
 const heads = [
   'M20 3c10 0 17 7 17 17s-7 17-17 17S3 30 3 20 10 3 20 3z',
   'M12 4h16q8 0 8 8v16q0 8-8 8H12q-8 0-8-8V12q0-8 8-8z',
@@ -7,17 +9,17 @@ const heads = [
 ];
 const mouths = ['M14 25q6 6 12 0', 'M15 25h10q-1 5-5 5t-5-5z', 'M13 26q3.5 4 7 0 3.5 4 7 0'];
 
-const pick = (list: string[], number: number) => list[(number - 1) % list.length];
+const pick = (list: string[], face: number) => list[face % list.length];
 
-export const colorOf = (number: number) => pick(colors, number);
+export const colorOf = (face: number) => pick(colors, face);
 
-/** A face that follows from a player's number. */
-export function Avatar({ number }: { number: number }) {
+/** Each of the ten faces has its own color, and also its own shape. */
+export function Avatar({ face }: { face: number }) {
   return (
     <svg className="avatar" viewBox="0 0 40 40" aria-hidden>
-      <path d={pick(heads, number)} fill={colorOf(number)} />
+      <path d={pick(heads, face)} fill={colorOf(face)} />
       <path d="M14 17v2M26 17v2" strokeWidth={4} />
-      <path d={pick(mouths, number)} />
+      <path d={pick(mouths, face)} />
     </svg>
   );
 }

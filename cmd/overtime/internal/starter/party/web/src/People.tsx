@@ -4,7 +4,7 @@ import { rememberName, server } from './server';
 
 /** Everybody in the room. Players can rename themselves here, and the host can remove the others. */
 export function People() {
-  const { match, state, people, me, host, place, attempt } = useRoom();
+  const { match, people, me, host, place, attempt } = useRoom();
   const rename = async () => {
     const name = prompt('Your name', me?.name)?.trim();
     // With def.renames, joining again changes the name. The connection stays as it is.
@@ -13,20 +13,18 @@ export function People() {
   const kick = (p: Person) => confirm(`Remove ${p.name} from the room?`) && attempt(match.call('kick', p.number));
   return (
     <ul className="card people" aria-label="Players">
-      {people.map((p) => {
-        const wins = state.wins[p.number] ?? 0;
-        return (
-          <li key={p.number} className={p.online ? '' : 'away'}>
-            <Avatar number={p.number} />
-            <bdi>{p.name}</bdi>
-            {p.number === host && <small className="tag">host</small>}
-            {!p.online && <small className="tag">away</small>}
-            {wins > 0 && <small className="tag gold">{wins === 1 ? '1 win' : `${wins} wins`}</small>}
-            {p === me && <button className="link" onClick={rename}>Rename</button>}
-            {p !== me && me?.number === host && <button className="link" onClick={() => kick(p)}>Remove</button>}
-          </li>
-        );
-      })}
+      {people.map((p) => (
+        <li key={p.number} className={p.online ? '' : 'away'}>
+          <Avatar face={p.face} />
+          <bdi>{p.name}</bdi>
+          {p === me && <small className="tag you">you</small>}
+          {p.number === host && <small className="tag">host</small>}
+          {!p.online && <small className="tag">away</small>}
+          {p.wins > 0 && <small className="tag gold">{p.wins === 1 ? '1 win' : `${p.wins} wins`}</small>}
+          {p === me && <button className="link" onClick={rename}>Rename</button>}
+          {p !== me && me?.number === host && <button className="link remove" onClick={() => kick(p)}>Remove</button>}
+        </li>
+      ))}
     </ul>
   );
 }

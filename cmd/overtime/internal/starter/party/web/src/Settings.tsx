@@ -1,16 +1,22 @@
+import { startTransition, useOptimistic } from 'react';
 import { useRoom } from './context';
 import type { Options } from './game.gen';
 
 /** What the host chooses. Once the game has started, that is only the lock. */
 export function Settings() {
-  const { match, state: { options, phase }, me, host, attempt } = useRoom();
+  const { match, state: { options: confirmed, phase }, me, host, attempt } = useRoom();
+  // A second tap builds on the first, also before the server has answered.
+  const [options, show] = useOptimistic(confirmed);
+  const change = (next: Options) => startTransition(async () => {
+    show(next);
+    await attempt(match.call('setOptions', next));
+  });
 
   const choice = <K extends keyof Options>(label: string, key: K, values: Options[K][], texts?: string[]) => (
     <div role="group" aria-label={label} className="choice">
       <span>{label}</span>
       {values.map((value, i) => (
-        <button key={i} aria-pressed={options[key] === value}
-          onClick={() => attempt(match.call('setOptions', { ...options, [key]: value }))}>
+        <button key={i} aria-pressed={options[key] === value} onClick={() => change({ ...options, [key]: value })}>
           {texts?.[i] ?? value}
         </button>
       ))}

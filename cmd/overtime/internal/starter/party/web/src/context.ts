@@ -1,9 +1,9 @@
 import type { Member, Place, TypedMatch } from 'overtime-client';
 import { createContext, use } from 'react';
-import type { Game, Player, State } from './game.gen';
+import type { Game, Player, Profile, State } from './game.gen';
 
-/** A player's part of the state, with what the roster says about them. */
-export type Person = Player & Pick<Member, 'name' | 'online'>;
+/** A player's part of the state, with their profile, and what the roster says about them. */
+export type Person = Player & Profile & Pick<Member, 'online'>;
 
 /** What all screens of a room share. */
 export interface RoomView {

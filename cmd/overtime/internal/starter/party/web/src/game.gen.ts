@@ -10,16 +10,18 @@ export interface Game {
 }
 
 export interface State {
-  readonly phase: 'lobby' | 'choose' | 'draw' | 'reveal' | 'podium';
+  readonly phase: 'lobby' | 'wait' | 'choose' | 'draw' | 'reveal' | 'podium';
   readonly deadline: number;
   readonly players: readonly Player[];
   readonly options: Options;
   readonly chat: readonly Line[];
-  readonly wins: { readonly [key: string]: number };
+  readonly profiles: { readonly [key: string]: Profile };
+  readonly podium: { readonly [key: string]: Standing };
   readonly lap: number;
   readonly drawer: number;
   readonly strokes: readonly Stroke[];
   readonly clue: string;
+  readonly rightToLeft: boolean;
 }
 
 export interface Commands {
@@ -58,6 +60,18 @@ export interface Options {
   readonly laps: number;
   readonly seconds: number;
   readonly locked: boolean;
+}
+
+export interface Profile {
+  readonly name: string;
+  readonly face: number;
+  readonly wins: number;
+}
+
+export interface Standing {
+  readonly name: string;
+  readonly face: number;
+  readonly score: number;
 }
 
 export interface Stroke {

@@ -15,15 +15,17 @@ async function findSeat(): Promise<Place | undefined> {
 
 function App({ first }: { first: Place | Client | undefined }) {
   const [place, setPlace] = useState(first);
+  const [left, setLeft] = useState<string>();
   const enter = (found: Place) => {
     history.replaceState(null, '', found.link); // so that the browser's own menu shares the room
     setPlace(found);
   };
-  const exit = () => {
+  const exit = (leftMatch?: string) => {
     history.replaceState(null, '', location.pathname);
     setPlace(undefined);
+    setLeft(leftMatch);
   };
-  return place ? <Room place={place} onExit={exit} /> : <Home onEnter={enter} onDecline={exit} />;
+  return place ? <Room place={place} onExit={exit} /> : <Home left={left} onEnter={enter} onDecline={() => exit()} />;
 }
 
 // A phone's keyboard covers a part of the page. The game fits itself into the rest.

@@ -75,6 +75,16 @@ test('the same player in every match, the same seat after a reload', async (t) =
   assert.equal(await open().resume(), undefined, 'a seat that was given up is forgotten');
 });
 
+test('the sessionStorage of Node.js is not that of a tab', async (t) => {
+  const was = Object.getOwnPropertyDescriptor(globalThis, 'sessionStorage') ?? { value: undefined };
+  t.after(() => void Object.defineProperty(globalThis, 'sessionStorage', was));
+  const store = memory();
+  Object.defineProperty(globalThis, 'sessionStorage', { configurable: true, get: () => store });
+  const backend = new Backend();
+  for (let i = 0; i < 2; i++) await new Server('http://one/', { playerPerTab: true, fetch: backend.fetch }).quickplay();
+  assert.equal(backend.guests, 2);
+});
+
 test('two tabs are one player, or each its own', async (t) => {
   const backend = new Backend();
   const browser = memory();

@@ -116,6 +116,12 @@ function attempt<R>(f: () => R): R | undefined {
   }
 }
 
-/** The browser's stores; undefined elsewhere. Merely naming them may throw. */
-export const tab = (): Store | undefined => (typeof sessionStorage === 'object' ? sessionStorage : undefined);
-export const browser = (): Store | undefined => (typeof localStorage === 'object' ? localStorage : undefined);
+/**
+ * Returns a store of the browser; merely naming one may throw. Elsewhere only one that the program has defined counts,
+ * not the getter of Node.js, which would give all players in a process one seat.
+ */
+const globalStore = (name: 'sessionStorage' | 'localStorage'): Store | undefined =>
+  (typeof window === 'object' ? window[name] : Object.getOwnPropertyDescriptor(globalThis, name)?.value) ?? undefined;
+
+export const tab = (): Store | undefined => globalStore('sessionStorage');
+export const browser = (): Store | undefined => globalStore('localStorage');

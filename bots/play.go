@@ -48,11 +48,23 @@ func Play(ctx context.Context, s Seat) error {
 	transport.TLSClientConfig, transport.DialContext = s.TLS, s.Dial
 	defer api.close()
 	cache := &maps{api: api, nodes: &nodes{api: api, known: []string{base}}, log: s.Log, have: map[string][]byte{}}
+	return play(ctx, s, cache.get)
+}
+
+// PlayWithMap is [Play] for a caller that has the result of the match's game.Def.Static, so the bot downloads nothing.
+func PlayWithMap(ctx context.Context, s Seat, static []byte) error {
+	if s.Log == nil {
+		s.Log = slog.New(slog.DiscardHandler)
+	}
+	return play(ctx, s, func(string) []byte { return static })
+}
+
+func play(ctx context.Context, s Seat, static func(hash string) []byte) error {
 	c, err := client.New(client.Config{
 		URL: s.URL, Token: s.Token, Locate: s.Locate, Seed: s.Seed, Log: s.Log, TLS: s.TLS, Dial: s.Dial,
 		ClientVersion: schema.AnyClientVersion,
 		Handler: &guarded{
-			mind: mind{def: s.Def, seed: s.Seed, skill: s.Skill, static: cache.get, ahead: true}, log: s.Log,
+			mind: mind{def: s.Def, seed: s.Seed, skill: s.Skill, static: static, ahead: true}, log: s.Log,
 		},
 	})
 	if err != nil {

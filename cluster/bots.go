@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/bots"
+	"github.com/overtime-server/overtime/bots/seatbots"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
-	"github.com/overtime-server/overtime/cluster/internal/players/seatbots"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

@@ -3,12 +3,12 @@ package cluster
 import (
 	"context"
 
+	"github.com/overtime-server/overtime/bots/seatbots"
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/cluster/internal/players/seatbots"
 	"github.com/overtime-server/overtime/game/loop"
 )
 

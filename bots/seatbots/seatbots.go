@@ -4,6 +4,8 @@
 // The bots of a match run on its owner. They connect when a person does, and disconnect without giving up their seats
 // when the people or the match have gone. So they need no state of their own for a failover, a migration or a restart,
 // and they keep no match running or awake. The one exception is the standing match; see Runner.Keep.
+//
+// The package is exported for nodes and local matches; a game has no use for it.
 package seatbots
 
 import (
@@ -168,7 +170,7 @@ func (c *crew) play(ctx context.Context, who loop.Participant) {
 			Match: m.ID(), ID: who.ID, Name: who.Name, Team: who.Team, Bot: true, Expiry: time.Now().Add(tokenLife),
 		})
 		if err == nil {
-			err = bots.Play(ctx, seat)
+			err = bots.PlayWithMap(ctx, seat, m.Static())
 		}
 		select {
 		case <-ctx.Done():

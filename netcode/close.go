@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"crypto/tls"
 	"encoding/binary"
 	"time"
 
@@ -72,8 +73,8 @@ func (c *Conn) endLocked() {
 		_ = c.sock.Close()
 		return
 	}
-	if c.tls != nil && c.sock.Started() {
-		_ = c.tls.CloseWrite() // an alert; the socket does not block, unless the connection is proxied: then mu would be held until the peer takes it
+	if t, ok := c.top.(*tls.Conn); hasTLS && ok && c.sock.Started() {
+		_ = t.CloseWrite() // an alert; the socket does not block, unless the connection is proxied: then mu would be held until the peer takes it
 	}
 	c.sock.Finish()
 	c.grace = time.AfterFunc(c.cfg.CloseGrace, c.Abort)

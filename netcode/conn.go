@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"io"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,8 +28,7 @@ import (
 // it says otherwise. No method blocks, but for Read and Linger.
 type Conn struct {
 	// Fixed at the start.
-	top    net.Conn  // what is written to and read from: tls, or sock
-	tls    *tls.Conn // nil without TLS
+	top    net.Conn // what is written to and read from: tls, or sock
 	sock   *socket.Conn
 	cfg    *ConnConfig
 	reply  string // Sec-WebSocket-Extensions of the answer
@@ -89,13 +89,9 @@ var outPool = sync.Pool{New: func() any { b := make([]byte, 0, 2048); return &b 
 // writes that do not block. early is what the peer sent along with its handshake; cfg must be valid and stay unchanged.
 func newConn(top net.Conn, early []byte, class cohort.Class, reply string, cfg *ConnConfig) *Conn {
 	c := &Conn{top: top, cfg: cfg, class: class, reply: reply, begin: time.Now(), early: early}
-	switch t := top.(type) {
-	case *socket.Conn:
-		c.sock = t
-	case *tls.Conn:
-		if nb, ok := t.NetConn().(*socket.Conn); ok {
-			c.tls, c.sock = t, nb
-		}
+	c.sock, _ = top.(*socket.Conn)
+	if t, ok := top.(*tls.Conn); hasTLS && ok {
+		c.sock, _ = t.NetConn().(*socket.Conn)
 	}
 	if c.sock == nil {
 		c.sock = socket.New(top)
@@ -106,6 +102,9 @@ func newConn(top net.Conn, early []byte, class cohort.Class, reply string, cfg *
 	c.checker.deflate = class != cohort.Plain
 	return c
 }
+
+// hasTLS is false in a browser, where a local match has only pipes. That keeps TLS out of its download.
+const hasTLS = runtime.GOOS != "js"
 
 // Reader returns the buffered reader that gws wants for this connection. Call it once.
 func (c *Conn) Reader() *bufio.Reader { return bufio.NewReaderSize(c, readBuffer) }

@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"crypto/tls"
 	"fmt"
 	"runtime/debug"
 	"time"
@@ -106,10 +107,10 @@ func (x *session) readTick(in *socket.ReadBuffer, now time.Time, stamped bool) {
 	var p []byte
 	var at int64
 	var err error
-	if x.tls == nil {
-		p, at, err = x.sock.TryRead(in)
+	if t, ok := x.top.(*tls.Conn); hasTLS && ok {
+		p, at, err = x.sock.TryReadTLS(t, in)
 	} else {
-		p, at, err = x.sock.TryReadTLS(x.tls, in)
+		p, at, err = x.sock.TryRead(in)
 	}
 	if err != nil { // the reading goroutine shall see it
 		x.sock.Handoff.Recall()
@@ -199,7 +200,7 @@ const (
 // grown a little never shrinks, so a new goroutine goes on then. Everything else is left to gws, whose calls are too deep for that.
 // Without a plain socket all is. Called by the reading goroutine.
 func (x *session) readLoop() next {
-	if x.tls != nil || !x.sock.CanAwait() {
+	if _, encrypted := x.top.(*tls.Conn); hasTLS && encrypted || !x.sock.CanAwait() {
 		return complex
 	}
 	w := socket.NewWaiter()

@@ -124,7 +124,7 @@ func (c Config) withDefaults() Config {
 	set(&c.GiveUp, 5*time.Minute)
 	set(&c.BackOff, 50*time.Millisecond)
 	set(&c.MaxBackOff, 5*time.Second)
-	if c.Dial == nil {
+	if hasNetwork && c.Dial == nil {
 		c.Dial = new(net.Dialer).DialContext
 	}
 	if c.Log == nil {

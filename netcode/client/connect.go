@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"runtime"
 	"slices"
 	"time"
 
@@ -173,6 +174,9 @@ func (l *link) dial(ctx context.Context) (status int, err error) {
 	}
 	cfg := &l.c.cfg
 	u, err := parse(l.addr)
+	if err == nil && !hasNetwork && (cfg.Dial == nil || u.Scheme == "wss") {
+		err = errNoNetwork
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -191,7 +195,7 @@ func (l *link) dial(ctx context.Context) (status int, err error) {
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	defer stop()
 	l.sock = &socket{Conn: &meter{raw, &l.c.count.bytesIn, &l.c.count.bytesOut}}
-	if u.Scheme == "wss" {
+	if hasNetwork && u.Scheme == "wss" {
 		l.sock.Conn = tls.Client(l.sock.Conn, tlsConfig(cfg.TLS, u))
 	}
 	header := http.Header{}
@@ -230,6 +234,12 @@ func parse(addr string) (*url.URL, error) {
 }
 
 var errURL = errors.New("client: not a WebSocket URL")
+
+// hasNetwork is false in a browser, which has no TCP. The bots of a local match play through pipes, and its download is
+// smaller by TLS, DNS and HTTP/2.
+const hasNetwork = runtime.GOOS != "js"
+
+var errNoNetwork = errors.New("client: with GOOS=js, there is only Config.Dial, without TLS or HTTP")
 
 func tlsConfig(t *tls.Config, u *url.URL) *tls.Config {
 	if t = t.Clone(); t == nil {

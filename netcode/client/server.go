@@ -351,6 +351,9 @@ func heldFor(path string) time.Duration {
 
 // send makes one request to the node at a base URL.
 func (s *Server) send(ctx context.Context, base, method, path string, body, answer any) error {
+	if !hasNetwork {
+		return errNoNetwork
+	}
 	c := s.HTTP
 	if c == nil {
 		c = &http.Client{Timeout: 10 * time.Second}

@@ -106,7 +106,7 @@ var rules = map[string]rule{
 		script + "/logic", script + "/child"}},
 	script + "/backend":     {own: []string{script + "/child"}, not: []string{"net"}},
 	script + "/child":       {modules: []string{syscalls}, not: []string{"net"}},
-	script + "/bundle":      {own: []string{"game/private", script + "/js"}, not: []string{"net"}},
+	script + "/bundle":      {own: []string{"game/private", script + "/js", script + "/child"}, not: []string{"net"}},
 	script + "/copying":     {own: []string{"game/internal/dynamic"}, not: impure},
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", script + "/copying"}, not: impure},
 	script + "/engine":      {own: []string{script + "/child"}, not: []string{"net/http"}},

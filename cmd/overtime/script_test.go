@@ -34,7 +34,7 @@ func guessFolder(t *testing.T, pairs ...string) string {
 	err = errors.Join(
 		os.CopyFS(dir, os.DirFS("../../game/script/testdata/guess")),
 		os.MkdirAll(filepath.Join(dir, "node_modules"), 0o700),
-		os.Symlink(filepath.Join(modules, ".bin"), filepath.Join(dir, "node_modules", ".bin")),
+		os.Symlink(filepath.Join(modules, "esbuild"), filepath.Join(dir, "node_modules", "esbuild")),
 		os.Symlink(strings.TrimSpace(string(node)), filepath.Join(bin, "node")),
 	)
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 func TestTheAuthorsClassesAreReadOnly(t *testing.T) {
 	t.Parallel()
 	def := start(t, `
-import { Pool } from 'kit';
+import { Pool, scratch } from 'kit'; import level from './level.json';
+const alias = scratch;
 class Chat { lines = []; add(text) { this.lines.push(text); } }
 class Item { static count = 0; static all = []; id = ++Item.count; }
 class Registry extends Map {}
@@ -31,15 +32,17 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
   map: of(() => registry.set(1, 2)),
   function: of(cached),
   local: of(() => local.n++),
+  json: of(() => level.rows[0].push(1)),
   localStatic: of(() => local.constructor.n++),
   fine: of(() => {
-    levels.cave.walls[0] = levels.cave.size(); levels.cave.pool.take(); bullets.take();
+    levels.cave.walls[0] = levels.cave.size(); levels.cave.pool.take(); bullets.take(); alias.n++;
     new Chat().add('hello'); new Registry().set(1, 2); new Bound(); console.log('all is well'); }),
-} });`, "node_modules/kit/index.js",
+} });`, "level.json", `{"rows": [[0]]}`, "node_modules/kit/index.js",
 		`/* @__NO_SIDE_EFFECTS__ */ function next(n) { return n + 1; }
+export const scratch = { n: 0 };
 export class Pool { static made = 0; used = []; take() { this.used[0] = Pool.made = next(Pool.made); } }`).Game()
 	for _, command := range strings.Fields(
-		"instance splice static staticList subclass set map function local localStatic") {
+		"instance splice static staticList subclass set map function local localStatic json") {
 		x := newTable(t, def)
 		x.send(command)
 		x.step()

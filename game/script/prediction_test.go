@@ -127,7 +127,7 @@ func TestTheScriptHasItsOwnGlobals(t *testing.T) {
 	code, err := buildPrediction(t, writeGame(t, `
 const refused = (f: () => unknown) => { try { f(); } catch (e) { return /not for game logic/.test(String(e)); } };
 const seen = [Math.random() * 0x7fffffff, globalThis.Math.random() * 0x7fffffff, Math.floor(2.5), Date.now(),
-  globalThis.Date.now(), new Date(5).getTime(), typeof window, typeof globalThis.Map, refused(() => new Date()),
+  globalThis.Date.now(), new Date(5).getTime(), typeof window, typeof globalThis.Map, new Date().getTime(),
   refused(() => setTimeout(() => {})), refused(() => globalThis.fetch(''))];
 globalThis.report?.(seen.map((v) => (typeof v === 'number' ? Math.round(v) : v)).join());
 `+predicted(`step() {}`)))
@@ -141,7 +141,7 @@ const page = () => [Math, Math.random, Date, Date.now, setTimeout, fetch], befor
 console.log(page().every((v, i) => v === before[i]));`)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
-	if want := "48271,182605794,2,0,0,5,undefined,function,true,true,true\ntrue\n"; err != nil || string(out) != want {
+	if want := "48271,182605794,2,0,0,5,undefined,function,0,true,true\ntrue\n"; err != nil || string(out) != want {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -6,7 +6,6 @@
 package script
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -39,18 +38,6 @@ const (
 // engineMemory returns the bytes that engines may have. A node gives Go's collector what its child processes leave of
 // its memory, so they get at most half of that.
 func engineMemory() int64 { return debug.SetMemoryLimit(-1) }
-
-// Build compiles the module entry, whose default export is a game or a list of games, into the folder out, and so a
-// server.ts beside it. The error has the compiler's messages, or says that esbuild or Node.js is missing.
-func Build(ctx context.Context, entry, out string) error {
-	err := bundle.Write(ctx, entry, out)
-	if _, failed := errors.AsType[*exec.ExitError](err); failed { // esbuild's command may be a script for Node.js
-		if _, err := FindNode(); err != nil {
-			return err
-		}
-	}
-	return err
-}
 
 // A Program is the built games with the engines that they share. Any goroutine may use it.
 type Program struct {

@@ -66,14 +66,14 @@ func try(t testing.TB, source string, files ...string) (*Program, error) {
 func writeGame(t testing.TB, source string, files ...string) string {
 	needTools(t)
 	dir := t.TempDir()
-	tools, _ := filepath.Abs("node_modules/.bin")
+	tools, _ := filepath.Abs("node_modules/esbuild")
 	files = append(files, "game.ts", library+source, "node_modules/.keep", "")
 	for i := 0; i < len(files); i += 2 {
 		path := filepath.Join(dir, files[i])
 		check(t, os.MkdirAll(filepath.Dir(path), 0o755))
 		check(t, os.WriteFile(path, []byte(files[i+1]), 0o644))
 	}
-	check(t, os.Symlink(tools, filepath.Join(dir, "node_modules/.bin")))
+	check(t, os.Symlink(tools, filepath.Join(dir, "node_modules/esbuild")))
 	return filepath.Join(dir, "game.ts")
 }
 
@@ -165,7 +165,7 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 
 func TestARefusalMustBeReturned(t *testing.T) {
 	t.Parallel()
-	const mistake = ".ts: refuse(...) has no effect without return: "
+	const mistake = ": refuse(...) has no effect without return: "
 	build := func(body string, files ...string) error {
 		return Build(t.Context(), writeGame(t, `export default o.rules(o.struct('Match', { n: o.int32 }), {
 			door(m) { `+body+` } });`, files...), t.TempDir())
@@ -175,18 +175,20 @@ func TestARefusalMustBeReturned(t *testing.T) {
 		`if (m.n > 1) o.refuse('no'); m.n++;`:                                   true,
 		`if (m.n > 1) m.n++; else o.refuse('no');`:                              true,
 		`if (m.n > 1) { m.n++; o.refuse('no ' + m.n) }`:                         true,
+		`m.n > 1 && o.refuse('no');`:                                            true,
+		`console.log('; refuse(1);'); return { refuse() {} }.refuse();`:         false,
 		`if (m.n > 1) return o.refuse('no');`:                                   false,
 		`const no = () => o.refuse('no'); if (!no()) m.n++;`:                    false,
 		"const all = [\no.refuse('a'),\no.refuse('b')\n]; return all[m.n];":     false,
 		`const no = o.refuse(''); { const refuse = (n) => m.n++; refuse(no); }`: false,
 	} {
-		if err := build(body); (err != nil) != wrong || wrong && !strings.Contains(err.Error(), "game"+mistake) {
+		if err := build(body); (err != nil) != wrong || wrong && !strings.Contains(err.Error(), "game.ts:2"+mistake) {
 			t.Errorf("%s: %v", body, err)
 		}
 	}
 	err := build("", "server.ts", `import { refuse as no, server } from 'overtime/server';
 		export default server({ onAuth(visit) { if (!visit.account) no('sign in'); } });`)
-	if err == nil || !strings.Contains(err.Error(), "server"+mistake+`if (!visit.account) refuse("sign in");`) {
+	if err == nil || !strings.Contains(err.Error(), "server.ts:2"+mistake+`if (!visit.account) refuse("sign in");`) {
 		t.Errorf("server.ts: %v", err)
 	}
 }

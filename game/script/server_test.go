@@ -23,7 +23,7 @@ const serverLibrary = library + "import * as s from 'overtime/server'; import * 
 func tryServer(t *testing.T, source string, files ...string) (*Server, *logBuffer, error) {
 	needTools(t)
 	dir, out := t.TempDir(), t.TempDir()
-	tools, _ := filepath.Abs("node_modules/.bin")
+	tools, _ := filepath.Abs("node_modules/esbuild")
 	files = append([]string{"game.ts", "export default 1", "server.ts", serverLibrary + source}, files...)
 	for i := 0; i < len(files); i += 2 {
 		path := filepath.Join(dir, files[i])
@@ -31,7 +31,7 @@ func tryServer(t *testing.T, source string, files ...string) (*Server, *logBuffe
 		check(t, os.WriteFile(path, []byte(files[i+1]), 0o644))
 	}
 	check(t, os.MkdirAll(filepath.Join(dir, "node_modules"), 0o755))
-	check(t, os.Symlink(tools, filepath.Join(dir, "node_modules/.bin")))
+	check(t, os.Symlink(tools, filepath.Join(dir, "node_modules/esbuild")))
 	if err := Build(t.Context(), filepath.Join(dir, "game.ts"), filepath.Join(out, "built")); err != nil {
 		return nil, nil, err
 	}

@@ -1,7 +1,6 @@
 package script
 
 import (
-	"context"
 	"io"
 	"log/slog"
 
@@ -47,10 +46,4 @@ func (p *Program) Check(source, built, versions string, o CheckOptions, out io.W
 // Drive answers the requests of the library overtime/test until in ends. The error is one of in or out.
 func (p *Program) Drive(in io.Reader, out io.Writer) error {
 	return driving.Serve(p.defs[0], p.declared[0], in, out)
-}
-
-// BuildTest compiles a test of the game in the folder dir to the module out, which must have a new folder within dir to
-// itself. The paths are absolute. The error is like that of Build.
-func BuildTest(ctx context.Context, dir, test, out string) error {
-	return bundle.WriteTest(ctx, dir, test, out)
 }

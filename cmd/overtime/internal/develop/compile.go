@@ -26,7 +26,7 @@ func compile(ctx context.Context, p *project.Project, exe string, overlay map[st
 // build waits before it starts. The others assume that the answer has not changed, and start again if it has.
 func (d *developer) recompile(ctx context.Context, exe string, needsCgo func() bool) error {
 	if d.Project.Script {
-		return compile(ctx, d.Project, exe, nil)
+		return d.compileScript(ctx, exe)
 	}
 	if d.playing() != nil {
 		err := goBuild(ctx, d.Project, d.cgo, exe, nil)

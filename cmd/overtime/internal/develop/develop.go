@@ -72,6 +72,7 @@ type developer struct {
 	current *program   // newest that takes matches; nil: none yet
 	step    string     // what a long build has last said of itself
 
+	script    scriptBuilds
 	debugPort int // of a game in TypeScript; start chooses it once, so that a debugger can reconnect after a reload
 
 	retryLimit time.Duration // of the next start, if the last one has taken too long; only for the goroutine of watch
@@ -169,7 +170,9 @@ func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 func (d *developer) watch(ctx context.Context) {
 	first := sources{root: d.Project.RealRoot()}
 	if d.Project.Script {
-		first = scriptSources(d.Project, nil)
+		d.script = newScriptBuilds(d.Project)
+		defer d.script.compiler.Close()
+		first = d.script.sources
 	}
 	w := newWatcher(first)
 	defer w.close()
@@ -206,7 +209,7 @@ func (d *developer) watch(ctx context.Context) {
 		tried()
 		listing.Wait()
 		if d.Project.Script {
-			w.update(scriptSources(d.Project, d.playing()))
+			w.update(d.script.sources)
 		}
 	}
 }

@@ -32,19 +32,17 @@ const ScriptCommand = "run-for-overtime-dev"
 // enumsFile is where that process leaves the game's enums, in the compiled folder.
 const enumsFile = "enums.json"
 
-// nodePath saves each reload a start of Node.js. If it is empty, the process searches by itself and says what is wrong.
-var nodePath = sync.OnceValue(func() string {
-	path, _ := script.FindNode()
-	return path
-})
+// findNode saves each reload a start of Node.js.
+var findNode = sync.OnceValues(script.FindNode)
 
 // commandLine returns the executable and the arguments that run a program.
 func (c *launchConfig) commandLine() (exe string, args []string, err error) {
 	if !c.project.Script {
 		return c.exe, nil, nil
 	}
+	node, _ := findNode() // without it, the process searches by itself and says what is wrong
 	self, err := os.Executable()
-	return self, []string{ScriptCommand, c.exe, c.project.Root, nodePath(), fmt.Sprint(c.debugPort)}, err
+	return self, []string{ScriptCommand, c.exe, c.project.Root, node, fmt.Sprint(c.debugPort)}, err
 }
 
 // chooseDebugPort returns the port at which debuggers look for Node.js by default, or a free one if that is taken.
@@ -108,47 +106,66 @@ func checkScript(ctx context.Context, p *project.Project, tmp string) (findings 
 	return findings, nil
 }
 
-// scriptSources describes the files of a game in TypeScript. running may be nil; its source maps name what the game
-// imports.
-func scriptSources(p *project.Project, running *program) sources {
-	s := sources{root: p.Root, script: true, embeds: []string{filepath.Join(literal(p.Root), scripted.PageDir)}}
-	if running == nil {
-		return s
+// scriptBuilds is what the goroutine of watch keeps between the builds of a game in TypeScript.
+type scriptBuilds struct {
+	compiler script.Compiler
+	sources  sources
+	warnings []string // of the last build
+}
+
+func newScriptBuilds(p *project.Project) scriptBuilds {
+	entry, page := filepath.Join(p.Root, project.ScriptEntry), filepath.Join(literal(p.Root), scripted.PageDir)
+	return scriptBuilds{
+		compiler: script.Compiler{Entry: entry, Node: findNode, Link: true},
+		sources:  sources{root: p.Root, script: true, embeds: []string{page}},
 	}
-	maps, _ := filepath.Glob(filepath.Join(literal(running.exe), "*.map")) // the pattern is valid
-	servers, _ := filepath.Glob(filepath.Join(literal(running.exe), "server", "*.map"))
-	for _, file := range append(maps, servers...) {
-		var bundle struct{ Sources []string }
-		if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &bundle) != nil {
-			continue
+}
+
+// compileScript writes the program to the folder out, and notes its files.
+func (d *developer) compileScript(ctx context.Context, out string) error {
+	s, began := &d.script.sources, time.Now()
+	result, err := d.script.compiler.Write(ctx, out)
+	s.broken, s.read = err != nil, began
+	if err == nil {
+		s.imports, s.dirs = nil, nil
+	}
+	for _, path := range result.Files {
+		if path = filepath.FromSlash(path); !filepath.IsAbs(path) {
+			path = filepath.Join(s.root, path)
 		}
-		for _, path := range bundle.Sources {
-			if strings.Contains(path, "node_modules/") { // the lock file stands for those
-				continue
-			}
-			if path = filepath.FromSlash(path); !filepath.IsAbs(path) {
-				path = filepath.Join(p.Root, path)
-			}
-			s.imports, s.dirs = append(s.imports, path), append(s.dirs, filepath.Dir(path))
+		s.imports, s.dirs = append(s.imports, path), append(s.dirs, filepath.Dir(path))
+	}
+	for _, warning := range result.Warnings {
+		if !slices.Contains(d.script.warnings, warning) {
+			d.say("", "%s", warning)
 		}
 	}
-	return s
+	d.script.warnings = result.Warnings
+	return err
 }
 
 var (
 	scriptExtensions = strings.Fields(".ts .mts .cts .tsx .js .mjs .cjs .jsx")
-	npmFiles         = strings.Fields("package.json package-lock.json pnpm-lock.yaml yarn.lock tsconfig.json")
+	dataExtensions   = strings.Fields(".json .txt")
+	npmFiles         = strings.Fields("package.json package-lock.json pnpm-lock.yaml yarn.lock bun.lock tsconfig.json")
 )
 
-// scriptRole is role for a file outside the web client. Modules that are not imported yet count too, since a build may
-// have failed for them, but not those of another npm project or of a built folder.
+// scriptRole is role for a file outside the web client. Modules that are not imported yet count too, and after a failed
+// build so does data, but not those of another npm project or of a built folder.
 func (s *sources) scriptRole(path string) role {
 	dir, name := filepath.Dir(path), filepath.Base(path)
 	if slices.Contains(s.imports, path) || dir == s.root && slices.Contains(npmFiles, name) {
 		return code
 	}
-	if !slices.Contains(scriptExtensions, filepath.Ext(name)) || name[0] == '.' || !project.Within(s.root, dir) ||
-		strings.Contains(name, ".test.") || strings.Contains(name, ".gen.") {
+	ext := filepath.Ext(name)
+	importable := slices.Contains(scriptExtensions, ext) || s.broken && slices.Contains(dataExtensions, ext)
+	if !importable || name[0] == '.' || strings.Contains(name, ".test.") || strings.Contains(name, ".gen.") {
+		return unused
+	}
+	if s.broken && slices.Contains(s.dirs, dir) { // also in another package of the workspace
+		return code
+	}
+	if !project.Within(s.root, dir) {
 		return unused
 	}
 	for ; dir != s.root; dir = filepath.Dir(dir) {

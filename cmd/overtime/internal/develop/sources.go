@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
@@ -28,8 +29,10 @@ type sources struct {
 	embeds []string // go:embed patterns
 	cgo    bool     // the program needs it
 
-	script  bool     // the game is in TypeScript, and embeds has its web client
-	imports []string // the files in its last bundle
+	script  bool      // the game is in TypeScript, and embeds has its web client
+	imports []string  // the files in its last bundle, and those that have had errors since
+	broken  bool      // its last build has failed
+	read    time.Time // when that build began
 }
 
 // findSources asks the go command what a program is built from.

@@ -70,14 +70,15 @@ func (w *watcher) scan() map[string]stamp {
 	return files
 }
 
-// update switches to a new description of the sources. Files that it adds or drops do not count as changed, but
-// changes to all others are kept.
+// update switches to a new description of the sources. Files that it adds or drops do not count as changed,
+// unless a build may have come too early for them. Changes to all others are kept.
 func (w *watcher) update(s sources) {
 	old := w.sources
 	w.sources = s
 	maps.DeleteFunc(w.files, func(path string, f stamp) bool { return s.role(path) != f.role })
 	for path, f := range w.scan() {
-		if old.role(path) != f.role {
+		late := !s.read.IsZero() && f.modified >= s.read.UnixNano() && f.modified <= time.Now().UnixNano()
+		if old.role(path) != f.role && !late {
 			w.files[path] = f
 		}
 	}

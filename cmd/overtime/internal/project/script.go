@@ -3,6 +3,8 @@ package project
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 )
@@ -18,7 +20,15 @@ func Find(ctx context.Context, dir string, env []string) (*Project, error) {
 		}
 		return &Project{Go: Go{Dir: root, Env: env}, Root: root, Main: root, Script: true}, nil
 	}
-	return Open(ctx, dir, env)
+	p, err := Open(ctx, dir, env)
+	if _, noManifest := os.Stat(filepath.Join(dir, "package.json")); errors.Is(err, errNoGame) && noManifest == nil {
+		if abs, _ := filepath.Abs(dir); Root(abs) == "" {
+			return nil, fmt.Errorf("%w: in %s, %s is missing or has no rules. It belongs beside package.json, and exports "+
+				"rules(...) as its default; for a game in src, it is export { default } from './src/game.ts'",
+				errNoGame, abs, ScriptEntry)
+		}
+	}
+	return p, err
 }
 
 // ScriptRoot returns the absolute folder of the game in TypeScript that dir belongs to, or "". That folder has

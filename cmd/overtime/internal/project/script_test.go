@@ -3,6 +3,7 @@ package project
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -39,5 +40,18 @@ func TestScriptRoot(t *testing.T) {
 		if got := ScriptRoot(filepath.Join(top, dir)); got != want {
 			t.Errorf("%s belongs to %q, want %q", dir, got, want)
 		}
+	}
+}
+
+func TestAFolderWithoutItsGameFileIsNotSentToGo(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{"package.json": {}, "game.ts": {}}); err != nil {
+		t.Fatal(err)
+	}
+	if Root(dir) != "" {
+		t.Skip("the temporary folder is in a Go module")
+	}
+	if _, err := Find(t.Context(), dir, nil); err == nil || !strings.Contains(err.Error(), "game.ts is missing or") {
+		t.Errorf("got %v", err)
 	}
 }

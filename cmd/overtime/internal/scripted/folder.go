@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/game/script"
 )
 
 // manifestFile marks a built folder.
@@ -68,8 +69,14 @@ func Build(ctx context.Context, source, out, server string, o Options) error {
 
 // write fills an empty folder, and returns the major version of Node.js on which the game has started.
 func write(ctx context.Context, source, dir, server string, o Options) (node int, err error) {
-	if err := Compile(ctx, source, dir); err != nil {
+	compiler := script.Compiler{Entry: filepath.Join(source, project.ScriptEntry), Node: script.FindNode}
+	result, err := compiler.Write(ctx, dir)
+	compiler.Close()
+	if err != nil {
 		return 0, err
+	}
+	for _, warning := range result.Warnings {
+		o.Log.Warn(warning)
 	}
 	o.LogicOnly = true
 	g, err := Start(dir, o)

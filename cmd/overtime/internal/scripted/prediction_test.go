@@ -15,14 +15,14 @@ import (
 
 // predictingGame returns the folder of a game with a secret, whose list has a show tag.
 func predictingGame(t *testing.T, show string) string {
-	tools, _ := filepath.Abs("../../../../game/script/node_modules/.bin")
-	if _, err := os.Stat(filepath.Join(tools, "esbuild")); err != nil {
+	tools, _ := filepath.Abs("../../../../game/script/node_modules/esbuild")
+	if _, err := os.Stat(tools); err != nil {
 		t.Skip("needs Node.js and esbuild: make test-script")
 	}
 	dir := t.TempDir()
 	err := errors.Join(
 		os.MkdirAll(filepath.Join(dir, "node_modules", "overtime"), 0o755),
-		os.Symlink(tools, filepath.Join(dir, "node_modules", ".bin")),
+		os.Symlink(tools, filepath.Join(dir, "node_modules", "esbuild")),
 		os.WriteFile(filepath.Join(dir, "word.server.ts"), []byte(`export const word = 'swordfish';`), 0o644),
 		os.WriteFile(filepath.Join(dir, "game.ts"), []byte(`import * as o from 'overtime/game';
 import { word } from './word.server';

@@ -3,11 +3,13 @@
 package scripted
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
@@ -50,14 +52,24 @@ type Game struct {
 // Start runs the code that Compile has written to dir. The caller must call Close. The error says that Node.js is
 // missing, or names a mistake in the game's declaration.
 func Start(dir string, o Options) (*Game, error) {
+	g, link := &Game{}, &nodeLink{started: make(chan struct{})}
+	options := script.Options{Log: o.Log, Stderr: o.Stderr, Node: o.Node}
+	var starting sync.WaitGroup // both processes start at once
+	var serverErr error
+	if !o.LogicOnly {
+		starting.Go(func() { g.server, serverErr = script.StartServer(dir, options, link.answer) })
+	}
 	program, err := script.Start(dir, script.Options{
 		Log: o.Log, Stderr: o.Stderr, DebugPort: o.DebugPort, Node: o.Node,
 	})
-	if err != nil {
+	starting.Wait()
+	g.program = program
+	if err := cmp.Or(err, serverErr); err != nil {
+		g.Close()
 		return nil, err
 	}
 	netcode.CountChildren(program.PIDs) // a process has one program
-	g := &Game{Config: cluster.Config{Games: program.Games()}, program: program}
+	g.Config.Games = program.Games()
 	g.Config.Runtimes = map[string]func() cluster.RuntimeStatus{"engines": asRuntime(program.Status)}
 	g.Config.Rules = os.DirFS(filepath.Join(dir, rulesDir))
 	if isDir(o.Page) {
@@ -66,7 +78,7 @@ func Start(dir string, o Options) (*Game, error) {
 	if o.LogicOnly {
 		return g, nil
 	}
-	if err := g.startServer(dir, o); err != nil {
+	if err := g.addServer(link, o); err != nil {
 		g.Close()
 		return nil, err
 	}
@@ -94,7 +106,9 @@ func (g *Game) Close() {
 	if g.server != nil {
 		g.server.Close()
 	}
-	g.program.Close()
+	if g.program != nil {
+		g.program.Close()
+	}
 }
 
 func isDir(path string) bool {

@@ -18,13 +18,8 @@ import (
 	"github.com/overtime-server/overtime/netcode"
 )
 
-// startServer runs the game's server.ts, if it has one, and adds what that declares to the configuration.
-func (g *Game) startServer(dir string, o Options) (err error) {
-	link := &nodeLink{started: make(chan struct{})}
-	g.server, err = script.StartServer(dir, script.Options{Log: o.Log, Stderr: o.Stderr, Node: o.Node}, link.answer)
-	if err != nil {
-		return err
-	}
+// addServer adds what the game's server.ts declares, if it has one, to the configuration.
+func (g *Game) addServer(link *nodeLink, o Options) error {
 	if g.server != nil {
 		netcode.CountChildren(func() []int { return append(g.program.PIDs(), g.server.PIDs()...) })
 		routes := &routes{server: g.server, log: o.Log}

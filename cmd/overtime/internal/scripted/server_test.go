@@ -29,7 +29,7 @@ import (
 
 const (
 	tavernSource = "../../../../game/script/testdata/tavern"
-	tavernTools  = "../../../../game/script/node_modules/.bin"
+	tavernTools  = "../../../../game/script/node_modules/esbuild"
 )
 
 func succeed(t *testing.T, err error) {
@@ -52,13 +52,13 @@ func eventually(t *testing.T, what string, holds func() bool) {
 // copyTavern returns a copy of the example. server, unless empty, replaces its server.ts, and "none" removes that.
 func copyTavern(t *testing.T, server string) string {
 	tools, _ := filepath.Abs(tavernTools)
-	if _, err := os.Stat(filepath.Join(tools, "esbuild")); err != nil {
+	if _, err := os.Stat(tools); err != nil {
 		t.Skip("needs Node.js and esbuild: make test-script")
 	}
 	source := t.TempDir()
 	succeed(t, os.CopyFS(source, os.DirFS(tavernSource)))
 	succeed(t, os.Mkdir(filepath.Join(source, "node_modules"), 0o755))
-	succeed(t, os.Symlink(tools, filepath.Join(source, "node_modules", ".bin")))
+	succeed(t, os.Symlink(tools, filepath.Join(source, "node_modules", "esbuild")))
 	file := filepath.Join(source, "server.ts")
 	if server == "none" {
 		succeed(t, os.Remove(file))

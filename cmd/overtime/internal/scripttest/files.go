@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/game/script"
 )
 
@@ -40,6 +41,8 @@ func (r *Run) runFiles(ctx context.Context) (passed bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	compiler := &script.Compiler{Entry: filepath.Join(r.Dir, project.ScriptEntry), Node: script.FindNode}
+	defer compiler.Close()
 	passed = true
 	for _, name := range names {
 		text, err := os.ReadFile(filepath.Join(r.Dir, name))
@@ -50,7 +53,7 @@ func (r *Run) runFiles(ctx context.Context) (passed bool, err error) {
 			fmt.Fprintf(r.Stdout, "skip %s: run it with %s\n", name, m[1])
 			continue
 		}
-		err = r.runFile(ctx, name)
+		err = r.runFile(ctx, compiler, name)
 		if ctx.Err() != nil {
 			return false, ctx.Err()
 		}
@@ -63,14 +66,14 @@ func (r *Run) runFiles(ctx context.Context) (passed bool, err error) {
 	return passed, nil
 }
 
-func (r *Run) runFile(ctx context.Context, name string) error {
+func (r *Run) runFile(ctx context.Context, compiler *script.Compiler, name string) error {
 	scratch, err := os.MkdirTemp(r.Dir, ".overtime-test-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
 	module := filepath.Join(scratch, strings.TrimSuffix(filepath.Base(name), ".ts")+".mjs")
-	if err := script.BuildTest(ctx, r.Dir, filepath.Join(r.Dir, name), module); err != nil {
+	if err := compiler.WriteTest(ctx, filepath.Join(r.Dir, name), module); err != nil {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, "node", "--enable-source-maps", "--test-reporter=spec", module)

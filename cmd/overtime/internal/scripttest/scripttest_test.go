@@ -44,13 +44,13 @@ type folder struct {
 
 func newFolder(t *testing.T) *folder {
 	t.Parallel()
-	bin, _ := filepath.Abs(tools + "/node_modules/.bin")
-	if _, err := os.Stat(filepath.Join(bin, "esbuild")); err != nil {
+	esbuild, _ := filepath.Abs(tools + "/node_modules/esbuild")
+	if _, err := os.Stat(esbuild); err != nil {
 		t.Skip("needs Node.js and esbuild: make test-script")
 	}
 	f := &folder{t, t.TempDir(), gametest.Options{Runs: 1, Ticks: 100, Strict: true}}
 	check(t, os.Mkdir(filepath.Join(f.dir, "node_modules"), 0o755))
-	check(t, os.Symlink(bin, filepath.Join(f.dir, "node_modules", ".bin")))
+	check(t, os.Symlink(esbuild, filepath.Join(f.dir, "node_modules", "esbuild")))
 	return f
 }
 

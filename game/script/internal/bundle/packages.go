@@ -28,19 +28,19 @@ func findPackage(from, name string) string {
 	}
 }
 
-// copyPackages copies the installed packages with these names, and all that they depend on, from a game's folder into
-// the node_modules of the folder out. Each finds the same versions there, whichever package manager has installed them.
-func copyPackages(dir, out string, names []string) error {
+// copyPackages copies packages, whose folders it gets by name, and all that they depend on into the node_modules of the
+// folder out. Each finds the same versions there, whichever package manager has installed them.
+func copyPackages(out string, folders map[string]string) error {
 	type dependent struct {
-		from, to string
-		names    []string
+		to    string
+		needs map[string]string
 	}
 	sources := map[string]string{} // by the folder of the copy
 	// Breadth first, so that a copy never hides one that a package below it has already found.
-	for queue := []dependent{{dir, out, names}}; len(queue) > 0; queue = queue[1:] {
+	for queue := []dependent{{out, folders}}; len(queue) > 0; queue = queue[1:] {
 		d := queue[0]
-		for _, name := range d.names {
-			from, found := findPackage(d.from, name), ""
+		for _, name := range slices.Sorted(maps.Keys(d.needs)) {
+			from, found := d.needs[name], ""
 			for at := d.to; found == "" && len(at) >= len(out); at = filepath.Dir(at) {
 				found = sources[filepath.Join(at, "node_modules", name)]
 			}
@@ -62,28 +62,29 @@ func copyPackages(dir, out string, names []string) error {
 			if err != nil {
 				return fmt.Errorf("package %s: %w", name, err)
 			}
-			queue = append(queue, dependent{from, to, needs})
+			queue = append(queue, dependent{to, needs})
 		}
 	}
 	return nil
 }
 
-// dependencies returns the names of the packages that the one in a folder may load.
-func dependencies(dir string) ([]string, error) {
+// dependencies returns the folders of the packages that the one in a folder may load, by name.
+func dependencies(dir string) (map[string]string, error) {
 	var manifest struct{ Dependencies, OptionalDependencies, PeerDependencies any } // old packages have lists there
 	if err := readJSON(filepath.Join(dir, "package.json"), &manifest); err != nil && !os.IsNotExist(err) {
 		return nil, err
 	}
-	var names []string
+	folders := map[string]string{}
 	for _, field := range []any{manifest.Dependencies, manifest.OptionalDependencies, manifest.PeerDependencies} {
 		versions, _ := field.(map[string]any)
-		names = append(names, slices.Sorted(maps.Keys(versions))...)
+		for name := range versions {
+			folders[name] = findPackage(dir, name)
+		}
 	}
-	return names, nil
+	return folders, nil
 }
 
-// copyPackage copies a package without the packages within it. It makes hard links where it can, since overtime dev
-// builds after every change.
+// copyPackage copies a package without the packages within it. It makes hard links where it can.
 func copyPackage(from, to string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		target := to + path[len(from):]

@@ -1,9 +1,9 @@
-// Package js has the TypeScript half of package script: the author's library, and what runs a game in an engine.
+// Package js has the TypeScript half of package script: the author's library, its compiler, and what runs a game.
 package js
 
 import "embed"
 
-// Source has the folders game, server, test, runtime, node and browser.
+// Source has the folders game, server, test, runtime, node, browser and build.
 //
-//go:embed game server test runtime node browser
+//go:embed game server test runtime node browser build
 var Source embed.FS

@@ -1,10 +1,11 @@
 // The engine of a prediction module: package predictor calls it, on the page's thread.
 
+import type { Game } from '../game/rules.ts';
 import { Reader, Writer } from '../runtime/buffer.ts';
 import type { Linker } from '../runtime/codec.ts';
 import { Program } from '../runtime/declare.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
-import { load, type Wrapped } from './load.ts';
+import { current } from './load.ts';
 import { PrivateError } from './private.ts';
 
 /** What package predictor exports for its engine. */
@@ -25,12 +26,11 @@ class Engine implements Host {
   given = new Uint8Array();
 
   constructor(
-    wrapped: Wrapped,
-    game: string,
+    game: Game<unknown>,
     codecs: Linker,
     private readonly exports: () => Exports,
   ) {
-    this.runtime = new Runtime([new Program(load(wrapped, game, () => this.runtime), () => codecs)], this);
+    this.runtime = new Runtime([new Program(game, () => codecs)], this);
   }
 
   explain(thrown: unknown): [text: string, at: string] {
@@ -55,13 +55,8 @@ class Engine implements Host {
 }
 
 /** Returns the imports for one instance of the module, which is what the client expects of a game's script. */
-export function connect(
-  wrapped: Wrapped,
-  game: string,
-  codecs: Linker,
-  exports: () => Exports,
-): Record<string, unknown> {
-  const engine = new Engine(wrapped, game, codecs, exports);
+export function connect(game: Game<unknown>, codecs: Linker, exports: () => Exports): Record<string, unknown> {
+  const engine = new Engine(game, codecs, exports);
   const { out, runtime } = engine;
   const sessions = new Map<number, Session>();
   const memory = (at: number, length: number) => new Uint8Array(exports().memory.buffer, at >>> 0, length);
@@ -76,6 +71,7 @@ export function connect(
     serve(id: number): number {
       const session = sessions.get(id) ?? {};
       sessions.set(id, session);
+      current.runtime = runtime;
       out.at = 0;
       runtime.serve(session, new Reader(engine.given), engine.given.length, true); // no request's memory is reused
       return out.at;

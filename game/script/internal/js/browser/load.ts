@@ -1,16 +1,17 @@
 // Loads the part of a game that prediction runs. The game shares its realm with the page, whose globals stay as they
-// are: package bundle puts the game's code into a function, whose parameters hide them.
+// are: its code is in a function, whose parameters hide them.
 
 import type { Game, Rules } from '../game/rules.ts';
-import { replacements } from '../runtime/globals.ts';
+import { replacements, type Wrapped } from '../runtime/globals.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { isPrivate, PrivateError, privateModule } from './private.ts';
 
-/** That function. It takes the values of `scope`, and sets `module.exports`. */
-export type Wrapped = (scope: Record<string, unknown>) => void;
+/** All matches of a page share the game's modules, as on a server. This has the runtime of the one that runs. */
+export const current: { runtime?: Runtime } = {};
 
 /** Returns the names that the game's code finds in place of the page's. */
-export function scope(running: () => Runtime | undefined, loaded: () => boolean): Record<string, unknown> {
+export function scope(): Record<string, unknown> {
+  const running = (): Runtime | undefined => current.runtime;
   const { random, globals } = replacements(running, () => {}); // each tick is predicted many times, so it logs nothing
   const math: unknown = Object.create(Object.prototype, {
     ...Object.getOwnPropertyDescriptors(Math),
@@ -22,7 +23,7 @@ export function scope(running: () => Runtime | undefined, loaded: () => boolean)
   own.global = own.globalThis = new Proxy(own, {
     get: (_, name) => Reflect.get(Object.hasOwn(own, name) ? own : globalThis, name),
   });
-  return { ...own, module: {}, require: (file: string) => privateModule(file, loaded) };
+  return { ...own };
 }
 
 /** Returns a handler that ends where it first needs the server. What it would do there is secret. */
@@ -47,12 +48,13 @@ function choose(exported: Game<unknown> | Game<unknown>[], name: string): Game<u
 }
 
 /** Runs the code of the games, and returns one of them with only the rules that prediction needs. */
-export function load(wrapped: Wrapped, name: string, running: () => Runtime | undefined): Game<unknown> {
+export async function load(wrapped: Wrapped, name: string): Promise<Game<unknown>> {
   let loaded = false;
-  const names = scope(running, () => loaded);
-  wrapped(names);
+  let exported: unknown;
+  const hidden = (file: string): object => privateModule(file, () => loaded);
+  await wrapped({ take: (value) => void (exported = value), hidden }, ...Object.values(scope()));
   loaded = true;
-  const game = choose((names.module as { exports: { default: Game<unknown> } }).exports.default, name);
+  const game = choose(exported as Game<unknown>, name);
   const { def, settings, start, input, step, messages, result, inputDelay } = game.rules;
   for (const needed of [def, step, input?.run]) if (isPrivate(needed)) (needed as () => void)(); // it throws
   const rules: Rules<unknown> = {

@@ -1,12 +1,13 @@
-// The program of an engine, with the arguments LOGIC.js [inspect]. Package engine starts it. It never returns to the
-// event loop. Its first two frames are the bundle with that name, and its source map.
+// The program of an engine, with the arguments LOGIC.js [inspect]. Package engine starts it. Once the game has
+// loaded, it never returns to the event loop. Its first two frames are the bundle with that name, and its source map.
 
 import { memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
-import { runInThisContext } from 'node:vm';
+import { compileFunction } from 'node:vm';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { Reader } from '../runtime/buffer.ts';
 import { describeAll, gamesOf, Program } from '../runtime/declare.ts';
+import type { Wrapped } from '../runtime/globals.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { type Channel, openChannel, startThread } from './channel.ts';
 import { WorkClock } from './clock.ts';
@@ -140,12 +141,13 @@ function readText(input: Input): string {
   return new TextDecoder().decode(from.bytes.subarray(start, end));
 }
 
-function load(path: string, bundle: string, comment: string): Program[] {
-  loadGuarded(bundle, () => runInThisContext(bundle + comment, { filename: path, displayErrors: false }));
-  return gamesOf((globalThis as { overtimeRules?: unknown }).overtimeRules).map((game) => new Program(game));
+async function load(filename: string, bundle: string, source: Source, comment: string): Promise<Program[]> {
+  const run = compileFunction(bundle + comment, ['overtimeHost'], { filename }) as Wrapped;
+  const own = bundle.split('\n').filter((line, i) => source.own(i, line.length));
+  return gamesOf(await loadGuarded(run, own.join('\n'))).map((game) => new Program(game));
 }
 
-function main(channel: Channel): void {
+async function main(channel: Channel): Promise<void> {
   // Later versions of V8 take Math.pow and ** from the C library, whose results depend on the machine.
   if (parseInt(process.versions.node) >= 24) setFlagsFromString('--no-use-std-math-pow');
   const path = process.argv[2]!;
@@ -166,7 +168,7 @@ function main(channel: Channel): void {
   progress[Slot.Serial] = -1;
   try {
     guardGlobals(() => engine.runtime);
-    const programs = load(path, bundle, inspected ? inlineSourceMap(map) : '');
+    const programs = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '');
     outcome = [Kind.Ready, describeAll(programs, (site) => source.positions(site)[0])];
     engine.runtime = new Runtime(programs, engine);
   } catch (thrown) {
@@ -178,5 +180,5 @@ function main(channel: Channel): void {
   if (outcome[0] === Kind.Ready) engine.serve();
 }
 
-if (isMainThread) main(openChannel());
+if (isMainThread) void main(openChannel());
 else watch(workerData as Watched);

@@ -1,8 +1,10 @@
 // Takes away from game logic what a standby node could not repeat. These guards find mistakes; they are no sandbox.
 
 import { writeSync } from 'node:fs';
+import process from 'node:process';
+import { setImmediate } from 'node:timers';
 import { format } from 'node:util';
-import { forbidden, replacements } from '../runtime/globals.ts';
+import { forbidden, type GameHost, replacements, type Wrapped } from '../runtime/globals.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 
 const world = globalThis as unknown as Record<string, unknown>;
@@ -21,30 +23,24 @@ export function guardGlobals(running: () => Runtime | undefined): void {
   Math.random = random;
   Date.now = now;
   for (const [name, value] of Object.entries(globals)) replace(world, name, value);
-}
-
-/**
- * Returns the author's code in a bundle, and the variables of its packages. esbuild starts each file with an empty line
- * and its path. The annotations that it keeps follow no empty line.
- */
-function divide(bundle: string): [own: string, theirs: Set<string>] {
-  const own: string[] = [];
-  const theirs = new Set<string>();
-  for (const [i, file] of bundle.split('\n\n// ').entries()) {
-    if (i > 0 && !file.slice(0, file.indexOf('\n')).includes('node_modules/')) own.push(file);
-    else for (const [, name] of file.matchAll(/^(?:var|function\*?) ([\w$]+)/gm)) theirs.add(name!);
-  }
-  return [own.join('\n\n// '), theirs];
+  // Without another thread, loading takes the same turns in every engine.
+  const wasm = world['WebAssembly'] as Record<'Module' | 'Instance', new (...parts: unknown[]) => object>;
+  replace(wasm, 'compile', async (bytes: unknown) => new wasm.Module(bytes));
+  replace(wasm, 'instantiate', async (source: unknown, imports: unknown) => {
+    if (source instanceof wasm.Module) return new wasm.Instance(source, imports);
+    const module = new wasm.Module(source);
+    return { module, instance: new wasm.Instance(module, imports) };
+  });
 }
 
 const noChange = forbidden("a change to a module's Map or Set", 'keep it in the state');
 
 /**
- * Freezes plain data, and the author's functions, classes and instances. A package may need to write to an instance of
- * its class, or of a class that extends it. Prototypes stay as they are, or no instance could override a method.
+ * Yields plain data, and the author's functions, classes and instances. A package may need to write to an instance of
+ * its class, or of a class that extends it. Prototypes are left out, or no instance could override a method.
  */
-function freeze(root: unknown, seen: Set<unknown>, isOwn: (value: unknown) => boolean): void {
-  for (const open = [root]; open.length > 0; ) {
+function* reach(open: unknown[], seen: Set<unknown>, isOwn: (value: unknown) => boolean): Generator<object> {
+  while (open.length > 0) {
     const value = open.pop() as object;
     if (Object(value) !== value || seen.has(value)) continue;
     seen.add(value);
@@ -55,26 +51,30 @@ function freeze(root: unknown, seen: Set<unknown>, isOwn: (value: unknown) => bo
     }
     if (base === Map.prototype || base === Set.prototype) {
       for (const entry of (base as Set<unknown>).entries.call(value)) open.push(...entry);
-      if (!Object.isExtensible(value)) continue;
-      for (const name of ['set', 'add', 'delete', 'clear']) replace(value, name, noChange);
     } else if (isFunction ? !isOwn(value) : base !== Object.prototype && base !== Array.prototype && base !== null) {
       continue;
     }
     for (const key of Reflect.ownKeys(value)) {
       if (!isFunction || key !== 'prototype') open.push(Object.getOwnPropertyDescriptor(value, key)!.value);
     }
-    Object.freeze(value);
+    yield value;
   }
 }
 
 /**
- * Runs a bundle, whose variables become properties of the global object, and makes the author's read-only. Those of
- * packages stay writable, because many are scratch space.
+ * Runs a game's code, and returns its default export. The author's variables are then read-only. What packages export
+ * stays writable, also under a name of the author's, because much of it is scratch space. `own` is the author's code.
  */
-export function loadGuarded(bundle: string, run: () => void): void {
-  const before = new Set(Object.getOwnPropertyNames(world));
-  run();
-  const [own, theirs] = divide(bundle);
+export async function loadGuarded(run: Wrapped, own: string): Promise<unknown> {
+  let exported: unknown;
+  const host: GameHost = { take: (value) => void (exported = value) };
+  const variables = await new Promise<Awaited<ReturnType<Wrapped>>>((done, fail) => {
+    process.on('unhandledRejection', fail).on('beforeExit', () => fail(new Error('a module awaits what never comes')));
+    run(host).then((loaded) => setImmediate(done, loaded), fail); // what the modules have not awaited ends first
+  });
+  host.assign = (name) => {
+    throw new TypeError(`Cannot assign to the read-only variable '${name}'`);
+  };
   const known = new Map<unknown, boolean>();
   const isOwn = (value: unknown): boolean => {
     if (typeof value !== 'function') return false;
@@ -82,10 +82,13 @@ export function loadGuarded(bundle: string, run: () => void): void {
     return known.get(value)!;
   };
   const seen = new Set<unknown>([world, Math, JSON, Reflect, Intl, world.console, world.performance, world.crypto]);
-  for (const name of Object.getOwnPropertyNames(world)) {
-    // A variable that a script declares cannot be deleted, unlike a property that it assigns.
-    if (before.has(name) || theirs.has(name) || Object.getOwnPropertyDescriptor(world, name)?.configurable) continue;
-    freeze(world[name], seen, isOwn);
-    Object.defineProperty(world, name, { writable: false });
+  const members = (v: unknown): unknown[] => (Object(v) !== v || ArrayBuffer.isView(v) ? [] : Object.values(v!));
+  Array.from(reach(variables.theirs().flatMap((value) => [value, ...members(value)]), seen, isOwn));
+  for (const value of reach(variables.own(), seen, isOwn)) {
+    if ((value instanceof Map || value instanceof Set) && Object.isExtensible(value)) {
+      for (const name of ['set', 'add', 'delete', 'clear']) replace(value, name, noChange);
+    }
+    Object.freeze(value);
   }
+  return exported;
 }

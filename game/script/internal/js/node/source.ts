@@ -1,6 +1,6 @@
 // Finds the author's lines for the positions in a bundle.
 
-import { SourceMap } from 'node:module';
+import { SourceMap, type SourceMapping } from 'node:module';
 import { DeclarationError, type Position } from '../runtime/declare.ts';
 
 /** How many of the author's lines a message names. */
@@ -26,13 +26,17 @@ export class Source {
     for (const frame of site instanceof Error ? String(site.stack).split('\n') : []) {
       const [, line, column] = /^ +at .*:(\d+):(\d+)\)?$/.exec(frame) ?? [];
       if (!line || !frame.includes(`${this.inStacks}:${line}:`)) continue;
-      this.map ??= new SourceMap(JSON.parse(this.readMap()));
-      const entry = this.map.findEntry(Number(line) - 1, Number(column) - 1);
-      if ('originalSource' in entry && !entry.originalSource.includes('node_modules/')) {
-        found.push({ file: entry.originalSource, line: entry.originalLine + 1 });
-      }
+      const position = this.own(Number(line) - 1, Number(column) - 1);
+      if (position) found.push(position);
     }
     return found;
+  }
+
+  /** Returns the author's position for one in the bundle, which counts from 0. Code of packages has none. */
+  own(line: number, column: number): Position | undefined {
+    this.map ??= new SourceMap(JSON.parse(this.readMap()));
+    const { originalSource: file, originalLine = 0 }: Partial<SourceMapping> = this.map.findEntry(line, column);
+    return file && !file.includes('node_modules/') ? { file, line: originalLine + 1 } : undefined;
   }
 
   /** Is Host.explain. */
@@ -43,7 +47,7 @@ export class Source {
     } catch {
       text = 'an exception without a text';
     }
-    if (/read.only property|is not extensible|Cannot (delete|redefine) property|sealed array/.test(text)) {
+    if (/read.only (property|variable)|is not extensible|Cannot (delete|redefine) property|sealed array/.test(text)) {
       text += ` (${readOnlyAdvice})`;
     }
     const at = new Set(this.positions(thrown).map(({ file, line }) => `${file}:${line}`));

@@ -3,6 +3,19 @@
 
 import type { Runtime } from './runtime.ts';
 
+/** What the compiled code of a game calls. */
+export interface GameHost {
+  /** Gets the default export. */
+  take(exported: unknown): void;
+  /** Precedes each assignment to a variable of the author's modules. */
+  assign?(name: string): void;
+  /** Returns the exports of a private file, in a browser. */
+  hidden?(file: string): object;
+}
+
+/** Runs that code. It returns the values of the author's modules' variables, and of those that they import. */
+export type Wrapped = (host: GameHost, ...globals: unknown[]) => Promise<Record<'own' | 'theirs', () => unknown[]>>;
+
 /** Returns a function that throws. */
 export function forbidden(name: string, advice: string): () => never {
   return function () {
@@ -25,13 +38,15 @@ export function replacements(running: () => Runtime | undefined, log: (...parts:
   const random = (): number => running()?.rand.float() ?? (seed = (seed * 48271) % 0x7fffffff) / 0x7fffffff;
   const now = (): number => running()?.tick?.milliseconds() ?? 0;
   const noDate = forbidden('the present date', 'use t.n, or t.now with def.clock');
+  const present = (): number => (running() ? noDate() : 0);
+  const noRegistry = forbidden('FinalizationRegistry', 'keep it in the state');
   const noPromise = forbidden('async code', 'start a timer with t.after, or call a service');
   const noRandom = forbidden('crypto', 'use t.rand or t.newID');
   const quiet = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]));
   const globals: Record<string, unknown> = {
     Date: new Proxy(Date, {
-      apply: noDate,
-      construct: (target, parts, made) => (parts.length === 0 ? noDate() : Reflect.construct(target, parts, made)),
+      apply: (target) => new target(present()).toUTCString(),
+      construct: (target, parts, made) => Reflect.construct(target, parts.length > 0 ? parts : [present()], made),
       get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
     }),
     performance: { now },
@@ -39,14 +54,18 @@ export function replacements(running: () => Runtime | undefined, log: (...parts:
     Promise: new Proxy(Promise, {
       construct: (target, parts, made) => (running() ? noPromise() : Reflect.construct(target, parts, made)),
     }),
+    // The glue of WebAssembly makes these while it loads. They never call back.
+    FinalizationRegistry: function () {
+      return running() ? noRegistry() : { register() {}, unregister: () => false };
+    },
     crypto: { getRandomValues: noRandom, randomUUID: noRandom },
     process: undefined,
     console: { ...quiet, log, info: log, debug: log, warn: log, error: log, trace: log, dir: log },
   };
   const advice = {
     'use t.after': ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'],
-    'call a service': ['fetch', 'WebSocket'],
-    'keep it in the state': ['WeakRef', 'FinalizationRegistry', 'SharedArrayBuffer'],
+    'call a service': ['fetch', 'WebSocket', 'Request', 'Response', 'Headers', 'FormData', 'MessageEvent'],
+    'keep it in the state': ['WeakRef', 'SharedArrayBuffer'],
   };
   for (const [instead, names] of Object.entries(advice)) {
     for (const name of names) globals[name] = forbidden(name, instead);

@@ -1,0 +1,59 @@
+// Compiles the script with which a browser predicts a game.
+
+import { resolve } from 'node:path';
+import { runInThisContext } from 'node:vm';
+import { build, type Plugin } from 'esbuild';
+import { load, scope } from '../browser/load.ts';
+import { PrivateError } from '../browser/private.ts';
+import { evaluate } from '../runtime/codec.ts';
+import { Program } from '../runtime/declare.ts';
+import { wrap } from './logic.ts';
+import { configure, fileOf, type Output } from './output.ts';
+
+/** The module `from` imports `written`, which is the file `to`. */
+export interface Import {
+  readonly from: string;
+  readonly written: string;
+  readonly to: string;
+}
+
+export const importsOf = ({ inputs }: Output): Import[] =>
+  Object.entries(inputs).flatMap(([from, { imports }]) =>
+    imports.map(({ path, original = path }) => ({ from, written: fileOf(original), to: fileOf(path) })),
+  );
+
+/** Replaces imports by placeholders. The files that they name are not read. */
+export const hide = (hidden: Import[]): Plugin => ({
+  name: 'private',
+  setup({ onResolve, onLoad }) {
+    const [namespace, home] = ['private', 'node_modules/']; // so that a placeholder is no file of the author's
+    onResolve({ filter: /./ }, ({ path, importer }) => {
+      const to = hidden.find(({ from, written }) => written === fileOf(path) && resolve(from) === importer)?.to;
+      return to ? { path: home + to, namespace } : undefined;
+    });
+    onLoad({ filter: /./, namespace }, ({ path }) => ({
+      contents: `module.exports = overtimeHost.hidden(${JSON.stringify(`./${path.slice(home.length)}`)});`,
+    }));
+  },
+});
+
+const advice =
+  'A browser loads the game to predict it, and needs its def, its state, input and step. Elsewhere, use such an ' +
+  'import inside a handler, or as one.';
+
+/** A page may not compile code, so this loads the game with a name as a browser will, and compiles its codecs. */
+export async function forBrowsers(out: Output, name: string): Promise<string> {
+  const wrapped = `function (overtimeHost, ${Object.keys(scope())}) {\n${(await wrap(out)).code}\n}`;
+  let codecs = '';
+  try {
+    const game = await load(runInThisContext(`(${wrapped})`), name);
+    new Program(game, (body) => evaluate((codecs = body))).describe(() => undefined);
+  } catch (cause) {
+    throw new Error(cause instanceof PrivateError ? `${cause.message}. ${advice}` : String(cause), { cause });
+  }
+  const entry = `import { connect } from 'overtime/browser/engine.ts'; import { load } from 'overtime/browser/load.ts';
+    const game = await load(${wrapped}, ${JSON.stringify(name)});
+    export default (exports) => connect(game, (misfit, hooks) => {\n${codecs}\n}, exports);`;
+  const options = { target: 'es2022', minifySyntax: true, minifyWhitespace: true, sourcemap: false };
+  return (await build(configure(entry, options))).outputFiles![0]!.text;
+}

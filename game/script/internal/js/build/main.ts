@@ -1,0 +1,99 @@
+// The compiler of a game, with the argument ENTRY. Package bundle starts it in that module's folder, and sends one job
+// at a time as a line of JSON.
+
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { build, type BuildFailure, context, formatMessages } from 'esbuild';
+import { openChannel, writeAll } from '../node/channel.ts';
+import { inlineSourceMap } from '../node/inspect.ts';
+import { forBrowsers, hide, type Import, importsOf } from './browser.ts';
+import { logicOptions, wrap } from './logic.ts';
+import { copyFiles, nodeOptions, Packages, restoreMeta } from './node.ts';
+import { checkEncoding, configure, Output } from './output.ts';
+import { checkRefusals } from './probes.ts';
+
+const { input, output } = openChannel();
+const entry = `./${process.argv[2]}`;
+const packages = new Packages();
+const logic = context(logicOptions(entry));
+const exported = `export { refuse } from 'overtime/game'; import * as s from './server.ts'; export default s.default`;
+const server = context(nodeOptions(exported, packages));
+const programs: Record<string, Promise<string>> = {};
+
+const compileLogic = async (): Promise<Output> => (packages.logic = new Output(await (await logic).rebuild()));
+
+async function writeProgram(name: string, dir: string): Promise<void> {
+  const options = configure(`import 'overtime/node/${name}.ts';`, { format: 'cjs', platform: 'node' });
+  programs[name] ??= build({ ...options, target: 'node20', sourcemap: false }).then((r) => r.outputFiles![0]!.text);
+  writeFileSync(join(dir, `${name}.cjs`), await programs[name]);
+}
+
+async function writeServer(dir: string, link: boolean): Promise<{ files: string[] } & Record<string, unknown>> {
+  if (existsSync(join(dir, 'backend.cjs'))) rmSync(dir, { recursive: true }); // of an earlier build
+  if (!existsSync('server.ts')) return { files: [] };
+  mkdirSync(dir, { recursive: true });
+  const [out] = await all((await server).rebuild().then((r) => new Output(r)), writeProgram('backend', dir));
+  await checkRefusals(out);
+  const warnings = copyFiles(out, dir);
+  writeFileSync(join(dir, 'server.mjs'), out.lines.join('\n'));
+  writeFileSync(join(dir, 'server.mjs.map'), JSON.stringify(out.map));
+  if (link) packages.link(dir);
+  return { files: out.files, warnings, packages: packages.folders };
+}
+
+/** Waits for all, so that nothing of a failed job runs into the next. */
+async function all<T extends unknown[]>(...work: T): Promise<{ [K in keyof T]: Awaited<T[K]> }> {
+  await Promise.allSettled(work);
+  return Promise.all(work);
+}
+
+const jobs = {
+  async write({ out, link }: { out: string; link: boolean }) {
+    mkdirSync(out, { recursive: true });
+    const [game] = await all(compileLogic(), writeProgram('engine', out));
+    const [{ code, map }, result] = await all(wrap(game), writeServer(join(out, 'server'), link));
+    writeFileSync(join(out, 'logic.js'), code);
+    writeFileSync(join(out, 'logic.js.map'), map);
+    writeFileSync(join(out, 'inputs.json'), JSON.stringify(game.files));
+    return { ...result, files: [...game.files, ...result.files] };
+  },
+  async test({ test, out }: { test: string; out: string }) {
+    await compileLogic();
+    const options = nodeOptions(`import ${JSON.stringify(test)};`, packages, { 'import.meta': 'overtimeMeta' });
+    const module = new Output(await build(options));
+    restoreMeta(module, 'overtimeMeta');
+    writeFileSync(out, module.lines.join('\n') + inlineSourceMap(JSON.stringify(module.map)));
+    packages.link(dirname(out));
+    return {};
+  },
+  imports: async () => ({ imports: importsOf(await compileLogic()) }),
+  async browser({ game, hidden }: { game: string; hidden?: Import[] }) {
+    const out = new Output(await build(logicOptions(entry, hide(hidden ?? []))));
+    return { code: await forBrowsers(out, game), files: out.files };
+  },
+};
+
+async function explain(thrown: Error & Partial<BuildFailure>): Promise<object> {
+  const { errors = [], message } = thrown;
+  const files = errors.flatMap(({ location }) => location?.file ?? []);
+  for (const note of errors.flatMap(({ notes }) => notes).filter(({ text }) => text.includes('is built into node'))) {
+    note.text = 'Game logic cannot use the modules of Node.js: move that code to a service in server.ts.';
+  }
+  try {
+    files.forEach(checkEncoding);
+  } catch (cause) {
+    return { error: (cause as Error).message, files };
+  }
+  const texts = await formatMessages(errors.slice(0, 6), { kind: 'error', color: false });
+  return { error: texts.length > 0 ? `esbuild:\n${texts.join('').trim()}` : message, files };
+}
+
+createInterface({ input: new Socket({ fd: input, readable: true, writable: false }) })
+  .on('line', async (line) => {
+    const request = JSON.parse(line);
+    const reply = Buffer.from(JSON.stringify(await jobs[request.job as keyof typeof jobs](request).catch(explain)));
+    writeAll(output, reply, reply.length);
+  })
+  .on('close', () => process.exit(0));

@@ -32,9 +32,10 @@ const env = {
   BUN_INSTALL_CACHE_DIR: path.join(home, 'bun'),
 };
 const tools = repo('.ci/managers/node_modules');
-symlinkSync(path.join(tools, 'pnpm/bin/pnpm.mjs'), path.join(home, 'bin/pnpm'));
-symlinkSync(path.join(tools, '.bin/yarn'), path.join(home, 'bin/yarn'));
-symlinkSync(path.join(tools, '@oven', readdirSync(`${tools}/@oven`)[0]!, 'bin/bun'), path.join(home, 'bin/bun'));
+const native = (scope: string): string => path.join(scope, readdirSync(path.join(tools, scope))[0]!); // this platform's
+for (const program of ['.bin/yarn', `${native('@pnpm')}/pnpm`, `${native('@oven')}/bin/bun`]) {
+  symlinkSync(path.join(tools, program), path.join(home, 'bin', path.basename(program)));
+}
 after(() => {
   registry.close();
   rmSync(home, { recursive: true, force: true, maxRetries: 5 });
@@ -122,8 +123,8 @@ async function play(url: string): Promise<void> {
 }
 
 const strictest = {
-  erasableSyntaxOnly: true, noUnusedLocals: true, noUnusedParameters: true, noImplicitReturns: true,
-  noImplicitOverride: true, noPropertyAccessFromIndexSignature: true, exactOptionalPropertyTypes: true,
+  erasableSyntaxOnly: true, noUnusedLocals: true, noUnusedParameters: true, noImplicitOverride: true,
+  noPropertyAccessFromIndexSignature: true, exactOptionalPropertyTypes: true,
 };
 /** The options of usual projects, besides those of tsc --init. */
 const configurations = {

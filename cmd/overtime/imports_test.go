@@ -117,9 +117,9 @@ var rules = map[string]rule{
 		script + "/copying", script + "/declaration"}, not: remote},
 
 	script + "/checking": {own: []string{"game", "game/gametest", "game/internal/dynamic", "game/internal/finding",
-		"game/structs", script + "/copying", script + "/declaration"}, not: []string{"net"}},
-	script + "/driving": {own: []string{"game", "game/gametest", "game/internal/dynamic", script + "/declaration"},
-		not: remote},
+		script + "/copying", script + "/declaration"}, not: []string{"net"}},
+	script + "/driving": {own: []string{"game", "game/gametest", "game/internal/dynamic", script + "/copying",
+		script + "/declaration"}, not: remote},
 
 	"game/internal/behavior": {own: []string{"game/journal"}, not: impure},
 	"game/internal/cause": {own: []string{"game", "game/internal/behavior", "game/internal/hosting", "game/journal"},

@@ -35,7 +35,7 @@ func TestCheckAdvisesOnAnAbsentPlayersSave(t *testing.T) {
 		check(t, err)
 		return passed, out.String()
 	}
-	const advice = "fix: keep the change in the state, outside the save, and apply it in that player's next command"
+	const advice = "fix: send the change as a grant"
 	passed, report := run("p.save.chips--;")
 	if passed || !strings.Contains(report, "(absent-save)") || !strings.Contains(report, advice) ||
 		strings.Contains(strings.ToLower(report), "grant") {

@@ -38,9 +38,8 @@ func TestLagCompensationAndViewpoints(t *testing.T) {
 	expectLogged(t, sim, "20,7,5,7,107")
 
 	viewpoints := func(granted game.Viewpoint) [2]game.Viewpoint {
-		return [2]game.Viewpoint{
-			def.Viewpoint(sim.Match, sim.Players[0], game.Viewpoint{}), def.Viewpoint(sim.Match, sim.Players[1], granted),
-		}
+		first := def.Viewpoint(sim.Match, sim.Players[0], game.Viewpoint{})
+		return [2]game.Viewpoint{first, def.Viewpoint(sim.Match, sim.Players[1], granted)}
 	}
 	if got := viewpoints(game.Viewpoint{}); got != [2]game.Viewpoint{} {
 		t.Errorf("at first: %v", got)
@@ -76,7 +75,18 @@ export default o.rules(o.struct('Match', { players: o.list(Player).show('past') 
 	defer p.Close()
 	o := CheckOptions{Options: gametest.Options{Runs: 1, Ticks: 40, Players: 3, Strict: true}}
 	passed, err := p.Check(strings.TrimSuffix(entry, "game.ts"), built, t.TempDir(), o, &out)
-	if passed || err != nil || !strings.Contains(out.String(), "game.ts:8: a shot is tested after the shooter has moved") {
+	if passed || err != nil || !strings.Contains(out.String(), "game.ts:8: a shot is tested after the shooter") {
 		t.Errorf("passed: %v, %v\n%s", passed, err, out.String())
+	}
+}
+
+func TestViewpointOfTheManual(t *testing.T) {
+	t.Parallel()
+	p, err := tryFile(t, "testdata/twins/squad.ts")
+	check(t, err)
+	sim := newSim(t, p.Game(), 2)
+	sim.Step()
+	if v := sim.Def.Viewpoint(sim.Match, sim.Players[1], game.Viewpoint{}); v.Player != 1 {
+		t.Errorf("a player without a soldier has %+v", v)
 	}
 }

@@ -45,5 +45,5 @@ func (p *Program) Check(source, built, versions string, o CheckOptions, out io.W
 
 // Drive answers the requests of the library overtime/test until in ends. The error is one of in or out.
 func (p *Program) Drive(in io.Reader, out io.Writer) error {
-	return driving.Serve(p.defs[0], p.declared[0], in, out)
+	return driving.Serve(p.defs, p.declared, in, out)
 }

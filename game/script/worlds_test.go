@@ -194,3 +194,24 @@ func TestMistakesInAListOfGames(t *testing.T) {
 		})
 	}
 }
+
+func TestOneGameOfAListIsPredicted(t *testing.T) {
+	t.Parallel()
+	entry := writeGame(t, `import { hidden } from './hidden.server';
+		const Ball = o.struct('Ball', { id: o.uint32.show('id'), x: o.float.show('linear') });
+		const game = (name: string, field: string) => o.rules(o.struct('Match', { [field]: o.list(Ball).show('predict') }),
+			{ def: { name, version: 1, worlds: true }, named() {}, step() {} });
+		export default [hidden, game('a', 'first'), game('b', 'second')];`,
+		"hidden.server.ts", `export const hidden = 'swordfish';`)
+	code, err := BuildPrediction(t.Context(), entry, "b")
+	check(t, err)
+	for text, want := range map[string]bool{"Match.second": true, "Match.first": false, "swordfish": false} {
+		if strings.Contains(string(code), text) != want {
+			t.Errorf("the script has %q: %v", text, !want)
+		}
+	}
+	_, err = BuildPrediction(t.Context(), entry, "hidden")
+	if err == nil || !strings.Contains(err.Error(), "do not get") {
+		t.Errorf("for a private game: %v", err)
+	}
+}

@@ -17,6 +17,12 @@ func (m *match) WholeState() unsafe.Pointer {
 	return m.state
 }
 
+// EditState implements dynamic.Tested.
+func (m *match) EditState(edit func(state unsafe.Pointer)) {
+	edit(m.WholeState())
+	m.script.loaded()
+}
+
 // ViewedState implements dynamic.Tested.
 func (m *match) ViewedState(v game.View) unsafe.Pointer { return (&brain{program: m.program}).see(v) }
 

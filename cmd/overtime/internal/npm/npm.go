@@ -117,7 +117,7 @@ func (p Packer) main(ctx context.Context) (files, error) {
 	if err != nil {
 		return nil, err
 	}
-	library, err := p.read("game/script/internal/js", "game/*.ts", "server/*.ts", "test/*.ts")
+	library, err := p.read("game/script/internal/js", "game/*.ts", "server/*.ts", "test/*.ts", "runtime/*.ts")
 	if err != nil {
 		return nil, err
 	}

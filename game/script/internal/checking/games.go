@@ -82,6 +82,9 @@ func (t *test) withName(def game.Def, o gametest.Options) gametest.Options {
 	for _, name := range append([]string{given, "test"}, slices.Sorted(maps.Keys(words))...) {
 		if name != "" && len(name) <= game.MaxMatchName && accepts(def, name) {
 			o.Name = name
+			if o.Settings == nil { // also for the recorded version
+				o.Settings, _ = def.Named(name)
+			}
 			return o
 		}
 	}

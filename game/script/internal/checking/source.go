@@ -100,7 +100,8 @@ func (s *source) Enums() map[finding.Symbol][]string {
 	}
 	add(s.declared.State, finding.Symbol{})
 	for _, h := range s.declared.Handlers {
-		if h.Role == dynamic.Timer {
+		switch h.Role {
+		case dynamic.Timer, dynamic.Outcome, dynamic.Arrival, dynamic.Receive, dynamic.GrantOutcome:
 			add(h.Argument, finding.Symbol{})
 		}
 	}

@@ -1,4 +1,4 @@
-// Package driving lets a test in TypeScript drive matches of gametest.Sim. The other half is js/test.
+// Package driving lets a test in TypeScript drive a gametest.Sim or a gametest.Cluster. The other half is js/test.
 //
 // Each request is a line of JSON, and so is its response.
 package driving
@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
@@ -15,16 +16,24 @@ import (
 )
 
 // protocol is the version of requests and responses; js/test/child.ts has it too.
-const protocol = 1
+const protocol = 2
 
 // A request has an operation, and those of the other fields that it needs.
 type request struct {
 	Protocol int
 	Op       string
-	Match    int // from the response to "new"
+	Match    int // from 1, in the order of their creation
+	Cluster  int // likewise
 
 	Player    uint32
-	Name      string // of a game, a player or a command
+	Name      string           // of a player, a command, a method or a grant
+	To        game.Destination // without its settings, which are in Settings
+	Settings  json.RawMessage
+	Games     []string
+	Grants    []grant
+	State     []byte    // as package copying writes it
+	Time      game.Time // or a duration
+	Seen      uint32
 	Value     json.RawMessage
 	Seed      uint64
 	Seats     int
@@ -34,7 +43,7 @@ type request struct {
 	Claims    string
 	Skill     int
 	Call      int
-	Failure   string // of a call, in place of Value
+	Failure   string // of a call, in place of Value; or of all transfers
 	Refused   bool
 }
 
@@ -44,18 +53,19 @@ type response struct {
 	Error   string `json:"error,omitempty"`
 }
 
-// refusal is the game's answer to a visitor.
+// refusal is the game's answer to a visitor, a name, a grant or a method.
 type refusal struct{ error }
 
 type server struct {
-	def      game.Def
-	declared *declaration.Game
+	defs     []game.Def
+	declared []*declaration.Game // parallel to defs
 	matches  []*match
+	clusters []*cluster
 }
 
-// Serve answers requests until in ends.
-func Serve(def game.Def, declared *declaration.Game, in io.Reader, out io.Writer) error {
-	s := &server{def: def, declared: declared}
+// Serve answers requests until in ends. declared is parallel to defs.
+func Serve(defs []game.Def, declared []*declaration.Game, in io.Reader, out io.Writer) error {
+	s := &server{defs: defs, declared: declared}
 	requests, responses := json.NewDecoder(in), json.NewEncoder(out)
 	for {
 		var text json.RawMessage
@@ -82,42 +92,70 @@ func (s *server) handle(text []byte) (value any, err error) {
 	if err := json.Unmarshal(text, &q); err != nil {
 		return nil, fmt.Errorf("an argument has the wrong type: %w", err)
 	}
-	var m *match
+	broken := new(error) // of the match or the cluster
 	defer func() {
-		p := recover()
-		if p == nil {
-			return
-		}
-		value, err = nil, fmt.Errorf("%v", p)
-		if m != nil { // it has stopped within a tick
-			m.broken = err
+		if p := recover(); p != nil { // it has stopped within a tick
+			value, err = nil, fmt.Errorf("%v", p)
+			*broken = err
 		}
 	}()
+	var do func(*request) (any, error)
 	switch {
 	case q.Protocol != protocol:
 		return nil, errors.New(`overtime/test is from another release than this command: use "npx overtime"`)
 	case q.Op == "new":
-		return s.create(&q)
-	case q.Match < 1 || q.Match > len(s.matches):
-		return nil, fmt.Errorf("there is no match %d", q.Match)
+		do = s.create
+	case q.Op == "newCluster":
+		do = s.createCluster
+	case q.Match >= 1 && q.Match <= len(s.matches):
+		do, broken = s.matches[q.Match-1].do, s.matches[q.Match-1].broken
+	case q.Cluster >= 1 && q.Cluster <= len(s.clusters):
+		do, broken = s.clusters[q.Cluster-1].do, &s.clusters[q.Cluster-1].broken
+	default:
+		return nil, fmt.Errorf("there is no match %d, nor a cluster %d", q.Match, q.Cluster)
 	}
-	if broken := s.matches[q.Match-1].broken; broken != nil {
-		return nil, fmt.Errorf("the match has failed earlier: %w", broken)
+	if *broken != nil {
+		return nil, fmt.Errorf("the match has failed earlier: %w", *broken)
 	}
-	m = s.matches[q.Match-1]
-	return m.do(&q)
+	return do(&q)
+}
+
+// find returns the index of a game.
+func (s *server) find(name string) (int, error) {
+	i := slices.IndexFunc(s.defs, func(def game.Def) bool { return def.Name == name })
+	if i < 0 {
+		return 0, fmt.Errorf("game.ts has no game %s: export it there, or set the option dir to its folder", name)
+	}
+	return i, nil
 }
 
 func (s *server) create(q *request) (any, error) {
-	if q.Name != s.def.Name {
-		return nil, fmt.Errorf("game.ts has the game %s, not %s: set the option dir to that game's folder",
-			s.def.Name, q.Name)
-	}
-	sim, err := gametest.New(s.def, game.Setup{Seed: q.Seed, Seats: q.Seats, Settings: q.Value})
+	i, err := s.find(q.To.Game)
 	if err != nil {
 		return nil, err
 	}
-	sim.Saves = map[uint32][]byte{}
-	s.matches = append(s.matches, &match{sim: sim, declared: s.declared})
-	return map[string]int{"match": len(s.matches), "hz": sim.Setup.Hz}, nil
+	def, setup := s.defs[i], game.Setup{Seed: q.Seed, Seats: q.Seats, Settings: q.Settings, Name: q.To.Name}
+	if setup.Name != "" && (def.Named == nil || q.Settings != nil) {
+		return nil, errors.New("a match with a name needs named in the rules, which gives it its settings")
+	} else if setup.Name != "" {
+		if setup.Settings, err = def.Named(setup.Name); err != nil {
+			return nil, refusal{err}
+		}
+	}
+	sim, err := gametest.New(def, setup)
+	if err != nil {
+		return nil, err
+	}
+	return s.adopt(sim, new(error)).news(), nil
+}
+
+// adopt gives a new Sim its number.
+func (s *server) adopt(sim *gametest.Sim, broken *error) *match {
+	if sim.Saves == nil {
+		sim.Saves = map[uint32][]byte{}
+	}
+	i, _ := s.find(sim.Def.Name) // it has been made of one
+	m := &match{number: len(s.matches) + 1, sim: sim, declared: s.declared[i], broken: broken}
+	s.matches = append(s.matches, m)
+	return m
 }

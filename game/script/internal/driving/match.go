@@ -5,19 +5,22 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
+	"github.com/overtime-server/overtime/game/script/internal/copying"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
 
 // A match is a Sim that a test has created.
 type match struct {
+	number   int
 	sim      *gametest.Sim
 	declared *declaration.Game
 	joins    int
-	broken   error
+	broken   *error // shared by the matches of a cluster
 }
 
 type object = map[string]any
@@ -39,10 +42,21 @@ func (m *match) do(q *request) (any, error) {
 		sim.Step()
 		return m.news(), nil
 	case "nextRound":
-		sim.Sent = sim.Sent[:0] // it runs a tick only in a game with an intermission
 		err := sim.NextRound()
-		sim.Result = nil
 		return m.news(), err
+	case "setTime":
+		sim.SetTime(q.Time)
+		return m.news(), nil
+	case "sleep":
+		sim.Sleep(q.Time)
+		return m.news(), nil
+	case "invoke":
+		reply, err := sim.Invoke(q.Name, q.Value)
+		return m.outcome(reply, err), nil
+	case "setState":
+		m.tested().EditState(func(state unsafe.Pointer) { m.declared.State.Read(&copying.Reader{Bytes: q.State}, state) })
+		sim.Collect()
+		return nil, nil
 	case "failover":
 		return nil, m.failover()
 	case "answer":
@@ -75,6 +89,10 @@ func (m *match) doForPlayer(q *request) (any, error) {
 		sim.Drop(q.Player)
 	case "return":
 		sim.Return(q.Player)
+	case "reload":
+		sim.Reload(q.Player)
+	case "give":
+		return m.outcome(nil, sim.Give(q.Player, q.Name, q.Value)), nil
 	case "rename":
 		if !sim.Def.Renames {
 			return nil, errors.New("a player can be renamed only with def.renames")
@@ -126,12 +144,15 @@ func (m *match) input(q *request) error {
 	if err := declaration.DecodeStrictly(q.Value, t.Value(input).Addr().Interface()); err != nil {
 		return fmt.Errorf("the input %s has an unknown field, or a value that does not fit its type", q.Value)
 	}
-	m.sim.Input(q.Player, m.tested().SampleOf(input))
+	sample := m.tested().SampleOf(input)
+	sample.Seen = q.Seen
+	m.sim.Input(q.Player, sample)
 	return nil
 }
 
 func (m *match) answer(q *request) error {
-	if q.Call < 0 || q.Call >= len(m.sim.Calls) {
+	calls := m.serviceCalls()
+	if q.Call < 0 || q.Call >= len(calls) {
 		return fmt.Errorf("there is no call %d", q.Call)
 	}
 	var err error
@@ -140,8 +161,27 @@ func (m *match) answer(q *request) error {
 	} else if q.Value == nil {
 		err = errors.New(q.Failure)
 	}
-	m.sim.Answer(q.Call, q.Value, err)
+	m.sim.Answer(calls[q.Call], q.Value, err)
 	return nil
+}
+
+// serviceCalls returns the indexes of the calls that are no grants.
+func (m *match) serviceCalls() (indexes []int) {
+	for i, c := range m.sim.Calls {
+		if c.Service != game.GrantService {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// outcome is the response to a request that has run a tick of its own, whether or not the game has refused it.
+func (m *match) outcome(reply []byte, err error) object {
+	o := object{"news": m.news(), "reply": string(reply)}
+	if err != nil {
+		o["refused"] = err.Error()
+	}
+	return o
 }
 
 // serviceRefusal is a game.ErrCallRefused with only the service's own text.
@@ -185,14 +225,19 @@ func (m *match) news() object {
 	for _, e := range sim.Emitted {
 		emitted = append(emitted, object{"name": e.Name, "data": string(e.Data)})
 	}
-	for _, c := range sim.Calls {
-		calls = append(calls, object{"service": c.Service, "data": string(c.Request)})
+	for _, i := range m.serviceCalls() {
+		calls = append(calls, object{"service": sim.Calls[i].Service, "data": string(sim.Calls[i].Request)})
 	}
-	logged := sim.Logged
+	logged, result := sim.Logged, ""
+	if sim.Ended {
+		result = string(sim.Result)
+	}
 	sim.Emitted, sim.Logged = nil, nil
+	sim.Sent = nil
 	return object{
+		"match": m.number, "game": sim.Def.Name, "name": sim.Setup.Name, "hz": sim.Setup.Hz, "now": int64(sim.Now()),
 		"tick": sim.Tick, "round": sim.Setup.Round, "ended": sim.Ended, "finished": sim.Finished,
-		"closing": sim.Closing(), "result": string(sim.Result), "sent": sent, "emitted": emitted, "calls": calls,
+		"closing": sim.Closing(), "result": result, "sent": sent, "emitted": emitted, "calls": calls,
 		"logged": logged,
 	}
 }

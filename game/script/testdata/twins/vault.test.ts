@@ -1,4 +1,4 @@
-// Uses all of overtime/test.
+// Uses overtime/test with one match.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { refuse, string, struct, uint32 } from 'overtime/game';
@@ -30,6 +30,7 @@ test('input lasts one tick, and timers outlast a failover', () => {
   const ann = sim.join();
   sim.step();
   const { x } = sim.state.thieves[0]!;
+  // @ts-expect-error
   assert.throws(() => sim.input(ann, { og: true }), /unknown field/);
   sim.input(ann, { go: true, trap: true });
   sim.step(2);
@@ -55,6 +56,7 @@ test('each player gets their own part', () => {
   assert.deepEqual([taunt, defuse], [{ done: true }, { done: true, refused: 'there is no trap' }]);
   const Sprung = struct('Sprung', { trap: uint32, text: string });
   assert.deepEqual([sim.messages(ann, Sprung)[0]?.text, sim.messages(bob)], ['psst', []]);
+  // @ts-expect-error
   assert.throws(() => sim.send(ann, 'dance'), /no command dance/);
 });
 

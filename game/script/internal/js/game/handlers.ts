@@ -44,6 +44,18 @@ export interface HandlerDetails extends CommandOptions {
   readonly alone?: (argument: never) => unknown;
 }
 
+/** A command that takes an `A`, and replies with an `R`. */
+export interface Command<S, A = unknown, R = unknown> extends Handler<S, 'command'> {
+  /** For the compiler. */
+  readonly types?: { argument: A; reply: R };
+}
+
+/** The handler of an input of the type `I`. */
+export interface InputHandler<S, I = object> extends Handler<S, 'input'> {
+  /** For the compiler. */
+  readonly types?: { input: I };
+}
+
 /** Who may send a command, and when. */
 export interface CommandOptions {
   /** Accepts it from spectators too. */
@@ -57,7 +69,7 @@ export function command<S, A>(
   argument: Type<A>,
   run: (state: S, t: Tick, player: number, argument: A) => Refusal | void,
   options: CommandOptions = {},
-): Handler<S, 'command'> {
+): Command<S, A, undefined> {
   return handler('command', run, { ...options, argument });
 }
 
@@ -67,18 +79,18 @@ export function request<S, A, R>(
   reply: Type<R>,
   run: (state: S, t: Tick, player: number, argument: A) => Refusal | NoInfer<R>,
   options: CommandOptions = {},
-): Handler<S, 'command'> {
+): Command<S, A, R> {
   shapeOf(reply, 'the reply of a request');
   return handler('command', run, { ...options, argument, reply });
 }
 
 /** Declares a command whose reply comes from a service. The handler checks it, and returns the service's request. */
-export function awaiting<S, A, Q>(
+export function awaiting<S, A, Q, R = unknown>(
   argument: Type<A>,
-  service: Service<Q, unknown>,
+  service: Service<Q, R>,
   run: (state: S, t: Tick, player: number, argument: A) => Refusal | NoInfer<Q>,
   options: CommandOptions = {},
-): Handler<S, 'command'> {
+): Command<S, A, R> {
   return handler('command', run, { ...options, argument, service });
 }
 
@@ -89,7 +101,7 @@ export function awaiting<S, A, Q>(
 export function input<S, I>(
   type: Type<I>,
   run: (state: S, t: Tick, player: number, input: I) => void,
-): Handler<S, 'input'> {
+): InputHandler<S, I> {
   return handler('input', run, { argument: type });
 }
 

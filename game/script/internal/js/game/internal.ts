@@ -5,7 +5,7 @@ import type { Handler, HandlerDetails } from './handlers.ts';
 import type { Destination, Transfer } from './transfers.ts';
 import { shapeOf } from './types.ts';
 
-/** Makes a handler. */
+/** Makes a handler. @internal */
 export function handler<S, Role extends string>(
   role: Role,
   run: Handler<S, Role>['run'],
@@ -18,7 +18,7 @@ export function handler<S, Role extends string>(
   return { role, run, details, site: new Error() };
 }
 
-/** What a tick has for the methods of transfers and grants. */
+/** What a tick has for the methods of transfers and grants. @internal */
 export interface Sender {
   /** Is `Transfer.send`. */
   transfer(kind: Transfer<unknown>, to: Destination, data: unknown, players: number[]): void;
@@ -26,7 +26,7 @@ export interface Sender {
   grant(kind: Grant<unknown>, from: string | null, to: string, value: unknown): void;
 }
 
-/** Checks the name and the type of a transfer or a grant. */
+/** Checks the name and the type of a transfer or a grant. @internal */
 export function checkKind(what: string, name: string, type: unknown): void {
   if (typeof name !== 'string' || !/^[a-z0-9-]{1,32}$/.test(name)) {
     throw new TypeError(`a ${what} has a name first, of 1 to 32 lower-case letters, digits and hyphens`);

@@ -1,5 +1,5 @@
 import type { Grant } from './grants.ts';
-import type { Handler, Refusal, Service } from './handlers.ts';
+import type { Command, Handler, InputHandler, Refusal, Service } from './handlers.ts';
 import type { Bot, Player, Rand, Tick } from './tick.ts';
 import type { Origin, Transfer } from './transfers.ts';
 import { type AnyType, shapeOf, type Type } from './types.ts';
@@ -135,12 +135,15 @@ export type ListedRole =
   | 'timer' | 'answer' | 'sees' | 'playerSave' | 'migration'
   | 'outcome' | 'arrival' | 'receive' | 'grantOutcome' | 'handle';
 
+/** Any commands of a game with the state `S`. */
+export type Commands<S> = Record<string, Command<S>>;
+
 /**
  * The rules of a game with the state `S`. In each tick, `join`, `leave` and commands run first, then answers,
  * transfers, grants and timers, then `input` for each player, and then `step`. All of them must be deterministic, and
  * none may be `async`.
  */
-export interface Rules<S> {
+export interface Rules<S, C = Commands<S>, I = object> {
   /** The game's name, version and other properties. */
   def: Def;
   /** Applies the settings of a match before `start`; see `settings`. */
@@ -167,11 +170,11 @@ export interface Rules<S> {
   /** Runs when a player leaves, but not while their seat is held. */
   leave?(state: S, t: Tick, player: number): void;
   /** What players can send, by name; see `command`, `request` and `awaiting`. */
-  commands?: Record<string, Handler<S, 'command'>>;
+  commands?: C & Commands<S>;
   /** All other handlers; see {@link ListedRole}. */
   handlers?: Handler<S, ListedRole>[];
   /** Applies each player's input; see `input`. */
-  input?: Handler<S, 'input'>;
+  input?: InputHandler<S, I>;
   /** Advances the state by one tick. */
   step?(state: S, t: Tick): void;
   /** Lets matches sleep. It returns the first tick at which `step` would change anything by itself, or 0. */
@@ -206,17 +209,20 @@ export interface Rules<S> {
 }
 
 /** A game. The default export of `game.ts` is one, or a list of them, of which the first is the server's default. */
-export interface Game<S> {
+export interface Game<S, C = Commands<S>, I = object> {
   /** The type of its state. */
   readonly state: Type<S>;
   /** Its rules. */
-  readonly rules: Rules<S>;
+  readonly rules: Rules<S, C, I>;
   /** For the server: where it is declared. */
   readonly site: Error;
 }
 
 /** Declares a game. Each match has one value of the type `state`. */
-export function rules<S>(state: Type<S>, declared: Rules<NoInfer<S>>): Game<S> {
+export function rules<S, C = Commands<S>, I = object>(
+  state: Type<S>,
+  declared: Rules<NoInfer<S>, C, I>,
+): Game<S, C, I> {
   if (shapeOf(state, 'the state').kind !== 'struct') throw new TypeError('the state must be a struct');
   return { state, rules: declared, site: new Error() };
 }

@@ -4,12 +4,12 @@
 import { resolve } from 'node:path';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 
-const protocol = 1;
+const protocol = 2;
 
 /** Milliseconds. The command stops a handler that loops long before. */
 const patience = 300_000;
 
-/** The game's own "no" to a command or a visitor. The message is what it has passed to `refuse`. */
+/** The game's own "no" to a command, a visitor or a name. The message is what it has passed to `refuse`. */
 export class Refused extends Error {
   override name = 'Refused';
 }

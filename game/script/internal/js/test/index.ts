@@ -1,8 +1,9 @@
 /**
- * `overtime/test` plays a match of a game in a test, one tick at a time, without a network or a clock.
+ * `overtime/test` plays matches in a test, one tick at a time, without a network or a clock.
  *
- * The match runs in the overtime command, with the server's own code. No method needs `await`.
+ * They run in the overtime command, with the server's own code. No method needs `await`.
  * @module
  */
 export { Refused } from './child.ts';
+export * from './cluster.ts';
 export * from './sim.ts';

@@ -1,8 +1,12 @@
-import type { Refusal, Service } from '../game/handlers.ts';
-import type { Game, Score } from '../game/rules.ts';
+import type { Grant } from '../game/grants.ts';
+import type { Command, Refusal, Service } from '../game/handlers.ts';
+import type { Method } from '../game/methods.ts';
+import type { Commands, Game, Score } from '../game/rules.ts';
 import type { Player } from '../game/tick.ts';
 import type { AnyType, Type } from '../game/types.ts';
+import { Writer } from '../runtime/buffer.ts';
 import { Child, Refused } from './child.ts';
+import { parse, parseSave, programOf } from './games.ts';
 import { revive } from './values.ts';
 
 /** How a match begins. */
@@ -11,6 +15,8 @@ export interface SimOptions {
   seed?: number;
   /** The settings of the match. What is left out has its default. */
   settings?: object;
+  /** The name of the match, from which `named` gives it its settings. */
+  name?: string;
   /** The default is `def.seats`. */
   seats?: number;
   /** The folder with `game.ts`. The default is the working directory. */
@@ -23,12 +29,28 @@ export interface Joiner extends Partial<Pick<Player, 'name' | 'id' | 'team' | 's
   save?: object;
 }
 
+/** A value of the type `T` as a client sends it: the fields that are left out are zero. */
+export type Given<T> =
+  T extends Map<infer K, infer V> ? Map<K, Given<V>> | Record<string, Given<V>>
+  : T extends readonly (infer E)[] ? readonly Given<E>[]
+  : T extends object ? { [K in keyof T]?: Given<T[K]> }
+  : T;
+
+/** The argument of a command, which is optional if it may be empty. */
+export type ArgumentOf<H> =
+  H extends Command<never, infer A, unknown>
+    ? object extends Given<A> ? [argument?: Given<A>] : [argument: Given<A>]
+    : never;
+
+/** The reply of a command. */
+export type ReplyOf<H> = H extends Command<never, unknown, infer R> ? R : never;
+
 /** The reply to a command. The step in which the game answers fills it in. */
-export interface Reply {
+export interface Reply<R = unknown> {
   /** Whether the game has answered. */
   readonly done: boolean;
   /** What a request has returned. */
-  readonly value?: unknown;
+  readonly value?: R;
   /** Why the command was refused, if it was. */
   readonly refused?: string;
 }
@@ -41,7 +63,13 @@ export interface Message {
   readonly value: unknown;
 }
 
-interface News {
+/** What has left a match since its last news. @internal */
+export interface News {
+  match: number;
+  game: string;
+  name: string;
+  hz: number;
+  now: number;
   tick: number;
   round: number;
   ended: boolean;
@@ -54,56 +82,74 @@ interface News {
   logged: string[] | null;
 }
 
+/** The functions that answer services, by name. @internal */
+export type Fakes = Map<string, (request: never) => unknown>;
+
+/** What advances the matches of a cluster together. @internal */
+export interface Clock {
+  step(ticks: number): void;
+  setTime(date: number): void;
+  sleep(milliseconds: number): void;
+}
+
 /** The longest that `call` waits for a service, in seconds of the match. */
 const maxWait = 60;
 
-const parse = (type: AnyType | undefined, text: string): unknown =>
-  type ? revive(type.shape, JSON.parse(text)) : JSON.parse(text);
-
 /**
- * Starts a match. `game` is the default export of `game.ts`. It throws if the game does not compile, or refuses the
- * settings.
+ * Starts a match. `game` is the default export of `game.ts`, or one of its list. It throws if the game does not
+ * compile, or refuses the settings or the name. Its transfers and grants stay pending; for those, use `cluster`.
  */
-export function simulate<S>(game: Game<S>, options: SimOptions = {}): Sim<S> {
-  return new Sim(game, options);
+export function simulate<S, C, I>(game: Game<S, C, I>, options: SimOptions = {}): Sim<S, C, I> {
+  if (!game?.rules?.def) throw new TypeError('simulate takes the default export of game.ts, or one game of its list');
+  const { seed = 1, settings, seats, name, dir = '.' } = options;
+  const child = Child.of(dir);
+  const news = child.ask({ op: 'new', to: { game: game.rules.def.name, name }, seed, seats, settings });
+  return new Sim(game, child, news as News, new Map());
 }
 
 /**
- * A match with the state `S`. What players do takes effect in the next `step`. If a handler throws, so does that step,
- * with the handler's lines.
+ * A match with the state `S`, the commands `C` and the input `I`. What players do takes effect in the next `step`. If a
+ * handler throws, so does that step, with the handler's lines.
  */
-export class Sim<S> {
+export class Sim<S, C = Commands<S>, I = object> {
   /** The lines of `t.log` and `console.log` so far. */
   readonly logged: string[] = [];
   /** The events of `t.emit` so far. */
   readonly emitted: { name: string; data: unknown }[] = [];
   /** Ticks per second. */
   readonly hz: number;
+  /** The name of its game. */
+  readonly gameName: string;
+  /** Its own name, or `''`. */
+  readonly name: string;
 
-  private readonly game: Game<S>;
+  private readonly game: Game<unknown>;
   private readonly child: Child;
-  private readonly match: number;
-  private readonly fakes = new Map<string, (request: never) => unknown>();
+  private readonly fakes: Fakes;
+  private readonly cluster: Clock | undefined;
   private readonly replies = new Map<string, { reply: Reply; type: AnyType | undefined }>();
   private readonly received: (Message & { to: number[] })[] = [];
   private commands = 0;
-  private news: News = {
-    tick: 0, round: 1, ended: false, finished: false, closing: false, result: '',
-    sent: null, emitted: null, calls: null, logged: null,
-  };
+  private news: News;
 
-  /** Use {@link simulate}. */
-  constructor(game: Game<S>, { seed = 1, settings, seats, dir = '.' }: SimOptions) {
-    if (!game?.rules?.def) throw new TypeError('simulate takes the default export of game.ts');
-    this.game = game;
-    this.child = Child.of(dir);
-    const created = this.child.ask({ op: 'new', name: game.rules.def.name, seed, seats, value: settings });
-    ({ match: this.match, hz: this.hz } = created as { match: number; hz: number });
+  /** Use {@link simulate}. @internal */
+  constructor(game: Game<S, C, I>, child: Child, news: News, fakes: Fakes, cluster?: Clock) {
+    this.game = game as Game<unknown>;
+    this.child = child;
+    this.news = news;
+    this.fakes = fakes;
+    this.cluster = cluster;
+    ({ hz: this.hz, game: this.gameName, name: this.name } = news);
   }
 
   /** The last tick that has run. */
   get tick(): number {
     return this.news.tick;
+  }
+
+  /** The date of the last tick, in milliseconds since 1970. It starts at noon on 1 January 2029, in UTC. */
+  get now(): number {
+    return this.news.now;
   }
 
   /** From 1. */
@@ -126,7 +172,7 @@ export class Sim<S> {
     return this.news.result ? parse(this.game.rules.result, this.news.result) : undefined;
   }
 
-  /** A copy of the whole state, with the fields that no player is sent. */
+  /** A copy of the whole state, with the fields that no player is sent. To change it, use `edit`. */
   get state(): S {
     return revive(this.game.state.shape, this.ask('state')) as S;
   }
@@ -147,6 +193,15 @@ export class Sim<S> {
       service,
       request: parse(this.service(service)?.request, data),
     }));
+  }
+
+  /** Changes the state, as if a handler had. It throws if a value does not fit its type. */
+  edit(change: (state: S) => void): void {
+    const { state } = this;
+    change(state);
+    const to = new Writer();
+    programOf(this.game).codecOf(this.game.state).write(to, state, 'the state');
+    this.ask('setState', { state: Buffer.from(to.bytes.subarray(0, to.at)).toString('base64') });
   }
 
   /** Adds a player, and returns their number. It throws {@link Refused} if the door does not let them in. */
@@ -174,44 +229,75 @@ export class Sim<S> {
     this.ask('return', { player });
   }
 
+  /** Is a reload of a player's page: they are disconnected, and return with a new client. */
+  reload(player: number): void {
+    this.ask('reload', { player });
+  }
+
   /** Changes a player's name, as when they enter again with another one. It needs `def.renames`. */
   rename(player: number, name: string): void {
     this.ask('rename', { player, name });
   }
 
-  /** Sets a player's input for the next tick alone. Fields that are left out are zero. */
-  input(player: number, input: object): void {
-    this.ask('input', { player, value: input });
+  /**
+   * Sets a player's input for the next tick alone. Fields that are left out are zero. `seen` is the tick that was on
+   * their screen, for `t.saw`; by default the last one.
+   */
+  input(player: number, input: Given<I>, { seen }: { seen?: number } = {}): void {
+    this.ask('input', { player, value: input, seen });
   }
 
   /** Sends a command for the next tick. */
-  send(player: number, command: string, argument: unknown = null): Reply {
+  send<K extends keyof C & string>(player: number, command: K, ...[argument]: ArgumentOf<C[K]>): Reply<ReplyOf<C[K]>> {
     const commands = this.game.rules.commands ?? {};
     if (!Object.hasOwn(commands, command)) throw new TypeError(`the rules have no command ${command}`);
     const { details } = commands[command]!;
     const id = String(++this.commands);
     const reply = { done: false };
-    this.ask('command', { player, name: command, id, value: argument });
+    this.ask('command', { player, name: command, id, value: argument ?? null });
     this.replies.set(id, { reply, type: details.service?.reply ?? details.reply });
     return reply;
   }
 
   /** Sends a command, steps until the game has answered, and returns the reply's value or throws {@link Refused}. */
-  call(player: number, command: string, argument?: unknown): unknown {
-    const reply = this.send(player, command, argument);
+  call<K extends keyof C & string>(player: number, command: K, ...argument: ArgumentOf<C[K]>): ReplyOf<C[K]> {
+    const reply = this.send(player, command, ...argument);
     for (let ticks = 0; !reply.done; ticks++) {
       if (ticks === maxWait * this.hz) throw new Error(`${command} gets no reply: does its service have a fake?`);
       this.step();
     }
     if (reply.refused !== undefined) throw new Refused(reply.refused);
-    return reply.value;
+    return reply.value!;
+  }
+
+  /** Runs a tick of this match in which a player gets a grant. It throws {@link Refused} unless the game takes it. */
+  give<T>(player: number, grant: Grant<T>, value: NoInfer<T>): void {
+    this.tickWith('give', { player, name: grant.name, value });
+  }
+
+  /** Runs a tick of this match with a call of a method, and returns its reply or throws {@link Refused}. */
+  invoke<Q, A>(method: Method<Q, A>, argument: NoInfer<Q>): A {
+    return parse(method.reply, this.tickWith('invoke', { name: method.name, value: argument ?? null })) as A;
+  }
+
+  /** Sets the date of the last tick. A later one is what a match sees after its server was down. */
+  setTime(date: number): void {
+    if (this.cluster) this.cluster.setTime(date);
+    else this.take(this.ask('setTime', { time: date }) as News);
+  }
+
+  /** Lets time pass as for a world that sleeps: only the ticks run in which a timer or a deadline is due. */
+  sleep(milliseconds: number): void {
+    if (this.cluster) this.cluster.sleep(milliseconds);
+    else this.take(this.ask('sleep', { time: milliseconds }) as News);
   }
 
   /**
    * Runs some ticks, even after the round has ended. In each, the fakes answer and the bots play. A match that has ended
-   * with open calls gets only leaves and, for 10 s, answers.
+   * with open calls gets only leaves and, for 10 s, answers. In a cluster, all matches advance.
    */
   step(ticks = 1): void {
+    if (this.cluster) return this.cluster.step(ticks);
     for (let i = 0; i < ticks; i++) {
       this.answerCalls();
       this.take(this.ask('step') as News);
@@ -253,9 +339,7 @@ export class Sim<S> {
 
   /** Returns what is stored for a player, also after they have left, or `undefined`. Pass it to a later `join`. */
   saved<T extends object = Record<string, unknown>>(player: number): T | undefined {
-    const type = this.game.rules.handlers?.find((h) => h.role === 'playerSave')?.details.argument;
-    const text = this.ask('saved', { player }) as string | undefined;
-    return text ? (parse(type, text) as T) : undefined;
+    return parseSave(this.game, this.ask('saved', { player }) as string | undefined) as T | undefined;
   }
 
   /**
@@ -269,16 +353,22 @@ export class Sim<S> {
   }
 
   private ask(op: string, fields: object = {}): unknown {
-    return this.child.ask({ ...fields, op, match: this.match });
+    return this.child.ask({ ...fields, op, match: this.news.match });
+  }
+
+  private tickWith(op: string, fields: object): string {
+    const { news, reply, refused } = this.ask(op, fields) as { news: News; reply: string; refused?: string };
+    this.take(news);
+    if (refused !== undefined) throw new Refused(refused);
+    return reply;
   }
 
   private service(name: string): Service<unknown, unknown> | undefined {
-    const { commands = {}, handlers = [], services = [] } = this.game.rules;
-    const ofHandlers = [...Object.values(commands), ...handlers].flatMap((h) => h.details.service ?? []);
-    return [...services, ...ofHandlers].find((s) => s.name === name);
+    return programOf(this.game).services.find((s) => s.name === name);
   }
 
-  private answerCalls(): void {
+  /** @internal */
+  answerCalls(): void {
     let call = 0;
     for (const { service, request } of this.calls) {
       const fake = this.fakes.get(service);
@@ -291,7 +381,8 @@ export class Sim<S> {
     }
   }
 
-  private take(news: News): void {
+  /** @internal */
+  take(news: News): void {
     this.news = news;
     this.logged.push(...(news.logged ?? []));
     for (const { name, data } of news.emitted ?? []) this.emitted.push({ name, data: JSON.parse(data || 'null') });

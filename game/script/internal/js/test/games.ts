@@ -1,0 +1,23 @@
+// What a match and a cluster look up in the rules of a game.
+
+import type { Game } from '../game/rules.ts';
+import type { AnyType } from '../game/types.ts';
+import { Program } from '../runtime/declare.ts';
+import { revive } from './values.ts';
+
+const programs = new WeakMap<object, Program>();
+
+/** Returns a game as its engine has it. @internal */
+export function programOf(game: Game<unknown>): Program {
+  if (!programs.has(game)) programs.set(game, new Program(game));
+  return programs.get(game)!;
+}
+
+/** Returns the value that JSON stands for. @internal */
+export const parse = (type: AnyType | undefined, text: string): unknown =>
+  type ? revive(type.shape, JSON.parse(text)) : JSON.parse(text);
+
+/** Returns `undefined` for no save. @internal */
+export function parseSave(game: Game<unknown>, text: string | undefined): unknown {
+  return text ? parse(programOf(game).handlers.find((h) => h.role === 'playerSave')?.argument, text) : undefined;
+}

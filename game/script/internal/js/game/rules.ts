@@ -77,6 +77,8 @@ export interface Def {
   saveName?: string;
   /** Raises the size limit of a save. */
   largeSaves?: boolean;
+  /** Raises the size limit of a command, and of a string that players are sent, from 1 KiB to 16 KiB. */
+  largePayloads?: boolean;
 }
 
 /** What a round starts from. */

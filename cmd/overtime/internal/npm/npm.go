@@ -117,7 +117,8 @@ func (p Packer) main(ctx context.Context) (files, error) {
 	if err != nil {
 		return nil, err
 	}
-	library, err := p.read("game/script/internal/js", "game/*.ts", "server/*.ts", "test/*.ts", "runtime/*.ts")
+	library, err := p.read("game/script/internal/js", "game/*.ts", "server/*.ts", "test/*.ts", "runtime/*.ts",
+		"node/*.ts")
 	if err != nil {
 		return nil, err
 	}

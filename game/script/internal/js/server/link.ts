@@ -2,13 +2,30 @@
 
 import type { AnyType } from '../game/types.ts';
 
+/** A response with a problem document. */
+export interface Problem {
+  readonly status: number;
+  readonly headers: Record<string, string>;
+  readonly body: string;
+}
+
+export const problemPrefix = 'urn:overtime:problem:';
+
+export function problem(status: number, title: string, code: string, detail: string): Problem {
+  const body = JSON.stringify({ type: problemPrefix + code, title, status, detail });
+  const headers = {
+    'Content-Type': 'application/problem+json', 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff',
+  };
+  return { status, headers, body };
+}
+
 /** Why the node has not done what it was asked for. */
 export interface Failure {
   readonly text: string;
   readonly kind: 'failed' | 'refused' | 'unknown';
   readonly held?: { readonly match: string; readonly player: string };
   /** What a player is told. An unexpected error has none. */
-  readonly problem?: { readonly status: number; readonly headers: Record<string, string>; readonly body: string };
+  readonly problem?: Problem;
 }
 
 /** The outcome of a question. */

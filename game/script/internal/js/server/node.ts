@@ -2,7 +2,7 @@ import type { Grant } from '../game/grants.ts';
 import type { Refusal } from '../game/handlers.ts';
 import type { Method } from '../game/methods.ts';
 import type { AnyType, Type } from '../game/types.ts';
-import { type Failure, jsonOf, type Link, linked, refusalOf } from './link.ts';
+import { type Failure, jsonOf, type Link, linked, type Problem, problem, problemPrefix, refusalOf } from './link.ts';
 
 /** The player who has sent a request. */
 export interface Caller {
@@ -90,33 +90,21 @@ export class NodeError extends Error {
   /** For `save-held`: the match that has the save, and the id of the player's seat there. */
   readonly held?: { readonly match: string; readonly player: string };
 
-  readonly #problem: Failure['problem'];
+  readonly #problem: Problem | undefined;
 
   /** For the server. */
-  constructor({ text, kind, held, problem }: Failure) {
+  constructor({ text, kind, held, problem: told }: Failure) {
     super(text);
     this.kind = kind;
-    this.code = problem ? JSON.parse(problem.body).type.slice(problemPrefix.length) : '';
+    this.code = told ? JSON.parse(told.body).type.slice(problemPrefix.length) : '';
     if (held) this.held = held;
-    this.#problem = problem;
+    this.#problem = told;
   }
 
   /** Is `node.fail` of this error. Hono calls it by itself. */
   getResponse(): Response {
     return responseOf(this.#problem ?? unexpected(this));
   }
-}
-
-const problemPrefix = 'urn:overtime:problem:';
-
-type Problem = NonNullable<Failure['problem']>;
-
-function problem(status: number, title: string, code: string, detail: string): Problem {
-  const body = JSON.stringify({ type: problemPrefix + code, title, status, detail });
-  const headers = {
-    'Content-Type': 'application/problem+json', 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff',
-  };
-  return { status, headers, body };
 }
 
 const responseOf = ({ body, ...init }: Problem): Response => new Response(body, init);

@@ -52,7 +52,9 @@ export class Cluster {
   /** While it is set, each transfer is refused with this reason, as by a full server. */
   refuse: string | undefined = undefined;
 
-  private readonly games: Game<unknown>[];
+  /** @internal */
+  readonly games: Game<unknown>[];
+
   private readonly child: Child;
   private readonly number: number;
   private readonly sims: Sim<unknown>[] = [];

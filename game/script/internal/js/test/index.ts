@@ -6,4 +6,5 @@
  */
 export { Refused } from './child.ts';
 export * from './cluster.ts';
+export * from './routes.ts';
 export * from './sim.ts';

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
+import { test } from 'node:test';
+import { node } from 'overtime/server';
+import { cluster, routes } from 'overtime/test';
+import inn, { gold } from './game.ts';
+import server from './server.ts';
+
+test('a potion costs 30 gold', async () => {
+  const c = cluster(inn);
+  const web = routes(server, c);
+  c.setSaved(inn, 'ada', { gold: 40 });
+  const buy = () => web.fetch('/shop/potion', { method: 'POST', as: 'ada' });
+  assert.deepEqual(await (await buy()).json(), { gold: 10, potions: 1 });
+  assert.equal((await buy()).status, 403);
+});
+
+test('a payment arrives once, while the save is in a match', async () => {
+  process.env.PAYMENT_SECRET = 'sesame';
+  const c = cluster(inn);
+  const web = routes(server, c);
+  c.enter(inn, { id: 'ada' }, { name: 'town' });
+  const body = JSON.stringify({ id: '1', player: 'ada', gold: 50 });
+  const headers = { 'X-Signature': createHmac('sha256', 'sesame').update(body).digest('hex') };
+  for (const _ of [1, 2]) assert.equal((await web.fetch('/payments', { method: 'POST', headers, body })).status, 204);
+  c.step(5);
+  assert.deepEqual(await (await web.fetch('/hero', { as: 'ada' })).json(), { gold: 50, potions: 0 });
+  assert.equal((await web.fetch('/shop/potion', { method: 'POST', as: 'ada' })).status, 409);
+  await assert.rejects(node.give(gold, 'ada', 7, 'payment-1'), { kind: 'refused', code: 'key-reused' });
+});
+
+test('routes create matches, and call into them', async () => {
+  const c = cluster(inn);
+  const web = routes(server, c);
+  assert.equal((await web.fetch('/hero')).status, 401);
+  assert.deepEqual(await (await web.fetch('/guestbook')).json(), []);
+  const place = (await (await web.fetch('/rooms', { method: 'POST', as: 'ada' })).json()) as { match_id: string };
+  assert.equal(c.enter(inn, { id: 'ada' }, { name: 'town' }).sim, c.matches[Number(place.match_id)]);
+  c.step();
+  assert.deepEqual(await (await web.fetch('/guestbook')).json(), ['ada']);
+});

@@ -2,7 +2,7 @@
 
 /**
  * Where the bigints are in a value: true for the value itself, an object for the fields of a struct, and an array of
- * one shape for all elements of a list or map.
+ * one shape for all elements of a list or map. The object of a union has $union, and may be there for that alone.
  */
 export type Bigints = true | readonly [Bigints] | { readonly [field: string]: Bigints };
 
@@ -48,6 +48,11 @@ function revive(value: unknown, literal: unknown, shape: Bigints): unknown {
     : Object.entries(shape);
   for (const [name, inner] of shapes) {
     if (Object.hasOwn(members, name)) members[name] = revive(members[name], literals[name], inner);
+  }
+  for (const name of '$union' in shape ? Object.keys(members) : []) {
+    if (!/^as[A-Z]/.test(name)) continue;
+    Object.assign(members, members[name]); // the fields of its variant
+    delete members[name];
   }
   return value;
 }

@@ -45,6 +45,8 @@ export interface Container {
   id?: { readonly part: number; readonly column: Column };
   /** The further part that has the order of a slice. */
   rankPart?: Part;
+  /** It is the variant of a union, whose value has its fields. */
+  variant?: boolean;
 }
 
 export interface Layout {
@@ -53,7 +55,7 @@ export interface Layout {
   readonly root: Container;
   /** Clears the kind in a row's id; what remains is the key of the element. */
   readonly keyMask: number;
-  /** Where the bigints are in replies by command, in messages by type, and in results. */
+  /** Where the bigints and unions are in replies by command, in messages by type, and in results. */
   readonly replyBigints: ReadonlyMap<string, Bigints>;
   readonly messageBigints: ReadonlyMap<string, Bigints>;
   readonly resultBigints: Bigints | undefined;
@@ -64,6 +66,7 @@ export interface Layout {
 /** The description in a welcome; game/structs/typeinfo.go defines it. */
 interface TypeInfo {
   ids?: Record<string, string>;
+  variants?: string[];
   replies?: Record<string, Bigints>;
   messages?: Record<string, Bigints>;
   result?: Bigints;
@@ -98,6 +101,7 @@ export function parseLayout(kinds: readonly KindNames[], description = '', previ
     const [name = '', part = '0'] = kind.name.split('~');
     addPart(containerOf(name), Number(part), kind, info['ids']?.[name]);
   }
+  for (const name of info['variants'] ?? []) containerOf(name).variant = true;
   return {
     source,
     root: containerOf(ROOT),

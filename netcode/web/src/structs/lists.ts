@@ -126,16 +126,23 @@ function missing(of: Map<string, number>, from: Map<string, number>): number[] {
 
 /** Finds a path below an element of a container; undefined if the layout has no list or map there. */
 function contentAt(parent: Container, element: Entry | undefined, path: string): Content | undefined {
+  let absent: Content | undefined; // a variant has the path, and its union is another now
   for (const [i, child] of parent.children.entries()) {
     const name = child.path.join('.');
     const branch = element?.children[i];
+    const union = child.variant ? name.replace(/\w+$/, '') : undefined;
+    if (union !== undefined && path.startsWith(union)) {
+      const found = contentAt(child, branch?.entries[0], path.slice(union.length));
+      if (found && branch?.entries[0]) return found;
+      absent ??= found;
+    }
     if (name === path) return branch ? contentOf(branch) : EMPTY;
     if ((child.shape === 'pointer' || child.shape === 'struct') && path.startsWith(`${name}.`)) {
       return contentAt(child, branch?.entries[0], path.slice(name.length + 1));
     }
   }
   // A short array of plain values is columns of its parent.
-  if (!parent.parts.some((p) => p.columns.some((c) => c.path.join('.') === `${path}.0`))) return undefined;
+  if (!parent.parts.some((p) => p.columns.some((c) => c.path.join('.') === `${path}.0`))) return absent;
   const array = path.split('.').reduce((v, name) => (v as Record<string, unknown> | undefined)?.[name], element?.value);
   return array ? { values: array as unknown[], isArray: true } : EMPTY;
 }

@@ -145,8 +145,12 @@ export class TreeBuilder {
       for (let n = 0; n < columns.length; n++) value = assign(value, columns[n]!.path, columns[n]!.decode(row, text));
     }
     for (let n = 0; n < children.length; n++) {
-      const child = children[n]!;
-      if (child.value !== undefined) value = assign(value, child.container.path, child.value);
+      const { container, value: inner } = children[n]!;
+      if (!container.variant) {
+        if (inner !== undefined) value = assign(value, container.path, inner);
+      } else if (isNode(inner)) {
+        for (const name in inner) assign(value, [...container.path.slice(0, -1), name], inner[name]);
+      }
     }
     return value;
   }
@@ -257,7 +261,9 @@ function sameItems(old: unknown, fresh: unknown): boolean {
  */
 function share(old: unknown, fresh: unknown, containers: readonly Branch[]): unknown {
   if (!isNode(old) || !isNode(fresh)) return fresh;
-  for (const c of containers) if (c.value === fresh) return fresh;
+  for (const { container, value } of containers) {
+    if (value === fresh || (container.variant && isNode(value) && Object.values(value).includes(fresh))) return fresh;
+  }
   for (const name in fresh) if (isNode(fresh[name])) fresh[name] = share(old[name], fresh[name], containers);
   return sameItems(old, fresh) ? old : fresh;
 }

@@ -23,6 +23,9 @@ func (s *Sim) Inputs(player uint32) []game.Input {
 // NewID implements game.Host.
 func (s *Sim) NewID() uint32 { s.lastID++; return s.lastID }
 
+// NextID returns the id that NewID will return next.
+func (s *Sim) NextID() uint32 { return s.lastID + 1 }
+
 // Send implements [game.Host]. The message is in Sent until the next tick. Send panics if the message is too long or
 // addressed to [game.Near], where a server would log an error.
 func (s *Sim) Send(to game.Channel, msg []byte) {

@@ -29,6 +29,8 @@ func (h host) Inputs(number uint32) []game.Input {
 // NewID returns the next row id. Ids from 1; the built-in rows have 0.
 func (h host) NewID() uint32 { h.c.lastID++; return h.c.lastID }
 
+func (h host) NextID() uint32 { return h.c.lastID + 1 }
+
 // Send queues a reliable message for everybody in a channel.
 func (h host) Send(to game.Channel, msg []byte) {
 	switch {

@@ -17,6 +17,9 @@ func (h HostProxy) Inputs(player uint32) []game.Input { return h.To().Inputs(pla
 // NewID implements game.Host.
 func (h HostProxy) NewID() uint32 { return h.To().NewID() }
 
+// NextID implements hosting.Extras.
+func (h HostProxy) NextID() uint32 { return hosting.Of(h.To()).NextID() }
+
 // Send implements game.Host.
 func (h HostProxy) Send(to game.Channel, msg []byte) { h.To().Send(to, msg) }
 

@@ -39,6 +39,9 @@ func (h host) NewID() uint32 {
 	return p.ids.next(p.idTick())
 }
 
+// NextID is 0, because provisional ids do not count up.
+func (host) NextID() uint32 { return 0 }
+
 func (h host) LastInput(player uint32) (in game.Input) {
 	if player != h.p.me {
 		for i := range h.p.others {

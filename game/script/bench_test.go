@@ -1,7 +1,6 @@
 package script
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -13,10 +12,16 @@ import (
 func BenchmarkTick(b *testing.B) {
 	p, err := tryFile(b, "testdata/twins/world.ts")
 	check(b, err)
-	for _, size := range []struct{ monsters, props int }{{0, 0}, {100, 0}, {0, 2000}} {
-		b.Run(fmt.Sprintf("%d moving, %d resting", size.monsters, size.props), func(b *testing.B) {
-			settings := fmt.Appendf(nil, `{"monsters":%d,"props":%d}`, size.monsters, size.props)
-			sim, err := gametest.New(p.Game(), game.Setup{Seed: 7, Settings: settings})
+	for _, row := range []struct{ name, settings string }{
+		{"nothing else", `{}`},
+		{"100 moving", `{"monsters":100}`},
+		{"2000 resting in a list", `{"props":2000}`},
+		{"2000 resting in a collection", `{"trees":2000}`},
+		{"20000 resting in a collection", `{"trees":20000}`},
+		{"100 moving that each read one of 20000", `{"monsters":100,"trees":20000,"looks":1}`},
+	} {
+		b.Run(row.name, func(b *testing.B) {
+			sim, err := gametest.New(p.Game(), game.Setup{Seed: 7, Settings: []byte(row.settings)})
 			check(b, err)
 			for range 16 {
 				sim.Join(game.Player{})

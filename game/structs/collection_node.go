@@ -20,6 +20,11 @@ type collectionType struct {
 	id       *field // of the value, which equals the key; nil if clients see a map
 }
 
+// entryType returns a struct like btree.Entry.
+func entryType(key, value reflect.Type) reflect.Type {
+	return reflect.StructOf([]reflect.StructField{{Name: "Key", Type: key}, {Name: "Value", Type: value}})
+}
+
 // A leaf is the unit in which a write is copied, saved and turned into rows.
 const (
 	leafEntries = 32 // half as many if they have lists, and one if they have collections
@@ -35,15 +40,15 @@ type collectionMarker interface {
 
 // markerOf returns the marker of a Collection, or nil for any other type.
 func markerOf(t reflect.Type) collectionMarker {
-	if t.Kind() != reflect.Struct || t.NumField() != 2 || t.Field(1).Type != reflect.TypeFor[pages]() {
+	if t.Kind() != reflect.Struct || t.NumField() < 2 || t.Field(t.NumField()-1).Type != reflect.TypeFor[pages]() {
 		return nil
 	}
-	return reflect.Zero(t.Field(0).Type.Elem()).Interface().(collectionMarker)
+	return reflect.Zero(t.Field(t.NumField() - 2).Type.Elem()).Interface().(collectionMarker)
 }
 
 // hasMarker reports whether a type is a Collection, points to one or embeds one.
 func hasMarker(t reflect.Type) bool {
-	return t.Implements(reflect.TypeFor[interface{ isCollection() }]())
+	return t.Implements(reflect.TypeFor[interface{ isCollection() }]()) || markerOf(t) != nil
 }
 
 func (Collection[K, V]) isCollection() {}
@@ -56,7 +61,7 @@ func (collectionOf[K, V]) describe(n *node, path string, outer []reflect.Type) e
 	if c.id != nil {
 		c.plain = reflect.TypeFor[[]V]()
 	}
-	n.kind, c.Untyped = c.plain.Kind(), btree.Tree[K, V]{LeafSize: c.leafSize}
+	n.kind, c.Untyped = c.plain.Kind(), btree.Tree[K, V]{LeafSize: c.leafSize}.Untyped()
 	return nil
 }
 
@@ -132,7 +137,7 @@ func (n *node) plainType() reflect.Type {
 
 // outsideState is the error for a Collection in a value that travels as JSON.
 func outsideState(path string, t reflect.Type) error {
-	return mistake(path, t.String()+" can only be part of a match's state; use a slice or a map here")
+	return mistake(path, titleOf(t)+" can only be part of a match's state; use a slice or a map here")
 }
 
 // wrongKey describes an entry whose id has to equal its key, and does not. For any other, it returns "".
@@ -142,7 +147,7 @@ func (n *node) wrongKey(e entry) string {
 		return ""
 	}
 	return "the key " + strconv.FormatInt(loadBits(n.key.kind, e.key), 10) + " of a Collection differs from " +
-		n.elem.typ.Name() + "." + c.id.name + ", which is " + strconv.FormatInt(c.idOf(e), 10) +
+		nameOf(n.elem.typ) + "." + c.id.name + ", which is " + strconv.FormatInt(c.idOf(e), 10) +
 		"; use that field as the key, or give the key a type of its own"
 }
 

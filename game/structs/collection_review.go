@@ -17,10 +17,6 @@ func (s *schema) standInType() reflect.Type {
 	return entryType(reflect.PointerTo(s.key.goType()), reflect.PointerTo(s.elem.goType()))
 }
 
-func entryType(key, value reflect.Type) reflect.Type {
-	return reflect.StructOf([]reflect.StructField{{Name: "Key", Type: key}, {Name: "Value", Type: value}})
-}
-
 // standIn turns the node of a standInType into that of a collection.
 func (n *node) standIn() {
 	n.kind, n.key, n.elem, n.fields = reflect.Map, n.fields[0].elem, n.fields[1].elem, nil

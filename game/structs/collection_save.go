@@ -116,5 +116,8 @@ func (n *node) isSavedWhole() bool {
 	if n.kind == reflect.Array {
 		return n.elem.isSavedWhole()
 	}
+	if nameOf(n.typ) != n.typ.Name() { // it is made at run time, and only its name is not saved
+		return true
+	}
 	return n.kind != reflect.Struct || len(n.fields) == n.typ.NumField()
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"reflect"
 	"slices"
@@ -18,6 +19,13 @@ var errNotJSON = errors.New("not valid JSON")
 // decodeJSON decodes strictly. Its errors go to players and become part of the match's state, so they are worded here
 // and not by the Go release.
 func decodeJSON(data []byte, v any) error {
+	if t := reflect.TypeOf(v); has(t, union) {
+		r := read(t, data)
+		data = r.adapted
+		if r.foreign != "" {
+			return fmt.Errorf("there is no kind %.64q", r.foreign)
+		}
+	}
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
 	err := d.Decode(v)

@@ -32,6 +32,9 @@ func Dynamic(d dynamic.Rules[*Tick, *Bot]) game.Def {
 	return r.game()
 }
 
+// DynamicDecode decodes what a player has sent, as strictly as a command. Games have no use for it.
+func DynamicDecode(data []byte, v any) error { return decodeJSON(data, v) }
+
 func (r *rules) extrasOf(state unsafe.Pointer) *extras {
 	return (*extras)(unsafe.Add(state, r.extrasOffset))
 }

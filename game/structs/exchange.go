@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // An exchange follows a decoder through the state of another version. It sets aside the values of fields that the
@@ -105,7 +107,7 @@ func (x *exchange) structure(d *decoder, s *schema, p unsafe.Pointer) {
 		x.path = append(append(x.path[:outer], '.'), f.name...)
 		from := d.data
 		d.value(f, unsafe.Add(p, f.offset))
-		if f.target == nil && x.setAside {
+		if f.target == nil && x.setAside && !s.packs(f.name) {
 			x.keep(f, from[:len(from)-len(d.data)])
 		}
 	}
@@ -266,7 +268,10 @@ func (d *decoder) digest(s *schema) (sum uint64) {
 	case s.kind == reflect.Struct:
 		d.length(s)
 		for _, f := range s.fields {
-			sum += d.digest(f) * (checksum([]byte(f.name)) | 1)
+			part := d.digest(f)
+			if s.kinds == nil || f.name != dynamic.KindField && f.name != dynamic.UnknownField {
+				sum += part * (checksum([]byte(f.name)) | 1)
+			}
 		}
 	case s.elem == nil:
 		return checksum(d.appendJSON(nil, s))

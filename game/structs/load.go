@@ -15,6 +15,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/rope"
 )
 
@@ -127,6 +128,7 @@ type schema struct {
 	missing  []*field // of a struct: the target's fields that were not saved
 	listKey  keyPath  // of a container that is or becomes a collection
 	embedded bool     // of a field, in the target
+	kinds    []string // of a target that is a union
 }
 
 // bind connects a saved type with the type that it is loaded into.
@@ -159,6 +161,7 @@ func (s *schema) bind(n *node, path string) error {
 }
 
 func (s *schema) bindFields(n *node, path string) error {
+	s.kinds = dynamic.KindsOf(n.typ)
 	byName := map[string]*field{}
 	for i := range n.fields {
 		f := &n.fields[i]
@@ -342,14 +345,12 @@ func (d *decoder) value(s *schema, p unsafe.Pointer) {
 		d.skip(s)
 	case s.kind == reflect.String:
 		*(*string)(p) = string(d.sized())
-	case s.kind == reflect.Struct && d.exchange != nil:
-		d.length(s)
-		d.exchange.structure(d, s, p)
+	case s.kinds != nil:
+		start := *d
+		d.structure(s, p)
+		start.settleUnion(s, p)
 	case s.kind == reflect.Struct:
-		d.length(s)
-		for _, f := range s.fields {
-			d.value(f, unsafe.Add(p, f.offset))
-		}
+		d.structure(s, p)
 	case s.elem == nil:
 		if !convert(s.kind, d.bits(s.kind), n.kind, p) {
 			d.fail(mistake(s.path, "the saved "+s.kind.String()+" does not fit a "+n.kind.String()))
@@ -358,6 +359,17 @@ func (d *decoder) value(s *schema, p unsafe.Pointer) {
 		d.piece(n, p)
 	default:
 		d.container(s, p)
+	}
+}
+
+func (d *decoder) structure(s *schema, p unsafe.Pointer) {
+	d.length(s)
+	if d.exchange != nil {
+		d.exchange.structure(d, s, p)
+		return
+	}
+	for _, f := range s.fields {
+		d.value(f, unsafe.Add(p, f.offset))
 	}
 }
 

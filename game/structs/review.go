@@ -219,7 +219,7 @@ func (s *schema) unmatched(path, list string, visit func(list, field string)) {
 		f.unmatched(path+"."+f.name, list, visit)
 	}
 	for _, f := range s.missing {
-		if list != "" {
+		if list != "" && !s.packs(f.name) {
 			visit(list, f.name)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"sync"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // A save is loaded in three steps: it is decoded, its SaveConverter runs, and the fields that it lacks get their
@@ -106,6 +108,10 @@ const (
 func (by saveWriter) fill(v, defaults reflect.Value, data []byte) {
 	v, defaults = settable(v), settable(defaults)
 	switch kind := storedKind(v.Type()); {
+	case dynamic.IsUnion(v.Type()) && data == nil: // its fields belong together
+		if by == earlierVersion && v.IsZero() {
+			v.Set(defaults)
+		}
 	case kind == reflect.Struct:
 		by.fillFields(v, defaults, parseObject(data))
 	case kind == reflect.Array && (data == nil || data[0] == '['):

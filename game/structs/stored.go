@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -126,7 +127,7 @@ func unmarshal(data []byte, v any) error { return json.Unmarshal(adapt(reflect.T
 
 // adapt returns stored JSON as package json needs it for a type. Members that the type lacks have their saved names.
 func adapt(t reflect.Type, data []byte) []byte {
-	if _, note := journal.SplitNote(data); t == nil || note == "" && !has(t, renamed) &&
+	if _, note := journal.SplitNote(data); t == nil || note == "" && !has(t, renamed|union) &&
 		(!has(t, numberList) || json.Unmarshal(data, newOf(t)) == nil) {
 		return data
 	}
@@ -225,6 +226,7 @@ type reading struct {
 	adapted []byte
 	unknown []jsonMember // named by their paths
 	bytesAt []string     // the paths at which formerBytes has read a string
+	foreign string       // a kind that its union lacks
 	cut     error        // says which array has no room for some data
 }
 
@@ -262,6 +264,9 @@ func (r *reading) value(t reflect.Type, data []byte, path string) []byte {
 }
 
 func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
+	if dynamic.IsUnion(t) {
+		o = r.union(t, o, path)
+	}
 	fields := storedFields(t)
 	saved := make([]string, len(o.list))
 	for i, m := range o.list {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // storedField is a field of a struct as JSON has it.
@@ -108,6 +110,7 @@ const (
 	renamed                      // a field whose member may have another name
 	numberList                   // it may have been a []byte
 	array
+	union
 )
 
 func has(t reflect.Type, x trait) bool {
@@ -135,6 +138,9 @@ func findTraits(t reflect.Type, seen map[reflect.Type]bool) (found trait) {
 			found |= array
 		}
 	case reflect.Struct:
+		if dynamic.IsUnion(t) {
+			found = union
+		}
 		for _, f := range storedFields(t) {
 			if found |= findTraits(f.typ, seen); f.name != f.plain {
 				found |= tagged

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"reflect"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // typeInfo tells clients what the names of kinds and fields cannot. It is sent as JSON in each welcome, and read by
@@ -21,7 +23,9 @@ type typeInfo struct {
 	Types map[string]string `json:"types"`
 	// Saved has the name in each field's save tag, by its path as in clientTypes. Replays follow a rename by it.
 	Saved map[string]string `json:"saved,omitempty"`
-	// The following say where the values that are tagged bigint are; see bigints.
+	// Variants names the kinds that are the variants of unions. A web client has their fields in the union itself.
+	Variants []string `json:"variants,omitempty"`
+	// The following say where unions and the values that are tagged bigint are; see bigints.
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
 	Result   any            `json:"result,omitempty"`
@@ -33,6 +37,7 @@ func (p *program) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
 	info.addRestricted(p.layout.root)
+	info.addVariants(p.layout.root.shown)
 	info.Types, info.Saved = p.listTypes()
 	info.Prediction = p.predictionInfo()
 	maps.DeleteFunc(info.Types, func(path, name string) bool {
@@ -77,8 +82,21 @@ func (info *typeInfo) addRestricted(t *table) {
 	}
 }
 
+func (info *typeInfo) addVariants(s *shown) {
+	if s.table != nil {
+		info.addVariants(s.table.shown)
+	}
+	for _, m := range s.members {
+		if isVariant(s.typ, m.name) {
+			info.Variants = append(info.Variants, m.table.name)
+		}
+		info.addVariants(m)
+	}
+}
+
 // bigints returns the shape of a declared type: true for a bigint, an object with the fields that have any for a
-// struct, and an array with one shape for a list or map. It is nil if the type has no bigint, or is nil.
+// struct, and an array with one shape for a list or map. The object of a union also has $union. The shape is nil if the
+// type has neither, or is nil.
 func (w wireTypes) bigints(t reflect.Type, show tag) any {
 	if t == nil || encodesItself(t) {
 		return nil
@@ -92,6 +110,9 @@ func (w wireTypes) bigints(t reflect.Type, show tag) any {
 		}
 	case reflect.Struct:
 		fields := map[string]any{}
+		if dynamic.IsUnion(t) {
+			fields["$union"] = true
+		}
 		for _, f := range w[t] {
 			if shape := w.bigints(f.typ, f.show); shape != nil {
 				fields[f.name] = shape

@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // typeScript returns a module that has only types. The client learns the layout from the server, so the module may be
@@ -78,12 +81,27 @@ func (ts *tsModule) named(t reflect.Type, members []string) string {
 	if nameOf(t) == "" {
 		return "{ " + body + " }"
 	}
-	return ts.declare(t, body, func(name string) string { return declaration(name, members) })
+	return ts.declare(nameOf(t), body, func(name string) string { return declaration(name, members) })
+}
+
+// union returns the name of a union of interfaces, one for each kind. Each has the common members, and those that own
+// has by the name of its variant.
+func (ts *tsModule) union(t reflect.Type, common []string, own map[string][]string) string {
+	common = slices.DeleteFunc(common, func(m string) bool { return m == "readonly "+dynamic.KindMember+": string;" })
+	var names []string
+	for _, kind := range append(dynamic.KindsOf(t), dynamic.UnknownKind) {
+		member := variantMember(kind)
+		members := slices.Concat([]string{"readonly " + dynamic.KindMember + ": '" + kind + "';"}, common, own[member])
+		names = append(names, ts.declare(nameOf(t)+member[len("as"):], strings.Join(members, " "),
+			func(name string) string { return declaration(name, members) }))
+	}
+	body := strings.Join(names, " | ")
+	return ts.declare(nameOf(t), body, func(name string) string { return "\nexport type " + name + " = " + body + ";\n" })
 }
 
 // declare returns the name for a form of a Go type, and writes its declaration the first time.
-func (ts *tsModule) declare(t reflect.Type, body string, write func(name string) string) string {
-	base := notInName.ReplaceAllString(nameOf(t), "")
+func (ts *tsModule) declare(goName, body string, write func(name string) string) string {
+	base := notInName.ReplaceAllString(goName, "")
 	first := []rune(base)[0]
 	base = strings.ToUpper(string(first)) + base[len(string(first)):]
 	name := base
@@ -100,6 +118,9 @@ func (ts *tsModule) declare(t reflect.Type, body string, write func(name string)
 // members declares the fields of a struct of the state. seen is the guard of whoever has the struct at all.
 func (ts *tsModule) members(s *shown, seen *guard) (list []string) {
 	for _, m := range s.members {
+		if isVariant(s.typ, m.name) {
+			continue
+		}
 		optional, inner := m.visibility(seen)
 		mark := ""
 		if optional {
@@ -129,6 +150,14 @@ func (ts *tsModule) stateType(s *shown, seen *guard) string {
 	switch {
 	case s.tag.has(wordInput): // the type's name is that of what the page sends
 		return "{ " + strings.Join(ts.members(s, seen), " ") + " }"
+	case t == nil && dynamic.IsUnion(s.typ):
+		own := map[string][]string{}
+		for _, m := range s.members {
+			if isVariant(s.typ, m.name) {
+				own[m.name] = ts.members(m.table.shown, m.guard)
+			}
+		}
+		return ts.union(s.typ, ts.members(s, seen), own)
 	case t == nil && s.kind == reflect.Struct:
 		return ts.named(s.typ, ts.members(s, seen))
 	case t == nil && s.kind == reflect.Array:
@@ -189,7 +218,7 @@ func (ts *tsModule) scalarType(t reflect.Type, show tag) string {
 		return plain
 	}
 	body := plain + "; // " + t.PkgPath() + "." + nameOf(t)
-	return ts.declare(t, body, func(name string) string { return "\nexport type " + name + " = " + body + "\n" })
+	return ts.declare(nameOf(t), body, func(name string) string { return "\nexport type " + name + " = " + body + "\n" })
 }
 
 func (ts *tsModule) wireType(t reflect.Type, show tag) string {
@@ -208,9 +237,23 @@ func (ts *tsModule) wireType(t reflect.Type, show tag) string {
 		return ts.scalarType(t, show)
 	case len(ts.wire[t]) == 0:
 		return "Record<string, never>"
+	case dynamic.IsUnion(t):
+		own := map[string][]string{}
+		for _, f := range ts.wire[t] {
+			if isVariant(t, f.name) {
+				own[f.name] = ts.wireMembers(f.typ.Elem())
+			}
+		}
+		return ts.union(t, ts.wireMembers(t), own)
 	}
-	var members []string
+	return ts.named(t, ts.wireMembers(t))
+}
+
+func (ts *tsModule) wireMembers(t reflect.Type) (members []string) {
 	for _, f := range ts.wire[t] {
+		if isVariant(t, f.name) {
+			continue
+		}
 		name := f.name
 		if !isIdentifier(name) {
 			name = string(appendString(nil, name))
@@ -220,5 +263,5 @@ func (ts *tsModule) wireType(t reflect.Type, show tag) string {
 		}
 		members = append(members, "readonly "+name+": "+ts.wireType(f.typ, f.show)+";")
 	}
-	return ts.named(t, members)
+	return members
 }

@@ -26,13 +26,16 @@ type wireField struct {
 
 // wireFields lists the fields of a struct that are sent.
 func wireFields(t reflect.Type, path string) (list []wireField, err error) {
-	tagged := false
+	tagged, isUnion := false, dynamic.IsUnion(t)
 	for _, f := range reflect.VisibleFields(t) {
 		show, err := parseTag(f.Tag, path+"."+f.Name)
 		if err != nil {
 			return nil, err
 		}
-		tagged = tagged || show.words != 0
+		if isUnion && f.Name == dynamic.UnknownField {
+			continue
+		}
+		tagged = tagged || show.words != 0 && !(isUnion && f.Name == dynamic.KindField) // which always has a tag
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if name == "-" || !f.IsExported() || isPromoting(f) || !isPromoted(t, f.Index) {
 			continue

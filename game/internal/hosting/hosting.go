@@ -13,6 +13,8 @@ type Host interface {
 
 // Extras are the methods for which game.Tick has none of its own.
 type Extras interface {
+	// NextID returns what NewID will return next, if its ids count up from there, and otherwise 0.
+	NextID() uint32
 	// SawAt is Saw for a given tick, in a game with an input delay.
 	SawAt(player, row, tick uint32) []int32
 	// SawByKeyOnly reports whether the match has an old format, in which structs.Saw does not compare ids.
@@ -46,6 +48,7 @@ func Of(h game.Host) Extras {
 
 type defaults struct{}
 
+func (defaults) NextID() uint32                     { return 0 }
 func (defaults) SawAt(_, _, _ uint32) []int32       { return nil }
 func (defaults) SawByKeyOnly() bool                 { return false }
 func (defaults) RevisedInput() bool                 { return true }

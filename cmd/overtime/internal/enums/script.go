@@ -22,14 +22,15 @@ func Declare(file []byte, values map[string][]string) []byte {
 	}
 	unions := map[[2]int][]string{} // by the place of a type; several paths lead to the members of one interface
 	for _, path := range slices.Sorted(maps.Keys(values)) {
-		at, found := locate(file, path)
-		if !found || string(file[at[0]:at[1]]) != "string" {
-			continue
-		}
-		for _, value := range values[path] {
-			text, _ := literal(constant.MakeString(value))
-			if !slices.Contains(unions[at], text) {
-				unions[at] = append(unions[at], text)
+		for _, at := range locate(file, path) {
+			if string(file[at[0]:at[1]]) != "string" {
+				continue
+			}
+			for _, value := range values[path] {
+				text, _ := literal(constant.MakeString(value))
+				if !slices.Contains(unions[at], text) {
+					unions[at] = append(unions[at], text)
+				}
 			}
 		}
 	}
@@ -46,29 +47,47 @@ func Declare(file []byte, values map[string][]string) []byte {
 // innermost matches the start of a type, and captures what its lists, maps and optional values contain.
 const innermost = `(?:readonly |\(|\{ readonly \[key: string\]: )*(\w+)`
 
-// locate returns the start and the end of the innermost type of a path, in a module of package structs.
-func locate(module []byte, path string) (at [2]int, found bool) {
+// locate returns the start and the end of the innermost type of a path, in a module of package structs. A common field
+// of a union has a place in each variant.
+func locate(module []byte, path string) [][2]int {
 	names := strings.Split(strings.ReplaceAll(path, "[]", ""), ".")
-	owner, before := "Game", ""
 	switch names[0] {
 	case "commands":
-		owner, before = "Commands", `\{ argument: `
+		return locateIn(module, "Commands", `\{ argument: `, names[1:])
 	case "replies":
-		owner, before = "Commands", `.*; reply: `
+		return locateIn(module, "Commands", `.*; reply: `, names[1:])
 	}
-	if owner != "Game" {
-		names = names[1:]
-	}
-	for _, name := range names {
-		m := regexp.MustCompile(`\nexport interface ` + regexp.QuoteMeta(owner) + ` \{(?:\n  .*)*?\n  (?:readonly )?` +
-			regexp.QuoteMeta(name) + `\??: ` + before + innermost).FindSubmatchIndex(module)
-		if m == nil {
-			return at, false
+	return locateIn(module, "Game", "", names)
+}
+
+// locateIn follows names from a type. before is what precedes the type of the first.
+func locateIn(module []byte, owner, before string, names []string) (places [][2]int) {
+	if m := regexp.MustCompile(`\nexport type ` + owner + ` = ([\w |]+);\n`).FindSubmatch(module); m != nil {
+		for variant := range strings.SplitSeq(string(m[1]), " | ") {
+			if len(names) > 1 && isVariant(module, variant, names[0]) {
+				return locateIn(module, variant, "", names[1:])
+			}
+			places = append(places, locateIn(module, variant, "", names)...)
 		}
-		at = [2]int{m[2], m[3]}
-		owner, before = string(module[at[0]:at[1]]), ""
+		return places
 	}
-	return at, true
+	m := regexp.MustCompile(`\nexport interface ` + owner + ` \{(?:\n  .*)*?\n  (?:readonly )?` +
+		regexp.QuoteMeta(names[0]) + `\??: ` + before + innermost).FindSubmatchIndex(module)
+	switch {
+	case m == nil:
+		return nil
+	case len(names) == 1:
+		return [][2]int{{m[2], m[3]}}
+	}
+	return locateIn(module, string(module[m[2]:m[3]]), "", names[1:])
+}
+
+var punctuation = regexp.MustCompile(`[\W_]`)
+
+// isVariant reports whether a step of a path, such as asFireBall, names the kind of an interface, such as fire-ball.
+func isVariant(module []byte, name, step string) bool {
+	m := regexp.MustCompile(`\nexport interface ` + name + ` \{\n  readonly kind: '(.*)';`).FindSubmatch(module)
+	return m != nil && strings.EqualFold("as"+punctuation.ReplaceAllString(string(m[1]), ""), step)
 }
 
 func declareInContract(file []byte, values map[string][]string) []byte {

@@ -12,6 +12,8 @@ type Writer struct {
 
 	// Visit, if not nil, is called for each struct of a marked type before it is written.
 	Visit func(t *Type, p Pointer)
+
+	collections []snapshot // that it has written; a handle is an index plus 1
 }
 
 func (w *Writer) Uint8(v uint8)     { w.Bytes = append(w.Bytes, v) }
@@ -44,7 +46,12 @@ func (w *Writer) Sized(write func()) {
 var ErrMalformed = errors.New("the engine has sent a malformed value")
 
 // A Reader reads what a Writer or its counterpart in JavaScript has written. Its methods panic with ErrMalformed.
-type Reader struct{ Bytes []byte }
+type Reader struct {
+	Bytes []byte
+
+	// Sent has written the collections to which the bytes refer. It may be nil if they refer to none.
+	Sent *Writer
+}
 
 func (r *Reader) take(n int) []byte {
 	if n > len(r.Bytes) {

@@ -3,9 +3,12 @@ package copying
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // otherValue takes the place of an enum's index before a string that is none of its values. Another version of the
@@ -37,6 +40,11 @@ func (t *Type) Write(w *Writer, p Pointer) {
 		for i := range t.rest {
 			t.rest[i].Type.Write(w, unsafe.Add(p, t.rest[i].Offset))
 		}
+		if t.union != nil {
+			t.union.write(w, p)
+		}
+	case Collection:
+		t.writeCollection(w, p)
 	case List, Array:
 		t.writeElements(w, p)
 	case Map:
@@ -71,6 +79,19 @@ func (t *Type) writeElements(w *Writer, p Pointer) {
 }
 
 func (t *Type) writeEntries(w *Writer, p Pointer) {
+	w.Uint32(uint32(t.Value(p).Len()))
+	t.Each(p, func(key, elem Pointer) {
+		t.Key.Write(w, key)
+		t.Elem.Write(w, elem)
+	})
+}
+
+// Each visits the entries of the map or the collection at p in the order of their keys. It must not change them.
+func (t *Type) Each(p Pointer, visit func(key, elem Pointer)) {
+	if t.Kind == Collection {
+		t.collection.Read((*dynamic.Pages)(p), nil, math.MaxInt, visit)
+		return
+	}
 	m := t.Value(p)
 	keys := m.MapKeys()
 	slices.SortFunc(keys, func(a, b reflect.Value) int {
@@ -82,14 +103,12 @@ func (t *Type) writeEntries(w *Writer, p Pointer) {
 		}
 		return cmp.Compare(a.String(), b.String())
 	})
-	w.Uint32(uint32(len(keys)))
 	key, elem := t.Key.New(), t.Elem.New()
 	keyValue, elemValue := t.Key.Value(key), t.Elem.Value(elem)
 	for _, k := range keys {
 		keyValue.Set(k)
 		elemValue.Set(m.MapIndex(k))
-		t.Key.Write(w, key)
-		t.Elem.Write(w, elem)
+		visit(key, elem)
 	}
 }
 
@@ -119,6 +138,11 @@ func (t *Type) Read(r *Reader, p Pointer) {
 		for i := range t.rest {
 			t.rest[i].Type.Read(r, unsafe.Add(p, t.rest[i].Offset))
 		}
+		if t.union != nil {
+			t.union.read(r, p)
+		}
+	case Collection:
+		t.readCollection(r, p)
 	case List, Array:
 		t.readElements(r, p)
 	case Map:
@@ -176,7 +200,7 @@ func (t *Type) readEntries(r *Reader, p Pointer) {
 func (t *Type) Normalize(p Pointer) {
 	var w Writer
 	t.Write(&w, p)
-	t.Read(&Reader{w.Bytes}, p)
+	t.Read(&Reader{Bytes: w.Bytes, Sent: &w}, p)
 }
 
 // KeepZeros undoes what Normalize does to the zero values of was, in a copy of it at p. So a value that has passed an
@@ -194,6 +218,9 @@ func (t *Type) KeepZeros(p, was Pointer) {
 	case Struct:
 		for _, f := range t.rest {
 			f.Type.KeepZeros(unsafe.Add(p, f.Offset), unsafe.Add(was, f.Offset))
+		}
+		if t.union != nil {
+			t.union.keepZeros(p, was)
 		}
 	case Array:
 		_, n := t.Elements(p)
@@ -223,6 +250,9 @@ func (t *Type) Check(p Pointer) error {
 		}
 	case Struct:
 		for _, f := range t.Fields {
+			if t.union != nil && f.Name == dynamic.KindField && t.union.isPacked(p) {
+				continue // package structs refuses that from players
+			}
 			if err := f.Type.Check(unsafe.Add(p, f.Offset)); err != nil {
 				return err
 			}

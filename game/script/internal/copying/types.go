@@ -3,7 +3,8 @@
 //
 // Numbers and bools have their natural widths. A string, a list and a map begin with their length, and an optional
 // value with a bool. The entries of a map are in the order of their keys. An enum is the index of its value. A struct
-// has its numbers and bools first, and then its other fields.
+// has its numbers and bools first, and then its other fields. A union is a struct of its common fields, the index of
+// its kind, and the struct of that variant.
 //
 // A value that has come back is canonical: its lists and maps are not nil, and its enums are not empty. So the saved
 // bytes do not depend on how often it was copied.
@@ -11,6 +12,7 @@ package copying
 
 import (
 	"reflect"
+	"strings"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game/internal/dynamic"
@@ -36,6 +38,7 @@ const (
 	Optional
 	Struct
 	Boxed // a struct in a map, which Go holds by a pointer so that it has an address
+	Collection
 )
 
 // A Type is a Go type with its way into an engine. It does not change, and any goroutine may use it.
@@ -52,6 +55,10 @@ type Type struct {
 	flat  bool    // the copy is the memory of the value
 	runs  []run   // of a struct's numbers and bools
 	rest  []Field // its other fields
+	union *union  // nil for any other struct
+
+	collection dynamic.Collection
+	hasMarked  bool // it or a type within it is marked
 }
 
 // A Field is a field of a struct.
@@ -60,6 +67,12 @@ type Field struct {
 	Tag    reflect.StructTag
 	Type   *Type
 	Offset uintptr // StructOf sets it
+}
+
+// Member returns the name of the field in TypeScript and in JSON.
+func (f *Field) Member() string {
+	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	return name
 }
 
 // run is adjacent memory.
@@ -88,7 +101,7 @@ func StringOf(values ...string) *Type {
 
 func container(t reflect.Type, kind Kind, least int, elem *Type) *Type {
 	x := newType(t, kind, least)
-	x.Elem = elem
+	x.Elem, x.hasMarked = elem, elem.hasMarked
 	return x
 }
 
@@ -124,15 +137,30 @@ func (t *Type) inlinesMarked() bool {
 
 // StructOf returns the type of a named struct. The names of its fields must be exported, and differ.
 func StructOf(name string, fields []Field, marked bool) *Type {
+	t := newStruct(name, fields, marked)
+	t.plan(t.Fields)
+	t.flat = !marked && len(t.rest) == 0 && uintptr(t.least) == t.size
+	return t
+}
+
+func newStruct(name string, fields []Field, marked bool) *Type {
 	list := []reflect.StructField{dynamic.NameField(name)}
 	for _, f := range fields {
 		list = append(list, reflect.StructField{Name: f.Name, Type: f.Type.Go, Tag: f.Tag})
 	}
 	t := newType(reflect.StructOf(list), Struct, 0)
-	t.Marked = marked
+	t.Marked, t.hasMarked = marked, marked
 	for i, f := range fields {
 		f.Offset = t.Go.Field(i + 1).Offset
-		t.Fields, t.least = append(t.Fields, f), t.least+f.Type.least
+		t.Fields, t.hasMarked = append(t.Fields, f), t.hasMarked || f.Type.hasMarked
+	}
+	return t
+}
+
+// plan decides how some fields of a struct are copied.
+func (t *Type) plan(fields []Field) {
+	for _, f := range fields {
+		t.least += f.Type.least
 		switch last := len(t.runs) - 1; {
 		case f.Type.Kind != Scalar:
 			t.rest = append(t.rest, f)
@@ -142,8 +170,6 @@ func StructOf(name string, fields []Field, marked bool) *Type {
 			t.runs = append(t.runs, run{f.Offset, f.Type.size})
 		}
 	}
-	t.flat = !marked && len(t.rest) == 0 && uintptr(t.least) == t.size
-	return t
 }
 
 // New returns a zero value.

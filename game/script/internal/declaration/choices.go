@@ -59,8 +59,8 @@ func choose(t *copying.Type, v any, r *game.Rand) any {
 		return chosen
 	case copying.Struct:
 		for _, f := range t.Fields {
-			if member, ok := object[f.Tag.Get("json")]; ok {
-				object[f.Tag.Get("json")] = choose(f.Type, member, r)
+			if member, ok := object[f.Member()]; ok {
+				object[f.Member()] = choose(f.Type, member, r)
 			}
 		}
 	}

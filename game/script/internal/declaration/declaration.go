@@ -16,6 +16,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // Protocol is the version of the declaration, and of all that a bundle and this program say to each other.
@@ -177,7 +178,14 @@ func (g *Game) makeType(t typeDocument) (*copying.Type, error) {
 		return copying.MapOf(g.Types[t.Key], g.Types[t.Elem]), nil
 	case "optional":
 		return copying.OptionalOf(g.Types[t.Elem]), nil
-	case "struct":
+	case "collection":
+		key, elem := g.Types[t.Key], g.Types[t.Elem]
+		c, err := structs.DynamicCollection(key.Go, elem.Go)
+		if err != nil {
+			return nil, err
+		}
+		return copying.CollectionOf(c, key, elem), nil
+	case "struct", "union":
 		return g.makeStruct(t)
 	}
 	return copying.ScalarOf(scalars[t.Kind]), nil
@@ -200,7 +208,11 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 		if slices.ContainsFunc(fields, func(x copying.Field) bool { return strings.EqualFold(x.Name, name) }) {
 			return nil, fmt.Errorf("%s.%s differs from another field only in case; rename one", t.Name, f.Name)
 		}
-		tag := "json:" + strconv.Quote(f.Name)
+		member := f.Name
+		if t.Kind == "union" && dynamic.IsVariantField(name) {
+			member += ",omitempty"
+		}
+		tag := "json:" + strconv.Quote(member)
 		for _, key := range []string{"show", "save", "round", "input"} {
 			value, tagged := f.Tags[key]
 			if key == "save" {
@@ -211,6 +223,9 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 			}
 		}
 		fields = append(fields, copying.Field{Name: name, Tag: reflect.StructTag(tag), Type: g.Types[f.Type]})
+	}
+	if t.Kind == "union" {
+		return copying.UnionOf(t.Name, fields, t.Marked), nil
 	}
 	return copying.StructOf(t.Name, fields, t.Marked), nil
 }

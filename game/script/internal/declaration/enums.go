@@ -39,12 +39,12 @@ func (e enums) add(path string, t *copying.Type) {
 		e[path] = t.Values
 	case copying.Optional, copying.Boxed:
 		e.add(path, t.Elem)
-	case copying.List, copying.Array, copying.Map:
+	case copying.List, copying.Array, copying.Map, copying.Collection:
 		e.add(path+"{}", t.Key)
 		e.add(path+"[]", t.Elem)
 	case copying.Struct:
 		for _, f := range t.Fields {
-			e.add(path+"."+f.Tag.Get("json"), f.Type)
+			e.add(path+"."+f.Member(), f.Type)
 		}
 	}
 }

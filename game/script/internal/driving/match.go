@@ -62,7 +62,7 @@ func (m *match) do(q *request) (any, error) {
 	case "answer":
 		return nil, m.answer(q)
 	case "state":
-		return plain(m.declared.State.Value(m.tested().WholeState())), nil
+		return plain(m.declared.State, m.tested().WholeState()), nil
 	case "players":
 		return m.players(), nil
 	case "scores":
@@ -107,7 +107,7 @@ func (m *match) doForPlayer(q *request) (any, error) {
 		if state == nil {
 			return nil, errors.New("players receive nothing before the first step")
 		}
-		return plain(m.declared.State.Value(state)), nil
+		return plain(m.declared.State, state), nil
 	default:
 		return nil, fmt.Errorf("there is no operation %q", q.Op)
 	}

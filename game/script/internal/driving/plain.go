@@ -4,44 +4,48 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game/script/internal/copying"
 )
 
-// plain returns a value of a declared type for package json, which by itself refuses an infinity. That becomes a
-// string, which Number reads.
-func plain(v reflect.Value) any {
-	switch v.Kind() {
-	case reflect.Float32, reflect.Float64:
-		if math.IsInf(v.Float(), 1) {
-			return "Infinity"
-		} else if math.IsInf(v.Float(), -1) {
-			return "-Infinity"
+// plain returns the value at p for package json, which by itself refuses an infinity. That becomes a string, which
+// Number reads.
+func plain(t *copying.Type, p unsafe.Pointer) any {
+	switch t.Kind {
+	case copying.Optional, copying.Boxed:
+		if to := *(*unsafe.Pointer)(p); to != nil {
+			return plain(t.Elem, to)
 		}
-		return v.Float()
-	case reflect.Pointer:
-		if v.IsNil() {
-			return nil
-		}
-		return plain(v.Elem())
-	case reflect.Slice, reflect.Array:
-		list := make([]any, v.Len())
+		return nil
+	case copying.List, copying.Array:
+		first, n := t.Elements(p)
+		list := make([]any, n)
 		for i := range list {
-			list[i] = plain(v.Index(i))
+			list[i] = plain(t.Elem, t.At(first, i))
 		}
 		return list
-	case reflect.Map:
+	case copying.Map, copying.Collection:
 		entries := object{}
-		for key, elem := range v.Seq2() {
-			entries[fmt.Sprint(plain(key))] = plain(elem)
-		}
+		t.Each(p, func(key, elem unsafe.Pointer) { entries[fmt.Sprint(plain(t.Key, key))] = plain(t.Elem, elem) })
 		return entries
-	case reflect.Struct:
+	case copying.Struct:
 		fields := object{}
-		for i := 1; i < v.NumField(); i++ { // after dynamic.NameField
-			fields[v.Type().Field(i).Tag.Get("json")] = plain(v.Field(i))
+		for _, f := range t.Fields {
+			fields[f.Member()] = plain(f.Type, unsafe.Add(p, f.Offset))
 		}
 		return fields
-	case reflect.Int64: // also a game.Time
-		return v.Int()
 	}
-	return v.Interface()
+	switch v := t.Value(p); {
+	case v.CanFloat() && math.IsInf(v.Float(), 1):
+		return "Infinity"
+	case v.CanFloat() && math.IsInf(v.Float(), -1):
+		return "-Infinity"
+	case v.CanFloat():
+		return v.Float()
+	case v.Kind() == reflect.Int64: // also a game.Time
+		return v.Int()
+	default:
+		return v.Interface()
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -21,6 +22,7 @@ func writeTick(w *copying.Writer, t *structs.Tick, clock bool) {
 	} else {
 		w.Float64(0)
 	}
+	w.Uint32(hosting.Of(t.Host).NextID())
 	w.Sized(func() { // most ticks never look at these
 		w.Uint32(uint32(len(t.Players)))
 		for i := range t.Players {

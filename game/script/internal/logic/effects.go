@@ -13,6 +13,8 @@ import (
 func (r *response) effect(item uint8) {
 	in, t := &r.reader, r.tick
 	switch item {
+	case itemNewID:
+		t.NewID()
 	case itemSend:
 		t.Send(game.Channel(in.Uint32()), r.value())
 	case itemSendPredicted:
@@ -122,6 +124,8 @@ func (r *response) answer(item uint8) {
 	switch item {
 	case itemAskID:
 		out.Uint32(t.NewID())
+	case itemAskRun:
+		r.answerRun()
 	case itemAskAfter:
 		out.Uint32(t.After(in.Float64(), r.value()))
 	case itemAskAt:

@@ -27,6 +27,7 @@ type exchange struct {
 	tenant   Tenant
 	party    []string // see PlayerIDs
 	settings []byte   // see Settings
+	recent   *recent  // nil if the sessions get no state
 
 	// What the handlers work on; each may be nil.
 	script *script
@@ -68,6 +69,7 @@ func (x *exchange) Settings() []byte { return x.settings }
 func (x *exchange) begin(op uint8) *copying.Writer {
 	if x.buffers == nil {
 		x.buffers = allBuffers.Get().(*buffers)
+		x.reader.Sent = &x.request
 		if x.Index > 0 {
 			x.request.Uint8(opGame)
 			x.request.Uint32(uint32(x.Index))
@@ -104,7 +106,8 @@ func (x *exchange) close() {
 		x.waited += x.session.Close()
 	}
 	if x.buffers != nil {
-		*x.buffers = buffers{request: copying.Writer{Bytes: x.request.Bytes[:0]}, calls: x.calls[:0]}
+		x.request.Reset()
+		x.calls, x.reader = x.calls[:0], copying.Reader{}
 		allBuffers.Put(x.buffers)
 	}
 	x.session, x.buffers = nil, nil
@@ -257,6 +260,8 @@ func (r *response) item(item uint8) {
 		r.rand.Hi = in.Uint64()
 	case itemState:
 		r.State.Read(in, r.script.state)
+	case itemUsedRun:
+		(*r.recent)[in.Uint32()].unused = 0
 	case itemBots:
 		r.script.known.bots = new(in.Uint32())
 	case itemResult:

@@ -2,7 +2,8 @@
 // the same handlers would have done in Go.
 //
 // An ordinary tick is one request: the state, each player's input, the step, and the state again. What a handler does
-// with its tick comes back as a list of effects. Only a method with a result, such as newID, needs a question.
+// with its tick comes back as a list of effects. Only a method with a result, such as after, needs a question, and so
+// does an element of a collection that no recent tick has read.
 package logic
 
 import (
@@ -133,6 +134,7 @@ func (p *program) alone(handler int, x *exchange, write func(*copying.Writer), r
 type botMemory struct {
 	json   string // since no engine keeps anything
 	tenant Tenant
+	runs   recent
 }
 
 // think is structs.Rules.Bot.
@@ -142,13 +144,13 @@ func (p *program) think(handler int, view unsafe.Pointer, b *structs.Bot) {
 		memory = &botMemory{tenant: p.newTenant()}
 		b.Memory = memory
 	}
-	x := &exchange{bot: b, rand: b.Rand, tenant: memory.tenant}
+	x := &exchange{bot: b, rand: b.Rand, tenant: memory.tenant, recent: &memory.runs}
 	_ = p.alone(handler, x, func(w *copying.Writer) { // it cannot refuse
 		for _, n := range [...]uint32{b.Player, b.Tick, uint32(b.Hz), uint32(b.Skill)} {
 			w.Uint32(n)
 		}
 		w.String(memory.json)
-		p.State.Write(w, view)
+		x.writeState(view)
 	}, func(r *copying.Reader) { memory.json = r.String() })
 }
 
@@ -157,7 +159,7 @@ func (p *program) room(handler int, request []byte) (settings []byte, err error)
 	t := p.Handlers[handler].Argument
 	argument := t.New()
 	if len(request) > 0 {
-		err = declaration.DecodeStrictly(request, t.Value(argument).Addr().Interface())
+		err = structs.DynamicDecode(request, t.Value(argument).Addr().Interface())
 	}
 	if err != nil {
 		return nil, errors.New("the request for a room has an unknown field, or a value of the wrong type")

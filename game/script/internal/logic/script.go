@@ -24,6 +24,8 @@ type script struct {
 	opened   bool // the request or the engine has a copy of the state
 	stale    bool // and handlers have run on it, or are queued
 
+	runs struct{ changes, looks, sights recent } // by the kind of session
+
 	known    facts
 	granted  map[uint32]game.Viewpoint // by player, as of their last question; only those that are not zero
 	doorTime time.Duration             // see DoorTime
@@ -39,7 +41,7 @@ type facts struct {
 
 func (p *program) newScript(state unsafe.Pointer, tick *structs.Tick, host dynamic.Host) dynamic.Script {
 	s := &script{state: state, matchTick: tick, host: host}
-	s.exchange = exchange{program: p, script: s, tenant: p.newTenant()}
+	s.exchange = exchange{program: p, script: s, tenant: p.newTenant(), recent: &s.runs.changes}
 	p.State.Normalize(state)
 	return s
 }
@@ -176,7 +178,8 @@ func (s *script) prepare(role dynamic.Role, c dynamic.Call) {
 }
 
 func (s *script) openCopy(role dynamic.Role, c dynamic.Call) {
-	s.State.Write(s.begin(opOpen), s.state)
+	s.begin(opOpen)
+	s.writeState(s.state)
 	s.tick, s.rand = nil, nil
 	s.replays = true // or it cannot be told, without a tick
 	switch role {
@@ -233,7 +236,7 @@ func (s *script) writeArguments(handler int, c dynamic.Call) {
 // look runs a handler that must not change the state, on a copy of its own. write and read may be nil.
 func (s *script) look(handler int, party []string, write func(*copying.Writer), read func(*copying.Reader)) error {
 	s.Sync()
-	x := &exchange{program: s.program, tenant: s.tenant, party: party, readResult: read}
+	x := &exchange{program: s.program, tenant: s.tenant, party: party, recent: &s.runs.looks, readResult: read}
 	door := s.Handlers[handler].Role == dynamic.Door
 	defer func() {
 		x.close()
@@ -242,7 +245,8 @@ func (s *script) look(handler int, party []string, write func(*copying.Writer), 
 			s.doorTime += x.spent
 		}
 	}()
-	s.State.Write(x.begin(opOpen), s.state)
+	x.begin(opOpen)
+	x.writeState(s.state)
 	x.call(handler, 0)
 	x.request.Uint32(0)
 	if write != nil {
@@ -297,7 +301,7 @@ func (s *script) Sees(handler int, players []uint32, player uint32, at unsafe.Po
 
 func (s *script) askSights(players []uint32) *sights {
 	v := &sights{players: players, index: map[element]int{}}
-	x := &exchange{program: s.program, tenant: s.tenant, party: s.party}
+	x := &exchange{program: s.program, tenant: s.tenant, party: s.party, recent: &s.runs.sights}
 	x.readResult = func(r *copying.Reader) { v.seen = slices.Clone(r.Sized()) }
 	defer func() {
 		x.close()
@@ -310,7 +314,7 @@ func (s *script) askSights(players []uint32) *sights {
 		v.index[element{t, at}] = count
 		count++
 	}
-	s.State.Write(w, s.state)
+	x.writeState(s.state)
 	for i := range s.Handlers { // for the engine to name one by its index
 		x.calls = append(x.calls, call{handler: i})
 	}

@@ -85,15 +85,12 @@ func (Tree[K, V]) entries(leaf *Page) []Entry[K, V] {
 	return unsafe.Slice((*Entry[K, V])(leaf.First), leaf.Len)
 }
 
-func (Tree[K, V]) leaf(entries []Entry[K, V]) *Page {
-	if len(entries) == 0 {
-		return nil
-	}
-	return &Page{First: unsafe.Pointer(&entries[0]), Len: len(entries)}
+func (t Tree[K, V]) keyed() keyed[K] {
+	return keyed[K]{t.LeafSize, unsafe.Sizeof(Entry[K, V]{}), typedMemory[Entry[K, V]]{}}
 }
 
 // child returns the index of the child in which a key is, or belongs.
-func (Tree[K, V]) child(p *Page, key K) (i int) {
+func child[K cmp.Ordered](p *Page, key K) (i int) {
 	for last := len(p.Children) - 1; i < last; {
 		if middle := (i + last + 1) / 2; *(*K)(p.Children[middle].First) <= key {
 			i = middle
@@ -104,29 +101,36 @@ func (Tree[K, V]) child(p *Page, key K) (i int) {
 	return i
 }
 
-// search returns where a key is, or belongs, in a leaf.
-func (t Tree[K, V]) search(leaf *Page, key K) (i int, found bool) {
-	entries := t.entries(leaf)
-	for end := len(entries); i < end; {
-		if middle := (i + end) / 2; entries[middle].Key < key {
+// search returns where a key is, or belongs, in a leaf whose entries have a size.
+func search[K cmp.Ordered](leaf *Page, stride uintptr, key K) (i int, found bool) {
+	for end := leaf.Len; i < end; {
+		if middle := (i + end) / 2; *(*K)(unsafe.Add(leaf.First, uintptr(middle)*stride)) < key {
 			i = middle + 1
 		} else {
 			end = middle
 		}
 	}
-	return i, i < len(entries) && entries[i].Key == key
+	return i, i < leaf.Len && *(*K)(unsafe.Add(leaf.First, uintptr(i)*stride)) == key
 }
 
-// Find returns the value of a key, which must not be modified, or nil.
-func (t Tree[K, V]) Find(p *Page, key K) *V {
+// find returns the entry of a key, or nil.
+func find[K cmp.Ordered](p *Page, stride uintptr, key K) unsafe.Pointer {
 	if p == nil {
 		return nil
 	}
 	for p.Children != nil {
-		p = p.Children[t.child(p, key)]
+		p = p.Children[child(p, key)]
 	}
-	if i, found := t.search(p, key); found {
-		return &t.entries(p)[i].Value
+	if i, found := search(p, stride, key); found {
+		return unsafe.Add(p.First, uintptr(i)*stride)
+	}
+	return nil
+}
+
+// Find returns the value of a key, which must not be modified, or nil.
+func (Tree[K, V]) Find(p *Page, key K) *V {
+	if e := find(p, unsafe.Sizeof(Entry[K, V]{}), key); e != nil {
+		return &(*Entry[K, V])(e).Value
 	}
 	return nil
 }
@@ -138,14 +142,14 @@ func (t Tree[K, V]) Run(p *Page, from K, after bool) []Entry[K, V] {
 		return nil
 	}
 	if p.Children == nil {
-		i, found := t.search(p, from)
+		i, found := search(p, unsafe.Sizeof(Entry[K, V]{}), from)
 		if found && after {
 			i++
 		}
 		return t.entries(p)[i:]
 	}
-	for _, child := range p.Children[t.child(p, from):] {
-		if run := t.Run(child, from, after); len(run) > 0 {
+	for _, next := range p.Children[child(p, from):] {
+		if run := t.Run(next, from, after); len(run) > 0 {
 			return run
 		}
 	}
@@ -154,92 +158,10 @@ func (t Tree[K, V]) Run(p *Page, from K, after bool) []Entry[K, V] {
 
 // Set adds or replaces an entry.
 func (t Tree[K, V]) Set(root *Page, e *Entry[K, V]) *Page {
-	if root == nil {
-		return t.leaf([]Entry[K, V]{*e})
-	}
-	left, right := t.set(root, e, true)
-	if right == nil {
-		return left
-	}
-	return inner([]*Page{left, right})
-}
-
-// set returns the page that replaces p, and a second one if it has split. last says that p ends the tree. Appending
-// there leaves full pages as they are, because most keys are counted up.
-func (t Tree[K, V]) set(p *Page, e *Entry[K, V], last bool) (left, right *Page) {
-	if p.Children == nil {
-		return t.setInLeaf(p, e, last)
-	}
-	i := t.child(p, e.Key)
-	left, right = t.set(p.Children[i], e, last && i == len(p.Children)-1)
-	switch {
-	case right == nil:
-		return p.With(i, left), nil
-	case left == p.Children[i] && len(p.Children) == fanout:
-		return p, inner([]*Page{right})
-	}
-	all := splice(p.Children, i, i+1, left, right)
-	if len(all) <= fanout {
-		return inner(all), nil
-	}
-	return inner(clone(all[:len(all)/2])), inner(clone(all[len(all)/2:]))
-}
-
-func (t Tree[K, V]) setInLeaf(p *Page, e *Entry[K, V], last bool) (left, right *Page) {
-	i, found := t.search(p, e.Key)
-	switch {
-	case found:
-		return t.leaf(splice(t.entries(p), i, i+1, *e)), nil
-	case last && i >= t.LeafSize:
-		return p, t.leaf([]Entry[K, V]{*e})
-	}
-	all := splice(t.entries(p), i, i, *e)
-	if len(all) <= t.LeafSize {
-		return t.leaf(all), nil
-	}
-	return t.leaf(clone(all[:len(all)/2])), t.leaf(clone(all[len(all)/2:]))
-}
-
-// Delete removes the entry of a key. It returns root if there is none.
-func (t Tree[K, V]) Delete(root *Page, key K) *Page {
-	if t.Find(root, key) == nil {
-		return root
-	}
-	for root = t.delete(root, key); root != nil && len(root.Children) == 1; {
-		root = root.Children[0]
-	}
+	root, slot := t.keyed().insert(root, e.Key)
+	*(*Entry[K, V])(slot) = *e
 	return root
 }
 
-func (t Tree[K, V]) delete(p *Page, key K) *Page {
-	if p.Children == nil {
-		i, _ := t.search(p, key)
-		return t.leaf(splice(t.entries(p), i, i+1))
-	}
-	i := t.child(p, key)
-	child := t.delete(p.Children[i], key)
-	switch {
-	case child == nil:
-		return inner(splice(p.Children, i, i+1))
-	case i > 0 && t.fit(p.Children[i-1], child):
-		return inner(splice(p.Children, i-1, i+1, t.merge(p.Children[i-1], child)))
-	case i+1 < len(p.Children) && t.fit(child, p.Children[i+1]):
-		return inner(splice(p.Children, i, i+2, t.merge(child, p.Children[i+1])))
-	}
-	return p.With(i, child)
-}
-
-// fit reports whether two neighbours fit into one page that will not split again at once.
-func (t Tree[K, V]) fit(a, b *Page) bool {
-	if a.Children == nil {
-		return a.Len+b.Len <= t.LeafSize*7/8
-	}
-	return len(a.Children)+len(b.Children) <= fanout*7/8
-}
-
-func (t Tree[K, V]) merge(a, b *Page) *Page {
-	if a.Children == nil {
-		return t.leaf(splice(t.entries(b), 0, 0, t.entries(a)...))
-	}
-	return inner(splice(b.Children, 0, 0, a.Children...))
-}
+// Delete removes the entry of a key. It returns root if there is none.
+func (t Tree[K, V]) Delete(root *Page, key K) *Page { return t.keyed().remove(root, key) }

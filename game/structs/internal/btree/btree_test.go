@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 	"unsafe"
@@ -82,7 +83,7 @@ func TestTreesAndTheirSnapshotsEqualMaps(t *testing.T) {
 func TestBuildSortsAndFindsDuplicates(t *testing.T) {
 	for _, modulus := range []int{1000, 700} {
 		want := map[int]int{}
-		root, duplicate := tree.Build(1000, func(i int, p unsafe.Pointer) bool {
+		root, duplicate := tree.Untyped().Build(1000, func(i int, p unsafe.Pointer) bool {
 			key := i * 37 % modulus
 			if *(*Entry[int, int])(p) = (Entry[int, int]{key, -key}); i%9 != 0 {
 				want[key] = -key
@@ -92,5 +93,36 @@ func TestBuildSortsAndFindsDuplicates(t *testing.T) {
 		if check(t, root, want); (duplicate != nil) != (modulus < 1000) {
 			t.Errorf("modulus %d: duplicate %v", modulus, duplicate)
 		}
+	}
+}
+
+func TestAReflectedTreeEqualsAMap(t *testing.T) {
+	r, reflected := rand.New(rand.NewPCG(3, 4)), Reflected[int](reflect.TypeFor[Entry[int, int]](), tree.LeafSize)
+	var root *Page
+	want := map[int]int{}
+	for i := range 3000 {
+		e := (Entry[int, int]{r.IntN(900), i})
+		if i%4 == 3 {
+			root = reflected.DeleteEntry(root, unsafe.Pointer(&e))
+			delete(want, e.Key)
+		} else {
+			root, want[e.Key] = reflected.SetEntry(root, unsafe.Pointer(&e)), i
+		}
+	}
+	check(t, root, want)
+	var got, rest []*Page
+	from := 450
+	reflected.LeavesFrom(root, unsafe.Pointer(&from), func(leaf *Page) bool {
+		got = append(got, leaf)
+		return len(got) < 20
+	})
+	root.EachLeaf(func(leaf *Page) {
+		if *(*int)(leaf.First) <= from {
+			rest = nil
+		}
+		rest = append(rest, leaf)
+	})
+	if !slices.Equal(got, rest[:20]) {
+		t.Error("LeavesFrom has visited other leaves")
 	}
 }

@@ -1,12 +1,15 @@
 package btree
 
 import (
+	"cmp"
+	"reflect"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game/internal/heapsort"
 )
 
 // Untyped is a [Tree] for callers that know its types only by reflection. The pointers are to values of its [Entry].
+// Where only the key counts, a pointer to a key will do.
 type Untyped interface {
 	// Build returns a tree of count entries, which fill sets one by one, in any order. It leaves out those for which
 	// fill returns false. Of entries with equal keys it keeps one, and returns another as duplicate.
@@ -17,25 +20,52 @@ type Untyped interface {
 	SetEntry(root *Page, entry unsafe.Pointer) *Page
 	// DeleteEntry is Delete for the key of an entry.
 	DeleteEntry(root *Page, entry unsafe.Pointer) *Page
+	// LeavesFrom visits the leaves of a tree that is not empty in order, from the one in which the key of an entry
+	// belongs, until visit returns false. It reports whether it has reached the end.
+	LeavesFrom(root *Page, entry unsafe.Pointer, visit func(leaf *Page) bool) bool
+}
+
+// Untyped returns the same operations without their types.
+func (t Tree[K, V]) Untyped() Untyped { return t.keyed() }
+
+// Reflected returns the operations for a struct that has the fields of an [Entry], and is made at run time.
+func Reflected[K cmp.Ordered](entry reflect.Type, leafSize int) Untyped {
+	return keyed[K]{leafSize, entry.Size(), reflectedMemory{entry, reflect.SliceOf(entry)}}
+}
+
+type reflectedMemory struct{ entry, list reflect.Type }
+
+func (m reflectedMemory) make(n int) unsafe.Pointer {
+	return reflect.MakeSlice(m.list, n, n).UnsafePointer()
+}
+
+func (m reflectedMemory) copy(to, from unsafe.Pointer, n int) {
+	reflect.Copy(reflect.SliceAt(m.entry, to, n), reflect.SliceAt(m.entry, from, n))
 }
 
 // Build implements [Untyped].
-func (t Tree[K, V]) Build(count int, fill func(int, unsafe.Pointer) bool) (root *Page, duplicate unsafe.Pointer) {
-	all, sorted := make([]Entry[K, V], 0, count), true
+func (t keyed[K]) Build(count int, fill func(int, unsafe.Pointer) bool) (root *Page, duplicate unsafe.Pointer) {
+	if count == 0 {
+		return nil, nil
+	}
+	all, sorted := &Page{First: t.make(count)}, true
 	for i := range count {
-		n := len(all)
-		if all = append(all, Entry[K, V]{}); !fill(i, unsafe.Pointer(&all[n])) {
-			all = all[:n]
-		} else if n > 0 && all[n-1].Key >= all[n].Key {
-			sorted = false
+		n := all.Len
+		if !fill(i, t.at(all, n)) {
+			t.copy(t.at(all, n), t.make(1), 1)
+			continue
 		}
+		all.Len++
+		sorted = sorted && (n == 0 || t.key(all, n-1) < t.key(all, n))
 	}
 	if !sorted {
 		all, duplicate = t.sort(all)
 	}
-	level := split(all, t.LeafSize, t.leaf)
+	// The pages get copies, so that none keeps the memory of another alive.
+	level := split(all.Len, t.leafSize, func(from, to int) *Page { return t.slice(all, from, to) })
 	for len(level) > 1 {
-		level = split(level, fanout, inner)
+		children := level
+		level = split(len(children), fanout, func(from, to int) *Page { return inner(clone(children[from:to])) })
 	}
 	if len(level) == 0 {
 		return nil, nil
@@ -43,40 +73,56 @@ func (t Tree[K, V]) Build(count int, fill func(int, unsafe.Pointer) bool) (root 
 	return level[0], duplicate
 }
 
-// sort returns entries in order and without duplicates, in other memory.
-func (Tree[K, V]) sort(all []Entry[K, V]) (sorted []Entry[K, V], duplicate unsafe.Pointer) {
-	order := make([]*Entry[K, V], len(all))
-	for i := range all {
-		order[i] = &all[i]
+// sort returns the entries of a leaf in order and without duplicates, in other memory.
+func (t keyed[K]) sort(all *Page) (sorted *Page, duplicate unsafe.Pointer) {
+	order := make([]*K, all.Len)
+	for i := range order {
+		order[i] = (*K)(t.at(all, i))
 	}
-	heapsort.Sort(len(order), func(i, j int) bool { return order[i].Key < order[j].Key },
+	heapsort.Sort(len(order), func(i, j int) bool { return *order[i] < *order[j] },
 		func(i, j int) { order[i], order[j] = order[j], order[i] })
-	sorted = make([]Entry[K, V], 0, len(all))
-	for i, e := range order {
-		if i > 0 && order[i-1].Key == e.Key {
-			duplicate = unsafe.Pointer(e)
+	sorted = &Page{First: t.make(all.Len)}
+	for i, key := range order {
+		if i > 0 && *order[i-1] == *key {
+			duplicate = unsafe.Pointer(key)
 		} else {
-			sorted = append(sorted, *e)
+			t.copy(t.at(sorted, sorted.Len), unsafe.Pointer(key), 1)
+			sorted.Len++
 		}
 	}
 	return sorted, duplicate
 }
 
-// split makes pages of up to size items each. They get copies, so that no page keeps the memory of another alive.
-func split[T any](items []T, size int, page func([]T) *Page) (pages []*Page) {
-	for from := 0; from < len(items); from += size {
-		pages = append(pages, page(clone(items[from:min(from+size, len(items))])))
+// split makes pages of up to size items each.
+func split(items, size int, page func(from, to int) *Page) (pages []*Page) {
+	for from := 0; from < items; from += size {
+		pages = append(pages, page(from, min(from+size, items)))
 	}
 	return pages
 }
 
 // CloneLeaf implements [Untyped].
-func (t Tree[K, V]) CloneLeaf(leaf *Page) *Page { return t.leaf(clone(t.entries(leaf))) }
+func (t keyed[K]) CloneLeaf(leaf *Page) *Page { return t.slice(leaf, 0, leaf.Len) }
 
 // SetEntry implements [Untyped].
-func (t Tree[K, V]) SetEntry(root *Page, e unsafe.Pointer) *Page {
-	return t.Set(root, (*Entry[K, V])(e))
+func (t keyed[K]) SetEntry(root *Page, e unsafe.Pointer) *Page {
+	root, slot := t.insert(root, *(*K)(e))
+	t.copy(slot, e, 1)
+	return root
 }
 
 // DeleteEntry implements [Untyped].
-func (t Tree[K, V]) DeleteEntry(root *Page, e unsafe.Pointer) *Page { return t.Delete(root, *(*K)(e)) }
+func (t keyed[K]) DeleteEntry(root *Page, e unsafe.Pointer) *Page { return t.remove(root, *(*K)(e)) }
+
+// LeavesFrom implements [Untyped].
+func (t keyed[K]) LeavesFrom(p *Page, e unsafe.Pointer, visit func(*Page) bool) bool {
+	if p.Children == nil {
+		return visit(p)
+	}
+	for _, next := range p.Children[child(p, *(*K)(e)):] {
+		if !t.LeavesFrom(next, e, visit) {
+			return false
+		}
+	}
+	return true
+}

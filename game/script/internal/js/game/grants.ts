@@ -1,7 +1,7 @@
 import type { Handler, Outcome, Refusal } from './handlers.ts';
 import { checkKind, handler, type Sender } from './internal.ts';
 import type { Tick } from './tick.ts';
-import type { AnyType, Type } from './types.ts';
+import type { Type } from './types.ts';
 
 /** What becomes of a grant. */
 export interface GrantOptions {
@@ -17,7 +17,7 @@ export interface Grant<T> extends GrantOptions {
   /** 1 to 32 lower-case letters, digits and hyphens. */
   readonly name: string;
   /** The type of its value, which has up to 4 KiB as JSON. */
-  readonly type: AnyType & (() => T);
+  readonly type: Type<T>;
   /**
    * Gives a value to the player with the id `to`, and returns at once. `from` is the id of the player who pays for it,
    * or `''` for a reward. Take the value out of their save in the same tick. In prediction, it does nothing.

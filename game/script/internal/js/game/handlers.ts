@@ -115,7 +115,7 @@ export function settings<S, C>(
   run: (state: S, settings: C) => Refusal | void,
 ): Handler<S, 'settings'> {
   shapeOf(type, 'the type for settings');
-  return handler('settings', run, { argument: type, defaults: type(defaults) });
+  return handler('settings', run, { argument: type, defaults: type.shape.make(defaults) });
 }
 
 /** A request for a room, which has only the fields that the player has given. */
@@ -123,15 +123,15 @@ export type RoomRequest<Q> = Q extends unknown[] | Map<unknown, unknown> ? Q : {
 
 /** Returns a type in which each field of a struct can be `null`. */
 function withOptionalFields(type: AnyType): AnyType {
-  const { name, fields } = type.shape;
-  if (!fields) return type;
+  const { kind, name, fields = [] } = type.shape;
+  if (kind !== 'struct') return type;
   const loose = (f: AnyType) => (f.shape.kind === 'optional' ? f : optional(withOptionalFields(f) as Type<unknown>));
   return struct(name, Object.fromEntries(fields.map(([key, field]) => [key, loose(field)])));
 }
 
 /** Returns a value of such a type without those fields. */
-function givenFields({ fields }: Shape, value: unknown): unknown {
-  if (!fields) return value;
+function givenFields({ kind, fields = [] }: Shape, value: unknown): unknown {
+  if (kind !== 'struct') return value;
   const all = value as Record<string, unknown>;
   const given = fields.filter(([key]) => all[key] !== null);
   return Object.fromEntries(given.map(([key, field]) => [key, givenFields(field.shape, all[key])]));
@@ -203,9 +203,9 @@ export interface Service<Q, A> extends ServiceOptions {
   /** 1 to 32 lower-case letters, digits and hyphens. */
   readonly name: string;
   /** The type that it takes. */
-  readonly request: AnyType & (() => Q);
+  readonly request: Type<Q>;
   /** The type that it returns. */
-  readonly reply: AnyType & (() => A);
+  readonly reply: Type<A>;
 }
 
 /** Declares a service. The rules must have an {@link answer} or {@link awaiting} for it, or list it in `services`. */

@@ -1,10 +1,11 @@
 /**
  * `overtime/game` declares the state and the rules of a game.
  *
- * Handlers get the state as plain objects, which last for one tick. Only what the declared state holds afterwards is
+ * Handlers get the state as objects that last for one tick. Only what the declared state holds afterwards is
  * kept, sent to players, and continued on another node.
  * @module
  */
+export * from './collection.ts';
 export * from './grants.ts';
 export * from './handlers.ts';
 export * from './math.ts';
@@ -13,3 +14,4 @@ export * from './rules.ts';
 export * from './tick.ts';
 export * from './transfers.ts';
 export * from './types.ts';
+export * from './union.ts';

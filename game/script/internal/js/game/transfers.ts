@@ -1,7 +1,7 @@
 import type { Handler } from './handlers.ts';
 import { checkKind, handler, type Sender } from './internal.ts';
 import type { Tick } from './tick.ts';
-import type { AnyType, Type } from './types.ts';
+import type { Type } from './types.ts';
 
 /** The match that receives a transfer. */
 export interface Destination {
@@ -20,7 +20,7 @@ export interface Transfer<T> {
   /** 1 to 32 lower-case letters, digits and hyphens. */
   readonly name: string;
   /** The type of its data. */
-  readonly type: AnyType & (() => T);
+  readonly type: Type<T>;
   /**
    * Starts a transfer and returns at once. Remove whatever the data stands for from the state in the same tick. The
    * players keep their seats until the {@link outcome}. Without players, the destination must have a name. In

@@ -1,3 +1,5 @@
+import { factory, fill, structShape, tagMethods } from './values.ts';
+
 /** What the server knows of a type. Games have no use for it. */
 export interface Shape {
   readonly kind: string;
@@ -6,49 +8,63 @@ export interface Shape {
   readonly elem?: Shape;
   readonly length?: number;
   readonly values?: readonly string[];
+  /** Of a union, they are as Go has them: the common ones, `kind`, and an optional struct for each variant. */
   readonly fields?: readonly (readonly [name: string, type: AnyType])[];
+  /** The values of a union as handlers have them, by kind. @internal */
+  readonly variants?: ReadonlyMap<string, Shape>;
+  /** That extends a struct. @internal */
+  readonly class?: Function | undefined;
+  /** Returns a new value. @internal */
+  make(fields?: object): unknown;
 }
 
 /** Any {@link Type}, as a constraint. */
 export interface AnyType {
-  (): unknown;
   /** For the server. */
   readonly shape: Shape;
   /** For the server. */
   readonly tags: Readonly<Record<string, string>>;
 }
 
-/** A type of the state, or of something that is sent. Its methods return a copy with a tag, for a field. */
+/**
+ * A type of the state, or of something that is sent. It may be a class that extends a {@link struct}. Its methods
+ * return a copy with a tag, for a field.
+ */
 export interface Type<T> extends AnyType {
-  /** Returns a new value. The fields of a struct that are not given are zero, empty or `null`. */
-  (fields?: Partial<T>): T;
+  /** For the compiler: a class has the type of its instances here. */
+  readonly prototype: T;
   /**
    * Sends the field to players. Without it, a field is saved but never sent. `words` is a comma-separated list, such as
    * `'all'`, `'own'`, `'team'`, `'player'`, `'id'`, `'predict'` or `'linear,scale=10'`.
    */
-  show(words: string): Type<T>;
+  show<Self>(this: Self, words: string): Factory<Of<Self>>;
   /** Lets a field of the state itself keep its value from one round to the next. */
-  keep(): Type<T>;
+  keep<Self>(this: Self): Factory<Of<Self>>;
   /** Saves the field under the name that it had in an earlier version, so that stored matches and saves still load. */
-  savedAs(name: string): Type<T>;
+  savedAs<Self>(this: Self, name: string): Factory<Of<Self>>;
   /** Says how a field of the input is sent: in radians, once for each press, or as a vector or a quaternion. */
-  input(how: 'angle' | 'press' | 'vector' | 'rotation'): Type<T>;
+  input<Self>(this: Self, how: 'angle' | 'press' | 'vector' | 'rotation'): Factory<Of<Self>>;
+}
+
+/** A type that is no class. */
+export interface Factory<T> extends Type<T> {
+  /** Returns a new value. The fields of a struct that are not given are zero, empty or `null`. */
+  (fields?: Partial<T>): T;
+}
+
+/** A type that a class can extend; see {@link struct}. */
+export interface Struct<T> extends Factory<T> {
+  /** The fields that are not given are zero, empty or `null`. */
+  new (fields?: Partial<T>): T;
 }
 
 /** The TypeScript type of a declared one, as in `type Player = Of<typeof Player>`. */
-export type Of<X> = X extends Type<infer T> ? T : never;
+export type Of<X> = X extends { readonly prototype: infer T } ? T : never;
 
-function type<T>(shape: Shape, make: (fields?: Partial<T>) => T, tags: Record<string, string> = {}): Type<T> {
-  const tagged = (key: string, value: string): Type<T> => type(shape, make, { ...tags, [key]: value });
-  return Object.assign((fields?: Partial<T>) => make(fields), {
-    shape,
-    tags,
-    show: (words: string) => tagged('show', words),
-    keep: () => tagged('round', 'keep'),
-    savedAs: (name: string) => tagged('save', name),
-    input: (how: string) => tagged('input', how),
-  });
-}
+/** The object that has some declared fields. */
+export type Values<F> = { [K in keyof F]: Of<F[K]> };
+
+const type = <T>(shape: Omit<Shape, 'make'>, make: () => T): Factory<T> => factory({ ...shape, make });
 
 /** Returns the shape of what the author has passed as a type. */
 export function shapeOf(declared: unknown, where: string): Shape {
@@ -60,35 +76,35 @@ export function shapeOf(declared: unknown, where: string): Shape {
   throw new TypeError(`${where} is ${String(declared)}, not a type such as int32; declare types before their use`);
 }
 
-const number = (kind: string): Type<number> => type({ kind, name: kind }, () => 0);
+const number = (kind: string): Factory<number> => type({ kind, name: kind }, () => 0);
 
 /** Any number but `NaN`. To show it, give it a precision with `scale=N` or `linear`. */
-export const float: Type<number> = number('float');
+export const float: Factory<number> = number('float');
 /** A {@link float} that is rounded to 32 bits after each tick. */
-export const float32: Type<number> = number('float32');
+export const float32: Factory<number> = number('float32');
 /** An integer from -128 to 127. */
-export const int8: Type<number> = number('int8');
+export const int8: Factory<number> = number('int8');
 /** An integer from -32,768 to 32,767. */
-export const int16: Type<number> = number('int16');
+export const int16: Factory<number> = number('int16');
 /** An integer from -2,147,483,648 to 2,147,483,647. */
-export const int32: Type<number> = number('int32');
+export const int32: Factory<number> = number('int32');
 /** An integer for which `Number.isSafeInteger` is true. */
-export const int64: Type<number> = number('int64');
+export const int64: Factory<number> = number('int64');
 /** An integer from 0 to 255. */
-export const uint8: Type<number> = number('uint8');
+export const uint8: Factory<number> = number('uint8');
 /** An integer from 0 to 65,535. */
-export const uint16: Type<number> = number('uint16');
+export const uint16: Factory<number> = number('uint16');
 /** An integer from 0 to 4,294,967,295. Players' numbers, ids and ticks have this type. */
-export const uint32: Type<number> = number('uint32');
+export const uint32: Factory<number> = number('uint32');
 /** A date in milliseconds since 1970, such as `t.now`. */
-export const time: Type<number> = number('time');
+export const time: Factory<number> = number('time');
 /** `true` or `false`. */
-export const bool: Type<boolean> = type<boolean>({ kind: 'bool', name: 'bool' }, () => false);
+export const bool: Factory<boolean> = type<boolean>({ kind: 'bool', name: 'bool' }, () => false);
 /** Any text. Half of a surrogate pair becomes U+FFFD. */
-export const string: Type<string> = type<string>({ kind: 'string', name: 'string' }, () => '');
+export const string: Factory<string> = type<string>({ kind: 'string', name: 'string' }, () => '');
 
 /** One of some strings, as in `oneOf('lobby', 'play')`. It begins as the first. */
-export function oneOf<const V extends readonly [string, ...string[]]>(...values: V): Type<V[number]> {
+export function oneOf<const V extends readonly [string, ...string[]]>(...values: V): Factory<V[number]> {
   const misplaced = values.some((value, i) => typeof value !== 'string' || (value === '' && i > 0));
   if (values.length === 0 || misplaced || new Set(values).size < values.length) {
     throw new TypeError('oneOf takes different strings, of which only the first may be empty');
@@ -97,21 +113,21 @@ export function oneOf<const V extends readonly [string, ...string[]]>(...values:
 }
 
 /** An array of any length. */
-export function list<T>(of: Type<T>): Type<T[]> {
+export function list<T>(of: Type<T>): Factory<T[]> {
   return type<T[]>({ kind: 'list', name: 'list', elem: shapeOf(of, 'the element of a list') }, () => []);
 }
 
 /** An array that always has the given length. */
-export function array<T>(of: Type<T>, length: number): Type<T[]> {
+export function array<T>(of: Type<T>, length: number): Factory<T[]> {
   const elem = shapeOf(of, 'the element of an array');
   if (!Number.isInteger(length) || length < 1 || length > 2 ** 20) {
     throw new RangeError(`an array has 1 to 1,048,576 elements, not ${length}`);
   }
-  return type<T[]>({ kind: 'array', name: 'array', elem, length }, () => Array.from({ length }, () => of()));
+  return type({ kind: 'array', name: 'array', elem, length }, () => Array.from({ length }, () => elem.make() as T));
 }
 
 /** A `Map` with integers or strings as keys. Each tick gets it in the order of its keys. Lists are faster. */
-export function map<K extends number | string, V>(keys: Type<K>, values: Type<V>): Type<Map<K, V>> {
+export function map<K extends number | string, V>(keys: Type<K>, values: Type<V>): Factory<Map<K, V>> {
   const key = shapeOf(keys, 'the key of a map');
   if (!/^(u?int\d+|string|enum)$/.test(key.kind)) throw new TypeError('the keys of a map are integers or strings');
   const elem = shapeOf(values, 'the value of a map');
@@ -119,24 +135,34 @@ export function map<K extends number | string, V>(keys: Type<K>, values: Type<V>
 }
 
 /** A value or `null`. */
-export function optional<T>(of: Type<T>): Type<T | null> {
+export function optional<T>(of: Type<T>): Factory<T | null> {
   return type<T | null>({ kind: 'optional', name: 'optional', elem: shapeOf(of, 'an optional value') }, () => null);
 }
 
-/** An object with the given fields. Its name is that of its type in clients, and of a message or a timer. */
-export function struct<F extends Record<string, AnyType>>(name: string, fields: F): Type<{ [K in keyof F]: Of<F[K]> }> {
+/**
+ * An object with the given fields. Its name is that of its type in clients, and of a message or a timer.
+ *
+ * A class can extend it with methods and getters, and is then a type itself. Handlers get instances of that class,
+ * which are made without its constructor. So all its data must be declared here, and it cannot have `#private` members.
+ */
+export function struct<F extends Record<string, AnyType>>(
+  name: string,
+  fields: F,
+): Struct<{ [K in keyof F]: Of<F[K]> }> {
   if (typeof name !== 'string') throw new TypeError("a struct has a name first, as in struct('Player', { ... })");
   const entries = Object.entries(fields);
   for (const [key, field] of entries) shapeOf(field, `${name}.${key}`);
-  type Value = { [K in keyof F]: Of<F[K]> };
-  return type<Value>({ kind: 'struct', name, fields: entries }, (given?: Partial<Value>) => {
-    const value: Record<string, unknown> = {};
-    for (const [key, field] of entries) {
-      value[key] = (given && Object.hasOwn(given, key) ? given[key] : undefined) ?? field();
-    }
-    return value as Value;
-  });
+  function Base(this: object, given?: object): object {
+    return fill(new.target ? this : {}, entries, given);
+  }
+  Base.prototype = Object.prototype;
+  const shapes = new WeakMap<object, Shape>([[Base, structShape(name, entries)]]); // by class
+  function get(this: Function): Shape {
+    if (!shapes.has(this)) shapes.set(this, structShape(name, entries, this));
+    return shapes.get(this)!;
+  }
+  return Object.defineProperty(Object.assign(Base, { tags: {} }, tagMethods), 'shape', { get }) as never;
 }
 
 /** The argument of a command that needs none. */
-export const nothing: Type<Record<never, never>> = struct('Nothing', {});
+export const nothing: Struct<Record<never, never>> = struct('Nothing', {});

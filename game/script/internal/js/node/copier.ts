@@ -2,7 +2,7 @@
 
 import type { Service } from '../game/handlers.ts';
 import type { Game } from '../game/rules.ts';
-import { type AnyType, nothing, type Shape, shapeOf } from '../game/types.ts';
+import { type AnyType, nothing, type Shape, shapeOf, type Type } from '../game/types.ts';
 import { Reader, Writer } from '../runtime/buffer.ts';
 import { Program } from '../runtime/declare.ts';
 import type { Copier } from '../server/link.ts';
@@ -16,7 +16,7 @@ export function copierOf(type: AnyType): Copier {
   const known = copiers.get(shape);
   if (known) return known;
   const service = { name: '', request: type, reply: type } as Service<unknown, unknown>;
-  const game = { state: nothing, rules: { def: {}, services: [service] }, site: new Error() };
+  const game = { state: nothing as Type<unknown>, rules: { def: {}, services: [service] }, site: new Error() };
   const program = new Program(game as Game<unknown>);
   const codec = program.codecOf(type);
   const copier: Copier = {

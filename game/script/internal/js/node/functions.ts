@@ -1,7 +1,7 @@
 // Checks the default export of server.ts, and gives its functions the form in which a node calls them.
 
 import type { Game } from '../game/rules.ts';
-import { nothing } from '../game/types.ts';
+import { nothing, type Type } from '../game/types.ts';
 import { DeclarationError, Program } from '../runtime/declare.ts';
 import type { Call, Config, Result, Served, Server, Visit, Writes } from '../server/index.ts';
 import { type Link, refusalOf } from '../server/link.ts';
@@ -65,7 +65,7 @@ export function declare(exported: unknown, link: Link): [functions: Map<string, 
     throw new DeclarationError('services must be a list of serve(...)', site);
   }
   const rules = { def: {}, services: services.map((s) => s.service) };
-  const types = new Program({ state: nothing, rules, site } as Game<unknown>);
+  const types = new Program({ state: nothing as Type<unknown>, rules, site } as Game<unknown>);
   const concurrency: Record<string, number> = {};
   for (const s of services) {
     const { name } = s.service;

@@ -2,7 +2,10 @@
 // sees objects of one layout at each place.
 
 import type { Shape } from '../game/types.ts';
+import { checkInstance } from '../game/values.ts';
 import type { Reader, Writer } from './buffer.ts';
+import { CollectionCodec, type Runs } from './collection.ts';
+import type { Link } from './tick.ts';
 
 export interface Codec {
   read(from: Reader): unknown;
@@ -18,6 +21,10 @@ export interface Hooks {
   visit?: Visit;
   /** The values of enums that its session has read from another version's data. Only those may be written back. */
   foreign?: Set<string>;
+  /** What its session has of the server's collections, by handle. */
+  collections?: Map<number, Runs> | undefined;
+  /** Asks for more. */
+  link?: Link;
 }
 
 interface Scalar {
@@ -67,10 +74,12 @@ const scalars: Record<string, Scalar | undefined> = {
   float32: viewed('Float32', 4, isNumber),
 };
 
-/** Takes the place of an enum's index before a string that another version has stored. */
+/** Takes the place of the index of an enum's value, or of a variant, before what another version has stored. */
 const otherValue = 2 ** 32 - 1;
 
 const quote = JSON.stringify;
+
+const isObject = "typeof v === 'object' && v !== null";
 
 function misfit(name: string, value: unknown, type: string): never {
   let shown = typeof value === 'string' ? quote(value.slice(0, 64)) : `a value of type ${typeof value}`;
@@ -87,7 +96,21 @@ function titleOf(shape: Shape): string {
 /** Has the bodies of a type's two functions: `(r)` returns a value, and `(w, v, name)` writes one. */
 type Bodies = [read: string, write: string];
 
+/** The code for some fields of the object `v`, which follow each other in a copy. */
+interface Part {
+  /** Statements that must come before the `values`. */
+  begin: string;
+  /** Expressions, which must be evaluated in their order. */
+  values: string[];
+  write: string;
+}
+
 class Compiler {
+  /** The structs whose values are instances. The code knows them by their indexes. */
+  readonly classes: Shape[] = [];
+  /** Likewise. */
+  readonly collections: Shape[] = [];
+
   constructor(
     private readonly indexOf: (shape: Shape) => number,
     private readonly marked: ReadonlySet<Shape>,
@@ -121,8 +144,14 @@ class Compiler {
         ];
       case 'map':
         return this.map(shape, shape.key!, shape.elem!);
+      case 'collection': {
+        const codec = `collections[${this.collections.push(shape) - 1}]`;
+        return [`return ${codec}.read(r);`, `${this.check(shape, `${codec}.fits(v)`)} ${codec}.write(w, v, name);`];
+      }
       case 'struct':
         return this.struct(shape);
+      case 'union':
+        return this.union(shape);
       default:
         return this.list(shape, shape.elem!);
     }
@@ -162,16 +191,16 @@ class Compiler {
     ];
   }
 
-  private struct(shape: Shape): Bodies {
-    const reads: string[] = [];
+  private part(owner: string, fields: NonNullable<Shape['fields']>, at: string): Part {
+    const values: string[] = [];
     const fixed: string[] = [];
     const rest: string[] = [];
     let size = 0;
-    for (const [key, { shape: field }] of shape.fields!) {
+    for (const [key, { shape: field }] of fields) {
       const scalar = scalars[field.kind];
-      const name = quote(`${shape.name}.${key}`);
+      const name = quote(`${owner}.${key}`);
       const value = `v[${quote(key)}]`;
-      reads.push(`${quote(key)}: ${scalar ? scalar.read(`at + ${size}`) : this.read(field)}`);
+      values.push(scalar ? scalar.read(`${at} + ${size}`) : this.read(field));
       if (scalar) {
         fixed.push(`{ const x = ${value}; ${this.check(field, scalar.fits('x'), 'x', name)}
           ${scalar.write(`at + ${size}`, 'x')} }`);
@@ -180,20 +209,78 @@ class Compiler {
         rest.push(this.write(field, value, name));
       }
     }
-    const marked = this.marked.has(shape);
+    return {
+      begin: `const ${at} = r.at; r.at += ${size};`,
+      values,
+      write: `{ const at = w.reserve(${size}), view = w.view; ${fixed.join('\n')} ${rest.join('\n')} }`,
+    };
+  }
+
+  /** Returns an expression that makes a struct of its values, and statements that check the struct `v`. */
+  private object(shape: Shape, values: string[]): [make: string, check: string] {
+    const { fields = [] } = shape;
+    if (!shape.class) return [`{ ${fields.map(([key], i) => `${quote(key)}: ${values[i]}`).join(', ')} }`, ''];
+    const i = this.classes.push(shape) - 1;
     return [
-      `const view = r.view, at = r.at; r.at += ${size};
-      ${marked ? `const found = hooks.visit?.(${this.indexOf(shape)});` : ''}
-      const value = { ${reads.join(', ')} };
-      ${marked ? 'found?.(value);' : ''} return value;`,
-      `${this.check(shape, "typeof v === 'object' && v !== null")} const at = w.reserve(${size}), view = w.view;
-      ${fixed.join('\n')} ${rest.join('\n')}`,
+      `new Class${i}(${values.join(', ')})`,
+      `let n = 0; for (const key in v) n++;
+      if (n > ${fields.length} || Object.getPrototypeOf(v) !== prototype${i}) checkInstance(classes[${i}], v);`,
+    ];
+  }
+
+  /** Returns statements that announce a marked struct, and that pass it on once it is `value`. */
+  private visit(shape: Shape | undefined, found: string): [before: string, after: string] {
+    if (!shape || !this.marked.has(shape)) return ['', ''];
+    return [`const ${found} = hooks.visit?.(${this.indexOf(shape)});`, `${found}?.(value);`];
+  }
+
+  private struct(shape: Shape): Bodies {
+    const { begin, values, write } = this.part(shape.name, shape.fields!, 'at');
+    const [make, check] = this.object(shape, values);
+    const [before, after] = this.visit(shape, 'found');
+    return [
+      `const view = r.view; ${begin} ${before} const value = ${make}; ${after} return value;`,
+      `${this.check(shape, isObject)} ${check} ${write}`,
+    ];
+  }
+
+  private union(shape: Shape): Bodies {
+    const count = shape.fields!.findIndex(([key]) => key === 'kind');
+    const common = this.part(shape.name, shape.fields!.slice(0, count), 'at');
+    const variables = common.values.map((_, i) => `common${i}`);
+    const structs = shape.fields!.slice(count + 1).map(([, type]) => type.shape.elem); // of the variants with fields
+    const reads: string[] = [];
+    const writes: string[] = [];
+    for (const [i, [kind, variant]] of [...shape.variants!].entries()) {
+      const known = kind !== 'unknown';
+      const fields = variant.fields!.slice(count + 1);
+      const { begin, values, write } = this.part(shape.name, fields, 'own');
+      const [make, check] = this.object(variant, [...variables, quote(kind), ...values]);
+      const [before, after] = this.visit(known && fields.length > 0 ? structs.shift() : undefined, 'inner');
+      const index = known ? i : otherValue;
+      reads.push(`case ${index}: { ${begin} ${before} value = ${make}; ${after} break; }`);
+      writes.push(`case ${quote(kind)}: { ${check} w.uint32(${index}); ${write} return; }`);
+    }
+    const [before, after] = this.visit(shape, 'found');
+    return [
+      `const view = r.view; ${common.begin} ${before}
+      ${common.values.map((value, i) => `const ${variables[i]} = ${value};`).join(' ')}
+      let value; switch (r.uint32()) { ${reads.join('\n')} } ${after} return value;`,
+      `${this.check(shape, isObject)} ${common.write} switch (v.kind) { ${writes.join('\n')} }
+      misfit(${quote(`${shape.name}.kind`)}, v.kind, ${quote(titleOf(shape.fields![count]![1].shape))});`,
     ];
   }
 }
 
+/** Returns the code that makes instances of a class without its own constructor. */
+function constructorOf({ fields = [] }: Shape, i: number): string {
+  const assignments = fields.map(([key], n) => `this[${quote(key)}] = v${n};`);
+  return `function Class${i}(${fields.map((_, n) => `v${n}`).join()}) { ${assignments.join(' ')} }
+    const prototype${i} = Class${i}.prototype = classes[${i}].class.prototype;`;
+}
+
 /** The compiled code of all codecs. */
-export type Linker = (fail: typeof misfit, hooks: Hooks) => Codec[];
+export type Linker = (fail: typeof misfit, hooks: Hooks) => (tools: object) => Codec[];
 
 /** Makes a Linker of its body, which the policy of a page may forbid. */
 export function evaluate(body: string): Linker {
@@ -215,5 +302,14 @@ export function compile(
     return `function read${i}(r) { ${read} }\nfunction write${i}(w, v, name) { ${write} }`;
   });
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i} }`);
-  return link(`${functions.join('\n')}\nreturn [${codecs.join()}];`)(misfit, hooks);
+  const collections: CollectionCodec[] = [];
+  const tools = { checkInstance, classes: compiler.classes, collections };
+  const all = link(`return ({ ${Object.keys(tools).join()} }) => {
+    ${[...compiler.classes.map(constructorOf), ...functions].join('\n')}
+    return [${codecs.join()}]; };`)(misfit, hooks)(tools);
+  const codecOf = (shape: Shape | undefined): Codec => all[indexes.get(shape)!]!;
+  for (const shape of compiler.collections) {
+    collections.push(new CollectionCodec(shape, codecOf(shape.key), codecOf(shape.elem), hooks));
+  }
+  return all;
 }

@@ -2,12 +2,15 @@
 
 import type { Grant } from '../game/grants.ts';
 import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
+import type { Overlay } from '../game/overlay.ts';
 import type { Game } from '../game/rules.ts';
 import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
-import { Writer } from './buffer.ts';
+import { type Reader, Writer } from './buffer.ts';
 import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
+import { readRuns } from './collection.ts';
 import { protocol } from './protocol.ts';
+import type { Link } from './tick.ts';
 
 export type Run = (...all: unknown[]) => unknown;
 
@@ -148,6 +151,19 @@ export class Program {
     if (!shape || this.indexes.has(shape)) return;
     for (const inner of [shape.key, shape.elem, ...(shape.fields ?? []).map(([, type]) => type.shape)]) this.add(inner);
     this.indexes.set(shape, this.shapes.push(shape) - 1);
+  }
+
+  /** Prepares the game for its handlers, once all modules have been loaded. */
+  attach(link: Link): void {
+    this.hooks.link = link;
+    for (const shape of this.shapes) if (shape?.kind === 'collection') (shape.make() as Overlay).sealModules();
+  }
+
+  /** Reads what exchange.writeState has written. */
+  readState(from: Reader): unknown {
+    const state = this.codecOf(this.game.state).read(from);
+    readRuns(this.hooks, from);
+    return state;
   }
 
   /** Returns the index of a type that the game has declared, or 0. */

@@ -6,7 +6,7 @@ export const protocol = 2;
 
 /** The parts of a request. */
 export const enum Op {
-  Open = 1, // the state
+  Open = 1, // the state, which is always followed by runs of its collections; see readRuns
   Tick, // see readTick
   Rand, // its 128 bits
   Call, // the handler, a number, and the arguments of its role
@@ -27,6 +27,8 @@ export const enum Item {
   WorldFull, // a refusal
   Thrown, // the index of the call or -1, the text, and the positions
 
+  UsedRun, // its index among those that have come with the state
+  NewID, // it has taken the next one
   Send,
   SendPredicted,
   End,
@@ -44,7 +46,8 @@ export const enum Item {
   Transfer, // the kind, the destination, the players, and the value
   Grant, // the kind, its refund, whether a sender is named, their id, the recipient's, and the value
 
-  AskID,
+  AskID, // if the tick has not told the next one
+  AskRun, // a handle, a number of leaves, and an optional key
   AskAfter,
   AskAt,
   AskCancel,

@@ -7,6 +7,7 @@ import {
   writeScores,
 } from './arguments.ts';
 import type { Reader, Writer } from './buffer.ts';
+import type { Hooks } from './codec.ts';
 import type { Declared, Program } from './declare.ts';
 import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
@@ -20,6 +21,7 @@ export interface Session {
   ran?: Declared[];
   state?: unknown;
   tick?: RunningTick;
+  collections?: Hooks['collections'];
   foreign?: Set<string>; // see Hooks
 }
 
@@ -67,6 +69,7 @@ export class Runtime implements Link {
   ) {
     this.out = host.out;
     this.program = programs[0]!;
+    for (const program of programs) program.attach(this);
   }
 
   effect(item: Item, write?: (to: Writer) => void): void {
@@ -110,6 +113,7 @@ export class Runtime implements Link {
     this.program = session.program ?? this.programs[0]!;
     this.tick = session.tick;
     this.program.hooks.foreign = session.foreign;
+    this.program.hooks.collections = session.collections;
     this.player = this.told = 0;
     this.rand.ready = this.rand.drawn = false;
     try {
@@ -134,6 +138,8 @@ export class Runtime implements Link {
       this.session = noSession;
       this.program.hooks.visit = undefined;
       session.foreign = this.program.hooks.foreign;
+      session.collections = this.program.hooks.collections;
+      this.program.hooks.collections = undefined;
     }
   }
 
@@ -163,7 +169,7 @@ export class Runtime implements Link {
         this.program.hooks.foreign = undefined;
         return;
       case Op.Open:
-        session.state = program.codecOf(program.game.state).read(from);
+        session.state = program.readState(from);
         session.ran = [];
         return;
       case Op.Tick:
@@ -213,7 +219,8 @@ export class Runtime implements Link {
     rand.ready = false;
     this.host.progress[0] = Progress.Unknown;
     try {
-      this.effect(Item.Bots, (to) => to.uint32(count(bots.run(state))));
+      const wanted = count(bots.run(state)); // it may ask for a collection's elements
+      this.effect(Item.Bots, (to) => to.uint32(wanted));
     } catch {
       // The server asks by itself then, and the exception costs no event.
     }
@@ -306,7 +313,7 @@ export class Runtime implements Link {
 
   private think({ run }: Declared, from: Reader): void {
     const bot = readBot(this, from);
-    run(this.program.codecOf(this.program.game.state).read(from), bot);
+    run(this.program.readState(from), bot);
     const memory = stringify(bot.memory);
     this.effect(Item.Result, (to) => to.string(memory));
   }
@@ -344,7 +351,7 @@ export class Runtime implements Link {
       elements.push(undefined);
       return (value) => (elements[i] = value);
     };
-    const state = program.codecOf(program.game.state).read(from);
+    const state = program.readState(from);
     const handlers = new Map(
       program.handlers.flatMap((h, i) => (h.role === 'sees' ? [[program.indexOf(h.argument), i]] : [])),
     );

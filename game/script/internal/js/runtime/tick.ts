@@ -17,7 +17,7 @@ export interface Link {
   readonly program: Program;
   readonly rand: Generator;
   /** Adds an item to the response, or nothing if `write` throws. */
-  effect(item: Item, write: (to: Writer) => void): void;
+  effect(item: Item, write?: (to: Writer) => void): void;
   /** Does the same for a question, and waits for the answer. It throws if that is an error. */
   ask(item: Item, write?: (to: Writer) => void): Reader;
   /** Adds the state as it is now. */
@@ -62,6 +62,7 @@ export class RunningTick implements Tick, Sender {
   readonly #link: Link;
   readonly #state: unknown;
   readonly #date: number;
+  #nextID: number; // 0 if only the host can tell
   #roster: Uint8Array | ReturnType<typeof readRoster>;
 
   constructor(link: Link, state: unknown, from: Reader) {
@@ -75,6 +76,7 @@ export class RunningTick implements Tick, Sender {
     this.predicting = from.bool();
     this.revived = from.bool();
     this.#date = from.float64();
+    this.#nextID = from.uint32();
     const length = from.uint32();
     this.#roster = from.bytes.subarray(from.at, (from.at += length));
   }
@@ -163,7 +165,11 @@ export class RunningTick implements Tick, Sender {
   }
 
   newID(): number {
-    return this.#link.ask(Item.AskID).uint32();
+    const id = this.#nextID;
+    if (id === 0) return this.#link.ask(Item.AskID).uint32();
+    this.#link.effect(Item.NewID);
+    this.#nextID = (id + 1) >>> 0;
+    return id;
   }
 
   shuffle<T>(array: T[]): T[] {
@@ -368,9 +374,9 @@ export function readBot(link: Link, from: Reader): Bot {
     memory: JSON.parse(from.string() || 'null') ?? undefined,
     rand: link.rand,
     input(input) {
-      const type = rules.input?.details.argument as Type<object> | undefined;
+      const type = rules.input?.details.argument;
       if (!type) throw new TypeError('the rules have no input');
-      link.effect(Item.BotInput, (to) => writeValue(link, to, type, type(input), 'the input'));
+      link.effect(Item.BotInput, (to) => writeValue(link, to, type, type.shape.make(input), 'the input'));
     },
     send(name, argument = {}) {
       const type = rules.commands?.[name]?.details?.argument;

@@ -1,5 +1,6 @@
 // Makes the values that handlers have from JSON.
 
+import type { Collection } from '../game/collection.ts';
 import type { Shape } from '../game/types.ts';
 
 /** What is missing becomes zero, as in a new value. In a view, no value of an enum may stand for a hidden one. */
@@ -24,12 +25,26 @@ export function revive(shape: Shape, json: unknown, isView = false): unknown {
       keys.sort((a, b) => (a < b ? -1 : 1));
       return new Map(keys.map((key) => [key, revive(shape.elem!, members[key], isView)]));
     }
+    case 'collection': {
+      const all = shape.make() as Collection<unknown, unknown>;
+      for (const [key, element] of revive({ ...shape, kind: 'map' }, json, isView) as Map<unknown, object>) {
+        all.set(key, element);
+      }
+      return all;
+    }
+    case 'union': {
+      const variant = shape.variants!.get((members['kind'] as string) || shape.variants!.keys().next().value!)!;
+      const own = Object.entries(members).filter(([name]) => /^as[A-Z]/.test(name));
+      return revive(variant, Object.assign({}, members, ...own.map(([, fields]) => fields)), isView);
+    }
     case 'struct':
-      return Object.fromEntries(
-        shape.fields!.map(([name, type]) => [
-          name,
-          revive(type.shape, Object.hasOwn(members, name) ? members[name] : undefined, isView),
-        ]),
+      return shape.make(
+        Object.fromEntries(
+          shape.fields!.map(([name, type]) => [
+            name,
+            revive(type.shape, Object.hasOwn(members, name) ? members[name] : undefined, isView),
+          ]),
+        ),
       );
     default:
       return Number(json ?? 0);

@@ -1,0 +1,58 @@
+package dynamic
+
+import (
+	"reflect"
+	"strings"
+)
+
+// A union is a struct that is made at run time. After its common fields, it has KindField, then a pointer to a struct
+// for each variant that has fields, and last UnknownField. Only the pointer of the present kind is set.
+//
+// A value whose kind another version has declared has UnknownKind. UnknownField then holds its true kind and its
+// variant, in a form that only package structs reads. So they go wherever the value is moved.
+const (
+	KindField    = "Kind"
+	UnknownField = "UnknownVariant"
+	UnknownKind  = "unknown"
+
+	// The names of those fields in JSON.
+	KindMember    = "kind"
+	UnknownMember = "$variant"
+)
+
+// UnknownTag returns the tag of UnknownField in a union with some kinds, which must not have commas or quotes.
+func UnknownTag(kinds []string) reflect.StructTag {
+	return reflect.StructTag(`json:"` + UnknownMember + `,omitempty" kinds:"` + strings.Join(kinds, ",") + `"`)
+}
+
+// IsUnion reports whether a type is a union.
+func IsUnion(t reflect.Type) bool { return kindsTag(t) != "" }
+
+// KindsOf returns the kinds of a union, and nil for any other type.
+func KindsOf(t reflect.Type) []string {
+	if tag := kindsTag(t); tag != "" {
+		return strings.Split(tag, ",")
+	}
+	return nil
+}
+
+func kindsTag(t reflect.Type) string {
+	if NameOf(t) == t.Name() {
+		return ""
+	}
+	return t.Field(t.NumField() - 1).Tag.Get("kinds")
+}
+
+// VariantField returns the name of the pointer to a variant: AsFireBall for the kind fire-ball.
+func VariantField(kind string) string {
+	name := "As"
+	for _, word := range strings.FieldsFunc(kind, func(c rune) bool { return strings.ContainsRune("_:./-", c) }) {
+		name += strings.ToUpper(word[:1]) + word[1:]
+	}
+	return name
+}
+
+// IsVariantField reports whether a field of a union, in any version, is such a pointer.
+func IsVariantField(name string) bool {
+	return len(name) > 2 && name[:2] == "As" && name[2] >= 'A' && name[2] <= 'Z'
+}

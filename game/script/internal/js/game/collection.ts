@@ -1,0 +1,56 @@
+import { Overlay } from './overlay.ts';
+import { type Factory, type Shape, shapeOf, type Type } from './types.ts';
+import { factory } from './values.ts';
+
+/**
+ * A map for thousands of elements, in the order of their keys. A tick pays only for the elements that it reads and
+ * writes. Those are copied on their way in and out, so only `set`, `update`, `delete` and `clear` change it.
+ */
+export interface Collection<K, V> extends Iterable<[K, Readonly<V>]> {
+  /** The number of elements. */
+  readonly size: number;
+  /** Returns whether there is an element with a key. */
+  has(key: K): boolean;
+  /** Returns a copy of the element with a key, if there is one. */
+  get(key: K): Readonly<V> | undefined;
+  /** Adds or replaces an element. It throws if the element has an id of the keys' type, and that is not the key. */
+  set(key: K, element: Readonly<V>): void;
+  /**
+   * Calls `change` with a copy of an element and stores that, unless `change` has deleted the element. It returns
+   * whether there was one. It throws if `change` writes the same element, because one of the writes would be lost.
+   */
+  update(key: K, change: (element: V) => void): boolean;
+  /** Removes an element, and returns whether there was one. */
+  delete(key: K): boolean;
+  /** Removes all elements. */
+  clear(): void;
+  /** Returns an independent copy, in constant time. */
+  clone(): Collection<K, V>;
+  /** Returns the keys from a key on, with copies of their elements. A loop may write, and sees them as they were. */
+  from(key: K): IterableIterator<[K, Readonly<V>]>;
+  /** Is `from` for all keys. So is a loop over the collection itself. */
+  entries(): IterableIterator<[K, Readonly<V>]>;
+  /** Is `entries` without the elements. */
+  keys(): IterableIterator<K>;
+  /** Is `entries` without the keys. */
+  values(): IterableIterator<Readonly<V>>;
+}
+
+/**
+ * A {@link Collection} with integers or strings as keys, for the state. Clients see a list if the elements have a field
+ * of the keys' type that is shown as `'id'` or `'player'`, and otherwise a map.
+ */
+export function collection<K extends number | string, V>(keys: Type<K>, elements: Type<V>): Factory<Collection<K, V>> {
+  const key = shapeOf(keys, 'the key of a collection');
+  if (!/^(u?int\d+|string)$/.test(key.kind)) throw new TypeError('the keys of a collection are integers or strings');
+  const elem = shapeOf(elements, 'the element of a collection');
+  if (elem.kind === 'optional') throw new TypeError('the elements of a collection cannot be optional; delete them');
+  const isID = (tag = ''): boolean => tag.split(',').some((word) => ['id', 'player'].includes(word.trim()));
+  const id = elem.fields?.find(([, f]) => f.shape.kind === key.kind && key.kind !== 'string' && isID(f.tags['show']));
+  const bits = Number(/\d+/.exec(key.kind));
+  const highest = key.kind[0] === 'u' ? 2 ** bits - 1 : Math.min(2 ** (bits - 1) - 1, Number.MAX_SAFE_INTEGER);
+  const lowest = key.kind[0] === 'u' ? 0 : Math.max(-highest - 1, Number.MIN_SAFE_INTEGER);
+  const layout = { key, elem, id: id?.[0], lowest, highest };
+  const shape: Shape = { kind: 'collection', name: 'collection', key, elem, make: () => new Overlay(layout) };
+  return factory(shape);
+}

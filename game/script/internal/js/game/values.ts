@@ -1,0 +1,85 @@
+// Makes and copies the values of declared types. Games do not import this module.
+
+import type { AnyType, Factory, Shape } from './types.ts';
+
+type Members = Record<string, unknown>;
+type FieldList = NonNullable<Shape['fields']>;
+
+function tagged(key: string, value?: string) {
+  return function (this: AnyType, given: string): Factory<unknown> {
+    return factory(this.shape, { ...this.tags, [key]: value ?? given });
+  };
+}
+
+/** They take their type from `this`, which may be a class. @internal */
+export const tagMethods = {
+  show: tagged('show'),
+  keep: tagged('round', 'keep'),
+  savedAs: tagged('save'),
+  input: tagged('input'),
+};
+
+/** @internal */
+export function factory<T>(shape: Shape, tags: Record<string, string> = {}): Factory<T> {
+  return Object.assign((fields?: object) => shape.make(fields), { shape, tags }, tagMethods) as unknown as Factory<T>;
+}
+
+/** Sets all fields of a struct. @internal */
+export function fill(value: object, fields: FieldList, given: object | undefined): object {
+  for (const [key, type] of fields) {
+    const member = given && Object.hasOwn(given, key) ? (given as Members)[key] : undefined;
+    (value as Members)[key] = member ?? type.shape.make();
+  }
+  return value;
+}
+
+const blank = (of: Shape['class']): Members => (of ? Object.create(of.prototype) : {});
+
+/** Returns the shape of a struct, whose values may be instances of a class. @internal */
+export function structShape(name: string, fields: FieldList, of?: Shape['class']): Shape {
+  for (let owner = of?.prototype; owner && owner !== Object.prototype; owner = Object.getPrototypeOf(owner)) {
+    const twice = fields.find(([key]) => Object.hasOwn(owner, key));
+    if (twice) throw new TypeError(`${name}.${twice[0]} is a field, and also a method or a getter; rename one`);
+  }
+  return { kind: 'struct', name, fields, class: of, make: (given) => fill(blank(of), fields, given) };
+}
+
+/** Throws if a value of a class has more than would come back in the next tick. @internal */
+export function checkInstance({ name, fields, class: of }: Shape, value: object): void {
+  if (!(value instanceof of!)) return;
+  if (Object.getPrototypeOf(value) !== of!.prototype) {
+    throw new TypeError(`an instance of ${value.constructor.name} would come back as a plain ${name}; use a union`);
+  }
+  for (const key in value) {
+    if (fields!.some(([declared]) => declared === key)) continue;
+    throw new TypeError(`${name}.${key} is not declared, and would be lost after the tick; add it to the struct`);
+  }
+}
+
+/** Returns a deep copy. What does not fit its type stays, and is refused when the state is copied. @internal */
+export function copyOf(shape: Shape, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  switch (shape.kind) {
+    case 'struct': {
+      if (shape.class) checkInstance(shape, value);
+      const copy = blank(shape.class);
+      for (const [key, type] of shape.fields!) {
+        const member = (value as Members)[key];
+        copy[key] = typeof member === 'object' ? copyOf(type.shape, member) : member;
+      }
+      return copy;
+    }
+    case 'union': {
+      const variant = shape.variants!.get((value as Members)['kind'] as string);
+      return variant ? copyOf(variant, value) : value;
+    }
+    case 'optional':
+      return copyOf(shape.elem!, value);
+    case 'map':
+      return value instanceof Map ? new Map(Array.from(value, ([key, v]) => [key, copyOf(shape.elem!, v)])) : value;
+    case 'collection':
+      return (value as { clone?(): unknown }).clone?.() ?? value;
+    default:
+      return Array.isArray(value) && shape.elem ? value.map((v) => copyOf(shape.elem!, v)) : value;
+  }
+}

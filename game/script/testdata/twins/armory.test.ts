@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { simulate } from 'overtime/test';
+import armory from './armory.ts';
+import forest from './forest.ts';
+
+test('a test gets instances, and sends and gets unions', () => {
+  const sim = simulate(armory);
+  const [ada, bob] = [sim.join(), sim.join()];
+  assert.deepEqual(sim.call(ada, 'search'), { id: 1, kind: 'sword', damage: 3 });
+  sim.edit((m) => m.player(ada).bag.push({ id: 9, kind: 'potion', heals: 1, poisoned: 20 }));
+  sim.failover();
+  sim.call(ada, 'use', 1);
+  assert.deepEqual(sim.view(ada).player(ada).bag, [{ id: 9, kind: 'potion', heals: 1, poisoned: 0 }]);
+  assert.deepEqual(sim.view(bob).player(ada).bag, []);
+  sim.call(ada, 'use', 9);
+  assert.deepEqual(sim.state.players.map((p) => p.alive), [false, true]);
+});
+
+test('a test reads and sets a collection', () => {
+  const sim = simulate(forest);
+  const ada = sim.join();
+  sim.edit((f) => f.trees.update(7, (tree) => (tree.wood = 1)));
+  sim.call(ada, 'chop', 7);
+  const { trees } = sim.view(ada);
+  assert.deepEqual([sim.state.trees.size, trees.has(7), trees.get(8)?.wood], [499, false, 3]);
+});

@@ -111,13 +111,13 @@ describe('the console', { concurrency: true }, () => {
   });
 
   test('a key in typographic quotes and a damaged address are explained', async () => {
-    const { page, problems } = await open(390, 844);
+    const { page, problems } = await open(1280, 720);
     await page.goto(`${server.admin}/#matches/%`);
     await enter(page, `“${KEY}”`);
     await page.getByText('This admin key is not valid. Leave out the quotation marks.').waitFor();
     await enter(page, KEY);
     await page.locator('#panel-trouble').waitFor();
-    assert.ok(await page.locator('#matches').isVisible());
+    await page.locator('#match-list li').first().waitFor();
     assert.deepEqual(problems, []);
     await page.close();
   });

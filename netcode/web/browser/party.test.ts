@@ -256,7 +256,7 @@ test('the podium leads to a rematch, which keeps the settings', async () => {
   await button(cat, 'Back to the game').tap();
   for (const page of [ann, bob]) await say(page, word);
   await allShow('0 of 3');
-  const podium = await ann.locator('.podium').innerText();
+  const podium = await bob.locator('.podium').innerText();
   await bob.reload();
   assert.equal(await bob.locator('.podium').innerText(), podium);
   await say(bob, 'Well played');

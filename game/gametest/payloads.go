@@ -34,7 +34,7 @@ func (s *Sim) warnOfSize(problem string) {
 	s.warned = append(s.warned, problem)
 	text := fmt.Sprintf("%s: the maximum is %d bytes", problem, s.Def.CommandLimit())
 	if !s.Def.LargePayloads {
-		text += fmt.Sprintf(", or %d with Def.LargePayloads", game.MaxLargePayload)
+		text += fmt.Sprintf(", or %d with LargePayloads in the game's definition", game.MaxLargePayload)
 	}
 	s.Log(text)
 	if _, again := printed.LoadOrStore(s.Def.Name+text, true); !again {

@@ -33,6 +33,9 @@ child.on('error', (error) => fail('overtime/test needs the overtime command on t
 child.on('close', () => fail(stderr.trim() || 'the overtime command has ended'));
 child.stdin.on('error', () => {});
 child.stderr.setEncoding('utf8').on('data', (text) => (stderr = (stderr + text).slice(-8192)));
+require('node:readline').createInterface({ input: child.stderr }).on('line', (line) => {
+  if (line.startsWith('warning: ')) require('node:fs').writeSync(2, line + '\\n');
+});
 require('node:readline').createInterface({ input: child.stdout }).on('line', (line) => {
   waiting = false;
   respond(line);

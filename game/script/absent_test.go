@@ -37,8 +37,7 @@ func TestCheckAdvisesOnAnAbsentPlayersSave(t *testing.T) {
 	}
 	const advice = "fix: send the change as a grant"
 	passed, report := run("p.save.chips--;")
-	if passed || !strings.Contains(report, "(absent-save)") || !strings.Contains(report, advice) ||
-		strings.Contains(strings.ToLower(report), "grant") {
+	if passed || !strings.Contains(report, "(absent-save)") || !strings.Contains(report, advice) {
 		t.Errorf("passed: %v\n%s", passed, report)
 	}
 	if passed, report = run("p.owes++; if (p.number === player) { p.save.chips -= p.owes; p.owes = 0; }"); !passed {

@@ -49,3 +49,46 @@ func TestMistakesWithTransfersAndGrants(t *testing.T) {
 		})
 	}
 }
+
+func TestClassesAndUnionsInACluster(t *testing.T) {
+	f := newFolder(t)
+	f.o.Ticks = 40
+	f.write("game.ts", `import * as o from 'overtime/game';
+		export const Item = o.union('Item', {},
+			{ sword: { damage: o.int32.show('all') }, potion: { heals: o.int32.show('all') } });
+		export class Bag extends o.struct('Bag', { items: o.list(Item).show('all') }) {
+			get size() { return this.items.length; } }
+		export const Parcel = o.grant('parcel', Item), Echo = o.method('echo', Item, Item);
+		const Trip = o.transfer('trip', Item);
+		const Match = o.struct('Match', { bags: o.map(o.uint32, Bag).show('own,player'),
+			floor: o.collection(o.uint32, Item) });
+		export default o.rules(Match, { def: { name: 'g', version: 1, worlds: true, saves: true }, named() {},
+			join(m, _, p) { m.bags.set(p.number, new Bag()); },
+			leave(m, _, n) { m.bags.delete(n); },
+			commands: { go: o.command(o.nothing, (m, t, n) =>
+				Trip.send(t, { name: 'b' }, m.floor.get(1) ?? Item({ kind: 'sword' }), n)) },
+			handlers: [o.playerSave(Bag), o.handle(Echo, (_, _t, item) => item),
+				o.arrival(Trip, (m, _, item) => { m.floor.set(2, item); }),
+				o.receive(Parcel, (m, _, n, item) => { if (m.bags.get(n)!.size < 9) m.bags.get(n)!.items.push(item); })],
+		});`)
+	f.write("game.test.ts", `import assert from 'node:assert/strict';
+		import { test } from 'node:test';
+		import { cluster } from 'overtime/test';
+		import game, { Echo, Parcel } from './game.ts';
+		test('items keep their fields', () => {
+			const [sword, potion] = [{ kind: 'sword', damage: 7 }, { kind: 'potion', heals: 3 }];
+			const c = cluster(game);
+			const { sim, player } = c.enter(game, { id: 'ada', save: { items: [sword] } }, { name: 'a' });
+			c.give(Parcel, 'ada', potion);
+			assert.deepEqual(c.grants[0].value, potion);
+			c.step(2);
+			sim.give(player, Parcel, sword);
+			assert.deepEqual(sim.invoke(Echo, potion), potion);
+			sim.edit((m) => m.floor.set(1, potion));
+			sim.call(player, 'go');
+			c.step(3);
+			assert.deepEqual(c.where('ada').sim.state.floor.get(2), potion);
+			assert.deepEqual([c.saved(game, 'ada').size, c.saved(game, 'ada').items], [3, [sword, potion, sword]]);
+		});`)
+	f.expect(nil, "ok   game.test.ts\n", "pass 1")
+}

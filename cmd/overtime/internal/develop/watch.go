@@ -93,6 +93,7 @@ func (w *watcher) wait(ctx context.Context) (change, bool) {
 	}
 	var c change
 	var first time.Time
+	notified := map[string]bool{} // since the last scan
 	note := func(r role) {
 		c.embedded, c.seen = c.embedded || r == embedded, time.Now()
 		if first.IsZero() {
@@ -111,12 +112,19 @@ func (w *watcher) wait(ctx context.Context) (change, bool) {
 			if r, relevant := w.classify(e); relevant && (first.IsZero() || time.Since(first) < maxSettle) {
 				if r != unused {
 					note(r)
+					notified[filepath.Clean(e.Name)] = true
 				}
 				timer.Reset(settle)
 			}
 		case <-timer.C:
 			before, seen := w.files, c.seen
 			w.files = w.scan()
+			for path := range notified { // these have been quiet since, so they need no second wait
+				if f, exists := w.files[path]; exists {
+					before[path] = f
+				}
+			}
+			clear(notified)
 			differs := eachDifference(before, w.files, note)
 			if !seen.IsZero() && (!differs || time.Since(first) >= maxSettle) {
 				return c, true

@@ -23,7 +23,7 @@ export interface Handler<S, Role extends string> {
   /** For the server. */
   readonly role: Role;
   /** For the server. */
-  readonly run?: (state: S, ...rest: never[]) => unknown;
+  readonly run?: ((state: S, ...rest: never[]) => unknown) | undefined;
   /** For the server: where it is declared. */
   readonly site: Error;
   /** For the server. */
@@ -41,7 +41,7 @@ export interface HandlerDetails extends CommandOptions {
   readonly version?: number;
   readonly defaults?: unknown;
   /** A function that does not take the state. */
-  readonly alone?: (argument: never) => unknown;
+  readonly alone?: ((argument: never) => unknown) | undefined;
 }
 
 /** A command that takes an `A`, and replies with an `R`. */

@@ -139,3 +139,5 @@ func (*match) isObserved() bool              { return false }
 func (*match) beforeRounding() bool          { return true }
 func (*match) noteMessage(game.Channel, any) {}
 func (*match) noteSaw(*table, uint32)        {}
+
+func (t *Tick) messageWriter() wireWriter { return wireWriter{t.server.wire, true} }

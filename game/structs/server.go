@@ -199,7 +199,7 @@ func (p *program) declareSettings(def *game.Def) error {
 		if err != nil {
 			return nil // no match starts with them
 		}
-		return p.wire.appendFields(nil, reflect.ValueOf(v), public)
+		return wireWriter{types: p.wire}.appendFields(nil, reflect.ValueOf(v), public)
 	}
 	return nil
 }
@@ -296,7 +296,7 @@ func (m *match) reply(player uint32, id string, awaited bool, reply any, err err
 	t.buffer = append(appendString(append(t.buffer[:0], `{"id":`...), game.CutText(id, maxCallID)), ',')
 	start := len(t.buffer)
 	if err == nil {
-		t.buffer = m.wire.append(append(t.buffer, `"value":`...), reflect.ValueOf(reply))
+		t.buffer = t.messageWriter().append(append(t.buffer, `"value":`...), reflect.ValueOf(reply))
 		if len(t.buffer) >= game.MaxSend {
 			err = fmt.Errorf("the command was applied, but its reply has more than %d bytes", game.MaxSend)
 		}

@@ -46,5 +46,5 @@ func (t *Tick) CallOffMatch(result any) { t.Tick.CallOffMatch(t.encodeResult(res
 func (t *Tick) openMessage(message any) []byte {
 	v := reflect.Indirect(reflect.ValueOf(message))
 	b := append(appendString(append(t.buffer[:0], `{"type":`...), t.messageName(message, v)), `,"value":`...)
-	return t.server.wire.append(b, v)
+	return t.messageWriter().append(b, v)
 }

@@ -119,8 +119,17 @@ func (w wireTypes) declareStruct(t reflect.Type, path string, outer []reflect.Ty
 	return nil
 }
 
+// append is wireWriter.append for JSON that any parser must take, such as a result that a backend reads.
+func (w wireTypes) append(b []byte, v reflect.Value) []byte { return wireWriter{types: w}.append(b, v) }
+
+// A wireWriter encodes values. NaN becomes null, as in JavaScript.
+type wireWriter struct {
+	types      wireTypes
+	infinities bool // they become numbers too large for a float64, which clients read as infinities, and not null
+}
+
 // append appends a value as JSON. It panics for a type that declare would refuse.
-func (w wireTypes) append(b []byte, v reflect.Value) []byte {
+func (w wireWriter) append(b []byte, v reflect.Value) []byte {
 	switch kind := v.Kind(); {
 	case !v.IsValid() || (kind == reflect.Pointer || kind == reflect.Interface) && v.IsNil():
 		return append(b, "null"...)
@@ -137,10 +146,7 @@ func (w wireTypes) append(b []byte, v reflect.Value) []byte {
 	case v.CanUint():
 		return strconv.AppendUint(b, v.Uint(), 10)
 	case v.CanFloat():
-		if f := v.Float(); !math.IsNaN(f) && !math.IsInf(f, 0) {
-			return appendFloat(b, f, v.Type().Bits())
-		}
-		return append(b, "null"...) // as JavaScript does
+		return w.appendNumber(b, v.Float(), v.Type().Bits())
 	case kind == reflect.String:
 		return appendString(b, v.String())
 	case kind == reflect.Pointer || kind == reflect.Interface:
@@ -154,18 +160,30 @@ func (w wireTypes) append(b []byte, v reflect.Value) []byte {
 	case kind == reflect.Map:
 		return w.appendMap(b, v)
 	}
-	fields, ok := w[v.Type()]
+	fields, ok := w.types[v.Type()]
 	if !ok { // in an interface, or a result of another type than Rules.Result
-		own := wireTypes{}
-		if err := own.declare(v.Type(), v.Type().String(), nil); err != nil {
+		w.types = wireTypes{}
+		if err := w.types.declare(v.Type(), v.Type().String(), nil); err != nil {
 			panic("structs: " + err.Error())
 		}
-		return own.appendFields(b, v, own[v.Type()])
+		fields = w.types[v.Type()]
 	}
 	return w.appendFields(b, v, fields)
 }
 
-func (w wireTypes) appendFields(b []byte, v reflect.Value, fields []wireField) []byte {
+func (w wireWriter) appendNumber(b []byte, f float64, bits int) []byte {
+	switch {
+	case math.IsNaN(f) || math.IsInf(f, 0) && !w.infinities:
+		return append(b, "null"...)
+	case math.IsInf(f, 1):
+		return append(b, "2e308"...)
+	case math.IsInf(f, -1):
+		return append(b, "-2e308"...)
+	}
+	return appendFloat(b, f, bits)
+}
+
+func (w wireWriter) appendFields(b []byte, v reflect.Value, fields []wireField) []byte {
 	b = append(b, '{')
 	for i := range fields {
 		if x := v.FieldByIndex(fields[i].index); !fields[i].omitEmpty || !x.IsZero() {
@@ -175,7 +193,7 @@ func (w wireTypes) appendFields(b []byte, v reflect.Value, fields []wireField) [
 	return append(b, '}')
 }
 
-func (w wireTypes) appendMap(b []byte, v reflect.Value) []byte {
+func (w wireWriter) appendMap(b []byte, v reflect.Value) []byte {
 	var entries []string
 	for key, value := range v.Seq2() {
 		name := key.String()

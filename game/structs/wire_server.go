@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 )
 
 func marshal(v any) ([]byte, error) { return json.Marshal(v) }
@@ -23,6 +24,11 @@ func (w wireTypes) isPlain(t reflect.Type) bool {
 		return w.isPlain(t.Elem())
 	}
 	return !slices.ContainsFunc(w[t], func(f wireField) bool { return !w.isPlain(f.typ) })
+}
+
+// messageWriter returns the writer of messages and replies.
+func (t *Tick) messageWriter() wireWriter {
+	return wireWriter{t.server.wire, t.match.has(behavior.SentInfinities)}
 }
 
 // isFinite reports whether a value of a declared type is free of NaN and infinities.

@@ -89,6 +89,7 @@ const (
 	YieldedSaves          = Behavior(journal.Format11) // a seat can give its save up to another match, and get it back
 	NamedSenders          = Behavior(journal.Format11) // only a command and SendFrom give a grant a sender
 	FinalAnswers          = Behavior(journal.Format11) // a match that ends first gets the answers of its services
+	SentInfinities        = Behavior(journal.Format11) // replies and messages have infinities instead of null
 	LargePayloads         = Behavior(journal.Format11) // game.Def.LargePayloads applies; a longer command is dropped
 )
 

@@ -46,6 +46,7 @@ namespace Overtime
         {
             string s => Quote(s),
             bool b => b ? "true" : "false",
+            double n when double.IsInfinity(n) => n > 0 ? "2e308" : "-2e308",
             double n => n.ToString("R", Invariant),
             RawJson raw => raw.Text,
             List<object?> list => "[" + string.Join(",", list.Select(Format)) + "]",
@@ -97,6 +98,9 @@ namespace Overtime
 
         private static object ParseNumber(string word)
         {
+            // The server's infinities, which Mono does not parse.
+            if (word == "2e308") return double.PositiveInfinity;
+            if (word == "-2e308") return double.NegativeInfinity;
             if (!double.TryParse(word, NumberStyles.Float, Invariant, out double n)) throw Invalid();
             return Math.Abs(n) >= 1L << 53 ? new RawJson(word) : (object)n;
         }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -137,4 +138,67 @@ func TestUpdateSaveRunsAgainAfterAnotherChange(t *testing.T) {
 		return []byte(`{"gold":7}`), nil
 	}))
 	succeed(t, os.Remove(flag))
+}
+
+// The stored save has an old field, and a variant of another version.
+func TestTheNodeCarriesClassesAndUnions(t *testing.T) {
+	source, built := copyTavern(t, `import { node, refuse, serve, server } from 'overtime/server';
+		import { best, gift, Hero, shop } from './game.ts';
+		const sword = { kind: 'sword', damage: 5 }, potion = { kind: 'potion', heals: 4 };
+		const tell = (hero) => new Response([hero.worth(), hero.bag.map((item) => item.kind)].join(' '));
+		export default server({
+			services: [serve(shop, (id, { key }) => node.give(gift, id, sword, key).then(() => id))],
+			async onAuth({ player }) {
+				if ((await node.readSave(Hero, player.id, 'g')).gold < 0) return refuse('pay your debts');
+			},
+			async handler(request) {
+				const { id } = await node.who(request), [, what, match] = new URL(request.url).pathname.split('/');
+				if (what === 'read') return tell(await node.readSave(Hero, id, 'g'));
+				if (what === 'best') return Response.json((await node.invoke(match, best, potion)).twice());
+				return tell(await node.updateSave(Hero, id, 'g', (hero) => void hero.bag.unshift(potion)));
+			},
+		});`), t.TempDir()
+	succeed(t, os.WriteFile(filepath.Join(source, "game.ts"), []byte(`import * as o from 'overtime/game';
+		export class Potion extends o.struct('Potion', { heals: o.int32 }) { twice() { return 2 * this.heals; } }
+		const Item = o.union('Item', {}, { sword: { damage: o.int32 }, potion: Potion });
+		export class Hero extends o.struct('Hero', { coins: o.int32, gold: o.int32, bag: o.list(Item) }) {
+			worth() { return this.gold + this.bag.length; }
+		}
+		export const gift = o.grant('gift', Item), best = o.method('best', Item, Item);
+		export const shop = o.service('shop', o.string, o.string);
+		const Guest = o.struct('Guest', { number: o.uint32.show('player'), hero: Hero });
+		export default o.rules(o.struct('Match', { guests: o.list(Guest).show('all') }), {
+			def: { name: 'g', version: 1, saves: true }, services: [shop],
+			join(m, t, p) { m.guests.push(Guest({ number: p.number })); },
+			joined(m, t, p) { t.call(shop, p.id); },
+			handlers: [
+				o.playerSave(Hero, (hero) => { hero.gold += 10 * hero.coins; hero.coins = 0; }),
+				o.receive(gift, (m, t, player, item) => void m.guests[0].hero.bag.push(item)),
+				o.handle(best, (m, t, item) => item),
+			],
+		});`), 0o644))
+	succeed(t, Compile(t.Context(), source, built))
+	ctx, node := t.Context(), startTavern(t, built, t.TempDir())
+	ada := &client.Server{URL: node.URL()}
+	place, err := ada.Quickplay(ctx, "g")
+	succeed(t, err)
+	as := func(path string) reply {
+		return fetch(ctx, "POST", node.URL()+path, "", "Authorization", "Bearer "+ada.Token)
+	}
+	store := func(save string) {
+		succeed(t, node.UpdateSave(ctx, place.Player, "g", func([]byte) ([]byte, error) { return []byte(save), nil }))
+	}
+	store(`{"gold":-1}`)
+	_, err = ada.Quickplay(ctx, "g")
+	wantStatus(t, err, http.StatusForbidden, "pay your debts")
+
+	store(`{"coins":3,"bag":[{"kind":"bow"}]}`)
+	as("/read").want(t, 200, "31 unknown")
+	as("/update").want(t, 200, "32 potion,unknown")
+	if save, err := node.ReadSave(ctx, place.Player, "g"); !strings.Contains(string(save), "bow") {
+		t.Errorf("the save is %s: %v", save, err)
+	}
+	newBuyer(t, place.Config(nil))
+	eventually(t, "the grant of the service", func() bool { return as("/read").text == "33 potion,unknown,sword" })
+	as("/best/"+place.Match).want(t, 200, "8")
 }

@@ -149,7 +149,8 @@ export class Program {
 
   private add(shape: Shape | undefined): void {
     if (!shape || this.indexes.has(shape)) return;
-    for (const inner of [shape.key, shape.elem, ...(shape.fields ?? []).map(([, type]) => type.shape)]) this.add(inner);
+    const fields = [...(shape.fields ?? []), ...(shape.variants?.get('unknown')?.fields ?? [])]; // with its $variant
+    for (const inner of [shape.key, shape.elem, ...fields.map(([, type]) => type.shape)]) this.add(inner);
     this.indexes.set(shape, this.shapes.push(shape) - 1);
   }
 

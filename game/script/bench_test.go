@@ -8,7 +8,12 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// BenchmarkTick steps one match of 16 players. Its time includes the engine's, and the rows.
+// withoutRows keeps a Sim from writing all rows in each tick.
+type withoutRows struct{ game.Match }
+
+func (withoutRows) Rows(*game.Rows) {}
+
+// BenchmarkTick steps one match of 16 players. Its time includes the engine's, and the rows as a server keeps them.
 func BenchmarkTick(b *testing.B) {
 	p, err := tryFile(b, "testdata/twins/world.ts")
 	check(b, err)
@@ -26,11 +31,20 @@ func BenchmarkTick(b *testing.B) {
 			for range 16 {
 				sim.Join(game.Player{})
 			}
-			for range 2000 { // until V8 has compiled the handlers
+			match, rows := sim.Match, game.NewRows(sim.Def.Kinds)
+			sim.Match = withoutRows{match}
+			rows.AcceptBlocks()
+			tick := func() {
 				sim.Step()
+				rows.Collect(match)
+				rows.Sort()
+				rows.Settle()
+			}
+			for range 2000 { // until V8 has compiled the handlers
+				tick()
 			}
 			for b.Loop() {
-				sim.Step()
+				tick()
 			}
 		})
 	}

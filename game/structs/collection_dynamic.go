@@ -81,30 +81,15 @@ func (d dynamicCollection) Write(p *dynamic.Pages, count int, next func(key, val
 	*pagesOf(p) = pages{root, d.node}
 }
 
-func (d dynamicCollection) Read(
-	p *dynamic.Pages, from unsafe.Pointer, leaves int, visit func(key, value unsafe.Pointer),
-) (low, high unsafe.Pointer) {
+func (d dynamicCollection) Leaf(p *dynamic.Pages, key unsafe.Pointer) dynamic.Leaf {
 	c, root := d.collection, pagesOf(p).root
-	if root == nil {
-		return nil, nil
+	if key == nil {
+		key = root.First
 	}
-	if from == nil {
-		from = root.First
+	page, next := c.LeafOf(root, key)
+	leaf := dynamic.Leaf{High: next, Len: page.Len, First: page.First, Stride: c.stride, Value: c.value}
+	if page.First != root.First {
+		leaf.Low = page.First
 	}
-	read := 0
-	c.LeavesFrom(root, from, func(leaf *btree.Page) bool {
-		if read == leaves {
-			high = leaf.First
-			return false
-		}
-		if read++; read == 1 && leaf.First != root.First {
-			low = leaf.First
-		}
-		for i := range leaf.Len {
-			e := c.at(leaf.First, i)
-			visit(e.key, e.value)
-		}
-		return true
-	})
-	return low, high
+	return leaf
 }

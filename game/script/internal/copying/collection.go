@@ -16,6 +16,20 @@ func CollectionOf(c dynamic.Collection, key, elem *Type) *Type {
 	return x
 }
 
+// eachInRun visits the elements of up to so many leaves, from that of a key, and returns their bounds.
+func (t *Type) eachInRun(pages *dynamic.Pages, from Pointer, leaves int, visit func(key, elem Pointer)) (_, _ Pointer) {
+	leaf := t.collection.Leaf(pages, from)
+	for low := leaf.Low; ; leaf = t.collection.Leaf(pages, leaf.High) {
+		for i := range leaf.Len {
+			visit(leaf.At(i))
+		}
+		leaves--
+		if leaves == 0 || leaf.High == nil {
+			return low, leaf.High
+		}
+	}
+}
+
 // snapshot is a collection as it was written.
 type snapshot struct {
 	typ   *Type
@@ -118,7 +132,7 @@ func (w *Writer) Run(run Run) bool {
 	w.Sized(func() {
 		var low, high Pointer
 		w.Sized(func() {
-			low, high = t.collection.Read(&s.pages, run.from, run.Leaves, func(key, elem Pointer) {
+			low, high = t.eachInRun(&s.pages, run.from, run.Leaves, func(key, elem Pointer) {
 				t.Key.Write(w, key)
 				w.Sized(func() { t.Elem.Write(w, elem) })
 			})

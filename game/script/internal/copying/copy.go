@@ -89,7 +89,9 @@ func (t *Type) writeEntries(w *Writer, p Pointer) {
 // Each visits the entries of the map or the collection at p in the order of their keys. It must not change them.
 func (t *Type) Each(p Pointer, visit func(key, elem Pointer)) {
 	if t.Kind == Collection {
-		t.collection.Read((*dynamic.Pages)(p), nil, math.MaxInt, visit)
+		if pages := (*dynamic.Pages)(p); t.collection.Len(pages) > 0 {
+			t.eachInRun(pages, nil, math.MaxInt, visit)
+		}
 		return
 	}
 	m := t.Value(p)

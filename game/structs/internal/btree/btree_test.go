@@ -110,19 +110,15 @@ func TestAReflectedTreeEqualsAMap(t *testing.T) {
 		}
 	}
 	check(t, root, want)
-	var got, rest []*Page
-	from := 450
-	reflected.LeavesFrom(root, unsafe.Pointer(&from), func(leaf *Page) bool {
-		got = append(got, leaf)
-		return len(got) < 20
-	})
-	root.EachLeaf(func(leaf *Page) {
-		if *(*int)(leaf.First) <= from {
-			rest = nil
+	below := -1
+	from := unsafe.Pointer(&below)
+	root.EachLeaf(func(want *Page) {
+		var leaf *Page
+		if leaf, from = reflected.LeafOf(root, from); leaf != want {
+			t.Fatal("LeafOf has skipped a leaf")
 		}
-		rest = append(rest, leaf)
 	})
-	if !slices.Equal(got, rest[:20]) {
-		t.Error("LeavesFrom has visited other leaves")
+	if from != nil {
+		t.Error("an entry follows the last leaf")
 	}
 }

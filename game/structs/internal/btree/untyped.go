@@ -20,9 +20,9 @@ type Untyped interface {
 	SetEntry(root *Page, entry unsafe.Pointer) *Page
 	// DeleteEntry is Delete for the key of an entry.
 	DeleteEntry(root *Page, entry unsafe.Pointer) *Page
-	// LeavesFrom visits the leaves of a tree that is not empty in order, from the one in which the key of an entry
-	// belongs, until visit returns false. It reports whether it has reached the end.
-	LeavesFrom(root *Page, entry unsafe.Pointer, visit func(leaf *Page) bool) bool
+	// LeafOf returns the leaf in which the key of an entry belongs, in a tree that is not empty, and the entry after
+	// that leaf or nil.
+	LeafOf(root *Page, entry unsafe.Pointer) (leaf *Page, next unsafe.Pointer)
 }
 
 // Untyped returns the same operations without their types.
@@ -114,15 +114,14 @@ func (t keyed[K]) SetEntry(root *Page, e unsafe.Pointer) *Page {
 // DeleteEntry implements [Untyped].
 func (t keyed[K]) DeleteEntry(root *Page, e unsafe.Pointer) *Page { return t.remove(root, *(*K)(e)) }
 
-// LeavesFrom implements [Untyped].
-func (t keyed[K]) LeavesFrom(p *Page, e unsafe.Pointer, visit func(*Page) bool) bool {
-	if p.Children == nil {
-		return visit(p)
-	}
-	for _, next := range p.Children[child(p, *(*K)(e)):] {
-		if !t.LeavesFrom(next, e, visit) {
-			return false
+// LeafOf implements [Untyped].
+func (keyed[K]) LeafOf(p *Page, e unsafe.Pointer) (leaf *Page, next unsafe.Pointer) {
+	for p.Children != nil {
+		i := child(p, *(*K)(e))
+		if i+1 < len(p.Children) {
+			next = p.Children[i+1].First
 		}
+		p = p.Children[i]
 	}
-	return true
+	return p, next
 }

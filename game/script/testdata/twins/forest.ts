@@ -19,7 +19,8 @@ export default rules(Forest, {
   commands: {
     chop: command(uint32, (f, _, _player, id) => {
       const found = f.trees.update(id, (tree) => {
-        if (--tree.wood === 0) f.trees.delete(id);
+        tree.wood--;
+        if (tree.wood === 0) f.trees.delete(id);
       });
       if (!found) return refuse('there is no such tree');
     }),

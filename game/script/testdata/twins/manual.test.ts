@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from 'overtime/test';
+import { cluster, simulate } from 'overtime/test';
 import armory from './armory.ts';
 import forest from './forest.ts';
+import { market } from './orchard.ts';
 
 test('a test gets instances, and sends and gets unions', () => {
   const sim = simulate(armory);
@@ -24,4 +25,16 @@ test('a test reads and sets a collection', () => {
   sim.call(ada, 'chop', 7);
   const { trees } = sim.view(ada);
   assert.deepEqual([sim.state.trees.size, trees.has(7), trees.get(8)?.wood], [499, false, 3]);
+});
+
+test('a save outlasts its match', () => {
+  const c = cluster([market]);
+  const first = c.enter(market, { id: 'ada' });
+  c.step();
+  first.sim.edit((m) => (m.traders[0]!.basket.apples = 7));
+  first.sim.leave(first.player);
+  c.step(2);
+  const second = c.enter(market, { id: 'ada' });
+  c.step();
+  assert.equal(second.sim.state.traders[0]!.basket.apples, 7);
 });

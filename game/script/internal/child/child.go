@@ -6,6 +6,7 @@ package child
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
@@ -30,4 +31,12 @@ func (c Channel) Close() {
 }
 
 // Start starts a result of Command. Unless that fails, the caller must wait for the command, and close the channel.
-func Start(cmd *exec.Cmd) (Channel, error) { return start(cmd) }
+//
+// Its standard error passes through this process. A child that outlives it may have got only a part of its program, and
+// would report that as a syntax error.
+func Start(cmd *exec.Cmd) (Channel, error) {
+	if file, ok := cmd.Stderr.(*os.File); ok {
+		cmd.Stderr = &struct{ io.Writer }{file}
+	}
+	return start(cmd)
+}

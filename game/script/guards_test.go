@@ -21,6 +21,9 @@ class Bound { constructor() { this.run = this.run.bind(this); } run() {} }
 function cached() { cached.value = 1; }
 const chat = new Chat(), registry = new Registry(), levels = { cave: new Cave() }, bullets = new Bullets();
 const local = (() => { class Local { static n = 0; n = 0; } return new Local(); })();
+for (var step = 0; step < 2; step++) { var seen = [step]; }
+try { var tried = 0; } catch {}
+if (level.rows) { var { rows } = { rows: [] }; }
 const of = (run) => o.command(o.nothing, () => { run(); });
 export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { name: 'g', version: 1 }, commands: {
   instance: of(() => chat.add('hello')),
@@ -34,6 +37,10 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
   local: of(() => local.n++),
   json: of(() => level.rows[0].push(1)),
   localStatic: of(() => local.constructor.n++),
+  loop: of(() => step++),
+  body: of(() => seen.push(1)),
+  block: of(() => { try { tried++; } finally {} }),
+  pattern: of(() => rows.push(1)),
   fine: of(() => {
     levels.cave.walls[0] = levels.cave.size(); levels.cave.pool.take(); bullets.take(); alias.n++;
     new Chat().add('hello'); new Registry().set(1, 2); new Bound(); console.log('all is well'); }),
@@ -42,7 +49,7 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
 export const scratch = { n: 0 };
 export class Pool { static made = 0; used = []; take() { this.used[0] = Pool.made = next(Pool.made); } }`).Game()
 	for _, command := range strings.Fields(
-		"instance splice static staticList subclass set map function local localStatic json") {
+		"instance splice static staticList subclass set map function local localStatic json loop body block pattern") {
 		x := newTable(t, def)
 		x.send(command)
 		x.step()

@@ -108,3 +108,31 @@ func TestAWorkspaceBuildsAndTests(t *testing.T) {
 		t.Errorf("the server: %s", got)
 	}
 }
+
+func TestTheBuildCopiesNoSecretsWithAFolder(t *testing.T) {
+	t.Parallel()
+	mounted := filepath.Join(t.TempDir(), "key.pem")
+	check(t, os.WriteFile(mounted, []byte("secret"), 0o600))
+	c := Compiler{Node: FindNode, Entry: writeGame(t, asking("1"),
+		"server.ts", serverLibrary+`console.log(new URL('./texts/', import.meta.url),
+			new URL('`+filepath.ToSlash(mounted[len(filepath.VolumeName(mounted)):])+`', import.meta.url));
+			export default s.server({});`,
+		"texts/en/words.txt", "cat", "texts/.env", "secret", "texts/.git/config", "secret")}
+	defer c.Close()
+	out := t.TempDir()
+	result, err := c.Write(t.Context(), out)
+	check(t, err)
+	var copied []string
+	check(t, filepath.WalkDir(filepath.Join(out, "server", "files"), func(_ string, e os.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			copied = append(copied, e.Name())
+		}
+		return err
+	}))
+	if !slices.Equal(copied, []string{"words.txt"}) {
+		t.Errorf("the build has copied %v", copied)
+	}
+	if !slices.ContainsFunc(result.Files, func(file string) bool { return filepath.Base(file) == "words.txt" }) {
+		t.Errorf("overtime dev would not watch the files of the folder: %v", result.Files)
+	}
+}

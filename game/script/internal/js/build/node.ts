@@ -77,14 +77,14 @@ export function copyFiles(out: Output, dir: string): string[] {
   const copied = new Set<string>();
   for (const [i, { line, column, file, at }] of out.find(start).entries()) {
     const [name = '', rest] = out.lines[line]!.slice(column + start.length).split(end);
-    if (rest === undefined || URL.canParse(name)) continue;
+    if (rest === undefined || URL.canParse(name) || name.startsWith('/')) continue; // that is on the server
     const from = resolve(fileURLToPath(new URL(name, pathToFileURL(file))));
     // Secrets such as .env, and the whole project, must not get into an image unasked.
-    if (!existsSync(from) || basename(from).startsWith('.') || resolve(file).startsWith(from + sep)) continue;
-    cpSync(from, join(dir, 'files', String(i), basename(from)), { recursive: true, dereference: true });
+    if (!existsSync(from) || basename(from).startsWith('.') || resolve(file).startsWith(join(from, sep))) continue;
+    const filter = (path: string): boolean => !basename(path).startsWith('.') && out.files.push(path) > 0;
+    cpSync(from, join(dir, 'files', String(i), basename(from)), { recursive: true, dereference: true, filter });
     const to = `./files/${i}/${encodeURIComponent(basename(from))}${name.endsWith('/') ? '/' : ''}`;
     out.lines[line] = splice(out.lines[line]!, column + start.length, name.length, to);
-    out.files.push(from);
     copied.add(at);
   }
   const others = ['import.meta', '__dirname'].flatMap((text) => out.find(text)).filter(({ at }) => !copied.has(at));

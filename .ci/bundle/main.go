@@ -49,6 +49,10 @@ func run(root string, check bool) error {
 			return err
 		}
 	}
+	worker := filepath.Join(root, "cmd", "overtime", "internal", "localgame", "worker.js")
+	if made[worker], err = build(filepath.Join(web, "src", "local", "worker.ts"), api.BuildOptions{}); err != nil {
+		return err
+	}
 	addon := filepath.Join(root, "netcode", "godot", "addons", "overtime")
 	if made[filepath.Join(addon, "internal", "web_host.gd")], err = godotHost(web); err != nil {
 		return err
@@ -125,6 +129,9 @@ func bundle(web string) (map[string][]byte, error) {
 	// The address of a game's script is known only at run time. esbuild removes the comments that tell bundlers so.
 	predict = bytes.ReplaceAll(predict, []byte("import("), []byte("import(/* webpackIgnore: true *//* @vite-ignore */"))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
+	if files[apart+"local.js"], err = build(filepath.Join(src, "local", "local.ts"), api.BuildOptions{}); err != nil {
+		return nil, err
+	}
 	for _, name := range []string{"react.js", "react.d.ts", "vite.js", "vite.d.ts"} {
 		if files[apart+name], err = compiled(web, name); err != nil {
 			return nil, err
@@ -171,7 +178,7 @@ func packed(b []byte) int {
 const apart = "overtime-"
 
 var imported = api.Plugin{Name: "imported", Setup: func(b api.PluginBuild) {
-	b.OnResolve(api.OnResolveOptions{Filter: `^\./`}, func(a api.OnResolveArgs) (api.OnResolveResult, error) {
+	b.OnResolve(api.OnResolveOptions{Filter: `^\.\.?/`}, func(a api.OnResolveArgs) (api.OnResolveResult, error) {
 		if a.Kind != api.ResolveJSDynamicImport {
 			return api.OnResolveResult{}, nil
 		}

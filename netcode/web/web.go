@@ -34,6 +34,7 @@ var served = map[string]string{
 	"/style.css":     "text/css; charset=utf-8",
 	"/overtime.js":   "text/javascript; charset=utf-8", // the client, a module
 	besidePredict:    "text/javascript; charset=utf-8", // which that loads when it is needed
+	besideLocal:      "text/javascript; charset=utf-8",
 	besideMarked:     "text/javascript; charset=utf-8",
 	"/overtime.d.ts": "text/plain; charset=utf-8",
 	tarball:          "application/gzip", // the client, for npm install URL
@@ -42,12 +43,14 @@ var served = map[string]string{
 const (
 	tarball       = "/overtime-client.tgz"
 	besidePredict = "/overtime-predict.js"
+	besideLocal   = "/overtime-local.js"
 	besideMarked  = "/overtime-marked.js"
 )
 
 // packed are the files of the npm package.
 var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts",
-	"dist/overtime-react.js", "dist/overtime-react.d.ts", "dist/overtime-vite.js", "dist/overtime-vite.d.ts"}
+	"dist/overtime-react.js", "dist/overtime-react.d.ts", "dist/overtime-vite.js", "dist/overtime-vite.d.ts",
+	"dist/overtime-local.js"}
 
 // Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
 // index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other

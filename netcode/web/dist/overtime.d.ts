@@ -146,6 +146,8 @@ interface Call {
     about?: string | undefined;
     cache?: RequestCache | undefined;
 }
+/** Waits, or rejects as soon as the signal is aborted. */
+declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
 /**
@@ -460,6 +462,8 @@ interface Entity {
     readonly id: number;
     readonly [field: string]: number;
 }
+/** A list without the rows of some ids, and with some others. Both ascend by id. If nothing changes, it is the list. */
+declare function replaced(list: readonly Entity[], ids: readonly number[], added: readonly Entity[]): readonly Entity[];
 declare class Ids {
     /** Whether every row has the server's id. */
     get empty(): boolean;
@@ -644,6 +648,8 @@ interface Status extends Trouble {
      */
     readonly canReconnect?: true;
 }
+/** By default the client connects again by itself. */
+declare const trouble: (text: string, code?: number, next?: Next, inMs?: number) => Trouble;
 interface ConnectionOptions {
     /** WebSocket address. */
     url: string;
@@ -651,6 +657,8 @@ interface ConnectionOptions {
     locate?: () => Promise<string>;
     /** Makes the socket; the browser's WebSocket by default. */
     socket?: (url: string, protocol: string) => SocketLike;
+    /** true: that socket needs no network, as in a local match. */
+    offline?: boolean;
     /** Asks the server over HTTP why a socket failed; the browser's fetch by default where socket is not given. */
     fetch?: Fetch;
     /** A monotonic clock in ms; performance.now by default. */
@@ -951,31 +959,6 @@ interface Fallback {
  * server and takes no seat, so a page can ask for a name first, and then pass the id to Server.join.
  */
 declare function invitation(href?: string): string | undefined;
-/** Where to play, and the right to. */
-interface Ticket {
-    /** WebSocket address. */
-    readonly url: string;
-    /** Player token. */
-    readonly token: string;
-    readonly matchId: string;
-    readonly clientVersion?: number;
-}
-interface QuickplayOptions extends WaitOptions {
-    /** Which game; the server's first by default. */
-    game?: string;
-    /** A guest's token from an earlier call; without one the server makes a guest. */
-    token?: string;
-    /** Name to show, if the server lets guests choose. */
-    name?: string;
-    /** The version of the game that this page was built for; see ServerOptions. */
-    clientVersion?: number;
-}
-/** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
-declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
-/** Asks a server, any of a cluster, where a match is played. Throws a ServerError. */
-declare function route(base: string | URL, matchId: string): Promise<string>;
-/** Fetches the part of a match that never changes: JSON as its value, anything else as bytes; undefined if it has none. Throws a ServerError. */
-declare function fetchMap(base: string | URL, hash: string): Promise<unknown>;
 interface ServerOptions {
     /** Where the player and their place in line are remembered; localStorage by default. */
     players?: Store;
@@ -1170,6 +1153,91 @@ declare class Server {
     /** Where a match is played now. */
     route(match: string): Promise<string>;
 }
+/** See local. A match that continues keeps the settings, seats and seed that it began with. */
+interface LocalOptions {
+    /** The match's settings; by default the game's. */
+    settings?: unknown;
+    /** How many bots play, besides those that the game asks for. By default none, or as many as before. */
+    bots?: number;
+    /** By default the game's. */
+    seats?: number;
+    /** A whole number from 0 up. The same seed gives the same random numbers, as on a server. */
+    seed?: number;
+    /** true: a new match replaces the stored one. The players keep their saves. */
+    fresh?: boolean;
+    /** The game's services by name, which take and return what JSON can hold. Calls to any other are refused. */
+    services?: Readonly<Record<string, (request: never) => unknown>>;
+    /** Is told what the player should know about the browser's storage. By default that goes to the console. */
+    onTrouble?: (trouble: LocalTrouble) => void;
+    /** The address of the folder overtime-local. By default it is at the root of the page's host, or in the zip file. */
+    files?: string | URL;
+}
+interface LocalTrouble {
+    /**
+     * storage: it is full or blocked, and the match goes on without. unloadable: the stored match does not fit this
+     * version of the game, so a new one has begun. replaced: another tab has the match now, and it has ended here.
+     */
+    readonly kind: 'storage' | 'unloadable' | 'replaced';
+    /** In words for the player. */
+    readonly text: string;
+}
+/** Somebody who plays on this device. */
+interface LocalPlayer {
+    /** Says whose seat and save they get: up to 64 ASCII characters. By default the name does, or the order of calls. */
+    readonly id?: string;
+    readonly name?: string;
+    /** By default the game decides. */
+    readonly team?: number;
+}
+/** A match that runs in this browser. */
+interface LocalMatch {
+    /** Whether it is the stored match. */
+    readonly continued: boolean;
+    /** Who had a seat when it continued. Each of them can be passed to enter. */
+    readonly players: readonly Required<LocalPlayer>[];
+    /** The part of the match that never changes, as fetchMap returns it. */
+    readonly map: unknown;
+    /** Returns a place for connect: the player's seat, or a new one. */
+    enter(player?: LocalPlayer): Promise<Place>;
+    /** Pauses the match, or lets it go on. It is also paused while the tab is hidden, or nobody is connected. */
+    pause(on: boolean): void;
+    /** Stores the match, and ends it and its clients. The next call of local continues it. */
+    close(): Promise<void>;
+}
+/**
+ * Runs a match of the game in a Web Worker: the one that this browser has stored, or a new one. It closes the page's
+ * earlier local match. It rejects if the game's files cannot be loaded, or an option is wrong.
+ */
+declare function local(o?: LocalOptions): Promise<LocalMatch>;
+/** Downloads the game's files now, some megabytes, so that local works after the connection is gone. */
+declare function preloadLocal(o?: Pick<LocalOptions, 'files'>): Promise<void>;
+/** Whether the page has a server. It has none if overtime zip has packed it without one. */
+declare const hasServer: () => boolean;
+/** Where to play, and the right to. */
+interface Ticket {
+    /** WebSocket address. */
+    readonly url: string;
+    /** Player token. */
+    readonly token: string;
+    readonly matchId: string;
+    readonly clientVersion?: number;
+}
+interface QuickplayOptions extends WaitOptions {
+    /** Which game; the server's first by default. */
+    game?: string;
+    /** A guest's token from an earlier call; without one the server makes a guest. */
+    token?: string;
+    /** Name to show, if the server lets guests choose. */
+    name?: string;
+    /** The version of the game that this page was built for; see ServerOptions. */
+    clientVersion?: number;
+}
+/** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
+declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
+/** Asks a server, any of a cluster, where a match is played. Throws a ServerError. */
+declare function route(base: string | URL, matchId: string): Promise<string>;
+/** Fetches the part of a match that never changes: JSON as its value, anything else as bytes; undefined if it has none. Throws a ServerError. */
+declare function fetchMap(base: string | URL, hash: string): Promise<unknown>;
 /**
  * Plays the replay that the page's address names with #replay=TOKEN, and shows its bar. It returns undefined if the
  * address names none. The token goes only to the given server. Leaving loads the page without the fragment.
@@ -1306,4 +1374,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, local, preloadLocal, type LocalMatch, type LocalOptions, type LocalPlayer, type LocalTrouble, hasServer, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

@@ -51,6 +51,8 @@ export interface ConnectionOptions {
   locate?: () => Promise<string>;
   /** Makes the socket; the browser's WebSocket by default. */
   socket?: (url: string, protocol: string) => SocketLike;
+  /** true: that socket needs no network, as in a local match. */
+  offline?: boolean;
   /** Asks the server over HTTP why a socket failed; the browser's fetch by default where socket is not given. */
   fetch?: Fetch;
   /** A monotonic clock in ms; performance.now by default. */
@@ -173,7 +175,7 @@ export class Connection {
     const { url } = this;
     if (this.over) return;
     if (address(url)) {
-      this.watchNetwork('addEventListener');
+      if (!this.o.offline) this.watchNetwork('addEventListener');
       this.begin();
       return;
     }

@@ -49,6 +49,7 @@ func build(c *server.Call) error {
 		"target `SYSTEM`, such as linux, windows or darwin; by default GOOS or this machine's")
 	goarch := c.Flags.String("arch", "", "target `CPU`, such as amd64 or arm64; by default GOARCH or this machine's")
 	prediction := c.Flags.Bool("prediction", true, "compile and embed the prediction modules")
+	withLocal := localFlag(c)
 	release := c.Flags.Bool("release", false,
 		"leave this machine's paths out, as builds for other platforms do; the first such build compiles everything")
 	args, err := c.Parse(0, 1)
@@ -61,7 +62,7 @@ func build(c *server.Call) error {
 	}
 	if p.Script {
 		warnOfPages(c, p, filepath.Join(p.Root, scripted.PageDir))
-		return buildScript(c, p, *out, *prediction)
+		return buildScript(c, p, *out, *prediction, *withLocal)
 	}
 	if p.Go, *goos, *goarch, err = forTarget(c, p.Go, *goos, *goarch); err != nil {
 		return err
@@ -75,6 +76,11 @@ func build(c *server.Call) error {
 	var overlay map[string][]byte
 	if *prediction {
 		if overlay, err = predictionOverlay(c, p, packages); err != nil {
+			return server.Failure(err)
+		}
+	}
+	if *withLocal {
+		if overlay, err = addLocalOverlay(c, p, packages, overlay); err != nil {
 			return server.Failure(err)
 		}
 	}

@@ -176,6 +176,12 @@ var rules = map[string]rule{
 
 	"bots/internal/capacity": {own: []string{"game/textfile"}, not: remote},
 
+	"netcode/local": {own: []string{"bots", "bots/seatbots", "game", "game/journal", "game/loop", "netcode",
+		"netcode/token", "schema"}, modules: []string{gws}},
+	script + "/localhost": {own: []string{"netcode/local", script + "/declaration", script + "/logic"}},
+	"cmd/overtime/internal/localgame": {own: []string{"cmd/overtime/internal/modules", "cmd/overtime/internal/project",
+		"cmd/overtime/internal/scripted", "game", "game/script"}},
+
 	"bots/relay": {},
 	"bots":       {own: []string{"bots/internal/capacity", "bots/relay", "game", "game/arena", "game/predict", "netcode/client", "schema", "schema/wire"}},
 
@@ -433,7 +439,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/memory", "cluster/internal/matches/replays",
 		"cluster/internal/tools/inside", "cluster/internal/base/httpapi",
 		"cluster/internal/nodes/lockout", "cluster/internal/matches/matchfile", "cluster/internal/base/names", "cluster/internal/players/worlds",
-		"cluster/internal/tools/devtools/develop", "game/page", // in programs that overtime dev builds
+		"cluster/internal/tools/devtools/develop", "game/page", "netcode/local", // in programs that overtime dev builds
 		"cluster/internal/base/backoff",
 		"cluster/internal/tools/devtools/playback",
 		"cluster/internal/nodes/files",
@@ -458,12 +464,12 @@ var rules = map[string]rule{
 		"cluster/internal/nodes/routing",
 		"cluster/internal/base/text",
 		"cluster/internal/matches/scheduler",
-		"cluster/internal/players/seatbots",
+		"bots/seatbots",
 		"bots", "cluster/admin", "cluster/internal/base/directory", "cluster/internal/matches/guard", "cluster/internal/nodes/link", "cluster/internal/base/matchmaker", "cluster/internal/nodes/member", "cluster/internal/nodes/place", "cluster/internal/matches/replica",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 
-	"cluster/internal/players/seatbots": {own: []string{"bots", "game", "game/loop", "netcode/token"}},
+	"bots/seatbots": {own: []string{"bots", "game", "game/loop", "netcode/token"}},
 
 	"cluster/internal/storage/rehearsal": {own: []string{"cluster/internal/matches/host", "cluster/internal/matches/matchfile",
 		"cluster/internal/base/sandbox", "cluster/internal/storage/store", "game", "game/journal", "game/loop", "game/structs"},
@@ -515,13 +521,13 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/scripted", "game/script", "netcode/web",
 		"bots/relay", "cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines",
 		"cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project",
-		"netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
+		"netcode/token", "cmd/overtime/internal/localgame"}, modules: []string{qrcode, fsnotify, gws}},
 	"cmd/overtime/internal/enums": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/portal": {own: []string{"game/private"}, modules: []string{"golang.org/x/net"},
 		not: []string{"os", "net/http", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
-	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, modules: []string{brotli},
-		not: []string{"net", "log"}},
+	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project", "game", "game/private"},
+		modules: []string{brotli}, not: []string{"net", "log"}},
 	"cluster/internal/tools/devtools/develop": {own: []string{"cluster/internal/base/sandbox", "game", "game/gametest", "game/loop",
 		"cluster/internal/base/address", "cluster/internal/nodes/files", "cluster/internal/storage/store",
 		"cluster/internal/tools/inside", "cluster/internal/tools/modules", "cluster/internal/players/playerapi",
@@ -555,7 +561,7 @@ var rules = map[string]rule{
 		"cmd/overtime/internal/enginerules", "cmd/overtime/internal/gdextension",
 		"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag", "cmd/overtime/internal/portal", "netcode/web", "cmd/overtime/internal/scripted",
-		"cluster/devserver",
+		"cluster/devserver", "cmd/overtime/internal/localgame",
 		"game/textfile"}},
 
 	"cmd/overtime/internal/scripted": {own: []string{"cluster", "cmd/overtime/internal/project", "game",
@@ -727,7 +733,7 @@ func TestReleasesHaveNothingOfDevelopment(t *testing.T) {
 				}
 			}
 		}
-		for _, pkg := range []string{"cluster/internal/tools/devtools/develop", "game/gametest"} {
+		for _, pkg := range []string{"cluster/internal/tools/devtools/develop", "game/gametest", "netcode/local"} {
 			if all[pkg] != want || !all["cluster"] {
 				t.Errorf("with the tag %v: %s is in it: %v", tagged, pkg, all[pkg])
 			}

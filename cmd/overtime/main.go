@@ -65,7 +65,7 @@ func overtime() *server.Program {
 				Summary: "compile a game and its web client into one executable, or for TypeScript into a folder",
 			},
 			{
-				Name: "zip", Args: "[DIR] --server URL [flags]", Example: "--server https://play.example.com",
+				Name: "zip", Args: "[DIR] [--server URL] [flags]", Example: "--server https://play.example.com",
 				Summary: "pack a game's web client for itch.io and similar portals", Run: zipClient,
 			},
 			{

@@ -21,7 +21,7 @@ import (
 )
 
 // buildScript is overtime build for a game in TypeScript.
-func buildScript(c *server.Call, p *project.Project, out string, prediction bool) (err error) {
+func buildScript(c *server.Call, p *project.Project, out string, prediction, withLocal bool) (err error) {
 	c.Flags.Visit(func(f *flag.Flag) {
 		if f.Name == "os" || f.Name == "arch" {
 			err = fmt.Errorf("--%s is for games in Go: the folder of a game in TypeScript runs on any platform", f.Name)
@@ -44,6 +44,14 @@ func buildScript(c *server.Call, p *project.Project, out string, prediction bool
 	o := scripted.Options{Log: log, Stderr: c.Stderr}
 	if prediction {
 		o.Predictor = newPredictor(c)
+	}
+	if withLocal {
+		if o.PageFiles, err = buildLocal(c, p, nil); err != nil {
+			return server.Failure(err)
+		}
+		if o.PageFiles != nil && !isDir(filepath.Join(p.Root, scripted.PageDir)) {
+			fmt.Fprintln(c.Stderr, noPageForLocal)
+		}
 	}
 	if err := scripted.Build(c.Context, p.Root, out, self, o); err != nil {
 		return server.Failure(err)

@@ -7,33 +7,40 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/localgame"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/portal"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
 // zipClient runs overtime zip: it packs a game's web client for itch.io and similar portals.
 func zipClient(c *server.Call) error {
-	address := c.Flags.String("server", "", "`URL` of your server, such as https://play.example.com")
+	address := c.Flags.String("server", "", "`URL` of your server, such as https://play.example.com; "+
+		"without it, the game has only local matches")
 	page := c.Flags.String("page", "", "`FOLDER` with the web client's index.html; by default the one that is embedded")
 	out := c.Flags.String("out", "web.zip", "`FILE` to write")
 	name := c.Flags.String("game", "", "`NAME` of the game whose version useServedVersion gets; by default the first")
+	withLocal := localFlag(c)
 	args, err := c.Parse(0, 1)
 	if err != nil {
 		return err
 	}
-	base, err := portal.ParseServer(*address)
-	if err != nil {
-		return fmt.Errorf("--server: %w", err)
+	var base *url.URL
+	if *address != "" {
+		if base, err = portal.ParseServer(*address); err != nil {
+			return fmt.Errorf("--server: %w", err)
+		}
 	}
-	// With --page, the program is only needed for its version.
-	p, noProgram := openProject(c, cmp.Or(strings.Join(args, ""), "."))
+	// With --page, the program is only needed for its version and its local game.
+	p, noProgram := findProject(c, cmp.Or(strings.Join(args, ""), "."))
 	if *page == "" {
 		if noProgram != nil {
 			return noProgram
@@ -49,8 +56,23 @@ func zipClient(c *server.Call) error {
 	if dir, err := filepath.Abs(*page); err == nil && *page != "" && noProgram == nil {
 		warnOfPages(c, p, dir)
 	}
+	var local map[string][]byte
+	if noProgram == nil && *withLocal {
+		if local, err = buildLocal(c, p, nil); err != nil {
+			return server.Failure(err)
+		}
+	}
+	if local != nil {
+		err = site.AddLocalGame(localgame.Dir, local)
+	} else if base == nil {
+		err = cmp.Or(noProgram, errors.New("to play without one, "+localgame.HowToAsk))
+		err = fmt.Errorf("--server: want your server's address, such as https://play.example.com; %w", err)
+	}
+	if err != nil {
+		return err
+	}
 	var types struct{ Version uint32 }
-	if site.NeedsVersion() {
+	if base != nil && site.NeedsVersion() {
 		if noProgram != nil {
 			return fmt.Errorf("the web client calls useServedVersion, so the game's program is needed: %w", noProgram)
 		}
@@ -73,9 +95,12 @@ func zipClient(c *server.Call) error {
 	for _, warning := range warnings {
 		fmt.Fprintln(c.Stderr, "warning:", warning)
 	}
-	fmt.Fprintf(c.Stderr, "packed %d files, %d kB, for the server %s\n"+
-		"that server must allow the portal; for itch.io: --origins 'https://*.itch.zone'\n",
-		site.Len(), packed.Len()/1000, base)
+	purpose := "for local matches without a server"
+	if base != nil {
+		purpose = fmt.Sprintf("for the server %s\n"+
+			"that server must allow the portal; for itch.io: --origins 'https://*.itch.zone'", base)
+	}
+	fmt.Fprintf(c.Stderr, "packed %d files, %d kB, %s\n", site.Len(), packed.Len()/1000, purpose)
 	_, err = fmt.Fprintln(c.Stdout, *out)
 	return err
 }
@@ -113,6 +138,9 @@ func readSite(folder, out string) (*portal.Site, error) {
 
 // embeddedPage returns the folder of the index.html that a program embeds, or "" if it plays the built-in arena page.
 func embeddedPage(c *server.Call, p *project.Project) (string, error) {
+	if p.Script {
+		return filepath.Join(p.Root, scripted.PageDir), nil
+	}
 	packages, err := p.Packages(c.Context)
 	if err != nil {
 		return "", err

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/localgame"
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
@@ -50,6 +51,7 @@ func (d *developer) routes() http.Handler {
 	mux.HandleFunc("POST /_dev/players/{number}", d.developerOnly(d.players.setNetwork))
 	d.routePlayground(mux)
 	mux.HandleFunc("/_dev/", http.NotFound)
+	mux.Handle("GET /"+localgame.Dir+"/", &localFiles{d: d})
 	mux.HandleFunc("GET /v1/rules/{hash}", func(w http.ResponseWriter, r *http.Request) {
 		if !d.serveModule(w, r) {
 			d.pass(w, r)

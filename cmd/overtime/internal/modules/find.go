@@ -13,12 +13,18 @@ import (
 )
 
 // Games returns those of a program's packages that have a func Game() game.Def.
-func Games(packages []project.Package) (games []project.Package) {
+func Games(packages []project.Package) []project.Package { return withFunc(packages, gameFunc) }
+
+// gameFunc is the function that returns the game of a package.
+const gameFunc = "Game"
+
+// withFunc returns the packages that have a function of a name that returns a game.Def.
+func withFunc(packages []project.Package, function string) (games []project.Package) {
 	for _, pkg := range packages {
 		if !slices.Contains(pkg.Imports, project.Overtime+"/game") {
 			continue
 		}
-		if s, err := scan(&pkg); err == nil && s.gameFile != "" { // the compiler reports syntax errors
+		if s, err := scan(&pkg, function); err == nil && s.gameFile != "" { // the compiler reports syntax errors
 			games = append(games, pkg)
 		}
 	}
@@ -27,11 +33,11 @@ func Games(packages []project.Package) (games []project.Package) {
 
 // sources says which files of a package have which role. Paths are absolute.
 type sources struct {
-	gameFile    string   // declares func Game; "" if none does
+	gameFile    string   // declares the function; "" if none does
 	serverFiles []string // declare func main or import one of serverPackages
 }
 
-func scan(pkg *project.Package) (s sources, err error) {
+func scan(pkg *project.Package, function string) (s sources, err error) {
 	for _, name := range slices.Concat(pkg.GoFiles, pkg.CgoFiles) {
 		path := filepath.Join(pkg.Dir, name)
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
@@ -42,7 +48,7 @@ func scan(pkg *project.Package) (s sources, err error) {
 		for _, decl := range file.Decls {
 			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil {
 				server = server || f.Name.Name == "main"
-				if isGameFunc(f) {
+				if f.Name.Name == function && isGameFunc(f) {
 					s.gameFile = path
 				}
 			}
@@ -63,9 +69,9 @@ func importsServer(spec *ast.ImportSpec) bool {
 	return slices.ContainsFunc(serverPackages, func(p string) bool { return strings.HasPrefix(path+"/", p+"/") })
 }
 
-// isGameFunc reports whether f is Game, can be called without arguments and returns a Def.
+// isGameFunc reports whether f can be called without arguments and returns a Def.
 func isGameFunc(f *ast.FuncDecl) bool {
-	if f.Name.Name != "Game" || f.Type.Results.NumFields() != 1 {
+	if f.Type.Results.NumFields() != 1 {
 		return false
 	}
 	for _, param := range f.Type.Params.List {

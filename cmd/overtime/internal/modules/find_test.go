@@ -33,7 +33,7 @@ func TestServerFiles(t *testing.T) {
 			want = append(want, path)
 		}
 	}
-	got, err := scan(pkg)
+	got, err := scan(pkg, gameFunc)
 	if err != nil || filepath.Base(got.gameFile) != "game.go" || !slices.Equal(got.serverFiles, want) {
 		t.Errorf("got %+v, error %v; want the server files %v", got, err, want)
 	}

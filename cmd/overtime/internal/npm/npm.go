@@ -127,6 +127,13 @@ func (p Packer) main(ctx context.Context) (files, error) {
 	}
 	f["overtime-predict.wasm"], err = p.compile(ctx, "the prediction module", Platform{"wasip1", "wasm"},
 		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
+	if err == nil {
+		f["overtime-local.wasm"], err = p.compile(ctx, "the module for local matches", Platform{"js", "wasm"},
+			"-trimpath", "-ldflags=-s -w", "./game/script/internal/localhost")
+	}
+	if err == nil {
+		f["overtime-local-exec.js"], err = p.Go.WasmSupport(ctx)
+	}
 	if err != nil || p.Copies {
 		return f, err
 	}

@@ -31,6 +31,7 @@ const (
 // Site is a web client. It is not safe for concurrent use.
 type Site struct {
 	files map[string][]byte // by path, without a leading slash
+	local string            // the folder of AddLocalGame, or ""
 }
 
 // ParseServer returns the base URL of a server, from what an author may type: a host, or an HTTPS or WebSocket URL.
@@ -79,6 +80,13 @@ func Read(page fs.FS, served map[string][]byte) (*Site, error) {
 		return nil, errors.New("it does not contain Overtime's client: if it has a build step, build it first")
 	}
 	return s, s.checkCount()
+}
+
+// AddLocalGame adds the files of a local game, which are all in one folder. Point tells the pages where that is.
+func (s *Site) AddLocalGame(folder string, files map[string][]byte) error {
+	maps.Copy(s.files, files)
+	s.local = folder
+	return s.checkCount()
 }
 
 // add reads a file or a folder. It follows symbolic links, whose loops end at the limits.

@@ -17,7 +17,10 @@ import (
 const (
 	serverMeta  = "overtime-server"
 	versionMeta = "overtime-version"
+	localMeta   = "overtime-local"
 )
+
+var ownMetas = []string{serverMeta, versionMeta, localMeta}
 
 // Each pattern has two groups: the text before an absolute path, and that path.
 var (
@@ -56,22 +59,28 @@ func isOldClient(name string, content []byte) bool {
 // on a portal while the server is updated.
 func (s *Site) NeedsVersion() bool { return s.mentions(".useServedVersion(") }
 
-// Point makes the web client use a server, and makes its absolute paths relative. version is that of the game, or 0
-// unless NeedsVersion. The warnings name paths that will not work, and that only the author can correct.
+// Point makes the web client use a server, or none if that is nil, and makes its absolute paths relative. version is
+// that of the game, or 0 unless NeedsVersion. The warnings name paths that will not work, and that only the author can
+// correct.
 func (s *Site) Point(server *url.URL, version uint32) (warnings []string) {
-	meta := fmt.Sprintf(`<meta name="%s" content="%s">`, serverMeta, html.EscapeString(server.String()))
+	var address string
+	if server != nil {
+		address = server.String()
+	}
+	meta := fmt.Sprintf(`<meta name="%s" content="%s">`, serverMeta, html.EscapeString(address))
 	if version != 0 {
 		meta += fmt.Sprintf(`<meta name="%s" content="%d">`, versionMeta, version)
 	}
 	for _, name := range s.names() {
 		r := rewriter{site: s, server: server, name: name, depth: strings.Count(name, "/")}
-		switch text := string(s.files[name]); {
+		switch text := s.files[name]; {
+		case s.local != "" && strings.HasPrefix(name, s.local+"/"):
 		case isPage(name):
-			s.files[name] = []byte(r.page(text, meta))
+			s.files[name] = []byte(r.page(string(text), meta))
 		case isScript(name):
-			s.files[name] = []byte(r.script(text))
+			s.files[name] = []byte(r.script(string(text)))
 		case hasExtension(name, ".css"):
-			s.files[name] = []byte(r.style(text))
+			s.files[name] = []byte(r.style(string(text)))
 		}
 		warnings = append(warnings, r.warnings...)
 	}
@@ -100,6 +109,10 @@ func (r *rewriter) relative(ref string) string {
 	}
 	below := strings.TrimSpace(ref)[1:]
 	if r.site.files[u.Path[1:]] == nil && !r.isFolder(u.Path[1:]) {
+		if r.server == nil {
+			r.warn(fmt.Sprintf("the path %q leads nowhere without a server", "/"+below))
+			return ref
+		}
 		return r.server.String() + below
 	}
 	return r.top() + below
@@ -173,6 +186,9 @@ func (r *rewriter) warn(text string) {
 // page rewrites the attributes, styles and scripts of an HTML page, and adds meta before its first script or content.
 // Everything else keeps its bytes.
 func (r *rewriter) page(text, meta string) string {
+	if local := r.site.local; local != "" { // the client takes it as relative to the page, whatever its <base> says
+		meta += fmt.Sprintf(`<meta name="%s" content="%s">`, localMeta, r.top()+local)
+	}
 	var out strings.Builder
 	var open html.Token // the tag whose text follows
 	for z := html.NewTokenizer(strings.NewReader(text)); ; {
@@ -187,7 +203,7 @@ func (r *rewriter) page(text, meta string) string {
 				out.WriteString(meta)
 				meta = ""
 			}
-			if open.Data == "meta" && slices.Contains([]string{serverMeta, versionMeta}, attribute(open, "name")) {
+			if open.Data == "meta" && slices.Contains(ownMetas, attribute(open, "name")) {
 				raw = ""
 			} else if r.attributes(&open) {
 				raw = open.String()
@@ -215,7 +231,7 @@ func (r *rewriter) content(of html.Token, text string) string {
 
 // attributes rewrites the paths in a tag, and reports whether there were any.
 func (r *rewriter) attributes(tag *html.Token) (changed bool) {
-	if strings.EqualFold(attribute(*tag, "http-equiv"), "Content-Security-Policy") {
+	if r.server != nil && strings.EqualFold(attribute(*tag, "http-equiv"), "Content-Security-Policy") {
 		r.warn("its Content-Security-Policy must allow connections to the server")
 	}
 	for i, a := range tag.Attr {

@@ -150,6 +150,15 @@ func (g Go) List(ctx context.Context, args ...string) ([]Package, error) {
 	return list, nil
 }
 
+// WasmSupport returns wasm_exec.js, the script that runs what this Go compiles for GOOS=js.
+func (g Go) WasmSupport(ctx context.Context) ([]byte, error) {
+	root, err := g.Run(ctx, "env", "GOROOT")
+	if err != nil {
+		return nil, err
+	}
+	return os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js"))
+}
+
 // Executable returns the file name of a program for an operating system. Windows only starts files with an extension.
 func Executable(name, goos string) string {
 	if goos == "windows" {

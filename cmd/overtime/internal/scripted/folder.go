@@ -100,6 +100,13 @@ func write(ctx context.Context, source, dir, server string, o Options) (node int
 		if err := copyPage(page, filepath.Join(dir, PageDir)); err != nil {
 			return 0, err
 		}
+		for name, content := range o.PageFiles {
+			file := filepath.Join(dir, PageDir, filepath.FromSlash(name))
+			err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, content, 0o644))
+			if err != nil {
+				return 0, err
+			}
+		}
 	}
 	if server != "" {
 		program, err := os.ReadFile(server)

@@ -18,13 +18,17 @@ import (
 // rulesDir is the folder of the compiled code that is cluster.Config.Rules.
 const rulesDir = "rules"
 
-// ModuleFile is the prediction module of all games in TypeScript, as make script-module writes it.
-const ModuleFile = "overtime-predict.wasm"
+// The files that all games in TypeScript share, as make script-module writes them.
+const (
+	ModuleFile       = "overtime-predict.wasm"
+	LocalModuleFile  = "overtime-local.wasm"
+	LocalSupportFile = "overtime-local-exec.js" // see project.Go.WasmSupport
+)
 
 // ErrNoModule says that there is no such file, nor a way to compile it.
-var ErrNoModule = errors.New("the prediction module " + ModuleFile + " is missing")
+var ErrNoModule = errors.New("is missing")
 
-// A Predictor makes the files with which browsers predict a game. Any goroutine may use it.
+// A Predictor makes the files with which browsers run a game's logic. Any goroutine may use it.
 type Predictor struct {
 	Go project.Go // compiles a module that is missing
 
@@ -78,9 +82,29 @@ func (p Predictor) write(ctx context.Context, source, dir string, games []game.D
 	return nil
 }
 
-// Module returns the module for the game in the absolute folder source, or ErrNoModule. It looks beside this program,
-// which the module must fit, and then where Node.js looks for the game's packages.
+// Module returns the prediction module for the game in the absolute folder source, or ErrNoModule.
 func (p Predictor) Module(ctx context.Context, source string) ([]byte, error) {
+	return p.shared(source, ModuleFile, func(g project.Go) ([]byte, error) {
+		return compileModule(ctx, g.With("GOOS=wasip1"), "-buildmode=c-shared", "./game/script/internal/predictor")
+	})
+}
+
+// LocalModule is Module for the module of local matches. support is the script that runs it.
+func (p Predictor) LocalModule(ctx context.Context, source string) (module, support []byte, err error) {
+	module, err = p.shared(source, LocalModuleFile, func(g project.Go) ([]byte, error) {
+		return compileModule(ctx, g.With("GOOS=js"), "./game/script/internal/localhost")
+	})
+	if err == nil {
+		support, err = p.shared(source, LocalSupportFile, func(g project.Go) ([]byte, error) {
+			return g.WasmSupport(ctx)
+		})
+	}
+	return module, support, err
+}
+
+// shared returns a file that all games have in common. It looks beside this program, which the file must fit, and then
+// where Node.js looks for the game's packages. Otherwise it has the file made in the source of Overtime.
+func (p Predictor) shared(source, file string, build func(project.Go) ([]byte, error)) ([]byte, error) {
 	var places []string
 	if self, err := os.Executable(); err == nil {
 		places = append(places, filepath.Dir(self))
@@ -89,35 +113,35 @@ func (p Predictor) Module(ctx context.Context, source string) ([]byte, error) {
 		places = append(places, filepath.Join(dir, "node_modules", "overtime"))
 	}
 	for _, dir := range places {
-		if module, err := os.ReadFile(filepath.Join(dir, ModuleFile)); !errors.Is(err, fs.ErrNotExist) {
-			return module, err
+		if content, err := os.ReadFile(filepath.Join(dir, file)); !errors.Is(err, fs.ErrNotExist) {
+			return content, err
 		}
 	}
-	module, err := p.compile(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("%w, and cannot be compiled: %w\nRun make script-module in the clone of Overtime that "+
-			"this command is from, and copy bin/%s to %s", ErrNoModule, err, ModuleFile, places[0])
-	}
-	return module, nil
-}
-
-func (p Predictor) compile(ctx context.Context) ([]byte, error) {
 	if p.Source != nil {
 		p.Go.Dir = p.Source()
 	}
-	if p.Go.Dir == "" {
-		return nil, errors.New("this command cannot find its source, which has moved or was built with -trimpath")
+	var content []byte
+	err := errors.New("this command cannot find its source, which has moved or was built with -trimpath")
+	if p.Go.Dir != "" {
+		content, err = build(p.Go)
 	}
-	tmp, err := os.MkdirTemp("", "overtime-predict-")
+	if err != nil {
+		return nil, fmt.Errorf("%s %w, and cannot be compiled: %w\nRun make script-module in the clone of Overtime "+
+			"that this command is from, and copy bin/%[1]s to %[4]s", file, ErrNoModule, err, places[0])
+	}
+	return content, nil
+}
+
+func compileModule(ctx context.Context, g project.Go, args ...string) ([]byte, error) {
+	tmp, err := os.MkdirTemp("", "overtime-module-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(tmp)
-	out := filepath.Join(tmp, ModuleFile)
-	_, err = p.Go.With("GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0").Run(ctx, "build", "-buildmode=c-shared",
-		"-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", out, "./game/script/internal/predictor")
-	if err != nil {
-		return nil, fmt.Errorf("in %s: %w", p.Go.Dir, err)
+	out := filepath.Join(tmp, "module.wasm")
+	args = append([]string{"build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", out}, args...)
+	if _, err := g.With("GOARCH=wasm", "CGO_ENABLED=0").Run(ctx, args...); err != nil {
+		return nil, fmt.Errorf("in %s: %w", g.Dir, err)
 	}
 	return os.ReadFile(out)
 }

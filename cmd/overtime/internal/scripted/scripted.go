@@ -37,7 +37,10 @@ type Options struct {
 	// LogicOnly leaves out server.ts, which may need secrets and databases. It is for commands that run no node.
 	LogicOnly bool
 
-	Predictor *Predictor // for Build; without one, browsers get none of the game's logic
+	Predictor *Predictor // for Build; without one, browsers predict nothing
+
+	// PageFiles are added by Build to the web client, if there is one. Their paths have slashes.
+	PageFiles map[string][]byte
 }
 
 // A Game is compiled code that runs. Any goroutine may use it.

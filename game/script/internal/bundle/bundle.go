@@ -54,6 +54,7 @@ type Result struct {
 type reply struct {
 	Result
 	Error, Code string
+	Declaration string
 	Packages    map[string]string
 	Imports     []link
 }

@@ -1,12 +1,15 @@
-// Compiles the script with which a browser predicts a game.
+// Compiles the scripts with which a browser predicts a game, and runs its local matches.
 
 import { resolve } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
 import { load, scope } from '../browser/load.ts';
+import { loadWhole } from '../browser/local.ts';
 import { PrivateError } from '../browser/private.ts';
+import type { Game } from '../game/rules.ts';
 import { evaluate } from '../runtime/codec.ts';
 import { Program } from '../runtime/declare.ts';
+import type { Wrapped } from '../runtime/globals.ts';
 import { wrap } from './logic.ts';
 import { configure, fileOf, type Output } from './output.ts';
 
@@ -41,19 +44,35 @@ const advice =
   'A browser loads the game to predict it, and needs its def, its state, input and step. Elsewhere, use such an ' +
   'import inside a handler, or as one.';
 
-/** A page may not compile code, so this loads the game with a name as a browser will, and compiles its codecs. */
-export async function forBrowsers(out: Output, name: string): Promise<string> {
+/** A page may not compile code, so this loads a game as a browser will, and compiles its codecs. It returns sources. */
+async function precompile(out: Output, loader: (wrapped: Wrapped) => Promise<Game<unknown>>) {
   const wrapped = `function (overtimeHost, ${Object.keys(scope())}) {\n${(await wrap(out)).code}\n}`;
   let codecs = '';
   try {
-    const game = await load(runInThisContext(`(${wrapped})`), name);
-    new Program(game, (body) => evaluate((codecs = body))).describe(() => undefined);
+    const game = await loader(runInThisContext(`(${wrapped})`));
+    const declaration = new Program(game, (body) => evaluate((codecs = body))).describe(() => undefined);
+    return { wrapped, codecs: `(misfit, hooks) => {\n${codecs}\n}`, declaration };
   } catch (cause) {
     throw new Error(cause instanceof PrivateError ? `${cause.message}. ${advice}` : String(cause), { cause });
   }
-  const entry = `import { connect } from 'overtime/browser/engine.ts'; import { load } from 'overtime/browser/load.ts';
-    const game = await load(${wrapped}, ${JSON.stringify(name)});
-    export default (exports) => connect(game, (misfit, hooks) => {\n${codecs}\n}, exports);`;
+}
+
+async function minified(entry: string): Promise<string> {
   const options = { target: 'es2022', minifySyntax: true, minifyWhitespace: true, sourcemap: false };
   return (await build(configure(entry, options))).outputFiles![0]!.text;
+}
+
+export async function forBrowsers(out: Output, name: string): Promise<string> {
+  const { wrapped, codecs } = await precompile(out, (code) => load(code, name));
+  return minified(`import { connect } from 'overtime/browser/engine.ts';
+    import { load } from 'overtime/browser/load.ts';
+    const game = await load(${wrapped}, ${JSON.stringify(name)});
+    export default (exports) => connect(game, ${codecs}, exports);`);
+}
+
+export async function forLocalMatches(out: Output): Promise<{ code: string; declaration: string }> {
+  const { wrapped, codecs, declaration } = await precompile(out, loadWhole);
+  const code = await minified(`import { connect, loadWhole } from 'overtime/browser/local.ts';
+    export default connect(await loadWhole(${wrapped}), ${codecs});`);
+  return { code, declaration };
 }

@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { build, type BuildFailure, context, formatMessages } from 'esbuild';
 import { openChannel, writeAll } from '../node/channel.ts';
 import { inlineSourceMap } from '../node/inspect.ts';
-import { forBrowsers, hide, type Import, importsOf } from './browser.ts';
+import { forBrowsers, forLocalMatches, hide, type Import, importsOf } from './browser.ts';
 import { logicOptions, wrap } from './logic.ts';
 import { copyFiles, nodeOptions, Packages, restoreMeta } from './node.ts';
 import { checkEncoding, configure, Output } from './output.ts';
@@ -72,6 +72,10 @@ const jobs = {
   async browser({ game, hidden }: { game: string; hidden?: Import[] }) {
     const out = new Output(await build(logicOptions(entry, hide(hidden ?? []))));
     return { code: await forBrowsers(out, game), files: out.files };
+  },
+  async local() {
+    const out = await compileLogic();
+    return { ...(await forLocalMatches(out)), files: out.files };
   },
 };
 

@@ -90,10 +90,13 @@ ranked: rules
 rules: build
 	bin/overtime page $(RULES)
 
-# Build bin/overtime-predict.wasm, the prediction module of all games in TypeScript
+# Build the modules that all games in TypeScript share into bin: for prediction, and for local matches
 script-module:
 	GOOS=wasip1 GOARCH=wasm CGO_ENABLED=0 go build -buildmode=c-shared -buildvcs=false -trimpath -ldflags '-s -w' \
 		-o bin/overtime-predict.wasm ./game/script/internal/predictor
+	GOOS=js GOARCH=wasm CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags '-s -w' \
+		-o bin/overtime-local.wasm ./game/script/internal/localhost
+	cat "$$(go env GOROOT)/lib/wasm/wasm_exec.js" >bin/overtime-local-exec.js
 
 # PLATFORMS is all, or a list such as linux-x64,darwin-arm64. Each further one compiles for minutes.
 # GAME=FOLDER replaces the copies of a game in TypeScript instead.
@@ -289,7 +292,10 @@ check-generated: .ci/node_modules/.package-lock.json
 
 # SITE_BASE=/overtime/ builds it for that path of a host.
 # Build the manual as a site with search and llms.txt in bin/site, and check its links (needs Node.js)
+site: TEMPLATE = cmd/overtime/internal/starter/mygame
 site: .ci/site/node_modules/.package-lock.json
+	@mkdir -p bin
+	go run ./cmd/overtime zip $(TEMPLATE) --page $(TEMPLATE)/page --out bin/site-game.zip
 	cd .ci/site && node_modules/.bin/tsc && node_modules/.bin/vitepress build
 
 # Build the site, and serve it on http://127.0.0.1:4173
@@ -303,7 +309,7 @@ site-preview: site
 browser: rules
 	.ci/web test:browser
 
-# Follow the tutorial from an empty folder to a failover, and play the templates in Chromium (needs PostgreSQL)
+# Follow the tutorial from an empty folder to a failover, and play the templates (needs PostgreSQL and both browsers)
 journey: build script-module $(SCRIPT_TOOLS)
 	.ci/postgres .ci/web test:journey
 

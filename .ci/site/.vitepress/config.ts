@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { renderMermaidSVG } from 'beautiful-mermaid';
 import { defineConfig, type MarkdownRenderer } from 'vitepress';
 import llms from 'vitepress-plugin-llms';
+import { unpackGame } from './game';
 import { checkLinks } from './links';
 import { contents, copyPages, MANUAL, REPOSITORY, siteName } from './pages';
 import { indexOptions, rankInSearchBox } from './search/build';
@@ -84,6 +85,7 @@ export default defineConfig({
     build: { chunkSizeWarningLimit: 1000 }, // the search index, which is loaded on demand
   },
   async buildEnd({ outDir }) {
+    unpackGame(`${root}/bin/site-game.zip`, outDir);
     checkLinks(outDir, base);
     await checkSearch(outDir, fileURLToPath(new URL('../questions.txt', import.meta.url)));
   },

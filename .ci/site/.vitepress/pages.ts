@@ -1,6 +1,7 @@
 // Copies the manual into the site's source folder. Its index says which pages there are.
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { posix as path } from 'node:path';
+import { withGame } from './game';
 
 export const REPOSITORY = 'https://github.com/overtime-server/overtime';
 
@@ -71,7 +72,8 @@ export function copyPages(root: string, out: string, parts: Part[]): void {
     const name = path.join(out, siteName(file));
     mkdirSync(path.dirname(name), { recursive: true });
     const frontMatter = `source: ${JSON.stringify(file)}\ndescription: ${JSON.stringify(summary(source))}`;
-    writeFileSync(name, `---\n${frontMatter}\n---\n\n${text}`, { flag: 'wx' }); // fails if two pages get one name
+    const body = file === 'README.md' ? withGame(text) : text;
+    writeFileSync(name, `---\n${frontMatter}\n---\n\n${body}`, { flag: 'wx' }); // fails if two pages get one name
   }
 }
 

@@ -3,29 +3,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { inflateRawSync } from 'node:zlib';
 import type { Frame, Page } from 'playwright-core';
 import { type Internet, page } from './internet.js';
+import { unzip } from './unzip.js';
 
 export const ORIGINS = 'https://*.itch.zone';
 const FOLDER = '/html/4711/';
 const TYPES: Record<string, string> = {
   '.html': 'text/html', '.js': 'text/javascript', '.mjs': 'text/javascript', '.css': 'text/css',
 };
-
-/** Reads a zip file whose entries are deflated, through its central directory. */
-function unzip(zip: Buffer): Map<string, Buffer> {
-  const files = new Map<string, Buffer>();
-  for (let at = zip.readUInt32LE(zip.length - 6); zip.readUInt32LE(at) === 0x02014b50; ) {
-    const [name, extra, comment] = [zip.readUInt16LE(at + 28), zip.readUInt16LE(at + 30), zip.readUInt16LE(at + 32)];
-    const header = zip.readUInt32LE(at + 42);
-    const data = header + 30 + zip.readUInt16LE(header + 26) + zip.readUInt16LE(header + 28);
-    const content = inflateRawSync(zip.subarray(data, data + zip.readUInt32LE(at + 20)));
-    files.set(zip.toString('utf8', at + 46, at + 46 + name), content);
-    at += 46 + name + extra + comment;
-  }
-  return files;
-}
 
 /** Uploads a zip file, and opens the game's page in a browser without storage. problems collects what goes wrong. */
 export async function publish(internet: Internet, zip: string, problems: string[]): Promise<[Page, Frame]> {

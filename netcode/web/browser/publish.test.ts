@@ -46,7 +46,7 @@ function build(): void {
   const sdk = path.join(home, 'node_modules/@discord/embedded-app-sdk/output');
   cpSync(sdk, path.join(game, 'page/discord'), { recursive: true });
   const client = recipe('js').replace('@discord/embedded-app-sdk', './discord/index.mjs');
-  edit('page/game.js', ['server.enter({ name, onStatus })', 'enter({ name, onStatus })'],
+  edit('page/game.js', ['server.enter({ name, onStatus, signal })', 'enter({ name, onStatus })'],
     [/const server = .*/, `${client}globalThis.enter = enter;`]);
   edit('game.go', ['import (', 'import (\n"strings"'], ['Version: 1,', `Version: 1,\n${recipe('go')}`]);
   run(game, overtime, 'build');

@@ -19,8 +19,7 @@ export interface Tab {
 }
 
 /** Opens an empty page in the browser that the environment names: OVERTIME_BROWSER=chromium (default) or firefox. */
-export async function openTab(): Promise<Tab> {
-  const name = process.env['OVERTIME_BROWSER'] ?? 'chromium';
+export async function openTab(name = process.env['OVERTIME_BROWSER'] ?? 'chromium'): Promise<Tab> {
   if (name === 'firefox') return firefox();
   if (name !== 'chromium') throw new Error(`OVERTIME_BROWSER=${name}: chromium or firefox`);
   const browser = await launch();

@@ -1,8 +1,9 @@
-import { bind, connect, describeWait, openReplay, Server } from './overtime.js';
+import { bind, connect, describeWait, hasServer, local, openReplay, preloadLocal, Server } from './overtime.js';
 
 const ids = ['field', 'scores', 'status', 'result', 'nickname', 'again', 'reload', 'shuffle', 'invite', 'notice'];
 const [field, scores, status, result, nickname, again, reload, shuffle, invite, notice] =
   ids.map((id) => document.getElementById(id));
+const [offer, mode] = ['offer', 'mode'].map((id) => document.getElementById(id));
 
 let noticeTimer;
 function notify(text, seconds = 4) {
@@ -15,19 +16,54 @@ function notify(text, seconds = 4) {
 const playerPerTab = document.getElementById('overtime-dev') !== null;
 const server = new Server(location.href, { playerPerTab });
 const name = (nickname.value = history.state ?? new URLSearchParams(location.search).get('name') ?? '');
-again.onclick = () => {
+const online = new AbortController(); // it ends the wait for the server
+let match;
+let solo; // the local match, while the player practises
+
+async function playOnline() {
+  const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
+  const { signal } = online;
+  await server.useServedVersion();
+  const client = await (openReplay(server) ?? server.enter({ name, onStatus, signal }).then(play)); // #replay=TOKEN
+  if (signal.aborted) return client.leave();
+  show(client);
+  // Download the local game now, so that it is there if the connection is lost.
+  if (!playerPerTab && !navigator.connection?.saveData) preloadLocal().catch(() => {});
+}
+
+// The same game runs in this browser, and continues after a reload.
+async function practise() {
+  offer.disabled = mode.disabled = true;
+  try {
+    solo = await local({ bots: 3, onTrouble: ({ text }) => notify(text, 10) });
+    show(connect(await solo.enter({ id: 'me', name: nickname.value })));
+  } finally {
+    offer.disabled = mode.disabled = false;
+  }
+  online.abort();
+  history.replaceState(nickname.value, '', '#practise');
+  mode.textContent = 'Play online';
+  mode.hidden = !hasServer();
+  offer.hidden = again.hidden = invite.hidden = true;
+}
+
+function startOver() {
   history.replaceState(nickname.value, '', location.pathname); // the name outlasts a reload, and the address has none
   location.reload();
-};
-reload.onclick = () => location.reload();
-const onStatus = (wait) => (status.textContent = describeWait(wait)); // in line, while the servers are full
-const start = () => openReplay(server) ?? server.enter({ name, onStatus }).then(play); // #replay=TOKEN is a replay
-const client = await server.useServedVersion().then(start).catch((error) => {
+}
+
+function fail(error) {
+  if (match) return notify(error.message);
   status.textContent = error.message;
   again.hidden = false;
-  throw error;
-});
-const match = bind(client);
+}
+
+offer.onclick = () => practise().catch(fail);
+mode.onclick = () => (solo ? startOver() : offer.onclick());
+again.onclick = () => (solo ? offer.onclick() : startOver());
+reload.onclick = () => location.reload();
+if (location.hash === '#practise' || !hasServer()) offer.onclick();
+else playOnline().catch((error) => solo || fail(error));
 
 function play(place) {
   if (place.fallback) notify(`${place.fallback.text}, so you are in another match.`, 15); // a friend's link has failed
@@ -46,22 +82,40 @@ function play(place) {
 // The game sets Def.Renames, so entering again with a name renames the player.
 nickname.onchange = () => {
   history.replaceState(nickname.value, '');
-  if (client.phase !== 'playing' || match.replay) return;
-  server.enter({ name: nickname.value })
+  if (match?.client.phase !== 'playing' || match.replay) return;
+  (solo ? solo.enter({ id: 'me', name: nickname.value }) : server.enter({ name: nickname.value }))
     .then((place) => place.nameRefused && notify(place.nameRefused), (error) => notify(error.message));
 };
 nickname.addEventListener('keydown', (event) => {
   if (event.key === 'Enter') again.hidden ? nickname.blur() : again.click();
 });
 
-match.client.on('status', (s) => {
+// Show a client's match, in place of the one before.
+function show(client) {
+  match?.client.leave();
+  for (const elements of [coins, players, rows]) for (const key of elements.keys()) remove(elements, key);
+  result.textContent = '';
+  match = bind(client);
+  match.client.on('status', showStatus);
+  match.client.on('seek', () => (result.textContent = '')); // in a replay
+  match.onResult(showResult);
+  match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 19)));
+  match.onAdd('players', addPlayer);
+  match.onRemove('coins', (coin) => remove(coins, coin.id));
+  match.onRemove('players', ({ number }) => [players, rows].forEach((elements) => remove(elements, number)));
+  match.input(readControls);
+}
+
+function showStatus(s) {
   if (s.phase === 'ended' && result.textContent) status.textContent = ''; // the result says it all
-  else status.textContent = s.next === 'play' ? 'Connected' : s.text || 'Connecting…';
+  else if (s.next === 'play') status.textContent = solo ? 'Practising' : 'Connected';
+  else status.textContent = s.text || 'Connecting…';
   status.className = s.next;
   again.hidden = s.phase !== 'ended' || s.outdated;
+  offer.hidden = solo !== undefined || !s.text; // it is offered while the server has trouble
   shuffle.disabled = s.phase === 'ended';
   reload.hidden = !s.updateAvailable; // a deploy has changed Def.Version
-});
+}
 
 // The roster lists everybody in the match. All who have not chosen a name are called Guest.
 function nameOf(number) {
@@ -69,13 +123,12 @@ function nameOf(number) {
   return name === 'Guest' ? `Guest ${number}` : name;
 }
 
-match.onResult(({ winner }) => {
+function showResult({ winner }) {
   result.textContent = winner === match.player ? 'You win!' : `${nameOf(winner)} wins.`;
-});
-match.client.on('seek', () => (result.textContent = '')); // in a replay
+}
 
 // Send a command. The call fails if the game's handler refuses it.
-shuffle.onclick = () => match.call('shuffle', {}).catch((error) => notify(error.message));
+shuffle.onclick = () => match?.call('shuffle', {}).catch((error) => notify(error.message));
 
 // Keep one sprite for each coin and each player, and one row of the scoreboard for each player.
 const coins = new Map();
@@ -98,12 +151,11 @@ function createSprite(kind, radius) {
 }
 
 function remove(elements, key) {
-  elements.get(key).remove();
+  elements.get(key)?.remove();
   elements.delete(key);
 }
 
-match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 19)));
-match.onAdd('players', ({ number }) => {
+function addPlayer({ number }) {
   const isMe = number === match.player;
   const sprite = createSprite('player', 28);
   const row = scores.appendChild(document.createElement('li'));
@@ -112,16 +164,14 @@ match.onAdd('players', ({ number }) => {
   sprite.style.color = row.style.color = isMe ? '#ff6b6b' : `hsl(${100 + ((number * 77) % 200)} 70% 70%)`;
   players.set(number, sprite);
   rows.set(number, row);
-});
-match.onRemove('coins', (coin) => remove(coins, coin.id));
-match.onRemove('players', ({ number }) => [players, rows].forEach((elements) => remove(elements, number)));
+}
 
 // Move the sprites. The frame is the game's Match: other players are interpolated, and the own one is predicted.
 const moveTo = (sprite, { x, y }) => sprite.setAttribute('transform', `translate(${x} ${y})`);
 let me = { x: 0, y: 0 };
 requestAnimationFrame(function draw() {
   requestAnimationFrame(draw);
-  const frame = match.frame();
+  const frame = match?.frame();
   if (!frame) return;
   for (const coin of frame.coins) moveTo(coins.get(coin.id), coin);
   for (const player of frame.players) {
@@ -157,7 +207,7 @@ for (const type of ['pointerdown', 'pointermove', 'pointerup', 'pointerleave']) 
 }
 const toward = (from, to) => Math.max(-1, Math.min(1, (to - from) / 50));
 
-match.input(() => ({
+const readControls = () => ({
   x: target ? toward(me.x, target.x) : held('ArrowRight', 'KeyD') - held('ArrowLeft', 'KeyA'),
   y: target ? toward(me.y, target.y) : held('ArrowDown', 'KeyS') - held('ArrowUp', 'KeyW'),
-}));
+});

@@ -149,6 +149,7 @@ test('a local match and a server send the same rows for the same seed and input'
         let leg = 0; // it stands, walks to one corner, and then to the other
         match.input(() => ({ x: [0, 1, -1][leg] ?? 0, y: [0, 1, -1][leg] ?? 0 }));
         match.client.on('frame', (view) => {
+          if (leg === 3) return;
           const { players, coins } = match.state as { players: Record<string, number>[]; coins: unknown[] };
           const { x, y, points } = players[0]!;
           const kinds = match.client.welcome!.kinds.filter(({ name }) => !name.startsWith('overtime.'));

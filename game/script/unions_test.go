@@ -121,7 +121,9 @@ func TestAVariantSurvivesARollback(t *testing.T) {
 	sim.Join(game.Player{ID: "ann"})
 	expect(t, sim, "put", `{"kind":"sword","damage":3,"curse":1}`, `{"kind":"sword","asSword":{"damage":3}}`)
 	expect(t, sim, "put", `{"kind":"ghost"}`, `there is no kind \"ghost\"`)
-	expect(t, sim, "put", `{"kind":"unknown","$variant":"ghost "}`, `there is no kind \"unknown\"`)
+	for _, kind := range []string{`"kind":"unknown"`, `"Kind":"sword","KIND":"\u0075nknown"`} {
+		expect(t, sim, "put", `{`+kind+`,"$variant":"ghost "}`, `there is no kind \"unknown\"`)
+	}
 	expect(t, sim, "put", `{"kind":"sword","range":1}`, `unknown field \"range\"`)
 
 	migrate(t, sim, next)

@@ -264,7 +264,8 @@ func (r *reading) value(t reflect.Type, data []byte, path string) []byte {
 }
 
 func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
-	if dynamic.IsUnion(t) {
+	isUnion := dynamic.IsUnion(t)
+	if isUnion {
 		o = r.union(t, o, path)
 	}
 	fields := storedFields(t)
@@ -276,6 +277,9 @@ func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
 	for i, f := range matchMembers(fields, o.list, saved) {
 		m := o.list[i]
 		if f != nil {
+			if isUnion && f.plain == dynamic.KindMember { // by its spelling or a note, this may be any member
+				r.noteKind(m.value)
+			}
 			list = append(list, jsonMember{f.plain, r.value(f.typ, m.value, path+m.name+".")})
 			continue
 		}

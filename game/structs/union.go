@@ -90,7 +90,6 @@ func (r *reading) union(t reflect.Type, o jsonObject, path string) jsonObject {
 	case kind == dynamic.UnknownKind:
 		known, variant, ok := unpackVariant(t, packed)
 		if !ok {
-			r.foreign = kind
 			return o
 		}
 		var data []byte
@@ -120,6 +119,14 @@ func (r *reading) union(t reflect.Type, o jsonObject, path string) jsonObject {
 		}
 	}
 	return o.with(variantMember(kind), encodeObject(own))
+}
+
+// noteKind takes the kind that a union will be decoded with.
+func (r *reading) noteKind(value []byte) {
+	var kind string
+	if json.Unmarshal(value, &kind) == nil && kind == dynamic.UnknownKind {
+		r.foreign = cmp.Or(r.foreign, kind)
+	}
 }
 
 func variantMember(kind string) string { return "a" + dynamic.VariantField(kind)[1:] }

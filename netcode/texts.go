@@ -39,6 +39,7 @@ type textsSent struct {
 	hashed   map[int32]bool // numbers of game.Rows.PrivateText, which are too large for bits
 	versions [4]uint32      // of the usages in missing, when they were looked at
 	resting  [4]uint32      // likewise
+	large    []int32        // numbers of the texts above game.MaxText
 }
 
 const (
@@ -158,6 +159,7 @@ func (t *texts) missing(sent *textsSent, fan *fanout.Fanout, p *fanout.Member, r
 		return nil
 	}
 	t.batch = t.batch[:0]
+	large := len(sent.large)
 	for i, c := range p.Channels() {
 		if u := t.channels[c]; u != nil && u.version != sent.versions[i] {
 			sent.versions[i] = u.version
@@ -178,6 +180,9 @@ func (t *texts) missing(sent *textsSent, fan *fanout.Fanout, p *fanout.Member, r
 			t.add(sent, rows, row[f])
 		}
 	})
+	if len(sent.large) > large {
+		t.release(sent, rows)
+	}
 	// Whether a row is in a block, and so the order so far, depends on how many hidden rows there are.
 	slices.SortFunc(t.batch, func(a, b schema.Text) int { return cmp.Compare(a.ID, b.ID) })
 	return t.batch
@@ -186,10 +191,28 @@ func (t *texts) missing(sent *textsSent, fan *fanout.Fanout, p *fanout.Member, r
 // add adds the texts that a member lacks to the batch.
 func (t *texts) add(sent *textsSent, rows *game.Rows, numbers ...int32) {
 	for _, n := range numbers {
-		if n != 0 && sent.mark(n) {
-			t.batch = append(t.batch, schema.Text{ID: uint32(n), Text: rows.TextOf(n)})
+		if n == 0 || !sent.mark(n) {
+			continue
+		}
+		text := rows.TextOf(n)
+		t.batch = append(t.batch, schema.Text{ID: uint32(n), Text: text})
+		if len(text) > game.MaxText {
+			sent.large = append(sent.large, n)
 		}
 	}
+}
+
+// release empties a member's large texts that the rows have forgotten. A client would otherwise keep every version of
+// a string that changes.
+func (t *texts) release(sent *textsSent, rows *game.Rows) {
+	sent.large = slices.DeleteFunc(sent.large, func(n int32) bool {
+		if rows.TextOf(n) != "" {
+			return false
+		}
+		delete(sent.hashed, n) // no other number is given again
+		t.batch = append(t.batch, schema.Text{ID: uint32(n)})
+		return true
+	})
 }
 
 func (t *texts) addBlocks(sent *textsSent, rows *game.Rows, blocks []*game.Block) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -73,6 +74,50 @@ func TestTextsOfRows(t *testing.T) {
 		watch(1, "a")
 		watch(2, "b")
 		watch(1, "a") // a reload: another connection of the same player
+	})
+}
+
+// novel rewrites two large strings in each tick, and comes back to the first private one.
+type novel struct {
+	quiz
+	Tick uint32
+}
+
+func (n *novel) Step(t *game.Tick) { n.Tick = t.N }
+
+func (n *novel) page(number uint32) string { return fmt.Sprintf("%0*d", game.MaxText+1, number) }
+
+func (n *novel) Rows(r *game.Rows) {
+	r.Put(game.All, 0, 0)[0] = r.Text(n.page(n.Tick))
+	r.Put(game.Own(1), 0, 0)[0] = r.PrivateText(n.page(n.Tick % 2200))
+}
+
+func TestClientsKeepOnlyRecentLargeTexts(t *testing.T) {
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		e.match("m", func(c *loop.Config) {
+			c.Game, c.Format = quizDef(), journal.Format11
+			c.Game.LargePayloads, c.Game.New = true, func(game.Setup) (game.Match, error) { return &novel{}, nil }
+		})
+		var first []int32
+		released, wrong, last := false, 0, uint32(0)
+		w := &walker{}
+		w.onFrame = func(c *client.Client, tick uint32) {
+			var numbers []int32
+			c.View().Each(0, func(_ uint32, row []int32) { numbers = append(numbers, row[0]) })
+			if last = tick; first == nil {
+				first = numbers
+			}
+			has := func(n int32) bool { return game.TextOf(c.View(), n) != "" }
+			released = released || !slices.ContainsFunc(first, has)
+			if len(numbers) != 2 || !has(numbers[0]) || !has(numbers[1]) {
+				wrong++
+			}
+		}
+		e.playAs(ctx, e.sign(token.Player{Match: "m", ID: "a"}), w, nil)
+		after(80 * time.Second)
+		if !released || wrong > 0 || last < 2300 || e.srv.stats.Joined.Load() != 1 {
+			t.Errorf("released: %t; %d of %d frames lack a text", released, wrong, last)
+		}
 	})
 }
 

@@ -14,9 +14,16 @@ export class Texts {
   private nextNumber = FIRST_NUMBER;
   /** The table that was last handed out. */
   private shared: TextTable | undefined;
+  /** The client's numbers of the texts that the server has emptied since then, because no row has had them for long. */
+  private readonly released = new Set<number>();
 
   /** The table for the next frames. A later connection starts another one, and so does a text that replaces one. */
   get table(): TextTable {
+    if (this.released.size > 0) {
+      for (const number of this.wire.values()) this.released.delete(number); // another id has the same text
+      for (const number of this.released) this.forget(number);
+      this.released.clear();
+    }
     return (this.shared = this.wire);
   }
 
@@ -25,8 +32,15 @@ export class Texts {
     const number = this.numbers.get(text) ?? this.nextNumber++;
     this.numbers.set(text, number);
     this.strings.set(number, text);
-    if (this.wire === this.shared && (this.wire.get(id) ?? number) !== number) this.wire = new Map(this.wire);
+    const old = this.wire.get(id) ?? number;
+    if (old !== number && text === '') this.released.add(old);
+    if (old !== number && this.wire === this.shared) this.wire = new Map(this.wire);
     this.wire.set(id, number);
+  }
+
+  private forget(number: number): void {
+    this.numbers.delete(this.strings.get(number)!);
+    this.strings.delete(number);
   }
 
   /** The text for a number of the client or of the current node; '' if there is none. */
@@ -41,11 +55,8 @@ export class Texts {
   reconnect(shown: TextTable = this.wire): void {
     if (this.wire.size === 0) return;
     const used = new Set([...this.wire.values(), ...shown.values()]);
-    for (const [number, text] of this.strings) {
-      if (used.has(number)) continue;
-      this.strings.delete(number);
-      this.numbers.delete(text);
-    }
+    for (const number of this.strings.keys()) if (!used.has(number)) this.forget(number);
+    this.released.clear();
     this.wire = new Map();
   }
 }

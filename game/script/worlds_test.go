@@ -195,6 +195,31 @@ func TestMistakesInAListOfGames(t *testing.T) {
 	}
 }
 
+func TestPlayersGetNoFileOfAnotherGame(t *testing.T) {
+	t.Parallel()
+	const head = `import * as o from 'overtime/game'; import { game } from './make';`
+	entry := writeGame(t, `import { arena } from './arena'; import quiz from './quiz'; import { town } from './town';
+		import { caves } from './all'; export default [quiz, town, arena, ...caves];`,
+		"make.ts", `import * as o from 'overtime/game';
+			export const game = (name, step) => o.rules(o.struct('Match', {}), { def: { name, version: 1 }, step });`,
+		"arena.ts", head+`import { gate } from './town'; export const arena = game('arena', (_, t) => t.log(gate));`,
+		"town.ts", head+`export const gate = 'north gate', town = game('town', () => {});`,
+		"quiz.ts", head+`import { answer } from './answers'; export default game('quiz', (_, t) => t.log(answer));`,
+		"answers.ts", `export const answer = 'swordfish';`,
+		"all.ts", `export { caves } from './deep/caves';`,
+		"deep/caves.ts", `import { game } from '../make';
+			export const caves = ['a', 'b'].map((name) => game(name, (_, t) => t.log('treasure')));`)
+	for name, want := range map[string]string{"arena": "north gate", "quiz": "swordfish", "b": "treasure"} {
+		code, err := BuildPrediction(t.Context(), entry, name)
+		check(t, err)
+		for _, text := range []string{"north gate", "swordfish", "treasure"} {
+			if strings.Contains(string(code), text) != (text == want) {
+				t.Errorf("the script of %s has %q: %v", name, text, text != want)
+			}
+		}
+	}
+}
+
 func TestOneGameOfAListIsPredicted(t *testing.T) {
 	t.Parallel()
 	entry := writeGame(t, `import { hidden } from './hidden.server';

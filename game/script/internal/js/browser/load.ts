@@ -39,7 +39,7 @@ function publicPart<A extends unknown[]>(run: (...all: A) => unknown): (...all: 
 }
 
 /** Returns the game with a name. Others in its list may be private. */
-function choose(exported: Game<unknown> | Game<unknown>[], name: string): Game<unknown> {
+export function choose(exported: Game<unknown> | Game<unknown>[], name: string): Game<unknown> {
   if (!Array.isArray(exported)) return exported;
   const hidden = (game: Game<unknown>): boolean => isPrivate(game) || isPrivate(game.rules.def);
   const game = exported.find((g) => !hidden(g) && g.rules.def.name === name) ?? exported.find(hidden);
@@ -47,14 +47,19 @@ function choose(exported: Game<unknown> | Game<unknown>[], name: string): Game<u
   return game;
 }
 
-/** Runs the code of the games, and returns one of them with only the rules that prediction needs. */
-export async function load(wrapped: Wrapped, name: string): Promise<Game<unknown>> {
+/** Runs the code of the games, and returns the default export of game.ts. */
+export async function exportOf(wrapped: Wrapped): Promise<Game<unknown> | Game<unknown>[]> {
   let loaded = false;
   let exported: unknown;
-  const hidden = (file: string): object => privateModule(file, () => loaded);
+  const hidden = (file: string, ofGames: boolean): object => privateModule(file, () => loaded, ofGames);
   await wrapped({ take: (value) => void (exported = value), hidden }, ...Object.values(scope()));
   loaded = true;
-  const game = choose(exported as Game<unknown>, name);
+  return exported as Game<unknown>;
+}
+
+/** Runs that code, and returns one of the games with only the rules that prediction needs. */
+export async function load(wrapped: Wrapped, name: string): Promise<Game<unknown>> {
+  const game = choose(await exportOf(wrapped), name);
   const { def, settings, start, input, step, messages, result, inputDelay } = game.rules;
   for (const needed of [def, step, input?.run]) if (isPrivate(needed)) (needed as () => void)(); // it throws
   const rules: Rules<unknown> = {

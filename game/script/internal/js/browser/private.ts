@@ -1,4 +1,4 @@
-// What the imports from server.ts and *.server.ts are in a browser, which does not get those files.
+// What the imports from private files, and from those of other games, are in a browser, which does not get those files.
 
 /** The exception for a use of such an import. */
 export class PrivateError extends TypeError {
@@ -12,13 +12,18 @@ const placeholders = new WeakSet<object>();
 /** Reports whether a value stands for such an import. */
 export const isPrivate = (value: unknown): boolean => placeholders.has(value as object);
 
-/** Returns a value that the rules can pass on, as a handler for example. Any other use throws. */
-function placeholder(name: string, file: string): object {
+/**
+ * Returns a value that the rules can pass on, as a handler for example. Any other use throws, except that a list of
+ * games can be spread.
+ */
+function placeholder(name: string, file: string, ofGames: boolean): object {
   const refuse = (): never => {
     throw new PrivateError(name, file);
   };
-  const value = new Proxy(function () {}, {
-    apply: refuse, construct: refuse, get: refuse, set: refuse, has: refuse, ownKeys: refuse, getPrototypeOf: refuse,
+  const get = (_: object, key: string | symbol): unknown =>
+    ofGames && key === Symbol.iterator ? () => [value].values() : refuse();
+  const value: object = new Proxy(function () {}, {
+    apply: refuse, construct: refuse, get, set: refuse, has: refuse, ownKeys: refuse, getPrototypeOf: refuse,
   });
   placeholders.add(value);
   return value;
@@ -28,11 +33,11 @@ function placeholder(name: string, file: string): object {
  * Returns the exports of a private file. A bundle looks an import up at each use, so once the game is `loaded`, even a
  * comparison with one throws. A namespace keeps only the module's prototype, and a default import is the module.
  */
-export function privateModule(file: string, loaded: () => boolean): object {
+export function privateModule(file: string, loaded: () => boolean, ofGames: boolean): object {
   const get = (_: object, key: string | symbol): unknown => {
     if (key === '__esModule') return true;
     if (loaded()) throw new PrivateError(String(key), file);
-    return placeholder(String(key), file);
+    return placeholder(String(key), file, ofGames);
   };
   const exports = (): never => {
     throw new PrivateError('default', file);

@@ -18,6 +18,8 @@ export interface Import {
   readonly from: string;
   readonly written: string;
   readonly to: string;
+  /** It is hidden because it declares other games. */
+  readonly ofGames?: boolean;
 }
 
 export const importsOf = ({ inputs }: Output): Import[] =>
@@ -31,11 +33,11 @@ export const hide = (hidden: Import[]): Plugin => ({
   setup({ onResolve, onLoad }) {
     const [namespace, home] = ['private', 'node_modules/']; // so that a placeholder is no file of the author's
     onResolve({ filter: /./ }, ({ path, importer }) => {
-      const to = hidden.find(({ from, written }) => written === fileOf(path) && resolve(from) === importer)?.to;
-      return to ? { path: home + to, namespace } : undefined;
+      const found = hidden.find(({ from, written }) => written === fileOf(path) && resolve(from) === importer);
+      return found && { path: home + found.to, namespace, pluginData: found };
     });
-    onLoad({ filter: /./, namespace }, ({ path }) => ({
-      contents: `module.exports = overtimeHost.hidden(${JSON.stringify(`./${path.slice(home.length)}`)});`,
+    onLoad({ filter: /./, namespace }, ({ pluginData: { to, ofGames = false } }) => ({
+      contents: `module.exports = overtimeHost.hidden(${JSON.stringify(`./${to}`)}, ${ofGames});`,
     }));
   },
 });

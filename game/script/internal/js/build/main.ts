@@ -11,6 +11,7 @@ import { inlineSourceMap } from '../node/inspect.ts';
 import { forBrowsers, forLocalMatches, hide, type Import, importsOf } from './browser.ts';
 import { logicOptions, wrap } from './logic.ts';
 import { copyFiles, nodeOptions, Packages, restoreMeta } from './node.ts';
+import { importsOfOthers } from './others.ts';
 import { checkEncoding, configure, Output } from './output.ts';
 import { checkRefusals } from './probes.ts';
 
@@ -70,7 +71,11 @@ const jobs = {
   },
   imports: async () => ({ imports: importsOf(await compileLogic()) }),
   async browser({ game, hidden }: { game: string; hidden?: Import[] }) {
-    const out = new Output(await build(logicOptions(entry, hide(hidden ?? []))));
+    const without = async (more: Import[]) =>
+      new Output(await build(logicOptions(entry, hide([...(hidden ?? []), ...more]))));
+    const whole = await without([]);
+    const others = await importsOfOthers(whole, game);
+    const out = others.length > 0 ? await without(others) : whole;
     return { code: await forBrowsers(out, game), files: out.files };
   },
   async local() {

@@ -9,8 +9,8 @@ export interface GameHost {
   take(exported: unknown): void;
   /** Precedes each assignment to a variable of the author's modules. */
   assign?(name: string): void;
-  /** Returns the exports of a private file, in a browser. */
-  hidden?(file: string): object;
+  /** Returns the exports of a private file, or of one of other games, in a browser. */
+  hidden?(file: string, ofGames: boolean): object;
 }
 
 /** Runs that code. It returns the values of the author's modules' variables, and of those that they import. */

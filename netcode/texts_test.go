@@ -99,12 +99,14 @@ func TestClientsKeepOnlyRecentLargeTexts(t *testing.T) {
 			c.Game.LargePayloads, c.Game.New = true, func(game.Setup) (game.Match, error) { return &novel{}, nil }
 		})
 		var first []int32
-		released, wrong, last := false, 0, uint32(0)
+		var wrong, last uint32
+		released := false
 		w := &walker{}
 		w.onFrame = func(c *client.Client, tick uint32) {
 			var numbers []int32
 			c.View().Each(0, func(_ uint32, row []int32) { numbers = append(numbers, row[0]) })
-			if last = tick; first == nil {
+			last = tick
+			if first == nil {
 				first = numbers
 			}
 			has := func(n int32) bool { return game.TextOf(c.View(), n) != "" }

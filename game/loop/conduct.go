@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game/internal/contest"
-	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // This file has what a node asks about the conduct of a match's players. Package contest has the rules.
@@ -97,7 +96,7 @@ func (i *Info) Binds(id string) bool {
 	}
 	c.Attendance, c.Over = slices.Clone(c.Attendance), false
 	own := c.Attendance[k]
-	if own.Left || own.Finished || own.Away == 0 && i.mayDecline() {
+	if own.Left || own.Finished || own.Away == 0 && own.Part == PartFull && i.mayDecline {
 		return false
 	}
 	for n := range c.Attendance {
@@ -107,13 +106,6 @@ func (i *Info) Binds(id string) bool {
 	}
 	c.Attendance[k].Left, c.Attendance[k].Away = true, cmp.Or(own.Away, i.Tick+1)
 	return c.Judge().Players[k].Blamed
-}
-
-// mayDecline reports whether an optional round has just begun, and nobody leads.
-func (i *Info) mayDecline() bool {
-	differs := func(s PlayerScore) bool { return s.Points != i.Scores[0].Points }
-	return i.Round > 1 && i.Rounds == 0 && i.Tick+1-i.since < uint32(hosting.OpeningSeconds*i.Hz) &&
-		!slices.ContainsFunc(i.Scores, differs)
 }
 
 // Stranded reports whether a player came to a match that others have spoiled or the game has called off, through no

@@ -71,7 +71,7 @@ type Info struct {
 
 	attendance []Attendance      // nil without behavior.Attendance; see Contest
 	refusals   []contest.Refusal // likewise
-	since      uint32            // tick in which Phase began
+	mayDecline bool              // see contest.State.MayDecline
 	closing    bool              // see Core.Closing
 }
 
@@ -154,11 +154,12 @@ func (m *Match) describe() *Info {
 		i.Parting = append(i.Parting, p.who.Lease)
 	}
 	c.showHolds(i)
-	i.since, i.closing = c.since, c.Closing()
+	i.closing = c.Closing()
 	if c.finale.on {
 		i.Scores = slices.Clone(c.finale.scores)
 	} else {
-		i.Scores = c.named(m.scores())
+		table := m.scores()
+		i.Scores, i.mayDecline = c.named(table), c.contest.MayDecline(c.contestTick(), table)
 	}
 	return i
 }

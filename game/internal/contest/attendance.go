@@ -207,8 +207,16 @@ func (f *Facts) casual() bool { return f.Head.SeatHold > f.seconds(CasualHoldSec
 func (f *Facts) optional() bool { return f.Round > 1 && Rounds(f.Head) == 0 }
 
 // opening reports whether they still are: it has just begun, and nobody leads.
-func (s *State) opening(t *Tick) bool {
-	return t.optional() && t.Phase == Running && t.N-t.Since < t.seconds(hosting.OpeningSeconds) && !s.anybodyLeads(t)
+func (s *State) opening(t *Tick) bool { return t.justBegun(t.N) && !s.anybodyLeads(t) }
+
+// MayDecline reports whether a player who goes in the next tick declines the round. table has the game's scores.
+func (s *State) MayDecline(t *Tick, table []game.Score) bool {
+	return s.lineup.Exists() && t.justBegun(t.N+1) && !s.carried.anyLeads(table)
+}
+
+// justBegun reports whether a tick is among the first of an optional round.
+func (f *Facts) justBegun(tick uint32) bool {
+	return f.optional() && f.Phase == Running && tick-f.Since < f.seconds(hosting.OpeningSeconds)
 }
 
 // contestBegan returns the last tick before the contest.

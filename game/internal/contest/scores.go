@@ -76,9 +76,15 @@ func (s *State) anybodyLeads(t *Tick) bool {
 	if s.carried == nil {
 		return t.hasLeader()
 	}
-	gains := s.copyScores(t)
+	table, _ := s.askScores(t)
+	return s.carried.anyLeads(table)
+}
+
+// anyLeads is anybodyLeads for a score table.
+func (c carried) anyLeads(table []game.Score) bool {
+	gains := slices.Clone(table)
 	for i := range gains {
-		gains[i].Points -= s.carried.of(gains[i])
+		gains[i].Points -= c.of(gains[i])
 	}
 	return hosting.AnyLeads(gains)
 }

@@ -95,6 +95,7 @@ func (s *Service) announce(list ...*store.Save) {
 // handleSurvey follows a save on its way from a seat to the store, so that it is seen somewhere.
 func (s *Service) handleSurvey(_ context.Context, _ string, player string) (surveyAnswer, error) {
 	out, ids := surveyAnswer{Node: s.cfg.Peers.ID()}, s.players.IDs(player)
+	sameSave := func(id string) bool { return s.players.Owner(id) == s.players.Owner(player) } // a guest may keep theirs
 	for _, m := range slices.Concat(s.host.Seated(player), s.host.Saving(player)) {
 		i := m.Info()
 		add := func(id string, lease uint64) {
@@ -105,7 +106,7 @@ func (s *Service) handleSurvey(_ context.Context, _ string, player string) (surv
 		}
 		for k, id := range i.Present {
 			add(id, i.Leases[k])
-			if slices.Contains(ids, id) && holds(i, i.Leases[k]) {
+			if slices.Contains(ids, id) && holds(i, i.Leases[k]) && sameSave(id) {
 				idle := m.Yields() && keepsSeats(m, i) && !i.Roster[k].Online
 				held := store.Lease{Match: i.ID, Lease: int64(i.Leases[k])}
 				out.Seats = append(out.Seats, surveyedSeat{held, s.saveName(i), idle})

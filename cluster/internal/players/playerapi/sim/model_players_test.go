@@ -54,13 +54,31 @@ func TestSimPlayers(t *testing.T) {
 	}
 }
 
-// TestSimPlayerScripts has the scripts with which TestSimPlayers has found faults.
+// TestSimPlayerScripts has the scripts with which TestSimPlayers has found faults, and some for each way into a second
+// match.
 func TestSimPlayerScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long simulation: make test-long")
 	}
+	const (
+		// Only a sign-in gives a player two seats with one save. The later one, of tab 1, has the lease.
+		twoSeats = "secondDevice 0 0; quickplay 0 0; room 1 0; signIn 1 0; "
+		duel     = "queue 0 0; queue 1 0; "
+	)
 	for _, c := range []struct{ name, script string }{
-		{"a player who returns to an earlier seat can save", "quickplay 0 0; room 0 0; quickplay 0 0; save 0 0"},
+		{"a second tab takes the save from the first",
+			"secondDevice 0 0; secondDevice 1 0; room 0 0; save 0 0; quickplay 1 0; save 1 0; reconnect 0 0; save 0 0"},
+		{"a new match removes the player from both seats of a sign-in", twoSeats + "backend 0 1; save 0 0"},
+		{"a guest with a save of their own keeps their seat",
+			"signIn 0 0; room 0 0; save 0 0; room 1 0; save 1 0; signIn 1 0; quickplay 0 0; save 1 0; save 0 0"},
+		{"a duel keeps its players until one has left",
+			duel + "save 0 0; room 0 0; closeTab 0 0; quickplay 0 0; join 0 2; leave 1 0; quickplay 0 0; save 0 0"},
+		{"a duel keeps the player who went first", duel + "closeTab 0 0; leave 1 0; room 0 0; queue 0 0; queue 1 0"},
+		{"a player declines a further round by entering another match",
+			duel + "round 0 0; room 0 0; score 1 0; round 1 0"},
+		{"a further round keeps its players after its opening", duel + "round 0 0; wait 0 1; room 0 0"},
+		{"a further round keeps its players once somebody leads", duel + "round 0 0; score 0 0; room 1 0"},
+		{"a player who returns to an earlier seat can save", twoSeats + "quickplay 1 0; save 1 0"},
 		{"a guest's token does not rename the account",
 			"secondDevice 0 0; room 0 0; signIn 1 0; oldToken 1 0; join 1 0; secondDevice 2 0"},
 		{"the guest of another account can name a new one", "signIn 0 0; oldToken 0 0; signIn 0 1; signIn 1 1"},
@@ -83,28 +101,24 @@ func TestSimPlayerScripts(t *testing.T) {
 		{"a private match does not rename an account",
 			"signIn 0 0; quickplay 0 0; score 0 0; round 0 0; backend 0 1; score 0 1; round 0 0; secondDevice 1 0"},
 		{"a save waits until the player has left the later match",
-			"secondDevice 0 0; secondDevice 1 0; room 0 0; room 1 0; save 0 0; leave 0 0; restart 0 1; leave 1 0"},
-		{"a deferred save does not replace a newer one",
-			"secondDevice 0 0; secondDevice 1 0; room 0 0; room 1 0; save 0 0; save 1 0; leave 1 0; wait 0 0"},
+			twoSeats + "save 0 0; leave 0 0; restart 0 1; leave 1 0"},
+		{"a deferred save does not replace a newer one", twoSeats + "save 0 0; save 1 0; leave 1 0; wait 0 0"},
 		{"a deleted player returns to an empty save",
 			"quickplay 0 0; save 0 0; delete 0 1; closeTab 0 0; join 0 0; save 0 0; closeTab 0 0; join 0 0; wait 0 0"},
-		{"a new match begins with a deferred save",
-			"secondDevice 0 0; secondDevice 1 0; room 0 0; room 1 0; save 0 0; leave 0 0; closeTab 1 0; room 0 0"},
+		{"a new match begins with a deferred save", twoSeats + "save 0 0; leave 0 0; closeTab 1 0; room 0 0"},
 		{"a return to its own seat does not delay a deferred save",
-			"queue 3 2; quickplay 1 2; queue 0 2; backend 1 1; signIn 3 2; save 3 2; signIn 1 2; quickplay 3 2; " +
-				"save 3 1; leave 1 2"},
+			twoSeats + "closeTab 0 0; quickplay 0 0; save 0 0; leave 1 0"},
 		{"a route changes a save between matches",
 			"updateSave 0 0; quickplay 0 0; save 0 0; updateSave 0 1; closeTab 0 0; updateSave 0 2; join 0 0; " +
 				"leave 0 0; updateSave 0 0; join 0 0; save 0 0; wait 0 0"},
 		{"a route does not take the save from an earlier seat",
-			"quickplay 0 0; room 0 0; leave 0 0; updateSave 0 0; quickplay 0 0; save 0 0"},
+			twoSeats + "leave 1 0; updateSave 0 0; quickplay 0 0; save 0 0"},
 		{"a guest and their account are two players after a deletion",
 			"signIn 0 0; delete 0 0; updateSave 0 1; oldToken 0 0; quickplay 0 0; updateSave 0 0; save 0 0; wait 0 0"},
 		{"a ban outlasts a deletion under each id",
 			"signIn 0 0; ban 0 0; delete 0 1; unban 0 0; quickplay 0 0; oldToken 0 0; quickplay 0 0; unban 0 0; " +
 				"signIn 0 1; quickplay 0 0"},
-		{"an outdated seat cannot undo a save",
-			"room 0 0; quickplay 0 0; quickplay 0 0; join 0 1; save 0 0; join 0 0; save 0 0"},
+		{"an outdated seat cannot undo a save", twoSeats + "join 1 0; join 1 1; save 1 0; join 1 0; save 1 0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, nodes := range []int{1, 3} {

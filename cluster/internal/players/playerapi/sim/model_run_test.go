@@ -252,8 +252,9 @@ func (d *playersTab) hangUp() {
 	}
 }
 
-// connect plays at a place. If the match lets the tab in, it hangs up its previous connection.
-func (r *playersRun) connect(d *playersTab, place client.Place) (seat puppetSeat, ok bool) {
+// connect plays at a place. If the match lets the tab in, it hangs up its previous connection. Otherwise refusal is
+// what the tab is told.
+func (r *playersRun) connect(d *playersTab, place client.Place) (seat puppetSeat, refusal string, ok bool) {
 	from := &simtest.Player{World: r.World, Match: &simtest.Match{ID: place.Match}, Machine: d.host, Rand: r.Fork()}
 	conn, err := playPuppet(r.ctx, &r.all, from, place)
 	if err != nil {
@@ -269,9 +270,11 @@ func (r *playersRun) connect(d *playersTab, place client.Place) (seat puppetSeat
 	}
 	if ok {
 		conn, d.conn = d.conn, conn
+	} else {
+		refusal = conn.client.Status().Text
 	}
 	if conn != nil {
 		conn.cancel()
 	}
-	return seat, ok
+	return seat, refusal, ok
 }

@@ -6,10 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/schema"
 )
 
 const (
@@ -161,21 +165,57 @@ func (r *playersRun) oldToken(d *playersTab, _ int) bool {
 
 // enter connects with a place that was given to a player.
 func (r *playersRun) enter(d *playersTab, at oldPlace) {
-	refusal := r.model.admits(at.match, at.player, true)
-	seat, ok := r.connect(d, at.Place)
-	if r.want("connected to "+at.match.name, ok, refusal == ""); ok {
-		r.seat(d, at.match, at.player, seat)
+	if r.model.admits(at.match, at.player, true) != "" {
+		_, _, ok := r.connect(d, at.Place)
+		r.want("connected to "+at.match.name, ok, false)
+	} else if _, bound := r.moveTo(d, at); bound != nil {
+		time.Sleep(lobby.ReserveFor + 2*time.Second) // the model has no reservations
+	} else {
+		r.seat(d, at.match, at.player)
 		d.old = append(d.old, at)
 	}
 }
 
-// seat tells the model of a connection. A new seat begins with a deferred save, at least if the player was not playing.
-func (r *playersRun) seat(d *playersTab, x *modelMatch, p *modelPlayer, got puppetSeat) {
-	if s := p.owner().deferredSeat(); s != nil && r.model.seatOf(x, p) == nil {
-		playing := func(o *modelSeat) bool { return o.device != nil && o.player.owner() == p.owner() }
-		if got.Save == s.save || !slices.ContainsFunc(r.model.seats(), playing) {
-			s.store(time.Time{})
+// moveTo connects to a match that admits the player. That removes them from the other seats with their save, unless one
+// of those binds them. It returns the new seat as the game sees it, or else the one that the refusal names.
+func (r *playersRun) moveTo(d *playersTab, at oldPlace) (got puppetSeat, bound *modelSeat) {
+	rivals := r.model.rivals(at.match, at.player)
+	binding := slices.DeleteFunc(slices.Clone(rivals), func(s *modelSeat) bool { return !s.binds() })
+	var removed []*puppetPlayer
+	for _, o := range r.tabs {
+		if slices.Contains(rivals, o.seat) {
+			removed = append(removed, o.conn)
 		}
+	}
+	got, refusal, ok := r.connect(d, at.Place)
+	if !ok {
+		i := slices.IndexFunc(rivals, func(s *modelSeat) bool {
+			return (slices.Contains(binding, s) || s.match.unsure) &&
+				strings.Contains(refusal, "still playing in match "+r.places[s.match].Match)
+		})
+		if i < 0 {
+			r.failf("%s is not let into %s: %q", d.name, at.match.name, refusal)
+		}
+		return got, rivals[i]
+	}
+	for _, s := range rivals {
+		if slices.Contains(binding, s) && !s.match.unsure {
+			r.failf("%s is let into %s, and so becomes a leaver of %s", d.name, at.match.name, s.match.name)
+		}
+		s.leave()
+	}
+	for _, conn := range removed {
+		status := conn.client.Status()
+		r.want("close code of a removed player", status.Code, schema.CloseRemoved)
+		r.want("what a removed player is told", status.Text, loop.EvictedText)
+	}
+	return got, nil
+}
+
+// seat tells the model of a connection. A new seat begins with a deferred save.
+func (r *playersRun) seat(d *playersTab, x *modelMatch, p *modelPlayer) {
+	if s := p.owner().deferredSeat(); s != nil && r.model.seatOf(x, p) == nil {
+		s.store(time.Time{})
 	}
 	r.model.enter(d.modelDevice, x, p)
 }
@@ -395,6 +435,7 @@ func (r *playersRun) round(d *playersTab, _ int) bool {
 	}
 	x := d.seat.match
 	r.say(d, "round")
+	ended := time.Now()
 	time.Sleep(2 * time.Second)
 	decided := slices.ContainsFunc(x.seats, func(s *modelSeat) bool { return !x.quit(s.player) })
 	for _, p := range r.model.players {
@@ -406,8 +447,11 @@ func (r *playersRun) round(d *playersTab, _ int) bool {
 		// A leaver loses, or at best keeps their rating if they are ahead of another leaver.
 		alsoLeft := func(s *modelSeat) bool { return s.left && s.player.person() != p.person() }
 		fair := rated && (now < before || now == before && slices.ContainsFunc(x.seats, alsoLeft))
-		if decided && x.quit(p) && !fair {
+		if decided && x.deserted(p) && !fair {
 			r.failf("%s has left %s, and is rated %.0f after %.0f", p.name, x.name, now, before)
+		}
+		if x.declined(p) && rated && now != before {
+			r.failf("%s has declined a round of %s, and is rated %.0f after %.0f", p.name, x.name, now, before)
 		}
 		if rated {
 			p.ratings = maps.Collect(maps.All(p.ratings))
@@ -415,6 +459,7 @@ func (r *playersRun) round(d *playersTab, _ int) bool {
 		}
 	}
 	x.endRound()
+	x.attendNextRound(ended)
 	return true
 }
 
@@ -484,13 +529,19 @@ func (r *playersRun) takeSeats(size int) (found bool) {
 		}
 		if x == nil {
 			x = r.newMatch(modelQueues[size], modelMatch{queue: modelQueues[size], size: size}, *end.Place)
+			x.attendance = map[*modelPlayer]*modelAttendance{}
 		}
 		r.want("match of "+d.name, end.Place.Match, r.places[x].Match)
-		seat, ok := r.connect(d, *end.Place)
-		r.want(d.name+" connects to "+x.name, ok, true)
-		// The ticket and the last poll may be from before a sign-in.
-		r.seat(d, x, r.ownID(d, seat.ID), seat)
-		d.old = append(d.old, oldPlace{*end.Place, x, r.ownID(d, end.Place.Player)})
+		at := oldPlace{*end.Place, x, r.ownID(d, end.Place.Player)}
+		seat, bound := r.moveTo(d, at)
+		for ; bound != nil; seat, bound = r.moveTo(d, at) { // so that no match lacks a player at its start
+			r.kickFrom(bound.match, bound.player)
+			time.Sleep(time.Second)
+		}
+		p := r.ownID(d, seat.ID) // the ticket and the last poll may be from before a sign-in
+		x.attendance[p] = &modelAttendance{}
+		r.seat(d, x, p)
+		d.old = append(d.old, at)
 	}
 	return x != nil
 }
@@ -526,10 +577,13 @@ func (r *playersRun) kick(d *playersTab, _ int) bool {
 	if d.seat == nil || !d.player.has(d.seat.player) {
 		return false
 	}
-	x := d.seat.match
-	r.operate("POST /v1/matches/"+r.places[x].Match+"/kick", map[string]string{"player": r.ids[d.player]}, nil)
-	r.model.kick(x, d.player)
+	r.kickFrom(d.seat.match, d.player)
 	return true
+}
+
+func (r *playersRun) kickFrom(x *modelMatch, p *modelPlayer) {
+	r.operate("POST /v1/matches/"+r.places[x].Match+"/kick", map[string]string{"player": r.ids[p]}, nil)
+	r.model.kick(x, p)
 }
 
 func (r *playersRun) ban(d *playersTab, n int) bool {
@@ -566,6 +620,9 @@ func (r *playersRun) delete(d *playersTab, n int) bool {
 func (r *playersRun) restart(d *playersTab, n int) bool {
 	if len(r.model.waiting(2)) == 2 || len(r.model.waiting(3)) == 3 { // a busy player would be free for a moment
 		return false
+	}
+	for _, x := range r.model.matches {
+		x.interrupt()
 	}
 	nodes := r.Alive()
 	node := nodes[slices.Index(r.tabs, d)%len(nodes)]

@@ -76,6 +76,7 @@ type modelMatch struct {
 	backend   bool
 	seats     []*modelSeat // of this round, including those who left
 	removed   []*modelPlayer
+	modelRound
 }
 
 func (x *modelMatch) taken() []*modelSeat {
@@ -172,6 +173,15 @@ func (m *playersModel) admits(x *modelMatch, p *modelPlayer, invited bool) strin
 	return ""
 }
 
+// rivals returns the seats that a player loses by taking a new one in a match: all others with their save. A sign-in
+// is the only way to have several, and a return to one of those takes nothing from the rest.
+func (m *playersModel) rivals(x *modelMatch, p *modelPlayer) []*modelSeat {
+	if m.seatOf(x, p) != nil {
+		return nil
+	}
+	return slices.DeleteFunc(m.seats(), func(s *modelSeat) bool { return s.left || s.player.owner() != p.owner() })
+}
+
 // enter connects a device to the player's seat, or to a new one.
 func (m *playersModel) enter(d *modelDevice, x *modelMatch, p *modelPlayer) {
 	s := m.seatOf(x, p)
@@ -183,16 +193,20 @@ func (m *playersModel) enter(d *modelDevice, x *modelMatch, p *modelPlayer) {
 	d.seat.disconnect()
 	s.disconnect()
 	s.device, d.seat, s.back = d, s, true
+	x.noteConnect(s.player)
 }
 
 func (s *modelSeat) disconnect() {
 	if s != nil && s.device != nil {
 		s.device.seat, s.device = nil, nil
+		s.match.noteDisconnect(s.player)
 	}
 }
 
 func (s *modelSeat) leave() {
-	s.disconnect()
+	if s.disconnect(); !s.left {
+		s.match.noteLeave(s.player)
+	}
 	s.left = true
 }
 

@@ -257,10 +257,11 @@ func (g *group) replica(from string, b []byte) {
 	case replica.KindAck, replica.KindNeed:
 		if g.source != nil {
 			err := g.source.Receive(from, &m)
+			g.logDivergence(err) // before the mode changes
 			if m.Kind == replica.KindNeed {
 				g.noteDivergence(err)
 			}
-			if g.logDivergence(err); errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
+			if errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
 				g.noteRefusal(from)
 				// It may hold the match as it was handed over.
 				if r := g.guard.Record(); r.Standby == from && r.Protected {

@@ -201,8 +201,10 @@ func (g *group) logDivergence(err error) {
 	case diverged:
 		g.f.log.Warn("standby diverged: the game is not deterministic, replicating state differences instead",
 			"match", g.match, "err", err)
-		def, _ := g.f.host.Games().Find(g.config.Spec.Game) // this node has run it
-		g.f.host.NoteDivergence(def.Name, g.match, err)
+		if g.mode != replica.Returned { // or else Save and Load may be the cause; see noteDivergence
+			def, _ := g.f.host.Games().Find(g.config.Spec.Game) // this node has run it
+			g.f.host.NoteDivergence(def.Name, g.match, err)
+		}
 	case errors.Is(err, replica.ErrRules):
 		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)
 	case errors.Is(err, replica.ErrGame), errors.Is(err, replica.ErrRefused): // usual while the nodes of a cluster are updated

@@ -133,6 +133,9 @@ func TestSimDivergenceAfterTheReturnIsReported(t *testing.T) {
 		if m := r.shown(r.match); m.Protected || len(list) != 1 || !strings.Contains(list[0].Text, "Save and Load") {
 			w.Fail("%+v; problems: %+v", m, list)
 		}
+		if list := w.Problems(r.nodes[asStandby]); len(list) != 0 {
+			w.Fail("the standby's problems: %+v", list)
+		}
 	})
 }
 

@@ -204,7 +204,8 @@ func (s *modelSeat) disconnect() {
 }
 
 func (s *modelSeat) leave() {
-	if s.disconnect(); !s.left {
+	s.disconnect()
+	if !s.left {
 		s.match.noteLeave(s.player)
 	}
 	s.left = true

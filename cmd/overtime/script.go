@@ -136,18 +136,23 @@ func builtProgram(command string) (*server.Program, error) {
 // source that it has compiled to dir. No other process of this command has the tools of overtime dev. The game's
 // processes end with this one.
 func developedProgram(dir, source, node, debugPort string) (*server.Program, error) {
-	process, err := devserver.Enable()
-	if err != nil {
-		return nil, err
-	}
 	port, err := strconv.ParseUint(debugPort, 10, 16)
 	if err != nil {
 		return nil, err
 	}
-	g, err := scripted.Start(dir, scripted.Options{
+	o := scripted.Options{
 		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), DebugPort: uint16(port),
-		LogicOnly: !process.IsNode(), Node: node,
-	})
+		Node: node,
+	}
+	if o.Blank, err = develop.AwaitOrder(dir, o); err != nil {
+		return nil, err
+	}
+	process, err := devserver.Enable()
+	if err != nil {
+		return nil, err
+	}
+	o.LogicOnly = !process.IsNode()
+	g, err := scripted.Start(dir, o)
 	if err != nil {
 		if process.IsNode() {
 			process.Refuse(err)

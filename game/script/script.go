@@ -51,6 +51,7 @@ type Options struct {
 	Log    *slog.Logger // required
 	Stderr io.Writer    // gets what Node.js itself prints
 	Node   string       // an earlier result of FindNode, which is slow; may be empty
+	Blank  *Blank       // a result of StartBlank with the same options, which Start takes over; may be nil
 
 	// Single is for checks. One engine runs all handlers, so that what a game keeps there shows alike in every run.
 	Single bool
@@ -61,9 +62,20 @@ type Options struct {
 	DebugPort uint16
 }
 
-// Start starts the first engine for a folder that Build has written. The error says that Node.js is missing, or names a
-// mistake in the game's declaration.
-func Start(dir string, o Options) (*Program, error) {
+// A Blank is an engine that waits for its game.
+type Blank = engine.Blank
+
+// StartBlank starts an engine for a folder that Build has yet to write. earlier has another build of the same game.
+func StartBlank(earlier, dir string, o Options) (*Blank, error) {
+	command, err := o.engineCommand(earlier, dir)
+	if err != nil {
+		return nil, err
+	}
+	return engine.StartBlank(command())
+}
+
+// engineCommand returns what runs the engine's program of the folder from, for the game in dir.
+func (o *Options) engineCommand(from, dir string) (func() *exec.Cmd, error) {
 	node, err := o.node()
 	if err != nil {
 		return nil, err
@@ -71,7 +83,7 @@ func Start(dir string, o Options) (*Program, error) {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
-	program, err := os.ReadFile(filepath.Join(dir, bundle.Engine))
+	program, err := os.ReadFile(filepath.Join(from, bundle.Engine))
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +91,7 @@ func Start(dir string, o Options) (*Program, error) {
 	// get the same, although engineMemory changes, so that what passes on one passes on the next.
 	heap := min(max(engineMemory()/2>>20, minHeapMiB), maxHeapMiB)
 	flags := []string{fmt.Sprint("--max-old-space-size=", heap), "--single-threaded-gc"}
-	command := func() *exec.Cmd {
+	return func() *exec.Cmd {
 		cmd := child.Command(node, flags, program, filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
@@ -88,8 +100,19 @@ func Start(dir string, o Options) (*Program, error) {
 		}
 		cmd.Stdout, cmd.Stderr = o.Stderr, o.Stderr
 		return cmd
+	}, nil
+}
+
+// Start starts the first engine for a folder that Build has written. The error says that Node.js is missing, or names a
+// mistake in the game's declaration.
+func Start(dir string, o Options) (*Program, error) {
+	command, err := o.engineCommand(dir, dir)
+	if err != nil {
+		return nil, err
 	}
-	config := engine.Config{Command: command, Log: o.Log, Memory: engineMemory, Single: o.Single || o.DebugPort != 0}
+	config := engine.Config{
+		Command: command, First: o.Blank, Log: o.Log, Memory: engineMemory, Single: o.Single || o.DebugPort != 0,
+	}
 	for _, name := range []string{bundle.Logic, bundle.Logic + ".map"} { // a deploy may replace them
 		file, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {

@@ -75,6 +75,8 @@ type developer struct {
 	script    scriptBuilds
 	debugPort int // of a game in TypeScript; start chooses it once, so that a debugger can reconnect after a reload
 
+	early *program // waits for the next build of a game in TypeScript, or is nil; only for the goroutine of watch
+
 	retryLimit time.Duration // of the next start, if the last one has taken too long; only for the goroutine of watch
 }
 
@@ -172,6 +174,7 @@ func (d *developer) watch(ctx context.Context) {
 	if d.Project.Script {
 		d.script = newScriptBuilds(d.Project)
 		defer d.script.compiler.Close()
+		defer d.endEarly()
 		first = d.script.sources
 	}
 	w := newWatcher(first)
@@ -210,6 +213,7 @@ func (d *developer) watch(ctx context.Context) {
 		listing.Wait()
 		if d.Project.Script {
 			w.update(d.script.sources)
+			d.launchEarly(ctx, d.exe(build))
 		}
 	}
 }
@@ -243,12 +247,17 @@ func (d *developer) followLines(ctx context.Context) {
 	}
 }
 
+// exe returns the path of a build's program.
+func (d *developer) exe(build uint32) string {
+	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
+	return filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
+}
+
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
 func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, needsCgo func() bool) bool {
 	began, limit := time.Now(), max(startLimit, d.retryLimit)
 	d.retryLimit = 0
-	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
-	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
+	exe := d.exe(build)
 	if d.playing() == nil {
 		d.say("", "building the game")
 	}

@@ -69,10 +69,7 @@ func (d *developer) start(
 			return nil, err
 		}
 	}
-	c := d.launchConfig(exe, order, d.Log)
-	c.debugPort = d.debugPort
-	c.stdout, c.stderr = &muter{to: d.Log}, &muter{to: d.Log}
-	p, err := launch(c)
+	p, err := d.launchNode(exe, order)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +89,7 @@ func (d *developer) start(
 type launchConfig struct {
 	project        *project.Project
 	exe, dir       string
-	args           []string
+	args, env      []string       // env adds to the project's
 	order          map[string]any // an Order of cluster/internal/tools/devtools/develop
 	stdout, stderr io.Writer
 	debugPort      int // for a game in TypeScript, or 0
@@ -121,7 +118,8 @@ func launch(c launchConfig) (*program, error) {
 	listen, _ := c.order["Listen"].(string)
 	p := &program{exe: c.exe, listen: listen, gone: make(chan struct{})}
 	p.cmd = exec.Command(exe, append(args, c.args...)...)
-	p.cmd.Dir, p.cmd.Env = c.dir, append(slices.Clip(c.project.Env), "PWD="+c.dir, "OVERTIME_DEV="+string(text))
+	p.cmd.Dir = c.dir
+	p.cmd.Env = slices.Concat(c.project.Env, c.env, []string{"PWD=" + c.dir, orderVariable + "=" + string(text)})
 	p.cmd.Stdout, p.cmd.Stderr = c.stdout, io.MultiWriter(c.stderr, &p.tail)
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err

@@ -31,8 +31,9 @@ type Options struct {
 	Stderr io.Writer // gets what Node.js itself prints
 	Page   string    // folder of the web client, which need not exist
 
-	DebugPort uint16 // see script.Options
-	Node      string // likewise
+	DebugPort uint16        // see script.Options
+	Node      string        // likewise
+	Blank     *script.Blank // likewise
 
 	// LogicOnly leaves out server.ts, which may need secrets and databases. It is for commands that run no node.
 	LogicOnly bool
@@ -63,7 +64,7 @@ func Start(dir string, o Options) (*Game, error) {
 		starting.Go(func() { g.server, serverErr = script.StartServer(dir, options, link.answer) })
 	}
 	program, err := script.Start(dir, script.Options{
-		Log: o.Log, Stderr: o.Stderr, DebugPort: o.DebugPort, Node: o.Node,
+		Log: o.Log, Stderr: o.Stderr, DebugPort: o.DebugPort, Node: o.Node, Blank: o.Blank,
 	})
 	starting.Wait()
 	g.program = program

@@ -30,6 +30,7 @@ var ErrClosed = errors.New("the engines have been stopped")
 type Config struct {
 	Command func() *exec.Cmd // returns a result of child.Command
 	Files   [][]byte         // are sent to each engine first, so that all have the same code
+	First   *Blank           // becomes the first engine; may be nil
 	Log     *slog.Logger
 	Cores   int // the most shared engines that work at once; the default is GOMAXPROCS
 
@@ -94,7 +95,7 @@ func Start(cfg Config) (*Pool, []byte, error) {
 	}
 	pool := &Pool{cfg: cfg, began: time.Now(), done: make(chan struct{}), suspects: map[string]time.Duration{}}
 	pool.change.L = &pool.mu
-	first, declaration, err := startProcess(pool)
+	first, declaration, err := startProcess(pool, cfg.First)
 	if err != nil {
 		return nil, nil, err
 	}

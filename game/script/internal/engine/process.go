@@ -62,14 +62,30 @@ type status struct {
 	idle     int
 }
 
-// startProcess returns when the engine has loaded the game, with the game's declaration.
-func startProcess(pool *Pool) (*process, []byte, error) {
-	p := &process{pool: pool, cmd: pool.cfg.Command(), wake: make(chan struct{}, 1), done: make(chan struct{})}
-	p.waiting = map[uint32]*Session{}
-	var err error
-	if p.link, err = child.Start(p.cmd); err != nil {
-		return nil, nil, err
+// A Blank is an engine that waits for its game. It exits with this process.
+type Blank struct {
+	cmd  *exec.Cmd
+	link child.Channel
+}
+
+// StartBlank starts a result of child.Command.
+func StartBlank(cmd *exec.Cmd) (*Blank, error) {
+	link, err := child.Start(cmd)
+	if err != nil {
+		return nil, err
 	}
+	return &Blank{cmd, link}, nil
+}
+
+// startProcess returns when a blank engine, or else a new one, has loaded the game, with the game's declaration.
+func startProcess(pool *Pool, b *Blank) (_ *process, _ []byte, err error) {
+	if b == nil {
+		if b, err = StartBlank(pool.cfg.Command()); err != nil {
+			return nil, nil, err
+		}
+	}
+	p := &process{pool: pool, cmd: b.cmd, link: b.link, wake: make(chan struct{}, 1), done: make(chan struct{})}
+	p.waiting = map[uint32]*Session{}
 	p.out = bufio.NewReaderSize(p.link.From, 64<<10)
 	defer pool.killUnlessLoaded(p)()
 	for _, file := range pool.cfg.Files {

@@ -53,7 +53,7 @@ func (pool *Pool) cannotGrowLocked() bool {
 }
 
 func (pool *Pool) startAnother() {
-	p, _, err := startProcess(pool)
+	p, _, err := startProcess(pool, nil)
 	if err != nil && !pool.isClosed() {
 		pool.Stats.FailedStarts.Add(1)
 		pool.cfg.Log.Error("cannot start an engine for the game logic: trying again", "err", err)

@@ -124,7 +124,7 @@ for (const browser of ['chromium', 'firefox']) {
 }
 
 // Input that is held from one state of rest to the next has the same effect whenever it begins, so both matches pass
-// through the same states. A busy machine may leave frames out.
+// through the same states. A busy machine may leave frames out, but not those at rest.
 test('a local match and a server send the same rows for the same seed and input', async (t) => {
   const browser = await launch();
   t.after(() => browser.close());
@@ -143,9 +143,11 @@ test('a local match and a server send the same rows for the same seed and input'
     const [remote, here] = await page.evaluate(async (online) => {
       const module = '/overtime.js';
       const { bind, connect, local } = (await import(module)) as typeof overtime;
-      const walk = (options: overtime.Options) => new Promise<Record<string, string>>((done) => {
+      type Walk = { rows: Record<string, string>; rests: string[] };
+      const walk = (options: overtime.Options) => new Promise<Walk>((done) => {
         const match = bind(connect(options));
         const rows: Record<string, string> = {};
+        const rests: string[] = [];
         let leg = 0; // it stands, walks to one corner, and then to the other
         match.input(() => ({ x: [0, 1, -1][leg] ?? 0, y: [0, 1, -1][leg] ?? 0 }));
         match.client.on('frame', (view) => {
@@ -153,21 +155,22 @@ test('a local match and a server send the same rows for the same seed and input'
           const { players, coins } = match.state as { players: Record<string, number>[]; coins: unknown[] };
           const { x, y, points } = players[0]!;
           const kinds = match.client.welcome!.kinds.filter(({ name }) => !name.startsWith('overtime.'));
-          rows[`${leg} ${x} ${y} ${points} ${coins.length}`] = JSON.stringify(kinds.map((k) => view.each(k.name)));
+          const at = `${leg} ${x} ${y} ${points} ${coins.length}`;
+          rows[at] = JSON.stringify(kinds.map((k) => view.each(k.name)));
           const corner = leg === 1 ? 1000 : 0;
-          const rests = coins.length === 3 && (leg === 0 || (x === corner && y === corner));
-          if (rests && ++leg === 3) done(rows);
+          if (coins.length === 3 && (leg === 0 || (x === corner && y === corner))) leg = rests.push(at);
+          if (leg === 3) done({ rows, rests });
         });
       });
       const solo = await local({ seed: 7 });
       const offline = await solo.enter({ id: 'ada', name: 'ada' });
       return Promise.all([walk(online), walk(offline)]);
     }, place);
-    const common = Object.keys(remote).filter((at) => at in here);
-    assert.ok(common.length > 50, `${language}: ${common.length} states`);
-    for (const at of common) assert.equal(here[at], remote[at], `${language}, at ${at}`);
-    assert.deepEqual(Object.entries(here).at(-1), Object.entries(remote).at(-1));
-    assert.ok(new Set(common.map((at) => at.split(' ')[3])).size > 1, 'no coin was collected on the way');
+    const common = Object.keys(remote.rows).filter((at) => at in here.rows);
+    t.diagnostic(`${language}: both have shown ${common.length} states`);
+    assert.deepEqual(here.rests, remote.rests);
+    for (const at of common) assert.equal(here.rows[at], remote.rows[at], `${language}, at ${at}`);
+    assert.ok(new Set(here.rests.map((at) => at.split(' ')[3])).size > 1, 'no coin was collected on the way');
   }));
 });
 

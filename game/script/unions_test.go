@@ -177,7 +177,7 @@ func TestClientsGetTheTypesOfUnions(t *testing.T) {
 		"export interface ItemPotion {\n  readonly kind: 'potion';\n  readonly id: number;\n  readonly heals: number;\n}",
 		"export type Item = ItemSword | ItemPotion | ItemUnknown;",
 		"readonly bag: readonly Item[];", "reply: Item }",
-		`"variants":["state/players[]/bag[]/asSword?","state/players[]/bag[]/asPotion?"]`,
+		`"variants":{"state/players[]/bag[]/asPotion?":"potion","state/players[]/bag[]/asSword?":"sword"}`,
 		`"replies":{"search":{"$union":true}}`,
 	} {
 		if !strings.Contains(all, want) {

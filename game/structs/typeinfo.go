@@ -23,8 +23,8 @@ type typeInfo struct {
 	Types map[string]string `json:"types"`
 	// Saved has the name in each field's save tag, by its path as in clientTypes. Replays follow a rename by it.
 	Saved map[string]string `json:"saved,omitempty"`
-	// Variants names the kinds that are the variants of unions. A web client has their fields in the union itself.
-	Variants []string `json:"variants,omitempty"`
+	// Variants has the kind of each variant of a union, by the name of its table. A web client flattens those.
+	Variants map[string]string `json:"variants,omitempty"`
 	// The following say where unions and the values that are tagged bigint are; see bigints.
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
@@ -37,6 +37,7 @@ func (p *program) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
 	info.addRestricted(p.layout.root)
+	info.Variants = map[string]string{}
 	info.addVariants(p.layout.root.shown)
 	info.Types, info.Saved = p.listTypes()
 	info.Prediction = p.predictionInfo()
@@ -87,8 +88,10 @@ func (info *typeInfo) addVariants(s *shown) {
 		info.addVariants(s.table.shown)
 	}
 	for _, m := range s.members {
-		if isVariant(s.typ, m.name) {
-			info.Variants = append(info.Variants, m.table.name)
+		for _, kind := range dynamic.KindsOf(s.typ) {
+			if m.name == variantMember(kind) {
+				info.Variants[m.table.name] = kind
+			}
 		}
 		info.addVariants(m)
 	}

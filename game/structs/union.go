@@ -60,6 +60,8 @@ func (d decoder) settleUnion(s *schema, p unsafe.Pointer) {
 			*at = nil // Start may have set it
 		} else if unpacked.IsValid() {
 			*at = unpacked.UnsafePointer()
+		} else if *at == nil { // it has had no fields so far
+			*at = f.elem.alloc()
 		}
 	}
 }

@@ -12,7 +12,7 @@ const kinds = {
 };
 const description = {
   ids: { 'state/bag[]': 'id' },
-  variants: ['state/bag[]/asSword?', 'state/boss.asDragon?'],
+  variants: { 'state/bag[]/asSword?': 'sword', 'state/boss.asDragon?': 'dragon' },
   messages: { found: { items: [{ $union: true, asBox: { inner: { $union: true } } }] } },
 };
 
@@ -48,7 +48,17 @@ test('a union of the state has the fields of its variant', () => {
   assert.deepEqual(calls, ['+7', '-7']);
 });
 
-test('so has a union in a message', () => {
+test('a predicted union has the kind of its fields, although texts are not predicted', () => {
+  const client = new FakeClient(kinds, description);
+  client.texts = { 3: 'dragon', 4: 'none' };
+  const match = client.bind();
+  client.drawn = { state: [{ id: 1, 'boss.kind:s': 4 }], 'state/boss.asDragon?': [{ id: 1, fire: 1 }] };
+  assert.deepEqual(match.frame().boss, { kind: 'dragon', fire: 1, eggs: [] });
+  client.drawn = { state: [{ id: 1, 'boss.kind:s': 3 }] };
+  assert.deepEqual(match.frame().boss, { kind: 'unknown' });
+});
+
+test('a union in a message has the fields of its variant', () => {
   const client = new FakeClient(kinds, description);
   const heard: unknown[] = [];
   client.bind().on('found', (m) => heard.push(m));

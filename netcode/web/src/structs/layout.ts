@@ -45,8 +45,8 @@ export interface Container {
   id?: { readonly part: number; readonly column: Column };
   /** The further part that has the order of a slice. */
   rankPart?: Part;
-  /** It is the variant of a union, whose value has its fields. */
-  variant?: boolean;
+  /** The kind of a union whose fields it has. */
+  variant?: string;
 }
 
 export interface Layout {
@@ -66,7 +66,7 @@ export interface Layout {
 /** The description in a welcome; game/structs/typeinfo.go defines it. */
 interface TypeInfo {
   ids?: Record<string, string>;
-  variants?: string[];
+  variants?: Record<string, string>;
   replies?: Record<string, Bigints>;
   messages?: Record<string, Bigints>;
   result?: Bigints;
@@ -101,7 +101,7 @@ export function parseLayout(kinds: readonly KindNames[], description = '', previ
     const [name = '', part = '0'] = kind.name.split('~');
     addPart(containerOf(name), Number(part), kind, info['ids']?.[name]);
   }
-  for (const name of info['variants'] ?? []) containerOf(name).variant = true;
+  for (const [name, kind] of Object.entries(info['variants'] ?? {})) containerOf(name).variant = kind;
   return {
     source,
     root: containerOf(ROOT),

@@ -144,13 +144,11 @@ export class TreeBuilder {
       const { columns } = c.parts[i]!;
       for (let n = 0; n < columns.length; n++) value = assign(value, columns[n]!.path, columns[n]!.decode(row, text));
     }
+    let unions: unknown[] | undefined;
     for (let n = 0; n < children.length; n++) {
-      const { container, value: inner } = children[n]!;
-      if (!container.variant) {
-        if (inner !== undefined) value = assign(value, container.path, inner);
-      } else if (isNode(inner)) {
-        for (const name in inner) assign(value, [...container.path.slice(0, -1), name], inner[name]);
-      }
+      const child = children[n]!;
+      if (child.container.variant) addVariant(value, child, (unions ??= []));
+      else if (child.value !== undefined) value = assign(value, child.container.path, child.value);
     }
     return value;
   }
@@ -229,6 +227,17 @@ function assign(element: unknown, path: readonly string[], value: unknown): unkn
   }
   node[path[path.length - 1]!] = value;
   return element;
+}
+
+/**
+ * Gives a union in an element the fields of a variant, unless it is among those that are complete. Rows are predicted
+ * and texts are not, so the row decides the kind.
+ */
+function addVariant(element: unknown, { container, value }: Branch, complete: unknown[]): void {
+  const union = container.path.slice(0, -1).reduce((v, name) => (v as Node | undefined)?.[name], element);
+  if (!isNode(union) || complete.includes(union)) return;
+  if (value) complete.push(Object.assign(union, value, { ['kind']: container.variant }));
+  else if (union['kind'] === container.variant) union['kind'] = 'unknown';
 }
 
 function isIndex(name: string): boolean {

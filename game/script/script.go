@@ -20,6 +20,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/bundle"
+	"github.com/overtime-server/overtime/game/script/internal/checking"
 	"github.com/overtime-server/overtime/game/script/internal/child"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 	"github.com/overtime-server/overtime/game/script/internal/engine"
@@ -145,7 +146,7 @@ func (p *Program) declare(text []byte) (err error) {
 			return func(party logic.Party) logic.Session { return tenant.Open(party) }
 		})
 		if err := def.WithDefaults().Validate(); err != nil {
-			return err
+			return errors.New(checking.Reword(declared, err.Error()))
 		}
 		p.defs = append(p.defs, def)
 	}

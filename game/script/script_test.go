@@ -128,6 +128,8 @@ func TestMissingTools(t *testing.T) {
 
 func TestMistakesInTheDeclaration(t *testing.T) {
 	const state, def = "o.struct('Match', { n: o.int32.show('all') })", "def: { name: 'g', version: 1 }"
+	const near = "a: o.list(o.struct('P', { x: o.float.show('all'), y: o.float.show('all'), id: o.uint32.show('id') }))" +
+		".show('near')"
 	rules := func(more string) string { return "\nexport default o.rules(" + state + ", { " + more + " });" }
 	fields := func(fields string) string {
 		return "\nexport default o.rules(o.struct('Match', { " + fields + " }), { " + def + " });"
@@ -147,7 +149,9 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 		rules("def: { name: 'G!', version: 1 }"):           "G!",
 		rules("def: { name: 'g', version: 1, saves: true }, handlers: [o.playerSave(o.nothing)]"): "0 places",
 
-		fields("n: o.int32.show('al')"):                  `Match.N: unknown word "al"`,
+		fields("n: o.int32.show('al')"):                   `Match.n: unknown word "al"`,
+		fields(strings.Replace(near, "'id'", "'all'", 1)): "like id: uint32.show('id') or number: uint32.show('player')",
+		fields(near):                                     "def.near is unset; set it like { cell: 800, reach: 600 }",
 		fields("n: o.int32"):                             "no field of Match is shown",
 		fields("n: () => o.int32"):                       "a recursive type needs Go",
 		fields("'a b': o.int32"):                         `Match has the field "a b"`,

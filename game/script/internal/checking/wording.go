@@ -49,6 +49,8 @@ var phrases = []string{
 	"in a field tagged predict", "in a field with .show('predict')",
 	"Send is called outside a command for grants with Refund", "send is called outside a command for grants with refund",
 	"call SendFrom", "call sendFrom",
+	"game.Interest{Cell: 800, Reach: 600}", "{ cell: 800, reach: 600 }",
+	"numbers named X and Y, or set Rules.Look", "numbers named x and y",
 	"Tick.Saved, ", "a save, ",
 	": a structs.Collection costs only ", ": a list is faster",
 	"what changes (see game/COLLECTIONS.md)", "",
@@ -62,6 +64,8 @@ var patterns = []struct {
 	{regexp.MustCompile("tag the renamed field `save:\"(\\w+)\"`"),
 		"add .savedAs('" + mark + "$1') to the renamed field"},
 	{regexp.MustCompile("add ID uint32 `show:\"id\"`"), "add id: uint32.show('id')"},
+	{regexp.MustCompile(`ID uint32 show:"id"`), "id: uint32.show('id')"},
+	{regexp.MustCompile(`Number uint32 show:"player"`), "number: uint32.show('player')"},
 	{regexp.MustCompile(`tag (\w+) too, as with show:"all", or remove the tags`),
 		"add .show('all') to " + mark + "$1, or remove .show()"},
 	{regexp.MustCompile(`tag [\w, ]+ with show:"all", or with json:"-" what is to stay on the server`),
@@ -95,6 +99,11 @@ func newWording(declared *declaration.Game) *wording {
 		}
 	}
 	return w
+}
+
+// Reword returns a message of packages game and structs about a game in the terms of TypeScript.
+func Reword(declared *declaration.Game, text string) string {
+	return newWording(declared).translate(text)
 }
 
 func (w *wording) translate(text string) string {

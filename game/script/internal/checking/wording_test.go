@@ -11,8 +11,8 @@ import (
 // A phrase that its package has reworded would reach authors in the terms of Go.
 func TestPhrasesAreStillSaid(t *testing.T) {
 	var code strings.Builder
-	for _, pattern := range []string{"../../../gametest/*.go", "../../../structs/inspect*.go"} {
-		names, _ := filepath.Glob(pattern)
+	for _, pattern := range []string{"gametest/*.go", "structs/inspect*.go", "structs/server.go"} {
+		names, _ := filepath.Glob("../../../" + pattern)
 		for _, name := range names {
 			text, err := os.ReadFile(name)
 			if err != nil {

@@ -211,6 +211,7 @@ func TestCollectionsTakeTheUsualTags(t *testing.T) {
 				fill: act((m) => { for (let id = 1; id <= 100; id++) m.rocks.set(id, { id, x: id < 8 ? 0.26 : 9000, y: 0 }); }),
 				first: o.request(o.nothing, o.float, (m) => [...m.rocks.values()][0].x),
 				misplace: act((m) => m.traps.set(1, { id: 2 })),
+				text: act((m) => m.traps.get('1')),
 				overflow: act((m) => m.traps.set(-1, { id: -1 })),
 				misfit: act((m) => m.notes.set(1, { id: 1, to: 'x' })),
 				nest: act((m) => m.traps.update(1, (trap) => m.traps.set(1, trap))),
@@ -241,6 +242,7 @@ func TestCollectionsTakeTheUsualTags(t *testing.T) {
 	for command, want := range map[string]string{
 		"misplace": "the key 1 of a collection differs from Trap.id, which is 2", "overflow": "is -1, which does not fit",
 		"misfit": `Note.to is "x"`, "nest": "during its own update", "share": "a module's collection is read-only",
+		"text": `a key of a collection is "1"`,
 	} {
 		expect(t, newSim(t, def, 1), command, "{}", want)
 	}

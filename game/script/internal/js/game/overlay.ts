@@ -69,7 +69,8 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   #misfit(key: unknown): Error {
-    return new TypeError(`a key of a collection is ${String(key)}, which does not fit ${this.#layout.key.kind}`);
+    const shown = typeof key === 'string' ? JSON.stringify(key.slice(0, 64)) : String(key);
+    return new TypeError(`a key of a collection is ${shown}, which does not fit ${this.#layout.key.kind}`);
   }
 
   #checkWritable(): void {

@@ -164,7 +164,7 @@ func developedProgram(dir, source, node, debugPort string) (*server.Program, err
 	}
 	g.Config.Version = built
 	p := &server.Program{Name: "overtime", Config: g.Config, Flags: g.SetDefaults}
-	return p, develop.AnnounceEnums(dir, g.Enums())
+	return p, develop.AnnounceLiterals(dir, g.Literals())
 }
 
 // warnings returns the logger of a game that starts before the flags are parsed.

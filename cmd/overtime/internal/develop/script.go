@@ -29,8 +29,8 @@ import (
 // port for a debugger or 0, and the arguments of the program follow.
 const ScriptCommand = "run-for-overtime-dev"
 
-// enumsFile is where that process leaves the game's enums, in the compiled folder.
-const enumsFile = "enums.json"
+// literalsFile is where that process leaves the game's enums and constants, in the compiled folder.
+const literalsFile = "literals.json"
 
 // findNode saves each reload a start of Node.js.
 var findNode = sync.OnceValues(script.FindNode)
@@ -57,23 +57,23 @@ func chooseDebugPort() (int, error) {
 	return l.Addr().(*net.TCPAddr).Port, l.Close()
 }
 
-// AnnounceEnums gives the process that has compiled a folder the values of its enums, by game and path.
-func AnnounceEnums(dir string, values map[string]map[string][]string) error {
-	text, _ := json.Marshal(values) // strings always encode
-	file := filepath.Join(dir, enumsFile)
+// AnnounceLiterals gives the process that has compiled a folder the enums and constants of its games, by their names.
+func AnnounceLiterals(dir string, values map[string]script.Literals) error {
+	text, _ := json.Marshal(values) // they come from JSON
+	file := filepath.Join(dir, literalsFile)
 	if _, err := os.Stat(file); err == nil { // from an earlier process; it may be being read
 		return nil
 	}
 	return os.WriteFile(file, text, 0o600)
 }
 
-// declareEnums is enums.Resolve for a program in TypeScript that has started.
-func declareEnums(dir string, file []byte) ([]byte, error) {
-	text, err := os.ReadFile(filepath.Join(dir, enumsFile))
+// declareLiterals is enums.Resolve for a program in TypeScript that has started.
+func declareLiterals(dir string, file []byte) ([]byte, error) {
+	text, err := os.ReadFile(filepath.Join(dir, literalsFile))
 	if err != nil {
 		return nil, err
 	}
-	var values map[string]map[string][]string
+	var values map[string]script.Literals
 	if err := json.Unmarshal(text, &values); err != nil {
 		return nil, err
 	}
@@ -81,7 +81,11 @@ func declareEnums(dir string, file []byte) ([]byte, error) {
 	if json.Unmarshal(file, &contract) != nil {
 		contract.Game = engines.GameOf(file)
 	}
-	return enums.Declare(file, values[contract.Game]), nil
+	var constants []enums.Constant
+	for _, c := range values[contract.Game].Constants {
+		constants = append(constants, enums.Constant(c))
+	}
+	return enums.DeclareConstants(enums.Declare(file, values[contract.Game].Enums), constants), nil
 }
 
 var findingStart = regexp.MustCompile(`(?m)^(?:warning: |error: |(note: ))`)

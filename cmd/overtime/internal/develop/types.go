@@ -90,7 +90,7 @@ func Types(ctx context.Context, p *project.Project, built, game, lang string) ([
 // resolve adds to the types that a program has written what it cannot see by reflection.
 func resolve(ctx context.Context, p *project.Project, exe string, types []byte) ([]byte, error) {
 	if p.Script {
-		return declareEnums(exe, types)
+		return declareLiterals(exe, types)
 	}
 	return enums.Resolve(ctx, p, types)
 }

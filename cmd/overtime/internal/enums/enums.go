@@ -37,7 +37,7 @@ func Resolve(ctx context.Context, p *project.Project, file []byte) ([]byte, erro
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrShown, err)
 	}
-	return declareShown(resolveEnums(list, file), constants), nil
+	return declareShown(resolveEnums(list, file), constants, fromGo), nil
 }
 
 func resolveEnums(list []project.Package, module []byte) []byte {

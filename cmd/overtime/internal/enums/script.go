@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"go/constant"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -42,6 +43,28 @@ func Declare(file []byte, values map[string][]string) []byte {
 		file = slices.Concat(file[:at[0]], []byte(union), file[at[1]:])
 	}
 	return file
+}
+
+// A Constant is one of a game in TypeScript.
+type Constant struct {
+	Name  string
+	Value any // a bool, a string or a float64
+}
+
+// DeclareConstants adds constants to a generated file of any language, or to a contract. A whole number that
+// JavaScript holds exactly becomes an integer.
+func DeclareConstants(file []byte, constants []Constant) []byte {
+	var all []shown
+	for _, c := range constants {
+		if n, ok := c.Value.(float64); ok && n == math.Trunc(n) && math.Abs(n) < 1<<53 {
+			c.Value = int64(n)
+			if n >= math.MinInt32 && n <= math.MaxInt32 {
+				c.Value = int32(n)
+			}
+		}
+		all = append(all, shown{c.Name, c.Value})
+	}
+	return declareShown(file, all, fromScript)
 }
 
 // innermost matches the start of a type, and captures what its lists, maps and optional values contain.

@@ -93,8 +93,8 @@ func asRuntime(status func() script.Status) func() cluster.RuntimeStatus {
 	return func() cluster.RuntimeStatus { return cluster.RuntimeStatus(status()) }
 }
 
-// Enums is script.Program.Enums.
-func (g *Game) Enums() map[string]map[string][]string { return g.program.Enums() }
+// Literals is script.Program.Literals.
+func (g *Game) Literals() map[string]script.Literals { return g.program.Literals() }
 
 // Resume makes a handler leave its breakpoint. It kills the engines, so that the handler runs again on a new one.
 func (g *Game) Resume() {

@@ -40,6 +40,7 @@ type Game struct {
 	Handlers   []Handler
 	Services   []Service
 	InputDelay int
+	Constants  []Constant
 
 	Index int // in the list of its program
 
@@ -82,6 +83,7 @@ type document struct {
 	State, Result    int
 	Messages, Reveal []int
 	InputDelay       int
+	Constants        []Constant
 	Handlers         []handlerDocument
 	Services         []struct {
 		Name           string
@@ -130,6 +132,10 @@ func Parse(text []byte) (g *Game, err error) {
 	}
 	g = &Game{Types: []*copying.Type{nil}, InputDelay: d.InputDelay, choosesIDs: d.Def["stableIDs"] != nil}
 	if g.Def, err = parseDef(d.Def); err != nil {
+		return nil, err
+	}
+	g.Constants = d.Constants
+	if err := checkConstants(g.Constants); err != nil {
 		return nil, err
 	}
 	for _, t := range d.Types[1:] {

@@ -31,6 +31,7 @@ type request struct {
 	Settings  json.RawMessage
 	Games     []string
 	Grants    []grant
+	Entries   []game.Entry
 	State     []byte    // as package copying writes it
 	Time      game.Time // or a duration
 	Seen      uint32

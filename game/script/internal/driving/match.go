@@ -37,6 +37,12 @@ func (m *match) do(q *request) (any, error) {
 			return nil, errors.New("the rules have no handler bot")
 		}
 		return sim.Bot(q.Skill, q.Team), nil
+	case "expect":
+		if !sim.Def.Lineup {
+			return nil, errors.New("players can be expected only with def.lineup")
+		}
+		sim.Expect(q.Entries...)
+		return nil, nil
 	case "step":
 		sim.Think()
 		sim.Step()
@@ -238,7 +244,7 @@ func (m *match) news() object {
 		"match": m.number, "game": sim.Def.Name, "name": sim.Setup.Name, "hz": sim.Setup.Hz, "now": int64(sim.Now()),
 		"tick": sim.Tick, "round": sim.Setup.Round, "ended": sim.Ended, "finished": sim.Finished,
 		"closing": sim.Closing(), "result": result, "sent": sent, "emitted": emitted, "calls": calls,
-		"logged": logged,
+		"logged": logged, "calledOff": sim.CalledOff,
 	}
 }
 

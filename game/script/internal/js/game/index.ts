@@ -5,12 +5,14 @@
  * kept, sent to players, and continued on another node.
  * @module
  */
+export * from './clock.ts';
 export * from './collection.ts';
 export * from './grants.ts';
 export * from './handlers.ts';
 export * from './math.ts';
 export * from './methods.ts';
 export * from './rules.ts';
+export * from './text.ts';
 export * from './tick.ts';
 export * from './transfers.ts';
 export * from './types.ts';

@@ -206,6 +206,8 @@ export interface Rules<S, C = Commands<S>, I = object> {
   transfers?: Transfer<unknown>[];
   /** The grants that the game sends without a handler for them. */
   grants?: Grant<unknown>[];
+  /** The values that the generated types of clients get, by name, such as `{ bagSize, goalWidth }`. */
+  constants?: Record<string, number | string | boolean>;
   /** Milliseconds, up to 200, after which a predicting client shows the effect of its player's input. */
   inputDelay?: number;
 }

@@ -38,6 +38,7 @@ const listedRoles = [
 ];
 const otherFields = [
   'def', 'commands', 'handlers', 'messages', 'result', 'reveal', 'services', 'transfers', 'grants', 'inputDelay',
+  'constants',
 ];
 const leftToGo = ['look'];
 
@@ -89,6 +90,13 @@ function distinct<K extends { readonly name: string }>(what: string, kinds: (K |
   const twice = all.find((kind, i) => all.findIndex((other) => other.name === kind.name) < i);
   if (twice) throw new DeclarationError(`two ${what} are called ${twice.name}`, site);
   return all;
+}
+
+function constantsOf({ rules, site }: Game<unknown>): { name: string; value: unknown }[] {
+  return Object.entries(rules.constants ?? {}).map(([name, value]) => {
+    if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return { name, value };
+    throw new DeclarationError(`constants.${name} must be a finite number, a string or a boolean`, site);
+  });
 }
 
 /** Returns the games of the default export of game.ts. */
@@ -185,6 +193,7 @@ export class Program {
       protocol,
       def: rules.def,
       inputDelay: rules.inputDelay,
+      constants: constantsOf(this.game),
       state: index(state),
       result: index(rules.result),
       messages: rules.messages?.map(index),

@@ -2,7 +2,7 @@ import type { Grant } from '../game/grants.ts';
 import type { Command, Refusal, Service } from '../game/handlers.ts';
 import type { Method } from '../game/methods.ts';
 import type { Commands, Game, Score } from '../game/rules.ts';
-import type { Player } from '../game/tick.ts';
+import type { Entry, Player } from '../game/tick.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { Writer } from '../runtime/buffer.ts';
 import { Child, Refused } from './child.ts';
@@ -74,6 +74,7 @@ export interface News {
   round: number;
   ended: boolean;
   finished: boolean;
+  calledOff: boolean;
   closing: boolean;
   result: string;
   sent: { to: number[]; data: string }[] | null;
@@ -167,6 +168,11 @@ export class Sim<S, C = Commands<S>, I = object> {
     return this.news.finished;
   }
 
+  /** Whether `t.callOffRound` or `t.callOffMatch` has ended the round. */
+  get calledOff(): boolean {
+    return this.news.calledOff;
+  }
+
   /** What the game has passed to `t.end` or `t.finish` in this round, or `undefined`. */
   get result(): unknown {
     return this.news.result ? parse(this.game.rules.result, this.news.result) : undefined;
@@ -202,6 +208,14 @@ export class Sim<S, C = Commands<S>, I = object> {
     const to = new Writer();
     programOf(this.game).codecOf(this.game.state).write(to, state, 'the state');
     this.ask('setState', { state: Buffer.from(to.bytes.subarray(0, to.at)).toString('base64') });
+  }
+
+  /**
+   * Adds players to the lineup, as a queue does. After the first tick they are replacements. Let them come with `join`,
+   * with the same id and team. It needs `def.lineup`.
+   */
+  expect(...entries: (Pick<Entry, 'id'> & Partial<Pick<Entry, 'name' | 'team' | 'party' | 'role' | 'bot'>>)[]): void {
+    this.ask('expect', { entries });
   }
 
   /** Adds a player, and returns their number. It throws {@link Refused} if the door does not let them in. */

@@ -1,12 +1,12 @@
 // The dungeon template, from overtime new to two players on three nodes with PostgreSQL: through a sign-in, a killed
-// node, a database outage, a release and its rollback, the loss of all nodes with their disks, and a deletion. It needs
-// the npm registry, and .ci/postgres.
+// node, a database outage, a release and its rollback, the loss of all nodes with their disks, and a deletion. The same
+// is played in each language. It needs the npm registry, and .ci/postgres.
 // SCREENSHOTS=folder keeps pictures of it.
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
@@ -23,35 +23,100 @@ const STEP_MS = 150_000;
 
 const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const home = mkdtempSync(path.join(tmpdir(), 'overtime-dungeon-'));
-const game = path.join(home, 'mygame');
 after(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
-/** Builds the game as its README says, as v3, and a release of its server that adds to the town and the save, as v4. */
-function build(signInURL: string): void {
-  const env = { ...process.env, VITE_SIGN_IN_URL: signInURL };
-  const run = (cwd: string, command: string, ...args: string[]) =>
-    execFileSync(command, args, { cwd, env, encoding: 'utf8' });
-  run(home, overtime, 'new', 'mygame', '--template', 'dungeon', '--overtime', repo('.'));
-  for (const name of ['town', 'crypt']) {
-    const types = readFileSync(path.join(game, `web/src/${name}.gen.ts`), 'utf8');
-    assert.equal(types, run(game, overtime, 'types', name), 'the types of the template are out of date');
+/** The game as its README builds it, and a release of its server that adds to the town and the save. */
+type Release = 'first' | 'second';
+
+interface Language {
+  /** Of the first release. */
+  version: number;
+  /** Creates the project, and builds both releases. */
+  build(project: Project): void;
+  /** Returns how to run a command of a release that has been built. */
+  command(built: string, name: string): [file: string, ...args: string[]];
+}
+
+const languages: Record<string, Language> = {
+  go: {
+    version: 3,
+    build(p) {
+      p.create();
+      p.run('web', 'npm', 'install');
+      p.buildPage('web');
+      p.run('.', overtime, 'build', '--out', p.built('first'));
+      p.change('hero/version.go', 'Version = 3', 'Version = 4');
+      p.change('hero/version.go', '[]uint32{1, 2}', '[]uint32{1, 2, 3}');
+      p.change('hero/sheet.go', 'type Sheet struct {', '$&\n\tPets int32');
+      p.change('town/town.go', 'type Town struct {', '$&\n\tStatues int32');
+      p.change('town/party.go', 'v.Point = m.freeSpot(t, m.Gate)', '$&\nv.Sheet.Pets++');
+      const migration = 'structs.Migration(4, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
+      p.change('town/town.go', 'structs.Migration(2,', `${migration}\n$&`);
+      p.run('.', 'go', 'build', '-o', p.built('second'));
+    },
+    command: (built, name) => [built, name],
+  },
+  typescript: {
+    version: 1,
+    build(p) {
+      p.create('--typescript');
+      p.run('.', 'npm', 'install', '--ignore-scripts');
+      p.buildPage('.');
+      renameSync(path.join(p.dir, 'dist'), p.built('first'));
+      p.change('hero/def.ts', 'version: 1', 'version: 2');
+      p.change('hero/def.ts', 'loads: []', 'loads: [1]');
+      p.change('hero/sheet.ts', "struct('Sheet', {", '$& pets: int32,');
+      p.change('town/state.ts', "struct('Town', {", '$& statues: int32,');
+      p.change('town/party.ts', 'moveTo(v, m.freeSpot(t, m.gate));', '$& v.sheet.pets++;');
+      p.change('town/town.ts', 'import { input,', '$& migration,');
+      p.change('town/town.ts', 'handlers: [', '$&migration(2, (m) => void m.statues++), ');
+      p.run('.', overtime, 'build', '--out', p.built('second'));
+    },
+    command: (built, name) => [overtime, name, ...(name === 'serve' ? [built] : [])],
+  },
+};
+
+class Project {
+  readonly dir = path.join(mkdtempSync(path.join(home, 'project-')), 'mygame');
+
+  constructor(readonly language: Language, private readonly signInURL: string) {}
+
+  built(release: Release): string {
+    return path.join(this.dir, '..', release);
   }
-  run(path.join(game, 'web'), 'npm', 'install');
-  run(path.join(game, 'web'), 'npm', 'run', 'build');
-  run(game, overtime, 'build', '--out', path.join(home, 'v3'));
-  const change = (name: string, from: string, to: string) => {
-    const source = readFileSync(path.join(game, name), 'utf8');
-    assert.ok(source.includes(from), `${name} lacks ${from}`);
-    writeFileSync(path.join(game, name), source.replace(from, to));
-  };
-  change('hero/version.go', 'Version = 3', 'Version = 4');
-  change('hero/version.go', '[]uint32{1, 2}', '[]uint32{1, 2, 3}');
-  change('hero/sheet.go', 'type Sheet struct {', 'type Sheet struct {\n\tPets int32');
-  change('town/town.go', 'type Town struct {', 'type Town struct {\n\tStatues int32');
-  change('town/party.go', 'v.Point = m.freeSpot(t, m.Gate)', 'v.Point = m.freeSpot(t, m.Gate)\nv.Sheet.Pets++');
-  const migration = 'structs.Migration(4, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
-  change('town/town.go', 'structs.Migration(2,', `${migration}\nstructs.Migration(2,`);
-  run(game, 'go', 'build', '-o', path.join(home, 'v4'));
+
+  run(folder: string, command: string, ...args: string[]): string {
+    const env = { ...process.env, VITE_SIGN_IN_URL: this.signInURL };
+    return execFileSync(command, args, { cwd: path.join(this.dir, folder), env, encoding: 'utf8' });
+  }
+
+  create(...flags: string[]): void {
+    this.run('..', overtime, 'new', 'mygame', '--template', 'dungeon', '--overtime', repo('.'), ...flags);
+  }
+
+  /** That also writes the generated types again. */
+  buildPage(folder: string): void {
+    const types = () => ['town', 'crypt'].map((name) => this.read(`web/src/${name}.gen.ts`));
+    const shipped = types();
+    this.run(folder, 'npm', 'run', 'build');
+    assert.deepEqual(shipped, types(), 'the types of the template are out of date');
+  }
+
+  change(file: string, from: string, to: string): void {
+    assert.ok(this.read(file).includes(from), `${file} lacks ${from}`);
+    writeFileSync(path.join(this.dir, file), this.read(file).replace(from, to));
+  }
+
+  /** Returns what a release says about the stored matches and saves. */
+  rehearse(release: Release): string {
+    const [file, ...args] = this.language.command(this.built(release), 'check-matches');
+    const cwd = statSync(this.built(release)).isDirectory() ? this.built(release) : home;
+    return execFileSync(file, [...args, '--store', directStore, '--strict'], { cwd, encoding: 'utf8' });
+  }
+
+  private read(file: string): string {
+    return readFileSync(path.join(this.dir, file), 'utf8');
+  }
 }
 
 interface Match {
@@ -71,13 +136,14 @@ class Node {
   constructor(readonly ports: Record<'listen' | 'admin' | 'gossip' | 'link', number>) {}
 
   /** Starts the node, always with an empty data folder. */
-  async start(version: string): Promise<void> {
+  async start(release: Release): Promise<void> {
     const flags = Object.entries(this.ports).flatMap(([flag, port]) => [`--${flag}`, `127.0.0.1:${port}`]);
     const join = nodes.map((n) => `127.0.0.1:${n.ports.gossip}`).join();
     const data = mkdtempSync(path.join(home, 'data-'));
     flags.push('--join', join, '--data', data, '--route', 'proxy', '--secret-file', 'secret', '--players', 'players');
     const env = { ...process.env, OVERTIME_STORE: store };
-    this.child = spawn(path.join(home, version), flags, { cwd: home, env, stdio: ['ignore', 'ignore', 'pipe'] });
+    const [file, ...args] = project.language.command(project.built(release), 'serve');
+    this.child = spawn(file, [...args, ...flags], { cwd: home, env, stdio: ['ignore', 'ignore', 'pipe'] });
     this.child.stderr!.on('data', (text) => (this.log += String(text)));
     await until('a node', async () => (await fetch(`http://127.0.0.1:${this.ports.listen}/readyz`)).ok, STEP_MS);
     this.ready = true;
@@ -89,11 +155,25 @@ class Node {
   }
 }
 
-/** The network between the nodes and PostgreSQL, and the database's URL behind it. */
-const database = new Network();
-let store = '';
+// These belong to the language that is being played.
+let project: Project;
+let nodes: Node[];
+let pageErrors: Error[];
+/** The network between the nodes and PostgreSQL. */
+let database: Network;
+/** The database's URL behind that network, and without it. */
+let store: string;
+let directStore: string;
 
-const nodes: Node[] = [];
+async function createStore(name: string): Promise<void> {
+  const url = new URL(process.env['TEST_POSTGRES_URL']!);
+  execFileSync(process.env['TEST_POSTGRES_RUN']!, ['psql', '-c', `CREATE DATABASE ${name}`, url.href]);
+  directStore = Object.assign(url, { pathname: name }).href;
+  const port = await freePort();
+  await database.link(port, Number(url.port));
+  store = Object.assign(url, { port: `${port}` }).href;
+}
+
 let turn = 0;
 const anyNode = (): Node => {
   const ready = nodes.filter((n) => n.ready);
@@ -102,6 +182,22 @@ const anyNode = (): Node => {
 
 const adminURL = (route: string): string => `http://127.0.0.1:${anyNode().ports.admin}/v1/${route}`;
 const admin = async <T>(route: string): Promise<T> => (await (await fetch(adminURL(route))).json()) as T;
+
+interface Town {
+  statues: number;
+  villagers: { name: string; hue: number; x: number; y: number; point?: { x: number; y: number }; sheet: Sheet }[];
+}
+
+interface Sheet {
+  pets: number;
+  bag: { slot: string }[] | null;
+}
+
+/** Returns the state of the town, with the names that its fields have in TypeScript. */
+async function stateOf(town: string): Promise<Town> {
+  const text = JSON.stringify(await admin(`matches/${town}/state`));
+  return (JSON.parse(text.replace(/"[A-Z](?=\w*":)/g, (start) => start.toLowerCase())) as { state: Town }).state;
+}
 
 /** Waits until a match of a game runs, and all matches have their standbys. */
 function protectedMatch(name: string): Promise<Match> {
@@ -112,11 +208,11 @@ function protectedMatch(name: string): Promise<Match> {
 }
 
 /** Replaces the nodes one by one, while a match of a game runs. */
-async function deploy(version: string, name: string): Promise<void> {
+async function deploy(release: Release, name: string): Promise<void> {
   for (const node of nodes) {
     await protectedMatch(name);
     await node.stop('SIGTERM');
-    await node.start(version);
+    await node.start(release);
   }
 }
 
@@ -145,10 +241,9 @@ class Player {
 
   /** Walks with the keys, in short steps, since a busy machine reports the position late. */
   async walk(town: string, x: number, y: number): Promise<void> {
-    type State = { state: { Villagers: { Name: string; X?: number; Y?: number; Point?: { X: number; Y: number } }[] } };
     await until(`${this.name} to reach ${x}, ${y}`, async () => {
-      const me = (await admin<State>(`matches/${town}/state`)).state.Villagers.find((v) => v.Name === this.name)!;
-      const [dx, dy] = [x - (me.Point ?? me).X!, y - (me.Point ?? me).Y!];
+      const me = (await stateOf(town)).villagers.find((v) => v.name === this.name)!;
+      const [dx, dy] = [x - (me.point ?? me).x, y - (me.point ?? me).y];
       const key = Math.abs(dx) > Math.abs(dy) ? (dx > 0 ? 'KeyD' : 'KeyA') : dy > 0 ? 'KeyS' : 'KeyW';
       const far = Math.max(Math.abs(dx), Math.abs(dy));
       if (far < 0.6) return true;
@@ -180,8 +275,6 @@ class Player {
   }
 }
 
-const pageErrors: Error[] = [];
-
 async function play(browser: Browser, fast: Network, slow: Network): Promise<void> {
   const ada = await Player.open(browser, 'Ada', fast, { viewport: { width: 800, height: 500 } });
   const town = (await protectedMatch('town')).match_id;
@@ -198,9 +291,7 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
     const ends = (Date.parse(`1970-01-01T${shown}Z`) + Date.now() + 10_000) % 86_400_000;
     return shown.startsWith('Claim') ? new Date().getUTCHours() === 0 : ends < 20_000;
   }, STEP_MS);
-  type Looks = { state: { Villagers: { Name: string; Hue: number }[] } };
-  const adasHue = async () =>
-    (await admin<Looks>(`matches/${town}/state`)).state.Villagers.findLast((v) => v.Name === 'Ada')!.Hue;
+  const adasHue = async () => (await stateOf(town)).villagers.findLast((v) => v.name === 'Ada')!.hue;
   const hue = await adasHue();
 
   await ada.page.getByRole('button', { name: 'Heroes' }).click();
@@ -241,18 +332,17 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
     return (await ada.page.locator('body.crypt').count()) > 0;
   }, STEP_MS);
   await both((player) => player.playsIn('crypt'));
-  await victim.start('v3');
+  await victim.start('first');
   await ada.picture('crypt');
   await ada.page.evaluate(() => sessionStorage.clear()); // as in a new tab
   await ada.page.reload();
   await ada.playsIn('crypt');
 
   const crypt = (await protectedMatch('crypt')).match_id;
-  const rehearsal = ['check-matches', '--store', process.env['TEST_POSTGRES_URL']!, '--strict'];
-  assert.match(execFileSync(path.join(home, 'v4'), rehearsal, { encoding: 'utf8' }), /^ok: .* saves\n$/);
-  await deploy('v4', 'crypt');
+  assert.match(project.rehearse('second'), /^ok: .* saves\n$/);
+  await deploy('second', 'crypt');
   const deployed = await protectedMatch('crypt');
-  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, 4]);
+  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, project.language.version + 1]);
   await Promise.all([bob.page.waitForEvent('load'), bob.page.getByText('Load the new version').click()]);
   await both((player) => player.playsIn('crypt'));
   await ada.waitsAt('Flee');
@@ -265,24 +355,24 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
     return names.includes('Ada') && names.includes('Bob');
   }, STEP_MS);
 
-  await deploy('v3', 'town');
+  await deploy('first', 'town');
   const { match_id: id, game_version: version } = await protectedMatch('town');
-  assert.deepEqual([id, version], [town, 3]);
+  assert.deepEqual([id, version], [town, project.language.version]);
   await both((player) => player.playsIn('town'));
   await ada.waitsAt('Descend');
   await both((player) => player.playsIn('crypt'));
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
-  await Promise.all(nodes.map((node) => node.start('v4')));
+  await Promise.all(nodes.map((node) => node.start('second')));
   await both((player) => player.playsIn('town'));
   assert.equal((await protectedMatch('town')).match_id, town);
   await bob.page.getByText('Bob: <b>Hello</b>').waitFor();
   const belongings = await both(({ page }) => Promise.all(['#gold', '#items'].map((id) => page.textContent(id))));
   assert.deepEqual(belongings[0], ['35 gold', '']);
   assert.match(String(belongings[1]), /^30 gold,Rusty sword \+1 damage, in use(Give to Ada)?$/);
-  type State = { state: { Statues: number; Villagers: { Sheet: { Pets: number } }[] } };
-  const { state } = await admin<State>(`matches/${town}/state`);
-  assert.equal(state.Statues, 1, 'the migration has run once, and the rollback has kept its field');
-  assert.deepEqual(state.Villagers.map((v) => v.Sheet.Pets), [1, 1], 'the rollback has kept the field of the saves');
+  const state = await stateOf(town);
+  assert.deepEqual(state.villagers.flatMap((v) => v.sheet.bag ?? []).map((item) => item.slot), ['sword']);
+  assert.equal(state.statues, 1, 'the migration has run once, and the rollback has kept its field');
+  assert.deepEqual(state.villagers.map((v) => v.sheet.pets), [1, 1], 'the rollback has kept the field of the saves');
   assert.equal(await adasHue(), hue);
 
   const { players } = await admin<{ players: { player_id: string }[] }>('players?q=Bob');
@@ -293,31 +383,32 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
 
 const skip = !process.env['TEST_POSTGRES_URL'] && 'it needs .ci/postgres';
 
-test('dungeon: two heroes and their sword outlive every server', { skip }, async (t) => {
-  const issuer = await startIssuer('ada');
-  const [fast, slow] = [new Network(), new Network()];
-  [slow.delayMs, slow.drains] = [120, true];
-  const browser = await launch();
-  try {
-    build(`${issuer.url}/authorize?client_id=game`);
-    const players = { sign_in: { login: { issuer: issuer.url, audience: ['game'], nonce: true } } };
-    writeFileSync(path.join(home, 'players'), JSON.stringify(players));
-    writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'), { mode: 0o600 });
-    const url = new URL(process.env['TEST_POSTGRES_URL']!);
-    const port = await freePort();
-    await database.link(port, Number(url.port));
-    store = Object.assign(url, { port: `${port}` }).href;
-    while (nodes.length < 3) {
-      const [listen, admin, gossip, link] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
-      nodes.push(new Node({ listen, admin, gossip, link }));
+for (const [name, language] of Object.entries(languages)) {
+  test(`dungeon in ${name}: two heroes and their sword outlive every server`, { skip }, async (t) => {
+    const issuer = await startIssuer('ada');
+    const [fast, slow] = [new Network(), new Network()];
+    [slow.delayMs, slow.drains] = [120, true];
+    [nodes, database, pageErrors] = [[], new Network(), []];
+    const browser = await launch();
+    try {
+      project = new Project(language, `${issuer.url}/authorize?client_id=game`);
+      language.build(project);
+      const players = { sign_in: { login: { issuer: issuer.url, audience: ['game'], nonce: true } } };
+      writeFileSync(path.join(home, 'players'), JSON.stringify(players));
+      writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'), { mode: 0o600 });
+      await createStore(`dungeon_${name}`);
+      while (nodes.length < 3) {
+        const [listen, admin, gossip, link] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
+        nodes.push(new Node({ listen, admin, gossip, link }));
+      }
+      await Promise.all(nodes.map((node) => node.start('first')));
+      await play(browser, fast, slow);
+    } catch (error) {
+      for (const node of nodes) t.diagnostic(node.log);
+      throw error;
+    } finally {
+      await Promise.all([browser.close(), ...nodes.map((node) => node.stop('SIGKILL'))]);
+      for (const listener of [fast, slow, database, issuer.server]) listener.close();
     }
-    await Promise.all(nodes.map((node) => node.start('v3')));
-    await play(browser, fast, slow);
-  } catch (error) {
-    for (const node of nodes) t.diagnostic(node.log);
-    throw error;
-  } finally {
-    await Promise.all([browser.close(), ...nodes.map((node) => node.stop('SIGKILL'))]);
-    for (const listener of [fast, slow, database, issuer.server]) listener.close();
-  }
-});
+  });
+}

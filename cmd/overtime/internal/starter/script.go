@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -61,7 +60,7 @@ func (g *Game) WorkspaceAdvice() (lines []string) {
 // writeScript writes a game in TypeScript, but for the tarballs.
 func (g *Game) writeScript() error {
 	t := g.template()
-	if err := g.lay("common-ts", ""); err != nil {
+	if err := g.lay("common-ts"); err != nil {
 		return err
 	}
 	for _, s := range rootSettings {
@@ -72,12 +71,12 @@ func (g *Game) writeScript() error {
 			return err
 		}
 	}
-	if t.Dir != "" {
-		if err := g.lay(path.Join(t.Dir, "page"), "page"); err != nil {
+	if len(t.Shared) > 0 {
+		if err := g.lay(t.Dir, t.Shared...); err != nil {
 			return err
 		}
 	}
-	if err := g.lay(t.ScriptDir, ""); err != nil {
+	if err := g.lay(t.ScriptDir); err != nil {
 		return err
 	}
 	manifest, err := os.ReadFile(filepath.Join(g.Dir, "package.json"))

@@ -21,7 +21,7 @@ import (
 )
 
 //go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon all:shooter
-//go:embed all:common-ts all:mygame-ts all:party
+//go:embed all:common-ts all:mygame-ts all:party all:dungeon-ts
 var files embed.FS
 
 // Template is a game to start from.
@@ -33,7 +33,8 @@ type Template struct {
 	Vite    bool   // the web client is a Vite project in the folder web; it gets a copy of the npm package
 	Godot   bool   // the client is a Godot project in the folder GodotDir, which "overtime client" completes
 
-	ScriptDir string // folder of this package with the game in TypeScript; optional
+	ScriptDir string   // folder of this package with the game in TypeScript; optional
+	Shared    []string // the files and folders of Dir that ScriptDir is laid over
 }
 
 // GodotDir is the folder of a game's module that holds its Godot project.
@@ -41,11 +42,13 @@ const GodotDir = "godot"
 
 // Templates lists the templates. The first is the default.
 var Templates = []Template{
-	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame", ScriptDir: "mygame-ts"},
+	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame", ScriptDir: "mygame-ts",
+		Shared: []string{"page"}},
 	{Name: "party", Summary: "a party game for phones, in TypeScript with React", ScriptDir: "party"},
 	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
 	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
-	{Name: "dungeon", Summary: "a whole game: a lasting town, parties and saves", Dir: "dungeon", Vite: true},
+	{Name: "dungeon", Summary: "a whole game: a lasting town, parties and saves", Dir: "dungeon", Vite: true,
+		ScriptDir: "dungeon-ts", Shared: []string{"level/maps", "web/index.html", "web/src", "web/tsconfig.json"}},
 	{Name: "shooter", Summary: "3D, teams and ranked, with Godot", Dir: "shooter", Godot: true},
 	{Name: "cards", Summary: "turn-based, on rows", Dir: "cards", Example: "cards"},
 	{Name: "arena", Summary: "the built-in shooter", Dir: "arena", Example: "arena"},
@@ -165,7 +168,7 @@ func (g *Game) Write() error {
 	}
 	t := g.template()
 	for _, dir := range []string{"common", t.Dir} {
-		if err := g.lay(dir, ""); err != nil {
+		if err := g.lay(dir); err != nil {
 			return err
 		}
 	}
@@ -202,8 +205,9 @@ func (g *Game) Write() error {
 	return g.write("go.mod", append(g.goMod(), indirectRequirements(own)...))
 }
 
-// lay writes a folder of this package to a folder of the game, with the game's name in it.
-func (g *Game) lay(from, to string) error {
+// lay writes a folder of this package to the game, with the game's name in it. If any parts of it are named, it writes
+// only those.
+func (g *Game) lay(from string, parts ...string) error {
 	rename := strings.NewReplacer(
 		project.Overtime+"/cmd/overtime/internal/starter/"+from, g.Module,
 		`"mygame/`, `"`+cmp.Or(g.Module, g.Name)+"/",
@@ -213,7 +217,8 @@ func (g *Game) lay(from, to string) error {
 	)
 	tree, _ := fs.Sub(files, from) // the name is valid
 	return walk(tree, nil, func(name string, content []byte) error {
-		if isCurrentVersion(tree, name) {
+		hasIt := func(part string) bool { return strings.HasPrefix(name+"/", part+"/") }
+		if isCurrentVersion(tree, name) || len(parts) > 0 && !slices.ContainsFunc(parts, hasIt) {
 			return nil
 		}
 		if isText(content) {
@@ -225,7 +230,7 @@ func (g *Game) lay(from, to string) error {
 				return err
 			}
 		}
-		return g.write(path.Join(to, name), content)
+		return g.write(name, content)
 	})
 }
 

@@ -1,6 +1,6 @@
 // The twin of game/example_rounds_test.go. The manual quotes it.
 
-import { command, int32, list, map, nothing, type Of, rules, string, struct, timer, uint32 } from 'overtime/game';
+import { command, cutText, int32, list, map, nothing, type Of, rules, string, struct, timer, uint32 } from 'overtime/game';
 
 const Dungeon = struct('Dungeon', {
   floor: uint32.show('all'),
@@ -12,7 +12,7 @@ const Dungeon = struct('Dungeon', {
 type Dungeon = Of<typeof Dungeon>;
 
 const say = command(string, (m: Dungeon, _t, _player, text) => {
-  m.chat = [...m.chat.slice(-19), text.slice(0, 200)];
+  m.chat = [...m.chat.slice(-19), cutText(text, 200)];
 }, { duringPause: true });
 
 const Explosion = struct('Explosion', { player: uint32 });

@@ -25,8 +25,12 @@ type source interface {
 // scriptSource is the source of a game in TypeScript, to which the rules for Go do not apply.
 type scriptSource struct{ finding.Script }
 
-func (scriptSource) check(game.Def, finding.Symbol) (found, unfollowed []finding.Finding, err error) {
-	return nil, nil, nil
+// check returns what the script's test has found in its declaration.
+func (s scriptSource) check(game.Def, finding.Symbol) (found, unfollowed []finding.Finding, err error) {
+	if t, ok := s.Script.(interface{ Findings() []finding.Finding }); ok {
+		found = t.Findings()
+	}
+	return found, nil, nil
 }
 
 func (scriptSource) Enum(finding.Symbol) map[string]string { return nil }

@@ -39,6 +39,9 @@ func TestMistakesWithTransfersAndGrants(t *testing.T) {
 		"call sendFrom":   "grants: [Gem], step(m, t) { if (t.n === 5) Gem.send(t, 'ada', 1); }",
 		"or it to grants": "step(m, t) { Gem.send(t, 'ada', 1); }",
 		"b has arrived":   "handlers: [o.arrival(Trip, (m, t, v) => { if (v === 'b') throw new Error('b has arrived'); })]",
+
+		"game.ts:1: no game of this program accepts the grant gem": "grants: [Gem]",
+		"no game of this program accepts the transfer trip":        "transfers: [Trip], named() {}",
 	} {
 		t.Run(want, func(t *testing.T) {
 			f := newFolder(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
+	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
 
@@ -26,10 +27,10 @@ type Game struct {
 	Start func() (def game.Def, stop func(), err error)
 }
 
-// run writes what the check finds to out, and reports whether the game has passed. versions is the folder of the
-// recorded versions.
-func run(g Game, versions string, o gametest.Options, out io.Writer) (passed bool) {
-	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out, start: g.Start}
+// run writes what the check finds to out, and reports whether the game has passed. found is about the game's
+// declaration, and versions is the folder of the recorded versions.
+func run(g Game, found []finding.Finding, versions string, o gametest.Options, out io.Writer) (passed bool) {
+	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out, start: g.Start, found: found}
 	defer func() {
 		switch p := recover().(type) {
 		case nil, stop:
@@ -56,8 +57,12 @@ type test struct {
 	wording *wording
 	out     io.Writer
 	start   func() (game.Def, func(), error)
+	found   []finding.Finding
 	failed  bool
 }
+
+// Findings makes package gametest report them as it does those in the source of a game in Go.
+func (t *test) Findings() []finding.Finding { return t.found }
 
 // StartEngine makes package gametest look for what passes from one match to another.
 func (t *test) StartEngine() (def game.Def, stop func(), err error) { return t.start() }

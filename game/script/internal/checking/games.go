@@ -18,7 +18,7 @@ import (
 // have passed. versions is the folder of the recorded versions, in which each of several games has its own. The error
 // says that the options do not fit the games.
 func RunAll(games []Game, only, versions string, o gametest.Options, out io.Writer) (passed bool, err error) {
-	several := len(games) > 1
+	all, several := games, len(games) > 1
 	if several && hasRecords(versions) {
 		return false, fmt.Errorf("%s has the versions of one game, but there are several now: move its files to %s",
 			versions, filepath.Join(versions, "NAME"))
@@ -40,7 +40,7 @@ func RunAll(games []Game, only, versions string, o gametest.Options, out io.Writ
 		if !several && !hasRecords(dir) { // else the others have been removed
 			dir = versions
 		}
-		passed = run(g, dir, o, out) && passed
+		passed = run(g, unaccepted(g.Declared, all), dir, o, out) && passed
 	}
 	return passed, nil
 }

@@ -39,6 +39,8 @@ type Game struct {
 	Reveal     []*copying.Type
 	Handlers   []Handler
 	Services   []Service
+	Transfers  []Transfer // that it lists or has a handler for
+	Grants     []string   // likewise
 	InputDelay int
 	Constants  []Constant
 
@@ -75,6 +77,12 @@ type Service struct {
 	Request, Reply *copying.Type
 }
 
+// A Transfer is a kind of transfer.
+type Transfer struct {
+	Name    string
+	HasData bool
+}
+
 // document is the JSON of a declaration. It refers to a type by its index, and 0 is none.
 type document struct {
 	Protocol         int
@@ -85,6 +93,8 @@ type document struct {
 	InputDelay       int
 	Constants        []Constant
 	Handlers         []handlerDocument
+	Transfers        []Transfer
+	Grants           []string
 	Services         []struct {
 		Name           string
 		Timeout        float64
@@ -145,6 +155,7 @@ func Parse(text []byte) (g *Game, err error) {
 		}
 		g.Types = append(g.Types, made)
 	}
+	g.Transfers, g.Grants = d.Transfers, d.Grants
 	g.State, g.Result = g.Types[d.State], g.Types[d.Result]
 	for _, i := range d.Messages {
 		g.Messages = append(g.Messages, g.Types[i])

@@ -199,6 +199,8 @@ export class Program {
       messages: rules.messages?.map(index),
       reveal: rules.reveal?.map(index),
       services: this.services.map((s) => ({ ...s, request: index(s.request), reply: index(s.reply) })),
+      transfers: this.transfers.map(({ name, type }) => ({ name, hasData: type.shape.fields?.length !== 0 })),
+      grants: this.grants.map(({ name }) => name),
       types: this.shapes.map((shape) => ({
         ...shape,
         key: inner(shape?.key),

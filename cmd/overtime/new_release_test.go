@@ -59,7 +59,7 @@ func releaseAgain(sh shell, overtime, game string, template starter.Template) {
 	sh.run(game, overtime, "check-clients", clients)
 	sh.run(game, overtime, "build", "--out", "next")
 
-	node := builtNode{t: t, dir: t.TempDir(), predicted: template == starter.Templates[0]}
+	node := builtNode{t: t, dir: t.TempDir(), predicted: template.Name == starter.Templates[0].Name}
 	if err := lasting(&node.listen, &node.admin); err != nil {
 		t.Fatal(err)
 	}

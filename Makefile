@@ -177,7 +177,7 @@ $(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
 # Check that every template of overtime new builds and runs, and that overtime dev keeps players
 new:
 	OVERTIME_TEST_NEW=1 go test $(WATCHED) $(SHORT) ./cmd/overtime -count=1 -timeout 20m \
-		-run '^Test(NewGames|NewLayout|DevKeepsPlayers|DevReportsMistakes|DevRunsCalls|DevPlaysTheReadme)$$'
+		-run '^Test(New(Games|Layout|InTypeScriptFromARelease)|Dev(KeepsPlayers|ReportsMistakes|RunsCalls|PlaysTheReadme))$$'
 
 # Install the npm packages with npm, pnpm, Yarn and Bun where there is no Go, and play in Chromium
 test-npm: build npm .ci/managers/node_modules/.package-lock.json

@@ -84,23 +84,25 @@ func (b Builder) CompileLocal(ctx context.Context, pkg *project.Package, out str
 	if err != nil {
 		return err
 	}
-	const format = `{{if and .Module .Module.Main}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}` +
-		`{{range .EmbedFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
+	// The author's modules are those of the workspace, and those that are replaced by a folder.
+	const format = `{{with $m := .Module}}{{if and .Dir (or .Main (and .Replace (not .Replace.Version)))}}` +
+		`{{range $.GoFiles}}{{$m.Dir}}{{"\t"}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}` +
+		`{{range $.EmbedFiles}}{{$m.Dir}}{{"\t"}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`
 	files, err := wasm.RunWithOverlay(ctx, "list", overlay, "-deps", "-f", format, dir)
 	if err != nil {
 		return err
 	}
-	public := private.Without(os.DirFS(pkg.Module.Dir))
-	for file := range strings.Lines(files) {
-		file = filepath.Clean(strings.TrimSuffix(file, "\n"))
-		name, err := filepath.Rel(pkg.Module.Dir, file)
+	for line := range strings.Lines(files) {
+		module, file, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		file = filepath.Clean(file)
+		name, err := filepath.Rel(module, file)
 		if err != nil || !filepath.IsLocal(name) || overlay[file] != nil {
 			continue
 		}
-		if _, err := fs.Stat(public, filepath.ToSlash(name)); err != nil {
+		if _, err := fs.Stat(private.Without(os.DirFS(module)), filepath.ToSlash(name)); err != nil {
 			return fmt.Errorf("%s is private, but players would get it with func %s: begin its Go file with "+
 				"//go:build !js, and give the local game a public substitute in a file that ends in _js.go",
-				name, localFunc)
+				file, localFunc)
 		}
 	}
 	return compile(ctx, wasm, pkg, localFunc, localProgram, "-trimpath", "-o", out)

@@ -155,6 +155,15 @@ test('coins, under a path', async (t) => {
       assert.equal(page.url(), UNDER_A_PATH);
     }));
 
+  await t.test('a player practises with bots', () =>
+    underAPath(game, ['--bots', '0'], async (internet) => {
+      const page = await visit(internet);
+      await page.getByText('Connected').waitFor();
+      await page.locator('#mode').click();
+      await page.getByText('Practising').waitFor({ timeout: 120_000 });
+      await page.locator('#scores', { hasText: 'Bot 3: ' }).waitFor();
+    }));
+
   await t.test('a friend is told that a link has failed, and changes their name during the match', () =>
     underAPath(game, ['--bots', '0'], async (internet) => {
       const stranger = await visit(internet);

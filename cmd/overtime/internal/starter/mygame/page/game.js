@@ -17,6 +17,7 @@ const playerPerTab = document.getElementById('overtime-dev') !== null;
 const server = new Server(location.href, { playerPerTab });
 const name = (nickname.value = history.state ?? new URLSearchParams(location.search).get('name') ?? '');
 const online = new AbortController(); // it ends the wait for the server
+const files = './overtime-local'; // of the local game; relative, so that the page works under any path
 let match;
 let solo; // the local match, while the player practises
 
@@ -28,14 +29,14 @@ async function playOnline() {
   if (signal.aborted) return client.leave();
   show(client);
   // Download the local game now, so that it is there if the connection is lost.
-  if (!playerPerTab && !navigator.connection?.saveData) preloadLocal().catch(() => {});
+  if (!playerPerTab && !navigator.connection?.saveData) preloadLocal({ files }).catch(() => {});
 }
 
 // The same game runs in this browser, and continues after a reload.
 async function practise() {
   offer.disabled = mode.disabled = true;
   try {
-    solo = await local({ bots: 3, onTrouble: ({ text }) => notify(text, 10) });
+    solo = await local({ bots: 3, files, onTrouble: ({ text }) => notify(text, 10) });
     show(connect(await solo.enter({ id: 'me', name: nickname.value })));
   } finally {
     offer.disabled = mode.disabled = false;

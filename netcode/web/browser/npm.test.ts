@@ -14,6 +14,7 @@ import { repo } from '../test/repo.js';
 import { serveTarballs, withoutGo } from './registry.js';
 import { freePort, until } from './rig.js';
 import { openTab } from './tab.js';
+import { unzip } from './unzip.js';
 
 const tool = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const PROGRAM = `@overtime-server/${process.platform}-${process.arch}`;
@@ -147,10 +148,22 @@ test('npm creates a game that passes its test and runs', async (t) => {
   await run(game, 'npm test');
   assert.equal(await serve(t, game, 'node_modules/.bin/overtime dev', play), 0);
 
+  await t.test('it is packed to play without a server', async () => {
+    await run(game, 'npx overtime zip');
+    const files = unzip(readFileSync(path.join(game, 'web.zip')));
+    const shipped = (name: string) => readFileSync(path.join(game, 'node_modules/overtime', name));
+    assert.ok(files.get('overtime-local/game.wasm')?.equals(shipped('overtime-local.wasm')));
+    assert.ok(files.get('overtime-local/worker.js')?.includes(shipped('overtime-local-exec.js')));
+    for (const name of ['index.html', 'overtime.js', 'overtime-local.js', 'overtime-local/game.js']) {
+      assert.ok(files.has(name), name);
+    }
+  });
+
   await t.test('the packages pass under any usual tsconfig.json, and their types hold', async () => {
     await run(game, 'npm install overtime-client');
     await run(game, `node --input-type=module -e "import 'overtime-client'; import 'overtime-client/vite'"`);
     write(game, {
+      'local-game.ts': "export { default } from './game.js';", // only the template's own options allow .ts there
       'main.ts': `import { simulate } from 'overtime/test';
         import { Server } from 'overtime-client';
         import plugin from 'overtime-client/vite';

@@ -77,16 +77,7 @@ func openToBuild(c *server.Call, dir string) (*project.Project, error) {
 	return p, err
 }
 
-// openProject opens a game whose long builds say what they are doing.
-func openProject(c *server.Call, dir string) (*project.Project, error) {
-	p, err := project.Open(c.Context, dir, c.Env)
-	if err != nil {
-		return nil, err
-	}
-	return p.WithProgress(lineWriter(c)), nil
-}
-
-// findProject is openProject for a game in Go or TypeScript.
+// findProject opens a game in Go or TypeScript, whose long builds say what they are doing.
 func findProject(c *server.Call, dir string) (*project.Project, error) {
 	p, err := project.Find(c.Context, dir, c.Env)
 	if err != nil {

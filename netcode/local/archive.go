@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -18,10 +19,11 @@ import (
 
 // The names of entries; see the package's comment.
 const (
-	matchEntry = "match"
-	botsEntry  = "bots"
-	savePrefix = "save/"
-	keptPrefix = "kept/"
+	matchEntry    = "match"
+	rollbackEntry = "rollback"
+	botsEntry     = "bots"
+	savePrefix    = "save/"
+	keptPrefix    = "kept/"
 )
 
 // storedSave is a player's entry.
@@ -31,7 +33,7 @@ type storedSave struct {
 }
 
 // archive stores a match with its players' saves, as its loop.Replica. It does so every second, and up to ten times as
-// often after commands and changes of saves.
+// often after commands, joins, leaves and changes of saves.
 type archive struct {
 	def   game.Def
 	store func(changes map[string][]byte)
@@ -46,6 +48,7 @@ type archive struct {
 
 	mu      sync.Mutex // guards the following
 	match   *loop.Match
+	visited bool              // a person has had a seat; until then, there is nothing to continue
 	entries map[string][]byte // as they are with changes
 	changes map[string][]byte // that wait for the next state
 }
@@ -70,7 +73,7 @@ func (a *archive) begin(m *loop.Match, continued, keep bool, bots *int) (count i
 		count, _ = strconv.Atoi(string(a.entries[botsEntry])) // or none
 	}
 	a.set(botsEntry, []byte(strconv.Itoa(count)))
-	a.match = m
+	a.match, a.visited = m, continued || a.def.Unattended
 	a.takeSaves(m.Info()) // of a migration
 	return count
 }
@@ -97,7 +100,7 @@ func (a *archive) State(c *loop.Core, rec *journal.Record) {
 		return
 	}
 	a.head = c.Header()
-	confirms := c.Confirms(rec) || c.Paused() != a.paused
+	confirms := c.Confirms(rec) || c.Paused() != a.paused || changesRoster(rec)
 	a.paused, a.urgent = c.Paused(), a.urgent || confirms
 	since := int(c.Tick() - a.last)
 	a.due = a.urgent && 10*since >= a.head.Hz || !a.paused && since >= a.head.Hz
@@ -105,6 +108,12 @@ func (a *archive) State(c *loop.Core, rec *journal.Record) {
 		m.Refresh(c.Tick())
 		m.Snapshot()
 	}
+}
+
+func changesRoster(rec *journal.Record) bool {
+	return slices.ContainsFunc(rec.Events, func(e journal.Event) bool {
+		return e.Kind == game.EventJoin || e.Kind == game.EventLeave || e.Kind == game.EventRename
+	})
 }
 
 // Record implements loop.Replica.
@@ -122,6 +131,7 @@ func (a *archive) CheckpointState(tick uint32, state *loop.State) {
 	i := m.Info()
 	a.mu.Lock()
 	a.takeSaves(i)
+	a.visited = a.visited || len(people(i)) > 0
 	a.mu.Unlock()
 	if !i.Pending.Empty() { // no later state is stored without them; standings are dropped
 		_ = m.Stored(i.Tick) // or else after the next checkpoint
@@ -163,7 +173,12 @@ func (a *archive) write(head journal.Header, tick uint32, state []byte) {
 		return
 	}
 	a.mu.Lock()
-	a.set(matchEntry, file.Bytes())
+	if a.visited {
+		a.set(matchEntry, file.Bytes())
+		a.set(rollbackEntry, fmt.Append(nil, a.def.OldestRollback()))
+	} else {
+		a.set(matchEntry, nil)
+	}
 	a.mu.Unlock()
 	a.flush()
 }
@@ -176,19 +191,23 @@ func (a *archive) flush() {
 	a.store(changes)
 }
 
-func decodeMatch(def game.Def, file []byte) (core *loop.Core, err error) {
+func decodeMatch(def game.Def, entries map[string][]byte) (core *loop.Core, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			core, err = nil, fmt.Errorf("game %s: panic while loading the match: %v", def.Name, p)
 		}
 	}()
-	r, err := journal.NewReader(bytes.NewReader(file))
+	r, err := journal.NewReader(bytes.NewReader(entries[matchEntry]))
 	if err != nil {
 		return nil, err
 	}
 	checkpoint, err := r.Next()
 	if err != nil {
 		return nil, err
+	}
+	oldest, _ := strconv.ParseUint(string(entries[rollbackEntry]), 10, 32) // or no version may take it back
+	if later := r.Header().Version; def.Reversible && oldest != 0 && uint32(oldest) <= def.Version && def.Version < later {
+		def.Loads = []uint32{later}
 	}
 	return loop.UpgradeAt(def, r.Header(), checkpoint.State, time.Now())
 }

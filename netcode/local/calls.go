@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -12,7 +13,7 @@ import (
 type caller struct {
 	match *loop.Match
 	life  context.Context
-	serve func(ctx context.Context, service string, request []byte) ([]byte, error)
+	cfg   *Config
 	begun map[uint32]bool // the pending calls, by number; the match bounds them
 }
 
@@ -31,6 +32,13 @@ func (c *caller) answer(i *loop.Info) {
 	c.begun = pending
 }
 
+func (c *caller) serve(call loop.Call) ([]byte, error) {
+	if !slices.Contains(c.cfg.Services, call.Service) {
+		return nil, fmt.Errorf("%w: the local match has no service %s", game.ErrCallRefused, call.Service)
+	}
+	return c.cfg.Serve(c.life, call.Service, call.Request)
+}
+
 func (c *caller) run(call loop.Call) {
 	var reply []byte
 	var err error
@@ -41,7 +49,10 @@ func (c *caller) run(call loop.Call) {
 	case loop.TransferService:
 		err = fmt.Errorf("%w: a local match has no transfers", game.ErrCallRefused)
 	default:
-		reply, err = c.serve(c.life, call.Service, call.Request)
+		reply, err = c.serve(call)
+	}
+	if err != nil && c.life.Err() == nil { // a player is only told that it has failed
+		c.cfg.Log.Warn("call failed", "service", call.Service, "err", err)
 	}
 	for {
 		changed := c.match.Changed()

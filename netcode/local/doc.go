@@ -7,7 +7,8 @@
 //
 // What is stored is a set of entries, which change together:
 //
-//	match     a journal with one checkpoint
+//	match     a journal with one checkpoint, once a person has had a seat
+//	rollback  the game.Def.OldestRollback of the version that has written it, in decimal
 //	bots      how many the page has asked for, in decimal
 //	save/ID   a player's save as of that checkpoint, in JSON
 //	kept/TIME an earlier entry match that could not be continued; nothing reads or replaces it

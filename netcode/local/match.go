@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -41,7 +42,9 @@ type Config struct {
 	// Store must change entries all together or not at all, in the order of its calls. A nil value deletes one. It may
 	// keep the map, and must not block. Calls come from any goroutine, and do not overlap.
 	Store func(changes map[string][]byte)
-	// Serve answers a call to one of the game's services. Each call has its own goroutine.
+	// Services names those of the game's services that the page has. Calls to the others are refused.
+	Services []string
+	// Serve answers a call to one of those. Each call has its own goroutine.
 	Serve func(ctx context.Context, service string, request []byte) (reply []byte, err error)
 }
 
@@ -75,6 +78,11 @@ type Match struct {
 func Open(cfg Config) (*Match, error) {
 	if cfg.Bots != nil && (*cfg.Bots < 0 || *cfg.Bots > game.MostSeats) {
 		return nil, fmt.Errorf("bots is %d, must be 0 to %d", *cfg.Bots, game.MostSeats)
+	}
+	for _, name := range cfg.Services {
+		if !slices.Contains(cfg.Game.Services, name) {
+			return nil, fmt.Errorf("game %s calls no service %q; its services are %q", cfg.Game.Name, name, cfg.Game.Services)
+		}
 	}
 	keys, err := token.NewKeyring([]token.Key{token.GenerateKey()})
 	if err != nil {
@@ -119,8 +127,8 @@ func (m *Match) start() (err error) {
 		Replica: m.archive, Log: m.cfg.Log,
 		Empty: -1, // a page may take any time to enter; follow ends the match when all have left
 	}
-	if stored := m.cfg.Stored[matchEntry]; stored != nil && !m.cfg.Fresh {
-		if m.match, m.Unloadable = m.resume(cfg, stored); m.match != nil {
+	if m.cfg.Stored[matchEntry] != nil && !m.cfg.Fresh {
+		if m.match, m.Unloadable = m.resume(cfg); m.match != nil {
 			m.Continued = true
 			return nil
 		}
@@ -138,8 +146,8 @@ func (m *Match) start() (err error) {
 }
 
 // resume returns neither a match nor an error if the stored one is over.
-func (m *Match) resume(cfg loop.Config, stored []byte) (*netcode.Match, error) {
-	core, err := decodeMatch(cfg.Game, stored)
+func (m *Match) resume(cfg loop.Config) (*netcode.Match, error) {
+	core, err := decodeMatch(cfg.Game, m.cfg.Stored)
 	if err != nil || core.Over() {
 		return nil, err
 	}
@@ -179,7 +187,7 @@ func (m *Match) signal() {
 // follow is the goroutine that acts on each change of the match.
 func (m *Match) follow() {
 	defer close(m.settled)
-	calls := caller{match: m.match.Match, life: m.life, serve: m.cfg.Serve}
+	calls := caller{match: m.match.Match, life: m.life, cfg: &m.cfg}
 	paused, visited := m.match.Info().Paused, false
 	for {
 		changed := m.match.Changed()

@@ -97,6 +97,26 @@ type device struct {
 
 	mu      sync.Mutex
 	history []map[string][]byte
+	log     bytes.Buffer
+}
+
+func (d *device) Write(line []byte) (int, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.log.Write(line)
+}
+
+func (d *device) logged() string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.log.String()
+}
+
+// reload returns the match of a page that is loaded now, already closed, and who has had a seat in it.
+func (d *device) reload() (*Match, []Player) {
+	m := (&device{t: d.t, history: []map[string][]byte{d.entries()}}).open(mineGame(1), Options{})
+	defer m.Close()
+	return m, m.Players()
 }
 
 func onDevice(t *testing.T, test func(t *testing.T, d *device)) {
@@ -123,9 +143,13 @@ func (d *device) store(changes map[string][]byte) {
 
 func (d *device) open(def game.Def, o Options) *Match {
 	d.t.Helper()
-	m, err := Open(Config{
-		Game: def, Options: o, Log: slog.New(slog.DiscardHandler), Stored: d.entries(), Store: d.store, Serve: d.serve,
-	})
+	cfg := Config{
+		Game: def, Options: o, Log: slog.New(slog.NewTextHandler(d, nil)), Stored: d.entries(), Store: d.store,
+	}
+	if d.serve != nil {
+		cfg.Services, cfg.Serve = def.Services, d.serve
+	}
+	m, err := Open(cfg)
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -197,8 +221,8 @@ func TestEveryStoredMomentIsOfOneTick(t *testing.T) {
 			reloaded.enter(fresh, "Ada")
 			next := look(t, fresh)
 			fresh.Close()
-			if !m.Continued || fresh.Continued || len(players) != len(state.Miners) || next.Dug != 0 ||
-				next.Miners[0].Purse.Gold != state.Dug {
+			if m.Continued != (len(players) > 0) || fresh.Continued || len(players) != len(state.Miners) ||
+				next.Dug != 0 || next.Miners[0].Purse.Gold != state.Dug {
 				t.Errorf("continued with %+v for %v; then a new match with %+v", state, players, next)
 			}
 			seen = append(seen, state.Dug)
@@ -207,6 +231,52 @@ func TestEveryStoredMomentIsOfOneTick(t *testing.T) {
 			t.Errorf("stored %v, want every command", seen)
 		}
 	})
+}
+
+// A page enters the players of a match that continues, so their list must be neither old nor empty.
+func TestReloadFindsWhoHasSeats(t *testing.T) {
+	onDevice(t, func(t *testing.T, d *device) {
+		expect := func(when string, seats int) {
+			t.Helper()
+			if m, players := d.reload(); len(players) != seats || m.Continued != (seats > 0) {
+				t.Errorf("%s: continued: %v, with %v", when, m.Continued, players)
+			}
+		}
+		def := mineGame(1)
+		m := d.open(def, Options{Bots: new(1)})
+		time.Sleep(5 * time.Second)
+		expect("before anybody has entered", 0)
+		m.Close()
+		expect("after closing that", 0)
+		m = d.open(def, Options{})
+		d.enter(m, "Ada")
+		for range 3 { // with a save that does not change
+			bob := d.enter(m, "Bob")
+			expect("after a join", 2)
+			bob.send(bob.writer.Leave())
+			expect("after a leave", 1)
+		}
+		m.Close()
+	})
+}
+
+func TestEarlierVersionTakesMatchBack(t *testing.T) {
+	for oldest, continues := range map[uint32]bool{0: true, 2: false} {
+		onDevice(t, func(t *testing.T, d *device) {
+			later := mineGame(2, 1)
+			later.MinRollback = oldest
+			m := d.open(later, Options{})
+			d.enter(m, "Ada").command("dig")
+			m.Close()
+			m = d.open(mineGame(1), Options{})
+			d.enter(m, "Ada")
+			state := look(t, m)
+			m.Close()
+			if m.Continued != continues || state.Dug == 1 != continues || state.Miners[0].Purse.Gold != 1 {
+				t.Errorf("MinRollback %d: continued: %v (%v), with %+v", oldest, m.Continued, m.Unloadable, state)
+			}
+		})
+	}
 }
 
 func TestPausesWhileHeldOrAlone(t *testing.T) {
@@ -340,6 +410,24 @@ func TestCallsAreAnsweredOnceAndAfterReload(t *testing.T) {
 			t.Errorf("answers %q, with %d calls left", got, len(asked))
 		}
 		m.Close()
+	})
+}
+
+func TestMissingAndMisspeltServicesAreNamed(t *testing.T) {
+	onDevice(t, func(t *testing.T, d *device) {
+		_, err := Open(Config{Game: mineGame(1), Services: []string{"orakel"}, Log: slog.Default(), Store: d.store})
+		if err == nil || !strings.Contains(err.Error(), `no service "orakel"; its services are ["oracle"]`) {
+			t.Errorf("a misspelt service: %v", err)
+		}
+		m := d.open(mineGame(1), Options{})
+		d.enter(m, "Ada").command("ask")
+		time.Sleep(time.Second)
+		answers := look(t, m).Answers
+		m.Close()
+		const want = "the local match has no service oracle"
+		if len(answers) != 1 || !strings.Contains(answers[0], want) || !strings.Contains(d.logged(), want) {
+			t.Errorf("the game got %q, and the log has %q", answers, d.logged())
+		}
 	})
 }
 

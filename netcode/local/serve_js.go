@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"slices"
 	"strings"
 	"syscall/js"
 
@@ -39,10 +38,8 @@ func open(def game.Def, host js.Value) {
 			}
 			host.Call("store", list)
 		},
+		Services: strings.Fields(host.Get("services").String()),
 		Serve: func(ctx context.Context, service string, request []byte) ([]byte, error) {
-			if !slices.Contains(strings.Fields(host.Get("services").String()), service) {
-				return nil, fmt.Errorf("%w: the local match has no service %s", game.ErrCallRefused, service)
-			}
 			return call(ctx, host, service, request)
 		},
 	}

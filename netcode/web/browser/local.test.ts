@@ -297,6 +297,10 @@ test('two seats have their own views and saves, through reloads, tabs and versio
   assert.deepEqual(await shown(second), { ...first, continued: true });
   await assert.rejects(second.evaluate(() => table.solo.enter({ code: 'ABCDEF' } as never)), /no option "code"/);
   await assert.rejects(second.evaluate(() => client.local({ queue: 'ranked' } as never)), /no option "queue"/);
+  await assert.rejects(second.evaluate(() => table.solo.enter('Ada' as never)), /an object, as in enter/);
+  await assert.rejects(second.evaluate(() => client.local('table' as never)), /an object, as in local/);
+  await assert.rejects(second.evaluate(() => client.local({ services: { price: 3 as never } })), /price must be a f/);
+  await assert.rejects(second.evaluate(() => client.local({ services: { prize() {} } })), /no service "prize"/);
 
   edit(path.join(tableDir, 'game.ts'), 'version: 1', 'version: 2');
   files = pack(tableDir);

@@ -131,6 +131,15 @@ test('silence shows within 2 s: before the welcome, and in a match', (t) => {
   assert.equal(lastOf(r), 'playing: one is not responding, connect');
 });
 
+test('the silence of a local match is not blamed on a host', (t) => {
+  const r = new Rig(t, { offline: true });
+  r.pass(1600);
+  assert.equal(lastOf(r), 'connecting: the game has not responded yet, connect');
+  r.join();
+  r.pass(1500);
+  assert.equal(lastOf(r), 'playing: the game is not responding, connect');
+});
+
 test('who was away for too long is let in anew with the player token, or told to join anew', (t) => {
   const r = new Rig(t).join({ player: 7 });
   r.socket.say(messages([{ number: 5, text: 'old' }]));

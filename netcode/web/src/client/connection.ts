@@ -288,7 +288,7 @@ export class Connection {
     const trips = TRIPS * this.watchdog.rule.trip;
     const limit = targets.length > 1 ? Math.max(RACE_MS, trips) * 2 ** this.slow : Math.max(WELCOME_MS, 2 * trips);
     this.rounds++;
-    this.tellLater(() => deviceOffline() ?? `${host(targets[0]!.url)} has not responded yet`, TELL_MS);
+    this.tellLater(() => this.silence(targets[0]!.url, 'has not responded yet'), TELL_MS);
     const race: Race = new Race(targets, Math.min(MAX_RACE_MS, limit), {
       ...this.events,
       make: (url) => this.make(this.plain.address(url)),
@@ -428,8 +428,8 @@ export class Connection {
     this.tellTimer = setTimeout(() => this.events.trouble(trouble(text())), ms);
   }
 
-  private silence(): string {
-    return deviceOffline() ?? `${host(this.url)} is not responding`;
+  private silence(url = this.url, state = 'is not responding'): string {
+    return this.o.offline ? `the game ${state}` : (deviceOffline() ?? `${host(url)} ${state}`);
   }
 
   /** Whether it is true that nobody knows the match: all who may have said so, or time has passed. */

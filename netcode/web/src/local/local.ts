@@ -42,8 +42,19 @@ export async function preload({ files }: Pick<LocalOptions, 'files'>): Promise<v
   await (running ??= start(files));
 }
 
+/** The module checks their members. */
+function check(options: unknown, example: string): void {
+  if (typeof options !== 'object' || !options || Array.isArray(options)) {
+    throw new TypeError(`the options must be an object, as in ${example}`);
+  }
+}
+
 export function open(o: LocalOptions): Promise<LocalMatch> {
   const opened = opening.then(async () => {
+    check(o, 'local({ bots: 3 })');
+    for (const [name, service] of Object.entries(o.services ?? {})) {
+      if (typeof service !== 'function') throw new TypeError(`the service ${name} must be a function`);
+    }
     await current?.close();
     const worker = await (running ??= start(o.files));
     current = new Match(o);
@@ -97,6 +108,7 @@ class Match {
   }
 
   private async enter(matchId: string, player: LocalPlayer): Promise<Place> {
+    check(player, "enter({ name: 'Ada' })");
     if (this.ended) throw new Error(this.ended.reason);
     const n = ++this.numbers;
     this.post({ type: 'enter', n, player: JSON.stringify(player) });

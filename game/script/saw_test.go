@@ -52,7 +52,8 @@ func TestLagCompensationAndViewpoints(t *testing.T) {
 	x := newTable(t, def)
 	x.send("wrong")
 	x.step()
-	if log := x.log.String(); !strings.Contains(log, "tagged past, not a Match") || !strings.Contains(log, "game.ts:") {
+	const want = "t.saw needs the element of a list or struct that has .show('past'), not a Match"
+	if log := x.log.String(); !strings.Contains(log, want) || !strings.Contains(log, "game.ts:") {
 		t.Errorf("for a type without a past:\n%s", log)
 	}
 }

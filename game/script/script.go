@@ -55,6 +55,7 @@ type Options struct {
 	Blank  *Blank       // a result of StartBlank with the same options, which Start takes over; may be nil
 
 	// Single is for checks. One engine runs all handlers, so that what a game keeps there shows alike in every run.
+	// With it or DebugPort, a handler fails if it loses a write to the copy of a collection's element.
 	Single bool
 
 	// DebugPort is for development. Unless it is 0, one engine at a time runs the handlers, and accepts a debugger at
@@ -98,6 +99,9 @@ func (o *Options) engineCommand(from, dir string) (func() *exec.Cmd, error) {
 		cmd.Env = []string{"TZ=UTC", "LC_ALL=en_US.UTF-8", "SystemRoot=" + os.Getenv("SystemRoot")}
 		if o.DebugPort != 0 {
 			cmd.Args = append(cmd.Args, "inspect")
+		}
+		if o.Single || o.DebugPort != 0 {
+			cmd.Args = append(cmd.Args, "check")
 		}
 		cmd.Stdout, cmd.Stderr = o.Stderr, o.Stderr
 		return cmd

@@ -25,3 +25,55 @@ func TestPhysicsAndALevelFromAFile(t *testing.T) {
 	f.write("game.ts", "export { default } from './rink.ts';")
 	f.expect(nil, "ok   game.ts\n")
 }
+
+func TestLostWritesToCollections(t *testing.T) {
+	f := newFolder(t)
+	f.o.Ticks = 40
+	f.write("game.ts", `import * as o from 'overtime/game';
+		class Tree extends o.struct('Tree', { wood: o.int32.show('all'), nests: o.list(o.int32),
+			marks: o.map(o.int32, o.bool), ants: o.collection(o.int32, o.bool) }) { chop() { this.wood--; } }
+		const Match = o.struct('Match', { trees: o.collection(o.int32, Tree).show('all'), last: o.optional(Tree) });
+		const act = (f) => o.command(o.nothing, (m) => f(m.trees, m.trees.get(1), m));
+		export default o.rules(Match, { def: { name: 'g', version: 1 },
+			start(m) { m.trees.set(1, new Tree()); },
+			input: o.input(o.struct('Input', { go: o.bool }), (m, _, _p, { go }) => { if (go) m.trees.get(1).chop(); }),
+			commands: {
+				lostMethod: act((all) => all.get(1).chop()),
+				lostValues: act((all) => { for (const tree of all.values()) tree.wood++; }),
+				lostEntries: act((all) => { for (const [, tree] of all) tree.nests.push(1); }),
+				lostFrom: act((all) => { for (const [, tree] of all.from(0)) tree.marks.set(1, true); }),
+				lostInner: act((_, tree) => tree.ants.set(1, true)),
+				lostAfterSet: act((all) => { const tree = new Tree(); all.set(2, tree); tree.chop(); }),
+				lostBesideUpdate: act((all, tree) => { tree.chop(); all.update(1, () => {}); }),
+				lostLate: act((all) => { for (let i = 0; i < 99; i++) all.get(1); all.get(1).chop(); }),
+				update: act((all) => { for (const [key] of all) all.update(key, (tree) => tree.chop()); }),
+				set: act((all, tree) => { tree.chop(); all.set(1, tree); tree.chop(); all.set(2, tree); }),
+				spread: act((all, tree) => { tree.chop(); all.set(1, new Tree({ ...tree })); }),
+				move: act((_, tree, m) => { m.last = tree; tree.nests.push(1); }),
+				remove: act((all, tree) => { tree.chop(); all.delete(1); all.set(1, new Tree()); }),
+				refuse: act((_, tree) => { tree.chop(); return o.refuse('no'); }),
+				trial: act((_, tree) => new Tree({ ...tree }).chop()),
+			} });`)
+	f.write("game.test.ts", `import assert from 'node:assert/strict';
+		import { test } from 'node:test';
+		import { simulate } from 'overtime/test';
+		import game from './game.ts';
+		const lost = /a write to a collection's Tree is lost.*inside update/;
+		test('only lost writes throw', () => {
+			for (const name of Object.keys(game.rules.commands)) {
+				const sim = simulate(game);
+				sim.send(sim.join(), name);
+				if (name.startsWith('lost')) assert.throws(() => sim.step(), lost, name);
+				else sim.step();
+			}
+			const sim = simulate(game), ada = sim.join();
+			sim.step();
+			assert.deepEqual([...sim.view(ada).trees.keys(), sim.view(ada).trees instanceof Map], [1, true]);
+			assert.throws(() => sim.edit((m) => m.trees.get(1).chop()), lost);
+			assert.throws(() => sim.call(ada, 'lostValues'), /game.ts:11/);
+			const other = simulate(game);
+			other.input(other.join(), { go: true });
+			assert.throws(() => other.step(), /game.ts:8/);
+		});`)
+	f.expect(ErrFailed, "Tree is lost", "FAIL game.ts\n", "ok   game.test.ts\n", "pass 1")
+}

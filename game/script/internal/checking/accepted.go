@@ -9,11 +9,15 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
 
+func handles(g Game, role dynamic.Role, name string) bool {
+	is := func(h declaration.Handler) bool { return h.Role == role && h.Name == name }
+	return slices.ContainsFunc(g.Declared.Handlers, is)
+}
+
 // unaccepted returns a finding for each of a game's transfers and grants that no game of its program accepts.
 func unaccepted(sender *declaration.Game, games []Game) (found []finding.Finding) {
 	report := func(rule, name string, role dynamic.Role) {
-		handles := func(h declaration.Handler) bool { return h.Role == role && h.Name == name }
-		if slices.ContainsFunc(games, func(g Game) bool { return slices.ContainsFunc(g.Declared.Handlers, handles) }) {
+		if slices.ContainsFunc(games, func(g Game) bool { return handles(g, role, name) }) {
 			return
 		}
 		found = append(found, finding.Finding{

@@ -35,12 +35,19 @@ func RunAll(games []Game, only, versions string, o gametest.Options, out io.Writ
 		return false, fmt.Errorf("--name: no game has named in its rules and accepts %q", o.Name)
 	}
 	passed = true
+	reported := map[string]bool{} // the sender and the receiver of a transfer have the same source
 	for _, g := range games {
 		dir := filepath.Join(versions, g.Def.Name)
 		if !several && !hasRecords(dir) { // else the others have been removed
 			dir = versions
 		}
-		passed = run(g, unaccepted(g.Declared, all), dir, o, out) && passed
+		found := unaccepted(g.Declared, all)
+		for _, f := range misdirected(g, all) {
+			if key := fmt.Sprint(f.File, f.Line, f.Problem); !reported[key] {
+				found, reported[key] = append(found, f), true
+			}
+		}
+		passed = run(g, found, dir, o, out) && passed
 	}
 	return passed, nil
 }

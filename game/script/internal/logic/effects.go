@@ -2,6 +2,7 @@ package logic
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
@@ -92,6 +93,12 @@ func (r *response) grant() {
 	}
 }
 
+// How the error of saw for a type without a past begins.
+const (
+	sawInGo         = "structs: Saw needs the element of a list or struct that is tagged past"
+	sawInTypeScript = "t.saw needs the element of a list or struct that has .show('past')"
+)
+
 // saw answers false if the engine has to send the state first.
 func (r *response) saw() {
 	in, out := &r.reader, &r.request
@@ -117,7 +124,7 @@ func (r *response) answer(item uint8) {
 		if p := recover(); p != nil {
 			in.Bytes, out.Bytes = nil, out.Bytes[:0]
 			out.Bool(false)
-			out.String(fmt.Sprint(p))
+			out.String(strings.Replace(fmt.Sprint(p), sawInGo, sawInTypeScript, 1))
 		}
 	}()
 	out.Bool(true)

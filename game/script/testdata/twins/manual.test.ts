@@ -24,7 +24,8 @@ test('a test reads and sets a collection', () => {
   sim.edit((f) => f.trees.update(7, (tree) => (tree.wood = 1)));
   sim.call(ada, 'chop', 7);
   const { trees } = sim.view(ada);
-  assert.deepEqual([sim.state.trees.size, trees.has(7), trees.get(8)?.wood], [499, false, 3]);
+  assert.ok(Array.isArray(trees));
+  assert.deepEqual([sim.state.trees.size, trees.length, trees[6]?.id, trees[6]?.wood], [499, 499, 8, 3]);
 });
 
 test('a save outlasts its match', () => {

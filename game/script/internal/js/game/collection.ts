@@ -1,10 +1,11 @@
 import { Overlay } from './overlay.ts';
 import { type Factory, type Shape, shapeOf, type Type } from './types.ts';
-import { factory } from './values.ts';
+import { factory, idField } from './values.ts';
 
 /**
  * A map for thousands of elements, in the order of their keys. A tick pays only for the elements that it reads and
  * writes. Those are copied on their way in and out, so only `set`, `update`, `delete` and `clear` change it.
+ * In `overtime dev` and in tests, a handler throws if it changes such a copy and does not store it.
  */
 export interface Collection<K, V> extends Iterable<[K, Readonly<V>]> {
   /** The number of elements. */
@@ -45,12 +46,10 @@ export function collection<K extends number | string, V>(keys: Type<K>, elements
   if (!/^(u?int\d+|string)$/.test(key.kind)) throw new TypeError('the keys of a collection are integers or strings');
   const elem = shapeOf(elements, 'the element of a collection');
   if (elem.kind === 'optional') throw new TypeError('the elements of a collection cannot be optional; delete them');
-  const isID = (tag = ''): boolean => tag.split(',').some((word) => ['id', 'player'].includes(word.trim()));
-  const id = elem.fields?.find(([, f]) => f.shape.kind === key.kind && key.kind !== 'string' && isID(f.tags['show']));
   const bits = Number(/\d+/.exec(key.kind));
   const highest = key.kind[0] === 'u' ? 2 ** bits - 1 : Math.min(2 ** (bits - 1) - 1, Number.MAX_SAFE_INTEGER);
   const lowest = key.kind[0] === 'u' ? 0 : Math.max(-highest - 1, Number.MIN_SAFE_INTEGER);
-  const layout = { key, elem, id: id?.[0], lowest, highest };
+  const layout = { key, elem, id: idField(key, elem), lowest, highest };
   const shape: Shape = { kind: 'collection', name: 'collection', key, elem, make: () => new Overlay(layout) };
   return factory(shape);
 }

@@ -15,6 +15,16 @@ export interface Stored {
   from(key: Key | undefined): Iterable<[Key, unknown]>;
 }
 
+/** Is told of the elements that handlers hold; see runtime/copies.ts. @internal */
+export interface Watcher {
+  /** Returns an error with the present stack, or nothing. */
+  site(): Error | undefined;
+  /** The collection has handed out an element, or has taken a copy of it. `name` is that of its type. */
+  copied(collection: object, key: Key, name: string, element: unknown, site: Error | undefined): void;
+  /** An element is being replaced or deleted. Without a key, all are. */
+  replaced(collection: object, key: Key | undefined): void;
+}
+
 interface Layout {
   readonly key: Shape;
   readonly elem: Shape;
@@ -27,6 +37,9 @@ interface Layout {
 
 /** Whether handlers have begun to run. A collection that was made before belongs to a module, and so to all matches. */
 let serving = false;
+
+/** A served game has none. */
+let watcher: Watcher | undefined;
 
 /** @internal */
 export class Overlay implements Collection<Key, unknown> {
@@ -45,6 +58,11 @@ export class Overlay implements Collection<Key, unknown> {
   /** Makes all collections read-only that the game has made so far. */
   sealModules(): void {
     serving = true;
+  }
+
+  /** Sets the watcher of all collections. */
+  watchAll(by: Watcher): void {
+    watcher = by;
   }
 
   clone(): Overlay {
@@ -87,6 +105,16 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   get(key: Key): never {
+    const element = this.#copy(key);
+    if (watcher && typeof element === 'object') this.#watch(this.#exact(key)!, element, watcher.site());
+    return element;
+  }
+
+  #watch(key: Key, element: unknown, site: Error | undefined): void {
+    watcher!.copied(this, key, this.#layout.elem.name, element, site);
+  }
+
+  #copy(key: Key): never {
     const exact = this.#exact(key);
     if (exact === undefined) return undefined as never;
     const change = find(this.changes, exact);
@@ -94,6 +122,11 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   set(key: Key, element: unknown): void {
+    watcher?.replaced(this, this.#exact(key));
+    this.#store(key, element);
+  }
+
+  #store(key: Key, element: unknown): void {
     this.#checkWritable();
     const { elem, id } = this.#layout;
     const exact = this.#exact(key);
@@ -107,10 +140,11 @@ export class Overlay implements Collection<Key, unknown> {
     const copy = copyOf(elem, element);
     if (!this.has(exact)) this.size++;
     this.changes = put(this.changes, exact, copy);
+    if (watcher && typeof element === 'object') this.#watch(exact, element, watcher.site());
   }
 
   update(key: Key, change: (element: unknown) => void): boolean {
-    const element: unknown = this.get(key);
+    const element: unknown = this.#copy(key);
     if (element === undefined) return false;
     const exact = this.#exact(key)!;
     const before = find(this.changes, exact)?.element;
@@ -119,7 +153,7 @@ export class Overlay implements Collection<Key, unknown> {
     if (find(this.changes, exact)?.element !== before) {
       throw new TypeError('an element of a collection was written during its own update; change the argument instead');
     }
-    this.set(exact, element);
+    this.#store(exact, element);
     return true;
   }
 
@@ -128,6 +162,7 @@ export class Overlay implements Collection<Key, unknown> {
     if (!this.has(key)) return false;
     this.changes = put(this.changes, this.#exact(key)!, undefined);
     this.size--;
+    watcher?.replaced(this, this.#exact(key));
     return true;
   }
 
@@ -135,16 +170,29 @@ export class Overlay implements Collection<Key, unknown> {
     this.#checkWritable();
     this.stored = this.changes = undefined;
     this.size = 0;
+    watcher?.replaced(this, undefined);
   }
 
   from(key: Key): IterableIterator<[Key, never]> {
-    const { elem, lowest } = this.#layout;
+    const { lowest } = this.#layout;
     const first = this.#exact(typeof key === 'number' ? Math.max(Math.ceil(key), lowest) : key);
-    return first === undefined ? [].values() : merge(elem, this.stored, this.changes, first);
+    return first === undefined ? [].values() : this.#from(first);
   }
 
   entries(): IterableIterator<[Key, never]> {
-    return merge(this.#layout.elem, this.stored, this.changes, undefined);
+    return this.#from(undefined);
+  }
+
+  #from(first: Key | undefined): IterableIterator<[Key, never]> {
+    const entries = merge(this.#layout.elem, this.stored, this.changes, first);
+    return watcher ? this.#watchEach(entries, watcher.site()) : entries;
+  }
+
+  *#watchEach(entries: Iterable<[Key, never]>, site: Error | undefined): Generator<[Key, never]> {
+    for (const entry of entries) {
+      this.#watch(entry[0], entry[1], site);
+      yield entry;
+    }
   }
 
   [Symbol.iterator](): IterableIterator<[Key, never]> {
@@ -152,7 +200,7 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   keys(): IterableIterator<Key> {
-    return column(this.entries(), 0);
+    return column(merge(this.#layout.elem, this.stored, this.changes, undefined), 0);
   }
 
   values(): IterableIterator<never> {

@@ -56,6 +56,12 @@ export function checkInstance({ name, fields, class: of }: Shape, value: object)
   }
 }
 
+/** Returns the field of a collection's elements that must equal their key. Clients then see a list. @internal */
+export function idField(key: Shape, { fields }: Shape): string | undefined {
+  const isID = (tag = ''): boolean => tag.split(',').some((word) => ['id', 'player'].includes(word.trim()));
+  return fields?.find(([, f]) => f.shape.kind === key.kind && key.kind !== 'string' && isID(f.tags['show']))?.[0];
+}
+
 /** Returns a deep copy. What does not fit its type stays, and is refused when the state is copied. @internal */
 export function copyOf(shape: Shape, value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;

@@ -1,4 +1,4 @@
-// The program of an engine, with the arguments LOGIC.js [inspect]. Package engine starts it. Once the game has
+// The program of an engine, with the arguments LOGIC.js [inspect] [check]. Package engine starts it. Once the game has
 // loaded, it never returns to the event loop. Its first two frames are the bundle with that name, and its source map.
 
 import { memoryUsage } from 'node:process';
@@ -6,6 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { compileFunction } from 'node:vm';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { Reader } from '../runtime/buffer.ts';
+import { Copies } from '../runtime/copies.ts';
 import { describeAll, gamesOf, Program } from '../runtime/declare.ts';
 import type { Wrapped } from '../runtime/globals.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
@@ -151,7 +152,8 @@ async function main(channel: Channel): Promise<void> {
   // Later versions of V8 take Math.pow and ** from the C library, whose results depend on the machine.
   if (parseInt(process.versions.node) >= 24) setFlagsFromString('--no-use-std-math-pow');
   const path = process.argv[2]!;
-  const inspected = process.argv[3] === 'inspect';
+  const inspected = process.argv.includes('inspect', 3);
+  const checked = process.argv.includes('check', 3);
   // A terminal signals the whole process group, and the node needs its engines until it has stopped.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
   const progress = new Int32Array(new SharedArrayBuffer(4 * Slot.Count));
@@ -170,7 +172,9 @@ async function main(channel: Channel): Promise<void> {
     guardGlobals(() => engine.runtime);
     const programs = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '');
     outcome = [Kind.Ready, describeAll(programs, (site) => source.positions(site)[0])];
-    engine.runtime = new Runtime(programs, engine);
+    const copies = new Copies();
+    const watched = checked && programs.some((program) => program.watchCopies(copies));
+    engine.runtime = new Runtime(programs, engine, watched ? copies : undefined);
   } catch (thrown) {
     const [text, at] = source.explain(thrown);
     outcome = [Kind.Unfit, at ? `${at.split(' < ')[0]}: ${text}` : text];

@@ -2,7 +2,7 @@
 
 import type { Grant } from '../game/grants.ts';
 import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
-import type { Overlay } from '../game/overlay.ts';
+import type { Overlay, Watcher } from '../game/overlay.ts';
 import type { Game } from '../game/rules.ts';
 import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
@@ -166,6 +166,13 @@ export class Program {
   attach(link: Link): void {
     this.hooks.link = link;
     for (const shape of this.shapes) if (shape?.kind === 'collection') (shape.make() as Overlay).sealModules();
+  }
+
+  /** Has the game's collections report to a watcher, and returns whether it has any. */
+  watchCopies(watcher: Watcher): boolean {
+    const shape = this.shapes.find((each) => each?.kind === 'collection');
+    (shape?.make() as Overlay | undefined)?.watchAll(watcher);
+    return shape !== undefined;
   }
 
   /** Reads what exchange.writeState has written. */

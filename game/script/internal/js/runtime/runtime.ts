@@ -8,7 +8,8 @@ import {
 } from './arguments.ts';
 import type { Reader, Writer } from './buffer.ts';
 import type { Hooks } from './codec.ts';
-import type { Declared, Program } from './declare.ts';
+import type { Copies } from './copies.ts';
+import type { Declared, Program, Run } from './declare.ts';
 import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
 import { type Link, readBot, RunningTick, stringify } from './tick.ts';
@@ -46,6 +47,9 @@ const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial
 /** The roles whose handlers may return a refusal. */
 const refusing = new Set(['command', 'handle', 'answer', 'start', 'settings', 'door', 'room', 'named', 'receive']);
 
+/** The roles whose handlers cannot change the state, and so cannot lose a write. */
+const reading = new Set(['scores', 'bots', 'nextDeadline', 'door']);
+
 const noSession: Session = {};
 
 /** A call that takes so many ms is reported. */
@@ -66,6 +70,7 @@ export class Runtime implements Link {
   constructor(
     private readonly programs: readonly Program[],
     private readonly host: Host,
+    private readonly copies?: Copies, // that watches the collections
   ) {
     this.out = host.out;
     this.program = programs[0]!;
@@ -181,7 +186,9 @@ export class Runtime implements Link {
         const { run, argument } = program.input!;
         this.player = from.uint32();
         note(session, program.input!);
-        run(session.state, this.tick, this.player, program.codecOf(argument).read(from));
+        const input = program.codecOf(argument).read(from);
+        if (this.copies) this.checked(run, session.state, [session.state, this.tick, this.player, input]);
+        else run(session.state, this.tick, this.player, input);
         return;
       }
       case Op.Call:
@@ -191,6 +198,10 @@ export class Runtime implements Link {
       case Op.Copy:
         return this.copy(session, last);
     }
+  }
+
+  private checked(run: Run, state: unknown, all: unknown[]): unknown {
+    return this.copies!.check(state, () => run(...all));
   }
 
   sendState(): void {
@@ -240,7 +251,8 @@ export class Runtime implements Link {
       return this.effect(Item.Result, (to) => codec.write(to, save, 'the save'));
     }
     const { run } = h;
-    const result = run(...this.argumentsOf(h, state, number, from));
+    const all = this.argumentsOf(h, state, number, from);
+    const result = this.copies && !reading.has(h.role) ? this.checked(run, state, all) : run(...all);
     if (isRefusal(result)) {
       if (!refusing.has(h.role)) throw new TypeError(`${h.role} cannot refuse`);
       if (result.$full) return this.effect(Item.WorldFull);

@@ -1,3 +1,4 @@
+import type { Collection } from '../game/collection.ts';
 import type { Grant } from '../game/grants.ts';
 import type { Command, Refusal, Service } from '../game/handlers.ts';
 import type { Method } from '../game/methods.ts';
@@ -5,6 +6,7 @@ import type { Commands, Game, Score } from '../game/rules.ts';
 import type { Entry, Player } from '../game/tick.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { Writer } from '../runtime/buffer.ts';
+import { Copies } from '../runtime/copies.ts';
 import { Child, Refused } from './child.ts';
 import { parse, parseSave, programOf } from './games.ts';
 import { revive } from './values.ts';
@@ -34,6 +36,17 @@ export type Given<T> =
   T extends Map<infer K, infer V> ? Map<K, Given<V>> | Record<string, Given<V>>
   : T extends readonly (infer E)[] ? readonly Given<E>[]
   : T extends object ? { [K in keyof T]?: Given<T[K]> }
+  : T;
+
+/**
+ * A value of the type `T` as a client receives it. A collection is a list if its key is the elements' `'id'` or
+ * `'player'`, and otherwise a map. The compiler cannot see those tags; both have `values()`.
+ */
+export type Viewed<T> =
+  T extends Collection<infer K, infer V> ? Map<K, Viewed<V>> | ([K, V] extends [number, object] ? Viewed<V>[] : never)
+  : T extends Map<infer K, infer V> ? Map<K, Viewed<V>>
+  : T extends Function ? T
+  : T extends object ? { [K in keyof T]: Viewed<T[K]> }
   : T;
 
 /** The argument of a command, which is optional if it may be empty. */
@@ -201,10 +214,12 @@ export class Sim<S, C = Commands<S>, I = object> {
     }));
   }
 
-  /** Changes the state, as if a handler had. It throws if a value does not fit its type. */
+  /** Changes the state, as if a handler had. It throws if a value does not fit its type, or a write is lost. */
   edit(change: (state: S) => void): void {
     const { state } = this;
-    change(state);
+    const copies = new Copies();
+    programOf(this.game).watchCopies(copies);
+    copies.check(state, () => change(state));
     const to = new Writer();
     programOf(this.game).codecOf(this.game.state).write(to, state, 'the state');
     this.ask('setState', { state: Buffer.from(to.bytes.subarray(0, to.at)).toString('base64') });
@@ -336,10 +351,10 @@ export class Sim<S, C = Commands<S>, I = object> {
 
   /**
    * Returns the state as a player has received it. Hidden fields are zero, or `''` for a `oneOf`, and hidden elements
-   * are left out.
+   * are left out. A collection is a list or a map, as in a page.
    */
-  view(player: number): S {
-    return revive(this.game.state.shape, this.ask('view', { player }), true) as S;
+  view(player: number): Viewed<S> {
+    return revive(this.game.state.shape, this.ask('view', { player }), true) as Viewed<S>;
   }
 
   /** Returns the messages that a player has been sent so far. */

@@ -2,6 +2,7 @@
 
 import type { Collection } from '../game/collection.ts';
 import type { Shape } from '../game/types.ts';
+import { idField } from '../game/values.ts';
 
 /** What is missing becomes zero, as in a new value. In a view, no value of an enum may stand for a hidden one. */
 export function revive(shape: Shape, json: unknown, isView = false): unknown {
@@ -26,10 +27,10 @@ export function revive(shape: Shape, json: unknown, isView = false): unknown {
       return new Map(keys.map((key) => [key, revive(shape.elem!, members[key], isView)]));
     }
     case 'collection': {
+      const entries = revive({ ...shape, kind: 'map' }, json, isView) as Map<unknown, object>;
+      if (isView) return idField(shape.key!, shape.elem!) === undefined ? entries : [...entries.values()];
       const all = shape.make() as Collection<unknown, unknown>;
-      for (const [key, element] of revive({ ...shape, kind: 'map' }, json, isView) as Map<unknown, object>) {
-        all.set(key, element);
-      }
+      for (const [key, element] of entries) all.set(key, element);
       return all;
     }
     case 'union': {

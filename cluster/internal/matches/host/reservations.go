@@ -195,6 +195,9 @@ func (m *Match) Reservations(i *loop.Info) (pending []Reservation, used []string
 	defer r.mu.Unlock()
 	now := time.Now()
 	for player, x := range r.all {
+		if !x.came && hasGone(i, x.Reservation) {
+			x.came, x.left = true, true
+		}
 		if x.left || i.Seated(player) || !x.wasPresent && slices.Contains(i.Present, player) {
 			used = append(used, player)
 		} else if now.Before(x.Until) {
@@ -202,6 +205,12 @@ func (m *Match) Reservations(i *loop.Info) (pending []Reservation, used []string
 		}
 	}
 	return pending, used
+}
+
+// hasGone reports whether the player of a reservation has come and gone. No Info has had them as present if that took
+// one tick, or ticks that were released together. A leaver may ask for a seat again, but no queue gives them one.
+func hasGone(i *loop.Info, r Reservation) bool {
+	return slices.Contains(i.Removed, r.Player) || r.Ticket != "" && i.Lineup.Find(r.Player).Status == game.StatusGone
 }
 
 // Awaited returns how many players with a reservation have yet to come. It is cheaper than Reservations.

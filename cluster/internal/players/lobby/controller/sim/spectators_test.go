@@ -70,6 +70,7 @@ func TestSimNoSpectatorPassesALineForSeats(t *testing.T) {
 	})
 }
 
+// The spectator is kept out for as long as the friend waits. From then on, the friend's promise keeps the seat.
 func TestSimNoSpectatorTakesASavedSeat(t *testing.T) {
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		g := openGallery(w, 10)
@@ -82,7 +83,14 @@ func TestSimNoSpectatorTakesASavedSeat(t *testing.T) {
 		time.Sleep(20 * time.Millisecond)
 		late := g.connect("late", true)
 		g.served(friend)
-		g.wantIn(false, late)
+		time.Sleep(10 * time.Second)
+		g.wantIn(true, late, g.connect("friend", false))
+		served := g.see(friend).ended
+		late.Mu.Lock()
+		defer late.Mu.Unlock()
+		if len(late.Frames) > 0 && late.Frames[0].At.Before(served) {
+			w.Fail("the spectator is in %v before the friend has a seat", served.Sub(late.Frames[0].At))
+		}
 	})
 }
 

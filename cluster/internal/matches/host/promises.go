@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -74,22 +73,12 @@ func (m *Match) ConfirmPromises(ctx context.Context) error {
 }
 
 // inherit takes the reservations of the state from which the match continues. The time in which it has not run does not
-// count. The first players of a queue's match are told of it before it has their reservations, which then follow from
-// its lineup.
+// count.
 func (r *reservations) inherit(i *loop.Info) {
-	at := func(tick uint32) time.Time {
-		return time.Now().Add(time.Duration(tick-min(tick, i.Tick)) * time.Second / time.Duration(i.Hz))
-	}
 	var list []Reservation
 	for _, x := range i.Reservations {
-		list = append(list, Reservation{x.Player, int(x.Team), x.Role, x.Ticket, at(x.Until)})
-	}
-	arrival := uint32(game.ArrivalSeconds * i.Hz)
-	early := i.Epoch > 1 && i.Tick < arrival
-	for _, e := range i.Lineup {
-		if early && e.Status == game.StatusExpected && !loop.IsStandIn(e.ID) && !Reserved(list, e.ID) {
-			list = append(list, Reservation{e.ID, max(0, int(e.Team)-1), e.Role, "", at(arrival)})
-		}
+		left := time.Duration(x.Until-min(x.Until, i.Tick)) * time.Second / time.Duration(i.Hz)
+		list = append(list, Reservation{x.Player, int(x.Team), x.Role, x.Ticket, time.Now().Add(left)})
 	}
 	r.add(list)
 }

@@ -140,8 +140,6 @@ func (c *Controller) handleExpect(ctx context.Context, _ string, in expectReques
 	if err == nil {
 		c.turnout.follow(m)
 		c.announce(m, in.Seats)
-	}
-	if err == nil && in.AdmittedClient != nil { // replacements; the first players are in the match's first state
 		err = m.ConfirmPromises(ctx)
 	}
 	switch { // as leaders expect them

@@ -32,6 +32,7 @@ func TestSimTheSeatOfATicketOutlastsACrash(t *testing.T) {
 							w.T.Fatal("nobody is replaced")
 						}
 					}
+					ticket := c.see(f).last.Ticket
 					if durable {
 						w.Disks.Boot(w.Disks.Crash(c.owner(match))[0])
 					} else {
@@ -40,11 +41,12 @@ func TestSimTheSeatOfATicketOutlastsACrash(t *testing.T) {
 					time.Sleep(8 * time.Second)
 					m := c.owner(match).Host.Get(match)
 					pending, _ := m.Reservations(m.Info())
-					theirs := func(r host.Reservation) bool {
-						return r.Player == f.ID && (r.Ticket != "" || when == atOnce)
-					}
+					theirs := func(r host.Reservation) bool { return r.Player == f.ID && r.Ticket != "" }
 					if !m.Promised(f.ID) || !slices.ContainsFunc(pending, theirs) {
 						w.Fail("%s has lost the seat: %+v, and the lineup %+v", f.ID, pending, m.Info().Lineup)
+					}
+					if got := c.once(f.ID, byQueue("duel"), ""); got.Ticket != ticket {
+						w.Fail("after a reload, %s is told %+v, want the ticket %s", f.ID, got, ticket)
 					}
 					if got := c.once("stranger", byID(match), ""); got.Status/100 != 4 {
 						w.Fail("a stranger is told %+v", got)

@@ -82,9 +82,13 @@ func (a *API) excuseScript(r *http.Request, id string) {
 }
 
 // awaited returns the ticket of a match that waits for a player, who may have reloaded the page as it was assigned.
+// Only the ticket's own match counts: a leader may have reserved a seat in another, and died before assigning it.
 func (a *API) awaited(ctx context.Context, queue, player string) string {
-	for _, id := range a.cfg.Lobby.Awaited(ctx, queue, a.cfg.Players.IDs(player)) {
-		if t, err := a.ownTicket(ctx, id, player); err == nil && t.State == matchmaker.Assigned {
+	ids := a.cfg.Players.IDs(player)
+	for _, id := range a.cfg.Lobby.Awaited(ctx, queue, "", ids) {
+		t, err := a.ownTicket(ctx, id, player)
+		if err == nil && t.State == matchmaker.Assigned &&
+			slices.Contains(a.cfg.Lobby.Awaited(ctx, queue, t.Match, ids), id) {
 			return id
 		}
 	}

@@ -191,12 +191,13 @@ func (t *term) complete(proposals []lobby.Proposal) []lobby.Proposal {
 type awaitedRequest struct {
 	Queue string   `json:"queue"`
 	IDs   []string `json:"ids"`
+	Match string   `json:"match,omitempty"` // the only one that counts; default: all
 }
 
-// Awaited returns those tickets.
-func (c *Controller) Awaited(ctx context.Context, queue string, ids []string) []string {
+// Awaited returns those tickets: of one match, or with "" of all.
+func (c *Controller) Awaited(ctx context.Context, queue, match string, ids []string) []string {
 	answers, _ := locator.Ask(ctx, c.locator, ids, func(ctx context.Context, node string, _ []string) ([]string, error) {
-		return peers.Call(ctx, c.peers, node, awaitedMethod, awaitedRequest{queue, ids})
+		return peers.Call(ctx, c.peers, node, awaitedMethod, awaitedRequest{queue, ids, match})
 	})
 	return slices.Concat(answers...)
 }
@@ -204,7 +205,7 @@ func (c *Controller) Awaited(ctx context.Context, queue string, ids []string) []
 func (c *Controller) handleAwaited(_ context.Context, _ string, in awaitedRequest) (tickets []string, _ error) {
 	ids := slices.Sorted(slices.Values(in.IDs))
 	for _, m := range c.host.Involving(ids) {
-		if m.Labels[QueueLabel] != in.Queue {
+		if m.Labels[QueueLabel] != in.Queue || in.Match != "" && in.Match != m.ID() {
 			continue
 		}
 		i := m.Info()

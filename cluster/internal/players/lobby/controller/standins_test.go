@@ -320,7 +320,7 @@ func (n *scaleNode) quickplay(ctx context.Context, player string) (match string,
 
 // queue does what POST /v1/queue and a client's polls do: the first returns at once, and the others wait for 3 s.
 func (n *scaleNode) queue(ctx context.Context, player string) (match string, err error) {
-	n.Awaited(ctx, "duel", []string{player})
+	n.Awaited(ctx, "duel", "", []string{player})
 	in := Add{Queue: "duel", Ticket: lobby.TicketID("duel", "", peers.NewID("")), Polled: true}
 	in.Members, in.Request.Players = []lobby.Member{{ID: player}}, []matchmaker.Player{{ID: player}}
 	if _, err = n.Add(ctx, in); err != nil {

@@ -61,6 +61,30 @@ func TestSimTheSeatOfATicketOutlastsACrash(t *testing.T) {
 	}
 }
 
+// A leader has reserved a seat for a ticket and died. The next one has assigned that ticket to another match.
+func TestSimAStraySeatDoesNotReviveAUsedTicket(t *testing.T) {
+	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+		c := growForCrash(w, false)
+		c.send("carl", byQueue("duel"), time.Hour)
+		other := c.served(c.send("dora", byQueue("duel"), time.Hour))
+		c.send("ann", byQueue("duel"), time.Hour)
+		bob := c.send("bob", byQueue("duel"), time.Hour)
+		match := c.served(bob)
+		ticket := c.see(bob).last.Ticket
+		c.owner(other).Host.Get(other).Reserve(
+			host.Reservation{Player: "bob", Ticket: ticket, Until: time.Now().Add(15 * time.Second)})
+		time.Sleep(time.Second)
+		if got := c.once("bob", byQueue("duel"), ""); got.Ticket != ticket {
+			w.Fail("after a reload, bob is told %+v, want the ticket %s", got, ticket)
+		}
+		w.TakeSeat(c.owner(match), match, "bob").Client.Leave()
+		time.Sleep(time.Second)
+		if got := c.once("bob", byQueue("duel"), ""); got.Ticket == "" || got.Ticket == ticket {
+			w.Fail("after leaving, bob is told %+v, want a new ticket", got)
+		}
+	})
+}
+
 // growForCrash starts a durable node, or three others.
 func growForCrash(w *simtest.World, durable bool) *crowd {
 	c, nodes := newCrowd(w, 10, nil), 3

@@ -57,7 +57,7 @@ func TestMirror(t *testing.T) {
 		mirrored: strings.Fields(`Def Settings Start Loaded Door Join Joined Renamed Leave Commands Handlers Input
 			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay Viewpoint`),
 		leftToGo: strings.Fields(`Look`),
-		added:    strings.Fields(`Room Named Services Scores Transfers Grants`), // most are in Go's Def
+		added:    strings.Fields(`Room Named Services Scores Transfers Grants Constants`), // most are in Go's Def
 	}, {
 		name: "Tick", file: "tick.ts", inGo: tick,
 		mirrored: strings.Fields(`N Hz Dt Now Intermission Predicting Revived Rand Players Events Player RoomHost Lineup

@@ -195,7 +195,7 @@ func TestMistakesInTypes(t *testing.T) {
 		"o.union('U', {}, { a: o.int32 })":                       "must be a struct",
 		"class extends o.struct('C', { x: o.int32 }) { x() {} }": "C.x is a field, and also a method",
 		"o.collection(o.float, o.int32)":                         "integers or strings",
-		"o.collection(o.int8, o.int8)":                           "M.F: collection can only be part of a match's state",
+		"o.collection(o.int8, o.int8)":                           "M.f: collection can only be part of a match's state",
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

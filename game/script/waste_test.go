@@ -31,7 +31,7 @@ export default o.rules(Match, { def: { name: 'wasteful', version: 1 },
     say: o.command(o.int32, (m, t, player, n) => { console.log('said ' + n); }),
     spin: o.command(o.int32, (m, t, player, millions) => { spin(m, millions); console.log('spun'); }),
     loop: o.command(o.nothing, (m) => { for (;;) m.x = 0; }),
-    ids: o.command(o.nothing, (m, t) => { for (;;) t.newID(); }),
+    asks: o.command(o.nothing, (m, t) => { for (;;) t.shuffle([]); }),
     turn: o.command(o.float, (m, t, player, angle) => { m.angle = angle; }),
     doom: o.command(o.nothing, (m) => { m.broken = true; }),
     fill: o.command(o.int32, (m, t, player, n) => { m.cells = Array(n).fill({ a: 1, b: 2, name: 'a cell of it' }); }),
@@ -112,11 +112,11 @@ func TestBurstOfLoopsRunsTwo(t *testing.T) {
 	t.Parallel()
 	p := startWasteful(t)
 	x := newTable(t, p.Game())
-	x.sendAs("bob", "loop", "ids")
+	x.sendAs("bob", "loop", "asks")
 	x.sendAs("bob", slices.Repeat([]string{"loop"}, 40)...)
 	x.send("say 1")
 	x.step()
-	x.expect("command loop does not return", "command ids does not return")
+	x.expect("command loop does not return", "command asks does not return")
 	x.expect("said 1", "player removed", "!player_id=ann")
 	if n := p.engines.Stats.Runaways.Load(); n != 2 {
 		t.Errorf("%d loops have run", n)
@@ -282,7 +282,7 @@ func TestPowHasTheSameBitsInEveryNode(t *testing.T) {
 // BenchmarkOtherMatch reports the share of its ticks that a match runs in 12 s, while one guest, or nine, keep sending
 // a command in each of nine rooms.
 func BenchmarkOtherMatch(b *testing.B) {
-	for _, command := range []string{"loop", "spin", "ids", "turn 1e300"} {
+	for _, command := range []string{"loop", "spin", "asks", "turn 1e300"} {
 		for _, guests := range []int{1, 9} {
 			b.Run(fmt.Sprintf("%s, %d guests", command, guests), func(b *testing.B) {
 				b.ReportMetric(100*shareOfTicks(b, command, guests), "%ticks")

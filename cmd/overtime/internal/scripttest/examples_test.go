@@ -7,6 +7,7 @@ import (
 )
 
 func TestTheExamplesOfTheGuides(t *testing.T) {
+	skipIfShort(t)
 	f := newFolder(t)
 	f.o.Ticks, f.o.Contact = 60, true
 	f.copy("twins", "duel.ts", "football.ts", "poker.ts", "pumpkins.ts", "siege.ts", "guides.test.ts")
@@ -16,6 +17,7 @@ func TestTheExamplesOfTheGuides(t *testing.T) {
 }
 
 func TestTheDungeonTemplate(t *testing.T) {
+	skipIfShort(t)
 	f := newFolder(t)
 	g := starter.Game{Dir: f.dir, Name: "mygame", Template: "dungeon", Script: true, Version: "v1.0.0"}
 	check(t, g.Write())

@@ -30,6 +30,7 @@ func TestOtherFlagsLeaveTheRecordedVersion(t *testing.T) {
 }
 
 func TestTheTemplatePassesAShortTest(t *testing.T) {
+	skipIfShort(t)
 	f := newFolder(t)
 	source, err := os.ReadFile("../starter/mygame-ts/game.ts")
 	check(t, err)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestSeveralGames(t *testing.T) {
+	skipIfShort(t)
 	f := newFolder(t)
 	f.o.Ticks, f.o.Players = 40, 3
 	f.copy("twins", "realm.ts", "realm.test.ts", "caves.ts", "islands.ts", "market.ts", "tag.ts")

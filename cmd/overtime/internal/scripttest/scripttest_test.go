@@ -35,6 +35,12 @@ func check(t *testing.T, err error) {
 	}
 }
 
+func skipIfShort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("checks whole games")
+	}
+}
+
 // A folder is that of an author.
 type folder struct {
 	t   *testing.T

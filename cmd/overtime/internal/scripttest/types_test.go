@@ -7,6 +7,7 @@ import (
 )
 
 func TestClassesUnionsAndCollections(t *testing.T) {
+	skipIfShort(t)
 	f := newFolder(t)
 	f.o.Ticks = 60
 	f.copy("twins", "armory.ts", "burrow.ts", "forest.ts", "ocean.ts", "orchard.ts", "manual.test.ts")
@@ -17,6 +18,7 @@ func TestClassesUnionsAndCollections(t *testing.T) {
 }
 
 func TestPhysicsAndALevelFromAFile(t *testing.T) {
+	skipIfShort(t)
 	f := newFolder(t)
 	planck, _ := filepath.Abs(tools + "/node_modules/planck")
 	check(t, os.Symlink(planck, filepath.Join(f.dir, "node_modules", "planck")))

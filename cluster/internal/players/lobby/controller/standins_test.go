@@ -236,6 +236,15 @@ func (n *scaleNode) reserve(match string, players ...string) (err error) {
 	return err
 }
 
+// confirm takes no further seat: it must follow a reservation.
+func (n *scaleNode) confirm(match, player string) {
+	n.with(func() {
+		if !slices.Contains(n.matches[match].reserved, player) {
+			n.world.t.Errorf("%s confirms a seat for %s that it has not reserved", match, player)
+		}
+	})
+}
+
 // connect seats a player.
 func (n *scaleNode) connect(match, player string) {
 	n.with(func() {
@@ -286,6 +295,10 @@ func (n *scaleNode) standIns() []peers.Handler {
 		peers.Handle(createStandIn, n.create),
 		answer(openMethod, n.open),
 		peers.Handle(holdMethod, func(_ context.Context, _ string, r holdRequest) (peers.Nothing, error) {
+			if r.Confirm {
+				n.confirm(r.Match, r.Player)
+				return peers.Nothing{}, nil
+			}
 			n.locator.Note(vacancyKey)
 			return peers.Nothing{}, n.reserve(r.Match, r.Player)
 		}),

@@ -103,7 +103,7 @@ test('what is wrong is said over the game, which goes on', async () => {
 
 test('four players side by side each have a network of their own', async () => {
   const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
-  await page.goto(`${/http:\S+\/_dev\/players/.exec(project.said)![0]}?n=4`);
+  await page.goto(`${/http:\S+\/_dev\/players\S+/.exec(project.said)![0]}&n=4`);
   const frames = page.mainFrame().childFrames();
   const players = await Promise.all(frames.map((f) => until('a seat', async () => (await look(f)).player)));
   assert.equal(new Set(players).size, 4);

@@ -268,7 +268,7 @@ func (x *session) tellFarewell(match string) bool {
 }
 
 // tellEviction is tellFarewell for a session that has or resumes a seat from which its player was evicted. If its
-// resume token were merely refused, the client would enter anew, and take the save back from the newer tab. So this is
+// resume token were merely refused, the client would enter again, and take the save back from the newer tab. So this is
 // kept for as long as that token lasts. A new entry has no seat yet, and is not told.
 func (x *session) tellEviction(match string) bool {
 	w := x.srv.evictions.get(match, x.player)

@@ -84,7 +84,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 }
 
 // checkMovedOn refuses the resume of a seat that is gone, if its player plays another match with the save. The client
-// would otherwise enter anew, and evict them there. Only the node that has evicted a seat remembers that.
+// would otherwise enter again, and evict them there. Only the node that has evicted a seat remembers that.
 func (s *Service) checkMovedOn(ctx context.Context, m *netcode.Match, player string) error {
 	i := m.Info()
 	if !m.Config().Game.Saves || i.Seated(player) || !slices.Contains(i.Leavers, player) { // a spectator is no leaver

@@ -329,10 +329,13 @@ picture: build
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-# Measure and rewrite all figures of the manual (Linux, 35 minutes); ROWS= only prints some, BASE=COMMIT compares
+# Measure and rewrite the manual's figures (Linux, 35 minutes); ROWS= only prints some, BASE=COMMIT compares
 benchmarks:
-	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) \
-		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
+	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) $(if $(CROWD),-crowd) \
+		$(if $(RESUME),-resume) $(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
+
+.ci/bench/colyseus/node_modules/.package-lock.json: .ci/bench/colyseus/package.json .ci/bench/colyseus/package-lock.json
+	cd .ci/bench/colyseus && npm ci --ignore-scripts && touch node_modules/.package-lock.json
 
 # Measure crowds of 0.5 to 10 times capacity, and draw them into bin (Linux, 25 minutes); CURVES= selects
 launch-curve:
@@ -368,7 +371,7 @@ newest:
 # Remove the output of builds and tests
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
-	rm -rf game/script/node_modules .ci/managers/node_modules
+	rm -rf game/script/node_modules .ci/managers/node_modules .ci/bench/colyseus/node_modules
 
 # The change is what differs from the branch main. If nothing is uncommitted, it includes at least the last commit.
 SINCE ?= $(shell tip=HEAD; git diff --quiet HEAD && tip=HEAD^; \

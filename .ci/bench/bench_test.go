@@ -14,13 +14,6 @@ import (
 	"time"
 )
 
-func names(rows []row) (all []string) {
-	for _, r := range rows {
-		all = append(all, r.name)
-	}
-	return all
-}
-
 func mustSelect(t *testing.T, o options) []row {
 	t.Helper()
 	rows, err := selectRows(o)
@@ -60,9 +53,10 @@ func TestSelectRows(t *testing.T) {
 		"tick/2k":                    "tick/2k/1 tick/2k/3",
 		"state/10kB/json":            "state/10kB/json/1 state/10kB/json/3",
 		"cores/1":                    "cores/1/1 cores/1/3",
+		"peer/monsters":              "peer/monsters/colyseus peer/monsters/go/1 peer/monsters/go/3",
 		"arena/6x64/2":               "arena/6x64/2 floor/6x64",
 	} {
-		if got := strings.Join(names(mustSelect(t, options{rows: rows})), " "); got != want {
+		if got := strings.Join(rowNames(mustSelect(t, options{rows: rows})), " "); got != want {
 			t.Errorf("%s selects %s, want %s", rows, got, want)
 		}
 	}
@@ -180,7 +174,9 @@ func TestPagesShowTheRecordedRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range pageRows {
-		if len(f.Rows[name]) == 0 {
+		r, _ := parseRow(name)
+		newer := f.Peer == "" && (r.script || strings.HasPrefix(name, "peer/")) // than a run without the peer
+		if len(f.Rows[name]) == 0 && !newer {
 			t.Errorf("the run lacks the row %s", name)
 		}
 	}
@@ -205,7 +201,7 @@ func TestCountsArePerTick(t *testing.T) {
 
 func TestGamesTable(t *testing.T) {
 	rows := mustSelect(t, options{rows: "games"})
-	if len(rows) != 12 || !rows[1].durable || rows[1].nodes != 1 || rows[2].durable || rows[2].nodes != 3 {
+	if len(rows) != 15 || !rows[1].durable || rows[1].nodes != 1 || rows[2].durable || rows[2].nodes != 3 {
 		t.Fatalf("the group selects %+v", rows)
 	}
 	after := map[string]float64{
@@ -217,7 +213,7 @@ func TestGamesTable(t *testing.T) {
 	addTimes(got, nil, after)
 	addBytes(got, map[string]float64{diskSeries: 1000}, after, 20)
 	all := results{"games/shooter/1": {samples: []sample{{"cpu": 1000}}}, "games/shooter/3": {samples: []sample{got}}}
-	const want = "| shooter | 4 × 10 | three nodes | 1,500 | - | 1.50 | 4,000 | 2,500 | 400 | 2.50 |"
+	const want = "| shooter | 4 × 10 | three nodes | 1,500 | - | 1.50 | 60.0 | 4,000 | 2,500 | 400 | 2.50 |"
 	if table := gamesTable(all); !strings.Contains(table, want) {
 		t.Error(table)
 	}
@@ -241,7 +237,8 @@ func TestRun(t *testing.T) {
 	l := &lab{options: options{root: "../..", window: 500 * time.Millisecond}, dir: t.TempDir()}
 	l.root, _ = filepath.Abs(l.root)
 	rows := mustSelect(t, options{
-		rows: "arena/2x2/3,arena/2x2/1/tls,state/1kB/binary/1,world/tiles/1,cores/2/1,games/physics/durable",
+		rows: "arena/2x2/3,arena/2x2/1/tls,state/1kB/binary/1,world/tiles/1,cores/2/1,games/physics/durable," +
+			"peer/duels/ts/1",
 	})
 	sides, err := l.prepare(t.Context(), rows)
 	if err != nil {
@@ -258,6 +255,9 @@ func TestRun(t *testing.T) {
 		}
 		if r.role == "bots" && min(got["wakeups"], got["read"]) <= 0 && got["bots"] < saturated {
 			t.Errorf("%s: the counts are %v", r.name, got)
+		}
+		if r.role == "bots" && (got["packets"] <= 0 || got["received"] <= 0) && got["bots"] < saturated {
+			t.Errorf("%s: the kernel's counts of the traffic are %v", r.name, got)
 		}
 		if r.durable && got["release"] <= 0 && got["bots"] < saturated {
 			t.Errorf("%s: no frame has waited for the disk: %v", r.name, got)

@@ -75,7 +75,7 @@ func packetLoss(ctx context.Context, l *lab, _ *side) (sample, error) {
 	if err := checkLoss(out); err != nil {
 		return nil, err
 	}
-	l.lossOutput = out
+	l.journal.Loss, l.journal.LossAbout = out, l.whenAndWhere(ctx)
 	return sample{}, nil
 }
 

@@ -80,10 +80,10 @@ func (p *process) diskBytes() (n float64) {
 	return n
 }
 
-// residentBytes returns the resident memory of some processes, or NaN if one of them has ended.
+// residentBytes returns the resident memory of some processes and their children, or NaN if one has ended.
 func residentBytes(all []*process) (sum float64) {
-	for _, p := range all {
-		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	for _, pid := range withChildren(all...) {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 		_, rest, _ := strings.Cut(string(status), "\nVmRSS:")
 		var kiB float64
 		if _, err := fmt.Sscan(rest, &kiB); err != nil {
@@ -94,9 +94,13 @@ func residentBytes(all []*process) (sum float64) {
 	return sum
 }
 
-// wakeups returns the voluntary context switches of all threads of a process.
+// wakeups returns the voluntary context switches of all threads of a process and its children.
 func (p *process) wakeups() (sum float64) {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", p.cmd.Process.Pid)) // the pattern is valid
+	var threads []string
+	for _, pid := range withChildren(p) {
+		own, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid)) // the pattern is valid
+		threads = append(threads, own...)
+	}
 	for _, thread := range threads {
 		status, _ := os.ReadFile(thread) // a thread that has just ended counts as 0
 		_, rest, _ := strings.Cut(string(status), "\nvoluntary_ctxt_switches:")
@@ -108,12 +112,16 @@ func (p *process) wakeups() (sum float64) {
 	return sum
 }
 
-// syscallRate returns the system calls per second of some processes. It reports false if perf is missing, or may not
-// read tracepoints. Counting slows the calls down, so it has a window of its own.
+// syscallRate returns the system calls per second of some processes and their children. It reports false if perf is
+// missing, or may not read tracepoints. Counting slows the calls down, so it has a window of its own, for which a run
+// that fills the pages does not wait.
 func (l *lab) syscallRate(ctx context.Context, all []*process) (rate float64, ok bool) {
+	if l.fillsPages() {
+		return 0, false
+	}
 	var pids []string
-	for _, p := range all {
-		pids = append(pids, strconv.Itoa(p.cmd.Process.Pid))
+	for _, pid := range withChildren(all...) {
+		pids = append(pids, strconv.Itoa(pid))
 	}
 	seconds := min(l.window, 2*time.Second).Seconds()
 	out, err := output(ctx, l.dir, nil, "perf", "stat", "-x", " ", "--log-fd", "1", "-e", "raw_syscalls:sys_enter",

@@ -5,13 +5,14 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
-// This file has the rows games/NAME/SETUP: the templates of a checkout, and a game with heavy logic.
+// This file has the rows games/NAME/SETUP: the templates of a checkout, a game with heavy logic, and one in TypeScript.
 
 // realGame is the workload of such rows, without their setup.
 type realGame struct {
@@ -24,6 +25,7 @@ var realGames = []realGame{
 	{"physics", "physics", workload{game: "physics", matches: 15, players: 8, template: true}},
 	{"dungeon", "dungeon", workload{game: "crypt", matches: 20, players: 4, template: true, data: true}},
 	{"heavy", "heavy logic", workload{game: "world-heavy", matches: 8, players: 4}},
+	{"wilds", "wilds, in TypeScript", workload{game: "wilds", matches: 1, players: 16, script: true}},
 }
 
 // setups are the ways to run a game.
@@ -57,8 +59,8 @@ func gameWorkload(name string) (w workload, ok bool) {
 	return w, false
 }
 
-// buildTemplates compiles a second subject, which has the templates of a side. The first stays without their packages,
-// whose heap would change the cost of the other games.
+// buildTemplates compiles a second subject, which has the templates of a side and runs games in TypeScript. The first
+// stays without their packages, whose heap would change the cost of the other games.
 func (l *lab) buildTemplates(ctx context.Context, s *side) error {
 	replace := map[string]string{}
 	for _, name := range []string{"shooter", "physics"} {
@@ -92,17 +94,56 @@ func (l *lab) buildTemplates(ctx context.Context, s *side) error {
 		return err
 	}
 	s.templates = l.path(s.name + "-templates")
-	return l.compile(ctx, s, "-overlay", overlay, "-tags", "structs,templates", "-o", s.templates)
+	tags := "structs,templates"
+	if _, err := os.Stat(filepath.Join(s.checkout, "cmd/overtime/internal/scripted")); err == nil {
+		tags += ",scripts"
+	}
+	return l.compile(ctx, s, "-overlay", overlay, "-tags", tags, "-o", s.templates)
+}
+
+// scriptTools has the compiler and the libraries of the games in TypeScript.
+const scriptTools = "game/script/node_modules"
+
+// scriptFolder returns where a side's build of a game in TypeScript is, and "" for a game in Go.
+func (w workload) scriptFolder(l *lab, s *side) string {
+	if !w.script {
+		return ""
+	}
+	return l.path(s.name + "-" + w.game)
+}
+
+// compileScript fills the scriptFolder once. It is part of a measurement, so that a game which a base cannot compile
+// costs only its own rows.
+func (w workload) compileScript(ctx context.Context, l *lab, s *side) error {
+	out := w.scriptFolder(l, s)
+	if _, err := os.Stat(out); !w.script || err == nil {
+		return nil
+	}
+	source, err := os.MkdirTemp(l.dir, "source-")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(
+		os.CopyFS(source, os.DirFS(filepath.Join(l.root, ".ci/bench", w.game))),
+		os.Symlink(filepath.Join(l.root, scriptTools), filepath.Join(source, "node_modules")),
+	); err != nil {
+		return err
+	}
+	_, err = output(ctx, l.dir, nil, s.templates, "compile", toJSON(map[string]any{"Source": source, "Script": out}))
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(out))
+	}
+	return nil
 }
 
 func gamesTable(all results) string {
 	t := newTable("game", "matches × players", "setup", "CPU per player, µs/s", "range", "× unprotected",
-		"to a player, B/s", "to the standby, B/s", "to disk, B/s", "delay, ms")
+		"frames/s", "to a player, B/s", "to the standby, B/s", "to disk, B/s", "delay, ms")
 	for _, g := range realGames {
 		for _, s := range setups {
 			got, unprotected := all["games/"+g.name+"/"+s.name], all["games/"+g.name+"/1"]
 			t.add(g.title, g.size(), s.title, got.cpu(1), got.cpuRange(),
-				number(got.median("cpu")/unprotected.median("cpu")),
+				number(got.median("cpu")/unprotected.median("cpu")), number(got.median("frames")),
 				whole(got.median("bytes"), ""), whole(got.median("standby"), ""), whole(got.median("disk"), ""),
 				number(got.median("delay")))
 		}

@@ -20,10 +20,10 @@ import (
 // lab holds the programs and files of a run.
 type lab struct {
 	options
-	dir        string // temporary
-	cores      []int  // that it may use
-	bots       string // the current checkout's subject, whose bots load every side
-	lossOutput string // what .ci/loss/run has printed
+	dir     string   // temporary
+	cores   []int    // that it may use
+	bots    string   // the current checkout's subject, whose bots load every side
+	journal *journal // is saved only by a run that fills the pages
 }
 
 func (l *lab) path(name string) string { return filepath.Join(l.dir, name) }
@@ -49,7 +49,7 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 		}
 		sides = append(sides, base)
 	}
-	if slices.ContainsFunc(rows, func(r row) bool { return r.template }) {
+	if slices.ContainsFunc(rows, func(r row) bool { return r.template || r.script }) {
 		for _, s := range sides {
 			if err := l.buildTemplates(ctx, s); err != nil {
 				return nil, err
@@ -64,6 +64,10 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 			c = []string{"cc", "-O2", "-o", l.path("floor"), ".ci/bench/floor/floor.c"}
 		case strings.HasPrefix(r.name, "failover/"):
 			c = []string{"go", "build", "-trimpath", "-o", l.path("overtime"), "./cmd/overtime"}
+		case r.role == "colyseus":
+			c = []string{"make", colyseusFolder + "/node_modules/.package-lock.json"}
+		case r.script:
+			c = []string{"make", scriptTools + "/.package-lock.json"}
 		case r.name == webClientRow:
 			c = []string{filepath.Join(l.root, ".ci/web"), "build"}
 		case r.test.pkg != "":
@@ -131,8 +135,17 @@ func (l *lab) checkOutBase(ctx context.Context) (string, error) {
 	return dir, err
 }
 
-// describe says when and where the run takes place.
+// describe says when, where and how the run takes place.
 func (l *lab) describe(ctx context.Context) string {
+	rounds := fmt.Sprintf("Figures are medians of %d rounds", l.rounds)
+	if l.rounds == 1 {
+		rounds = "Figures are from one round"
+	}
+	return fmt.Sprintf("%s\n%s. A measurement lasts %g s, after a warm-up of %g s.",
+		l.whenAndWhere(ctx), rounds, l.window.Seconds(), l.warmup.Seconds())
+}
+
+func (l *lab) whenAndWhere(ctx context.Context) string {
 	info, _ := os.ReadFile("/proc/cpuinfo") // without it, the processor has no name
 	machine, processor := "a machine", runtime.GOARCH
 	if regexp.MustCompile(`\bhypervisor\b`).Match(info) {
@@ -147,15 +160,9 @@ func (l *lab) describe(ctx context.Context) string {
 	}
 	kernel, _ := os.ReadFile("/proc/sys/kernel/osrelease")
 	version, _ := output(ctx, l.root, nil, "go", "env", "GOVERSION")
-	rounds := fmt.Sprintf("Figures are medians of %d rounds", l.rounds)
-	if l.rounds == 1 {
-		rounds = "Figures are from one round"
-	}
-	return fmt.Sprintf("Measured on %s, on %s with %d cores (%s), Linux %s and Go %s.\n"+
-		"%s. A measurement lasts %g s, after a warm-up of %g s.",
+	return fmt.Sprintf("Measured on %s, on %s with %d cores (%s), Linux %s and Go %s.",
 		time.Now().Format(time.DateOnly), machine, runtime.NumCPU(), processor,
-		regexp.MustCompile(`^\d+\.\d+`).Find(kernel), strings.TrimPrefix(strings.TrimSpace(version), "go"),
-		rounds, l.window.Seconds(), l.warmup.Seconds())
+		regexp.MustCompile(`^\d+\.\d+`).Find(kernel), strings.TrimPrefix(strings.TrimSpace(version), "go"))
 }
 
 // output runs a command to its end and returns its standard output. An error has all that it printed.

@@ -99,7 +99,7 @@ func (l *lab) pageCurve(ctx context.Context, sides []*side, progress io.Writer) 
 	if err != nil {
 		return crowdFigures{}, fmt.Errorf("the launch curve is not reported: %w", err)
 	}
-	return crowdFigures{Stay: l.stay.Seconds(), Capacity: curves[0].capacity, Points: curves[0].points}, nil
+	return crowdFigures{l.whenAndWhere(ctx), l.stay.Seconds(), curves[0].capacity, curves[0].points}, nil
 }
 
 // forCrowds returns a lab with the times of a curve's point.

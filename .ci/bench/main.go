@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -25,7 +26,8 @@ type options struct {
 	fill           bool
 	rounds         int
 	warmup, window time.Duration
-	loss           bool
+	loss, crowd    bool
+	resume         bool
 	curves, loads  string
 	stay           time.Duration
 }
@@ -43,6 +45,8 @@ func main() {
 	flag.DurationVar(&o.warmup, "warmup", 10*time.Second, "time from the last join to the measurement")
 	flag.DurationVar(&o.window, "window", 5*time.Second, "length of one measurement")
 	flag.BoolVar(&o.loss, "loss", false, "also measure packet loss, which needs root")
+	flag.BoolVar(&o.crowd, "crowd", false, "also measure the launch curve that the pages show")
+	flag.BoolVar(&o.resume, "resume", false, "measure only what the latest run for the pages lacks")
 	flag.StringVar(&o.curves, "curves", "", "comma-separated launch curves to measure instead of rows, or all")
 	flag.StringVar(&o.loads, "loads", allLoads, "comma-separated points of a curve, as multiples of the capacity")
 	flag.DurationVar(&o.stay, "stay", 10*time.Second, "how long a curve's players stay; a point takes 5 times as long")
@@ -65,7 +69,14 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	if o.fill {
 		return fillPages(o.root)
 	}
+	if (o.resume || o.crowd) && !o.fillsPages() {
+		return errors.New("RESUME and CROWD are for a run that fills the pages, without ROWS or BASE")
+	}
 	rows, err := selectRows(o)
+	if err != nil {
+		return err
+	}
+	j, err := openJournal(o)
 	if err != nil {
 		return err
 	}
@@ -77,7 +88,7 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	if o.root, err = filepath.Abs(o.root); err != nil {
 		return err
 	}
-	l := &lab{options: o, dir: dir}
+	l := &lab{options: o, dir: dir, journal: j}
 	fmt.Fprintln(progress, "building")
 	if o.curves != "" {
 		return l.launch(ctx, out, progress)
@@ -88,6 +99,10 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	}
 	about := l.describe(ctx)
 	measure := func(r row, s *side) (sample, error) { return r.measure(ctx, l, s) }
+	if o.fillsPages() {
+		measure = j.around(measure)
+		fmt.Fprintln(progress, "after an interruption or a failed row, RESUME=1 continues this run")
+	}
 	if err := measureAll(ctx, rows, sides, o.rounds, measure, progress); err != nil {
 		return err
 	}
@@ -97,17 +112,26 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	} else {
 		fmt.Fprint(out, summary(rows, sides[0].results))
 	}
-	if l.lossOutput != "" {
-		fmt.Fprintf(out, "\n%s\n%s", l.lossOutput, lossTable(l.lossOutput))
+	if o.base == "" && slices.ContainsFunc(rows, func(r row) bool { return r.role == "colyseus" }) {
+		fmt.Fprint(out, "\n", peerTable(sides[0].results))
+	}
+	if j.Loss != "" {
+		fmt.Fprintf(out, "\n%s\n%s", j.Loss, lossTable(j.Loss))
 	}
 	var missing []error
 	if o.fillsPages() {
-		f := figures{About: about, Rows: sides[0].results.samples(), Loss: l.lossOutput}
-		f.Crowd, err = l.pageCurve(ctx, sides, progress)
-		if ctx.Err() != nil {
-			return ctx.Err()
+		if o.crowd && len(j.Crowd.Points) == 0 {
+			j.Crowd, err = l.pageCurve(ctx, sides, progress)
+			missing = append(missing, err, j.save())
 		}
-		missing = append(missing, err)
+		f := j.figures
+		f.About, f.Rows = about, sides[0].results.samples()
+		if f.Peer, err = l.describePeer(ctx); err != nil {
+			return err
+		}
+		if err := f.keepEarlier(o.root); err != nil {
+			return err
+		}
 		if err := f.publish(o.root); err != nil {
 			return err
 		}

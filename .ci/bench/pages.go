@@ -23,41 +23,64 @@ var pages = []string{benchmarksPage, sizingPage, readmePage}
 // generated matches a part of a page that this program owns. Everything else on the pages is written by hand.
 var generated = regexp.MustCompile(`(?s)<!-- make benchmarks: (\w+) -->.*?<!-- end -->`)
 
-// figures are the measurements of one run. All generated parts of the pages follow from them.
+// figures are the measurements of one run, but Loss and Crowd may be from earlier ones. All generated parts of the
+// pages follow from them.
 type figures struct {
-	About string              // the date, the machine and the times
-	Rows  map[string][]sample // by name, with a sample for each round
-	Loss  string              // what .ci/loss/run has printed
-	Crowd crowdFigures
+	About     string              // the date, the machine and the times
+	Rows      map[string][]sample // by name, with a sample for each round
+	Peer      string              // the versions in the rows of peer.go
+	Loss      string              // what .ci/loss/run has printed
+	LossAbout string              // its date and machine
+	Crowd     crowdFigures
 }
 
 // crowdFigures describe the launch curve.
 type crowdFigures struct {
+	About    string  // the date and the machine
 	Stay     float64 // seconds
 	Capacity float64 // players at once
 	Points   []sample
 }
 
 func readFigures(root string) (f figures, err error) {
-	text, err := os.ReadFile(filepath.Join(root, figuresFile))
-	if err != nil {
-		return f, err
-	}
-	err = json.Unmarshal(text, &f)
+	err = readJSON(filepath.Join(root, figuresFile), &f)
 	return f, err
+}
+
+func readJSON(file string, v any) error {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, v)
+}
+
+func writeJSON(file string, v any) error {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(file, append(text, '\n'), 0o644)
+}
+
+// keepEarlier takes the packet loss and the crowd from the recorded figures, unless these have their own.
+func (f *figures) keepEarlier(root string) error {
+	earlier, err := readFigures(root)
+	if f.Loss == "" {
+		f.Loss, f.LossAbout = earlier.Loss, earlier.LossAbout
+	}
+	if len(f.Crowd.Points) == 0 {
+		f.Crowd = earlier.Crowd
+	}
+	return err
 }
 
 // publish records the figures, and fills the pages from the record.
 func (f figures) publish(root string) error {
-	text, err := json.Marshal(f)
-	if err != nil {
-		return err
-	}
-	file := filepath.Join(root, figuresFile)
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return err
-	}
-	if err := os.WriteFile(file, append(text, '\n'), 0o644); err != nil {
+	if err := writeJSON(filepath.Join(root, figuresFile), f); err != nil {
 		return err
 	}
 	return fillPages(root)
@@ -73,13 +96,14 @@ func (f figures) sections() map[string]string {
 		"run":       f.About + "\n",
 		"headline":  headlineTable(all),
 		"games":     gamesTable(all),
+		"peer":      paragraph(f.Peer) + peerTable(all),
 		"arena":     arenaTable(all),
 		"world":     worldTable(all),
 		"idle":      idleTable(all["idle/3"]),
 		"clients":   clientTable(all),
 		"failover":  failoverTable(all),
 		"hits":      hitsTable(all["hits"]),
-		"loss":      lossTable(f.Loss),
+		"loss":      paragraph(f.LossAbout) + lossTable(f.Loss),
 		"perplayer": perPlayerTable(all),
 		"teams":     machinesTable(costOf(all, teamsRow)),
 		"duels":     machinesTable(costOf(all, duelsRow)),
@@ -88,14 +112,22 @@ func (f figures) sections() map[string]string {
 	}
 }
 
+// paragraph returns a text with an empty line after it, or nothing for an empty text.
+func paragraph(text string) string {
+	if text == "" {
+		return ""
+	}
+	return text + "\n\n"
+}
+
 func (c crowdFigures) section() string {
 	if len(c.Points) == 0 {
 		return "This run did not measure a crowd.\n"
 	}
 	return fmt.Sprintf("![Players served, ticks run and waits, by load](%s)\n\n"+
 		"The capacity was %.0f players, each of whom stayed for %g s. "+
-		"A point is one measurement of %g s, after a warm-up of %g s.\n",
-		launchPlot, c.Capacity, c.Stay, 3*c.Stay, 2*c.Stay)
+		"A point is one measurement of %g s, after a warm-up of %g s.\n%s\n",
+		launchPlot, c.Capacity, c.Stay, 3*c.Stay, 2*c.Stay, c.About)
 }
 
 // fillPages replaces the generated parts of the pages. It writes nothing unless pages and sections fit together.

@@ -4,12 +4,14 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -31,7 +33,8 @@ type process struct {
 func (l *lab) start(ctx context.Context, cores []int, command ...string) (*process, error) {
 	list := strings.ReplaceAll(strings.Trim(fmt.Sprint(cores), "[]"), " ", ",")
 	p := &process{cmd: exec.CommandContext(ctx, "taskset", append([]string{"-c", list}, command...)...)}
-	p.cmd.Stderr, p.cmd.Env = &p.stderr, append(os.Environ(), "SSL_CERT_FILE="+l.path("cert.pem"))
+	p.cmd.Env = append(os.Environ(), "SSL_CERT_FILE="+l.path("cert.pem"), "NODE_ENV=production")
+	p.cmd.Stderr, p.cmd.WaitDelay = &p.stderr, 5*time.Second // its children have that pipe too
 	stdin, err := p.cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -64,16 +67,48 @@ func (p *process) kill() {
 	_ = p.cmd.Wait()
 }
 
-// cpuTime returns the exact CPU time of processes, with that of the kernel on their behalf.
-func cpuTime(all ...*process) (total time.Duration, err error) {
+// clockTick is the unit of times in /proc.
+const clockTick = 10 * time.Millisecond
+
+// statFields returns the numbers of /proc/PID/stat by their positions in proc(5). All are 0 if the process has ended.
+func statFields(pid int) (fields [18]int) {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	afterName := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	for i := 3; i < min(len(fields), 3+len(afterName)); i++ {
+		fields[i], _ = strconv.Atoi(afterName[i-3])
+	}
+	return fields
+}
+
+// withChildren returns the ids of some processes, and then those of their children, such as the engines of a game in
+// TypeScript.
+func withChildren(all ...*process) (pids []int) {
+	const parent = 4
 	for _, p := range all {
+		pids = append(pids, p.cmd.Process.Pid)
+	}
+	entries, _ := os.ReadDir("/proc") // ownCores has read it
+	for _, e := range entries {
+		if pid, err := strconv.Atoi(e.Name()); err == nil && slices.Contains(pids[:len(all)], statFields(pid)[parent]) {
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
+
+// cpuTime returns the CPU time of processes and their children, with that of the kernel on their behalf. It is exact,
+// except for children that have ended.
+func cpuTime(all ...*process) (total time.Duration, err error) {
+	const endedUser, endedSystem = 16, 17
+	for _, pid := range withChildren(all...) {
 		var t syscall.Timespec
-		clock := ^p.cmd.Process.Pid<<3 | 2 // what clock_getcpuclockid(3) returns
+		clock := ^pid<<3 | 2 // what clock_getcpuclockid(3) returns
 		_, _, e := syscall.Syscall(syscall.SYS_CLOCK_GETTIME, uintptr(clock), uintptr(unsafe.Pointer(&t)), 0)
 		if e != 0 {
-			return 0, fmt.Errorf("CPU time of process %d: %w", p.cmd.Process.Pid, e)
+			return 0, fmt.Errorf("CPU time of process %d: %w", pid, e)
 		}
-		total += time.Duration(t.Nano())
+		stat := statFields(pid)
+		total += time.Duration(t.Nano()) + time.Duration(stat[endedUser]+stat[endedSystem])*clockTick
 	}
 	return total, nil
 }
@@ -90,7 +125,7 @@ func idleTime(cores []int) (sum time.Duration, err error) {
 		if _, err := fmt.Sscan(line, &user, &nice, &system, &idle, &iowait); err != nil {
 			return 0, fmt.Errorf("/proc/stat: core %d: %w", core, err)
 		}
-		sum += (idle + iowait) * 10 * time.Millisecond
+		sum += (idle + iowait) * clockTick
 	}
 	return sum / time.Duration(len(cores)), nil
 }

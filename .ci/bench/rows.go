@@ -22,6 +22,13 @@ type row struct {
 	test     goTest
 }
 
+func rowNames(rows []row) (all []string) {
+	for _, r := range rows {
+		all = append(all, r.name)
+	}
+	return all
+}
+
 // The two rows from which cluster/SIZING.md is computed.
 const (
 	teamsRow = "arena/30x16/3/tls"
@@ -33,7 +40,7 @@ var arenaRows = []string{
 }
 
 // pageRows are what the pages show.
-var pageRows = slices.Concat(gameRows(), arenaRows, shownWorldRows(), []string{
+var pageRows = slices.Concat(gameRows(), rowNames(peerRows()), arenaRows, shownWorldRows(), []string{
 	"idle/3", "failover/kill", "failover/stop", webClientRow, goClientRow, "hits",
 })
 
@@ -127,6 +134,11 @@ func parseRow(name string) (r row, ok bool) {
 	count := func(s string) int {
 		n, _ := strconv.Atoi(s)
 		return max(n, 1)
+	}
+	for _, r := range peerRows() {
+		if r.name == name {
+			return r, true
+		}
 	}
 	r = row{name: name, compared: true}
 	if w, ok := gameWorkload(name); ok {

@@ -32,6 +32,7 @@ type workload struct {
 	hz                      int    // of the game; 0: arenaHz
 	tls, tickets            bool
 	template                bool // the game is one of the side's templates
+	script                  bool // the game is in TypeScript, in the folder of its name
 	data, durable           bool // the nodes have data folders; they save running matches there
 	light                   bool // most bots do not decode
 	joins                   bool // they are measured after the window
@@ -48,6 +49,9 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	defer os.RemoveAll(l.path("data"))
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout*time.Duration(max(1, w.cores))+2*(l.warmup+l.window))
 	defer cancel()
+	if err := w.compileScript(ctx, l, s); err != nil {
+		return nil, err
+	}
 	nodes, err := w.startNodes(ctx, l, s)
 	var servers []*process
 	for _, n := range nodes {
@@ -58,11 +62,7 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 		return nil, err
 	}
 	empty := residentBytes(servers)
-	program := l.bots
-	if w.role == "idle" || w.template { // the cost of an idle match depends on the client; a template has its bots
-		program = w.subject(s)
-	}
-	players, err := w.startPlayers(ctx, l, program, nodes[0].url, nodes[0].admin)
+	players, err := w.startPlayers(ctx, l, s, nodes[0].url, nodes[0].admin)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	}
 	got["frame"] = got["client"] / got["frames"]
 	w.role = "join"
-	joiners, err := w.startPlayers(ctx, l, l.bots, nodes[0].url, nodes[0].admin)
+	joiners, err := w.startPlayers(ctx, l, s, nodes[0].url, nodes[0].admin)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 
 // subject returns the program of a side that has the game.
 func (w workload) subject(s *side) string {
-	if w.template {
+	if w.template || w.script {
 		return s.templates
 	}
 	return s.subject
@@ -140,7 +140,7 @@ func (w workload) subject(s *side) string {
 func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node, err error) {
 	var seeds []string
 	for i := range w.nodes {
-		config := map[string]any{}
+		config := map[string]any{"Script": w.scriptFolder(l, s)}
 		if w.data || w.durable {
 			config["Data"], config["Durable"] = l.path(fmt.Sprint("data/", i)), w.durable
 		}
@@ -188,11 +188,15 @@ func (w workload) times(l *lab) (warmup, window time.Duration) {
 }
 
 // startPlayers returns when all have joined and the warm-up is over.
-func (w workload) startPlayers(ctx context.Context, l *lab, program, target, admin string) (*process, error) {
+func (w workload) startPlayers(ctx context.Context, l *lab, s *side, target, admin string) (*process, error) {
+	program := l.bots
+	if w.role == "idle" || w.template || w.script { // an idle match's cost depends on the client; a game has its bots
+		program = w.subject(s)
+	}
 	warmup, _ := w.times(l)
 	return l.start(ctx, w.botsCores(l), program, w.role, toJSON(map[string]any{
 		"Target": target, "Admin": admin, "Game": w.game, "Matches": w.matches, "Players": w.players,
-		"Light": w.light, "Matchmake": w.tickets, "Warmup": warmup,
+		"Light": w.light, "Matchmake": w.tickets, "Warmup": warmup, "Script": w.scriptFolder(l, s),
 	}))
 }
 
@@ -246,28 +250,33 @@ func collect(players *process, to sample) error {
 func floor(like row) func(context.Context, *lab, *side) (sample, error) {
 	w := workload{role: "floor", matches: like.matches, players: like.players}
 	return func(ctx context.Context, l *lab, s *side) (sample, error) {
-		ctx, cancel := context.WithTimeout(ctx, setupTimeout+l.warmup+l.window)
-		defer cancel()
 		size := 64
 		if bytes := s.results[like.name].median("bytes"); bytes > arenaHz {
 			size = int(bytes / arenaHz)
 		}
-		server, err := l.start(ctx, w.serverCores(l), l.path("floor"), strconv.Itoa(arenaHz), strconv.Itoa(size))
-		if err != nil {
-			return nil, err
-		}
-		defer server.kill()
-		players, err := w.startPlayers(ctx, l, l.bots, "127.0.0.1:"+server.ready, "")
-		if err != nil {
-			return nil, err
-		}
-		defer players.kill()
-		got, err := w.watch(ctx, l, []*process{server}, players)
-		if err != nil {
-			return nil, err
-		}
-		return got, collect(players, got)
+		return w.measureOther(ctx, l, s, l.path("floor"), strconv.Itoa(arenaHz), strconv.Itoa(size))
 	}
+}
+
+// measureOther measures a server that is no node. Its first line of output is its port.
+func (w workload) measureOther(ctx context.Context, l *lab, s *side, command ...string) (sample, error) {
+	ctx, cancel := context.WithTimeout(ctx, setupTimeout+l.warmup+l.window)
+	defer cancel()
+	server, err := l.start(ctx, w.serverCores(l), command...)
+	if err != nil {
+		return nil, err
+	}
+	defer server.kill()
+	players, err := w.startPlayers(ctx, l, s, "127.0.0.1:"+server.ready, "")
+	if err != nil {
+		return nil, err
+	}
+	defer players.kill()
+	got, err := w.watch(ctx, l, []*process{server}, players)
+	if err != nil {
+		return nil, err
+	}
+	return got, collect(players, got)
 }
 
 // scrape sums the metrics of nodes, both by series and by name.

@@ -4,12 +4,13 @@
 //	subject ROLE JSON
 //
 // Every role prints one line when it is ready, and runs until its standard input is closed. Players then print their
-// figures as one line of JSON.
+// figures as one line of JSON. The role compile only builds a game in TypeScript.
 package main
 
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -43,6 +44,12 @@ var players = map[string]func(l load, ready func(), stop <-chan struct{}) (figur
 	"floor": playFloor,
 }
 
+// These are set in a build that can run games in TypeScript.
+var (
+	compileScript func(source, out string) error
+	startScript   func(dir string) (cluster.Config, error)
+)
+
 func main() {
 	if len(os.Args) != 3 {
 		fmt.Fprintln(os.Stderr, "usage: subject ROLE JSON")
@@ -56,12 +63,34 @@ func main() {
 }
 
 func run(role string, config []byte) error {
-	if role == "node" {
-		return serve(config)
+	var script struct{ Source, Script string } // the folders of a game in TypeScript, and of its build
+	err := json.Unmarshal(config, &script)
+	var cfg cluster.Config
+	switch {
+	case err != nil || script.Script == "":
+	case startScript == nil:
+		return errors.New("this checkout has no games in TypeScript")
+	case role == "compile":
+		return compileScript(script.Source, script.Script)
+	default:
+		cfg, err = startScript(script.Script)
+		worlds = append(worlds, cfg.Games...)
 	}
+	if err != nil {
+		return err
+	}
+	if role == "node" {
+		return serve(cfg, config)
+	}
+	return runPlayers(role, config)
+}
+
+func runPlayers(role string, config []byte) error {
+	var first, last traffic
 	stdin, closed := context.WithCancel(context.Background())
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
+		last = readTraffic() // before the players leave
 		closed()
 	}()
 	play, ok := players[role]
@@ -72,17 +101,25 @@ func run(role string, config []byte) error {
 	if err := json.Unmarshal(config, &l); err != nil {
 		return err
 	}
-	f, err := play(l, func() { fmt.Println("ready") }, stdin.Done())
+	f, err := play(l, func() {
+		first = readTraffic()
+		fmt.Println("ready")
+	}, stdin.Done())
 	if err != nil {
 		return err
+	}
+	if role == "bots" || role == "colyseus" { // their players stay until they are stopped
+		<-stdin.Done()
+		last.addSince(first, l.Matches*l.Players, f)
 	}
 	return json.NewEncoder(os.Stdout).Encode(f)
 }
 
 // serve runs a node with default settings, except for the rate limit that would slow down the creation of matches.
 // It takes a profileOrder from each line of its standard input.
-func serve(config []byte) error {
-	cfg := cluster.Config{Games: games(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", AdminRate: 5000}
+func serve(cfg cluster.Config, config []byte) error {
+	cfg.Listen, cfg.Admin = "127.0.0.1:0", "127.0.0.1:0"
+	cfg.Games, cfg.AdminRate = games(), 5000
 	if err := json.Unmarshal(config, &cfg); err != nil {
 		return err
 	}

@@ -13,7 +13,10 @@ const Hero = struct('Hero', {
   dy: int32,
 });
 
-export default rules(struct('World', { players: list(Hero).show('all') }), {
+const World = struct('World', { players: list(Hero).show('all') });
+const Steering = struct('Steering', { x: int8, y: int8 });
+
+export default rules(World, {
   def: { name: 'movers', version: 1, seats: 16 },
   join(m, t, { number }) {
     m.players.push(Hero({ number, x: t.rand.intN(side), y: t.rand.intN(side), hp: 100, dx: 100, dy: 60 }));
@@ -21,7 +24,7 @@ export default rules(struct('World', { players: list(Hero).show('all') }), {
   leave(m, _, number) {
     m.players = m.players.filter((p) => p.number !== number);
   },
-  input: input(struct('Steering', { x: int8, y: int8 }), (m, _, number, { x, y }) => {
+  input: input(Steering, (m, _, number, { x, y }) => {
     const hero = m.players.find((p) => p.number === number);
     if (!hero || (x === 0 && y === 0)) return;
     hero.dx = x;

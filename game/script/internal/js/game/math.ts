@@ -26,7 +26,7 @@ export function atan2Float(y: number, x: number): number {
   const k = Math.trunc(t * 8);
   const u = (t - k * 0.125) / (1 + t * (k * 0.125));
   const z = u * u;
-  const rest = u + (u * z * polynomial(z, atanSeries) + atanTails[k]!);
+  const rest = u + (u * z * atanSeries(z) + atanTails[k]!);
   const base = 2 * quarters * atanHeads[8]!;
   const step = sign * atanHeads[k]!;
   const head = base + step;
@@ -35,27 +35,81 @@ export function atan2Float(y: number, x: number): number {
   return isNegative(y) ? -angle : angle;
 }
 
-const isNegative = (x: number): boolean => x < 0 || Object.is(x, -0);
+const isNegative = (x: number): boolean => x < 0 || (x === 0 && 1 / x < 0);
 
-function polynomial(z: number, coefficients: readonly number[]): number {
-  let sum = 0;
-  for (let i = coefficients.length - 1; i >= 0; i--) sum = sum * z + coefficients[i]!;
-  return sum;
+// The Taylor series in z = x², from the term of x³ for the sine and the arctangent, and from that of x⁴ for the cosine.
+
+function sinSeries(z: number): number {
+  const high = 1 / 6227020800 + z * (-1 / 1307674368000 + z * (1 / 355687428096000));
+  return -1 / 6 + z * (1 / 120 + z * (-1 / 5040 + z * (1 / 362880 + z * (-1 / 39916800 + z * high))));
+}
+
+function cosSeries(z: number): number {
+  const high = 1 / 479001600 + z * (-1 / 87178291200 + z * (1 / 20922789888000));
+  return 1 / 24 + z * (-1 / 720 + z * (1 / 40320 + z * (-1 / 3628800 + z * high)));
+}
+
+function atanSeries(z: number): number {
+  const high = 1 / 13 + z * (-1 / 15 + z * (1 / 17));
+  return -1 / 3 + z * (1 / 5 + z * (-1 / 7 + z * (1 / 9 + z * (-1 / 11 + z * high))));
 }
 
 /** Returns sin(x + quarters * π/2) for an x that is not negative. */
 function turnedSine(x: number, turned: number): number {
   if (!Number.isFinite(x)) return NaN;
-  const [whole, head, tail] = x > Math.PI / 4 ? reduce(x) : [0, x, 0];
-  const quarters = turned + whole;
+  if (x <= Math.PI / 4) return sine(turned, x, 0, 0);
+  return (x < 2 ** 19 && quickSine(x, turned)) || exactSine(x, turned);
+}
+
+/** π/2 in three parts. The first two have 33 bits, so their products with a number of 20 bits are exact. */
+const halfPiHigh = 1.5707963267341256;
+const halfPiMiddle = 6.077100506303966e-11;
+const halfPiLow = 2.0222662487959506e-21;
+
+/**
+ * Returns what `exactSine` does, without its BigInts, or 0 if that is in doubt, as for one angle in a hundred.
+ *
+ * It subtracts quarters of a turn as Cody and Waite do. Its rest and that of `reduce` differ by less than `error`: the
+ * one is off by 2^-119 for each quarter, and the other by 2.5 * 2^-63 of itself. So the result is certain if all rests
+ * within that distance have the same head and the same sine.
+ */
+function quickSine(x: number, turned: number): number {
+  const between = Math.floor(x * (2 / Math.PI)) + 0.5;
+  const past = x - between * halfPiHigh - between * halfPiMiddle - between * halfPiLow;
+  const whole = past > 0 ? between + 0.5 : between - 0.5;
+  const high = x - whole * halfPiHigh;
+  const middle = whole * halfPiMiddle;
+  const sum = high - middle;
+  const moved = sum - high;
+  const low = high - (sum - moved) - (middle + moved) - whole * halfPiLow;
+  const head = sum + low;
+  const tail = sum - head + low;
+  const error = Math.abs(head) * 4.4e-19 + whole * 1.3e-35; // above 2^-61 and 2^-116
+  return head + (tail - error) === head + (tail + error) ? sine(turned + whole, head, tail, error) : 0;
+}
+
+function exactSine(x: number, turned: number): number {
+  const [whole, head, tail] = reduce(x);
+  return sine(turned + whole, head, tail, 0);
+}
+
+/**
+ * Returns sin(head + tail + quarters * π/2), for a head from -π/4 to π/4. It returns 0 if an error in the tail could
+ * change the result, which is monotonic in the tail.
+ */
+function sine(quarters: number, head: number, tail: number, error: number): number {
   const z = head * head;
   const half = z * 0.5;
   let v: number;
   if ((quarters & 1) === 0) {
-    v = head + (head * z * polynomial(z, sinSeries) + tail * (1 - half));
+    const series = head * z * sinSeries(z);
+    v = head + (series + (tail - error) * (1 - half));
+    if (v !== head + (series + (tail + error) * (1 - half))) return 0;
   } else {
+    const series = z * z * cosSeries(z);
     const first = 1 - half;
-    v = first + (1 - first - half + (z * z * polynomial(z, cosSeries) - head * tail));
+    v = first + (1 - first - half + (series - head * (tail - error)));
+    if (v !== first + (1 - first - half + (series - head * (tail + error)))) return 0;
   }
   return quarters & 2 ? -v : v;
 }
@@ -91,12 +145,6 @@ const twoOverPi = /* @__PURE__ */ BigInt(
     'ef2f118b5a0a6d1f6d367ecf27cb09b74f463f669e5fea2d7527bac7ebe5f17b3d0739f78a5292ea6bfb5fb11f8d5d08' +
     '56033046fc7b6bab',
 );
-
-const sinSeries = [
-  -1 / 6, 1 / 120, -1 / 5040, 1 / 362880, -1 / 39916800, 1 / 6227020800, -1 / 1307674368000, 1 / 355687428096000,
-];
-const cosSeries = [1 / 24, -1 / 720, 1 / 40320, -1 / 3628800, 1 / 479001600, -1 / 87178291200, 1 / 20922789888000];
-const atanSeries = [-1 / 3, 1 / 5, -1 / 7, 1 / 9, -1 / 11, 1 / 13, -1 / 15, 1 / 17];
 
 /** atan(k/8), each in two parts. */
 const atanHeads = [

@@ -12,6 +12,7 @@ type madeIDs map[uint32]*tickIDs
 // tickIDs has the ids of one tick. Each is a slot in it.
 type tickIDs struct {
 	calls  int                // of NewID, in this prediction
+	kept   int                // calls as of the match's copy
 	slots  [idsPerTick]uint8  // by call; a permutation
 	owners [idsPerTick]uint64 // by slot: 1 + the player whose row has had it, or 0
 }
@@ -25,6 +26,20 @@ func (m madeIDs) restart(from uint32) {
 			delete(m, tick)
 		}
 		t.calls = 0
+	}
+}
+
+// keep notes the ids that have been given out.
+func (m madeIDs) keep() {
+	for _, t := range m {
+		t.kept = t.calls
+	}
+}
+
+// resume takes back all later ones.
+func (m madeIDs) resume() {
+	for _, t := range m {
+		t.calls = t.kept
 	}
 }
 

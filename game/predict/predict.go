@@ -28,7 +28,7 @@ type State struct {
 	Clock game.Clock // of a game with Def.Clock; Hz need not be set
 
 	// Unchanged says that only the samples differ from the Player's last call. Play then continues from where it
-	// stopped, if the buttons and axes up to there are the same.
+	// stopped, or from a copy of an earlier tick, if the buttons and axes up to there are the same.
 	Unchanged bool
 }
 
@@ -69,6 +69,7 @@ type Player struct {
 
 	plan, played []Sample   // of this call and the last, each with the tick that applies it
 	answered     game.Input // before the plan
+	kept         resumption
 
 	hz       uint32
 	others   []game.LastInput   // of the state
@@ -120,6 +121,7 @@ func (p *Player) newMatch() error {
 	}
 	p.match, p.seer, p.plan = m, seer, nil
 	p.typed, _ = m.(binding.Predictor)
+	p.kept = resumption{possible: p.typed != nil && p.typed.CanKeep()}
 	return nil
 }
 
@@ -128,9 +130,7 @@ func (p *Player) Play(s *State, to uint32, now game.Input) []Row {
 	to = max(to, s.Tick)
 	p.plan, p.played = p.played[:0], p.plan
 	p.schedule(s, to, now)
-	if !s.Unchanged || !p.continues(to) {
-		p.restart(s)
-	}
+	p.goBack(s, to)
 	p.run(s, to)
 	if p.typed != nil && p.made && s.WithOthers && len(s.Inputs) > 0 && p.ids.settle(p.typed.MadeOwners()) {
 		p.restart(s)
@@ -149,12 +149,15 @@ func (p *Player) restart(s *State) {
 	p.tick.Clock = game.Clock{Tick: s.Clock.Tick, Time: s.Clock.Time, Hz: int(p.hz)}
 	p.team, p.messages = p.tick.Player(s.Me).Team, p.messages[:0]
 	p.noteMarks(s)
+	p.kept.valid = false
+	p.kept.marks, p.kept.own = append(p.kept.marks[:0], p.marks...), len(s.Own)
 }
 
 // run plays up to a tick and the next one, and collects the rows of both.
 func (p *Player) run(s *State, to uint32) {
 	for p.tick.N < to {
 		p.step(s)
+		p.keep(s, to)
 	}
 	p.collect(p.is)
 	p.noteLags(p.is, 0)
@@ -188,21 +191,6 @@ func (p *Player) schedule(s *State, to uint32, now game.Input) {
 		}
 	}
 	p.plan = append(p.plan, Sample{now, to + 1})
-}
-
-// continues reports whether the match is where the plan would take it by some tick up to the given one.
-func (p *Player) continues(to uint32) bool {
-	n := len(p.played)
-	if p.made || n == 0 || p.tick.N > to || len(p.plan) <= n || p.plan[n].Tick <= p.tick.N {
-		return false
-	}
-	for i, a := range p.played {
-		if b := p.plan[i]; a.Tick != b.Tick || a.Buttons != b.Buttons || a.Axes != b.Axes || a.Extra != b.Extra ||
-			a.Repeated != b.Repeated {
-			return false
-		}
-	}
-	return true
 }
 
 // Messages returns what the last call of Play would have sent the player as predicted messages, oldest first. They are

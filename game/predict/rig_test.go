@@ -118,6 +118,9 @@ func (*toy) MadeOwners() map[uint32]uint32    { return nil }
 func (*toy) UseExtendedKeys()                 {}
 func (*toy) PredictedKeys() map[string]string { return nil }
 func (*toy) PredictsOthers() bool             { return true }
+func (*toy) CanKeep() bool                    { return false }
+func (*toy) Keep()                            {}
+func (*toy) Resume()                          {}
 
 // rig is a client of the toy game at 10 Hz. Its clock is that of Frame.Input, unless a test skews it.
 type rig struct {

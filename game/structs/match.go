@@ -277,6 +277,7 @@ type seer struct {
 	*match
 	initial reflect.Value // the state before the first See
 	reader  reader
+	kept    keptState
 }
 
 // PredictedRows is Rows for package predict, which needs only the predicted tables and those that they are in.
@@ -328,6 +329,7 @@ func (m *seer) See(s *game.Sight) {
 	}
 	m.layout.state.unshare(state)
 	m.reader.read(m.layout, state)
+	m.script.loaded()
 }
 
 // lastUpTo returns the index of the last row whose id is at most id. The row at low is such a row.

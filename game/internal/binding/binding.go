@@ -26,6 +26,13 @@ type Predictor interface {
 	PredictedKeys() map[string]string
 	// PredictsOthers reports whether any list is predicted for other players too.
 	PredictsOthers() bool
+
+	// CanKeep reports whether a copy of the state is complete. Fields that are not saved cannot be copied.
+	CanKeep() bool
+	// Keep copies the state between two steps, in place of the last copy.
+	Keep()
+	// Resume makes the state that of the copy again.
+	Resume()
 }
 
 // The number of bits below the kind in the id of a row of package structs.

@@ -26,6 +26,7 @@ type script struct {
 
 	runs struct{ changes, looks, sights recent } // by the kind of session
 
+	replaced uint32 // see Stateful
 	known    facts
 	granted  map[uint32]game.Viewpoint // by player, as of their last question; only those that are not zero
 	doorTime time.Duration             // see DoorTime
@@ -58,7 +59,10 @@ func (s *script) End() {
 }
 
 // Changed implements dynamic.Script.
-func (s *script) Changed() { s.forget() }
+func (s *script) Changed() {
+	s.replaced++
+	s.forget()
+}
 
 func (s *script) discard() {
 	s.close()

@@ -6,6 +6,7 @@ package main
 
 import (
 	"errors"
+	"slices"
 	"time"
 	"unsafe"
 
@@ -28,6 +29,19 @@ func take(at *byte)
 //go:wasmimport overtime describe
 func describe() (length int32)
 
+// isEager reports whether a field of the state goes with every request. The engine asks for the others.
+//
+//go:wasmimport overtime isEager
+func isEager(field int32) bool
+
+// changes returns the length of the fields that the engine has returned since the last takeChanges.
+//
+//go:wasmimport overtime changes
+func changes() (length int32)
+
+//go:wasmimport overtime takeChanges
+func takeChanges(at *byte)
+
 //go:wasmimport overtime serve
 func serve(s session) (length int32)
 
@@ -40,6 +54,10 @@ var (
 	output   []byte
 	answer   func(question []byte) []byte // of the request in progress
 	failure  any                          // its panic
+
+	fields   *copying.LazyFields // of the state
+	replaced uint32              // see logic.Stateful
+	changed  []byte
 )
 
 func init() {
@@ -47,10 +65,14 @@ func init() {
 	if err != nil {
 		panic(err)
 	}
+	declared.State, fields = declared.State.Lazily(func(i int) bool { return isEager(int32(i)) })
 	page.Play(logic.Game(declared, func() logic.Tenant { return open }))
 }
 
-func open(logic.Party) logic.Session {
+func open(p logic.Party) logic.Session {
+	state, times := p.(logic.Stateful).StateInPlace()
+	fields.Begin(state, times != replaced)
+	replaced = times
 	sessions++
 	return sessions
 }
@@ -68,6 +90,20 @@ func receive(length int32) []byte {
 	return output[:length]
 }
 
+// field returns where the copy of a field of the state is.
+//
+//go:wasmexport field
+func field(i int32) *byte { return unsafe.SliceData(fields.Copy(int(i))) }
+
+// readChanges brings the state up to date, before the response that has its eager fields is read.
+func readChanges() {
+	if length := int(changes()); length > 0 {
+		changed = slices.Grow(changed[:0], length)[:length]
+		takeChanges(unsafe.SliceData(changed))
+		fields.Read(&copying.Reader{Bytes: changed})
+	}
+}
+
 // question answers the engine. A panic must not pass the engine's frames, so it waits until they have returned.
 //
 //go:wasmexport question
@@ -76,6 +112,7 @@ func question(length int32) (answered bool) {
 		return false
 	}
 	defer func() { failure = recover() }()
+	readChanges()
 	send(answer(receive(length)))
 	return true
 }
@@ -90,6 +127,7 @@ func (s session) Request(request []byte, _ time.Duration, _ bool) (reply []byte,
 	failure = nil
 	send(request)
 	length := serve(s)
+	readChanges()
 	if failure != nil {
 		panic(failure)
 	}

@@ -3,16 +3,18 @@
 import type { Game } from '../game/rules.ts';
 import { Reader, Writer } from '../runtime/buffer.ts';
 import type { Linker } from '../runtime/codec.ts';
-import { Program } from '../runtime/declare.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { current } from './load.ts';
 import { PrivateError } from './private.ts';
+import { LazyProgram } from './state.ts';
 
 /** What package predictor exports for its engine. */
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
   /** Takes a question of so many bytes, and gives the answer. It returns 0 if the tick has been given up. */
   question(length: number): number;
+  /** Returns the address of the copy of a field of the state. */
+  field(index: number): number;
 }
 
 const dropped = new Error('the tick has been given up');
@@ -21,16 +23,27 @@ class Engine implements Host {
   readonly out = new Writer();
   readonly progress = new Int32Array(1);
   readonly timesInput = false;
+  readonly program: LazyProgram;
   readonly runtime: Runtime;
   /** What the module has given last. */
   given = new Uint8Array();
+
+  private view = new Reader(new Uint8Array());
 
   constructor(
     game: Game<unknown>,
     codecs: Linker,
     private readonly exports: () => Exports,
   ) {
-    this.runtime = new Runtime([new Program(game, () => codecs)], this);
+    this.program = new LazyProgram(game, codecs, (index) => this.memory(exports().field(index)));
+    this.runtime = new Runtime([this.program], this);
+  }
+
+  /** Returns the module's memory at an address. It is valid until the module runs again. */
+  memory(at: number): Reader {
+    if (this.view.bytes.length === 0) this.view = new Reader(new Uint8Array(this.exports().memory.buffer)); // has grown
+    this.view.at = at >>> 0;
+    return this.view;
   }
 
   explain(thrown: unknown): [text: string, at: string] {
@@ -57,15 +70,23 @@ class Engine implements Host {
 /** Returns the imports for one instance of the module, which is what the client expects of a game's script. */
 export function connect(game: Game<unknown>, codecs: Linker, exports: () => Exports): Record<string, unknown> {
   const engine = new Engine(game, codecs, exports);
-  const { out, runtime } = engine;
+  const { out, program, runtime } = engine;
   const sessions = new Map<number, Session>();
-  const memory = (at: number, length: number) => new Uint8Array(exports().memory.buffer, at >>> 0, length);
+  const take = (from: Writer, at: number) => engine.memory(at).bytes.set(from.bytes.subarray(0, from.at), at >>> 0);
   return {
-    give: (at: number, length: number) => void (engine.given = memory(at, length).slice()),
-    take: (at: number) => memory(at, out.at).set(out.bytes.subarray(0, out.at)),
+    give(at: number, length: number): void {
+      engine.given = engine.memory(at).bytes.slice(at >>> 0, (at >>> 0) + length);
+    },
+    take: (at: number) => take(out, at),
+    isEager: (field: number) => program.fields[field]!.eager,
+    changes: () => program.changes.at,
+    takeChanges(at: number): void {
+      take(program.changes, at);
+      program.changes.at = 0;
+    },
     describe(): number {
       out.at = 0;
-      out.string(runtime.program.describe(() => undefined));
+      out.string(program.describe(() => undefined));
       return out.at;
     },
     serve(id: number): number {

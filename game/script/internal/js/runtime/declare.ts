@@ -182,6 +182,10 @@ export class Program {
     return state;
   }
 
+  writeState(to: Writer, state: unknown): void {
+    this.codecOf(this.game.state).write(to, state, 'the state');
+  }
+
   /** Returns the index of a type that the game has declared, or 0. */
   indexOf(type: AnyType | undefined): number {
     return (type && this.indexes.get(type.shape)) ?? 0;

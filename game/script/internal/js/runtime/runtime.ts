@@ -208,7 +208,7 @@ export class Runtime implements Link {
     const { program } = this;
     const { state, ran = [] } = this.session;
     try {
-      this.effect(Item.State, (to) => program.codecOf(program.game.state).write(to, state, 'the state'));
+      this.effect(Item.State, (to) => program.writeState(to, state));
     } catch (thrown) {
       if (thrown instanceof TypeError) thrown.message += `, after the handler ${ran.map(titleOf).join(' or ')}`;
       throw thrown;

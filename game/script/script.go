@@ -36,6 +36,13 @@ const (
 	maxHeapMiB = 1024
 )
 
+// collectorFlags suit V8's garbage collector to objects that live for one tick.
+var collectorFlags = []string{
+	"--single-threaded-gc",
+	"--no-allocation-site-pretenuring", // or it would take those of a long tick, and so of all later ones, for old
+	"--max-semi-space-size=16",         // MiB, as in Node.js 20; with more, an engine would be retired as if it leaked
+}
+
 // engineMemory returns the bytes that engines may have. A node gives Go's collector what its child processes leave of
 // its memory, so they get at most half of that.
 func engineMemory() int64 { return debug.SetMemoryLimit(-1) }
@@ -92,7 +99,7 @@ func (o *Options) engineCommand(from, dir string) (func() *exec.Cmd, error) {
 	// The watchdog stops a handler long before the heap is at this limit, but not the copy of a huge state. All engines
 	// get the same, although engineMemory changes, so that what passes on one passes on the next.
 	heap := min(max(engineMemory()/2>>20, minHeapMiB), maxHeapMiB)
-	flags := []string{fmt.Sprint("--max-old-space-size=", heap), "--single-threaded-gc"}
+	flags := append([]string{fmt.Sprint("--max-old-space-size=", heap)}, collectorFlags...)
 	return func() *exec.Cmd {
 		cmd := child.Command(node, flags, program, filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.

@@ -2,6 +2,7 @@
 
 import { Script } from 'node:vm';
 import { type BuildOptions, type Plugin, transform } from 'esbuild';
+import { keepClosuresYoung } from './closures.ts';
 import { configure, type Output, splice } from './output.ts';
 import { checkRefusals, variablesOf } from './probes.ts';
 
@@ -56,5 +57,6 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
   const { code, map } = await transform(body, {
     define, supported: { 'async-await': false }, charset: 'utf8', sourcemap: 'external', sourcesContent: false,
   });
-  return { code, map: JSON.stringify({ ...JSON.parse(map), sources: out.map.sources }) };
+  const positions = { ...JSON.parse(map), sources: out.map.sources };
+  return { code: keepClosuresYoung(code, positions), map: JSON.stringify(positions) };
 }

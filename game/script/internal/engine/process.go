@@ -86,7 +86,7 @@ func startProcess(pool *Pool, b *Blank) (_ *process, _ []byte, err error) {
 	}
 	p := &process{pool: pool, cmd: b.cmd, link: b.link, wake: make(chan struct{}, 1), done: make(chan struct{})}
 	p.waiting = map[uint32]*Session{}
-	p.out = bufio.NewReaderSize(p.link.From, 64<<10)
+	p.out = bufio.NewReaderSize(child.Direct(p.link.From), 64<<10)
 	defer pool.killUnlessLoaded(p)()
 	for _, file := range pool.cfg.Files {
 		h := header{length: uint32(len(file))}
@@ -229,6 +229,7 @@ func (p *process) queueLocked(h header, body []byte) {
 // write is a goroutine. It lets the other matches that are due go first, so that they all share one system call.
 func (p *process) write() {
 	var frames []byte
+	to := child.Direct(p.link.To)
 	for {
 		select {
 		case <-p.wake:
@@ -239,7 +240,7 @@ func (p *process) write() {
 		p.mu.Lock()
 		frames, p.frames = p.frames, frames[:0]
 		p.mu.Unlock()
-		if _, err := p.link.To.Write(frames); err != nil {
+		if _, err := to.Write(frames); err != nil {
 			p.kill() // the reader deals with it
 		}
 	}

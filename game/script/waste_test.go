@@ -123,6 +123,16 @@ func TestBurstOfLoopsRunsTwo(t *testing.T) {
 	}
 }
 
+func TestALoopWakesTheWatchdogOfAnIdleEngine(t *testing.T) {
+	takesSeconds(t)
+	t.Parallel()
+	x := newTable(t, startWasteful(t).Game())
+	time.Sleep(2 * time.Second) // see sleepAfter in js/node/watchdog.ts
+	x.send("loop")
+	x.step()
+	x.expect("the handler command loop does not return")
+}
+
 func TestSlowCommandsDelayThoseOfTheirPlayer(t *testing.T) {
 	t.Parallel()
 	def, node := startWasteful(t).Game(), new(loop.Governor)

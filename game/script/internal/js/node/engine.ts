@@ -16,7 +16,7 @@ import { exit, Flag, type Frame, Input, Kind, Output } from './frames.ts';
 import { guardGlobals, loadGuarded } from './guards.ts';
 import { acceptDebugger, inlineSourceMap } from './inspect.ts';
 import { Source } from './source.ts';
-import { Slot, watch, type Watched } from './watchdog.ts';
+import { setRunning, Slot, watch, type Watched } from './watchdog.ts';
 
 /** Responses wait for those of further requests for up to so many ms. */
 const maxBatch = 1;
@@ -87,7 +87,7 @@ class Engine implements Host {
       exit();
     }
     this.out.begin();
-    this.progress[Slot.Serial] = this.serial;
+    setRunning(this.progress, this.serial);
     if (this.abandoned) throw dropped;
     return new Reader(frame.from.bytes.subarray(frame.start, frame.end));
   }
@@ -122,7 +122,7 @@ class Engine implements Host {
     this.serial = (this.serial % 0x3fffffff) + 1;
     progress[Slot.Session] = id;
     progress[Slot.Limit] = value & Flag.Limit;
-    progress[Slot.Serial] = this.serial;
+    setRunning(progress, this.serial);
     this.out.begin();
     from.at = start;
     if (!this.abandoned) this.runtime!.serve(session, from, end, last);
@@ -167,7 +167,7 @@ async function main(channel: Channel): Promise<void> {
   const engine = new Engine(progress, new Output(outlet), input, source);
   let outcome: [Kind, string];
   progress[Slot.Limit] = loadLimit;
-  progress[Slot.Serial] = -1;
+  setRunning(progress, -1);
   try {
     guardGlobals(() => engine.runtime);
     const programs = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '');

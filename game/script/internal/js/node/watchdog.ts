@@ -11,6 +11,7 @@ export const enum Slot {
   Serial, // changes with each request; 0 while none is running
   Session, // 0 while the game is loading
   Limit, // of its CPU time, in ms
+  Asleep, // 1 while the watchdog waits for a serial
   Count,
 }
 
@@ -21,6 +22,7 @@ export interface Watched {
 }
 
 const lookEvery = 50; // ms
+const sleepAfter = 20; // looks without a new session, as in a spare engine
 const stuckAfter = 100; // ms of CPU time; see stallAfter in package engine
 
 /** The bytes by which a request's handlers may enlarge the process; twice as many if they may take longer than 1 s. */
@@ -43,6 +45,18 @@ function verdict({ cpu, memory }: Use, most: Use): Kind | undefined {
   return memory > most.memory ? Kind.Bloated : undefined;
 }
 
+/** Has the watchdog watch a request, whose other slots are set. The main thread calls it. */
+export function setRunning(shared: Int32Array, serial: number): void {
+  Atomics.store(shared, Slot.Serial, serial);
+  if (Atomics.load(shared, Slot.Asleep) !== 0) Atomics.notify(shared, Slot.Serial);
+}
+
+function sleep(shared: Int32Array): void {
+  Atomics.store(shared, Slot.Asleep, 1);
+  Atomics.wait(shared, Slot.Serial, 0);
+  Atomics.store(shared, Slot.Asleep, 0);
+}
+
 /** Never returns. It counts CPU time, so neither a busy machine nor a breakpoint stops a handler. */
 export function watch({ shared, outlet }: Watched): never {
   const out = new Output(outlet);
@@ -51,10 +65,16 @@ export function watch({ shared, outlet }: Watched): never {
   let handlers: Use = { cpu: 0, memory: 0 };
   let copies: Use = { cpu: 0, memory: 0 };
   let told = 0; // the CPU time of the last notice
+  let idle = { session: 0, looks: 0 };
   for (;;) {
     Atomics.wait(pause, 0, 0, lookEvery);
     const serial = Atomics.load(shared, Slot.Serial);
-    if (serial === 0) continue;
+    if (serial === 0) {
+      const session = Atomics.load(shared, Slot.Session);
+      if (session !== idle.session) idle = { session, looks: 0 };
+      else if (++idle.looks >= sleepAfter) sleep(shared);
+      continue;
+    }
     const before = last;
     last = { serial, cpu: cpuTime(), memory: process.memoryUsage.rss(), call: Atomics.load(shared, Slot.Call) };
     const session = Atomics.load(shared, Slot.Session);

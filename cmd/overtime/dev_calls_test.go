@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 )
@@ -127,27 +126,13 @@ func TestDevRunsCalls(t *testing.T) {
 	if status != http.StatusCreated || created.URL != want {
 		t.Errorf("the admin API answers %d with the URL %q, want %q", status, created.URL, want)
 	}
-	log, late := g.log.String(), 0
-	if loggedTick(t, log, "alarm") > loggedTick(t, log, "ordered")+3*30 {
-		late = 1 // the first reload was quick, so the timer became due while the match waited for the fix
-	}
+	log := g.log.String() // no timer is late, because none comes nearer while the match waits for the fix
 	for text, want := range map[string]int{
 		"charged for": 1, "msg=ordered": 1, "msg=delivered": 1, "msg=alarm": 1, "asked to": 3,
-		"event ran late": late, "level=INFO": 3, "standby": 0, "level=ERROR": 0,
+		"event ran late": 0, "level=INFO": 3, "standby": 0, "level=ERROR": 0,
 	} {
 		if got := strings.Count(log, text); got != want {
 			t.Errorf("%q is printed %d times, want %d", text, got, want)
 		}
 	}
-}
-
-// loggedTick returns the tick of the first log line with a message.
-func loggedTick(t *testing.T, log, message string) int {
-	t.Helper()
-	found := regexp.MustCompile(`msg=` + message + ` .*tick=(\d+)`).FindStringSubmatch(log)
-	if found == nil {
-		t.Fatalf("%q is not logged", message)
-	}
-	tick, _ := strconv.Atoi(found[1]) // it has only digits
-	return tick
 }

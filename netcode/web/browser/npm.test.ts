@@ -228,7 +228,7 @@ for (const [manager, { version, files }] of Object.entries(workspaces)) {
       'packages/shared/index.ts': 'export const goal: number = 20;',
     });
     await run(games, `npm create overtime "${game}"`);
-    edit(path.join(game, 'package.json'), '"esbuild"', `"shared": "${version}", "esbuild"`);
+    edit(path.join(game, 'package.json'), '"overtime":', `"shared": "${version}", "overtime":`);
     edit(path.join(game, 'game.ts'), 'const goal = 20;', "import { goal } from 'shared';");
     write(game, {
       'game.test.ts': `import assert from 'node:assert/strict';

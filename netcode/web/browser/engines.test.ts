@@ -49,7 +49,6 @@ class Player {
 
   constructor(readonly name: string, command: string[]) {
     this.child = follow(command, (line) => {
-      if (this.child.killed) return; // its last line may be cut off
       if (line.startsWith('{')) this.frames.push((this.frame = JSON.parse(line) as Frame));
       else (/^(shot|spark|row|message): /.test(line) ? this.events : this.log).push(line);
     });

@@ -63,6 +63,9 @@ export function importGodot(dir: string, script: string): string[] {
 /** Starts a program, and passes on each line that it prints. */
 export function follow([command, ...args]: readonly string[], onLine: (line: string) => void): ChildProcess {
   const child = spawn(command!, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-  for (const stream of [child.stdout, child.stderr]) createInterface(stream).on('line', onLine);
+  for (const stream of [child.stdout, child.stderr]) {
+    // Text after the last line break is dropped, because a kill has cut it off.
+    createInterface(stream).on('line', (line) => stream.readableEnded || onLine(line));
+  }
   return child;
 }

@@ -177,4 +177,32 @@ func (c *column) round(elem unsafe.Pointer) bool {
 	return loadBits(c.kind, p) != before
 }
 
+// roundEach is round for adjacent elements. Most of a long list rests, and that costs no call: a prediction module
+// rounds in each of its ticks, and calls are slow there.
+func (c *column) roundEach(first unsafe.Pointer, length int, stride uintptr) (changed bool) {
+	scale, limit := c.scale, float64(math.MaxInt32)
+	if c.encoding == asAngle {
+		limit = 1<<(angleBits-1) - 1
+	}
+	for i := range uintptr(length) {
+		elem := unsafe.Add(first, i*stride)
+		p, rests := unsafe.Add(elem, c.offset), false
+		switch {
+		case c.encoding == asRotation:
+		case c.kind == reflect.Float32:
+			rests = isRounded(*(*float32)(p), scale, limit)
+		default:
+			rests = isRounded(*(*float64)(p), scale, limit)
+		}
+		changed = !rests && c.round(elem) || changed
+	}
+	return changed
+}
+
+// isRounded reports whether a value is a whole number of steps, up to a limit. -0 is not.
+func isRounded[F float32 | float64](v F, scale, limit float64) bool {
+	steps := math.RoundToEven(float64(v) * scale)
+	return math.Abs(steps) <= limit && F(steps/scale) == v && (v != 0 || 1/v > 0)
+}
+
 func (c *column) text(elem unsafe.Pointer) *string { return (*string)(unsafe.Add(elem, c.offset)) }

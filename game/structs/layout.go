@@ -208,8 +208,19 @@ func (t *table) round(parent unsafe.Pointer, maps *mapVisitor) (changed bool) {
 		return changed
 	}
 	first, length, stride := t.slots(parent)
-	for i := range uintptr(length) {
-		changed = t.roundElement(t.follow(unsafe.Add(first, i*stride)), maps) || changed
+	if t.indirect {
+		for i := range uintptr(length) {
+			changed = t.roundElement(t.follow(unsafe.Add(first, i*stride)), maps) || changed
+		}
+		return changed
+	}
+	for i := range t.rounded {
+		changed = t.rounded[i].roundEach(first, length, stride) || changed
+	}
+	for _, child := range t.children {
+		for i := 0; child.rounding && i < length; i++ {
+			changed = child.round(unsafe.Add(first, uintptr(i)*stride), maps) || changed
+		}
 	}
 	return changed
 }

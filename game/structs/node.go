@@ -259,16 +259,7 @@ func (n *node) unshare(p unsafe.Pointer) {
 		}
 	case *(*unsafe.Pointer)(p) == nil: // a nil slice, map or pointer
 	case n.kind == reflect.Slice:
-		old, length := n.elements(p)
-		first := n.makeSlice(p, length)
-		if n.elem.isScalar() && n.elem.kind != reflect.String {
-			size := uintptr(length) * n.elem.size
-			copy(unsafe.Slice((*byte)(first), size), unsafe.Slice((*byte)(old), size))
-			return
-		}
-		for i := range length {
-			n.elem.clone(n.index(first, i), n.index(old, i))
-		}
+		n.unshareSlice(p)
 	case n.kind == reflect.Map:
 		list := n.entries(p)
 		n.makeMap(p)
@@ -280,6 +271,23 @@ func (n *node) unshare(p unsafe.Pointer) {
 		to := n.elem.alloc()
 		n.elem.clone(to, *(*unsafe.Pointer)(p))
 		*(*unsafe.Pointer)(p) = to
+	}
+}
+
+func (n *node) unshareSlice(p unsafe.Pointer) {
+	old := *(*sliceHeader)(p)
+	if old.cap == 0 {
+		return
+	}
+	first := n.makeSlice(p, old.len)
+	if n.elem.isScalar() && n.elem.kind != reflect.String {
+		size := uintptr(old.len) * n.elem.size
+		copy(unsafe.Slice((*byte)(first), size), unsafe.Slice((*byte)(old.data), size))
+		return
+	}
+	reflect.Copy(n.value(p), n.value(unsafe.Pointer(new(old))))
+	for i := 0; n.elem.shares && i < old.len; i++ {
+		n.elem.unshare(n.index(first, i))
 	}
 }
 

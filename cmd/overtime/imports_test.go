@@ -72,7 +72,8 @@ var rules = map[string]rule{
 		"game/internal/contest", "game/internal/pending", "game/internal/dynamic"},
 		modules: []string{xxhash},
 		not:     []string{"net", "os", "math/rand", "crypto/rand"}},
-	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, not: impure},
+	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, // it yields to the collector
+		not: slices.DeleteFunc(slices.Clone(impure), func(name string) bool { return name == "runtime" })},
 	"game/predict": {own: []string{"game", "game/internal/binding", "game/internal/heapsort", "game/internal/hosting",
 		"game/internal/jsonscan"}, not: impure},
 	"game/internal/binding":  {own: []string{"game", "game/internal/jsonscan"}, not: impure},

@@ -3,6 +3,7 @@
 package page
 
 import (
+	"runtime"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -43,6 +44,9 @@ func room(n int32) unsafe.Pointer {
 
 //go:wasmexport exchange
 func exchange() int32 {
+	// Nothing else lets the garbage collector's goroutine run. Without it, a cycle lasts until most of the next one's
+	// memory has been allocated, and all that time each write of a pointer takes the slow path.
+	runtime.Gosched()
 	out = current.exchange(&def, in.b)
 	return int32(len(out))
 }

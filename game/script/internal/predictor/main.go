@@ -43,7 +43,7 @@ func changes() (length int32)
 func takeChanges(at *byte)
 
 //go:wasmimport overtime serve
-func serve(s session) (length int32)
+func serve(s session, last bool) (length int32)
 
 //go:wasmimport overtime drop
 func drop(s session)
@@ -123,10 +123,10 @@ type session uint32
 func (s session) OnQuestion(f func(question []byte) []byte) { answer = f }
 
 // Request has no limit, since nothing can interrupt the page's thread.
-func (s session) Request(request []byte, _ time.Duration, _ bool) (reply []byte, question bool, err error) {
+func (s session) Request(request []byte, _ time.Duration, last bool) (reply []byte, question bool, err error) {
 	failure = nil
 	send(request)
-	length := serve(s)
+	length := serve(s, last)
 	readChanges()
 	if failure != nil {
 		panic(failure)

@@ -25,9 +25,11 @@ class Engine implements Host {
   readonly timesInput = false;
   readonly program: LazyProgram;
   readonly runtime: Runtime;
-  /** What the module has given last. */
-  given = new Uint8Array();
+  readonly request = new Writer();
+  /** Takes what the module gives: a request, or the answer to a question. */
+  inbox = this.request;
 
+  private readonly answer = new Writer();
   private view = new Reader(new Uint8Array());
 
   constructor(
@@ -60,22 +62,27 @@ class Engine implements Host {
   }
 
   ask(): Reader {
+    this.inbox = this.answer;
     const answered = this.exports().question(this.out.at);
+    this.inbox = this.request;
     this.out.at = 0;
     if (!answered) throw dropped;
-    return new Reader(this.given);
+    return new Reader(this.answer.bytes);
   }
 }
 
 /** Returns the imports for one instance of the module, which is what the client expects of a game's script. */
 export function connect(game: Game<unknown>, codecs: Linker, exports: () => Exports): Record<string, unknown> {
   const engine = new Engine(game, codecs, exports);
-  const { out, program, runtime } = engine;
+  const { out, program, request, runtime } = engine;
   const sessions = new Map<number, Session>();
   const take = (from: Writer, at: number) => engine.memory(at).bytes.set(from.bytes.subarray(0, from.at), at >>> 0);
   return {
     give(at: number, length: number): void {
-      engine.given = engine.memory(at).bytes.slice(at >>> 0, (at >>> 0) + length);
+      const { inbox } = engine;
+      inbox.at = 0;
+      inbox.reserve(length);
+      inbox.bytes.set(engine.memory(at).bytes.subarray(at >>> 0, (at >>> 0) + length));
     },
     take: (at: number) => take(out, at),
     isEager: (field: number) => program.fields[field]!.eager,
@@ -89,12 +96,12 @@ export function connect(game: Game<unknown>, codecs: Linker, exports: () => Expo
       out.string(program.describe(() => undefined));
       return out.at;
     },
-    serve(id: number): number {
+    serve(id: number, last: number): number {
       const session = sessions.get(id) ?? {};
       sessions.set(id, session);
       current.runtime = runtime;
       out.at = 0;
-      runtime.serve(session, new Reader(engine.given), engine.given.length, true); // no request's memory is reused
+      runtime.serve(session, new Reader(request.bytes), request.at, last !== 0);
       return out.at;
     },
     drop: (id: number) => void sessions.delete(id),

@@ -32,7 +32,7 @@ export class LazyProgram extends Program {
   /** The fields of the last writeState, until the module takes them. */
   readonly changes = new Writer();
 
-  private readonly properties: PropertyDescriptorMap = {};
+  private readonly properties: [key: string, PropertyDescriptor][] = [];
 
   /** `fetch` returns the copy of the field with an index. */
   constructor(game: Game<unknown>, codecs: Linker, fetch: (field: number) => Reader) {
@@ -43,7 +43,7 @@ export class LazyProgram extends Program {
       const f: Field = { key, name: `${name}.${key}`, codec, eager, used: false, value: undefined };
       const set = (value: unknown): unknown => ((f.used = true), (f.value = value));
       const get = (): unknown => (f.used ? f.value : set(codec.read(fetch(i))));
-      this.properties[key] = { get, set, enumerable: true, configurable: true };
+      this.properties.push([key, { get, set, enumerable: true, configurable: true }]);
       return f;
     });
   }
@@ -54,7 +54,10 @@ export class LazyProgram extends Program {
       f.value = f.eager ? f.codec.read(from) : undefined;
     }
     readRuns(this.hooks, from);
-    return Object.create(this.game.state.shape.class?.prototype ?? Object.prototype, this.properties);
+    // A new object, since a game may use it as the key of what it computes once in a tick.
+    const state = Object.create(this.game.state.shape.class?.prototype ?? Object.prototype);
+    for (const [key, property] of this.properties) Object.defineProperty(state, key, property);
+    return state;
   }
 
   override writeState(to: Writer): void {

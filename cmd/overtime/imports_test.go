@@ -33,6 +33,7 @@ var (
 	remote = []string{"net", "os", "syscall", "log", "math/rand", "crypto/rand"}
 )
 
+const prefetch = "internal/prefetch"
 const script = "game/script/internal"
 const translate = "cmd/overtime/internal/translate"
 
@@ -57,6 +58,8 @@ const (
 // rules has a line for every package; imports point one way. A package that is not here fails the test: adding one, or
 // an import, is a decision. Tests of a package may import more, see testModules.
 var rules = map[string]rule{
+	prefetch: {not: impure},
+
 	"game/internal/diagnostics": {not: impure},
 	"game/internal/sourcecheck": {own: []string{"game/internal/finding"}, not: []string{"net"}},
 
@@ -69,7 +72,7 @@ var rules = map[string]rule{
 	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/rope", "game/internal/screen", "game/internal/shortinput", "game/journal",
 		"game/internal/diagnostics", "game/internal/running", "game/internal/behavior", "game/internal/codec",
-		"game/internal/contest", "game/internal/pending", "game/internal/dynamic"},
+		"game/internal/contest", "game/internal/pending", "game/internal/dynamic", prefetch},
 		modules: []string{xxhash},
 		not:     []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page": {own: []string{"game", "game/internal/binding", "game/predict"}, // it yields to the collector
@@ -87,7 +90,7 @@ var rules = map[string]rule{
 		"game/textfile"},
 		not: []string{"net"}},
 	"game/structs": {
-		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
+		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict", prefetch,
 			"game/internal/binding", "game/internal/heapsort", "game/internal/jsonscan", "game/internal/behavior",
 			"game/internal/hosting", "game/internal/rope", "game/internal/shortinput", "game/structs/internal/btree",
 			"game/structs/internal/maporder", "game/internal/finding", "game/internal/inspect",
@@ -141,33 +144,35 @@ var rules = map[string]rule{
 	"game/internal/screen":     {not: impure},
 	"game/internal/past":       {own: []string{"game", "game/internal/hosting"}, not: impure},
 
-	"game/internal/running": {own: []string{"game", "game/internal/calls", "game/internal/cause",
+	"game/internal/running": {own: []string{"game", "game/internal/calls", "game/internal/cause", prefetch,
 		"game/internal/hosting", "game/journal"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
 	"schema":      {own: []string{"schema/wire"}, modules: []string{flatbuffers}, not: remote},
 
 	"netcode/token": {modules: []string{uniseg, "golang.org/x/text"}, not: []string{"net", "log", "math/rand"}},
-	"netcode/delta": {own: []string{"game", "netcode/internal/blockdiff",
+	"netcode/delta": {own: []string{"game", "netcode/internal/blockdiff", prefetch,
 		"schema", "schema/wire"}, modules: []string{flatbuffers}, not: remote},
-	"netcode/internal/cohort": {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: []string{"os", "log", "math/rand"}},
-	"netcode/client":          {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
-	"netcode/web":             {own: []string{"game", "game/private", "netcode/internal/static"}},
+	"netcode/internal/cohort": {own: []string{"netcode/internal/fixedcode", prefetch}, modules: []string{deflate},
+		not: []string{"os", "log", "math/rand"}},
+	"netcode/client": {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
+	"netcode/web":    {own: []string{"game", "game/private", "netcode/internal/static"}},
 
 	"netcode/internal/fanout": {own: []string{"game", "game/loop", "netcode/internal/cohort", "netcode/delta",
-		"netcode/internal/blockdiff", "netcode/internal/interest", "netcode/internal/pace", "schema"}, not: remote},
+		"netcode/internal/blockdiff", "netcode/internal/interest", "netcode/internal/pace", "schema", prefetch},
+		not: remote},
 	"netcode/internal/blockdiff": {own: []string{"game"}, not: impure},
 	"netcode/internal/interest":  {own: []string{"game"}, not: impure},
 	"netcode/internal/machine":   {},
 	"netcode/internal/fixedcode": {not: impure},
 	"netcode/internal/inflate":   {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: append([]string{"time"}, remote...)},
 	"netcode/internal/static":    {modules: []string{deflate}},
-	"netcode/internal/socket":    {not: []string{"log", "math/rand", "crypto/rand"}},
+	"netcode/internal/socket":    {own: []string{prefetch}, not: []string{"log", "math/rand", "crypto/rand"}},
 	"netcode/internal/pace":      {not: []string{"net", "os", "syscall", "sync", "context", "log", "runtime", "math/rand", "crypto/rand"}},
 
 	"netcode": {
 		own: []string{"game", "game/journal", "game/loop", "netcode/internal/cohort", "netcode/delta", "netcode/internal/fanout", "netcode/internal/inflate",
-			"netcode/internal/blockdiff",
+			"netcode/internal/blockdiff", prefetch,
 			"netcode/internal/machine", "netcode/internal/pace", "netcode/internal/socket", "netcode/token", "schema", "schema/wire"},
 		modules: []string{gws, flatbuffers},
 	},

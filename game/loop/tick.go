@@ -62,6 +62,7 @@ func (c *Core) Apply(rec *journal.Record) error {
 	if rec.Tick != c.tick+1 || c.stopped {
 		return fmt.Errorf("%w: record %d after tick %d", errOrder, rec.Tick, c.tick)
 	}
+	c.memory.Fetch(c.addMemory)
 	c.beginTick(rec)
 
 	// What has happened outside, and what time brings.

@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/internal/prefetch"
 )
 
 // Match is a match of package structs. Its methods belong to the goroutine that steps it, and are called between Steps.
@@ -38,6 +39,8 @@ type Match interface {
 	DoorTime() (nanoseconds int64)
 	// Scripted reports whether the handlers run in an engine.
 	Scripted() bool
+	// AddMemory adds what every tick uses.
+	AddMemory(s *prefetch.Set)
 }
 
 // Of is hosting.Find for a Match. Every tick calls it, and on a server it costs a single type switch.

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"sync"
 
+	"github.com/overtime-server/overtime/internal/prefetch"
 	"github.com/overtime-server/overtime/netcode/internal/fixedcode"
 )
 
@@ -15,7 +16,8 @@ const (
 	searchBelow  = 6 // bytes that are left of a match, below which the places within it are searched too
 	maxShortened = 2 // bytes by which a match is cut at most, so that the next one can begin earlier
 
-	prefetchFrom = 64 // bytes of a message whose searches wait longer for the cache than a prefetch takes
+	shortMessage = 64      // bytes below which a message is not worth prefetching all of the text,
+	recentText   = 1 << 10 // but only so many bytes
 )
 
 // history is the plaintext that a message may refer to, with an index of it.
@@ -81,8 +83,7 @@ type plan struct {
 		length uint16 // of the match; 1: a literal
 		back   uint16
 	}
-	found      [smallMessage]matches
-	prefetched uint16 // keeps the compiler from dropping those reads
+	found [smallMessage]matches
 }
 
 // matches at a place: each is longer than the one before, and further back.
@@ -97,9 +98,7 @@ func (h *history) deflate(dst, msg []byte) (out []byte, ok bool) {
 	begin, indexed := h.n-len(msg), h.indexed
 	p := plans.Get().(*plan)
 	defer plans.Put(p)
-	if len(msg) >= prefetchFrom {
-		p.prefetched = h.prefetch()
-	}
+	h.prefetch(len(msg))
 	h.index(h.n) // all at once, so that the cache misses overlap
 	for i := range msg {
 		if i == 0 || !p.found[i].continues(&p.found[i-1]) {
@@ -123,14 +122,16 @@ func (h *history) deflate(dst, msg []byte) (out []byte, ok bool) {
 	return b.End(), true
 }
 
-// prefetch reads each cache line of the text and its chains. A window has left the cache since the last tick, and a
-// search would wait for its lines one by one.
-func (h *history) prefetch() (sum uint16) {
-	const line = 64
-	for at := 0; at < h.n; at += line {
-		sum += uint16(h.text[at]) + h.before[at] + h.before[at+line/2]
+// prefetch asks for the index, the text and its chains, for a message of some length. A window has left the cache since
+// the last tick, and a search would wait for its lines one by one.
+func (h *history) prefetch(length int) {
+	from := 0
+	if length < shortMessage {
+		from = max(0, h.n-recentText)
 	}
-	return sum
+	prefetch.List(h.newest[:])
+	prefetch.List(h.text[from:h.n])
+	prefetch.List(h.before[from:h.n])
 }
 
 // continues takes what is left of the longest match at the place before, and reports whether that is so long that a

@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/internal/prefetch"
 	"github.com/overtime-server/overtime/netcode/delta"
 	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/netcode/internal/pace"
@@ -50,7 +51,8 @@ type Fanout struct {
 	See       func(*game.Sight) // marks the rows that a player predicts; may be nil
 	GameKinds int               // how many of the kinds are the game's, and so for See
 
-	ring int // snapshots kept per channel
+	ring   int // snapshots kept per channel
+	memory prefetch.Set
 
 	now      frameContext
 	all      *stream
@@ -104,6 +106,7 @@ func (f *Fanout) Next(tick uint32, rows *game.Rows) {
 		f.now.rows = rows
 		return
 	}
+	f.prefetch()
 	number := tick / f.Every
 	f.now = frameContext{tick: tick, number: number, rows: rows, opt: delta.Options{
 		Epoch: f.Epoch, FullHash: number%max(1, f.Hz/f.Every) == 0,

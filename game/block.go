@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 )
 
 // A Block is a group of rows in one channel that have not changed recently. A [Rows] holds blocks by reference, so
@@ -123,7 +124,7 @@ func (r *Rows) SealEach(list []*Block, from Mark) (_ []*Block, ok bool) {
 		slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Compare(a.Channel, b.Channel) })
 	}
 	for len(rows) > 0 {
-		same := inChannel(rows, rows[0].Channel, func(x Row) Channel { return x.Channel })
+		same := rowsIn(rows, rows[0].Channel)
 		list, rows = append(list, r.seal(same)), rows[len(same):]
 	}
 	r.replace(from, list[first:])
@@ -251,22 +252,21 @@ func (r *Rows) Loose() []Row { return r.rows }
 // Split returns the contents of channel c: the rows that are not in a block, ordered by id, and the blocks, ordered by
 // serial number. Call Sort first. Both slices are valid until Reset.
 func (r *Rows) Split(c Channel) (loose []Row, blocks []*Block) {
-	return inChannel(r.rows, c, func(x Row) Channel { return x.Channel }), inChannel(r.blocks, c, (*Block).Channel)
+	if r.hasBlocks() {
+		from := sort.Search(len(r.blocks), func(i int) bool { return r.blocks[i].channel >= c })
+		blocks = r.blocks[from:]
+		blocks = blocks[:sort.Search(len(blocks), func(i int) bool { return blocks[i].channel > c })]
+	}
+	return rowsIn(r.rows, c), blocks
 }
 
 // Blocks returns the blocks. After Sort, they are ordered by channel and serial number. The slice is valid until Reset.
 func (r *Rows) Blocks() []*Block { return r.blocks }
 
-// inChannel returns the part of a list, which is sorted by channel, that is in c.
-func inChannel[T any](list []T, c Channel, of func(T) Channel) []T {
-	from, _ := slices.BinarySearchFunc(list, c, func(x T, c Channel) int { return cmp.Compare(of(x), c) })
-	count, _ := slices.BinarySearchFunc(list[from:], c, func(x T, c Channel) int {
-		if of(x) == c {
-			return -1
-		}
-		return 1
-	})
-	return list[from : from+count]
+// rowsIn returns those of some rows, which are sorted by channel, that are in c.
+func rowsIn(rows []Row, c Channel) []Row {
+	rows = rows[sort.Search(len(rows), func(i int) bool { return rows[i].Channel >= c }):]
+	return rows[:sort.Search(len(rows), func(i int) bool { return rows[i].Channel > c })]
 }
 
 // whole returns all rows in order. It copies those of the blocks at the first call after a change.

@@ -37,8 +37,9 @@ type chunkStore struct {
 	unfilled      []unfilled
 
 	slots      []slot
-	slotsSet   uint32  // the last state frame in which one was set
-	loose, run []int32 // memory of shareSlots
+	since      []uint32 // by slot: the state frame in which it was set
+	slotsSet   uint32   // the last state frame in which one was set
+	loose, run []int32  // memory of shareSlots
 }
 
 // unfilled is a new chunk, and the block whose rows it will have.
@@ -228,23 +229,28 @@ func (s *Snapshot) without(other, to *Snapshot) *Snapshot {
 	for _, c := range st.picked {
 		rows, vals = rows+len(c.rows), vals+len(c.vals)
 	}
-	to.vals, st.sorted = append(slices.Grow(to.vals[:0], vals), s.vals...), slices.Grow(st.sorted[:0], rows)
+	to.vals = append(slices.Grow(to.vals[:0], vals), s.vals...)
+	rest, overlap := slices.Grow(st.sorted[:0], rows), false
 	for _, c := range st.picked {
-		for _, r := range c.rows {
-			r.at += uint32(len(to.vals))
-			st.sorted = append(st.sorted, r)
+		from := len(rest)
+		overlap = overlap || from > 0 && rest[from-1].id >= c.rows[0].id
+		rest = append(rest, c.rows...)
+		for i := from; i < len(rest); i++ {
+			rest[i].at += uint32(len(to.vals))
 		}
 		to.vals = append(to.vals, c.vals...)
 	}
-	slices.SortFunc(st.sorted, func(a, b row) int { return cmp.Compare(a.id, b.id) }) // mostly they are sorted already
-	to.rows = slices.Grow(to.rows[:0], rows+len(s.rows))
-	rest := st.sorted
-	for _, r := range s.rows {
-		n := 0
-		for n < len(rest) && rest[n].id < r.id {
+	if overlap {
+		slices.SortFunc(rest, func(a, b row) int { return cmp.Compare(a.id, b.id) })
+	}
+	st.sorted, to.rows = rest, slices.Grow(to.rows[:0], rows+len(s.rows))
+	for own := s.rows; len(own) > 0; { // in runs, since each kind tends to have a range of ids
+		n := search(rest, own[0].id)
+		to.rows, rest = append(to.rows, rest[:n]...), rest[n:]
+		for n = 1; n < len(own) && (len(rest) == 0 || own[n].id <= rest[0].id); {
 			n++
 		}
-		to.rows, rest = append(append(to.rows, rest[:n]...), r), rest[n:]
+		to.rows, own = append(to.rows, own[:n]...), own[n:]
 	}
 	to.rows = append(to.rows, rest...)
 	return to

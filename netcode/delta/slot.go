@@ -13,7 +13,6 @@ import (
 type slot struct {
 	chunk *chunk
 	row   int32
-	since uint32 // the state frame in which it was set
 }
 
 // runBits makes one slot in 32 end a run. That depends on the slot alone, so a change moves no other boundary.
@@ -38,9 +37,10 @@ func (r *Ring) AddBlocks(tick, frame uint32, loose []game.Row, all *game.Rows, b
 func (r *Ring) SetSlot(at int32, block, row int) {
 	st := &r.store
 	if int(at) == len(st.slots) {
-		st.slots = append(st.slots, slot{})
+		st.slots, st.since = append(st.slots, slot{}), append(st.since, 0)
 	}
-	st.slots[at], st.slotsSet = slot{r.last.chunks[block], int32(row), r.last.frame}, r.last.frame
+	st.slots[at] = slot{r.last.chunks[block], int32(row)}
+	st.since[at], st.slotsSet = r.last.frame, r.last.frame
 }
 
 // picked returns the row that an index of a Pick stands for, and the snapshot that has its numbers.
@@ -63,6 +63,7 @@ func (s *Snapshot) shareSlots(was *Snapshot, p Pick) (loose []int32) {
 	if s.store = st; was != nil && was.store == st {
 		before = was.chunks
 	}
+	prefetchRuns(before)
 	loose, run, slots := st.loose[:0], st.run[:0], int32(len(st.slots))
 	for _, i := range p.Rows {
 		if i >= slots {
@@ -103,29 +104,51 @@ func (s *Snapshot) shareRun(before []*chunk, of *Snapshot, run []int32) []*chunk
 // isCurrent reports whether a chunk has the rows that a run of slots refers to in a state frame.
 func (st *chunkStore) isCurrent(c *chunk, run []int32, frame uint32) bool {
 	if !slices.Equal(c.slots, run) ||
-		st.slotsSet > c.frame && slices.ContainsFunc(run, func(i int32) bool { return st.slots[i].since > c.frame }) {
+		st.slotsSet > c.frame && slices.ContainsFunc(run, func(i int32) bool { return st.since[i] > c.frame }) {
 		return false
 	}
 	c.frame = frame
 	return true
 }
 
-// fill copies the rows of a run of slots into an empty chunk.
+// fill copies the rows of a run of slots into an empty chunk. They are scattered over many blocks, so it takes all rows
+// first and then all numbers: in short loops, the processor waits for many cache misses at once.
 func (c *chunk) fill(of *Snapshot, run []int32) {
-	c.slots = append(c.slots[:0], run...)
-	for _, i := range run {
-		from, r := of.picked(i)
-		c.vals = append(c.vals, from.numbers(r)...)
-		c.push(r.id, r.kind, r.born, r.hash).rest = r.rest
+	slots := of.store.slots
+	c.slots, c.rows = append(c.slots[:0], run...), slices.Grow(c.rows, len(run))[:len(run)]
+	for n, i := range run {
+		c.rows[n] = slots[i].chunk.rows[slots[i].row]
+	}
+	for n, i := range run {
+		r := &c.rows[n]
+		numbers := slots[i].chunk.numbers(r)
+		r.at, c.hash = uint32(len(c.vals)), c.hash+r.hash
+		to := c.grow(len(numbers))
+		for j := 0; j < len(numbers); j++ { // too few for a call of copy
+			to[j] = numbers[j]
+		}
 	}
 }
 
 // EachBeyond calls f for every row, in no order, but may leave out rows that base has with the same values. base may be
 // nil. The values are valid during the call only.
 func (s *Snapshot) EachBeyond(base *Snapshot, f func(kind uint8, row []int32)) {
-	if len(s.chunks) > 0 {
-		s = s.without(base, &s.store.now)
+	s.eachOwn(f)
+	if len(s.chunks) == 0 {
+		return
 	}
+	var common []*chunk
+	if base != nil {
+		common = base.chunks
+	}
+	s.store.pick(s.chunks, common)
+	for _, c := range s.store.picked {
+		c.eachOwn(f)
+	}
+}
+
+// eachOwn calls f for the rows that are in no chunk.
+func (s *Snapshot) eachOwn(f func(kind uint8, row []int32)) {
 	for i := range s.rows {
 		f(s.rows[i].kind, s.values(&s.rows[i]))
 	}

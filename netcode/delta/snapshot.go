@@ -171,25 +171,23 @@ func (s *Snapshot) keep(old *row, was, values []int32) {
 		return
 	}
 	now := s.grow(len(k.fields))
-	same, still := true, true
-	d := k.values
+	var changed, moved int32 // bits, because a branch for each number would often be mispredicted
 	for i, v := range values {
-		f := &k.fields[i]
-		v = f.value(v)
+		v = k.fields[i].value(v)
 		now[i] = v
-		same = same && v == was[i]
-		if f.linear {
-			now[d] = f.displacement(was[i], v)
-			same = same && now[d] == was[d]
-			still = still && now[d] == 0
-			d++
-		}
+		changed |= v ^ was[i]
+	}
+	for l, i := range k.linear {
+		d := k.fields[i].displacement(was[i], now[i])
+		now[k.values+l] = d
+		changed |= d ^ was[k.values+l]
+		moved |= d
 	}
 	hash, rest := old.hash, old.rest
-	if !same {
+	if changed != 0 {
 		hash, rest = k.hash(old.id, old.kind, now), s.frame
 	}
-	if !still {
+	if moved != 0 {
 		rest = restless
 	}
 	s.push(old.id, old.kind, old.born, hash).rest = rest

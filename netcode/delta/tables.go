@@ -33,22 +33,17 @@ type kind struct {
 
 // field is the arithmetic of one field.
 type field struct {
-	shift    uint8 // 32 - Bits if it wraps, otherwise 0: shifting there and back then changes nothing
-	unsigned bool
-	linear   bool
-	jump     int32 // 0 means none
+	shift  uint8 // 32 - Bits if it wraps, otherwise 0: shifting there and back then changes nothing
+	linear bool
+	jump   int32 // 0 means none
+	above  int32 // the bits above Bits if it wraps and is unsigned, otherwise none
 }
 
 // diff reduces a difference of two values: for a field that wraps, to the short way round.
 func (f *field) diff(d int32) int32 { return d << (f.shift & 31) >> (f.shift & 31) }
 
 // value reduces a value to the range of a field that wraps.
-func (f *field) value(v int32) int32 {
-	if f.unsigned {
-		return int32(uint32(v) << (f.shift & 31) >> (f.shift & 31))
-	}
-	return v << (f.shift & 31) >> (f.shift & 31)
-}
+func (f *field) value(v int32) int32 { return f.diff(v) &^ f.above }
 
 // displacement returns the displacement of a linear field that went from one value to another in one state frame.
 func (f *field) displacement(from, to int32) int32 {
@@ -80,7 +75,10 @@ func compile(src game.Kind) kind {
 	for i, f := range src.Fields {
 		x := field{linear: f.Linear, jump: f.Jump}
 		if f.Wrap {
-			x.shift, x.unsigned = 32-f.Bits, !f.Signed
+			x.shift = 32 - f.Bits
+		}
+		if f.Wrap && !f.Signed {
+			x.above = -1 << f.Bits
 		}
 		k.fields = append(k.fields, x)
 		if f.Linear {

@@ -26,6 +26,7 @@ type resting struct {
 	free        []int32
 	added, gone []int32 // slots, in this frame
 	merged      []int32
+	seen        []seenRow // memory of lookAtSlots
 }
 
 type slot struct {
@@ -186,23 +187,39 @@ func (l *layer) lookAtSlots(s *square) {
 	if len(r.gone) > 0 {
 		v.resting = slices.DeleteFunc(v.resting, func(x seenRow) bool { return !r.slots[x.slot].used })
 	}
-	sight, before := l.squares.Sight(s), len(v.resting)
+	sight, seen := l.squares.Sight(s), r.seen[:0]
 	if v.looked {
 		for _, i := range r.added {
 			if sight.Has(l.places[i]) {
-				v.resting = append(v.resting, seenRow{r.slots[i].id, i})
+				seen = append(seen, seenRow{r.slots[i].id, i})
 			}
 		}
 	} else {
 		for i, p := range l.places[:len(r.slots)] {
 			if sight.Has(p) && r.slots[i].used {
-				v.resting = append(v.resting, seenRow{r.slots[i].id, int32(i)})
+				seen = append(seen, seenRow{r.slots[i].id, int32(i)})
 			}
 		}
 	}
-	if v.looked = true; len(v.resting) > before {
-		slices.SortFunc(v.resting, func(a, b seenRow) int { return cmp.Compare(a.id, b.id) })
+	slices.SortFunc(seen, func(a, b seenRow) int { return cmp.Compare(a.id, b.id) })
+	v.resting, v.looked = mergeSeen(v.resting, seen), true
+	r.seen = seen
+}
+
+// mergeSeen inserts more rows into a list. Both ascend by id.
+func mergeSeen(list, more []seenRow) []seenRow {
+	i := len(list)
+	list = append(list, more...)
+	for j := len(more); j > 0; {
+		if i > 0 && list[i-1].id > more[j-1].id {
+			i--
+			list[i+j] = list[i]
+		} else {
+			j--
+			list[i+j] = more[j]
+		}
 	}
+	return list
 }
 
 // mergeSlots adds a square's resting rows to the loose ones that it sees.

@@ -142,33 +142,35 @@ func (m *Map[T]) index(s *Square[T]) {
 // until the next Begin. The caller calls Fit for each square, and frees what the dropped ones hold.
 func (m *Map[T]) SeeAll(things []Place) (squares, dropped []*Square[T]) {
 	m.drop()
-	if m.Cell == 0 {
-		for _, s := range m.squares {
-			s.Rows = s.Rows[:0]
-			for i := range things {
-				s.Rows = append(s.Rows, int32(i))
-			}
-		}
-		return m.squares, m.gone[len(m.gone)-m.dropped:]
-	}
 	for _, s := range m.squares {
 		s.Rows = s.Rows[:0]
 	}
-	reach := m.Reach + m.Cell/8 // of a player who may be a little outside
 	// From how many squares a thing may be seen: where that is more than there are, they are gone through instead.
-	side := int64(2*reach/m.Cell) + 2
-	few := side*side > int64(len(m.squares))
+	reach := m.Reach + m.Cell/8 // of a player who may be a little outside
+	if side := int64(2*reach/max(1, m.Cell)) + 2; m.Cell == 0 || side*side > int64(len(m.squares)) {
+		m.seeBySquare(things)
+	} else {
+		m.seeByThing(things, reach)
+	}
+	return m.squares, m.gone[len(m.gone)-m.dropped:]
+}
+
+func (m *Map[T]) seeBySquare(things []Place) {
+	for _, s := range m.squares {
+		sight, rows := m.Sight(s), s.Rows
+		for i, p := range things {
+			if sight.Has(p) {
+				rows = append(rows, int32(i))
+			}
+		}
+		s.Rows = rows
+	}
+}
+
+func (m *Map[T]) seeByThing(things []Place, reach int32) {
 	for i, p := range things {
 		x0, x1 := floor(sub(p.X, reach), m.Cell), floor(sub(p.X, -reach), m.Cell)
 		y0, y1 := floor(sub(p.Y, reach), m.Cell), floor(sub(p.Y, -reach), m.Cell)
-		if few {
-			for _, s := range m.squares {
-				if s.x >= x0 && s.x <= x1 && s.y >= y0 && s.y <= y1 {
-					s.Rows = append(s.Rows, int32(i))
-				}
-			}
-			continue
-		}
 		for x := x0; x <= x1; x++ {
 			for y := y0; y <= y1; y++ {
 				if s := m.at(x, y); s != nil {
@@ -177,7 +179,6 @@ func (m *Map[T]) SeeAll(things []Place) (squares, dropped []*Square[T]) {
 			}
 		}
 	}
-	return m.squares, m.gone[len(m.gone)-m.dropped:]
 }
 
 // Sight is the area in which things are seen from a square.

@@ -175,7 +175,8 @@ func TestPagesShowTheRecordedRun(t *testing.T) {
 	}
 	for _, name := range pageRows {
 		r, _ := parseRow(name)
-		newer := f.Peer == "" && (r.script || strings.HasPrefix(name, "peer/")) // than a run without the peer
+		// Those are newer than a run without the peer.
+		newer := f.Peer == "" && (r.script || name == predictionRow || strings.HasPrefix(name, "peer/"))
 		if len(f.Rows[name]) == 0 && !newer {
 			t.Errorf("the run lacks the row %s", name)
 		}

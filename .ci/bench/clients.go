@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -15,12 +16,15 @@ import (
 	"strings"
 )
 
-// The clients are measured without a server. The current checkout's benchmarks run on the client of each side. Figures
-// are microseconds, with names such as tiles/frame.
+// The current checkout's benchmarks run on the client of each side. Figures are microseconds, with names such as
+// tiles/frame. Only prediction is measured with a server, and per second.
 
 const (
-	webClientRow = "client/web"
-	goClientRow  = "client/go"
+	webClientRow  = "client/web"
+	goClientRow   = "client/go"
+	predictionRow = "client/prediction"
+
+	predictionBenchmark = "netcode/web/build/netcode/web/bench/prediction.js"
 
 	webBenchmark = "netcode/web/build/netcode/web/bench/frames.js"
 	goBenchmark  = "netcode/client/frame_bench_test.go"
@@ -57,6 +61,48 @@ func webFigures(out string) (sample, error) {
 		}
 	}
 	return got, got.hasShapes("frame", out)
+}
+
+// measurePrediction has two web clients play wilds beside 14 bots. One of them predicts.
+func measurePrediction(ctx context.Context, l *lab, s *side) (sample, error) {
+	built := l.path(s.name + "-predicted")
+	if _, err := os.Stat(built); err != nil {
+		if err := buildPredicted(ctx, l, s, built); err != nil {
+			return nil, errors.Join(err, os.RemoveAll(built))
+		}
+	}
+	out, err := output(ctx, l.root, nil, "node", predictionBenchmark,
+		filepath.Join(s.checkout, "netcode/web/dist/overtime.js"), built, "wilds", "14")
+	if err != nil {
+		return nil, err
+	}
+	got := sample{}
+	return got, json.Unmarshal([]byte(out), &got)
+}
+
+// buildPredicted builds wilds as its author would, with a side's program. That compiles the prediction module.
+func buildPredicted(ctx context.Context, l *lab, s *side, out string) error {
+	source, err := l.copyScript("wilds")
+	if err != nil {
+		return err
+	}
+	program := l.path(s.name + "-overtime")
+	for _, command := range [][]string{
+		{"make", "-C", l.root, scriptTools + "/.package-lock.json"},
+		{"go", "build", "-trimpath", "-ldflags", "-X 'main.checkout=" + s.checkout + "'", "-o", program, "./cmd/overtime"},
+		{program, "build", source, "--out", out},
+	} {
+		if _, err := output(ctx, s.checkout, nil, command...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func predictionTable(got *result) string {
+	t := newTable("without prediction, µs/s", "with prediction, µs/s", "ratio")
+	t.add(got.or(whole(got.median("without"), "")), whole(got.median("predicting"), ""), number(got.median("ratio")))
+	return t.String()
 }
 
 func measureGoClient(ctx context.Context, l *lab, s *side) (sample, error) {
@@ -112,7 +158,7 @@ func clientTable(all results) string {
 // clientComparison lists every figure of the clients on both sides. It is empty if they were not measured.
 func clientComparison(current, base results) string {
 	t, empty := newTable("row", "figure", "current ÷ base", "base µs", "current µs"), true
-	for _, name := range []string{webClientRow, goClientRow} {
+	for _, name := range []string{webClientRow, goClientRow, predictionRow} {
 		now, was := current[name], base[name]
 		if now == nil {
 			continue

@@ -119,14 +119,8 @@ func (w workload) compileScript(ctx context.Context, l *lab, s *side) error {
 	if _, err := os.Stat(out); !w.script || err == nil {
 		return nil
 	}
-	source, err := os.MkdirTemp(l.dir, "source-")
+	source, err := l.copyScript(w.game)
 	if err != nil {
-		return err
-	}
-	if err := errors.Join(
-		os.CopyFS(source, os.DirFS(filepath.Join(l.root, ".ci/bench", w.game))),
-		os.Symlink(filepath.Join(l.root, scriptTools), filepath.Join(source, "node_modules")),
-	); err != nil {
 		return err
 	}
 	_, err = output(ctx, l.dir, nil, s.templates, "compile", toJSON(map[string]any{"Source": source, "Script": out}))
@@ -134,6 +128,18 @@ func (w workload) compileScript(ctx context.Context, l *lab, s *side) error {
 		return errors.Join(err, os.RemoveAll(out))
 	}
 	return nil
+}
+
+// copyScript returns a new folder with the source of a game in TypeScript, and with its packages.
+func (l *lab) copyScript(game string) (string, error) {
+	source, err := os.MkdirTemp(l.dir, "source-")
+	if err != nil {
+		return "", err
+	}
+	return source, errors.Join(
+		os.CopyFS(source, os.DirFS(filepath.Join(l.root, ".ci/bench", game))),
+		os.Symlink(filepath.Join(l.root, scriptTools), filepath.Join(source, "node_modules")),
+	)
 }
 
 func gamesTable(all results) string {

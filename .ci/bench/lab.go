@@ -68,7 +68,7 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 			c = []string{"make", colyseusFolder + "/node_modules/.package-lock.json"}
 		case r.script:
 			c = []string{"make", scriptTools + "/.package-lock.json"}
-		case r.name == webClientRow:
+		case r.name == webClientRow, r.name == predictionRow:
 			c = []string{filepath.Join(l.root, ".ci/web"), "build"}
 		case r.test.pkg != "":
 			c = []string{"go", "test", "-c", "-trimpath", "-o", r.test.binary(l), "./" + r.test.pkg}

@@ -101,6 +101,7 @@ func (f figures) sections() map[string]string {
 		"world":     worldTable(all),
 		"idle":      idleTable(all["idle/3"]),
 		"clients":   clientTable(all),
+		"predicted": predictionTable(all[predictionRow]),
 		"failover":  failoverTable(all),
 		"hits":      hitsTable(all["hits"]),
 		"loss":      paragraph(f.LossAbout) + lossTable(f.Loss),

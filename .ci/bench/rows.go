@@ -41,7 +41,7 @@ var arenaRows = []string{
 
 // pageRows are what the pages show.
 var pageRows = slices.Concat(gameRows(), rowNames(peerRows()), arenaRows, shownWorldRows(), []string{
-	"idle/3", "failover/kill", "failover/stop", webClientRow, goClientRow, "hits",
+	"idle/3", "failover/kill", "failover/stop", webClientRow, goClientRow, predictionRow, "hits",
 })
 
 // standardRows are all rows that have a name of their own. Those that no page shows help to judge a change.
@@ -179,6 +179,8 @@ func parseRow(name string) (r row, ok bool) {
 		return row{name: name, measure: measureWebClient, once: true, compared: true}, true
 	} else if name == goClientRow {
 		return row{name: name, measure: measureGoClient, once: true, compared: true}, true
+	} else if name == predictionRow {
+		return row{name: name, measure: measurePrediction, compared: true}, true
 	} else if name == "loss" {
 		return row{name: name, measure: packetLoss, once: true}, true
 	} else if t, ok := goTests[name]; ok {

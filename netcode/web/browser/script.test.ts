@@ -151,6 +151,44 @@ test('overtime dev predicts with the handlers that were saved last', async (t) =
   await says('no client-side prediction: speeds is imported from ./speed.server.ts');
 });
 
+const MILL = `import * as o from 'overtime/game';
+const place = o.float.show('linear,scale=100');
+const Player = o.struct('Player', { number: o.uint32.show('player'), x: place, y: place });
+const gears = o.list(o.struct('Gear', { phase: o.float.show('scale=10') })).show('all');
+class Match extends o.struct('Match', {
+  players: o.list(Player).show('predict'), turning: gears, resting: gears, fixed: gears, unused: gears,
+  turns: o.collection(o.uint32, o.int32).show('all'), ticks: o.int32.show('all'),
+}) {
+  wind() { return this.turning[0].phase * this.fixed[0].phase + (this.turns.get(1) ?? 0) / 10 + (this.ticks % 2) / 2; }
+}
+export default o.rules(Match, {
+  def: { name: 'mill', version: 1 },
+  start(m) { for (const key of Object.keys(m).slice(1, 5)) m[key] = [{ phase: key.length / 13 }]; },
+  join(m, _, p) { m.players.push(Player({ number: p.number })); },
+  input: o.input(o.struct('Input', { x: o.float, y: o.float }), (m, _, number, { x, y }) => {
+    const p = m.players.find((other) => other.number === number);
+    if (p) [p.x, p.y] = [p.x + 10 * x + m.wind(), p.y + 10 * y];
+  }),
+  step(m, t) {
+    const { turning, resting } = t.n % 5 === 0 ? { ...m } : m;
+    turning[0].phase = (turning[0].phase + 0.27) % 1;
+    if (t.n % 3 === 0) [m.turning, m.resting] = [resting, turning];
+    if (t.n % 2 === 0) m.turns.set(1, t.n % 7);
+    m.ticks++;
+  },
+});`;
+
+// A predicted tick gets the fields of the state one by one, and returns only those that it has changed.
+test('a movement is predicted that depends on fields which are changed, rounded, swapped or only read', async (t) => {
+  const tab = await play(t, tool, buildScript(t, { 'game.ts': MILL }));
+  await until('a walk with few corrections', async () => {
+    const got = await walk(tab);
+    t.diagnostic(JSON.stringify(got));
+    return got.ahead > 60 && got.corrections <= 15;
+  }, 240_000);
+  assert.deepEqual([tab.problems, await warningsOf(tab)], [[], '']);
+});
+
 const SECRETS = `import * as o from 'overtime/game';
 export const word = 'swordfish';
 export const Fuse = o.struct('Fuse', {});

@@ -58,6 +58,27 @@ func TestLagCompensationAndViewpoints(t *testing.T) {
 	}
 }
 
+func TestLagIsAskedOnceForEachPlayer(t *testing.T) {
+	t.Parallel()
+	var questions, sent int
+	sim := newSim(t, traffic{questions: &questions, bytes: &sent}.gameOf(start(t, `
+const Target = o.struct('Target', { id: o.uint32.show('id') });
+const Match = o.struct('Match', { targets: o.list(Target).show('past') });
+export default o.rules(Match, { def: { name: 'g', version: 1, hz: 10 },
+  input: o.input(o.struct('Input', { fire: o.bool }), () => {}),
+  step(m, t) { t.log([1, 2, 1, 2].map((p) => t.lag(p)) + ' of ' + t.saw(1, Target, m.targets).length); },
+});`)), 2)
+	sim.Run(20)
+	sim.Input(1, game.Input{Seen: 20})
+	sim.Input(2, game.Input{Seen: 19})
+	questions = 0
+	sim.Step()
+	expectLogged(t, sim, "0.1,0.2,0.1,0.2 of 0")
+	if questions != 2 {
+		t.Errorf("%d questions", questions)
+	}
+}
+
 func TestAShotAfterAMoveIsFound(t *testing.T) {
 	t.Parallel()
 	entry, built := writeGame(t, `

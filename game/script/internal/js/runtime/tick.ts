@@ -64,6 +64,7 @@ export class RunningTick implements Tick, Sender {
   readonly #date: number;
   #nextID: number; // 0 if only the host can tell
   #roster: Uint8Array | ReturnType<typeof readRoster>;
+  #lags: Map<number, number> | undefined; // by player, for this request
 
   constructor(link: Link, state: unknown, from: Reader) {
     this.#link = link;
@@ -84,6 +85,7 @@ export class RunningTick implements Tick, Sender {
   /** Copies what is still in the request's memory, which the next request reuses. */
   outlast(): void {
     this.#present();
+    this.#lags = undefined;
   }
 
   /** Returns what `Date.now` does: the date, or without a clock the time since the match began. */
@@ -136,7 +138,11 @@ export class RunningTick implements Tick, Sender {
   }
 
   lag(player: number): number {
-    return this.#link.ask(Item.AskLag, (to) => to.uint32(whole(player, 'the player'))).float64();
+    const lags = (this.#lags ??= new Map<number, number>());
+    if (!lags.has(player)) {
+      lags.set(player, this.#link.ask(Item.AskLag, (to) => to.uint32(whole(player, 'the player'))).float64());
+    }
+    return lags.get(player)!;
   }
 
   saw<T>(player: number, type: Type<T>, element: T): T;
@@ -147,6 +153,7 @@ export class RunningTick implements Tick, Sender {
     if (index === 0) throw new TypeError('t.saw takes a player, a struct of the state, and a value or a list of it');
     const codec = link.program.codecOf(type);
     const elements = Array.isArray(seen) ? seen : [seen];
+    if (elements.length === 0) return [];
     const ask = (hasState: boolean): Reader =>
       link.ask(Item.AskSaw, (to) => {
         to.uint32(whole(player, 'the player'));

@@ -66,9 +66,16 @@ func TestATickPaysForWhatItReads(t *testing.T) {
 	measure("a tick at rest", 0, 200, sim.Step)
 	measure("a first read", 10, 5000, func() { call(sim, "read", "10") })
 	measure("reading it again", 0, 20*5000, func() { sim.Run(20) })
+	measure("reading it now and then", 0, 40*5000, func() {
+		for range 3 {
+			call(sim, "read", "0")
+			sim.Run(10)
+			call(sim, "read", "10")
+		}
+	})
 	call(sim, "read", "0")
-	measure("a loop", 8, 300_000, func() { expect(t, sim, "sum", "{}", "[20210,49]") })
-	sim.Run(5)
+	measure("a loop", 8, 300_000, func() { expect(t, sim, "sum", "{}", "[20240,121]") })
+	sim.Run(25)
 	measure("a tick at rest again", 0, 200, sim.Step)
 	if id := sim.NewID(); id != 2*sim.Tick+2 {
 		t.Errorf("the host's next id after %d ticks is %d", sim.Tick, id)

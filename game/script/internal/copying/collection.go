@@ -98,18 +98,22 @@ func (w *Writer) Reset() {
 
 // A Run names some adjacent leaves of a collection.
 type Run struct {
-	Leaves int
-
 	handle uint32
 	typ    *Type
 	from   Pointer // a key in the first leaf; nil for the lowest
+	leaves int
+
+	// Leaves never change, so a run of one keeps its last copy for as long as the collection has that leaf.
+	copied []byte
+	leaf   dynamic.Leaf
+	within dynamic.Pages // the last collection that had it
 }
 
 // Run reads the question for a run of a collection that r.Sent has written.
 func (r *Reader) Run() Run {
-	run := Run{handle: r.Uint32(), Leaves: int(r.Uint32())}
+	run := Run{handle: r.Uint32(), leaves: int(r.Uint32())}
 	s := r.Sent.snapshot(run.handle)
-	if s == nil || run.Leaves < 1 {
+	if s == nil || run.leaves < 1 {
 		panic(ErrMalformed)
 	}
 	run.typ = s.typ
@@ -122,17 +126,40 @@ func (r *Reader) Run() Run {
 
 // Run appends the handle of a run, and then its elements and its two optional bounds, which a reader can skip. The run
 // may be that of another Writer. If this one has no such collection under that handle, Run returns false.
-func (w *Writer) Run(run Run) bool {
+func (w *Writer) Run(run *Run) bool {
 	s := w.snapshot(run.handle)
 	if s == nil || s.typ != run.typ {
 		return false
 	}
-	t := s.typ
 	w.Uint32(run.handle)
+	if run.leaves > 1 {
+		run.write(w, s)
+		return true
+	}
+	leaf := run.leaf
+	if s.pages != run.within {
+		leaf = s.typ.collection.Leaf(&s.pages, run.from)
+	}
+	if leaf == run.leaf {
+		run.within = s.pages
+		w.Bytes = append(w.Bytes, run.copied...)
+		return true
+	}
+	start, handles := len(w.Bytes), len(w.collections)
+	run.write(w, s)
+	if len(w.collections) == handles { // those of nested collections are valid only for this Writer
+		run.copied = append(run.copied[:0], w.Bytes[start:]...)
+		run.leaf, run.within = leaf, s.pages
+	}
+	return true
+}
+
+func (run *Run) write(w *Writer, s *snapshot) {
+	t := s.typ
 	w.Sized(func() {
 		var low, high Pointer
 		w.Sized(func() {
-			low, high = t.eachInRun(&s.pages, run.from, run.Leaves, func(key, elem Pointer) {
+			low, high = t.eachInRun(&s.pages, run.from, run.leaves, func(key, elem Pointer) {
 				t.Key.Write(w, key)
 				w.Sized(func() { t.Elem.Write(w, elem) })
 			})
@@ -144,5 +171,4 @@ func (w *Writer) Run(run Run) bool {
 			}
 		}
 	})
-	return true
 }

@@ -261,7 +261,7 @@ func (r *response) item(item uint8) {
 	case itemState:
 		r.State.Read(in, r.script.state)
 	case itemUsedRun:
-		(*r.recent)[in.Uint32()].unused = 0
+		(*r.recent)[in.Uint32()].wasted = 0
 	case itemBots:
 		r.script.known.bots = new(in.Uint32())
 	case itemResult:

@@ -6,11 +6,12 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 )
 
-// An engine keeps nothing of a collection, and a question costs as much as sending some twenty leaves. Most ticks read
-// what the last one has read, so those runs are sent with the state. That changes only how many questions are asked.
+// An engine keeps nothing of a collection. Most ticks read what the last ones have read, so those runs are sent with
+// the state, until that has wasted as much as a question costs. That changes only how many questions are asked.
 const (
-	leafSessions = 4    // for how many sessions a single leaf is sent in vain; a longer run is sent in vain once
-	maxRecent    = 4096 // further runs are asked for each time
+	questionCost = 16 << 10 // in bytes
+	leastRunCost = 800      // likewise
+	maxRecent    = 4096     // further runs are asked for each time
 )
 
 // recent has the runs of collections that the last sessions of some kind have read.
@@ -18,7 +19,7 @@ type recent []recentRun
 
 type recentRun struct {
 	copying.Run
-	unused int // sessions
+	wasted int // bytes since it was last read
 }
 
 // writeState appends a state, and then the recent runs of its collections.
@@ -32,9 +33,11 @@ func (x *exchange) writeState(state unsafe.Pointer) {
 	}
 	kept := all[:0]
 	w.Sized(func() {
-		for _, run := range all {
-			if run.unused < max(1, leafSessions/run.Leaves) && w.Run(run.Run) {
-				kept = append(kept, recentRun{run.Run, run.unused + 1})
+		for i := range all {
+			run, start := &all[i], len(w.Bytes)
+			if run.wasted < questionCost && w.Run(&run.Run) {
+				run.wasted += max(len(w.Bytes)-start, leastRunCost)
+				kept = append(kept, *run)
 			}
 		}
 	})
@@ -45,7 +48,7 @@ func (x *exchange) writeState(state unsafe.Pointer) {
 // answerRun answers itemAskRun.
 func (r *response) answerRun() {
 	run := r.reader.Run()
-	r.request.Run(run)
+	r.request.Run(&run)
 	if len(*r.recent) < maxRecent {
 		*r.recent = append(*r.recent, recentRun{Run: run})
 	}

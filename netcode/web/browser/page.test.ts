@@ -19,7 +19,7 @@ let page: Tab;
 let watcher: Client;
 
 before(async () => {
-  server = await Server.start(6);
+  server = await Server.start(6, { OVERTIME_DURABLE: 'false' }); // so that a crash loses the match
   page = await openTab();
 });
 

@@ -102,7 +102,7 @@ export class Server {
     }
   }
 
-  /** Kills the process without warning and starts another in its place, which knows none of its matches. */
+  /** Kills the process without warning and starts another in its place, with the same data folder. */
   async crash(): Promise<void> {
     await this.end('SIGKILL');
     await this.run();

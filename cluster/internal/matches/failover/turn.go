@@ -14,6 +14,9 @@ import (
 // longestWait is how long a group's goroutine waits if nothing is due, in ms.
 const longestWait = 60_000
 
+// timerMargin is how long before its time a group's timer is put off if nothing will be due then, in ms.
+const timerMargin = 250
+
 // run is the group's goroutine. It ends with the node, or when the match is long over.
 func (g *group) run() {
 	defer g.end()
@@ -54,10 +57,11 @@ func (g *group) await() {
 	g.turn.Lock()
 }
 
-// setTimer makes sure that the goroutine wakes by its deadline. Every tick moves that deadline, so the timer is left
-// to fire early.
+// setTimer makes sure that the goroutine wakes by its deadline. Every tick moves that deadline, so the timer follows it
+// only when it is about to fire in vain.
 func (g *group) setTimer(now int64) {
-	if at := min(g.deadline(), now+longestWait); at < g.wakesAt || g.wakesAt <= now {
+	at := min(g.deadline(), now+longestWait)
+	if at < g.wakesAt || g.wakesAt <= now || at > g.wakesAt && g.wakesAt <= now+timerMargin {
 		g.wakesAt = at
 		g.timer.Reset(time.Duration(at-now) * time.Millisecond)
 	}

@@ -3,6 +3,7 @@ package failover
 import (
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
@@ -37,6 +38,51 @@ func TestSteadyTicksDoNotWakeTheGroup(t *testing.T) {
 		if g.released != tick || len(g.inbox.wake) > 0 || allocations > 0 {
 			t.Errorf("tick %d of %d is released, with %d wake-ups and %v allocations", g.released, tick,
 				len(g.inbox.wake), allocations)
+		}
+	})
+}
+
+// protectedOwner is waitingOwner in epoch 2, with standby n2 and witness n3, and with tick 1 released.
+func protectedOwner(t *testing.T) *group {
+	g := waitingOwner(t)
+	receive := func(m guard.Message, from ...string) {
+		for _, node := range from {
+			g.guard.Receive(g.now(), node, &m)
+		}
+	}
+	g.guard.Logged(g.now(), 1)
+	g.guard.Offer(g.now(), "n2", "n3")
+	receive(guard.Message{Kind: guard.KindEnlisted, Epoch: 1}, "n2", "n3")
+	receive(guard.Message{Kind: guard.KindJack, Epoch: 1, Tenure: 1, Index: 1}, "n2")
+	receive(guard.Message{Kind: guard.KindTold, Epoch: 2}, "n2", "n3")
+	receive(guard.Message{Kind: guard.KindJack, Epoch: 2, Tenure: 1, Index: 1}, "n2")
+	time.Sleep(2 * time.Second)
+	g.guard.Tick(g.now()) // ends the timers of the enlistment
+	g.guard.Actions()
+	if r := g.guard.Record(); !r.Protected {
+		t.Fatalf("the match is not protected: %+v", r)
+	}
+	return g
+}
+
+func TestTimerFiresOnlyIfTheStandbyStalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, tick := protectedOwner(t), uint32(2)
+		for ; tick < 150; tick++ {
+			g.log(tick)
+			time.Sleep(3 * time.Millisecond)
+			ack := guard.Message{Kind: guard.KindJack, Epoch: 2, Tenure: 1, Index: tick}
+			g.f.Message("n2", KindOwnership, guard.Append(nil, "m1", &ack))
+			time.Sleep(30 * time.Millisecond)
+			if g.released != tick || len(g.inbox.wake) > 0 {
+				t.Fatalf("tick %d of %d is released, with %d wake-ups", g.released, tick, len(g.inbox.wake))
+			}
+		}
+		g.log(tick)
+		time.Sleep(time.Duration(g.guard.Deadline()-g.now()) * time.Millisecond)
+		synctest.Wait()
+		if len(g.inbox.wake) == 0 {
+			t.Error("the group sleeps through its standby's deadline")
 		}
 	})
 }

@@ -263,7 +263,7 @@ func (g *group) own(from *replica.Handover, start starter) error {
 		g.source = nil
 		return err
 	}
-	g.running, g.ownerTerm = h, ownerTerm{}
+	g.running, g.ownerTerm = h, ownerTerm{interval: time.Second / time.Duration(h.Config().Hz)}
 	g.noteMode()
 	g.f.cfg.Memory.Started(g.match, h.StateSize())
 	return nil
@@ -277,7 +277,7 @@ func (g *group) newSource(h journal.Header, l guard.List, exact bool, from *repl
 	g.format = h.Format
 	g.source, err = replica.NewSource(replica.SourceConfig{
 		Match: g.match, Header: h, Epoch: l.Epoch, Since: l.Since, Exact: exact, From: from, Config: g.encodeOrigin(),
-		Out:  func(peer string, msg []byte) bool { return g.f.peers.Send(peer, KindJournal, msg) == nil },
+		Out:  g.f.sendJournal,
 		Bulk: func(peer string, snapshot []byte) { g.f.sendSnapshot(g, peer, snapshot) }, Stats: g.stats,
 	})
 	return err

@@ -23,7 +23,7 @@ type group struct {
 	f     *Failover
 	match string
 	inbox inbox
-	hold  *link.Hold // from the arrival of a tick until it is acknowledged
+	hold  link.Hold // from the arrival of a tick until it is acknowledged
 	stats *replica.Stats
 	began time.Time
 	done  chan struct{} // closed when the goroutine has ended
@@ -40,6 +40,7 @@ type group struct {
 
 	ownerTerm
 	guard            *guard.Guard
+	sharedEpoch      uint32            // of members
 	postponed        []guard.Action    // see handleNow
 	timer            *time.Timer       // rings the inbox
 	wakesAt          int64             // when it fires
@@ -77,18 +78,19 @@ type group struct {
 
 // ownerTerm is what an owner has noticed since it took the match over. A node may own a match several times.
 type ownerTerm struct {
-	logged         uint32       // last tick sent to the standby; a quiet match may have stepped further
-	released       uint32       // last tick released
-	caughtUpAt     int64        // when all that was stepped had been released, last
-	redirectedAt   int64        // caughtUpAt, when players were sent away last
-	offered        [2]string    // standby and witness that were offered last
-	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
-	releasing      bool         // the match is to stop with this node, and takes no new members
-	awaitsLoad     bool         // see waitForLoading
-	refusedBy      []string     // the nodes that could not load the match
-	resigned       resigners    // the last members that gave up these seats
-	delay          standbyDelay // of the standby
-	pacer          pacer        // of moves
+	interval       time.Duration // between two ticks
+	logged         uint32        // last tick sent to the standby; a quiet match may have stepped further
+	released       uint32        // last tick released
+	caughtUpAt     int64         // when all that was stepped had been released, last
+	redirectedAt   int64         // caughtUpAt, when players were sent away last
+	offered        [2]string     // standby and witness that were offered last
+	noWitnessSince int64         // since when there is no node in place of a witness that is lost; 0: there is one
+	releasing      bool          // the match is to stop with this node, and takes no new members
+	awaitsLoad     bool          // see waitForLoading
+	refusedBy      []string      // the nodes that could not load the match
+	resigned       resigners     // the last members that gave up these seats
+	delay          standbyDelay  // of the standby
+	pacer          pacer         // of moves
 	help           candidateHelp
 	failedCheck    error // see host.Protection.AfterCheck
 }
@@ -101,7 +103,7 @@ const (
 
 func (f *Failover) newGroup(match string) *group {
 	g := &group{
-		f: f, match: match, inbox: newInbox(), hold: f.cfg.Cork.NewHold(), began: f.peers.Began(), done: make(chan struct{}),
+		f: f, match: match, inbox: newInbox(), hold: *f.cfg.Cork.NewHold(), began: f.peers.Began(), done: make(chan struct{}),
 		watched: map[string]func(){}, standbyBackoff: standbyBackoff{}, stats: &f.replicas[rand.N(len(f.replicas))],
 	}
 	g.timer = time.AfterFunc(time.Hour, g.inbox.ring)

@@ -43,7 +43,7 @@ func (g *group) dropSlowStandby() {
 
 // lookAtStandby returns for how long the standby of the running match has been behind.
 func (g *group) lookAtStandby(now int64) (delay int64) {
-	return g.delay.look(now, max(stallPause, 3000/int64(g.running.Config().Hz)))
+	return g.delay.look(now, max(stallPause, (3*g.interval).Milliseconds()))
 }
 
 // allowance is how much longer this node waits for others, in ms, because it is short of CPU itself.

@@ -93,6 +93,7 @@ func (m *Match) awaitTurn(now time.Duration) time.Duration {
 		m.flush()
 		m.look()
 	}
+	m.memory.Fetch(m.addMemory) // other matches have run meanwhile
 	return time.Since(m.began)
 }
 

@@ -14,7 +14,7 @@ const rules = predicts === 'true';
 // A browser does not spend the page's time on compression.
 const socket = (url: string, protocol: string) =>
   new WebSocket(url, protocol, { perMessageDeflate: false }) as overtime.SocketLike;
-const client = connect({ ...(await quickplay(server!)), rules, socket });
+const client = connect({ ...(await quickplay(server!)), rules, socket, log: false });
 const match = bind(client);
 const began = performance.now();
 match.input(() => { // a game ignores the fields that it lacks
@@ -22,14 +22,17 @@ match.input(() => { // a game ignores the fields that it lacks
   return { x: Math.cos(seconds), y: Math.sin(seconds), aim: seconds % Math.PI, fire: seconds % 2 < 1 };
 });
 
+/** Like a browser, it leaves out the frames for which it is too late. */
 async function draw(ms: number): Promise<void> {
-  const start = performance.now();
-  for (let due = start; due < start + ms; due += FRAME_MS) {
+  let due = performance.now();
+  for (const end = due + ms; due < end; ) {
     await sleep(Math.max(0, due - performance.now()));
     match.frame();
+    due = Math.max(due + FRAME_MS, performance.now());
   }
 }
 
+for (let seconds = 0; rules && !client.foresight && seconds < 60; seconds++) await draw(1000); // the module loads
 await draw(Number(warmup));
 const before = process.cpuUsage();
 await draw(Number(window));

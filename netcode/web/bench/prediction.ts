@@ -2,7 +2,6 @@
 // overtime.js, and BUILD is what overtime build has made of a game in TypeScript. Both clients play in the same match
 // at the same time, with so many bots. It prints one line of JSON, in µs per second.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -23,6 +22,8 @@ if (bots === undefined) {
 const [port, delayedPort] = [await freePort(), await freePort()];
 const [direct, admin] = [`127.0.0.1:${port}`, `127.0.0.1:${await freePort()}`];
 const children: ChildProcess[] = [];
+process.on('exit', () => children.forEach((child) => child.kill('SIGKILL')));
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 function overtime(...args: string[]): ChildProcess {
   const child = spawn(join(resolve(build), 'overtime'), args, { cwd: build, stdio: ['ignore', 'ignore', 'pipe'] });
@@ -42,7 +43,7 @@ async function serve(): Promise<void> {
 /** Resolves once the bots play in a match that has two more seats. */
 async function startBots(): Promise<void> {
   const { stderr } = overtime('bots', '--target', `http://${direct}`, '--admin', `http://${admin}`, '--game', game,
-    '--players', bots!, '--open', '2', '--duration', `${2 * (WARMUP_MS + WINDOW_MS)}ms`);
+    '--players', bots!, '--open', '2', '--duration', '3m');
   let said = '';
   for await (const text of stderr!.iterator({ destroyOnReturn: false })) {
     if (/^counting/m.test((said += text))) return void stderr!.resume();
@@ -62,14 +63,8 @@ async function play(predicts: boolean): Promise<number> {
 
 const network = new Network();
 network.delayMs = ROUND_TRIP_MS / 2;
-try {
-  await network.link(delayedPort, port);
-  await serve();
-  await startBots();
-  const [without, predicting] = await Promise.all([play(false), play(true)]);
-  console.log(JSON.stringify({ without, predicting, ratio: predicting / without }));
-} finally {
-  network.close();
-  const running = children.filter((child) => child.exitCode === null && child.signalCode === null);
-  await Promise.all(running.map((child) => (child.kill('SIGKILL'), once(child, 'exit'))));
-}
+await network.link(delayedPort, port);
+await serve();
+await startBots();
+const [without, predicting] = await Promise.all([play(false), play(true)]);
+process.stdout.write(`${JSON.stringify({ without, predicting, ratio: predicting / without })}\n`, () => process.exit());

@@ -17,7 +17,7 @@ FAULT    ?= kill
 BROWSER  ?= chromium
 MODULE   := github.com/overtime-server/overtime
 RULES    := ./game/arena ./game/tag
-GODIRS   := cmd game internal netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm .ci/statements .ci/watchdog
+GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm .ci/statements .ci/watchdog
 PURE     := game|behavior|codec|contest|pending|structs|dungeon|shooter|level|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := NoAbsencePaysOrPunishesOthers|SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|SimCrashAtEveryMessage|Sim.*AreCollected|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 

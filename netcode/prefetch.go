@@ -1,6 +1,6 @@
 package netcode
 
-import "github.com/overtime-server/overtime/internal/prefetch"
+import "github.com/overtime-server/overtime/game/prefetch"
 
 // addMemory adds what reading from the members and writing to them use in every tick. The fan-out prefetches its own.
 func (m *Match) addMemory(s *prefetch.Set) {

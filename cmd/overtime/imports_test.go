@@ -33,7 +33,7 @@ var (
 	remote = []string{"net", "os", "syscall", "log", "math/rand", "crypto/rand"}
 )
 
-const prefetch = "internal/prefetch"
+const prefetch = "game/prefetch"
 const script = "game/script/internal"
 const translate = "cmd/overtime/internal/translate"
 

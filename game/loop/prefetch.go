@@ -2,7 +2,7 @@ package loop
 
 import (
 	"github.com/overtime-server/overtime/game/internal/running"
-	"github.com/overtime-server/overtime/internal/prefetch"
+	"github.com/overtime-server/overtime/game/prefetch"
 )
 
 // addMemory adds what every tick uses, besides what the core and the sink prefetch themselves.

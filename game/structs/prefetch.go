@@ -2,7 +2,7 @@
 
 package structs
 
-import "github.com/overtime-server/overtime/internal/prefetch"
+import "github.com/overtime-server/overtime/game/prefetch"
 
 // AddMemory implements running.Match.
 func (m *match) AddMemory(s *prefetch.Set) {

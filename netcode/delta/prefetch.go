@@ -1,6 +1,6 @@
 package delta
 
-import "github.com/overtime-server/overtime/internal/prefetch"
+import "github.com/overtime-server/overtime/game/prefetch"
 
 // AddMemory adds what coding rows uses of the tables.
 func (t *Tables) AddMemory(s *prefetch.Set) {

@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/internal/prefetch"
+	"github.com/overtime-server/overtime/game/prefetch"
 )
 
 // Match is a match of package structs. Its methods belong to the goroutine that steps it, and are called between Steps.

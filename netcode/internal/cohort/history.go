@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"sync"
 
-	"github.com/overtime-server/overtime/internal/prefetch"
+	"github.com/overtime-server/overtime/game/prefetch"
 	"github.com/overtime-server/overtime/netcode/internal/fixedcode"
 )
 

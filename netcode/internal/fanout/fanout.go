@@ -6,7 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
-	"github.com/overtime-server/overtime/internal/prefetch"
+	"github.com/overtime-server/overtime/game/prefetch"
 	"github.com/overtime-server/overtime/netcode/delta"
 	"github.com/overtime-server/overtime/netcode/internal/cohort"
 	"github.com/overtime-server/overtime/netcode/internal/pace"

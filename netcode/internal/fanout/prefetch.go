@@ -1,6 +1,6 @@
 package fanout
 
-import "github.com/overtime-server/overtime/internal/prefetch"
+import "github.com/overtime-server/overtime/game/prefetch"
 
 // prefetch asks for the memory that a state frame will use.
 func (f *Fanout) prefetch() {

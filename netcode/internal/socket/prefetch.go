@@ -1,6 +1,6 @@
 package socket
 
-import "github.com/overtime-server/overtime/internal/prefetch"
+import "github.com/overtime-server/overtime/game/prefetch"
 
 // AddMemory adds what every read and write uses. Any goroutine, after Start.
 func (c *Conn) AddMemory(s *prefetch.Set) {

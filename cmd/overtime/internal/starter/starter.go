@@ -184,8 +184,8 @@ func (g *Game) Write() error {
 		}
 	}
 	if g.Copy {
-		for _, name := range []string{"bots", "cluster", "cmd", "game", "internal", "netcode", "schema", "go.mod",
-			"go.sum", "LICENSE"} {
+		for _, name := range []string{"bots", "cluster", "cmd", "game", "netcode", "schema", "go.mod", "go.sum",
+			"LICENSE"} {
 			if err := g.copy(name, path.Join(CopyDir, name)); err != nil {
 				return err
 			}

@@ -1,8 +1,9 @@
-// Package prefetch asks the processor to load memory into its cache before that is needed.
+// Package prefetch asks the processor to load memory into its cache before that is needed. It is for the server, and is
+// no part of the API for authors.
 //
 // Between two ticks of a match, the node runs all its other matches, so a tick finds little of its memory in the cache.
-// Following its pointers, it would wait for more than a hundred cache lines, one after another. Requested together, they
-// arrive in parallel.
+// Following its pointers, it would wait for more than a hundred cache lines, one after another. Requested together,
+// they arrive in parallel.
 //
 // A prefetch is only a hint: a program cannot observe it, and it cannot fail. So an address may be out of date, or
 // belong to another goroutine, and memory that is left out only costs time. The package does nothing except on amd64

@@ -24,9 +24,8 @@ func (g *group) shareList() {
 	case g.guard.Role() == guard.RoleNone:
 		g.members.Store(nil)
 		g.setRetired(g.retired || shared != nil)
-	case shared == nil || g.sharedEpoch != l.Epoch:
+	case shared == nil || shared.Epoch != l.Epoch:
 		g.members.Store(new(l))
-		g.sharedEpoch = l.Epoch
 		g.setRetired(false)
 	}
 }
@@ -49,7 +48,7 @@ func (g *group) releaseTicks(now int64, tick uint32) {
 	l := g.guard.List()
 	awaited := g.released == 0 && l.Since != l.Epoch // the first standby has just caught up, as a candidate
 	g.released = tick
-	if awaited || tick >= g.logged || tick+g.patience() >= g.logged {
+	if awaited || tick+g.patience() >= g.logged {
 		g.caughtUpAt = now
 		g.delay.caughtUp(now)
 	}

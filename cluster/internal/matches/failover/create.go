@@ -277,7 +277,7 @@ func (g *group) newSource(h journal.Header, l guard.List, exact bool, from *repl
 	g.format = h.Format
 	g.source, err = replica.NewSource(replica.SourceConfig{
 		Match: g.match, Header: h, Epoch: l.Epoch, Since: l.Since, Exact: exact, From: from, Config: g.encodeOrigin(),
-		Out:  g.f.sendJournal,
+		Out:  func(peer string, msg []byte) bool { return g.f.peers.Send(peer, KindJournal, msg) == nil },
 		Bulk: func(peer string, snapshot []byte) { g.f.sendSnapshot(g, peer, snapshot) }, Stats: g.stats,
 	})
 	return err

@@ -52,8 +52,6 @@ type Failover struct {
 	calls     chan struct{} // the same for small ones
 	drains    drains        // locks itself
 
-	sendJournal func(peer string, msg []byte) bool // replica.SourceConfig.Out; shared, so that it stays in the cache
-
 	leaving atomic.Bool // Leave has been called
 	late    atomic.Bool // and has no time left to migrate another match
 
@@ -73,9 +71,10 @@ type Failover struct {
 	rebalanced, rebalancedCopies, rebalanceFailures atomic.Uint64 // moves of Rebalance
 
 	replicas [64]replica.Stats // each group counts in one, so that cores seldom share a counter
-	groups   groupTable        // changed only with mu held
+	groups   sync.Map          // match → *group; changed only with mu held
 
 	mu    sync.Mutex // guards the following
+	count int        // of groups
 	book  guard.Book
 	swept int64 // when the book was freed of what is too old, in ms
 }
@@ -86,7 +85,6 @@ func New(cfg Config) *Failover {
 		cfg: cfg, self: cfg.Peers.ID(), log: cfg.Log, peers: cfg.Peers, router: cfg.Router, host: cfg.Host, scheduler: cfg.Scheduler,
 		transfers: make(chan struct{}, transfersAtOnce), calls: make(chan struct{}, callsAtOnce),
 	}
-	f.sendJournal = func(peer string, msg []byte) bool { return f.peers.Send(peer, KindJournal, msg) == nil }
 	f.router.UseLocal(f)
 	return f
 }
@@ -163,11 +161,22 @@ func (f *Failover) Ended(match string, epoch uint32) {
 	}
 }
 
-func (f *Failover) get(match []byte) *group { return f.groups.get(match) }
+func (f *Failover) get(match []byte) *group {
+	found, _ := f.groups.Load(string(match))
+	g, _ := found.(*group)
+	return g
+}
 
-func (f *Failover) addLocked(g *group) { f.groups.add(g) }
+func (f *Failover) addLocked(g *group) {
+	f.groups.Store(g.match, g)
+	f.count++
+}
 
-func (f *Failover) removeLocked(g *group) { f.groups.remove(g) }
+func (f *Failover) removeLocked(g *group) {
+	if f.groups.CompareAndDelete(g.match, g) {
+		f.count--
+	}
+}
 
 // drop forgets a group whose goroutine ends, and keeps its tombstone.
 func (f *Failover) drop(g *group) {
@@ -200,7 +209,12 @@ const (
 )
 
 // list returns all groups.
-func (f *Failover) list() []*group { return f.groups.all() }
+func (f *Failover) list() (all []*group) {
+	for _, g := range f.groups.Range {
+		all = append(all, g.(*group))
+	}
+	return all
+}
 
 // Copies returns the number of matches of which there is a copy here.
 func (f *Failover) Copies() int { return int(f.copies.Load()) }
@@ -287,7 +301,7 @@ func (f *Failover) Crowded(match string) bool {
 }
 
 func (f *Failover) freePartsLocked() int {
-	return maxGroups*f.cfg.MaxMatches - f.groups.len() + int(f.retired.Load())
+	return maxGroups*f.cfg.MaxMatches - f.count + int(f.retired.Load())
 }
 
 // promisedBefore returns how many free parts a match must leave to those for whose copy this node keeps room.

@@ -23,7 +23,7 @@ type group struct {
 	f     *Failover
 	match string
 	inbox inbox
-	hold  link.Hold // from the arrival of a tick until it is acknowledged
+	hold  *link.Hold // from the arrival of a tick until it is acknowledged
 	stats *replica.Stats
 	began time.Time
 	done  chan struct{} // closed when the goroutine has ended
@@ -40,7 +40,6 @@ type group struct {
 
 	ownerTerm
 	guard            *guard.Guard
-	sharedEpoch      uint32            // of members
 	postponed        []guard.Action    // see handleNow
 	timer            *time.Timer       // rings the inbox
 	wakesAt          int64             // when it fires
@@ -103,7 +102,7 @@ const (
 
 func (f *Failover) newGroup(match string) *group {
 	g := &group{
-		f: f, match: match, inbox: newInbox(), hold: *f.cfg.Cork.NewHold(), began: f.peers.Began(), done: make(chan struct{}),
+		f: f, match: match, inbox: newInbox(), hold: f.cfg.Cork.NewHold(), began: f.peers.Began(), done: make(chan struct{}),
 		watched: map[string]func(){}, standbyBackoff: standbyBackoff{}, stats: &f.replicas[rand.N(len(f.replicas))],
 	}
 	g.timer = time.AfterFunc(time.Hour, g.inbox.ring)

@@ -69,13 +69,7 @@ func newGuard(cfg Config) (*Guard, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	block := new(struct { // every tick reads the peers, so they lie beside the guard
-		guard Guard
-		peers [4]peer
-	})
-	g := &block.guard
-	g.cfg, g.rng = cfg, cfg.Seed|1
-	g.peers = block.peers[:0]
+	g := &Guard{cfg: cfg, rng: cfg.Seed | 1}
 	g.wire()
 	for i := range g.timers {
 		g.timers[i] = never

@@ -68,8 +68,8 @@ func (s *Source) Add(peer string) bool {
 		if len(s.receivers) == maxReceivers {
 			return false
 		}
-		s.receivers = append(s.receivers, receiver{peer: peer})
-		r = s.receiver(peer)
+		r = &receiver{peer: peer}
+		s.receivers = append(s.receivers, r)
 	}
 	r.phase, r.greet, r.sent, r.retry, r.heard = Greeted, true, false, 0, s.tick
 	s.pump(r)
@@ -89,7 +89,7 @@ func (s *Source) Down(peer string) {
 func (s *Source) Remove(peer string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.receivers = slices.DeleteFunc(s.receivers, func(r receiver) bool { return r.peer == peer })
+	s.receivers = slices.DeleteFunc(s.receivers, func(r *receiver) bool { return r.peer == peer })
 }
 
 // BulkFailed says that the last snapshot did not reach a receiver. It gets another one, a second later at the earliest.
@@ -132,8 +132,8 @@ func (s *Source) Progress(peer string) (p Progress, ok bool) {
 }
 
 func (s *Source) pumpAll() {
-	for i := range s.receivers {
-		s.pump(&s.receivers[i])
+	for _, r := range s.receivers {
+		s.pump(r)
 	}
 }
 

@@ -29,6 +29,7 @@ type Source struct {
 	started bool // tick, hash and end mean something
 	tick    uint32
 	hash    uint64
+	history History
 	mode    Mode
 	inexact bool  // the tail continues in differences, from the next checkpoint on at the latest
 	based   bool  // it does: save is the state at end
@@ -41,11 +42,8 @@ type Source struct {
 	deferred []entry // quiet ticks after tick, not sent yet; without bodies if they go as a difference
 
 	// who gets it
-	receivers []receiver  // a pointer to one is valid until the next Add or Remove
-	room      [2]receiver // their first memory, which a tick finds without another cache miss
-	buf       []byte      // the message being sent
-
-	history History // of the log; last, so that its 4 KiB do not lie between the fields that every tick uses
+	receivers []*receiver
+	buf       []byte // the message being sent
 }
 
 // handoverSeconds is how long the tail of a new term waits for a standby that holds the state at its start.
@@ -68,7 +66,6 @@ func NewSource(cfg SourceConfig) (*Source, error) {
 		return nil, err
 	}
 	s := &Source{cfg: cfg, match: []byte(cfg.Match), epoch: cfg.Epoch, config: cfg.Config, inexact: !cfg.Exact}
-	s.receivers = s.room[:0]
 	head := cfg.Header
 	head.Static = "" // snapshots carry it
 	s.header = journal.AppendHeader(nil, &head)
@@ -135,8 +132,7 @@ func (s *Source) Defer(rec *journal.Record) {
 // addDeferred adds the deferred ticks to the log. They do not count as time in which a receiver has failed to answer,
 // unless it owed an answer before.
 func (s *Source) addDeferred() {
-	for i := range s.receivers {
-		r := &s.receivers[i]
+	for _, r := range s.receivers {
 		if r.phase == Streaming && r.held == s.tick {
 			r.heard += uint32(len(s.deferred))
 		}
@@ -252,8 +248,7 @@ func (s *Source) has(tick uint32, hash uint64) bool {
 // trim forgets what neither the last checkpoint nor a receiver needs.
 func (s *Source) trim() {
 	low := s.save.tick
-	for i := range s.receivers {
-		r := &s.receivers[i]
+	for _, r := range s.receivers {
 		if tick, ok := r.needs(); ok {
 			low, s.keep = min(low, tick), 0
 		}
@@ -273,8 +268,7 @@ func (s *Source) Enter(epoch uint32, config []byte) {
 		return
 	}
 	s.epoch = epoch
-	for i := range s.receivers {
-		r := &s.receivers[i]
+	for _, r := range s.receivers {
 		r.inEpoch, r.acked = false, 0
 	}
 	s.introduce(config)
@@ -292,8 +286,7 @@ func (s *Source) Introduce(config []byte) {
 
 func (s *Source) introduce(config []byte) {
 	s.config = config
-	for i := range s.receivers {
-		r := &s.receivers[i]
+	for _, r := range s.receivers {
 		r.greet = r.phase != Down && r.phase != Refused
 	}
 	s.pumpAll()
@@ -308,8 +301,8 @@ func (s *Source) Last() (tick uint32, hash uint64, ok bool) {
 
 // receiver returns a peer's entry, or nil.
 func (s *Source) receiver(peer string) *receiver {
-	if i := slices.IndexFunc(s.receivers, func(r receiver) bool { return r.peer == peer }); i >= 0 {
-		return &s.receivers[i]
+	if i := slices.IndexFunc(s.receivers, func(r *receiver) bool { return r.peer == peer }); i >= 0 {
+		return s.receivers[i]
 	}
 	return nil
 }

@@ -38,13 +38,13 @@ type Standby struct {
 	since    uint32         // term of the owner that it is of
 	tick     uint32         // last tick proven
 	hash     uint64
+	history  History
 	inexact  bool       // the last tick came as a state difference
 	diverged bool       // records lead to other hashes here: only differences and snapshots are taken
 	state    loop.State // after tick
 	spare    []byte
 	core     *loop.Core // the same state as state, of the version that head names; nil: made of it when needed
 	records  journal.RecordDecoder
-	history  History // last, so that its 4 KiB do not lie between the fields that every tick uses
 }
 
 // Position is what a standby holds.

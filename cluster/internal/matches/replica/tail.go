@@ -82,9 +82,6 @@ func (t *tail) clear() {
 // after returns the entry that continues from a tick, or nil.
 func (t *tail) after(tick uint32) *entry {
 	live := t.entries[t.head:]
-	if n := len(live); n > 0 && live[n-1].from == tick { // for a receiver that is in step
-		return &live[n-1]
-	}
 	i, ok := slices.BinarySearchFunc(live, tick, func(e entry, n uint32) int { return int(int64(e.from) - int64(n)) })
 	if !ok {
 		return nil

@@ -36,10 +36,6 @@ func playBots(l load, ready func(), stop <-chan struct{}) (figures, error) {
 		cfg.Games[g.Name] = g
 	}
 	r, err := bots.Run(context.Background(), cfg)
-	// A new node fills up gradually. If a game's first ticks are slow, that takes longer than bots wait for a match.
-	for tries := 1; err != nil && tries < 3; tries++ {
-		r, err = bots.Run(context.Background(), cfg)
-	}
 	if err != nil {
 		return nil, err
 	}

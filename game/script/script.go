@@ -36,9 +36,10 @@ const (
 	maxHeapMiB = 1024
 )
 
-// collectorFlags suit V8's garbage collector to objects that live for one tick.
-var collectorFlags = []string{
+// engineFlags suit V8 to ticks, and to objects that live for one.
+var engineFlags = []string{
 	"--single-threaded-gc",
+	"--v8-pool-size=1",                 // several compiling threads would take the core from a new engine's ticks
 	"--no-allocation-site-pretenuring", // or it would take those of a long tick, and so of all later ones, for old
 	"--max-semi-space-size=16",         // MiB, as in Node.js 20; with more, an engine would be retired as if it leaked
 }
@@ -99,7 +100,7 @@ func (o *Options) engineCommand(from, dir string) (func() *exec.Cmd, error) {
 	// The watchdog stops a handler long before the heap is at this limit, but not the copy of a huge state. All engines
 	// get the same, although engineMemory changes, so that what passes on one passes on the next.
 	heap := min(max(engineMemory()/2>>20, minHeapMiB), maxHeapMiB)
-	flags := append([]string{fmt.Sprint("--max-old-space-size=", heap)}, collectorFlags...)
+	flags := append([]string{fmt.Sprint("--max-old-space-size=", heap)}, engineFlags...)
 	return func() *exec.Cmd {
 		cmd := child.Command(node, flags, program, filepath.Join(dir, bundle.Logic))
 		// Game logic gets none of the node's secrets, and the same dates and texts on every machine.

@@ -123,10 +123,7 @@ func (c *chunk) fill(of *Snapshot, run []int32) {
 		r := &c.rows[n]
 		numbers := slots[i].chunk.numbers(r)
 		r.at, c.hash = uint32(len(c.vals)), c.hash+r.hash
-		to := c.grow(len(numbers))
-		for j := 0; j < len(numbers); j++ { // too few for a call of copy
-			to[j] = numbers[j]
-		}
+		copy(c.grow(len(numbers)), numbers)
 	}
 }
 

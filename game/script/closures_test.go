@@ -33,3 +33,28 @@ export default o.rules(o.nothing, { def: { name: 'g', version: 1 } });`,
 		t.Errorf("%v: got %s, want %s", err, out, want)
 	}
 }
+
+func TestSourceMapFollowsAssignedClosures(t *testing.T) {
+	t.Parallel()
+	entry, built := writeGame(t, `import { make } from './make.ts';
+globalThis.make = make;
+export default o.rules(o.nothing, { def: { name: 'g', version: 1 } });`,
+		"make.ts", `export const make = (holderWithALongName, b) => {
+  holderWithALongName.f = () => holderWithALongName.g = () => b.first +
+    b.second +
+    b.third;
+};`), t.TempDir()
+	check(t, Build(t.Context(), entry, built))
+	const program = `const read = (name) => fs.readFileSync(path.join(process.argv[1], name), 'utf8');
+	const [lines, map] = [read('logic.js').split('\n'), new module.SourceMap(JSON.parse(read('logic.js.map')))];
+	console.log(JSON.stringify(['b.first', 'b.second', 'b.third'].map((text) => {
+		const line = lines.findIndex((l) => l.includes(text));
+		const { originalLine, originalColumn } = map.findEntry(line, lines[line].indexOf(text));
+		return [originalLine, originalColumn];
+	})));`
+	cmd := exec.Command("node", "-e", "{ const module = require('node:module'); "+program+" }", built)
+	const want = "[[1,62],[2,4],[3,4]]\n"
+	if out, err := cmd.CombinedOutput(); string(out) != want {
+		t.Errorf("%v: got %s, want %s", err, out, want)
+	}
+}

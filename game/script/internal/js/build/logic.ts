@@ -58,5 +58,6 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
     define, supported: { 'async-await': false }, charset: 'utf8', sourcemap: 'external', sourcesContent: false,
   });
   const positions = { ...JSON.parse(map), sources: out.map.sources };
-  return { code: keepClosuresYoung(code, positions), map: JSON.stringify(positions) };
+  const young = keepClosuresYoung(code, positions.mappings);
+  return { code: young.code, map: JSON.stringify({ ...positions, mappings: young.mappings }) };
 }

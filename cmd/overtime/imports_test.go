@@ -58,7 +58,8 @@ const (
 // rules has a line for every package; imports point one way. A package that is not here fails the test: adding one, or
 // an import, is a decision. Tests of a package may import more, see testModules.
 var rules = map[string]rule{
-	prefetch: {not: impure},
+	prefetch:     {not: impure},
+	"game/rawio": {},
 
 	"game/internal/diagnostics": {not: impure},
 	"game/internal/sourcecheck": {own: []string{"game/internal/finding"}, not: []string{"net"}},
@@ -114,7 +115,7 @@ var rules = map[string]rule{
 	script + "/copying": {own: []string{"game/internal/dynamic"}, not: impure},
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", "game/structs",
 		script + "/copying"}, not: impure},
-	script + "/engine": {own: []string{script + "/child"}, not: []string{"net/http"}},
+	script + "/engine": {own: []string{script + "/child", "game/rawio"}, not: []string{"net/http"}},
 	script + "/js":     {not: impure},
 	script + "/predictor": {own: []string{"game/page", script + "/copying", script + "/declaration", script + "/logic"},
 		not: remote},
@@ -167,7 +168,7 @@ var rules = map[string]rule{
 	"netcode/internal/fixedcode": {not: impure},
 	"netcode/internal/inflate":   {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: append([]string{"time"}, remote...)},
 	"netcode/internal/static":    {modules: []string{deflate}},
-	"netcode/internal/socket":    {own: []string{prefetch}, not: []string{"log", "math/rand", "crypto/rand"}},
+	"netcode/internal/socket":    {own: []string{prefetch, "game/rawio"}, not: []string{"log", "math/rand", "crypto/rand"}},
 	"netcode/internal/pace":      {not: []string{"net", "os", "syscall", "sync", "context", "log", "runtime", "math/rand", "crypto/rand"}},
 
 	"netcode": {

@@ -3,7 +3,6 @@
 package socket
 
 import (
-	"io"
 	"net"
 	"time"
 )
@@ -16,8 +15,6 @@ func SetOptions(c *net.TCPConn, _ int, _ time.Duration) { _ = c.SetNoDelay(true)
 
 // rawSocket does not exist here: every write goes through the drain goroutine, every read through the runtime's poller.
 type rawSocket struct{}
-
-func newDirect(net.Conn) io.ReadWriter { return nil }
 
 func newRawSocket(net.Conn) *rawSocket { return nil }
 

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/overtime-server/overtime/game/rawio"
 )
 
 // ErrWriteTimeout says that bytes waited for longer than the timeout of Start.
@@ -46,7 +48,7 @@ func New(c net.Conn) *Conn { return &Conn{Conn: c, via: c} }
 
 // NewDirect is New for a busy connection that stays with the runtime's poller. Where the system allows it, its reads
 // and writes do not wake the runtime's monitor thread.
-func NewDirect(c net.Conn) *Conn { return &Conn{Conn: c, via: c, direct: newDirect(c)} }
+func NewDirect(c net.Conn) *Conn { return &Conn{Conn: c, via: c, direct: rawio.Wrap(c)} }
 
 // blocking returns what does the reads and writes that may block.
 func (c *Conn) blocking() io.ReadWriter {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/overtime-server/overtime/game/rawio"
 	"github.com/overtime-server/overtime/game/script/internal/child"
 )
 
@@ -86,7 +87,7 @@ func startProcess(pool *Pool, b *Blank) (_ *process, _ []byte, err error) {
 	}
 	p := &process{pool: pool, cmd: b.cmd, link: b.link, wake: make(chan struct{}, 1), done: make(chan struct{})}
 	p.waiting = map[uint32]*Session{}
-	p.out = bufio.NewReaderSize(child.Direct(p.link.From), 64<<10)
+	p.out = bufio.NewReaderSize(rawio.Wrap(p.link.From), 64<<10)
 	defer pool.killUnlessLoaded(p)()
 	for _, file := range pool.cfg.Files {
 		h := header{length: uint32(len(file))}
@@ -229,7 +230,7 @@ func (p *process) queueLocked(h header, body []byte) {
 // write is a goroutine. It lets the other matches that are due go first, so that they all share one system call.
 func (p *process) write() {
 	var frames []byte
-	to := child.Direct(p.link.To)
+	to := rawio.Wrap(p.link.To)
 	for {
 		select {
 		case <-p.wake:

@@ -254,3 +254,24 @@ func TestCollectionsTakeTheUsualTags(t *testing.T) {
 		expect(t, newSim(t, def, 1), command, "{}", want)
 	}
 }
+
+// A deep copy of the state follows every property.
+func TestACollectionDoesNotLeadIntoItsEngine(t *testing.T) {
+	t.Parallel()
+	sim := newSim(t, start(t, `
+		const count = (value, seen) => {
+			if (typeof value !== 'object' || !value || seen.has(value)) return seen.size;
+			seen.add(value);
+			for (const inner of ArrayBuffer.isView(value) ? [] : Object.values(value)) count(inner, seen);
+			return seen.size;
+		};
+		export default o.rules(o.struct('Match', { all: o.collection(o.int32, o.int32), n: o.int32.show('all') }), {
+			def: { name: 'g', version: 1 },
+			start(m) { m.all.set(1, 1); },
+			commands: { count: o.request(o.nothing, o.bool, (m) => m.all.get(1) === 1 && count(m, new Set()) <= 3) },
+		});`).Game(), 1)
+	sim.Step()
+	if got := call(sim, "count", ""); got != `"value":true` {
+		t.Errorf("the state leads to more objects than its collection and that one's handle: %s", got)
+	}
+}

@@ -39,16 +39,28 @@ function countWhile<T>(list: readonly T[], holds: (item: T) => boolean): number 
 
 const indexIn = ({ keys }: Run, key: Key): number => countWhile(keys, (other) => isBefore(other, key));
 
-/** What a session has of the collection behind one handle. */
+/**
+ * What a session has of the collection behind one handle. Its other fields are private at run time too, because a
+ * library that walks the state, as for a deep copy, would follow them into all the memory of the engine.
+ */
 export class Runs implements Stored {
-  /** It is known once a value with the handle has been read, which may be after its runs have come. */
-  type: CollectionCodec | undefined;
+  #type: CollectionCodec | undefined;
   /** The runs that have come with the state, until a handler needs one. */
-  readonly unread: [from: Reader, at: number, index: number][] = [];
+  readonly #unread: [from: Reader, at: number, index: number][] = [];
 
-  private readonly runs: Run[] = []; // by `low`; they may overlap
+  readonly #runs: Run[] = []; // by `low`; they may overlap
 
   constructor(readonly handle: number) {}
+
+  /** The type is known once a value with the handle has been read, which may be after its runs have come. */
+  setType(type: CollectionCodec): void {
+    this.#type ??= type;
+  }
+
+  /** Keeps a run that has come with the state. */
+  receive(from: Reader, at: number, index: number): void {
+    this.#unread.push([from, at, index]);
+  }
 
   has(key: Key): boolean {
     const run = this.runAt(key, 1);
@@ -74,20 +86,20 @@ export class Runs implements Stored {
 
   private element({ from, places }: Run, i: number): unknown {
     from.at = places[i]!;
-    return this.type!.elem.read(from);
+    return this.#type!.elem.read(from);
   }
 
   /** Returns how many runs begin at a key or before it. Without a key, it counts those that have no lower bound. */
   private upTo(key: Key | undefined): number {
-    return countWhile(this.runs, ({ low }) => low === undefined || (key !== undefined && !isBefore(key, low)));
+    return countWhile(this.#runs, ({ low }) => low === undefined || (key !== undefined && !isBefore(key, low)));
   }
 
   /** Returns a run in which a key belongs. If it has none, it asks for so many leaves. */
   private runAt(key: Key | undefined, leaves: number): Run {
-    if (this.unread.length > 0) for (const sent of this.unread.splice(0)) this.add(...sent);
-    const run = this.runs[this.upTo(key) - 1];
+    if (this.#unread.length > 0) for (const sent of this.#unread.splice(0)) this.add(...sent);
+    const run = this.#runs[this.upTo(key) - 1];
     if (run && (key === undefined || run.high === undefined || isBefore(key, run.high))) return this.use(run);
-    const { hooks, key: keys } = this.type!;
+    const { hooks, key: keys } = this.#type!;
     const answer = hooks.link!.ask(Item.AskRun, (to) => {
       to.uint32(this.handle);
       to.uint32(leaves);
@@ -100,9 +112,9 @@ export class Runs implements Stored {
 
   private add(from: Reader, at: number, index: number): Run {
     from.at = at + 4 + from.view.getUint32(at, true);
-    const bound = (): Key | undefined => (from.bool() ? (this.type!.key.read(from) as Key) : undefined);
+    const bound = (): Key | undefined => (from.bool() ? (this.#type!.key.read(from) as Key) : undefined);
     const run = { low: bound(), high: bound(), from, at, index, keys: [], places: [] };
-    this.runs.splice(this.upTo(run.low), 0, run);
+    this.#runs.splice(this.upTo(run.low), 0, run);
     return run;
   }
 
@@ -110,7 +122,7 @@ export class Runs implements Stored {
   private use(run: Run): Run {
     const { from, index, keys, places } = run;
     if (keys.length > 0) return run;
-    const { hooks, key } = this.type!;
+    const { hooks, key } = this.#type!;
     if (index >= 0) hooks.link!.effect(Item.UsedRun, (to) => to.uint32(index));
     from.at = run.at;
     for (const end = from.uint32() + from.at; from.at < end; ) {
@@ -140,9 +152,9 @@ export function readRuns(hooks: Hooks, request: Reader): void {
   if (!request.bool()) return;
   const from = keep(request);
   for (let index = 0; from.at < from.bytes.length; index++) {
-    const { unread } = runsOf(hooks, from.uint32());
+    const runs = runsOf(hooks, from.uint32());
     const length = from.uint32();
-    unread.push([from, from.at, index]);
+    runs.receive(from, from.at, index);
     from.at += length;
   }
 }
@@ -167,7 +179,7 @@ export class CollectionCodec implements Codec {
       changes = put(changes, this.key.read(from) as Key, from.bool() ? this.elem.read(from) : undefined);
     }
     const runs = handle === 0 ? undefined : runsOf(this.hooks, handle);
-    if (runs) runs.type ??= this;
+    runs?.setType(this);
     return this.empty.with(runs, size, changes);
   }
 

@@ -158,6 +158,7 @@ const gears = o.list(o.struct('Gear', { phase: o.float.show('scale=10') })).show
 class Match extends o.struct('Match', {
   players: o.list(Player).show('predict'), turning: gears, resting: gears, fixed: gears, unused: gears,
   turns: o.collection(o.uint32, o.int32).show('all'), ticks: o.int32.show('all'),
+  gust: o.optional(o.struct('Gust', { x: o.int32.show('all') })).show('all'),
 }) {
   wind() { return this.turning[0].phase * this.fixed[0].phase + (this.turns.get(1) ?? 0) / 10 + (this.ticks % 2) / 2; }
 }
@@ -167,19 +168,22 @@ export default o.rules(Match, {
   join(m, _, p) { m.players.push(Player({ number: p.number })); },
   input: o.input(o.struct('Input', { x: o.float, y: o.float }), (m, _, number, { x, y }) => {
     const p = m.players.find((other) => other.number === number);
-    if (p) [p.x, p.y] = [p.x + 10 * x + m.wind(), p.y + 10 * y];
+    if (p) [p.x, p.y] = [p.x + 10 * x + m.wind() + (m.gust?.x ?? 0), p.y + 10 * y];
   }),
   step(m, t) {
     const { turning, resting } = t.n % 5 === 0 ? { ...m } : m;
     turning[0].phase = (turning[0].phase + 0.27) % 1;
     if (t.n % 3 === 0) [m.turning, m.resting] = [resting, turning];
     if (t.n % 2 === 0) m.turns.set(1, t.n % 7);
+    if (t.n % 4 === 0) Object.defineProperty(m, 'gust', { value: { x: 1 } });
+    if (t.n % 4 === 2) delete m.gust;
+    Object.create(m).ticks = 0;
     m.ticks++;
   },
 });`;
 
 // A predicted tick gets the fields of the state one by one, and returns only those that it has changed.
-test('a movement is predicted that depends on fields which are changed, rounded, swapped or only read', async (t) => {
+test('a movement is predicted that depends on fields which are rounded, swapped, deleted or only read', async (t) => {
   const tab = await play(t, tool, buildScript(t, { 'game.ts': MILL }));
   await until('a walk with few corrections', async () => {
     const got = await walk(tab);

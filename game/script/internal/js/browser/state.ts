@@ -33,16 +33,22 @@ export class LazyProgram extends Program {
   readonly changes = new Writer();
 
   private readonly properties: [key: string, PropertyDescriptor][] = [];
+  private state: State = {};
 
   /** `fetch` returns the copy of the field with an index. */
   constructor(game: Game<unknown>, codecs: Linker, fetch: (field: number) => Reader) {
     super(game, () => codecs);
     const { name, fields } = game.state.shape;
+    const isState = (value: object): boolean => value === this.state; // and not an object that is derived from it
     this.fields = fields!.map(([key, type], i) => {
       const [codec, eager] = [this.codecOf(type), hasCollection(type.shape)];
       const f: Field = { key, name: `${name}.${key}`, codec, eager, used: false, value: undefined };
-      const set = (value: unknown): unknown => ((f.used = true), (f.value = value));
-      const get = (): unknown => (f.used ? f.value : set(codec.read(fetch(i))));
+      const use = (value: unknown): unknown => ((f.used = true), (f.value = value));
+      const get = (): unknown => (f.used ? f.value : use(codec.read(fetch(i))));
+      function set(this: object, value: unknown): void {
+        if (isState(this)) use(value);
+        else Object.defineProperty(this, key, { value, writable: true, enumerable: true, configurable: true });
+      }
       this.properties.push([key, { get, set, enumerable: true, configurable: true }]);
       return f;
     });
@@ -55,19 +61,24 @@ export class LazyProgram extends Program {
     }
     readRuns(this.hooks, from);
     // A new object, since a game may use it as the key of what it computes once in a tick.
-    const state = Object.create(this.game.state.shape.class?.prototype ?? Object.prototype);
-    for (const [key, property] of this.properties) Object.defineProperty(state, key, property);
-    return state;
+    this.state = Object.create(this.game.state.shape.class?.prototype ?? Object.prototype);
+    for (const [key, property] of this.properties) Object.defineProperty(this.state, key, property);
+    return this.state;
   }
 
   override writeState(to: Writer): void {
-    const { changes, fields } = this;
+    const { changes, fields, properties, state } = this;
     changes.at = 0;
     try {
       for (let i = 0; i < fields.length; i++) {
-        const { eager, used, codec, value, name } = fields[i]!;
-        if (eager) codec.write(to, value, name);
-        if (eager || !used) continue;
+        const { key, eager, used, codec, name } = fields[i]!;
+        // An unused field has changed only if it was deleted or redefined.
+        if (!used && Object.getOwnPropertyDescriptor(state, key)?.get === properties[i]![1].get) continue;
+        const value = state[key];
+        if (eager) {
+          codec.write(to, value, name);
+          continue;
+        }
         changes.uint32(i);
         const lengthAt = changes.reserve(4);
         codec.write(changes, value, name);

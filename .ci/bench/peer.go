@@ -20,15 +20,15 @@ const colyseusFolder = ".ci/bench/colyseus"
 // peerLoad is a game of subject/world.go, with the sizes that make colyseus/server.ts the same game.
 type peerLoad struct {
 	name, title       string
-	world             string
+	world, script     string // the games in Go and in TypeScript
 	matches, players  int
-	monsters, objects int // without any, movers/game.ts is the same game too
+	monsters, objects int
 }
 
 var peerLoads = []peerLoad{
-	{"teams", "matches of 16", "empty", 30, 16, 0, 0},
-	{"duels", "duels", "empty", 100, 2, 0, 0},
-	{"monsters", "100 monsters and 2,000 objects", "2k-collection", 30, 4, 100, 2000},
+	{"teams", "matches of 16", "empty", "movers", 30, 16, 0, 0},
+	{"duels", "duels", "empty", "movers", 100, 2, 0, 0},
+	{"monsters", "100 monsters and 2,000 objects", "2k-collection", "monsters", 30, 4, 100, 2000},
 }
 
 // rows returns the row of Colyseus, and then those of Overtime.
@@ -44,9 +44,7 @@ func (p peerLoad) rows() []row {
 		}
 	}
 	add("go", workload{game: "world-" + p.world})
-	if p.monsters+p.objects == 0 {
-		add("ts", workload{game: "movers", script: true})
-	}
+	add("ts", workload{game: p.script, script: true})
 	return rows
 }
 
@@ -93,8 +91,8 @@ func (r *result) withHeaders() float64 { return r.median("received") + headerByt
 func (r *result) cpuTime() float64 { return r.median("cpu") }
 
 func peerTable(all results) string {
-	t := newTable("game", "matches × players", "server", "CPU per player, µs/s", "range", "× Colyseus", "frames/s",
-		"to a player, B/s", "with packet headers", "× Colyseus")
+	t := newTable("game", "matches × players", "server", "CPU per player, µs/s", "range", "CPU × Colyseus",
+		"frames/s", "to a player, B/s", "with packet headers", "traffic × Colyseus")
 	for _, p := range peerLoads {
 		rows := p.rows()
 		peer := all[rows[0].name]

@@ -174,10 +174,7 @@ func TestPagesShowTheRecordedRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range pageRows {
-		r, _ := parseRow(name)
-		// Those are newer than a run without the peer.
-		newer := f.Peer == "" && (r.script || name == predictionRow || strings.HasPrefix(name, "peer/"))
-		if len(f.Rows[name]) == 0 && !newer {
+		if len(f.Rows[name]) == 0 {
 			t.Errorf("the run lacks the row %s", name)
 		}
 	}

@@ -194,11 +194,11 @@ async function develop(): Promise<void> {
 
   addToTheState();
   await until('the new field', () => tab.page.locator('#scores .mine', { hasText: '(0 shuffles)' }).count(), BUILD_MS);
-  await collect(tab, 1);
-  await until('a shuffle', async () => { // the point may be only predicted so far
+  await until('a shuffle', async () => { // the point may be only predicted so far, and the server may take it back
+    if ((await points(tab)) === 0) await collect(tab, 1);
     await tab.page.locator('#shuffle').click();
     return tab.page.locator('#scores .mine', { hasText: /\([1-9]\d* shuffles\)/ }).count();
-  });
+  }, PLAY_MS);
   await tab.page.context().close();
   dev.process.kill('SIGINT');
   await dev.exit;

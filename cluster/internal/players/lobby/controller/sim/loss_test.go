@@ -34,7 +34,8 @@ func TestSimLobbyOutlivesNodes(t *testing.T) {
 		{"three of five killed", 5, kill(3), time.Second},
 		{"one of two killed", 2, kill(1), time.Second},
 		{"leader stops gracefully", 3, func(w *simtest.World) { w.Stop(lobbyOwner(w), 10*time.Second) }, time.Second},
-		{"its host is lost", 3, func(w *simtest.World) { lobbyOwner(w).Machine.Isolate() }, 2 * time.Second},
+		// A split election takes a second round, and then the whole wait can pass 2 s.
+		{"its host is lost", 3, func(w *simtest.World) { lobbyOwner(w).Machine.Isolate() }, 3 * time.Second},
 		{"stands still", 5, func(w *simtest.World) { w.Pause(lobbyOwner(w), true) }, 2 * time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {

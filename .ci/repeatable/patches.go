@@ -3,7 +3,7 @@ package main
 import _ "embed"
 
 // release is the Go release that the patches are written for.
-const release = "go1.26"
+const release = "go1.27"
 
 var (
 	//go:embed overlay/scheduler.go.txt
@@ -24,6 +24,12 @@ func after(file, anchor, code string) patch  { return replace(file, anchor, anch
 
 func hashes(file string) patch {
 	return patch{"internal/runtime/maps/" + file, "typ.Hasher(", "simHash(typ, ", true}
+}
+
+// inlineHashes patches the map functions for keys of one word, which do not call the type's hasher.
+func inlineHashes(file string) patch {
+	const choice = "if memHashAESImplemented && UseAeshash {"
+	return patch{"internal/runtime/maps/" + file, choice, "if isAddress(typ.Key) { hash = m.seed } else " + choice, true}
 }
 
 var additions = map[string]string{"runtime/sim.go": scheduler, "internal/runtime/maps/sim.go": hash}
@@ -63,9 +69,8 @@ var patches = []patch{
 	// Keys with one hash cannot be split over tables, so a map holds at most 7,168 pointers.
 	hashes("map.go"),
 	hashes("runtime.go"),
-	hashes("runtime_fast32.go"),
-	hashes("runtime_fast64.go"),
-	hashes("runtime_faststr.go"),
+	inlineHashes("runtime_fast32.go"),
+	inlineHashes("runtime_fast64.go"),
 	hashes("table.go"),
 	hashes("table_debug.go"),
 	replace("internal/runtime/maps/table.go", "maxTableCapacity = 1024", "maxTableCapacity = 8192"),

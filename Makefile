@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script node-versions new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api record-release generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
+.PHONY: help build bundle run ranked thousand rules script-module npm test-npm test test-long test-sim test-repeat test-crashes test-rest test-tools test-go test-store test-web test-script new acme helm helm-install race race-sim race-rest race-alone failover fuzz lint vuln newest cross determinism api record-release generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks launch-curve loss demo soak sim clean check-tools ci ci-full ci-release bin/cached bin/watchdog
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -131,7 +131,7 @@ test-store:
 # Run all tests of the packages that have long ones: simulations, model checks, load tests and clusters of processes
 test-long: test-tools test-sim test-rest
 
-# With Go 1.26, the simulations of whole nodes run on the patched runtime, so that a failure repeats.
+# The simulations of whole nodes run on the patched runtime, so that a failure repeats.
 # Run the part of make test-long that needs no real time: the folders named sim, and the other tests named TestSim...
 test-sim: SELECTED = $(or $(PACKAGES),$(LONG_SIMS))
 test-sim:
@@ -166,10 +166,6 @@ test-script: $(SCRIPT_TOOLS)
 	@$(MAKE) --no-print-directory test-go \
 		PACKAGES='./game/script/... ./cmd/overtime/internal/scripted ./cmd/overtime/internal/scripttest'
 	go test $(WATCHED) $(SHORT) ./cmd/overtime -run '^TestScript'
-
-# Run some of those tests with Node.js 22, 24 and 26 (from conda-forge; needs micromamba)
-node-versions: $(SCRIPT_TOOLS)
-	.ci/node-versions
 
 $(SCRIPT_TOOLS): game/script/package.json game/script/package-lock.json
 	cd game/script && npm ci --ignore-scripts && touch node_modules/.package-lock.json
@@ -387,7 +383,7 @@ VISIBLE = $(strip $(foreach f,$(shell $(changes)),\
 
 # The steps of the three targets. Those in the background use the CPU time that the others leave.
 FIRST_STEPS      := $(addprefix cached-,lint api check-generated check-bundle test-tools test-go)
-CLIENT_STEPS     := $(addprefix cached-,browser engines new test-npm node-versions acme helm)
+CLIENT_STEPS     := $(addprefix cached-,browser engines new test-npm acme helm)
 LONG_STEPS       := $(addprefix cached-,test-rest journey race-rest fuzz)
 BACKGROUND_STEPS := $(addprefix cached-,test-sim determinism site)
 ci: CI_STEPS = test $(FIRST_STEPS) $(LONG_STEPS) cached-failover $(if $(VISIBLE),$(CLIENT_STEPS))
@@ -430,7 +426,6 @@ PROGRAMS := files .github '*.md' '*_test.go' !.ci !cmd/overtime/internal/starter
 $(addprefix cached-,api check-generated check-bundle test-web test-npm browser engines acme cross): INPUTS = $(PROGRAMS)
 cached-journey: INPUTS = $(PROGRAMS) !game/TUTORIAL.md !netcode/web/DISCORD.md
 cached-helm: INPUTS = $(PROGRAMS) !cluster/helm !cluster/CONTAINERS.md
-cached-node-versions: INPUTS = $(PROGRAMS) !game/script !cmd/overtime/internal/scripttest
 cached-new cached-failover: INPUTS = $(PROGRAMS) '!cmd/overtime/*.go'
 cached-test-go: INPUTS = packages $(filter-out $(REST_PACKAGES),$(if $(CI_FULL),$(TEST_PACKAGES),$(STORE_PACKAGES)))
 cached-test-rest: INPUTS = packages $(REST_PACKAGES)

@@ -1,7 +1,7 @@
 // Developers' tools, in a module of their own so that they do not enter the module graph of those who import Overtime.
 module github.com/overtime-server/overtime/tools
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	golang.org/x/exp/cmd/apidiff
@@ -15,7 +15,7 @@ require (
 	github.com/evanw/esbuild v0.28.2
 	github.com/gorilla/websocket v1.5.3
 	github.com/letsencrypt/pebble/v2 v2.10.3
-	github.com/miekg/dns v1.1.74
+	github.com/miekg/dns v1.1.76
 	go.yaml.in/yaml/v3 v3.0.6
 	golang.org/x/tools v0.54.0
 )

@@ -31,11 +31,9 @@ func SaveJSON(b []byte, m any) []byte {
 }
 
 // mayHaveLostBytes reports whether JSON has what encoding/json writes for a byte that is not UTF-8. That is U+FFFD,
-// which Go 1.26 escapes and Go 1.27 does not.
+// which it escapes in a program that was built with GOEXPERIMENT=nojsonv2.
 func mayHaveLostBytes(state []byte) bool {
-	plain := []byte("\ufffd")
-	return bytes.Contains(state, []byte(`\ufffd`)) ||
-		bytes.Contains(state, plain) && bytes.Contains(marshal("\xff"), plain)
+	return bytes.Contains(state, []byte("\ufffd")) || bytes.Contains(state, []byte(`\ufffd`))
 }
 
 func marshal(m any) []byte {

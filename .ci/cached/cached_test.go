@@ -22,7 +22,7 @@ func checkout(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("TEST_POSTGRES_URL", "")
 	for name, text := range map[string]string{
-		".gitignore": "/bin/\n", "go.mod": "module m\ngo 1.26\n", "README.md": "",
+		".gitignore": "/bin/\n", "go.mod": "module m\ngo 1.27.0\n", "README.md": "",
 		"top/top.go":      "package top\nimport _ \"m/mid\"\n",
 		"top/top_test.go": "package top_test\nimport _ \"m/help\"\n",
 		"mid/mid.go":      "package mid\nimport _ \"m/low\"\n",

@@ -24,7 +24,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        go: ["1.26", "1.27"]
         part: [1, 2, 3, 4, 5, 6] # each runs its share of the steps
     steps:
       - uses: actions/checkout@v6
@@ -33,14 +32,14 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: ${{ matrix.go }}
+          go-version: "1.27"
           check-latest: true # the runner's own copy may lack security fixes
           cache-dependency-path: |
             go.sum
             .ci/go.sum
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.go == '1.26' && 20 || 26 }} # the oldest that users may have, and the newest
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3 # .ci/run installs tools from conda-forge
         with:
           init-shell: none
@@ -51,28 +50,6 @@ jobs:
         env:
           BEFORE: ${{ github.event_name == 'push' && github.event.before || '' }}
           TARGET: ${{ inputs.target || (github.event_name == 'pull_request' && 'ci' || 'ci-full') }}
-
-  node:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [22, 24, 26]
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0 # tests build the last release
-          persist-credentials: false
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.27"
-      - uses: actions/setup-node@v6
-        with:
-          node-version: ${{ matrix.node }}
-      - run: make test-web test-script test-npm
-        env:
-          CHROMIUM: /usr/bin/google-chrome
 
   desktop:
     runs-on: ${{ matrix.os }}
@@ -90,6 +67,6 @@ jobs:
           go-version: "1.27"
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: .ci/script-game
         shell: bash

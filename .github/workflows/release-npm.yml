@@ -23,7 +23,7 @@ jobs:
           check-latest: true
       - uses: actions/setup-node@v6
         with:
-          node-version: 24 # trusted publishing needs npm 11.5.1
+          node-version: 26
       - run: make npm PLATFORMS=all VERSION="$GITHUB_REF_NAME"
         env:
           GOFLAGS: -trimpath

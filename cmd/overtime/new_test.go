@@ -182,7 +182,7 @@ func TestNewInAnEmptyRepository(t *testing.T) {
 func TestGameThatItsWorkspaceLacks(t *testing.T) {
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.work": "go 1.26.0\nuse ./other\n", "other/go.mod": "module other\n", "game/go.mod": "module game\n",
+		"go.work": "go 1.27.0\nuse ./other\n", "other/go.mod": "module other\n", "game/go.mod": "module game\n",
 		"game/main.go": "package main\n",
 	})
 	code, out := newShell(t, "GOWORK="+filepath.Join(dir, "go.work")).overtime("build", filepath.Join(dir, "game"))

@@ -375,7 +375,7 @@ func TestPageServeFlags(t *testing.T) {
 }
 
 // otherFlags are flags of other programs that pages show.
-var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "experimental-websocket", "headless",
+var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "headless",
 	"import", "server-side", "field-manager", "size", "reuse-values", "reset-then-reuse-values",
 	"save-optional", "ignore-scripts", "host", "dry-run", "trust"}
 

@@ -211,8 +211,8 @@ func TestScriptMistakesOfUse(t *testing.T) {
 	}
 	t.Run("without Node.js", func(t *testing.T) {
 		t.Setenv("PATH", dir)
-		runIn(t, dir, exitUsage, "needs Node.js 20 or later", "serve", "dist")
-		runIn(t, dir, exitFound, "needs Node.js 20 or later", "build")
+		runIn(t, dir, exitUsage, "needs Node.js 26 or later", "serve", "dist")
+		runIn(t, dir, exitFound, "needs Node.js 26 or later", "build")
 	})
 	putFiles(t, dir, "dist/overtime-build.json", `{"node": 1}`)
 	runIn(t, dir, exitUsage, "built for Node.js 1, but node has version "+major[1], "serve", "dist")

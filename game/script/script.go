@@ -28,7 +28,7 @@ import (
 )
 
 // oldestNode is the first major version of Node.js that can be an engine.
-const oldestNode = 20
+const oldestNode = 26
 
 // The bounds of an engine's heap.
 const (
@@ -41,7 +41,7 @@ var engineFlags = []string{
 	"--single-threaded-gc",
 	"--v8-pool-size=1",                 // several compiling threads would take the core from a new engine's ticks
 	"--no-allocation-site-pretenuring", // or it would take those of a long tick, and so of all later ones, for old
-	"--max-semi-space-size=16",         // MiB, as in Node.js 20; with more, an engine would be retired as if it leaked
+	"--max-semi-space-size=16",         // MiB; with more, an engine would be retired as if it leaked
 }
 
 // engineMemory returns the bytes that engines may have. A node gives Go's collector what its child processes leave of

@@ -121,7 +121,7 @@ func TestMissingTools(t *testing.T) {
 	}
 	t.Setenv("PATH", dir)
 	_, err := Start(dir, Options{Log: slog.Default()})
-	if err == nil || !strings.Contains(err.Error(), "Node.js 20 or later") {
+	if err == nil || !strings.Contains(err.Error(), "Node.js 26 or later") {
 		t.Errorf("without Node.js: %v", err)
 	}
 }

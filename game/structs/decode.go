@@ -48,11 +48,9 @@ func decodeJSON(data []byte, v any) error {
 	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field, or a type's own decoder
 }
 
-// lastField returns the name of the last struct field on the path of a [json.UnmarshalTypeError], or "".
+// lastField returns the name of the last struct field on the path of a [json.UnmarshalTypeError], or "". The path
+// also has indexes and map keys, and spells names as the input does.
 func lastField(t reflect.Type, path string) (name string) {
-	if !pathsFollowInput() {
-		return path[strings.LastIndexByte(path, '.')+1:]
-	}
 	for step := range strings.SplitSeq(path, ".") {
 		for storedKind(t) == reflect.Pointer {
 			t = t.Elem()
@@ -74,11 +72,4 @@ func lastField(t reflect.Type, path string) (name string) {
 		}
 	}
 	return name
-}
-
-// pathsFollowInput reports whether such a path also has indexes and map keys, and spells names as the input does, as it
-// does from Go 1.27 on.
-func pathsFollowInput() bool {
-	err, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal([]byte(`[0]`), new([]bool)))
-	return ok && err.Field != ""
 }

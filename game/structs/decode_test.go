@@ -2,7 +2,7 @@ package structs
 
 import "testing"
 
-// The texts are those of v0.6.0 with Go 1.26. make newest runs this test with a later Go.
+// The texts become part of a match's state, so no release of Go may change them.
 func TestDecodingErrorsNameTheField(t *testing.T) {
 	type item struct {
 		Name  string

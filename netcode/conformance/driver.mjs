@@ -1,5 +1,5 @@
 // The driver with which overtime conformance tests the TypeScript client, as it is bundled for browsers.
-// It uses the package ws of netcode/web, because Node 20 has no WebSocket.
+// It uses the package ws of netcode/web, because the built-in WebSocket cannot be given a certificate to trust.
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

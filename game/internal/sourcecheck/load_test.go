@@ -13,10 +13,10 @@ import (
 
 // project is a workspace with a copy of Overtime, cgo, a build tag, and a game in an external test.
 var project = map[string]string{
-	"go.work": "go 1.26\nuse ./app\nuse ./lib\n",
-	"app/go.mod": "module app\ngo 1.26\nrequire " + overtime + " v0.0.0\n" +
+	"go.work": "go 1.27.0\nuse ./app\nuse ./lib\n",
+	"app/go.mod": "module app\ngo 1.27.0\nrequire " + overtime + " v0.0.0\n" +
 		"replace " + overtime + " => ./third_party/overtime\n",
-	"app/third_party/overtime/go.mod": "module " + overtime + "\ngo 1.26\n",
+	"app/third_party/overtime/go.mod": "module " + overtime + "\ngo 1.27.0\n",
 	"app/third_party/overtime/game/structs/rules.go": `package structs
 type Rules[S any] struct{ Step func(*S) }
 func Print() { println() }`,
@@ -25,7 +25,7 @@ func Print() { println() }`,
 import ("app"; "lib"; "` + structsPath + `")
 type Match struct{}
 var _ = structs.Rules[Match]{Step: func(*Match) { app.Native(); lib.Step(); structs.Print() }}`,
-	"lib/go.mod":      "module lib\ngo 1.26\n",
+	"lib/go.mod":      "module lib\ngo 1.27.0\n",
 	"lib/disabled.go": "//go:build extra\n\npackage lib\nfunc Step() {}",
 	"lib/lib.go": `//go:build !extra
 

@@ -72,7 +72,7 @@ func readJSON(src []byte) (node, error) {
 	if errors.As(err, &known) {
 		return node{}, err
 	}
-	// From Go 1.27 on, Token may report a truncated file as a syntax error. Decode does not.
+	// Token may report a truncated file as a syntax error. Decode does not.
 	if whole := json.NewDecoder(bytes.NewReader(src)).Decode(new(json.RawMessage)); whole == io.ErrUnexpectedEOF {
 		err = whole
 	}

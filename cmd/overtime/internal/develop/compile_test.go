@@ -14,7 +14,7 @@ import (
 // module returns a project that has one file.
 func module(t *testing.T, source string, env ...string) *project.Project {
 	dir := t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module example.com/game\ngo 1.26\n", "main.go": source} {
+	for name, text := range map[string]string{"go.mod": "module example.com/game\ngo 1.27.0\n", "main.go": source} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -33,7 +33,7 @@ func watched(t *testing.T) (dir string, s sources) {
 	for name, text := range map[string]string{
 		"lib/go.mod":              "module lib\n",
 		"lib/lib.go":              "package lib\n",
-		"game/go.mod":             "module game\n\ngo 1.26\n\nrequire lib v0.0.0\n\nreplace lib => ../lib\n",
+		"game/go.mod":             "module game\n\ngo 1.27.0\n\nrequire lib v0.0.0\n\nreplace lib => ../lib\n",
 		"game/cmd/server/main.go": "package main\n\nimport (\n_ \"game/web\"\n_ \"lib\"\n)\n\nfunc main() {}\n",
 		"game/web/web.go": "package web\n\nimport \"embed\"\n\n" +
 			"//go:embed all:dist *.json\nvar Files embed.FS\n",

@@ -12,7 +12,7 @@ import (
 
 func TestALocalGameHasNoPrivateFileOfAnyOwnModule(t *testing.T) {
 	const overtime = project.Overtime
-	const manifest = "module mygame\ngo 1.26\nrequire " + overtime + " v0.0.0\n" +
+	const manifest = "module mygame\ngo 1.27.0\nrequire " + overtime + " v0.0.0\n" +
 		"replace " + overtime + " => ../overtime\n"
 	const replaced = manifest + "require words v0.0.0\nreplace words => ../words\n"
 	const embeds = "package words\nimport _ \"embed\"\n//go:embed list.server.txt\nvar List string"
@@ -20,7 +20,7 @@ func TestALocalGameHasNoPrivateFileOfAnyOwnModule(t *testing.T) {
 		"mygame/own.server.go":  {"mygame/go.mod": replaced, "mygame/own.server.go": "package main"},
 		"words/list.server.txt": {"mygame/go.mod": replaced, "words/words.go": embeds, "words/list.server.txt": ""},
 		"words/list.server.go": {
-			"go.work": "go 1.26\nuse ./mygame\nuse ./words", "words/list.server.go": "package words",
+			"go.work": "go 1.27.0\nuse ./mygame\nuse ./words", "words/list.server.go": "package words",
 		},
 	} {
 		files := fstest.MapFS{}
@@ -28,7 +28,7 @@ func TestALocalGameHasNoPrivateFileOfAnyOwnModule(t *testing.T) {
 			"overtime/go.mod":                 "module " + overtime,
 			"overtime/game/game.go":           "package game; type Def struct{}",
 			"overtime/netcode/local/local.go": "package local; func Serve(interface{}) {}",
-			"words/go.mod":                    "module words\ngo 1.26",
+			"words/go.mod":                    "module words\ngo 1.27.0",
 			"words/words.go":                  "package words",
 			"mygame/go.mod":                   manifest,
 			"mygame/game.go": `package main; import (_ "words"; "` + overtime + `/game")

@@ -25,7 +25,7 @@ func TestAModuleNamesNoFolderOfItsAuthor(t *testing.T) {
 		"overtime/game/page/page.go": "package page; func Play(def interface{}) { println(def) }",
 		"private-library/go.mod":     "module library",
 		"private-library/n.go":       "package library; var N = 1",
-		"mygame/go.mod": fmt.Sprintf("module mygame\ngo 1.26\nrequire %s v0.0.0\nrequire library v0.0.0\n"+
+		"mygame/go.mod": fmt.Sprintf("module mygame\ngo 1.27.0\nrequire %s v0.0.0\nrequire library v0.0.0\n"+
 			"replace %[1]s => %q\nreplace library => ../private-library\n", overtime, filepath.Join(home, "overtime")),
 		"mygame/game.go": `package main; import ("library"; "` + overtime + `/game")
 			func Game() game.Def { return game.Def{N: library.N} }`,

@@ -67,7 +67,7 @@ func TemplateList() string {
 const CopyDir = "third_party/overtime"
 
 // goVersion is the minimum that Overtime needs.
-const goVersion = "1.26.0"
+const goVersion = "1.27.0"
 
 // Game describes the game to write. In Go, exactly one of Version, Replace and Copy says how it depends on Overtime. In
 // TypeScript, it depends on the npm packages of Version, or else on tarballs in TarballDir.

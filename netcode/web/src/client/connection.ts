@@ -324,7 +324,7 @@ export class Connection {
   private make(url: string): SocketLike {
     if (this.o.socket) return this.o.socket(url, SUBPROTOCOL);
     if (typeof WebSocket !== 'function') {
-      throw new Error('WebSocket is not defined: set the socket option (in Node 20, use the ws package)');
+      throw new Error('WebSocket is not defined: set the socket option');
     }
     return this.plain.dial(url, SUBPROTOCOL);
   }

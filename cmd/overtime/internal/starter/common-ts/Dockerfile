@@ -1,6 +1,6 @@
 # docker build -t mygame .
 # docker run -p 8080:8080 -v mygame-data:/data mygame
-FROM node:24-slim AS base
+FROM node:26-slim AS base
 
 FROM base AS build
 WORKDIR /src

@@ -7,7 +7,7 @@ ENV CGO_ENABLED=0
 # The next stage has no Go, so this one brings Overtime's client and the generated types up to date.
 RUN go tool overtime client npm web
 
-FROM node:22 AS web
+FROM node:26 AS web
 WORKDIR /src/web
 COPY --from=source /src/web .
 RUN npm install && npm run build

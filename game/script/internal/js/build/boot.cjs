@@ -29,6 +29,6 @@ try {
 /** @type {typeof import('esbuild')} */ (fromGame('esbuild'))
   .build({
     entryPoints: ['overtime/build/main.ts'], plugins: [library], external: ['esbuild'],
-    bundle: true, write: false, platform: 'node', target: 'node20',
+    bundle: true, write: false, platform: 'node', target: 'node26',
   })
   .then(({ outputFiles }) => new Function('require', 'overtimeLibrary', outputFiles[0]?.text ?? '')(fromGame, library));

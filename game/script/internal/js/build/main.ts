@@ -27,7 +27,7 @@ const compileLogic = async (): Promise<Output> => (packages.logic = new Output(a
 
 async function writeProgram(name: string, dir: string): Promise<void> {
   const options = configure(`import 'overtime/node/${name}.ts';`, { format: 'cjs', platform: 'node' });
-  programs[name] ??= build({ ...options, target: 'node20', sourcemap: false }).then((r) => r.outputFiles![0]!.text);
+  programs[name] ??= build({ ...options, target: 'node26', sourcemap: false }).then((r) => r.outputFiles![0]!.text);
   writeFileSync(join(dir, `${name}.cjs`), await programs[name]);
 }
 

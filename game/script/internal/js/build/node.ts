@@ -55,7 +55,7 @@ const js = `import * as overtimeModule from 'module'; const require = overtimeMo
 
 export const nodeOptions = (entry: string, packages: Packages, define: Record<string, string> = {}): BuildOptions =>
   configure(entry, {
-    platform: 'node', target: 'node20', banner: { js }, define,
+    platform: 'node', target: 'node26', banner: { js }, define,
     plugins: [{ name: 'packages', setup: packages.setup }],
   });
 

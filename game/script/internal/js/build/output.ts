@@ -58,7 +58,7 @@ export class Output {
     }
     // Sources are URLs, and a package's own source map may name anything.
     const map = JSON.parse(text('.js.map')) as SourceMapPayload;
-    const paths = map.sources.map((source) => fileOf(unescape(source)).replace(/^overtime:/, ''));
+    const paths = map.sources.map((source) => fileOf(unescape(source ?? 'unknown')).replace(/^overtime:/, ''));
     this.map = { ...map, sources: paths.map((p) => (!isOwn(p) || existsSync(p) ? p : `node_modules/${p}`)) };
     this.positions = new SourceMap(this.map);
   }

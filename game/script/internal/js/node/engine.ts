@@ -149,8 +149,8 @@ async function load(filename: string, bundle: string, source: Source, comment: s
 }
 
 async function main(channel: Channel): Promise<void> {
-  // Later versions of V8 take Math.pow and ** from the C library, whose results depend on the machine.
-  if (parseInt(process.versions.node) >= 24) setFlagsFromString('--no-use-std-math-pow');
+  // By default, V8 takes Math.pow and ** from the C library, whose results depend on the machine.
+  setFlagsFromString('--no-use-std-math-pow');
   const path = process.argv[2]!;
   const inspected = process.argv.includes('inspect', 3);
   const checked = process.argv.includes('check', 3);

@@ -1,4 +1,4 @@
-// node --experimental-websocket record.mjs URL DIR GAME [MATCH]: plays with the web client at a round trip of 100 ms,
+// node record.mjs URL DIR GAME [MATCH]: plays with the web client at a round trip of 100 ms,
 // and writes GAME.wasm and GAME.trace.
 import { writeFileSync } from 'node:fs';
 import { writeTrace } from './trace.mjs';

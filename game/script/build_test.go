@@ -37,6 +37,18 @@ WebAssembly.instantiate(empty).then(() => { ready = true; });
 	}
 }
 
+func TestTemporalHasAFixedDateWhileModulesLoad(t *testing.T) {
+	t.Parallel()
+	p := start(t, `
+const loaded = Object.getOwnPropertyNames(Temporal.Now).sort().map((name) => String(Temporal.Now[name]()));
+`+asking(`[...loaded, Temporal.PlainDate.from('2027-01-31').add({ months: 1 })]`))
+	const want = `"value":"1970-01-01T00:00:00Z,1970-01-01,1970-01-01T00:00:00,00:00:00,UTC,` +
+		`1970-01-01T00:00:00+00:00[UTC],2027-02-28"`
+	if got := call(newSim(t, p.Game(), 1), "ask", "{}"); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestWhatCanNeverWorkNamesItsFile(t *testing.T) {
 	for want, files := range map[string][]string{
 		"levels/größe 100%.ts:2: process.env is not for game logic": {

@@ -35,6 +35,7 @@ export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
     async: o.command(o.nothing, async (m) => { m.done++; await 1; }), // async
     timeout: of(() => setTimeout(() => {}, 1)), // timeout
     date: of(() => new Date()), // date
+    temporal: of(() => Temporal.Now.plainDateISO()), // temporal
     variable: of(() => counter++), // variable
     table: of(() => table.cells.push(3)), // table
     set: of(() => seen.add(1)), // set
@@ -132,6 +133,7 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 		"async":    {"async code is not for game logic", lineOf("async")},
 		"timeout":  {"setTimeout is not for game logic: use t.after", lineOf("timeout")},
 		"date":     {"the present date is not for game logic", lineOf("date")},
+		"temporal": {"the present date is not for game logic", lineOf("temporal")},
 		"variable": {"'counter'", "keep it in the state", lineOf("variable")},
 		"table":    {"keep it in the state", lineOf("table")},
 		"set":      {"keep it in the state", lineOf("set")},

@@ -23,6 +23,26 @@ export function forbidden(name: string, advice: string): () => never {
   };
 }
 
+type Zoned = Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => object>;
+type Instants = { fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): Zoned } };
+
+/** Returns `Temporal` with the clock `present`, in milliseconds, and in UTC. Some browsers have no `Temporal`. */
+function temporal(present: () => number): object | undefined {
+  const real = (globalThis as { Temporal?: { Instant: Instants } }).Temporal;
+  if (!real) return undefined;
+  const instant = (): ReturnType<Instants['fromEpochMilliseconds']> => real.Instant.fromEpochMilliseconds(present());
+  const zoned = (zone: unknown = 'UTC'): Zoned => instant().toZonedDateTimeISO(zone);
+  const Now = {
+    instant,
+    timeZoneId: () => 'UTC',
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone?: unknown) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone?: unknown) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone?: unknown) => zoned(zone).toPlainTime(),
+  };
+  return Object.create(real, { Now: { value: Now } }) as object;
+}
+
 export interface Replacements {
   /** For `Math.random`. */
   readonly random: () => number;
@@ -49,6 +69,7 @@ export function replacements(running: () => Runtime | undefined, log: (...parts:
       construct: (target, parts, made) => Reflect.construct(target, parts.length > 0 ? parts : [present()], made),
       get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
     }),
+    Temporal: temporal(present),
     performance: { now },
     // An async function has been compiled to a call of this.
     Promise: new Proxy(Promise, {

@@ -57,6 +57,10 @@ func (m *Reach) effect() { m.N = rand.Int() } // want random
 
 func (m *Reach) value() { m.N = rand.Int() } // want random
 
+func (*Reach) pick[T any](all ...T) T { return all[rand.Int()] } // want random
+
+func (*Reach) draw[T, U any]() (T, U) { panic(rand.Int()) } // want random
+
 type shuffled struct{ sort.IntSlice }
 
 func (shuffled) Less(_, _ int) bool { return rand.Int() > 0 } // want random
@@ -83,6 +87,8 @@ func reach() game.Def {
 	r.Step = wrap(func(m *Reach) {
 		m.N = cup.roll() + rollWith(generic{}) + cards[""].play()
 		effects[m.N](m)
+		m.N, _ = m.draw[int, string]()
+		m.N = m.pick(1, 2)
 		f := m.value
 		f()
 		sort.Sort(shuffled{})

@@ -49,7 +49,10 @@ func rush(w *simtest.World, ways []way, kill bool) {
 	served, passing := c.order()
 	good, estimates := c.goodEstimates(time.Now().Add(-time.Minute)) // before, hardly anybody has given up yet
 	w.T.Logf("%d served, of whom %d passed somebody; %d of %d estimates were good", served, passing, good, estimates)
-	const least = 90 // of 112 at best
+	least := 90 // of 112 at best
+	if kill {
+		least = 80 // the change of leader leaves room unused for some seconds
+	}
 	if served < least || 100*passing > served {
 		w.Fail("want %d served, and at most 1%% passing", least)
 	}

@@ -97,11 +97,14 @@ const (
 	// Format11 lets only one seat change a save, guesses no sender of a grant, completes calls after a match's result,
 	// and allows game.Def.LargePayloads.
 	Format11 Format = 11
+
+	// Format12 differs from Format11 in how a match is played.
+	Format12 Format = 12
 )
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format11 }
+func Latest() Format { return Format12 }
 
 // Previous is the highest format of the previous release. A node starts matches in no earlier one.
 const Previous = Format10

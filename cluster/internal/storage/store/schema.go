@@ -149,6 +149,7 @@ var migrations = []string{`
 	CREATE INDEX overtime_audit_match ON overtime_audit (match_id);
 	CREATE INDEX overtime_audit_player ON overtime_audit (player_hash)`,
 	`SELECT 1`, // schema 9 only stands for match format 11
+	`SELECT 1`, // schema 10 only stands for match format 12
 }
 
 type table struct {

@@ -8,14 +8,16 @@ permissions:
   contents: write
 
 jobs:
-  ci-release:
+  ci:
     uses: ./.github/workflows/ci.yml
-    with:
-      target: ci-release
+    permissions:
+      contents: read
+  ci-full:
+    uses: ./.github/workflows/ci-full.yml
     permissions:
       contents: read
   release:
-    needs: ci-release
+    needs: [ci, ci-full]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

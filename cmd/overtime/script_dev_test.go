@@ -17,7 +17,7 @@ import (
 func developGuess(t *testing.T, dir string) (*developed, *guesser) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("runs overtime dev: make test-script")
+		t.Skip("runs overtime dev: make test-long")
 	}
 	d := &developed{t: t, rules: filepath.Join(dir, "game.ts"), log: &buffer{}}
 	d.start(dir)

@@ -24,7 +24,7 @@ func guessFolder(t *testing.T, pairs ...string) string {
 	t.Helper()
 	modules, _ := filepath.Abs("../../game/script/node_modules")
 	if _, err := os.Stat(filepath.Join(modules, ".bin", "esbuild")); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 	node, err := exec.Command("node", "-p", "process.execPath").Output()
 	if err != nil {
@@ -228,7 +228,7 @@ func TestScriptMistakesOfUse(t *testing.T) {
 // A match continues after its only node is killed. The tools then work on what that node has left.
 func TestScriptMatchSurvivesARestart(t *testing.T) {
 	if testing.Short() {
-		t.Skip("restarts a process: make test-script")
+		t.Skip("restarts a process: make test-long")
 	}
 	dir := guessFolder(t, fixedSecret...)
 	runIn(t, dir, exitDone, "dist", "build")

@@ -191,7 +191,7 @@ func (u *upgrade) serveFolder(built string, flags ...string) {
 // tryTwins runs a trial for all twins at once, since it mostly waits. dir is a folder of guessFolder.
 func tryTwins(t *testing.T, trial func(t *testing.T, w *twin, dir, exe string)) {
 	if testing.Short() {
-		t.Skip("kills and restarts processes: make test-script")
+		t.Skip("kills and restarts processes: make test-long")
 	}
 	exe, err := os.Executable()
 	if err != nil {

@@ -35,7 +35,7 @@ func (b *logBuffer) logger() *slog.Logger { return slog.New(slog.NewTextHandler(
 
 func needTools(t testing.TB) {
 	if _, err := os.Stat("node_modules/.bin/esbuild"); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 }
 

@@ -192,9 +192,9 @@ test('npm creates a game that passes its test and runs', async (t) => {
   });
 });
 
-// party has the most packages. Before a release, all managers install it.
+// party has the most packages.
 for (const manager of ['pnpm', 'yarn', 'bun']) {
-  const template = manager === 'pnpm' || process.env['CI_RELEASE'] ? 'party' : 'coins';
+  const template = 'party';
   test(`${manager} creates ${template}, which builds and runs`, async (t) => {
     const game = path.join(games, `with-${manager}`);
     const advice = await run(games, `${manager} create overtime with-${manager} --template ${template}`);

@@ -71,7 +71,6 @@ async function play(game: string, url: string, warnings: number): Promise<void> 
 /** Takes a game with the quick extension of "overtime new", and the address of its server. */
 export async function checkExports(game: string, url: string): Promise<void> {
   await play(game, url, 1);
-  if (process.env['SHORT']) return; // optimizing takes minutes
   await execute(tool, ['client', 'godot', 'godot'], { cwd: game });
   await play(game, url, 0);
 }

@@ -14,7 +14,7 @@ import (
 func TestDataThatAFailedBuildLacksIsWatched(t *testing.T) {
 	esbuild, _ := filepath.Abs("../../../../game/script/node_modules/esbuild")
 	if _, err := os.Stat(esbuild); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 	root := filepath.Join(t.TempDir(), "Zoë's game")
 	succeed := func(err error) {

@@ -32,7 +32,7 @@ func compileInn(t *testing.T, server string) string {
 		hono := os.DirFS(filepath.Join(tavernSource, "..", "..", "node_modules", "hono"))
 		err := os.CopyFS(filepath.Join(source, "node_modules", "hono"), hono)
 		if errors.Is(err, fs.ErrNotExist) {
-			t.Skip("needs Hono: make test-script")
+			t.Skip("needs Hono: make test")
 		}
 		succeed(t, err)
 	}

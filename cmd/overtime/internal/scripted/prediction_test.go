@@ -17,7 +17,7 @@ import (
 func predictingGame(t *testing.T, show string) string {
 	tools, _ := filepath.Abs("../../../../game/script/node_modules/esbuild")
 	if _, err := os.Stat(tools); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 	dir := t.TempDir()
 	err := errors.Join(

@@ -53,7 +53,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 func copyTavern(t *testing.T, server string) string {
 	tools, _ := filepath.Abs(tavernTools)
 	if _, err := os.Stat(tools); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 	source := t.TempDir()
 	succeed(t, os.CopyFS(source, os.DirFS(tavernSource)))

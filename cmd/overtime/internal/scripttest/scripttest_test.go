@@ -52,7 +52,7 @@ func newFolder(t *testing.T) *folder {
 	t.Parallel()
 	esbuild, _ := filepath.Abs(tools + "/node_modules/esbuild")
 	if _, err := os.Stat(esbuild); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 	f := &folder{t, t.TempDir(), gametest.Options{Runs: 1, Ticks: 100, Strict: true}}
 	check(t, os.Mkdir(filepath.Join(f.dir, "node_modules"), 0o755))

@@ -53,7 +53,7 @@ func play(t *testing.T, def game.Def) (ticks []string) {
 func TestTwinInTypeScriptDoesTheSame(t *testing.T) {
 	const home = "../../../script/"
 	if _, err := os.Stat(home + "node_modules/.bin/esbuild"); err != nil {
-		t.Skip("needs Node.js and esbuild: make test-script")
+		t.Skip("needs Node.js and esbuild: make test")
 	}
 	out := t.TempDir()
 	if err := script.Build(t.Context(), home+"testdata/twins/sketch.ts", out); err != nil {

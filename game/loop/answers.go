@@ -94,7 +94,10 @@ func (c *Core) lacksPlayers(a *pending.Answer) bool {
 		x := a.Transfer()
 		return len(c.arrival(&x).Players) < len(x.Players)
 	}
-	gone := func(t Traveler) bool { return c.presentOrLeaving(t.Number) == nil }
+	gone := func(t Traveler) bool {
+		_, known := c.presentOrLeaving(t.Number)
+		return !known
+	}
 	return a.GivesBack() && slices.ContainsFunc(a.Transfer().Players, gone)
 }
 

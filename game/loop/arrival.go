@@ -94,7 +94,7 @@ func (p *planner) offer(it *item) error {
 func (p *planner) refuse(x *Transfer) string {
 	c, free := p.core, p.freeSeats()
 	switch {
-	case c.closing || p.stop != 0:
+	case c.finale.Closing() || p.stop != 0:
 		return calls.RefusedOver
 	case !x.AcceptedBy(&c.def):
 		return calls.RefusedKind(c.def.Name, x.Kind)

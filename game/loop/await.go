@@ -2,12 +2,11 @@ package loop
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
-	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
@@ -19,54 +18,24 @@ import (
 // EvictedText is what a player reads who has lost their seat because another match needs their save.
 const EvictedText = "you have entered another match"
 
-// purchaseTicks returns for how long a call with side effects keeps a seat. A pause holds its answer back.
-func (c *Core) purchaseTicks() uint32 {
-	if c.paused && c.storesSaves() {
-		return math.MaxUint32
-	}
-	return calls.PurchaseTicks(c.storesSaves(), c.head.Hz)
-}
-
-// awaits reports whether a player waits for a recent call whose number is below a limit.
-func (c *Core) awaits(player, below uint32) bool {
-	return c.awaitsWithin(player, below, c.purchaseTicks())
-}
-
-// awaitsWithin is awaits with another limit than purchaseTicks.
-func (c *Core) awaitsWithin(player, below, purchase uint32) bool {
-	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
-	w, ok := hosting.Find[game.Awaiter](c.world)
-	if !ok {
-		return false
-	}
-	for call := range c.pending.Recent(c.facts(), below, purchase) {
-		if w.AwaitedBy(call) == player {
-			return true
-		}
-	}
-	return false
-}
-
-// delays reports whether a call is a stage of a transfer that the node must not start yet. Only earlier calls count, so
-// one that has started is never held back again.
-func (c *Core) delays(call Call) bool {
-	waits := func(t Traveler) bool { return c.awaits(t.Number, call.Number) }
-	return len(c.def.Services) > 0 && slices.ContainsFunc(pending.Departing(&call.Call), waits)
+// buyers tells who waits for a call after the last tick.
+func (c *Core) buyers() pending.Buyers {
+	return c.pending.Buyers(c.facts(), c.world, c.storesSaves(), c.paused)
 }
 
 // mayAwait reports whether a player waits for a call, or the record has a command of theirs that may make one.
-func (p *planner) mayAwait(s *seatOf) bool { return p.mayAwaitWithin(s, p.core.purchaseTicks()) }
+func (p *planner) mayAwait(s *seatOf) bool { return p.mayAwaitWithin(s, p.core.buyers()) }
 
 // delaysOldEnd is mayAwait for the end of a match, which waits no longer for a purchase than for other calls.
 func (p *planner) delaysOldEnd(s *seatOf) bool {
-	return p.mayAwaitWithin(s, ticks(finalGrace, p.core.head.Hz))
+	return p.mayAwaitWithin(s, p.core.buyers().Within(finale.Grace(p.core.head.Hz)))
 }
 
-func (p *planner) mayAwaitWithin(s *seatOf, purchase uint32) bool {
+func (p *planner) mayAwaitWithin(s *seatOf, buyers pending.Buyers) bool {
 	if _, ok := hosting.Find[game.Awaiter](p.core.world); !ok || len(p.core.def.Services) == 0 {
 		return false
 	}
-	return p.hasCommand(s) || p.core.awaitsWithin(s.number, math.MaxUint32, purchase)
+	return p.hasCommand(s) || buyers.Awaits(s.number)
 }
 
 // hasCommand reports whether the record has a command of a player.
@@ -131,7 +100,7 @@ func (p *planner) finishLeaves() {
 		case p.ids[s.id] != s || !s.away && s.evicted == 0: // they are gone, or have come back
 		case len(s.waiting.data) > 0:
 			return false
-		case s.evicted == p.rec.Tick || p.mayAwait(s) && s.evicted == 0 || p.core.awaits(s.number, math.MaxUint32):
+		case s.evicted == p.rec.Tick || p.mayAwait(s) && s.evicted == 0 || p.core.buyers().Awaits(s.number):
 			return false
 		case s.evicted != 0:
 			p.evictNow(s)
@@ -157,11 +126,6 @@ func (p *planner) end(why Outcome, e journal.Event) {
 	}
 }
 
-// keepsBuyer reports whether a seat outlasts its hold, because its player waits for a call.
-func (c *Core) keepsBuyer(p *player) bool {
-	return c.has(behavior.YieldedSaves) && c.storesSaves() && c.awaits(p.number, math.MaxUint32)
-}
-
 // Awaits reports whether a player with one of some ids would keep their seat for a call now. It waits for the tick that
 // is running, if any. Any goroutine but the match's.
 func (m *Match) Awaits(ids []string) (waits bool) {
@@ -171,7 +135,7 @@ func (m *Match) Awaits(ids []string) (waits bool) {
 	_ = m.Look(func(uint32, game.Match) { // nobody waits in a match that is over
 		for _, id := range ids {
 			p := m.core.findID(id)
-			waits = waits || p != nil && m.core.awaits(p.number, math.MaxUint32)
+			waits = waits || p != nil && m.core.buyers().Awaits(p.number)
 		}
 	})
 	return waits

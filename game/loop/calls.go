@@ -7,7 +7,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/pending"
-	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -80,14 +79,6 @@ func (m *Match) awaitsAnswer() bool {
 	}
 	m.lingered++
 	return true
-}
-
-// lastGrants returns the refused grants that a match still has when it ends, so that the store can rescue them.
-func (c *Core) lastGrants() (list []Call) {
-	if w, ok := running.Of(c.world); ok {
-		list = c.pending.LastAttempts(c.tick, w.KeptGrants())
-	}
-	return append(list, c.pending.UnhandledRefusals()...)
 }
 
 // announceOwner makes the next record start a term of this node, in which calls get keys that no other term has. Ticks,

@@ -99,11 +99,12 @@ func span(n uint32, hz int) time.Duration {
 func (p *planner) adopt(until uint32) {
 	p.roster, p.grace = true, until
 	for _, c := range p.core.players {
-		message := c.out.acked()
+		message, who := c.out.acked(), c.who
+		who.Lease = p.core.saves.Lease(c.number)
 		p.add(&seatOf{
-			number: c.number, id: c.who.ID, who: c.who, away: !c.online, issued: c.generation + 1, spent: c.generation,
+			number: c.number, id: c.who.ID, who: who, away: !c.online, issued: c.generation + 1, spent: c.generation,
 			command: c.command, message: message, samples: inputBuffer{recv: c.ack, ack: c.ack, given: c.last.Seq},
-			saidAck: c.ack, saidMessage: message, yielded: c.hold == yielded,
+			saidAck: c.ack, saidMessage: message, yielded: p.core.saves.HasYielded(c.number),
 			expected: c.online || p.core.tick-c.gone < ticks(recentlyOnline, p.core.head.Hz),
 		})
 	}

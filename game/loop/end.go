@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/overtime-server/overtime/game/internal/finale"
 )
 
 // finish ends a match whose core has stopped or failed. With a gate that waits until the end was released: nobody is told of one that a
@@ -12,7 +14,7 @@ import (
 func (m *Match) finish(why Outcome, text string) {
 	m.noScores = m.noScores || why == OverFailed // the state is undefined
 	m.noBots = m.noBots || why == OverFailed
-	if m.core.finale.on && m.stopBy.Load() != 0 { // the wait for services has used up its patience
+	if m.core.finale.On() && m.stopBy.Load() != 0 { // the wait for services has used up its patience
 		m.stopBy.Store(int64(time.Since(m.began) + patience))
 	}
 	if m.gate != nil {
@@ -24,12 +26,13 @@ func (m *Match) finish(why Outcome, text string) {
 			return
 		}
 	}
+	facts := m.core.finaleFacts()
 	if !m.cfg.World || why == OverFinished { // else its state is kept
-		m.reportNotices(append(m.core.unfinished(true), m.core.unanswered()...))
+		m.reportNotices(append(finale.Unfinished(facts, m.core.now(), true), m.core.finale.Unanswered(facts)...))
 	}
 	m.outcome = why
 	last := m.describe()
-	last.Pending.Calls = append(m.core.lastGrants(), last.Pending.Calls...)
+	last.Pending.Calls = append(finale.LastGrants(facts), last.Pending.Calls...)
 	m.publish(last, partState)
 	m.outlet.until(math.MaxUint32) // of the tick that failed
 	refusal := RefusedOver

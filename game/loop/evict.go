@@ -24,7 +24,7 @@ func Evict(def game.Def, head journal.Header, state []byte, later []journal.Join
 		return nil, nil, err
 	}
 	for _, who := range later {
-		c.queueSave(&player{who: who})
+		c.pending.QueueSave(c.facts(), &who)
 	}
 	return c.Save(), c.pending.ForStore().Saves, nil
 }

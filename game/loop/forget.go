@@ -50,6 +50,5 @@ func (c *Core) noteForget(id string) {
 		p.Forget(id)
 	}
 	c.cur.contest.Forget(id)
-	c.finale.forget(id)
 	c.later.banned = slices.DeleteFunc(c.later.banned, func(other string) bool { return other == id })
 }

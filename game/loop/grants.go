@@ -7,14 +7,11 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/behavior"
-	"github.com/overtime-server/overtime/game/internal/codec"
-	"github.com/overtime-server/overtime/game/internal/pending"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A grant reaches the game as an invocation. When the game accepts it, its id joins the receipts of the player's seat.
-// Those go wherever the save goes, so a save has the effect of a grant if and only if it has its receipt.
+// A grant reaches the game as an invocation. Package saves keeps its receipt.
 
 // errNoSeat is the error of the Reply to a grant for a lease that no player has.
 var errNoSeat = errors.New("no player has a seat with that lease")
@@ -43,84 +40,16 @@ func (p *planner) grant(it *item) {
 	p.invoke(&item{number: uint32(len(game.GrantService)), data: append(data, it.data...), reply: it.reply})
 }
 
-// receiptOf returns the id of an invocation's grant, as journal.Join.Receipts has it.
-func receiptOf(in *game.Invocation) string { return string(in.Argument[4 : 4+journal.ReceiptSize]) }
-
-func (p *player) hasReceipt(receipt string) bool {
-	for rest := p.who.Receipts; len(rest) >= len(receipt); rest = rest[len(receipt):] {
-		if rest[:len(receipt)] == receipt {
-			return true
-		}
-	}
-	return false
-}
-
-// answerGrant answers an invocation with a grant that the game must not get, and reports whether it did. handed are
-// those that the game gets in this tick.
-func (c *Core) answerGrant(in *game.Invocation, handed []game.Invocation) bool {
-	g, number, ok := in.Grant()
-	if !ok {
-		return false
-	}
-	repeats := func(other game.Invocation) bool {
-		_, _, ok := other.Grant()
-		return ok && receiptOf(&other) == receiptOf(in)
-	}
-	switch p := c.find(number); {
-	case p == nil || p.hold == yielded:
+// answerGrant answers an invocation with a grant that the game must not get.
+func answerGrant(in *game.Invocation, v saves.Verdict) {
+	switch g, _, _ := in.Grant(); v {
+	case saves.NoSeat:
 		in.Err = errNoSeat
-	case p.hasReceipt(receiptOf(in)): // the store may have lost that
+	case saves.Received:
 		in.Reply = []byte{}
-		c.queueSave(p)
-	case slices.ContainsFunc(handed, repeats):
+	case saves.Repeated:
 		in.Err = ErrBusy
-	case !slices.ContainsFunc(c.def.Grants, func(k game.GrantKind) bool { return k.Name == g.Kind }):
+	case saves.UnknownKind:
 		in.Err = fmt.Errorf("%w: it accepts no grant %s", ErrNotInvoked, g.Kind)
-	default:
-		return false
 	}
-	return true
-}
-
-// keepReceipt follows an invocation that the game has got.
-func (c *Core) keepReceipt(in *game.Invocation) {
-	_, number, ok := in.Grant()
-	if !ok || in.Err != nil || in.Reply == nil || c.stalled() {
-		return
-	}
-	p := c.find(number)
-	all := p.who.Receipts + receiptOf(in)
-	p.who.Receipts = all[max(0, len(all)-journal.MaxReceipts*journal.ReceiptSize):]
-	c.queueSave(p)
-	if !c.head.World { // its save waits for that, as any save of a world does
-		c.cur.effects |= pending.Sync
-	}
-}
-
-func (c *Core) hasReceipts() bool {
-	has := func(p *player) bool { return p.who.Receipts != "" }
-	return c.has(behavior.GrantReceipts) &&
-		(slices.ContainsFunc(c.players, has) || slices.ContainsFunc(c.parting, has) || c.pending.HasReceipts())
-}
-
-// appendReceipts writes those of all saves of the match, unless none has any.
-func (c *Core) appendReceipts(b []byte) []byte {
-	if !c.hasReceipts() {
-		return b
-	}
-	for _, list := range [...][]*player{c.players, c.parting} {
-		for _, p := range list {
-			b = codec.AppendText(b, p.who.Receipts)
-		}
-	}
-	return c.pending.Append(b, pending.SlotReceipts, c.layout())
-}
-
-func (c *Core) loadReceipts(r *codec.Reader) {
-	for _, list := range [...][]*player{c.players, c.parting} {
-		for _, p := range list {
-			p.who.Receipts = r.Text()
-		}
-	}
-	c.pending.Load(r, pending.SlotReceipts, c.layout())
 }

@@ -75,7 +75,7 @@ func (h host) End(result []byte) {
 	if c.cur.step.Intermission && c.until != 0 {
 		c.until = min(c.until, c.afterNextFrame())
 	}
-	if c.phase != Running || c.closing {
+	if c.phase != Running || c.finale.Closing() {
 		return
 	}
 	c.end(result)
@@ -97,7 +97,7 @@ func (c *Core) afterNextFrame() uint32 {
 
 // Finish ends the match with a result.
 func (h host) Finish(result []byte) {
-	if h.c.phase == Running && !h.c.closing {
+	if h.c.phase == Running && !h.c.finale.Closing() {
 		h.c.end(result)
 		h.c.stopped = true
 	}
@@ -165,7 +165,7 @@ func (c *Core) event(e *journal.Event) error {
 		c.noteForget(string(e.Data))
 		return nil
 	case journal.EventYield, game.EventSave:
-		return c.changeHold(e)
+		return c.saves.ChangeHold(c.savesTick(), e)
 	}
 	p := c.find(e.Player)
 	if e.Kind == journal.EventExclude {
@@ -186,7 +186,7 @@ func (c *Core) event(e *journal.Event) error {
 		c.lastNum = e.Player
 		p = c.newPlayer(e)
 		c.players = append(c.players, p)
-		c.resumeSave(p)
+		c.saves.ResumeSave(c.savesTick(), p.number)
 		c.contest.Join(c.contestTick(), p.seat())
 	case game.EventDrop:
 		p.online, p.gone = false, c.tick
@@ -208,8 +208,17 @@ func (c *Core) event(e *journal.Event) error {
 		p.generation = e.Number
 		c.contest.Admit(p.seat())
 		return nil
-	case journal.EventStop, journal.EventFinish:
-		c.noteOrder(e)
+	case journal.EventFinish:
+		if !c.finale.On() {
+			c.end(e.Data)
+			if !c.has(behavior.FinalAnswers) {
+				c.kept = nil
+			}
+		}
+		fallthrough
+	case journal.EventStop:
+		c.cur.order.Note(e)
+		c.stopped = true
 		return nil
 	case journal.EventPause:
 		c.notePause(e)

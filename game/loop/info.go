@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/running"
 )
 
@@ -87,13 +88,7 @@ type Participant struct {
 }
 
 // PlayerScore is a line of the score table with the player's name.
-type PlayerScore struct {
-	Player uint32 `json:"player,omitempty"` // number in the match; 0 for a team's line
-	ID     string `json:"id,omitempty"`
-	Name   string `json:"name,omitempty"`
-	Team   uint32 `json:"team,omitempty"`
-	Points int32  `json:"points"`
-}
+type PlayerScore = finale.PlayerScore
 
 // scores returns the rules' score table. Rules that panic over it are not asked again: it is not worth a match.
 func (m *Match) scores() (table []game.Score) {
@@ -116,7 +111,7 @@ func (m *Match) describe() *Info {
 	c := m.core
 	i := &Info{
 		ID: m.cfg.ID, Game: m.cfg.Game.Name, Epoch: m.cfg.Epoch, Phase: c.phase, Paused: c.paused, Round: c.round, Tick: c.tick,
-		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.locked(),
+		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: m.locked(),
 		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum,
 		TickTime: m.load.took, TickMost: m.load.slowest(), Waiting: c.Waiting(),
 	}
@@ -137,7 +132,7 @@ func (m *Match) describe() *Info {
 	i.Present, i.Playing, i.Roster = make([]string, 0, n), make([]string, 0, n), make([]Participant, 0, n)
 	i.Leases = make([]uint64, 0, n)
 	for _, p := range c.players {
-		i.Present, i.Leases = append(i.Present, p.who.ID), append(i.Leases, p.who.Lease)
+		i.Present, i.Leases = append(i.Present, p.who.ID), append(i.Leases, c.saves.Lease(p.number))
 		i.Roster = append(i.Roster, Participant{p.who.ID, p.who.Name, p.who.Team, p.who.Bot, p.who.Spectator, p.online,
 			m.observer.ping(p)})
 		if c.givesWay(p.who.ID, p.who.Spectator) {
@@ -150,13 +145,11 @@ func (m *Match) describe() *Info {
 			}
 		}
 	}
-	for _, p := range c.parting {
-		i.Parting = append(i.Parting, p.who.Lease)
-	}
-	c.showHolds(i)
+	i.Parting = c.saves.PartingLeases()
+	i.Yielded, i.Moving = c.saves.Holds(c.pending.Moving())
 	i.closing = c.Closing()
-	if c.finale.on {
-		i.Scores = slices.Clone(c.finale.scores)
+	if c.finale.On() {
+		i.Scores = c.finale.Scores()
 	} else {
 		table := m.scores()
 		i.Scores, i.mayDecline = c.named(table), c.contest.MayDecline(c.contestTick(), table)

@@ -76,7 +76,9 @@ func (c *Core) collectReplies() {
 			in.Err = errors.New(calls.Flatten(in.Err).Text)
 		}
 		c.cur.invocations[c.causes.At(cause.Invocations, i).Number] = in
-		c.keepReceipt(&in)
+		if !c.stalled() {
+			c.cur.effects |= c.saves.KeepReceipt(c.savesTick(), &in)
+		}
 	}
 }
 

@@ -236,8 +236,8 @@ func (m *Match) logSkip(id cause.ID, d cause.Detail, why error) {
 	if d.Name != "" {
 		attrs = append(attrs, "name", d.Name)
 	}
-	if p := m.core.presentOrLeaving(id.Player); p != nil {
-		attrs = append(attrs, "player", p.number, "player_id", p.who.ID)
+	if p, ok := m.core.presentOrLeaving(id.Player); ok {
+		attrs = append(attrs, "player", p.Number, "player_id", p.ID)
 	} else if id.Player != 0 {
 		attrs = append(attrs, "player", id.Player)
 	}

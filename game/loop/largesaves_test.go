@@ -61,7 +61,9 @@ func TestLargeSavesInReusedBuffers(t *testing.T) {
 		if err := other.Load(state); err != nil || !bytes.Equal(other.Save(), state) || StateHash(state) != c.Hash() {
 			t.Fatalf("tick %d does not load: %v", c.tick, err)
 		}
-		same := func(a, b *player) bool { return a.who.Save == b.who.Save }
+		same := func(a, b *player) bool {
+			return c.saves.Of(c.savesTick(), a.number) == other.saves.Of(other.savesTick(), b.number)
+		}
 		if !slices.EqualFunc(c.players, other.players, same) ||
 			!slices.Equal(c.pending.ForStore().Saves, other.pending.ForStore().Saves) {
 			t.Fatalf("tick %d loads other saves", c.tick)
@@ -113,7 +115,7 @@ func TestRaiseToLargeSaves(t *testing.T) {
 	applyEvents(t, c, joinWithSave(c, strings.Repeat("a", game.MaxSave)))
 	grow := func(number uint32) int {
 		applyEvents(t, c, journal.Event{Kind: game.EventCommand, Player: 1, Number: number, Data: []byte("x")})
-		return len(c.players[0].who.Save)
+		return len(c.saves.Of(c.savesTick(), c.players[0].number))
 	}
 	if size := grow(1); size != game.MaxSave || c.Save()[0] != saveVersionBacklog {
 		t.Errorf("before: a save of %d bytes in a state of version %d", size, c.Save()[0])

@@ -33,9 +33,12 @@ const (
 	maxResultBytes = 256 << 10 // of all results
 )
 
-// newPlayer makes the player that a join brings.
+// newPlayer makes the player that a join brings, and hands their save to its owner.
 func (c *Core) newPlayer(e *journal.Event) *player {
-	return &player{number: e.Player, who: e.Join, online: true, generation: 1}
+	c.saves.Join(e.Player, &e.Join)
+	p := &player{number: e.Player, who: e.Join, online: true, generation: 1}
+	p.who.Save, p.who.Lease, p.who.Receipts = "", 0, ""
+	return p
 }
 
 // ban keeps a player out of the match from now on.

@@ -60,7 +60,7 @@ func (h host) Lineup() game.Lineup {
 func (h host) CallOff(result []byte, match bool) {
 	c := h.c
 	hosting.NeedLineup(&c.def)
-	if c.finale.on {
+	if c.finale.On() {
 		return
 	}
 	running := c.phase == Running
@@ -74,8 +74,8 @@ func (h host) CallOff(result []byte, match bool) {
 
 // SetAbsent implements game.Host.
 func (h host) SetAbsent(number uint32, absent bool) {
-	if p := h.c.presentOrLeaving(number); p != nil {
-		h.c.contest.SetAbsent(p.seat(), absent)
+	if p, ok := h.c.presentOrLeaving(number); ok {
+		h.c.contest.SetAbsent(p, absent)
 	}
 }
 
@@ -158,7 +158,7 @@ func (c *Core) showLineup(i *Info, stop Outcome) {
 	i.Rounds, i.attendance = contest.Rounds(&c.head), s.Attendance
 	i.refusals = s.Refusals
 	if s.Lineup != nil && c.stopped && (stop == 0 || stop == OverEmpty || stop == OverFinished) {
-		i.Concluded = c.phase == Ended || c.phase == Running && c.deserted()
+		i.Concluded = c.phase == Ended || c.phase == Running && c.finale.Deserted(deserted(c.players))
 		i.Scored = c.contest.Scored(c.contestTick())
 	}
 }

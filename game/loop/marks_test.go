@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
@@ -131,8 +132,9 @@ func TestFormat8HasAFieldForEverything(t *testing.T) {
 			}
 			rec := journal.Record{Tick: c.tick + 1, Events: []journal.Event{{Kind: journal.EventPause}}}
 			ok(t, loaded.Apply(&rec))
-			m, kept := structs.State[mint](loaded.world), len(loaded.unfinished(true))-game.MaxPendingWrites
-			for _, call := range append(loaded.lastGrants(), loaded.Calls()...) {
+			unfinished := finale.Unfinished(loaded.finaleFacts(), loaded.now(), true)
+			m, kept := structs.State[mint](loaded.world), len(unfinished)-game.MaxPendingWrites
+			for _, call := range append(finale.LastGrants(loaded.finaleFacts()), loaded.Calls()...) {
 				if call.Service == game.GrantService {
 					kept++
 				}

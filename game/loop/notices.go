@@ -9,7 +9,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
-	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -26,8 +25,6 @@ const (
 	NoticeDropped   = cause.Dropped   // a change is left out, because another match has the save
 )
 
-const nearLimitPercent = 80
-
 // Notices returns those of the last tick, valid until the next.
 func (c *Core) Notices() []Notice {
 	all := slices.Clip(c.causes.Notices)
@@ -41,19 +38,6 @@ func (c *Core) Notices() []Notice {
 func (c *Core) Waiting() int { return c.causes.Waiting }
 
 func (c *Core) notify(n Notice) { c.causes.Notices = append(c.causes.Notices, n) }
-
-// unfinished returns the events that are lost because they still wait at the end of the round, or of the match.
-func (c *Core) unfinished(matchEnds bool) []Notice {
-	w, ok := running.Of(c.world)
-	if !ok {
-		return nil
-	}
-	list := w.Unfinished(c.tick, c.now(), matchEnds)
-	for i := range list {
-		list[i].Kind, list[i].Why = NoticeLost, "it still waited when its round or match ended"
-	}
-	return list
-}
 
 // noticeCounts is indexed by the kind of a Notice.
 type noticeCounts = [cause.NoticeKinds]atomic.Uint64
@@ -91,8 +75,8 @@ func (m *Match) logNotice(n Notice) {
 	if n.What != "" {
 		attrs = append(attrs, "event", n.What)
 	}
-	if p := m.core.presentOrLeaving(n.Player); p != nil {
-		attrs = append(attrs, "player_id", p.who.ID)
+	if p, ok := m.core.presentOrLeaving(n.Player); ok {
+		attrs = append(attrs, "player_id", p.ID)
 	}
 	if n.Data != "" && n.Kind != NoticeWaits { // the operator may have to make up for it
 		attrs = append(attrs, "data", loggedData(n.Data))

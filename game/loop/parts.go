@@ -4,7 +4,9 @@ import (
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/pending"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -31,7 +33,9 @@ type storedPart[State any, Slot ~uint8] interface {
 
 func asPart[State any, Slot ~uint8](p storedPart[State, Slot]) part { return p }
 
-func (c *Core) parts() []part { return []part{asPart(&c.pending), asPart(&c.contest)} }
+func (c *Core) parts() []part {
+	return []part{asPart(&c.pending), asPart(&c.contest), asPart(&c.saves), asPart(&c.finale)}
+}
 
 // layout returns how the match stores its state.
 func (c *Core) layout() codec.Layout {
@@ -54,8 +58,21 @@ func (c *Core) contestTick() *contest.Tick {
 		N: c.tick, Phase: contest.Phase(c.phase), Since: c.since, Round: c.round, PreviousEnd: c.previousEnd(),
 		Paused: c.paused, Stopped: c.stopped, RoundEnded: c.cur.roundEnded, Intermission: c.cur.step.Intermission,
 	}
-	if c.finale.on && !c.cur.closed { // even without a result, nobody is missed any more
+	if c.finale.On() && !c.cur.closed { // even without a result, nobody is missed any more
 		c.cur.contest.Phase = contest.Ended
 	}
 	return &c.cur.contest
+}
+
+// savesTick returns what the saves are told.
+func (c *Core) savesTick() *saves.Tick {
+	c.cur.saves.Facts = saves.Facts{
+		Head: &c.head, Def: &c.def, N: c.tick, Pending: &c.pending, Causes: &c.causes, Log: host{c},
+	}
+	return &c.cur.saves
+}
+
+// finaleFacts returns what the finale is told.
+func (c *Core) finaleFacts() finale.Facts {
+	return finale.Facts{Head: &c.head, Def: &c.def, Game: c.world, Pending: &c.pending, Tick: c.tick, Order: c.cur.order}
 }

@@ -39,7 +39,7 @@ const (
 // notePause applies a journal.EventPause. Deadlines move tick by tick, so the state need not say when the pause began,
 // and the countdowns of clients stand still.
 func (c *Core) notePause(e *journal.Event) {
-	if c.finale.on {
+	if c.finale.On() {
 		return
 	}
 	c.paused = e.Number != 0

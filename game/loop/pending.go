@@ -65,7 +65,10 @@ func (m *Match) Spooled(tick uint32) error { return m.put(item{kind: itemSpooled
 func (m *Match) withOutbox(p Pending) Pending {
 	unanswered := m.core.pending.Unanswered(m.cfg.Owner)
 	p.Events = m.core.pending.Events()
-	p.Calls = slices.DeleteFunc(unanswered, m.core.delays)
+	p.Calls = unanswered
+	if len(m.core.def.Services) > 0 {
+		p.Calls = slices.DeleteFunc(unanswered, m.core.buyers().Delays)
+	}
 	m.infos.delayed = len(p.Calls) < len(unanswered)
 	if len(p.Calls) == 0 {
 		p.Calls = nil

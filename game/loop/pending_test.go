@@ -89,7 +89,8 @@ func TestPendingIsMatchState(t *testing.T) {
 		t.Errorf("pending %+v\nwant %+v", got, want)
 	}
 	apply(join(4, "b", "stale", 22), journal.Event{Kind: journal.EventStored, Number: 2})
-	if got, p := c.find(4).who.Save, c.pending.ForStore(); got != "x." || len(p.Saves) != 1 || len(p.Rounds) != 1 {
+	got, p := c.saves.Of(c.savesTick(), 4), c.pending.ForStore()
+	if got != "x." || len(p.Saves) != 1 || len(p.Rounds) != 1 {
 		t.Errorf("save %q, pending %+v", got, c.pending.ForStore())
 	}
 	apply(journal.Event{Kind: journal.EventStored, Number: 4}, journal.Event{Kind: journal.EventFinish})

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -12,12 +11,11 @@ import (
 // Core.Apply only.
 type player struct {
 	number     uint32
-	who        journal.Join
+	who        journal.Join // without Save, Lease and Receipts, which Core.saves has
 	online     bool
 	gone       uint32 // tick in which they dropped, while offline
 	generation uint32 // of resume tokens that are valid now
 	command    uint32 // last command applied
-	hold       hold   // on their save
 
 	// samples
 	ack      uint32     // last sample answered
@@ -31,8 +29,6 @@ type player struct {
 
 	out      outbox // reliable messages not yet acknowledged
 	restored restoreMark
-
-	stored codec.SaveCache // derived from who.Save
 
 	// this tick only, not saved
 	now  [game.MaxInputsTick]game.Input
@@ -64,13 +60,14 @@ func (c *Core) find(number uint32) *player {
 }
 
 // presentOrLeaving also finds a player whose game.EventLeave is in this tick.
-func (c *Core) presentOrLeaving(number uint32) *player {
-	for _, list := range [...][]*player{c.cur.departed, c.parting} {
-		if i := slices.IndexFunc(list, func(p *player) bool { return p.number == number }); i >= 0 {
-			return list[i]
-		}
+func (c *Core) presentOrLeaving(number uint32) (seat game.Player, ok bool) {
+	if i := slices.IndexFunc(c.cur.departed, func(p *player) bool { return p.number == number }); i >= 0 {
+		return c.cur.departed[i].seat(), true
 	}
-	return c.find(number)
+	if p := c.find(number); p != nil {
+		return p.seat(), true
+	}
+	return c.saves.Parting(number)
 }
 
 func (c *Core) findID(id string) *player {
@@ -96,6 +93,7 @@ func (c *Core) remove(number uint32) {
 			c.queueHeld(p, listener{number: number})
 		}
 		c.cur.departed = append(c.cur.departed, p)
+		c.saves.Leave(c.savesTick(), p.seat())
 		c.contest.Leave(c.contestTick(), p.seat(), p.gone, c.lastNum+1)
 	}
 	c.players = slices.DeleteFunc(c.players, func(p *player) bool { return p.number == number })

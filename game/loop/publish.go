@@ -148,7 +148,7 @@ func (m *Match) holdInfo() {
 
 // changed reports whether a tick needs an Info of its own.
 func (m *Match) changed(rec *journal.Record) bool {
-	if m.owesInfo() || m.infos.newest.Locked != m.core.locked() || m.core.cur.moved {
+	if m.owesInfo() || m.infos.newest.Locked != m.locked() || m.core.cur.moved {
 		return true
 	}
 	if m.infos.newest.Paused != m.core.paused || m.infos.newest.WantedBots != m.wantedBots() {

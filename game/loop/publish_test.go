@@ -221,8 +221,8 @@ func TestLastInfoHasNoPaymentWithoutItsGrant(t *testing.T) {
 	ok(t, err)
 	m.step(0, true)
 	sendGold(m.core)
-	m.core.queueSave(&player{who: journal.Join{ID: "a", Lease: 1}})
-	m.core.queueSave(&player{who: journal.Join{ID: "b", Lease: 2}})
+	m.core.pending.QueueSave(m.core.facts(), &journal.Join{ID: "a", Lease: 1})
+	m.core.pending.QueueSave(m.core.facts(), &journal.Join{ID: "b", Lease: 2})
 	m.publishFirst()
 	m.abandon()
 	if p := m.Info().Pending; len(p.Calls) != 0 || len(p.Saves) != 1 || p.Saves[0].ID != "b" {

@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -47,7 +48,7 @@ func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
 				return a.Repeats != "" && a.Repeats == b.Repeats && bytes.Equal(a.Request, b.Request) &&
 					a.Paid && b.Paid && a.Refund && b.Refund
 			}
-			if !slices.EqualFunc(last, c.Calls(), same) || len(c.lastGrants()) > 0 {
+			if !slices.EqualFunc(last, c.Calls(), same) || len(finale.LastGrants(c.finaleFacts())) > 0 {
 				t.Errorf("the end has sent %+v, and the match %+v", last, c.Calls())
 			}
 		})

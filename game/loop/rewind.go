@@ -22,9 +22,10 @@ func (c *Core) Vacate(step bool) error {
 	for _, p := range c.players {
 		c.late = append(c.late, game.Event{Kind: game.EventLeave, Player: p.number})
 	}
-	c.parting, c.players, c.savedFor = append(c.parting, c.players...), nil, 0
+	c.saves.Vacate(c.Players())
+	c.players, c.savedFor = nil, 0
 	c.kept = slices.DeleteFunc(c.kept, func(e game.Event) bool { return fromOutside(e) || e.Kind == game.EventRename })
-	if !step || len(c.late)+len(c.parting)+len(c.kept) == 0 {
+	if !step || len(c.late)+len(c.saves.PartingLeases())+len(c.kept) == 0 {
 		return nil
 	}
 	rec := &journal.Record{Tick: c.tick + 1, Void: true}
@@ -60,17 +61,12 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	c.later.banned, c.paused, c.revived, c.savedFor = now.later.banned, now.paused, true, 0
 	c.diagnostics = now.diagnostics
 
-	for _, p := range c.parting {
-		p.who.Lease = 0
-	}
-	for _, p := range slices.Concat(now.players, now.parting) {
-		if p.who.Lease != 0 {
-			now.queueSave(p)
-		}
-	}
-	now.remarkSaves(head.Version, c.head.Version)
+	now.saves.QueueAll(now.savesTick())
+	now.saves.RemarkSaves(now.savesTick(), head.Version, c.head.Version)
 	c.pending.Restore(nowPending, &c.head, c.tick)
 	c.contest.Restore(nowContest, &c.head, c.tick)
+	c.saves.Restore(&now.saves, &c.head, c.tick)
+	c.finale.Restore(&now.finale, &c.head, c.tick)
 	c.adoptFormat()
 	c.renewKey(head.Key)
 	return now.pending.Events(), nil

@@ -104,7 +104,8 @@ func TestReplaceOwesOnlyPresentSaves(t *testing.T) {
 		if !slices.Equal(saves, []Save{{ID: "bo", Lease: 2, Tick: tick, Data: want}}) {
 			t.Errorf("step %v: the pending saves are %+v", step, saves)
 		}
-		if seen := w.world.(*keeper).seen; len(w.players)+len(w.parting) > 0 || seen[0] != "left 1" || w.lastNum != 2 {
+		seen := w.world.(*keeper).seen
+		if len(w.players)+len(w.saves.PartingLeases()) > 0 || seen[0] != "left 1" || w.lastNum != 2 {
 			t.Errorf("step %v: players %v up to number %d, and the game has seen %q", step, w.Players(), w.lastNum, seen)
 		}
 	}
@@ -115,6 +116,7 @@ func TestReplaceRepeatsNothing(t *testing.T) {
 	now.join("ada", 0)
 	now.tell("send done,buy done,buy slow,emit old")
 	now.players = nil // so that nobody's leaving adds a call
+	now.saves.Reset()
 	earlier := now.fork()
 	now.answer(far.Reply())
 	now.answer([]byte("yes"))

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/internal/rope"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -52,7 +53,8 @@ func (c *Core) saveVersion() byte {
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
 	format, layout := c.head.Format, c.layout()
-	b = append(b, c.saveVersion(), byte(c.phase), codec.Flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
+	flags := codec.Flags(c.stopped, c.fresh, c.paused, c.finale.Closing(), c.revived)
+	b = append(b, c.saveVersion(), byte(c.phase), flags)
 	flagsAt := len(b) - 1
 	for _, v := range [...]uint32{c.tick, c.lastID, c.lastNum, c.since, c.until, c.round} {
 		b = le.AppendUint32(b, v)
@@ -83,7 +85,7 @@ func (c *Core) append(b []byte) []byte {
 	if c.head.HasStore() {
 		b = c.pending.Append(b, pending.SlotStore, layout)
 		b = c.contest.Append(b, contest.SlotLeavers, layout)
-		b = c.appendSeatedSaves(b, layout)
+		b = c.saves.Append(b, saves.SlotSeated, layout)
 	}
 	if format >= journal.Format5 {
 		b = c.appendBacklogs(b)
@@ -143,7 +145,8 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 	c.phase = Phase(r.Byte())
 	f := r.Byte()
 	stopped, fresh, paused := f&1 != 0, f&2 != 0, f&4 != 0
-	c.closing, c.revived = f&8 != 0, f&16 != 0
+	c.finale.Reset(f&8 != 0)
+	c.revived = f&16 != 0
 	for _, v := range [...]*uint32{&c.tick, &c.lastID, &c.lastNum, &c.since, &c.until, &c.round} {
 		*v = r.Uint32()
 	}
@@ -161,11 +164,13 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 		c.kept = append(c.kept, e)
 	}
 	c.players = c.players[:0]
+	c.saves.Reset()
 	for n, last := r.Count(64), uint32(0); n > 0; n-- {
 		p := readPlayer(&r)
 		r.Require(p.number > last && p.number <= c.lastNum && (p.out.n <= c.mostKept() || c.has(behavior.Backlogs)))
 		last = p.number
 		c.players = append(c.players, p)
+		c.saves.Seat(p.seat())
 	}
 	if format >= journal.Format2 {
 		c.loadLater(&r)
@@ -177,7 +182,7 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 	if c.head.HasStore() {
 		c.pending.Load(&r, pending.SlotStore, layout)
 		c.contest.Load(&r, contest.SlotLeavers, layout)
-		c.loadSeatedSaves(&r, layout)
+		c.saves.Load(&r, saves.SlotSeated, layout)
 		c.saveTable.EndLoad()
 	}
 	if format >= journal.Format5 {
@@ -195,7 +200,7 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 		return errState
 	}
 	if c.savedBy != 0 && !c.def.CanLoad(0) { // the builds of overtime dev, which load every version, have no order
-		c.remarkSaves(c.savedBy, c.def.Version)
+		c.saves.RemarkSaves(c.savesTick(), c.savedBy, c.def.Version)
 	}
 	if err := c.loadWorld(r.Rest(), pieces); err != nil {
 		return err

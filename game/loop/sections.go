@@ -4,9 +4,12 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/pending"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -30,9 +33,9 @@ type section struct {
 }
 
 var sections = []section{
-	{tag: 1, flag: 32, append: (*Core).appendParting, load: (*Core).loadParting},
+	savesSection(1, 32, saves.SlotParting),
 	{tag: 2, flag: 64, append: (*Core).appendAnchor, load: (*Core).loadAnchor},
-	{tag: 3, flag: 128, append: (*Core).appendReceipts, load: (*Core).loadReceipts},
+	receiptsSection(3, 128),
 	contestSection(4, contest.SlotLineup),
 	{tag: 5, append: (*Core).appendExtraAxes, load: (*Core).loadExtraAxes},
 
@@ -51,8 +54,8 @@ var sections = []section{
 	{tag: 15, append: (*Core).appendRenamers, load: (*Core).loadRenamers},
 
 	// From Format11 on.
-	{tag: 16, append: (*Core).appendFinale, load: (*Core).loadFinale},
-	{tag: 17, append: (*Core).appendHolds, load: (*Core).loadHolds},
+	finaleSection(16, finale.SlotFinale),
+	savesSection(17, 0, saves.SlotHolds),
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {
@@ -66,6 +69,37 @@ func contestSection(tag byte, slot contest.Slot) section {
 	return section{tag: tag,
 		append: func(c *Core, b []byte) []byte { return c.contest.Append(b, slot, c.layout()) },
 		load:   func(c *Core, r *codec.Reader) { c.contest.Load(r, slot, c.layout()) },
+	}
+}
+
+func savesSection(tag, flag byte, slot saves.Slot) section {
+	return section{tag: tag, flag: flag,
+		append: func(c *Core, b []byte) []byte { return c.saves.Append(b, slot, c.layout()) },
+		load:   func(c *Core, r *codec.Reader) { c.saves.Load(r, slot, c.layout()) },
+	}
+}
+
+func finaleSection(tag byte, slot finale.Slot) section {
+	return section{tag: tag,
+		append: func(c *Core, b []byte) []byte { return c.finale.Append(b, slot, c.layout()) },
+		load:   func(c *Core, r *codec.Reader) { c.finale.Load(r, slot, c.layout()) },
+	}
+}
+
+// receiptsSection has those of all saves of the match, unless none has any.
+func receiptsSection(tag, flag byte) section {
+	return section{tag: tag, flag: flag,
+		append: func(c *Core, b []byte) []byte {
+			if !c.has(behavior.GrantReceipts) || !c.saves.HasReceipts() && !c.pending.HasReceipts() {
+				return b
+			}
+			b = c.saves.Append(b, saves.SlotReceipts, c.layout())
+			return c.pending.Append(b, pending.SlotReceipts, c.layout())
+		},
+		load: func(c *Core, r *codec.Reader) {
+			c.saves.Load(r, saves.SlotReceipts, c.layout())
+			c.pending.Load(r, pending.SlotReceipts, c.layout())
+		},
 	}
 }
 

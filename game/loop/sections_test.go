@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/codec"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -19,7 +20,9 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 	})
 	ok(t, err)
 	if full {
-		c.parting = []*player{{number: 1, who: journal.Join{ID: "a", Save: "s", Lease: 7, Receipts: "12345678"}}}
+		c.saves.Join(1, &journal.Join{ID: "a", Save: "s", Lease: 7, Receipts: "12345678"})
+		c.saves.Vacate([]game.Player{{Number: 1, ID: "a"}})
+		c.saves.Join(2, &journal.Join{})
 		c.players, c.lastNum = []*player{{number: 2, last: game.Input{Extra: [8]int16{7: -1}}}}, 2
 		c.setTime(1234)
 		setTimeline(c, 3)
@@ -44,10 +47,13 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 			c.contest.TurnAway(c.contestTick(), "late")
 		}
 		if c.has(behavior.YieldedSaves) {
-			c.parting[0].hold, c.players[0].hold = yielded, renewed
+			ok(t, c.saves.ChangeHold(c.savesTick(), &journal.Event{Kind: journal.EventYield, Player: 1}))
+			ok(t, c.saves.ChangeHold(c.savesTick(), &journal.Event{Kind: game.EventSave, Player: 2}))
 		}
 		if c.has(behavior.FinalAnswers) {
-			c.closing, c.finale = true, finale{on: true, ordered: true, left: 9, scores: []PlayerScore{{2, "b", "Bo", 1, -3}}}
+			c.pending.QueueGrant(c.facts(), game.Grant{Kind: "gold", To: "b"}.Call())
+			c.finale.DeferEnd(c.finaleFacts(), false)
+			c.finale.FixScores(func() []PlayerScore { return []PlayerScore{{Player: 2, ID: "b", Points: -3}} })
 		}
 	}
 	return c
@@ -80,8 +86,11 @@ func TestRaiseKeepsSections(t *testing.T) {
 	}
 	c, err = Upgrade(c.def, c.Header(), c.Save())
 	ok(t, err)
-	if c.Now() != 1234 || len(c.parting) != 1 || c.parting[0].who != old.parting[0].who {
-		t.Errorf("time %d, parting %v", c.Now(), c.parting)
+	seat, _ := c.saves.Parting(1)
+	receipts := c.saves.Append(nil, saves.SlotReceipts, c.layout())
+	if c.Now() != 1234 || seat.ID != "a" || !slices.Equal(c.saves.PartingLeases(), []uint64{7}) ||
+		c.saves.Of(c.savesTick(), 1) != "s" || !bytes.Contains(receipts, []byte("12345678")) {
+		t.Errorf("time %d, saves %+v", c.Now(), c.saves)
 	}
 }
 

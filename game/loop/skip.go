@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/pending"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -125,7 +126,9 @@ func (c *Core) handInvocations() (handed []game.Invocation) {
 				detail.Name = fmt.Sprintf("grant %s for %s", g.Kind, g.To)
 			}
 			c.causes.Skipped[id] = detail
-		} else if !c.answerGrant(&c.cur.invocations[i], handed) {
+		} else if v := c.saves.AnswerGrant(c.savesTick(), &in, handed); v != saves.Hand {
+			answerGrant(&c.cur.invocations[i], v)
+		} else {
 			c.causes.Hand(cause.Invocations, id)
 			handed = append(handed, in)
 		}

@@ -19,8 +19,8 @@ type (
 
 // FinalScore implements game.Host.
 func (h host) FinalScore(number uint32, points int32) {
-	if p := h.c.presentOrLeaving(number); p != nil {
-		h.c.contest.FinalScore(h.c.contestTick(), p.seat(), points)
+	if p, ok := h.c.presentOrLeaving(number); ok {
+		h.c.contest.FinalScore(h.c.contestTick(), p, points)
 	}
 }
 
@@ -40,16 +40,14 @@ func (c *Core) closeRound() {
 
 // abandoned reports whether this tick stops the match in a round that all players have left.
 func (c *Core) abandoned() bool {
-	ends := c.cur.closed || c.stopped && !c.finale.on
-	return ends && c.phase == Running && c.has(behavior.AbandonedRounds) && c.contest.HasLeavers() && c.deserted()
+	ends := c.cur.closed || c.stopped && !c.finale.On()
+	return ends && c.phase == Running && c.has(behavior.AbandonedRounds) && c.contest.HasLeavers() &&
+		c.finale.Deserted(deserted(c.players))
 }
 
-// deserted reports whether no person has a seat, or had one when the match ended.
-func (c *Core) deserted() bool {
-	if c.finale.on {
-		return c.finale.deserted
-	}
-	return !slices.ContainsFunc(c.players, func(p *player) bool { return !p.who.Spectator && !p.who.Bot })
+// deserted reports whether no person has a seat.
+func deserted(players []*player) bool {
+	return !slices.ContainsFunc(players, func(p *player) bool { return !p.who.Spectator && !p.who.Bot })
 }
 
 // previousEnd returns the tick in which the round before this one has ended, or 0.

@@ -63,7 +63,7 @@ func (c *Core) state() *State {
 	old := c.saved.Swap(nil) // the game may panic, and only a whole state can be used again
 	b := old[:0]
 	if c.head.LargeSaves {
-		b = c.appendSaveTable(old)
+		b = c.saves.AppendSaveTable(old, c.layout(), &c.pending)
 	}
 	b = c.diagnostics.append(b, old)
 	c.hashedAt = len(b)

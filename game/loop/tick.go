@@ -7,7 +7,9 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/contest"
+	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/pending"
+	"github.com/overtime-server/overtime/game/internal/saves"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -19,7 +21,7 @@ type tickState struct {
 	retry        retry    // by a journal.EventRetry
 	excluded     []uint32 // by a journal.EventExclude
 	numbered     uint32   // Core.lastNum before this tick
-	order        order
+	order        finale.Order
 
 	// For the game.
 	step        game.Tick // while it runs
@@ -37,10 +39,9 @@ type tickState struct {
 	moved      bool // somebody's team or name was changed
 	removed    []removal
 	departed   []*player // as they were when they were removed
-	oversized  []string  // ids of the players whose last save was too large or yielded; see checkSaves
-	dropped    uint32    // a player whose yielded save the game has tried to change, or 0
 	effects    pending.Effects
 	contest    contest.Tick // see Core.contestTick
+	saves      saves.Tick   // see Core.savesTick
 
 	// Reliable messages.
 	sent    tickMessages
@@ -91,10 +92,10 @@ func (c *Core) Apply(rec *journal.Record) error {
 	}
 
 	// What it leaves for the node and the players.
-	c.returnLeases()
+	c.cur.effects |= c.saves.ReturnLeases(c.savesTick(), c.late, c.kept, c.stopped)
 	c.closeRound()
 	if c.cur.closed {
-		c.fixScores()
+		c.finale.FixScores(func() []PlayerScore { return c.named(c.Scores()) })
 	}
 	c.expireBacklogs()
 	c.recordDecisions(rec)

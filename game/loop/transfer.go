@@ -45,7 +45,7 @@ func (h host) Transfer(asked game.Transfer) error {
 			players = append(players, pending.Seated{Player: p.seat(), Renames: p.who.Renames})
 		}
 	}
-	effects, err := c.pending.Transfer(c.facts(), asked, players, c.closing)
+	effects, err := c.pending.Transfer(c.facts(), asked, players, c.finale.Closing())
 	if err != nil {
 		c.remark("transfer refused", "%s: %v", asked.Kind, err)
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)

@@ -29,9 +29,9 @@ func (m *Match) checkSaves() error {
 	case !m.canSkip() || m.faults.unpreventable == c.tick:
 	case len(c.causes.Faults) > 0:
 		return errUnsaved
-	case len(c.cur.oversized) > 0 && c.pending.SentGrantFrom(c.tick, c.cur.oversized):
+	case len(c.cur.saves.Oversized()) > 0 && c.pending.SentGrantFrom(c.tick, c.cur.saves.Oversized()):
 		return errUnpaid
-	case c.cur.dropped != 0 && slices.ContainsFunc(c.cur.events, isCommand):
+	case c.cur.saves.Dropped() != 0 && slices.ContainsFunc(c.cur.events, isCommand):
 		return errYielded
 	}
 	return nil

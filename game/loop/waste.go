@@ -137,14 +137,15 @@ func (m *Match) spend(id cause.ID, nanoseconds int64) {
 
 // charge adds to the debt of an event's player, once for all runs of the tick.
 func (m *Match) charge(id cause.ID, wasted time.Duration) {
-	w, p := &m.waste, m.core.presentOrLeaving(id.Player)
-	if p == nil || id.Kind < cause.Command || wasted <= w.tick[id] {
+	w := &m.waste
+	p, ok := m.core.presentOrLeaving(id.Player)
+	if !ok || id.Kind < cause.Command || wasted <= w.tick[id] {
 		return
 	}
 	if w.tick == nil {
 		w.tick = map[cause.ID]time.Duration{}
 	}
-	w.debts.add(w.debtor(p.who.ID), wasted-w.tick[id], w.now())
+	w.debts.add(w.debtor(p.ID), wasted-w.tick[id], w.now())
 	w.tick[id] = wasted
 }
 
@@ -156,8 +157,8 @@ func (m *Match) overdrawn(number uint32) bool {
 			here += wasted
 		}
 	}
-	p := m.core.presentOrLeaving(number)
-	return p != nil && max(here, m.waste.debt(p.who.ID)) >= maxDebt
+	p, ok := m.core.presentOrLeaving(number)
+	return ok && max(here, m.waste.debt(p.ID)) >= maxDebt
 }
 
 // commandsOf returns the commands of a player that the present run of the tick gives to their handlers.

@@ -126,8 +126,8 @@ func TestRenewedSaveComesBeforeHeldCommands(t *testing.T) {
 		ok(t, v.Look(func(uint32, game.Match) {
 			state := v.core.Save()
 			loaded, err := NewCore(v.core.def, v.core.head)
-			if err != nil || loaded.Load(state) != nil || loaded.find(1).hold != renewed ||
-				!bytes.Equal(loaded.Save(), state) {
+			if err != nil || loaded.Load(state) != nil || !bytes.Equal(loaded.Save(), state) ||
+				len(loaded.saves.HandRenewals(loaded.savesTick(), nil)) != 1 {
 				t.Errorf("the state does not keep the renewal: %v", err)
 			}
 		}))

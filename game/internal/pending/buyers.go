@@ -1,0 +1,58 @@
+package pending
+
+import (
+	"math"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+)
+
+// Buyers tells which players wait for calls. It is valid until the next transition or Step.
+type Buyers struct {
+	state    *State
+	facts    Facts
+	game     game.Match
+	purchase uint32 // ticks for which a call with side effects keeps a seat
+}
+
+// Buyers returns those of a game. saves says whether it has any. A pause holds the answer to a purchase back.
+func (s *State) Buyers(f Facts, m game.Match, saves, paused bool) Buyers {
+	b := Buyers{state: s, facts: f, game: m, purchase: calls.PurchaseTicks(saves, f.Head.Hz)}
+	if paused && saves {
+		b.purchase = math.MaxUint32
+	}
+	return b
+}
+
+// Within sets another limit for calls with side effects, in ticks.
+func (b Buyers) Within(purchase uint32) Buyers {
+	b.purchase = purchase
+	return b
+}
+
+// Awaits reports whether a player waits for a recent call.
+func (b Buyers) Awaits(player uint32) bool { return b.awaits(player, math.MaxUint32) }
+
+// awaits reports whether a player waits for a recent call whose number is below a limit.
+func (b Buyers) awaits(player, below uint32) bool {
+	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
+	w, ok := hosting.Find[game.Awaiter](b.game)
+	if !ok {
+		return false
+	}
+	for call := range b.state.Recent(b.facts, below, b.purchase) {
+		if w.AwaitedBy(call) == player {
+			return true
+		}
+	}
+	return false
+}
+
+// Delays reports whether a call is a stage of a transfer that the node must not start yet. Only earlier calls count, so
+// one that has started is never held back again.
+func (b Buyers) Delays(call Call) bool {
+	waits := func(t Traveler) bool { return b.awaits(t.Number, call.Number) }
+	return slices.ContainsFunc(Departing(&call.Call), waits)
+}
